@@ -52,7 +52,7 @@ func installed(t *testing.T) *machines {
 	m.wires()
 	m.runs(0, m.libs+":/opt/lab/kafka-3.9.2/libs:ro", deb+":/migrator.deb:ro")
 	m.boots("ops")
-	if said := m.on("ops", install); !strings.Contains(said, "systemctl enable --now migrator") {
+	if said := m.on("ops", install); !strings.Contains(said, "migrator init --zookeeper") {
 		t.Errorf("the installation does not say how to go on:\n%s", said)
 	}
 	m.on("ops", "! systemctl is-active -q migrator")
