@@ -184,3 +184,19 @@ Longest stall a client felt: produce 5.4s, metadata write 2.0s
 		t.Error(diff)
 	}
 }
+
+func TestAPlanEndsWhereAWayBackTakesItsPlace(t *testing.T) {
+	b := &book{t: t, now: start}
+	b.add(0, record.KindMoved, record.Body{Moved: &record.Moved{To: cluster.Load, Why: "seen"}})
+	forward := plan.Plan{Phase: cluster.Hybrid, Digest: "d1", Steps: []plan.Step{roll(1)}}
+	b.add(0, record.KindApproved, record.Body{Approved: &record.Approved{Plan: forward}})
+	b.plan(plan.Plan{Phase: cluster.Load, Revert: true, Digest: "d2"}, Name, nil)
+	b.plan(forward, "", nil)
+	pack, err := evidence.Build(b.entries, config.Migration{Name: Name})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if left := pack.Plans[0]; left.Void == "" || stepOf(pack, left, "roll") != nil {
+		t.Errorf("the plan that was left has the steps of its second run: %+v", left)
+	}
+}
