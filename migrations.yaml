@@ -27,9 +27,11 @@ migrations:                      # one entry per cluster
     zookeeper:
       # As in the brokers' zookeeper.connect. A chroot stands once, at the end.
       connect: zk1:2181,zk2:2181,zk3:2181/kafka
+      # With software: how the last plan stops it, once nobody used it for so long.
+      # retire: {quiet: 1h, access: {kind: ssh, become: [sudo, -n]}, stop: [systemctl, disable, --now, zookeeper]}
 
     kafka:
-      version: 3.9.2             # what every node runs; preflight compares it
+      version: 3.9.2             # what the brokers run at the beginning; preflight compares it
       bootstrap: [b1:9092, b2:9092]
       # How this program gets in, if the brokers ask (docs/secured.md): with the file that
       # Kafka's own tools take as --command-config,
@@ -54,6 +56,9 @@ migrations:                      # one entry per cluster
         start: [systemctl, start, "kafka@{id}"]                # may return early; harmless when it runs already
         stop: [systemctl, stop, "kafka@{id}"]                  # a clean stop
         running: [systemctl, is-active, --quiet, "kafka@{id}"] # exits 0: process exists; 1 to 4: it does not; else unknown
+      # To begin before 3.9, or to go on to 4.x; the same for controllers: docs/journey.md.
+      # software:
+      #   - {version: 4.1.1, install: [ln, -sfn, /opt/kafka-4.1.1, "/opt/kafka-{id}"], back: [ln, -sfn, /opt/kafka-3.9.2, "/opt/kafka-{id}"]}
 
     controller_defaults:
       access: {kind: local}
@@ -106,6 +111,9 @@ migrations:                      # one entry per cluster
     # Brokers restart one by one. With batch: rack, one rack at a time, at most
     # max_nodes of it (0: all), the first batch being a single node.
     roll: {batch: node, max_nodes: 0, first: node}
+
+    # With software from before 3.9: four rolls until KRaft, or with express two.
+    route: documented
 
     # The migrator's own client, whose writes prove that none is lost.
     canary: {topic: __migrator_canary, interval: 100ms, off: false}

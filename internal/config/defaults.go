@@ -10,6 +10,8 @@ import (
 // and addresses have no default.
 func defaults() Migration {
 	return Migration{
+		ZooKeeper: ZooKeeper{Retire: Retire{Quiet: time.Hour}},
+		Route:     Documented,
 		Quorum: Quorum{
 			Mode:     "static",
 			Listener: QuorumListener{Name: "CONTROLLER", Protocol: "PLAINTEXT", Port: 9093},

@@ -58,6 +58,7 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 	c.settings(s, in, n)
 	c.commands(s, in, n, m)
 	c.folders(s, n)
+	c.software(s, in, n, m)
 }
 
 // logs takes a list of absolute paths, one argv that follows the log, or none.

@@ -175,6 +175,8 @@ func with(t *testing.T, path, value string) (File, string, error) {
 		if store, ok := strings.CutSuffix(path, "_password"); ok && head == "tls" {
 			doc = put(doc, migration+"kafka."+store, "/store")
 		}
+	case "zookeeper":
+		doc = put(doc, migration+"zookeeper.retire.access", "{kind: local}")
 	case "digest":
 		at = migration + "zookeeper." + path
 	case "notify":

@@ -91,7 +91,8 @@ func TestWhatIsLeftOutTakesItsDefault(t *testing.T) {
 	m := load(t, "testdata/minimal.good.yaml")
 	want := config.Migration{
 		Name:        "small",
-		ZooKeeper:   config.ZooKeeper{Connect: "127.0.0.1:2181"},
+		ZooKeeper:   config.ZooKeeper{Connect: "127.0.0.1:2181", Retire: config.Retire{Quiet: time.Hour}},
+		Route:       config.Documented,
 		Kafka:       config.Kafka{Version: "3.9.2", Bootstrap: []string{"127.0.0.1:9092"}},
 		Quorum:      config.Quorum{Mode: "static", Listener: config.QuorumListener{Name: "CONTROLLER", Protocol: "PLAINTEXT", Port: 9093}},
 		Gates:       config.Gates{GoodPolls: 3, PollInterval: 2 * time.Second, StepTimeout: 10 * time.Minute, MaxFactAge: 15 * time.Second},

@@ -47,6 +47,8 @@ func (c *checker) migration(at string, raw rawMigration) Migration {
 	c.notify(at+".notify", raw.Notify, &m)
 	c.rehearsal(at, raw, &m)
 	c.nodes(at, raw, &m)
+	c.journey(at, raw, &m)
+	c.retire(at+".zookeeper.retire", raw.ZooKeeper.Retire, &m)
 	return m
 }
 
@@ -68,7 +70,7 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 		v = beforeVersion.ReplaceAllString(v, "")
 		if !versionPattern.MatchString(v) {
 			c.add(at+".version", "%q is malformed: say all three numbers, such as 3.9.2", v)
-		} else if why := notMigrated(v); why != "" {
+		} else if why := notMigrated(v); why != "" && !raw.hasSoftware() {
 			c.warn(at+".version", "%s %s", v, why)
 		}
 		m.Kafka.Version = v
@@ -102,7 +104,7 @@ func notMigrated(version string) string {
 	case major > 4:
 		return fmt.Sprintf("is a vendor's number: write the version of Apache Kafka that it is made from, such as 3.9.2 (Confluent 7.%d is Kafka 3.%d)", minor, minor)
 	}
-	return "has faults in the migration itself: upgrade the brokers to 3.9 first. migrator preflight says how"
+	return "has faults in the migration itself: upgrade the brokers to 3.9 first, or give them `software`. migrator preflight says how"
 }
 
 func (c *checker) quorum(at string, raw rawMigration, m *Migration) {

@@ -16,6 +16,7 @@ type rawMigration struct {
 	Name      text `yaml:"name"`
 	ZooKeeper struct {
 		Connect text              `yaml:"connect"`
+		Retire  rawRetire         `yaml:"retire"`
 		Login   rawZooKeeperLogin `yaml:",inline"`
 	} `yaml:"zookeeper"`
 	Kafka struct {
@@ -62,6 +63,7 @@ type rawMigration struct {
 		Interval text `yaml:"interval"`
 		Off      text `yaml:"off"`
 	} `yaml:"canary"`
+	Route     text  `yaml:"route"`
 	Approve   texts `yaml:"approve"`
 	Approvals text  `yaml:"approvals"`
 	Waivers   []struct {
@@ -83,13 +85,14 @@ type rawMigration struct {
 
 // rawSettings is what *_defaults and a node have in common.
 type rawSettings struct {
-	Access     *rawAccess   `yaml:"access"`
-	Properties text         `yaml:"properties"`
-	Logs       texts        `yaml:"logs"`
-	LogDirs    texts        `yaml:"log_dirs"`
-	User       text         `yaml:"user"`
-	Settings   []rawSetting `yaml:"settings"`
-	Commands   rawCommands  `yaml:"commands"`
+	Access     *rawAccess    `yaml:"access"`
+	Properties text          `yaml:"properties"`
+	Logs       texts         `yaml:"logs"`
+	LogDirs    texts         `yaml:"log_dirs"`
+	User       text          `yaml:"user"`
+	Settings   []rawSetting  `yaml:"settings"`
+	Commands   rawCommands   `yaml:"commands"`
+	Software   []rawSoftware `yaml:"software"`
 }
 
 // rawNode is an entry for one node, or for many: see nodesOf.

@@ -30,6 +30,7 @@ type Migration struct {
 	Soaks     []Soak
 	Drill     Drill
 	Roll      Roll
+	Route     string // Documented or Express; it counts only where nodes have software
 	Canary    Canary
 	// Approve lists the phases whose plan waits for a person; finalize always does.
 	Approve []cluster.Phase
@@ -141,9 +142,10 @@ type ZooKeeper struct {
 	SASL   *SASL
 	// ClientProperties is the file that says all of TLS; empty where it does not.
 	ClientProperties string
+	Retire           Retire
 }
 
-// Kafka says what the nodes run and where clients connect.
+// Kafka says what the nodes ran at the beginning and where clients connect.
 type Kafka struct {
 	Version   string
 	Bootstrap []string
@@ -193,6 +195,7 @@ type Node struct {
 	User       string   // user[:group] as whom it runs; empty: its manager is asked
 	Settings   []Setting
 	Commands   Commands
+	Software   []Software // what a journey installs, in its order
 }
 
 // Logs names log files, or one argv that follows them, or none at all.

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -97,6 +98,7 @@ func TestTheLoginOfADiscoveryStandsInTheDraft(t *testing.T) {
 		t.Fatalf("%v\n%s", err, YAML(c))
 	}
 	got := file.Migrations[0]
+	c.ZooKeeper.Retire.Quiet = time.Hour
 	c.ZooKeeper.Connect, c.Kafka.Version, c.Kafka.Bootstrap = c.Connect, "3.9.2", c.Bootstrap
 	if diff := cmp.Diff(c.ZooKeeper, got.ZooKeeper); diff != "" {
 		t.Errorf("zookeeper (-want +got):\n%s", diff)

@@ -1,0 +1,47 @@
+package config
+
+import (
+	"net"
+	"strconv"
+	"time"
+
+	"migrator/internal/cluster"
+	"migrator/internal/zkread/zkconnect"
+)
+
+// Retire says how a journey ends ZooKeeper.
+type Retire struct {
+	Quiet time.Duration // so long nobody else may have had a session
+	// Servers are those of zookeeper.connect in its order, with host, port, access and
+	// the stop command. None: a person stops them.
+	Servers []Node
+}
+
+type rawRetire struct {
+	Quiet  text       `yaml:"quiet"`
+	Access *rawAccess `yaml:"access"`
+	Stop   texts      `yaml:"stop"`
+}
+
+func (c *checker) retire(at string, raw rawRetire, m *Migration) {
+	r := &m.ZooKeeper.Retire
+	c.positive(at+".quiet", raw.Quiet, &r.Quiet)
+	ensemble, err := zkconnect.Parse(m.ZooKeeper.Connect)
+	if !raw.Stop.set || err != nil {
+		return
+	}
+	for i, address := range ensemble.Servers {
+		host, port, _ := net.SplitHostPort(address) // as Parse has joined them
+		// As a controller it has a port of its own, for {port}.
+		n := Node{Node: cluster.Node{ID: int32(i + 1), Role: cluster.Controller, Host: host}}
+		n.Port, _ = strconv.Atoi(port)
+		c.access(source{c: c, nodeAt: at, defaultsAt: at, own: rawSettings{Access: raw.Access}}, &n)
+		n.Commands.Stop = c.argv(at+".stop", raw.Stop, filler{c: c, node: &n, nodeAt: at})
+		if !n.Access.ByHand() {
+			r.Servers = append(r.Servers, n)
+		}
+	}
+}
+
+// Address is host:port of a node that has a port.
+func (n Node) Address() string { return net.JoinHostPort(n.Host, strconv.Itoa(n.Port)) }

@@ -1,0 +1,172 @@
+package config
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"migrator/internal/cluster"
+)
+
+// Routes from an older Kafka to the migration.
+const (
+	Documented = "documented" // software, protocol version, migration mode, KRaft: a roll for each
+	Express    = "express"    // the software comes with the roll into migration mode
+)
+
+// Software is one version of Kafka, and how a node's machine gets it. Its commands run
+// while the node is stopped, and may run twice.
+type Software struct {
+	Version string
+	Install []string
+	Back    []string // puts the version before it in place
+	Present []string // exits 0 where Install would find what it needs; may be empty
+}
+
+// SoftwareOf finds what the node installs of a series.
+func (n Node) SoftwareOf(series string) (Software, bool) {
+	i := slices.IndexFunc(n.Software, func(s Software) bool { return cluster.Series(s.Version) == series })
+	if i < 0 {
+		return Software{}, false
+	}
+	return n.Software[i], true
+}
+
+// Journey says that nodes have software: there are plans before and after the migration.
+func (m Migration) Journey() bool { return len(m.Nodes) > 0 && len(m.Nodes[0].Software) > 0 }
+
+// Installs is the version of a series that every broker gets; empty: none.
+func (m Migration) Installs(series string) string {
+	if !m.Journey() {
+		return ""
+	}
+	if s, _ := m.Nodes[0].SoftwareOf(series); s.Version != m.Kafka.Version {
+		return s.Version
+	}
+	return ""
+}
+
+// Bridge is the version that the migration itself runs on.
+func (m Migration) Bridge() string { return cmp.Or(m.Installs(cluster.Bridge), m.Kafka.Version) }
+
+// Before is the version that brokers run until they get that of a series.
+func (m Migration) Before(series string) string {
+	if series == cluster.Bridge {
+		return m.Kafka.Version
+	}
+	return m.Bridge()
+}
+
+type rawSoftware struct {
+	Version text  `yaml:"version"`
+	Install texts `yaml:"install"`
+	Back    texts `yaml:"back"`
+	Present texts `yaml:"present"`
+}
+
+func (raw rawMigration) hasSoftware() bool {
+	return len(raw.BrokerDefaults.Software) > 0 || slices.ContainsFunc(raw.Brokers, func(n rawNode) bool { return len(n.Own.Software) > 0 })
+}
+
+// software reads a node's own list, or else that of its role.
+func (c *checker) software(s source, in filler, n *Node, m Migration) {
+	at, list := s.nodeAt, s.own.Software
+	if list == nil {
+		at, list = s.defaultsAt, s.common.Software
+	}
+	for i, raw := range list {
+		here := fmt.Sprintf("%s.software[%d]", at, i)
+		version, ok := c.softwareVersion(here+".version", raw.Version, *n)
+		if !ok {
+			c.unreadSoftware = true
+			continue
+		}
+		command := func(key string, raw texts, needed bool, why string) []string {
+			if raw.set {
+				return c.argv(here+"."+key, raw, in)
+			}
+			if needed && version != m.Kafka.Version && !n.Access.ByHand() { // a person knows how
+				c.add(here+"."+key, "missing: the argv that %s", why)
+			}
+			return nil
+		}
+		first := n.Role == cluster.Controller && cluster.Series(version) == cluster.Bridge // it never ran another one
+		n.Software = append(n.Software, Software{Version: version,
+			Install: command("install", raw.Install, true, "puts Kafka "+version+" in place while the node is stopped"),
+			Back:    command("back", raw.Back, !first, "puts the version before "+version+" in place again"),
+			Present: command("present", raw.Present, false, "")})
+	}
+	slices.SortFunc(n.Software, func(a, b Software) int { return cmp.Compare(a.Version, b.Version) })
+}
+
+func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
+	v, ok := c.required(at, raw, "the version that install brings, such as 3.9.2 or 4.1.1")
+	if !ok {
+		return "", false
+	}
+	v = beforeVersion.ReplaceAllString(v, "")
+	series := cluster.Series(v)
+	other, twice := n.SoftwareOf(series)
+	switch {
+	case !versionPattern.MatchString(v):
+		c.add(at, "%q is malformed: say all three numbers, such as 3.9.2 or 4.1.1", v)
+	case series != cluster.Bridge && series != cluster.Series4:
+		c.add(at, "%s is no stop of the journey: it leads to Apache Kafka 3.9.x, and from there to 4.1 or a later 4.x", v)
+	case twice:
+		c.add(at, "%s stands beside %s: keep one, a single roll leads there", v, other.Version)
+	default:
+		return v, true
+	}
+	return "", false
+}
+
+// journey judges what the nodes' software says together: a roll ends with all on one version.
+func (c *checker) journey(at string, raw rawMigration, m *Migration) {
+	c.word(at+".route", raw.Route, []string{Documented, Express}, &m.Route)
+	if c.unreadSoftware { // what seems to be missing is that entry
+		c.unreadSoftware = false
+		return
+	}
+	if !slices.ContainsFunc(m.Nodes, func(n Node) bool { return len(n.Software) > 0 }) {
+		if m.Route == Express {
+			c.warn(at+".route", "has no effect: no node has software")
+		}
+		return
+	}
+	for _, series := range []string{cluster.Bridge, cluster.Series4} {
+		c.sameSoftware(at, *m, series)
+	}
+	from := cluster.Series(m.Kafka.Version)
+	switch {
+	case !versionPattern.MatchString(m.Kafka.Version) || from == cluster.Bridge:
+	case !slices.Contains([]string{"3.6", "3.7", "3.8"}, from):
+		c.add(at+".kafka.version", "%s: a journey begins at Apache Kafka 3.6 to 3.9. Write what the brokers ran at the beginning; bring older ones to 3.6 or later first", m.Kafka.Version)
+	case m.Installs(cluster.Bridge) == "":
+		c.add(at+".broker_defaults.software", "no way leads from %s past 3.9, where the migration happens: add {version: 3.9.2, install: [...], back: [...]}", m.Kafka.Version)
+	case m.Route == Express && m.Quorum.Mode == "dynamic":
+		c.add(at+".route", "express formats the controllers at %s, which knows no dynamic quorum: say quorum.mode: static (the change is offered on 4.x), or route: documented", from)
+	}
+}
+
+// sameSoftware names the first node that would be left behind. A controller's machine
+// may have come with 3.9.
+func (c *checker) sameSoftware(at string, m Migration, series string) {
+	first := slices.IndexFunc(m.Nodes, func(n Node) bool { _, ok := n.SoftwareOf(series); return ok })
+	if first < 0 {
+		return
+	}
+	want, _ := m.Nodes[first].SoftwareOf(series)
+	for i, n := range m.Nodes {
+		switch have, ok := n.SoftwareOf(series); {
+		case have.Version == want.Version:
+			continue
+		case ok:
+			c.add(c.nodesAt[at][i]+".software", "%s gets %s and %s gets %s: name one version for all", n.Name(), have.Version, m.Nodes[first].Name(), want.Version)
+		case series == cluster.Bridge && (n.Role == cluster.Controller || want.Version == m.Kafka.Version):
+			continue
+		default:
+			c.add(c.nodesAt[at][i]+".software", "%s gets %s and %s does not: add it here, or for all in %s_defaults.software", m.Nodes[first].Name(), want.Version, n.Name(), n.Role)
+		}
+		return
+	}
+}

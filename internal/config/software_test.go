@@ -1,0 +1,61 @@
+package config
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/goccy/go-yaml"
+
+	"migrator/internal/cluster"
+)
+
+func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
+	const (
+		bridge = `{version: 3.9.2, install: [use, "3.9.2", "{id}"], back: [use, "3.7.2"]}`
+		four   = `{version: v4.1.1, install: [use, "4.1.1"], back: [use, "3.9.2"]}`
+	)
+	for _, tt := range []struct{ key, value, says string }{
+		{"route", "Express", ""},
+		{"broker_defaults.software", "[" + four + "," + bridge + "]", ""},
+		{"broker_defaults.software", "[" + four + "]", "no way leads from 3.7.2 past 3.9"},
+		{"controller_defaults.software", "null", "for all in controller_defaults.software"},
+		{"controller_defaults.software[0].version", "4.1.0", "name one version for all"},
+		{"broker_defaults.software[1].version", "4.0.0", "no stop of the journey"},
+		{"broker_defaults.software[1].version", "4.1", "all three numbers"},
+		{"broker_defaults.software[1].version", "3.9.1", "keep one"},
+		{"broker_defaults.software[0].back", "null", "back: missing"},
+		{"broker_defaults.software[0].install", "ln -sfn /a /b", "no shell splits it"},
+		{"kafka.version", "3.4.1", "begins at Apache Kafka 3.6"},
+		{"zookeeper.retire.stop", "[halt]", "retire.access: missing"},
+	} {
+		t.Run(tt.key+" "+tt.says, func(t *testing.T) {
+			raw, err := os.ReadFile("testdata/minimal.good.yaml")
+			var doc any
+			if err = errors.Join(err, yaml.Unmarshal(raw, &doc)); err != nil {
+				t.Fatal(err)
+			}
+			for _, set := range [][2]string{{"kafka.version", "3.7.2"}, {"broker_defaults.software", "[" + bridge + "," + four + "]"}, {"controller_defaults.software", "[" + four + "]"}, {tt.key, tt.value}} {
+				doc = put(doc, "migrations[0]."+set[0], set[1])
+			}
+			if raw, err = yaml.Marshal(doc); err != nil {
+				t.Fatal(err)
+			}
+			f, err := Parse("migrations.yaml", raw)
+			if tt.says != "" {
+				if problems := new(Problems); !errors.As(err, &problems) || len(problems.List) != 1 || !strings.Contains(err.Error(), tt.says) {
+					t.Errorf("%v, want one fault with %q", err, tt.says)
+				}
+				return
+			}
+			if err != nil || len(f.Warnings) > 0 {
+				t.Fatal(err, f.Warnings)
+			}
+			if m := f.Migrations[0]; m.Bridge() != "3.9.2" || m.Installs(cluster.Series4) != "4.1.1" || !slices.Equal(m.Nodes[0].Software[0].Install, []string{"use", "3.9.2", "0"}) {
+				t.Errorf("%+v", m.Nodes[0].Software)
+			}
+		})
+	}
+}
