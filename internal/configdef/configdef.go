@@ -35,12 +35,15 @@ type Setting struct {
 // Table is the text that all of it is read from.
 func Table() string { return table }
 
+// Table4 is that of Kafka 4.1.
+func Table4() string { return table4 }
+
 type named struct {
 	scope Scope
 	key   string
 }
 
-var settings = read(table)
+var settings, settings4 = read(table), read(table4)
 
 func read(table string) map[named]Setting {
 	out := map[named]Setting{}
@@ -57,7 +60,12 @@ func read(table string) map[named]Setting {
 
 // Find looks a setting up. A listener's own (listener.name.NAME.KEY) is found as
 // what it stands for.
-func Find(scope Scope, key string) (Setting, bool) {
+func Find(scope Scope, key string) (Setting, bool) { return find(settings, scope, key) }
+
+// Find4 is Find for Kafka 4.1.
+func Find4(scope Scope, key string) (Setting, bool) { return find(settings4, scope, key) }
+
+func find(settings map[named]Setting, scope Scope, key string) (Setting, bool) {
 	if rest, ok := strings.CutPrefix(key, "listener.name."); ok && scope == Broker {
 		_, key, _ = strings.Cut(rest, ".")
 		if s, ok := settings[named{scope, key}]; ok {

@@ -16,7 +16,13 @@ import (
 // itself prints.
 func TestTheSettingsAreKafkasOwn(t *testing.T) {
 	t.Parallel()
-	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
+	sameTable(t, "3.9.2", configdef.Table())
+	sameTable(t, "4.1.1", configdef.Table4())
+}
+
+func sameTable(t *testing.T, version, ours string) {
+	t.Helper()
+	jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,7 +34,7 @@ func TestTheSettingsAreKafkasOwn(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, said)
 	}
-	if diff := cmp.Diff(string(said), configdef.Table()); diff != "" {
-		t.Errorf("internal/configdef/settings.go (-Kafka's +ours); put Kafka's lines there:\n%s", diff)
+	if diff := cmp.Diff(string(said), ours); diff != "" {
+		t.Errorf("the table of %s in internal/configdef (-Kafka's +ours); put Kafka's lines there:\n%s", version, diff)
 	}
 }
