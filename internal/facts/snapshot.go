@@ -27,6 +27,7 @@ type Snapshot struct {
 	Deleting   Fact[[]string]          // /admin/delete_topics
 	ZKTopics   Fact[ZKTopics]          // full scan; only where wanted
 	ZKMarker   Fact[map[string]string] // /config/topics/<canary topic>
+	Sessions   Fact[[]string]          // the address of each client that is not this process; only where wanted
 	// Dynamic are the brokers' dynamic settings, by child of /config/brokers
 	// ("1", "<default>") and key. A value that may be secret is nil.
 	Dynamic Fact[map[string]map[string]*string]
@@ -165,6 +166,7 @@ type Registration struct {
 type ZKMember struct {
 	Address string
 	Serving *bool
+	Down    bool   // nothing accepts a connection there
 	Mode    string // leader, follower, observer, standalone, read-only; empty when it did not tell
 	Version string // empty when it did not tell
 	Why     string
@@ -232,6 +234,9 @@ type API struct {
 	UpdateMetadata   bool // key 6: ZooKeeper-mode brokers
 	ZkMigrationReady bool
 	MetadataVersion  *int16 // finalized; nil on ZooKeeper-mode brokers
+	Series           string // of its software, as cluster.Series has it; empty: its requests fit none
+	// Levels of features: in force, and the highest that the node could run with.
+	Finalized, Supported map[string]int16
 }
 
 // Log is the metadata log up to its high watermark.
@@ -308,6 +313,7 @@ type Lines struct {
 	ShutDown  bool                   // its clean shutdown line was seen
 	State     cluster.MigrationState // the last replayed one, empty if none
 	CopyDone  bool
+	Version   string   // of Kafka, as the newest process logged it
 	Fatal     []string // lines of the fatal list
 	Dropped   string   // the line by which the newest process dropped all its dynamic settings at its start
 	Unapplied string   // the line by which it refused a change of them later, and kept what it had

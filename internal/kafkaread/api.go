@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/cluster"
 )
 
 // API is what one process says of itself in ApiVersions.
@@ -29,6 +31,39 @@ func (a API) Release() string {
 		return ""
 	}
 	return releaseOf(a.requests)
+}
+
+// Series is the software's as cluster.Series names it, by the newest versions that it
+// knows of two requests and of the metadata; empty before 3.5, which passes for 3.6.
+// Unlike Release it is cheap, and the same in every mode.
+func (a API) Series() string {
+	if a.requests == nil {
+		return ""
+	}
+	newest := func(key kmsg.Key) int16 {
+		for _, k := range a.requests.ApiKeys {
+			if k.ApiKey == key.Int16() {
+				return k.MaxVersion
+			}
+		}
+		return 0
+	}
+	switch fetch := newest(kmsg.Fetch); {
+	case fetch >= 18:
+		return cluster.Series4
+	case a.Supported[cluster.MetadataVersion].Max >= 25:
+		return "4.0"
+	case fetch == 17:
+		return cluster.Bridge
+	case fetch == 16 && (newest(kmsg.Produce) >= 11 || a.Supported[cluster.MetadataVersion].Max >= 20):
+		return "3.8"
+	case fetch == 16:
+		return "3.7"
+	case fetch == 15:
+		return "3.6"
+	default:
+		return ""
+	}
 }
 
 // Levels is the range of levels of a feature that a process supports.

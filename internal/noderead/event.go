@@ -5,7 +5,7 @@ package noderead
 
 import "time"
 
-// Kind is one known log message of Kafka 3.4 to 3.9.
+// Kind is one known log message of Kafka 3.4 to 4.1.
 type Kind string
 
 // Life of a process.
@@ -13,6 +13,7 @@ const (
 	Starting         Kind = "starting"           // Fields: process, except from a broker in ZooKeeper or migration mode
 	StartedZK        Kind = "started-zk"         // a broker without process.roles: ZooKeeper or migration mode. Fields: node
 	StartedKRaft     Kind = "started-kraft"      // a KRaft broker or controller. Fields: node
+	Version          Kind = "version"            // of Kafka, right before the line that it started. Fields: version
 	ShuttingDown     Kind = "shutting-down"      // Fields: process
 	ShutDown         Kind = "shut-down"          // the last line of a clean stop. Fields: process, node
 	ShutdownWaits    Kind = "shutdown-waits"     // controlled shutdown, the controller has not agreed yet

@@ -35,7 +35,7 @@ func (s *Summary) Add(events []Event) {
 		}
 		if e.Severity == Fatal || (e.Kind == ImageBehind && s.behind == behindTooOften) {
 			s.lines.Fatal = keepNewest(s.lines.Fatal, e.Text)
-		} else {
+		} else if e.Kind != Version {
 			s.lines.Notes = keepNewest(s.lines.Notes, e.Text)
 		}
 		s.lines = fold(s.lines, e)
@@ -55,11 +55,15 @@ func fold(l facts.Lines, e Event) facts.Lines {
 		// A new life: the end of the one before is no longer the node's state,
 		// and what it died of is history.
 		l.Started, l.ShutDown, l.StartRace, l.SessionLeft, l.Dropped, l.Unapplied = false, false, false, false, "", ""
-		l.DeadChannels = nil
+		l.DeadChannels, l.Version = nil, ""
 		for _, text := range l.Fatal {
 			l.Notes = keepNewest(l.Notes, text)
 		}
 		l.Fatal = nil
+	case Version:
+		if !l.Started { // later ones are of clients within it, which plug-ins bring along
+			l.Version = e.Fields["version"]
+		}
 	case StartedZK, StartedKRaft:
 		l.Started, l.ShutDown = true, false
 	case ShutDown:

@@ -147,11 +147,11 @@ func TestRealLogs(t *testing.T) {
 		{"leftover-migration-controller.log", map[Kind]int{DriverMoved: 3, ImageBehind: 2, ZKWrites: 1}},
 		{"started-without-flag-controller.log", map[Kind]int{StartedKRaft: 1, BecameActive: 2, ActivatedNone: 1, ControllerRegistered: 1, FatalFault: 1}},
 		{"whole-migration-controller-3001.log", map[Kind]int{
-			Starting: 2, StartedKRaft: 2, ShuttingDown: 1, ShutDown: 2, ControllerRegistered: 2, NewKRaftController: 3,
+			Starting: 2, StartedKRaft: 2, Version: 2, ShuttingDown: 1, ShutDown: 2, ControllerRegistered: 2, NewKRaftController: 3,
 			BecameActive: 1, ActivatedPre: 1, StateChanged: 4, DriverMoved: 13, WaitsForControllers: 3, WaitsForBrokers: 7,
 			CopyCompleted: 1, CopyFinished: 1, ZKWrites: 11}},
 		{"whole-migration-broker-1.log", map[Kind]int{
-			Starting: 3, StartedZK: 2, StartedKRaft: 1, ShuttingDown: 2, ShutdownWaits: 2, ShutdownAgreed: 2, ShutDown: 4,
+			Starting: 3, StartedZK: 2, Version: 3, StartedKRaft: 1, ShuttingDown: 2, ShutdownWaits: 2, ShutdownAgreed: 2, ShutDown: 4,
 			RegisteredZK: 2, Registered: 2, Unfenced: 2, NewZKController: 4, NewKRaftController: 9}},
 		{"forward-broker-1.log", map[Kind]int{RegisteredZK: 2, StartedZK: 2, Registered: 2, Unfenced: 2, ShutdownWaits: 2, ShutdownAgreed: 1, StartedKRaft: 1}},
 	}

@@ -45,6 +45,7 @@ var rules = []rule{
 	exactly(Normal, StartedZK, "] started", `\[KafkaServer id=(?P<node>\d+)\] started`),
 	exactly(Normal, StartedKRaft, "kafka server started", `\[KafkaRaftServer nodeId=(?P<node>\d+)\] Kafka Server started`),
 	exactly(Normal, Starting, "] starting", `\[(?P<process>KafkaServer|BrokerServer|ControllerServer)[^\]]*\] starting(?: broker| controller)?`),
+	match(Normal, Version, "kafka version: ", `Kafka version: (?P<version>\d+\.\d+\.\d+)`),
 	// A ZooKeeper-mode broker has no name yet when it says so.
 	{Starting, Normal, "starting", regexp.MustCompile(`(?i)^starting$`), regexp.MustCompile(`(?i)starting \(kafka\.server\.KafkaServer\)`)},
 	exactly(Normal, ShuttingDown, "] shutting down", `\[(?P<process>KafkaServer|BrokerServer|ControllerServer)[^\]]*\] shutting down`),

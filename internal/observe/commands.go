@@ -197,7 +197,7 @@ func (o *Observer) markUnheard(l *nodeLog, why string) (string, error) {
 // logs. Bad news that was heard stays.
 func missing(l facts.Lines, why string) facts.Lines {
 	l.Unsupported, l.Why = true, harmless.Within(why, maxCause)
-	l.Started, l.ShutDown, l.State, l.CopyDone = false, false, "", false
+	l.Started, l.ShutDown, l.State, l.CopyDone, l.Version = false, false, "", false, ""
 	return l
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/cluster"
 	"migrator/internal/facts"
 	"migrator/internal/kafkaread"
 	"migrator/internal/zkread"
@@ -91,7 +92,7 @@ func TestZooKeeperMembers(t *testing.T) {
 		want facts.ZKMember
 	}{
 		{"serves", zkread.Server{Addr: "a", State: zkread.Serving, Mode: "leader"}, facts.ZKMember{Address: "a", Serving: ptr(true), Mode: "leader"}},
-		{"is down", zkread.Server{Addr: "a", State: zkread.Down, Err: errors.New("refused")}, facts.ZKMember{Address: "a", Serving: ptr(false), Why: "refused"}},
+		{"is down", zkread.Server{Addr: "a", State: zkread.Down, Err: errors.New("refused")}, facts.ZKMember{Address: "a", Serving: ptr(false), Down: true, Why: "refused"}},
 		{"has no majority", zkread.Server{Addr: "a", State: zkread.NotServing, Err: errors.New("no majority")}, facts.ZKMember{Address: "a", Serving: ptr(false), Why: "no majority"}},
 		{"lets clients read only", zkread.Server{Addr: "a", State: zkread.NotServing, Mode: "read-only", Err: errors.New("read-only")}, facts.ZKMember{Address: "a", Serving: ptr(false), Mode: "read-only", Why: "read-only"}},
 		{"does not tell, which is neither", zkread.Server{Addr: "a", State: zkread.Unanswered, Err: errors.New("no srvr")}, facts.ZKMember{Address: "a", Why: "no srvr"}},
@@ -130,7 +131,7 @@ func TestMetadataVersionIsAbsentWhereNoneIsFinalized(t *testing.T) {
 	if v := apiFact(kafkaread.API{HasUpdateMetadata: true}).MetadataVersion; v != nil {
 		t.Errorf("metadata version %d of a broker in ZooKeeper mode", *v)
 	}
-	if v := apiFact(kafkaread.API{Finalized: map[string]int16{metadataVersion: 21}}).MetadataVersion; v == nil || *v != 21 {
+	if v := apiFact(kafkaread.API{Finalized: map[string]int16{cluster.MetadataVersion: 21}}).MetadataVersion; v == nil || *v != 21 {
 		t.Errorf("metadata version %v, want 21", v)
 	}
 }

@@ -84,6 +84,7 @@ func healthy() sources {
 			topics:     says(facts.ZKTopics{}),
 			dynamic:    says(map[string]map[string]*string{}),
 			notices:    says(3),
+			sessions:   says([]string{}),
 			refused:    func(context.Context, facts.Snapshot) ([]string, error) { return []string{}, nil },
 		},
 		brokers: brokersSource{

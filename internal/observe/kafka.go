@@ -10,12 +10,10 @@ import (
 	"sync/atomic"
 
 	"migrator/internal/canary"
+	"migrator/internal/cluster"
 	"migrator/internal/facts"
 	"migrator/internal/kafkaread"
 )
-
-// metadataVersion is the feature whose finalized level ApiVersions shows.
-const metadataVersion = "metadata.version"
 
 func openBrokers(b *kafkaread.Brokers) brokersSource {
 	return brokersSource{
@@ -106,8 +104,14 @@ func apiFact(api kafkaread.API) facts.API {
 		DescribeQuorum:   api.HasDescribeQuorum,
 		UpdateMetadata:   api.HasUpdateMetadata,
 		ZkMigrationReady: api.ZkMigrationReady,
+		Series:           api.Series(),
+		Finalized:        api.Finalized,
+		Supported:        make(map[string]int16, len(api.Supported)),
 	}
-	if level, ok := api.Finalized[metadataVersion]; ok {
+	for feature, levels := range api.Supported {
+		out.Supported[feature] = levels.Max
+	}
+	if level, ok := api.Finalized[cluster.MetadataVersion]; ok {
 		out.MetadataVersion = &level
 	}
 	return out

@@ -57,6 +57,7 @@ type Want struct {
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
 	Preflight  bool    // the findings of preflight, at most some minutes old
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
+	Sessions   bool    // who else is connected to ZooKeeper
 	Named      bool    // whom each broker takes for the controller
 	Settings   []int32 // brokers that are asked what they run with
 	Lines      []int32 // nodes whose logs are followed from their mark on

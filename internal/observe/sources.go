@@ -27,6 +27,7 @@ type zookeeperSource struct {
 	migration  func(context.Context) (facts.MigrationZnode, error)
 	registered func(context.Context) ([]facts.Registration, error)
 	ensemble   func(context.Context) ([]facts.ZKMember, error)
+	sessions   func(context.Context) ([]string, error) // of others, by address
 	deleting   func(context.Context) ([]string, error)
 	topic      func(ctx context.Context, name string) (map[string]string, error) // its configuration
 	names      func(context.Context) ([]string, error)                           // of all topics

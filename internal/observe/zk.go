@@ -45,6 +45,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			return registrations(list, protocol), nil
 		},
 		ensemble: func(ctx context.Context) ([]facts.ZKMember, error) { return ensemble(ctx, r) },
+		sessions: r.Others,
 		deleting: r.PendingDeletions,
 		topic: func(ctx context.Context, name string) (map[string]string, error) {
 			config, _, err := r.TopicConfig(ctx, name) // no znode says the same as no overrides
@@ -145,7 +146,7 @@ func ensemble(ctx context.Context, r *zkread.Reader) ([]facts.ZKMember, error) {
 
 // memberFact leaves Serving nil for a member that runs and does not tell.
 func memberFact(s zkread.Server) facts.ZKMember {
-	m := facts.ZKMember{Address: s.Addr, Mode: s.Mode, Version: s.Version}
+	m := facts.ZKMember{Address: s.Addr, Mode: s.Mode, Version: s.Version, Down: s.State == zkread.Down}
 	if s.Err != nil {
 		m.Why = cause(s.Err)
 	}

@@ -7,9 +7,9 @@ import (
 )
 
 // zookeeperReads are the small reads of every round; they share one session.
-func (o *Observer) zookeeperReads(Want) []read {
+func (o *Observer) zookeeperReads(want Want) []read {
 	zk := o.sources.zk
-	return []read{
+	reads := []read{
 		question(o, "znode /cluster/id", func(s *facts.Snapshot, f facts.Fact[string]) { s.ClusterID = f }, zk.clusterID),
 		question(o, "znode /controller", func(s *facts.Snapshot, f facts.Fact[facts.Holder]) { s.Holder = f }, zk.holder),
 		question(o, "znode /controller_epoch", func(s *facts.Snapshot, f facts.Fact[facts.ZKEpoch]) { s.ZKEpoch = f }, zk.epoch),
@@ -21,6 +21,10 @@ func (o *Observer) zookeeperReads(Want) []read {
 		dependency(o, "our driver znode", func(s *facts.Snapshot, f facts.Fact[facts.Driver]) { s.Driver = f }, o.deps.Driver),
 		dependency(o, "a write of our driver znode", func(s *facts.Snapshot, f facts.Fact[bool]) { s.Writable = f }, o.deps.Writable),
 	}
+	if want.Sessions {
+		reads = append(reads, question(o, "cons of each ZooKeeper server", func(s *facts.Snapshot, f facts.Fact[[]string]) { s.Sessions = f }, zk.sessions))
+	}
+	return reads
 }
 
 // registered remembers where brokers registered, for those that Metadata has

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"migrator/internal/harmless"
 	"migrator/internal/zkread/zkconnect"
+	"migrator/internal/zkread/zkwire"
 )
 
 // Client is one open connection to a member of the ensemble.
@@ -34,6 +36,24 @@ func Clients(ctx context.Context, connect string, login Login) ([]Client, error)
 			return nil, fmt.Errorf("ask zookeeper member %s for cons: %w", member, err)
 		}
 		out = append(out, list...)
+	}
+	return out, nil
+}
+
+// Others are the addresses, without port, from which another process than this one has a
+// session. A member that refuses connections has none; a silent one is an error.
+func (r *Reader) Others(ctx context.Context) ([]string, error) {
+	var out []string
+	for _, member := range r.addr.Servers {
+		list, err := clientsAt(ctx, r.login, member)
+		if err != nil && !errors.Is(err, syscall.ECONNREFUSED) {
+			return nil, fmt.Errorf("ask zookeeper member %s for cons: %w", member, err)
+		}
+		for _, c := range list {
+			if !zkwire.Ours(c.Session) {
+				out = append(out, c.Address[:max(strings.LastIndexByte(c.Address, ':'), 0)])
+			}
+		}
 	}
 	return out, nil
 }

@@ -35,7 +35,7 @@ func (c *Client) connect(ctx context.Context) (*conn, error) {
 }
 
 func (c *Client) connectTo(ctx context.Context, server string) (*conn, error) {
-	raw, err := c.o.Login.Open(ctx, server)
+	raw, err := c.o.Login.openSession(ctx, server)
 	if err != nil {
 		return nil, err
 	}

@@ -57,7 +57,7 @@ func (l Login) Dialer(told func(error)) func(network, server string, timeout tim
 		limit := max(timeout, time.Second)
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
-		conn, err := l.Open(ctx, server)
+		conn, err := l.openSession(ctx, server)
 		if err != nil {
 			told(err)
 			return nil, err

@@ -1,0 +1,79 @@
+package zkwire
+
+import (
+	"context"
+	"encoding/binary"
+	"maps"
+	"net"
+	"sync"
+	"time"
+)
+
+// ours are the sessions of this process. Its address does not tell them from those of
+// others: on this machine, or behind the same NAT.
+var ours struct {
+	sync.Mutex
+	conns map[*noting]bool
+}
+
+// lingers is how long a member may go on listing a session whose connection we closed.
+const lingers = time.Minute
+
+// Ours says that this process has the session, or had it a moment ago.
+func Ours(session int64) bool {
+	ours.Lock()
+	defer ours.Unlock()
+	for c := range ours.conns {
+		if c.session == session {
+			return true
+		}
+	}
+	return false
+}
+
+// openSession dials a member for a session, which is noted as ours.
+func (l Login) openSession(ctx context.Context, server string) (net.Conn, error) {
+	conn, err := l.Open(ctx, server)
+	if err != nil {
+		return nil, err
+	}
+	return &noting{Conn: conn}, nil
+}
+
+// noting takes the session's id from the first answer on a connection.
+type noting struct {
+	net.Conn
+	head    []byte
+	session int64
+	closed  time.Time
+}
+
+// The id stands behind length, protocol version and timeout.
+const sessionFrom, sessionTo = 12, 20
+
+func (n *noting) Read(into []byte) (int, error) {
+	got, err := n.Conn.Read(into)
+	if lacks := sessionTo - len(n.head); lacks > 0 {
+		if n.head = append(n.head, into[:min(got, lacks)]...); len(n.head) == sessionTo {
+			n.note()
+		}
+	}
+	return got, err
+}
+
+func (n *noting) note() {
+	ours.Lock()
+	defer ours.Unlock()
+	if ours.conns == nil {
+		ours.conns = map[*noting]bool{}
+	}
+	maps.DeleteFunc(ours.conns, func(c *noting, _ bool) bool { return !c.closed.IsZero() && time.Since(c.closed) > lingers })
+	n.session, ours.conns[n] = int64(binary.BigEndian.Uint64(n.head[sessionFrom:])), true
+}
+
+func (n *noting) Close() error {
+	ours.Lock()
+	n.closed = time.Now()
+	ours.Unlock()
+	return n.Conn.Close()
+}
