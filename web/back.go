@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/cluster"
+	"migrator/internal/plan"
 	"migrator/internal/status"
 )
 
@@ -21,7 +22,7 @@ type BackPage struct {
 	Command string
 }
 
-// NewBackPage shows the way to a phase: load or initial.
+// NewBackPage shows the way to load, to initial, or to the former software.
 func NewBackPage(s status.Status, to cluster.Phase, p *status.Plan, why string, notice *Notice, now time.Time) BackPage {
 	out := BackPage{Still: still(s, "/back", notice, now), To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
 	out.Again += "&to=" + url.QueryEscape(string(to))
@@ -36,6 +37,9 @@ func NewBackPage(s status.Status, to cluster.Phase, p *status.Plan, why string, 
 			q := url.Values{"name": {s.Name}, "to": {string(goal.to)}}
 			out.Others = append(out.Others, Filter{Title: goal.where, URL: "/back?" + q.Encode(), Here: goal.to == to})
 		}
+	}
+	if to == plan.FormerSoftware {
+		out.Where, out.Others, out.Note, out.Later = "the former software", nil, "", s.Revert.Software != ""
 	}
 	if p != nil {
 		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest + " --confirm " + s.Name

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"slices"
 	"time"
 
 	"migrator/internal/cluster"
@@ -17,6 +18,7 @@ type ProvenPage struct {
 	Verdict  string    // of the drills
 	Plan     *PlanView // leave: the plan to approve; nil: it is not offered now
 	Ready    bool
+	Work     string // leave: the title of a journey's plan that is asked for in its place
 	Now      string // leave: what is so now, in a line
 	Commands Commands
 }
@@ -27,9 +29,12 @@ func NewLeavePage(s status.Status, notice *Notice, now time.Time) ProvenPage {
 	out.Title = s.Name + ": " + plans.Title(string(cluster.Finalize))
 	out.Ready = out.Commands.Ask
 	switch {
+	case out.Ready && s.Plan.Goal() != string(cluster.Finalize):
+		out.Work = plans.Title(s.Plan.Name)
+		out.Title, out.Plan, out.Now = s.Name+": "+out.Work, planView(s.Plan, s.Nodes), s.Story.Headline+" Mind: "+s.Story.Why+"."
 	case out.Ready:
 		out.Plan, out.Now = planView(s.Plan, s.Nodes), "After this there is no way back to ZooKeeper."
-	case s.RunStatus == status.Finished:
+	case s.RunStatus == status.Finished || slices.Contains(s.Journey, status.Leg{Plan: string(cluster.Finalize), State: "done"}):
 		out.Now = "This is done."
 	case s.Plan != nil && s.Plan.Running && s.Plan.Phase == cluster.Finalize:
 		out.Now = "This is under way."

@@ -146,6 +146,9 @@ func phaseOf(s status.Status) string {
 
 // ribbon names the work from the first plan to the last, and where it stands.
 func ribbon(s status.Status) []Stop {
+	if len(s.Journey) > 0 {
+		return legs(s.Journey)
+	}
 	at := -1
 	switch {
 	case s.Plan != nil && !s.Plan.Revert:
@@ -170,6 +173,20 @@ func ribbon(s status.Status) []Stop {
 	return out
 }
 
+// legs is the ribbon of a journey.
+func legs(journey []status.Leg) []Stop {
+	var out []Stop
+	for _, leg := range journey {
+		row, _ := plans.Named(leg.Plan)
+		stop := Stop{Name: plans.Title(leg.Plan), Phase: string(row.To), Mark: leg.State, Wall: leg.Plan == string(cluster.Finalize)}
+		if leg.State == "skipped" {
+			stop.Name += " (skipped)"
+		}
+		out = append(out, stop)
+	}
+	return out
+}
+
 // commands: the one possible action, or why there is none.
 func commands(s status.Status) Commands {
 	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
@@ -188,7 +205,7 @@ func commands(s status.Status) Commands {
 	if s.RunStatus != status.NeedsApproval || s.Plan == nil {
 		return c
 	}
-	c.CanAdvance, c.Ask = true, s.Plan.Phase == cluster.Finalize
+	c.CanAdvance, c.Ask = true, s.Plan.Final()
 	c.Advance = fmt.Sprintf("migrator advance %s --digest %s", s.Name, s.Plan.Digest)
 	if c.Ask {
 		c.Advance += " --confirm " + s.Name

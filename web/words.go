@@ -142,6 +142,8 @@ func millisInWords(ms float64) string {
 
 func wayBack(s status.Status) string {
 	switch {
+	case s.Revert.Software != "":
+		return "open to Kafka " + s.Revert.Software
 	case s.Revert.Possible:
 		return "open"
 	case s.Revert.Unknown:

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/harmless"
 	"migrator/internal/status"
 )
@@ -28,7 +27,7 @@ func newAdvanceCommand() *cobra.Command {
 		Short: "approve the plan that status shows, and start it",
 		Long: `advance approves one plan by its digest. At a terminal it prints the plan and asks;
 elsewhere it needs --digest, and without it prints plan and digest and exits 4.
-When it returns 0 the plan runs. finalize cannot be taken back: its approval needs
+When it returns 0 the plan runs. What cannot be taken back, such as finalize, needs
 the migration's name, typed or as --confirm.
 
 --accept names a failing availability gate that a person takes upon himself; it
@@ -49,6 +48,7 @@ or back, and its replicas are not missed.`,
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, for a plan that cannot be taken back")
 	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "a failing availability gate, or a lost broker such as broker-3, to accept")
 	cmd.Flags().StringVar(&f.order.Reason, "reason", "", "why it is accepted; goes into the journal and the evidence")
+	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "do without the optional plan whose turn it is: features, dynamic-quorum or retire")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "follow until a person is needed again or it is finished (exit 0), or blocked (exit 3)")
 	return cmd
 }
@@ -57,10 +57,13 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 	if f.order.Accept != "" && strings.TrimSpace(f.order.Reason) == "" {
 		return usagef("--accept needs --reason: it goes into the journal and the evidence")
 	}
+	if f.order.Skip != "" && (f.order.Digest != "" || f.order.Accept != "") {
+		return usagef("--skip approves nothing: leave --digest and --accept out")
+	}
 	if f.order.Reason != "" && f.order.Accept == "" {
 		return usagef("--reason belongs to --accept")
 	}
-	if f.order.Digest == "" && f.order.Accept == "" {
+	if f.order.Digest == "" && f.order.Accept == "" && f.order.Skip == "" {
 		var err error
 		if f.order, err = chooseDigest(cmd, c, name, f); err != nil {
 			return err
@@ -125,7 +128,7 @@ func sayPlanless(w io.Writer, s status.Status, asJSON bool) error {
 }
 
 func needsName(s status.Status) string {
-	if s.Plan.Phase != cluster.Finalize {
+	if !s.Plan.Final() {
 		return ""
 	}
 	return " --confirm " + s.Name
@@ -134,13 +137,13 @@ func needsName(s status.Status) string {
 // ask takes yes for an ordinary plan and the name for one without a way back.
 func ask(cmd *cobra.Command, s status.Status) (confirm string, err error) {
 	word, question := "yes", "Start this plan? Type yes: "
-	if s.Plan.Phase == cluster.Finalize {
+	if s.Plan.Final() {
 		word, question = s.Name, "This cannot be taken back. Type the migration's name to start it: "
 	}
 	if err := askFor(cmd, word, question); err != nil {
 		return "", err
 	}
-	if s.Plan.Phase == cluster.Finalize {
+	if s.Plan.Final() {
 		return word, nil
 	}
 	return "", nil

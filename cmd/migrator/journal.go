@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -65,9 +66,9 @@ func summary(b record.Body) string {
 		return fmt.Sprintf("to %s: %s", b.Moved.To, b.Moved.Why)
 	case b.Approved != nil:
 		if p := b.Approved.Plan; p.Revert {
-			return fmt.Sprintf("way back to %s, digest %s", p.Phase, p.Digest)
+			return fmt.Sprintf("way back to %s, digest %s", p.Goal(), p.Digest)
 		}
-		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Phase, b.Approved.Plan.Digest)
+		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Goal(), b.Approved.Plan.Digest)
 	case b.Agreed != nil:
 		return fmt.Sprintf("first of two approvals, plan %s, digest %s", b.Agreed.Plan, b.Agreed.Digest)
 	case b.Lapsed != nil:
@@ -84,7 +85,7 @@ func summary(b record.Body) string {
 	case b.StepDone != nil:
 		return fmt.Sprintf("step %s, %d gates pass", b.StepDone.Step, len(b.StepDone.Verdicts))
 	case b.Plan != nil:
-		return strings.TrimSpace(fmt.Sprintf("plan %s %s", b.Plan.Phase, b.Plan.Why))
+		return strings.TrimSpace(fmt.Sprintf("plan %s %s", cmp.Or(b.Plan.Of, string(b.Plan.Phase)), b.Plan.Why))
 	case b.Blocked != nil:
 		return b.Blocked.What
 	case b.Accepted != nil:

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"migrator/internal/cluster"
 	"migrator/internal/offline"
+	"migrator/internal/phases"
+	"migrator/internal/plans"
 	"migrator/internal/status"
 )
 
@@ -14,13 +17,17 @@ func newPlanCommand() *cobra.Command {
 	var path, phase string
 	var asJSON bool
 	var b book
+	var j journeyFlags
 	cmd := &cobra.Command{
-		Use:   "plan [NAME] [--config FILE] [--phase PHASE | --revert load|initial] [--runbook [--out DIR]]",
+		Use:   "plan [NAME] [--config FILE] [--phase PHASE | --revert load|initial|software | --journey] [--runbook [--out DIR]]",
 		Short: "show the next plan: steps, changes of every file, expected time, digest",
 		Long: `plan looks at the cluster, changes nothing, and prints the plan that comes next by
 the facts alone. The digest is that of the service for the same facts and
 configuration; what only the service knows (a soak or drill that passed before)
 can make its plan another one.
+
+--journey prints the whole way to Kafka 4.x of a cluster whose nodes have software: every
+plan with its restarts and its time, by both routes.
 
 --revert prints the way back. Which files the brokers had at first the service's journal
 knows best: without it the copies kept beside each broker's file are taken, or, where
@@ -30,6 +37,7 @@ there is none, the file is rendered. Its digest can be another one.
 dead; --out writes the whole new files beside it. They may hold secrets, which the
 runbook itself does not show.`,
 		Example: `  migrator plan
+  migrator plan payments --journey --restart 90s
   migrator plan payments --config migrations.yaml --phase hybrid --json
   migrator plan payments --config migrations.yaml --revert initial --runbook --out back > back.md`,
 		Args: cobra.MaximumNArgs(1),
@@ -39,10 +47,10 @@ runbook itself does not show.`,
 				return err
 			}
 			want := cluster.Phase(phase)
-			if phase != "" && want.Index() < 0 {
+			if row, _ := plans.Named(phase); phase != "" && want.Index() < 0 && (!row.Journey || row.OnDemand || !m.Journey()) {
 				return usagef("--phase %q: say one of %v", phase, cluster.Phases())
 			}
-			if err := b.check(phase, asJSON); err != nil {
+			if err := cmp.Or(b.check(phase, asJSON), j.check(cmd)); err != nil {
 				return err
 			}
 			p, err := process(cmd)
@@ -52,6 +60,9 @@ runbook itself does not show.`,
 			s, err := offline.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
 			if err != nil {
 				return err
+			}
+			if j.wanted {
+				return j.print(cmd.OutOrStdout(), s, m, asJSON)
 			}
 			built, err := b.build(s, m)
 			if err != nil {
@@ -63,7 +74,7 @@ runbook itself does not show.`,
 			if phase == "" && built.Plan.Phase == cluster.DualWrite {
 				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether soak and drills have passed: --phase finalize shows the plan after them")
 			}
-			shown := status.Planned(built.Plan, m.NeedsApproval(built.Plan.Phase))
+			shown := status.Planned(built.Plan, phases.Asks(m, built.Plan))
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), planDoc{shown})
 			}
@@ -72,7 +83,8 @@ runbook itself does not show.`,
 	}
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().StringVar(&phase, "phase", "", "whose plan, instead of the next one")
+	cmd.Flags().StringVar(&phase, "phase", "", "whose plan, instead of the next one; on a journey also a plan's name")
 	b.flags(cmd)
+	j.flags(cmd)
 	return cmd
 }

@@ -77,7 +77,7 @@ func writeStatus(b *strings.Builder, s status.Status) {
 		if s.Plan.Running {
 			running = "running"
 		}
-		fmt.Fprintf(b, "  plan: %s (%s), %d steps, digest %s\n", s.Plan.Phase, running, len(s.Plan.Steps), s.Plan.Digest)
+		fmt.Fprintf(b, "  plan: %s (%s), %d steps, digest %s\n", s.Plan.Goal(), running, len(s.Plan.Steps), s.Plan.Digest)
 	}
 }
 

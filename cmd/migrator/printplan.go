@@ -18,9 +18,9 @@ type planDoc struct {
 func printPlan(w io.Writer, name string, p *status.Plan) error {
 	var b strings.Builder
 	if p.Revert {
-		fmt.Fprintf(&b, "way back to %s of %s\n", p.Phase, name)
+		fmt.Fprintf(&b, "way back to %s of %s\n", p.Goal(), name)
 	} else {
-		fmt.Fprintf(&b, "plan %s of %s\n", p.Phase, name)
+		fmt.Fprintf(&b, "plan %s of %s\n", p.Goal(), name)
 	}
 	given := map[string]bool{}
 	for i, s := range p.Steps {
@@ -52,6 +52,9 @@ func printPlan(w io.Writer, name string, p *status.Plan) error {
 			}
 		}
 		for _, d := range s.Diffs {
+			if d.Unified == "" && len(d.Notes) == 0 {
+				continue
+			}
 			fmt.Fprintf(&b, "\n   node %d%s\n%s", d.Node, onHost(d.Host), indent(newReasons(d.Unified, given)))
 			for _, text := range d.Notes {
 				fmt.Fprintf(&b, "   look at node %d: %s\n", d.Node, text)

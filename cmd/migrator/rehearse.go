@@ -24,6 +24,9 @@ func newRehearseCommand() *cobra.Command {
 17 or later is needed), takes them through every phase with a workload running,
 and checks from outside that every promise held. Nothing else is touched.
 
+With --from and --to it is a journey: from that older Kafka through 3.9 to 4.x, with
+ZooKeeper stopped at the end, and back once from the middle of hybrid.
+
 With --from-backup the cluster is a double of the one that was backed up: its topics,
 configurations, quotas, users and ACLs on a few local brokers, without records. It
 shows whether this metadata copies, how long that takes, and what preflight says.
@@ -38,6 +41,7 @@ data folder may hold secrets: keep that from being published.
 Exit 0: all promises held. 1: one did not, or the rehearsal was interrupted.
 2: an option or the configuration makes no sense. 3: a gate or a failed step held it.`,
 		Example: `  migrator rehearse
+  migrator rehearse --from 3.7.2 --to 4.1 --route express
   migrator rehearse --config staging.yaml --name staging --out rehearsal --junit rehearsal.xml
   migrator rehearse --config staging.yaml --name staging --then-revert
   migrator rehearse --from-backup payments.znodes`,
@@ -51,6 +55,7 @@ Exit 0: all promises held. 1: one did not, or the rehearsal was interrupted.
 			if e.config != "" {
 				return e.rehearse(ctx, cmd, o.Out, o.Verbose)
 			}
+			o.To = e.to
 			o.Stdout, o.Stderr = cmd.OutOrStdout(), cmd.ErrOrStderr()
 			return rehearse.Run(ctx, o)
 		},
@@ -62,7 +67,9 @@ Exit 0: all promises held. 1: one did not, or the rehearsal was interrupted.
 	f.DurationVar(&o.Soak, "soak", o.Soak, "required healthy time in dual-write")
 	f.StringVar(&o.Roll, "roll", o.Roll, "what is restarted at once: node or rack")
 	f.StringVar(&o.Kafka, "kafka", o.Kafka, "Kafka version, 3.9.x")
-	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "go back to plain ZooKeeper once from load, hybrid or dual-write, then migrate again")
+	f.StringVar(&o.From, "from", "", "begin a journey at this Kafka version, 3.6 to 3.9")
+	f.StringVar(&o.Route, "route", "", "of a journey: documented (default) or express")
+	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "go back to plain ZooKeeper once from load, hybrid or dual-write, then migrate again; on a journey also software, upgrade or none")
 	pathVar(f, &o.FromBackup, "from-backup", "", "fill ZooKeeper with the znodes of a migrator backup, folded onto --brokers, without records")
 	pathVar(f, &o.Identity, "identity", "", "file with the age identity of an encrypted --from-backup")
 	f.BoolVar(&o.Verbose, "verbose", false, "every change in the timeline, and the service's log on stderr")
@@ -79,8 +86,8 @@ type existing struct {
 
 // Flags that make sense for one kind of rehearsal only.
 var (
-	throwawayFlags = []string{"keep", "brokers", "soak", "roll", "kafka", "revert-from", "from-backup", "identity"}
-	existingFlags  = []string{"name", "data", "junit", "to", "then-revert", "patience", "json"}
+	throwawayFlags = []string{"keep", "brokers", "soak", "roll", "kafka", "from", "route", "revert-from", "from-backup", "identity"}
+	existingFlags  = []string{"name", "data", "junit", "then-revert", "patience", "json"}
 )
 
 func (e *existing) flags(cmd *cobra.Command) {
@@ -89,7 +96,7 @@ func (e *existing) flags(cmd *cobra.Command) {
 	f.StringVar(&e.name, "name", "", "the migration in it, where there are several")
 	pathVar(f, &e.data, "data", "", "folder for the journal and file contents (default <out>/data)")
 	pathVar(f, &e.junit, "junit", "", "JUnit XML with a case for each gate and step (default <out>/junit.xml)")
-	f.StringVar(&e.to, "to", "", "end in initial, load or dual-write, complete (default finalize)")
+	f.StringVar(&e.to, "to", "", "the Kafka version at the end of a journey (default 4.1); with --config: end in initial, load or dual-write, complete (default finalize)")
 	f.BoolVar(&e.revert, "then-revert", false, "end in dual-write, after soak and drill, and go back to plain ZooKeeper")
 	f.DurationVar(&e.patience, "patience", 0, "how long gates may hold it while no plan runs (default: its step_timeout)")
 	jsonFlag(cmd, &e.json)
@@ -99,6 +106,9 @@ func (e *existing) fits(cmd *cobra.Command) error {
 	wrong, why := throwawayFlags, "is about a throwaway cluster: with --config the cluster and its entry say that"
 	if e.config == "" {
 		wrong, why = existingFlags, "belongs to --config"
+		if cluster.Phase(e.to).Index() >= 0 {
+			return usagef("--to %s", why)
+		}
 	}
 	for _, name := range wrong {
 		if cmd.Flags().Changed(name) {

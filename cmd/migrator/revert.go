@@ -7,17 +7,19 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/client"
+	"migrator/internal/plans"
 )
 
 func newRevertCommand() *cobra.Command {
 	var f advanceFlags
 	cmd := &cobra.Command{
-		Use:   "revert [NAME] --to load|initial",
+		Use:   "revert [NAME] --to load|initial|software",
 		Short: "go back to ZooKeeper mode, from wherever the cluster stands",
 		Long: `revert shows the way back that the facts leave open, and starts it when its digest
 and the migration's name are given. --to load takes KRaft brokers back into migration
 mode while dual write goes on; --to initial ends with no controllers left and every
-broker's original file in place, byte for byte. It lifts a pause or a block.
+broker's original file in place, byte for byte. --to software puts the former Kafka back
+on a journey, until a version or feature was raised. It lifts a pause or a block.
 
 At a terminal it prints the plan and asks; elsewhere, without --digest, it prints plan
 and digest and exits 4.`,
@@ -28,7 +30,7 @@ and digest and exits 4.`,
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
-	cmd.Flags().StringVar(&f.order.To, "to", "", "load or initial")
+	cmd.Flags().StringVar(&f.order.To, "to", "", "load, initial or software")
 	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that was read")
 	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "follow until a person is needed again (exit 0), or blocked (exit 3)")
@@ -36,8 +38,8 @@ and digest and exits 4.`,
 }
 
 func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
-	if f.order.To != "load" && f.order.To != "initial" {
-		return usagef("--to is load or initial, not %q", f.order.To)
+	if f.order.To != "load" && f.order.To != "initial" && f.order.To != "software" {
+		return usagef("--to is load or initial, or software on a journey, not %q", f.order.To)
 	}
 	f.order.Actor = whoAmI()
 	err := c.Revert(cmd.Context(), name, f.order)
@@ -75,7 +77,11 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: go back with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
-	if err := askFor(cmd, name, "This restarts brokers and deletes znodes. Type the migration's name to start it: "); err != nil {
+	what := "This restarts brokers and deletes znodes."
+	if row, _ := plans.Named(r.Plan.Name); row.Journey {
+		what = "This restarts nodes."
+	}
+	if err := askFor(cmd, name, what+" Type the migration's name to start it: "); err != nil {
 		return f.order, err
 	}
 	f.order.Digest, f.order.Confirm = r.Plan.Digest, name

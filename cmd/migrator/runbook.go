@@ -28,14 +28,14 @@ type book struct {
 
 func (b *book) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&b.runbook, "runbook", false, "print a procedure to follow by hand")
-	cmd.Flags().StringVar(&b.revert, "revert", "", "the way back instead: load or initial")
+	cmd.Flags().StringVar(&b.revert, "revert", "", "the way back instead: load, initial or software")
 	pathVar(cmd.Flags(), &b.out, "out", "", "with --runbook: an empty or new folder for the whole new files")
 }
 
 func (b *book) check(phase string, asJSON bool) error {
 	switch {
-	case b.revert != "" && b.revert != "load" && b.revert != "initial":
-		return usagef("--revert is load or initial, not %q", b.revert)
+	case b.revert != "" && b.revert != "load" && b.revert != "initial" && b.revert != "software":
+		return usagef("--revert is load or initial, or software on a journey, not %q", b.revert)
 	case b.revert != "" && phase != "":
 		return usagef("--phase is of plans forward: say --phase or --revert")
 	case b.runbook && asJSON:

@@ -55,6 +55,8 @@ func where(s status.Status) string {
 		out += ", about " + status.Lasting(*s.Story.SecondsLeft) + " left"
 	}
 	switch {
+	case s.Revert.Software != "":
+		out += "; way back open to Kafka " + s.Revert.Software + " (revert --to software)"
 	case s.Revert.Possible && s.Phase != nil:
 		out += "; way back open"
 	case s.RunStatus == status.Finished || s.Revert.Unknown:

@@ -120,6 +120,10 @@ func (t *teller) word(e record.Event) {
 		t.say(e, Said, b.Accepted.Reason, "%s", accepted(*b.Accepted))
 	case record.KindReturned:
 		t.say(e, Said, "", "broker %d, given up as lost, runs again", b.Returned.Node)
+	case record.KindOnward:
+		t.say(e, Done, "", "the cluster has left ZooKeeper; the journey goes on")
+	case record.KindSkipped:
+		t.say(e, Said, "", "skipped %q", plans.Title(b.Plan.Of))
 	case record.KindFinished:
 		t.say(e, Done, "", "the migration is done")
 	case record.KindAgreed:

@@ -80,6 +80,7 @@ type Command struct {
 	Digest    string           `json:"digest"`
 	Confirm   string           `json:"confirm"`
 	Accept    string           `json:"accept"`
+	Skip      string           `json:"skip,omitempty"`
 	Reason    string           `json:"reason"`
 	Kind      string           `json:"kind"`
 	Actor     string           `json:"actor"`

@@ -144,3 +144,11 @@ func cleanFile(ctx context.Context, n config.Node, node remote.Node) (bool, erro
 	clean, _, err := noderead.CleanShutdown(limited, node, dirs)
 	return clean, err
 }
+
+// endsUnheard says that the node may be a controller of 4.x. Its logging shuts down beside
+// it, so the last line is mostly lost, and unlike a broker it leaves no mark on its disk.
+func endsUnheard(n config.Node, t Task) bool {
+	_, gets := n.SoftwareOf(cluster.Series4)
+	api, answered := t.Snapshot.API[n.ID].Get()
+	return n.Role == cluster.Controller && (api.Series == cluster.Series4 || gets && !answered && t.Snapshot.Ended())
+}

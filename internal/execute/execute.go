@@ -42,6 +42,7 @@ type Task struct {
 	Restore   bool // a start that brings a node back after another action failed
 	// Snapshot is the newest one: who leads, who holds /controller, how many partitions.
 	Snapshot     facts.Snapshot
+	Lost         []int32  // brokers that nothing waits for
 	NotPreferred []string // "topic-partition" the roll leaves alone
 	// Cursors are where the logs of the step's nodes ended as it began, as observe
 	// marked them; only for an action that was in doubt.
@@ -79,7 +80,9 @@ type Executor struct {
 	accounts    sync.Map // as whom controllers run, by node id
 	Client      Client   // may be nil: no canary runs
 	ZNodes      func() (*ZNodes, error)
-	Progress    func(text string) // may be nil: what a long action is doing
+	// Backup saves all znodes and answers the file.
+	Backup   func(ctx context.Context, label string) (string, error)
+	Progress func(text string) // may be nil: what a long action is doing
 	// Ask tells what a person is to do within an action of ours, nil when that is
 	// over; may be nil.
 	Ask func(*plan.Action)
@@ -134,6 +137,17 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.format(ctx, t)
 	case plan.Start:
 		return e.start(ctx, t)
+	case plan.FindSoftware:
+		return e.findSoftware(ctx, t)
+	case plan.Install:
+		return e.install(ctx, t)
+	case plan.RaiseFeature:
+		return e.raiseFeature(ctx, t.Action)
+	case plan.LastBackup:
+		file, err := e.Backup(ctx, "last")
+		return Result{Detail: file}, err
+	case plan.StopZooKeeper:
+		return e.stopZooKeeper(ctx, t.Action)
 	case plan.CreateTopic:
 		return e.createTopic(ctx, t)
 	case plan.DeleteTopic:
@@ -183,6 +197,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 		return ProbedNotDone, "the service ended while the drill ran: the node is brought back, the drill is measured anew", nil
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
 		plan.SaveImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
+		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil
 	default:

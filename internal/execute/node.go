@@ -67,6 +67,10 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 		res.Detail = "stopped"
 		return res, nil
 	}
+	if endsUnheard(n, t) {
+		res.Detail = "stopped; it was told to stop and is gone"
+		return res, nil
+	}
 	clean, how := e.howItEnded(ctx, n, node, logs)
 	res.Unclean, res.Detail = !clean, "stopped; "+how
 	return res, nil
@@ -190,6 +194,9 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	if err := e.entrust(ctx, t, n, node); err != nil {
+		return Result{}, err
+	}
+	if err := e.startsWithOurs(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {

@@ -22,6 +22,12 @@ type Command struct {
 func CommandsOf(n config.Node) []Command {
 	c := n.Commands
 	all := []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
+	for _, s := range n.Software {
+		all = append(all, Command{"install of software " + s.Version, s.Install}, Command{"back of software " + s.Version, s.Back})
+	}
+	if s, _ := n.SoftwareOf(cluster.Bridge); len(s.Install) > 0 {
+		all = all[1:] // the program that formats may come with it
+	}
 	return slices.DeleteFunc(all, func(c Command) bool { return len(c.Argv) == 0 })
 }
 
@@ -72,7 +78,10 @@ func checkCommandsThatFail(l *look) {
 			if u.Why == Doubtful {
 				continue // another finding's
 			}
-			key := "commands." + u.Key
+			key := u.Key
+			if !strings.Contains(key, " of software ") {
+				key = "commands." + key
+			}
 			u.Key = ""
 			keys[u] = append(keys[u], key)
 		}

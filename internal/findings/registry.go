@@ -69,6 +69,8 @@ func table() []row {
 		endedCertificates, endingCertificates, failedHandshakes, otherNames, untrustedCertificates, untoldCertificates,
 		// as Kafka itself reads files
 		refusedFiles, refusedRenderings, unreadFiles,
+		// on a journey
+		missingSoftware, unprovenSoftware, sharedSoftware, oldFormats, differentOn4, ensembleTooOld, dataInSoftware,
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.Code, b.Code) })
 	return rows

@@ -182,5 +182,12 @@ func remedies() map[string]string {
 		"MIG422": "Correct what Kafka names, in the file that the node has or in its settings in migrations.yaml.",
 		"MIG423": "Nothing has to be done. To be sure, run kafka-storage.sh info --config FILE on the node: only an exception is a refusal.",
 		"MIG431": "Give migrator the brokers' ZooKeeper login, or have setAcl give its own the rights to write and delete what preflight names.",
+		"MIG441": "Put the version on the machine, or correct software in migrations.yaml. The former one must stay there for the way back.",
+		"MIG442": "Give the entry of software a command that tells, such as present: [test, -d, /opt/kafka_2.13-4.1.1].",
+		"MIG443": "Give each node a link or a tag of its own, such as /opt/kafka-{id}, and start it from there.",
+		"MIG444": "Make sure that no client is older than 2.1, then delete the setting: from the file, or with kafka-configs.sh --delete-config.",
+		"MIG445": "Change or delete it before the plan upgrade: with kafka-configs.sh, in the file before the migration, or by the node's settings in migrations.yaml.",
+		"MIG446": "Upgrade the ZooKeeper servers one by one, to 3.8.3 or newer.",
+		"MIG447": "Name the path without the link, or make it lead to the same place from every version's folder and accept this.",
 	}
 }

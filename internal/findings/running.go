@@ -42,6 +42,9 @@ type ibp struct {
 // protocolVersions are the versions that the brokers run with, by their own
 // answer, or by their files where they do not answer.
 func (l *look) protocolVersions() []ibp {
+	if l.raisesProtocol() {
+		return nil // judged once that plan is done
+	}
 	var out []ibp
 	for _, f := range l.brokerFiles() {
 		one := ibp{where: f.at(protocolVersion)}
@@ -131,7 +134,7 @@ func checkFoldersAtOldVersion(l *look) {
 		dirs := slices.Compact(slices.Sorted(slices.Values(items(cmp.Or(f.value("log.dirs"), f.value("log.dir"))))))
 		v, known := versions[f.at(protocolVersion)]
 		if len(dirs) > 1 && known && v.level < least {
-			l.found(f.at("log.dirs"), fmt.Sprintf("%d folders at %s", len(dirs), v.name), "Raise "+protocolVersion+" to "+first+" or newer on every broker before the migration.")
+			l.found(f.at("log.dirs"), fmt.Sprintf("%d folders at %s", len(dirs), v.name), "Raise "+protocolVersion+" to "+first+" or newer on every broker before the migration. With software, route: documented does that.")
 		}
 	}
 }
@@ -172,6 +175,10 @@ func checkOtherRelease(l *look) {
 		own := settings[protocolVersion]
 		byDefault, _, _ := strings.Cut(own.Value, "-")
 		switch {
+		case l.s.Migration.Installs(cluster.Bridge) != "" && want != cluster.Bridge && release == cluster.Bridge:
+			if file, ok := l.s.Snapshot.Files[n.ID].Get(); ok && configgen.Pinned(file.Content) == "" {
+				l.found(n.Name(), "it runs Kafka 3.9 already, at that protocol version, and its file names none", "Write "+protocolVersion+"=3.9 into its file: the one of kafka.version would be taken otherwise.")
+			}
 		case release != "" && release != want:
 			l.found(n.Name(), fmt.Sprintf("it serves the requests of Kafka %s, kafka.version is %s", release, l.s.Migration.Kafka.Version), fix)
 		case release == "" && own.Source == "default" && byDefault != want:
@@ -198,7 +205,7 @@ var faultyRelease = row{Row{Code: "MIG276", Severity: Block, Kind: gates.Safety,
 
 // checkFaultyRelease: the migration of older releases has faults that lose changes.
 func checkFaultyRelease(l *look) {
-	version := l.s.Migration.Kafka.Version
+	version := l.s.Migration.Bridge()
 	release, _, ok := releaseOf(version)
 	switch {
 	case !ok || !strings.HasPrefix(release, "3."):
@@ -211,7 +218,7 @@ func checkFaultyRelease(l *look) {
 const faultsBefore39 = "dual write stops after a controller's failover (KAFKA-16667), the driver stays inactive after a start-up race (KAFKA-17506), a migration without metadata transactions (KAFKA-17457), a missing inter-broker listener is noticed too late (KAFKA-16468)"
 
 // upgradeSteps are Kafka's own for a rolling upgrade (manual of 3.9, upgrading to 3.9 from 0.8 through 3.8).
-const upgradeSteps = "Upgrade to the newest 3.9 first, and stay in ZooKeeper mode: write the present inter.broker.protocol.version into every broker's file; broker by broker stop, replace the software, start, wait for full ISRs; " +
+const upgradeSteps = "Give the nodes `software` in migrations.yaml, and migrator upgrades them. Or upgrade to the newest 3.9 by hand, and stay in ZooKeeper mode: write the present inter.broker.protocol.version into every broker's file; broker by broker stop, replace the software, start, wait for full ISRs; " +
 	"when all have run well for some days write inter.broker.protocol.version=3.9 and restart each once more. Then write the new kafka.version here."
 
 // newestPatch is the 3.9 release with all fixes of the migration.
@@ -222,9 +229,9 @@ var olderPatch = row{Row{Code: "MIG277", Severity: Warn, Start: true, Title: "Th
 	Reference: "KAFKA-19480, KIP-1252"}, checkOlderPatch}
 
 func checkOlderPatch(l *look) {
-	release, patch, ok := releaseOf(l.s.Migration.Kafka.Version)
+	release, patch, ok := releaseOf(l.s.Migration.Bridge())
 	if ok && release == "3.9" && patch < newestPatch {
-		l.found("kafka.version in migrations.yaml", l.s.Migration.Kafka.Version+": controllers hang at a /migration without content (KAFKA-19480), no alter.config.policy.kraft.compatibility.enable (KIP-1252)",
+		l.found("kafka.version in migrations.yaml", l.s.Migration.Bridge()+": controllers hang at a /migration without content (KAFKA-19480), no alter.config.policy.kraft.compatibility.enable (KIP-1252)",
 			"Upgrade to 3.9.2 first, or know these two.")
 	}
 }

@@ -56,8 +56,11 @@ func (l *look) state() (cluster.MigrationState, bool) {
 	return lg.Image.State, true
 }
 
-// registered is /brokers/ids by id.
+// registered is /brokers/ids by id. After the migration nobody registers there.
 func (l *look) registered() (map[int32]facts.Registration, bool) {
+	if l.v.Onward {
+		return nil, false
+	}
 	list, ok := use(l, "/brokers/ids", l.v.Snapshot.Registered)
 	if !ok {
 		return nil, false

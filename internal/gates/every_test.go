@@ -29,7 +29,9 @@ func healthy() map[string][]View {
 		Rehearsed: at(loaded), SoakWhole: at(dualWriting), DrillPassed: at(dualWriting), WayBack: at(dualWriting),
 		Drained: at(loaded), ControllersDown: at(controllersGone), StoresAgree: at(controllersGone), Follows: at(handedBack),
 		ControllerFree: at(handedBack), SomeoneActs: at(loaded), MigrationOurs: at(loaded), OldKinds: at(loaded),
-		PostMigration: at(finalized), MigrationStill: still, FlagOff: at(finalized), LostUnregistered: at(finalized),
+		VersionReached: at(onward), OnBridge: at(onward), TakenBy4: at(onward), FeaturesRaised: at(onward), ZooKeeperOff: at(retired),
+		ZooKeeperUnused: {onward(moment.Add(-5 * time.Second)), onward(moment)},
+		PostMigration:   at(finalized), MigrationStill: still, FlagOff: at(finalized), LostUnregistered: at(finalized),
 	}
 }
 

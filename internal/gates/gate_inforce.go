@@ -81,6 +81,9 @@ func judgeSettingsInForce(l *look) {
 		default:
 			// What the step's file changes and nobody had set dynamically is right as it is.
 			all := slices.DeleteFunc(before.changed(n.ID, list), func(c changed) bool { return c.rewritten && !c.dynamic })
+			if l.v.Step.Installs[n.ID] != "" {
+				all = l.besideSoftware(n, all)
+			}
 			if len(all) > 0 {
 				found[n.ID] = all
 			}

@@ -38,6 +38,10 @@ var oneDriverGate = served(safety(OneDriver, "MIG102", "This service alone drive
 
 func judgeOneDriver(l *look) {
 	l.todo = "Two services that drive one cluster restart nodes at the same time. Stop the other one; its lock goes with its ZooKeeper session."
+	if l.v.Onward && l.zooKeeperEnded() {
+		l.pass("ZooKeeper serves no more, and the lock went with it")
+		return
+	}
 	d, ok := use(l, "the driver znode", l.v.Snapshot.Driver)
 	switch {
 	case !ok:
@@ -67,7 +71,8 @@ func judgeInventory(l *look) {
 		}
 		// Later a broker may be down for its restart, or in KRaft mode; a way back
 		// begins with the brokers that are down.
-		if !l.v.Revert && l.v.Phase == cluster.Initial && l.v.Plan.Index() <= cluster.Initial.Index() && len(missing) > 0 {
+		rolls := l.v.Step != nil && l.v.Step.Kind == plan.Roll
+		if !l.v.Revert && !rolls && l.v.Phase == cluster.Initial && l.v.Plan.Index() <= cluster.Initial.Index() && len(missing) > 0 {
 			l.bad("", "in migrations.yaml but not in /brokers/ids: %s", idList(missing))
 		}
 	}

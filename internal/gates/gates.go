@@ -76,6 +76,8 @@ type Settings struct {
 	RehearsedWithin time.Duration
 	// MetadataVersion is the brokers' effective inter.broker.protocol.version as a feature level.
 	MetadataVersion *int16
+	// Quiet is how long nobody else may have had a session before ZooKeeper is retired.
+	Quiet time.Duration
 }
 
 // Baseline is what a step must remember to judge itself after a restart of
@@ -87,6 +89,8 @@ type Baseline struct {
 	Led           []Led            // up to 200 partitions that the batch led
 	HighWatermark *int64           // of the metadata log, when one is in use
 	Cursors       map[int32]string // opaque log cursors of the batch's nodes
+	// Down are nodes of the batch that did not run as the step began.
+	Down []int32 `json:",omitempty"`
 	// InForce is nil where nothing was told, and in steps of earlier releases.
 	InForce *InForce `json:",omitempty"`
 }
@@ -115,6 +119,8 @@ type Step struct {
 	// NotPreferred are partitions ("topic-partition") that had another leader than
 	// the preferred one before the plan.
 	NotPreferred []string
+	Installs     map[int32]string // the version of Kafka that it puts in place
+	Raises       map[string]int16 // levels of features
 }
 
 // Soak is the running or ended soak of this attempt.
@@ -135,6 +141,7 @@ type View struct {
 	Snapshot facts.Snapshot
 	Settings Settings
 	Phase    cluster.Phase // recorded
+	Onward   bool          // the migration has ended: ZooKeeper counts no more, and may be off
 	// Plan is the phase of the running plan, empty when none runs.
 	Plan   cluster.Phase
 	Revert bool // it is a way back

@@ -19,8 +19,9 @@ type Memory struct {
 	parity  parityMemory
 	markers []marker
 	// short is since when each partition has been seen with an ISR that is not full.
-	short map[string]time.Time
-	guard guardMemory
+	short    map[string]time.Time
+	guard    guardMemory
+	sessions sessionMemory
 	// faults of controllers, by node.
 	faults map[int32]faultMemory
 }
@@ -62,6 +63,7 @@ func (m Memory) observe(v *View, shared *round) Memory {
 	m.markers = observeMarkers(m.markers, v)
 	m.short = observeShort(m.short, v, shared)
 	m.guard = m.guard.observe(v)
+	m.sessions = m.sessions.observe(v)
 	m.faults = observeFaults(m.faults, v)
 	return m
 }

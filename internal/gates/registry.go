@@ -98,4 +98,6 @@ var table = []gate{
 	controllerFreeGate, someoneActsGate, migrationOursGate, oldKindsGate,
 
 	rehearsedGate, soakWholeGate, drillPassedGate, wayBackGate, postMigrationGate, migrationStillGate, lostUnregisteredGate, flagOffGate,
+
+	versionReachedGate, onBridgeGate, takenBy4Gate, featuresRaisedGate, zooKeeperUnusedGate, zooKeeperOffGate,
 }

@@ -9,12 +9,13 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/orchestrate"
+	"migrator/internal/plan"
 	"migrator/internal/status"
 )
 
 type backAsked struct {
 	named
-	To string `query:"to" enum:"initial,load" description:"how far; initial where it is left out"`
+	To string `query:"to" enum:"initial,load,software" description:"how far; initial where it is left out"`
 }
 
 // wayBack is what going back would take now. Nothing was begun.
@@ -39,8 +40,8 @@ func (s *Server) backPlan(c echo.Context) error {
 // wayBack asks as the command does that names no digest yet: the refusal carries the plan.
 func (s *Server) wayBack(c echo.Context, m Machine) (wayBack, error) {
 	out := wayBack{To: cluster.Phase(cmp.Or(c.FormValue("to"), string(cluster.Initial)))}
-	if out.To != cluster.Initial && out.To != cluster.Load {
-		return out, usage("to=%q is neither initial nor load", out.To)
+	if out.To != cluster.Initial && out.To != cluster.Load && out.To != plan.FormerSoftware {
+		return out, usage("to=%q is neither initial nor load nor software", out.To)
 	}
 	ctx, cancel := s.bounded(c.Request().Context(), pageLimit)
 	defer cancel()

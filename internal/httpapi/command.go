@@ -42,9 +42,10 @@ type order struct {
 	Confirm   string           `json:"confirm" description:"the migration's name, for a plan that cannot be taken back"`
 	Accept    string           `json:"accept" description:"advance: a gate of availability, or a lost broker such as broker-3"`
 	Reason    string           `json:"reason" description:"why it is accepted"`
+	Skip      string           `json:"skip" description:"advance: an optional plan of a journey that is done without"`
 	Kind      string           `json:"kind" description:"drill: clean or crash"`
 	Actor     string           `json:"actor" description:"who it is, where the service knows no people"`
-	To        string           `json:"to" description:"revert: load or initial"`
+	To        string           `json:"to" description:"revert: load, initial or software"`
 	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: what the pack of a green one says; migrator rehearsal add fills it in"`
 	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
 	// for: one that came since was read by nobody. Empty: whatever blocks.
@@ -72,7 +73,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if err := unread(before, o); err != nil {
 			return err
 		}
-		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal})
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal})
 		if err != nil {
 			return err
 		}
@@ -192,7 +193,7 @@ func readOrder(c echo.Context) (order, error) {
 	var o order
 	if isForm(c) {
 		f := c.FormValue
-		return order{Digest: f("digest"), Confirm: f("confirm"), Accept: f("accept"), Reason: f("reason"), Kind: f("kind"), Actor: f("actor"), To: f("to"), Stopped: f("stopped"), page: f("page")}, nil
+		return order{Digest: f("digest"), Confirm: f("confirm"), Accept: f("accept"), Skip: f("skip"), Reason: f("reason"), Kind: f("kind"), Actor: f("actor"), To: f("to"), Stopped: f("stopped"), page: f("page")}, nil
 	}
 	d := json.NewDecoder(c.Request().Body)
 	d.DisallowUnknownFields()

@@ -6,7 +6,6 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/status"
 )
@@ -65,7 +64,7 @@ func (w caller) barred(shown *status.Status) (all, approval string) {
 		return w.readsOnly(), ""
 	case w.name != "" && shown != nil && shown.Approvals.By(w.name) && !shown.Approvals.Revert:
 		return "", shown.Approvals.Text() + "."
-	case w.role == config.Operator && shown != nil && shown.Plan != nil && !shown.Plan.Running && shown.Plan.Phase == cluster.Finalize:
+	case w.role == config.Operator && shown != nil && shown.Plan != nil && !shown.Plan.Running && shown.Plan.Final():
 		return "", fmt.Sprintf("%s is an operator: an approver approves finalize.", w.name)
 	}
 	return "", ""

@@ -25,6 +25,9 @@ type YAMLOptions struct {
 	Rehearsal          bool     // it may be driven by `migrator rehearse`
 	CanaryTopic        string
 	CanaryInterval     string
+	// Software are the versions of a journey, in order; with them ZooKeeper is retired.
+	Software []Jars
+	Route    string
 	// Lines for the sections of the same name, such as "tls: {ca: /ca.pem}".
 	ZooKeeper, Kafka, Quorum []string
 }
@@ -38,6 +41,7 @@ func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 	fmt.Fprintf(&b, "  - name: %s\n", strconv.Quote(or(o.Name, "lab")))
 	fmt.Fprintf(&b, "    zookeeper:\n      connect: %s\n", strconv.Quote(c.ZooKeeperConnect()))
 	writeLines(&b, o.ZooKeeper)
+	c.writeRetire(&b, o)
 	fmt.Fprintf(&b, "    kafka:\n      version: %s\n      bootstrap: %s\n", c.options.Version, flow(c.Bootstrap()))
 	writeLines(&b, o.Kafka)
 	c.writeQuorum(&b, o)
@@ -48,11 +52,16 @@ func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 		writeSettings(&b, c.options.BrokerSettings)
 	}
 	c.writeCommands(&b, nil)
+	c.writeSoftware(&b, o.Software)
 	b.WriteString("    controller_defaults:\n")
 	c.writeDefaults(&b, "controller.properties")
 	c.writeControllerSettings(&b)
 	c.writeCommands(&b, formatArguments(o))
+	c.writeSoftware(&b, o.Software)
 	c.writeNodes(&b)
+	if o.Route != "" {
+		fmt.Fprintf(&b, "    route: %s\n", o.Route)
+	}
 	writeGates(&b, o)
 	writeSoakAndDrill(&b, o)
 	if o.RollBatch != "" {
@@ -137,6 +146,28 @@ func (c *Cluster) writeCommands(b *strings.Builder, format []string) {
 	}
 	// Asked all the time, so not through the supervisor.
 	fmt.Fprintf(b, "        %s: %s\n", verbRunning, flow([]string{"test", "-e", processPath(c.dir, "{id}")}))
+}
+
+// writeSoftware installs by a link, as people do who run Kafka from its archive.
+func (c *Cluster) writeSoftware(b *strings.Builder, software []Jars) {
+	if len(software) == 0 {
+		return
+	}
+	link := func(home string) string {
+		return flow([]string{"ln", "-sfn", home, filepath.Join(nodeDir(c.dir, "{id}"), "kafka")})
+	}
+	b.WriteString("      software:\n")
+	former := jarsHome(filepath.Dir(software[0].Home), c.options.Version)
+	for _, jars := range software {
+		fmt.Fprintf(b, "        - {version: %s, install: %s, back: %s}\n", jars.Version, link(jars.Home), link(former))
+		former = jars.Home
+	}
+}
+
+func (c *Cluster) writeRetire(b *strings.Builder, o YAMLOptions) {
+	if len(o.Software) > 0 {
+		fmt.Fprintf(b, "      retire: {quiet: 10s, access: {kind: local}, stop: %s}\n", flow([]string{c.options.Binary, "lab", "ctl", "--dir", c.dir, verbStop, "zk{id}"}))
+	}
 }
 
 func (c *Cluster) writeNodes(b *strings.Builder) {

@@ -22,6 +22,7 @@ func Phases() string {
 			{"complete when", linked(at.Done)}, {"rest here", at.Rest}, {"way back", at.WayBack},
 		})
 	}
+	journeyPlans(p)
 	p.heading("Plans on demand")
 	var rows [][]string
 	for _, one := range plans.All() {
@@ -30,11 +31,36 @@ func Phases() string {
 			if one.Reverts() {
 				command = "`migrator revert NAME --to " + string(one.To) + "`"
 			}
+			if one.Journey {
+				command = "`migrator revert NAME --to software`"
+			}
 			rows = append(rows, []string{code(one.Name), one.Work, command})
 		}
 	}
 	p.table([]string{"plan", "what it does", "command"}, rows)
 	return p.String()
+}
+
+func journeyPlans(p *page) {
+	p.heading("Plans of a journey")
+	p.paragraph("They exist where nodes have `software`, and are left out where there is nothing to do. The first two come before `initial`, on the route `documented` only; the others after `finalize`.")
+	var rows [][]string
+	for _, one := range plans.All() {
+		if !one.Journey || one.OnDemand {
+			continue
+		}
+		back := "none: the name is typed"
+		if one.Back != "" {
+			back = code(one.Back)
+		}
+		if one.Optional {
+			back += "; `migrator advance --skip " + one.Name + "` does without it"
+		}
+		rows = append(rows, []string{code(one.Name), one.Work, linked(one.Enter), back})
+	}
+	p.table([]string{"plan", "what it does", "is offered when", "way back"}, rows)
+	p.heading("Left to change elsewhere")
+	p.paragraph("- " + strings.Join(plans.Elsewhere(), "\n- "))
 }
 
 // linked names gates, each with its place in the manual.

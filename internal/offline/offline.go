@@ -16,8 +16,8 @@ import (
 	"migrator/internal/observe"
 	"migrator/internal/pause"
 	"migrator/internal/phases"
+	"migrator/internal/plan"
 	"migrator/internal/plans"
-	"migrator/internal/record"
 	"migrator/internal/revert"
 	"migrator/internal/steps"
 )
@@ -28,6 +28,7 @@ type Seen struct {
 	ClusterID string
 	Located   phases.Located
 	Offered   cluster.Phase // whose plan comes next, by the facts alone
+	Next      plans.Plan    // that plan, or the one of a journey in its place
 	Judgement gates.Judgement
 	Holding   []gates.Judged // what keeps a phase that was begun from its end
 }
@@ -60,6 +61,9 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 		if err := ctx.Err(); err != nil {
 			return Seen{}, err
 		}
+		if m.Journey() && out.Snapshot.Ended() {
+			out.Snapshot.LeaveZooKeeper()
+		}
 		out.ClusterID, _ = out.Snapshot.ClusterID.Get()
 		assumeWritable(&out.Snapshot)
 		out.Located = phases.Locate(out.Snapshot, m.Inventory())
@@ -85,10 +89,10 @@ func (s *Seen) judge(m config.Migration, memory gates.Memory, want cluster.Phase
 	if !s.Located.OK {
 		here = cluster.Initial
 	}
-	state := record.New()
-	state.Phase, state.ClusterID = here, s.ClusterID
+	state := s.state(m)
+	state.Phase = here
 	// Nothing is known of earlier approvals: a soak or drill that passed before counts for the service only.
-	view := gates.View{Snapshot: s.Snapshot, Settings: phases.GateSettings(m, s.ClusterID, s.Snapshot, nil), Phase: here, DrillsWanted: m.Drill.Kinds, Now: time.Now(), Memory: memory,
+	view := gates.View{Snapshot: s.Snapshot, Settings: phases.GateSettings(m, s.ClusterID, s.Snapshot, nil), Phase: here, Onward: state.Onward, DrillsWanted: m.Drill.Kinds, Now: time.Now(), Memory: memory,
 		Soak: gates.Soak{Required: m.Soak(m.Drill.Phase)}}
 	done, memoryAfter := gates.Judge(memory, view, offlineSets(phases.Sets(state, s.Snapshot, m.Inventory(), phases.Ahead{}, 1)))
 	s.Offered, s.Holding = here, nil
@@ -106,13 +110,17 @@ func (s *Seen) judge(m config.Migration, memory gates.Memory, want cluster.Phase
 		s.Offered = want
 	}
 	row, _ := plans.To(s.Offered)
+	if first, ok := phases.CourseOf(m, state, s.Snapshot).First(here); ok && want == "" && (here == cluster.Initial || state.Onward) {
+		row = first
+	}
+	s.Next, s.Offered = row, row.To
 	enter := row.Enter
-	if want == "" && s.Offered == here && here.Index() > cluster.Initial.Index() {
+	if want == "" && !row.Journey && s.Offered == here && here.Index() > cluster.Initial.Index() {
 		enter = plans.AdoptEnter() // its plan takes over what is there
 	}
 	// The watch gates as of the service, the plan's own on top.
 	sets := []gates.Set{{Key: phases.WatchSet, Blocks: "everything", Need: 1, Gates: []string{gates.ClusterID, gates.Inventory, gates.FilesOurs}},
-		{Key: phases.EnterKey(row.Name), Blocks: "the plan " + string(s.Offered), Need: 1, Gates: enter}}
+		{Key: phases.EnterKey(row.Name), Blocks: "the plan " + row.Name, Need: 1, Gates: enter}}
 	s.Judgement, _ = gates.Judge(memory, view, offlineSets(sets))
 	return memoryAfter
 }
@@ -131,7 +139,7 @@ func (s *Seen) settled(m config.Migration) bool {
 	}
 	unknown := slices.ContainsFunc(s.Judgement.Verdicts, func(v gates.Judged) bool { return v.Result == gates.Unknown })
 	early := s.Located.Phase == cluster.Initial || s.Offered != s.Located.Phase
-	return !unknown && s.Snapshot.MinISR.Known() && (early || s.Located.Phase == cluster.DualWrite)
+	return !unknown && s.Snapshot.MinISR.Known() && (early || s.Located.Phase == cluster.DualWrite || s.Next.Journey)
 }
 
 // Build makes the plan of the phase that comes next, as the service would.
@@ -142,7 +150,10 @@ func (s *Seen) Build(m config.Migration) (steps.Built, error) {
 	if !s.Located.OK {
 		return steps.Built{}, fmt.Errorf("%s", s.Located.Why)
 	}
-	next, _ := plans.To(s.Offered)
+	next := s.Next
+	if next.Journey && next.To != s.Located.Phase {
+		return steps.Built{}, fmt.Errorf("the plan %s is made in phase %s, and the cluster is in %s", next.Name, next.To, s.Located.Phase)
+	}
 	return steps.Build(steps.Inputs{Migration: m, Snapshot: s.Snapshot, ClusterID: s.ClusterID, Attempt: 1, Plan: next, Located: s.Located.Phase})
 }
 
@@ -153,14 +164,16 @@ func (s *Seen) BuildBack(m config.Migration, to cluster.Phase) (steps.Built, err
 	if s.ClusterID == "" {
 		return steps.Built{}, fmt.Errorf("/cluster/id cannot be read: %s", s.Snapshot.ClusterID.Cause())
 	}
-	state := record.New()
-	state.ClusterID = s.ClusterID
+	state, row := s.state(m), plans.BackTo(to)
+	if to == plan.FormerSoftware {
+		row = plans.SoftwareBack(state.Phase)
+	}
 	for _, n := range m.Inventory().Controllers {
 		if running, known := s.Snapshot.Running[n.ID].Get(); known && !running {
 			state.Down[n.ID] = true
 		}
 	}
 	built, _, err := revert.Build(revert.Inputs{State: state,
-		Inputs: steps.Inputs{Migration: m, Snapshot: s.Snapshot, ClusterID: s.ClusterID, Plan: plans.BackTo(to), Located: s.Located.Phase}})
+		Inputs: steps.Inputs{Migration: m, Snapshot: s.Snapshot, ClusterID: s.ClusterID, Plan: row, Located: s.Located.Phase}})
 	return built, err
 }

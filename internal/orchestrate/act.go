@@ -84,7 +84,7 @@ func (m *Machine) intend(a plan.Action, i record.Intent) bool {
 
 func (m *Machine) task(step plan.Step, a plan.Action, restore bool) execute.Task {
 	return execute.Task{Step: step, Action: a, ClusterID: m.state.ClusterID, Try: m.state.Run.Actions[a.ID].Tries, Restore: restore,
-		Snapshot: m.snap, NotPreferred: m.state.Run.NotPreferred, Kept: m.kept}
+		Snapshot: m.snap, NotPreferred: m.state.Run.NotPreferred, Kept: m.kept, Lost: m.state.LostNodes()}
 }
 
 // spawn performs one action beside the loop. Its context outlives a drain: an

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/facts"
-	"migrator/internal/plans"
 	"migrator/internal/record"
 	"migrator/internal/revert"
 	"migrator/internal/status"
@@ -82,7 +81,7 @@ func (m *Machine) turnBack(r request, built steps.Built, choice revert.Choice) e
 	case m.mayApprove(r, true) != nil:
 		return m.mayApprove(r, true)
 	case r.Confirm != m.cfg.Name:
-		return refuse("confirm", 3, "a revert restarts brokers and deletes znodes: type the migration's name (--confirm %s)", m.cfg.Name)
+		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: type the migration's name (--confirm %s)", m.cfg.Name)
 	}
 	if half, err := m.halfway(r, p); half || err != nil {
 		return err
@@ -103,7 +102,11 @@ func (m *Machine) turnBack(r request, built steps.Built, choice revert.Choice) e
 }
 
 func (m *Machine) buildRevert(to cluster.Phase) (steps.Built, revert.Choice, error) {
+	row, err := m.wayBack(to)
+	if err != nil {
+		return steps.Built{}, revert.Choice{}, err
+	}
 	return revert.Build(revert.Inputs{
-		Inputs: steps.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Plan: plans.BackTo(to), Located: m.located.Phase, Hooked: m.state.HookedNodes(), Took: took(m.state), Memo: &m.memo},
+		Inputs: steps.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Plan: row, Software: m.state.Software, Located: m.located.Phase, Hooked: m.state.HookedNodes(), Took: took(m.state), Memo: &m.memo},
 		State:  m.state, Content: m.deps.Blobs.Get})
 }

@@ -41,8 +41,9 @@ type Command struct {
 	Confirm   string // the migration's name, typed
 	Accept    string // availability gate accepted with Reason
 	Reason    string
+	Skip      string        // advance: an optional plan that is done without
 	Kind      string        // drill: clean | crash
-	To        cluster.Phase // revert: load | initial
+	To        cluster.Phase // revert: load | initial | software
 	Rehearsal *gates.Rehearsal
 }
 
@@ -202,11 +203,14 @@ func (m *Machine) wait(r request) {
 
 // early handles what needs no fresh snapshot.
 func (m *Machine) early(r request) (error, bool) {
-	if m.state.Finished {
+	if m.state.Finished && !(m.state.Onward && r.Verb == Revert) { // who skipped the features can still go back to 3.9
 		return refuse("finished", 3, "the migration is finished"), true
 	}
 	if r.Confirm != "" && r.Confirm != m.cfg.Name {
 		return refuse("wrong-name", 3, "the typed name %q is not %q: nothing was started", r.Confirm, m.cfg.Name), true
+	}
+	if r.Verb == Advance && r.Skip != "" {
+		return m.skip(r), true
 	}
 	if r.Verb == Advance && r.Accept == "" && r.Digest == "" {
 		return refuse("no-digest", 4, "an approval names the digest of the plan it has seen: %s", m.offered()), true
@@ -222,7 +226,7 @@ func (m *Machine) early(r request) (error, bool) {
 		return nil, false
 	}
 	if r.Verb == Drill {
-		return refuse("plan-runs", 3, "the plan %s runs; its drills come by themselves", run.Plan.Phase), true
+		return refuse("plan-runs", 3, "the plan %s runs; its drills come by themselves", run.Plan.Goal()), true
 	}
 	if r.Digest == run.Plan.Digest {
 		return m.liftHolds(r), true
@@ -230,7 +234,7 @@ func (m *Machine) early(r request) (error, bool) {
 	if r.Accept != "" {
 		return nil, false
 	}
-	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", run.Plan.Phase, short(run.Plan.Digest), m.decision.Why), true
+	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", run.Plan.Goal(), short(run.Plan.Digest), m.decision.Why), true
 }
 
 func (m *Machine) offered() string {
@@ -308,7 +312,7 @@ func (m *Machine) fresh(w waiting) (err error, again bool) {
 		if m.state.Run.Plan.Digest == w.Digest {
 			return nil, false
 		}
-		return refuse("plan-runs", 3, "the plan %s is running", m.state.Run.Plan.Phase), false
+		return refuse("plan-runs", 3, "the plan %s is running", m.state.Run.Plan.Goal()), false
 	}
 	if d := m.unheld(); d.Verb != phases.Ask {
 		settling := d.Verb == phases.Wait && m.settling()
@@ -321,7 +325,7 @@ func (m *Machine) fresh(w waiting) (err error, again bool) {
 	}
 	switch {
 	case w.Digest != p.Digest:
-		return refuse("stale-digest", 4, "digest %s is not the current one: plan %s now has %s; read it again", short(w.Digest), p.Phase, p.Digest), false
+		return refuse("stale-digest", 4, "digest %s is not the current one: plan %s now has %s; read it again", short(w.Digest), p.Goal(), p.Digest), false
 	case row.Confirm && w.Confirm != m.cfg.Name:
 		return refuse("confirm", 3, p.Called()+" cannot be taken back: type the migration's name (--confirm %s)", m.cfg.Name), false
 	}
@@ -349,7 +353,7 @@ func (m *Machine) unheld() phases.Decision {
 
 // settling: every gate of the offered plan passes, only not often enough yet.
 func (m *Machine) settling() bool {
-	next, ok := phases.Offered(plans.All(), m.state, m.judgement, m.cfg.Soak(cluster.Load))
+	next, ok := phases.Offered(m.course.Plans(), m.state, m.judgement, m.cfg.Soak(cluster.Load))
 	if !ok {
 		return m.judgement.Set(phases.DoneKey(m.state.Phase)).Passing
 	}

@@ -20,7 +20,7 @@ const keepAction = "backup-znodes"
 // saves the znodes by a step of its own.
 func (m *Machine) keepZnodes(ctx context.Context) bool {
 	run := m.state.Run
-	if m.deps.KeepZnodes == nil || len(run.Done) > 0 || !run.Plan.Revert && run.Plan.Phase == cluster.Initial {
+	if m.deps.KeepZnodes == nil || len(run.Done) > 0 || m.state.Onward || !run.Plan.Revert && run.Plan.Phase == cluster.Initial {
 		return false
 	}
 	this := fmt.Sprintf("%d %s", m.state.Attempt, run.Plan.Digest)

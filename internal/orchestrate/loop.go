@@ -96,7 +96,7 @@ func (m *Machine) judge() {
 		return
 	}
 	now := m.deps.Now()
-	m.ahead = phases.Ahead{}
+	m.ahead, m.course = phases.Ahead{}, phases.CourseOf(m.live, m.state, m.snap)
 	view := m.view(now)
 	j, memory := gates.Judge(m.memory, view, m.sets())
 	view.Memory = memory
@@ -110,12 +110,12 @@ func (m *Machine) judge() {
 }
 
 func (m *Machine) sets() []gates.Set {
-	return phases.Sets(m.state, m.snap, m.inv, m.ahead, m.cfg.Gates.GoodPolls)
+	return append(phases.Sets(m.state, m.snap, m.inv, m.ahead, m.cfg.Gates.GoodPolls), m.course.Sets(m.state, m.cfg.Gates.GoodPolls)...)
 }
 
 // situation is what Decide sees beside the state.
 func (m *Machine) situation() phases.Situation {
-	in := phases.Situation{Snapshot: m.snap, Judgement: m.judgement, Ahead: m.ahead, Located: m.located, Inventory: m.inv,
+	in := phases.Situation{Snapshot: m.snap, Judgement: m.judgement, Ahead: m.ahead, Course: m.course, Located: m.located, Inventory: m.inv,
 		OfferWhy: m.offer.why, Busy: m.busyNames(), Draining: m.draining, Progress: m.progress.at,
 		StepTimeout: m.cfg.Gates.StepTimeout, SoakOfLoad: m.cfg.Soak(cluster.Load),
 		Deaths: m.deaths, Planned: m.toWrite(), PollInterval: m.cfg.Gates.PollInterval, MaxFactAge: m.cfg.Gates.MaxFactAge}
@@ -131,6 +131,7 @@ func (m *Machine) situation() phases.Situation {
 // take folds a new snapshot into progress, judgement and the soak clock.
 func (m *Machine) take(s facts.Snapshot) {
 	now := m.deps.Now()
+	m.leaveZooKeeper(&s)
 	if !m.compared {
 		found, sure := steps.Rerendered(m.state, m.live, s, m.deps.Blobs.Get, &m.memo)
 		m.conflicts, m.compared = append(m.conflicts, found...), sure

@@ -126,6 +126,7 @@ type Machine struct {
 	memory    gates.Memory
 	judged    uint64 // state.Seq that judgement was made for
 	ahead     phases.Ahead
+	course    phases.Course
 	decision  phases.Decision
 	deaf      deafness
 	located   phases.Located
@@ -139,6 +140,7 @@ type Machine struct {
 	// keptBefore is the plan before which a backup was begun, at most one for each.
 	keptBefore string
 	draining   bool
+	stepped    bool  // a step has ended since the observer was last told what to read
 	broken     error // the journal cannot be written: nothing more is executed
 	canaryOn   bool
 	planned    planned
@@ -222,7 +224,7 @@ func (m *Machine) tell(kind record.Kind, seq uint64, b record.Body) {
 	case b.Moved != nil:
 		log.Info("phase recorded", "why", b.Moved.Why)
 	case b.Approved != nil:
-		log.Info("plan approved", "plan", string(b.Approved.Plan.Phase), "digest", b.Approved.Plan.Digest)
+		log.Info("plan approved", "plan", b.Approved.Plan.Goal(), "digest", b.Approved.Plan.Digest)
 	case b.Opened != nil && b.Opened.Why != "":
 		log.Info("step begun", "step", b.Opened.Step, "why", b.Opened.Why)
 	case b.Opened != nil:

@@ -9,7 +9,6 @@ import (
 	"migrator/internal/facts"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
-	"migrator/internal/plans"
 	"migrator/internal/record"
 	"migrator/internal/steps"
 )
@@ -18,6 +17,7 @@ import (
 type offer struct {
 	built *steps.Built
 	why   string
+	fault string // it is due, and cannot be made
 }
 
 // makeOffer rebuilds the plan from the present snapshot; it is withdrawn by
@@ -26,14 +26,14 @@ func (m *Machine) makeOffer() offer {
 	if m.state.Run != nil || !m.located.OK {
 		return offer{why: "no plan is offered while one runs"}
 	}
-	next, ok := phases.Offered(plans.All(), m.state, m.judgement, m.cfg.Soak(cluster.Load))
+	next, ok := phases.Offered(m.course.Plans(), m.state, m.judgement, m.cfg.Soak(cluster.Load))
 	if !ok {
 		return offer{why: "the gates for leaving the phase do not pass"}
 	}
 	built, err := steps.Build(steps.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Attempt: m.state.Attempt, Plan: next,
-		Located: m.located.Phase, Adopt: m.state.Adopt, DrillsPassed: m.state.PassedDrills(), Hooked: m.state.HookedNodes(), Took: took(m.state), Memo: &m.memo})
+		Located: m.located.Phase, Adopt: m.state.Adopt, DrillsPassed: m.state.PassedDrills(), Hooked: m.state.HookedNodes(), Took: took(m.state), Software: m.state.Software, Memo: &m.memo})
 	if err != nil {
-		return offer{why: err.Error()}
+		return offer{why: err.Error(), fault: err.Error()}
 	}
 	return offer{built: &built}
 }
@@ -50,7 +50,7 @@ func took(s record.State) map[plan.StepKind][]float64 {
 
 // approveBySelf starts a plan that migrations.yaml does not hold for a person.
 func (m *Machine) approveBySelf(p plan.Plan) bool {
-	if m.cfg.NeedsApproval(p.Phase) {
+	if phases.Asks(m.cfg, p) {
 		return false
 	}
 	return m.approve(Command{Actor: "configuration"})

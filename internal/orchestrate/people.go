@@ -18,7 +18,7 @@ func (m *Machine) mayApprove(r request, grave bool) error {
 	case r.Role == "" || r.Role == config.Approver:
 		return nil
 	}
-	return refuse("role", 3, "%s has the role %s: only an approver approves finalize or a way back", r.Actor, r.Role)
+	return refuse("role", 3, "%s has the role %s: only an approver approves finalize, what else cannot be taken back, or a way back", r.Actor, r.Role)
 }
 
 // halfway journals the first of two approvals. The plan may start when it answers

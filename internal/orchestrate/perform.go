@@ -49,7 +49,9 @@ func (m *Machine) perform(ctx context.Context, d phases.Decision) bool {
 		return m.closeStep(d.Step)
 	case phases.ClosePlan:
 		run := m.state.Run.Plan
-		return m.append(record.KindPlanDone, service, record.Body{Plan: &record.PlanRef{Phase: run.Phase, Digest: run.Digest}})
+		return m.append(record.KindPlanDone, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest}})
+	case phases.Onward:
+		return m.append(record.KindOnward, service, record.Body{})
 	case phases.Finish:
 		return m.append(record.KindFinished, service, record.Body{})
 	default:
@@ -187,6 +189,11 @@ func (m *Machine) baseline(batch []int32) gates.Baseline {
 			}
 		}
 	}
+	for _, id := range batch {
+		if running, known := m.snap.Running[id].Get(); known && !running {
+			b.Down = append(b.Down, id)
+		}
+	}
 	if partitions, ok := m.snap.Partitions().Get(); ok {
 		b.Led = led(partitions, batch)
 	}
@@ -215,6 +222,7 @@ func led(partitions []facts.Partition, batch []int32) []gates.Led {
 // closeStep records the verdicts that ended a step.
 func (m *Machine) closeStep(step plan.Step) bool {
 	m.noteCanary()
+	m.stepped = true
 	if step.Kind == plan.DrillStep {
 		soak := m.clock.Soak
 		if !m.append(record.KindSoak, service, record.Body{Soak: &soak}) {
@@ -243,7 +251,7 @@ func (m *Machine) seenVerdicts(key string) []record.Seen {
 func (m *Machine) void() bool {
 	run := m.state.Run.Plan
 	why := m.misfit()
-	if !m.append(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Phase: run.Phase, Digest: run.Digest, Why: why}}) {
+	if !m.append(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
 	m.conflicts, m.lossy.why = nil, nil

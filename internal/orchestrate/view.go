@@ -9,7 +9,7 @@ import (
 
 // view is what the gates may look at now.
 func (m *Machine) view(now time.Time) gates.View {
-	v := gates.View{Snapshot: m.snap, Settings: phases.GateSettings(m.live, m.state.ClusterID, m.snap, &m.memo), Phase: m.state.Phase, Expected: m.state.Expected(), Short: m.state.Short,
+	v := gates.View{Snapshot: m.snap, Settings: phases.GateSettings(m.live, m.state.ClusterID, m.snap, &m.memo), Phase: m.state.Phase, Onward: m.state.Onward, Expected: m.state.Expected(), Short: m.state.Short,
 		Accepted: m.state.Accepted, DrillsWanted: m.cfg.Drill.Kinds, DrillsPassed: m.state.PassedDrills(),
 		Kept: m.kept, Stopped: m.state.Stopped(), Now: now, Memory: m.memory,
 		Soak: gates.Soak{Required: m.cfg.Soak(m.cfg.Drill.Phase), Elapsed: m.clock.Elapsed, Running: m.state.Soak != nil,
@@ -32,7 +32,7 @@ func (m *Machine) view(now time.Time) gates.View {
 		step = *next.Step
 	}
 	v.Step = &gates.Step{ID: step.ID, Kind: m.state.Run.Plan.Between(step).Kind, Batch: m.state.Left(step.Batch), Mode: step.Mode, Opened: opened,
-		NotBefore: m.state.Run.LastEffect, Impact: step.Impact, NotPreferred: m.state.Run.NotPreferred}
+		NotBefore: m.state.Run.LastEffect, Impact: step.Impact, NotPreferred: m.state.Run.NotPreferred, Installs: step.Installs(), Raises: step.Raises()}
 	v.Step.Earlier, v.Step.Later = m.state.Rolled(step)
 	if opened {
 		v.Step.Baseline = m.state.Run.Baseline

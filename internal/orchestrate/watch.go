@@ -12,6 +12,7 @@ import (
 	"migrator/internal/observe"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 )
 
 // eager is the time between rounds while something is about to become true.
@@ -101,6 +102,10 @@ func (m *Machine) ask() {
 		every = min(eager, every)
 	}
 	m.eye.set(m.want(), every, m.cfg.Gates.PollInterval)
+	if m.stepped { // the next step needs other facts, and a poll interval for each batch adds up
+		m.stepped = false
+		m.look()
+	}
 }
 
 // eagerNow: polled quickly until the awaited gates first all pass, then at the
@@ -113,7 +118,7 @@ func (m *Machine) eagerNow() bool {
 		return false
 	}
 	if step, ok := m.state.OpenStep(); ok {
-		if step.Kind == plan.SoakEnd {
+		if step.Kind == plan.SoakEnd || step.AwaitsPerson() {
 			return false
 		}
 		return !m.judgement.Set(phases.StepKey(step.ID, "done")).Passing
@@ -124,6 +129,7 @@ func (m *Machine) eagerNow() bool {
 func (m *Machine) want() observe.Want {
 	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: m.needsTopics(), Preflight: m.atTheBeginning(), Rest: len(m.pending) == 0}
 	w.WayBack = m.state.Phase.Index() >= cluster.Load.Index() && m.state.Phase != cluster.Finalize
+	w.Sessions = m.state.Onward && !m.state.Did(plans.Retire)
 	// With every controller stopped for good nobody leads; waiting for a leader
 	// would only make the controllerless window longer.
 	w.Log = len(m.state.Down) < len(m.inv.Controllers)
@@ -131,7 +137,7 @@ func (m *Machine) want() observe.Want {
 		w.Kept = cluster.IDs(m.inv.Brokers)
 	}
 	if step, ok := m.state.OpenStep(); ok {
-		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || m.state.Blocked != nil) // either may last for days
+		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.AwaitsPerson() || m.state.Blocked != nil) // each may last for days
 		w.Lines = slices.Clone(step.Batch)
 		w.Machines = slices.Clone(step.Batch)
 		parity, _ := m.judgement.Verdict(gates.Parity)

@@ -72,7 +72,7 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 // a roll has proven itself, no greater one goes than the plan begins with.
 func others(s record.State, left []*plan.Step) []*plan.Step {
 	rolled := slices.ContainsFunc(s.Run.Plan.Steps, func(st plan.Step) bool {
-		return st.Kind == plan.Roll && st.Mode == left[0].Mode && !s.Run.Done[st.ID].IsZero()
+		return st.Kind == plan.Roll && st.Mode == left[0].Mode && st.Rule == left[0].Rule && !s.Run.Done[st.ID].IsZero()
 	})
 	if rolled {
 		return left[1:]

@@ -35,6 +35,7 @@ const (
 	Witness   Verb = "witness"    // a person was seen to have done this action
 	Again     Verb = "again"      // perform these starts again, by itself: their nodes died
 	Finish    Verb = "finish"
+	Onward    Verb = "onward" // the migration is whole, and plans of a journey follow
 )
 
 // Decision is the one thing to do. It performs nothing.
@@ -58,6 +59,7 @@ type Situation struct {
 	Ahead     Ahead
 	Located   Located
 	Inventory cluster.Inventory
+	Course    Course
 	// Offer is what was built of the plan that Offered names, or why it could not be.
 	Offer    *plan.Plan
 	OfferWhy string
@@ -80,6 +82,9 @@ type Situation struct {
 
 // Decide answers what to do now.
 func Decide(s record.State, in Situation, now time.Time) Decision {
+	if s.Finished && in.Course.Due {
+		return Decision{Verb: Onward} // migrations.yaml has got software since
+	}
 	if s.Finished {
 		return Decision{Verb: Wait, Why: "finished: every broker and controller runs without ZooKeeper"}
 	}
@@ -134,9 +139,14 @@ func rest(s record.State, in Situation) Decision {
 		return Decision{Verb: Wait, Why: in.Located.Refused}
 	}
 	if done := PhaseComplete(s, in.Judgement, in.SoakOfLoad); done && s.Phase == cluster.Finalize {
-		return Decision{Verb: Finish}
+		if !in.Course.goesOn() {
+			return Decision{Verb: Finish}
+		}
+		if !s.Onward {
+			return Decision{Verb: Onward}
+		}
 	}
-	offered, ok := Offered(plans.All(), s, in.Judgement, in.SoakOfLoad)
+	offered, ok := Offered(in.Course.Plans(), s, in.Judgement, in.SoakOfLoad)
 	if !ok {
 		return Decision{Verb: Wait, Why: notPassing(in, DoneKey(s.Phase))}
 	}
@@ -179,7 +189,7 @@ func Offered(list []plans.Plan, s record.State, j gates.Judgement, soakOfLoad ti
 		switch {
 		case p.OnDemand:
 		case p.To == s.Phase && own && !complete:
-			if s.Did(p.Name) {
+			if s.Did(p.Name) || s.Onward {
 				return plans.Plan{}, false
 			}
 			return p, true
@@ -215,7 +225,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 		return d
 	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
-	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && now.Sub(since) > in.StepTimeout && !in.Draining {
+	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.AwaitsPerson() && now.Sub(since) > in.StepTimeout && !in.Draining {
 		why := notPassingWhole(in, StepKey(step.ID, "done"))
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("no progress for %s: %s", in.StepTimeout, why), ToDo: cure(in, step)}, standstill(in, step), fmt.Sprintf("no progress for %s", in.StepTimeout))}
@@ -270,11 +280,16 @@ func unclean(s record.State, step plan.Step) string {
 		return ""
 	}
 	for _, a := range s.Work(step) {
-		if s.Run.Actions[a.ID].Unclean {
+		if s.Run.Actions[a.ID].Unclean && !diedOfSoftware(s, step, a) {
 			return a.ID
 		}
 	}
 	return ""
+}
+
+// diedOfSoftware says that a way back found the node down: how it ended is why a person went back.
+func diedOfSoftware(s record.State, step plan.Step, stop plan.Action) bool {
+	return s.Run.Plan.Revert && stop.Node != nil && step.Installs()[*stop.Node] != "" && slices.Contains(s.Run.Baseline.Down, *stop.Node)
 }
 
 // between decides when the plan runs but no step is open.

@@ -379,7 +379,7 @@ func TestWhichPlanIsOffered(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := tt.tell(begin(t)).s
-			if got, ok := Offered(plans.All(), s, tt.j, tt.soak); got.Name != tt.want || ok != (tt.want != "") {
+			if got, ok := Offered(Course{}.Plans(), s, tt.j, tt.soak); got.Name != tt.want || ok != (tt.want != "") {
 				t.Errorf("offered %q, want %q", got.Name, tt.want)
 			}
 			if got := PhaseComplete(s, tt.j, tt.soak); got != tt.done {
@@ -392,7 +392,7 @@ func TestWhichPlanIsOffered(t *testing.T) {
 // A row of the list is enough for a plan that leaves the cluster in its phase.
 func TestAPlanThatMovesNoPhaseIsOfferedInItsPlace(t *testing.T) {
 	software := plans.Plan{Name: "software", From: cluster.Initial, To: cluster.Initial}
-	all := plans.All()
+	all := Course{}.Plans()
 	for _, test := range []struct {
 		name  string
 		list  []plans.Plan

@@ -37,6 +37,14 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return upper(node) + " does not start."
 	case plan.Write:
 		return "The file of " + node + " could not be written."
+	case plan.FindSoftware:
+		return "Kafka " + a.Version + " is not there on every node."
+	case plan.Install:
+		return "Kafka " + a.Version + " could not be installed on " + node + "."
+	case plan.RaiseFeature:
+		return "Kafka does not raise " + a.Feature + "."
+	case plan.StopZooKeeper:
+		return "A ZooKeeper server does not stop."
 	case plan.FormatDirs:
 		return "The folders of " + node + " could not be formatted."
 	case plan.Archive:
@@ -49,7 +57,7 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return "Not every record of our own client was read back."
 	case plan.CreateTopic, plan.DeleteTopic:
 		return "Our own client's topic could not be changed."
-	case plan.SaveZnodes, plan.SaveImage:
+	case plan.SaveZnodes, plan.SaveImage, plan.LastBackup:
 		return "The backup before this step failed."
 	case plan.RevertZnodes:
 		return "/controller could not be given back to the brokers."

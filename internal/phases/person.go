@@ -122,6 +122,8 @@ func (w watcher) look() watched {
 		return w.formatted()
 	case plan.Start:
 		return w.started()
+	case plan.Install:
+		return w.installed()
 	case plan.Archive:
 		return w.archived()
 	case plan.Enable:
@@ -357,6 +359,19 @@ func (w watcher) started() watched {
 		return watched{saw: "its port is open; it does not answer yet"}
 	default:
 		return watched{done: true, saw: fmt.Sprintf("it answers in %s mode", mode)}
+	}
+}
+
+// installed says that the node runs the version. Nothing shows that while it is down.
+func (w watcher) installed() watched {
+	api, answers := since(w, w.snap.API[*w.a.Node])
+	switch {
+	case !answers:
+		return watched{saw: "it shows once the node is started"}
+	case api.Series != cluster.Series(w.a.Version):
+		return watched{saw: fmt.Sprintf("it runs Kafka %s: stop it, install %s, and start it", api.Series, w.a.Version)}
+	default:
+		return watched{done: true, saw: "it serves the requests of Kafka " + api.Series}
 	}
 }
 

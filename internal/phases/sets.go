@@ -56,9 +56,9 @@ func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead Ahea
 
 // needOf is one good poll where no controller is left and each further one would only
 // make that time longer: nobody changes either store then, and the transaction looks
-// once more for itself.
+// once more for itself. So it is after steps that disturb no node: what follows has gates of its own.
 func needOf(step plan.Step, needGood int) int {
-	if slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind) {
+	if slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes, plan.Check, plan.CanaryTopic, plan.Backup, plan.Elect}, step.Kind) {
 		return 1
 	}
 	return needGood
@@ -80,6 +80,9 @@ func offerSets(s record.State, needGood int) []gates.Set {
 	if !ok {
 		here, _ = plans.At(cluster.Initial)
 	}
+	if s.Onward { // that was proven, and ZooKeeper may be off by now
+		here.Done = slices.DeleteFunc(here.Done, func(g string) bool { return g == gates.MigrationStill })
+	}
 	sets := []gates.Set{{Key: DoneKey(here.Phase), Blocks: "leaving " + string(here.Phase), Gates: here.Done, Need: needGood}}
 	enter := func(p plans.Plan, list []string) {
 		sets = append(sets, gates.Set{Key: EnterKey(p.Name), Blocks: "the plan " + p.Name, Gates: list, Need: needGood})
@@ -91,7 +94,7 @@ func offerSets(s record.State, needGood int) []gates.Set {
 	}
 	next, _ := plans.Next(here.Phase)
 	for _, p := range plans.All() {
-		if !p.OnDemand && (p.To == here.Phase || p.To == next) && !s.Did(p.Name) {
+		if !p.OnDemand && !p.Journey && !s.Onward && (p.To == here.Phase || p.To == next) && !s.Did(p.Name) {
 			enter(p, p.Enter)
 		}
 	}

@@ -96,6 +96,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 		use("the watch", watchGates(record.State{Phase: p}))
 	}
 	use("after a roll", doneOf(plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}))
+	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady})
 	for name, used := range names {
 		if !used {

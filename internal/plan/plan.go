@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"migrator/internal/cluster"
@@ -48,6 +49,10 @@ const (
 	Follow          StepKind = "follow"           // every broker knows the new ZooKeeper controller
 	Freeze          StepKind = "freeze"           // the operator's own command before anything else of a plan
 	Thaw            StepKind = "thaw"             // and after everything else
+	Check           StepKind = "check"            // looks, and changes nothing
+	Edit            StepKind = "edit"             // write files of nodes that go on running
+	Raise           StepKind = "raise"            // features of the cluster
+	Retire          StepKind = "retire"           // ZooKeeper's servers stop
 )
 
 // ActionKind is one effect.
@@ -74,7 +79,12 @@ const (
 	FreezeHook     ActionKind = "freeze"         // hooks run on the service's machine, see Hook
 	ThawHook       ActionKind = "thaw"
 	BeforeNode     ActionKind = "before-node"
-	AfterNode      ActionKind = "after-node" // once the gates of its step pass, whatever its stage
+	AfterNode      ActionKind = "after-node"    // once the gates of its step pass, whatever its stage
+	FindSoftware   ActionKind = "find-software" // ask every node whether the version is there
+	Install        ActionKind = "install"       // put a version in place, and leave the node's file as After
+	RaiseFeature   ActionKind = "raise-feature"
+	LastBackup     ActionKind = "last-backup" // of all znodes, as a file that can be restored
+	StopZooKeeper  ActionKind = "stop-zookeeper"
 )
 
 // Hook: a command of the operator's own that runs on the service's machine, not
@@ -102,7 +112,11 @@ type Action struct {
 	Topic  string     `json:"topic"`
 	Drill  string     `json:"drill"` // clean | crash
 	// Manual: a person does it, and what can be observed says when it is done.
-	Manual bool `json:"manual,omitempty"`
+	Manual  bool   `json:"manual,omitempty"`
+	Version string `json:"version,omitempty"` // of Kafka
+	Feature string `json:"feature,omitempty"`
+	Level   int16  `json:"level,omitempty"`
+	Server  string `json:"server,omitempty"` // of ZooKeeper, host:port
 }
 
 // Step is one entry: actions on one batch, gates before and after.
@@ -135,6 +149,31 @@ func (s Step) Writes(id int32) string {
 	}
 	return ""
 }
+
+// Installs is the version of Kafka that the step puts in place, by node.
+func (s Step) Installs() map[int32]string {
+	out := map[int32]string{}
+	for _, a := range s.Actions {
+		if a.Kind == Install {
+			out[*a.Node] = a.Version
+		}
+	}
+	return out
+}
+
+// Raises is the level that the step gives each feature.
+func (s Step) Raises() map[string]int16 {
+	out := map[string]int16{}
+	for _, a := range s.Actions {
+		if a.Kind == RaiseFeature {
+			out[a.Feature] = a.Level
+		}
+	}
+	return out
+}
+
+// AwaitsPerson says that only a person can end the step, who may take any time.
+func (s Step) AwaitsPerson() bool { return s.Kind == Retire && len(s.Actions) == 0 }
 
 // Diff is the redacted change of one node's file, for reading only.
 type Diff struct {
@@ -196,6 +235,24 @@ func (p Plan) Called() string {
 		return "drill"
 	default:
 		return string(p.Phase)
+	}
+}
+
+// FormerSoftware is where a way back leads that moves no phase.
+const FormerSoftware cluster.Phase = "software"
+
+// Goal is the word for it in "plan load" and "way back to load".
+func (p Plan) Goal() string { return Goal(p.Called(), p.Phase) }
+
+// Goal is Plan.Goal for who has only a plan's name and phase.
+func Goal(name string, phase cluster.Phase) string {
+	switch {
+	case strings.HasPrefix(name, "back-from-"):
+		return "the former software"
+	case name == "" || name == "drill" || strings.HasPrefix(name, "back-to-"):
+		return string(phase)
+	default:
+		return name
 	}
 }
 

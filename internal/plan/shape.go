@@ -36,7 +36,7 @@ func (p Plan) Turns() []Turn {
 
 // TurnOf is the change of mode that one step makes; none for most.
 func (p Plan) TurnOf(s Step) []Turn {
-	if p.Revert || p.AdHoc || s.Mode == "" || s.Kind != Provision && s.Kind != Roll {
+	if p.Revert || p.AdHoc || p.Of != "" || s.Mode == "" || s.Kind != Provision && s.Kind != Roll {
 		return nil
 	}
 	t := Turn{Plan: p.Phase, Role: cluster.Broker, Mode: s.Mode}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"migrator/internal/cluster"
+	"migrator/internal/configgen"
 	"migrator/internal/gates"
 	"migrator/internal/plan"
 )
@@ -16,15 +17,25 @@ import (
 // From and To are the same may also move no phase.
 func All() []Plan {
 	return []Plan{{
-		Name: "initial", From: cluster.Initial, To: cluster.Initial, Back: "back-to-initial",
+		Name: Software, From: cluster.Initial, To: cluster.Initial, Back: BackFromSoftware, Journey: true, Installs: cluster.Bridge,
+		Work:  "software to 3.9: roll every broker, its protocol version held where it is",
+		Enter: beforeMigration,
+		Steps: []Step{findSoftware, canaryTopic, ontoBridge, elect},
+	}, {
+		Name: Protocol, From: cluster.Initial, To: cluster.Initial, Confirm: true, Journey: true,
+		Work:  "protocol version to 3.9: roll every broker; the former software cannot run after it",
+		Enter: and(beforeMigration, gates.OnBridge),
+		Steps: []Step{canaryTopic, raiseProtocol, elect},
+	}, {
+		Name: "initial", From: cluster.Initial, To: cluster.Initial, Back: "back-to-initial", Installs: cluster.Bridge,
 		Work:  "provision controllers: save znodes and files; write, format and start all controllers with the migration flag",
 		Enter: and(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.NoMigration, gates.SameIBP, gates.FoldersFree, gates.ControllersOff, gates.NothingDeleting),
-		Steps: []Step{canaryTopic, backup, provision},
+		Steps: []Step{findSoftware, canaryTopic, backup, provision},
 	}, {
-		Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial",
+		Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial", Installs: cluster.Bridge,
 		Work:  "enter migration mode: roll every broker, the holder of /controller last; then Kafka copies the metadata",
 		Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed),
-		Steps: []Step{intoMigration, copied, elect, soakBegin, drill, soakEnd},
+		Steps: []Step{findSoftware, intoMigration, copied, elect, soakBegin, drill, soakEnd},
 	}, {
 		Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",
 		Work:  "migrate brokers: roll every broker to KRaft",
@@ -41,11 +52,44 @@ func All() []Plan {
 		Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.Parity, gates.CanaryHealthy, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered),
 		Steps: []Step{withoutFlag, canaryRemove},
 	}, {
+		Name: MetadataVersion, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true,
+		Work:  "metadata version to 3.9: no restart",
+		Enter: afterMigration,
+		Steps: []Step{raise},
+	}, {
+		Name: Upgrade, From: cluster.Finalize, To: cluster.Finalize, Back: BackFromUpgrade, Journey: true, Installs: cluster.Series4,
+		Work:  "software to 4.x: roll the controllers, the active one last, then every broker",
+		Enter: and(afterMigration, gates.TakenBy4),
+		Steps: []Step{findSoftware, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
+	}, {
+		Name: Features, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+		Work:  "metadata version and features of 4.x: no restart; 3.9 cannot run after it",
+		Enter: afterMigration,
+		Steps: []Step{raise},
+	}, {
+		Name: DynamicQuorum, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+		Work:  "static to dynamic quorum: roll the controllers; brokers get their file and no restart",
+		Enter: afterMigration,
+		Steps: []Step{canaryTopic, raise, controllersFindQuorum, brokersFindQuorum, canaryRemove},
+	}, {
+		Name: Retire, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+		Work:  "retire ZooKeeper once nobody speaks to it: a last backup, zookeeper.* out of every file, its servers stopped",
+		Enter: and(afterMigration, gates.ZooKeeperUnused),
+		Steps: []Step{lastBackup, dropZooKeeper, stopZooKeeper},
+	}, {
+		Name: BackFromSoftware, From: cluster.Initial, To: cluster.Initial, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Bridge,
+		Work:  "back to the software of the beginning: roll the brokers that have 3.9",
+		Steps: []Step{offBridge},
+	}, {
+		Name: BackFromUpgrade, From: cluster.Finalize, To: cluster.Finalize, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Series4,
+		Work:  "back to 3.9: roll the brokers that have 4.x, then such controllers",
+		Steps: []Step{brokersOff4, settle, controllersOff4},
+	}, {
 		Name: "back-to-load", From: cluster.DualWrite, To: cluster.Load, OnDemand: true, Confirm: true,
 		Work:  "back to load: roll the KRaft brokers back into migration mode",
 		Steps: []Step{flagBack, backToMigration},
 	}, {
-		Name: "back-to-initial", From: cluster.DualWrite, To: cluster.Initial, OnDemand: true, Confirm: true,
+		Name: "back-to-initial", From: cluster.DualWrite, To: cluster.Initial, OnDemand: true, Confirm: true, Installs: cluster.Bridge,
 		Work:  "back to ZooKeeper: stop the controllers for good, give /controller back, roll the brokers to their original files",
 		Steps: []Step{flagBack, backToMigration, drain, stopControllers, compare, znodes, follow, backToZooKeeper},
 	}, {
@@ -74,16 +118,22 @@ type Plan struct {
 	Back     string        // the plan that takes it back; empty: none does
 	OnDemand bool          // a person asks for it, nobody offers it
 	Confirm  bool          // its approval names the migration
+	Journey  bool          // it exists only where nodes have software
+	Optional bool          // a person may skip it
+	// Installs is the series of software that its nodes get where they lack it; on a way
+	// back, the one that they lose.
+	Installs string
 }
 
 // Reverts says that it leads back.
-func (p Plan) Reverts() bool { return p.To.Index() < p.From.Index() }
+func (p Plan) Reverts() bool { return p.To.Index() < p.From.Index() || p.Journey && p.OnDemand }
 
 // Step is one part of a plan, without what only the cluster tells: nodes, files and
 // the actions on them.
 type Step struct {
 	plan.Step
-	Role cluster.Role // of a roll: whose nodes are restarted, a step for each batch
+	Role cluster.Role   // of a roll: whose nodes are restarted, a step for each batch
+	Edit configgen.Edit // of a journey's plans: what changes in the files
 }
 
 // Named finds a plan.

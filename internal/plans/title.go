@@ -17,6 +17,22 @@ func Title(name string) string {
 		return "Back to copying"
 	case "back-to-initial":
 		return "Back to ZooKeeper"
+	case Software:
+		return "Kafka 3.9"
+	case Protocol:
+		return "Raise the protocol"
+	case MetadataVersion:
+		return "Raise the metadata version"
+	case Upgrade:
+		return "Kafka 4"
+	case Features:
+		return "Raise features"
+	case DynamicQuorum:
+		return "Dynamic quorum"
+	case Retire:
+		return "Stop ZooKeeper"
+	case BackFromSoftware, BackFromUpgrade:
+		return "Back to the former software"
 	case "drill":
 		return "Drill"
 	default:

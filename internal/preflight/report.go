@@ -209,7 +209,7 @@ func plannable(s offline.Seen, m config.Migration) Finding {
 		f.ToDo = "Correct the named file or migrations.yaml."
 		return f
 	}
-	f.Evidence = fmt.Sprintf("plan %s has %d steps and digest %s", built.Plan.Phase, len(built.Plan.Steps), built.Plan.Digest)
+	f.Evidence = fmt.Sprintf("plan %s has %d steps and digest %s", built.Plan.Goal(), len(built.Plan.Steps), built.Plan.Digest)
 	return f
 }
 

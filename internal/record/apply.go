@@ -9,6 +9,7 @@ import (
 	"migrator/internal/gates"
 	"migrator/internal/measured"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 )
 
 // Apply folds one entry into the state. An entry that does not fit (another
@@ -87,6 +88,14 @@ func (s *State) apply(e Event) error {
 	case KindLapsed:
 		s.Agreed = nil
 		return nil
+	case KindOnward:
+		s.Onward, s.Finished, s.Adopt = true, false, false
+		return nil
+	case KindSkipped:
+		return with(e.Body.Plan, func(p PlanRef) error {
+			s.Completed[p.Of], s.Agreed = Completed{To: p.Phase, At: e.Time, Skipped: true}, nil
+			return nil
+		})
 	case KindFinished:
 		s.Finished = true
 		return nil
@@ -125,6 +134,12 @@ func (s *State) planDone(e Event) {
 	p := s.Run.Plan
 	s.Run = nil
 	switch {
+	case p.Of == plans.BackFromSoftware:
+		delete(s.Completed, plans.Software)
+	case p.Of == plans.BackFromUpgrade:
+		for _, name := range []string{plans.Upgrade, plans.Features, plans.DynamicQuorum} { // the last two may have been skipped
+			delete(s.Completed, name)
+		}
 	case p.Revert && p.Phase == cluster.Initial:
 		s.newAttempt()
 	case p.Revert:
@@ -154,7 +169,7 @@ func (s *State) soakWentOn(k SoakClock) error {
 func (s *State) newAttempt() {
 	s.Attempt++
 	s.Soak, s.Drills, s.Accepted, s.Finished, s.Adopt, s.Reached = nil, nil, nil, false, false, ""
-	s.Turns, s.Agreed = nil, nil
+	s.Turns, s.Agreed, s.Onward = nil, nil, false
 	s.Completed, s.Canary = map[string]Completed{}, map[string]Canary{}
 	for id := range s.Lost {
 		delete(s.Wrote, id) // it comes back with the file that a person gives it
@@ -164,7 +179,7 @@ func (s *State) newAttempt() {
 func (s *State) approve(a Approved, e Event) {
 	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}}
-	s.Blocked, s.Paused, s.Agreed = nil, false, nil
+	s.Blocked, s.Paused, s.Agreed, s.Finished = nil, false, nil, false
 	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
 	}
@@ -203,6 +218,9 @@ func (s *State) intend(i Intent, e Event) error {
 	act := step.Actions[at]
 	if act.Kind == plan.BeforeNode && act.Node != nil {
 		s.Hooked[*act.Node] = true
+	}
+	if act.Kind == plan.Install && act.Node != nil {
+		s.Software[*act.Node] = ""
 	}
 	a := s.Run.Actions[i.Action]
 	if a.Begun.IsZero() {
@@ -257,6 +275,8 @@ func (s *State) effect(step plan.Step, a plan.Action, at time.Time) {
 	switch {
 	case a.Kind == plan.Write && a.Node != nil:
 		s.wrote(step, a)
+	case a.Kind == plan.Install && a.Node != nil:
+		s.Software[*a.Node] = a.Version
 	case a.Kind == plan.Start && a.Node != nil:
 		s.Restarts[*a.Node] = at
 		delete(s.Down, *a.Node)
@@ -279,6 +299,9 @@ func (s *State) wrote(step plan.Step, a plan.Action) {
 	id := *a.Node
 	s.Files[id] = a.After
 	s.Wrote[id] = true
+	if s.Run.Plan.Of == plans.Software && a.After != a.Before {
+		s.Unpinned[a.After] = a.Before
+	}
 	if step.Mode == cluster.ZKMigrating && !s.Run.Plan.Revert {
 		if _, ok := s.Originals[id]; !ok {
 			s.Originals[id] = a.Before

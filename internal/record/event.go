@@ -40,12 +40,14 @@ const (
 	KindRehearsed Kind = "rehearsed" // a green rehearsal was registered
 	KindAgreed    Kind = "agreed"    // the first of two people approved a plan
 	KindLapsed    Kind = "lapsed"    // that plan has changed: its first approval counts no more
+	KindOnward    Kind = "onward"    // the migration is proven whole, and a journey has plans after it
+	KindSkipped   Kind = "skipped"   // a person does without an optional plan
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
-		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed}
+		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -194,6 +196,7 @@ type StepDone struct {
 
 // PlanRef names a plan; Why says why it ended where that is not plain.
 type PlanRef struct {
+	Of     string        `json:"of,omitempty"` // as plan.Plan has it
 	Phase  cluster.Phase `json:"phase"`
 	Digest string        `json:"digest"`
 	Why    string        `json:"why,omitempty"`

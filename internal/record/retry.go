@@ -78,6 +78,11 @@ func (s *State) retry(at time.Time, again []plan.Action) {
 		failed[*a.Node] = failed[*a.Node] || !st.OK && a.Kind != plan.AfterNode
 	}
 	for _, a := range step.Actions {
+		if a.Kind == plan.Install && !s.Run.Actions[a.ID].OK {
+			written[*a.Node] = false // it may run again, and software is not changed under a process
+		}
+	}
+	for _, a := range step.Actions {
 		st := s.Run.Actions[a.ID]
 		switch {
 		case a.Kind == plan.AfterNode && !st.OK:

@@ -45,6 +45,13 @@ type State struct {
 	Soak     *Soak
 	Drills   []measured.Drill
 	Finished bool
+	// Onward: the migration itself has ended, and ZooKeeper counts no more.
+	Onward bool
+	// Software is the version that we put in place on a node; empty after an install
+	// that was begun and did not succeed.
+	Software map[int32]string
+	// Unpinned is what a file was before its protocol version was written into it, both by SHA-256.
+	Unpinned map[string]string
 	// Adopt: the first phase seen was past initial; somebody else began this migration.
 	Adopt bool
 	// CanaryTopic: created by us in this attempt and not deleted since.
@@ -108,8 +115,9 @@ type ActionState struct {
 
 // Completed is the end of a plan: the phase that it leads to, and when.
 type Completed struct {
-	To cluster.Phase
-	At time.Time
+	To      cluster.Phase
+	At      time.Time
+	Skipped bool // a person did without it
 }
 
 // BlockedState is the block with its time.
@@ -120,7 +128,7 @@ type BlockedState struct {
 
 // New is the state before the first entry.
 func New() State {
-	return State{Attempt: 1, Completed: map[string]Completed{}, Files: map[int32]string{}, Short: map[string]int{},
+	return State{Attempt: 1, Software: map[int32]string{}, Unpinned: map[string]string{}, Completed: map[string]Completed{}, Files: map[int32]string{}, Short: map[string]int{},
 		Canary: map[string]Canary{}, Originals: map[int32]string{}, Wrote: map[int32]bool{}, Migrating: map[int32]string{}, Down: map[int32]bool{}, Hooked: map[int32]bool{}, Lost: map[int32]bool{}, Restarts: map[int32]time.Time{}, Took: map[plan.StepKind][]time.Duration{}}
 }
 
@@ -141,6 +149,8 @@ func (s State) clone() State {
 	s.Down = maps.Clone(s.Down)
 	s.Hooked = maps.Clone(s.Hooked)
 	s.Took = maps.Clone(s.Took)
+	s.Software = maps.Clone(s.Software)
+	s.Unpinned = maps.Clone(s.Unpinned)
 	if s.Run != nil {
 		r := *s.Run
 		r.Done = maps.Clone(r.Done)

@@ -22,7 +22,7 @@ func (r *Report) suite() junit.Suite {
 	}
 	cases = append(cases, r.holding()...)
 	for _, p := range plans.All() {
-		if !p.OnDemand && p.To.Index() <= r.To.Index() && !reached[p.Name] {
+		if !p.OnDemand && !p.Journey && p.To.Index() <= r.To.Index() && !reached[p.Name] {
 			cases = append(cases, junit.Case{Class: "rehearsal." + p.Name, Name: "plan " + p.Work, Skipped: &junit.Text{Message: "not reached"}})
 		}
 	}

@@ -10,13 +10,14 @@ import (
 
 	"migrator/internal/client"
 	"migrator/internal/cluster"
+	"migrator/internal/plan"
 	"migrator/internal/status"
 )
 
 // detour is the way back to plain ZooKeeper that a rehearsal takes once, from a
 // chosen phase, before it migrates again.
 type detour struct {
-	from   cluster.Phase // load, hybrid or dual-write
+	from   cluster.Phase // load, hybrid or dual-write; or the plan software or upgrade, back to the former software
 	paths  map[int32]string
 	before map[int32][]byte // brokers' files as the rehearsal found them
 
@@ -54,7 +55,7 @@ func (d *detour) see(ctx context.Context, f *follower, now status.Status) (busy,
 		d.paused = true
 		return true, false, f.client.Pause(ctx, f.name, client.Command{Actor: actor})
 	case d.there(now):
-		d.begun, err = f.goBack(ctx, now)
+		d.begun, err = f.goBack(ctx, now, d.to())
 		return true, false, err
 	default:
 		return d.paused, false, nil
@@ -63,11 +64,17 @@ func (d *detour) see(ctx context.Context, f *follower, now status.Status) (busy,
 
 // wantsPause: hybrid is no place to rest, so the roll is paused after its first broker.
 func (d *detour) wantsPause(now status.Status) bool {
+	if d.to() == plan.FormerSoftware {
+		return !d.paused && restartsBroker(now, string(d.from))
+	}
 	return d.from == cluster.Hybrid && !d.paused && len(now.BrokersIn(cluster.KRaft)) > 0
 }
 
 // there says that the cluster stands where the way back shall begin.
 func (d *detour) there(now status.Status) bool {
+	if d.to() == plan.FormerSoftware {
+		return now.RunStatus == status.Paused
+	}
 	if now.Phase == nil || *now.Phase != d.from {
 		return false
 	}
@@ -78,6 +85,9 @@ func (d *detour) there(now status.Status) bool {
 }
 
 func (d *detour) goingBack(f *follower, now status.Status) (busy bool, err error) {
+	if d.to() == plan.FormerSoftware {
+		return d.softwareBack(f, now), nil
+	}
 	if now.Phase == nil || *now.Phase != cluster.Initial || now.RunStatus == status.Reverting || now.RunStatus == status.Observing {
 		return true, nil
 	}
@@ -98,6 +108,9 @@ func (d *detour) goingBack(f *follower, now status.Status) (busy bool, err error
 // promise is kept when the way back was taken and left every file as it was.
 func (d *detour) promise() Promise {
 	p := Promise{Text: fmt.Sprintf("the way back from %s ended in ZooKeeper mode with every broker's file byte for byte", d.from)}
+	if d.to() == plan.FormerSoftware {
+		return Promise{Text: fmt.Sprintf("the way back from the middle of %s ended on the former software", d.from), Kept: d.ended, Seen: "the plan was offered again"}
+	}
 	switch {
 	case !d.ended:
 		p.Seen = "the way back was not taken"

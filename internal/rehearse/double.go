@@ -69,7 +69,7 @@ func doubled(d double.Double) string {
 
 // labOptions are the cluster to be started; a double is loaded before its brokers.
 func (s *stage) labOptions(o Options, dir string) lab.Options {
-	out := lab.Options{Dir: dir, Version: o.Kafka, Brokers: o.Brokers, BrokersPerRack: o.perRack()}
+	out := lab.Options{Dir: dir, Version: or(o.From, o.Kafka), Brokers: o.Brokers, BrokersPerRack: o.perRack()}
 	if s.double == nil {
 		return out
 	}
@@ -113,6 +113,9 @@ func (s *stage) stepTimeout() string {
 func (s *stage) limit() time.Duration {
 	if s.double != nil && s.double.Partitions > manyPartitions {
 		return 4 * runLimit
+	}
+	if s.cfg.Journey() {
+		return 3 * runLimit
 	}
 	return runLimit
 }

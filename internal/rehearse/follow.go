@@ -155,7 +155,7 @@ func (f *follower) approve(ctx context.Context, now status.Status) error {
 		return nil
 	}
 	order := client.Command{Actor: actor, Digest: now.Plan.Digest}
-	if now.Plan.Phase == cluster.Finalize {
+	if now.Plan.Final() {
 		order.Confirm = f.name
 	}
 	err := f.client.Advance(ctx, f.name, order)
@@ -168,17 +168,17 @@ func (f *follower) approve(ctx context.Context, now status.Status) error {
 		}
 		return nil
 	case err != nil:
-		return fmt.Errorf("approve the plan %s: %w", now.Plan.Phase, err)
+		return fmt.Errorf("approve the plan %s: %w", now.Plan.Goal(), err)
 	}
 	f.acted, f.approved, f.refused = true, now.Plan.Digest, ""
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("approved the plan %s: %d steps, digest %.12s", now.Plan.Phase, len(now.Plan.Steps), now.Plan.Digest)))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("approved the plan %s: %d steps, digest %.12s", now.Plan.Goal(), len(now.Plan.Steps), now.Plan.Digest)))
 	return nil
 }
 
-// goBack asks for the plan back to plain ZooKeeper and starts it by its digest,
+// goBack asks for a plan back and starts it by its digest,
 // as a person would. A refusal is said, and the next status shows what it is about.
-func (f *follower) goBack(ctx context.Context, now status.Status) (started bool, err error) {
-	order := client.Command{Actor: actor, To: string(cluster.Initial)}
+func (f *follower) goBack(ctx context.Context, now status.Status, to cluster.Phase) (started bool, err error) {
+	order := client.Command{Actor: actor, To: string(to)}
 	err = f.client.Revert(ctx, f.name, order)
 	var refusal *client.Refusal
 	if errors.As(err, &refusal) && refusal.Plan != nil {
@@ -193,11 +193,18 @@ func (f *follower) goBack(ctx context.Context, now status.Status) (started bool,
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("go back to %s: %w", cluster.Initial, err)
+		return false, fmt.Errorf("go back to %s: %w", to, err)
 	}
 	f.refused = ""
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("going back to plain ZooKeeper, digest %.12s", order.Digest)))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("going back to %s, digest %.12s", inWords(to), order.Digest)))
 	return true, nil
+}
+
+func inWords(to cluster.Phase) string {
+	if to == plan.FormerSoftware {
+		return "the former software"
+	}
+	return "plain ZooKeeper"
 }
 
 // blocked is the block with every gate that holds something up.

@@ -63,7 +63,7 @@ func (g *goal) see(ctx context.Context, f *follower, now status.Status) (busy, d
 	if !g.returning {
 		g.returning, g.attempt = true, now.Attempt
 	}
-	g.asked, err = f.goBack(ctx, now)
+	g.asked, err = f.goBack(ctx, now, cluster.Initial)
 	return true, false, err
 }
 

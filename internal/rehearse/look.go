@@ -28,6 +28,7 @@ type Seen struct {
 	Stats   canary.Stats        // of the same
 	Detour  *detour             // nil: straight forward
 	Double  *double.Double      // nil: of no other cluster
+	Journey *Journey            // nil: a migration alone
 	Found   []findings.Finding  // by preflight, of a double
 }
 
@@ -38,6 +39,7 @@ type Node struct {
 	Starts  int                    // processes made for it, the first included
 	Running bool                   //
 	KRaft   bool                   // its last "started" line is that of a KRaft node
+	Version string                 // of Kafka, as it logged last
 	State   cluster.MigrationState // the last one a controller logged; empty: none
 }
 
@@ -71,6 +73,9 @@ func (s *stage) look(ctx context.Context, keep bool) (Seen, error) {
 	}
 	for _, id := range s.cluster.ControllerIDs() {
 		seen.Nodes = append(seen.Nodes, Node{ID: id, Role: cluster.Controller})
+	}
+	if seen.Journey, err = s.lookAtJourney(ctx); err != nil {
+		return seen, err
 	}
 	if seen.Alone, err = s.withoutZooKeeper(ctx, keep); err != nil {
 		return seen, err
@@ -164,6 +169,8 @@ func (n *Node) see(line []byte) {
 		n.KRaft = true
 	case noderead.StartedZK:
 		n.KRaft = false
+	case noderead.Version:
+		n.Version = e.Fields["version"]
 	case noderead.StateChanged:
 		n.State = cluster.MigrationState(e.Fields["to"])
 	default:

@@ -26,6 +26,9 @@ func (o *Options) complete(now time.Time) error {
 	d := Defaults()
 	o.Brokers, o.Soak = or(o.Brokers, d.Brokers), or(o.Soak, d.Soak)
 	o.Roll, o.Kafka = or(o.Roll, d.Roll), or(o.Kafka, d.Kafka)
+	if err := o.journey(); err != nil {
+		return err
+	}
 	fewest := fewestBrokers
 	if o.FromBackup != "" {
 		fewest = 1
@@ -37,10 +40,10 @@ func (o *Options) complete(now time.Time) error {
 		return usage("--soak %s: want 1s to 24h", o.Soak)
 	case o.Roll != "node" && o.Roll != "rack":
 		return usage("--roll %q: want node or rack", o.Roll)
-	case o.RevertFrom != "" && o.RevertFrom != cluster.Load && o.RevertFrom != cluster.Hybrid && o.RevertFrom != cluster.DualWrite:
-		return usage("--revert-from %q: want load, hybrid or dual-write", o.RevertFrom)
+	case o.RevertFrom != "" && o.RevertFrom != cluster.Load && o.RevertFrom != cluster.Hybrid && o.RevertFrom != cluster.DualWrite && !o.installs(o.RevertFrom):
+		return usage("--revert-from %q: want load, hybrid or dual-write; on a journey also none, and software or upgrade where it has that plan", o.RevertFrom)
 	case !version39.MatchString(o.Kafka):
-		return usage("--kafka %q: only 3.9.x can be taken through the whole migration", o.Kafka)
+		return usage("--kafka %q: only 3.9.x can be taken through the whole migration; an older one is for --from", o.Kafka)
 	}
 	if o.Out == "" {
 		o.Out = "rehearsal-" + now.UTC().Format("20060102-150405")

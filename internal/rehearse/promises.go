@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -26,8 +27,14 @@ func Broken(all []Promise) []Promise {
 // Judge judges every promise; what was not seen is not kept.
 func Judge(s Seen) []Promise {
 	all := []Promise{kraft(s), postMigration(s), alone(s), witness(s), verified(s), drills(s), order(s)}
+	if s.Journey != nil {
+		all = append(all, s.Journey.promises(s)...)
+	}
 	if s.Detour != nil {
 		return append(all, s.Detour.promise(), everyStart(s))
+	}
+	if s.Journey != nil {
+		return append(all, everyStart(s))
 	}
 	return append(all, brokerStarts(s), controllerStarts(s))
 }
@@ -125,7 +132,14 @@ func verified(s Seen) Promise {
 	return p
 }
 
-// verification is the outcome of the verify-canary action; nil unless it succeeded.
+func added(a, b *record.Records) *record.Records {
+	if a == nil || b == nil {
+		return cmp.Or(a, b)
+	}
+	return &record.Records{Acked: a.Acked + b.Acked, ReadBack: a.ReadBack + b.ReadBack, Lost: a.Lost + b.Lost}
+}
+
+// verification adds up the outcomes of the verify-canary actions; nil unless one succeeded.
 func verification(p evidence.Pack) (read *record.Records) {
 	for _, step := range p.Steps {
 		for _, a := range step.Actions {
@@ -133,7 +147,7 @@ func verification(p evidence.Pack) (read *record.Records) {
 				continue
 			}
 			if last := a.Tries[len(a.Tries)-1]; last.OK != nil && *last.OK {
-				read = last.Records
+				read = added(read, last.Records)
 			}
 		}
 	}

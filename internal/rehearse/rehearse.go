@@ -30,9 +30,13 @@ type Options struct {
 	Soak    time.Duration
 	Roll    string // node | rack
 	Kafka   string // 3.9.x
-	Out     string // folder of the evidence: absent or empty; "" = a new one in the working directory
+	// From and To make it a journey: the version at the beginning, and the one at the end.
+	From, To string
+	Route    string // of a journey: documented | express
+	Out      string // folder of the evidence: absent or empty; "" = a new one in the working directory
 	// RevertFrom is a phase to go back from once, to plain ZooKeeper, before the
-	// migration is done whole; empty: straight forward.
+	// migration is done whole; or a plan that installs software. Empty: straight forward,
+	// but on a journey, where that is called none.
 	RevertFrom cluster.Phase
 	// FromBackup is a file of `migrator backup`: the cluster is a double of that one.
 	FromBackup string
@@ -41,6 +45,8 @@ type Options struct {
 	Verbose    bool   // the service's log also on stderr, every headline in the timeline
 
 	Stdout, Stderr io.Writer
+
+	software []lab.Jars // what a journey installs
 }
 
 // Defaults are three brokers rolled one at a time, and a short soak.
@@ -67,7 +73,7 @@ func run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return interrupted(ctx, err)
 	}
-	if _, err := lab.EnsureJars(ctx, o.Kafka, o.Stderr); err != nil { // nor may a missing program leave anything there
+	if err := o.ensureJars(ctx); err != nil { // nor may a missing program leave anything there
 		return interrupted(ctx, err)
 	}
 	if _, err := lab.FindJava(ctx); err != nil {
@@ -104,11 +110,14 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if s.double != nil {
 		f.patience = doublePatience
 	}
+	if s.cfg.Journey() {
+		f.patience = doublePatience
+	}
 	if err := f.follow(ctx, s.limit()+2*o.Soak); err != nil {
 		return s.withEvidence(ctx, o, err)
 	}
-	fmt.Fprintln(o.Stdout, "\nStopping ZooKeeper, and reading every record of the workload back ...")
-	seen, err := s.look(ctx, o.Keep)
+	fmt.Fprintln(o.Stdout, "\nStopping ZooKeeper where it still runs, and reading every record of the workload back ...")
+	seen, err := s.look(ctx, o.Keep && !s.cfg.Journey())
 	if err != nil {
 		return s.withEvidence(ctx, o, fmt.Errorf("look at the result: %w", err))
 	}

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/findings"
 	"migrator/internal/lab"
 	"migrator/internal/service"
+	"migrator/internal/steps"
 )
 
 // stage is all that runs during a rehearsal: the cluster, our own client, and
@@ -25,12 +26,13 @@ type stage struct {
 	witness *canary.Canary // a client the service knows nothing of
 	cfg     config.Migration
 	double  *double.Double     // what ZooKeeper was filled with; nil: nothing
+	route   steps.Route        // of a journey: what `plan --journey` said at the beginning
 	found   []findings.Finding // what preflight said of the double
 }
 
 // build starts everything; on an error nothing runs any more.
 func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (_ *stage, err error) {
-	fmt.Fprintf(o.Stderr, "starting ZooKeeper and %d brokers of Kafka %s\n", o.Brokers, o.Kafka)
+	fmt.Fprintf(o.Stderr, "starting ZooKeeper and %d brokers of Kafka %s\n", o.Brokers, or(o.From, o.Kafka))
 	dir, err := os.MkdirTemp("", "rehearsal-")
 	if err != nil {
 		return nil, fmt.Errorf("make the cluster's folder: %w", err)
@@ -55,6 +57,9 @@ func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (
 	}
 	if d != nil { // first: metadata that keeps the controller from working keeps topics from being made
 		s.found, err = unblocked(ctx, o.Stderr, max(doublePatience, s.topicsLimit()), func() ([]findings.Finding, error) { return foretell(ctx, s.cfg, log) })
+	}
+	if err == nil && s.cfg.Journey() {
+		s.route, err = outline(ctx, s.cfg, log)
 	}
 	if err == nil {
 		fmt.Fprintln(o.Stderr, "making the workload's topics")
@@ -127,7 +132,7 @@ func (s *stage) startWitness(ctx context.Context, o Options) error {
 // as an operator's would be.
 func (s *stage) openService(o Options, log *slog.Logger) (*service.Service, error) {
 	path := filepath.Join(s.cluster.Dir(), "migrations.yaml")
-	text := s.cluster.MigrationsYAML(lab.YAMLOptions{Name: Name, Soak: o.Soak.String(), PollInterval: "500ms", GoodPolls: 2, StepTimeout: s.stepTimeout(), RollBatch: o.Roll})
+	text := s.cluster.MigrationsYAML(lab.YAMLOptions{Name: Name, Soak: o.Soak.String(), PollInterval: "500ms", GoodPolls: 2, StepTimeout: s.stepTimeout(), RollBatch: o.Roll, Software: o.software, Route: o.Route})
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return nil, fmt.Errorf("write migrations.yaml: %w", err)
 	}

@@ -61,13 +61,13 @@ func times(b *strings.Builder, s Seen) {
 		name := pl.Name
 		if row, ok := plans.Named(name); ok {
 			// The table says "name of the plan: what it does".
-			if work, _, _ := strings.Cut(row.Work, ":"); work != name {
+			if work, _, _ := strings.Cut(row.Work, ":"); work != name && !row.Journey {
 				name += ", " + work
 			}
 		}
 		fmt.Fprintf(b, "  %-46s %6s\n", name, between(pl.ApprovedAt, pl.Ended))
 		for _, st := range p.Steps {
-			if st.Digest != pl.Digest {
+			if st.Digest != pl.Digest || st.Opened.Before(pl.ApprovedAt) || pl.Ended != nil && st.Opened.After(*pl.Ended) { // one plan can run twice
 				continue
 			}
 			fmt.Fprintf(b, "    %-44s %6s%s\n", s.stepName(st), between(st.Opened, st.Done), parts(st))
@@ -105,6 +105,8 @@ func (s Seen) stepName(st evidence.Step) string {
 		return "soak"
 	case plan.Freeze, plan.Thaw:
 		return "hook " + st.ID
+	case plan.Check, plan.Edit, plan.Retire:
+		return st.ID
 	case plan.CanaryRemove:
 		return "records read back, canary topic deleted"
 	default:

@@ -33,6 +33,9 @@ func Build(in Inputs) (steps.Built, Choice, error) {
 	if in.State.Run != nil {
 		in.Snapshot = seenSince(in.Snapshot, inv.Brokers, in.State.Run.LastEffect)
 	}
+	if in.Plan.Journey {
+		return software(in)
+	}
 	choice := Choose(in.Snapshot, inv, to, in.State.Stopped())
 	if choice.Refused != "" {
 		return steps.Built{}, choice, fmt.Errorf("revert to %s: %s", to, choice.Refused)

@@ -26,6 +26,7 @@ const (
 	E    Route = "e"  // all brokers in KRaft mode, state MIGRATION
 	G    Route = "g"  // an interrupted revert
 	H    Route = "h"  // a half-begun finalize, state still MIGRATION
+	S    Route = "s"  // nodes have new software, and nothing was raised since
 )
 
 // Choice is the route with the steps that it needs, or why there is none.

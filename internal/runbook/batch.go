@@ -69,7 +69,7 @@ func (w *writer) hashes(s plan.Step) []look {
 			continue
 		}
 		before := a.Before
-		if earlier, ok := w.replaced[a.Path]; ok {
+		if earlier, ok := w.replaced[*a.Node]; ok {
 			before = earlier.sha
 		}
 		do := w.on(a.Node, []string{"sha256sum", a.Path})

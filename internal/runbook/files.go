@@ -11,11 +11,11 @@ import (
 // and the hashes that prove both.
 func (w *writer) write(i int, s plan.Step, a plan.Action) {
 	before := a.Before
-	earlier, again := w.replaced[a.Path]
+	earlier, again := w.replaced[*a.Node]
 	if again {
 		before = earlier.sha
 	}
-	w.replaced[a.Path] = replaced{i, a.After}
+	w.replaced[*a.Node] = replaced{i, a.After}
 	if before == a.After {
 		w.para("%s of node %s is already as it has to be: leave it.", a.Path, node(a))
 		return

@@ -56,7 +56,7 @@ func fileName(step int, node int32) string {
 // Render is the procedure as Markdown. It holds no secret: files are shown as
 // redacted changes, whole ones only by name and hash.
 func Render(in Input) string {
-	w := &writer{in: in, tools: toolsOf(in.Migration), replaced: map[string]replaced{}}
+	w := &writer{in: in, tools: toolsOf(in.Migration), replaced: map[int32]replaced{}}
 	w.title()
 	w.howTo()
 	w.nodes()
@@ -78,7 +78,7 @@ type writer struct {
 	in       Input
 	tools    tools
 	b        strings.Builder
-	replaced map[string]replaced // by path
+	replaced map[int32]replaced // by node: on machines, all files have the same path
 }
 
 // line writes one line, and para one with an empty line after it.
@@ -102,9 +102,9 @@ func (w *writer) code(lines ...string) {
 
 func (w *writer) title() {
 	p := w.in.Plan
-	what := "the plan " + string(p.Phase)
+	what := "the plan " + p.Goal()
 	if p.Revert {
-		what = "the way back to " + string(p.Phase)
+		what = "the way back to " + p.Goal()
 	}
 	w.para("# Runbook: %s of %s", what, p.Name)
 	w.line("- cluster id: %s", p.ClusterID)
@@ -117,7 +117,10 @@ func (w *writer) title() {
 	if w.afterControllers() {
 		w.para("When this page was made no controller ran, which was taken for the work of a way back begun before. If they died instead, start them, wait for dual write, and make this page anew: what they had not yet written to ZooKeeper would be lost.")
 	}
-	if p.Phase == cluster.Finalize && !p.Revert {
+	if row, _ := plans.Named(p.Of); row.Confirm && !p.Revert {
+		w.para("**This cannot be taken back.**")
+	}
+	if p.Called() == string(cluster.Finalize) {
 		w.para("**After this there is no way back.** The first controller without the flag that becomes active ends the migration for good, whether you are ready or not.")
 	}
 }
@@ -126,7 +129,7 @@ func (w *writer) title() {
 func (w *writer) afterControllers() bool {
 	p := w.in.Plan
 	stops := slices.ContainsFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.StopControllers })
-	return p.Revert && p.Phase == cluster.Initial && !stops
+	return p.Revert && p.Phase == cluster.Initial && p.Of == "" && !stops
 }
 
 func (w *writer) howTo() {
@@ -173,7 +176,7 @@ func (w *writer) enter() {
 
 func (w *writer) end() {
 	w.para("## At the end")
-	if row, ok := plans.At(w.in.Plan.Phase); ok && !w.in.Plan.Revert && !w.in.Plan.AdHoc {
+	if row, ok := plans.At(w.in.Plan.Phase); ok && !w.in.Plan.Revert && !w.in.Plan.AdHoc && w.in.Plan.Of == "" {
 		w.checks(row.Done, plan.Step{})
 		w.para("The way back from here: %s.", row.WayBack)
 	}

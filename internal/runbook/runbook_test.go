@@ -229,3 +229,15 @@ func TestNothingInAFileEndsItsBlock(t *testing.T) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
+
+func TestFilesOfTwoMachinesAreNotTakenForOneByTheirPath(t *testing.T) {
+	in := scenes()[slices.IndexFunc(scenes(), func(s scene) bool { return s.name == "load" })].input(t, "")
+	for _, s := range in.Plan.Steps {
+		for i := range s.Actions {
+			s.Actions[i].Path = "/etc/kafka/server.properties"
+		}
+	}
+	if strings.Contains(Render(in), "has replaced it since") {
+		t.Error("a broker's file is said to be replaced by the step of another broker")
+	}
+}

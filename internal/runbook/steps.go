@@ -123,6 +123,8 @@ func (w *writer) action(i int, s plan.Step, a plan.Action) {
 		w.code(w.on(a.Node, a.Argv))
 	case plan.Write:
 		w.write(i, s, a)
+	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
+		w.journeyAction(a)
 	case plan.RevertZnodes:
 		w.znodes()
 	case plan.RunDrill:

@@ -77,6 +77,7 @@ func (s *Service) open(m config.Migration, o Options) (*running, error) {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
 	r.executor.Client, r.executor.ZNodes = r.canary, r.driver.session
+	r.executor.Backup = func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
 	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Driver: r.driver.Driver, Writable: r.driver.Writable, Preflight: new(preflight.Watch).Look, Log: o.Log})
 	if err != nil {
 		r.executor.Close()
@@ -86,7 +87,7 @@ func (s *Service) open(m config.Migration, o Options) (*running, error) {
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
 		Shelf:      shelf{s.store, m.Name},
 		Claim:      func(id string) error { return s.claim(id, m.Name) },
-		KeepZnodes: func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }})
+		KeepZnodes: r.executor.Backup})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), r.close())
 	}

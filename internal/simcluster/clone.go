@@ -12,7 +12,7 @@ import (
 func (c *Cluster) Orphan() *Cluster {
 	defer c.still()()
 	source := *c.source
-	out := &Cluster{cfg: c.cfg, speed: c.speed, slow: c.slow, source: &source, rng: rand.New(&source), now: c.now, agenda: slices.Clone(c.agenda),
+	out := &Cluster{cfg: c.cfg, speed: c.speed, slow: c.slow, restart: c.restart, source: &source, rng: rand.New(&source), now: c.now, agenda: slices.Clone(c.agenda),
 		nodes: make(map[int32]*node, len(c.nodes)), topics: make(map[string]*topic, len(c.topics)), client: c.client,
 		driver: c.driver, rules: c.rules.clone(), hooks: c.hooks.clone(), faults: slices.Clone(c.faults), serial: c.serial, minted: c.minted,
 		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic)}
@@ -88,6 +88,7 @@ func (z *zookeeper) clone(same twins) zookeeper {
 
 func (q *quorum) clone(same twins) quorum {
 	out := *q
+	out.features = maps.Clone(q.features)
 	out.leading = same.of(q.leading)
 	out.brokers, out.controllers = make(map[int32]*brokerRecord, len(q.brokers)), make(map[int32]controllerRecord, len(q.controllers))
 	for id, r := range q.brokers {

@@ -29,6 +29,9 @@ type Options struct {
 	Manual      []int32       // nodes that a person drives
 	ByRack      bool          // the brokers of a rack restart together
 	Racks       int           // 0: three
+	From        string        // the version at the beginning of a journey to 4.1.1; empty: none
+	Route       string        // of it
+	Restart     time.Duration // from a broker's stop until it serves again; 0: some seconds
 	Seed        uint64        // of all durations and choices
 	Speed       float64       // how many times faster the nodes are; 0: once
 	Reading     time.Duration // what one round of reading takes; 0: twenty milliseconds
@@ -44,14 +47,15 @@ type Topic struct {
 
 // Cluster is the whole world outside the service.
 type Cluster struct {
-	mu     sync.Mutex
-	cfg    config.Migration
-	speed  float64
-	slow   time.Duration // a round of reading
-	source *rand.PCG
-	rng    *rand.Rand
-	now    time.Time
-	agenda []due
+	mu      sync.Mutex
+	cfg     config.Migration
+	speed   float64
+	slow    time.Duration // a round of reading
+	restart time.Duration // as Options has it
+	source  *rand.PCG
+	rng     *rand.Rand
+	now     time.Time
+	agenda  []due
 
 	nodes  map[int32]*node
 	byRole map[cluster.Role][]*node // in order of id
@@ -84,7 +88,7 @@ type Cluster struct {
 func New(o Options) *Cluster {
 	o = o.withDefaults()
 	source := rand.NewPCG(o.Seed, 1)
-	c := &Cluster{cfg: o.migration(), speed: o.Speed, slow: o.Reading, source: source, rng: rand.New(source), now: time.Now(),
+	c := &Cluster{cfg: o.migration(), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
 		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
 	c.zk = newZooKeeper()

@@ -61,6 +61,9 @@ func (o Options) migration() config.Migration {
 			m.Nodes[i].Access = config.Access{Kind: config.Manual, Files: fmt.Sprintf("/srv/by-hand/%d", n.ID)}
 		}
 	}
+	if o.From != "" {
+		o.journey(&m)
+	}
 	return m
 }
 

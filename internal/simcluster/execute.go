@@ -38,6 +38,8 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 		return l.format(ctx, t)
 	case plan.Start:
 		return l.start(ctx, t)
+	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
+		return l.onJourney(ctx, t)
 	case plan.CreateTopic:
 		return l.createTopic(ctx, t)
 	case plan.DeleteTopic:

@@ -102,7 +102,10 @@ func (c *Cluster) image() kraftlog.Image {
 	out := kraftlog.Image{Offset: q.highWatermark - 1, HasOffset: q.highWatermark > 0, Epoch: q.epoch, State: q.state, HasState: q.hasState,
 		LastChange: q.lastChange, HasChange: q.lastChange > 0,
 		Brokers: map[int32]kraftlog.Broker{}, Controllers: map[int32]kraftlog.Controller{}, Topics: map[string]kraftlog.Topic{},
-		Features: map[string]int16{"metadata.version": q.level}, TopicConfigs: map[string]map[string]string{}}
+		Features: q.finalized(), TopicConfigs: map[string]map[string]string{}}
+	if leader := c.nodes[q.leader]; leader != nil && cluster.Series(leader.software) == cluster.Series4 {
+		out.State, out.HasState = "", false // as after its first snapshot
+	}
 	for id, r := range q.brokers {
 		rack := c.nodes[id].Rack
 		out.Brokers[id] = kraftlog.Broker{ID: id, Incarnation: r.owner.incarnation(), MigratingZK: r.migrating, Fenced: r.fenced,

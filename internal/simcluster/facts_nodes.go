@@ -60,12 +60,13 @@ func (c *Cluster) apiFact(n *node, begun time.Time) facts.Fact[facts.API] {
 		return facts.Unknown[facts.API]("connection refused", source, begun)
 	}
 	level := c.quorum.level
-	switch n.proc.mode {
-	case cluster.ZK, cluster.ZKMigrating:
-		return facts.Known(facts.API{UpdateMetadata: true, ZkMigrationReady: n.proc.mode == cluster.ZKMigrating}, source, begun)
-	case cluster.KRaftMigrating:
-		return facts.Known(facts.API{DescribeQuorum: true, ZkMigrationReady: true, MetadataVersion: &level}, source, begun)
-	default:
-		return facts.Known(facts.API{DescribeQuorum: true, MetadataVersion: &level}, source, begun)
+	mode := n.proc.mode
+	api := facts.API{Series: cluster.Series(n.proc.version), ZkMigrationReady: mode == cluster.ZKMigrating || mode == cluster.KRaftMigrating}
+	if api.UpdateMetadata = mode == cluster.ZK || mode == cluster.ZKMigrating; !api.UpdateMetadata {
+		api.DescribeQuorum, api.MetadataVersion, api.Finalized = true, &level, c.quorum.finalized()
 	}
+	if api.DescribeQuorum && c.cfg.Journey() {
+		api.Supported = supported(n.proc.version)
+	}
+	return facts.Known(api, source, begun)
 }

@@ -29,6 +29,7 @@ func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	s.Notices = zk(c, 0, "/config/changes", begun)
 	s.Driver = zk(c, facts.Driver{Held: true}, "our znode", begun)
 	s.Preflight = zk(c, facts.Preflight{}, "survey", begun)
+	s.Sessions = facts.Known(z.guests, "cons", begun)
 	s.Deleting = zk(c, []string{}, "/admin/delete_topics", begun)
 	marker := map[string]string{}
 	if t := z.topics[c.cfg.Canary.Topic]; t != nil && t.marker != "" {
@@ -38,7 +39,7 @@ func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	members := []facts.ZKMember{}
 	for i, address := range strings.Split(zooKeeperAddress, ",") {
 		serving := z.members[i] && z.writable()
-		members = append(members, facts.ZKMember{Address: address, Serving: &serving})
+		members = append(members, facts.ZKMember{Address: address, Serving: &serving, Down: !z.members[i]})
 	}
 	s.Ensemble = facts.Known(members, "ruok", begun)
 }

@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"time"
@@ -18,6 +19,8 @@ type node struct {
 	meta     *meta      // meta.properties of its folder
 	lines    []line
 	proc     *process
+	software string // the version that its next process runs
+	installs InstallFault
 	starts   int  // processes so far
 	broken   bool // no process of it lives longer than a moment
 	slow     bool // its replicas do not catch up
@@ -61,6 +64,7 @@ func (n *node) format(clusterID string, level int16) {
 type process struct {
 	serial   int
 	mode     cluster.Mode
+	version  string // of Kafka
 	file     []byte // as it was at the start
 	level    int16  // of its inter.broker.protocol.version
 	booted   bool   // it has read everything it needs
@@ -104,9 +108,12 @@ func (n *node) say(kind lineKind, text string) {
 }
 
 func (c *Cluster) newNode(cfg config.Node) *node {
-	n := &node{Node: cfg}
+	n := &node{Node: cfg, software: c.cfg.Kafka.Version}
 	if cfg.Role == cluster.Broker {
 		n.file = newContent(firstFile(cfg), cfg.Role)
+		if c.cfg.Journey() { // as most people have it
+			n.file = newContent(bytes.Replace(n.file.data, []byte("inter.broker.protocol.version=3.9\n"), nil, 1), cfg.Role)
+		}
 		n.meta = &meta{clusterID: clusterID, nodeID: cfg.ID}
 	}
 	return n
@@ -134,7 +141,7 @@ func (n *node) inMode(modes ...cluster.Mode) bool {
 func (n *node) launch(c *Cluster) {
 	c.serial++
 	n.starts++
-	p := &process{serial: c.serial, lost: n.loses}
+	p := &process{serial: c.serial, lost: n.loses, version: n.software}
 	n.proc, n.frozen, n.loses = p, false, ""
 	err := errors.New("no properties file")
 	if n.file != nil {
@@ -143,6 +150,9 @@ func (n *node) launch(c *Cluster) {
 	n.say(lineStarting, "starting")
 	if err == nil && n.Role == cluster.Controller && n.meta == nil {
 		err = errors.New("no meta.properties in /data/meta")
+	}
+	if err == nil && c.cfg.Journey() {
+		err = c.startsWith(n)
 	}
 	if err == nil && n.broken {
 		err = errors.New("fatal error during startup")
@@ -174,6 +184,10 @@ func (n *node) launch(c *Cluster) {
 	low, high := 2*time.Second, 3500*time.Millisecond
 	if n.Role == cluster.Controller {
 		low, high = time.Second, 2*time.Second
+	}
+	if c.restart > 0 && n.broker() {
+		low = c.restart - c.restart/10
+		high = low + time.Millisecond
 	}
 	c.later(c.between(low, high), n, func(_ *Cluster, n *node) { n.proc.booted = true })
 }
@@ -209,6 +223,8 @@ func (n *node) stopTakes(c *Cluster) time.Duration {
 	switch {
 	case n.Role == cluster.Controller:
 		return c.between(200*time.Millisecond, 800*time.Millisecond)
+	case c.restart > 0:
+		return c.restart / 10
 	case c.acting() == byNobody:
 		return 10600 * time.Millisecond // controlled shutdown is tried again, then given up
 	case n.proc.mode == cluster.KRaft:

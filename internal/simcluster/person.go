@@ -30,6 +30,8 @@ func (c *Cluster) Run(e status.Errand, content func(sha string) ([]byte, error))
 			}
 			return err
 		})
+	case plan.Install:
+		return c.byHand(e, func(n *node) error { n.software = e.Argv[len(e.Argv)-1]; return nil })
 	case plan.Archive:
 		return c.byHand(e, func(n *node) error { return c.moveAside(n, e.Argv) })
 	default:

@@ -23,7 +23,8 @@ type quorum struct {
 
 	hasState    bool
 	state       cluster.MigrationState
-	level       int16 // metadata.version
+	level       int16            // metadata.version
+	features    map[string]int16 // the others
 	brokers     map[int32]*brokerRecord
 	controllers map[int32]controllerRecord
 }

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/journal"
 	"migrator/internal/measured"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 	"migrator/internal/record"
 )
 
@@ -135,7 +136,10 @@ func (r *rules) judge(c *Cluster, t execute.Task, a told, looked bool) {
 	if a.intents > 1 && !a.ended && !looked {
 		r.disaster(what + ": repeated without a look")
 	}
-	if r.journal.approved.Plan.Phase == cluster.Finalize {
+	if row, _ := plans.Named(r.journal.approved.Plan.Of); row.Confirm && r.journal.approved.Confirmed != c.cfg.Name {
+		r.disaster(what + ": " + row.Name + " without the typed name")
+	}
+	if r.journal.approved.Plan.Called() == string(cluster.Finalize) {
 		r.mayFinalize(c, what)
 	}
 	if t.Action.Kind == plan.Stop && t.Action.Node != nil {

@@ -13,7 +13,8 @@ const (
 
 // zookeeper is the tree as far as a migration reads it.
 type zookeeper struct {
-	members   []bool // which serve
+	members   []bool   // which serve
+	guests    []string // addresses of other programs with a session
 	zxid      int64
 	holder    *holder // /controller
 	epoch     int     // /controller_epoch

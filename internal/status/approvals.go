@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/plan"
 )
 
 // Approvals are those of a plan that two people must approve.
@@ -42,7 +43,7 @@ func (a *Approvals) Half(digest string) bool {
 func (a *Approvals) Text() string {
 	what := "the plan " + a.Plan
 	if a.Revert {
-		what = "the way back to " + string(a.Phase)
+		what = "the way back to " + plan.Goal(a.Plan, a.Phase)
 	}
 	if len(a.Given) == 0 {
 		return fmt.Sprintf("%s waits for two people: %s", what, a.Awaited)
@@ -50,16 +51,16 @@ func (a *Approvals) Text() string {
 	return fmt.Sprintf("%s approved %s; it waits for %s", a.Given[0].By, what, a.Awaited)
 }
 
-// approvalsOf: a first approval stands first, else finalize as it is offered.
+// approvalsOf: a first approval stands first, else a plan without a way back as it is offered.
 func approvalsOf(in Input) *Approvals {
-	if in.Config.Approvals < 2 || in.State.Finished {
+	if in.Config.Approvals < 2 || in.State.Finished && !in.State.Onward {
 		return nil
 	}
 	if a := in.State.Agreed; a != nil {
 		return &Approvals{Plan: a.Plan, Phase: a.Phase, Revert: a.Revert, Digest: a.Digest, Needed: 2,
 			Given: []Approval{{By: a.By, From: a.From, At: a.At}}, Awaited: awaited(in.Config.Approvers, a.By)}
 	}
-	if p := in.Decision.Offer; in.Decision.Verb == phases.Ask && p != nil && p.Phase == cluster.Finalize {
+	if p := in.Decision.Offer; in.Decision.Verb == phases.Ask && p != nil && (Plan{Name: p.Called(), Phase: p.Phase}).Final() {
 		return &Approvals{Plan: p.Called(), Phase: p.Phase, Digest: p.Digest, Needed: 2, Given: []Approval{}, Awaited: awaited(in.Config.Approvers, "")}
 	}
 	return nil

@@ -26,6 +26,8 @@ type Input struct {
 	Located   phases.Located
 	Decision  phases.Decision
 	Offer     *plan.Plan
+	OfferWhy  string // the plan that is due cannot be made
+	Course    phases.Course
 	Clock     phases.Clock
 	Busy      []string
 	Doing     string // what a long action says of its progress
@@ -77,11 +79,12 @@ func Build(in Input) Status {
 		s.Nodes = append(s.Nodes, lost)
 	}
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
-	s.Revert, s.Epochs, s.Canary = revertOf(in), epochsOf(in), canaryOf(in)
+	s.Revert, s.Epochs, s.Canary = revertOnJourney(in, revertOf(in)), epochsOf(in), canaryOf(in)
 	s.ClientStall = clientStallOf(in)
 	s.Window = windowOf(in)
 	s.Plan, s.Step = planOf(in)
 	s.Manual = manualOf(in)
+	s.Journey = journeyOf(in)
 	s.ETASeconds = eta(in)
 	if in.State.Blocked != nil {
 		s.Blocked = &Reason{What: in.State.Blocked.What, ToDo: in.State.Blocked.ToDo, At: in.State.Blocked.At}
@@ -125,7 +128,7 @@ func words(in Input, rs RunStatus) (headline, next string) {
 	case Blocked:
 		return "blocked: " + blockedWhat(in), "nothing is done by itself: remove the cause, then `migrator retry " + in.Name + "`"
 	case NeedsApproval:
-		return fmt.Sprintf("phase %s: the plan %s is ready and waits for a person", in.State.Phase, in.Decision.Offer.Phase),
+		return fmt.Sprintf("phase %s: the plan %s is ready and waits for a person", in.State.Phase, in.Decision.Offer.Goal()),
 			fmt.Sprintf("`migrator advance %s` shows the plan and asks", in.Name)
 	case Paused:
 		return "paused" + pausedFor(in), "`migrator resume " + in.Name + "` goes on"
@@ -157,9 +160,9 @@ func afterAReboot(in Input) string {
 // where one failure keeps all else waiting.
 func executing(in Input) (headline, next string) {
 	p := in.State.Run.Plan
-	headline = "plan " + string(p.Phase) + ": "
+	headline = "plan " + p.Goal() + ": "
 	if p.Revert {
-		headline = "revert to " + string(p.Phase) + ": "
+		headline = "revert to " + p.Goal() + ": "
 	}
 	if step, ok := in.State.OpenStep(); ok {
 		headline += step.Sentence + doing(in, step)

@@ -16,7 +16,7 @@ import (
 type Errand struct {
 	Node   int32           `json:"node"`
 	Step   string          `json:"step"`
-	Action plan.ActionKind `json:"action"` // stop | kill | write | format | start | enable | archive | disable
+	Action plan.ActionKind `json:"action"` // stop | kill | write | format | start | enable | archive | disable | install
 	Argv   []string        `json:"argv"`   // as migrations.yaml has it; empty: however that node does it
 	Path   string          `json:"path"`   // on the node
 	File   string          `json:"file"`   // write: where the service offers the planned file
@@ -89,6 +89,8 @@ func (e Errand) short(in Input) string {
 		return "Your turn: replace the file of " + who + "."
 	case plan.FormatDirs:
 		return "Your turn: format the folders of " + who + "."
+	case plan.Install:
+		return "Your turn: install Kafka for " + who + ", then start it."
 	case plan.Archive:
 		return "Your turn: move the folder of " + who + " aside."
 	default:
@@ -120,6 +122,8 @@ func errandInWords(a plan.Action, n config.Node) string {
 		return "start " + who
 	case plan.Archive:
 		return fmt.Sprintf("move the folder %s of %s aside, and the copy of its meta.properties with it; where a volume is mounted there, move its %s into a new folder %s instead", a.Path, who, strings.Join(plan.QuorumFiles(), ", "), a.Inside())
+	case plan.Install:
+		return fmt.Sprintf("put Kafka %s in place for %s before you start it, and see that %s is still the planned file", a.Version, who, a.Path)
 	case plan.Kill:
 		return "kill " + who + " now, as a crash would: the drill measures from the moment it is seen gone"
 	case plan.Enable:

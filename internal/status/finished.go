@@ -12,6 +12,9 @@ import (
 // nobody else may be looking, and a quorum without majority lets clients go on.
 func atTheEnd(in Input) (headline, next string) {
 	headline, next = "finished: the cluster runs without ZooKeeper", "ZooKeeper can be stopped; keep the evidence"
+	if retired(in) {
+		next = "ZooKeeper is off; keep the evidence"
+	}
 	if !in.Seen {
 		return headline, next
 	}

@@ -14,7 +14,7 @@ func later(in *Input, v gates.Judged) bool {
 	if in.State.Run != nil {
 		return false
 	}
-	next, ok := phases.Offered(plans.All(), in.State, in.Judgement, in.Config.Soak(cluster.Load))
+	next, ok := phases.Offered(in.Course.Plans(), in.State, in.Judgement, in.Config.Soak(cluster.Load))
 	return ok && !slices.ContainsFunc(v.Sets, func(key string) bool {
 		return key == phases.WatchSet || key == phases.RevertSet || key == phases.EnterKey(next.Name)
 	})
@@ -42,7 +42,7 @@ func (s Status) Ahead() []Ahead {
 		at = max(at, s.Plan.Phase.Index())
 	}
 	for _, p := range plans.All() {
-		if p.OnDemand || p.To.Index() <= at {
+		if !slices.Contains(s.Journey, Leg{p.Name, "ahead"}) && (p.OnDemand || p.Journey || p.To.Index() <= at) {
 			continue
 		}
 		a := Ahead{Plan: p.Name}

@@ -50,6 +50,7 @@ type Status struct {
 	Canary        *measured.Felt `json:"canary"`
 	ClientStall   *float64       `json:"client_stall_seconds"` // for how long our own client has not been able to write
 	Plan          *Plan          `json:"plan"`                 // offered or running
+	Journey       []Leg          `json:"journey,omitempty"`    // every plan of the way, where nodes have software
 	Approvals     *Approvals     `json:"approvals"`            // null: no plan waits for two people
 	Blocked       *Reason        `json:"blocked"`
 	ObservedAt    *time.Time     `json:"observed_at"`
@@ -93,6 +94,7 @@ type Node struct {
 	Rack        string        `json:"rack"`
 	Mode        *cluster.Mode `json:"mode"`
 	WantedMode  *cluster.Mode `json:"wanted_mode"`
+	Kafka       string        `json:"kafka,omitempty"` // on a journey: the series that it runs, such as 3.9 or 4.x
 	Registered  *bool         `json:"registered"`
 	Lag         *int64        `json:"lag"` // records behind the metadata log's high watermark
 	ISRFull     *bool         `json:"isr_full"`
@@ -139,6 +141,8 @@ type Revert struct {
 	Safe     *bool    `json:"safe"`
 	Why      string   `json:"why"`
 	Routes   []string `json:"routes"`
+	// Software is the version of Kafka that `revert --to software` leads back to now.
+	Software string `json:"software,omitempty"`
 }
 
 // WayBackOpen says whether one could go back now; known is false where the facts do not

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/facts"
 	"migrator/internal/gates"
 	"migrator/internal/measured"
+	"migrator/internal/phases"
 	"migrator/internal/plan"
 	"migrator/internal/record"
 	"migrator/internal/revert"
@@ -27,6 +28,9 @@ func nodeOf(in *Input, n cluster.Node, behind map[int32]bool) Node {
 	}
 	if v, ok := in.Snapshot.Running[n.ID].Get(); ok {
 		out.Running = &v
+	}
+	if api, _ := in.Snapshot.API[n.ID].Get(); in.Config.Journey() {
+		out.Kafka = api.Series
 	}
 	out.Registered = registered(&in.Snapshot, n)
 	leader, hasLeader := in.leader.Get()
@@ -264,7 +268,7 @@ func planOf(in Input) (*Plan, *StepView) {
 	if in.Offer == nil {
 		return nil, nil
 	}
-	return Planned(*in.Offer, in.Config.NeedsApproval(in.Offer.Phase)), nil
+	return Planned(*in.Offer, phases.Asks(in.Config, *in.Offer)), nil
 }
 
 // Planned shows a plan that does not run.

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 )
 
 // StoryState is in which way a migration stands, for a person who has not slept.
@@ -63,7 +64,7 @@ type Act struct {
 type Progress struct {
 	Done int    `json:"done"`
 	Of   int    `json:"of"`
-	Unit string `json:"unit"` // brokers, controllers or steps
+	Unit string `json:"unit"` // brokers, controllers, nodes or steps
 }
 
 const nothing = "nothing"
@@ -113,13 +114,15 @@ func theFirst(in Input, s Status, causes []Cause) Story {
 		return paused(in)
 	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:
 		return offered(in, *in.Decision.Offer, causes)
-	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd):
+	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.AwaitsPerson()):
 		return causes[0].story(in)
 	case isOpen:
 		return working(in, open)
 	case in.State.Run != nil:
 		return Story{State: StoryWorking, Headline: "Getting ready for the next step.", ToDo: nothing}
-	case in.State.Phase == cluster.Finalize:
+	case in.Config.Journey() && unplannable(in):
+		return Story{State: StoryWaiting, Headline: "The next plan cannot be made.", Why: in.OfferWhy, ToDo: "Remove the cause; the plan is then offered."}
+	case in.State.Phase == cluster.Finalize && !in.State.Onward:
 		return Story{State: StoryLooking, Headline: "Checking that all runs without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
 	default:
 		return Story{State: StoryLooking, Headline: "Checking the cluster. A plan follows in seconds.", Why: clip(in.Decision.Why), ToDo: nothing}
@@ -141,6 +144,9 @@ func atTheLast(in Input, causes []Cause) Story {
 		out := causes[0].story(in)
 		out.State, out.Why = StoryYourTurn, strings.TrimSuffix("the migration is done; "+out.Why, "; ")
 		return out
+	}
+	if retired(in) {
+		return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper, which is off.", Why: "`migrator plan --journey` lists what is left to change elsewhere", ToDo: "Keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 	}
 	return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper.", ToDo: "Stop ZooKeeper, and keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 }
@@ -187,6 +193,9 @@ func progressOf(in Input) *Progress {
 			p.Unit = string(n.Role) + "s"
 			break
 		}
+	}
+	if run.Plan.Of == plans.Upgrade {
+		p.Unit = "nodes"
 	}
 	return p
 }

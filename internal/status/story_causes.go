@@ -91,7 +91,7 @@ func clientsHurt(in Input, lagging Cause) Cause {
 // silentZooKeeper: none of its small reads was answered.
 func silentZooKeeper(in Input) Cause {
 	s := in.Snapshot
-	if in.State.Finished || s.ClusterID.Known() || s.Holder.Known() || s.ClusterID.Begun().IsZero() {
+	if in.State.Finished || in.State.Onward || s.ClusterID.Known() || s.Holder.Known() || s.ClusterID.Begun().IsZero() {
 		return Cause{}
 	}
 	why := s.ClusterID.Cause()

@@ -6,13 +6,15 @@ import (
 	"time"
 
 	"migrator/internal/cluster"
+	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 )
 
 // offered says what the plan that waits for a person would do.
 func offered(in Input, p plan.Plan, causes []Cause) Story {
 	out := Story{State: StoryYourTurn, Why: "all checks pass", ToDo: "Read the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
-	if !in.Config.NeedsApproval(p.Phase) {
+	if !phases.Asks(in.Config, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
 	restarts, took := restartsOf(in, p), about(p)
@@ -31,6 +33,9 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 	default:
 		out.Headline = "Ready for the plan " + p.Called() + "."
 	}
+	if row, _ := plans.Named(p.Called()); row.Journey {
+		out = offeredOnJourney(in, row, restarts+took, out)
+	}
 	if len(causes) > 0 && restarts != "" {
 		out.Headline, out.Why = "Ready, but the first restart would wait.", causes[0].Headline
 		out.ToDo = "Wait, then approve; or approve now."
@@ -43,8 +48,10 @@ func restartsOf(in Input, p plan.Plan) string {
 	for _, st := range p.Steps {
 		if st.Kind == plan.Roll && len(st.Batch) > 0 {
 			n += len(st.Batch)
-			if node, ok := in.Config.Node(st.Batch[0]); ok {
+			if node, ok := in.Config.Node(st.Batch[0]); ok && (role == "" || role == string(node.Role)+" ") {
 				role = string(node.Role) + " "
+			} else {
+				role = "node "
 			}
 		}
 	}
@@ -100,6 +107,8 @@ func working(in Input, step plan.Step) Story {
 			out.Why, out.ToDo = clip(in.Decision.Why), "Look at its log."
 			out.Act = act("log", "Log", fmt.Sprintf("migrator log %s --node %d", in.Name, step.Batch[0]))
 		}
+	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
+		return workingOnJourney(in, step)
 	case plan.Provision:
 		out.Headline = "Preparing the controllers."
 	case plan.Backup:
@@ -143,8 +152,11 @@ func restarting(in Input, step plan.Step) string {
 	if len(step.Batch) > 1 {
 		at = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), of)
 	}
-	if p := in.State.Run.Plan; p.Phase == cluster.Finalize && !p.Revert {
+	if p := in.State.Run.Plan; p.Called() == string(cluster.Finalize) {
 		return "Leaving ZooKeeper: controller " + at + "."
+	}
+	if version := step.Installs()[step.Batch[0]]; version != "" {
+		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodesInWords(in, step.Batch), version, at)
 	}
 	return fmt.Sprintf("Restarting %s (%s).", nodesInWords(in, step.Batch), at)
 }

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/facts"
+	"migrator/internal/gates"
 	"migrator/internal/plan"
 	"migrator/internal/plans"
 )
@@ -31,6 +32,7 @@ type Inputs struct {
 	DrillsPassed []string
 	Hooked       []int32                     // nodes whose hook before_node ran and whose after_node is still owed
 	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
+	Software     map[int32]string            // as record.State has it
 	Memo         *Memo                       // of earlier plans of this migration
 }
 
@@ -70,7 +72,7 @@ func (b *Builder) Sealed() (plan.Plan, error) {
 	row, m := b.In.Plan, b.In.Migration
 	p := plan.Plan{Name: m.Name, ClusterID: b.In.ClusterID, Phase: row.To, Steps: b.Steps, Revert: row.Reverts(), AdHoc: row.OnDemand && !row.Reverts(),
 		Limits: plan.Limits{GoodPolls: m.Gates.GoodPolls, PollInterval: m.Gates.PollInterval, StepTimeout: m.Gates.StepTimeout, MaxFactAge: m.Gates.MaxFactAge}}
-	if !row.OnDemand {
+	if !row.OnDemand && !row.Journey {
 		p.Limits.Soak, p.Limits.MaxUnavailable = m.Soak(row.To), m.Drill.MaxUnavailable
 	}
 	if p.Called() != row.Name {
@@ -120,7 +122,22 @@ func (b *Builder) Step(s plans.Step) error {
 	case plan.Provision:
 		return b.provision(s.Step)
 	case plan.Roll:
+		if b.In.Plan.Journey {
+			return b.journeyRoll(s)
+		}
 		return b.Roll(s, b.Render)
+	case plan.Check:
+		b.check(s)
+	case plan.Edit:
+		return b.edit(s)
+	case plan.Raise:
+		return b.raise(s)
+	case plan.Retire:
+		b.retire(s)
+	case plan.Backup:
+		if s.ID != plans.LastBackup || !b.zooKeeperOff() {
+			b.Add(s.Step)
+		}
 	case plan.SoakBegin, plan.DrillStep, plan.SoakEnd:
 		return b.soak(s)
 	case plan.CanaryRemove:
@@ -187,6 +204,9 @@ func (b *Builder) provision(step plan.Step) error {
 		for i, a := range argv {
 			argv[i] = told.Replace(a)
 		}
+		if install, ok := b.install(n, before); ok {
+			step.Actions = append(step.Actions, install)
+		}
 		step.Actions = append(step.Actions,
 			plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: 0, Node: &n.ID, Path: n.Properties, Before: before, After: after},
 			plan.Action{ID: fmt.Sprintf("format-%d", n.ID), Kind: plan.FormatDirs, Stage: 1, Node: &n.ID, Argv: argv},
@@ -194,6 +214,10 @@ func (b *Builder) provision(step plan.Step) error {
 		if len(n.Commands.Enable) > 0 {
 			step.Actions = append(step.Actions, enabling(n))
 		}
+	}
+	b.stageInstalls(&step, 0)
+	if m.Journey() {
+		step.Done = append(slices.Clone(step.Done), gates.OnBridge)
 	}
 	if step.Warnings, err = b.disagreements(); err != nil {
 		return err

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/facts"
 	"migrator/internal/plan"
+	"migrator/internal/plans"
 	"migrator/internal/record"
 )
 
@@ -56,6 +58,16 @@ func conflict(a plan.Action, m config.Migration) string {
 		return differs(a, n.Commands.Stop)
 	case plan.Start:
 		return differs(a, n.Commands.Start)
+	case plan.Install:
+		if !slices.ContainsFunc(n.Software, func(s config.Software) bool {
+			return s.Version == a.Version && slices.Equal(s.Install, a.Argv) || m.Before(cluster.Series(s.Version)) == a.Version && slices.Equal(s.Back, a.Argv)
+		}) {
+			return fmt.Sprintf("Kafka %s was approved to come to node %d by %q, which its software no longer says", a.Version, *a.Node, a.Argv)
+		}
+	case plan.StopZooKeeper:
+		if !slices.ContainsFunc(m.ZooKeeper.Retire.Servers, func(s config.Node) bool { return s.Address() == a.Server && slices.Equal(s.Commands.Stop, a.Argv) }) {
+			return fmt.Sprintf("ZooKeeper at %s was approved to be stopped by %q, which zookeeper.retire no longer says", a.Server, a.Argv)
+		}
 	case plan.Write:
 		if a.Path != n.Properties {
 			return fmt.Sprintf("the file of node %d was approved as %s and is now %s", *a.Node, a.Path, n.Properties)
@@ -97,6 +109,12 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 			n, ok := m.Node(*a.Node)
 			file, known := snap.Files[*a.Node].Get()
 			if !ok || !known || file.Exists != (a.Before != "") || file.Exists && file.SHA256 != a.Before {
+				continue
+			}
+			if row, _ := plans.Named(s.Run.Plan.Of); row.Journey {
+				if _, after, _, err := b.Edited(n, editOf(row, step)); err != nil || after != a.After {
+					out = append(out, fmt.Sprintf("%s: %s of node %d would now be written differently than approved", step.ID, a.Path, n.ID))
+				}
 				continue
 			}
 			dynamic, err := writtenAs(step, a, contents)

@@ -70,7 +70,7 @@ func writtenAs(step plan.Step, a plan.Action, contents Contents) ([]configgen.Dy
 // did not know of dynamic settings, and they can change while a plan runs.
 func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Contents) []string {
 	all, known := snap.Dynamic.Get()
-	if s.Run == nil || s.Run.Plan.Revert || !known {
+	if s.Run == nil || s.Run.Plan.Revert || s.Onward || !known {
 		return nil
 	}
 	var out []string

@@ -37,7 +37,8 @@ type version struct {
 // rendering names all that a file's new content depends on beside migrations.yaml.
 type rendering struct {
 	node        int32
-	mode        cluster.Mode
+	mode        cluster.Mode // empty: it stays, and edit is made
+	edit        configgen.Edit
 	before      string // SHA-256
 	ibp         string
 	firstBroker string // SHA-256 of the file whose inter-broker settings the controllers take over
@@ -77,18 +78,19 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 			return r, nil
 		}
 	}
-	extra := make([]configgen.Setting, 0, len(n.Settings))
-	for _, s := range n.Settings {
-		value, err := s.Text()
-		if err != nil {
-			return rendered{}, fmt.Errorf("setting %s of %s: %w", s.Key, n.Name(), err)
-		}
-		extra = append(extra, configgen.Setting{Key: s.Key, Value: value})
+	extra, err := extraOf(n)
+	if err != nil {
+		return rendered{}, err
 	}
 	if n.Role == cluster.Controller && !n.Contained() && !saysFolders(current, extra) {
 		extra = append(extra, configgen.Setting{Key: "log.dirs", Value: strings.Join(n.LogDirs, ",")})
 	}
-	out, err := configgen.Render(n.Node, key.mode, current, s, extra)
+	var out configgen.Rendered
+	if key.mode == "" {
+		out, err = configgen.Edited(n.Node, key.edit, current, s, extra)
+	} else {
+		out, err = configgen.Render(n.Node, key.mode, current, s, extra)
+	}
 	if err != nil {
 		return rendered{}, err
 	}
@@ -97,7 +99,7 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 	for _, c := range out.Changes {
 		r.Diff.Reasons = append(r.Diff.Reasons, plan.Reason{Key: c.Key, Op: c.Op, Reason: c.Reason, Source: c.Source})
 	}
-	if n.Role == cluster.Controller {
+	if n.Role == cluster.Controller && key.mode != "" {
 		if r.Diff.Keys, err = configgen.Wanted(n.Role, key.mode, out.File, s, extra); err != nil {
 			return rendered{}, err
 		}
@@ -110,6 +112,19 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 	}
 	k.rendered[key] = r
 	return r, nil
+}
+
+// extraOf are a node's settings of migrations.yaml, with their secrets.
+func extraOf(n config.Node) ([]configgen.Setting, error) {
+	extra := make([]configgen.Setting, 0, len(n.Settings))
+	for _, s := range n.Settings {
+		value, err := s.Text()
+		if err != nil {
+			return nil, fmt.Errorf("setting %s of %s: %w", s.Key, n.Name(), err)
+		}
+		extra = append(extra, configgen.Setting{Key: s.Key, Value: value})
+	}
+	return extra, nil
 }
 
 // saysFolders tells whether a controller's file names its folders; if not, they are

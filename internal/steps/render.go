@@ -89,7 +89,7 @@ func (b *Builder) shared() (common, error) {
 	}
 	b.common = &common{firstBroker: file.SHA256, settings: configgen.Settings{
 		Quorum:           quorumOf(m),
-		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Kafka.Version, MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
+		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Bridge(), MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
 	}}
 	return *b.common, nil
 }
@@ -130,7 +130,7 @@ func (b *Builder) agreedIBP() (string, error) {
 		agreed = v
 	}
 	if agreed == "" {
-		return configgen.NormalVersion(b.In.Migration.Kafka.Version)
+		return configgen.NormalVersion(b.In.Migration.Bridge())
 	}
 	return agreed, nil
 }

@@ -44,9 +44,15 @@ func (b *Builder) Roll(of plans.Step, file filer) error {
 		if role == cluster.Broker && slices.ContainsFunc(batch, func(n config.Node) bool { return n.Access.ByHand() }) {
 			step.Done = append(step.Done, gates.SettingsPlanned)
 		}
+		// Only the file of the way forward suits both versions: it is there whenever the new one is.
+		if b.Back {
+			b.stageInstalls(&step, 1)
+		} else {
+			b.stageInstalls(&step, 2)
+		}
 		slices.SortStableFunc(step.Actions, func(a, c plan.Action) int { return cmp.Compare(a.Stage, c.Stage) })
 		step.ID = fmt.Sprintf("%s-%s-%s", of.ID, role, dashed(step.Batch))
-		step.Sentence = fmt.Sprintf("restart %s %s in %s mode", role, Join(step.Batch), mode)
+		step.Sentence = fmt.Sprintf("restart %s %s%s", role, Join(step.Batch), b.into(step))
 		if role == cluster.Broker {
 			impact, err := b.impact(step.Batch)
 			if err != nil {
@@ -92,14 +98,22 @@ func (b *Builder) restart(n config.Node, mode cluster.Mode, file filer) ([]plan.
 		return nil, plan.Diff{}, false, err
 	}
 	now, known := b.In.Snapshot.Mode(n.Node).Get()
-	if before == after && known && now == mode {
+	install, installs := b.install(n, after)
+	if before == after && known && now == mode && !installs {
 		return nil, plan.Diff{}, false, nil
 	}
-	return []plan.Action{
+	actions := []plan.Action{
 		{ID: fmt.Sprintf("stop-%d", n.ID), Kind: plan.Stop, Stage: 0, Node: &n.ID, Argv: n.Commands.Stop},
 		{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: 1, Node: &n.ID, Path: n.Properties, Before: before, After: after},
 		{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start},
-	}, diff, true, nil
+	}
+	if b.Back {
+		install.After = before
+	}
+	if installs {
+		actions = slices.Insert(actions, 2, install)
+	}
+	return actions, diff, true, nil
 }
 
 // batches groups nodes: one by one, or by the rack of migrations.yaml where the
@@ -232,11 +246,11 @@ func typical(kind plan.StepKind) (seconds float64, ok bool) {
 		return 12, true
 	case plan.Roll:
 		return 10, true
-	case plan.Copy, plan.Backup:
+	case plan.Copy, plan.Backup, plan.Raise, plan.Retire:
 		return 5, true
 	case plan.Elect:
 		return 3, true
-	case plan.CanaryTopic, plan.CanaryRemove, plan.Freeze, plan.Thaw:
+	case plan.CanaryTopic, plan.CanaryRemove, plan.Freeze, plan.Thaw, plan.Check, plan.Edit:
 		return 2, true
 	case plan.Adopt:
 		return 0, true

@@ -97,6 +97,9 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 		out.Leads = fact(ctx, "getent on "+n.Name(), func(ctx context.Context) (string, error) { return l.leads(ctx, name) })
 	}
 	out.Unusable = fact(ctx, "programs on "+n.Name(), l.commands)
+	for _, software := range n.Software {
+		out.Software = append(out.Software, fact(ctx, "Kafka "+software.Version+" on "+n.Name(), func(ctx context.Context) (findings.Present, error) { return Software(ctx, machine, software) }))
+	}
 	manages(n, fact(ctx, "the service manager of "+n.Name(), l.manager), &out)
 	if inside, ok := insideOf(n, out); ok {
 		out.Contained = fact(ctx, "the container of "+n.Name(), func(ctx context.Context) (findings.Process, error) { return l.contained(ctx, inside) })

@@ -54,7 +54,11 @@ func readings(ctx context.Context, s *findings.Survey, memory *Memory, now time.
 					if readers[n.ID].lent {
 						file = facts.File{} // the plan completes it: before that it may be a part
 					}
-					read := readNode(file, coming[n.ID], func(file []byte) facts.Fact[string] { return said.ask(ctx, readers[n.ID], n, file, now) })
+					files := coming[n.ID]
+					if reader, _ := s.Snapshot.API[readers[n.ID].node.ID].Get(); s.Migration.Journey() && reader.Series != cluster.Bridge {
+						files = nil // they are for 3.9: an older Kafka refuses some that are right
+					}
+					read := readNode(file, files, func(file []byte) facts.Fact[string] { return said.ask(ctx, readers[n.ID], n, file, now) })
 					mu.Lock()
 					s.Readings[n.ID] = read
 					mu.Unlock()

@@ -1,0 +1,72 @@
+package revert
+
+import (
+	"fmt"
+
+	"migrator/internal/cluster"
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/journey"
+	"migrator/internal/plan"
+	"migrator/internal/plans"
+	"migrator/internal/steps"
+)
+
+// ChooseSoftware answers whether the nodes can get their former software back.
+func ChooseSoftware(c journey.Cluster) Choice {
+	series := plans.SoftwareBack(c.State.Phase).Installs
+	choice := Choice{Route: S, To: plan.FormerSoftware, Why: "to Kafka " + c.Migration.Before(series)}
+	choice.Refused, choice.Unknown = c.NoWayBack(series)
+	// The facts may not show yet what such a plan has just done.
+	if run := c.State.Run; run != nil && choice.Refused == "" && !run.Plan.Revert {
+		if row, _ := plans.Named(run.Plan.Called()); row.Confirm || !row.Journey {
+			choice.Refused = "the plan " + row.Name + " has begun"
+		}
+	}
+	return choice
+}
+
+// software makes the plan that puts it back.
+func software(in Inputs) (steps.Built, Choice, error) {
+	c := journey.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
+	choice := ChooseSoftware(c)
+	if choice.Refused != "" {
+		return steps.Built{}, choice, fmt.Errorf("revert to the former software: %s", choice.Refused)
+	}
+	for _, n := range c.Rolled(in.Plan.Installs) {
+		running, known := in.Snapshot.Running[n.ID].Get()
+		if _, ours := in.State.Software[n.ID]; !ours && !in.Snapshot.API[n.ID].Known() && (running || !known) {
+			choice.Unknown = true
+			return steps.Built{}, choice, fmt.Errorf("revert to the former software: what %s runs is not known: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
+		}
+	}
+	b := backBuilder{Builder: &steps.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}, in: in}
+	for _, s := range in.Plan.Steps {
+		step := b.Step
+		if s.Kind == plan.Roll {
+			step = func(s plans.Step) error { return b.Roll(s, b.unpinned) }
+		}
+		if err := step(s); err != nil {
+			return steps.Built{}, choice, fmt.Errorf("revert to the former software: %w", err)
+		}
+	}
+	b.Freeze()
+	sealed, err := b.Sealed()
+	return steps.Built{Plan: sealed, Contents: b.Contents}, choice, err
+}
+
+// unpinned is a node's file without the protocol version that the plan software wrote
+// into it. Any other file stays: it suits the former software too.
+func (b *backBuilder) unpinned(n config.Node, _ cluster.Mode) (before, after string, diff plan.Diff, err error) {
+	before, after, diff, err = b.Edited(n, "")
+	original := b.in.State.Unpinned[before]
+	if err != nil || original == "" {
+		return before, after, diff, err
+	}
+	if b.Contents[original], err = b.in.Content(original); err != nil {
+		return "", "", plan.Diff{}, fmt.Errorf("the kept file of %s: %w", n.Name(), err)
+	}
+	diff.Unified = configgen.Diff(n.Properties, b.Contents[before], b.Contents[original])
+	diff.Reasons = []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: "the file as it was, byte for byte", Source: "kept when the plan forward was approved"}}
+	return before, original, diff, nil
+}
