@@ -190,8 +190,8 @@ func (op *operator) status() status.Status {
 // be read in time withdraws the plan, and it is offered again.
 func (op *operator) advance(s status.Status) {
 	op.t.Helper()
-	phase := s.Plan.Phase
-	op.until("the plan "+string(phase)+" is taken", time.Minute, func() bool {
+	name := s.Plan.Name
+	op.until("the plan "+name+" is taken", time.Minute, func() bool {
 		if s.RunStatus == status.NeedsApproval {
 			exit, out, errs := op.run("advance", op.name, "--digest", s.Plan.Digest, "--confirm", op.name)
 			switch exit {
@@ -204,7 +204,7 @@ func (op *operator) advance(s status.Status) {
 			}
 		}
 		s = op.status()
-		return s.RunStatus == status.Executing || s.Plan != nil && s.Plan.Phase != phase
+		return s.RunStatus == status.Executing || s.Plan != nil && s.Plan.Name != name
 	})
 }
 

@@ -1,0 +1,208 @@
+package lab_test
+
+import (
+	"encoding/json"
+	"errors"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"migrator/internal/canary"
+	"migrator/internal/cluster"
+	"migrator/internal/config"
+	"migrator/internal/lab"
+	"migrator/internal/orchestrate"
+	"migrator/internal/plan"
+	"migrator/internal/plans"
+	"migrator/internal/status"
+	"migrator/internal/steps"
+)
+
+// traveller is an operator whose nodes have software, with a client that outlives the service.
+type traveller struct {
+	*operator
+	writer *canary.Canary
+}
+
+func newTraveller(t *testing.T, o lab.Options, route string) traveller {
+	t.Helper()
+	y := quick()
+	y.Name, y.Route = "payments", route
+	for _, version := range []string{lab.DefaultVersion, "4.1.1"} {
+		jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
+		if err != nil {
+			t.Fatal(err)
+		}
+		y.Software = append(y.Software, jars)
+	}
+	c := startCluster(t, o)
+	of := canary.Cluster{Bootstrap: c.Bootstrap()}
+	if err := canary.CreateTopic(t.Context(), of, "orders", 3, 3, 2); err != nil {
+		t.Fatal(err)
+	}
+	writer, err := canary.Start(t.Context(), canary.Options{Cluster: of, Topic: "orders", Interval: 500 * time.Millisecond, MetadataInterval: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { stopCanary(t, writer) })
+	return traveller{newOperator(t, c, y), writer}
+}
+
+// outline is the chosen route, as `plan --journey` has it.
+func (tr traveller) outline() steps.Route {
+	tr.t.Helper()
+	exit, out, errs := runMigrator(tr.t.Context(), tr.t, "plan", tr.name, "--config", tr.config, "--journey", "--json")
+	var doc struct{ Routes []steps.Route }
+	if err := json.Unmarshal([]byte(out), &doc); exit != 0 || err != nil || len(doc.Routes) == 0 {
+		tr.t.Fatalf("plan --journey exited %d, %v:\n%s%s", exit, err, out, errs)
+	}
+	return doc.Routes[0]
+}
+
+func (tr traveller) isOffered(name string) {
+	tr.t.Helper()
+	tr.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == name })
+}
+
+// isHeldBy goes on until a gate says so.
+func (tr traveller) isHeldBy(words string) {
+	tr.t.Helper()
+	s := tr.drive(10*time.Minute, func(s status.Status) bool { return finished(s) || strings.Contains(s.Story.Why, words) })
+	if finished(s) {
+		tr.t.Fatalf("nothing was held by %q", words)
+	}
+}
+
+// turnsBack leaves a plan after its first broker, and finds the files that the brokers had
+// when the plan again was offered.
+func (tr traveller) turnsBack(from string, to cluster.Phase, again string, deaths ...death) {
+	tr.t.Helper()
+	tr.isOffered(again)
+	files := tr.files(tr.c.BrokerIDs())
+	tr.drive(10*time.Minute, func(s status.Status) bool {
+		return s.Step != nil && s.Plan.Name == from && s.Step.Kind == plan.Roll && slices.Contains(tr.c.BrokerIDs(), s.Step.Batch[0])
+	})
+	tr.rests()
+	tr.dies(deaths...)
+	tr.until("the way back is taken", time.Minute, func() bool {
+		exit, _, _ := tr.run("revert", tr.name, "--to", string(to), "--digest", tr.wayBack(to).Digest, "--confirm", tr.name)
+		return exit == 0
+	})
+	tr.isOffered(again)
+	if now := tr.files(tr.c.BrokerIDs()); !maps.Equal(now, files) {
+		tr.t.Errorf("back from %s, the files are not what they were: %v", from, now)
+	}
+}
+
+// runs goes by what each node logged last.
+func (tr traveller) runs(version string, ids ...int32) {
+	tr.t.Helper()
+	const says = "Kafka version: "
+	for _, id := range ids {
+		log, err := os.ReadFile(tr.c.LogPath(id, "server.log"))
+		at := strings.LastIndex(string(log), says)
+		if err != nil || at < 0 || !strings.HasPrefix(string(log[at:]), says+version+" ") {
+			tr.t.Errorf("node %d does not run Kafka %s: %v", id, version, err)
+		}
+	}
+}
+
+func (tr traveller) nodes() []int32 { return slices.Concat(tr.c.BrokerIDs(), tr.c.ControllerIDs()) }
+
+// arrives goes on to the end, and looks at it from outside.
+func (tr traveller) arrives() {
+	tr.t.Helper()
+	tr.drive(10*time.Minute, finished)
+	tr.dies()
+	tr.runs("4.1.1", tr.nodes()...)
+	tr.keptZnodes("last")
+	for id, file := range tr.files(tr.nodes()) {
+		if strings.Contains(file, "\nzookeeper.") || strings.Contains(file, "\ncontroller.quorum.voters") {
+			tr.t.Errorf("the file of node %d:\n%s", id, file)
+		}
+	}
+	for _, name := range tr.c.ZooKeeperNames() {
+		if runs, err := tr.c.Running(tr.t.Context(), name); runs || err != nil {
+			tr.t.Errorf("%s runs: %t, %v", name, runs, err)
+		}
+	}
+	ackedAgain(tr.t.Context(), tr.t, tr.writer, 3)
+	v, err := tr.writer.Verify(tr.t.Context())
+	if err != nil || v.ReadBack != v.Acked || v.Acked == 0 {
+		tr.t.Errorf("records were lost: %v", err)
+	}
+	tr.t.Logf("%d records acknowledged, %d read back; the service died %d times", v.Acked, v.ReadBack, tr.kills)
+}
+
+// TestExpressToKafka4 dies after each kind of action that a journey adds, and meets what
+// has to hold one up: a topic that 4.x refuses, and a client of ZooKeeper.
+func TestExpressToKafka4(t *testing.T) {
+	t.Parallel()
+	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Express)
+	makeTopic(t.Context(), t, adminOf(t, tr.c), 1, 3, map[string]*string{"segment.bytes": kadm.StringPtr("4096"), "message.format.version": kadm.StringPtr("2.8")}, "tiny")
+	tr.nothingInTheWay()
+	said, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
+	tr.isOffered("load")
+	const effect = orchestrate.AfterEffect
+	tr.dies(death{effect, plan.Install}, death{effect, plan.RaiseFeature}, death{effect, plan.LastBackup}, death{effect, plan.StopZooKeeper})
+
+	tr.isHeldBy("segment.bytes of topic tiny is refused")
+	tr.startedSince(before, said.RestartsToKRaft)
+	if _, err := adminOf(t, tr.c).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: "segment.bytes"}}, "tiny"); err != nil {
+		t.Fatal(err)
+	}
+	guest := connectZooKeeper(t, tr.c)
+	tr.isHeldBy("127.0.0.1 had 1 session")
+	guest.Close()
+	tr.arrives()
+	tr.startedSince(before, said.BrokerRestarts)
+
+	// Brokers got their last file without a restart.
+	ctx, cancel := within(t.Context(), time.Minute)
+	defer cancel()
+	if err := errors.Join(tr.c.Stop(ctx, "1"), tr.c.Start(ctx, "1"), tr.c.Ready(ctx, "1")); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestTheDocumentedRouteBackFromEachPlan(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Documented)
+	tr.turnsBack(plans.Software, plan.FormerSoftware, plans.Software, death{orchestrate.AfterEffect, plan.Install})
+	tr.runs("3.7.2", tr.c.BrokerIDs()...)
+	tr.turnsBack("load", cluster.Initial, "initial")
+	tr.turnsBack("hybrid", cluster.Initial, "initial")
+	tr.runs(lab.DefaultVersion, tr.c.BrokerIDs()...)
+	tr.turnsBack(plans.Upgrade, plan.FormerSoftware, plans.Upgrade, death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterIntent, plan.Install})
+	tr.runs(lab.DefaultVersion, tr.nodes()...)
+	tr.arrives()
+}
+
+func TestExpressFromKafka36BackFromEachPlan(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	tr := newTraveller(t, lab.Options{Version: "3.6.2"}, config.Express)
+	for _, from := range []string{"load", "hybrid"} {
+		tr.turnsBack(from, cluster.Initial, "initial", death{orchestrate.AfterEffect, plan.Install})
+		tr.runs("3.6.2", tr.c.BrokerIDs()...)
+	}
+	tr.arrives()
+}
+
+// A cluster that has seen many upgrades: nobody raised its protocol or its format.
+func TestFromKafka38WithAnOldProtocol(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	old := []string{"inter.broker.protocol.version=2.8", "log.message.format.version=2.8", "log.message.timestamp.difference.max.ms=86400000"}
+	tr := newTraveller(t, lab.Options{Version: "3.8.1", ExtraBroker: old, ZooKeeperServers: 3, Chroot: "/kafka"}, config.Documented)
+	tr.nothingInTheWay()
+	said, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
+	tr.arrives()
+	tr.startedSince(before, said.BrokerRestarts)
+}
