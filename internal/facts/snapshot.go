@@ -167,6 +167,7 @@ type ZKMember struct {
 	Address string
 	Serving *bool
 	Down    bool   // nothing accepts a connection there
+	Silent  bool   // nor is one refused: it may only be cut off from us
 	Mode    string // leader, follower, observer, standalone, read-only; empty when it did not tell
 	Version string // empty when it did not tell
 	Why     string

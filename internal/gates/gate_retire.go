@@ -54,7 +54,7 @@ var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "Nobody
 func judgeZooKeeperUnused(l *look) {
 	l.todo = "Move the programs at the named addresses off ZooKeeper, or accept them. `migrator plan` and `preflight` count too. Where others share the ensemble, leave it running: `migrator advance --skip retire`."
 	if l.zooKeeperEnded() {
-		l.pass("ZooKeeper serves nobody any more")
+		l.provenOff()
 		return
 	}
 	f, seen, quiet := l.v.Snapshot.Sessions, l.v.Memory.sessions, l.v.Settings.Quiet
@@ -77,6 +77,18 @@ func judgeZooKeeperUnused(l *look) {
 		l.bad("", "its clients were counted for %s of %s", span(seen.watched), span(quiet))
 	}
 	l.pass("no session but this service's in the last %s", span(quiet))
+}
+
+// provenOff wants a person's word for each server whose machine does not even refuse.
+func (l *look) provenOff() {
+	l.todo = "Mend the way to the named servers. If their machines are off for good, accept this gate."
+	members, _ := peek(l, l.v.Snapshot.Ensemble)
+	for _, m := range members {
+		if m.Silent {
+			l.bad(m.Address, "%s cannot be reached, and may still serve others", harmless.Line(m.Address))
+		}
+	}
+	l.pass("ZooKeeper serves nobody any more")
 }
 
 // zooKeeperEnded says that servers are down, and that none is left to serve.

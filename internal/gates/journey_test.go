@@ -58,6 +58,8 @@ func TestGatesOfAJourney(t *testing.T) {
 		{name: "does not shorten the time", from: onward, edit: guest, gate: ZooKeeperUnused, want: Fail},
 		{name: "no list of clients", from: onward, gate: ZooKeeperUnused, want: Fail, doing: "4lw.commands.whitelist",
 			edit: func(v *View) { v.Snapshot.Sessions = facts.Unknown[[]string]("not allowed", "test", moment) }},
+		{name: "cut off is not off", from: retired, gate: ZooKeeperUnused, want: Fail, says: "zk1:2181 cannot be reached",
+			edit: func(v *View) { change(&v.Snapshot.Ensemble, func(m *[]facts.ZKMember) { (*m)[0].Silent = true }) }},
 		{name: "a server without a majority is not off", from: retired, gate: ZooKeeperOff, want: Fail, says: "zk1:2181",
 			edit: func(v *View) { change(&v.Snapshot.Ensemble, func(m *[]facts.ZKMember) { (*m)[0].Down = false }) }},
 		{name: "no lock without ZooKeeper", from: retired, gate: OneDriver, want: Pass},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net"
 	"strconv"
+	"syscall"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -92,7 +93,8 @@ func TestZooKeeperMembers(t *testing.T) {
 		want facts.ZKMember
 	}{
 		{"serves", zkread.Server{Addr: "a", State: zkread.Serving, Mode: "leader"}, facts.ZKMember{Address: "a", Serving: ptr(true), Mode: "leader"}},
-		{"is down", zkread.Server{Addr: "a", State: zkread.Down, Err: errors.New("refused")}, facts.ZKMember{Address: "a", Serving: ptr(false), Down: true, Why: "refused"}},
+		{"is off", zkread.Server{Addr: "a", State: zkread.Down, Err: syscall.ECONNREFUSED}, facts.ZKMember{Address: "a", Serving: ptr(false), Down: true, Why: "connection refused"}},
+		{"cannot be reached", zkread.Server{Addr: "a", State: zkread.Down, Err: errors.New("no route")}, facts.ZKMember{Address: "a", Serving: ptr(false), Down: true, Silent: true, Why: "no route"}},
 		{"has no majority", zkread.Server{Addr: "a", State: zkread.NotServing, Err: errors.New("no majority")}, facts.ZKMember{Address: "a", Serving: ptr(false), Why: "no majority"}},
 		{"lets clients read only", zkread.Server{Addr: "a", State: zkread.NotServing, Mode: "read-only", Err: errors.New("read-only")}, facts.ZKMember{Address: "a", Serving: ptr(false), Mode: "read-only", Why: "read-only"}},
 		{"does not tell, which is neither", zkread.Server{Addr: "a", State: zkread.Unanswered, Err: errors.New("no srvr")}, facts.ZKMember{Address: "a", Why: "no srvr"}},
