@@ -15,7 +15,7 @@ import (
 
 type backAsked struct {
 	named
-	To string `query:"to" enum:"initial,load,software" description:"how far; initial where it is left out"`
+	To string `query:"to" enum:"initial,load,software" description:"how far; where it is left out, software if that way is open, else initial"`
 }
 
 // wayBack is what going back would take now. Nothing was begun.
@@ -40,6 +40,9 @@ func (s *Server) backPlan(c echo.Context) error {
 // wayBack asks as the command does that names no digest yet: the refusal carries the plan.
 func (s *Server) wayBack(c echo.Context, m Machine) (wayBack, error) {
 	out := wayBack{To: cluster.Phase(cmp.Or(c.FormValue("to"), string(cluster.Initial)))}
+	if c.FormValue("to") == "" && m.Status().Revert.Software != "" {
+		out.To = plan.FormerSoftware
+	}
 	if out.To != cluster.Initial && out.To != cluster.Load && out.To != plan.FormerSoftware {
 		return out, usage("to=%q is neither initial nor load nor software", out.To)
 	}

@@ -124,6 +124,14 @@ func TestAnAcceptedRiskIsShownAmongTheChecks(t *testing.T) {
 	}
 }
 
+func TestAPlanIsSkippedOnThePage(t *testing.T) {
+	m := waiting()
+	submit(newServer(t, m, nil), "advance", url.Values{"skip": {"features"}})
+	if got := m.commands(); len(got) != 1 || got[0].Skip != "features" {
+		t.Errorf("%+v", got)
+	}
+}
+
 // two is a service of two migrations.
 type two struct{ one }
 

@@ -96,13 +96,13 @@ func wayBack(m config.Migration, row plans.Plan) string {
 	case row.Back != "":
 		return "to ZooKeeper"
 	case row.Name == plans.Protocol:
-		return "ENDS HERE to older software"
+		return "ENDS: no return to older software"
 	case row.Name == plans.Features:
-		return "ENDS HERE to Kafka " + m.Bridge()
+		return "ENDS: no return to Kafka " + m.Bridge()
 	case row.Journey:
 		return "none"
 	default:
-		return "ENDS HERE to ZooKeeper"
+		return "ENDS: no return to ZooKeeper"
 	}
 }
 
