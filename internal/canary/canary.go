@@ -17,7 +17,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"migrator/internal/pause"
 )
 
 // Cluster is where clients connect and how they get in.
@@ -148,11 +151,24 @@ func startOffsets(ctx context.Context, opts Options) (map[string]map[int32]int64
 			return nil, fmt.Errorf("start canary: %w", foreign(topic))
 		}
 	}
-	listed, err := admin.ListEndOffsets(ctx, topics...)
-	if err = errors.Join(err, listed.Error()); err != nil {
+	listed, err := listOffsets(ctx, admin.ListEndOffsets, topics)
+	if err != nil {
 		return nil, fmt.Errorf("start canary: list end offsets of %v: %w", topics, err)
 	}
 	return offsetMap(listed), nil
+}
+
+// listOffsets asks again while a partition's leader is new: it tells no offset until its
+// followers have fetched from it (KIP-207).
+func listOffsets(ctx context.Context, list func(context.Context, ...string) (kadm.ListedOffsets, error), topics []string) (kadm.ListedOffsets, error) {
+	for until := time.Now().Add(verifyPatience); ; {
+		listed, err := list(ctx, topics...)
+		err = errors.Join(err, listed.Error())
+		moving := kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition)
+		if !moving || time.Now().After(until) || pause.For(ctx, topicPoll) != nil {
+			return listed, err
+		}
+	}
 }
 
 func offsetMap(listed kadm.ListedOffsets) map[string]map[int32]int64 {

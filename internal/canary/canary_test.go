@@ -295,3 +295,20 @@ func TestUnansweredWritesComeFurtherApart(t *testing.T) {
 		t.Errorf("at rest %s", got)
 	}
 }
+
+// A plan reads back right after it has elected the preferred leaders.
+func TestALeaderThatDoesNotKnowItsEndYetIsAskedAgain(t *testing.T) {
+	cluster := fakeCluster(t)
+	c := started(t, cluster, func(*Options) {})
+	await(t, c, "records", func(s Stats) bool { return s.Acked > 5 })
+	stop(t, c)
+	cluster.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		asked, answer := r.(*kmsg.ListOffsetsRequest).Topics[0], r.ResponseKind().(*kmsg.ListOffsetsResponse)
+		answer.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: asked.Topic,
+			Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Partition: asked.Partitions[0].Partition, ErrorCode: kerr.OffsetNotAvailable.Code}}}}
+		return answer, nil, true
+	})
+	if v, err := c.Verify(t.Context()); err != nil || v.ReadBack != c.Stats().Acked {
+		t.Errorf("%+v, %v", v, err)
+	}
+}

@@ -3,7 +3,6 @@ package canary
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -110,8 +109,8 @@ func bounds(ctx context.Context, cluster Cluster, checks map[topicPartition]*che
 	topics := checkedTopics(checks)
 	deadline := time.Now().Add(verifyPatience)
 	for {
-		listed, err := admin.ListEndOffsets(ctx, topics...)
-		if err = errors.Join(err, listed.Error()); err != nil {
+		listed, err := listOffsets(ctx, admin.ListEndOffsets, topics)
+		if err != nil {
 			return nil, fmt.Errorf("list end offsets of %v: %w", topics, err)
 		}
 		ends := offsetMap(listed)
@@ -125,8 +124,8 @@ func bounds(ctx context.Context, cluster Cluster, checks map[topicPartition]*che
 			return nil, err
 		}
 	}
-	listed, err := admin.ListStartOffsets(ctx, topics...)
-	if err = errors.Join(err, listed.Error()); err != nil {
+	listed, err := listOffsets(ctx, admin.ListStartOffsets, topics)
+	if err != nil {
 		return nil, fmt.Errorf("list start offsets of %v: %w", topics, err)
 	}
 	starts := make(map[topicPartition]int64, len(checks))
