@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"migrator/internal/status"
 )
@@ -82,7 +83,8 @@ func (r *rights) watch(ctx context.Context, u user, nodes []string, acts map[str
 	r.t.Helper()
 	for _, node := range nodes {
 		for name, try := range acts {
-			client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(node), kgo.DialTimeout(2 * time.Second), kgo.RequestRetries(0)}, u.opts...)...)
+			byName := kgo.MaxVersions(kversion.V3_9_0()) // later requests name a topic by its id
+			client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(node), byName, kgo.DialTimeout(2 * time.Second), kgo.RequestRetries(0)}, u.opts...)...)
 			if err != nil {
 				r.t.Fatal(err)
 			}

@@ -29,9 +29,9 @@ type traveller struct {
 	writer *canary.Canary
 }
 
-func newTraveller(t *testing.T, o lab.Options, route string) traveller {
+// toKafka4 gives the nodes their software.
+func toKafka4(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	t.Helper()
-	y := quick()
 	y.Name, y.Route = "payments", route
 	for _, version := range []string{lab.DefaultVersion, "4.1.1"} {
 		jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
@@ -40,6 +40,12 @@ func newTraveller(t *testing.T, o lab.Options, route string) traveller {
 		}
 		y.Software = append(y.Software, jars)
 	}
+	return y
+}
+
+func newTraveller(t *testing.T, o lab.Options, route string) traveller {
+	t.Helper()
+	y := toKafka4(t, quick(), route)
 	c := startCluster(t, o)
 	of := canary.Cluster{Bootstrap: c.Bootstrap()}
 	if err := canary.CreateTopic(t.Context(), of, "orders", 3, 3, 2); err != nil {
@@ -205,4 +211,39 @@ func TestFromKafka38WithAnOldProtocol(t *testing.T) {
 	said, before := tr.outline(), tr.starts(tr.c.BrokerIDs())
 	tr.arrives()
 	tr.startedSince(before, said.BrokerRestarts)
+}
+
+// migrator has the rights of the manual and no more, and users try theirs all the way.
+func TestASecuredClusterGoesToKafka4(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	kind := tlsBetweenAll(t)
+	kind.options.Version, kind.yaml = "3.7.2", toKafka4(t, kind.yaml, config.Express)
+	op, rights := kind.start(t)
+	op.drive(10*time.Minute, func(s status.Status) bool { rights.at(s); return finished(s) })
+	tr := traveller{operator: op}
+	tr.runs("4.1.1", tr.nodes()...)
+}
+
+func TestAFinishedMigrationGoesToKafka4WithZooKeeperOff(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	y := quick()
+	y.Name, y.QuorumMode, y.CanaryInterval = "payments", "dynamic", "500ms"
+	tr := traveller{operator: newOperator(t, startCluster(t, lab.Options{}), y)}
+	tr.drive(10*time.Minute, finished)
+	tr.kill()
+	if err := tr.c.Stop(t.Context(), tr.c.ZooKeeperNames()[0]); err != nil {
+		t.Fatal(err)
+	}
+	write(t, tr.config, tr.c.MigrationsYAML(toKafka4(t, y, "")))
+	tr.start()
+	tr.isOffered(plans.Features)
+	if exit, out, errs := tr.run("advance", tr.name, "--skip", plans.Features); exit != 0 {
+		t.Fatalf("--skip exited %d: %s%s", exit, out, errs)
+	}
+	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
+		t.Errorf("without the features the way back is %+v", s.Revert)
+	}
+	tr.runs("4.1.1", tr.nodes()...)
 }
