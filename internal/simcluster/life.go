@@ -44,8 +44,12 @@ func (c *Cluster) Live(record Record, contents Contents) *Life {
 // Kill ends the run as SIGKILL would.
 func (l *Life) Kill() {
 	l.mu.Lock()
+	before := l.killed
 	l.killed = true
 	l.mu.Unlock()
+	if before {
+		return // the client that runs now is its successor's
+	}
 	defer l.c.hold()()
 	l.c.stopClient()
 }
