@@ -203,9 +203,7 @@ func checkRunningThatErrs(l *look) {
 			nodes[seen] = append(nodes[seen], n.Name())
 		}
 	}
-	for _, seen := range slices.Sorted(maps.Keys(nodes)) {
-		l.found(strings.Join(nodes[seen], ", "), seen, "Run the command on the node, as the user that access names: it must exit 0 while this node's process exists, and 1 to 4 when not.")
-	}
+	l.foundOnNodes(nodes, "Run the command on the node, as the user that access names: it must exit 0 while this node's process exists, and 1 to 4 when not.")
 }
 
 func (l *look) runningErrs(n config.Node, said facts.Fact[bool]) string {

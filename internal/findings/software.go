@@ -29,6 +29,13 @@ func (l *look) raisesProtocol() bool {
 	return journey.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == journey.Due
 }
 
+// foundOnNodes notes each thing that was seen once, with the names of its nodes.
+func (l *look) foundOnNodes(names map[string][]string, fix string) {
+	for _, seen := range sortedKeys(names) {
+		l.found(strings.Join(names[seen], ", "), seen, fix)
+	}
+}
+
 // eachSoftware notes what see says of the versions that nodes get, each cause once.
 func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[Present]) string) {
 	names := map[string][]string{}
@@ -39,9 +46,7 @@ func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[Pre
 			}
 		}
 	}
-	for _, seen := range sortedKeys(names) {
-		l.found(strings.Join(names[seen], ", "), seen, fix)
-	}
+	l.foundOnNodes(names, fix)
 }
 
 var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Availability, Title: "A version of software is not there on a node.",
@@ -96,9 +101,7 @@ func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, valu
 			}
 		}
 	}
-	for _, seen := range sortedKeys(names) {
-		l.found(strings.Join(names[seen], ", "), seen, fix)
-	}
+	l.foundOnNodes(names, fix)
 	for _, scope := range []configdef.Scope{configdef.Broker, configdef.Topic} {
 		for _, e := range l.entities(string(scope) + "s") {
 			for _, key := range sortedKeys(e.values) {

@@ -67,7 +67,7 @@ func times(b *strings.Builder, s Seen) {
 		}
 		fmt.Fprintf(b, "  %-46s %6s\n", name, between(pl.ApprovedAt, pl.Ended))
 		for _, st := range p.Steps {
-			if st.Digest != pl.Digest || st.Opened.Before(pl.ApprovedAt) || pl.Ended != nil && st.Opened.After(*pl.Ended) { // one plan can run twice
+			if !ranIn(pl, st) {
 				continue
 			}
 			fmt.Fprintf(b, "    %-44s %6s%s\n", s.stepName(st), between(st.Opened, st.Done), parts(st))
