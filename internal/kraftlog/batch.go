@@ -106,6 +106,8 @@ const (
 	controlLeaderChange   = 2
 	controlSnapshotHeader = 3
 	controlSnapshotFooter = 4
+	controlKRaftVersion   = 5
+	controlVoters         = 6
 )
 
 // controlType reads the type of a control record from its key.

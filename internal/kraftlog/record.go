@@ -54,8 +54,10 @@ func typeName(kind uint32) string {
 func newestVersion(kind uint32) (uint32, bool) {
 	switch kind {
 	case typeRegisterBroker:
+		return 4, true
+	case typeBrokerRegistrationChange:
 		return 3, true
-	case typePartition, typePartitionChange, typeBrokerRegistrationChange:
+	case typePartition, typePartitionChange:
 		return 2, true
 	case typeUnregisterBroker, typeTopic, typeConfig, typeFenceBroker, typeUnfenceBroker, typeRemoveTopic,
 		typeUserScramCredential, typeRemoveUserScram, typeClientQuota, typeAccessControlEntry, typeRemoveAccessControlEntry,

@@ -1,0 +1,279 @@
+package kraftlog
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Folder is the metadata log's own, within a node's log folder.
+const Folder = "__cluster_metadata-0"
+
+// Position is how far a log goes: the epoch of its last batch and the offset after it.
+type Position struct {
+	Epoch int32 `json:"epoch"`
+	End   int64 `json:"end_offset"`
+}
+
+// Compare orders logs as a vote does: a later epoch beats any length.
+func (p Position) Compare(q Position) int {
+	return cmp.Or(cmp.Compare(p.Epoch, q.Epoch), cmp.Compare(p.End, q.End))
+}
+
+func (p Position) String() string { return fmt.Sprintf("epoch %d, end offset %d", p.Epoch, p.End) }
+
+// Cut is where Kafka truncates a segment as it starts.
+type Cut struct {
+	File string `json:"file"`
+	At   int64  `json:"byte"`
+	Why  string `json:"why"`
+}
+
+// Stored is a metadata log on disk as Kafka would find it at its start.
+type Stored struct {
+	Position
+	Cut     *Cut
+	Dropped []string // segments that Kafka would delete
+	// VoterSets are those of the newest snapshot and the log after it; none in a static quorum.
+	VoterSets []VoterSet
+
+	snapshotAt Position
+	snapshot   []byte
+	tail       []byte // the batches after the snapshot
+	marks      []mark // of every batch, in order
+}
+
+// mark stands for a batch when two logs are compared.
+type mark struct {
+	Position
+	crc uint32
+}
+
+// ReadAt reads at most n bytes of a file of the log's folder; fewer only at its end.
+type ReadAt func(name string, offset, n int64) ([]byte, error)
+
+const (
+	chunkBytes = 8 << 20
+	// Kafka's batches end at 8 MiB. A length far above is damage, and no reason to hold a whole file.
+	maxBatchBytes = 64 << 20
+)
+
+var (
+	segmentPattern  = regexp.MustCompile(`^00\d{18}\.log$`)
+	snapshotPattern = regexp.MustCompile(`^(\d{20})-(\d{10})\.checkpoint$`)
+)
+
+// SegmentName is the file of the segment that begins at an offset.
+func SegmentName(base int64) string { return fmt.Sprintf("%020d.log", base) }
+
+func snapshotName(at Position) string { return fmt.Sprintf("%020d-%010d.checkpoint", at.End, at.Epoch) }
+
+// Segments picks the log's segments from the names in its folder, the oldest first.
+func Segments(names []string) []string {
+	return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !segmentPattern.MatchString(name) })
+}
+
+// NewestSnapshot is the position of the newest finished snapshot among these names.
+func NewestSnapshot(names []string) (at Position, found bool) {
+	for _, name := range names {
+		m := snapshotPattern.FindStringSubmatch(name)
+		if m == nil {
+			continue
+		}
+		end, errEnd := strconv.ParseInt(m[1], 10, 64)
+		epoch, errEpoch := strconv.ParseInt(m[2], 10, 32)
+		if p := (Position{int32(epoch), end}); errEnd == nil && errEpoch == nil && p.Compare(at) >= 0 {
+			at, found = p, true
+		}
+	}
+	return at, found
+}
+
+// Scan does what Kafka does with a log's folder as it starts, without changing it: it checks
+// every batch, ends at the first bad one, and takes a snapshot that reaches further than the
+// log. A folder that Kafka could not go on with is an error.
+func Scan(names []string, read ReadAt) (*Stored, error) {
+	s := &Stored{}
+	if at, found := NewestSnapshot(names); found {
+		if err := s.readSnapshot(at, read); err != nil {
+			return nil, fmt.Errorf("%s: %w", snapshotName(at), err)
+		}
+	}
+	segments := Segments(names)
+	for i, name := range segments {
+		if err := s.readSegment(name, read); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		if s.Cut != nil {
+			s.Dropped = segments[i+1:]
+			break
+		}
+	}
+	if s.snapshotAt.Compare(s.Position) > 0 {
+		s.Position, s.Dropped, s.tail, s.marks = s.snapshotAt, segments, nil, nil
+		s.VoterSets = slices.DeleteFunc(s.VoterSets, func(v VoterSet) bool { return v.Offset >= s.End })
+	}
+	return s, nil
+}
+
+func (s *Stored) readSnapshot(at Position, read ReadAt) error {
+	s.snapshotAt = at
+	for more := true; more; {
+		chunk, err := read(snapshotName(at), int64(len(s.snapshot)), chunkBytes)
+		if err != nil {
+			return err
+		}
+		s.snapshot, more = append(s.snapshot, chunk...), len(chunk) == chunkBytes
+	}
+	var last int16
+	for b := s.snapshot; len(b) > 0; {
+		batch, rest, err := nextBatch(b)
+		if err != nil {
+			return err
+		}
+		if last, err = s.readControls(batch); err != nil {
+			return err
+		}
+		b = rest
+	}
+	if last != controlSnapshotFooter {
+		return errors.New("the snapshot has no footer")
+	}
+	for i := range s.VoterSets {
+		s.VoterSets[i].Offset = at.End - 1 // a snapshot counts its own records from 0
+	}
+	return nil
+}
+
+func (s *Stored) readSegment(name string, read ReadAt) error {
+	base, _ := strconv.ParseInt(strings.TrimSuffix(name, ".log"), 10, 64) // digits, by segmentPattern
+	if base != s.End && (base > s.snapshotAt.End || base < s.End) {
+		return fmt.Errorf("the log before it ends at offset %d, and no snapshot fills the gap", s.End)
+	}
+	s.End = base
+	var held []byte
+	at, more := int64(0), true
+	for more || len(held) > 0 {
+		batch, rest, err := nextBatch(held)
+		if errors.Is(err, errTorn) && more && len(held) < maxBatchBytes {
+			chunk, err := read(name, at+int64(len(held)), chunkBytes)
+			if err != nil {
+				return err
+			}
+			held, more = slices.Concat(held, chunk), len(chunk) == chunkBytes
+			continue
+		}
+		if err != nil {
+			s.Cut = &Cut{File: name, At: at, Why: err.Error()}
+			return nil
+		}
+		raw := held[:len(held)-len(rest)]
+		if err := s.take(batch, raw); err != nil {
+			return fmt.Errorf("byte %d: %w", at, err)
+		}
+		at, held = at+int64(len(raw)), rest
+	}
+	return nil
+}
+
+func (s *Stored) take(b batch, raw []byte) error {
+	// No checksum covers offset and epoch, and a wrong epoch would make this log the newest.
+	unannounced := len(s.marks) > 0 && b.epoch > s.Epoch && !b.control // a leader's first batch is a control batch
+	if b.base != s.End || b.epoch < s.Epoch || b.count < 1 || unannounced {
+		return fmt.Errorf("a batch of epoch %d at offset %d cannot follow %s", b.epoch, b.base, s.Position)
+	}
+	s.Position = Position{b.epoch, b.base + int64(b.count)}
+	s.marks = append(s.marks, mark{s.Position, binary.BigEndian.Uint32(raw[crcStart-4:])})
+	if s.End <= s.snapshotAt.End {
+		return nil
+	}
+	s.tail = append(s.tail, raw...)
+	_, err := s.readControls(b)
+	return err
+}
+
+// readControls notes the voters of a control batch, and tells the type of its last record.
+func (s *Stored) readControls(b batch) (last int16, err error) {
+	if !b.control {
+		return 0, nil
+	}
+	entries, err := b.entries()
+	if err != nil {
+		return 0, err
+	}
+	for _, e := range entries {
+		if last, err = e.controlType(); err != nil {
+			return 0, err
+		}
+		if last != controlVoters {
+			continue
+		}
+		voters, err := decodeVoters(e)
+		if err != nil {
+			return 0, err
+		}
+		s.VoterSets = append(s.VoterSets, VoterSet{e.offset, voters})
+	}
+	return last, nil
+}
+
+// Voters are those in force at the log's end; none in a static quorum.
+func (s *Stored) Voters() []Voter {
+	if len(s.VoterSets) == 0 {
+		return nil
+	}
+	return s.VoterSets[len(s.VoterSets)-1].Voters
+}
+
+// Image is what the log says at its end.
+func (s *Stored) Image() (Image, error) { return s.imageBefore(s.End) }
+
+func (s *Stored) imageBefore(end int64) (Image, error) {
+	fold := NewFold()
+	if s.snapshotAt.End > 0 { // the one that format writes covers nothing
+		if err := fold.ApplySnapshot(s.snapshotAt.End, s.snapshotAt.Epoch, s.snapshot); err != nil {
+			return Image{}, err
+		}
+	}
+	if _, err := fold.ApplyBatches(s.tail, end); err != nil {
+		return Image{}, err
+	}
+	return fold.Image(), nil
+}
+
+// File is one of a log's folder.
+type File struct {
+	Name string
+	Data []byte
+}
+
+// Files are the fewest that hold the same history. Written in this order, each leaves a log that Kafka opens.
+func (s *Stored) Files() []File {
+	var files []File
+	if s.snapshot != nil {
+		files = append(files, File{snapshotName(s.snapshotAt), s.snapshot})
+	}
+	return append(files, File{SegmentName(s.snapshotAt.End), s.tail})
+}
+
+// Tip is the position of a segment by its last bytes alone, if whole batches end them.
+// It says which of a thousand logs are worth a Scan.
+func Tip(last []byte) (Position, bool) {
+	for from := range last {
+		for b := last[from:]; len(b) >= headerEnd && b[16] == 2; {
+			batch, rest, err := nextBatch(b)
+			if err != nil {
+				break
+			}
+			if b = rest; len(b) == 0 {
+				return Position{batch.epoch, batch.base + int64(batch.count)}, true
+			}
+		}
+	}
+	return Position{}, false
+}
