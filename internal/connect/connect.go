@@ -36,6 +36,16 @@ func Controllers(m config.Migration) (*kafkaread.Controllers, error) {
 	return kafkaread.OpenControllers(addresses, kafkaread.WithLogin(login(m.Quorum.TLS, m.Quorum.SASL)...))
 }
 
+// Controller is the reader of the controller at one address.
+func Controller(q config.Quorum, address string) (*kafkaread.Controller, error) {
+	return kafkaread.OpenController(address, kafkaread.WithLogin(login(q.TLS, q.SASL)...))
+}
+
+// Leader is the controller at an address as our own client reaches it.
+func Leader(q config.Quorum, address string) canary.Cluster {
+	return canary.Cluster{Bootstrap: []string{address}, Login: login(q.TLS, q.SASL)}
+}
+
 // Canary is the cluster as our own client reaches it.
 func Canary(k config.Kafka) canary.Cluster {
 	return canary.Cluster{Bootstrap: k.Bootstrap, Login: login(k.TLS, k.SASL)}

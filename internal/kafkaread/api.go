@@ -21,7 +21,11 @@ type API struct {
 	// for brokers in ZooKeeper mode.
 	Finalized map[string]int16
 	Supported map[string]Levels
-	requests  *kmsg.ApiVersionsResponse
+	// Applied is the offset of the newest metadata record that a KRaft broker has applied. Of other nodes it says nothing.
+	Applied int64
+	// Broker is false at a controller's listener.
+	Broker   bool
+	requests *kmsg.ApiVersionsResponse
 }
 
 // Release is the minor release, such as "3.9", told by the requests it serves;
@@ -92,9 +96,11 @@ func (n *node) api(ctx context.Context) (API, error) {
 }
 
 func apiOf(resp *kmsg.ApiVersionsResponse) API {
-	api := API{ZkMigrationReady: resp.ZkMigrationReady, requests: resp, Finalized: map[string]int16{}, Supported: map[string]Levels{}}
+	api := API{ZkMigrationReady: resp.ZkMigrationReady, Applied: resp.FinalizedFeaturesEpoch, requests: resp, Finalized: map[string]int16{}, Supported: map[string]Levels{}}
 	for _, key := range resp.ApiKeys {
 		switch key.ApiKey {
+		case kmsg.Produce.Int16():
+			api.Broker = true
 		case keyDescribeQuorum:
 			api.HasDescribeQuorum = true
 		case keyUpdateMetadata:
