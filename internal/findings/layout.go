@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/gates"
+	"migrator/internal/quorum"
 )
 
 var crowdedHost = row{Row{Code: "MIG371", Severity: Warn, Title: "One host holds a majority of the controllers.",
@@ -20,7 +21,7 @@ func checkCrowdedHost(l *look) {
 }
 
 var crowdedRack = row{Row{Code: "MIG372", Severity: Warn, Title: "One rack holds a majority of the controllers.",
-	Why: "Its loss stops the metadata quorum, and a majority that is gone for good has no supported way back.", Reference: "KIP-595"}, checkCrowdedRack}
+	Why: "Its loss stops the metadata quorum, and a recovery from it may lose the newest changes.", Reference: "KIP-595"}, checkCrowdedRack}
 
 // checkCrowdedRack speaks only where the cluster has racks to spread over.
 func checkCrowdedRack(l *look) {
@@ -44,9 +45,9 @@ func (l *look) crowded(what string, place func(cluster.Node) string) {
 		}
 	}
 	for p, ids := range at {
-		if len(ids) > len(controllers)/2 {
+		if quorum.Losing(len(ids), len(controllers)) != quorum.GoesOn {
 			l.found(what+" "+p, fmt.Sprintf("controllers %s of %d", strings.Join(ids, ", "), len(controllers)),
-				"Spread the controllers so that no "+what+" has a majority. If there are only two sites, know that the loss of one is fatal, and keep copies of the metadata log.")
+				"Spread the controllers so that no "+what+" has a majority. If there are only two sites, know that the loss of one needs a recovery. `migrator quorum plan` shows what each loss costs, and better layouts.")
 		}
 	}
 }

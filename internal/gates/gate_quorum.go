@@ -81,14 +81,14 @@ func (l *look) judgeVoters(leader facts.LeaderView, controllers []cluster.Node) 
 	}
 	for _, n := range controllers {
 		r, ok := voters[n.ID]
-		if ok && !healthyVoter(leader, r) {
+		if ok && !HealthyVoter(leader, r) {
 			l.bad("", "%s is behind: log end offset %d, high watermark %d%s", n.Name(), r.LogEndOffset, leader.HighWatermark, silence(leader, r))
 		}
 	}
 }
 
-// healthyVoter says that a voter follows: the leader does by definition.
-func healthyVoter(leader facts.LeaderView, r facts.Replica) bool {
+// HealthyVoter says that a voter follows: the leader does by definition.
+func HealthyVoter(leader facts.LeaderView, r facts.Replica) bool {
 	switch {
 	case r.ID == leader.ID:
 		return true
@@ -276,7 +276,7 @@ func judgeQuorumHeadroom(l *look) {
 		switch {
 		case l.inBatch(id):
 			batchVoters++
-		case slices.Contains(l.v.Stopped, id), !healthyVoter(leader, voters[id]):
+		case slices.Contains(l.v.Stopped, id), !HealthyVoter(leader, voters[id]):
 			behind = append(behind, id)
 		default:
 			healthy = append(healthy, id)

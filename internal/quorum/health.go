@@ -1,0 +1,290 @@
+package quorum
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/cluster"
+	"migrator/internal/facts"
+	"migrator/internal/gates"
+)
+
+// Reach is how far a question to a controller got.
+type Reach string
+
+// Reaches. Only the first two can be those of a node that is gone.
+const (
+	Silent  Reach = "silent"  // no connection: a dead machine, a cut network, or a process that has hung for long
+	Refused Reach = "refused" // the machine answers that nothing listens
+	Hung    Reach = "hung"    // a connection, and no answer in time
+	Denied  Reach = "denied"  // it answers, but not our question: TLS, login, rights, or it is a broker
+	Answers Reach = "answers"
+	Unasked Reach = "unasked" // its address is not known
+)
+
+// Gone says that nothing at all answers at the port.
+func (r Reach) Gone() bool { return r == Silent || r == Refused }
+
+// Disk is what was found on a controller's machine; empty where nobody could look.
+type Disk string
+
+// Disks.
+const (
+	Runs   Disk = "runs"    // its process exists
+	HasLog Disk = "has-log" // no process, and its metadata log is there
+	NoLog  Disk = "no-log"
+)
+
+// NoID is the id of a controller that is known by its address alone.
+const NoID = -1
+
+// Controller is one as it was found.
+type Controller struct {
+	ID      int32  `json:"id"`
+	Address string `json:"address"`
+	Rack    string `json:"rack,omitempty"`
+	// Voter is what is believed without a leader; a leader knows better.
+	Voter bool   `json:"voter"`
+	Alive bool   `json:"alive"` // it counts towards the majority
+	Reach Reach  `json:"reach"`
+	Disk  Disk   `json:"disk,omitempty"`
+	Lag   *int64 `json:"lag"` // records behind the leader
+	// Evidence is the error, or what its machine showed.
+	Evidence string `json:"evidence,omitempty"`
+
+	Answer facts.Quorum `json:"-"`
+	// Former: only the cluster's memory names it, so nobody misses it unless it votes.
+	Former bool `json:"-"`
+}
+
+// Name is how a sentence calls it.
+func (c Controller) Name() string {
+	if c.ID == NoID {
+		return c.Address
+	}
+	return fmt.Sprint(c.ID)
+}
+
+// Observation is what was seen of a quorum over a few seconds.
+type Observation struct {
+	Controllers []Controller
+	Moves       bool // a leader's high watermark grew
+	// Before is what that leader said when its high watermark was lower; zero where it was not kept.
+	Before    facts.Quorum
+	Witnesses []int32 // brokers that applied new records meanwhile
+	Kind      string  // static or dynamic; empty: not known
+	// CanBeDynamic: it is static, and the leader's software and metadata version allow the change.
+	CanBeDynamic bool
+}
+
+// Leaders are the answers of those who say that they lead, the latest epoch first.
+func (o Observation) Leaders() []Controller {
+	var out []Controller
+	for _, c := range o.Controllers {
+		if c.Answer.IsLeader && !slices.ContainsFunc(out, func(l Controller) bool { return l.Answer.Leader == c.Answer.Leader }) {
+			out = append(out, c)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b Controller) int { return cmp.Compare(b.Answer.Epoch, a.Answer.Epoch) })
+	return out
+}
+
+// Verdict is a quorum's state in a word.
+type Verdict string
+
+// Verdicts.
+const (
+	Healthy    Verdict = "healthy"
+	Degraded   Verdict = "degraded"
+	Wedged     Verdict = "wedged"
+	TwoLeaders Verdict = "two-leaders"
+	Stopped    Verdict = "majority-stopped"
+	Down       Verdict = "majority-down"
+	OutOfReach Verdict = "majority-silent"
+	Lost       Verdict = "majority-lost"
+	Unknown    Verdict = "unknown"
+)
+
+// Verdicts lists them all.
+func Verdicts() []Verdict {
+	return []Verdict{Healthy, Degraded, Wedged, TwoLeaders, Stopped, Down, OutOfReach, Lost, Unknown}
+}
+
+// Commits says that the quorum does its work.
+func (v Verdict) Commits() bool { return v == Healthy || v == Degraded }
+
+// Summary is the part of a Health that changes only when something happens.
+type Summary struct {
+	Verdict    Verdict  `json:"verdict"`
+	Headline   string   `json:"headline"`
+	Alive      int      `json:"alive"`
+	Needed     int      `json:"needed"`
+	Configured int      `json:"configured"`
+	Headroom   int      `json:"headroom"`           // how many more may fail
+	Recovery   Outcome  `json:"recovery,omitempty"` // if those that are gone stay so
+	Weak       []string `json:"weak"`
+}
+
+// Counts is alive, needed and configured in words.
+func (s Summary) Counts() string {
+	return fmt.Sprintf("%d alive / %d needed / %d configured, headroom %d", s.Alive, s.Needed, s.Configured, s.Headroom)
+}
+
+// Leader is the controller that leads, by its own word.
+type Leader struct {
+	ID            int32 `json:"id"`
+	Epoch         int32 `json:"epoch"`
+	HighWatermark int64 `json:"high_watermark"`
+	Moves         bool  `json:"moves"`
+}
+
+// Health is a verdict with its evidence.
+type Health struct {
+	Summary
+	Kind         string       `json:"kind,omitempty"`
+	CanBeDynamic bool         `json:"can_be_dynamic"`
+	Leader       *Leader      `json:"leader"`
+	Controllers  []Controller `json:"controllers"`
+}
+
+// Judge tells the cases apart. A majority counts as lost only where its logs were looked for and are gone.
+func Judge(o Observation) Health {
+	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers)}
+	for i, c := range h.Controllers {
+		h.Controllers[i].Alive = c.Voter && c.Reach == Answers
+	}
+	leaders := o.Leaders()
+	if len(leaders) > 0 {
+		h.hear(leaders[0].Answer, o)
+	}
+	h.Controllers = slices.DeleteFunc(h.Controllers, func(c Controller) bool { return c.Former && !c.Voter && !c.Answer.IsLeader })
+	h.Configured, h.Alive = len(h.voters(anyone)), len(h.voters(func(c Controller) bool { return c.Alive }))
+	h.Needed = Majority(h.Configured)
+	h.Headroom, h.Weak = h.Alive-h.Needed, h.Layout().Weak()
+	switch {
+	case len(leaders) > 1:
+		h.Verdict, h.Headline = TwoLeaders, fmt.Sprintf("Controllers %s each lead: two histories are being written.", names(leaders))
+	case len(leaders) == 1 && o.Moves:
+		h.working()
+	case len(o.Witnesses) > 0:
+		h.Verdict, h.Headline = Unknown, fmt.Sprintf("No working leader is in reach from here, but broker %d gets new metadata: the quorum commits.", o.Witnesses[0])
+	default:
+		h.standing()
+	}
+	return h
+}
+
+// hear takes the voters from the leader.
+func (h *Health) hear(q facts.Quorum, o Observation) {
+	h.Leader = &Leader{q.Leader, q.Epoch, q.HighWatermark, o.Moves}
+	for i := range h.Controllers {
+		h.Controllers[i].Voter, h.Controllers[i].Alive = false, false
+	}
+	for _, r := range q.Voters {
+		i := slices.IndexFunc(h.Controllers, func(c Controller) bool { return c.ID == r.ID })
+		if i < 0 {
+			i, h.Controllers = len(h.Controllers), append(h.Controllers, Controller{ID: r.ID, Reach: Unasked})
+		}
+		c := &h.Controllers[i]
+		// One that we cannot ask counts while it fetches: the cut may be on our side.
+		fetched := slices.ContainsFunc(o.Before.Voters, func(was facts.Replica) bool { return was.ID == r.ID && r.LastFetch.After(was.LastFetch) })
+		c.Voter, c.Alive = true, gates.HealthyVoter(facts.LeaderView{ID: q.Leader, Quorum: q}, r) && (c.Reach == Answers || fetched)
+		if r.LogEndOffset > 0 {
+			c.Lag = new(max(0, q.HighWatermark-r.LogEndOffset))
+		}
+	}
+}
+
+func (h *Health) working() {
+	h.Verdict, h.Headline = Degraded, "The quorum works"
+	switch missing, outside := h.voters(absent), h.outsiders(); {
+	case len(missing) > 0:
+		h.Headline += " without " + called(missing) + "."
+	case len(outside) > 0:
+		h.Headline += ", but " + called(outside) + " cannot vote."
+	case h.Headroom == 0:
+		h.Headline += ", but has no voter to spare."
+	default:
+		h.Verdict, h.Headline = Healthy, "The quorum works, and every voter follows."
+	}
+	if h.Headroom <= 0 {
+		h.Headline += " The next failure or restart stops it."
+	}
+}
+
+// standing judges a quorum that commits nothing.
+func (h *Health) standing() {
+	const cost = " Clients go on for now, but no topic can be created and no partition gets a new leader."
+	lost := h.voters(gone)
+	unproven := h.voters(func(c Controller) bool { return gone(c) && c.Disk != HasLog })
+	burnt := h.voters(func(c Controller) bool { return gone(c) && c.Disk == NoLog })
+	denied := h.voters(func(c Controller) bool { return c.Reach == Denied })
+	stops := func(some []Controller) bool { return Losing(len(some), h.Configured) != GoesOn }
+	switch {
+	case len(denied) > 0 && !stops(lost):
+		h.Verdict, h.Headline = Unknown, fmt.Sprintf("Nothing can be said: %s would not answer our question.", called(denied))
+	case !stops(lost):
+		h.Verdict, h.Headline = Wedged, "A majority of the controllers runs, and nothing is committed."+cost
+	case !stops(unproven):
+		h.Verdict, h.Headline = Stopped, "The quorum stands still because controllers do not run. Their logs are there: nothing is lost."+cost
+	case stops(burnt):
+		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no metadata log is left on %s.", called(burnt))+cost
+	case len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
+		h.Verdict, h.Headline = Unknown, "No controller is in reach from here: all are down, or the addresses or this machine's network are wrong."
+	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
+		h.Verdict, h.Headline = OutOfReach, fmt.Sprintf("No majority is in reach: nothing comes from %s. A dead machine, a cut network and a hung process look the same from here.", called(lost))+cost
+	default:
+		h.Verdict, h.Headline = Down, fmt.Sprintf("The majority is down: nothing listens on %s. Whether the logs are still there was not seen.", called(lost))+cost
+	}
+	if stops(unproven) && h.Verdict != Unknown {
+		h.Recovery = Losing(len(unproven), h.Configured)
+	}
+}
+
+func anyone(Controller) bool   { return true }
+func absent(c Controller) bool { return !c.Alive }
+func gone(c Controller) bool   { return c.Reach.Gone() && c.Disk != Runs }
+
+func (h Health) voters(so func(Controller) bool) []Controller {
+	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return !c.Voter || !so(c) })
+}
+
+// outsiders were named as controllers and are no voters. One without an id may be a voter under another name.
+func (h Health) outsiders() []Controller {
+	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return c.Voter || c.ID == NoID })
+}
+
+// VoterIDs are those of the voters.
+func (h Health) VoterIDs() []int32 {
+	var ids []int32
+	for _, c := range h.voters(anyone) {
+		ids = append(ids, c.ID)
+	}
+	return ids
+}
+
+// Layout is that of the voters.
+func (h Health) Layout() Layout {
+	var nodes []cluster.Node
+	for _, c := range h.voters(anyone) {
+		nodes = append(nodes, cluster.Node{ID: c.ID, Role: cluster.Controller, Rack: c.Rack, Host: c.Address[:max(0, strings.LastIndex(c.Address, ":"))]})
+	}
+	return LayoutOf(nodes)
+}
+
+func names(some []Controller) string {
+	var out []string
+	for _, c := range some {
+		out = append(out, c.Name())
+	}
+	return strings.Join(out, ", ")
+}
+
+func called(some []Controller) string {
+	if len(some) == 1 {
+		return "controller " + names(some)
+	}
+	return "controllers " + names(some)
+}

@@ -1,0 +1,222 @@
+// Package quorum judges a controller quorum: what its layout survives, and what the
+// answers of its controllers mean. Pure.
+package quorum
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"migrator/internal/cluster"
+)
+
+// Majority is how many of n voters must hold a record for it to be committed.
+func Majority(n int) int { return n/2 + 1 }
+
+// Outcome is what the loss of some voters for good does to a quorum.
+type Outcome string
+
+// Outcomes.
+const (
+	GoesOn   Outcome = "goes-on"
+	Lossless Outcome = "lossless" // it stops, and a survivor holds every committed record
+	MayLose  Outcome = "may-lose" // it stops, and the lost ones could commit alone
+)
+
+// Losing is the outcome of losing so many of n voters.
+func Losing(lost, n int) Outcome {
+	switch {
+	case n-lost >= Majority(n):
+		return GoesOn
+	case lost < Majority(n):
+		return Lossless
+	}
+	return MayLose
+}
+
+// Words say the outcome to a person.
+func (o Outcome) Words() string {
+	switch o {
+	case GoesOn:
+		return "the quorum goes on"
+	case Lossless:
+		return "the quorum stops; a recovery loses nothing"
+	}
+	return "the quorum stops; a recovery may lose the newest changes"
+}
+
+// Domain is what fails as one: a site, a rack or a host.
+type Domain struct {
+	Name   string `json:"name"`
+	Voters int    `json:"voters"`
+}
+
+// Layout is the voters by domain.
+type Layout []Domain
+
+// MaxVoters bounds a layout that is typed.
+const MaxVoters = 25
+
+// ParseLayout reads a=2,b=2,c=1 or 2-2-1.
+func ParseLayout(text string) (Layout, error) {
+	named := strings.Contains(text, "=")
+	var l Layout
+	for part := range strings.FieldsFuncSeq(text, func(r rune) bool { return r == ',' || r == '-' && !named }) {
+		name, count, has := strings.Cut(part, "=")
+		if !has {
+			name, count = string(rune('a'+len(l))), part
+		}
+		name = strings.TrimSpace(name)
+		n, err := strconv.Atoi(strings.TrimSpace(count))
+		switch {
+		case err != nil || n < 1 || name == "":
+			return nil, fmt.Errorf("%q is no place with its number of voters: write east=2,west=2,north=1, or 2-2-1", part)
+		case n > MaxVoters-l.Voters():
+			return nil, fmt.Errorf("more than %d voters: count controllers, not brokers", MaxVoters)
+		case slices.ContainsFunc(l, func(d Domain) bool { return d.Name == name }):
+			return nil, fmt.Errorf("%s is named twice: name each place once, with all its voters", name)
+		}
+		l = append(l, Domain{name, n})
+	}
+	if len(l) == 0 {
+		return nil, errors.New("no voters: write east=2,west=2,north=1, or 2-2-1")
+	}
+	return l, nil
+}
+
+// LayoutOf groups voters by rack; one without a rack stands with those of its host.
+func LayoutOf(voters []cluster.Node) Layout {
+	counts := map[string]int{}
+	for _, n := range voters {
+		switch {
+		case n.Rack != "":
+			counts["rack "+n.Rack]++
+		case n.Host != "":
+			counts["host "+strings.ToLower(n.Host)]++
+		default:
+			counts[n.Name()]++
+		}
+	}
+	var l Layout
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		l = append(l, Domain{name, counts[name]})
+	}
+	return l
+}
+
+// Spread puts voters over so many domains as evenly as can be.
+func Spread(voters, domains int) Layout {
+	l := make(Layout, min(voters, domains))
+	for i := range voters {
+		l[i%len(l)].Name = string(rune('a' + i%len(l)))
+		l[i%len(l)].Voters++
+	}
+	return l
+}
+
+// Voters counts them all.
+func (l Layout) Voters() int {
+	n := 0
+	for _, d := range l {
+		n += d.Voters
+	}
+	return n
+}
+
+// String is the layout as 2-2-1.
+func (l Layout) String() string {
+	var parts []string
+	for _, d := range l {
+		parts = append(parts, strconv.Itoa(d.Voters))
+	}
+	return strings.Join(parts, "-")
+}
+
+// worst is the outcome of losing its largest domains.
+func (l Layout) worst(domains int) Outcome {
+	sorted := Layout(slices.SortedFunc(slices.Values(l), func(a, b Domain) int { return b.Voters - a.Voters }))
+	return Losing(sorted[:min(domains, len(l))].Voters(), l.Voters())
+}
+
+// Analysis is what a layout survives.
+type Analysis struct {
+	Layout   Layout   `json:"layout"`
+	Voters   int      `json:"voters"`
+	Majority int      `json:"majority"`
+	MayFail  int      `json:"may_fail"` // and the quorum goes on
+	MayBurn  int      `json:"may_burn"` // and a recovery loses nothing
+	Losses   []Loss   `json:"losses"`   // of each domain, then of each pair
+	Weak     []string `json:"weak"`
+	Advice   []Advice `json:"advice"`
+}
+
+// Loss is that of whole domains.
+type Loss struct {
+	Domains []string `json:"domains"`
+	Outcome Outcome  `json:"outcome"`
+}
+
+// Advice is a layout that survives what the judged one does not.
+type Advice struct {
+	Layout string `json:"layout"`
+	Voters int    `json:"voters"`
+	Gains  string `json:"gains"`
+}
+
+// Analyse judges a layout of at least one voter.
+func Analyse(l Layout) Analysis {
+	n := l.Voters()
+	a := Analysis{Layout: l, Voters: n, Majority: Majority(n), MayFail: n - Majority(n), MayBurn: Majority(n) - 1, Weak: l.Weak(), Advice: l.advice()}
+	var pairs []Loss
+	for i, d := range l {
+		a.Losses = append(a.Losses, Loss{[]string{d.Name}, Losing(d.Voters, n)})
+		for _, e := range l[i+1:] {
+			pairs = append(pairs, Loss{[]string{d.Name, e.Name}, Losing(d.Voters+e.Voters, n)})
+		}
+	}
+	if len(l) > 2 {
+		a.Losses = append(a.Losses, pairs...)
+	}
+	return a
+}
+
+// Weak names the layout's weak places.
+func (l Layout) Weak() []string {
+	n, weak := l.Voters(), []string{}
+	if n < 3 {
+		weak = append(weak, "with fewer than three voters every restart of a controller stops the quorum")
+	}
+	for _, d := range l {
+		if o := Losing(d.Voters, n); o != GoesOn {
+			weak = append(weak, fmt.Sprintf("%s holds %d of %d: if it is lost, %s", d.Name, d.Voters, n, o.Words()))
+		}
+	}
+	if n > 5 {
+		weak = append(weak, fmt.Sprintf("every change waits for %d voters: measure the latency between them", Majority(n)))
+	}
+	return weak
+}
+
+// advice is the smallest layout for each thing that this one does not survive, the fewest voters first.
+func (l Layout) advice() []Advice {
+	out := []Advice{}
+	for _, a := range []struct {
+		lacks  bool
+		layout Layout
+		gains  string
+	}{
+		{l.worst(1) != GoesOn, Spread(3, 3), "goes on when any one of three places is lost"},
+		{l.worst(1) == MayLose && len(l) < 3, Spread(4, 2), "with only two places: stops when one is lost, but a recovery loses nothing"},
+		{l.worst(2) == MayLose && len(l) >= 3, Spread(4, 4), "a recovery loses nothing when any two of four places are lost; three places never give that"},
+		{Losing(2, l.Voters()) != GoesOn, Spread(5, 3), "goes on when any two controllers, or one of three places, are lost"},
+		{l.worst(2) != GoesOn && len(l) >= 3, Spread(5, 5), "goes on when any two of five places are lost"},
+	} {
+		if a.lacks {
+			out = append(out, Advice{a.layout.String(), a.layout.Voters(), a.gains})
+		}
+	}
+	return out
+}
