@@ -19,7 +19,7 @@ import (
 type detour struct {
 	from   cluster.Phase // load, hybrid or dual-write; or the plan software or upgrade, back to the former software
 	paths  map[int32]string
-	before map[int32][]byte // brokers' files as the rehearsal found them
+	before map[int32][]byte // brokers' files as the migration found them
 
 	paused  bool
 	begun   bool
@@ -34,13 +34,18 @@ func newDetour(from cluster.Phase, ids []int32, path func(int32) string) (*detou
 	}
 	d := &detour{from: from, paths: map[int32]string{}, before: map[int32][]byte{}}
 	for _, id := range ids {
-		raw, err := os.ReadFile(path(id))
-		if err != nil {
-			return nil, fmt.Errorf("read the file of broker %d: %w", id, err)
-		}
-		d.paths[id], d.before[id] = path(id), raw
+		d.paths[id] = path(id)
 	}
-	return d, nil
+	return d, d.remember()
+}
+
+func (d *detour) remember() (err error) {
+	for id, path := range d.paths {
+		if d.before[id], err = os.ReadFile(path); err != nil {
+			return fmt.Errorf("read the file of broker %d: %w", id, err)
+		}
+	}
+	return nil
 }
 
 // see takes one status in; busy means that the follower has nothing to approve.
@@ -57,6 +62,8 @@ func (d *detour) see(ctx context.Context, f *follower, now status.Status) (busy,
 	case d.there(now):
 		d.begun, err = f.goBack(ctx, now, d.to())
 		return true, false, err
+	case !d.paused && now.Plan != nil && now.Plan.Name == string(cluster.Initial):
+		return false, false, d.remember() // a journey has raised the protocol version by now, for good
 	default:
 		return d.paused, false, nil
 	}

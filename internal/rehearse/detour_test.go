@@ -54,9 +54,13 @@ func TestAChangedFileBreaksThePromiseOfTheWayBack(t *testing.T) {
 		kept        bool
 	}{{"as it was", "broker.id=1\n", true}, {"a blank line more", "broker.id=1\n\n", false}} {
 		t.Run(test.name, func(t *testing.T) {
-			write("broker.id=1\n")
+			write("as before the plan protocol\n")
 			d, err := newDetour(cluster.Load, []int32{1}, func(int32) string { return path })
 			if err != nil {
+				t.Fatal(err)
+			}
+			write("broker.id=1\n")
+			if _, _, err := d.see(t.Context(), nil, status.Status{Plan: &status.Plan{Name: "initial"}}); err != nil {
 				t.Fatal(err)
 			}
 			write(test.after)
