@@ -14,6 +14,7 @@ import (
 // commands merges per key: a node may override stop alone.
 func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 	controller := n.Role == cluster.Controller
+	migrates := controller && !m.QuorumOnly
 	crash := slices.Contains(m.Drill.Kinds, "crash")
 	for _, cmd := range []struct {
 		key    string
@@ -22,11 +23,11 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 		needed bool
 		why    string
 	}{
-		{"format", func(r rawCommands) texts { return r.Format }, &n.Commands.Format, controller, "prepares a controller's folders with the cluster's id"},
+		{"format", func(r rawCommands) texts { return r.Format }, &n.Commands.Format, migrates, "prepares a controller's folders with the cluster's id"},
 		{"start", func(r rawCommands) texts { return r.Start }, &n.Commands.Start, true, "starts the node"},
 		{"stop", func(r rawCommands) texts { return r.Stop }, &n.Commands.Stop, true, "stops the node cleanly"},
 		{"running", func(r rawCommands) texts { return r.Running }, &n.Commands.Running, true, "exits 0 while the process exists, 1 to 4 when not"},
-		{"kill", func(r rawCommands) texts { return r.Kill }, &n.Commands.Kill, controller && crash, "crashes a controller, since drill.kinds has crash"},
+		{"kill", func(r rawCommands) texts { return r.Kill }, &n.Commands.Kill, migrates && crash, "crashes a controller, since drill.kinds has crash"},
 		{"enable", func(r rawCommands) texts { return r.Enable }, &n.Commands.Enable, false, ""},
 		{"disable", func(r rawCommands) texts { return r.Disable }, &n.Commands.Disable, false, ""},
 	} {
@@ -39,7 +40,7 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 		}
 		in.format = cmd.key == "format"
 		*cmd.to = c.argv(at, raw, in)
-		if in.format && controller {
+		if in.format && migrates {
 			c.initialControllers(at, *cmd.to, m.Quorum.Mode)
 		}
 	}

@@ -52,8 +52,8 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 		n.Properties = c.absolute(at, in.fill(at, v))
 	}
 	in.propertiesKnown = true
-	c.logs(s, in, n)
-	c.logDirs(s, in, n)
+	c.logs(s, in, n, m)
+	c.logDirs(s, in, n, m)
 	c.user(s, in, n)
 	c.settings(s, in, n)
 	c.commands(s, in, n, m)
@@ -62,10 +62,13 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 }
 
 // logs takes a list of absolute paths, one argv that follows the log, or none.
-func (c *checker) logs(s source, in filler, n *Node) {
+func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("logs", func(r rawSettings) texts { return r.Logs })
 	const say = "a list of absolute paths, one argv such as [journalctl, -u, kafka, -o, cat, -f, -n, \"0\"], or none"
 	switch {
+	case !raw.set && m.QuorumOnly:
+		n.Logs.None = true
+		return
 	case !raw.set:
 		c.add(at, "missing: %s", say)
 		return
@@ -106,10 +109,10 @@ func (c *checker) logs(s source, in filler, n *Node) {
 	}
 }
 
-func (c *checker) logDirs(s source, in filler, n *Node) {
+func (c *checker) logDirs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("log_dirs", func(r rawSettings) texts { return r.LogDirs })
 	dirs, ok := c.list(at, raw.listed(), "[/var/lib/kafka/metadata]")
-	if n.Role == cluster.Controller && (!raw.set || ok && len(dirs) == 0) {
+	if n.Role == cluster.Controller && !m.QuorumOnly && (!raw.set || ok && len(dirs) == 0) {
 		c.add(at, "missing: the folders that format writes to, which a way back archives")
 	}
 	for i, d := range in.fillAll(at, dirs) {

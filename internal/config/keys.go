@@ -43,7 +43,7 @@ func KeySections() []KeySection {
 		}},
 		{"An entry of `migrations`: the cluster", "", []Key{
 			{"name", "text", needed, "The name of this migration: in commands, on the page, and typed to confirm what cannot be undone. Letters, digits, dots, dashes and underscores, up to 63.", "payments"},
-			{"zookeeper", "keys", needed, "The ensemble.", ""},
+			{"zookeeper", "keys", "", "The ensemble. Without it the cluster runs on KRaft already, and only [`migrator quorum`](../quorum.md) knows it: it has any number of controllers, and needs no `brokers`, `logs`, `log_dirs`, `format` or `kill`.", ""},
 			{"zookeeper.connect", "text", needed, "As in the brokers' `zookeeper.connect`. A chroot stands once, at the end.", "zk1:2181,zk2:2181,zk3:2181/kafka"},
 			{"zookeeper.client_properties", "path", "", "The file with which Kafka's own tools connect there (`--zk-tls-config-file`), in place of `tls`: its keys begin with `zookeeper.ssl.`", ""},
 			{"zookeeper.tls", "keys", "no TLS", "How migrator connects there: [`tls`](#tls).", "{ca: /etc/migrator/ca.pem}"},
@@ -75,11 +75,11 @@ func KeySections() []KeySection {
 			{"brokers[].host", "host, range", needed, "The name or address under which other nodes reach its machine. `{id}` stands for its id.", "b1.example.com"},
 			{"brokers[].rack", "text, list", "", "Its rack. Needed with `roll.batch: rack`. Of a list, the nodes of a range take one after the other.", "a"},
 			{"brokers[].port", "none", "", "Not for brokers: their listeners come from their registration.", ""},
-			{"controllers", "list", needed, "The future controllers: three or five.", ""},
+			{"controllers", "list", needed, "The future controllers: three or five. For `migrator quorum`: those that shall vote, also where they are brokers too.", ""},
 			{"controllers[].id", "number, range", needed, "Its `node.id`: one that no broker has.", "3001"},
 			{"controllers[].host", "host, range", needed, "The name or address under which brokers and controllers reach it. It is advertised.", "c1.example.com"},
 			{"controllers[].port", "number", "that of `quorum.listener`", "The port on which it listens.", "9093"},
-			{"controllers[].rack", "text", "", "Its rack, for `{rack}` in paths and commands.", "a"},
+			{"controllers[].rack", "text", "", "Its rack or site, for `migrator quorum plan`, and for `{rack}` in paths and commands.", "a"},
 		}},
 		{"`broker_defaults` and `controller_defaults`", "What all brokers, or all controllers, have in common. Each key may stand at a single node too.", []Key{
 			{"broker_defaults", "keys", "", "For all brokers.", ""},

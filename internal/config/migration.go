@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"net"
+	"reflect"
 	"regexp"
 	"slices"
 	"strconv"
@@ -32,7 +33,9 @@ func (c *checker) migration(at string, raw rawMigration) Migration {
 		m.Name = v
 	}
 	c.clientFiles(at, &raw)
-	c.zookeeper(at+".zookeeper.connect", raw, &m)
+	if m.QuorumOnly = c.nearest(at, "zookeeper") == at && reflect.ValueOf(raw.ZooKeeper).IsZero(); !m.QuorumOnly {
+		c.zookeeper(at+".zookeeper.connect", raw, &m)
+	}
 	c.kafka(at+".kafka", raw, &m)
 	c.quorum(at+".quorum", raw, &m)
 	c.judging(at, raw, &m)
@@ -70,7 +73,7 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 		v = beforeVersion.ReplaceAllString(v, "")
 		if !versionPattern.MatchString(v) {
 			c.add(at+".version", "%q is malformed: say all three numbers, such as 3.9.2", v)
-		} else if why := notMigrated(v); why != "" && !raw.hasSoftware() {
+		} else if why := notMigrated(v); why != "" && !raw.hasSoftware() && !m.QuorumOnly {
 			c.warn(at+".version", "%s %s", v, why)
 		}
 		m.Kafka.Version = v

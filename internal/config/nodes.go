@@ -39,13 +39,14 @@ func hostFault(v string) string {
 func (c *checker) nodes(at string, raw rawMigration, m *Migration) {
 	brokers, _ := c.nodesOf(at+".brokers", raw.Brokers)
 	controllers, whole := c.nodesOf(at+".controllers", raw.Controllers)
-	if len(raw.Brokers) == 0 {
+	if len(raw.Brokers) == 0 && !m.QuorumOnly { // where every node may be both
 		c.add(at+".brokers", "missing: the list of brokers")
 	}
 	switch n := len(controllers); {
 	case !whole: // how many there are is not known
 	case n == 0:
 		c.add(at+".controllers", "missing: an odd number of controllers, three or five")
+	case m.QuorumOnly: // it is as it is
 	case n == 1:
 		c.add(at+".controllers", "a single controller cannot fail over: name three or five")
 	case n%2 == 0:

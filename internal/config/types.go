@@ -15,23 +15,25 @@ type File struct {
 	Path       string
 	Service    Service
 	Migrations []Migration
-	Warnings   []Problem // what is accepted and should not stand there
+	Quorums    []Migration // clusters without `zookeeper`, which only `migrator quorum` knows
+	Warnings   []Problem   // what is accepted and should not stand there
 	Secrets    []PlacedSecret
 }
 
 // Migration describes one cluster to migrate.
 type Migration struct {
-	Name      string
-	ZooKeeper ZooKeeper
-	Kafka     Kafka
-	Quorum    Quorum
-	Nodes     []Node // brokers first, then controllers, each in file order
-	Gates     Gates
-	Soaks     []Soak
-	Drill     Drill
-	Roll      Roll
-	Route     string // Documented or Express; it counts only where nodes have software
-	Canary    Canary
+	Name       string
+	QuorumOnly bool // it runs on KRaft already
+	ZooKeeper  ZooKeeper
+	Kafka      Kafka
+	Quorum     Quorum
+	Nodes      []Node // brokers first, then controllers, each in file order
+	Gates      Gates
+	Soaks      []Soak
+	Drill      Drill
+	Roll       Roll
+	Route      string // Documented or Express; it counts only where nodes have software
+	Canary     Canary
 	// Approve lists the phases whose plan waits for a person; finalize always does.
 	Approve []cluster.Phase
 	// Approvals is how many people approve finalize and a way back: 1 or 2.

@@ -53,7 +53,11 @@ func judge(path string, parts []part) (File, error) {
 		for i := range d.Waivers {
 			d.Waivers[i].At.File = d.c.file
 		}
-		f.Migrations = append(f.Migrations, d.Migration)
+		if d.QuorumOnly {
+			f.Quorums = append(f.Quorums, d.Migration)
+		} else {
+			f.Migrations = append(f.Migrations, d.Migration)
+		}
 	}
 	var problems []Problem
 	for _, p := range parts {
