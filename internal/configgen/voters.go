@@ -56,6 +56,12 @@ func Knows(doc *Document, n cluster.Node) bool {
 	})
 }
 
+// Bootstraps says that a file is one of a dynamic quorum.
+func Bootstraps(file []byte) bool {
+	doc, err := Parse(file)
+	return err == nil && len(doc.List(bootstrapKey)) > 0
+}
+
 // WithVoters is a file that names these controllers and no others.
 func WithVoters(file []byte, nodes []cluster.Node, dynamic bool) ([]byte, error) {
 	doc, err := Parse(file)

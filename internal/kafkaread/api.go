@@ -21,7 +21,7 @@ type API struct {
 	// for brokers in ZooKeeper mode.
 	Finalized map[string]int16
 	Supported map[string]Levels
-	// Applied is the offset of the newest metadata record that a KRaft broker has applied. Of other nodes it says nothing.
+	// Applied is the offset after the newest metadata record that a KRaft broker has applied. Of other nodes it says nothing.
 	Applied int64
 	// Broker is false at a controller's listener.
 	Broker   bool
@@ -96,7 +96,7 @@ func (n *node) api(ctx context.Context) (API, error) {
 }
 
 func apiOf(resp *kmsg.ApiVersionsResponse) API {
-	api := API{ZkMigrationReady: resp.ZkMigrationReady, Applied: resp.FinalizedFeaturesEpoch, requests: resp, Finalized: map[string]int16{}, Supported: map[string]Levels{}}
+	api := API{ZkMigrationReady: resp.ZkMigrationReady, Applied: resp.FinalizedFeaturesEpoch + 1, requests: resp, Finalized: map[string]int16{}, Supported: map[string]Levels{}}
 	for _, key := range resp.ApiKeys {
 		switch key.ApiKey {
 		case kmsg.Produce.Int16():

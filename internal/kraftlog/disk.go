@@ -168,6 +168,9 @@ func (s *Stored) readSegment(name string, read ReadAt) error {
 			held, more = slices.Concat(held, chunk), len(chunk) == chunkBytes
 			continue
 		}
+		if err != nil && onlyItsFormatIsWrong(held) {
+			return fmt.Errorf("byte %d: %w", at, err)
+		}
 		if err != nil {
 			s.Cut = &Cut{File: name, At: at, Why: err.Error()}
 			return nil
@@ -179,6 +182,15 @@ func (s *Stored) readSegment(name string, read ReadAt) error {
 		at, held = at+int64(len(raw)), rest
 	}
 	return nil
+}
+
+// onlyItsFormatIsWrong: Kafka does not cut at a batch that claims a later format and has a right checksum.
+func onlyItsFormatIsWrong(b []byte) bool {
+	if len(b) < headerEnd || int8(b[16]) <= 2 {
+		return false
+	}
+	_, _, err := nextBatch(slices.Concat(b[:16], []byte{2}, b[17:]))
+	return err == nil
 }
 
 func (s *Stored) take(b batch, raw []byte) error {

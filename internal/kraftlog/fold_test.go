@@ -272,7 +272,7 @@ func TestFaultsNameTheOffset(t *testing.T) {
 		{"old batch format", old, "format version 1"},
 		{"jump in the log", batchOf(5, 4, topic("a", 1)), "jumps from offset 3 to 5"},
 		{"frame version", one(rec{value: []byte{2, 20, 0, 0}}), "frame version 2"},
-		{"record version of a newer Kafka", one(rec{value: noTags(frame(0, 4))}), "RegisterBroker version 4"},
+		{"record version of a newer Kafka", one(rec{value: noTags(frame(0, 5))}), "RegisterBroker version 5"},
 		{"cut off record", one(rec{value: frame(2, 0)}), "Topic is cut off"},
 		{"bytes too many", one(rec{value: append(noTags(kbin.AppendInt8(frame(21, 0), 1)), 9)}), "ZkMigrationState is cut off or malformed"},
 		{"state without a name", one(migrationState(9)), "migration state 9"},

@@ -20,7 +20,7 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 		return text
 	}
 	const hold = "Do not restart a broker, and do not edit the list of voters: that can wipe every topic."
-	const replace = " New machines go under `controllers` in migrations.yaml, in place of the lost ones."
+	const replace = " New machines go under `controllers` in migrations.yaml, in place of the lost ones and best with their ids."
 	switch h.Verdict {
 	case Healthy:
 		if h.CanBeDynamic {
@@ -91,7 +91,7 @@ func (c Controller) State() string {
 	if !c.Voter && c.ID != NoID {
 		text += "; no voter"
 	}
-	text += map[Disk]string{Runs: "; its process exists", HasLog: "; its log is there", NoLog: "; it has no metadata log"}[c.Disk]
+	text += map[Disk]string{Runs: "; its process exists", HasLog: "; its log is there"}[c.Disk]
 	if c.Evidence != "" {
 		text += " (" + c.Evidence + ")"
 	}

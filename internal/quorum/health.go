@@ -112,6 +112,21 @@ func Verdicts() []Verdict {
 	return []Verdict{Healthy, Degraded, Wedged, TwoLeaders, Stopped, Down, OutOfReach, Lost, Unknown}
 }
 
+// Meaning is what a verdict stands on.
+func (v Verdict) Meaning() string {
+	return map[Verdict]string{
+		Healthy:    "One leader's high watermark moves, every controller votes and follows, and one may fail.",
+		Degraded:   "The high watermark moves, but a minority is missing, a controller cannot vote, or none may fail.",
+		Wedged:     "A majority runs, and the high watermark stands still. Never force it.",
+		TwoLeaders: "Two controllers go on saying that they lead.",
+		Stopped:    "Too few run, and enough logs were seen on their machines. A full disk ends so.",
+		Down:       "Too many ports refuse connections. The disks were not seen.",
+		OutOfReach: "Too many ports are silent: dead machines, or a cut network.",
+		Lost:       "The machines were reached, and too many logs are gone.",
+		Unknown:    "The login is refused, nothing is in reach, or brokers see a quorum that we do not.",
+	}[v]
+}
+
 // Commits says that the quorum does its work.
 func (v Verdict) Commits() bool { return v == Healthy || v == Degraded }
 
@@ -159,7 +174,10 @@ func Judge(o Observation) Health {
 	if len(leaders) > 0 {
 		h.hear(leaders[0].Answer, o)
 	}
-	h.Controllers = slices.DeleteFunc(h.Controllers, func(c Controller) bool { return c.Former && !c.Voter && !c.Answer.IsLeader })
+	h.Controllers = slices.DeleteFunc(h.Controllers, func(c Controller) bool {
+		rival := c.Answer.IsLeader && c.ID != h.Leader.ID
+		return c.Former && !c.Voter && !rival
+	})
 	h.Configured, h.Alive = len(h.voters(anyone)), len(h.voters(func(c Controller) bool { return c.Alive }))
 	h.Needed = Majority(h.Configured)
 	h.Headroom, h.Weak = h.Alive-h.Needed, h.Layout().Weak()
@@ -179,6 +197,9 @@ func Judge(o Observation) Health {
 // hear takes the voters from the leader.
 func (h *Health) hear(q facts.Quorum, o Observation) {
 	h.Leader = &Leader{q.Leader, q.Epoch, q.HighWatermark, o.Moves}
+	if len(q.Voters) == 0 { // which no Kafka says, and which must not read as a quorum of none
+		return
+	}
 	for i := range h.Controllers {
 		h.Controllers[i].Voter, h.Controllers[i].Alive = false, false
 	}
@@ -230,7 +251,7 @@ func (h *Health) standing() {
 	case !stops(unproven):
 		h.Verdict, h.Headline = Stopped, "The quorum stands still because controllers do not run. Their logs are there: nothing is lost."+cost
 	case stops(burnt):
-		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no metadata log is left on %s.", called(burnt))+cost
+		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt))+cost
 	case len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
 		h.Verdict, h.Headline = Unknown, "No controller is in reach from here: all are down, or the addresses or this machine's network are wrong."
 	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
@@ -253,7 +274,7 @@ func (h Health) voters(so func(Controller) bool) []Controller {
 
 // outsiders were named as controllers and are no voters. One without an id may be a voter under another name.
 func (h Health) outsiders() []Controller {
-	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return c.Voter || c.ID == NoID })
+	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return c.ID == NoID || slices.Contains(h.VoterIDs(), c.ID) })
 }
 
 // VoterIDs are those of the voters.

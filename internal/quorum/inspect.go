@@ -16,6 +16,8 @@ type Folder struct {
 	ClusterID, NodeID, DirectoryID string
 	// Heard is the leaderEpoch of quorum-state: what the node has heard of, not what it holds.
 	Heard int32
+	// Listed are the static voters that quorum-state was written under.
+	Listed []int32
 	// Log is nil where there is none, or where Damage says why Kafka could not go on with it.
 	Log    *kraftlog.Stored
 	Damage string

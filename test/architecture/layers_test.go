@@ -12,7 +12,7 @@ import (
 
 // pure are the packages whose answers depend on their arguments alone, so that
 // a decision can be replayed and tested without a cluster.
-var pure = []string{"cluster", "facts", "plan", "gates", "configgen", "revert", "phases", "measured", "plans", "record", "steps", "status", "kraftlog", "runbook", "findings", "draft", "configdef", "harmless", "acts", "series", "textfile", "mend", "journey"}
+var pure = []string{"cluster", "facts", "plan", "gates", "configgen", "revert", "phases", "measured", "plans", "record", "steps", "status", "kraftlog", "runbook", "findings", "draft", "configdef", "harmless", "acts", "series", "textfile", "mend", "journey", "quorum", "recovery"}
 
 const module = "migrator/"
 

@@ -1,0 +1,265 @@
+package quorumread
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"math"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"migrator/internal/cluster"
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/connect"
+	"migrator/internal/harmless"
+	"migrator/internal/kraftlog"
+	"migrator/internal/quorum"
+	"migrator/internal/recovery"
+	"migrator/internal/remote"
+	"migrator/internal/secrets"
+)
+
+// reachLimit is how long a machine may take to answer at all.
+const reachLimit = 20 * time.Second
+
+// Health judges the quorum. Where a voter is missing and migrations.yaml leads to the
+// machines, it looks there too: only they tell a stopped node from a lost one.
+func (r *Reader) Health(ctx context.Context, patience time.Duration) (quorum.Health, error) {
+	o, err := r.Observe(ctx, patience)
+	h := quorum.Judge(o)
+	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured {
+		r.visit = visit{}
+		return h, err
+	}
+	s := recovery.Survey{Observation: o, Machines: r.suspects(ctx, h)}
+	if !h.Verdict.Commits() {
+		if err := r.askVoters(ctx, &s, patience); err != nil {
+			return h, err
+		}
+	}
+	newest, _ := s.Newest()
+	for i := range s.Observation.Controllers {
+		if c := &s.Observation.Controllers[i]; c.Reach.Gone() {
+			tell(c, s.Machine(c.ID), newest.Folder.Log)
+		}
+	}
+	return quorum.Judge(s.Observation), ctx.Err()
+}
+
+// suspects are the machines that explain a verdict. Logs are large, so while the controllers
+// answer as before they are read only once a minute.
+func (r *Reader) suspects(ctx context.Context, h quorum.Health) []recovery.Machine {
+	answers := string(h.Verdict)
+	for _, c := range h.Controllers {
+		answers += fmt.Sprint(c.Reach, c.Alive)
+	}
+	if answers == r.visit.answers && time.Since(r.visit.at) < time.Minute {
+		return r.visit.machines
+	}
+	brokers := 0
+	machines := r.machines(ctx, func(n config.Node) bool {
+		switch {
+		case h.Verdict.Commits():
+			return slices.ContainsFunc(h.Controllers, func(c quorum.Controller) bool { return c.ID == n.ID && !c.Alive })
+		case n.Role == cluster.Broker: // its log shows whether those of the controllers are of an old history
+			brokers++
+			return brokers <= witnesses
+		}
+		return true
+	})
+	readNewestBroker(ctx, recovery.Survey{Machines: machines})
+	r.visit = visit{answers, time.Now(), machines}
+	return machines
+}
+
+// visit is the last look at machines.
+type visit struct {
+	answers  string
+	at       time.Time
+	machines []recovery.Machine
+}
+
+// tell adds what its machine showed to a controller that does not answer.
+func tell(c *quorum.Controller, m recovery.Machine, newest *kraftlog.Stored) {
+	switch {
+	case m.Running:
+		c.Disk = quorum.Runs
+	case m.Unread != "":
+		c.Evidence = m.Unread
+	case m.Intact(newest):
+		if c.Disk = quorum.HasLog; m.FreeKiB != nil {
+			c.Evidence = fmt.Sprintf("%d MiB free in %s", *m.FreeKiB>>10, m.Folder.Dir)
+		}
+	default:
+		c.Disk, c.Evidence = quorum.NoLog, m.Unfit()
+	}
+}
+
+// askVoters asks the voters that the disks name, also where migrations.yaml has them no more, or elsewhere.
+func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey, patience time.Duration) (err error) {
+	voters, unknown := s.Voters()
+	if unknown != nil { // a plan says why
+		return nil
+	}
+	for _, v := range voters {
+		address := configgen.HostPort(v)
+		if !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == v.ID && strings.EqualFold(c.Address, address) }) {
+			r.known = append(r.known, quorum.Controller{ID: v.ID, Address: address, Former: true})
+		}
+	}
+	r.believe(cluster.IDs(voters))
+	if len(r.known) > len(s.Observation.Controllers) {
+		s.Observation, err = r.Observe(ctx, patience)
+		return err
+	}
+	for i, c := range r.known {
+		s.Observation.Controllers[i].Voter = c.Voter
+	}
+	return nil
+}
+
+// Survey reads all that a plan needs.
+func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
+	o, err := r.Observe(ctx, quorum.Patience)
+	if err != nil {
+		return recovery.Survey{}, err
+	}
+	s := recovery.Survey{Observation: o, Machines: r.machines(ctx, func(config.Node) bool { return true })}
+	if len(o.Leaders()) == 0 {
+		readNewestBroker(ctx, s)
+		s.Floors = r.floors(ctx)
+	}
+	err = r.askVoters(ctx, &s, quorum.Patience)
+	return s, cmp.Or(err, ctx.Err())
+}
+
+func (r *Reader) machines(ctx context.Context, wanted func(config.Node) bool) []recovery.Machine {
+	nodes := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(n config.Node) bool { return !wanted(n) })
+	out := make([]recovery.Machine, len(nodes))
+	each(nodes, func(i int, n config.Node) {
+		out[i].Node = n
+		if err := readMachine(ctx, &out[i]); err != nil {
+			out[i].Unread = harmless.Line(secrets.Redact(err.Error()))
+		}
+	})
+	return out
+}
+
+func readMachine(ctx context.Context, m *recovery.Machine) error {
+	disk, err := remote.OpenDisk(m.Access)
+	if err != nil {
+		return err
+	}
+	limited, cancel := context.WithTimeout(ctx, reachLimit)
+	defer cancel()
+	res, err := disk.Run(limited, m.Commands.Running)
+	if err != nil {
+		return err
+	}
+	var known bool
+	if m.Running, known = res.Running(); !known {
+		return fmt.Errorf("its `running` command exits %d, which means neither yes nor no", res.Exit)
+	}
+	text, err := disk.ReadFile(ctx, m.Properties)
+	if err == nil {
+		m.File, err = configgen.Parse(text)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if m.Dirs, err = recovery.Folders(m.Node, m.File); err != nil {
+		return err
+	}
+	if len(m.Dirs) == 0 {
+		return fmt.Errorf("it has no %s, and no `log_dirs` in migrations.yaml says where its log would be", m.Properties)
+	}
+	if m.Role == cluster.Broker {
+		m.Folder, err = Identity(ctx, disk, m.Dirs[0])
+		return err
+	}
+	readRoom(ctx, disk, m)
+	m.Folder, err = Folder(ctx, disk, m.Dirs[0])
+	return err
+}
+
+// readRoom finds out where copies may go, and how full the disk is.
+func readRoom(ctx context.Context, disk remote.Disk, m *recovery.Machine) {
+	ctx, cancel := context.WithTimeout(ctx, reachLimit)
+	defer cancel()
+	dir := path.Clean(m.Dirs[0])
+	res, err := disk.Run(ctx, []string{"test", "-w", path.Dir(dir), "-o", "-w", recovery.Beside(dir)})
+	// In a container only the volume outlives a restart.
+	m.Beside = err == nil && res.Exit == 0 && (m.Access.Container() == "" || m.Combined())
+	res, err = disk.Run(ctx, []string{"df", "-Pk", dir})
+	_, row, _ := strings.Cut(res.Output(), "\n")
+	if fields := strings.Fields(row); err == nil && len(fields) > 3 {
+		if free, err := strconv.ParseInt(fields[3], 10, 64); err == nil {
+			m.FreeKiB = &free
+		}
+	}
+}
+
+// readNewestBroker reads the end of every broker's log, and the whole of those that may beat the newest so far.
+func readNewestBroker(ctx context.Context, s recovery.Survey) {
+	type candidate struct {
+		machine *recovery.Machine
+		disk    remote.Disk
+		atMost  kraftlog.Position
+	}
+	candidates := make([]candidate, len(s.Machines))
+	each(s.Machines, func(i int, m recovery.Machine) {
+		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" {
+			at, ok := tip(ctx, disk, m.Folder.Dir)
+			if !ok {
+				at.Epoch = math.MaxInt32
+			}
+			candidates[i] = candidate{&s.Machines[i], disk, at}
+		}
+	})
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return b.atMost.Compare(a.atMost) })
+	newest, _ := s.Newest()
+	best := newest.Folder.Position()
+	for _, c := range candidates {
+		if c.atMost.Compare(best) <= 0 {
+			return
+		}
+		switch f, err := Folder(ctx, c.disk, c.machine.Folder.Dir); {
+		case err != nil:
+			c.machine.Unread = harmless.Line(secrets.Redact(err.Error()))
+		case f.Position().Compare(best) > 0:
+			c.machine.Folder, best = f, f.Position()
+		default:
+			c.machine.Folder.Damage = f.Damage
+		}
+	}
+}
+
+// floors gathers what is known to be committed. They can only prove a loss, never that there is none.
+func (r *Reader) floors(ctx context.Context) []recovery.Floor {
+	var floors []recovery.Floor
+	applied := r.applied(ctx, math.MaxInt)
+	for _, id := range slices.Sorted(maps.Keys(applied)) {
+		floors = append(floors, recovery.Floor{End: applied[id], Source: fmt.Sprintf("broker %d", id)})
+	}
+	if r.cluster.QuorumOnly {
+		return floors
+	}
+	zk, err := connect.Reader(r.cluster.ZooKeeper, reachLimit)
+	if err != nil {
+		return floors
+	}
+	defer zk.Close()
+	ctx, cancel := context.WithTimeout(ctx, 2*askLimit)
+	defer cancel()
+	if m, err := zk.Migration(ctx); err == nil && m.Present && m.Offset > 0 {
+		floors = append(floors, recovery.Floor{End: m.Offset + 1, Source: "/migration in ZooKeeper"})
+	}
+	return floors
+}

@@ -1,0 +1,141 @@
+// Package recovery plans how a quorum that lost its majority gets a leader again, and how
+// controllers join a quorum that works. It refuses whatever could lose a topic unsaid. Pure.
+package recovery
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kraftlog"
+)
+
+// Kind is what a step does. Each may be done twice.
+type Kind string
+
+// Kinds of steps.
+const (
+	Stop      Kind = "stop"
+	Backup    Kind = "backup"    // copy the metadata folder
+	SetAside  Kind = "set-aside" // move the log away, and keep the node from starting until Format
+	Copy      Kind = "copy"      // give the node the log of Plan.Source
+	Format    Kind = "format"    // its folders get a meta.properties: it can start from now on
+	Force     Kind = "force"     // the node becomes the only voter, at Plan.Epoch
+	Configure Kind = "configure" // write the file of a stopped controller
+	Write     Kind = "write"     // write a file that counts from the node's next start
+	Start     Kind = "start"
+	Await     Kind = "await"  // until the quorum commits and Step.Voters have caught up
+	Add       Kind = "add"    // a voter, to a dynamic quorum
+	Remove    Kind = "remove" // a voter, from one
+	Verify    Kind = "verify" // the leader's log goes through Plan.Position
+	Upgrade   Kind = "upgrade"
+	Restart   Kind = "restart" // a broker, with a new file
+)
+
+// Step is one thing that is journalled.
+type Step struct {
+	Kind Kind   `json:"kind"`
+	Node int32  `json:"node"`
+	Text string `json:"text"`
+	// Voters are the static list from this step on, or who is awaited.
+	Voters []int32 `json:"voters,omitempty"`
+	// Before and After are hashes of the node's file; Before is empty where there is none.
+	Before string `json:"before,omitempty"`
+	After  string `json:"after,omitempty"`
+	Diff   string `json:"diff,omitempty"` // redacted
+	// Directory is that of the voter to remove.
+	Directory string `json:"directory,omitempty"`
+}
+
+// Place is where a node is and keeps things, as the plan was approved.
+type Place struct {
+	// Bound is as func Bound made it.
+	Bound string   `json:"bound"`
+	Dirs  []string `json:"dirs"` // the metadata log's first
+	Keep  string   `json:"keep"` // for backups and old logs
+	// Host and Port are where other controllers reach a voter.
+	Host     string `json:"host,omitempty"`
+	Port     int    `json:"port,omitempty"`
+	Combined bool   `json:"combined,omitempty"`
+}
+
+// Held is what only a returning node holds.
+type Held struct {
+	Node    int32    `json:"node"`
+	Note    string   `json:"note"`
+	Changes []string `json:"changes"`
+}
+
+// Plan is a recovery or a return.
+type Plan struct {
+	Verb      string   `json:"verb"` // recover or return
+	Digest    string   `json:"digest"`
+	ClusterID string   `json:"cluster_id"`
+	Dynamic   bool     `json:"dynamic"`
+	Listener  string   `json:"listener"`
+	Found     []string `json:"found"`
+	Held      []Held   `json:"held"`
+	Price     []string `json:"price"`
+	// Sentences are what a person types.
+	Sentences []string `json:"sentences"`
+	// Off are the addresses of lost nodes, at which nothing may answer.
+	Off []string `json:"off"`
+	// Source has the history that goes on, which reaches Position.
+	Source   int32             `json:"source"`
+	Position kraftlog.Position `json:"position"`
+	// Survivors are their logs as the choice was made.
+	Survivors map[int32]kraftlog.Position `json:"survivors,omitempty"`
+	Epoch     int32                       `json:"epoch,omitempty"`
+	Places    map[int32]Place             `json:"places"`
+	Steps     []Step                      `json:"steps"`
+	// Left is what the plan cannot do.
+	Left []string `json:"left"`
+
+	// Files are contents by hash. They may hold secrets.
+	Files map[string][]byte `json:"-"`
+}
+
+// Verbs of plans.
+const (
+	VerbRecover = "recover"
+	VerbReturn  = "return"
+)
+
+// seal makes the digest, over all but what is only told and may change from look to look.
+func (p *Plan) seal() {
+	promised := *p
+	promised.Found, promised.Held, promised.Left = nil, nil, nil
+	if p.Verb == VerbReturn { // a working quorum moves on
+		promised.Source, promised.Position = 0, kraftlog.Position{}
+	}
+	text, _ := json.Marshal(promised) // plain values
+	p.Digest = sum(text)[:16]
+}
+
+func sum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
+
+// Bound stands for which machine, file and process a node is.
+func Bound(n config.Node) string {
+	return sum(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
+}
+
+// Refusal is a guard's no: what is so, and what to do.
+type Refusal struct{ text string }
+
+func (r *Refusal) Error() string { return r.text }
+
+// Refuse makes a Refusal.
+func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
+
+// Wish is what a person says beside migrations.yaml.
+type Wish struct {
+	Lost    []int32 // gone for good, whatever their machines show
+	Dynamic bool    // a static quorum shall end as a dynamic one
+}
+
+// IDs writes ids for a sentence.
+func IDs(ids []int32) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), " ", ", ")
+}
