@@ -1,0 +1,45 @@
+package recovering
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"migrator/internal/recovery"
+	"migrator/internal/remote"
+)
+
+const seenFile = "seen.json"
+
+// KeepSeen notes how far a quorum has committed, so that a later recovery can prove a loss.
+func KeepSeen(ctx context.Context, dir string, seen recovery.Seen) error {
+	text, err := json.Marshal(seen)
+	if err == nil {
+		err = os.MkdirAll(dir, 0o700)
+	}
+	if err != nil {
+		return err
+	}
+	return remote.NewLocal().Put(ctx, filepath.Join(dir, seenFile), text)
+}
+
+// LastSeen is what KeepSeen noted, or nil.
+func LastSeen(dir string) (*recovery.Seen, error) {
+	file := filepath.Join(dir, seenFile)
+	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	var seen recovery.Seen
+	if err == nil {
+		err = json.Unmarshal(text, &seen)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s, the notes of `quorum watch`: %w: remove that file to go on without them", file, err)
+	}
+	return &seen, nil
+}
