@@ -127,3 +127,26 @@ tests:
             exp_annotations:
               summary: Nobody sees a migrator service.
               description: It does not run, or Prometheus cannot read its /metrics. Nodes keep running as they are; a batch that was under way may have a node down. Start the service again.
+
+  - name: a quorum elects, runs without a spare voter, and then stands still
+    interval: 1m
+    input_series:
+      - {series: 'migrator_quorum_commits{migration="payments"}', values: '1 0 1x18 0x10'}
+      - {series: 'migrator_quorum_headroom{migration="payments"}', values: '1 0x19 -1x10'}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: MigratorQuorumStandsStill}
+      - {eval_time: 10m, alertname: MigratorQuorumThin}
+      - eval_time: 17m
+        alertname: MigratorQuorumThin
+        exp_alerts:
+          - exp_labels: {severity: warning, migration: payments}
+            exp_annotations:
+              summary: The next failure of a controller stops the quorum of payments.
+              description: '`migrator quorum status payments` says who is missing.'
+      - eval_time: 23m
+        alertname: MigratorQuorumStandsStill
+        exp_alerts:
+          - exp_labels: {severity: critical, migration: payments}
+            exp_annotations:
+              summary: The controller quorum of payments is not seen to commit.
+              description: Restart no broker and edit no list of voters. `migrator quorum status payments` says what to do.

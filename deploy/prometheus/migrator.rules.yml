@@ -78,3 +78,19 @@ groups:
         annotations:
           summary: 'Messages of {{ $labels.migration }} do not reach {{ $labels.receiver }}.'
           description: '`migrator notify test {{ $labels.migration }} --config migrations.yaml` says what the receiver answers.'
+
+      - alert: MigratorQuorumStandsStill
+        expr: migrator_quorum_commits == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The controller quorum of {{ $labels.migration }} is not seen to commit.'
+          description: 'Restart no broker and edit no list of voters. `migrator quorum status {{ $labels.migration }}` says what to do.'
+
+      - alert: MigratorQuorumThin
+        expr: migrator_quorum_headroom == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The next failure of a controller stops the quorum of {{ $labels.migration }}.'
+          description: '`migrator quorum status {{ $labels.migration }}` says who is missing.'

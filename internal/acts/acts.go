@@ -118,6 +118,8 @@ func (t *teller) word(e record.Event) {
 		t.say(e, Said, "", "resumed")
 	case record.KindAccepted:
 		t.say(e, Said, b.Accepted.Reason, "%s", accepted(*b.Accepted))
+	case record.KindRelisted:
+		t.say(e, Said, "", "the file of node %d names the new controllers", b.Relisted.Node)
 	case record.KindReturned:
 		t.say(e, Said, "", "broker %d, given up as lost, runs again", b.Returned.Node)
 	case record.KindOnward:

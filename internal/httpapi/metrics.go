@@ -25,6 +25,7 @@ type collector struct {
 	read     func() []status.Status
 	messages func() []notify.Count
 	now      func() time.Time
+	quorum   quorumGauges
 
 	story, age, wayBack, stallNow               *prometheus.Desc
 	notified, notNotified, givenUp              *prometheus.Desc
@@ -34,11 +35,14 @@ type collector struct {
 	margin, seq, build                          *prometheus.Desc
 }
 
+func describe(name, help string, labels ...string) *prometheus.Desc {
+	return prometheus.NewDesc("migrator_"+name, help, append([]string{"migration"}, labels...), nil)
+}
+
 func newCollector(read func() []status.Status, messages func() []notify.Count, now func() time.Time) collector {
-	d := func(name, help string, labels ...string) *prometheus.Desc {
-		return prometheus.NewDesc("migrator_"+name, help, append([]string{"migration"}, labels...), nil)
-	}
+	d := describe
 	return collector{
+		quorum:        newQuorumGauges(),
 		read:          read,
 		messages:      messages,
 		now:           now,
@@ -73,6 +77,9 @@ func (c collector) Describe(out chan<- *prometheus.Desc) {
 		c.sent, c.acked, c.lost, c.stall, c.metadataStall, c.margin, c.seq, c.build} {
 		out <- d
 	}
+	for _, d := range c.quorum.all() {
+		out <- d
+	}
 }
 
 // Collect is part of prometheus.Collector. What is unknown has no sample:
@@ -81,9 +88,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 	put := func(d *prometheus.Desc, kind prometheus.ValueType, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, kind, v, labels...)
 	}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		put(c.build, prometheus.GaugeValue, 1, info.Main.Version, info.GoVersion)
-	}
+	c.buildInfo(out)
 	for _, m := range c.messages() {
 		put(c.notified, prometheus.CounterValue, float64(m.Sent), m.Migration, m.Receiver)
 		put(c.notNotified, prometheus.CounterValue, float64(m.Failed), m.Migration, m.Receiver)
@@ -95,11 +100,18 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 		}
 		c.telling(s, gauge)
 		c.where(s, gauge)
+		c.quorum.collect(s.Quorum, gauge)
 		if s.Canary != nil {
 			put(c.sent, prometheus.CounterValue, float64(s.Canary.Sent), s.Name)
 			put(c.acked, prometheus.CounterValue, float64(s.Canary.Acked), s.Name)
 			put(c.lost, prometheus.CounterValue, float64(s.Canary.Lost), s.Name)
 		}
+	}
+}
+
+func (c collector) buildInfo(out chan<- prometheus.Metric) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		out <- prometheus.MustNewConstMetric(c.build, prometheus.GaugeValue, 1, info.Main.Version, info.GoVersion)
 	}
 }
 

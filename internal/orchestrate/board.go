@@ -95,7 +95,7 @@ func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
 func (m *Machine) publish() {
 	m.draw()
 	in := status.Input{Name: m.cfg.Name, Config: m.live, State: m.state, Snapshot: m.snap, Seen: m.seen, Judgement: m.judgement,
-		Located: m.located, Course: m.course, OfferWhy: m.offer.fault, Decision: m.decision, Clock: m.clock, Busy: m.busyNames(), Planned: m.toWrite(), StayOff: m.stayOff(), Now: m.deps.Now()}
+		Pulse: m.pulse, Located: m.located, Course: m.course, OfferWhy: m.offer.fault, Decision: m.decision, Clock: m.clock, Busy: m.busyNames(), Planned: m.toWrite(), StayOff: m.stayOff(), Now: m.deps.Now()}
 	if m.offer.built != nil {
 		in.Offer = &m.offer.built.Plan
 	}

@@ -87,8 +87,7 @@ func (m *Machine) decide(ctx context.Context) {
 	}
 }
 
-// maxTurns bounds what one event can set off; more would be a loop of our own.
-const maxTurns = 50
+const maxTurns = 50 // bounds what one event can set off; more would be a loop of our own
 
 // judge judges the present snapshot for the present state, once for each pair.
 func (m *Machine) judge() {
@@ -143,6 +142,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.keep(s)
 	m.progress.see(s, now)
 	m.deaths = m.deaths.See(m.state, s)
+	m.followQuorum(s)
 	m.bind()
 	m.noteReturned()
 	m.judge()

@@ -22,6 +22,7 @@ import (
 	"migrator/internal/observe"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/quorum"
 	"migrator/internal/record"
 	"migrator/internal/steps"
 )
@@ -134,6 +135,7 @@ type Machine struct {
 	clock     phases.Clock
 	busy      map[string]context.CancelFunc
 	progress  progress
+	pulse     quorum.Pulse
 	deaths    phases.Deaths
 	pending   []waiting // commands that wait for a fresh snapshot
 	answers   []func()  // given once the status is published

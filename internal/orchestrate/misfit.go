@@ -29,6 +29,8 @@ func (m *Machine) misfit() string {
 	switch {
 	case len(m.conflicts) > 0:
 		return "migrations.yaml or the program changed since the approval: " + m.conflicts[0]
+	case m.state.Run != nil && m.state.Run.Relisted:
+		return "the quorum has other controllers than at the approval"
 	case len(m.lossy.why) > 0:
 		return m.lossy.why[0]
 	}

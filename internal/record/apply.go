@@ -68,6 +68,8 @@ func (s *State) apply(e Event) error {
 			}
 			return nil
 		})
+	case KindRelisted:
+		return with(e.Body.Relisted, s.relisted)
 	case KindReturned:
 		return with(e.Body.Returned, func(r Returned) error { delete(s.Lost, r.Node); return nil })
 	case KindSoak:
@@ -341,4 +343,16 @@ func with[T any](body *T, f func(T) error) error {
 		return fmt.Errorf("its body is missing")
 	}
 	return f(*body)
+}
+
+func (s *State) relisted(r Relisted) error {
+	s.Files[r.Node] = r.SHA256
+	if s.Run == nil {
+		return nil
+	}
+	for _, step := range s.Run.Plan.Steps {
+		writes := slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.Kind == plan.Write })
+		s.Run.Relisted = s.Run.Relisted || writes && s.Run.Done[step.ID].IsZero()
+	}
+	return nil
 }

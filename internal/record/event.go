@@ -42,12 +42,13 @@ const (
 	KindLapsed    Kind = "lapsed"    // that plan has changed: its first approval counts no more
 	KindOnward    Kind = "onward"    // the migration is proven whole, and a journey has plans after it
 	KindSkipped   Kind = "skipped"   // a person does without an optional plan
+	KindRelisted  Kind = "relisted"  // a file names other controllers now, those of migrations.yaml
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
-		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped}
+		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -76,6 +77,7 @@ type Body struct {
 	Blocked   *Blocked         `json:"blocked,omitempty"`
 	Retried   *Retried         `json:"retried,omitempty"`
 	Accepted  *Accepted        `json:"accepted,omitempty"`
+	Relisted  *Relisted        `json:"relisted,omitempty"`
 	Returned  *Returned        `json:"returned,omitempty"`
 	Soak      *Soak            `json:"soak,omitempty"`
 	SoakClock *SoakClock       `json:"soak_clock,omitempty"`
@@ -231,6 +233,12 @@ type Accepted struct {
 	// Lost are brokers that the person named as lost; until they run again
 	// nothing waits for them.
 	Lost []int32 `json:"lost,omitempty"`
+}
+
+// Relisted is a node's file after a recovery of the quorum.
+type Relisted struct {
+	Node   int32  `json:"node"`
+	SHA256 string `json:"sha256"`
 }
 
 // Returned names a broker that was accepted as lost and runs again.

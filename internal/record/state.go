@@ -77,6 +77,9 @@ type State struct {
 
 // Run is the plan under way.
 type Run struct {
+	// Relisted: files that the plan is still to write were made for other controllers.
+	Relisted bool
+
 	Plan         plan.Plan
 	Approved     time.Time
 	Actor        string

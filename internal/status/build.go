@@ -12,6 +12,7 @@ import (
 	"migrator/internal/gates"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/quorum"
 	"migrator/internal/record"
 )
 
@@ -29,6 +30,7 @@ type Input struct {
 	OfferWhy  string // the plan that is due cannot be made
 	Course    phases.Course
 	Clock     phases.Clock
+	Pulse     quorum.Pulse
 	Busy      []string
 	Doing     string // what a long action says of its progress
 	Broken    string
@@ -82,6 +84,7 @@ func Build(in Input) Status {
 	s.Revert, s.Epochs, s.Canary = revertOnJourney(in, revertOf(in)), epochsOf(in), canaryOf(in)
 	s.ClientStall = clientStallOf(in)
 	s.Window = windowOf(in)
+	s.Quorum = quorumOf(in)
 	s.Plan, s.Step = planOf(in)
 	s.Manual = manualOf(in)
 	s.Journey = journeyOf(in)

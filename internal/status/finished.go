@@ -29,10 +29,15 @@ func atTheEnd(in Input) (headline, next string) {
 			answering++
 		}
 	}
-	_, led := in.leader.Get()
+	leader, led := in.leader.Get()
 	switch {
+	case led && len(leader.Voters) > 0 && len(leader.Voters) < controllers:
+		wrong = append([]string{fmt.Sprintf("only %d of %d controllers are voters", len(leader.Voters), controllers)}, wrong...)
+		// After a recovery, a lost controller that is simply started may form a second quorum.
+		todo = []string{"start no controller yourself: `migrator quorum status " + in.Name + "`"}
 	case controllers > 0 && 2*answering <= controllers:
 		wrong = append([]string{fmt.Sprintf("the metadata quorum has no majority (%d of %d controllers answer): no topic can be created and no leader elected", answering, controllers)}, wrong...)
+		todo = append([]string{"first ask `migrator quorum status " + in.Name + "`"}, todo...)
 	case answering == controllers && !led:
 		wrong = append([]string{"no controller leads: no topic can be created and no leader elected"}, wrong...)
 		todo = append(todo, "read the controllers' logs")

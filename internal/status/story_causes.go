@@ -52,6 +52,7 @@ func causesOf(in Input) []Cause {
 	lagging := laggingBrokers(in)
 	add(clientsHurt(in, lagging))
 	add(silentZooKeeper(in))
+	add(quorumInNeed(in))
 	add(deadNodes(in))
 	add(silentNodes(in))
 	add(notReady(in))

@@ -23,6 +23,7 @@ import (
 	"migrator/internal/manual"
 	"migrator/internal/measured"
 	"migrator/internal/notify"
+	"migrator/internal/quorum"
 	"migrator/internal/status"
 )
 
@@ -56,7 +57,7 @@ func metrics(t *testing.T) string {
 	t.Helper()
 	phase, at, zero, margin := cluster.DualWrite, time.Now(), 0.0, 1
 	s := status.Status{Name: "payments", Phase: &phase, RunStatus: status.Executing, ObservedAt: &at, ClientStall: &zero, Story: status.Story{State: status.StoryWorking},
-		Soak: &status.Soak{Phase: phase}, Canary: &measured.Felt{}, Epochs: &status.Epochs{Margin: &margin}}
+		Quorum: &quorum.Summary{Verdict: quorum.Healthy}, Soak: &status.Soak{Phase: phase}, Canary: &measured.Felt{}, Epochs: &status.Epochs{Margin: &margin}}
 	server, err := httpapi.New(service{shown: shown{status: s}}, httpapi.Options{Listen: "127.0.0.1:0",
 		Messages: func() []notify.Count { return []notify.Count{{Migration: "payments", Receiver: "pager"}} }})
 	if err != nil {

@@ -1,0 +1,61 @@
+package httpapi
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"migrator/internal/quorum"
+)
+
+// quorumGauges are the same from the service and from `quorum watch`, so that one set of alerts serves both.
+type quorumGauges struct{ state, commits, voters, headroom *prometheus.Desc }
+
+func newQuorumGauges() quorumGauges {
+	return quorumGauges{
+		state:    describe("quorum_state", "1 for the verdict on the controller quorum, 0 for the others.", "state"),
+		commits:  describe("quorum_commits", "1 while one leader's high watermark is seen to move, else 0."),
+		voters:   describe("quorum_voters", "Voters that are alive, needed and configured.", "kind"),
+		headroom: describe("quorum_headroom", "How many more voters may fail; below 0 the majority is missing."),
+	}
+}
+
+func (g quorumGauges) all() []*prometheus.Desc {
+	return []*prometheus.Desc{g.state, g.commits, g.voters, g.headroom}
+}
+
+func (g quorumGauges) collect(s *quorum.Summary, gauge func(d *prometheus.Desc, v float64, labels ...string)) {
+	if s == nil {
+		return
+	}
+	for _, v := range quorum.Verdicts() {
+		gauge(g.state, flag(v == s.Verdict), string(v))
+	}
+	gauge(g.commits, flag(s.Verdict.Commits()))
+	if s.Verdict != quorum.Unknown {
+		gauge(g.voters, float64(s.Alive), "alive")
+		gauge(g.voters, float64(s.Needed), "needed")
+		gauge(g.voters, float64(s.Configured), "configured")
+		gauge(g.headroom, float64(s.Headroom))
+	}
+}
+
+// QuorumMetrics serves /metrics of one quorum without a service. latest is nil before the first look.
+func QuorumMetrics(name string, latest func() (*quorum.Summary, time.Time)) http.Handler {
+	c, reg := newCollector(nil, nil, time.Now), prometheus.NewRegistry()
+	reg.MustRegister(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {
+		gauge := func(d *prometheus.Desc, v float64, labels ...string) {
+			out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, append([]string{name}, labels...)...)
+		}
+		c.buildInfo(out)
+		if s, at := latest(); s != nil {
+			c.quorum.collect(s, gauge)
+			gauge(c.age, time.Since(at).Seconds())
+		}
+	}))
+	mux := http.NewServeMux()
+	mux.Handle("GET /metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
+	return mux
+}
