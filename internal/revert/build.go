@@ -224,10 +224,14 @@ func (b *backBuilder) saved(n config.Node, mode cluster.Mode) (before, after str
 	if !known {
 		return b.reduced(n, mode, before, now)
 	}
+	reason := "the file as it was, byte for byte"
+	if relisted, changed := b.relisted(e, mode, now); changed {
+		e, reason = relisted, "the file as it was, with the controllers that have replaced lost ones"
+	}
 	b.Contents[before], b.Contents[e.sha] = now, e.data
 	b.written[n.ID] = e.sha
 	return before, e.sha, plan.Diff{Node: n.ID, Path: n.Properties, Unified: configgen.Diff(n.Properties, now, e.data),
-		Reasons: []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: "the file as it was, byte for byte", Source: e.source}}, Notes: []string{}}, nil
+		Reasons: []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: reason, Source: e.source}}, Notes: []string{}}, nil
 }
 
 // unrecorded is the file where the journal does not know it; not found where

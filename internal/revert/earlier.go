@@ -2,7 +2,9 @@ package revert
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 
 	"migrator/internal/cluster"
@@ -104,4 +106,18 @@ func paths(copies []facts.KeptFile) string {
 		out = append(out, c.Path)
 	}
 	return strings.Join(out, ", ")
+}
+
+// relisted is an earlier file with the controllers of today, where the present file has one
+// that it lacks: with the old list the broker would never find a new leader.
+func (b *backBuilder) relisted(e earlier, mode cluster.Mode, now []byte) (earlier, bool) {
+	controllers := b.in.Migration.Inventory().Controllers
+	then, errThen := configgen.Parse(e.data)
+	present, errNow := configgen.Parse(now)
+	if mode == cluster.ZK || errThen != nil || errNow != nil ||
+		!slices.ContainsFunc(controllers, func(n cluster.Node) bool { return configgen.Knows(present, n) && !configgen.Knows(then, n) }) {
+		return e, false
+	}
+	data, err := configgen.WithVoters(e.data, controllers, configgen.Bootstraps(now))
+	return earlier{fmt.Sprintf("%x", sha256.Sum256(data)), data, e.source}, err == nil
 }
