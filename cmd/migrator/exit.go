@@ -9,6 +9,7 @@ import (
 	"migrator/internal/client"
 	"migrator/internal/config"
 	"migrator/internal/httpapi"
+	"migrator/internal/recovery"
 )
 
 // Exit codes; scripts rely on them.
@@ -18,6 +19,17 @@ const (
 	exitRefused     = 3
 	exitWaiting     = 4
 	exitUnreachable = 5
+)
+
+// Exit codes of `quorum status`, one for each thing that a person would do.
+const (
+	exitDegraded   = 10
+	exitWedged     = 20
+	exitLossless   = 21
+	exitMayLose    = 22
+	exitTwoLeaders = 23
+	exitStopped    = 24
+	exitUnknown    = 30
 )
 
 // usageError is a command line that makes no sense.
@@ -67,6 +79,7 @@ func exitCode(err error) int {
 		refusal     *client.Refusal
 		unreachable *client.UnreachableError
 		entered     ran
+		guard       *recovery.Refusal
 	)
 	switch {
 	case errors.As(err, &coded):
@@ -77,6 +90,8 @@ func exitCode(err error) int {
 		return done.code
 	case errors.As(err, &refusal):
 		return refusal.Exit
+	case errors.As(err, &guard):
+		return exitRefused
 	case errors.As(err, &unreachable):
 		return exitUnreachable
 	case errors.As(err, &entered):

@@ -59,6 +59,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 	add("then", "Then, with the service:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
 	add("while", "While a migration goes on:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(),
 		newFileCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand())
+	add("kraft", "For any cluster on KRaft:", newQuorumCommand())
 	add("try", "To try it before:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
 	add("besides", "Besides:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())

@@ -18,6 +18,7 @@ func TestTheReferenceIsTheProgramsOwn(t *testing.T) {
 		"codes.md":         manual.Codes(),
 		"gates.md":         manual.Gates(),
 		"phases.md":        manual.Phases(),
+		"quorum.md":        manual.Quorum(),
 		"api.md":           apiPage(t),
 		"log-lines.md":     manual.LogLines(),
 	} {

@@ -37,6 +37,9 @@ started again with the same data folder.`,
 			if err != nil {
 				return err
 			}
+			if len(file.Migrations) == 0 {
+				return nothingToMigrate(file.Quorums[0])
+			}
 			file, users, err := loadUsers(file)
 			if err != nil {
 				return err

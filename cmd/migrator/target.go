@@ -64,6 +64,19 @@ func loadWarned(cmd *cobra.Command, path string) (config.File, error) {
 // loadMigration finds the migration that a command without a service is about. Who
 // names the file instead means the one in it.
 func loadMigration(cmd *cobra.Command, named string, args []string) (config.Migration, error) {
+	m, err := loadCluster(cmd, named, args, false)
+	if err == nil && m.QuorumOnly {
+		err = nothingToMigrate(m)
+	}
+	return m, err
+}
+
+func nothingToMigrate(m config.Migration) error {
+	return usagef("%s has no `zookeeper`, so only `migrator quorum` knows it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
+}
+
+// loadCluster is loadMigration for clusters on KRaft too. Unless they are wanted, they do not stand in the way of the only migration.
+func loadCluster(cmd *cobra.Command, named string, args []string, wanted bool) (config.Migration, error) {
 	said := strings.Join(args, "")
 	if named == "" && isConfig(said) {
 		path, err := pathArgument(said)
@@ -76,15 +89,19 @@ func loadMigration(cmd *cobra.Command, named string, args []string) (config.Migr
 	if err != nil {
 		return config.Migration{}, err
 	}
+	all := f.Migrations
+	if wanted || said != "" || len(all) == 0 {
+		all = slices.Concat(all, f.Quorums)
+	}
 	var names []string
-	for _, m := range f.Migrations {
+	for _, m := range all {
 		names = append(names, m.Name)
 	}
 	name, err := pick(cmd, names, f.Path, said)
 	if err != nil {
 		return config.Migration{}, err
 	}
-	return f.Migrations[slices.Index(names, name)], nil
+	return all[slices.Index(names, name)], nil
 }
 
 // isConfig tells a file or folder from a name, which has no slash.

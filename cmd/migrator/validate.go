@@ -36,6 +36,9 @@ func newValidateCommand() *cobra.Command {
 				inv := m.Inventory()
 				names = append(names, fmt.Sprintf("%s (%d brokers, %d controllers)", m.Name, len(inv.Brokers), len(inv.Controllers)))
 			}
+			for _, m := range f.Quorums {
+				names = append(names, fmt.Sprintf("%s (%d controllers; no `zookeeper`, so for `migrator quorum` alone)", m.Name, len(m.Inventory().Controllers)))
+			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is valid: %s\n", f.Path, strings.Join(names, ", "))
 			return err
 		},

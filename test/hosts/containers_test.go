@@ -110,7 +110,7 @@ func (m *machines) startOps(i int, srv, kafka, binary string) {
 	m.do(append(append([]string{"run", "-d"}, m.identity(i)...), "--restart", "unless-stopped", "-v", srv+":/srv", "-v", kafka+":/opt/kafka:ro",
 		"-v", filepath.Dir(socket)+":/engine", "-e", "DOCKER_HOST=unix:///engine/"+filepath.Base(socket),
 		"-v", client+":/usr/local/bin/docker:ro", "-v", binary+":/usr/local/bin/migrator:ro", kafkaImage, "sleep", "infinity")...)
-	m.put("ops", "/usr/local/bin/kafka-container", m.recipe("sh", "# kafka-container"))
+	m.put("ops", "/usr/local/bin/kafka-container", m.manual("examples/kafka-container"))
 	m.on("ops", "chmod +x /usr/local/bin/kafka-container")
 	beside := indent(8, m.recipe("yaml", "kafka-container"))
 	var brokers, controllers strings.Builder
@@ -119,7 +119,7 @@ func (m *machines) startOps(i int, srv, kafka, binary string) {
 		fmt.Fprintf(&controllers, "      - {id: 300%[1]d, host: kafka-300%[1]d}\n", id)
 	}
 	m.put("ops", config, "migrations:\n  - name: payments\n    zookeeper: {connect: \"z1:2181/kafka\"}\n    kafka: {version: 3.9.2, bootstrap: [\"kafka-1:9092\", \"kafka-2:9092\"]}\n"+
-		"    quorum: {mode: static, listener: {name: CONTROLLER, protocol: PLAINTEXT, port: 9093}}\n"+indent(4, m.recipe("yaml", "--volumes-from"))+
+		"    quorum: {mode: static, listener: {name: CONTROLLER, protocol: PLAINTEXT, port: 9093}}\n"+indent(4, m.manual("examples/containers.yaml"))+
 		"    brokers:\n"+brokers.String()+beside+
 		"        properties: /kafka/server.properties\n        log_dirs: [/kafka/data]\n        logs: [/kafka/logs/server.log, /kafka/logs/controller.log]\n"+
 		"    controllers:\n"+controllers.String()+
@@ -134,14 +134,20 @@ func (m *machines) servesBesideEngine() {
 	m.until("the service answers", time.Minute, func() bool { _, err := m.status(); return err == nil })
 }
 
-// recipe is the guide's block of a language that holds a word.
-func (m *machines) recipe(language, word string) string {
+// manual is a file of docs.
+func (m *machines) manual(name string) string {
 	m.t.Helper()
-	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "nodes.md"))
+	text, err := os.ReadFile(filepath.Join("..", "..", "docs", name))
 	if err != nil {
 		m.t.Fatal(err)
 	}
-	for _, block := range strings.Split(string(guide), "\n```"+language+"\n")[1:] {
+	return string(text)
+}
+
+// recipe is the guide's block of a language that holds a word.
+func (m *machines) recipe(language, word string) string {
+	m.t.Helper()
+	for _, block := range strings.Split(m.manual("nodes.md"), "\n```"+language+"\n")[1:] {
 		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, word) {
 			return block + "\n"
 		}

@@ -1,0 +1,161 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/config"
+	"migrator/internal/harmless"
+	"migrator/internal/home"
+	"migrator/internal/quorumread"
+	"migrator/internal/recovering"
+)
+
+func newQuorumCommand() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "quorum",
+		Short: "know the controller quorum, watch it, bring it back",
+		Long: `For any KRaft cluster of Kafka 3.7 to 4.x, migrated or not. No service is needed.
+In an alarm begin with "migrator quorum status", and do what it says.
+
+To look, the controllers' addresses suffice. recover and return work on the machines,
+so they need a migrations.yaml. For a cluster without ZooKeeper this is all:
+
+  migrations:
+    - name: payments
+      kafka: {version: 4.1.1, bootstrap: [b1:9092, b2:9092]}
+      broker_defaults: &node
+        access: {kind: ssh, become: [sudo, -n]}
+        properties: /etc/kafka/server.properties
+        commands:
+          start: [systemctl, start, kafka]
+          stop: [systemctl, stop, kafka]
+          running: [systemctl, is-active, --quiet, kafka]
+      controller_defaults: *node
+      brokers: [{id: 1-3, host: "b[1:3]"}]
+      controllers: [{id: 101-103, host: "c[1:3]", log_dirs: [/var/lib/kafka]}]
+
+A node that is both stands under controllers only.`,
+		Example: "  migrator quorum status --controllers c1:9093,c2:9093,c3:9093\n  migrator quorum recover payments",
+		Args:    cobra.NoArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+	}
+	cmd.AddCommand(newQuorumPlanCommand(), newQuorumStatusCommand(), newQuorumWatchCommand(), newQuorumProbeCommand(),
+		newQuorumInspectCommand(), newQuorumRecoverCommand(), newQuorumReturnCommand(), newQuorumJournalCommand())
+	return cmd
+}
+
+// quorumFlags say which quorum is meant.
+type quorumFlags struct {
+	config, login, brokerLogin string
+	controllers, brokers       []string
+}
+
+func (f *quorumFlags) byName(cmd *cobra.Command) {
+	configFlag(cmd, &f.config)
+	pathVar(cmd.Flags(), new(string), "data", "", "where the journal of recoveries and the notes of watch lie (MIGRATOR_DATA; default ~/.local/state/migrator)")
+}
+
+func (f *quorumFlags) byNameOrAddress(cmd *cobra.Command) {
+	f.byName(cmd)
+	cmd.Flags().StringSliceVar(&f.controllers, "controllers", nil, "every controller as host:port or id@host:port, in place of a migrations.yaml")
+	cmd.Flags().StringSliceVar(&f.brokers, "brokers", nil, "with --controllers: a broker or two as host:port; they show a quorum that works out of our reach")
+	pathVar(cmd.Flags(), &f.login, "login", "", "with --controllers: a client.properties with TLS and SASL")
+	pathVar(cmd.Flags(), &f.brokerLogin, "broker-login", "", "the same for --brokers (default: that of --login)")
+}
+
+// quorumTarget is the quorum that a command is about.
+type quorumTarget struct {
+	cluster config.Migration
+	reader  *quorumread.Reader
+	// Both are empty where only addresses are known.
+	which string // what another command needs to mean the same one
+	dir   string // of its journal; empty too where there is no home folder
+}
+
+func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, error) {
+	switch byAddress := cmd.Flags().Changed("controllers"); {
+	case byAddress && (len(args) > 0 || f.config != ""):
+		return quorumTarget{}, usagef("say either a cluster of migrations.yaml or --controllers, with commas and no blanks between the addresses")
+	case byAddress:
+		return f.addressed()
+	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
+		return quorumTarget{}, usagef("--login and --brokers belong to --controllers: migrations.yaml says both by itself")
+	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
+		return quorumTarget{}, usagef("addresses follow a flag: %s --controllers %s", cmd.CommandPath(), args[0])
+	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(usualConfigs(), exists):
+		return quorumTarget{}, usagef("no migrations.yaml here: name one with --config FILE; `migrator quorum --help` shows a short one. To look, addresses suffice: migrator quorum status --controllers c1:9093,c2:9093,c3:9093")
+	}
+	m, err := loadCluster(cmd, f.config, args, true)
+	if err != nil {
+		return quorumTarget{}, err
+	}
+	p, err := process(cmd)
+	which := []string{m.Name}
+	if f.config != "" {
+		which = append(which, "--config", f.config)
+	} else if len(args) > 0 && isConfig(args[0]) {
+		which = append(which, "--config", args[0])
+	}
+	if cmd.Flags().Changed("data") {
+		which = append(which, "--data", p.DataDir)
+	}
+	t := quorumTarget{cluster: m, reader: quorumread.New(m), which: quoted(which)}
+	if data, homeless := home.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeless == nil {
+		t.dir = recovering.Dir(data, m.Name)
+	}
+	return t, err
+}
+
+func (f *quorumFlags) addressed() (t quorumTarget, err error) {
+	own, err := readLogin(f.login)
+	if err != nil {
+		return t, err
+	}
+	if t.cluster.Kafka, err = readLogin(cmp.Or(f.brokerLogin, f.login)); err != nil {
+		return t, err
+	}
+	t.cluster.Quorum.TLS, t.cluster.Quorum.SASL = own.TLS, own.SASL
+	for _, address := range f.brokers {
+		address = strings.TrimSpace(address)
+		if _, _, err := quorumread.SplitAddress(address); err != nil {
+			return t, usagef("--brokers: %v", err)
+		}
+		t.cluster.Kafka.Bootstrap = append(t.cluster.Kafka.Bootstrap, address)
+	}
+	if t.reader, err = quorumread.ByAddress(t.cluster, f.controllers); err != nil {
+		return t, usagef("--controllers: %v", err)
+	}
+	return t, nil
+}
+
+func readLogin(path string) (config.Kafka, error) {
+	if path == "" {
+		return config.Kafka{}, nil
+	}
+	_, login, err := config.LoadLogin(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return login, usagef("%v", err)
+	}
+	return login, err
+}
+
+// writeList prints a heading with its entries, unless there are none.
+func writeList(b *strings.Builder, heading string, entries []string) {
+	if len(entries) > 0 {
+		fmt.Fprintf(b, "\n%s\n  - %s\n", heading, strings.Join(entries, "\n  - "))
+	}
+}
+
+// printText prints what may quote nodes.
+func printText(w io.Writer, text string) error {
+	_, err := io.WriteString(w, harmless.Lines(text))
+	return err
+}

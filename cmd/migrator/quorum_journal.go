@@ -1,0 +1,63 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/recovering"
+)
+
+func newQuorumJournalCommand() *cobra.Command {
+	var f quorumFlags
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use:     "journal [NAME]",
+		Short:   "what recover and return did, where the backups lie, and what old logs held",
+		Example: "  migrator quorum journal payments",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			t, err := f.target(cmd, args)
+			if err != nil {
+				return err
+			}
+			j, err := t.journal()
+			if err != nil {
+				return err
+			}
+			defer j.Close()
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), map[string]any{"runs": j.Runs})
+			}
+			var b strings.Builder
+			fmt.Fprintf(&b, "Plans in %s: %d\n", t.dir, len(j.Runs))
+			for _, run := range j.Runs {
+				writeRun(&b, run)
+			}
+			return printText(cmd.OutOrStdout(), b.String())
+		},
+	}
+	f.byName(cmd)
+	jsonFlag(cmd, &asJSON)
+	return cmd
+}
+
+func writeRun(b *strings.Builder, run *recovering.Run) {
+	fmt.Fprintf(b, "\n%s %s, plan %s, approved by %s\n", run.At.UTC().Format(time.RFC3339), run.Plan.Verb, run.Plan.Digest, run.By)
+	for _, sentence := range run.Plan.Sentences {
+		fmt.Fprintf(b, "typed: %s\n", sentence)
+	}
+	for i, detail := range run.Details {
+		if fmt.Fprintln(b, run.Line(i)); detail != "" {
+			fmt.Fprintln(b, recovering.Indented(detail))
+		}
+	}
+	switch {
+	case run.GivenUp:
+		fmt.Fprintln(b, "given up at", run.Line(len(run.Details)), run.Failure)
+	case run.Open():
+		fmt.Fprintln(b, "UNFINISHED at", run.Line(len(run.Details)), run.Failure)
+	}
+}

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/quorum"
+)
+
+// layoutDoc is what `quorum plan --json` prints.
+type layoutDoc struct {
+	quorum.Analysis
+	Basis string `json:"basis"`
+}
+
+func newQuorumPlanCommand() *cobra.Command {
+	var f quorumFlags
+	var layout string
+	var voters, sites int
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use:   "plan [NAME]",
+		Short: "what a layout of controllers survives, its weak places, and better ones",
+		Long: `plan judges a layout that you type, or the voters that a cluster has now: by their
+racks in migrations.yaml, else by their hosts.`,
+		Example: "  migrator quorum plan --layout east=2,west=1\n  migrator quorum plan --voters 5 --sites 3\n  migrator quorum plan payments",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			var doc layoutDoc
+			given := cmd.Flags().Changed
+			counted := given("voters") || given("sites")
+			switch {
+			case given("layout") && counted, (given("layout") || counted) && (len(args) > 0 || given("config") || given("controllers")):
+				return usagef("say one of --layout, --voters and a cluster")
+			case given("layout"):
+				l, err := quorum.ParseLayout(layout)
+				if err != nil {
+					return usagef("--layout: %v", err)
+				}
+				doc = layoutDoc{quorum.Analyse(l), "as typed"}
+			case counted && (voters < 1 || voters > quorum.MaxVoters || given("sites") && sites < 1):
+				return usagef("--voters takes 1 to %d, and --sites at least 1", quorum.MaxVoters)
+			case counted:
+				doc = layoutDoc{quorum.Analyse(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}
+			default:
+				if doc, err = presentLayout(cmd, &f, args); err != nil {
+					return err
+				}
+			}
+			if asJSON {
+				return printJSON(cmd.OutOrStdout(), doc)
+			}
+			return printText(cmd.OutOrStdout(), doc.text())
+		},
+	}
+	cmd.Flags().StringVar(&layout, "layout", "", "voters by rack or site: east=2,west=2,north=1, or 2-2-1")
+	cmd.Flags().IntVar(&voters, "voters", 0, "so many voters")
+	cmd.Flags().IntVar(&sites, "sites", 0, "with --voters: over so many racks or sites (default: one for each)")
+	f.byNameOrAddress(cmd)
+	jsonFlag(cmd, &asJSON)
+	return cmd
+}
+
+func presentLayout(cmd *cobra.Command, f *quorumFlags, args []string) (layoutDoc, error) {
+	t, err := f.target(cmd, args)
+	if err != nil {
+		return layoutDoc{}, err
+	}
+	o, err := t.reader.Observe(cmd.Context(), 2*time.Second)
+	if err != nil {
+		return layoutDoc{}, err
+	}
+	h := quorum.Judge(o)
+	doc := layoutDoc{quorum.Analyse(h.Layout()), "the voters that the leader names"}
+	if h.Leader == nil {
+		doc.Basis = "the controllers that you name; no leader answers"
+	} else if h.Verdict != quorum.Healthy {
+		doc.Weak = append(doc.Weak, fmt.Sprintf("now: %s. %s", h.Counts(), h.Headline))
+	}
+	return doc, nil
+}
+
+func (d layoutDoc) text() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "Layout %s (%s)\n\n  voters          %d\n  majority        %d\n  may fail        %d, and the quorum goes on\n  may burn down   %d, and nothing is lost\n",
+		d.Layout, d.Basis, d.Voters, d.Majority, d.MayFail, d.MayBurn)
+	var losses, advice []string
+	for _, outcome := range []quorum.Outcome{quorum.GoesOn, quorum.Lossless, quorum.MayLose} {
+		var places []string
+		for _, l := range d.Losses {
+			if l.Outcome == outcome {
+				places = append(places, strings.Join(l.Domains, " + "))
+			}
+		}
+		if len(places) > 0 {
+			losses = append(losses, strings.Join(places, ", ")+": "+outcome.Words())
+		}
+	}
+	for _, a := range d.Advice {
+		advice = append(advice, fmt.Sprintf("%d voters as %s: %s", a.Voters, a.Layout, a.Gains))
+	}
+	writeList(&b, "If these are lost for good", losses)
+	writeList(&b, "Weak places", d.Weak)
+	writeList(&b, "Other layouts, the fewest voters first", advice)
+	return b.String()
+}

@@ -1,0 +1,247 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/journal"
+	"migrator/internal/recovering"
+	"migrator/internal/recovery"
+	"migrator/internal/secrets"
+)
+
+const approvalHelp = `
+
+It shows a plan first. At a terminal you then type its sentences; a script gives
+--digest and a --confirm for each. Every step is journalled: after a failure or a
+kill, the same command goes on.
+
+Exit codes: 0 done; 1 a step failed; 3 refused; 4 the plan waits for you.`
+
+func newQuorumRecoverCommand() *cobra.Command {
+	return repairCommand(recovery.VerbRecover, recovery.Recover, &cobra.Command{
+		Short: "give a quorum whose majority is lost for good a leader again",
+		Long: `recover backs up the survivors, finds the newest metadata log on controllers and
+brokers, and starts one controller alone with it. Other survivors and new controllers
+of migrations.yaml then join one by one, and brokers learn of them.
+
+It refuses while a majority has its logs, a lost node's port answers, or a broker
+still gets new metadata. Leave the brokers running.` + approvalHelp,
+		Example: "  migrator quorum recover payments",
+	})
+}
+
+func newQuorumReturnCommand() *cobra.Command {
+	return repairCommand(recovery.VerbReturn, recovery.Return, &cobra.Command{
+		Short: "let lost, repaired or new controllers join a quorum that works",
+		Long: `return makes the controllers of migrations.yaml the voters. One that was lost has its
+old log moved aside, and what only that log holds is listed, so that you can make it
+again. Dead voters that the file no longer has leave the quorum. Brokers whose list
+lacks a voter restart, one at a time.` + approvalHelp,
+		Example: "  migrator quorum return payments\n  migrator quorum return payments --dynamic",
+	})
+}
+
+// repair is one run of recover or return.
+type repair struct {
+	cmd    *cobra.Command
+	verb   string
+	build  func(recovery.Survey, recovery.Wish) (recovery.Plan, error)
+	target quorumTarget
+
+	wish         recovery.Wish
+	digest       string
+	confirmed    []string
+	anew, asJSON bool
+}
+
+// repairDoc is what recover and return print with --json.
+type repairDoc struct {
+	Plan   recovery.Plan `json:"plan"`
+	Done   []string      `json:"done"`   // what each step that is done told
+	Health *healthDoc    `json:"health"` // afterwards
+}
+
+func repairCommand(verb string, build func(recovery.Survey, recovery.Wish) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
+	var f quorumFlags
+	r := repair{cmd: cmd, verb: verb, build: build}
+	cmd.Use, cmd.Args = verb+" [NAME]", cobra.MaximumNArgs(1)
+	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
+		if r.target, err = f.target(cmd, args); err != nil {
+			return err
+		}
+		j, err := r.target.journal()
+		if err != nil {
+			return err
+		}
+		defer j.Close()
+		return r.run(j)
+	}
+	f.byName(cmd)
+	cmd.Flags().Int32SliceVar(&r.wish.Lost, "lost", nil, "ids of controllers that are gone for good, whatever their machines show")
+	cmd.Flags().BoolVar(&r.wish.Dynamic, "dynamic", false, "end with a dynamic quorum (Kafka 4.1 and later); no way back, and every broker restarts")
+	cmd.Flags().StringVar(&r.digest, "digest", "", "approve the plan with this digest")
+	cmd.Flags().StringArrayVar(&r.confirmed, "confirm", nil, "a sentence that the plan asks for; once for each")
+	cmd.Flags().BoolVar(&r.anew, "anew", false, "plan from what is so now, in place of an unfinished plan")
+	jsonFlag(cmd, &r.asJSON)
+	return cmd
+}
+
+func (t quorumTarget) journal() (*recovering.Journal, error) {
+	if t.dir == "" {
+		return nil, usagef("there is no home folder for the journal: say --data DIR, the same each time")
+	}
+	j, err := recovering.Open(t.dir, whoAmI())
+	if errors.Is(err, journal.ErrLocked) {
+		return nil, recovery.Refuse("a `migrator quorum recover` or `return` for %s is running on this machine: let it end", t.cluster.Name)
+	}
+	return j, err
+}
+
+func (r *repair) run(j *recovering.Journal) error {
+	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // one that is missing is told where a file needs it
+	if last := j.Last(); last.Open() && !r.anew {
+		if last.Plan.Verb != r.verb || r.digest != "" && r.digest != last.Plan.Digest {
+			return recovery.Refuse("plan %s is unfinished: go on with `migrator quorum %s %s`, or replace it with --anew", last.Plan.Digest, last.Plan.Verb, r.target.which)
+		}
+		r.tell(fmt.Sprintf("Going on with plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
+		return r.goOn(j)
+	}
+	p, err := r.plan()
+	if err != nil {
+		return err
+	}
+	if len(p.Steps) == 0 {
+		return errors.Join(j.GiveUp(), r.show(p))
+	}
+	if p, err = r.approved(p); err != nil {
+		return err
+	}
+	if err := j.Approve(p); err != nil {
+		return err
+	}
+	return r.goOn(j)
+}
+
+func (r *repair) plan() (recovery.Plan, error) {
+	fmt.Fprintln(r.cmd.ErrOrStderr(), "Asking the controllers and reading every node; nothing is changed.")
+	s, err := r.target.reader.Survey(r.cmd.Context())
+	if err == nil {
+		s.Seen, err = recovering.LastSeen(r.target.dir)
+	}
+	if err != nil {
+		return recovery.Plan{}, err
+	}
+	return r.build(s, r.wish)
+}
+
+// approved is the plan as it is now, if a person has agreed to exactly that.
+func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
+	if r.digest == "" {
+		if err := r.show(p); err != nil {
+			return p, err
+		}
+		if r.asJSON || !isTerminal(r.cmd.InOrStdin()) || !isTerminal(r.cmd.OutOrStdout()) {
+			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approval(p)}
+		}
+		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each line only if it is true. Anything else starts nothing.")
+		for _, sentence := range append(slices.Clone(p.Sentences), r.verb+" "+r.target.cluster.Name) {
+			if err := askFor(r.cmd, sentence, "\n  "+sentence+"\n> "); err != nil {
+				return p, err
+			}
+		}
+		r.digest, r.confirmed = p.Digest, p.Sentences
+		var err error
+		if p, err = r.plan(); err != nil { // making sure that a machine is off takes a while
+			return p, err
+		}
+	}
+	if r.digest != p.Digest {
+		return p, recovery.Refuse("the plan is now %s, not %s: something changed. Nothing was started; read it again, without --digest", p.Digest, r.digest)
+	}
+	for _, sentence := range p.Sentences {
+		if !slices.Contains(r.confirmed, sentence) {
+			return p, &answered{code: exitWaiting, text: fmt.Sprintf("not started. If it is true, add --confirm %q", sentence)}
+		}
+	}
+	return p, nil
+}
+
+// approval is the command that starts a plan.
+func (r *repair) approval(p recovery.Plan) string {
+	var flags []string
+	for _, id := range r.wish.Lost {
+		flags = append(flags, "--lost", fmt.Sprint(id))
+	}
+	if r.wish.Dynamic {
+		flags = append(flags, "--dynamic")
+	}
+	if r.anew {
+		flags = append(flags, "--anew")
+	}
+	flags = append(flags, "--digest", p.Digest)
+	for _, sentence := range p.Sentences {
+		flags = append(flags, "--confirm", sentence)
+	}
+	return fmt.Sprintf("migrator quorum %s %s %s", r.verb, r.target.which, quoted(flags))
+}
+
+func (r *repair) tell(line string) {
+	to := r.cmd.OutOrStdout()
+	if r.asJSON {
+		to = r.cmd.ErrOrStderr()
+	}
+	_ = printText(to, line+"\n") // a lost terminal must not stop a step
+}
+
+func (r *repair) goOn(j *recovering.Journal) error {
+	ctx, stop := untilInterrupted(r.cmd)
+	defer stop()
+	if err := j.GoOn(ctx, r.target.cluster, r.tell); err != nil {
+		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Start none yourself. Go on: `migrator quorum %s %s`", err, r.verb, r.target.which)
+	}
+	doc, err := r.target.health(ctx)
+	if err != nil {
+		return err
+	}
+	if r.asJSON {
+		return printJSON(r.cmd.OutOrStdout(), repairDoc{j.Last().Plan, j.Last().Details, &doc})
+	}
+	var b strings.Builder
+	b.WriteString("\nDone.\n\n" + doc.text())
+	writeList(&b, "Left to you", j.Last().Plan.Left)
+	return printText(r.cmd.OutOrStdout(), b.String())
+}
+
+func (r *repair) show(p recovery.Plan) error {
+	if r.asJSON {
+		return printJSON(r.cmd.OutOrStdout(), repairDoc{Plan: p})
+	}
+	var b strings.Builder
+	if len(p.Steps) == 0 {
+		fmt.Fprintf(&b, "%s: no controller can join, and no list needs a change.\n", r.target.cluster.Name)
+	} else {
+		fmt.Fprintf(&b, "%s: plan to %s, digest %s\n\nSteps\n", r.target.cluster.Name, p.Verb, p.Digest)
+	}
+	for i, step := range p.Steps {
+		fmt.Fprintf(&b, "  %2d. %s\n", i+1, step.Text)
+		for line := range strings.Lines(step.Diff) {
+			if line[0] == '+' || line[0] == '-' && !strings.HasPrefix(line, "--- ") {
+				b.WriteString(recovering.Indented(strings.TrimPrefix(line, "+++ ")) + "\n")
+			}
+		}
+	}
+	// What a person decides by stands last, next to the question.
+	writeList(&b, "Found", p.Found)
+	for _, held := range p.Held {
+		writeList(&b, fmt.Sprintf("Controller %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
+	}
+	writeList(&b, "Price", p.Price)
+	writeList(&b, "Left to you", p.Left)
+	return printText(r.cmd.OutOrStdout(), b.String())
+}

@@ -1,0 +1,182 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/journal"
+	"migrator/internal/quorum"
+	"migrator/internal/recovering"
+)
+
+// healthDoc is what `quorum status --json` prints.
+type healthDoc struct {
+	Name string    `json:"name,omitempty"`
+	At   time.Time `json:"at"`
+	quorum.Health
+	ToDo []string `json:"to_do"`
+	// Unfinished: a recovery or return has steps left.
+	Unfinished bool `json:"unfinished"`
+}
+
+func newQuorumStatusCommand() *cobra.Command {
+	var f quorumFlags
+	var asJSON bool
+	cmd := &cobra.Command{
+		Use:   "status [NAME]",
+		Short: "whether the quorum commits, who is missing, and what to do",
+		Long: `status asks each controller directly. The quorum works only if its high watermark
+moves; it gets 10 seconds for that. With a migrations.yaml, status also looks at the
+machines of those that are missing, and so tells a stopped node from a lost one.
+
+Exit codes: 0 healthy; 10 degraded, or a recovery is unfinished; 20 wedged: a majority
+runs, never force it; 21 majority down or lost, a recovery loses nothing; 22 the same,
+a recovery may lose something; 23 two leaders; 24 majority stopped, its logs are there;
+30 majority silent, or unknown.`,
+		Example: "  migrator quorum status payments\n  migrator quorum status --controllers c1:9093,c2:9093,c3:9093 --brokers b1:9092",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			t, err := f.target(cmd, args)
+			if err != nil {
+				return err
+			}
+			doc, err := t.health(cmd.Context())
+			if err != nil {
+				return err
+			}
+			t.mindJournal(&doc)
+			if asJSON {
+				err = printJSON(cmd.OutOrStdout(), doc)
+			} else {
+				err = printText(cmd.OutOrStdout(), doc.text())
+			}
+			if code := doc.exit(); err == nil && code != 0 {
+				return &answered{code: code}
+			}
+			return err
+		},
+	}
+	f.byNameOrAddress(cmd)
+	jsonFlag(cmd, &asJSON)
+	return cmd
+}
+
+func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
+	h, err := t.reader.Health(ctx, quorum.Patience)
+	return healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}, err
+}
+
+// mindJournal: in the middle of a plan, controllers are stopped on purpose, and the usual advice would be wrong.
+func (t quorumTarget) mindJournal(doc *healthDoc) {
+	if t.dir == "" {
+		return
+	}
+	switch run, err := recovering.Peek(t.dir); {
+	case errors.Is(err, journal.ErrLocked):
+		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover` or `return` is running on this machine. Let it end, and start no node yourself."}
+	case err != nil:
+		doc.ToDo = append(doc.ToDo, "Whether a recovery is unfinished is not known: "+err.Error())
+	case run.Open():
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stands at %s. Start no node yourself. Go on: `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
+		if run.Failure != "" {
+			doc.ToDo = append([]string{"Remove what stopped the plan: " + run.Failure}, doc.ToDo...)
+		}
+	}
+}
+
+func (d healthDoc) exit() int {
+	switch v := d.Verdict; {
+	case v == quorum.Healthy && !d.Unfinished:
+		return 0
+	case v.Commits():
+		return exitDegraded
+	case v == quorum.Wedged:
+		return exitWedged
+	case v == quorum.TwoLeaders:
+		return exitTwoLeaders
+	case v == quorum.Stopped:
+		return exitStopped
+	case v != quorum.Down && v != quorum.Lost:
+		return exitUnknown
+	case d.Recovery == quorum.Lossless:
+		return exitLossless
+	}
+	return exitMayLose
+}
+
+func (d healthDoc) text() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s: %s\n%s\n\n  %s", cmp.Or(d.Name, "quorum"), strings.ToUpper(strings.ReplaceAll(string(d.Verdict), "-", " ")), d.Headline, d.Counts())
+	if d.Kind != "" {
+		b.WriteString("; " + d.Kind)
+	}
+	if l := d.Leader; l != nil {
+		moves := "STANDS STILL"
+		if l.Moves {
+			moves = "moves"
+		}
+		fmt.Fprintf(&b, "\n  leader %d, epoch %d; the high watermark %s, at %d", l.ID, l.Epoch, moves, l.HighWatermark)
+	}
+	b.WriteString("\n\n")
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, c := range d.Controllers {
+		id := c.Name()
+		if c.ID == quorum.NoID {
+			id = "?"
+		}
+		fmt.Fprintf(table, "  %s\t%s\t%s\n", id, c.Address, c.State())
+	}
+	_ = table.Flush() // into memory
+	if d.Verdict.Commits() {
+		writeList(&b, "Thin", d.Weak)
+	}
+	writeList(&b, "Do", d.ToDo)
+	return b.String()
+}
+
+func newQuorumProbeCommand() *cobra.Command {
+	var f quorumFlags
+	var node int32
+	var within time.Duration
+	cmd := &cobra.Command{
+		Use:   "probe [NAME]",
+		Short: "a readiness check: exits 0 only while the quorum commits",
+		Long: `probe exits 0 if one leader's high watermark moves, and with --node only if that
+voter follows it too; else 1. It takes about a second while all is well.
+
+Use it for readiness, never for liveness: restarting the survivors of a lost majority
+helps nobody. Controllers must find each other before they are ready.`,
+		Example: "  migrator quorum probe --controllers c1:9093,c2:9093,c3:9093 --node 3001",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			t, err := f.target(cmd, args)
+			if err != nil {
+				return err
+			}
+			o, err := t.reader.Observe(cmd.Context(), within)
+			if err != nil {
+				return err
+			}
+			h := quorum.Judge(o)
+			if !h.Verdict.Commits() {
+				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
+			}
+			if cmd.Flags().Changed("node") && !slices.ContainsFunc(h.Controllers, func(c quorum.Controller) bool { return c.ID == node && c.Alive }) {
+				return fmt.Errorf("not ready: the quorum commits, but %d is no voter that follows it", node)
+			}
+			return printText(cmd.OutOrStdout(), "ready: "+h.Counts()+"\n")
+		},
+	}
+	f.byNameOrAddress(cmd)
+	cmd.Flags().Int32Var(&node, "node", 0, "the id of a controller that must follow")
+	cmd.Flags().DurationVar(&within, "within", quorum.Patience, "how long the high watermark may stand still")
+	return cmd
+}

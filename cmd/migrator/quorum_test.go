@@ -1,0 +1,39 @@
+package main
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"migrator/internal/config"
+	"migrator/internal/kraftlog"
+	"migrator/internal/kraftlog/kraftlogtest"
+)
+
+func TestTheFileInTheHelpOfQuorumIsValid(t *testing.T) {
+	text := regexp.MustCompile(`(?s)  migrations:.*?\n\n`).FindString(newQuorumCommand().Long)
+	if f, err := config.Parse("help", []byte(text)); err != nil || len(f.Quorums) != 1 || len(f.Quorums[0].Nodes) != 6 {
+		t.Errorf("%+v, %v", f.Quorums, err)
+	}
+}
+
+func TestInspectRanksByTheLogAndFindsAFork(t *testing.T) {
+	shared := kraftlogtest.Log{}.Elect(1).Topic("orders")
+	long, late, rival := t.TempDir(), t.TempDir(), t.TempDir()
+	shared.Topic("a").Topic("b").Topic("c").Write(t, long, 1, 900)
+	shared.Elect(2).Topic("d").Write(t, late, 2, 2)
+	shared.Elect(2).Topic("e").Write(t, rival, 3, 2)
+	doc, err := inspectFolders(t.Context(), []string{filepath.Join(long, kraftlog.Folder) + "/", late})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"The newest log: " + late, "(node 1)", "FORK at offset 2", "lacks: topic d ", "only here: topic c ", "epoch 900, which does not count"} {
+		if !strings.Contains(doc.text(), want) {
+			t.Errorf("no %q in:\n%s", want, doc.text())
+		}
+	}
+	if doc, err := inspectFolders(t.Context(), []string{late, rival}); err != nil || doc.Newest != "" {
+		t.Errorf("of two writers in one epoch, %q is the newest (%v)", doc.Newest, err)
+	}
+}

@@ -1,0 +1,124 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net"
+	"net/http"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/httpapi"
+	"migrator/internal/pause"
+	"migrator/internal/quorum"
+	"migrator/internal/recovering"
+	"migrator/internal/recovery"
+)
+
+func newQuorumWatchCommand() *cobra.Command {
+	var f quorumFlags
+	var w quorumWatch
+	var listen string
+	cmd := &cobra.Command{
+		Use:   "watch [NAME]",
+		Short: "print each change of the quorum's health, and serve it as metrics",
+		Long: `watch judges as status does, until Ctrl-C. Of a cluster of migrations.yaml it notes in
+the data folder how far the quorum has committed: a recovery with the same data folder
+can then say how many records are lost.
+
+--listen serves /metrics and nothing else, to everybody who reaches that address.`,
+		Example: "  migrator quorum watch payments\n  migrator quorum watch --controllers c1:9093,c2:9093,c3:9093 --listen 127.0.0.1:8421",
+		Args:    cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if w.interval <= 0 {
+				return usagef("--interval takes a time above 0, such as 2s")
+			}
+			if w.target, err = f.target(cmd, args); err != nil {
+				return err
+			}
+			ctx, stop := untilInterrupted(cmd)
+			defer stop()
+			if listen != "" {
+				socket, err := net.Listen("tcp", listen)
+				if err != nil {
+					return fmt.Errorf("--listen: %w", err)
+				}
+				server := &http.Server{Handler: httpapi.QuorumMetrics(cmp.Or(w.target.cluster.Name, "quorum"), w.latest), ReadHeaderTimeout: 10 * time.Second}
+				defer server.Close()
+				go func() { _ = server.Serve(socket) }() // until Close
+			}
+			for ctx.Err() == nil {
+				if err := w.look(ctx, cmd); err != nil && ctx.Err() == nil {
+					return err
+				}
+				_ = pause.For(ctx, w.interval) // the loop asks ctx itself
+			}
+			return nil
+		},
+	}
+	f.byNameOrAddress(cmd)
+	cmd.Flags().DurationVar(&w.interval, "interval", 2*time.Second, "the pause between two looks")
+	cmd.Flags().StringVar(&listen, "listen", "", "serve metrics for Prometheus at this host:port")
+	cmd.Flags().BoolVar(&w.asJSON, "json", false, "print one line of JSON for each change")
+	return cmd
+}
+
+// quorumWatch is the state of `quorum watch` between looks.
+type quorumWatch struct {
+	target   quorumTarget
+	interval time.Duration
+	asJSON   bool
+
+	last      atomic.Pointer[healthDoc]
+	told      string
+	committed int64
+	unnoted   bool // it was said that the notes cannot be written
+}
+
+func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
+	if doc := w.last.Load(); doc != nil {
+		return &doc.Summary, doc.At
+	}
+	return nil, time.Time{}
+}
+
+func (w *quorumWatch) look(ctx context.Context, cmd *cobra.Command) error {
+	doc, err := w.target.health(ctx)
+	if err != nil {
+		return err
+	}
+	line := fmt.Sprintf("%s: %s.", doc.Verdict, doc.Counts())
+	if l := doc.Leader; doc.Verdict.Commits() {
+		line += fmt.Sprintf(" Leader %d, epoch %d.", l.ID, l.Epoch)
+		if l.HighWatermark < w.committed {
+			doc.Headline += fmt.Sprintf(" HISTORY WAS CUT: the high watermark fell from %d to %d.", w.committed, l.HighWatermark)
+		}
+		w.committed = l.HighWatermark
+		w.note(ctx, cmd, recovery.Seen{Epoch: l.Epoch, HighWatermark: l.HighWatermark, Voters: doc.VoterIDs(), At: doc.At})
+	}
+	defer w.last.Store(&doc)
+	if line += " " + doc.Headline; line == w.told {
+		return nil
+	}
+	if w.told = line; w.asJSON {
+		w.target.mindJournal(&doc)
+		return json.NewEncoder(cmd.OutOrStdout()).Encode(doc)
+	}
+	return printText(cmd.OutOrStdout(), doc.At.Format(time.RFC3339)+" "+line+"\n")
+}
+
+// note keeps watching where the notes cannot be written: the alarm matters more.
+func (w *quorumWatch) note(ctx context.Context, cmd *cobra.Command, seen recovery.Seen) {
+	if w.target.dir == "" {
+		return
+	}
+	err := recovering.KeepSeen(ctx, w.target.dir, seen)
+	if err != nil && !w.unnoted && ctx.Err() == nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know how far the quorum got; --data names another folder\n", err)
+	}
+	w.unnoted = err != nil
+}
