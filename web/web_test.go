@@ -14,6 +14,7 @@ import (
 	"migrator/internal/cluster"
 	"migrator/internal/measured"
 	"migrator/internal/plan"
+	"migrator/internal/quorum"
 	"migrator/internal/status"
 )
 
@@ -73,6 +74,7 @@ func stuck() status.Status {
 	s.Story = status.Story{State: status.StoryStopped, Headline: "The file of broker 1 could not be written.", Why: "no space left on <device>", ToDo: "free the disk, then retry", More: 1}
 	s.RunStatus, s.Blocked = status.Blocked, &status.Reason{What: "write-1: no space left", ToDo: "free the disk, then `migrator retry`", At: now}
 	s.ObservedAt = before(5 * time.Minute)
+	s.Quorum = &quorum.Summary{Verdict: quorum.Degraded, Headline: "The quorum works without controller 3003.", Alive: 2, Needed: 2, Configured: 3, Weak: quorum.Layout{{Name: "rack <a>", Voters: 2}, {Name: "rack b", Voters: 1}}.Weak()}
 	s.Window = &status.Window{Begun: *before(40 * time.Second), Seconds: ptr(40.0), Open: true, Text: "no controller for 40s"}
 	return s
 }

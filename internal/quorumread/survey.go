@@ -89,8 +89,6 @@ type visit struct {
 // tell adds what its machine showed to a controller that does not answer.
 func tell(c *quorum.Controller, m recovery.Machine, newest *kraftlog.Stored) {
 	switch {
-	case m.Running:
-		c.Disk = quorum.Runs
 	case m.Unread != "":
 		c.Evidence = m.Unread
 	case m.Intact(newest):
@@ -99,6 +97,9 @@ func tell(c *quorum.Controller, m recovery.Machine, newest *kraftlog.Stored) {
 		}
 	default:
 		c.Disk, c.Evidence = quorum.NoLog, m.Unfit()
+	}
+	if m.Running { // perhaps again and again, on a disk that is full or empty
+		c.Disk = quorum.Runs
 	}
 }
 
@@ -160,8 +161,11 @@ func readMachine(ctx context.Context, m *recovery.Machine) error {
 	limited, cancel := context.WithTimeout(ctx, reachLimit)
 	defer cancel()
 	res, err := disk.Run(limited, m.Commands.Running)
+	if failed, ok := errors.AsType[*remote.NotStartedError](err); ok && !failed.NoProgram() {
+		err = failed.Err // which command it was does not matter
+	}
 	if err != nil {
-		return err
+		return fmt.Errorf("its machine cannot be asked: %w", err)
 	}
 	var known bool
 	if m.Running, known = res.Running(); !known {
