@@ -10,7 +10,7 @@ GO ?= go
 COMMIT = $(shell git -c safe.directory='*' describe --always --dirty --abbrev=40 --exclude='*' 2>/dev/null)
 WITHOUT_KAFKA = $$($(GO) list ./... | grep -v /test/lab)
 
-.PHONY: help build check test nightly sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -42,6 +42,9 @@ nightly: jars sshd chromium promtool hosts-tools ## longer matrices: every test 
 
 hosts: jars hosts-tools ## seven machines with systemd, ssh and sudo: there, back and to the end, as root
 	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run TestMachinesGoForwardAndBack ./test/hosts
+
+quorum: jars ## real clusters lose their majority under load and are recovered: TRIES=10 times with three voters, once each other kind
+	MIGRATOR_QUORUM_TRIES=$(or $(TRIES),10) $(GO) test -count=1 -v -timeout 120m -run TestQuorumMatrix ./test/lab
 
 hosts-tools:
 	@sh test/hosts/install.sh

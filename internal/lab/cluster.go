@@ -66,7 +66,7 @@ func (c *Cluster) bringUp(ctx context.Context, jars Jars) error {
 	if err := c.startSupervisor(ctx); err != nil {
 		return err
 	}
-	if err := c.configure(); err != nil {
+	if err := c.configure(); err != nil || c.options.Bare {
 		return err
 	}
 	if err := c.startAll(ctx, zookeeperKind); err != nil {

@@ -42,6 +42,8 @@ type Options struct {
 	JVM []string
 	// ZooKeeper is what its servers have beyond the lab's own; nil is nothing.
 	ZooKeeper *ZooKeeperOptions
+	// Bare gives nodes their ports and folders and starts none, for a cluster that never had ZooKeeper.
+	Bare bool
 	// BeforeBrokers runs when ZooKeeper serves and no broker was started yet,
 	// for what a secure cluster needs to find there.
 	BeforeBrokers func(context.Context, *Cluster) error
@@ -63,7 +65,7 @@ func (o Options) withDefaults() (Options, error) {
 	o.Brokers, o.Controllers = or(o.Brokers, 3), or(o.Controllers, 3)
 	o.BrokersPerRack, o.ZooKeeperServers = or(o.BrokersPerRack, 1), or(o.ZooKeeperServers, 1)
 	o.FirstBroker = or(o.FirstBroker, 1)
-	if !strings.HasPrefix(o.Version, "3.") {
+	if !strings.HasPrefix(o.Version, "3.") && !o.Bare {
 		return o, fmt.Errorf("kafka %s has no ZooKeeper mode (KIP-833): start with 3.x", o.Version)
 	}
 	if o.Brokers < 0 || o.Controllers < 0 || o.BrokersPerRack < 0 || o.MorePorts < 0 {

@@ -1,0 +1,311 @@
+package lab_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/errgroup"
+	"mvdan.cc/sh/v3/shell"
+
+	"migrator/internal/lab"
+	"migrator/internal/pause"
+	"migrator/internal/quorum"
+)
+
+// kraftShape describes a cluster that never had ZooKeeper.
+type kraftShape struct {
+	version string
+	dynamic bool
+	voters  int
+	spares  int // machines for new controllers, with nothing on them
+	// combined: the voters are the brokers; else there are two beside them.
+	combined bool
+	extra    []string // lines for every node
+	login    string   // `quorum` of migrations.yaml
+}
+
+func (s kraftShape) String() string {
+	return fmt.Sprintf("%s-%s-%d", s.version, map[bool]string{false: "static", true: "dynamic"}[s.dynamic], s.voters)
+}
+
+// kraft is such a cluster, and a person with a shell.
+type kraft struct {
+	*lab.Cluster
+	kraftShape
+	t            *testing.T
+	ctx          context.Context
+	ids          []int32 // of voters, then spares
+	config, data string
+	admin        *kadm.Client
+	made         []string // topics whose creation was acknowledged
+}
+
+const kraftClusterID = "q1Sh-9_ISia_zwGINzRvyQ"
+
+func personAt(t *testing.T, c *lab.Cluster) *kraft {
+	ctx, cancel := within(t.Context(), 4*time.Minute)
+	t.Cleanup(cancel)
+	dir := t.TempDir()
+	return &kraft{Cluster: c, t: t, ctx: ctx, ids: c.ControllerIDs(), admin: adminOf(t, c), config: filepath.Join(dir, "migrations.yaml"), data: filepath.Join(dir, "data")}
+}
+
+// startKRaft formats with Kafka's own tool and starts all but the spares.
+func startKRaft(t *testing.T, shape kraftShape) *kraft {
+	t.Helper()
+	o := lab.Options{Bare: true, Version: shape.version, Brokers: 2, Controllers: shape.voters + shape.spares}
+	if shape.combined {
+		o.Brokers = shape.voters // for their ports
+	}
+	k := personAt(t, startCluster(t, o))
+	k.kraftShape = shape
+	voters := k.ids[:shape.voters]
+	var initial []string
+	for _, id := range voters {
+		initial = append(initial, fmt.Sprintf("%d@%s:dir%dAAAAAAAAAAAAAAA", id, k.address(id), id))
+	}
+	nodes := slices.Concat(voters, k.brokers())
+	var group errgroup.Group
+	for _, id := range nodes {
+		k.must(os.WriteFile(k.PropertiesPath(id), []byte(k.properties(id)), 0o600))
+		args := []string{"format", "--cluster-id", kraftClusterID, "--config", k.PropertiesPath(id)}
+		if shape.dynamic && slices.Contains(voters, id) {
+			args = append(args, "--initial-controllers", strings.Join(initial, ","))
+		}
+		group.Go(func() error { _, err := k.Tool(k.ctx, fmt.Sprint(id), "kafka.tools.StorageTool", args...); return err })
+	}
+	k.must(group.Wait())
+	for _, some := range [][]int32{voters, k.brokers()} { // a broker of 4.1.1 that starts during the first elections may never register
+		k.each(k.Start, some...)
+		k.each(k.Ready, some...)
+	}
+	k.describe(voters...)
+	return k
+}
+
+func (k *kraft) brokers() []int32 {
+	if k.combined {
+		return nil
+	}
+	return k.BrokerIDs()
+}
+
+func (k *kraft) address(id int32) string { return k.ControllerAddresses()[slices.Index(k.ids, id)] }
+
+func (k *kraft) properties(id int32) string {
+	var list []string
+	for _, voter := range k.ids[:k.voters] {
+		list = append(list, fmt.Sprintf("%d@%s", voter, k.address(voter)))
+	}
+	lines := []string{"# kept by hand", fmt.Sprint("node.id=", id), "log.dirs=" + k.DataDir(id), "controller.listener.names=CONTROLLER", "controller.quorum.voters=" + strings.Join(list, ","), "log.cleaner.dedupe.buffer.size=4194304"}
+	if k.dynamic {
+		lines[4] = "controller.quorum.bootstrap.servers=" + strings.Join(k.ControllerAddresses()[:k.voters], ",")
+	}
+	switch i := slices.Index(k.ids, id); {
+	case i < 0:
+		lines = append(lines, "process.roles=broker", "listeners=PLAINTEXT://"+k.Bootstrap()[id-1])
+	case k.combined:
+		lines = append(lines, "process.roles=broker,controller", "listeners=PLAINTEXT://"+k.Bootstrap()[i]+",CONTROLLER://"+k.address(id))
+	default:
+		lines = append(lines, "process.roles=controller", "listeners=CONTROLLER://"+k.address(id))
+	}
+	return strings.Join(append(lines, k.extra...), "\n") + "\n"
+}
+
+// describe writes migrations.yaml with these controllers.
+func (k *kraft) describe(controllers ...int32) {
+	text := fmt.Sprintf("migrations:\n  - name: payments\n    kafka: {version: %s, bootstrap: [%s]}\n    gates: {step_timeout: 3m}\n    broker_defaults: &node\n      access: {kind: local}\n      commands:\n", k.version, strings.Join(k.Bootstrap(), ", "))
+	for _, verb := range []string{"start", "stop", "kill", "running"} {
+		text += fmt.Sprintf("        %s: [%q, lab, ctl, --dir, %q, %[1]s, \"{id}\"]\n", verb, migratorBinary(), k.Dir())
+	}
+	text += "    quorum: {" + k.login + "}\n    controller_defaults: *node\n    brokers:\n"
+	for _, id := range k.brokers() {
+		text += fmt.Sprintf("      - {id: %d, host: 127.0.0.1, properties: %q}\n", id, k.PropertiesPath(id))
+	}
+	text += "    controllers:\n"
+	for _, id := range controllers {
+		_, port, _ := strings.Cut(k.address(id), ":")
+		text += fmt.Sprintf("      - {id: %d, rack: r%[1]d, host: 127.0.0.1, port: %s, properties: %q, log_dirs: [%q]}\n", id, port, k.PropertiesPath(id), k.DataDir(id))
+	}
+	k.must(os.WriteFile(k.config, []byte(text), 0o600))
+}
+
+func (k *kraft) must(err error) {
+	k.t.Helper()
+	if err != nil {
+		k.t.Fatal(err)
+	}
+}
+
+func (k *kraft) each(do func(context.Context, string) error, ids ...int32) {
+	k.t.Helper()
+	for _, id := range ids {
+		k.must(do(k.ctx, fmt.Sprint(id)))
+	}
+}
+
+// burn kills nodes and takes their disks away; unearth puts the disks back.
+func (k *kraft) burn(ids ...int32) {
+	k.each(k.Kill, ids...)
+	for _, id := range ids {
+		k.must(os.RemoveAll(k.DataDir(id) + ".burnt"))
+		k.must(os.Rename(k.DataDir(id), k.DataDir(id)+".burnt"))
+	}
+}
+
+func (k *kraft) unearth(ids ...int32) {
+	for _, id := range ids {
+		k.must(os.Rename(k.DataDir(id)+".burnt", k.DataDir(id)))
+	}
+}
+
+func (k *kraft) args(more ...string) []string {
+	return append(append([]string{"quorum"}, more...), "--config", k.config, "--data", k.data)
+}
+
+// says runs migrator, and wants an exit code and some words.
+func (k *kraft) says(args []string, exit int, words ...string) string {
+	k.t.Helper()
+	got, out, errs := runMigrator(k.ctx, k.t, args...)
+	k.t.Logf("$ migrator %s\n%s%s", strings.Join(args, " "), out, errs)
+	if got != exit {
+		k.t.Fatalf("exit code %d, want %d", got, exit)
+	}
+	for _, word := range words {
+		if !strings.Contains(out+errs, word) {
+			k.t.Fatalf("it does not say %q", word)
+		}
+	}
+	return out + errs
+}
+
+// commandIn is the last command of a verb in what migrator said, as a shell would split it.
+func (k *kraft) commandIn(said, verb string) []string {
+	k.t.Helper()
+	found := regexp.MustCompile("migrator (quorum "+verb+" payments[^`\n]*)").FindAllStringSubmatch(said, -1)
+	if found == nil {
+		k.t.Fatalf("no %s is offered", verb)
+	}
+	args, err := shell.Fields(found[len(found)-1][1], nil)
+	k.must(err)
+	return args
+}
+
+// approval asks for a plan that says some words, and is the command that it offers.
+func (k *kraft) approval(args []string, words ...string) []string {
+	k.t.Helper()
+	return k.commandIn(k.says(args, 4, words...), args[1])
+}
+
+// becomes waits for a verdict.
+func (k *kraft) becomes(want quorum.Verdict) (h quorum.Health) {
+	k.t.Helper()
+	ctx, cancel := within(k.ctx, 30*time.Second)
+	defer cancel()
+	poll(ctx, k.t, "the quorum is "+string(want), func() bool {
+		_, out, errs := runMigrator(k.ctx, k.t, k.args("status", "--json")...)
+		h = quorum.Health{}
+		if err := json.Unmarshal([]byte(out), &h); err != nil {
+			k.t.Fatalf("%v: %s%s", err, out, errs)
+		}
+		k.t.Log(h.Verdict, h.Counts(), h.Headline)
+		return h.Verdict == want
+	})
+	return h
+}
+
+// leaderFirst are the voters of a healthy quorum.
+func (k *kraft) leaderFirst() []int32 {
+	h := k.becomes(quorum.Healthy)
+	return append([]int32{h.Leader.ID}, slices.DeleteFunc(h.VoterIDs(), func(id int32) bool { return id == h.Leader.ID })...)
+}
+
+const kraftRetention = "123456789"
+
+func (k *kraft) tryTopic(ctx context.Context, name string) error {
+	_, err := k.admin.CreateTopic(ctx, 1, int16(len(k.BrokerIDs())), map[string]*string{"retention.ms": new(kraftRetention)}, name)
+	if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
+		k.made = append(k.made, name)
+		return nil
+	}
+	return err
+}
+
+// topics makes so many, each with a setting.
+func (k *kraft) topics(prefix string, n int) {
+	k.t.Helper()
+	for i := range n {
+		poll(k.ctx, k.t, "a topic is made", func() bool { return k.tryTopic(k.ctx, fmt.Sprintf("%s-%d", prefix, i)) == nil })
+	}
+}
+
+// holdsAll asks the brokers for every acknowledged topic and its setting, after a new one has shown that they follow the quorum.
+func (k *kraft) holdsAll() {
+	k.t.Helper()
+	k.topics(fmt.Sprint("proof", len(k.made)), 1)
+	var configs kadm.ResourceConfigs
+	poll(k.ctx, k.t, "a broker knows the newest topic", func() bool {
+		configs, _ = k.admin.DescribeTopicConfigs(k.ctx, k.made...)
+		newest, err := configs.On(k.made[len(k.made)-1], nil)
+		return err == nil && newest.Err == nil
+	})
+	for _, name := range k.made {
+		c, err := configs.On(name, nil)
+		if !slices.ContainsFunc(c.Configs, func(c kadm.Config) bool { return c.Key == "retention.ms" && c.MaybeValue() == kraftRetention }) {
+			k.t.Errorf("topic %s or its setting is lost: %v %v", name, err, c.Err)
+		}
+	}
+	k.t.Logf("figure: %d topics with their settings were looked for", len(k.made))
+}
+
+// load produces with acks=all. serves waits for ten more records; end reads all of them back.
+func (k *kraft) load() (serves, end func()) {
+	k.topics("load", 1)
+	client, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.DefaultProduceTopic("load-0"), kgo.MetadataMinAge(250*time.Millisecond))
+	k.must(err)
+	k.t.Cleanup(client.Close)
+	ctx, stop := context.WithCancel(k.ctx)
+	var acked atomic.Int64
+	var longest time.Duration
+	var group errgroup.Group
+	group.Go(func() error {
+		for pause.For(ctx, 100*time.Millisecond) == nil {
+			begun := time.Now()
+			if err := client.ProduceSync(k.ctx, kgo.StringRecord(fmt.Sprint(acked.Load()))).FirstErr(); err != nil {
+				return err
+			}
+			if acked.Add(1) > 1 {
+				longest = max(longest, time.Since(begun))
+			}
+		}
+		return nil
+	})
+	serves = func() {
+		from := acked.Load()
+		poll(k.ctx, k.t, "brokers take records", func() bool { return acked.Load() >= from+10 })
+	}
+	serves()
+	return serves, func() {
+		stop()
+		k.must(group.Wait())
+		reader, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.ConsumeTopics("load-0"))
+		k.must(err)
+		defer reader.Close()
+		for read := map[string]bool{}; len(read) < int(acked.Load()); k.must(k.ctx.Err()) {
+			reader.PollFetches(k.ctx).EachRecord(func(r *kgo.Record) { read[string(r.Value)] = true })
+		}
+		k.t.Logf("figure: %d records read back; the slowest took %s", acked.Load(), longest.Round(100*time.Millisecond))
+	}
+}

@@ -1,0 +1,78 @@
+package lab_test
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"migrator/internal/kraftlog"
+	"migrator/internal/lab"
+	"migrator/internal/quorumread"
+)
+
+// TestQuorumInspectAgreesWithKafka damages a real log, of two epochs and with a snapshot, and lets
+// Kafka's own code open each copy: at every byte in `make nightly`, else at every 37th.
+func TestQuorumInspectAgreesWithKafka(t *testing.T) {
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 1, combined: true, extra: append(snapshotsOften(), "metadata.max.idle.interval.ms=5000")})
+	k.topics("orders", 8)
+	k.each(k.Stop, k.ids...)
+	k.each(k.Start, k.ids...)
+	k.topics("later", 1)
+	k.each(k.Kill, k.ids...)
+	log := filepath.Join(k.DataDir(k.ids[0]), kraftlog.Folder)
+	segment, err := os.ReadFile(filepath.Join(log, kraftlog.SegmentName(0)))
+	k.must(err)
+	snapshots, _ := filepath.Glob(filepath.Join(log, "*.checkpoint"))
+	if len(snapshots) < 2 {
+		t.Fatalf("no snapshot beside that of format: %v", snapshots)
+	}
+	kafkaOpens, stride := k.opener(), 37
+	if isNightly() {
+		stride = 1
+	}
+	dir, agreed, refused := filepath.Join(k.Dir(), kraftlog.Folder), 0, 0
+	for at := 0; at < len(segment); at += stride {
+		flipped := slices.Clone(segment)
+		flipped[at] ^= 0x10
+		for how, data := range map[string][]byte{"cut": segment[:at], "zeroed": slices.Concat(segment[:at], make([]byte, 100)), "flipped": flipped} {
+			k.must(errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, kraftlog.SegmentName(0)), data, 0o600)))
+			for _, snapshot := range snapshots[:1+at%2] {
+				k.must(os.Link(snapshot, filepath.Join(dir, filepath.Base(snapshot))))
+			}
+			f, _, err := quorumread.Local(k.ctx, dir)
+			k.must(err)
+			if how == "flipped" && f.Damage != "" { // an offset, epoch or format, which Kafka believes unchecked
+				refused++
+			} else if want := kafkaOpens(dir); f.Damage != "" || f.Position().String() != want {
+				t.Fatalf("%s at byte %d: %s %s, and Kafka finds %s", how, at, f.Position(), f.Damage, want)
+			} else {
+				agreed++
+			}
+		}
+	}
+	t.Logf("figure: of a segment of %d bytes, %d damaged copies end where Kafka says; %d are refused", len(segment), agreed, refused)
+}
+
+// opener asks one Java process where the log in a folder ends.
+func (k *kraft) opener() func(dir string) string {
+	jars, errJars := lab.FindJars(k.version)
+	java, errJava := lab.FindJava(k.ctx)
+	cmd := exec.CommandContext(k.ctx, java, "-XX:TieredStopAtLevel=1", "-cp", filepath.Join(jars.Home, "libs", "*"), "testdata/OpenLog.java")
+	cmd.Stderr = k.t.Output()
+	in, errIn := cmd.StdinPipe()
+	out, errOut := cmd.StdoutPipe()
+	k.must(errors.Join(errJars, errJava, errIn, errOut, cmd.Start()))
+	k.t.Cleanup(func() { _ = cmd.Wait() }) // the test's end kills it
+	lines := bufio.NewScanner(out)
+	return func(dir string) string {
+		fmt.Fprintln(in, dir)
+		lines.Scan()
+		return lines.Text()
+	}
+}

@@ -1,0 +1,439 @@
+package lab_test
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/creack/pty"
+
+	"migrator/internal/cluster"
+	"migrator/internal/kraftlog"
+	"migrator/internal/lab"
+	"migrator/internal/quorum"
+	"migrator/internal/recovering"
+	"migrator/internal/status"
+)
+
+// TestQuorumRecoversFromWhatStatusSays is the night of the alarm, with nothing but what migrator prints.
+func TestQuorumRecoversFromWhatStatusSays(t *testing.T) {
+	t.Parallel()
+	loseAndRecover(startKRaft(t, kraftShape{version: "3.9.2", voters: 3, spares: 2}), 0)
+}
+
+// TestQuorumMatrix is `make quorum`.
+func TestQuorumMatrix(t *testing.T) {
+	tries, _ := strconv.Atoi(os.Getenv("MIGRATOR_QUORUM_TRIES"))
+	if tries == 0 {
+		t.Skip("runs in `make quorum`")
+	}
+	shapes := slices.Repeat([]kraftShape{{version: "3.9.2", voters: 3}, {version: "4.1.1", dynamic: true, voters: 3}}, tries)
+	shapes = append(shapes, []kraftShape{
+		{version: "3.9.2", dynamic: true, voters: 3}, {version: "4.1.1", voters: 3}, {version: "3.7.2", voters: 3}, {version: "3.8.1", voters: 3},
+		{version: "3.9.2", voters: 4}, {version: "4.1.1", dynamic: true, voters: 4},
+		{version: "3.9.2", voters: 5}, {version: "4.1.1", dynamic: true, voters: 5},
+	}...)
+	for i, shape := range shapes {
+		t.Run(shape.String(), func(t *testing.T) {
+			t.Parallel()
+			shape.spares = shape.voters - shape.voters/2
+			loseAndRecover(startKRaft(t, shape), i/2)
+		})
+	}
+}
+
+// loseAndRecover burns as many voters as there are spares while topics are made and records
+// produced. turn says which, counted from the leader.
+func loseAndRecover(k *kraft, turn int) {
+	serves, end := k.load()
+	k.topics("orders", 20)
+	voters := k.leaderFirst()
+	voters = slices.Concat(voters[turn%k.voters:], voters[:turn%k.voters])
+	lost, left := voters[:k.spares], voters[k.spares:]
+	k.whileTopicsAreMade(func() { k.burn(lost...) })
+	k.becomes(quorum.Lost)
+	serves()
+
+	exit, price := 22, "lose an unknown number of records"
+	if k.voters%2 == 0 {
+		exit, price = 21, "Nothing is lost"
+	}
+	k.describe(slices.Concat(left, k.ids[k.voters:])...)
+	approval := k.approval(k.commandIn(k.says(k.args("status"), exit), "recover"), price, fmt.Sprintf("%d is off and stays off", lost[0]))
+	begun := time.Now()
+	k.says(approval, 0, "Done.")
+	k.t.Logf("figure: whole again after %s", time.Since(begun).Round(time.Second))
+	k.holdsAll()
+
+	// The second failure takes a controller that brokers knew from before.
+	k.each(k.Kill, k.leaderFirst()[0])
+	k.becomes(quorum.Degraded)
+	k.holdsAll()
+	serves()
+	end()
+}
+
+func (k *kraft) whileTopicsAreMade(do func()) {
+	ctx, stop := context.WithCancel(k.ctx)
+	var group sync.WaitGroup
+	defer group.Wait()
+	defer stop()
+	going := make(chan struct{})
+	group.Go(func() {
+		for i := 0; ctx.Err() == nil; i++ {
+			if _ = k.tryTopic(ctx, fmt.Sprint("late-", i)); i == 5 { // only what is acknowledged counts
+				close(going)
+			}
+		}
+	})
+	select {
+	case <-going:
+		do()
+	case <-ctx.Done():
+	}
+}
+
+// snapshotsOften makes logs that begin with a snapshot, as those of every cluster older than an hour.
+func snapshotsOften() []string {
+	return []string{"metadata.log.max.record.bytes.between.snapshots=2000"}
+}
+
+// TestQuorumTakesABrokersLogAndSurvivesKills: the only survivor is behind, and migrator is killed in every step.
+func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
+	t.Parallel()
+	for _, shape := range []kraftShape{{version: "3.9.2", dynamic: true, voters: 3}, {version: "4.1.1", voters: 3, spares: 2}} {
+		t.Run(shape.String(), func(t *testing.T) {
+			if !shape.dynamic {
+				nightly(t)
+			}
+			shape.extra = snapshotsOften()
+			k := startKRaft(t, shape)
+			k.topics("orders", 20)
+			voters := k.leaderFirst()
+			k.each(k.Kill, voters[2])
+			k.topics("missed", 8)
+			k.holdsAll()
+			k.burn(voters[:2]...)
+			k.says([]string{"quorum", "inspect", k.DataDir(voters[2]), k.DataDir(1)}, 0, "The newest log: "+k.DataDir(1), "IN USE", "lacks: topic missed-7", "lacks: config of topic missed-7: retention.ms="+kraftRetention)
+
+			k.killedInEveryStep(k.approval(k.args("recover"), "the log of broker"))
+			k.holdsAll()
+			k.unearth(voters[0]) // the other comes back with a new disk
+			if shape.spares > 0 {
+				k.describe(k.ids...)
+			}
+			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "return"), "holds no topic or setting that the cluster lacks"))
+			k.each(k.Kill, k.leaderFirst()[0])
+			k.holdsAll()
+			if starts, _ := k.Starts(1); starts != 1+min(1, shape.spares) {
+				t.Errorf("broker 1 was started %d times: once more only if its list lacks a voter", starts)
+			}
+		})
+	}
+}
+
+// killedInEveryStep gives the same command until it has done all, and kills it soon after each step begins for the first time.
+func (k *kraft) killedInEveryStep(args []string) {
+	k.t.Helper()
+	seen := map[string]bool{}
+	for kills := 0; ; kills++ {
+		cmd := exec.CommandContext(k.ctx, migratorBinary(), args...)
+		out, err := cmd.StdoutPipe()
+		k.must(err)
+		cmd.Stderr = cmd.Stdout
+		k.must(cmd.Start())
+		for lines := bufio.NewScanner(out); lines.Scan(); {
+			line := lines.Text()
+			if k.t.Log(line); strings.HasPrefix(line, "[") && !seen[line] {
+				seen[line] = true
+				time.AfterFunc(time.Duration(kills%4*5)*time.Millisecond, func() { _ = cmd.Process.Kill() })
+			}
+		}
+		if err := cmd.Wait(); cmd.ProcessState.ExitCode() > 0 {
+			k.t.Fatal(err)
+		}
+		run, err := recovering.Peek(recovering.Dir(k.data, "payments"))
+		k.must(err)
+		if !run.Open() {
+			k.t.Logf("figure: killed %d times in %d steps", kills, len(run.Plan.Steps))
+			return
+		}
+	}
+}
+
+// TestQuorumLookAlikesAreNeverForced pauses, stops and hides controllers that are not lost.
+func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, spares: 3})
+	k.topics("orders", 3)
+	all := strings.Join(k.ControllerAddresses()[:3], ",")
+	voters := k.leaderFirst()
+	k.says([]string{"quorum", "status", "--controllers", k.address(voters[1])}, 0, "3 alive / 2 needed / 3 configured", "dynamic")
+	k.says([]string{"quorum", "status", "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost")}, 0, "3 alive")
+	k.says([]string{"quorum", "status", "--controllers", k.Bootstrap()[0]}, 30, "a broker's listener")
+	k.says(k.args("recover"), 3, "nothing to recover")
+	k.says(k.args("return"), 0, "no controller can join")
+	// From here no controller answers, and the brokers know better.
+	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum commits")
+	metrics := k.watched()
+	metrics(`migrator_quorum_headroom{migration="payments"} 1`)
+
+	k.each(k.Pause, voters[0])
+	k.becomes(quorum.Degraded)
+	k.says(k.args("probe"), 0)
+	k.says(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
+	k.each(k.Pause, voters[1])
+	metrics(`migrator_quorum_state{migration="payments",state="wedged"} 1`)
+	k.says(k.args("status"), 20, "Never force")
+	k.says([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1, "not ready")
+	k.says(k.args("recover"), 3, "the majority is not lost")
+	k.says(k.args("recover", "--lost", fmt.Sprintf("%d,%d", voters[0], voters[1])), 3, "would count as lost")
+
+	k.each(k.Kill, voters[:2]...)
+	k.says(k.args("status"), 24, "nothing is lost", "MiB free")
+	k.says([]string{"quorum", "status", "--controllers", all}, 22, "MAJORITY DOWN", "First try to bring back")
+	k.says(k.args("recover"), 3, "the majority is not lost")
+	k.each(k.Start, voters[:2]...)
+	metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
+
+	// A minority: one gets a new disk, and then one is replaced.
+	k.burn(voters[0])
+	k.becomes(quorum.Degraded)
+	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.burn(voters[1])
+	k.describe(voters[0], voters[2], k.ids[3])
+	k.becomes(quorum.Degraded)
+	k.says(k.approval(k.args("return"), "is off and stays off"), 0, "3 alive / 2 needed / 3 configured")
+	k.holdsAll()
+}
+
+// watched runs `quorum watch`; the result waits for a line of its metrics.
+func (k *kraft) watched() func(line string) {
+	address := freeAddress(k.t)
+	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("watch", "--listen", address)...)
+	var said captured
+	cmd.Stdout, cmd.Stderr = &said, &said
+	k.must(cmd.Start())
+	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch said:\n%s", said) }) // the test's end kills it
+	return func(line string) {
+		poll(k.ctx, k.t, line, func() bool {
+			resp, err := http.Get("http://" + address + "/metrics")
+			if err != nil {
+				return false
+			}
+			defer resp.Body.Close()
+			text, _ := io.ReadAll(resp.Body)
+			return strings.Contains(string(text), line)
+		})
+	}
+}
+
+// TestQuorumCountsALossAndReturnNamesIt: what only the lost site held is counted before, and listed when it comes back by itself.
+func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "4.1.1", voters: 3})
+	k.topics("orders", 3)
+	voters := k.leaderFirst()
+	k.each(k.Kill, voters[2])
+	kept := slices.Clone(k.made)
+	k.topics("missed", 2)
+	k.watched()(`migrator_quorum_commits{migration="payments"} 1`)
+	k.each(k.Kill, k.BrokerIDs()...)
+	k.burn(voters[:2]...)
+	for _, id := range k.BrokerIDs() {
+		k.must(os.RemoveAll(filepath.Join(k.DataDir(id), kraftlog.Folder)))
+	}
+	approval := k.approval(k.args("recover"), "COMMITTED RECORDS ARE LOST: `quorum watch`")
+	k.says(approval[:len(approval)-2], 4, "lose at least")
+	k.says(k.args("recover", "--digest", "0123"), 3, "Nothing was started")
+	k.says(approval, 0)
+	k.each(k.Start, k.BrokerIDs()...)
+	k.made = kept
+	k.holdsAll()
+	k.says([]string{"quorum", "inspect", k.DataDir(voters[0]) + ".burnt", k.DataDir(voters[2])}, 0, "FORK at offset", "only here: topic missed-1")
+
+	k.unearth(voters[:2]...)
+	said := k.says(k.approval(k.args("return", "--dynamic"), "topic missed-0 (", "config of topic missed-1: retention.ms"), 0, "topic missed-1 (", "; dynamic")
+	if strings.Contains(said, "orders-") || strings.Contains(said, "proof") {
+		t.Error("topics that were not lost are listed")
+	}
+	k.says(k.args("journal"), 0, "typed: lose at least", "topic missed-0 (")
+	leader := k.leaderFirst()[0]
+	k.each(k.Kill, leader)
+	k.holdsAll()
+	k.each(k.Start, leader)
+	k.becomes(quorum.Healthy)
+}
+
+// TestQuorumComesBackFromBrokersAlone loses every controller's disk, and then a majority while the survivor's log is torn.
+func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3})
+	k.topics("orders", 5)
+	k.holdsAll()
+	k.burn(k.ids...)
+	k.says(k.approval(k.args("recover"), "the log of broker"), 0)
+	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.holdsAll()
+
+	voters := k.leaderFirst()
+	k.burn(voters[1:]...)
+	k.becomes(quorum.Lost)
+	k.each(k.Kill, voters[0])
+	segments, _ := filepath.Glob(filepath.Join(k.DataDir(voters[0]), kraftlog.Folder, "*.log"))
+	last, err := os.ReadFile(segments[len(segments)-1])
+	k.must(err)
+	k.must(os.WriteFile(segments[len(segments)-1], append(last, last[:30]...), 0o600))
+	k.says(k.approval(k.args("recover"), fmt.Sprintf("controller %d has the newest log", voters[0])), 0)
+	k.holdsAll()
+}
+
+func TestQuorumOfNodesThatAreBrokersToo(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "3.9.2", voters: 3, combined: true})
+	k.topics("orders", 5)
+	_, end := k.load()
+	voters := k.leaderFirst()
+	k.burn(voters[:2]...)
+	k.says(k.approval(k.args("recover"), "is a broker too"), 0)
+	k.unearth(voters[0])
+	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.holdsAll()
+	end()
+}
+
+// TestQuorumLostInAMigration: revert goes all the way after a recovery.
+func TestQuorumLostInAMigration(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	for name, phase := range map[string]cluster.Phase{"repaired": cluster.Load, "replaced": cluster.DualWrite} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := startCluster(t, lab.Options{Controllers: 5})
+			without := func(ids string) string {
+				all := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"})
+				return regexp.MustCompile(`.*\{id: (`+ids+`),.*\n`).ReplaceAllString(all, "")
+			}
+			op := newOperatorOf(t, c, "payments", without("3004|3005"))
+			originals := op.files(c.BrokerIDs())
+			op.drive(6*time.Minute, func(s status.Status) bool { return complete(phase)(s) || atRest(cluster.DualWrite)(s) })
+			k := personAt(t, c)
+			k.config, k.data = op.config, op.data
+			k.topics("orders", 5)
+			op.until("the page shows a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
+			k.burn(3002, 3003)
+			op.until("the page shows the loss", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
+			if story := op.status().Story; !strings.Contains(story.ToDo, "migrator quorum status") {
+				t.Errorf("the status leads elsewhere: %+v", story)
+			}
+			op.kill()
+			if name == "replaced" {
+				k.must(os.WriteFile(k.config, []byte(without("3002|3003")), 0o600))
+			}
+			k.says(k.approval(k.args("recover"), "the service is stopped"), 0)
+			if name == "repaired" {
+				k.says(k.approval(k.args("return")), 0)
+			}
+			k.holdsAll()
+			op.start()
+			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
+			if name == "replaced" { // forward is open too
+				op.whileReverting = func(status.Status) {
+					if list, _ := op.property(1, "controller.quorum.voters"); strings.Contains(list, "3002@") {
+						t.Fatalf("the way back gives broker 1 the lost controllers: %s", list)
+					}
+				}
+				op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })
+			}
+			op.goesBack(cluster.Initial, originals)
+			k.holdsAll()
+		})
+	}
+}
+
+// TestQuorumWithALoginAtATerminal types the sentences, on controllers with SASL and an authorizer.
+func TestQuorumWithALoginAtATerminal(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	const password = "Tr0ub4dor-quorum"
+	const jaas = `sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="admin" password="` + password + `"`
+	login := filepath.Join(t.TempDir(), "client.properties")
+	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 3, spares: 2, login: "listener: {protocol: SASL_PLAINTEXT}, client_properties: " + login, extra: []string{
+		"listener.security.protocol.map=CONTROLLER:SASL_PLAINTEXT,PLAINTEXT:PLAINTEXT", "sasl.enabled.mechanisms=PLAIN", "sasl.mechanism.controller.protocol=PLAIN",
+		"listener.name.controller.plain." + jaas + ` user_admin="` + password + `";`,
+		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:admin;User:ANONYMOUS"}})
+	k.must(os.WriteFile(login, []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"+jaas+";\n"), 0o600))
+	k.topics("orders", 3)
+	look := []string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}
+	k.says(look, 30, "--login")
+	k.says(append(look, "--login", login), 0)
+	k.burn(k.ids[:2]...)
+	k.becomes(quorum.Lost)
+	k.describe(k.ids[2:]...)
+	if exit, _ := k.atTerminal(func(string) string { return "yes" }); exit != 4 {
+		t.Errorf("yes in place of a sentence: exit %d", exit)
+	}
+	exit, said := k.atTerminal(func(sentence string) string { return sentence })
+	kept, err := os.ReadFile(filepath.Join(recovering.Dir(k.data, "payments"), "journal.db"))
+	if k.must(err); exit != 0 || strings.Contains(said+string(kept), password) {
+		t.Fatalf("exit %d, or the password is shown or journalled", exit)
+	}
+	k.holdsAll()
+}
+
+// atTerminal runs recover, and answers each sentence that it asks for.
+func (k *kraft) atTerminal(answer func(sentence string) string) (exit int, said string) {
+	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("recover")...)
+	terminal, err := pty.Start(cmd)
+	k.must(err)
+	defer terminal.Close()
+	question := regexp.MustCompile(`  (.*)\r\n> $`)
+	for buffer, n := make([]byte, 4096), 0; err == nil; {
+		n, err = terminal.Read(buffer)
+		said += string(buffer[:n])
+		if asked := question.FindStringSubmatch(said); asked != nil {
+			fmt.Fprintln(terminal, answer(asked[1]))
+		}
+	}
+	_ = cmd.Wait() // the exit code tells
+	k.t.Log(said)
+	return cmd.ProcessState.ExitCode(), said
+}
+
+// TestQuorumKeepsItsIDsOnNewMachines is what status advises: the lost ids at other addresses.
+func TestQuorumKeepsItsIDsOnNewMachines(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	for _, dynamic := range []bool{false, true} {
+		shape := kraftShape{version: "3.9.2", dynamic: dynamic, voters: 3, spares: 2}
+		t.Run(shape.String(), func(t *testing.T) {
+			k := startKRaft(t, shape)
+			k.topics("orders", 3)
+			k.burn(3002, 3003)
+			k.must(errors.Join(os.Remove(k.PropertiesPath(3002)), os.Remove(k.PropertiesPath(3003))))
+			k.ids = []int32{3001, 3004, 3005, 3002, 3003} // which gives them the spares' ports
+			k.describe(3001, 3002, 3003)
+			k.becomes(quorum.Lost)
+			k.says(k.approval(k.commandIn(k.says(k.approval(k.args("recover")), 0), "return")), 0, "HEALTHY")
+			k.each(k.Kill, 3001)
+			k.holdsAll()
+		})
+	}
+}

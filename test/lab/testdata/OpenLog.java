@@ -1,0 +1,26 @@
+import java.io.File;
+import java.util.Scanner;
+import kafka.raft.KafkaMetadataLog;
+import kafka.raft.MetadataLogConfig;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.server.util.KafkaScheduler;
+
+/** Opens each folder named on standard input as a starting node of Kafka 3.9 does, and prints where its log ends. */
+public class OpenLog {
+    public static void main(String[] args) {
+        var scheduler = new KafkaScheduler(1); // not started: nothing may touch a folder after its answer
+        int size = 8 << 20;
+        var config = new MetadataLogConfig(size, size, Long.MAX_VALUE, -1, -1, size, size, 3_600_000, 1);
+        for (var in = new Scanner(System.in); in.hasNextLine(); ) {
+            String answer;
+            try (var log = KafkaMetadataLog.apply(new TopicPartition("__cluster_metadata", 0), Uuid.METADATA_TOPIC_ID, new File(in.nextLine()), Time.SYSTEM, scheduler, config)) {
+                answer = "epoch " + log.lastFetchedEpoch() + ", end offset " + log.endOffset().offset();
+            } catch (RuntimeException e) {
+                answer = "refused: " + e + ", " + e.getCause();
+            }
+            System.out.println(answer);
+        }
+    }
+}
