@@ -46,7 +46,7 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 			"Otherwise check that all addresses are of one cluster, and compare the logs with `migrator quorum inspect`."}
 	case Unknown:
 		return []string{"Check the addresses, and the login (--login, or `quorum` in migrations.yaml). Without a leader only super.users get an answer.",
-			"Ask again from a broker's machine. Recover nothing on this evidence."}
+			"Ask again from a broker's machine; with --controllers, name --brokers as witnesses. Recover nothing on this evidence."}
 	case Stopped:
 		return slices.Concat([]string{hold}, h.starts(m), []string{"Only if they can never run again: " + run("recover", "--lost", strings.ReplaceAll(names(h.voters(gone)), " ", "")) + "."})
 	}

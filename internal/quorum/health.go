@@ -74,6 +74,7 @@ type Observation struct {
 	// Before is what that leader said when its high watermark was lower; zero where it was not kept.
 	Before    facts.Quorum
 	Witnesses []int32 // brokers that applied new records meanwhile
+	Stalled   bool    // brokers answered, and none of them did
 	Kind      string  // static or dynamic; empty: not known
 	// CanBeDynamic: it is static, and the leader's software and metadata version allow the change.
 	CanBeDynamic bool
@@ -189,7 +190,7 @@ func Judge(o Observation) Health {
 	case len(o.Witnesses) > 0:
 		h.Verdict, h.Headline = Unknown, fmt.Sprintf("No working leader is in reach from here, but broker %d gets new metadata: the quorum commits.", o.Witnesses[0])
 	default:
-		h.standing()
+		h.standing(o.Stalled)
 	}
 	return h
 }
@@ -236,7 +237,7 @@ func (h *Health) working() {
 }
 
 // standing judges a quorum that commits nothing.
-func (h *Health) standing() {
+func (h *Health) standing(stalled bool) {
 	const cost = " Clients go on for now, but no topic can be created and no partition gets a new leader."
 	lost := h.voters(gone)
 	unproven := h.voters(func(c Controller) bool { return gone(c) && c.Disk != HasLog })
@@ -252,7 +253,7 @@ func (h *Health) standing() {
 		h.Verdict, h.Headline = Stopped, "The quorum stands still because controllers do not run. Their logs are there: nothing is lost."+cost
 	case stops(burnt):
 		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt))+cost
-	case len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
+	case !stalled && len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
 		h.Verdict, h.Headline = Unknown, "No controller is in reach from here: all are down, or the addresses or this machine's network are wrong."
 	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
 		h.Verdict, h.Headline = OutOfReach, fmt.Sprintf("No majority is in reach: nothing comes from %s. A dead machine, a cut network and a hung process look the same from here.", called(lost))+cost

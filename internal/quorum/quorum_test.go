@@ -86,6 +86,7 @@ func TestTheCasesAreToldApart(t *testing.T) {
 		"a cut network":              {"silent silent answers", Observation{}, OutOfReach, MayLose},
 		"cut off ourselves":          {"silent silent silent", Observation{}, Unknown, ""},
 		"a broker knows better":      {"refused refused answers", Observation{Witnesses: []int32{7}}, Unknown, ""},
+		"their whole site is gone":   {"silent silent silent", Observation{Stalled: true}, OutOfReach, MayLose},
 		"a wrong login":              {"denied denied denied", Observation{}, Unknown, ""},
 		"two of three":               {"refused/no-log refused/no-log answers", Observation{}, Lost, MayLose},
 		"two of four":                {"refused/no-log refused/no-log answers answers", Observation{}, Lost, Lossless},

@@ -132,7 +132,7 @@ func (r *Reader) Observe(ctx context.Context, patience time.Duration) (quorum.Ob
 		// A leader that was just elected gets the second look that shows whether it commits.
 		elected := len(leaders) > 0 && len(last.Leaders()) == 0
 		if hopeless || time.Since(begun) >= patience && !elected {
-			o.Witnesses = r.witness(ctx, applied)
+			o.Witnesses, o.Stalled = r.witness(ctx, applied)
 			return o, ctx.Err()
 		}
 		if last = o; applied == nil {
@@ -252,19 +252,19 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 	return api
 }
 
-// witness names the brokers that applied metadata since an earlier look.
-func (r *Reader) witness(ctx context.Context, before map[int32]int64) []int32 {
+// witness names the brokers that applied metadata since an earlier look. stalled: some answered, and none did.
+func (r *Reader) witness(ctx context.Context, before map[int32]int64) (ids []int32, stalled bool) {
 	if len(before) == 0 {
-		return nil
+		return nil, false
 	}
-	var ids []int32
 	for id, offset := range r.applied(ctx, witnesses) {
-		if was, asked := before[id]; asked && offset > was {
+		was, asked := before[id]
+		if stalled = stalled || asked; asked && offset > was {
 			ids = append(ids, id)
 		}
 	}
 	slices.Sort(ids)
-	return ids
+	return ids, stalled && len(ids) == 0
 }
 
 // applied asks at most so many KRaft brokers, from all over the cluster, how far

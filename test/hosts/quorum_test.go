@@ -21,6 +21,9 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	m.on("ops", "systemctl stop migrator")
 	m.quorumBecomes("HEALTHY")
+	if err := m.makesTopic("before"); err != nil {
+		t.Fatal(err)
+	}
 	const folder = "/var/lib/kafka/metadata"
 	pair := []string{"z2", "z3"}
 
@@ -51,7 +54,9 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 	m.do("kill", "z2", "z3")
 	m.quorumBecomes("MAJORITY SILENT")
 	m.on("ops", `sed -i 's/id: 3003/id: 3004/; s/host: z3/host: k1/' `+config)
-	m.approves("recover")
+	if said := m.approves("recover"); !strings.Contains(said, "it does; topics: 1,") {
+		t.Error("the topic from before is not counted")
+	}
 	m.until("a topic can be made", time.Minute, func() bool { return m.makesTopic("recovered") == nil })
 
 	m.do("start", "z2") // its unit starts the controller with the old log and the old list
@@ -84,7 +89,7 @@ func (m *machines) quorumBecomes(verdicts string) {
 }
 
 // approves a plan as a script does.
-func (m *machines) approves(verb string) {
+func (m *machines) approves(verb string) string {
 	m.t.Helper()
 	var shown struct{ Plan recovery.Plan }
 	if err := json.Unmarshal([]byte(m.quorum(4, verb, "--json")), &shown); err != nil {
@@ -95,5 +100,7 @@ func (m *machines) approves(verb string) {
 		args = append(args, "--confirm", sentence)
 	}
 	begun := time.Now()
-	m.t.Log(shown.Plan.Found, m.quorum(0, args...), time.Since(begun))
+	said := m.quorum(0, args...)
+	m.t.Log(shown.Plan.Found, said, time.Since(begun))
+	return said
 }
