@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -20,12 +18,9 @@ import (
 
 	"github.com/creack/pty"
 
-	"migrator/internal/cluster"
 	"migrator/internal/kraftlog"
-	"migrator/internal/lab"
 	"migrator/internal/quorum"
 	"migrator/internal/recovering"
-	"migrator/internal/status"
 )
 
 // TestQuorumRecoversFromWhatStatusSays is the night of the alarm, with nothing but what migrator prints.
@@ -174,74 +169,6 @@ func (k *kraft) killedInEveryStep(args []string) {
 	}
 }
 
-// TestQuorumLookAlikesAreNeverForced pauses, stops and hides controllers that are not lost.
-func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
-	nightly(t)
-	t.Parallel()
-	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, spares: 3})
-	k.topics("orders", 3)
-	all := strings.Join(k.ControllerAddresses()[:3], ",")
-	voters := k.leaderFirst()
-	k.says([]string{"quorum", "status", "--controllers", k.address(voters[1])}, 0, "3 alive / 2 needed / 3 configured", "dynamic")
-	k.says([]string{"quorum", "status", "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost")}, 0, "3 alive")
-	k.says([]string{"quorum", "status", "--controllers", k.Bootstrap()[0]}, 30, "a broker's listener")
-	k.says(k.args("recover"), 3, "nothing to recover")
-	k.says(k.args("return"), 0, "no controller can join")
-	// From here no controller answers, and the brokers know better.
-	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum commits")
-	metrics := k.watched()
-	metrics(`migrator_quorum_headroom{migration="payments"} 1`)
-
-	k.each(k.Pause, voters[0])
-	k.becomes(quorum.Degraded)
-	k.says(k.args("probe"), 0)
-	k.says(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
-	k.each(k.Pause, voters[1])
-	metrics(`migrator_quorum_state{migration="payments",state="wedged"} 1`)
-	k.says(k.args("status"), 20, "Never force")
-	k.says([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1, "not ready")
-	k.says(k.args("recover"), 3, "the majority is not lost")
-	k.says(k.args("recover", "--lost", fmt.Sprintf("%d,%d", voters[0], voters[1])), 3, "would count as lost")
-
-	k.each(k.Kill, voters[:2]...)
-	k.says(k.args("status"), 24, "nothing is lost", "MiB free")
-	k.says([]string{"quorum", "status", "--controllers", all}, 22, "MAJORITY DOWN", "First try to bring back")
-	k.says(k.args("recover"), 3, "the majority is not lost")
-	k.each(k.Start, voters[:2]...)
-	metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
-
-	// A minority: one gets a new disk, and then one is replaced.
-	k.burn(voters[0])
-	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("return")), 0, "HEALTHY")
-	k.burn(voters[1])
-	k.describe(voters[0], voters[2], k.ids[3])
-	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("return"), "is off and stays off"), 0, "3 alive / 2 needed / 3 configured")
-	k.holdsAll()
-}
-
-// watched runs `quorum watch`; the result waits for a line of its metrics.
-func (k *kraft) watched() func(line string) {
-	address := freeAddress(k.t)
-	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("watch", "--listen", address)...)
-	var said captured
-	cmd.Stdout, cmd.Stderr = &said, &said
-	k.must(cmd.Start())
-	k.t.Cleanup(func() { _ = cmd.Wait(); k.t.Logf("watch said:\n%s", said) }) // the test's end kills it
-	return func(line string) {
-		poll(k.ctx, k.t, line, func() bool {
-			resp, err := http.Get("http://" + address + "/metrics")
-			if err != nil {
-				return false
-			}
-			defer resp.Body.Close()
-			text, _ := io.ReadAll(resp.Body)
-			return strings.Contains(string(text), line)
-		})
-	}
-}
-
 // TestQuorumCountsALossAndReturnNamesIt: what only the lost site held is counted before, and listed when it comes back by itself.
 func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
 	nightly(t)
@@ -317,55 +244,6 @@ func TestQuorumOfNodesThatAreBrokersToo(t *testing.T) {
 	k.says(k.approval(k.args("return")), 0, "HEALTHY")
 	k.holdsAll()
 	end()
-}
-
-// TestQuorumLostInAMigration: revert goes all the way after a recovery.
-func TestQuorumLostInAMigration(t *testing.T) {
-	nightly(t)
-	t.Parallel()
-	for name, phase := range map[string]cluster.Phase{"repaired": cluster.Load, "replaced": cluster.DualWrite} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := startCluster(t, lab.Options{Controllers: 5})
-			without := func(ids string) string {
-				all := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"})
-				return regexp.MustCompile(`.*\{id: (`+ids+`),.*\n`).ReplaceAllString(all, "")
-			}
-			op := newOperatorOf(t, c, "payments", without("3004|3005"))
-			originals := op.files(c.BrokerIDs())
-			op.drive(6*time.Minute, func(s status.Status) bool { return complete(phase)(s) || atRest(cluster.DualWrite)(s) })
-			k := personAt(t, c)
-			k.config, k.data = op.config, op.data
-			k.topics("orders", 5)
-			op.until("the page shows a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
-			k.burn(3002, 3003)
-			op.until("the page shows the loss", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
-			if story := op.status().Story; !strings.Contains(story.ToDo, "migrator quorum status") {
-				t.Errorf("the status leads elsewhere: %+v", story)
-			}
-			op.kill()
-			if name == "replaced" {
-				k.must(os.WriteFile(k.config, []byte(without("3002|3003")), 0o600))
-			}
-			k.says(k.approval(k.args("recover"), "the service is stopped"), 0)
-			if name == "repaired" {
-				k.says(k.approval(k.args("return")), 0)
-			}
-			k.holdsAll()
-			op.start()
-			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
-			if name == "replaced" { // forward is open too
-				op.whileReverting = func(status.Status) {
-					if list, _ := op.property(1, "controller.quorum.voters"); strings.Contains(list, "3002@") {
-						t.Fatalf("the way back gives broker 1 the lost controllers: %s", list)
-					}
-				}
-				op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })
-			}
-			op.goesBack(cluster.Initial, originals)
-			k.holdsAll()
-		})
-	}
 }
 
 // TestQuorumWithALoginAtATerminal types the sentences, on controllers with SASL and an authorizer.

@@ -1,0 +1,63 @@
+package lab_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/cluster"
+	"migrator/internal/lab"
+	"migrator/internal/quorum"
+	"migrator/internal/status"
+)
+
+// TestQuorumLostInAMigration: revert goes all the way after a recovery.
+func TestQuorumLostInAMigration(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	for name, phase := range map[string]cluster.Phase{"repaired": cluster.Load, "replaced": cluster.DualWrite} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := startCluster(t, lab.Options{Controllers: 5})
+			without := func(ids string) string {
+				all := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m", CanaryInterval: "500ms"})
+				return regexp.MustCompile(`.*\{id: (`+ids+`),.*\n`).ReplaceAllString(all, "")
+			}
+			op := newOperatorOf(t, c, "payments", without("3004|3005"))
+			originals := op.files(c.BrokerIDs())
+			op.drive(6*time.Minute, func(s status.Status) bool { return complete(phase)(s) || atRest(cluster.DualWrite)(s) })
+			k := personAt(t, c)
+			k.config, k.data = op.config, op.data
+			k.topics("orders", 5)
+			op.until("the page shows a healthy quorum", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Healthy })
+			k.burn(3002, 3003)
+			op.until("the page shows the loss", time.Minute, func() bool { return op.status().Quorum.Verdict == quorum.Down })
+			if story := op.status().Story; !strings.Contains(story.ToDo, "migrator quorum status") {
+				t.Errorf("the status leads elsewhere: %+v", story)
+			}
+			op.kill()
+			if name == "replaced" {
+				k.must(os.WriteFile(k.config, []byte(without("3002|3003")), 0o600))
+			}
+			k.says(k.approval(k.args("recover"), "the service is stopped"), 0)
+			if name == "repaired" {
+				k.says(k.approval(k.args("return")), 0)
+			}
+			k.holdsAll()
+			op.start()
+			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
+			if name == "replaced" { // forward is open too
+				op.whileReverting = func(status.Status) {
+					if list, _ := op.property(1, "controller.quorum.voters"); strings.Contains(list, "3002@") {
+						t.Fatalf("the way back gives broker 1 the lost controllers: %s", list)
+					}
+				}
+				op.drive(4*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 0 })
+			}
+			op.goesBack(cluster.Initial, originals)
+			k.holdsAll()
+		})
+	}
+}
