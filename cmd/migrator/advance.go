@@ -182,8 +182,7 @@ func sayResult(cmd *cobra.Command, s status.Status, asJSON bool) error {
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), s)
 	}
-	_, err := io.WriteString(cmd.OutOrStdout(), harmless.Lines(fmt.Sprintf("%s: phase %s, %s: %s\n", s.Name, phaseName(s), s.RunStatus, s.Headline)))
-	return err
+	return printText(cmd.OutOrStdout(), fmt.Sprintf("%s: phase %s, %s: %s\n", s.Name, phaseName(s), s.RunStatus, s.Headline))
 }
 
 // halfway: the approval counts, and the plan waits for another person's.

@@ -9,7 +9,6 @@ import (
 
 	"migrator/internal/client"
 	"migrator/internal/gates"
-	"migrator/internal/harmless"
 )
 
 func newAuditCommand() *cobra.Command {
@@ -62,6 +61,5 @@ func printAudit(w io.Writer, name string, a gates.Audit) error {
 	if !a.Agree {
 		fmt.Fprintf(&b, "  what to do: %s\n", a.ToDo)
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/connect"
-	"migrator/internal/harmless"
 	"migrator/internal/znodebackup"
 )
 
@@ -152,8 +150,7 @@ func showBackup(cmd *cobra.Command, doc backupDoc, asJSON bool) error {
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), doc)
 	}
-	_, err := io.WriteString(cmd.OutOrStdout(), harmless.Lines(describeBackup(doc)))
-	return err
+	return printText(cmd.OutOrStdout(), describeBackup(doc))
 }
 
 func describeBackup(d backupDoc) string {

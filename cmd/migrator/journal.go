@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/client"
-	"migrator/internal/harmless"
 	"migrator/internal/journal"
 	"migrator/internal/record"
 )
@@ -53,8 +52,7 @@ func printJournal(w io.Writer, entries []journal.Entry) error {
 		}
 		fmt.Fprintf(&b, "%6d  %s  %-10s %-12s %s\n", e.Seq, utc(e.Time), e.Kind, e.Actor, text)
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 // summary is the entry's body in one line.

@@ -12,7 +12,6 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/harmless"
 	"migrator/internal/offline"
 	"migrator/internal/plans"
 	"migrator/internal/status"
@@ -75,8 +74,7 @@ func (j *journeyFlags) print(w io.Writer, s offline.Seen, m config.Migration, as
 	for _, text := range doc.Elsewhere {
 		b.WriteString("  - " + text + "\n")
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 func writeRoute(b *strings.Builder, r steps.Route, chosen bool) {

@@ -2,13 +2,11 @@ package main
 
 import (
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"migrator/internal/client"
-	"migrator/internal/harmless"
 )
 
 func newLogCommand() *cobra.Command {
@@ -36,8 +34,7 @@ func newLogCommand() *cobra.Command {
 					b.WriteString(line + "\n")
 				}
 			}
-			_, err = io.WriteString(cmd.OutOrStdout(), harmless.Lines(b.String()))
-			return err
+			return printText(cmd.OutOrStdout(), b.String())
 		}),
 	}
 	serverFlag(cmd)

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/findings"
-	"migrator/internal/harmless"
 	"migrator/internal/junit"
 	"migrator/internal/preflight"
 )
@@ -130,8 +129,7 @@ func printFindings(w io.Writer, doc preflight.Report, all bool) error {
 		fmt.Fprintf(&b, "; warnings: %d", warnings)
 	}
 	b.WriteString("\n")
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 // word is how a finding is marked: what a person has to do about it.

@@ -22,8 +22,7 @@ func printStatuses(w io.Writer, all []status.Status) error {
 	if len(all) == 0 {
 		b.WriteString("this service has no migration\n")
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 func writeStatus(b *strings.Builder, s status.Status) {
@@ -188,4 +187,10 @@ func utc(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") 
 
 func seconds(v float64) string {
 	return time.Duration(v * float64(time.Second)).Round(100 * time.Millisecond).String()
+}
+
+// printText prints what may quote nodes.
+func printText(w io.Writer, text string) error {
+	_, err := io.WriteString(w, harmless.Lines(text))
+	return err
 }

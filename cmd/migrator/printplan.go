@@ -5,7 +5,6 @@ import (
 	"io"
 	"strings"
 
-	"migrator/internal/harmless"
 	"migrator/internal/status"
 )
 
@@ -62,8 +61,7 @@ func printPlan(w io.Writer, name string, p *status.Plan) error {
 		}
 	}
 	fmt.Fprintf(&b, "\nexpected: %s\ndigest: %s\n", planTime(p), p.Digest)
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 func onHost(host string) string {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/harmless"
 	"migrator/internal/home"
 	"migrator/internal/quorumread"
 	"migrator/internal/recovering"
@@ -125,7 +123,7 @@ func (f *quorumFlags) addressed() (t quorumTarget, err error) {
 	t.cluster.Quorum.TLS, t.cluster.Quorum.SASL = own.TLS, own.SASL
 	for _, address := range f.brokers {
 		address = strings.TrimSpace(address)
-		if _, _, err := quorumread.SplitAddress(address); err != nil {
+		if err := quorumread.CheckAddress(address); err != nil {
 			return t, usagef("--brokers: %v", err)
 		}
 		t.cluster.Kafka.Bootstrap = append(t.cluster.Kafka.Bootstrap, address)
@@ -152,10 +150,4 @@ func writeList(b *strings.Builder, heading string, entries []string) {
 	if len(entries) > 0 {
 		fmt.Fprintf(b, "\n%s\n  - %s\n", heading, strings.Join(entries, "\n  - "))
 	}
-}
-
-// printText prints what may quote nodes.
-func printText(w io.Writer, text string) error {
-	_, err := io.WriteString(w, harmless.Lines(text))
-	return err
 }

@@ -12,7 +12,7 @@ import (
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
 	"migrator/internal/quorumread"
-	"migrator/internal/recovery"
+	"migrator/internal/steps"
 )
 
 // inspectDoc is what `quorum inspect --json` prints.
@@ -96,7 +96,7 @@ func (d inspectDoc) text() string {
 		}
 		say(f.Problem != "", "%s", f.Problem)
 		say(slices.Contains(d.InUse, f.Dir), "IN USE by a process, so it may still grow")
-		say(f.Voters != nil, "dynamic quorum, voters %s", recovery.IDs(f.Voters))
+		say(f.Voters != nil, "dynamic quorum, voters %s", steps.Join(f.Voters))
 		say(f.Heard > f.Epoch, "quorum-state has heard of epoch %d, which does not count", f.Heard)
 		if f.Cut != nil {
 			say(true, "Kafka will cut %s at byte %d, and drop all after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -70,7 +69,7 @@ a recovery may lose something; 23 two leaders; 24 majority stopped, its logs are
 }
 
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
-	h, err := t.reader.Health(ctx, quorum.Patience)
+	h, err := t.reader.Health(ctx)
 	return healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}, err
 }
 
@@ -169,7 +168,7 @@ helps nobody. Controllers must find each other before they are ready.`,
 			if !h.Verdict.Commits() {
 				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
 			}
-			if cmd.Flags().Changed("node") && !slices.ContainsFunc(h.Controllers, func(c quorum.Controller) bool { return c.ID == node && c.Alive }) {
+			if cmd.Flags().Changed("node") && !h.IsAlive(node) {
 				return fmt.Errorf("not ready: the quorum commits, but %d is no voter that follows it", node)
 			}
 			return printText(cmd.OutOrStdout(), "ready: "+h.Counts()+"\n")

@@ -14,7 +14,6 @@ import (
 	"migrator/internal/client"
 	"migrator/internal/evidence"
 	"migrator/internal/gates"
-	"migrator/internal/harmless"
 	"migrator/internal/record"
 	"migrator/internal/rehearse"
 )
@@ -158,6 +157,5 @@ func printRehearsals(w io.Writer, list []rehearsedFor) error {
 		fmt.Fprintf(&b, "%s: rehearsed on %s (cluster %s, Kafka %s), ended %s; pack %.12s, registered %s by %s\n", r.Migration, r.Name, r.ClusterID, r.Shape.KafkaVersion,
 			r.Ended.UTC().Format(time.RFC3339), r.Pack, r.At.UTC().Format(time.RFC3339), r.By)
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/harmless"
 	"migrator/internal/rehearse"
 )
 
@@ -54,6 +53,5 @@ func printReport(w io.Writer, r rehearse.Report) error {
 		fmt.Fprintf(&b, "Evidence: %s (SHA-256 of its SHA256SUMS: %s)\n", r.Folder, r.SHA256)
 	}
 	fmt.Fprintf(&b, "JUnit:    %s\n", r.JUnit)
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }

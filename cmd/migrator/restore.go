@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -13,7 +12,6 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/connect"
 	"migrator/internal/execute"
-	"migrator/internal/harmless"
 	"migrator/internal/zkread"
 	"migrator/internal/znodebackup"
 )
@@ -203,8 +201,7 @@ func printRestore(cmd *cobra.Command, doc restoreDoc, asJSON bool) error {
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), doc)
 	}
-	_, err := io.WriteString(cmd.OutOrStdout(), harmless.Lines(describeRestore(doc)))
-	return err
+	return printText(cmd.OutOrStdout(), describeRestore(doc))
 }
 
 // describeRestore shows every write and counts what is left as it is, by reason.

@@ -12,7 +12,6 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/harmless"
 	"migrator/internal/offline"
 	"migrator/internal/remote"
 	"migrator/internal/runbook"
@@ -75,8 +74,7 @@ func (b *book) print(w io.Writer, built steps.Built, s offline.Seen, m config.Mi
 		}
 		in.Folder = folder
 	}
-	_, err := io.WriteString(w, harmless.Lines(runbook.Render(in)))
-	return err
+	return printText(w, runbook.Render(in))
 }
 
 // writeFiles writes whole files, which may hold secrets, for their owner only,

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/harmless"
 	"migrator/internal/status"
 )
 
@@ -17,8 +16,7 @@ func printStories(w io.Writer, all []status.Status, now time.Time) error {
 	for _, s := range all {
 		writeStory(&b, s, now)
 	}
-	_, err := io.WriteString(w, harmless.Lines(b.String()))
-	return err
+	return printText(w, b.String())
 }
 
 func writeStory(b *strings.Builder, s status.Status, now time.Time) {

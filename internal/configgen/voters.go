@@ -22,13 +22,7 @@ var voterPattern = regexp.MustCompile(`^(\d{1,10})@(?:\w+://)?\[?([\w.:%-]+?)\]?
 // List is a setting's entries between commas.
 func (d *Document) List(key string) []string {
 	value, _ := d.Value(key)
-	var out []string
-	for entry := range strings.SplitSeq(value, ",") {
-		if entry = strings.TrimSpace(entry); entry != "" {
-			out = append(out, entry)
-		}
-	}
-	return out
+	return list(value)
 }
 
 // StaticVoters reads controller.quorum.voters; none where the file has no such list.

@@ -278,6 +278,11 @@ func (h Health) outsiders() []Controller {
 	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return c.ID == NoID || slices.Contains(h.VoterIDs(), c.ID) })
 }
 
+// IsAlive says that a controller counts towards the majority.
+func (h Health) IsAlive(id int32) bool {
+	return slices.ContainsFunc(h.Controllers, func(c Controller) bool { return c.ID == id && c.Alive })
+}
+
 // VoterIDs are those of the voters.
 func (h Health) VoterIDs() []int32 {
 	var ids []int32

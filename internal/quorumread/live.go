@@ -77,7 +77,7 @@ func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 		if c.Address == "" || r.at(c.Address) != nil { // named twice, it would count twice
 			continue
 		}
-		if _, _, err := SplitAddress(c.Address); err != nil {
+		if err := CheckAddress(c.Address); err != nil {
 			return nil, err
 		}
 		r.known = append(r.known, c)
@@ -88,14 +88,14 @@ func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 	return r, nil
 }
 
-// SplitAddress reads host:port.
-func SplitAddress(address string) (string, int, error) {
+// CheckAddress refuses what is not host:port.
+func CheckAddress(address string) error {
 	host, text, _ := net.SplitHostPort(address) // both are empty after an error
 	port, err := strconv.ParseUint(text, 10, 16)
 	if err != nil || port == 0 || !config.ValidHost(host) {
-		return "", 0, fmt.Errorf("%q is not host:port, such as c1:9093", address)
+		return fmt.Errorf("%q is not host:port, such as c1:9093", address)
 	}
-	return host, int(port), nil
+	return nil
 }
 
 func (r *Reader) at(address string) *quorum.Controller {
@@ -181,7 +181,7 @@ func (r *Reader) discover(ctx context.Context) {
 	// Fewer than three addresses are most likely some of the voters, not all.
 	some := len(r.known) < 3 && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == quorum.NoID })
 	for _, id := range slices.Sorted(maps.Keys(peers)) {
-		_, _, err := SplitAddress(peers[id])
+		err := CheckAddress(peers[id])
 		if err == nil && len(r.known) < quorum.MaxVoters && r.at(peers[id]) == nil && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == id }) {
 			r.known = append(r.known, quorum.Controller{ID: id, Address: peers[id], Voter: some, Former: true})
 		}

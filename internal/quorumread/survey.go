@@ -31,8 +31,8 @@ const reachLimit = 20 * time.Second
 
 // Health judges the quorum. Where a voter is missing and migrations.yaml leads to the
 // machines, it looks there too: only they tell a stopped node from a lost one.
-func (r *Reader) Health(ctx context.Context, patience time.Duration) (quorum.Health, error) {
-	o, err := r.Observe(ctx, patience)
+func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
+	o, err := r.Observe(ctx, quorum.Patience)
 	h := quorum.Judge(o)
 	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured {
 		r.visit = visit{}
@@ -40,7 +40,7 @@ func (r *Reader) Health(ctx context.Context, patience time.Duration) (quorum.Hea
 	}
 	s := recovery.Survey{Observation: o, Machines: r.suspects(ctx, h)}
 	if !h.Verdict.Commits() {
-		if err := r.askVoters(ctx, &s, patience); err != nil {
+		if err := r.askVoters(ctx, &s); err != nil {
 			return h, err
 		}
 	}
@@ -104,7 +104,7 @@ func tell(c *quorum.Controller, m recovery.Machine, newest *kraftlog.Stored) {
 }
 
 // askVoters asks the voters that the disks name, also where migrations.yaml has them no more, or elsewhere.
-func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey, patience time.Duration) (err error) {
+func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey) (err error) {
 	voters, unknown := s.Voters()
 	if unknown != nil { // a plan says why
 		return nil
@@ -117,7 +117,7 @@ func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey, patience tim
 	}
 	r.believe(cluster.IDs(voters))
 	if len(r.known) > len(s.Observation.Controllers) {
-		s.Observation, err = r.Observe(ctx, patience)
+		s.Observation, err = r.Observe(ctx, quorum.Patience)
 		return err
 	}
 	for i, c := range r.known {
@@ -137,7 +137,7 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 		readNewestBroker(ctx, s)
 		s.Floors = r.floors(ctx)
 	}
-	err = r.askVoters(ctx, &s, quorum.Patience)
+	err = r.askVoters(ctx, &s)
 	return s, cmp.Or(err, ctx.Err())
 }
 

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/cluster"
 	"migrator/internal/configgen"
 	"migrator/internal/kraftlog"
+	"migrator/internal/steps"
 )
 
 // builder makes one plan. The first refusal stays, and voids all that is added after it.
@@ -42,7 +43,7 @@ func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.
 	}
 	for _, id := range w.Lost {
 		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Machine) bool { return m.ID == id }) {
-			b.refuse("--lost names %d, which is no controller: the voters are %s", id, IDs(cluster.IDs(voters)))
+			b.refuse("--lost names %d, which is no controller: the voters are %s", id, steps.Join(cluster.IDs(voters)))
 		}
 	}
 	switch {
@@ -122,7 +123,7 @@ func (b *builder) add(kind Kind, m Machine, text string) *Step {
 }
 
 func (b *builder) await(members []Machine) {
-	b.add(Await, members[0], "wait until the high watermark moves, with "+IDs(idsOf(members))+" caught up").Voters = idsOf(members)
+	b.add(Await, members[0], "wait until the high watermark moves, with "+steps.Join(idsOf(members))+" caught up").Voters = idsOf(members)
 }
 
 // write is a step that gives a node a list of controllers.
@@ -142,9 +143,9 @@ func (b *builder) write(kind Kind, m Machine, list []cluster.Node, dynamic bool,
 		return
 	}
 	step := b.add(kind, m, text)
-	step.After, step.Diff = sum(after), configgen.Diff(m.Properties, before, after)
+	step.After, step.Diff = steps.Hash(after), configgen.Diff(m.Properties, before, after)
 	if exists {
-		step.Before = sum(before)
+		step.Before = steps.Hash(before)
 	}
 	if !dynamic {
 		step.Voters = cluster.IDs(list)

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/harmless"
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/steps"
 )
 
 // newcomers are the controllers of migrations.yaml that do not vote and can be reached.
@@ -29,6 +30,10 @@ func (b *builder) newcomers() []Machine {
 		}
 	}
 	return out
+}
+
+func (b *builder) backUp(m Machine) {
+	b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
 }
 
 func (b *builder) setAside(m Machine) {
@@ -73,13 +78,13 @@ func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.N
 
 // relist restarts the members of a static quorum together: under two lists there could be two majorities.
 func (b *builder) relist(members []Machine, list []cluster.Node) {
-	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", IDs(idsOf(members))))
+	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", steps.Join(idsOf(members))))
 	for _, m := range members {
 		b.add(Stop, m, "stop "+m.Name())
 	}
 	for _, m := range members {
 		if b.Verb == VerbReturn {
-			b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
+			b.backUp(m)
 		}
 		b.write(Configure, m, list, false, "write the file of "+m.Name())
 	}

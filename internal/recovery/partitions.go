@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/facts"
 	"migrator/internal/harmless"
+	"migrator/internal/steps"
 )
 
 // CanSpare says why a broker may not stop now, or nothing. Brokers may have been lost with the
@@ -23,7 +24,7 @@ func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int,
 		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == broker || !alive[id] })
 		if needed := max(1, min(least, len(p.Replicas)-1)); len(others) < needed {
 			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, harmless.Line(p.Topic), p.Partition, len(others), needed,
-				IDs(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
+				steps.Join(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
 		}
 	}
 	return nil

@@ -3,13 +3,12 @@
 package recovery
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/kraftlog"
+	"migrator/internal/steps"
 )
 
 // Kind is what a step does. Each may be done twice.
@@ -111,14 +110,12 @@ func (p *Plan) seal() {
 		promised.Source, promised.Position = 0, kraftlog.Position{}
 	}
 	text, _ := json.Marshal(promised) // plain values
-	p.Digest = sum(text)[:16]
+	p.Digest = steps.Hash(text)[:16]
 }
-
-func sum(data []byte) string { return fmt.Sprintf("%x", sha256.Sum256(data)) }
 
 // Bound stands for which machine, file and process a node is.
 func Bound(n config.Node) string {
-	return sum(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
+	return steps.Hash(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
 }
 
 // Refusal is a guard's no: what is so, and what to do.
@@ -133,9 +130,4 @@ func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(form
 type Wish struct {
 	Lost    []int32 // gone for good, whatever their machines show
 	Dynamic bool    // a static quorum shall end as a dynamic one
-}
-
-// IDs writes ids for a sentence.
-func IDs(ids []int32) string {
-	return strings.ReplaceAll(strings.Trim(fmt.Sprint(ids), "[]"), " ", ", ")
 }

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/harmless"
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/steps"
 )
 
 // epochMargin keeps the recovered quorum ahead of lost nodes that come back: a candidate of
@@ -83,7 +84,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 		}
 	}
 	if len(survivors) >= quorum.Majority(len(b.voters)) {
-		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", IDs(idsOf(survivors)), len(b.voters))
+		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", steps.Join(idsOf(survivors)), len(b.voters))
 	}
 	candidates := survivors
 	if len(survivors) == 0 {
@@ -91,7 +92,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 	}
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Machine) bool { return m.File == nil })
 	if len(candidates) == 0 {
-		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", IDs(cluster.IDs(b.voters)), b.survey.unread())
+		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", steps.Join(cluster.IDs(b.voters)), b.survey.unread())
 		return Machine{}, nil
 	}
 	// Any of them can be given the newest log, but a running broker finds only one that its file names.
@@ -99,7 +100,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
 	})
 	if ids := b.strangers(seed); len(ids) > 0 {
-		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", IDs(ids), seed.Name()))
+		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", steps.Join(ids), seed.Name()))
 	}
 	for _, v := range b.voters {
 		if why, gone := lost[v.ID]; gone && v.ID != seed.ID {
@@ -173,7 +174,7 @@ func (b *builder) weighLoss() {
 	default:
 		text := "No record is known to be lost. But the lost voters could commit alone: what they did in their last moment is gone if it reached no log that was read."
 		if len(unread) > 0 {
-			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", IDs(unread), halts)
+			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", steps.Join(unread), halts)
 		}
 		b.Price = append(b.Price, text)
 		b.Sentences = append(b.Sentences, fmt.Sprintf("lose an unknown number of records from offset %d", b.Position.End))
@@ -200,7 +201,7 @@ func (b *builder) force(seed, source Machine, all []Machine) {
 	for _, m := range all {
 		if m.Folder.HasLog() {
 			b.Survivors[m.ID] = m.Folder.Position()
-			b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
+			b.backUp(m)
 		}
 	}
 	if source.ID != seed.ID {

@@ -8,6 +8,7 @@ import (
 	"migrator/internal/cluster"
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/steps"
 )
 
 // Return plans how a quorum that works comes to have the controllers of migrations.yaml:
@@ -35,7 +36,7 @@ func Return(s Survey, w Wish) (Plan, error) {
 	}
 	b := newBuilder(VerbReturn, s, w, leader, voters)
 	if listed := cluster.IDs(voters); !sameIDs(listed, health.VoterIDs()) {
-		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), IDs(health.VoterIDs()), IDs(listed))
+		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), steps.Join(health.VoterIDs()), steps.Join(listed))
 	}
 	b.Position = kraftlog.Position{Epoch: health.Leader.Epoch, End: health.Leader.HighWatermark}
 	b.Found = append(b.Found, fmt.Sprintf("%s leads: %s%s.", leader.Name(), health.Counts(), Content(b.log)))
@@ -66,7 +67,7 @@ func Return(s Survey, w Wish) (Plan, error) {
 func (b *builder) muster(health quorum.Health) (members, joiners []Machine, absent []cluster.Node) {
 	for _, v := range b.voters {
 		m := b.survey.Machine(v.ID)
-		alive := slices.ContainsFunc(health.Controllers, func(c quorum.Controller) bool { return c.ID == v.ID && c.Alive })
+		alive := health.IsAlive(v.ID)
 		switch lost := slices.Contains(b.wish.Lost, v.ID); {
 		case alive && lost:
 			b.refuse("%s is not lost: it follows the leader", v.Name())

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/harmless"
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/steps"
 )
 
 // Machine is a node as it was found.
@@ -131,7 +132,7 @@ func (m Machine) voters() ([]cluster.Node, error) {
 			return nil, fmt.Errorf("%s of %s: %w", m.Properties, m.Name(), err)
 		}
 		if ran := m.Folder.Listed; len(ran) > 0 && !sameIDs(ran, cluster.IDs(nodes)) {
-			return nil, fmt.Errorf("%s last ran with the voters %s, and somebody has edited the list in %s since. Do not start it so, which can wipe every topic: put the list back", m.Name(), IDs(ran), m.Properties)
+			return nil, fmt.Errorf("%s last ran with the voters %s, and somebody has edited the list in %s since. Do not start it so, which can wipe every topic: put the list back", m.Name(), steps.Join(ran), m.Properties)
 		}
 	}
 	if len(nodes) == 0 {

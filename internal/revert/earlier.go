@@ -2,7 +2,6 @@ package revert
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/facts"
+	"migrator/internal/steps"
 )
 
 // earlier is a broker's file as it was in another mode, and who knows that.
@@ -119,5 +119,5 @@ func (b *backBuilder) relisted(e earlier, mode cluster.Mode, now []byte) (earlie
 		return e, false
 	}
 	data, err := configgen.WithVoters(e.data, controllers, configgen.Bootstraps(now))
-	return earlier{fmt.Sprintf("%x", sha256.Sum256(data)), data, e.source}, err == nil
+	return earlier{steps.Hash(data), data, e.source}, err == nil
 }

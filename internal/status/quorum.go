@@ -16,8 +16,7 @@ func quorumOf(in Input) *quorum.Summary {
 
 // quorumInNeed comes before the nodes that are down: where a majority is missing, or was
 // recovered, "start them" can be the wrong advice.
-func quorumInNeed(in Input) Cause {
-	q := quorumOf(in)
+func quorumInNeed(in Input, q *quorum.Summary) Cause {
 	if q == nil {
 		return Cause{}
 	}

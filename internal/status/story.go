@@ -71,7 +71,7 @@ const nothing = "nothing"
 
 // tell makes the story of a status that is whole otherwise.
 func tell(in Input, s Status) Story {
-	causes := causesOf(in)
+	causes := causesOf(in, s.Quorum)
 	out := theFirst(in, s, causes)
 	out.Causes, out.Since, out.SecondsLeft, out.Progress = causes, s.Since, s.ETASeconds, progressOf(in)
 	if len(causes) > 0 {

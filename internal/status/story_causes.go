@@ -12,6 +12,7 @@ import (
 	"migrator/internal/harmless"
 	"migrator/internal/phases"
 	"migrator/internal/plan"
+	"migrator/internal/quorum"
 )
 
 // Cause is one reason why things do not go on, however many gates it holds.
@@ -39,7 +40,7 @@ const clientsWait = 10 * time.Second
 
 // causesOf finds what holds the migration, the worst first. What the open step does on
 // purpose is no cause.
-func causesOf(in Input) []Cause {
+func causesOf(in Input, q *quorum.Summary) []Cause {
 	out := []Cause{}
 	if !in.Seen {
 		return out
@@ -52,7 +53,7 @@ func causesOf(in Input) []Cause {
 	lagging := laggingBrokers(in)
 	add(clientsHurt(in, lagging))
 	add(silentZooKeeper(in))
-	add(quorumInNeed(in))
+	add(quorumInNeed(in, q))
 	add(deadNodes(in))
 	add(silentNodes(in))
 	add(notReady(in))

@@ -289,7 +289,8 @@ func (b *Builder) drill(s plans.Step, kind string) {
 	b.Add(s.Step)
 }
 
-func hash(data []byte) string {
+// Hash is the SHA-256 by which plans name a content.
+func Hash(data []byte) string {
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:])
 }

@@ -94,7 +94,7 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 	if err != nil {
 		return rendered{}, err
 	}
-	r := rendered{After: hash(out.File), File: out.File,
+	r := rendered{After: Hash(out.File), File: out.File,
 		Diff: plan.Diff{Node: n.ID, Host: n.Host, Path: n.Properties, Unified: out.Unified(n.Properties, key.before == ""), Reasons: []plan.Reason{}, Notes: append([]string{}, out.Notes...)}}
 	for _, c := range out.Changes {
 		r.Diff.Reasons = append(r.Diff.Reasons, plan.Reason{Key: c.Key, Op: c.Op, Reason: c.Reason, Source: c.Source})
