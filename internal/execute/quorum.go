@@ -208,6 +208,7 @@ func (q *Quorum) until(ctx context.Context, try func() error) error {
 // working is a look at the plan's own controllers that found a leader who commits.
 func (q *Quorum) working(ctx context.Context) (quorum.Observation, quorum.Controller, error) {
 	ours := q.Cluster
+	ours.Kafka.Bootstrap = nil // only a leader's own word counts here, so no witness is waited for
 	ours.Nodes = slices.DeleteFunc(slices.Clone(ours.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
 	o, err := quorumread.New(ours).Observe(ctx, 0)
 	if err != nil || !o.Moves {

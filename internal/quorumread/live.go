@@ -254,6 +254,11 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 
 // witness names the brokers that applied metadata since an earlier look. stalled: some answered, and none did.
 func (r *Reader) witness(ctx context.Context, before map[int32]int64) (ids []int32, stalled bool) {
+	if before == nil { // silent ports used up the patience in one round
+		if before = r.applied(ctx, witnesses); len(before) > 0 {
+			_ = pause.For(ctx, 2*sampleEvery) // Observe asks ctx itself
+		}
+	}
 	if len(before) == 0 {
 		return nil, false
 	}

@@ -1,0 +1,53 @@
+package quorumread
+
+import (
+	"net"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/config"
+)
+
+// brokerThatApplies is a KRaft broker that has got so many records further at each question.
+func brokerThatApplies(t *testing.T, records int64) config.Kafka {
+	c, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	var applied atomic.Int64
+	c.ControlKey(kmsg.ApiVersions.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		resp := req.ResponseKind().(*kmsg.ApiVersionsResponse)
+		for key, newest := range map[kmsg.Key]int16{kmsg.Produce: 9, kmsg.Metadata: 12, kmsg.ApiVersions: 4, kmsg.DescribeQuorum: 2} {
+			resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: key.Int16(), MaxVersion: newest})
+		}
+		resp.FinalizedFeaturesEpoch = applied.Add(records)
+		return resp, nil, true
+	})
+	return config.Kafka{Bootstrap: c.ListenAddrs()}
+}
+
+func TestBrokersAreHeardWhenTheFirstRoundUsesUpThePatience(t *testing.T) {
+	for name, records := range map[string]int64{"the quorum works out of reach": 1, "it stands still": 0} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			hung, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer hung.Close()
+			r, err := ByAddress(config.Migration{Kafka: brokerThatApplies(t, records)}, []string{hung.Addr().String()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			o, err := r.Observe(t.Context(), askLimit)
+			if err != nil || int64(len(o.Witnesses)) != records || o.Stalled != (records == 0) {
+				t.Errorf("witnesses %v, stalled %t, %v", o.Witnesses, o.Stalled, err)
+			}
+		})
+	}
+}
