@@ -1,12 +1,15 @@
 package phases
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 	"testing"
 
 	"migrator/internal/cluster"
+	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/facts"
 	"migrator/internal/plan"
@@ -180,5 +183,27 @@ func TestAMigrationModeFileIsNeverGivenBackAsTheOriginal(t *testing.T) {
 	snap.Kept = map[int32]facts.Fact[[]facts.KeptFile]{1: beside(1, string(brokerFile(1)))}
 	if got := writtenTo(1, back(t, s, snap, cluster.Initial)); len(got) != 1 || got[0] != string(brokerFile(1)) {
 		t.Errorf("broker 1 gets %q, want its original", got)
+	}
+}
+
+// With the list that it had then, a broker would look for a leader among the lost.
+func TestTheWayBackKeepsAControllerThatReplacedALostOne(t *testing.T) {
+	files, store := changed(t, cluster.Load, provisioned()), built(t, cluster.Load, provisioned()).Contents
+	kraft := changed(t, cluster.Hybrid, holding(loaded(), files))
+	s := migrated(t).s
+	for id := range kraft {
+		kraft[id] = bytes.ReplaceAll(kraft[id], []byte("3003@"), []byte("3003@new-"))
+		s.Files[id] = steps.Hash(kraft[id])
+	}
+	in := inputsBack(cluster.Load, holding(dualWriting(), kraft))
+	replaced := &in.Migration.Nodes[slices.IndexFunc(in.Migration.Nodes, func(n config.Node) bool { return n.ID == 3003 })]
+	replaced.Host = "new-" + replaced.Host
+	b, _, err := revert.Build(revert.Inputs{Inputs: in, State: s, Content: func(sha string) ([]byte, error) { return store[sha], nil }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := strings.ReplaceAll(string(files[2]), "3003@", "3003@new-")
+	if got := writtenTo(2, b); len(got) != 1 || got[0] != want {
+		t.Errorf("broker 2 gets %q, want %q", got, want)
 	}
 }
