@@ -203,7 +203,7 @@ func (r *repair) goOn(j *recovering.Journal) error {
 	ctx, stop := untilInterrupted(r.cmd)
 	defer stop()
 	if err := j.GoOn(ctx, r.target.cluster, r.tell); err != nil {
-		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Start none yourself. Go on: `migrator quorum %s %s`", err, r.verb, r.target.which)
+		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Start none yourself, unless the step asks for it. Go on: `migrator quorum %s %s`", err, r.verb, r.target.which)
 	}
 	doc, err := r.target.health(ctx)
 	if err != nil {
@@ -239,7 +239,7 @@ func (r *repair) show(p recovery.Plan) error {
 	// What a person decides by stands last, next to the question.
 	writeList(&b, "Found", p.Found)
 	for _, held := range p.Held {
-		writeList(&b, fmt.Sprintf("Controller %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
+		writeList(&b, fmt.Sprintf("Node %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
 	}
 	writeList(&b, "Price", p.Price)
 	writeList(&b, "Left to you", p.Left)

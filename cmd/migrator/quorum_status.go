@@ -14,6 +14,7 @@ import (
 	"migrator/internal/journal"
 	"migrator/internal/quorum"
 	"migrator/internal/recovering"
+	"migrator/internal/recovery"
 )
 
 // healthDoc is what `quorum status --json` prints.
@@ -24,6 +25,8 @@ type healthDoc struct {
 	ToDo []string `json:"to_do"`
 	// Unfinished: a recovery or return has steps left.
 	Unfinished bool `json:"unfinished"`
+	// BeforeCut is what `quorum watch` knew of a history that the quorum no longer has.
+	BeforeCut *recovery.Seen `json:"before_cut,omitempty"`
 }
 
 func newQuorumStatusCommand() *cobra.Command {
@@ -34,12 +37,13 @@ func newQuorumStatusCommand() *cobra.Command {
 		Short: "whether the quorum commits, who is missing, and what to do",
 		Long: `status asks each controller directly. The quorum works only if its high watermark
 moves; it gets 10 seconds for that. With a migrations.yaml, status also looks at the
-machines of those that are missing, and so tells a stopped node from a lost one.
+machines of those that are missing, and so tells a stopped node from a lost one. While the
+log is short, it also reads a broker's, which shows a quorum that was wiped.
 
 Exit codes: 0 healthy; 10 degraded, or a recovery is unfinished; 20 wedged: a majority
 runs, never force it; 21 majority down or lost, a recovery loses nothing; 22 the same,
-a recovery may lose something; 23 two leaders; 24 majority stopped, its logs are there;
-30 majority silent, or unknown.`,
+a recovery may lose something; 23 two leaders, or history was cut; 24 majority stopped,
+its logs are there; 30 majority silent, or unknown.`,
 		Example: "  migrator quorum status payments\n  migrator quorum status --controllers c1:9093,c2:9093,c3:9093 --brokers b1:9092",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -69,8 +73,50 @@ a recovery may lose something; 23 two leaders; 24 majority stopped, its logs are
 }
 
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
+	return t.healthAfter(ctx, t.noted())
+}
+
+// noted is what `quorum watch` last saw. Notes that cannot be read do not stop a look; a recovery names them.
+func (t quorumTarget) noted() *recovery.Seen {
+	if t.dir == "" {
+		return nil
+	}
+	seen, _ := recovering.LastSeen(t.dir)
+	return seen
+}
+
+// healthAfter also holds the quorum against an earlier look: by itself a wiped one looks healthy.
+func (t quorumTarget) healthAfter(ctx context.Context, earlier *recovery.Seen) (healthDoc, error) {
 	h, err := t.reader.Health(ctx)
-	return healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}, err
+	doc := healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}
+	if !doc.advances() {
+		return doc, err
+	}
+	if was := doc.seen().After(earlier).BeforeCut; was != nil {
+		if doc.BeforeCut = was; h.Verdict != quorum.HistoryCut {
+			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and then it fell back", was.At.Format(time.RFC3339), was.HighWatermark, was.Epoch))
+		}
+		if doc.ToDo = doc.Health.ToDo(t.which, t.cluster); t.dir != "" {
+			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recovering.SeenFile(t.dir)+".")
+		}
+	}
+	return doc, err
+}
+
+// advances says that one leader commits, to whichever history.
+func (d healthDoc) advances() bool {
+	return d.Leader != nil && d.Leader.Moves && d.Verdict != quorum.TwoLeaders
+}
+
+// seen is what is noted of a quorum that advances.
+func (d healthDoc) seen() recovery.Seen {
+	seen := recovery.Seen{Epoch: d.Leader.Epoch, HighWatermark: d.Leader.HighWatermark, Voters: d.VoterIDs(), At: d.At, BeforeCut: d.BeforeCut}
+	for _, c := range d.Controllers {
+		if c.Address != "" {
+			seen.Addresses = append(seen.Addresses, c.Address)
+		}
+	}
+	return seen
 }
 
 // mindJournal: in the middle of a plan, controllers are stopped on purpose, and the usual advice would be wrong.
@@ -80,11 +126,11 @@ func (t quorumTarget) mindJournal(doc *healthDoc) {
 	}
 	switch run, err := recovering.Peek(t.dir); {
 	case errors.Is(err, journal.ErrLocked):
-		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover` or `return` is running on this machine. Let it end, and start no node yourself."}
+		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover` or `return` is running on this machine. Let it end, and start no node unless it asks for that."}
 	case err != nil:
 		doc.ToDo = append(doc.ToDo, "Whether a recovery is unfinished is not known: "+err.Error())
 	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stands at %s. Start no node yourself. Go on: `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stands at %s. Start no node unless the step asks for it. Go on: `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
 		if run.Failure != "" {
 			doc.ToDo = append([]string{"Remove what stopped the plan: " + run.Failure}, doc.ToDo...)
 		}
@@ -99,7 +145,7 @@ func (d healthDoc) exit() int {
 		return exitDegraded
 	case v == quorum.Wedged:
 		return exitWedged
-	case v == quorum.TwoLeaders:
+	case v == quorum.TwoLeaders || v == quorum.HistoryCut:
 		return exitTwoLeaders
 	case v == quorum.Stopped:
 		return exitStopped

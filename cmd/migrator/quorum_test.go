@@ -37,3 +37,13 @@ func TestInspectRanksByTheLogAndFindsAFork(t *testing.T) {
 		t.Errorf("of two writers in one epoch, %q is the newest (%v)", doc.Newest, err)
 	}
 }
+
+func TestInspectNeverCallsAWipedLogTheNewest(t *testing.T) {
+	kept, wiped := t.TempDir(), t.TempDir()
+	kraftlogtest.Log{}.Elect(1).Topic("orders").Write(t, kept, 1, 1)
+	kraftlogtest.Log{Millis: 1000}.Elect(1).Elect(5).Write(t, wiped, 2, 5)
+	doc, err := inspectFolders(t.Context(), []string{wiped, kept})
+	if err != nil || doc.Newest != kept || !strings.Contains(doc.text(), "WIPED") || !strings.Contains(doc.text(), "lacks: topic orders") {
+		t.Errorf("%v:\n%s", err, doc.text())
+	}
+}

@@ -28,7 +28,7 @@ func newQuorumWatchCommand() *cobra.Command {
 		Short: "print each change of the quorum's health, and serve it as metrics",
 		Long: `watch judges as status does, until Ctrl-C. Of a cluster of migrations.yaml it notes in
 the data folder how far the quorum has committed: a recovery with the same data folder
-can then say how many records are lost.
+can then say how many records are lost, and status knows a quorum that was wiped.
 
 --listen serves /metrics and nothing else, to everybody who reaches that address.`,
 		Example: "  migrator quorum watch payments\n  migrator quorum watch --controllers c1:9093,c2:9093,c3:9093 --listen 127.0.0.1:8421",
@@ -40,6 +40,7 @@ can then say how many records are lost.
 			if w.target, err = f.target(cmd, args); err != nil {
 				return err
 			}
+			w.seen = w.target.noted()
 			ctx, stop := untilInterrupted(cmd)
 			defer stop()
 			if listen != "" {
@@ -73,10 +74,10 @@ type quorumWatch struct {
 	interval time.Duration
 	asJSON   bool
 
-	last      atomic.Pointer[healthDoc]
-	told      string
-	committed int64
-	unnoted   bool // it was said that the notes cannot be written
+	last    atomic.Pointer[healthDoc]
+	told    string
+	seen    *recovery.Seen
+	unnoted bool // it was said that the notes cannot be written
 }
 
 func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
@@ -87,18 +88,15 @@ func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
 }
 
 func (w *quorumWatch) look(ctx context.Context, cmd *cobra.Command) error {
-	doc, err := w.target.health(ctx)
+	doc, err := w.target.healthAfter(ctx, w.seen)
 	if err != nil {
 		return err
 	}
 	line := fmt.Sprintf("%s: %s.", doc.Verdict, doc.Counts())
-	if l := doc.Leader; doc.Verdict.Commits() {
+	if l := doc.Leader; doc.advances() {
 		line += fmt.Sprintf(" Leader %d, epoch %d.", l.ID, l.Epoch)
-		if l.HighWatermark < w.committed {
-			doc.Headline += fmt.Sprintf(" HISTORY WAS CUT: the high watermark fell from %d to %d.", w.committed, l.HighWatermark)
-		}
-		w.committed = l.HighWatermark
-		w.note(ctx, cmd, recovery.Seen{Epoch: l.Epoch, HighWatermark: l.HighWatermark, Voters: doc.VoterIDs(), At: doc.At})
+		w.seen = new(doc.seen())
+		w.note(ctx, cmd, *w.seen)
 	}
 	defer w.last.Store(&doc)
 	if line += " " + doc.Headline; line == w.told {

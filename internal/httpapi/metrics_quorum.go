@@ -16,7 +16,7 @@ type quorumGauges struct{ state, commits, voters, headroom *prometheus.Desc }
 func newQuorumGauges() quorumGauges {
 	return quorumGauges{
 		state:    describe("quorum_state", "1 for the verdict on the controller quorum, 0 for the others.", "state"),
-		commits:  describe("quorum_commits", "1 while one leader's high watermark is seen to move, else 0."),
+		commits:  describe("quorum_commits", "1 while one leader's high watermark is seen to move and no history was cut, else 0."),
 		voters:   describe("quorum_voters", "Voters that are alive, needed and configured.", "kind"),
 		headroom: describe("quorum_headroom", "How many more voters may fail; below 0 the majority is missing."),
 	}

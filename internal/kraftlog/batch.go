@@ -28,6 +28,7 @@ type batch struct {
 	epoch   int32
 	control bool
 	count   int32
+	millis  int64 // of its newest record, by the writer's clock
 	records []byte
 }
 
@@ -69,6 +70,7 @@ func nextBatch(b []byte) (batch, []byte, error) {
 		epoch:   int32(binary.BigEndian.Uint32(raw[12:])),
 		control: attributes&controlMask != 0,
 		count:   int32(binary.BigEndian.Uint32(raw[57:])),
+		millis:  int64(binary.BigEndian.Uint64(raw[35:])),
 		records: raw[headerEnd:],
 	}, rest, nil
 }

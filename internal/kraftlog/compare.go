@@ -24,6 +24,9 @@ const (
 
 // Against compares the log with another, and tells the offset before which they agree.
 func (s *Stored) Against(other *Stored) (Relation, int64) {
+	if s.Replaces(other) || other.Replaces(s) { // their epochs have nothing to do with each other
+		return Forked, 0
+	}
 	if at, found := s.conflict(other); found {
 		return Conflict, at
 	}
@@ -63,12 +66,40 @@ func (s *Stored) epochEnds() map[int32]int64 {
 // conflict finds the first batch whose last record the other log has in another batch of the same epoch.
 func (s *Stored) conflict(other *Stored) (int64, bool) {
 	for _, m := range s.marks {
-		i, exact := slices.BinarySearchFunc(other.marks, m.End, func(o mark, end int64) int { return cmp.Compare(o.End, end) })
+		i, exact := other.markAt(m.End)
 		if i < len(other.marks) && (exact || i > 0) && other.marks[i].Epoch == m.Epoch && other.marks[i] != m {
 			return m.End - 1, true
 		}
 	}
 	return 0, false
+}
+
+// Replaces says that the log was begun from nothing when the other existed already, and has none
+// of its topics: the work of empty controllers that elected each other. A wrong clock alone does not say so.
+func (s *Stored) Replaces(other *Stored) bool {
+	if !s.fromStart || s.oldest <= other.oldest {
+		return false
+	}
+	ours, errOurs := s.Image()
+	theirs, errTheirs := other.Image()
+	for name, topic := range theirs.Topics {
+		if ours.Topics[name].ID == topic.ID {
+			return false
+		}
+	}
+	return errOurs == nil && errTheirs == nil && len(theirs.Topics) > 0
+}
+
+// Overlaps says that both logs have one and the same batch.
+func (s *Stored) Overlaps(other *Stored) bool {
+	return slices.ContainsFunc(s.marks, func(m mark) bool {
+		i, exact := other.markAt(m.End)
+		return exact && other.marks[i] == m
+	})
+}
+
+func (s *Stored) markAt(end int64) (i int, exact bool) {
+	return slices.BinarySearchFunc(s.marks, end, func(m mark, end int64) int { return cmp.Compare(m.End, end) })
 }
 
 // Beyond names what was done in this log after it parted from the other, and is not so
@@ -85,6 +116,9 @@ func (s *Stored) Beyond(other *Stored) (changes []string, exact bool, err error)
 		return nil, false, err
 	}
 	changes = differences(theirs, ours)
+	if relation == Forked && shared == other.End { // the other has done nothing of its own
+		return changes, true, nil
+	}
 	for _, log := range []*Stored{s, other} {
 		if relation != Forked || log.snapshotAt.End > shared {
 			continue

@@ -34,7 +34,7 @@ type Cut struct {
 	Why  string `json:"why"`
 }
 
-// Stored is a metadata log on disk as Kafka would find it at its start.
+// Stored is a metadata log on disk as Kafka would find it at its start. It is not for concurrent use.
 type Stored struct {
 	Position
 	Cut     *Cut
@@ -46,6 +46,9 @@ type Stored struct {
 	snapshot   []byte
 	tail       []byte // the batches after the snapshot
 	marks      []mark // of every batch, in order
+	oldest     int64  // millis of its first batch, or else of the snapshot
+	fromStart  bool   // it still has the batch at offset 0
+	image      *Image // once folded, which takes seconds for a large log
 }
 
 // mark stands for a batch when two logs are compared.
@@ -139,7 +142,7 @@ func (s *Stored) readSnapshot(at Position, read ReadAt) error {
 		if last, err = s.readControls(batch); err != nil {
 			return err
 		}
-		b = rest
+		b, s.oldest = rest, batch.millis
 	}
 	if last != controlSnapshotFooter {
 		return errors.New("the snapshot has no footer")
@@ -199,6 +202,9 @@ func (s *Stored) take(b batch, raw []byte) error {
 	if b.base != s.End || b.epoch < s.Epoch || b.count < 1 || unannounced {
 		return fmt.Errorf("a batch of epoch %d at offset %d cannot follow %s", b.epoch, b.base, s.Position)
 	}
+	if len(s.marks) == 0 {
+		s.oldest, s.fromStart = b.millis, b.base == 0
+	}
 	s.Position = Position{b.epoch, b.base + int64(b.count)}
 	s.marks = append(s.marks, mark{s.Position, binary.BigEndian.Uint32(raw[crcStart-4:])})
 	if s.End <= s.snapshotAt.End {
@@ -243,7 +249,16 @@ func (s *Stored) Voters() []Voter {
 }
 
 // Image is what the log says at its end.
-func (s *Stored) Image() (Image, error) { return s.imageBefore(s.End) }
+func (s *Stored) Image() (Image, error) {
+	if s.image == nil {
+		image, err := s.imageBefore(s.End)
+		if err != nil {
+			return Image{}, err
+		}
+		s.image = &image
+	}
+	return *s.image, nil
+}
 
 func (s *Stored) imageBefore(end int64) (Image, error) {
 	fold := NewFold()

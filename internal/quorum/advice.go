@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"migrator/internal/config"
+	"migrator/internal/kraftlog"
 )
 
 // ToDo is what a person does next, in order. which is how commands name the cluster,
@@ -44,6 +45,10 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 	case TwoLeaders:
 		return []string{"Change no topic or setting now.", "If controllers came back after a recovery: " + run("return") + " stops them and lists what only they hold.",
 			"Otherwise check that all addresses are of one cluster, and compare the logs with `migrator quorum inspect`."}
+	case HistoryCut:
+		return []string{"Start or restart no controller and no broker: it would cut its " + kraftlog.Folder + " to fit, and that may be the last copy of the topics. `migrator quorum inspect` shows what each holds.",
+			"To get them back, stop all controllers. Then " + run("status") + " leads on.",
+			"Only if the cluster was built anew on purpose: move that folder away on the nodes that have the old one."}
 	case Unknown:
 		return []string{"Check the addresses, and the login (--login, or `quorum` in migrations.yaml). Without a leader only super.users get an answer.",
 			"Ask again from a broker's machine; with --controllers, name --brokers as witnesses. Recover nothing on this evidence."}
@@ -52,7 +57,8 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 	}
 	todo := []string{hold}
 	if h.Verdict != Lost {
-		todo = append(todo, "First try to bring back "+called(h.voters(gone))+": power, network, a full disk. With their disks the quorum goes on by itself, and nothing is lost.")
+		mayHaveLogs := h.voters(func(c Controller) bool { return gone(c) && c.Disk != NoLog })
+		todo = append(todo, "First try to bring back "+called(mayHaveLogs)+": power, network, a full disk. With their disks the quorum goes on by itself, and nothing is lost.")
 	}
 	price := "It loses nothing: the survivors hold every committed record."
 	if h.Recovery == MayLose {

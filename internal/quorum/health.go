@@ -75,7 +75,9 @@ type Observation struct {
 	Before    facts.Quorum
 	Witnesses []int32 // brokers that applied new records meanwhile
 	Stalled   bool    // brokers answered, and none of them did
-	Kind      string  // static or dynamic; empty: not known
+	// Dropped is what shows on disk that the controllers which run have lost the cluster's history.
+	Dropped string
+	Kind    string // static or dynamic; empty: not known
 	// CanBeDynamic: it is static, and the leader's software and metadata version allow the change.
 	CanBeDynamic bool
 }
@@ -101,6 +103,7 @@ const (
 	Degraded   Verdict = "degraded"
 	Wedged     Verdict = "wedged"
 	TwoLeaders Verdict = "two-leaders"
+	HistoryCut Verdict = "history-cut"
 	Stopped    Verdict = "majority-stopped"
 	Down       Verdict = "majority-down"
 	OutOfReach Verdict = "majority-silent"
@@ -110,7 +113,7 @@ const (
 
 // Verdicts lists them all.
 func Verdicts() []Verdict {
-	return []Verdict{Healthy, Degraded, Wedged, TwoLeaders, Stopped, Down, OutOfReach, Lost, Unknown}
+	return []Verdict{Healthy, Degraded, Wedged, TwoLeaders, HistoryCut, Stopped, Down, OutOfReach, Lost, Unknown}
 }
 
 // Meaning is what a verdict stands on.
@@ -120,6 +123,7 @@ func (v Verdict) Meaning() string {
 		Degraded:   "The high watermark moves, but a minority is missing, a controller cannot vote, or none may fail.",
 		Wedged:     "A majority runs, and the high watermark stands still. Never force it.",
 		TwoLeaders: "Two controllers go on saying that they lead.",
+		HistoryCut: "Empty or old controllers took over: a node's log has what theirs lack, or `quorum watch` saw the quorum fall back. Logs are compared only with a migrations.yaml, and until the new one has 172,800 records: an idle day.",
 		Stopped:    "Too few run, and enough logs were seen on their machines. A full disk ends so.",
 		Down:       "Too many ports refuse connections. The disks were not seen.",
 		OutOfReach: "Too many ports are silent: dead machines, or a cut network.",
@@ -185,6 +189,8 @@ func Judge(o Observation) Health {
 	switch {
 	case len(leaders) > 1:
 		h.Verdict, h.Headline = TwoLeaders, fmt.Sprintf("Controllers %s each lead: two histories are being written.", names(leaders))
+	case o.Dropped != "":
+		h = h.Cut(o.Dropped)
 	case len(leaders) == 1 && o.Moves:
 		h.working()
 	case len(o.Witnesses) > 0:
@@ -192,6 +198,12 @@ func Judge(o Observation) Health {
 	default:
 		h.standing(o.Stalled)
 	}
+	return h
+}
+
+// Cut is the health of a quorum that has dropped its history, however well it works.
+func (h Health) Cut(evidence string) Health {
+	h.Verdict, h.Headline = HistoryCut, "The controllers that run lack committed records, perhaps every topic: "+evidence+"."
 	return h
 }
 

@@ -50,19 +50,31 @@ type Inspected struct {
 	Problem  string            `json:"problem,omitempty"`
 }
 
-// Inspect ranks folders by epoch and then offset, the newest first, and compares each with that one.
+// Inspect ranks folders by epoch and then offset, the newest first and wiped ones last, and compares each with that one.
 func Inspect(folders []Folder) ([]Inspected, error) {
 	folders = slices.SortedStableFunc(slices.Values(folders), func(a, b Folder) int { return b.Position().Compare(a.Position()) })
-	var out []Inspected
+	wiped, newest := Wiped(folders), 0
+	for i := range slices.Backward(folders) {
+		if _, is := wiped[i]; !is {
+			newest = i
+		}
+	}
+	var out, last []Inspected
 	for i, f := range folders {
 		for _, other := range folders[:i] {
 			if f.ClusterID != "" && other.ClusterID != "" && f.ClusterID != other.ClusterID {
 				return nil, fmt.Errorf("%s is of cluster %s and %s of cluster %s: name folders of one cluster", f.Dir, f.ClusterID, other.Dir, other.ClusterID)
 			}
 		}
-		out = append(out, inspected(f, folders[0]))
+		in := inspected(f, folders[newest])
+		if kept, is := wiped[i]; is {
+			in.Relation, in.Shared, in.Problem = kraftlog.Forked, 0, "WIPED: empty controllers began this log anew, without the topics of "+folders[kept].Dir
+			last = append(last, in)
+		} else {
+			out = append(out, in)
+		}
 	}
-	return out, nil
+	return append(out, last...), nil
 }
 
 func inspected(f, newest Folder) Inspected {

@@ -29,21 +29,31 @@ import (
 // reachLimit is how long a machine may take to answer at all.
 const reachLimit = 20 * time.Second
 
-// Health judges the quorum. Where a voter is missing and migrations.yaml leads to the
-// machines, it looks there too: only they tell a stopped node from a lost one.
+// youngLog is how many records an idle quorum writes in a day. A wipe shows long before.
+const youngLog = 2 * 24 * 60 * 60
+
+// mayBeWiped: no leader has a long log, so a broker's is worth reading.
+func mayBeWiped(o quorum.Observation) bool {
+	leaders := o.Leaders()
+	return len(leaders) == 0 || leaders[0].Answer.HighWatermark < youngLog
+}
+
+// Health judges the quorum. Where migrations.yaml leads to the machines, it looks there too if
+// need be: only they tell a stopped node from a lost one, and a wiped quorum from a new one.
 func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
 	o, err := r.Observe(ctx, quorum.Patience)
 	h := quorum.Judge(o)
-	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured {
+	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured && !mayBeWiped(o) {
 		r.visit = visit{}
 		return h, err
 	}
-	s := recovery.Survey{Observation: o, Machines: r.suspects(ctx, h)}
+	s := recovery.Survey{Observation: o, Machines: r.suspects(ctx, h, mayBeWiped(o))}
 	if !h.Verdict.Commits() {
 		if err := r.askVoters(ctx, &s); err != nil {
 			return h, err
 		}
 	}
+	s.Observation.Dropped = s.Dropped()
 	newest, _ := s.Newest()
 	for i := range s.Observation.Controllers {
 		if c := &s.Observation.Controllers[i]; c.Reach.Gone() {
@@ -55,10 +65,10 @@ func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
 
 // suspects are the machines that explain a verdict. Logs are large, so while the controllers
 // answer as before they are read only once a minute.
-func (r *Reader) suspects(ctx context.Context, h quorum.Health) []recovery.Machine {
+func (r *Reader) suspects(ctx context.Context, h quorum.Health, young bool) []recovery.Machine {
 	answers := string(h.Verdict)
 	for _, c := range h.Controllers {
-		answers += fmt.Sprint(c.Reach, c.Alive)
+		answers += fmt.Sprint(c.Reach, c.Alive, c.Answer.IsLeader)
 	}
 	if answers == r.visit.answers && time.Since(r.visit.at) < time.Minute {
 		return r.visit.machines
@@ -66,11 +76,11 @@ func (r *Reader) suspects(ctx context.Context, h quorum.Health) []recovery.Machi
 	brokers := 0
 	machines := r.machines(ctx, func(n config.Node) bool {
 		switch {
-		case h.Verdict.Commits():
-			return slices.ContainsFunc(h.Controllers, func(c quorum.Controller) bool { return c.ID == n.ID && !c.Alive })
 		case n.Role == cluster.Broker: // its log shows whether those of the controllers are of an old history
 			brokers++
-			return brokers <= witnesses
+			return brokers <= witnesses && (young || !h.Verdict.Commits())
+		case h.Verdict.Commits():
+			return !h.IsAlive(n.ID) || young && n.ID == h.Leader.ID
 		}
 		return true
 	})
@@ -133,8 +143,11 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 		return recovery.Survey{}, err
 	}
 	s := recovery.Survey{Observation: o, Machines: r.machines(ctx, func(config.Node) bool { return true })}
-	if len(o.Leaders()) == 0 {
+	if mayBeWiped(o) {
 		readNewestBroker(ctx, s)
+	}
+	recovery.SetWipedApart(s.Machines)
+	if len(o.Leaders()) == 0 {
 		s.Floors = r.floors(ctx)
 	}
 	err = r.askVoters(ctx, &s)
@@ -211,6 +224,7 @@ func readRoom(ctx context.Context, disk remote.Disk, m *recovery.Machine) {
 }
 
 // readNewestBroker reads the end of every broker's log, and the whole of those that may beat the newest so far.
+// The longest is read in any case: it shows controllers that were wiped, whose epochs mean nothing.
 func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	type candidate struct {
 		machine *recovery.Machine
@@ -219,7 +233,7 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	}
 	candidates := make([]candidate, len(s.Machines))
 	each(s.Machines, func(i int, m recovery.Machine) {
-		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" {
+		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" && !m.OnZooKeeper() {
 			at, ok := tip(ctx, disk, m.Folder.Dir)
 			if !ok {
 				at.Epoch = math.MaxInt32
@@ -227,20 +241,36 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 			candidates[i] = candidate{&s.Machines[i], disk, at}
 		}
 	})
+	read := func(c candidate) {
+		if f, err := Folder(ctx, c.disk, c.machine.Folder.Dir); err != nil {
+			c.machine.Unread = harmless.Line(secrets.Redact(err.Error()))
+		} else {
+			c.machine.Folder = f
+		}
+	}
+	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return c.machine == nil })
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.atMost.End, a.atMost.End) })
+	if len(candidates) > 0 {
+		read(candidates[0])
+		candidates = candidates[1:]
+	}
+	recovery.SetWipedApart(s.Machines)
 	slices.SortStableFunc(candidates, func(a, b candidate) int { return b.atMost.Compare(a.atMost) })
-	newest, _ := s.Newest()
-	best := newest.Folder.Position()
 	for _, c := range candidates {
+		newest, _ := s.Newest()
+		best := newest.Folder.Position()
 		if c.atMost.Compare(best) <= 0 {
 			return
 		}
-		switch f, err := Folder(ctx, c.disk, c.machine.Folder.Dir); {
-		case err != nil:
-			c.machine.Unread = harmless.Line(secrets.Redact(err.Error()))
-		case f.Position().Compare(best) > 0:
-			c.machine.Folder, best = f, f.Position()
-		default:
-			c.machine.Folder.Damage = f.Damage
+		wipeKnown := slices.ContainsFunc(s.Machines, func(m recovery.Machine) bool { return m.Wiped != nil })
+		read(c)
+		recovery.SetWipedApart(s.Machines)
+		// A thousand logs would not fit into memory.
+		if c.machine.Folder.Position().Compare(best) <= 0 {
+			c.machine.Folder.Log = nil
+		}
+		if wipeKnown {
+			c.machine.Wiped = nil
 		}
 	}
 }

@@ -13,7 +13,8 @@ import (
 	"migrator/internal/remote"
 )
 
-const seenFile = "seen.json"
+// SeenFile holds the notes of `quorum watch`.
+func SeenFile(dir string) string { return filepath.Join(dir, "seen.json") }
 
 // KeepSeen notes how far a quorum has committed, so that a later recovery can prove a loss.
 func KeepSeen(ctx context.Context, dir string, seen recovery.Seen) error {
@@ -24,12 +25,12 @@ func KeepSeen(ctx context.Context, dir string, seen recovery.Seen) error {
 	if err != nil {
 		return err
 	}
-	return remote.NewLocal().Put(ctx, filepath.Join(dir, seenFile), text)
+	return remote.NewLocal().Put(ctx, SeenFile(dir), text)
 }
 
 // LastSeen is what KeepSeen noted, or nil.
 func LastSeen(dir string) (*recovery.Seen, error) {
-	file := filepath.Join(dir, seenFile)
+	file := SeenFile(dir)
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

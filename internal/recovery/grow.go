@@ -49,8 +49,8 @@ func (b *builder) setAside(m Machine) {
 func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.Node) {
 	for _, m := range joiners {
 		b.setAside(m)
-		if m.Folder.HasLog() && b.Verb == VerbReturn {
-			b.Held = append(b.Held, OnlyIn(m.ID, m.Folder.Log, b.log))
+		if (m.Folder.HasLog() || m.Wiped != nil) && b.Verb == VerbReturn {
+			b.Held = append(b.Held, OnlyIn(m.ID, cmp.Or(m.Folder.Log, m.Wiped), b.log))
 		}
 	}
 	for _, m := range joiners {
@@ -119,7 +119,7 @@ func (b *builder) finish(members []Machine, list []cluster.Node) {
 
 // tellBrokers restarts those that lack a controller: they would be cut off as soon as that one leads.
 func (b *builder) tellBrokers(list []cluster.Node, dynamic bool) {
-	restarts := 0
+	var running []Machine
 	for _, m := range b.survey.with(cluster.Broker) {
 		switch {
 		case m.Unread != "" || m.File == nil:
@@ -129,14 +129,16 @@ func (b *builder) tellBrokers(list []cluster.Node, dynamic bool) {
 		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.Knows(m.File, n) }):
 		case !m.Running:
 			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which does not run")
-			b.Left = append(b.Left, m.Name()+" does not run: start it afterwards.")
+			b.Left = append(b.Left, m.Name()+" does not run: start it afterwards, or when the restart of another waits for it.")
 		default:
-			b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new list, once its partitions can spare it")
-			restarts++
+			running = append(running, m)
 		}
 	}
-	if restarts > 0 {
-		b.Price = append(b.Price, fmt.Sprintf("Last, %d brokers restart, one at a time. Partitions with one replica, or with min.insync.replicas equal to their replicas, pause for it. Until its restart a broker is cut off if a new controller takes the lead.", restarts))
+	for _, m := range running { // last, since one may wait for a stopped broker, which needs its list first
+		b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new list, once its partitions can spare it")
+	}
+	if len(running) > 0 {
+		b.Price = append(b.Price, fmt.Sprintf("Last, brokers restart one at a time, %d in all. Partitions with one replica, or with min.insync.replicas equal to their replicas, pause for it. Until its restart a broker is cut off if a new controller takes the lead.", len(running)))
 	}
 }
 

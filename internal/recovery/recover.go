@@ -25,6 +25,9 @@ func recoveredSince(earlier, later int32) bool { return later-earlier >= epochMa
 // Recover plans how a quorum without a majority gets a leader again: one node starts alone
 // with the newest log, and the others join it.
 func Recover(s Survey, w Wish) (Plan, error) {
+	if err := s.guardHistory(); err != nil {
+		return Plan{}, err
+	}
 	if leaders := s.Observation.Leaders(); len(leaders) > 0 {
 		return Plan{}, Refuse("controller %s leads, so there is nothing to recover: `migrator quorum status` says what is missing", leaders[0].Name())
 	}
@@ -46,7 +49,11 @@ func Recover(s Survey, w Wish) (Plan, error) {
 	}
 	b.model = seed
 	b.tellSource(source)
+	if !s.Observation.Stalled {
+		b.Found = append(b.Found, "NO KRaft BROKER WAS HEARD, so only your word says that the lost controllers do not work behind a cut network.")
+	}
 	b.weighLoss()
+	b.weighWipe()
 	joiners := slices.DeleteFunc(slices.Clone(survivors), func(m Machine) bool { return m.ID == seed.ID })
 	joiners = append(joiners, b.newcomers()...)
 	all := append([]Machine{seed}, joiners...)
@@ -125,6 +132,9 @@ func (b *builder) tellSource(source Machine) {
 		if relation == kraftlog.Conflict {
 			b.refuse("%s and %s have different records at offset %d in the same epoch, so nobody can say which is newer. See what each holds with `migrator quorum inspect`, and move the wrong %s away", m.Name(), source.Name(), at, kraftlog.Folder)
 		}
+		if relation == kraftlog.Forked {
+			b.Held = append(b.Held, OnlyIn(m.ID, m.Folder.Log, b.log))
+		}
 		if m.ID != source.ID {
 			b.Found = append(b.Found, fmt.Sprintf("%s has %s (%s).", m.Name(), m.Folder.Position(), relation))
 		}
@@ -148,7 +158,10 @@ func Content(log *kraftlog.Stored) string {
 // weighLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
 func (b *builder) weighLoss() {
 	floors, sets := append([]Floor{{}}, b.survey.Floors...), [][]int32{cluster.IDs(b.voters)}
-	if seen := b.survey.Seen; seen != nil && seen.Epoch >= b.Position.Epoch { // else a later leader has taken it over
+	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
+		if seen.Epoch < b.Position.Epoch { // a later leader has taken it over
+			continue
+		}
 		floors = append(floors, Floor{seen.HighWatermark, "`quorum watch`"})
 		if seen.HighWatermark >= b.Position.End {
 			sets = append(sets, seen.Voters)
@@ -227,8 +240,8 @@ func (b *builder) chooseEpoch() {
 	for _, m := range b.survey.Machines {
 		highest = max(highest, m.Folder.Heard)
 	}
-	if b.survey.Seen != nil {
-		highest = max(highest, b.survey.Seen.Epoch)
+	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
+		highest = max(highest, seen.Epoch)
 	}
 	if highest > math.MaxInt32-3*epochMargin {
 		b.refuse("a node has heard of epoch %d, which leaves no room for a higher one: `migrator quorum inspect` shows whose quorum-state says so", highest)

@@ -78,6 +78,7 @@ func (s *scene) leads(epoch int32, voters ...int32) {
 
 // told is the refusal, or the plan as people and the journal get it.
 func (s *scene) told(build func(Survey, Wish) (Plan, error)) string {
+	SetWipedApart(s.Machines)
 	p, err := build(s.Survey, s.wish)
 	if err != nil {
 		return "refused: " + err.Error()
@@ -103,7 +104,13 @@ func TestRecoverOfTwoOfFour(t *testing.T) {
 		"a lost disk can be read":  {func(s *scene) { s.holds(3, longer); s.wish.Lost = []int32{3} }, "the log of controller 3"},
 		"a broker applied more":    {func(s *scene) { s.Floors = []Floor{{9, "broker 7"}} }, `"lose at least 7 records"`},
 		"watch saw more":           {func(s *scene) { s.Seen = &Seen{Epoch: 1, HighWatermark: 5} }, `"lose at least 3 records"`},
-		"a survivor's log is cut":  {func(s *scene) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
+		"watch saw more before a wipe": {func(s *scene) {
+			s.Seen = &Seen{Epoch: 1, HighWatermark: 1, BeforeCut: &Seen{Epoch: 1, HighWatermark: 5}}
+		}, `"lose at least 3 records"`},
+		"a fork is named":                     {func(s *scene) { s.holds(broker, longer); s.holds(2, history().Elect(2)) }, `"node":99.*"topic a `},
+		"a stopped broker's file comes first": {func(s *scene) { s.add(100, cluster.Broker) }, "write the file of broker 100.*restart broker 99"},
+		"no broker answers":                   {func(*scene) {}, "NO KRaft BROKER WAS HEARD"},
+		"a survivor's log is cut":             {func(s *scene) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
 		"voters had just changed": {func(s *scene) {
 			s.holds(1, history().Voters(1, 3, 4).Voters(1, 2, 3, 4))
 		}, `"lose an unknown number`},

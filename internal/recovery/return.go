@@ -15,6 +15,9 @@ import (
 // those that were lost, got a new disk or are new join it, and dead ones that the file no
 // longer has leave. A plan without steps says that nothing can be done.
 func Return(s Survey, w Wish) (Plan, error) {
+	if err := s.guardHistory(); err != nil {
+		return Plan{}, err
+	}
 	health := quorum.Judge(s.Observation)
 	leaders := s.Observation.Leaders()
 	if len(leaders) == 0 || !s.Observation.Moves {
@@ -40,7 +43,6 @@ func Return(s Survey, w Wish) (Plan, error) {
 	}
 	b.Position = kraftlog.Position{Epoch: health.Leader.Epoch, End: health.Leader.HighWatermark}
 	b.Found = append(b.Found, fmt.Sprintf("%s leads: %s%s.", leader.Name(), health.Counts(), Content(b.log)))
-	b.guardHistory()
 	members, joiners, absent := b.muster(health)
 	if b.err != nil {
 		return b.done()
@@ -91,13 +93,4 @@ func (b *builder) muster(health quorum.Health) (members, joiners []Machine, abse
 		b.refuse("fewer voters follow than the quorum needs: `migrator quorum status` says which")
 	}
 	return members, joiners, absent
-}
-
-// guardHistory: where a controller is far ahead of the leader, it is the leader that came back from the dead.
-func (b *builder) guardHistory() {
-	for _, m := range b.survey.with(cluster.Controller) {
-		if recoveredSince(b.Position.Epoch, m.Folder.Position().Epoch) {
-			b.refuse("%s holds the log of a later recovery (%s) than the leader does: stop the controllers that run now, start that one, and ask again", m.Name(), m.Folder.Position())
-		}
-	}
 }

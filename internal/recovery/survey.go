@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"migrator/internal/cluster"
 	"migrator/internal/config"
@@ -25,9 +24,11 @@ type Machine struct {
 	Unread  string
 	Running bool
 	File    *configgen.Document // nil: there is none
-	// Folder is the one for the metadata log. Of a broker the log is read only if it is the newest.
+	// Folder is the one for the metadata log. Of a broker the log is read only if it is the newest or the longest.
 	Folder quorum.Folder
-	Dirs   []string // all that need a meta.properties
+	// Wiped is the log that Folder had, if it has replaced the cluster's history; Folder.Damage then says so.
+	Wiped *kraftlog.Stored
+	Dirs  []string // all that need a meta.properties
 	// Beside: a folder may be made next to Folder.
 	Beside  bool
 	FreeKiB *int64
@@ -36,6 +37,11 @@ type Machine struct {
 // Combined says that a controller is a broker too.
 func (m Machine) Combined() bool {
 	return m.Role == cluster.Controller && m.File != nil && slices.Contains(m.File.List("process.roles"), "broker")
+}
+
+// OnZooKeeper says that a broker follows no controller. Any metadata log of it is left from a migration that went back.
+func (m Machine) OnZooKeeper() bool {
+	return m.File != nil && listener(m.File) == "" && len(m.File.List("zookeeper.connect")) > 0
 }
 
 // Folders are those of a node with this file as its machine names them, the metadata log's first.
@@ -60,14 +66,6 @@ func Folders(n config.Node, file *configgen.Document) ([]string, error) {
 type Floor struct {
 	End    int64
 	Source string
-}
-
-// Seen is what `quorum watch` last knew of a quorum that worked.
-type Seen struct {
-	Epoch         int32     `json:"epoch"`
-	HighWatermark int64     `json:"high_watermark"`
-	Voters        []int32   `json:"voters"`
-	At            time.Time `json:"at"`
 }
 
 // Survey is all that a plan is made from.

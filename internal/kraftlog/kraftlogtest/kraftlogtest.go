@@ -20,7 +20,8 @@ import (
 
 // Log is one segment from offset 0. Its methods leave it as it is, so that histories can part.
 type Log struct {
-	Bytes []byte
+	Bytes  []byte
+	Millis int64 // the time of the batches that are added
 	kraftlog.Position
 }
 
@@ -51,7 +52,7 @@ func Voter(id int32) kraftlog.Voter { return kraftlog.Voter{ID: id, Directory: [
 
 func (l Log) with(controlKey, value []byte) Log {
 	record := kbin.AppendVarintBytes(nil, append(kbin.AppendVarintBytes(kbin.AppendVarintBytes([]byte{0, 0, 0}, controlKey), value), 0))
-	batch := kmsg.RecordBatch{FirstOffset: l.End, Length: int32(49 + len(record)), PartitionLeaderEpoch: l.Epoch, Magic: 2, NumRecords: 1, Records: record}
+	batch := kmsg.RecordBatch{FirstOffset: l.End, Length: int32(49 + len(record)), PartitionLeaderEpoch: l.Epoch, Magic: 2, MaxTimestamp: l.Millis, NumRecords: 1, Records: record}
 	if controlKey != nil {
 		batch.Attributes = 0x20
 	}

@@ -1,0 +1,33 @@
+package recovery
+
+import "testing"
+
+func TestACutIsRememberedUntilARecovery(t *testing.T) {
+	var last *Seen
+	for _, look := range []struct {
+		what       string
+		epoch      int32
+		end, cutAt int64
+	}{
+		{"the first look", 3, 100, 0},
+		{"an election", 4, 120, 0},
+		{"a wipe", 9, 10, 120},
+		{"the empty history grows past the old one", 9, 500, 120},
+		{"a second wipe", 1, 5, 120},
+		{"a recovery", 2_000_001, 130, 0},
+		{"a recovery with a loss that a person took", 4_000_001, 125, 0},
+		{"the lost site leads, with a longer log", 5, 900, 125},
+	} {
+		last = new(Seen{Epoch: look.epoch, HighWatermark: look.end, Addresses: []string{"c1:9093"}}.After(last))
+		var cutAt int64
+		if last.BeforeCut != nil {
+			cutAt = last.BeforeCut.HighWatermark
+		}
+		if cutAt != look.cutAt {
+			t.Errorf("%s: a cut at %d is known, want %d", look.what, cutAt, look.cutAt)
+		}
+	}
+	if other := (Seen{Addresses: []string{"staging:9093"}}).After(last); other.BeforeCut != nil {
+		t.Error("another cluster of the same name counts as cut")
+	}
+}
