@@ -27,12 +27,14 @@ import (
 
 // kraftShape describes a cluster that never had ZooKeeper.
 type kraftShape struct {
-	version string
-	dynamic bool
-	voters  int
-	spares  int // machines for new controllers, with nothing on them
-	// combined: the voters are the brokers; else there are two beside them.
+	version     string
+	dynamic     bool
+	voters      int
+	spares      int // machines for new controllers, with nothing on them
+	moreBrokers int // beyond two
+	// combined: the voters are the brokers.
 	combined bool
+	heap     string   // of every node; empty: the lab's
 	extra    []string // lines for every node
 	login    string   // `quorum` of migrations.yaml
 }
@@ -65,7 +67,7 @@ func personAt(t *testing.T, c *lab.Cluster) *kraft {
 // startKRaft formats with Kafka's own tool and starts all but the spares.
 func startKRaft(t *testing.T, shape kraftShape) *kraft {
 	t.Helper()
-	o := lab.Options{Bare: true, Version: shape.version, Brokers: 2, Controllers: shape.voters + shape.spares}
+	o := lab.Options{Bare: true, Heap: shape.heap, Version: shape.version, Brokers: 2 + shape.moreBrokers, Controllers: shape.voters + shape.spares}
 	if shape.combined {
 		o.Brokers = shape.voters // for their ports
 	}
@@ -235,7 +237,7 @@ func (k *kraft) leaderFirst() []int32 {
 const kraftRetention = "123456789"
 
 func (k *kraft) tryTopic(ctx context.Context, name string) error {
-	_, err := k.admin.CreateTopic(ctx, 1, int16(len(k.BrokerIDs())), map[string]*string{"retention.ms": new(kraftRetention)}, name)
+	_, err := k.admin.CreateTopic(ctx, 1, int16(min(3, len(k.BrokerIDs()))), map[string]*string{"retention.ms": new(kraftRetention)}, name)
 	if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
 		k.made = append(k.made, name)
 		return nil

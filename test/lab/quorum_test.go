@@ -40,6 +40,7 @@ func TestQuorumMatrix(t *testing.T) {
 		{version: "3.9.2", dynamic: true, voters: 3}, {version: "4.1.1", voters: 3}, {version: "3.7.2", voters: 3}, {version: "3.8.1", voters: 3},
 		{version: "3.9.2", voters: 4}, {version: "4.1.1", dynamic: true, voters: 4},
 		{version: "3.9.2", voters: 5}, {version: "4.1.1", dynamic: true, voters: 5},
+		{version: "3.9.2", voters: 3, moreBrokers: 8},
 	}...)
 	for i, shape := range shapes {
 		t.Run(shape.String(), func(t *testing.T) {
@@ -314,4 +315,16 @@ func TestQuorumKeepsItsIDsOnNewMachines(t *testing.T) {
 			k.holdsAll()
 		})
 	}
+}
+
+// TestQuorumWithCertificates has controllers that speak TLS and want a certificate.
+func TestQuorumWithCertificates(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	a := newAuthority(t, "node", "migrator")
+	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, spares: 2,
+		login: fmt.Sprintf("listener: {protocol: SSL}, tls: {ca: %q, cert: %q, key: %q}", a.path("ca.pem"), a.path("migrator.crt"), a.path("migrator.key")),
+		extra: append(a.stores("ssl.", "node"), "listener.security.protocol.map=CONTROLLER:SSL,PLAINTEXT:PLAINTEXT", "ssl.client.auth=required")})
+	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}, 30, "--login")
+	loseAndRecover(k, 0)
 }

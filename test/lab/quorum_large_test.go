@@ -1,0 +1,71 @@
+package lab_test
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"migrator/internal/kraftlog"
+)
+
+// TestQuorumWithLargeMetadata recovers from a broker's log of many segments, with a snapshot that
+// takes several reads. ACLs make it large: as many partitions would not fit on one machine.
+func TestQuorumWithLargeMetadata(t *testing.T) {
+	nightly(t)
+	const batches, perBatch = 60, 5000
+	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, heap: "768m", extra: []string{"metadata.log.segment.bytes=8388608",
+		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"}})
+	k.topics("orders", 3)
+	for batch := range batches {
+		if batch == batches-1 {
+			k.each(k.Kill, 3001)
+		}
+		var topics []string
+		for i := range perBatch {
+			topics = append(topics, fmt.Sprintf("ledger-%0100d", batch*perBatch+i))
+		}
+		poll(k.ctx, t, "ACLs are made", func() bool {
+			made, err := k.admin.CreateACLs(k.ctx, kadm.NewACLs().Topics(topics...).ResourcePatternType(kadm.ACLPatternLiteral).Allow("User:reader").Operations(kadm.OpRead))
+			return err == nil && made[0].Err == nil
+		})
+	}
+	k.holdsAll()
+	k.burn(3002, 3003)
+	files, err := os.ReadDir(filepath.Join(k.DataDir(1), kraftlog.Folder))
+	k.must(err)
+	sizes := map[string]int64{}
+	for _, f := range files {
+		if info, err := f.Info(); err == nil {
+			sizes[filepath.Ext(f.Name())] += info.Size()
+		}
+	}
+	t.Logf("figure: %d MiB of segments, %d MiB of snapshots", sizes[".log"]>>20, sizes[".checkpoint"]>>20)
+
+	k.measured([]string{"quorum", "inspect", k.DataDir(3001), k.DataDir(3002) + ".burnt", k.DataDir(1)})
+	k.measured(k.approval(k.args("recover"), "the log of broker"))
+	k.unearth(3002, 3003)
+	k.measured(k.approval(k.args("return")))
+	k.each(k.Kill, 3001)
+	k.holdsAll()
+	found, err := k.admin.DescribeACLs(k.ctx, kadm.NewACLs().Topics().ResourcePatternType(kadm.ACLPatternAny).Allow().AllowHosts().Operations())
+	if k.must(err); len(found[0].Described) != batches*perBatch {
+		t.Errorf("%d of %d ACLs are left (%v)", len(found[0].Described), batches*perBatch, found[0].Err)
+	}
+}
+
+// measured runs a command that must succeed, and tells what it cost.
+func (k *kraft) measured(args []string) {
+	k.t.Helper()
+	cmd, begun := exec.CommandContext(k.ctx, migratorBinary(), args...), time.Now()
+	said, err := cmd.CombinedOutput()
+	k.t.Logf("%s", said)
+	k.must(err)
+	end := cmd.ProcessState
+	k.t.Logf("figure: %s took %.1f s, %.1f s of processor time, %d MiB", args[1], time.Since(begun).Seconds(), (end.UserTime() + end.SystemTime()).Seconds(), end.SysUsage().(*syscall.Rusage).Maxrss>>10)
+}

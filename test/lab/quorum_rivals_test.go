@@ -1,0 +1,149 @@
+package lab_test
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"migrator/internal/quorum"
+	"migrator/internal/quorumread"
+)
+
+// TestQuorumOfTheLostSiteLeadsAgain: after a recovery the two lost controllers start as they were, and elect each other.
+func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	for _, shape := range []kraftShape{{version: "3.9.2", voters: 3}, {version: "4.1.1", dynamic: true, voters: 3}} {
+		t.Run(shape.String(), func(t *testing.T) {
+			k := startKRaft(t, shape)
+			k.topics("orders", 3)
+			k.holdsAll()
+			k.burn(3002, 3003)
+			k.becomes(quorum.Lost)
+			k.says(k.approval(k.args("recover")), 0)
+			k.topics("since", 3)
+
+			// As behind a cut network, nobody tells the two of the new epoch. In a static quorum a wrong port makes that last.
+			k.each(k.Pause, 1, 2, 3001)
+			for _, id := range k.ids[1:] {
+				k.must(os.WriteFile(k.PropertiesPath(id), []byte(strings.ReplaceAll(k.properties(id), k.address(3001), freeAddress(t))), 0o600))
+			}
+			k.unearth(3002, 3003)
+			k.each(k.Start, 3002, 3003)
+			k.each(k.Ready, 3002, 3003)
+			k.says(k.args("status"), 23, "HISTORY CUT")
+			k.says(k.args("return"), 3, "holds the log of a later recovery")
+			k.each(k.Resume, 1, 2, 3001)
+			if !shape.dynamic {
+				k.says(k.args("status"), 23, "TWO LEADERS", "migrator quorum return")
+			}
+			k.says(k.approval(k.args("return")), 0, "HEALTHY")
+			k.holdsAll()
+		})
+	}
+}
+
+// TestQuorumThatWasWipedGetsItsTopicsBack: somebody has formatted the two lost controllers and started them.
+func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	for source, shape := range map[string]kraftShape{"controller": {version: "4.1.1", voters: 3, extra: snapshotsOften()}, "broker": {version: "3.9.2", voters: 3}} {
+		t.Run("from a "+source, func(t *testing.T) {
+			t.Parallel()
+			k := startKRaft(t, shape)
+			k.topics("orders", 39)
+			_, end := k.load()
+			end()
+			metrics := k.watched()
+			metrics(`migrator_quorum_commits{migration="payments"} 1`)
+			k.each(k.Kill, 3001, 1, 2)
+			k.burn(3002, 3003)
+			k.startEmpty(3002, 3003)
+			metrics(`migrator_quorum_state{migration="payments",state="history-cut"} 1`)
+			if source == "broker" {
+				k.survivorFollows()
+			}
+			k.says(k.args("status"), 23, "seen.json")
+			k.data = t.TempDir() // from here on without the notes of watch
+			k.says(k.args("status"), 23, "Start or restart no controller", "stop all controllers")
+			k.says(k.args("return"), 3, "begun anew")
+
+			k.each(k.Kill, k.ids...)
+			said := k.says(k.approval(k.commandIn(k.says(k.args("status"), 22, "MAJORITY LOST"), "recover"), "topics: 40,", "records since the wipe"), 0)
+			k.says(k.approval(k.commandIn(said, "return")), 0, "HEALTHY")
+			metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
+			k.each(k.Start, k.BrokerIDs()...)
+			k.holdsAll()
+			end() // which reads the records again
+		})
+	}
+}
+
+// TestQuorumAfterTheObviousEdit: two fresh nodes were put into the list beside the survivor.
+// Broker 2 halts at that; broker 1 hears nothing of it, and cannot restart without the other.
+func TestQuorumAfterTheObviousEdit(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	k := startKRaft(t, kraftShape{version: "3.9.2", voters: 3, spares: 2})
+	k.topics("orders", 27)
+	_, end := k.load()
+	end()
+	k.each(k.Kill, 3001)
+	k.burn(3002, 3003)
+	edited := []int32{3001, 3004, 3005}
+	edit := strings.NewReplacer("3002@"+k.address(3002), "3004@"+k.address(3004), "3003@"+k.address(3003), "3005@"+k.address(3005))
+	for _, id := range edited {
+		k.must(os.WriteFile(k.PropertiesPath(id), []byte(edit.Replace(k.properties(id))), 0o600))
+	}
+	k.describe(edited...)
+	k.each(k.Pause, 1)
+	k.startEmpty(3004, 3005)
+	k.survivorFollows()
+	k.each(k.Kill, 2) // unless it has found the new leader already
+
+	k.each(k.Kill, edited...)
+	k.each(k.Resume, 1)
+	said := k.says(k.args("status"), 22, "bring back controllers 3002, 3003:")
+	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.approval(k.commandIn(said, "recover"), "the log of broker", "topics: 28,")...)
+	out, err := cmd.StdoutPipe()
+	k.must(err)
+	cmd.Stderr = cmd.Stdout
+	k.must(cmd.Start())
+	for lines := bufio.NewScanner(out); lines.Scan(); {
+		if t.Log(lines.Text()); strings.Contains(lines.Text(), "bring back brokers 2") {
+			k.each(k.Start, 2)
+		}
+	}
+	k.must(cmd.Wait())
+	k.each(k.Kill, k.leaderFirst()[0])
+	k.holdsAll()
+	end() // which reads the records again
+}
+
+// startEmpty starts controllers on new disks, formatted as a person would.
+func (k *kraft) startEmpty(ids ...int32) {
+	for _, id := range ids {
+		_, err := k.Tool(k.ctx, fmt.Sprint(id), "kafka.tools.StorageTool", "format", "--cluster-id", kraftClusterID, "--config", k.PropertiesPath(id))
+		k.must(err)
+	}
+	k.each(k.Start, ids...)
+}
+
+// survivorFollows lets the empty two pass the epoch of controller 3001, and starts it: it cuts its log, and all three look healthy.
+func (k *kraft) survivorFollows() {
+	kept, _, err := quorumread.Local(k.ctx, k.DataDir(3001))
+	k.must(err)
+	poll(k.ctx, k.t, "the empty quorum has a later epoch", func() bool {
+		leader := k.becomes(quorum.HistoryCut).Leader
+		if leader != nil && leader.Epoch <= kept.Heard {
+			k.each(k.Kill, leader.ID)
+			k.each(k.Start, leader.ID)
+		}
+		return leader != nil && leader.Epoch > kept.Heard
+	})
+	k.each(k.Start, 3001)
+	poll(k.ctx, k.t, "the survivor follows", func() bool { return k.becomes(quorum.HistoryCut).Alive == 3 })
+}
