@@ -14,7 +14,7 @@ import (
 	"migrator/internal/kraftlog"
 )
 
-// TestQuorumWithLargeMetadata recovers from a broker's log of many segments, with a snapshot that
+// TestQuorumWithLargeMetadata recovers from a broker's log that has lost its beginning, with a snapshot that
 // takes several reads. ACLs make it large: as many partitions would not fit on one machine.
 func TestQuorumWithLargeMetadata(t *testing.T) {
 	nightly(t)
