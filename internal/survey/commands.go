@@ -59,7 +59,7 @@ named_compose() {
 `
 
 // commands looks whether the programs of the node's commands are there and may be run
-// by whoever runs them, and whether what they name is there, without running one.
+// by whoever runs them, and whether what they name is there, without changing anything.
 func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	var asked []findings.Unusable
 	script := tryPrograms + askSystemd + askForNames
@@ -94,7 +94,22 @@ func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	for i := range asked {
 		asked[i].Why = findings.Obstacle(lines[i])
 	}
+	if slices.ContainsFunc(asked, func(u findings.Unusable) bool { return u.Key == "running" && unknownWord(u) }) && l.wrapperAnswers(ctx) {
+		asked = slices.DeleteFunc(asked, unknownWord)
+	}
 	return slices.DeleteFunc(asked, func(u findings.Unusable) bool { return u.Why == "ok" }), nil
+}
+
+func unknownWord(u findings.Unusable) bool {
+	return u.Why == findings.Absent && !strings.ContainsAny(u.Program, "/ ")
+}
+
+// wrapperAnswers: if `running` is no program and works all the same, the wrapper has
+// words of its own, which no shell behind it knows.
+func (l looker) wrapperAnswers(ctx context.Context) bool {
+	res, err := l.machine.Run(ctx, l.node.Commands.Running)
+	running, known := res.Running()
+	return err == nil && known && (running || res.Stderr == "")
 }
 
 // actions are polkit's names for what a command has systemd do.

@@ -136,3 +136,14 @@ func TestWhatSystemdTakesFromWhom(t *testing.T) {
 		}
 	}
 }
+
+func TestAWrappersOwnWordsAreNoMissingPrograms(t *testing.T) {
+	wrapper := []string{"sh", "-c", `case $1 in node-up) exit 0 ;; node-down) exit 1 ;; *) exec "$@" ;; esac`, "wrapper"}
+	for running, missing := range map[string]int{"node-up": 1, "node-down": 1, "node-mistyped": 3, "true": 2} {
+		l := looker{machine: remote.NewWrapper(wrapper, nil), node: config.Node{Commands: config.Commands{
+			Start: []string{"node-start"}, Stop: []string{"/no/such/stop"}, Running: []string{running}}}}
+		if got, err := l.commands(t.Context()); err != nil || len(got) != missing {
+			t.Errorf("with %s: %v, %v; want %d missing", running, got, err, missing)
+		}
+	}
+}
