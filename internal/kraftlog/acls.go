@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"hash/crc32"
 	"iter"
-	"maps"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kbin"
@@ -151,30 +150,4 @@ func appendACLDifferences(out []string, from, to aclSet) []string {
 	list(to.without(from), "")
 	list(from.without(to), " removed")
 	return out
-}
-
-// addTo writes the ACLs into settings that contain none yet.
-func (s aclSet) addTo(settings Settings) {
-	// A map costs more than its one rule. Resources with the same single rule share one, which is safe because an Image is read-only.
-	single := map[string]map[string]string{}
-	var text []byte
-	for _, r := range s {
-		a := r.decode()
-		text = a.appendResource(text[:0])
-		of := Entity{ACL, string(text)}
-		text = a.appendRule(text[:0])
-		switch rules := settings[of]; len(rules) {
-		case 0:
-			if single[string(text)] == nil {
-				key := string(text)
-				single[key] = map[string]string{key: ""}
-			}
-			settings[of] = single[string(text)]
-		case 1:
-			settings[of] = maps.Clone(rules)
-			fallthrough
-		default:
-			settings[of][string(text)] = ""
-		}
-	}
 }

@@ -11,21 +11,6 @@ type Directory struct {
 	ReadInto func(name string, offset int64, b []byte) (int, error)
 }
 
-// ReadAt reads at most n bytes of a file of the log's folder; fewer only at its end.
-type ReadAt func(name string, offset, n int64) ([]byte, error)
-
-// Scan is Directory.Scan for files of unknown size.
-func Scan(names []string, read ReadAt) (*Stored, error) {
-	return Directory{
-		Names: names,
-		Size:  func(string) int64 { return 0 },
-		ReadInto: func(name string, offset int64, b []byte) (int, error) {
-			data, err := read(name, offset, int64(len(b)))
-			return copy(b, data), err
-		},
-	}.Scan()
-}
-
 // reserve returns an empty buffer for an expected size. The extra byte lets the last read see
 // the end of the file; the limit keeps a damaged file from causing a huge allocation.
 func reserve(size int64) []byte { return make([]byte, 0, max(0, min(size, 1<<30))+1) }

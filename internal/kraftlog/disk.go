@@ -48,7 +48,6 @@ type Stored struct {
 	marks      []mark // of every batch, in order
 	oldest     int64  // millis of its first batch, or else of the snapshot
 	fromStart  bool   // it still has the batch at offset 0
-	image      *Image // once built
 
 	snapshotRecords int64
 	replayed        *replayed

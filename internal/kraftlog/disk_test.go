@@ -11,11 +11,7 @@ import (
 
 type folder map[string][]byte
 
-func (f folder) scan() (*Stored, error) {
-	return Scan(slices.Collect(maps.Keys(f)), func(name string, offset, n int64) ([]byte, error) {
-		return f[name][offset:min(offset+n, int64(len(f[name])))], nil
-	})
-}
+func (f folder) scan() (*Stored, error) { return f.scanSized(0) }
 
 // scanSized scans with the sizes of the files, multiplied by a factor.
 func (f folder) scanSized(factor float64) (*Stored, error) {
@@ -138,6 +134,9 @@ func FuzzScan(f *testing.F) {
 		part := folder{SegmentName(0): segment[:min(int(cut), len(segment))]}.stored(t)
 		if relation, _ := part.Against(whole); relation != Equal && relation != Behind {
 			t.Errorf("a part of a log is %s", relation)
+		}
+		if last, ok := LastMark(segment); whole.Cut == nil && whole.End > 0 && (!ok || last.Position != whole.Position) {
+			t.Errorf("its last batch ends at %s, the log at %s", last.Position, whole.Position)
 		}
 		_, _, _ = whole.Beyond(part) // must not panic
 	})

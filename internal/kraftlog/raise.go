@@ -161,8 +161,8 @@ func appendInt32s(b []byte, values []int32) []byte {
 	return b
 }
 
-// partitionTable replays the log. Image has accepted the same records, so only what it
-// does not read is checked here.
+// partitionTable replays the log. The fold has accepted the same records, so only what
+// it does not read is checked here.
 func (s *Stored) partitionTable() (*partitionTable, error) {
 	t := &partitionTable{topics: map[[16]byte]map[int32]*partitionRecord{}, ids: map[string][16]byte{}}
 	return t, s.eachDecidedRecord(t.apply)

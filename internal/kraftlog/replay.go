@@ -1,7 +1,5 @@
 package kraftlog
 
-import "maps"
-
 // content is the state of a stored log at one offset. ACLs are kept out of the image, because
 // comparing or counting them does not need their text.
 type content struct {
@@ -45,8 +43,8 @@ func (s *Stored) replay(end int64) (content, error) {
 	return content{fold.Image(), acls.finish()}, nil
 }
 
-// ImageWithoutACLs is Image with no ACLs in Carried. It validates the same records, and needs
-// far less memory on a cluster with many ACLs.
+// ImageWithoutACLs is what the log says at its end. ACL records are validated but left out of
+// Carried, where their text would take far more memory than the log.
 func (s *Stored) ImageWithoutACLs() (Image, error) {
 	c, err := s.contentBefore(s.End)
 	return c.image, err
@@ -60,28 +58,4 @@ func (s *Stored) CountSettings() (int, error) {
 		count += len(settings)
 	}
 	return count, err
-}
-
-// Image is what the log says at its end.
-func (s *Stored) Image() (Image, error) {
-	if s.image == nil {
-		image, err := s.imageBefore(s.End)
-		if err != nil {
-			return Image{}, err
-		}
-		s.image = &image
-	}
-	return *s.image, nil
-}
-
-func (s *Stored) imageBefore(end int64) (Image, error) {
-	c, err := s.contentBefore(end)
-	if err != nil {
-		return Image{}, err
-	}
-	image := c.image
-	image.Carried = make(Settings, len(c.image.Carried)+len(c.acls))
-	maps.Copy(image.Carried, c.image.Carried)
-	c.acls.addTo(image.Carried)
-	return image, nil
 }

@@ -61,6 +61,22 @@ func listACLChanges(from, to Image) []string {
 	return out
 }
 
+// imageWithACLs spells out the ACLs of a log, as a Fold does.
+func imageWithACLs(log *Stored) (Image, error) {
+	c, err := log.contentBefore(log.End)
+	image := c.image
+	image.Carried = Settings{}
+	maps.Copy(image.Carried, c.image.Carried)
+	for a := range c.acls.without(nil) {
+		of := Entity{ACL, string(a.appendResource(nil))}
+		if image.Carried[of] == nil {
+			image.Carried[of] = map[string]string{}
+		}
+		image.Carried[of][string(a.appendRule(nil))] = ""
+	}
+	return image, err
+}
+
 // A Stored keeps ACLs in its own compact form. A Fold of the same bytes is the reference.
 func TestStored_MatchesFoldOnRandomACLHistories(t *testing.T) {
 	listed := 0
@@ -89,7 +105,7 @@ func TestStored_MatchesFoldOnRandomACLHistories(t *testing.T) {
 					t.Fatalf("seed %d, snapshot at %d: %s: %v\n%s", seed, log.snapshotAt.End, what, err, diff)
 				}
 			}
-			image, err := log.Image()
+			image, err := imageWithACLs(log)
 			check("image", reference(newest), image, err)
 			rules := 0
 			for _, of := range image.Carried {

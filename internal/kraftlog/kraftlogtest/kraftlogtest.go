@@ -65,7 +65,11 @@ func (l Log) with(controlKey, value []byte) Log {
 // Stored reads it as from a disk.
 func (l Log) Stored(t testing.TB) *kraftlog.Stored {
 	t.Helper()
-	s, err := kraftlog.Scan([]string{kraftlog.SegmentName(0)}, func(_ string, offset, _ int64) ([]byte, error) { return l.Bytes[offset:], nil })
+	s, err := kraftlog.Directory{
+		Names:    []string{kraftlog.SegmentName(0)},
+		Size:     func(string) int64 { return int64(len(l.Bytes)) },
+		ReadInto: func(_ string, offset int64, b []byte) (int, error) { return copy(b, l.Bytes[offset:]), nil },
+	}.Scan()
 	if err != nil {
 		t.Fatal(err)
 	}
