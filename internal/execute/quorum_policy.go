@@ -3,7 +3,6 @@ package execute
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -12,6 +11,7 @@ import (
 	"migrator/internal/recovery"
 	"migrator/internal/remote"
 	"migrator/internal/secrets"
+	"migrator/internal/steps"
 )
 
 const (
@@ -32,7 +32,6 @@ func (q *Quorum) withBrokerPolicy(ctx context.Context, m member, pending bool, r
 	if err != nil {
 		return "", err
 	}
-	fill := strings.NewReplacer("{id}", fmt.Sprint(m.ID), "{host}", m.Host, "{rack}", m.Rack)
 	var before string
 	if pending && running {
 		if err := q.awaitGateCommand(ctx, m.ID); err != nil {
@@ -40,20 +39,23 @@ func (q *Quorum) withBrokerPolicy(ctx context.Context, m member, pending bool, r
 		}
 	}
 	if pending {
-		if before, err = q.runHook(ctx, "before_node", expand(q.Cluster.Hooks.BeforeNode, fill), !running); err != nil {
+		if before, err = q.runHook(ctx, "before_node", steps.NodeHookArgv(q.Cluster.Hooks.BeforeNode, m.Node), !running); err != nil {
 			return "", err
 		}
 	}
 	if err := restart(); err != nil {
 		return "", err
 	}
-	after, err := q.runHook(ctx, "after_node", expand(q.Cluster.Hooks.AfterNode, fill), false)
+	after, err := q.runHook(ctx, "after_node", steps.NodeHookArgv(q.Cluster.Hooks.AfterNode, m.Node), false)
 	return strings.TrimSpace(before + "\n" + after), err
 }
 
 // awaitGateCommand waits until gates.command allows the restart of a broker.
 func (q *Quorum) awaitGateCommand(ctx context.Context, id int32) error {
-	argv := expand(q.Cluster.Gates.Command, strings.NewReplacer("{ids}", fmt.Sprint(id)))
+	var argv []string
+	for _, arg := range q.Cluster.Gates.Command {
+		argv = append(argv, strings.ReplaceAll(arg, "{ids}", fmt.Sprint(id)))
+	}
 	if len(argv) == 0 || q.Emergency {
 		return nil
 	}
@@ -81,8 +83,7 @@ func (q *Quorum) runHook(ctx context.Context, name string, argv []string, option
 	if optional = optional || q.Emergency; optional {
 		limit = min(limit/2, optionalHookLimit)
 	}
-	err = runLocal(ctx, limit, argv, []string{"MIGRATOR_MIGRATION=" + q.Cluster.Name, "MIGRATOR_PLAN=quorum-" + q.Plan.Verb,
-		"MIGRATOR_REVERT=" + strconv.FormatBool(q.Plan.Aborts != ""), "MIGRATOR_LAST_PLAN=" + strconv.FormatBool(q.Plan.LastPlan)})
+	err = runLocal(ctx, limit, argv, steps.HookVariables(q.Cluster.Name, "quorum-"+q.Plan.Verb, q.Plan.Aborts != "", q.Plan.LastPlan))
 	switch {
 	case err == nil:
 		return "", nil
@@ -108,12 +109,4 @@ func runLocal(ctx context.Context, limit time.Duration, argv, env []string) erro
 		err = fmt.Errorf("%s exited %d: %s", argv[0], res.Exit, harmless.Line(said(res)))
 	}
 	return err
-}
-
-func expand(argv []string, fill *strings.Replacer) []string {
-	out := make([]string, len(argv))
-	for i, arg := range argv {
-		out[i] = fill.Replace(arg)
-	}
-	return out
 }

@@ -12,13 +12,21 @@ import (
 // HookEnv returns the environment variables that tell a hook about its plan. They
 // are not part of the argv, so they do not change the digest of a plan.
 func HookEnv(m config.Migration, p plan.Plan) []string {
+	return HookVariables(m.Name, p.Called(), p.Revert, isLastPlan(m, p.Called()))
+}
+
+// HookVariables is HookEnv for any kind of plan, including those of `migrator quorum`.
+func HookVariables(migration, planName string, revert, last bool) []string {
 	return []string{
-		"MIGRATOR_MIGRATION=" + m.Name,
-		"MIGRATOR_PLAN=" + p.Called(),
-		"MIGRATOR_REVERT=" + strconv.FormatBool(p.Revert),
-		"MIGRATOR_LAST_PLAN=" + strconv.FormatBool(isLastPlan(m, p.Called())),
+		"MIGRATOR_MIGRATION=" + migration,
+		"MIGRATOR_PLAN=" + planName,
+		"MIGRATOR_REVERT=" + strconv.FormatBool(revert),
+		"MIGRATOR_LAST_PLAN=" + strconv.FormatBool(last),
 	}
 }
+
+// NodeHookArgv fills in the placeholders of before_node or after_node for a node.
+func NodeHookArgv(argv []string, n config.Node) []string { return hookArgv(argv, n) }
 
 // isLastPlan reports whether a plan leaves no migration or upgrade half done, so
 // that configuration management may run again. Optional plans do not count as
