@@ -16,6 +16,14 @@ func has(s status.Status, id status.ConditionID) bool {
 	return slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == id })
 }
 
+// wantedSeverity is spelled out, so that the product is not compared with itself.
+func wantedSeverity(id status.ConditionID) status.Severity {
+	if id == status.NodeDown || id == status.StepSlow || id == status.SoakStalled {
+		return status.SeverityWarning
+	}
+	return status.SeverityCritical
+}
+
 // await reads statuses, and gives no command, until one is as wanted.
 func (r *run) await(limit time.Duration, wanted func(status.Status) bool) (bool, status.Status) {
 	return r.attend(limit, wanted, func(status.Status) deed { return nil })
@@ -135,11 +143,7 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 						}
 						return
 					}
-					severity := status.SeverityCritical
-					if o.want == status.NodeDown {
-						severity = status.SeverityWarning
-					}
-					if !raised || s.Severity != severity {
+					if severity := wantedSeverity(o.want); !raised || s.Severity != severity {
 						t.Fatalf("severity %s, want %s with %s: %+v", s.Severity, severity, o.want, s.Conditions)
 					}
 					if s.Critical() && s.Story.State != status.StoryStopped && s.Story.Headline != s.Conditions[0].Headline {
@@ -185,7 +189,7 @@ func TestSeverity_MigrationFaults(t *testing.T) {
 				defer tr.end()
 				tr.to(turn{offered: tc.at}.here)
 				tc.fault(tr)
-				if raised, s := tr.await(5*time.Minute, func(s status.Status) bool { return has(s, tc.want) }); !raised || s.Severity != tc.want.Severity() {
+				if raised, s := tr.await(5*time.Minute, func(s status.Status) bool { return has(s, tc.want) }); !raised || s.Severity != wantedSeverity(tc.want) {
 					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions, tc.want, s.Headline)
 				}
 			})
