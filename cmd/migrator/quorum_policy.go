@@ -62,11 +62,11 @@ func (r *repair) announceStart(ctx context.Context, run *recovering.Run) (announ
 func (r *repair) nextAfterFailure(run *recovering.Run) string {
 	text := ""
 	if recovery.Abortable(run.Plan, len(run.Details)) {
-		text = r.abortHint() + " "
+		text = r.target.abortHint() + " "
 	}
 	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", run.Plan.Verb, r.target.which)
 }
 
-func (r *repair) abortHint() string {
-	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", r.target.which)
+func (t quorumTarget) abortHint() string {
+	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", t.which)
 }

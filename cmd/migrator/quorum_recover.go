@@ -125,7 +125,7 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Wish) (reco
 		cmd.Flags().Int32Var(&r.wish.Node, "node", 0, "ID of the failed controller")
 		cmd.Flags().Int32Var(&r.wish.With, "with", 0, "ID of its replacement in migrations.yaml (default: the same ID)")
 	} else {
-		cmd.Flags().Int32SliceVar(&r.wish.Lost, "lost", nil, "ids of controllers that are gone for good, whatever their machines show")
+		cmd.Flags().Int32SliceVar(&r.wish.Lost, "lost", nil, "IDs of controllers to treat as permanently lost, regardless of what their hosts report")
 		cmd.Flags().BoolVar(&r.wish.Dynamic, "dynamic", false, "end with a dynamic quorum (Kafka 4.1 and later); this cannot be undone")
 	}
 	cmd.Flags().StringVar(&r.digest, "digest", "", "approve the plan with this digest")
@@ -166,7 +166,7 @@ func (r *repair) run(j *recovering.Journal) error {
 		r.tell(fmt.Sprintf("Going on with plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
 	case last.Open() && recovery.Abortable(last.Plan, len(last.Details)):
-		fmt.Fprintf(r.cmd.ErrOrStderr(), "--anew does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.abortHint())
+		fmt.Fprintf(r.cmd.ErrOrStderr(), "--anew does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
 	}
 	p, err := r.plan()
 	if err != nil {

@@ -146,7 +146,7 @@ func (t quorumTarget) mindJournal(doc *healthDoc) {
 		if run.Failure != "" {
 			doc.ToDo = append([]string{"Remove what stopped the plan: " + run.Failure}, doc.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {
-				doc.ToDo = append(doc.ToDo, "To restore the backups and plan again, run `migrator quorum recover "+t.which+" --abort`.")
+				doc.ToDo = append(doc.ToDo, t.abortHint())
 			}
 		}
 	}

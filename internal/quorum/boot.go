@@ -11,14 +11,7 @@ import (
 // A node without a known service manager gets general advice.
 func BootAdvice(n config.Node) string {
 	command := func(argv []string) string { return "`" + strings.Join(argv, " ") + "`" }
-	manager, known := n.Manager()
 	disable, enable := n.Commands.Disable, n.Commands.Enable
-	if known && len(disable) == 0 {
-		disable = manager.Disable()
-	}
-	if known && len(enable) == 0 {
-		enable = manager.Enable()
-	}
 	text := "boot it with the controller port blocked in both directions, stop the controller"
 	if unit, ok := n.Unit(); ok {
 		text = fmt.Sprintf("add `systemd.mask=%s` to the kernel command line for one boot (or block the controller port in both directions), stop the controller", unit)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"migrator/internal/cluster"
 	"migrator/internal/configgen"
@@ -58,6 +59,13 @@ func (s Survey) Blockers() []string {
 		out = append(out, err.Error()+".")
 	}
 	return out
+}
+
+func (s Survey) guardBlockers() error {
+	if blockers := s.Blockers(); len(blockers) > 0 {
+		return Refuse("%s", strings.TrimSuffix(strings.Join(blockers, "\n"), "."))
+	}
+	return nil
 }
 
 func describe(m Machine, a quorum.Assessment) string {

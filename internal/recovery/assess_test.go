@@ -174,6 +174,8 @@ func TestRecover_SaysHowToBootALostHost(t *testing.T) {
 	s := newScene(t, 3, 1, 0)
 	m := s.node(2)
 	m.Unread, m.Access.Kind, m.Commands.Start = "no route", config.Local, []string{"systemctl", "start", "kafka"}
+	manager, _ := m.Manager()
+	m.Commands.Enable, m.Commands.Disable = manager.Enable(), manager.Disable() // as config.Parse does for a controller
 	if told := s.told(Recover); !regexp.MustCompile("systemd.mask=kafka.service.*`systemctl disable kafka`.*`systemctl enable kafka`").MatchString(told) {
 		t.Errorf("no boot advice in %s", told)
 	}

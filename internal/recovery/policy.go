@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/config"
+	"migrator/internal/journey"
 )
 
 // ServiceStopped is the confirmation for a cluster that a service may manage. The checks
@@ -16,9 +17,6 @@ const ServiceStopped = "the service is stopped"
 // EmergencyNote describes what --emergency overrides.
 const EmergencyNote = "EMERGENCY OVERRIDE: gates.command is skipped, failing hooks are ignored, and a running service does not block the plan. The checks that protect data still apply."
 
-// lastBridgeLevel is the highest metadata version of Kafka 3.9.
-const lastBridgeLevel = 21
-
 // WithPolicy adds the hooks and gates of migrations.yaml to a plan, and seals it again.
 func WithPolicy(p Plan, m config.Migration, emergency bool) Plan {
 	if len(p.Steps) == 0 {
@@ -27,7 +25,7 @@ func WithPolicy(p Plan, m config.Migration, emergency bool) Plan {
 	if !m.QuorumOnly && !slices.Contains(p.Sentences, ServiceStopped) {
 		p.Sentences = append(p.Sentences, ServiceStopped)
 	}
-	p.LastPlan = m.QuorumOnly || p.state == cluster.StatePostMigration && (m.Installs(cluster.Series4) == "" || p.metadataLevel > lastBridgeLevel)
+	p.LastPlan = m.QuorumOnly || p.state == cluster.StatePostMigration && (m.Installs(cluster.Series4) == "" || p.metadataLevel > journey.BridgeLevel)
 	if len(m.Hooks.Freeze) > 0 {
 		p.Steps = slices.Insert(slices.Clone(p.Steps), 0, Step{Kind: Freeze, Text: "run the freeze hook"})
 	}

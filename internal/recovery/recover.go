@@ -38,8 +38,8 @@ func Recover(s Survey, w Wish) (Plan, error) {
 		return Plan{}, Refuse("broker %d gets new metadata, so the quorum works, and only this machine does not reach it: check the network from here", witnesses[0])
 	}
 	s = s.WithoutUnreplayable()
-	if blockers := s.Blockers(); len(blockers) > 0 {
-		return Plan{}, Refuse("%s", strings.TrimSuffix(strings.Join(blockers, "\n"), "."))
+	if err := s.guardBlockers(); err != nil {
+		return Plan{}, err
 	}
 	voters, err := s.Voters()
 	if err != nil {

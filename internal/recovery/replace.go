@@ -60,8 +60,8 @@ func Replace(s Survey, w Wish) (Plan, error) {
 	list := b.listWith(all, absent)
 	relist := b.differs(list)
 	if relist && !b.Dynamic && len(absent) > 0 {
-		b.refuse("a new ID or address changes the voter list, which all voters of a static quorum must take together, and %s is also down. Start it first. If it is permanently lost too, run %s",
-			absent[0].Name(), w.command("return", "--lost", fmt.Sprint(absent[0].ID)))
+		b.refuse("a new ID or address changes the voter list, which all voters of a static quorum must take together, and %s is also down. Run %s to see whether it may be started. If it is permanently lost too, run %s",
+			absent[0].Name(), w.command("status"), w.command("return", "--lost", fmt.Sprint(absent[0].ID)))
 	}
 	b.await(members)
 	for _, v := range b.log.Voters() {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"migrator/internal/cluster"
 	"migrator/internal/kraftlog"
@@ -59,8 +58,8 @@ func Return(s Survey, w Wish) (Plan, error) {
 
 // newLiveBuilder starts a plan for a working quorum, from the log of its leader.
 func newLiveBuilder(verb string, s Survey, w Wish, health quorum.Health) (*builder, error) {
-	if blockers := s.Blockers(); len(blockers) > 0 {
-		return nil, Refuse("%s", strings.TrimSuffix(strings.Join(blockers, "\n"), "."))
+	if err := s.guardBlockers(); err != nil {
+		return nil, err
 	}
 	leader := s.Machine(health.Leader.ID)
 	if !leader.Folder.HasLog() {

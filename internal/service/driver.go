@@ -74,9 +74,11 @@ func (d *driver) session() (*execute.ZNodes, error) {
 // instance lets a restarted service replace the lock of its dead predecessor at
 // once. Only the first session has one: a lock that this process lost has a live holder.
 func (d *driver) instance() string {
-	first := !d.opened
+	if d.opened {
+		return ""
+	}
 	d.opened = true
-	if id := d.journal.store.Instance(); first && id != "" {
+	if id := d.journal.store.Instance(); id != "" {
 		return id + "/" + d.journal.name
 	}
 	return ""
