@@ -31,7 +31,7 @@ An approver does everything.`,
 			if !slices.Contains(config.Roles(), config.Role(role)) {
 				return usagef("--role is viewer, operator or approver, not %q", role)
 			}
-			token, hash, err := people.New(name)
+			token, hash, err := people.NewToken(name)
 			if err != nil {
 				return err
 			}

@@ -14,12 +14,12 @@ import (
 
 	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/findings"
+	"migrator/internal/facts"
+	"migrator/internal/noderead"
 	"migrator/internal/panics"
 	"migrator/internal/pause"
 	"migrator/internal/plan"
 	"migrator/internal/remote"
-	"migrator/internal/survey"
 )
 
 // askedAtOnce are machines.
@@ -41,8 +41,8 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 		}
 		asking.Go(func() error {
 			defer panics.Contain(ctx)
-			var p findings.Present
-			err := persist(ctx, func() (err error) { p, err = survey.Software(ctx, e.nodes[n.ID], s); return err })
+			var p facts.Present
+			err := persist(ctx, func() (err error) { p, err = noderead.Software(ctx, e.nodes[n.ID], s); return err })
 			mu.Lock()
 			defer mu.Unlock()
 			switch {

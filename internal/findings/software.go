@@ -16,12 +16,6 @@ import (
 	"migrator/internal/plans"
 )
 
-// Present is what a machine says of a version that it is going to get.
-type Present struct {
-	Asked   bool   // false: nothing tells
-	Missing string // the question that failed; empty: none did
-}
-
 // raisesProtocol says that a plan gives every broker the protocol version of 3.9 before
 // the migration.
 func (l *look) raisesProtocol() bool {
@@ -37,7 +31,7 @@ func (l *look) foundOnNodes(names map[string][]string, fix string) {
 }
 
 // eachSoftware notes what see says of the versions that nodes get, each cause once.
-func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[Present]) string) {
+func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[facts.Present]) string) {
 	names := map[string][]string{}
 	for _, n := range l.s.Migration.Nodes {
 		for i, f := range l.s.Machines[n.ID].Software {
@@ -53,7 +47,7 @@ var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Avail
 	Why: "The node would be stopped for software that it cannot start with.", Reference: "migrations.yaml, software"}, checkMissingSoftware}
 
 func checkMissingSoftware(l *look) {
-	l.eachSoftware(Remedy("MIG441"), func(s config.Software, f facts.Fact[Present]) string {
+	l.eachSoftware(Remedy("MIG441"), func(s config.Software, f facts.Fact[facts.Present]) string {
 		if p, _ := need(l, "whether Kafka "+s.Version+" is there", f, "Let migrator run the command on the node, or name another one as present."); p.Missing != "" {
 			return "Kafka " + s.Version + ": " + p.Missing
 		}
@@ -65,7 +59,7 @@ var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "Nothing t
 	Why: "Where it is missing, that shows only when the node is stopped already.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
 
 func checkUnprovenSoftware(l *look) {
-	l.eachSoftware(Remedy("MIG442"), func(s config.Software, f facts.Fact[Present]) string {
+	l.eachSoftware(Remedy("MIG442"), func(s config.Software, f facts.Fact[facts.Present]) string {
 		if p, ok := f.Get(); ok && !p.Asked {
 			return "the install of Kafka " + s.Version + " does not show what it needs"
 		}

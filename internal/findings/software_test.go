@@ -28,9 +28,9 @@ func travelling(route string, change func(*Survey)) Survey {
 
 func TestFindingsOfAJourney(t *testing.T) {
 	with := func(change func(*Survey)) Survey { return travelling(config.Documented, change) }
-	told := func(f facts.Fact[Present]) Survey {
+	told := func(f facts.Fact[facts.Present]) Survey {
 		return with(func(s *Survey) {
-			s.Machines[2] = Machine{Software: []facts.Fact[Present]{known(Present{Asked: true}), f}}
+			s.Machines[2] = Machine{Software: []facts.Fact[facts.Present]{known(facts.Present{Asked: true}), f}}
 		})
 	}
 	file := func(text string) Survey { return with(func(s *Survey) { *s = withFile(*s, 1, text) }) }
@@ -42,9 +42,9 @@ func TestFindingsOfAJourney(t *testing.T) {
 		{"two folders after the protocol is raised", with(nil), "MIG273", Clear, ""},
 		{"two folders by express", travelling(config.Express, nil), "MIG273", Found, "route: documented"},
 		{"upgraded by hand, at an unwritten protocol", with(func(s *Survey) { s.Releases = map[int32]facts.Fact[string]{1: known("3.9")} }), "MIG275", Found, "its file names none"},
-		{"not there", told(known(Present{Asked: true, Missing: "exits 1"})), "MIG441", Found, "broker 2 Seen:Kafka 4.1.1"},
-		{"no answer", told(facts.Fact[Present]{}), "MIG441", Unknown, "4.1.1"},
-		{"nothing to ask", told(known(Present{})), "MIG442", Found, "present:"},
+		{"not there", told(known(facts.Present{Asked: true, Missing: "exits 1"})), "MIG441", Found, "broker 2 Seen:Kafka 4.1.1"},
+		{"no answer", told(facts.Fact[facts.Present]{}), "MIG441", Unknown, "4.1.1"},
+		{"nothing to ask", told(known(facts.Present{})), "MIG442", Found, "present:"},
 		{"a machine each", with(nil), "MIG443", Clear, ""},
 		{"one link for two", with(func(s *Survey) { s.Migration.Nodes[3].Host = "b1" }), "MIG443", Found, "broker 1, controller 3001"},
 		{"a topic's format", with(nil), "MIG444", Found, "/config/topics/orders Seen:message.format.version=0.10.2 is an old format"},

@@ -75,7 +75,7 @@ type Machine struct {
 	// Unusable are the programs of the node's commands that cannot be run there.
 	Unusable facts.Fact[[]Unusable]
 	// Software is what the machine says of each entry of the node's software.
-	Software []facts.Fact[Present]
+	Software []facts.Fact[facts.Present]
 	// StopLimit is the service manager's stop time limit in milliseconds; nil in
 	// a known fact means that it has none.
 	StopLimit facts.Fact[*int64]

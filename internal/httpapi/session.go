@@ -63,7 +63,7 @@ func newSessions(o Options, public publicURL) *sessions {
 		s.store.dir = filepath.Join(o.DataDir, "sessions")
 	}
 	if cfg := o.Pages.Login; cfg != nil {
-		s.provider = login.New(*cfg, o.Pages.URL+callbackPath, o.Log)
+		s.provider = login.NewProvider(*cfg, o.Pages.URL+callbackPath, o.Log)
 		s.store.policy = policyOf(*cfg)
 	}
 	s.store.load()

@@ -43,8 +43,8 @@ type Provider struct {
 	found     atomic.Pointer[oidc.Provider]
 }
 
-// New makes a provider; nothing is asked yet.
-func New(cfg config.Login, callback string, log *slog.Logger) *Provider {
+// NewProvider makes a provider; nothing is asked yet.
+func NewProvider(cfg config.Login, callback string, log *slog.Logger) *Provider {
 	return &Provider{cfg: cfg, callback: callback, log: log, transport: http.DefaultTransport}
 }
 

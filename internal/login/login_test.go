@@ -43,7 +43,7 @@ func newFake(t *testing.T) (*fakeProvider, *Provider) {
 	}
 	f := &fakeProvider{key: key, issuer: issuer, idToken: `"sub":"1"`, userinfo: `"sub":"1","email":"ann@example.com","groups":["admins"]`}
 	f.PublicKeys = []oidctest.PublicKey{{PublicKey: key.Public(), KeyID: "k", Algorithm: oidc.ES256}}
-	p := New(config.Login{Issuer: issuer, ClientID: "migrator", Name: "email", Claim: "groups",
+	p := NewProvider(config.Login{Issuer: issuer, ClientID: "migrator", Name: "email", Claim: "groups",
 		Roles: []config.LoginRole{{Value: "staff", Role: config.Viewer}, {Value: "admins", Role: config.Approver}}}, "https://ops.example.com/login/callback", slog.New(slog.DiscardHandler))
 	p.transport = f
 	return f, p

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/quorum"
+	"migrator/internal/facts"
 )
 
 const (
@@ -103,7 +103,7 @@ type ServerLog struct {
 
 // Cause finds what the log says about the current state of the process: for a stopped one, the
 // error that ended its last run; for a running one, an error of the last minute. It is nil without one.
-func (l ServerLog) Cause() *quorum.Cause {
+func (l ServerLog) Cause() *facts.Cause {
 	type hit struct {
 		at    time.Time
 		quote string
@@ -154,7 +154,7 @@ func (l ServerLog) Cause() *quorum.Cause {
 		if !found || l.Running && age+l.Idle > recentWindow || !l.Running && (!r.fatal || age > exitWindow) {
 			continue
 		}
-		cause := &quorum.Cause{Kind: r.kind, Summary: r.summary, Remedy: r.remedy, Quote: h.quote, Source: l.Source}
+		cause := &facts.Cause{Kind: r.kind, Summary: r.summary, Remedy: r.remedy, Quote: h.quote, Source: l.Source}
 		if !h.at.IsZero() {
 			cause.Time = h.at.Format(time.DateTime)
 		}

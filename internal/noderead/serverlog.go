@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/quorum"
+	"migrator/internal/facts"
 	"migrator/internal/remote"
 )
 
@@ -18,7 +18,7 @@ const causeBytes = 256 << 10
 
 // FindCause reads a controller's server log from the files that migrations.yaml names, or else
 // from its service manager. Without a cause, the error says whether a log could not be read.
-func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*quorum.Cause, error) {
+func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*facts.Cause, error) {
 	if len(n.Logs.Files) == 0 {
 		log, err := managerLog(ctx, host, n, running)
 		return log.Cause(), err

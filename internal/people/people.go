@@ -15,9 +15,9 @@ import (
 	"migrator/internal/config"
 )
 
-// New makes a random token for a person, and the hash that the users' file keeps.
+// NewToken makes a random token for a person, and the hash that the users' file keeps.
 // The name is percent-encoded, so that the token is safe in a header and a shell.
-func New(name string) (token config.Secret, hash string, err error) {
+func NewToken(name string) (token config.Secret, hash string, err error) {
 	secret := rand.Text() // 130 bits: no list of words finds it
 	h, err := bcrypt.GenerateFromPassword([]byte(secret), bcrypt.DefaultCost)
 	if err != nil {

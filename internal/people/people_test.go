@@ -8,7 +8,7 @@ import (
 )
 
 func TestATokenIsItsOwnersAlone(t *testing.T) {
-	token, hash, err := New("ann.b@example.com")
+	token, hash, err := NewToken("ann.b@example.com")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestATokenIsItsOwnersAlone(t *testing.T) {
 
 func TestNew_EncodesNameInToken(t *testing.T) {
 	const name = "O'Prüfer Eins"
-	token, hash, err := New(name)
+	token, hash, err := NewToken(name)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,14 +34,3 @@ func (a Assessment) MayStart() bool { return a.Problem == "" }
 func (a Assessment) NeedsRebuild() bool {
 	return a.Problem == NoMetadataLog || a.Problem == DamagedLog || a.Problem == StaleLog || a.Problem == NotVoter
 }
-
-// Cause is the reason that Kafka's server log gives for a controller that does not start or follow.
-type Cause struct {
-	Kind    string `json:"kind"`
-	Summary string `json:"summary"`
-	Remedy  string `json:"remedy"`
-	// Quote is the recognized part of the line. It never includes free text, which could hold a secret.
-	Quote  string `json:"quote"`
-	Time   string `json:"time,omitempty"` // as logged, in the node's time zone
-	Source string `json:"source"`         // the file or command
-}

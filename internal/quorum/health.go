@@ -54,8 +54,8 @@ type Controller struct {
 	// Evidence is the error, or what its machine showed.
 	Evidence string `json:"evidence,omitempty"`
 	// Assessment and Cause are set only for a controller that does not follow a leader, and only with a migrations.yaml.
-	Assessment *Assessment `json:"assessment,omitempty"`
-	Cause      *Cause      `json:"cause,omitempty"`
+	Assessment *Assessment  `json:"assessment,omitempty"`
+	Cause      *facts.Cause `json:"cause,omitempty"`
 	// LogUnread says why its server log could not be read.
 	LogUnread string `json:"server_log_unread,omitempty"`
 	// Advertised is its address in the metadata log of a dynamic quorum. AddressProblem says why that is unusable.

@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/facts"
 	"migrator/internal/quorum"
 )
 
@@ -137,8 +138,8 @@ func TestStatus_NamesTheCauseInsteadOfTheNetwork(t *testing.T) {
 	if advice := s.advice(); !strings.Contains(advice, "network") {
 		t.Errorf("without a cause, the network is a suspect:\n%s", advice)
 	}
-	s.node(2).Cause = &quorum.Cause{Summary: "its TLS handshake fails", Quote: "SSL handshake failed"}
-	s.node(3).Cause = &quorum.Cause{Summary: "its port is in use"}
+	s.node(2).Cause = &facts.Cause{Summary: "its TLS handshake fails", Quote: "SSL handshake failed"}
+	s.node(3).Cause = &facts.Cause{Summary: "its port is in use"}
 	advice := s.advice()
 	if !strings.Contains(advice, "SSL handshake failed") || !strings.Contains(advice, "3 exited because its port is in use") || regexp.MustCompile("network|restart the|Start controller").MatchString(advice) {
 		t.Errorf("with a cause:\n%s", advice)

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/facts"
 	"migrator/internal/harmless"
 	"migrator/internal/kraftlog"
 	"migrator/internal/quorum"
@@ -31,7 +32,7 @@ type Machine struct {
 	// Unreplayable is the log that Folder had, if a controller would crash on it; Folder.Damage then says why.
 	Unreplayable *kraftlog.Stored
 	// Cause is what the server log of a controller says about its failure, if it was read.
-	Cause *quorum.Cause
+	Cause *facts.Cause
 	// LogUnread says why its server log could not be read.
 	LogUnread string
 	Dirs      []string // all that need a meta.properties

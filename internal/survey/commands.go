@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/findings"
+	"migrator/internal/noderead"
 )
 
 // tryPrograms is followed by a line for each command, and runs none of them. Only a
@@ -120,13 +121,10 @@ var actions = map[string]string{
 
 var inWords = map[findings.Kind]string{findings.UnitKind: "unit", findings.ServiceKind: "service", findings.ContainerKind: "container", findings.ComposeKind: "compose service"}
 
-// passOn are programs that run another one, which is what must be there.
-var passOn = []string{"sudo", "doas", "runuser", "env", "nice", "ionice", "nohup", "setsid", "timeout", "systemd-run"}
-
 // behind is the program that such a one runs, where its whole path is given: a name
 // alone may be found in another PATH.
 func behind(argv []string) string {
-	if !slices.Contains(passOn, path.Base(argv[0])) {
+	if !noderead.IsWrapper(argv[0]) {
 		return ""
 	}
 	if at := slices.IndexFunc(argv[1:], path.IsAbs); at >= 0 {

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/facts"
 	"migrator/internal/findings"
 	"migrator/internal/harmless"
+	"migrator/internal/noderead"
 	"migrator/internal/panics"
 	"migrator/internal/remote"
 )
@@ -100,7 +101,7 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 	}
 	out.Unusable = fact(ctx, "programs on "+n.Name(), l.commands)
 	for _, software := range n.Software {
-		out.Software = append(out.Software, fact(ctx, "Kafka "+software.Version+" on "+n.Name(), func(ctx context.Context) (findings.Present, error) { return Software(ctx, machine, software) }))
+		out.Software = append(out.Software, fact(ctx, "Kafka "+software.Version+" on "+n.Name(), func(ctx context.Context) (facts.Present, error) { return noderead.Software(ctx, machine, software) }))
 	}
 	manages(n, fact(ctx, "the service manager of "+n.Name(), l.manager), &out)
 	if inside, ok := insideOf(n, out); ok {

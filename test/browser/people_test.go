@@ -20,7 +20,7 @@ func crew(t *testing.T, tokens map[string]string) func(*served) {
 	t.Helper()
 	return func(s *served) {
 		for name, role := range map[string]config.Role{"vera": config.Viewer, "ann": config.Approver, "bob": config.Approver} {
-			token, hash, err := people.New(name)
+			token, hash, err := people.NewToken(name)
 			if err != nil {
 				t.Fatal(err)
 			}

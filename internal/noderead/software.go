@@ -1,4 +1,4 @@
-package survey
+package noderead
 
 import (
 	"context"
@@ -8,15 +8,15 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/findings"
+	"migrator/internal/facts"
 	"migrator/internal/harmless"
 	"migrator/internal/remote"
 )
 
 // Software asks a node whether what installs a version, and what takes it back, would
 // find what they need. It changes nothing.
-func Software(ctx context.Context, machine remote.Node, s config.Software) (findings.Present, error) {
-	var out findings.Present
+func Software(ctx context.Context, machine remote.Node, s config.Software) (facts.Present, error) {
+	var out facts.Present
 	own := [][]string{s.Present}
 	if len(s.Present) == 0 {
 		own = questions(s.Install)
@@ -43,7 +43,7 @@ func questions(argv []string) [][]string {
 		return questions(strings.Fields(first))
 	}
 	at := slices.IndexFunc(argv, func(a string) bool {
-		return !slices.Contains(passOn, path.Base(a)) && !strings.HasPrefix(a, "-") && !strings.Contains(a, "=")
+		return !IsWrapper(a) && !strings.HasPrefix(a, "-") && !strings.Contains(a, "=")
 	})
 	if at < 0 {
 		return nil
@@ -72,4 +72,9 @@ func questions(argv []string) [][]string {
 		}
 	}
 	return out
+}
+
+// IsWrapper reports whether a program only runs another one.
+func IsWrapper(program string) bool {
+	return slices.Contains([]string{"sudo", "doas", "runuser", "env", "nice", "ionice", "nohup", "setsid", "timeout", "systemd-run"}, path.Base(program))
 }
