@@ -16,7 +16,7 @@ help: ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 build: go ## build bin/migrator
-	$(GO) build -trimpath -buildvcs=false -ldflags "-X migrator/internal/release.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
+	$(GO) build -trimpath -buildvcs=false -ldflags "-X migrator/internal/base/release.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
 
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)
@@ -51,13 +51,13 @@ hosts-tools:
 
 sim: ## the simulator: a death at every journal entry, 500 seeds of random faults; N=2000 seeds, or SEED=7 alone
 	@echo "seeds: $(or $(SEED),1 to $(or $(N),500))"
-	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch') ./internal/orchestrate
+	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch') ./internal/engine/orchestrate
 
 demo: build ## the service and its page on a simulated cluster, no Java
 	$(OUT)/migrator demo $(ARGS)
 
 jars: ## get Kafka's and ZooKeeper's jars through Maven into .lab, once
-	@sh internal/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
+	@sh internal/rehearse/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
 
 sshd: ## install OpenSSH's server, sudo and busybox for the tests of access to nodes, as root where they are missing
 	@sh internal/remote/sshtest/install.sh
@@ -73,7 +73,7 @@ promtool: ## install Prometheus and promtool into .lab, for the tests of metrics
 	@sh test/monitoring/install.sh .lab/promtool
 
 update: ## rewrite golden files and docs/reference; read the difference before you commit it
-	$(GO) test ./internal/configgen ./internal/config ./internal/draft ./internal/runbook ./web ./cmd/migrator -update
+	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/phases/runbook ./web ./cmd/migrator -update
 	$(GO) test ./test/monitoring -run TestTheManual -update
 
 vuln: ## known vulnerabilities in what the program really calls; asks VULN_DB on the internet, so no test does it

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // AllPage is every migration of the service in a line each.

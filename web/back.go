@@ -4,9 +4,9 @@ import (
 	"net/url"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 )
 
 // BackPage is the way back with its price, from the plan that would run.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/series"
+	"migrator/internal/history/series"
 )
 
 const (

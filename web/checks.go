@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/gates"
-	"migrator/internal/plans"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plans"
 )
 
 // ChecksPage shows the gates by what they mean for the next step.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 )
 
 // Cost is what a plan takes from those who use the cluster.

@@ -3,8 +3,8 @@ package web
 import (
 	"fmt"
 
-	"migrator/internal/measured"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/measured"
 )
 
 // Failover sets the drills beside the failover of ZooKeeper's own controller.

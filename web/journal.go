@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/acts"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/acts"
 )
 
 // JournalPage is what was done, newest first.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/plans"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plans"
 )
 
 // ProvenPage asks for a word that weighs more than a click: to leave ZooKeeper, or to

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/acts"
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/harmless"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/acts"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 )
 
 // NodePage is one node: how it runs, what the plan changes, what became of it.

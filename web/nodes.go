@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // NodesPage lists the nodes.

@@ -10,11 +10,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/acts"
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/acts"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 )
 
 func drawn(t *testing.T, template string, v any) string {

@@ -3,8 +3,8 @@ package web
 import (
 	"time"
 
-	"migrator/internal/plans"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plans"
 )
 
 // PlanPage is the plan that is offered or runs, and the word to start it below it.

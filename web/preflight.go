@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // PreflightPage is what the newest survey found that would make the migration stall,

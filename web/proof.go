@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/gates"
-	"migrator/internal/series"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+	"migrator/internal/phases/gates"
 )
 
 // Proof is the page that shows how a migration went over time.

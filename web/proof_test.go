@@ -11,9 +11,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/measured"
-	"migrator/internal/series"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+	"migrator/internal/kafka/measured"
 )
 
 // soaked is an hour in dual-write: a failover after half of it, a service that

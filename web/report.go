@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // ReportPage is the evidence for people: what was done, when, on whose word, how long.

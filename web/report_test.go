@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/evidence"
-	"migrator/internal/measured"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 func minute(n int) time.Time { return now.Add(time.Duration(n-60) * time.Minute) }

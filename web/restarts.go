@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/plan"
 )
 
 // Restarts are those of one node by migrator.

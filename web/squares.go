@@ -3,8 +3,8 @@ package web
 import (
 	"fmt"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // Squares are the nodes of a role, one mark each.

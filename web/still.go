@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"time"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // Still is a page beside the live one. It does not renew itself, so it says as of

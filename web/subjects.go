@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"math"
 
-	"migrator/internal/series"
+	"migrator/internal/history/series"
 )
 
 // subject is what a chart is about, in words.

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"slices"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // NodeLink leads to the page of a node.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/measured"
-	"migrator/internal/plans"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plans"
 )
 
 // View is all that the templates see.

@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/measured"
-	"migrator/internal/plan"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
-	"migrator/internal/status"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden pages")

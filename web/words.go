@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/measured"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
 )
 
 const none = "—"

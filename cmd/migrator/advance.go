@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/harmless"
-	"migrator/internal/status"
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/client"
 )
 
 type advanceFlags struct {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/gates"
+	"migrator/internal/phases/gates"
+	"migrator/internal/server/client"
 )
 
 func newAuditCommand() *cobra.Command {

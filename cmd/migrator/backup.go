@@ -10,8 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/connect"
-	"migrator/internal/znodebackup"
+	"migrator/internal/remote/connect"
+	"migrator/internal/zkread/znodebackup"
 )
 
 // zkSession bounds how long a silent ZooKeeper member is waited for.

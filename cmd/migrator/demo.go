@@ -10,12 +10,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/journal"
-	"migrator/internal/orchestrate"
-	"migrator/internal/service"
-	"migrator/internal/serving"
-	"migrator/internal/simcluster"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/service"
+	"migrator/internal/server/serving"
 )
 
 // demoName is what the page shows as the migration's name.

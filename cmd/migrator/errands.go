@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // writeErrands prints what a person is to do by hand, in order.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
+	"migrator/internal/server/client"
 )
 
 func newEvidenceCommand() *cobra.Command {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
 	"migrator/internal/config"
-	"migrator/internal/httpapi"
-	"migrator/internal/recovery"
+	"migrator/internal/quorum/recovery"
+	"migrator/internal/server/client"
+	"migrator/internal/server/httpapi"
 )
 
 // Exit codes; scripts rely on them.

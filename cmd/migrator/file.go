@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
+	"migrator/internal/server/client"
 )
 
 func newFileCommand() *cobra.Command {

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
 )
 
 // A person asks for the file of one node: it comes whole, is never wider readable

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"migrator/internal/base/junit"
 	"migrator/internal/config"
-	"migrator/internal/findings"
-	"migrator/internal/gates"
-	"migrator/internal/junit"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 func TestACodeBelongsToOneGateOrFinding(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/harmless"
-	"migrator/internal/status"
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/client"
 )
 
 // quietFor keeps a headline whose evidence changes each round from scrolling.

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/harmless"
 	"migrator/internal/config"
-	"migrator/internal/draft"
-	"migrator/internal/harmless"
-	"migrator/internal/survey"
+	"migrator/internal/preflight/draft"
+	"migrator/internal/preflight/survey"
 )
 
 const initLong = `init reads a cluster's ZooKeeper, changes nothing anywhere, and writes a commented

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/journal"
-	"migrator/internal/record"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/phases/record"
+	"migrator/internal/server/client"
 )
 
 func newJournalCommand() *cobra.Command {

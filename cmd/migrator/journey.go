@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/offline"
-	"migrator/internal/plans"
-	"migrator/internal/status"
-	"migrator/internal/steps"
+	"migrator/internal/engine/offline"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
 )
 
 // journeyFlags ask `plan` for the whole way.

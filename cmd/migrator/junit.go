@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/junit"
+	"migrator/internal/base/junit"
 	"migrator/internal/preflight"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // newLabCommand is hidden: it is how a cluster on this machine owns its nodes,

@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
+	"migrator/internal/server/client"
 )
 
 func newLogCommand() *cobra.Command {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/harmless"
-	"migrator/internal/release"
+	"migrator/internal/base/harmless"
+	"migrator/internal/base/release"
 )
 
 func main() { os.Exit(run()) }

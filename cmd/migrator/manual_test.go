@@ -8,13 +8,13 @@ import (
 	"github.com/spf13/cobra"
 	"mvdan.cc/sh/v3/syntax"
 
-	"migrator/internal/manual"
+	"migrator/test/docgen"
 )
 
 // TestCommandsOfTheManualExist gives every command line of the manual to the program's
 // own parser: those of blocks whole, those within sentences as far as they go.
 func TestCommandsOfTheManualExist(t *testing.T) {
-	pages, err := manual.Read("../..")
+	pages, err := docgen.Read("../..")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,9 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/harmless"
 	"migrator/internal/config"
-	"migrator/internal/harmless"
-	"migrator/internal/notify"
+	"migrator/internal/server/notify"
 )
 
 func newNotifyCommand() *cobra.Command {

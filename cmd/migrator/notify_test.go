@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/notify"
+	"migrator/internal/server/notify"
 )
 
 func TestATestMessageOfEachKindIsSentAndEachAnswerShown(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/client"
 )
 
 // sending is a method of the client that gives an order.

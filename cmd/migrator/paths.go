@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"migrator/internal/home"
+	"migrator/internal/base/home"
 )
 
 // pathValue is a flag that names a file or a folder of this machine.

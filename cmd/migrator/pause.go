@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
+	"migrator/internal/server/client"
 )
 
 func newPauseCommand() *cobra.Command {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/cluster"
-	"migrator/internal/plans"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plans"
 )
 
 type phaseRow struct {

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/cluster"
-	"migrator/internal/offline"
+	"migrator/internal/engine/offline"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
-	"migrator/internal/plans"
-	"migrator/internal/status"
+	"migrator/internal/phases/plans"
 )
 
 func newPlanCommand() *cobra.Command {

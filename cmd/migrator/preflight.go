@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/findings"
-	"migrator/internal/junit"
+	"migrator/internal/base/junit"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 func newPreflightCommand() *cobra.Command {

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/findings"
-	"migrator/internal/gates"
-	"migrator/internal/offline"
+	"migrator/internal/engine/offline"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 func TestNothingUnknownOrFailingPassesPreflight(t *testing.T) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/harmless"
-	"migrator/internal/measured"
-	"migrator/internal/status"
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/measured"
 )
 
 func printStatuses(w io.Writer, all []status.Status) error {

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // planDoc is what `plan --json` and `advance --json` print.

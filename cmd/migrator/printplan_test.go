@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/measured"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
 )
 
 // A person who is asked for a word must have met the warning before the digest.

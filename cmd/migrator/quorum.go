@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/home"
 	"migrator/internal/config"
-	"migrator/internal/home"
-	"migrator/internal/quorumread"
-	"migrator/internal/recovering"
+	"migrator/internal/engine/recovering"
+	"migrator/internal/quorum/quorumread"
 )
 
 func newQuorumCommand() *cobra.Command {

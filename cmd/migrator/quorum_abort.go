@@ -3,8 +3,8 @@ package main
 import (
 	"slices"
 
-	"migrator/internal/recovering"
-	"migrator/internal/recovery"
+	"migrator/internal/engine/recovering"
+	"migrator/internal/quorum/recovery"
 )
 
 // planAbort makes the command plan the abort of the unfinished run.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/phases/steps"
 	"migrator/internal/quorum"
-	"migrator/internal/steps"
 )
 
 // addForks reports brokers that hold a history which a recovery has dropped. One that

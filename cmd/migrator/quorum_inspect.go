@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/kraftlog"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/steps"
 	"migrator/internal/quorum"
-	"migrator/internal/quorumread"
-	"migrator/internal/steps"
+	"migrator/internal/quorum/quorumread"
 )
 
 // inspectDoc is what `quorum inspect --json` prints.

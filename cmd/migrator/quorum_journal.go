@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/recovering"
+	"migrator/internal/engine/recovering"
 )
 
 func newQuorumJournalCommand() *cobra.Command {

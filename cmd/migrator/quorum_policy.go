@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"os"
 
-	"migrator/internal/notify"
-	"migrator/internal/panics"
-	"migrator/internal/recovering"
-	"migrator/internal/recovery"
-	"migrator/internal/secrets"
+	"migrator/internal/base/panics"
+	"migrator/internal/config/secrets"
+	"migrator/internal/engine/recovering"
+	"migrator/internal/quorum/recovery"
+	"migrator/internal/server/notify"
 )
 
 // findService works out where a service for the cluster would be.

@@ -17,10 +17,10 @@ import (
 
 	"mvdan.cc/sh/v3/shell"
 
-	"migrator/internal/journal"
-	"migrator/internal/kraftlog"
-	"migrator/internal/kraftlog/kraftlogtest"
-	"migrator/internal/notify"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/kraftlog/kraftlogtest"
+	"migrator/internal/server/notify"
 )
 
 // lostQuorum is controller 1 of three, stopped, whose start command fails. Its freeze hook and its receiver fail too.

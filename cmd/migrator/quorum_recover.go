@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
-	"migrator/internal/journal"
-	"migrator/internal/recovering"
-	"migrator/internal/recovery"
-	"migrator/internal/secrets"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/recovering"
+	"migrator/internal/quorum/recovery"
 )
 
 const approvalHelp = `

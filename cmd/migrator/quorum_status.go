@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/journal"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/recovering"
 	"migrator/internal/quorum"
-	"migrator/internal/recovering"
-	"migrator/internal/recovery"
+	"migrator/internal/quorum/recovery"
 )
 
 // healthDoc is what `quorum status --json` prints.

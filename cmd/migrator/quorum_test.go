@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"migrator/internal/config"
-	"migrator/internal/kraftlog"
-	"migrator/internal/kraftlog/kraftlogtest"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/kraftlog/kraftlogtest"
 )
 
 func TestTheFileInTheHelpOfQuorumIsValid(t *testing.T) {

@@ -12,11 +12,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/httpapi"
-	"migrator/internal/pause"
+	"migrator/internal/base/pause"
+	"migrator/internal/engine/recovering"
 	"migrator/internal/quorum"
-	"migrator/internal/recovering"
-	"migrator/internal/recovery"
+	"migrator/internal/quorum/recovery"
+	"migrator/internal/server/httpapi"
 )
 
 func newQuorumWatchCommand() *cobra.Command {

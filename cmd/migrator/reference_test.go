@@ -5,24 +5,24 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"migrator/internal/httpapi"
-	"migrator/internal/manual"
+	"migrator/internal/server/httpapi"
+	"migrator/test/docgen"
 )
 
 // TestTheReferenceIsTheProgramsOwn keeps docs/reference from telling another story
 // than the code. Its page about metrics is made in test/monitoring.
 func TestTheReferenceIsTheProgramsOwn(t *testing.T) {
 	for name, page := range map[string]string{
-		"configuration.md": manual.Configuration(),
-		"commands.md":      manual.Commands(newRootCommand()),
-		"codes.md":         manual.Codes(),
-		"gates.md":         manual.Gates(),
-		"phases.md":        manual.Phases(),
-		"quorum.md":        manual.Quorum(),
+		"configuration.md": docgen.Configuration(),
+		"commands.md":      docgen.Commands(newRootCommand()),
+		"codes.md":         docgen.Codes(),
+		"gates.md":         docgen.Gates(),
+		"phases.md":        docgen.Phases(),
+		"quorum.md":        docgen.Quorum(),
 		"api.md":           apiPage(t),
-		"log-lines.md":     manual.LogLines(),
+		"log-lines.md":     docgen.LogLines(),
 	} {
-		t.Run(name, func(t *testing.T) { manual.Check(t, name, page, *update) })
+		t.Run(name, func(t *testing.T) { docgen.Check(t, name, page, *update) })
 	}
 }
 
@@ -34,7 +34,7 @@ func apiPage(t *testing.T) string {
 	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, "/api/v1/openapi.json", nil)
 	r.Host = "127.0.0.1"
 	server.Handler().ServeHTTP(w, r)
-	page, err := manual.API(w.Body.Bytes())
+	page, err := docgen.API(w.Body.Bytes())
 	if err != nil || w.Code != http.StatusOK {
 		t.Fatalf("HTTP %d, %v", w.Code, err)
 	}

@@ -11,11 +11,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/evidence"
-	"migrator/internal/gates"
-	"migrator/internal/record"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 	"migrator/internal/rehearse"
+	"migrator/internal/server/client"
 )
 
 func newRehearsalCommand() *cobra.Command {

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse"
-	"migrator/internal/secrets"
 )
 
 // newRehearseCommand migrates a throwaway cluster on this machine whole, or one

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/connect"
-	"migrator/internal/execute"
+	"migrator/internal/engine/execute"
+	"migrator/internal/remote/connect"
 	"migrator/internal/zkread"
-	"migrator/internal/znodebackup"
+	"migrator/internal/zkread/znodebackup"
 )
 
 type restoreFlags struct {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/plans"
+	"migrator/internal/phases/plans"
+	"migrator/internal/server/client"
 )
 
 func newRevertCommand() *cobra.Command {

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/offline"
+	"migrator/internal/engine/offline"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/runbook"
+	"migrator/internal/phases/steps"
 	"migrator/internal/remote"
-	"migrator/internal/runbook"
-	"migrator/internal/steps"
 )
 
 // book is what `plan` is asked for beside the next plan.

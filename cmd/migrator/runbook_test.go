@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/plan"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/steps"
 	"migrator/internal/remote"
-	"migrator/internal/steps"
 )
 
 func writes(content string) steps.Built {

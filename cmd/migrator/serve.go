@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/service"
-	"migrator/internal/serving"
+	"migrator/internal/server/service"
+	"migrator/internal/server/serving"
 )
 
 func newServeCommand() *cobra.Command {

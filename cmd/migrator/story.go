@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // printStories is what a person at a terminal reads: the story of each migration, last,

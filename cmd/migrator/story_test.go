@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 func TestAStoryFitsAFewLines(t *testing.T) {

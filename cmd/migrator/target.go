@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/secrets"
+	"migrator/internal/config/secrets"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/server/client"
 )
 
 // usualConfigs are where a migrations.yaml is looked for that nobody names: where one

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/people"
+	"migrator/internal/server/people"
 )
 
 func newTokenCommand() *cobra.Command {

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/release"
+	"migrator/internal/base/release"
 )
 
 func newVersionCommand() *cobra.Command {

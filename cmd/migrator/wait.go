@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/client"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/client"
 )
 
 func newWaitCommand() *cobra.Command {

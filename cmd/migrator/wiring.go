@@ -17,11 +17,11 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"migrator/internal/client"
+	"migrator/internal/base/home"
 	"migrator/internal/config"
-	"migrator/internal/findings"
-	"migrator/internal/home"
-	"migrator/internal/secrets"
+	"migrator/internal/config/secrets"
+	"migrator/internal/preflight/findings"
+	"migrator/internal/server/client"
 )
 
 // usualServer is where a service listens that nobody told otherwise.

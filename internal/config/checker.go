@@ -9,7 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // checker turns raw text into values and collects every problem on the way.

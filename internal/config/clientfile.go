@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
-	"migrator/internal/textfile"
 )
 
 // clientFile is a client.properties, as Kafka's own tools take it with

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 )
 
 // commands merges per key: a node may override stop alone.

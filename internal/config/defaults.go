@@ -3,7 +3,7 @@ package config
 import (
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // defaults is a migration with everything that may be left out. Nodes, names

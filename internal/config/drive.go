@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/home"
+	"migrator/internal/base/home"
+	"migrator/internal/kafka/cluster"
 )
 
 // source answers where a node's setting comes from: its own key, or the

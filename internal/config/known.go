@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // field is a key that a part of the file may have.

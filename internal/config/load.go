@@ -10,7 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
-	"migrator/internal/textfile"
+	"migrator/internal/base/textfile"
 )
 
 // maxFileBytes bounds migrations.yaml; a hundred clusters fit into a tenth of it.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden problem lists")

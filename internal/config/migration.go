@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/zkread/zkconnect"
 )
 

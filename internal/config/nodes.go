@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 var hostPattern = regexp.MustCompile(`^[A-Za-z0-9_]([A-Za-z0-9._-]{0,252}[A-Za-z0-9_])?$`)

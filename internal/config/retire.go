@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/zkread/zkconnect"
 )
 

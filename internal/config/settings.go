@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 )
 
 // ofEnvironment is a variable of a shell, a compose file or a template. What has a colon

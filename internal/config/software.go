@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // Routes from an older Kafka to the migration.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
-	"migrator/internal/mend"
+	"migrator/internal/config/mend"
 )
 
 // mostSlips bounds how often a text is mended and parsed again.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // File is a whole, validated migrations.yaml with defaults filled in.

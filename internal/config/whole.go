@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/zkread/zkconnect"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const advertisedKey = "advertised.listeners"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 func TestWithAdvertised(t *testing.T) {

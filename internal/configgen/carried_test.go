@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // carriedFrom renders a controller beside brokers with this file.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // checkBefore refuses what must be put right by a person first.

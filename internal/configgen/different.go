@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
 )
 
 // Difference is a broker's setting that counts otherwise from one of the

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // Differences is the table, by what Kafka 3.9.2's source reads. A setting without

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/configdef"
 )
 
 // BrokerFile is one broker's properties file.

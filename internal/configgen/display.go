@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // display is the file as it may be shown: physical lines stay, secrets are

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
 )
 
 // Dynamic is a setting that Kafka keeps beside the files, in force for a broker.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
 )
 
 // znodes reads lines of "child key=value" into what the reader answers.

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected files of testdata")

@@ -3,7 +3,7 @@ package configgen
 import (
 	"slices"
 
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/configdef"
 )
 
 // Counted is the key by which a setting counts: Kafka folds a time in other units

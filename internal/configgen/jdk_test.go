@@ -17,7 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // seedEnv repeats one run of the random files.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
 )
 
 // Edit is a change of a file that leaves the node in its mode.

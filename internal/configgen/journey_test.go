@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 func TestEditsOfAJourney(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // protocolMap is listener.security.protocol.map in order. Kafka folds the

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const migrationFlag = "zookeeper.metadata.migration.enable"

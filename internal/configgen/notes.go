@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // notes lists what is legal but often a mistake. They never quote secrets.

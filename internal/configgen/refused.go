@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/configdef"
+	"migrator/internal/kafka/configdef"
 )
 
 // Refusal is a setting whose value Kafka cannot take.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // The kinds of metadata quorum.

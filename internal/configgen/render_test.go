@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const plainBroker = "broker.id=1\nlisteners=PLAINTEXT://b1:9092\nzookeeper.connect=zk1:2181/kafka\n"

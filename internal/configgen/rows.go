@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const (

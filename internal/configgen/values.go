@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 func has(in input, key string) bool {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const (

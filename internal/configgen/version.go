@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // release is one metadata version and its feature level.

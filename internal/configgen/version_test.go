@@ -3,7 +3,7 @@ package configgen
 import (
 	"testing"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 func TestVersionsHaveTheLevelsOfKafka(t *testing.T) {

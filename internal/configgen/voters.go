@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // The two settings by which a node finds the controllers.

@@ -3,7 +3,7 @@ package configgen
 import (
 	"slices"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // Wanted answers which keys of a rendered file its mode and the configuration

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // actions decides what the open step still has to perform. urgent: it comes

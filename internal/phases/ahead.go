@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/harmless"
-	"migrator/internal/plan"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 // Ahead is a batch that goes before the one whose turn it is, since that one's

@@ -7,11 +7,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // apart gives each broker a topic that no other one of them has; of those named a

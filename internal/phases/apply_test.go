@@ -7,13 +7,13 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/gates"
-	"migrator/internal/measured"
-	"migrator/internal/plan"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 func TestApplyRecordsWhatEachEntrySays(t *testing.T) {

@@ -8,14 +8,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/kraftlog"
-	"migrator/internal/plan"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 // shape is a plan as stepID: stage actions | stage actions.

@@ -3,10 +3,10 @@ package phases
 import (
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plans"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
 )
 
 // What Kafka is asked about before the first plan must be what later plans write.

@@ -3,14 +3,14 @@ package phases
 import (
 	"slices"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/journey"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/journey"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // Course is which plans count for a cluster. The zero Course is a migration alone.

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // raceWindow is how long after our start a controller may die of the start-up

@@ -7,10 +7,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 )
 
 // provisioning has all its actions done, the last a second before the answer's time.

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/harmless"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // Verb is what to do now; Decide answers exactly one.

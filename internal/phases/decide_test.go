@@ -8,11 +8,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // look is a situation in which everything is fine and nothing was judged to pass yet.

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/steps"
 )
 
 // With the controllers one value counts where each broker had its own: the plan

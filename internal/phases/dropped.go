@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // drops decides for a broker that the open step started and that dropped its

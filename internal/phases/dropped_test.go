@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 const droppedLine = "Cluster default configs could not be applied: [log.retention.ms]"

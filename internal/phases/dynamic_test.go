@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/steps"
 )
 
 // withDynamic has every broker's default settings in ZooKeeper; key, value and so on.

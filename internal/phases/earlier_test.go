@@ -8,14 +8,14 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
-	"migrator/internal/steps"
 )
 
 // changed is the file that the plan of a phase makes of the present ones.

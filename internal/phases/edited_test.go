@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // warnings of a plan, each with the step it stands at.

@@ -3,9 +3,9 @@ package phases
 import (
 	"time"
 
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // A replica that comes back into sync after an election has missed it, and so

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 )
 
 // An election that leaves partitions where they are is held again, and not for ever.

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // blocking fills in the headline of a block, made where its cause is known.

@@ -7,15 +7,15 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/kraftlog"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 // The builders make a healthy cluster of three brokers and three controllers;

@@ -6,12 +6,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
-	"migrator/internal/steps"
 )
 
 func withHooks(in *steps.Inputs) {

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/steps"
 )
 
 // Compares says that a step compares what its brokers run with before and after

@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/kraftlog"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 )
 
 func TestLocateReadsThePhaseFromFactsAlone(t *testing.T) {

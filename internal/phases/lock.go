@@ -1,9 +1,9 @@
 package phases
 
 import (
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/record"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 )
 
 // Lock is what this process knows about the driver lock.

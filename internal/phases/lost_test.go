@@ -3,8 +3,8 @@ package phases
 import (
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 )
 
 // A broker lost in hybrid still had the file that we wrote. After the way back a

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // Alarms are guards whose failure blocks, not only holds: going on, or only a

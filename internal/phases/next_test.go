@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 )
 
 func heldBy(id int32) facts.Snapshot {

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/record"
-	"migrator/internal/textfile"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // Errand is one action that a person is to do, now or once what stands before it

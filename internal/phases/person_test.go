@@ -6,10 +6,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/plan"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/steps"
 )
 
 // Commands may be left out for nodes that a person drives, who is told Kafka's

@@ -4,12 +4,12 @@ import (
 	"slices"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
-	"migrator/internal/steps"
 )
 
 // Two controllers that nobody had enabled took the majority away, one reboot after

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/steps"
 )
 
 // boundToOne is a controller's file as the first release wrote it.

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
-	"migrator/internal/steps"
 )
 
 // back builds the plan of a way back for a journal and a snapshot.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/steps"
 )
 
 // A vault that did not answer kept the service from starting, with a broker

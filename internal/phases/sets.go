@@ -3,13 +3,13 @@ package phases
 import (
 	"slices"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 // Keys of the gate sets that Decide asks for.

@@ -1,12 +1,12 @@
 package phases
 
 import (
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/steps"
 )
 
 // GateSettings are the parts of migrations.yaml that gates judge by. clusterID

@@ -6,11 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // restarting are the soak gates whose failure voids the time so far; every

@@ -6,12 +6,12 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/kraftlog"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // soak plays snapshots, one poll apart, through the clock as the service does.

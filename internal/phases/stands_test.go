@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/gates"
-	"migrator/internal/record"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 )
 
 // A gate that is unknown for a moment is no pause that anybody is told of.

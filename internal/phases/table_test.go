@@ -5,14 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 func TestEveryPhaseIsReachedFromTheOneBefore(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 )
 
 // What is waited for is a line to read at three in the morning; what blocks is

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/record"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 )
 
 // controllersStopped is a way back from load that has stopped all but the active controller: with our

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"migrator/internal/findings"
-	"migrator/internal/gates"
+	"migrator/internal/phases/gates"
+	"migrator/internal/preflight/findings"
 )
 
 // Registered is a line of the registry of codes: a gate or a finding.

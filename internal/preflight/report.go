@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/findings"
-	"migrator/internal/gates"
-	"migrator/internal/offline"
+	"migrator/internal/engine/offline"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/preflight/findings"
 )
 
 // Codes of findings that no gate makes.

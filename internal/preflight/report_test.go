@@ -4,11 +4,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/offline"
+	"migrator/internal/engine/offline"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // Twenty gates said again that one key was refused.

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"log/slog"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/findings"
-	"migrator/internal/offline"
-	"migrator/internal/survey"
+	"migrator/internal/engine/offline"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/preflight/findings"
+	"migrator/internal/preflight/survey"
 )
 
 // Run looks at a whole cluster once. progress is told how many znodes were read of how

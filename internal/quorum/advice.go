@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"migrator/internal/config"
-	"migrator/internal/kraftlog"
+	"migrator/internal/kafka/kraftlog"
 )
 
 const (

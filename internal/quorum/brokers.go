@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // BrokerState says how a broker relates to the leader.

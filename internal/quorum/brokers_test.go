@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/facts"
+	"migrator/internal/kafka/facts"
 )
 
 func working() Observation {

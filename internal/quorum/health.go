@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // Reach is how far a question to a controller got.

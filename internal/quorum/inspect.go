@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/harmless"
-	"migrator/internal/kraftlog"
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // Folder is a node's metadata folder as it lies on disk.

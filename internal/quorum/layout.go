@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // Majority is how many of n voters must hold a record for it to be committed.

@@ -3,9 +3,9 @@ package quorum
 import (
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 // Patience is how long a high watermark may stand still. It outlasts an election after a crash, which takes 2 to 5 seconds.

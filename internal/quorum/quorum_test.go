@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 func TestOutcomesAgreeWithTryingEveryMajority(t *testing.T) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/evidence"
-	"migrator/internal/junit"
-	"migrator/internal/plans"
+	"migrator/internal/base/junit"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/plans"
 )
 
 // suite is the rehearsal for CI servers: a case for each gate that was judged,

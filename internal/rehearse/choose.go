@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/service"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/server/service"
 )
 
 // Names within the folder of a rehearsal.

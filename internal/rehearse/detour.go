@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/server/client"
 )
 
 // detour is the way back to plain ZooKeeper that a rehearsal takes once, from a

@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/double"
-	"migrator/internal/execute"
-	"migrator/internal/lab"
+	"migrator/internal/engine/execute"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
-	"migrator/internal/znodebackup"
+	"migrator/internal/zkread/double"
+	"migrator/internal/zkread/znodebackup"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"migrator/internal/cluster"
-	"migrator/internal/service"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/server/service"
 )
 
 // A rehearsal that came to its end leaves its report in the data folder too: what

@@ -11,12 +11,12 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/evidence"
-	"migrator/internal/gates"
-	"migrator/internal/service"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/server/service"
 )
 
 // Existing is a rehearsal on a cluster that is there already, such as a staging

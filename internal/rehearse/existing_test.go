@@ -10,17 +10,17 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/base/junit"
 	"migrator/internal/config"
-	"migrator/internal/evidence"
-	"migrator/internal/execute"
-	"migrator/internal/gates"
-	"migrator/internal/journal"
-	"migrator/internal/junit"
-	"migrator/internal/orchestrate"
-	"migrator/internal/service"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/service"
 )
 
 // staging is a simulated cluster in real time, fast, and a rehearsal of it.

@@ -7,10 +7,10 @@ import (
 	"io"
 	"time"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/server/client"
 )
 
 // runLimit is when a migration that does not end by itself is given up, beside

@@ -14,11 +14,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/server/client"
 )
 
 // fakeService says its statuses one after the other and takes approvals down. It

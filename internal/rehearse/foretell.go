@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/findings"
-	"migrator/internal/observe"
+	"migrator/internal/engine/observe"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 // foretell is what preflight says before the first plan, but for what is clear.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"migrator/internal/findings"
+	"migrator/internal/preflight/findings"
 )
 
 // A topic that no controller can read kept the workload's topics from being made:

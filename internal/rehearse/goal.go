@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/journal"
-	"migrator/internal/record"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 )
 
 // goal is where the rehearsal of an existing cluster ends.

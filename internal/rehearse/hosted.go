@@ -8,10 +8,10 @@ import (
 	"log/slog"
 	"time"
 
-	"migrator/internal/client"
 	"migrator/internal/config"
-	"migrator/internal/httpapi"
-	"migrator/internal/service"
+	"migrator/internal/server/client"
+	"migrator/internal/server/httpapi"
+	"migrator/internal/server/service"
 )
 
 // hosted is the service within this process, with its page on a free port of

@@ -10,15 +10,15 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/evidence"
-	"migrator/internal/lab"
-	"migrator/internal/offline"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/status"
-	"migrator/internal/steps"
+	"migrator/internal/engine/offline"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
+	"migrator/internal/rehearse/lab"
 )
 
 // tried are the patches that stand for a release named by two numbers.

@@ -10,12 +10,12 @@ import (
 	"strconv"
 	"time"
 
-	"migrator/internal/canary"
-	"migrator/internal/cluster"
-	"migrator/internal/double"
-	"migrator/internal/evidence"
-	"migrator/internal/findings"
-	"migrator/internal/noderead"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/preflight/findings"
+	"migrator/internal/remote/noderead"
+	"migrator/internal/zkread/double"
 )
 
 // Seen is what is there after the migration, looked at from outside.

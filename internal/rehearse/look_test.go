@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 // With 10,000 partitions a controller writes lines of two megabytes, at which a

@@ -8,7 +8,7 @@ import (
 	"regexp"
 	"time"
 
-	"migrator/internal/cluster"
+	"migrator/internal/kafka/cluster"
 )
 
 const (

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 )
 
 // Outcome judges the evidence of a rehearsal on an existing cluster that was to

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/evidence"
-	"migrator/internal/measured"
-	"migrator/internal/plan"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
 )
 
 // green is the evidence of a rehearsal that went to dual-write and back.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // Promise is one thing that must hold at the end, and what was seen.

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"strings"
 
-	"migrator/internal/evidence"
-	"migrator/internal/gates"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/gates"
 )
 
 // RefusedError is a pack that cannot be registered.

@@ -13,8 +13,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // Name is the migration's name in a rehearsal.

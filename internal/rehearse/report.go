@@ -9,10 +9,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/evidence"
-	"migrator/internal/junit"
-	"migrator/internal/status"
+	"migrator/internal/base/junit"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
 )
 
 // Result is how a rehearsal ended.

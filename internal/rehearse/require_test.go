@@ -10,16 +10,16 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/gates"
-	"migrator/internal/journal"
-	"migrator/internal/orchestrate"
-	"migrator/internal/service"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/client"
+	"migrator/internal/server/service"
 )
 
 // production is a larger cluster whose migration asks for a rehearsal, and its

@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 	"time"
 
-	"migrator/internal/canary"
 	"migrator/internal/config"
-	"migrator/internal/double"
-	"migrator/internal/findings"
-	"migrator/internal/lab"
-	"migrator/internal/service"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/phases/steps"
+	"migrator/internal/preflight/findings"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/service"
+	"migrator/internal/zkread/double"
 )
 
 // stage is all that runs during a rehearsal: the cluster, our own client, and

@@ -7,10 +7,10 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
 )
 
 // Summary is the end of a rehearsal for people: times, failovers, records,

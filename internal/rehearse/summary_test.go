@@ -8,14 +8,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/canary"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/evidence"
-	"migrator/internal/journal"
-	"migrator/internal/measured"
-	"migrator/internal/plan"
-	"migrator/internal/record"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 var start = time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // quietFor is how long the timeline may say nothing: then the present headline

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // whyUnwritten finds the cause of a write that failed at a path in a way that

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"migrator/internal/config"
-	"migrator/internal/secrets"
+	"migrator/internal/config/secrets"
 )
 
 // Open gives the node that an access describes.

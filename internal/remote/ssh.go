@@ -2,8 +2,8 @@ package remote
 
 import (
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
 	"migrator/internal/remote/sshlink"
-	"migrator/internal/secrets"
 )
 
 // links are this process's ssh connections. Everybody who opens a node (survey,

@@ -7,15 +7,15 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/record"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
 )
 
 // Inputs are what a plan back is made from, beside the usual.

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/facts"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/steps"
 )
 
 // earlier is a broker's file as it was in another mode, and who knows that.

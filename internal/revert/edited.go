@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"migrator/internal/configgen"
-	"migrator/internal/plan"
+	"migrator/internal/phases/plan"
 )
 
 // maxLines of an edit are named in a warning; the diff has them all.

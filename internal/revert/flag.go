@@ -1,8 +1,8 @@
 package revert
 
 import (
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 // Lack says where a controller lacks the migration flag.

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/cluster"
-	"migrator/internal/facts"
-	"migrator/internal/plans"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plans"
 )
 
 // Route is a way back by its letter in the design.

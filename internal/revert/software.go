@@ -3,13 +3,13 @@ package revert
 import (
 	"fmt"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
-	"migrator/internal/journey"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/steps"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/journey"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
 )
 
 // ChooseSoftware answers whether the nodes can get their former software back.

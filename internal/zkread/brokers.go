@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // BrokerRegistration is one child of /brokers/ids: a broker in ZooKeeper mode,

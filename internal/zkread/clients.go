@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 	"migrator/internal/zkread/zkconnect"
 	"migrator/internal/zkread/zkwire"
 )

@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // Kinds of entity below /config.

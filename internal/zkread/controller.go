@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 	"migrator/internal/zkread/zkconnect"
 )
 

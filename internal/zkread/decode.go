@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // maxJSON bounds the text of one znode; the server's own limit is usually 1 MiB.

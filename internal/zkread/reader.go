@@ -12,7 +12,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/panics"
+	"migrator/internal/base/panics"
 	"migrator/internal/zkread/zkconnect"
 	"migrator/internal/zkread/zkwire"
 )

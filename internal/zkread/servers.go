@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/harmless"
-	"migrator/internal/panics"
+	"migrator/internal/base/harmless"
+	"migrator/internal/base/panics"
 )
 
 // ServerState is what is known of one ZooKeeper member.

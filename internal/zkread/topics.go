@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 const topicsRoot = "/brokers/topics"

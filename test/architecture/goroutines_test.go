@@ -11,9 +11,9 @@ import (
 func TestGoroutinesOfAMigration_ContainTheirPanics(t *testing.T) {
 	packages := []string{"orchestrate", "observe", "execute", "drill", "canary", "survey", "notify", "kafkaread", "noderead"}
 	exempt := []string{
-		"internal/observe/nodes.go", // closes connections at shutdown
-		"internal/execute/quorum",   // runs in a command, not in the service
-		"internal/execute/znode",    // the ZooKeeper session outlives every context
+		"internal/engine/observe/nodes.go", // closes connections at shutdown
+		"internal/engine/execute/quorum",   // runs in a command, not in the service
+		"internal/engine/execute/znode",    // the ZooKeeper session outlives every context
 	}
 	for _, f := range sources(t) {
 		if !slices.Contains(packages, strings.TrimPrefix(f.pkg, "internal/")) || slices.ContainsFunc(exempt, func(prefix string) bool { return strings.HasPrefix(f.at, prefix) }) {

@@ -55,7 +55,7 @@ func TestPurePackagesImportOnlyPurePackagesOfOurs(t *testing.T) {
 func TestClusterImportsNothingOfOurs(t *testing.T) {
 	for _, f := range sources(t) {
 		for _, imp := range f.imports() {
-			if f.pkg == "internal/cluster" && strings.HasPrefix(imp, module) {
+			if f.pkg == "internal/kafka/cluster" && strings.HasPrefix(imp, module) {
 				t.Errorf("%s imports %s: the nouns stand below everything else", f.at, imp)
 			}
 		}
@@ -91,37 +91,37 @@ type owner struct {
 
 func owners() []owner {
 	const wire = "the client's types stay behind one package, so that it can be replaced and its traps are handled once"
-	const fakes = "internal/simwire" // the other end of the wire
+	const fakes = "test/simwire" // the other end of the wire
 	return []owner{
-		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/execute/znode.go", "internal/execute/znode_keeper.go", "internal/execute/znode_marker.go", "internal/execute/znode_notices.go", "internal/execute/znode_restore.go", "internal/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
-		{"github.com/klauspost/compress", []string{"internal/znodebackup"}, wire},
-		{"filippo.io/age", []string{"internal/znodebackup"}, wire},
-		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafkaread", "internal/canary", "internal/kraftlog", fakes}, wire},
-		{"github.com/twmb/franz-go/pkg/kmsg", []string{"internal/kafkaread", "internal/canary", "internal/kraftlog", fakes}, wire},
-		{"github.com/twmb/franz-go", []string{"internal/kafkaread", "internal/canary", "internal/connect", fakes}, wire},
-		{"go.etcd.io/bbolt", []string{"internal/journal"}, wire},
-		{"github.com/labstack/echo", []string{"internal/httpapi"}, wire},
-		{"github.com/swaggest", []string{"internal/httpapi"}, wire},
-		{"github.com/prometheus", []string{"internal/httpapi"}, wire},
+		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
+		{"github.com/klauspost/compress", []string{"internal/zkread/znodebackup"}, wire},
+		{"filippo.io/age", []string{"internal/zkread/znodebackup"}, wire},
+		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kraftlog", fakes}, wire},
+		{"github.com/twmb/franz-go/pkg/kmsg", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kraftlog", fakes}, wire},
+		{"github.com/twmb/franz-go", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/remote/connect", fakes}, wire},
+		{"go.etcd.io/bbolt", []string{"internal/datadir/journal"}, wire},
+		{"github.com/labstack/echo", []string{"internal/server/httpapi"}, wire},
+		{"github.com/swaggest", []string{"internal/server/httpapi"}, wire},
+		{"github.com/prometheus", []string{"internal/server/httpapi"}, wire},
 		{"github.com/spf13/viper", []string{"internal/config"}, "viper changes the case of keys and must never see Kafka's"},
-		{"github.com/spf13/pflag", []string{"internal/config", "cmd/migrator", "internal/manual"}, wire},
-		{"github.com/spf13/cobra", []string{"cmd/migrator", "internal/manual"}, "commands are wiring, and the manual lists them"},
+		{"github.com/spf13/pflag", []string{"internal/config", "cmd/migrator", "test/docgen"}, wire},
+		{"github.com/spf13/cobra", []string{"cmd/migrator", "test/docgen"}, "commands are wiring, and the manual lists them"},
 		{"github.com/goccy/go-yaml", []string{"internal/config"}, wire},
 		{"github.com/aymanbagabas/go-udiff", []string{"internal/configgen"}, wire},
 		{"golang.org/x/crypto/ssh", []string{"internal/remote"}, "only remote reaches nodes"},
-		{"github.com/coreos/go-oidc", []string{"internal/login"}, wire},
-		{"golang.org/x/time", []string{"internal/httpapi"}, "a limit on requests belongs where they arrive"},
+		{"github.com/coreos/go-oidc", []string{"internal/server/login"}, wire},
+		{"golang.org/x/time", []string{"internal/server/httpapi"}, "a limit on requests belongs where they arrive"},
 		{"golang.org/x/text", []string{"internal/config"}, "user names are normalized in one place"},
-		{"golang.org/x/oauth2", []string{"internal/login"}, wire},
-		{"golang.org/x/crypto/bcrypt", []string{"internal/people"}, "only one place judges tokens"},
+		{"golang.org/x/oauth2", []string{"internal/server/login"}, wire},
+		{"golang.org/x/crypto/bcrypt", []string{"internal/server/people"}, "only one place judges tokens"},
 		{"github.com/skeema/knownhosts", []string{"internal/remote/sshlink"}, "only one place judges host keys"},
 		{"github.com/skeema/knownhosts", []string{"internal/remote"}, "only remote reaches nodes"},
-		{"github.com/pavlo-v-chernykh/keystore-go", []string{"internal/connect", "internal/lab"}, "key stores are read where connections are made"},
-		{"github.com/youmark/pkcs8", []string{"internal/connect", "internal/lab"}, "key stores are read where connections are made"},
-		{"software.sslmate.com/src/go-pkcs12", []string{"internal/connect", "internal/lab"}, "key stores are read where connections are made"},
-		{"github.com/wneessen/go-mail", []string{"internal/notify"}, wire},
-		{"github.com/yuin/goldmark", []string{"internal/manual"}, "only tests read the manual"},
-		{"github.com/google/go-cmp", []string{"internal/manual"}, "it compares in tests, and the program needs no manual"},
+		{"github.com/pavlo-v-chernykh/keystore-go", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
+		{"github.com/youmark/pkcs8", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
+		{"software.sslmate.com/src/go-pkcs12", []string{"internal/remote/connect", "internal/rehearse/lab"}, "key stores are read where connections are made"},
+		{"github.com/wneessen/go-mail", []string{"internal/server/notify"}, wire},
+		{"github.com/yuin/goldmark", []string{"test/docgen"}, "only tests read the manual"},
+		{"github.com/google/go-cmp", []string{"test/docgen"}, "it compares in tests, and the program needs no manual"},
 		{"golang.org/x/sync", []string{"internal"}, "goroutines in groups, no client"},
 		{"golang.org/x/term", []string{"cmd/migrator"}, "only commands talk to a terminal"},
 	}
@@ -148,7 +148,7 @@ func TestEachThirdPartyModuleStaysBehindItsPackage(t *testing.T) {
 
 func TestOnlyRemoteAndTheLabRunCommands(t *testing.T) {
 	for _, f := range sources(t) {
-		if under(f.pkg, "internal/remote") || under(f.pkg, "internal/lab") || under(f.pkg, "internal/secrets") {
+		if under(f.pkg, "internal/remote") || under(f.pkg, "internal/rehearse/lab") || under(f.pkg, "internal/config/secrets") {
 			continue // secrets runs the operator's password tool on this machine, never a command on a node
 		}
 		if f.pkg == "test/monitoring/promtest" {
@@ -165,7 +165,7 @@ var writes = []string{"Create", "CreateContainer", "CreateTTL", "CreateProtected
 
 func TestOnlyFewFilesWriteToZooKeeper(t *testing.T) {
 	// refused.go tries rights with writes of a version that no znode has.
-	writers := []string{"internal/zkread/refused.go", "internal/execute/znode.go", "internal/execute/znode_marker.go", "internal/execute/znode_notices.go", "internal/execute/znode_restore.go", "internal/execute/znode_double.go"}
+	writers := []string{"internal/zkread/refused.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
 	for _, f := range sources(t) {
 		if _, ok := f.nameOf("github.com/go-zookeeper/zk"); !ok || slices.Contains(writers, f.at) {
 			continue
@@ -190,7 +190,7 @@ func TestTheLoopFitsOneLook(t *testing.T) {
 		t.Fatal(err)
 	}
 	if n := bytes.Count(data, []byte("\n")); n > limit {
-		t.Errorf("internal/orchestrate/loop.go has %d lines, more than %d: what the service does in which order must be seen at one look", n, limit)
+		t.Errorf("internal/engine/orchestrate/loop.go has %d lines, more than %d: what the service does in which order must be seen at one look", n, limit)
 	}
 }
 
@@ -211,7 +211,7 @@ func TestNothingBelowMainEndsTheProcessOrSleeps(t *testing.T) {
 			if osName, imported := f.nameOf("os"); imported && x.Name == osName && sel.Sel.Name == "Exit" {
 				t.Errorf("%s:%d calls os.Exit: only main ends the process, so that a half-done batch is brought to an end", f.at, f.line(n))
 			}
-			if timeName, imported := f.nameOf("time"); imported && x.Name == timeName && sel.Sel.Name == "Sleep" && f.pkg != "internal/lab" {
+			if timeName, imported := f.nameOf("time"); imported && x.Name == timeName && sel.Sel.Name == "Sleep" && f.pkg != "internal/rehearse/lab" {
 				t.Errorf("%s:%d calls time.Sleep: every wait ends with its context", f.at, f.line(n))
 			}
 			return true

@@ -11,7 +11,7 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // axe judges what people need who do not see the page, or only its large letters.

@@ -14,12 +14,12 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/journal"
-	"migrator/internal/orchestrate"
-	"migrator/internal/service"
-	"migrator/internal/serving"
-	"migrator/internal/simcluster"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/service"
+	"migrator/internal/server/serving"
 )
 
 const name = "payments"

@@ -17,7 +17,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"migrator/internal/config"
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 type object = map[string]any

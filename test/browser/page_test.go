@@ -5,7 +5,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 const headline = `(document.querySelector(".headline")?.textContent ?? "")`

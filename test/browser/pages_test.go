@@ -7,7 +7,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // first is true once the headline begins so, also while a page is still loaded.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/people"
-	"migrator/internal/simcluster"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/people"
 )
 
 // crew has tokens of its own.

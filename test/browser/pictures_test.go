@@ -8,7 +8,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // TestPictures takes those of the README and the guide, for `make pictures`.

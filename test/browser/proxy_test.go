@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/simcluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 const apiPath = "/api/v1/migrations/" + name

@@ -8,8 +8,8 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/simcluster"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // steer does what the page offers until the cluster is in the wanted state: it opens

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // stopsAll ends every Kafka of its machine, as the stop script does that comes

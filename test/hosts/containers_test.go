@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // kafkaImage is the one that the guide's recipe names: here the hosts' system.

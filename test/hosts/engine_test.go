@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // engine is a container engine of the tests' own. Its containers are the hosts:

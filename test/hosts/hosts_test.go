@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // wantsHosts leaves a test to `make hosts` and `make nightly`: it installs a

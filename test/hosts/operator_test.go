@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 const config = "/root/migrations.yaml"

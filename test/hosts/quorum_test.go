@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/recovery"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/quorum/recovery"
 )
 
 // TestMachinesLoseTheirQuorum: after a migration, disks fill up and cables are pulled, which is no

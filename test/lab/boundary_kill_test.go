@@ -8,14 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/lab"
-	"migrator/internal/orchestrate"
-	"migrator/internal/plan"
-	"migrator/internal/service"
-	"migrator/internal/serving"
-	"migrator/internal/status"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/service"
+	"migrator/internal/server/serving"
 )
 
 // deathEnv makes this program the service of its arguments (configuration, data

@@ -16,11 +16,11 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
 	"migrator/internal/zkread/zkconnect"
 	"migrator/internal/zkread/zkwire"
-	"migrator/internal/znodebackup"
+	"migrator/internal/zkread/znodebackup"
 )
 
 // benchRoot is beside the cluster's chroot, so that no broker looks at it.

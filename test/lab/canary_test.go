@@ -11,8 +11,8 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/canary"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/rehearse/lab"
 )
 
 // One cluster in plain ZooKeeper mode: what a roll and a crash cost is

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // One cluster serves all the checks that leave it whole: starting one costs

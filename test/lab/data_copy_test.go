@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/client"
 	"migrator/internal/zkread"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/evidence"
-	"migrator/internal/plan"
-	"migrator/internal/znodebackup"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/plan"
+	"migrator/internal/zkread/znodebackup"
 )
 
 // production writes a backup of a cluster of six brokers that is nowhere:

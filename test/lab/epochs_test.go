@@ -16,8 +16,8 @@ import (
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
 )
 

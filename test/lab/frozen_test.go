@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestAWayBackWhereABrokerFreezesItsISR: once the ZooKeeper controller is back, a

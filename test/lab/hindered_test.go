@@ -9,7 +9,7 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestPreflightNamesWhatWouldHinderAWayBack: notices that others left, more than

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"migrator/internal/config"
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestInitAndPreflightOfAReadyCluster: a draft that names the real brokers, and

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestServiceKilledInTheMiddleOfRolls kills the service with SIGKILL in the

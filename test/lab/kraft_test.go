@@ -20,9 +20,9 @@ import (
 	"golang.org/x/sync/errgroup"
 	"mvdan.cc/sh/v3/shell"
 
-	"migrator/internal/lab"
-	"migrator/internal/pause"
+	"migrator/internal/base/pause"
 	"migrator/internal/quorum"
+	"migrator/internal/rehearse/lab"
 )
 
 // kraftShape describes a cluster that never had ZooKeeper.

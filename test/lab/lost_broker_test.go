@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestForwardAndBackWithABrokerLostForGood: one of three brokers dies in hybrid

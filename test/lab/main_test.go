@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // binaryEnv tells tests which migrator to use; TestMain sets it.

@@ -17,12 +17,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/kafkaread"
-	"migrator/internal/kraftlog"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/rehearse/lab"
 )
 
 // What is read from outside must be what Kafka itself holds, before the copy,

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestEveryWayInOneCluster: a broker over ssh, one behind a wrapper and one by

@@ -11,11 +11,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/lab"
-	"migrator/internal/observe"
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestACompleteRoundOfAClusterInInitial reads a real cluster before anything

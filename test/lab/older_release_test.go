@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestAnOlderReleaseIsRefusedAndMigratesOnceItRuns39: a cluster of 3.7.2 or

@@ -14,10 +14,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/client"
 	"migrator/internal/config"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/client"
 )
 
 // operator plays a person with a shell: `migrator serve` as a process of its

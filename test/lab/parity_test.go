@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/facts"
-	"migrator/internal/gates"
-	"migrator/internal/kafkaread"
-	"migrator/internal/observe"
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
+	"migrator/internal/phases/gates"
 )
 
 const encoderSecret = "lab-encoder"

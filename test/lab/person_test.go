@@ -15,10 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
-	"migrator/internal/plan"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab"
 )
 
 // person drives every node by hand: reads what the status asks for, does it with

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestPreflightNamesEachFault: nothing is said of a ready cluster, and of one

@@ -17,8 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"migrator/internal/kraftlog"
-	"migrator/internal/pause"
+	"migrator/internal/base/pause"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
 )
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"testing"
 
-	"migrator/internal/kraftlog"
-	"migrator/internal/lab"
-	"migrator/internal/quorumread"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/quorum/quorumread"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestQuorumInspectAgreesWithKafka damages a real log, of two epochs and with a snapshot, and lets

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"migrator/internal/kraftlog"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // TestQuorumWithLargeMetadata recovers from a broker's log that has lost its beginning, with a snapshot that

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
-	"migrator/internal/status"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestQuorumLostInAMigration: revert goes all the way after a recovery.

@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
-	"migrator/internal/quorumread"
-	"migrator/internal/status"
+	"migrator/internal/quorum/quorumread"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestQuorumReplace_StaticThenDynamic replaces a controller of a static quorum, makes the

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"migrator/internal/quorum"
-	"migrator/internal/quorumread"
+	"migrator/internal/quorum/quorumread"
 )
 
 // TestQuorumOfTheLostSiteLeadsAgain: after a recovery the two lost controllers start as they were, and elect each other.

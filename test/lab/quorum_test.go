@@ -18,9 +18,9 @@ import (
 
 	"github.com/creack/pty"
 
-	"migrator/internal/kraftlog"
+	"migrator/internal/engine/recovering"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
-	"migrator/internal/recovering"
 )
 
 // TestQuorumRecoversFromWhatStatusSays is the night of the alarm, with nothing but what migrator prints.

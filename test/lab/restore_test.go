@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
 )
 

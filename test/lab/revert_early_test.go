@@ -8,9 +8,9 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestRevertBeforeTheCopy goes back from where KRaft never acted: controllers

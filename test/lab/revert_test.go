@@ -13,11 +13,11 @@ import (
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/connect"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/remote/connect"
 	"migrator/internal/zkread"
 )
 

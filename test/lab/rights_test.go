@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
 )
 
 // guarded is the topic that the rights are about.

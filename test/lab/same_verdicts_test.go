@@ -17,14 +17,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/cluster"
-	"migrator/internal/gates"
-	"migrator/internal/journal"
-	"migrator/internal/lab"
-	"migrator/internal/orchestrate"
-	"migrator/internal/record"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // TestTheSimulatorGivesTheVerdictsOfARealCluster lives through one scenario

@@ -16,11 +16,11 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/client"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/client"
 )
 
 // planted are the secrets of one cluster: in migrations.yaml by their sources,

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	saslscram "github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 func tlsNodes() []string { return []string{"1", "2", "3", "3001", "3002", "3003"} }

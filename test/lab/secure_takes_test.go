@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 )
 
 // renderedSecured are the files of every secured cluster, as its migration

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/configdef"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestTheSettingsAreKafkasOwn: the table that values are judged by is what Kafka
@@ -30,11 +30,11 @@ func sameTable(t *testing.T, version, ours string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said, err := exec.CommandContext(t.Context(), java, "-cp", filepath.Join(jars.Home, "libs", "*"), "../../internal/configdef/testdata/Settings.java").Output()
+	said, err := exec.CommandContext(t.Context(), java, "-cp", filepath.Join(jars.Home, "libs", "*"), "../../internal/kafka/configdef/testdata/Settings.java").Output()
 	if err != nil {
 		t.Fatalf("%v: %s", err, said)
 	}
 	if diff := cmp.Diff(string(said), ours); diff != "" {
-		t.Errorf("the table of %s in internal/configdef (-Kafka's +ours); put Kafka's lines there:\n%s", version, diff)
+		t.Errorf("the table of %s in internal/kafka/configdef (-Kafka's +ours); put Kafka's lines there:\n%s", version, diff)
 	}
 }

@@ -12,15 +12,15 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"migrator/internal/canary"
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/lab"
-	"migrator/internal/orchestrate"
-	"migrator/internal/plan"
-	"migrator/internal/plans"
-	"migrator/internal/status"
-	"migrator/internal/steps"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/steps"
+	"migrator/internal/rehearse/lab"
 )
 
 // traveller is an operator whose nodes have software, with a client that outlives the service.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/remote/sshtest"
-	"migrator/internal/status"
 )
 
 // sshHosts are three machines, each with a broker and a controller, that only

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/evidence"
-	"migrator/internal/junit"
-	"migrator/internal/lab"
+	"migrator/internal/base/junit"
+	"migrator/internal/history/evidence"
 	"migrator/internal/rehearse"
+	"migrator/internal/rehearse/lab"
 )
 
 // The script that CI jobs call rehearses on a real cluster that was there

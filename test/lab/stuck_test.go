@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/lab"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestPreflightNamesEachFaultOfAFile: one fault at a time in what stands on a

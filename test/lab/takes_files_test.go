@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/cluster"
 	"migrator/internal/configgen"
-	"migrator/internal/lab"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestKafkaTakesWhatItTookBefore renders whole files in every mode and lets

@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"migrator/internal/cluster"
-	"migrator/internal/lab"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/lab"
 )
 
 // TestAValueThatControllersFailAt: somebody leaves a number with a blank in

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/execute"
-	"migrator/internal/lab"
+	"migrator/internal/engine/execute"
+	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
 )
 

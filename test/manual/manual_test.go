@@ -10,14 +10,14 @@ import (
 	"strings"
 	"testing"
 
-	"migrator/internal/manual"
+	"migrator/test/docgen"
 )
 
 const root = "../.."
 
-func pages(t *testing.T) []manual.Page {
+func pages(t *testing.T) []docgen.Page {
 	t.Helper()
-	all, err := manual.Read(root)
+	all, err := docgen.Read(root)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,7 +40,7 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 				t.Errorf("%s leads to %s, which does not exist", p.At(l.Line), to)
 				continue
 			}
-			i := slices.IndexFunc(all, func(other manual.Page) bool { return other.Path == to })
+			i := slices.IndexFunc(all, func(other docgen.Page) bool { return other.Path == to })
 			if anchor != "" && (i < 0 || !all[i].Anchors[anchor]) {
 				t.Errorf("%s leads to %s, which has no heading #%s", p.At(l.Line), to, anchor)
 			}

@@ -19,7 +19,7 @@ import (
 	"github.com/creack/pty"
 
 	"migrator/internal/config"
-	"migrator/internal/manual"
+	"migrator/test/docgen"
 )
 
 // TestSessionsGoAsTheManualShowsThem plays all that a page has people type, one after the
@@ -33,7 +33,7 @@ func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
 	for _, path := range []string{"test/manual/testdata/session.md", "docs/first-hour.md"} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
-			page, err := manual.ReadPage(root, path)
+			page, err := docgen.ReadPage(root, path)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -60,7 +60,7 @@ type exchange struct {
 	works   bool // it must succeed
 }
 
-func exchanges(b manual.Part) []exchange {
+func exchanges(b docgen.Part) []exchange {
 	var out []exchange
 	switch b.Kind {
 	case "sh":

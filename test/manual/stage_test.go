@@ -7,11 +7,11 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/simcluster"
-	"migrator/internal/simnodes"
-	"migrator/internal/simwire"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/test/simnodes"
+	"migrator/test/simwire"
 )
 
 // stage is a simulated cluster behind sockets, files and commands of this machine, on

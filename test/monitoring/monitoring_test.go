@@ -19,13 +19,13 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"migrator/internal/cluster"
-	"migrator/internal/httpapi"
-	"migrator/internal/manual"
-	"migrator/internal/measured"
-	"migrator/internal/notify"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/measured"
 	"migrator/internal/quorum"
-	"migrator/internal/status"
+	"migrator/internal/server/httpapi"
+	"migrator/internal/server/notify"
+	"migrator/test/docgen"
 )
 
 var update = flag.Bool("update", false, "rewrite the page about metrics")
@@ -142,12 +142,12 @@ func TestWhatDashboardAndRulesAskForIsShown(t *testing.T) {
 
 func TestTheManualHasEveryMetricAndAlert(t *testing.T) {
 	var file struct {
-		Groups []struct{ Rules []manual.Alert }
+		Groups []struct{ Rules []docgen.Alert }
 	}
 	if err := yaml.Unmarshal([]byte(read(t, rules)), &file); err != nil || len(file.Groups) != 1 {
 		t.Fatalf("%d groups, %v", len(file.Groups), err)
 	}
-	manual.Check(t, "metrics.md", manual.Metrics(metrics(t), file.Groups[0].Rules), *update)
+	docgen.Check(t, "metrics.md", docgen.Metrics(metrics(t), file.Groups[0].Rules), *update)
 }
 
 func TestEachAlertHasATestInWhichItComes(t *testing.T) {

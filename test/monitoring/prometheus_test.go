@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/base/release"
 	"migrator/internal/config"
-	"migrator/internal/notify"
-	"migrator/internal/release"
-	"migrator/internal/status"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/notify"
 	"migrator/test/monitoring/promtest"
 )
 

@@ -6,15 +6,15 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/client"
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/journal"
-	"migrator/internal/orchestrate"
-	migrations "migrator/internal/service"
-	"migrator/internal/serving"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/client"
+	migrations "migrator/internal/server/service"
+	"migrator/internal/server/serving"
 )
 
 const (

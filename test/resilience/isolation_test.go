@@ -14,13 +14,13 @@ import (
 	"go.etcd.io/bbolt"
 
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/facts"
-	"migrator/internal/notify"
-	"migrator/internal/observe"
-	"migrator/internal/orchestrate"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/observe"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/notify"
 )
 
 // twoClusters is a service with the migrations "faulty" and "healthy", and a webhook.

@@ -12,13 +12,13 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/execute"
-	"migrator/internal/httpapi"
-	"migrator/internal/journal"
-	"migrator/internal/orchestrate"
-	"migrator/internal/service"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/httpapi"
+	"migrator/internal/server/service"
 )
 
 // running is a service and its HTTP handler.

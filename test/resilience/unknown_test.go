@@ -13,13 +13,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/facts"
-	"migrator/internal/observe"
-	"migrator/internal/orchestrate"
-	"migrator/internal/simcluster"
-	"migrator/internal/status"
+	"migrator/internal/engine/observe"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/rehearse/simcluster"
 )
 
 // blindObserver makes an arbitrary choice of facts unknown; mask 0 hides none.

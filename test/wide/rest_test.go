@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
-	"migrator/internal/service"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/server/service"
 )
 
 // At rest migrator asks a cluster at most so often a second, however large it is.

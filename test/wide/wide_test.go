@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/cluster"
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse"
-	"migrator/internal/simcluster"
-	"migrator/internal/simnodes"
-	"migrator/internal/simwire"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/test/simnodes"
+	"migrator/test/simwire"
 )
 
 // stand makes a cluster of so many brokers in racks, with topics of a hundred

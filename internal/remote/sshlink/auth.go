@@ -14,7 +14,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/agent"
 
-	"migrator/internal/secrets"
+	"migrator/internal/config/secrets"
 )
 
 // AuthError is a host that does not let the user in, a key that cannot be used,

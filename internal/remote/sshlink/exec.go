@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"migrator/internal/pause"
+	"migrator/internal/base/pause"
 )
 
 // The output of a command is read to its end, however late a busy host sends it.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/home"
+	"migrator/internal/base/home"
 )
 
 // settings is what an ssh_config says of one host, read as ssh_config(5) has it:

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"migrator/internal/textfile"
+	"migrator/internal/base/textfile"
 )
 
 // readText reads what people keep in ~/.ssh, whatever editor saved it.

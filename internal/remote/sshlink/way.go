@@ -14,8 +14,8 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/home"
 	"migrator/internal/config"
-	"migrator/internal/home"
 )
 
 // Way is a login as migrations.yaml has it; ssh_config fills in the rest each

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync"
 
-	"migrator/internal/harmless"
+	"migrator/internal/base/harmless"
 )
 
 // Hosts hands a client its servers by name, in turn. The client library's own

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/pause"
+	"migrator/internal/base/pause"
 )
 
 // tries is how often a question whose connection went away is asked.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"migrator/internal/panics"
+	"migrator/internal/base/panics"
 )
 
 const (

@@ -1,0 +1,99 @@
+package secrets_test
+
+import (
+	"encoding/binary"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"unicode/utf16"
+
+	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+	"migrator/internal/kafka/cluster"
+)
+
+// kept is a file with this text.
+func kept(t *testing.T, text string) *config.SecretSource {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "secret")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return &config.SecretSource{File: path}
+}
+
+func TestWhatAnEditorAddsIsNoPartOfASecret(t *testing.T) {
+	wide := []byte{0xff, 0xfe}
+	for _, u := range utf16.Encode([]rune("hush=Ä\r\n")) {
+		wide = binary.LittleEndian.AppendUint16(wide, u)
+	}
+	random := "\x00\x9f\r\n\xfe\xff"
+	for text, want := range map[string]string{
+		"\ufeffhush\r\n":   "hush",
+		string(wide):       "hush=Ä",
+		random:             random,
+		"two words":        "two words",
+		"aGVsbG8gd29ybA==": "aGVsbG8gd29ybA==",
+		"Xy=9_key:z":       "Xy=9_key:z",
+		"\"quoted":         "\"quoted",
+		`org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b"; `: `org.apache.kafka.common.security.plain.PlainLoginModule required username="a" password="b"; `,
+	} {
+		got, err := secrets.Read(t.Context(), kept(t, text))
+		if err != nil || got.Reveal() != want {
+			t.Errorf("%q: got %q, %v", text, got.Reveal(), err)
+		}
+	}
+}
+
+// Such a text was the password as it stood, and the login failed without a hint. It may
+// be one: who has had it for years must not be locked out.
+func TestWhatStandsBesideASecretIsNamedWithoutIt(t *testing.T) {
+	for text, says := range map[string]string{
+		"hush \n":                  "stands behind it",
+		"hush\u00a0":               "stands behind it",
+		"hush\u200b":               "stands behind it",
+		"\thush":                   "stands before it",
+		"KAFKA_ADMIN=hush":         "begins with a name",
+		"export password=hush":     "begins with a name",
+		"ssl.key.password = hush":  "begins with a name",
+		"password: hush":           "begins with a name",
+		"'hush'":                   "in quotes",
+		"hush\r\n\r\n# of staging": "several lines",
+		"hush":                     "",
+		"two words":                "",
+	} {
+		source := kept(t, text)
+		if got, err := secrets.Read(t.Context(), source); err != nil || got.Reveal() != strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r\n", "\n") {
+			t.Errorf("%q: got %q, %v", text, got.Reveal(), err)
+		}
+		doubts := secrets.Doubts(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
+		if says == "" {
+			if len(doubts) > 0 {
+				t.Errorf("%q is doubted: %v", text, doubts)
+			}
+			continue
+		}
+		if len(doubts) != 1 || doubts[0].Line != 7 || !strings.Contains(doubts[0].Message, says) || strings.Contains(doubts[0].Message, "hush") {
+			t.Errorf("%q: want %q and not the secret, got %v", text, says, doubts)
+		}
+	}
+}
+
+func TestWhatIsNoSecretIsRefused(t *testing.T) {
+	for text, says := range map[string]string{"$ANSIBLE_VAULT;1.1;AES256\n6162": "Ansible Vault", "\ufeff \r\n": "it is empty"} {
+		if _, err := secrets.Read(t.Context(), kept(t, text)); err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "6162") {
+			t.Errorf("%q: got %v", text, err)
+		}
+	}
+}
+
+// A line end that reached a controller's file would begin another key there.
+func TestNoPropertyHoldsSeveralLines(t *testing.T) {
+	source := &config.SecretSource{Command: []string{"printf", `hush\nprocess.roles=broker`}}
+	m := config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 3001, Role: cluster.Controller},
+		Settings: []config.Setting{{Key: "ssl.key.password", Secret: &config.LateSecret{From: source}}}}}}
+	if err := secrets.Fill(t.Context(), m); err == nil || !strings.Contains(err.Error(), "more than one line") || strings.Contains(err.Error(), "hush") {
+		t.Errorf("got %v", err)
+	}
+}

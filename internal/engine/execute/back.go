@@ -1,0 +1,165 @@
+package execute
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/zkread"
+)
+
+// saveImage keeps what the metadata log holds: the comparison with
+// all controllers down has nothing else to compare ZooKeeper with.
+func (e *Executor) saveImage(t Task) (Result, error) {
+	l, ok := t.Snapshot.Log.Get()
+	if !ok {
+		return Result{}, fmt.Errorf("keep what the metadata log holds: %s", t.Snapshot.Log.Cause())
+	}
+	raw, err := json.Marshal(l.Image)
+	if err != nil {
+		return Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
+	}
+	sha, err := e.blobs.Put(raw)
+	if err != nil {
+		return Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
+	}
+	return Result{Blob: sha, Detail: fmt.Sprintf("%d topics at offset %d", len(l.Image.Topics), l.Image.Offset)}, nil
+}
+
+// way is what ZooKeeper holds as the znodes are about to go.
+type way struct {
+	epoch      zkread.Epoch
+	controller zkread.Controller
+	migration  zkread.Migration
+	largest    int32 // controller epoch in any partition state, or of the KRaft controller
+	states     map[string]map[int32]zkread.PartitionState
+}
+
+// revertZnodes gives /controller back in one multi. The new ZooKeeper
+// controller takes /controller_epoch + 1, and its elections are refused where a
+// state carries a larger epoch (KAFKA-20488), so the epoch is raised first
+// where it must be, and so are the partitions' epochs. Every condition is
+// checked again here, at the effect.
+func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Result, error) {
+	if err := e.noneRuns(ctx); err != nil {
+		return Result{}, err
+	}
+	w, err := e.readWay(ctx)
+	if err != nil {
+		return Result{}, err
+	}
+	saved, err := json.Marshal(map[string]string{"/controller_epoch": string(w.epoch.Raw), "/controller": string(w.controller.Raw), "/migration": string(w.migration.Raw)})
+	if err != nil {
+		return Result{}, err
+	}
+	sha, err := e.blobs.Put(saved)
+	if err != nil {
+		return Result{}, fmt.Errorf("save the znodes: %w", err)
+	}
+	change := ZnodesBack{EpochVersion: w.epoch.ZnodeVersion}
+	detail := fmt.Sprintf("/controller_epoch %d (largest epoch in use %d)", w.epoch.Value, w.largest)
+	if w.epoch.Value+1 < w.largest {
+		change.RaiseTo = &w.largest
+		detail += fmt.Sprintf(" raised to %d", w.largest)
+	}
+	if w.controller.Present && w.controller.HeldByKRaft() {
+		change.Controller = &w.controller.ZnodeVersion
+		detail += "; /controller deleted"
+	}
+	if w.migration.Present {
+		change.Migration = &w.migration.ZnodeVersion
+		detail += "; /migration deleted"
+	}
+	z, err := e.ZNodes()
+	if err != nil {
+		return Result{}, err
+	}
+	behind := statesBehind(w.states, kept)
+	if err := z.RaiseVersions(ctx, behind); err != nil {
+		return Result{}, err
+	}
+	if len(behind) > 0 {
+		detail += fmt.Sprintf("; %d partition states brought up to the partition epoch that brokers know", len(behind))
+	}
+	if err := z.Back(ctx, change); err != nil {
+		return Result{}, err
+	}
+	return Result{Blob: sha, Detail: detail + "; their contents are in blob " + sha}, nil
+}
+
+// noneRuns looks at every controller: nobody leads the cluster meanwhile, so a
+// way that breaks is waited for.
+func (e *Executor) noneRuns(ctx context.Context) error {
+	for _, n := range e.m.Nodes {
+		if n.Role != cluster.Controller {
+			continue
+		}
+		err := persist(ctx, func() error {
+			look := e.isUp
+			if !n.Access.ByHand() {
+				look = func(ctx context.Context, n config.Node) (bool, error) { return mayRun(ctx, n, e.nodes[n.ID]) }
+			}
+			running, err := look(ctx, n)
+			if err == nil && running {
+				err = fmt.Errorf("%s runs: nothing is deleted while a controller could claim /controller again", label(n))
+			}
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (e *Executor) readWay(ctx context.Context) (way, error) {
+	var w way
+	var err error
+	if w.epoch, err = e.zk.ControllerEpoch(ctx); err != nil {
+		return w, err
+	}
+	if !w.epoch.Present {
+		return w, errors.New("/controller_epoch does not exist: a new ZooKeeper controller would begin at an epoch that brokers refuse")
+	}
+	if w.controller, err = e.zk.Controller(ctx); err != nil {
+		return w, err
+	}
+	if w.migration, err = e.zk.Migration(ctx); err != nil {
+		return w, err
+	}
+	if w.controller.KRaftEpoch != nil {
+		w.largest = max(w.largest, *w.controller.KRaftEpoch)
+	}
+	if w.migration.Present && !w.migration.Null {
+		w.largest = max(w.largest, w.migration.ControllerEpoch)
+	}
+	topics, err := e.zk.Topics(ctx, nil)
+	if err != nil {
+		return w, err
+	}
+	if w.states, err = e.zk.PartitionStates(ctx, topics); err != nil {
+		return w, err
+	}
+	for _, partitions := range w.states {
+		for _, s := range partitions {
+			w.largest = max(w.largest, s.ControllerEpoch)
+		}
+	}
+	return w, nil
+}
+
+// probeZnodes: done when nothing of the migration is left in ZooKeeper.
+func (e *Executor) probeZnodes(ctx context.Context) (Probed, string, error) {
+	w, err := e.readWay(ctx)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	if !w.migration.Present && !(w.controller.Present && w.controller.HeldByKRaft()) {
+		return ProbedDone, "/migration is gone and no KRaft controller holds /controller", nil
+	}
+	return ProbedNotDone, "/migration or a KRaft controller's /controller is still there", nil
+}

@@ -1,0 +1,142 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+)
+
+// command runs one of the node's commands and makes a failure readable.
+func command(ctx context.Context, node remote.Node, n config.Node, what string, argv []string) error {
+	res, err := node.Run(ctx, argv)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s %s: %w", what, label(n), err)
+	case res.Exit == remote.Killed:
+		return fmt.Errorf("%s %s: %s was killed, as all in a container that ends: %w", what, label(n), argv[0], remote.ErrLost)
+	case res.Exit != 0:
+		return fmt.Errorf("%s %s: %s exited %d: %s", what, label(n), argv[0], res.Exit, said(res))
+	}
+	return nil
+}
+
+// given gives a node a command. One whose connection was lost goes on where it
+// was begun, which nobody can say: what came of it must be looked at.
+func given(ctx context.Context, try tries, node remote.Node, n config.Node, a plan.Action) (lost bool, err error) {
+	err = try(ctx, func() error {
+		err := command(ctx, node, n, string(a.Kind), a.Argv)
+		if lost = errors.Is(err, remote.ErrLost); lost {
+			return nil
+		}
+		return err
+	})
+	return lost, err
+}
+
+// obeyed waits for what a stop or start command was given for, at most limit
+// after `running` first denied it. A command that was lost may never have begun:
+// it is given again when nothing came of it for doubtLimit, which both allow.
+func obeyed(ctx context.Context, node remote.Node, n config.Node, a plan.Action, lost bool, limit time.Duration) (again bool, err error) {
+	for lost {
+		err := await(ctx, n, node, a.Kind == plan.Start, doubtLimit)
+		if !errors.Is(err, errUnmoved) {
+			return again, err
+		}
+		again = true
+		if lost, err = given(ctx, persist, node, n, a); err != nil {
+			return again, err
+		}
+	}
+	return again, await(ctx, n, node, a.Kind == plan.Start, limit)
+}
+
+func lastLines(text string, n int) string {
+	lines := strings.Split(text, "\n")
+	return strings.Join(lines[max(0, len(lines)-n):], " | ")
+}
+
+// errUnmoved: `running` went on saying the opposite of what is awaited.
+var errUnmoved = errors.New("nothing came of it")
+
+// await waits until the process exists, or not, and gives up some time after
+// `running` first said the opposite. While it says nothing nobody knows.
+func await(ctx context.Context, n config.Node, node remote.Node, want bool, limit time.Duration) error {
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	why, since := "", time.Time{}
+	look := isRunning
+	if !want {
+		look = mayRun
+	}
+	for {
+		running, err := look(ctx, n, node)
+		switch {
+		case err != nil:
+			why = err.Error()
+		case running == want:
+			return nil
+		case since.IsZero():
+			why, since = fmt.Sprintf("`running` says %v", running), time.Now()
+		case time.Since(since) >= limit:
+			return fmt.Errorf("%w: `running` says %v", errUnmoved, running)
+		}
+		select {
+		case <-ctx.Done():
+			return fmt.Errorf("%s: %w", why, ctx.Err())
+		case <-tick.C:
+		}
+	}
+}
+
+// isRunning asks the node's running command: exit 0 yes, 1 to 4 no, else unknown.
+// A unit whose stop has begun is one that runs: who did not hear the stop command end
+// has to know, and its process may need minutes.
+func isRunning(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
+	running, state, err := looked(ctx, n, node)
+	return running || state == "deactivating", err
+}
+
+// mayRun says whether a node runs or is about to: its manager starts one anew that died,
+// some seconds later, and `running` denies it meanwhile. Only a stop ends that.
+func mayRun(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
+	running, state, err := looked(ctx, n, node)
+	if m, managed := n.Manager(); managed && err == nil && !running && state == "" {
+		question := []string{"is-active", m.Unit}
+		if m.Kind == "docker" {
+			question = []string{"inspect", "--type=container", "--format={{.State.Status}}", m.Unit}
+		}
+		state, _, _ = asked(ctx, n, node, m, question...) // a manager that tells nothing leaves it at `running`
+	}
+	return running || slices.Contains([]string{"deactivating", "activating", "reloading", "restarting"}, strings.TrimSpace(state)), err
+}
+
+// looked asks the running command, and where that is systemctl is-active and says no,
+// which state it means.
+func looked(ctx context.Context, n config.Node, node remote.Node) (running bool, state string, err error) {
+	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	defer cancel()
+	res, err := node.Run(limited, n.Commands.Running)
+	if err != nil {
+		return false, "", fmt.Errorf("running command of %s: %w", label(n), err)
+	}
+	running, known := res.Running()
+	if !known {
+		return false, "", fmt.Errorf("running command of %s exited %d, which means neither yes nor no: %w", label(n), res.Exit, remote.ErrNoAnswer)
+	}
+	at := slices.Index(n.Commands.Running, "is-active")
+	if running || at < 0 || !slices.ContainsFunc(n.Commands.Running[:at], func(a string) bool { return config.ManagerKind(a) == "systemd" }) {
+		return running, "", nil
+	}
+	argv := slices.DeleteFunc(slices.Clone(n.Commands.Running), func(a string) bool { return a == "--quiet" || a == "-q" })
+	if res, err = node.Run(limited, argv); err != nil {
+		return false, "", fmt.Errorf("state of the unit of %s: %w", label(n), err)
+	}
+	return false, strings.TrimSpace(res.Output()), nil
+}

@@ -1,0 +1,287 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/config"
+	"migrator/internal/engine/drill"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
+)
+
+const (
+	returnLimit  = 2 * time.Minute  // a stopped controller is back, the quorum full
+	settleLimit  = 2 * time.Minute  // before a repeated drill the quorum must be full
+	startAgain   = 10 * time.Second // between two starts of one controller
+	baselineTime = 15 * time.Second // the ZooKeeper controller's own failover
+	voterLag     = 100              // records a voter may be behind and still count as caught up
+)
+
+// drill takes the active controller away and brings it back. After a restart
+// of the service in its middle the node may still be down: it is started and
+// the quorum must be full before anything is measured anew.
+func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
+	if t.Try > 1 {
+		if err := e.bringControllersBack(ctx); err != nil {
+			return Result{}, err
+		}
+	}
+	leader, _, err := e.leader(ctx, drill.AskAll)
+	if err != nil {
+		return Result{}, fmt.Errorf("%s drill: who leads is unknown: %w", t.Action.Drill, err)
+	}
+	n, ok := e.m.Node(leader)
+	if !ok {
+		return Result{}, fmt.Errorf("%s drill: the active controller %d is not in migrations.yaml", t.Action.Drill, leader)
+	}
+	take := plan.Action{Kind: plan.Stop, Argv: n.Commands.Stop}
+	if t.Action.Drill == "crash" {
+		take = plan.Action{Kind: plan.Kill, Argv: n.Commands.Kill}
+	}
+	var missed atomic.Bool
+	commands := drill.Commands{
+		Take:   func(ctx context.Context) error { return e.take(ctx, n, take, &missed) },
+		Return: func(ctx context.Context) error { return e.giveStart(ctx, n) },
+	}
+	limits := drill.Limits{MaxUnavailable: e.m.Drill.MaxUnavailable, Return: returnLimit}
+	if n.Access.ByHand() {
+		commands, limits.Return = e.byHand(n, t.Action.Drill, take.Argv), personLimit
+	}
+	partitions := 0
+	if m, ok := t.Snapshot.Metadata.Get(); ok {
+		partitions = len(m.Partitions)
+	}
+	limits.DualWrite = drill.DualWriteLimit(partitions)
+	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
+	if err == nil && !r.Passed && missed.Load() {
+		return Result{}, fmt.Errorf("%w: the way to %s broke as it was to be taken away, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
+	}
+	run := &r.Drill
+	if err != nil {
+		return Result{Drill: run}, err
+	}
+	if !r.Passed {
+		return Result{Drill: run}, fmt.Errorf("the %s drill did not pass: %s", t.Action.Drill, r.Why)
+	}
+	return Result{Drill: run, Detail: "passed"}, nil
+}
+
+// take takes the active controller away. Where the connection is lost meanwhile
+// the process must be seen to go; missed says that it was not.
+func (e *Executor) take(ctx context.Context, n config.Node, a plan.Action, missed *atomic.Bool) error {
+	node := e.nodes[n.ID]
+	lost, err := given(ctx, once, node, n, a)
+	missed.Store(lost || wayBroke(err))
+	if !lost {
+		return err
+	}
+	err = await(ctx, n, node, false, doubtLimit)
+	missed.Store(err != nil)
+	return err
+}
+
+// giveStart gives a controller its start command. One that was lost is given
+// again by whoever waits for the quorum.
+func (e *Executor) giveStart(ctx context.Context, n config.Node) error {
+	_, err := given(ctx, once, e.nodes[n.ID], n, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
+	return err
+}
+
+// bringControllersBack starts every controller that does not run and waits for
+// a full quorum.
+func (e *Executor) bringControllersBack(ctx context.Context) error {
+	return e.startUntil(ctx, e.quorumFull)
+}
+
+// startUntil starts controllers that do not run until the quorum is full. One
+// that a killed service took away may still be on its way down at the first
+// look, and one behind a broken way cannot be looked at, so it looks on.
+func (e *Executor) startUntil(ctx context.Context, full func(context.Context) (bool, string, error)) error {
+	limit := settleLimit
+	if e.drivenByHand() {
+		limit = personLimit
+	}
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer e.ask(nil)
+	defer cancel()
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	started := map[int32]time.Time{}
+	for {
+		unstarted := e.startControllers(ctx, started)
+		if unstarted != nil && !wayBroke(unstarted) {
+			return unstarted
+		}
+		ok, lacks, err := full(limited)
+		if err == nil && ok {
+			return nil
+		}
+		select {
+		case <-limited.Done():
+			return fmt.Errorf("the quorum is not full after an interrupted drill: %s: %w", lacks, errors.Join(unstarted, err, limited.Err()))
+		case <-tick.C:
+		}
+	}
+}
+
+// startControllers starts those that do not run and were not just started.
+func (e *Executor) startControllers(ctx context.Context, started map[int32]time.Time) error {
+	var failed []error
+	for _, n := range e.m.Nodes {
+		if n.Role != cluster.Controller || time.Since(started[n.ID]) < startAgain {
+			continue
+		}
+		running, err := e.isUp(ctx, n)
+		switch {
+		case err != nil:
+			failed = append(failed, err)
+			continue
+		case running:
+			continue
+		}
+		started[n.ID] = time.Now()
+		if n.Access.ByHand() {
+			e.ask(personal(plan.Start, n, n.Commands.Start))
+			continue
+		}
+		if err := e.giveStart(ctx, n); err != nil {
+			failed = append(failed, err)
+		}
+	}
+	return errors.Join(failed...)
+}
+
+// probes are the reads the sampler makes.
+func (e *Executor) probes() drill.Probes {
+	return drill.Probes{
+		Leader: e.leader,
+		WriteMetadata: func(ctx context.Context) error {
+			_, err := e.writer.Write(ctx)
+			return err
+		},
+		Holder: func(ctx context.Context) (drill.ControllerView, error) {
+			h, err := e.zk.Controller(ctx)
+			if err != nil {
+				return drill.ControllerView{}, err
+			}
+			if !h.Present {
+				return drill.ControllerView{}, errors.New("/controller does not exist")
+			}
+			return drill.ControllerView{BrokerID: h.BrokerID, KRaftEpoch: h.KRaftEpoch}, nil
+		},
+		ZKEpoch: func(ctx context.Context) (int, error) {
+			z, err := e.zk.ControllerEpoch(ctx)
+			if err == nil && !z.Present {
+				err = errors.New("/controller_epoch does not exist")
+			}
+			return int(z.Value), err
+		},
+		Migration: func(ctx context.Context) (drill.MigrationView, error) {
+			z, err := e.zk.Migration(ctx)
+			if err == nil && (!z.Present || z.Null) {
+				err = errors.New("/migration does not exist or is empty")
+			}
+			return drill.MigrationView{ControllerID: z.ControllerID, ControllerEpoch: z.ControllerEpoch, Offset: z.Offset, Version: z.ZnodeVersion}, err
+		},
+		QuorumFull: e.quorumFull,
+	}
+}
+
+// leader asks the controllers at once who leads; only the leader says so.
+func (e *Executor) leader(ctx context.Context, excluding int32) (id, epoch int32, err error) {
+	type answer struct {
+		id int32
+		q  facts.Quorum
+		e  error
+	}
+	inv := e.m.Inventory().Controllers
+	answers := make(chan answer, len(inv))
+	asked := 0
+	for _, c := range inv {
+		if c.ID == excluding {
+			continue
+		}
+		asked++
+		go func() {
+			defer panics.Contain(ctx)
+			q, err := e.controllers.Quorum(ctx, c.ID)
+			answers <- answer{c.ID, q, err}
+		}()
+	}
+	var errs []error
+	for range asked {
+		select {
+		case a := <-answers:
+			if a.e == nil && a.q.IsLeader {
+				return a.id, a.q.Epoch, nil
+			}
+			errs = append(errs, a.e)
+		case <-ctx.Done():
+			return 0, 0, ctx.Err()
+		}
+	}
+	return 0, 0, errors.Join(append(errs, errors.New("no controller says it leads"))...)
+}
+
+// quorumFull: every controller of the inventory is a voter that keeps up.
+func (e *Executor) quorumFull(ctx context.Context) (bool, string, error) {
+	id, _, err := e.leader(ctx, drill.AskAll)
+	if err != nil {
+		return false, "no leader", err
+	}
+	q, err := e.controllers.Quorum(ctx, id)
+	if err != nil {
+		return false, "", err
+	}
+	for _, c := range e.m.Inventory().Controllers {
+		i := slices.IndexFunc(q.Voters, func(r facts.Replica) bool { return r.ID == c.ID })
+		if i < 0 {
+			return false, fmt.Sprintf("controller %d is no voter", c.ID), nil
+		}
+		if behind := q.HighWatermark - q.Voters[i].LogEndOffset; behind > voterLag {
+			return false, fmt.Sprintf("controller %d is %d records behind", c.ID, behind), nil
+		}
+		if _, err := e.controllers.Quorum(ctx, c.ID); err != nil {
+			return false, fmt.Sprintf("controller %d does not answer", c.ID), nil
+		}
+	}
+	return true, "", nil
+}
+
+// watchFailover measures the ZooKeeper controller's own failover while its
+// broker is stopped: the baseline that drills are compared with. It answers
+// nothing for any other stop, and never makes a stop fail.
+func (e *Executor) watchFailover(ctx context.Context, t Task, n config.Node) func() *measured.Drill {
+	h, ok := t.Snapshot.Holder.Get()
+	if !ok || !h.Present || h.KRaft() || h.ID != n.ID || n.Role != cluster.Broker || t.Step.Rule != plan.ZooKeeperCtlLast || e.m.Canary.Off {
+		return func() *measured.Drill { return nil }
+	}
+	watching, cancel := context.WithTimeout(ctx, baselineTime)
+	done := make(chan drill.Baseline, 1)
+	go func() {
+		defer panics.Contain(ctx)
+		defer cancel()
+		b, err := drill.WatchFailover(watching, e.probes(), n.ID, time.Now())
+		if err != nil {
+			b.MetadataWriteMS = nil
+		}
+		done <- b
+	}()
+	return func() *measured.Drill {
+		b := <-done
+		run := &measured.Drill{Kind: "clean", Baseline: true, Node: n.ID, NewLeader: b.NewHolder, LeaderMS: b.HolderMS, MetadataMS: b.MetadataWriteMS,
+			UnavailableMS: b.MetadataWriteMS, Passed: b.MetadataWriteMS != nil}
+		if !run.Passed {
+			run.Why = "not measured: no other holder of /controller accepted a write within " + baselineTime.String()
+		}
+		return run
+	}
+}

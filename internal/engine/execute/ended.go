@@ -1,0 +1,154 @@
+package execute
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+)
+
+// since is where the log of the node ended as the step began; a stop that was
+// begun before the service was killed has its lines after that.
+func (e *Executor) since(ctx context.Context, t Task, n config.Node, node remote.Node) ([]noderead.FileCursor, error) {
+	if text, ok := t.Cursors[n.ID]; ok {
+		if text == noderead.MarkedByCommand {
+			return nil, fmt.Errorf("%w: migrations.yaml named a log command when the step began", noderead.ErrNoLogs)
+		}
+		var cursors []noderead.FileCursor
+		if err := json.Unmarshal([]byte(text), &cursors); err != nil {
+			return nil, fmt.Errorf("log cursors of %s: %w", label(n), err)
+		}
+		return cursors, nil
+	}
+	f, err := noderead.NewFollower(node, n.Logs, nil)
+	if err != nil {
+		return nil, err
+	}
+	return f.AtEnd(ctx)
+}
+
+// howItEnded says whether the stop was clean, and by what. A way that breaks in
+// this moment says neither: it is asked again for a while. A controller without
+// readable logs leaves no proof at all, and loses nothing by its end: that it was
+// told to stop and went has to do.
+func (e *Executor) howItEnded(ctx context.Context, n config.Node, node remote.Node, logs heardOf) (clean bool, how string) {
+	_ = persist(ctx, func() error {
+		line, seen, err := logs(ctx)
+		if seen {
+			clean, how = true, "clean: "+line
+			return nil
+		}
+		if errors.Is(err, noderead.ErrNoLogs) && n.Role == cluster.Controller {
+			clean, how = true, "it was told to stop and is gone; its logs cannot be read"
+			return nil
+		}
+		how = "no shutdown line"
+		if err != nil {
+			how = "its log cannot be read: " + err.Error()
+		}
+		marked, markErr := cleanFile(ctx, n, node)
+		switch {
+		case marked:
+			clean, how = true, "clean: .kafka_cleanshutdown"
+			return nil
+		case markErr != nil:
+			how += ", and whether .kafka_cleanshutdown exists is unknown: " + markErr.Error()
+		default:
+			how += ", and no .kafka_cleanshutdown"
+		}
+		return errors.Join(err, markErr)
+	})
+	return clean, how
+}
+
+// heardOf answers whether a clean shutdown line came since the step began.
+type heardOf func(context.Context) (line string, seen bool, err error)
+
+// listen hears clean shutdown lines from when the step began on; done is to be
+// called in the end. A stop that is not heard is unclean, so it fails where the way
+// to the node is broken and the stop can wait.
+func (e *Executor) listen(ctx context.Context, t Task, n config.Node, node remote.Node) (heard heardOf, done func(), err error) {
+	if len(n.Logs.Argv) > 0 {
+		heard, done = commandedLines(ctx, t, n, node)
+		return heard, done, nil
+	}
+	var cursors []noderead.FileCursor
+	err = triesFor(t)(ctx, func() (err error) {
+		limited, cancel := context.WithTimeout(ctx, 2*lookLimit) // the stop needs the step's time
+		defer cancel()
+		cursors, err = e.since(limited, t, n, node)
+		return err
+	})
+	if err = notBegun(t, err); errors.Is(err, ErrNotBegun) {
+		return nil, func() {}, fmt.Errorf("mark the log of %s: %w", label(n), err)
+	}
+	return fileLines(n, node, cursors, err, noderead.ShutDown), func() {}, nil
+}
+
+// fileLines looks for the first line of one of the kinds; err is what already
+// keeps it from reading.
+func fileLines(n config.Node, node remote.Node, cursors []noderead.FileCursor, err error, kinds ...noderead.Kind) heardOf {
+	var f *noderead.Follower
+	if err == nil {
+		f, err = noderead.NewFollower(node, n.Logs, cursors)
+	}
+	if err != nil {
+		return func(context.Context) (string, bool, error) { return "", false, err }
+	}
+	return func(ctx context.Context) (string, bool, error) {
+		for {
+			got, err := f.Poll(ctx)
+			if line, seen := first(got.Events, kinds...); seen {
+				return line, true, nil
+			}
+			if err != nil || !got.More {
+				return "", false, err
+			}
+		}
+	}
+}
+
+func first(events []noderead.Event, kinds ...noderead.Kind) (line string, seen bool) {
+	for _, e := range events {
+		if slices.Contains(kinds, e.Kind) {
+			return e.Text, true
+		}
+	}
+	return "", false
+}
+
+// cleanFile says whether every folder of partitions has Kafka's mark of a clean
+// stop. Where migrations.yaml names the folders, the file may name those inside a
+// container, in the same order.
+func cleanFile(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
+	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	defer cancel()
+	content, err := node.ReadFile(limited, n.Properties)
+	if err != nil {
+		return false, err
+	}
+	dirs, err := configgen.PartitionDirs(content)
+	if err != nil {
+		return false, err
+	}
+	if len(n.LogDirs) > 0 {
+		dirs = n.LogDirs[:min(len(dirs), len(n.LogDirs))]
+	}
+	clean, _, err := noderead.CleanShutdown(limited, node, dirs)
+	return clean, err
+}
+
+// endsUnheard says that the node may be a controller of 4.x. Its logging shuts down beside
+// it, so the last line is mostly lost, and unlike a broker it leaves no mark on its disk.
+func endsUnheard(n config.Node, t Task) bool {
+	_, gets := n.SoftwareOf(cluster.Series4)
+	api, answered := t.Snapshot.API[n.ID].Get()
+	return n.Role == cluster.Controller && (api.Series == cluster.Series4 || gets && !answered && t.Snapshot.Ended())
+}

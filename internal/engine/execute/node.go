@@ -1,0 +1,347 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+)
+
+const (
+	lookEvery  = 200 * time.Millisecond
+	lookLimit  = 5 * time.Second
+	startLimit = 30 * time.Second // for the process to exist; that it serves is the gates' matter
+	// unseenLimit is for a start of which nobody knows: its way breaks again and again.
+	unseenLimit = 2 * time.Minute
+	doubtLimit  = 10 * time.Second // a start in doubt is repeated only after "not running" for so long
+	// formatLimit is how long a format command cut off from a killed service may still take.
+	formatLimit = 20 * time.Second
+)
+
+// stop gives the stop command and waits until the process is gone. Never
+// SIGKILL: a stop that takes longer than the step's limit ends as an error,
+// and the node may still be stopping.
+func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return Result{}, err
+	}
+	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	defer cancel()
+	if downAlready(limited, n, node) {
+		return Result{Detail: "did not run: nothing was stopped"}, nil
+	}
+	if t.Step.Kind == plan.StopControllers {
+		if err := e.stopsForGood(limited, node, n, t.Step); err != nil {
+			return Result{}, err
+		}
+	}
+	logs, done, err := e.listen(limited, t, n, node)
+	defer done()
+	if err != nil {
+		return Result{}, err
+	}
+	baseline := e.watchFailover(limited, t, n)
+	lost, err := given(limited, triesFor(t), node, n, t.Action)
+	if notStarted := new(remote.NotStartedError); errors.As(err, &notStarted) {
+		return Result{}, notBegun(t, err)
+	}
+	if err != nil {
+		return Result{}, err
+	}
+	again, err := obeyed(limited, node, n, t.Action, lost, e.m.Gates.StepTimeout)
+	if err != nil {
+		return Result{}, fmt.Errorf("%s does not stop within %s (it is not killed): %w", label(n), e.m.Gates.StepTimeout, err)
+	}
+	res := Result{Drill: baseline()}
+	if again {
+		res.Drill = nil // it began later than it was timed from
+	}
+	if t.Step.Kind == plan.StopControllers { // nobody asks how, and no controller is left while its last line is waited for
+		res.Detail = "stopped"
+		return res, nil
+	}
+	if endsUnheard(n, t) {
+		res.Detail = "stopped; it was told to stop and is gone"
+		return res, nil
+	}
+	clean, how := e.howItEnded(ctx, n, node, logs)
+	res.Unclean, res.Detail = !clean, "stopped; "+how
+	return res, nil
+}
+
+// downAlready: somebody stopped the controller before us, as the alarms ask for.
+// How it ended is not ours to prove, and a controller loses nothing by it.
+func downAlready(ctx context.Context, n config.Node, node remote.Node) bool {
+	if n.Role != cluster.Controller {
+		return false
+	}
+	running, err := mayRun(ctx, n, node)
+	return err == nil && !running
+}
+
+// write puts the approved content in place of exactly the file the plan was
+// made from. A file that already has the content is left alone.
+func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return Result{}, err
+	}
+	data, err := e.blobs.Get(t.Action.After)
+	if err != nil {
+		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, label(n), err)
+	}
+	if err := e.mayInherit(ctx, t, n, node); err != nil {
+		return Result{}, err
+	}
+	expect := remote.Expect{SHA256: t.Action.Before}
+	if t.Action.Before == "" {
+		expect = remote.Expect{Absent: true}
+	}
+	err = persist(ctx, func() error { // which never writes over what it did not expect
+		return node.WriteFile(ctx, t.Action.Path, data, remote.WriteOptions{Expect: expect})
+	})
+	var changed *remote.ChangedError
+	switch {
+	case errors.As(err, &changed) && changed.Got == t.Action.After:
+		return Result{Detail: "already in place"}, nil // perhaps by a try of ours whose end was not seen
+	case changed != nil:
+		return Result{}, fmt.Errorf("%s on %s changed since the plan was made; put the approved content back, or revert: %w", t.Action.Path, label(n), err)
+	case err != nil:
+		return Result{}, fmt.Errorf("write %s on %s: %w", t.Action.Path, label(n), err)
+	}
+	return Result{Detail: "written, read back and compared"}, nil
+}
+
+// format gives a controller's folders the cluster's id and the brokers'
+// metadata version. A folder that is already so formatted is left alone; one
+// of another cluster or node is refused: it is never formatted over.
+func (e *Executor) format(ctx context.Context, t Task) (Result, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return Result{}, err
+	}
+	res, err := e.formatted(ctx, t, n, node)
+	if err != nil {
+		return Result{}, err
+	}
+	return res, e.entrust(ctx, t, n, node)
+}
+
+func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
+	found, how, err := e.probeFormat(ctx, t)
+	if err != nil {
+		return Result{}, err
+	}
+	if found == ProbedDone {
+		return Result{Detail: how}, nil
+	}
+	lost, failed := given(ctx, persist, node, n, t.Action)
+	look := e.probeFormat
+	if lost {
+		look = e.probeFormatting // where it was begun it goes on
+	}
+	if found, how, err = look(ctx, t); lost && err == nil && found == ProbedNotDone {
+		_, failed = given(ctx, persist, node, n, t.Action) // it was never begun
+		found, how, err = e.probeFormatting(ctx, t)
+	}
+	switch {
+	case err != nil:
+		return Result{}, errors.Join(failed, err)
+	case found == ProbedDone && failed != nil:
+		// An earlier command of ours, cut off from a killed service, was faster.
+		return Result{Detail: "formatted for this cluster and node, although this command failed: " + failed.Error()}, nil
+	case failed != nil:
+		return Result{}, failed
+	case found != ProbedDone:
+		return Result{}, fmt.Errorf("%s: the format command was given, but %s", label(n), how)
+	}
+	return Result{Detail: "formatted"}, nil
+}
+
+// probeFormatting: a format command begun before the service was killed, or its
+// connection was lost, may still be running, so "not formatted" counts only when it lasts.
+func (e *Executor) probeFormatting(ctx context.Context, t Task) (Probed, string, error) {
+	limited, cancel := context.WithTimeout(ctx, formatLimit)
+	defer cancel()
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	for {
+		found, how, err := e.probeFormat(ctx, t)
+		if err != nil || found == ProbedDone {
+			return found, how, err
+		}
+		select {
+		case <-ctx.Done():
+			return ProbedUnknown, "", ctx.Err()
+		case <-limited.Done():
+			return found, how, nil
+		case <-tick.C:
+		}
+	}
+}
+
+// start gives the start command and waits until the process exists.
+func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return Result{}, err
+	}
+	if err := e.entrust(ctx, t, n, node); err != nil {
+		return Result{}, err
+	}
+	if err := e.startsWithOurs(ctx, t, n, node); err != nil {
+		return Result{}, err
+	}
+	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
+		e.sessionEnds(ctx, n, node)
+	}
+	lost, err := given(ctx, persist, node, n, t.Action)
+	if err != nil {
+		return Result{}, err
+	}
+	limited, cancel := context.WithTimeout(ctx, unseenLimit)
+	defer cancel()
+	if _, err := obeyed(limited, node, n, t.Action, lost, startLimit); err != nil {
+		return Result{}, fmt.Errorf("%s does not run %s after its start command: %w", label(n), startLimit, err)
+	}
+	return Result{Detail: "started"}, nil
+}
+
+func (e *Executor) probeRunning(ctx context.Context, t Task, want bool) (Probed, string, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	running, err := isRunning(ctx, n, node)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	how := fmt.Sprintf("`running` says %v", running)
+	if running == want {
+		return ProbedDone, how, nil
+	}
+	return ProbedNotDone, how, nil
+}
+
+// probeStop: a node that does not run is stopped, but not known to be stopped
+// cleanly. The stop command is safe to repeat, and tells that from the log.
+func (e *Executor) probeStop(ctx context.Context, t Task) (Probed, string, error) {
+	found, how, err := e.probeRunning(ctx, t, false)
+	switch {
+	case err == nil && found == ProbedDone:
+		return ProbedNotDone, how + "; whether it ended cleanly is looked up with the stop", nil
+	case err == nil && e.untold(ctx, t):
+		return ProbedUntold, how + ", and its log names no shutdown since the step began", nil
+	}
+	return found, how, err
+}
+
+// untold: Kafka logs the beginning of its end at once, and may then take minutes.
+func (e *Executor) untold(ctx context.Context, t Task) bool {
+	n, node, err := e.node(t)
+	if err != nil || t.Cursors[n.ID] == "" {
+		return false
+	}
+	limited, cancel := context.WithTimeout(ctx, 2*lookLimit)
+	defer cancel()
+	cursors, err := e.since(limited, t, n, node)
+	_, ending, err := fileLines(n, node, cursors, err, noderead.ShuttingDown, noderead.ShutDown)(limited)
+	return err == nil && !ending
+}
+
+// probeStart: a start command begun before the service was killed may still
+// bring the process up, so "not running" counts only when it lasts.
+func (e *Executor) probeStart(ctx context.Context, t Task) (Probed, string, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	limited, cancel := context.WithTimeout(ctx, doubtLimit)
+	defer cancel()
+	if err := await(limited, n, node, true, doubtLimit); err == nil {
+		return ProbedDone, "the process exists", nil
+	}
+	if ctx.Err() != nil {
+		return ProbedUnknown, "", ctx.Err()
+	}
+	return e.probeRunning(ctx, t, true)
+}
+
+func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	defer cancel()
+	info, err := node.Stat(limited, t.Action.Path)
+	if err != nil {
+		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
+	}
+	if !info.Exists {
+		return ProbedNotDone, "the file does not exist", nil
+	}
+	data, err := node.ReadFile(limited, t.Action.Path)
+	if err != nil {
+		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
+	}
+	if remote.Sum(data) == t.Action.After {
+		return ProbedDone, "the file has the wanted content", nil
+	}
+	return ProbedNotDone, "the file has other content", nil
+}
+
+func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return ProbedUnknown, "", err
+	}
+	var metas []noderead.Meta
+	err = persist(ctx, func() (err error) {
+		limited, cancel := context.WithTimeout(ctx, lookLimit)
+		defer cancel()
+		metas, err = noderead.MetaProperties(limited, node, n.LogDirs)
+		return err
+	})
+	if err != nil {
+		return ProbedUnknown, "", fmt.Errorf("meta.properties of %s: %w", label(n), err)
+	}
+	missing := 0
+	for _, m := range metas {
+		if !m.Exists {
+			missing++
+			continue
+		}
+		if err := sameCluster(m, t.ClusterID, n.ID); err != nil {
+			return ProbedUnknown, "", fmt.Errorf("%s: %s %w: never formatted over; move the folder away if it is not needed", label(n), m.Dir, err)
+		}
+	}
+	if missing > 0 || len(metas) == 0 {
+		return ProbedNotDone, fmt.Sprintf("%d of %d folders have no meta.properties", missing, len(metas)), nil
+	}
+	return ProbedDone, "its folders are already formatted for this cluster", nil
+}
+
+func sameCluster(m noderead.Meta, clusterID string, id int32) error {
+	if m.ClusterID == nil || *m.ClusterID != clusterID {
+		return fmt.Errorf("holds the meta.properties of cluster %s, this is %s", optional(m.ClusterID), clusterID)
+	}
+	if m.NodeID == nil || *m.NodeID != id {
+		return fmt.Errorf("belongs to node %s, this is %d", optional(m.NodeID), id)
+	}
+	return nil
+}
+
+func optional[T any](v *T) string {
+	if v == nil {
+		return "(none)"
+	}
+	return fmt.Sprint(*v)
+}

@@ -1,0 +1,63 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"syscall"
+	"time"
+
+	"migrator/internal/base/pause"
+	"migrator/internal/config"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+	"migrator/internal/zkread"
+)
+
+// featureLimit is how long a refusal is taken for a controller that has just begun to
+// lead, and has not heard from every node what it supports.
+const featureLimit = 30 * time.Second
+
+func (e *Executor) raiseFeature(ctx context.Context, a plan.Action) (Result, error) {
+	for until := time.Now().Add(featureLimit); ; {
+		limited, cancel := context.WithTimeout(ctx, featureLimit)
+		err := canary.RaiseFeature(limited, e.cluster, a.Feature, a.Level)
+		cancel()
+		if err == nil {
+			return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, nil
+		}
+		if time.Now().After(until) || pause.For(ctx, time.Second) != nil {
+			return Result{}, err
+		}
+	}
+}
+
+// stopZooKeeper gives a server its command; that it is off, a gate sees.
+func (e *Executor) stopZooKeeper(ctx context.Context, a plan.Action) (Result, error) {
+	servers := e.m.ZooKeeper.Retire.Servers
+	i := slices.IndexFunc(servers, func(s config.Node) bool { return s.Address() == a.Server })
+	if i < 0 {
+		return Result{}, fmt.Errorf("zookeeper.retire has no command for %s", a.Server)
+	}
+	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	defer cancel()
+	var res remote.Result
+	machine, err := remote.Open(servers[i].Access)
+	if err == nil {
+		err = persist(ctx, func() (err error) { res, err = machine.Run(ctx, a.Argv); return err })
+	}
+	if err == nil && res.Exit != 0 {
+		err = fmt.Errorf("%s exited %d: %s", a.Argv[0], res.Exit, said(res))
+	}
+	if err != nil && !e.zooKeeperDown(ctx, a.Server) { // Kafka's own script fails where nothing is left to stop
+		return Result{}, fmt.Errorf("stop ZooKeeper at %s: %w", a.Server, err)
+	}
+	return Result{Detail: "stopped " + a.Server}, nil
+}
+
+func (e *Executor) zooKeeperDown(ctx context.Context, address string) bool {
+	servers, _ := e.zk.Servers(ctx)
+	return slices.ContainsFunc(servers, func(s zkread.Server) bool { return s.Addr == address && errors.Is(s.Err, syscall.ECONNREFUSED) })
+}

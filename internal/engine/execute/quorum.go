@@ -1,0 +1,328 @@
+package execute
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"migrator/internal/base/pause"
+	"migrator/internal/config"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/quorum"
+	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/recovery"
+	"migrator/internal/remote"
+	"migrator/internal/remote/connect"
+)
+
+// stopGrace is how long a controller may take to stop before `kill` is used. Without a leader
+// it needs 6 seconds, and one that is a broker too waits five minutes for nobody.
+const stopGrace = 20 * time.Second
+
+// Quorum performs the steps of one recovery or return. Each looks first, and may be done twice.
+type Quorum struct {
+	Cluster config.Migration
+	Plan    recovery.Plan
+	// Label tells the copies of this run from those of others.
+	Label string
+	Blob  func(sum string) ([]byte, error)
+	// Waits hears for what a step waits, when that takes long.
+	Waits func(why string)
+	// Emergency skips gates.command and ignores failing hooks.
+	Emergency bool
+
+	offSeen    bool // this process has looked at the lost nodes' ports
+	topicsSeen bool // brokers hide no topic from us
+}
+
+// member is a node of the plan, with the way to it.
+type member struct {
+	config.Node
+	place recovery.Place
+	disk  remote.Disk
+}
+
+func (m member) dir() string { return m.place.Dirs[0] }
+
+func (m member) run(ctx context.Context, what string, argv ...string) error {
+	return command(ctx, m.disk, m.Node, what, argv)
+}
+
+func (q *Quorum) member(id int32) (member, error) {
+	n, known := q.Cluster.Node(id)
+	place := q.Plan.Places[id]
+	if !known || recovery.Bound(n) != place.Bound {
+		return member{}, recovery.Refuse("migrations.yaml no longer has node %d where the plan has it: put its entry back, or plan again with --anew", id)
+	}
+	disk, err := remote.OpenDisk(n.Access)
+	return member{n, place, disk}, err
+}
+
+// Do performs a step, and tells what a person should know of it.
+func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err error) {
+	limit := q.Cluster.Gates.StepTimeout
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not within %s (gates.step_timeout)", limit))
+	defer cancel()
+	if step.Kind == recovery.Freeze || step.Kind == recovery.Thaw {
+		return q.runPlanHook(ctx, step.Kind)
+	}
+	// An unfinished plan may be taken up days later, when the quorum has long healed. A broker that is down cannot wait for that question.
+	if !q.offSeen && step.Kind != recovery.Restart {
+		if err := q.stillOff(ctx); err != nil {
+			return "", err
+		}
+		q.offSeen = true
+	}
+	if step.Kind == recovery.Remove { // the only one about a node that may be nowhere
+		return "", q.changeVoters(ctx, canary.RemoveVoter, kraftlog.Voter{ID: step.Node}, step.Directory)
+	}
+	m, err := q.member(step.Node)
+	if err != nil {
+		return "", err
+	}
+	// Whoever started it since an earlier step: its folder is never touched under a process.
+	if slices.Contains([]recovery.Kind{recovery.Stop, recovery.Backup, recovery.SetAside, recovery.Copy, recovery.Force, recovery.Configure}, step.Kind) {
+		if err := m.stop(ctx); err != nil {
+			return "", err
+		}
+	}
+	switch step.Kind {
+	case recovery.Stop:
+		return "", nil
+	case recovery.Backup:
+		return q.backUp(ctx, m)
+	case recovery.SetAside:
+		return q.setAside(ctx, m)
+	case recovery.Copy:
+		return "", q.copyLog(ctx, m)
+	case recovery.Format:
+		return q.format(ctx, m)
+	case recovery.Force:
+		return "", q.force(ctx, m)
+	case recovery.Configure, recovery.Write:
+		return "", q.configure(ctx, m, step)
+	case recovery.Start:
+		return "", q.start(ctx, m)
+	case recovery.Await:
+		return "", q.awaitVoters(ctx, step.Voters)
+	case recovery.Add:
+		return "", q.addVoter(ctx, m)
+	case recovery.Verify:
+		return q.verify(ctx)
+	case recovery.VerifyAddresses:
+		return "", q.verifyAddresses(ctx, step.Addresses)
+	case recovery.Upgrade:
+		return "", q.until(ctx, func() error {
+			return canary.RaiseFeature(ctx, connect.Canary(q.Cluster.Kafka), cluster.KRaftVersion, 1)
+		})
+	case recovery.SetForkAside:
+		return q.setForkAside(ctx, m)
+	case recovery.RestartFork:
+		return q.restartFork(ctx, m)
+	case recovery.Restart:
+		return q.restart(ctx, m, step)
+	case recovery.Restore:
+		return q.restore(ctx, m, step.Backup)
+	case recovery.RestoreFile:
+		return "", q.restoreFile(ctx, m, step)
+	}
+	return "", fmt.Errorf("step %q is of a later release: go on with that one", step.Kind)
+}
+
+func (m member) stop(ctx context.Context) error {
+	if running, err := mayRun(ctx, m.Node, m.disk); err != nil || !running {
+		return err
+	}
+	if m.Role == cluster.Broker || len(m.Commands.Kill) == 0 {
+		return m.end(ctx, "stop", m.Commands.Stop)
+	}
+	grace, cancel := context.WithTimeout(ctx, stopGrace)
+	defer cancel()
+	if err := m.end(grace, "stop", m.Commands.Stop); err == nil || grace.Err() == nil || ctx.Err() != nil {
+		return err
+	}
+	return m.end(ctx, "kill", m.Commands.Kill)
+}
+
+func (m member) end(ctx context.Context, what string, argv []string) error {
+	if err := m.run(ctx, what, argv...); err != nil {
+		return err
+	}
+	return await(ctx, m.Node, m.disk, false, math.MaxInt64)
+}
+
+// stillOff looks at the lost nodes' ports again: hours may lie between a person's word and a step.
+func (q *Quorum) stillOff(ctx context.Context) error {
+	var group errgroup.Group
+	for _, address := range q.Plan.Off {
+		group.Go(func() error {
+			if reach, _ := quorumread.Knock(ctx, address); !reach.Gone() {
+				return recovery.Refuse("%s answers, where a lost controller was: switch it off for good. Only if no controller was made the only voter yet, keep it, and drop this plan with `migrator quorum return --anew`", address)
+			}
+			return ctx.Err()
+		})
+	}
+	return group.Wait()
+}
+
+func (q *Quorum) start(ctx context.Context, m member) error {
+	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
+		return err
+	}
+	if m.Role == cluster.Controller {
+		if err := q.stillOff(ctx); err != nil {
+			return err
+		}
+	}
+	if err := m.run(ctx, "start", m.Commands.Start...); err != nil {
+		return err
+	}
+	return await(ctx, m.Node, m.disk, true, startLimit)
+}
+
+// lives ends a wait for a node whose process is gone.
+func (m member) lives(ctx context.Context) error {
+	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
+		return err
+	}
+	return recovery.Refuse("%s ended after its start: read its log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
+}
+
+// until tries until it works or is refused, and says now and then why not.
+func (q *Quorum) until(ctx context.Context, try func() error) error {
+	const tellEvery = 20 * time.Second
+	var why error
+	for told := time.Now(); ; {
+		err := try()
+		if _, refused := errors.AsType[*recovery.Refusal](err); err == nil || refused {
+			return err
+		}
+		if why == nil || ctx.Err() == nil {
+			why = err
+		}
+		if time.Since(told) >= tellEvery {
+			told = time.Now()
+			q.Waits(why.Error())
+		}
+		if pause.For(ctx, writeEvery) != nil {
+			return fmt.Errorf("%w: %w", context.Cause(ctx), why)
+		}
+	}
+}
+
+// working is a look at the plan's own controllers that found a leader who commits.
+func (q *Quorum) working(ctx context.Context) (quorum.Observation, quorum.Controller, error) {
+	ours := q.Cluster
+	ours.Kafka.Bootstrap = nil // only a leader's own word counts here, so no witness is waited for
+	ours.Nodes = slices.DeleteFunc(slices.Clone(ours.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
+	o, err := quorumread.New(ours).Observe(ctx, 0)
+	if err != nil || !o.Moves {
+		var states []string
+		for _, c := range o.Controllers {
+			states = append(states, c.Name()+": "+c.State())
+		}
+		return o, quorum.Controller{}, cmp.Or(err, fmt.Errorf("no leader commits yet (%s)", strings.Join(states, "; ")))
+	}
+	return o, o.Leaders()[0], nil
+}
+
+// awaitVoters starts those that do not run, as after a repair, and waits until all have caught up.
+func (q *Quorum) awaitVoters(ctx context.Context, ids []int32) error {
+	var members []member
+	for _, id := range ids {
+		m, err := q.member(id)
+		if err == nil {
+			err = q.start(ctx, m)
+		}
+		if err != nil {
+			return err
+		}
+		members = append(members, m)
+	}
+	return q.until(ctx, func() error {
+		for _, m := range members {
+			if err := m.lives(ctx); err != nil {
+				return err
+			}
+		}
+		o, leader, err := q.working(ctx)
+		if err != nil {
+			return err
+		}
+		replicas := slices.Concat(leader.Answer.Voters, leader.Answer.Observers)
+		for _, c := range o.Controllers {
+			level := slices.ContainsFunc(replicas, func(r facts.Replica) bool { return r.ID == c.ID && r.LogEndOffset >= o.Before.HighWatermark })
+			if slices.Contains(ids, c.ID) && (!level || c.Reach != quorum.Answers) {
+				return fmt.Errorf("controller %d has not caught up (%s)", c.ID, c.State())
+			}
+		}
+		return nil
+	})
+}
+
+func (q *Quorum) voter(m member) kraftlog.Voter {
+	return kraftlog.Voter{ID: m.ID, Endpoints: []kraftlog.Endpoint{{Name: q.Plan.Listener, Host: m.place.Host, Port: uint16(m.place.Port)}}}
+}
+
+func (q *Quorum) addVoter(ctx context.Context, m member) error {
+	f, err := quorumread.Identity(ctx, m.disk, m.dir())
+	if err == nil {
+		err = q.start(ctx, m)
+	}
+	if err != nil {
+		return err
+	}
+	return q.changeVoters(ctx, canary.AddVoter, q.voter(m), f.DirectoryID)
+}
+
+func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, canary.Cluster, string, kraftlog.Voter) error, v kraftlog.Voter, directory string) (err error) {
+	if v.Directory, err = kraftlog.ParseDirectoryID(directory); err != nil {
+		return err
+	}
+	return q.until(ctx, func() error {
+		_, leader, err := q.working(ctx)
+		if err != nil {
+			return err
+		}
+		return change(ctx, connect.Leader(q.Cluster.Quorum, leader.Address), q.Plan.ClusterID, v)
+	})
+}
+
+// history is the log of whoever leads.
+func (q *Quorum) history(ctx context.Context) (log *kraftlog.Stored, err error) {
+	err = q.until(ctx, func() error {
+		_, leader, err := q.working(ctx)
+		if err != nil {
+			return err
+		}
+		m, err := q.member(leader.ID)
+		if err != nil {
+			return err
+		}
+		f, err := m.logIn(ctx, m.dir())
+		log = f.Log
+		return err
+	})
+	return log, err
+}
+
+func (q *Quorum) verify(ctx context.Context) (string, error) {
+	log, err := q.history(ctx)
+	if err != nil {
+		return "", err
+	}
+	if !log.Holds(q.Plan.Position) {
+		return "", recovery.Refuse("the leader's log does not go through %s. Stop all controllers now and restart no broker; the steps above name the backups", q.Plan.Position)
+	}
+	return "it does" + recovery.Content(log), nil
+}

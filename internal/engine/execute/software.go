@@ -1,0 +1,159 @@
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/pause"
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+)
+
+// askedAtOnce are machines.
+const askedAtOnce = 16
+
+// findSoftware asks every node for a version. Preflight did, but that may be weeks ago.
+func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	defer cancel()
+	var asking errgroup.Group
+	asking.SetLimit(askedAtOnce)
+	var mu sync.Mutex
+	var lacking []string
+	there, untold := 0, 0
+	for _, n := range e.m.Without(t.Lost).Nodes {
+		s, ok := n.SoftwareOf(cluster.Series(t.Action.Version))
+		if !ok || n.Access.ByHand() {
+			continue
+		}
+		asking.Go(func() error {
+			defer panics.Contain(ctx)
+			var p facts.Present
+			err := persist(ctx, func() (err error) { p, err = noderead.Software(ctx, e.nodes[n.ID], s); return err })
+			mu.Lock()
+			defer mu.Unlock()
+			switch {
+			case err != nil:
+				return fmt.Errorf("ask %s for Kafka %s: %w", label(n), s.Version, err)
+			case p.Missing != "":
+				lacking = append(lacking, label(n)+": "+p.Missing)
+			case p.Asked:
+				there++
+			default:
+				untold++
+			}
+			return nil
+		})
+	}
+	if err := asking.Wait(); err != nil {
+		return Result{}, err
+	}
+	if len(lacking) > 0 {
+		slices.Sort(lacking)
+		return Result{}, fmt.Errorf("%s; %d in all, and nothing was stopped", strings.Join(lacking[:min(len(lacking), 5)], "; "), len(lacking))
+	}
+	return Result{Detail: fmt.Sprintf("there on %d nodes; on %d nothing tells", there, untold)}, nil
+}
+
+// install puts a version in place. The node's file may go with the old one: packages
+// bring their own, and it often lies behind the link that is replaced. It is put back
+// after a failure too, for then the node is started with whatever is there.
+func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
+	n, node, err := e.node(t)
+	if err != nil {
+		return Result{}, err
+	}
+	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	defer cancel()
+	was, err := owners(limited, n, node, t.Action.Path)
+	if err != nil {
+		return Result{}, err
+	}
+	failed := repeated(limited, node, n, t.Action)
+	ending, end := context.WithTimeout(ctx, unseenLimit)
+	defer end()
+	replaced, err := e.keepFile(ending, n, node, t.Action, was)
+	res := Result{Detail: "Kafka " + t.Action.Version + " is in place"}
+	if replaced {
+		res.Detail += "; it replaced " + t.Action.Path + ", which was put back"
+	}
+	return res, errors.Join(failed, err)
+}
+
+// repeated gives a command until its end is seen: nothing else tells what came of it.
+func repeated(ctx context.Context, node remote.Node, n config.Node, a plan.Action) error {
+	for {
+		lost, err := given(ctx, persist, node, n, a)
+		if !lost || err != nil {
+			return err
+		}
+		if err := pause.For(ctx, doubtLimit); err != nil {
+			return fmt.Errorf("%s %s: %w", a.Kind, label(n), remote.ErrLost)
+		}
+	}
+}
+
+// keepFile sees to it that the node's file is the action's, with the owner and mode that
+// it had. A controller that is being made may have none yet: one that came is moved aside.
+func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node, a plan.Action, was []owned) (replaced bool, err error) {
+	var now []byte
+	err = persist(ctx, func() (err error) { now, err = node.ReadFile(ctx, a.Path); return err })
+	expect := remote.Expect{SHA256: remote.Sum(now)}
+	if errors.Is(err, fs.ErrNotExist) {
+		expect, err = remote.Expect{Absent: true}, nil
+	}
+	if err != nil || expect.SHA256 == a.After {
+		return false, err
+	}
+	if a.After == "" {
+		return false, command(ctx, node, n, "move the file that came with the software aside on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
+	}
+	data, err := e.blobs.Get(a.After)
+	if err == nil && len(was) > 0 && !expect.Absent { // first: what came with the software is readable for all
+		err = hand(ctx, n, node, "chmod", strconv.FormatUint(was[0].mode, 8), a.Path)
+	}
+	if err == nil {
+		options := remote.WriteOptions{Expect: expect}
+		if len(was) > 0 {
+			options.Mode = fs.FileMode(was[0].mode)
+		}
+		err = persist(ctx, func() error { return node.WriteFile(ctx, a.Path, data, options) })
+	}
+	if err == nil && len(was) > 0 {
+		err = hand(ctx, n, node, "chown", was[0].uid+":"+was[0].gid, a.Path)
+	}
+	if err != nil {
+		return true, fmt.Errorf("the software replaced %s on %s, and it cannot be put back: %w", a.Path, label(n), err)
+	}
+	return true, nil
+}
+
+// startsWithOurs keeps a node down whose file went with its software: with the one of
+// the distribution it would come up as another broker, on empty folders.
+func (e *Executor) startsWithOurs(ctx context.Context, t Task, n config.Node, node remote.Node) error {
+	if !t.Restore || t.Step.Installs()[n.ID] == "" {
+		return nil
+	}
+	var now []byte
+	err := persist(ctx, func() (err error) { now, err = node.ReadFile(ctx, n.Properties); return err })
+	sum := remote.Sum(now)
+	if err != nil || !slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Write && *a.Node == n.ID && (a.Before == sum || a.After == sum)
+	}) {
+		return errors.Join(fmt.Errorf("%s is not started: %s is no longer its own file", label(n), n.Properties), err)
+	}
+	return nil
+}

@@ -1,0 +1,92 @@
+package execute
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
+)
+
+// oneFile is a store with one content.
+type oneFile []byte
+
+func (f oneFile) Put([]byte) (string, error) { return "", errors.New("it only reads") }
+func (f oneFile) Get(string) ([]byte, error) { return f, nil }
+
+// unpacked is a broker whose file lies behind the link to its Kafka, with another version
+// beside it; script runs in their folder as its install.
+func unpacked(t *testing.T, script string) (e *Executor, install Task, dir string) {
+	t.Helper()
+	dir, own := t.TempDir(), oneFile("broker.id=1\nssl.key.password=hunter2\n")
+	if err := errors.Join(os.Mkdir(dir+"/old", 0o755), os.Mkdir(dir+"/new", 0o755), os.Symlink("old", dir+"/kafka"),
+		os.WriteFile(dir+"/old/server.properties", own, 0o600), os.WriteFile(dir+"/new/server.properties", []byte("broker.id=0\n"), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	n := config.Node{Node: cluster.Node{ID: 1, Role: cluster.Broker, Host: "b1"}, Properties: dir + "/kafka/server.properties"}
+	e = &Executor{m: config.Migration{Nodes: []config.Node{n}, Gates: config.Gates{StepTimeout: time.Minute}}, nodes: map[int32]remote.Node{1: remote.NewLocal()}, blobs: own}
+	install.Action = plan.Action{Kind: plan.Install, Node: &n.ID, Version: "4.1.1", Path: n.Properties, After: remote.Sum(own), Argv: []string{"sh", "-c", `cd "$0" && ` + script, dir}}
+	install.Step.Actions = []plan.Action{install.Action, {Kind: plan.Write, Node: &n.ID, After: remote.Sum(own)}}
+	return e, install, dir
+}
+
+func TestANodeKeepsItsFileWhateverItsSoftwareBrings(t *testing.T) {
+	for script, fails := range map[string]bool{"ln -sfn new kafka": false, "ln -sfn new kafka; rm new/*": false, "ln -sfn new kafka; exit 1": true, "cp new/* old": false} {
+		t.Run(script, func(t *testing.T) {
+			e, install, _ := unpacked(t, script)
+			if _, err := e.Do(t.Context(), install); (err != nil) != fails {
+				t.Fatal(err)
+			}
+			now, _ := os.ReadFile(install.Action.Path)
+			if info, err := os.Stat(install.Action.Path); err != nil || info.Mode() != 0o600 || remote.Sum(now) != install.Action.After {
+				t.Errorf("the file is %q: %v, %v", now, info, err)
+			}
+		})
+	}
+}
+
+func TestANodeWhoseFileIsGoneIsNotBroughtBack(t *testing.T) {
+	e, task, dir := unpacked(t, "ln -sfn nowhere kafka")
+	if _, err := e.Do(t.Context(), task); err == nil {
+		t.Fatal("installed")
+	}
+	task.Restore, task.Action = true, plan.Action{Kind: plan.Start, Node: task.Action.Node, Argv: []string{"touch", dir + "/started"}}
+	_, err := e.Do(t.Context(), task)
+	if _, absent := os.Stat(dir + "/started"); absent == nil || !strings.Contains(fmt.Sprint(err), "no longer its own file") {
+		t.Errorf("%v, %v", err, absent)
+	}
+}
+
+func TestBothTheNewVersionAndTheFormerOneMustBeThere(t *testing.T) {
+	e, _, dir := unpacked(t, "")
+	for _, tt := range []struct{ install, back, says string }{{"new", "old", "<nil>"}, {"newer", "old", "/newer` exits 1"}, {"new", "older", "/older` exits 1"}} {
+		e.m.Nodes[0].Software = []config.Software{{Version: "4.1.1", Install: []string{"ln", "-sfn", tt.install, dir + "/kafka"}, Back: []string{"ln", "-sfn", tt.back, dir + "/kafka"}}}
+		if _, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}}); !strings.Contains(fmt.Sprint(err), tt.says) {
+			t.Errorf("%v, want %s", err, tt.says)
+		}
+	}
+}
+
+func TestOnlyAControllerOfKafka4MayEndWithoutItsLastLine(t *testing.T) {
+	for _, tt := range []struct {
+		role    cluster.Role
+		series  string
+		unclean bool
+	}{{cluster.Controller, cluster.Series4, false}, {cluster.Controller, cluster.Bridge, true}, {cluster.Broker, cluster.Series4, true}} {
+		e, _, dir := unpacked(t, "")
+		n := &e.m.Nodes[0]
+		n.Role, n.Logs.Files, n.Commands.Running = tt.role, []string{n.Properties}, []string{"test", "-e", dir + "/new"}
+		stop := Task{Action: plan.Action{Kind: plan.Stop, Node: &n.ID, Argv: []string{"rm", "-r", dir + "/new"}}}
+		stop.Snapshot.API = map[int32]facts.Fact[facts.API]{1: facts.Known(facts.API{Series: tt.series}, "", time.Now())}
+		if res, err := e.stop(t.Context(), stop); err != nil || res.Unclean != tt.unclean {
+			t.Errorf("%s of %s: %+v, %v", tt.role, tt.series, res, err)
+		}
+	}
+}

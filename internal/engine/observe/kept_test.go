@@ -1,0 +1,21 @@
+package observe
+
+import (
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/facts"
+)
+
+// A guest asks little, however much there is to read.
+func TestTopicsOfALargeClusterAreReadMoreSeldomAtRest(t *testing.T) {
+	for partitions, want := range map[int]time.Duration{0: 10 * time.Second, 3_000: 10 * time.Second, 7_500: 15 * time.Second, 200_000: 30 * time.Second} {
+		topic := facts.ZKTopic{Partitions: map[int32]facts.ZKPartition{}}
+		for n := range partitions {
+			topic.Partitions[int32(n)] = facts.ZKPartition{}
+		}
+		if got := restful(facts.Known(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": topic}}, "", time.Time{})); got != want {
+			t.Errorf("%d partitions: every %s, want %s", partitions, got, want)
+		}
+	}
+}

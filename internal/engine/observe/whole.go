@@ -1,0 +1,131 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+)
+
+// absentLimit is how long brokers may not know a topic that exists: it is being
+// made or deleted, and they hear of it within a second or two.
+const absentLimit = 15 * time.Second
+
+// namesRead lists the topics in ZooKeeper: a few bytes each, nothing of what they hold.
+func (o *Observer) namesRead(r *round) read {
+	return question(o, "names in /brokers/topics", func(_ *facts.Snapshot, f facts.Fact[[]string]) { r.names = f }, o.sources.zk.names)
+}
+
+// wholeMetadata makes what brokers say of partitions unknown unless it is about
+// every topic. Brokers leave out topics that we may not describe without a word,
+// and a replica of such a topic would be taken down unseen.
+func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *round) {
+	md, ok := s.Metadata.Get()
+	if !ok {
+		return
+	}
+	unknown := func(format string, args ...any) {
+		s.Metadata = facts.Unknown[facts.Metadata](harmless.Within(fmt.Sprintf(format, args...), maxCause), s.Metadata.Source(), s.Metadata.Begun())
+	}
+	exist, where := topicsThatExist(*s, r)
+	names, ok := exist.Get()
+	if !ok {
+		unknown("whether brokers tell us of every topic: %s: %s", where, exist.Cause())
+		return
+	}
+	missing := missingIn(md, names)
+	if len(missing) == 0 {
+		o.absent = nil
+		return
+	}
+	type answer struct{ hidden, absent []string }
+	var second facts.Fact[answer]
+	o.collect(ctx, s, []read{question(o, "Metadata of topics that are missing in it", func(_ *facts.Snapshot, f facts.Fact[answer]) { second = f },
+		func(ctx context.Context) (answer, error) {
+			hidden, absent, err := o.sources.brokers.hidden(ctx, missing)
+			return answer{hidden, absent}, err
+		})})
+	a, ok := second.Get()
+	old := o.keepAbsent(a.absent, s.Begun)
+	switch {
+	case !ok:
+		unknown("%d topics are missing in the answer, and why is not known: %s", len(missing), second.Cause())
+	case len(a.hidden) > 0:
+		unknown("%s left out of the answer, since we may not Describe every topic: %s. Give the migrator's user Describe on topic '*' (MIG337 has the command)", topicsAre(a.hidden), some(a.hidden))
+	case len(old) > 0:
+		unknown("%s in %s and unknown to the brokers for over %s: %s. What they say is old, or the topic is broken", topicsAre(old), where, absentLimit, some(old))
+	}
+}
+
+// topicsThatExist names them by the store that rules: ZooKeeper, and from the
+// copy on the metadata log, where a topic is made and deleted first.
+func topicsThatExist(s facts.Snapshot, r *round) (facts.Fact[[]string], string) {
+	if l, ok := s.Log.Get(); ok && (l.Image.State == cluster.StateMigration || l.Image.State == cluster.StatePostMigration) {
+		names := make([]string, 0, len(l.Image.Topics))
+		for name := range l.Image.Topics {
+			names = append(names, name)
+		}
+		return facts.Known(names, s.Log.Source(), s.Log.Begun()), "the metadata log"
+	}
+	const where = "/brokers/topics"
+	names, ok := r.names.Get()
+	deleting, known := s.Deleting.Get()
+	if !ok || !known {
+		return r.names, where
+	}
+	return facts.Known(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(deleting, name) }), r.names.Source(), r.names.Begun()), where
+}
+
+func missingIn(md facts.Metadata, names []string) []string {
+	told := make(map[string]bool, len(names))
+	for _, p := range md.Partitions {
+		told[p.Topic] = true
+	}
+	var missing []string
+	for _, name := range names {
+		if !told[name] {
+			missing = append(missing, name)
+		}
+	}
+	slices.Sort(missing)
+	return missing
+}
+
+// keepAbsent notes since when each topic is absent, and returns those that are
+// for too long.
+func (o *Observer) keepAbsent(absent []string, now time.Time) (old []string) {
+	next := make(map[string]time.Time, len(absent))
+	for _, name := range absent {
+		since, was := o.absent[name]
+		if !was {
+			since = now
+		}
+		next[name] = since
+		if now.Sub(since) > absentLimit {
+			old = append(old, name)
+		}
+	}
+	o.absent = next
+	return old
+}
+
+func topicsAre(names []string) string {
+	if len(names) == 1 {
+		return "1 topic is"
+	}
+	return fmt.Sprintf("%d topics are", len(names))
+}
+
+// some names the first few.
+func some(names []string) string {
+	const few = 5
+	if len(names) <= few {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:few], ", "), len(names)-few)
+}

@@ -1,0 +1,85 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
+)
+
+// distant brokers are healthy, and each of their answers takes 60 ms.
+func distant(t *testing.T, brokers int) *kfake.Cluster {
+	t.Helper()
+	c, err := kfake.NewCluster(kfake.NumBrokers(brokers), kfake.ClusterID("abc"), kfake.SeedTopics(3, "orders"),
+		kfake.ListenFn(func(network, address string) (net.Listener, error) {
+			l, err := net.Listen(network, address)
+			return farListener{l}, err
+		}))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+type farListener struct{ net.Listener }
+
+func (l farListener) Accept() (net.Conn, error) {
+	c, err := l.Listener.Accept()
+	return farConn{c}, err
+}
+
+type farConn struct{ net.Conn }
+
+func (c farConn) Write(answer []byte) (int, error) {
+	time.Sleep(60 * time.Millisecond)
+	return c.Conn.Write(answer)
+}
+
+// Of 60 brokers, each once got a sixtieth of a question's time as soon as their
+// addresses were known: from the second round on nobody answered soon enough.
+func TestEveryRoundKnowsEveryBrokerOfALargeDistantCluster(t *testing.T) {
+	for _, brokers := range []int{60, 300} {
+		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
+			c := distant(t, brokers)
+			reader, err := kafkaread.OpenBrokers(c.ListenAddrs()[:3])
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(reader.Close)
+			m := config.Migration{Name: "wide", Kafka: config.Kafka{Bootstrap: c.ListenAddrs()[:3]}, Canary: config.Canary{Topic: "orders"}}
+			for id := range int32(brokers) {
+				m.Nodes = append(m.Nodes, node(id, cluster.Broker))
+			}
+			s := healthy()
+			s.brokers, s.zk.names, s.zk.registered = openBrokers(reader), says([]string{"orders"}), says([]facts.Registration(nil))
+			o := newObserver(m, Deps{Driver: says(facts.Driver{Held: true}), Writable: says(true)}, s)
+			for round := range 3 {
+				snapshot := o.Round(context.WithoutCancel(t.Context()), Want{MinISR: true, Named: true})
+				for _, f := range []interface {
+					Known() bool
+					Cause() string
+					Source() string
+				}{snapshot.Metadata, snapshot.Reassigning, snapshot.MinISR} {
+					if !f.Known() {
+						t.Errorf("round %d: %s: %s", round, f.Source(), f.Cause())
+					}
+				}
+				for _, n := range m.Nodes {
+					if api, named := snapshot.API[n.ID], snapshot.Named[n.ID]; !api.Known() || !named.Known() {
+						t.Errorf("round %d, broker %d: %s; %s", round, n.ID, api.Cause(), named.Cause())
+					}
+				}
+			}
+			closed(t, o)
+		})
+	}
+}

@@ -1,0 +1,67 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// The replicas of broker 3 do not catch up for a long time. The brokers that share
+// partitions with it wait; those that do not waited too, since broker 1 was first.
+func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := simcluster.New(simcluster.Options{Seed: 1, Brokers: 9, Topics: []simcluster.Topic{{Name: "orders", Partitions: 9, Replicas: 3, MinISR: 2}}}), simcluster.NewStore()
+		r := begin(t, c, s, afterEntry, nil)
+		defer r.end()
+		r.forth(turn{offered: cluster.Load})
+		c.Lag(3, true)
+		told := false
+		ok, last := r.attend(30*time.Minute, func(st status.Status) bool { return strings.Contains(st.Headline, "no other batch can go meanwhile") }, func(st status.Status) deed {
+			told = told || strings.Contains(st.Headline, "restart broker 5") && strings.Contains(st.Headline, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Headline, "; broker 5 goes first")
+			return r.onward(st)
+		})
+		if !ok || !told {
+			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Headline, told)
+		}
+		if diff := cmp.Diff([]int32{5, 6, 7, 8, 9}, rolled(t, s)); diff != "" {
+			t.Errorf("restarted while broker 3 is behind (-want +got):\n%s", diff)
+		}
+		c.Lag(3, false)
+		ok, last = r.forth(turn{offered: cluster.Hybrid})
+		if broken := c.Violations(); !ok || len(broken) > 0 {
+			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Headline, broken)
+		}
+		all := rolled(t, s)
+		slices.Sort(all)
+		if diff := cmp.Diff([]int32{1, 2, 3, 4, 5, 6, 7, 8, 9}, all); diff != "" {
+			t.Errorf("restarted in the end (-want +got):\n%s", diff)
+		}
+	})
+}
+
+// rolled are the brokers in the order in which the journal says that their steps began.
+func rolled(t *testing.T, s *simcluster.Store) []int32 {
+	t.Helper()
+	entries, err := s.Read()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out []int32
+	state := record.New()
+	for _, e := range entries {
+		state = foldOn(t, state, entries[e.Seq-1:e.Seq])
+		if step, ok := state.OpenStep(); ok && e.Kind == string(record.KindOpened) && strings.HasPrefix(step.ID, "roll-broker") {
+			out = append(out, step.Batch...)
+		}
+	}
+	return out
+}

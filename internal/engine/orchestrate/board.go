@@ -1,0 +1,166 @@
+package orchestrate
+
+import (
+	"context"
+	"sync"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// board is what others may read at any time. Each subscriber has a mailbox of one
+// place that only says that something newer hangs there, so that nobody who reads
+// holds up the loop.
+type board struct {
+	mu     sync.Mutex
+	newest *edition
+	failed bool         // newest says so, and stays
+	doing  string       // what a long action says of itself
+	asked  *plan.Action // what a person is to do within an action of ours
+	subs   map[chan struct{}]struct{}
+}
+
+// edition is one published status and the snapshot it was made from. Its first reader
+// builds it, for all others too: the loop turns several times a second, mostly unwatched.
+type edition struct {
+	input  status.Input // nothing in it changes once it is published
+	number uint64
+	once   sync.Once
+	status status.Status
+	built  bool // false after once: building it panicked
+}
+
+func (b *board) now() *edition {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.newest
+}
+
+// Status is the newest published one.
+func (m *Machine) Status() status.Status {
+	e := m.board.now()
+	e.once.Do(func() {
+		defer panics.Contain(panics.WithHandler(context.Background(), m.Abandon))
+		e.status = status.Build(e.input)
+		e.status.Edition, e.built = e.number, true
+	})
+	if !e.built {
+		return m.board.now().status // the failure, published by Abandon
+	}
+	return e.status
+}
+
+// Facts is the snapshot the status was made from.
+func (m *Machine) Facts() facts.Snapshot { return m.board.now().input.Snapshot }
+
+// PlannedFile is the content of a file that a person is to write in the open step, or
+// to put back where somebody else wrote over it.
+func (m *Machine) PlannedFile(sha string) ([]byte, bool) {
+	in := m.board.now().input
+	if data, ok := in.Planned[sha]; ok || !in.Restores(sha) {
+		return data, ok
+	}
+	data, err := m.deps.Blobs.Get(sha)
+	return data, err == nil
+}
+
+// Doing is what a long action tells of its progress; the next published status shows it.
+func (m *Machine) Doing(text string) {
+	m.board.mu.Lock()
+	defer m.board.mu.Unlock()
+	m.board.doing = text
+}
+
+// AskPerson is what a long action wants a person to do, nil when that is over;
+// the next published status shows it.
+func (m *Machine) AskPerson(a *plan.Action) {
+	m.board.mu.Lock()
+	defer m.board.mu.Unlock()
+	m.board.asked = a
+}
+
+// Subscribe answers a mailbox that says when there is a newer status than the one read
+// last, and how to give it back. It begins with the present one.
+func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
+	box := make(chan struct{}, 1)
+	box <- struct{}{}
+	m.board.mu.Lock()
+	defer m.board.mu.Unlock()
+	if m.board.subs == nil {
+		m.board.subs = map[chan struct{}]struct{}{}
+	}
+	m.board.subs[box] = struct{}{}
+	return box, func() {
+		m.board.mu.Lock()
+		defer m.board.mu.Unlock()
+		delete(m.board.subs, box)
+	}
+}
+
+// statusInput is the loop's state as a status is made from it.
+func (m *Machine) statusInput() status.Input {
+	in := status.Input{Name: m.cfg.Name, Config: m.live, State: m.state, Snapshot: m.snap, Seen: m.seen, Judgement: m.judgement,
+		Pulse: m.pulse, Located: m.located, Course: m.course, OfferWhy: m.offer.fault, Decision: m.decision, Clock: m.clock, Now: m.deps.Now(),
+		Monitor: m.monitor, CanaryRunning: m.canaryOn, CanaryError: m.canaryError}
+	if m.offer.built != nil {
+		in.Offer = &m.offer.built.Plan
+	}
+	if m.broken != nil {
+		in.Broken, in.BrokenAt = m.broken.Error(), m.brokenAt
+	}
+	return in
+}
+
+func (m *Machine) publish() {
+	m.draw()
+	in := m.statusInput()
+	in.Busy, in.Planned, in.StayOff = m.busyNames(), m.toWrite(), m.stayOff()
+	m.board.mu.Lock()
+	defer m.board.mu.Unlock()
+	if len(m.busy) == 0 {
+		m.board.doing, m.board.asked = "", nil
+	}
+	in.Doing, in.Asked = m.board.doing, m.board.asked
+	if !m.board.failed {
+		m.board.replace(&edition{input: in, number: m.board.nextNumber()})
+	}
+}
+
+// publishFailure replaces the status permanently.
+func (b *board) publishFailure(name string, f status.Failure) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	var state record.State
+	if b.newest != nil {
+		state = b.newest.input.State
+	}
+	if step, open := state.OpenStep(); open {
+		f.Stopped = step.Batch
+	}
+	e := &edition{number: b.nextNumber(), status: status.Broken(name, state.Phase, state.Seq, f), built: true}
+	e.status.Edition = e.number
+	e.once.Do(func() {})
+	b.failed = true
+	b.replace(e)
+}
+
+func (b *board) nextNumber() uint64 {
+	if b.newest == nil {
+		return 1
+	}
+	return b.newest.number + 1
+}
+
+// replace needs the lock held.
+func (b *board) replace(e *edition) {
+	b.newest = e
+	for box := range b.subs {
+		select {
+		case box <- struct{}{}:
+		default: // it says so already
+		}
+	}
+}

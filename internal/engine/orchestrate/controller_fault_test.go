@@ -1,0 +1,37 @@
+package orchestrate_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/rehearse/simcluster"
+)
+
+const unreadable = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException (treated as UnknownServerException) at epoch 12 in 423 microseconds. Renouncing leadership and reverting to the last committed offset 812. java.lang.NumberFormatException: For input string: "many"`
+
+// A topic's setting that Java cannot read made one controller after the other
+// give up the lead, and the status spoke of the broker that waited for them.
+func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := dies(t, func(*simcluster.Cluster) {})
+		defer d.r.end()
+		d.says("restart broker 2 in kraft mode")
+		d.c.FailLeaders(unreadable)
+		d.says("; waiting: no-controller-fault fail: controller 300")
+		st := d.r.m.Status()
+		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, "caught-up") || !strings.Contains(st.Next, "a number that Kafka cannot read") {
+			t.Errorf("headline %q\nnext %q", st.Headline, st.Next)
+		}
+		st = d.blocked(30 * time.Minute)
+		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot read") {
+			t.Errorf("blocked by %q\nto do %q", st.Blocked.What, st.Blocked.ToDo)
+		}
+		d.c.FailLeaders("")
+		d.retry()
+		if ok, last := d.r.follow(30 * time.Minute); !ok {
+			t.Errorf("not finished after the setting was mended: %q", last.Headline)
+		}
+	})
+}

@@ -1,0 +1,74 @@
+package orchestrate_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// 30 s after its start such a broker deletes records by its file, which the
+// simulator counts as a broken rule.
+func TestABrokerThatDropsItsDynamicSettingsIsStoppedAtOnce(t *testing.T) {
+	for mode, stops := range map[cluster.Mode]int{cluster.ZKMigrating: 2, cluster.KRaft: 3} {
+		t.Run(string(mode), func(t *testing.T) { dropsIn(t, mode, stops) })
+	}
+}
+
+func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
+	synctest.Test(t, func(t *testing.T) {
+		d := dies(t, func(c *simcluster.Cluster) { c.DropDynamic(2, mode, 1) })
+		defer d.r.end()
+		st := d.blocked(15 * time.Minute)
+		if !strings.Contains(st.Headline, "broker 2 dropped all its dynamic settings") || !strings.Contains(st.Headline, "Cluster default configs could not be applied") {
+			t.Errorf("headline %q", st.Headline)
+		}
+		if n := d.performed("stop-2"); n != stops {
+			t.Errorf("broker 2 was stopped %d times, want %d: once for each roll and once more", n, stops)
+		}
+		time.Sleep(time.Minute)
+		if d.c.Serves(2) {
+			t.Error("it was started again by itself")
+		}
+		d.retry()
+		if ok, last := d.r.follow(30 * time.Minute); !ok || d.c.Starts()[2] != 4 || len(d.c.Violations()) > 0 {
+			t.Errorf("finished %t: %q; starts %v; rules broken: %v", ok, last.Headline, d.c.Starts(), d.c.Violations())
+		}
+	})
+}
+
+// A dynamic setting changed in the middle of the roll: what is left of the plan
+// would lose records, and is offered anew with the right files.
+func TestWhatAPlanWouldLoseIsOfferedAnew(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := dies(t, func(*simcluster.Cluster) {})
+		defer d.r.end()
+		for range 10_000 {
+			if d.performed("start-1") == 2 { // once in each roll
+				break
+			}
+			if st := d.r.m.Status(); st.RunStatus == status.NeedsApproval {
+				d.r.answer(st)
+			}
+			time.Sleep(glance)
+		}
+		d.c.SetDynamic("log.retention.ms", "-1")
+		if st := d.blocked(5 * time.Minute); !strings.Contains(st.Headline, "records could be deleted") {
+			t.Errorf("headline %q", st.Headline)
+		}
+		d.retry()
+		ok, last := d.r.follow(30 * time.Minute)
+		if broken := d.c.Violations(); !ok || len(broken) > 0 {
+			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Headline, broken, tail(d.s, 20))
+		}
+		for _, id := range []int32{1, 2, 3} {
+			if file, err := d.s.Get(d.c.End().Files[id]); err != nil || !strings.Contains(string(file), "log.retention.ms=-1\n") {
+				t.Errorf("broker %d has, %v,\n%s", id, err, file)
+			}
+		}
+	})
+}

@@ -1,0 +1,135 @@
+package orchestrate_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/record"
+)
+
+// person approves, repairs what is broken now and then, and lifts blocks.
+func (tr *trial) person() {
+	if tr.r == nil {
+		return
+	}
+	if tr.last.RunStatus == status.NeedsApproval && tr.rng.IntN(3) == 0 {
+		tr.command(orchestrate.Command{Verb: orchestrate.Advance, Digest: tr.last.Plan.Digest, Confirm: tr.last.Name})
+	}
+	if time.Now().Before(tr.nextVisit) {
+		return
+	}
+	tr.nextVisit = time.Now().Add(15*time.Second + tr.upTo(30*time.Second))
+	tr.repair()
+	tr.thaw()
+	switch tr.last.RunStatus {
+	case status.Blocked:
+		if strings.Contains(tr.last.Headline, "journal: ") {
+			tr.kill() // the disk is freed and the service restarted
+			return
+		}
+		if strings.Contains(tr.last.Blocked.What, "have had no election") {
+			tr.restartOne()
+		}
+		tr.command(orchestrate.Command{Verb: orchestrate.Retry})
+	case status.Paused:
+		tr.command(orchestrate.Command{Verb: orchestrate.Resume})
+	case status.Executing:
+		tr.command(orchestrate.Command{Verb: orchestrate.Resume})
+	}
+}
+
+// restartOne follows what gate elections says: the batch was back before anybody
+// was the controller again, so there was no election to see.
+func (tr *trial) restartOne() {
+	state := tr.state()
+	step, ok := state.OpenStep()
+	if !ok || len(step.Batch) == 0 {
+		return
+	}
+	id := step.Batch[tr.rng.IntN(len(step.Batch))]
+	if slices.Contains(state.Stopped(), id) {
+		return
+	}
+	tr.note("a person restarts broker %d", id)
+	tr.c.Crash(id, false)
+	tr.in(12*time.Second, func() { tr.comesBack(id) })
+}
+
+// thaw follows what the ISR gates say where a leader takes back no replica that
+// had fallen behind by itself: it is restarted as it is.
+func (tr *trial) thaw() {
+	for _, id := range tr.c.ChangeNoISR() {
+		if strings.Contains(tr.last.Headline, "isr-") && !slices.Contains(tr.state().Stopped(), id) {
+			tr.note("a person restarts broker %d, which changes no ISR", id)
+			tr.c.Crash(id, false)
+			tr.in(12*time.Second, func() { tr.comesBack(id) })
+		}
+	}
+}
+
+// repair brings nodes back that nobody holds down on purpose, and puts back
+// files that are not as the journal has them.
+func (tr *trial) repair() {
+	state := tr.state()
+	tr.c.ZooKeeper(3)
+	brokers, controllers := tr.c.NodeIDs()
+	end := tr.c.End()
+	for _, id := range slices.Concat(brokers, controllers) {
+		if want := state.Files[id]; want != "" && end.Files[id] != want && !writing(state, id) {
+			tr.note("a person puts the file of node %d back: %t", id, tr.c.PutBack(id, want))
+		}
+		if !slices.Contains(state.Stopped(), id) {
+			tr.c.Repair(id)
+		} else {
+			tr.c.Mend(id)
+		}
+	}
+}
+
+// writing: a write of ours to the node's file is in doubt, the content is what it is.
+func writing(s record.State, id int32) bool {
+	step, ok := s.OpenStep()
+	if !ok {
+		return false
+	}
+	for _, a := range step.Actions {
+		if a.Node != nil && *a.Node == id && a.After != "" && s.Run.Actions[a.ID].Running {
+			return true
+		}
+	}
+	return false
+}
+
+func (tr *trial) command(c orchestrate.Command) {
+	if tr.r == nil {
+		return
+	}
+	c.Actor = "alice"
+	m := tr.r.m
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	ended := tr.r.ended
+	go func() {
+		defer cancel()
+		done := make(chan struct{})
+		go func() {
+			defer close(done)
+			err := m.Do(ctx, c)
+			var refused *orchestrate.Refusal
+			if err != nil && !errors.As(err, &refused) && ctx.Err() == nil {
+				panic(fmt.Sprintf("%s: %v", c.Verb, err))
+			}
+		}()
+		select {
+		case <-done:
+		case <-ended:
+			cancel()
+			<-done
+		}
+	}()
+}

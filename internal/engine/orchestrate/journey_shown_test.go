@@ -1,0 +1,51 @@
+package orchestrate_test
+
+import (
+	"bytes"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+	"migrator/internal/phases/runbook"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/web"
+)
+
+func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
+	page, err := web.New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const back, name, skip = "to=software", `name="confirm"`, `name="skip"`
+	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+		for _, tt := range []struct{ plan, offers, byHand string }{
+			{plans.Software, "", "+inter.broker.protocol.version=3.7"},
+			{plans.Protocol, back + name, "+inter.broker.protocol.version=3.9"},
+			{plans.Upgrade, "", "Kafka 4.1.1"},
+			{plans.Features, back + name + skip, "metadata.version=27"},
+			{plans.DynamicQuorum, name + skip, "kraft.version=1"},
+			{plans.Retire, name + skip, "migrator backup"},
+		} {
+			s := tr.to(offers(tt.plan))
+			var shown bytes.Buffer
+			if err := errors.Join(page.Whole(&shown, web.NewView(&s, nil, nil, time.Now())), page.Draw(&shown, "leave-page", web.NewLeavePage(s, nil, time.Now()))); err != nil {
+				tr.t.Fatal(err)
+			}
+			for _, control := range []string{back, name, skip} {
+				if has := strings.Contains(shown.String(), control); has != strings.Contains(tt.offers, control) {
+					tr.t.Errorf("before %s the page has %s: %t", tt.plan, control, has)
+				}
+			}
+			p := plan.Plan{Of: s.Plan.Name, Phase: s.Plan.Phase}
+			for _, step := range s.Plan.Steps {
+				p.Steps = append(p.Steps, step.Step)
+			}
+			if text := runbook.Render(runbook.Input{Plan: p, Migration: tr.c.Migration(), Snapshot: tr.m.Facts()}); !strings.Contains(text, tt.byHand) {
+				tr.t.Errorf("the runbook of %s lacks %q", tt.plan, tt.byHand)
+			}
+		}
+	})
+}

@@ -1,0 +1,89 @@
+package orchestrate_test
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// requestRevert gives the first approval and returns the command for the second.
+func requestRevert(t *testing.T, r *run, to cluster.Phase) orchestrate.Command {
+	t.Helper()
+	revert := orchestrate.Command{Verb: orchestrate.Revert, To: to}
+	revert.Digest = refusedAs(t, says(t, r, "ann", revert), "no-digest").Plan.Digest
+	if err := says(t, r, "ann", revert); err != nil {
+		t.Fatal(err)
+	}
+	return revert
+}
+
+func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, _, offered := atFinalize(t, two)
+		defer r.end()
+		revert := requestRevert(t, r, cluster.Load)
+		s := r.m.Status()
+		if label, _ := s.Label(); label != "APPROVAL PENDING" || s.Story.State != status.StoryYourTurn || s.Plan != nil {
+			t.Errorf("label %q, state %s, plan %v", label, s.Story.State, s.Plan)
+		}
+		if want := "migrator revert simulated --to load"; s.Story.Act.CLI != want || !strings.Contains(s.Next, want) {
+			t.Errorf("the second approver is told %q and %q, want %q", s.Story.Act.CLI, s.Next, want)
+		}
+		for _, forward := range []orchestrate.Command{{Verb: orchestrate.Advance, Digest: offered.Plan.Digest}, {Verb: orchestrate.Drill, Kind: "clean"}} {
+			refusedAs(t, says(t, r, "bob", forward), "revert-pending")
+		}
+		if err := says(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
+			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Headline)
+		}
+	})
+}
+
+func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
+		// No plan waits for an approval, so only the pending revert holds the migration.
+		automatic := func(m *config.Migration) { two(m); m.Approve = []cluster.Phase{cluster.Finalize} }
+		tr.start(automatic)
+		defer func() { tr.end() }()
+		tr.halfWay("hybrid")
+		requestRevert(t, tr.run, cluster.Initial)
+		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
+		tr.end()
+		tr.start(automatic)
+		if moved, s := tr.await(10*time.Minute, func(s status.Status) bool { return s.Step != nil || !s.Approvals.Pending() }); moved {
+			t.Fatalf("the migration went on: %s", s.Headline)
+		}
+		withdraw := orchestrate.Command{Verb: orchestrate.Withdraw}
+		refusedAs(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
+		if err := says(t, tr.run, "bob", withdraw); err != nil {
+			t.Fatal(err)
+		}
+		refusedAs(t, says(t, tr.run, "bob", withdraw), "nothing-pending")
+		if ok, s := tr.await(time.Hour, offers("finalize")); !ok {
+			t.Errorf("the migration did not continue: %s", s.Headline)
+		}
+	})
+}
+
+func TestPendingRevert_PausesTheMigrationWhenItLapses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := &trip{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), s: simcluster.NewStore()}
+		tr.start(two)
+		defer func() { tr.end() }()
+		tr.to(offers("dual-write"))
+		revert := requestRevert(t, tr.run, cluster.Load)
+		tr.end()
+		tr.start(func(m *config.Migration) { two(m); m.Gates.StepTimeout *= 2 }) // the digest covers it
+		refusedAs(t, says(t, tr.run, "bob", revert), "stale-digest")
+		if s := tr.m.Status(); s.RunStatus != status.Paused || s.Approvals.Pending() {
+			t.Errorf("%s, approvals %+v", s.RunStatus, s.Approvals)
+		}
+	})
+}

@@ -1,0 +1,54 @@
+package orchestrate_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/steps"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// After a recovery has moved a controller, a file with the new list is taken over, and one with any other change is not.
+func TestOnlyTheNewListOfControllersIsTakenOver(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
+		first := begin(t, c, s, afterEntry, func(_ uint64, _ string, b record.Body) bool {
+			return b.Plan != nil && b.Plan.Phase == cluster.DualWrite
+		})
+		first.follow(30 * time.Minute)
+		first.end()
+		cfg := c.Migration()
+		cfg.Nodes = slices.Clone(cfg.Nodes)
+		cfg.Nodes[slices.IndexFunc(cfg.Nodes, func(n config.Node) bool { return n.ID == 3003 })].Port++
+		want := fold(t, s).Files
+		for id, sha := range want {
+			file, err := s.Get(sha)
+			if err == nil {
+				file, err = configgen.WithVoters(file, cfg.Inventory().Controllers, false)
+			}
+			if err == nil {
+				err = c.PutFile(id, file)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			if id != 2 {
+				want[id] = steps.Hash(file)
+			}
+		}
+		c.EditLine(2, "num.io.threads=9")
+		r := beginWith(t, cfg, c, s, afterEntry, nil)
+		defer r.end()
+		blocked(t, r, "broker 2's file")
+		if got := fold(t, s).Files; !maps.Equal(got, want) {
+			t.Errorf("the journal knows the files %v, want %v", got, want)
+		}
+	})
+}

@@ -1,0 +1,104 @@
+package orchestrate
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+)
+
+// A node that was only started stays off when its machine reboots. The plan that
+// provisions controllers sees to them since it can; those that an earlier release
+// provisioned, and units that were changed since, are named in the status. Each
+// node's manager is asked once after the start of the service and after each plan,
+// and then only of the nodes that are not known to come back.
+
+const (
+	// namedAgain is how soon a person who typed what the status says is believed.
+	namedAgain = 5 * time.Minute
+	// unheardAgain is for managers that do not answer: sudo may log each refusal.
+	unheardAgain = time.Hour
+)
+
+// reboots is what is known of the nodes after a reboot.
+type reboots struct {
+	found  map[int32]string   // by node: what to do, empty for one that comes back
+	next   time.Time          // when to ask again
+	asking context.CancelFunc // nil: nobody is asked now
+	stale  bool               // a plan ended since
+	heard  chan map[int32]string
+}
+
+// askReboots begins to ask when it is time. Before the controllers exist
+// preflight tells of brokers.
+func (m *Machine) askReboots(ctx context.Context) {
+	r := &m.reboots
+	if m.deps.StaysOff == nil || !m.seen || m.state.Phase == "" || m.atTheBeginning() || m.changesReboots() || r.asking != nil || m.deps.Now().Before(r.next) {
+		return
+	}
+	var nodes []config.Node
+	for _, n := range m.live.Nodes {
+		if text, known := r.found[n.ID]; !known || text != "" {
+			nodes = append(nodes, n)
+		}
+	}
+	if len(nodes) == 0 {
+		return
+	}
+	ctx, r.asking = context.WithCancel(ctx)
+	go func() {
+		defer panics.Contain(ctx)
+		r.heard <- m.deps.StaysOff(ctx, nodes)
+	}() // there is room for one answer
+}
+
+// hearReboots takes an answer in.
+func (m *Machine) hearReboots(answer map[int32]string) {
+	r := &m.reboots
+	r.asking()
+	r.asking = nil
+	if r.stale || m.changesReboots() {
+		r.stale = false
+		return
+	}
+	r.next = m.deps.Now().Add(unheardAgain)
+	for id, text := range answer {
+		if text != "" && text != r.found[id] {
+			m.deps.Log.Warn("a node stays off after a reboot", "cluster", m.cfg.Name, "node", id, "what", text)
+		}
+		r.found[id] = text
+	}
+	if len(m.stayOff()) > 0 {
+		r.next = m.deps.Now().Add(namedAgain)
+	}
+}
+
+// changesReboots: the plan that runs enables controllers or disables them.
+func (m *Machine) changesReboots() bool {
+	return m.state.Run != nil && m.state.Run.Plan.Phase == cluster.Initial
+}
+
+// forgetReboots: a plan ended, and may have changed what starts with a machine.
+func (m *Machine) forgetReboots() {
+	r := &m.reboots
+	r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.asking != nil
+}
+
+// stayOff says of each node that stays off what to do, controllers first: two of
+// them can be the majority.
+func (m *Machine) stayOff() []string {
+	var controllers, brokers []string
+	for _, n := range m.live.Nodes {
+		switch text := m.reboots.found[n.ID]; {
+		case text == "":
+		case n.Role == cluster.Controller:
+			controllers = append(controllers, text)
+		default:
+			brokers = append(brokers, text)
+		}
+	}
+	return slices.Concat(controllers, brokers)
+}

@@ -1,0 +1,92 @@
+package orchestrate
+
+import (
+	"encoding/json"
+	"sync"
+	"time"
+
+	"migrator/internal/history/series"
+)
+
+// Shelf keeps the series of one migration over a restart of the service.
+type Shelf interface {
+	Save(series []byte) error
+	Load() ([]byte, error) // nil: there are none
+}
+
+// keepEvery is the least time between two writes of the series: a killed service
+// loses so much of them.
+const keepEvery = time.Minute
+
+// chart is how the migration went over time.
+type chart struct {
+	mu       sync.Mutex // others read the recorder
+	recorder series.Recorder
+	drawn    time.Time // begun of the snapshot that it saw last
+	felt     time.Time // when our client's figures in it were read
+	kept     time.Time // when it was last written
+	failed   bool      // to write: said once
+}
+
+// Series is how the migration went over time, up to the newest status.
+func (m *Machine) Series() series.Curves {
+	m.chart.mu.Lock()
+	defer m.chart.mu.Unlock()
+	return m.chart.recorder.Curves(series.Limits(m.cfg.Drill.MaxUnavailable))
+}
+
+// recallSeries goes on with the series of the service before, and marks that this
+// one began. Without them everything else works.
+func (m *Machine) recallSeries() {
+	c := &m.chart
+	if m.deps.Shelf != nil {
+		data, err := m.deps.Shelf.Load()
+		if err == nil && data != nil {
+			c.recorder, err = series.Recall(data)
+		}
+		if err != nil {
+			m.deps.Log.Warn("the series begin anew", "cluster", m.cfg.Name, "error", err.Error())
+		}
+	}
+	now := m.deps.Now()
+	begun := series.Sample{At: now, Marks: []series.Mark{{At: now, Kind: series.Started}}}
+	if before := c.recorder.Until(); !before.IsZero() {
+		c.kept = before
+		begun.Marks = append(begun.Marks, series.Marks(m.state, before)...)
+	}
+	c.recorder.See(begun)
+}
+
+// draw adds the present snapshot to the series, once.
+func (m *Machine) draw() {
+	c := &m.chart
+	if !m.seen || m.snap.Begun.Equal(c.drawn) {
+		return
+	}
+	now := m.deps.Now()
+	sample := series.Take(series.Look{Snapshot: &m.snap, Controllers: m.inv.Controllers, State: m.state, Clock: m.clock, Judgement: m.judgement,
+		Memory: m.memory, Client: m.canaryOn, Before: c.felt, Now: now}, c.recorder.Until())
+	c.drawn, c.felt = m.snap.Begun, m.snap.CanaryStats.Begun()
+	c.mu.Lock()
+	c.recorder.See(sample)
+	c.mu.Unlock()
+	if since := now.Sub(c.kept); since < 0 || since >= keepEvery {
+		m.keepSeries()
+	}
+}
+
+// keepSeries writes them. That it fails holds nothing back.
+func (m *Machine) keepSeries() {
+	if m.deps.Shelf == nil {
+		return
+	}
+	m.chart.kept = m.deps.Now()
+	data, err := json.Marshal(m.Series())
+	if err == nil {
+		err = m.deps.Shelf.Save(data)
+	}
+	if err != nil && !m.chart.failed {
+		m.deps.Log.Warn("the series were not kept: after a restart they lack what came since", "cluster", m.cfg.Name, "error", err.Error())
+	}
+	m.chart.failed = err != nil
+}

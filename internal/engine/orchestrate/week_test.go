@@ -1,0 +1,57 @@
+package orchestrate_test
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// A cluster that rests in dual-write leaves a few small entries in its journal,
+// however many brokers it has and however long it rests. `make nightly` lets it
+// rest for a week.
+func TestDaysInDualWriteGrowTheJournalByWhatHappened(t *testing.T) {
+	days := time.Duration(7)
+	if sampled() > 1 {
+		days = 1
+	}
+	synctest.Test(t, func(t *testing.T) {
+		c, s := simcluster.New(simcluster.Options{Seed: 1, Soak: 8 * 24 * time.Hour}), simcluster.NewStore()
+		cfg := c.Migration()
+		r := beginWith(t, cfg, c, s, afterEntry, nil)
+		resting := func(st status.Status) bool { return st.Soak != nil && st.Soak.ElapsedSeconds > 60 }
+		if ok, last := r.attend(time.Hour, resting, func(st status.Status) deed {
+			if st.RunStatus == status.NeedsApproval {
+				r.answer(st)
+			}
+			return nil
+		}); !ok {
+			t.Fatalf("never rested: %s %q", last.RunStatus, last.Headline)
+		}
+		r.end()
+		cfg.Gates.PollInterval, cfg.Gates.MaxFactAge = time.Minute, 5*time.Minute // so that a week takes seconds
+		r = beginWith(t, cfg, c, s, afterEntry, nil)
+		before := s.Len()
+		time.Sleep(days * 24 * time.Hour)
+		st := r.m.Status()
+		r.end()
+		entries, _ := s.Read()
+		bytes := 0
+		for _, e := range entries[before:] {
+			bytes += len(e.Body)
+		}
+		if len(entries)-before > 250 || bytes > 100<<10 {
+			t.Errorf("%d entries with %d bytes in %d days\n%s", len(entries)-before, bytes, days, tail(s, 20))
+		}
+		if st.Phase == nil || *st.Phase != cluster.DualWrite {
+			t.Errorf("phase %v", st.Phase)
+		}
+		if got, want := fold(t, s).Soak.Elapsed, (days*24-1)*time.Hour; got < want {
+			t.Errorf("%s of the soak are journalled, want %s", got, want)
+		}
+		recallsTheSame(t, s)
+	})
+}

@@ -1,0 +1,169 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+)
+
+func findOfflinePartitions(in *Input) ([]subject, bool) {
+	return findPartitions(in, func(p *facts.Partition) bool { return !p.HasLeader })
+}
+
+func findUnderMinISR(in *Input) ([]subject, bool) {
+	minISR := in.Monitor.minISR
+	if minISR == nil {
+		return nil, false
+	}
+	return findPartitions(in, func(p *facts.Partition) bool {
+		// A topic with fewer replicas than min.insync.replicas is misconfigured, not down.
+		return p.HasLeader && len(p.ISR) < len(p.Replicas) && len(p.ISR) < minISR[p.Topic]
+	})
+}
+
+// findPartitions lists the affected partitions that no operator has agreed to.
+func findPartitions(in *Input, affected func(*facts.Partition) bool) ([]subject, bool) {
+	partitions, ok := in.Snapshot.Partitions().Get()
+	if !ok {
+		return nil, false
+	}
+	var out []subject
+	var expected func(*facts.Partition) bool
+	for i := range partitions {
+		p := &partitions[i]
+		if !affected(p) {
+			continue
+		}
+		if expected == nil {
+			expected = expectedImpact(in)
+		}
+		if !expected(p) {
+			out = append(out, subject{p.Topic, p.Partition})
+		}
+	}
+	return out, true
+}
+
+// expectedImpact tells whether a partition's state is one that an operator has agreed to.
+func expectedImpact(in *Input) func(*facts.Partition) bool {
+	agreed := map[string]bool{}
+	step, stepping := activeStep(in)
+	if stepping {
+		for _, name := range step.Impact {
+			agreed[name] = true
+		}
+	}
+	for _, a := range in.State.Accepted {
+		if a.Gate == gates.NoOffline || stepping && len(step.Batch) > 0 {
+			for _, name := range a.Subjects {
+				agreed[name] = true
+			}
+		}
+	}
+	deleting, _ := in.Snapshot.Deleting.Get()
+	down, lost := unreachable(in, in.inventory.Brokers), cluster.IDs(in.inventory.Lost)
+	return func(p *facts.Partition) bool {
+		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
+		if agreed[name] || slices.Contains(deleting, p.Topic) {
+			return true
+		}
+		// Approving a revert in the middle of an outage must not make the outage look resolved.
+		if slices.ContainsFunc(p.Replicas, func(id int32) bool { return slices.Contains(down, id) }) {
+			return false
+		}
+		before, wasShort := in.State.Short[name]
+		onlyLost := !slices.ContainsFunc(missingReplicas(p), func(id int32) bool { return !slices.Contains(lost, id) })
+		return len(lost) > 0 && onlyLost || wasShort && (before == 0 || p.HasLeader && len(p.ISR) >= before)
+	}
+}
+
+// missingReplicas are the brokers that do not serve the partition.
+func missingReplicas(p *facts.Partition) []int32 {
+	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.HasLeader && slices.Contains(p.ISR, id) })
+}
+
+func describeOfflinePartitions(in *Input, subjects []subject) Condition {
+	return describePartitions(in, subjects, "offline", "clients can neither read nor write")
+}
+
+func describeUnderMinISR(in *Input, subjects []subject) Condition {
+	return describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
+}
+
+func describePartitions(in *Input, subjects []subject, state, effect string) Condition {
+	wanted := make(map[subject]bool, len(subjects))
+	for _, s := range subjects {
+		wanted[s] = true
+	}
+	missing := map[int32]bool{}
+	partitions, _ := in.Snapshot.Partitions().Get()
+	for i := range partitions {
+		if p := &partitions[i]; wanted[subject{p.Topic, p.Partition}] {
+			for _, id := range missingReplicas(p) {
+				missing[id] = true
+			}
+		}
+	}
+	count := fmt.Sprintf("%d partitions are", len(subjects))
+	if len(subjects) == 1 {
+		count = "1 partition is"
+	}
+	var names []string
+	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
+		names = append(names, fmt.Sprintf("%s-%d", harmless.Line(s.name), s.id))
+	}
+	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + someOf(names, len(subjects)),
+		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
+	if len(c.Nodes) > 0 {
+		c.Headline = fmt.Sprintf("%s %s, without %s.", count, state, nodesInWords(*in, c.Nodes))
+		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodesInWords(*in, c.Nodes))
+	}
+	return c
+}
+
+// someOf joins the first names of a longer list.
+func someOf(names []string, total int) string {
+	text := strings.Join(names, ", ")
+	if total > len(names) {
+		text += fmt.Sprintf(" and %d more", total-len(names))
+	}
+	return text
+}
+
+func findCanaryStall(in *Input) ([]subject, bool) {
+	step, stepping := activeStep(in)
+	announced := stepping && slices.ContainsFunc(step.Impact, func(name string) bool { return strings.HasPrefix(name, in.Config.Canary.Topic+"-") })
+	if !in.CanaryRunning || announced {
+		return nil, true
+	}
+	c, ok := in.Snapshot.CanaryStats.Get()
+	if !ok {
+		return nil, false
+	}
+	return when(c.Stall > gates.WriteLimit(in.Config.Drill.MaxUnavailable))
+}
+
+func describeCanaryStall(in *Input, _ []subject) Condition {
+	stats, _ := in.Snapshot.CanaryStats.Get()
+	c := Condition{Nodes: unreachable(in, in.inventory.Brokers), Headline: "The canary cannot write.",
+		Cause:  "a produce request with acks=all has not been acknowledged for " + long(stats.Stall),
+		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + "."}
+	if len(c.Nodes) > 0 {
+		c.Action = "Bring " + nodesInWords(*in, c.Nodes) + " back. Do not restart other brokers."
+	}
+	return c
+}
+
+// findCanaryStartFailure covers a service that starts in the middle of an outage.
+func findCanaryStartFailure(in *Input) ([]subject, bool) { return when(in.CanaryError != "") }
+
+func describeCanaryStartFailure(in *Input, _ []subject) Condition {
+	return Condition{Headline: "The canary cannot start.", Cause: clip(harmless.Line(in.CanaryError)),
+		Action: "Check that the brokers are reachable and that the topic " + in.Config.Canary.Topic + " is available."}
+}

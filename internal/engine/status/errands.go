@@ -1,0 +1,136 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
+)
+
+// Errand is one action that a person does by hand. The service waits until it
+// can be seen.
+type Errand struct {
+	Node   int32           `json:"node"`
+	Step   string          `json:"step"`
+	Action plan.ActionKind `json:"action"` // stop | kill | write | format | start | enable | archive | disable | install
+	Argv   []string        `json:"argv"`   // as migrations.yaml has it; empty: however that node does it
+	Path   string          `json:"path"`   // on the node
+	File   string          `json:"file"`   // write: where the service offers the planned file
+	SHA256 string          `json:"sha256"` // write: of the planned file
+	Folder string          `json:"folder"` // where the node's files are looked for
+	Now    bool            `json:"now"`    // false: once what stands before it is done
+	Since  *time.Time      `json:"since"`
+	Do     string          `json:"do"`
+	Seen   string          `json:"seen"` // what is observed so far
+}
+
+func manualOf(in Input) []Errand {
+	out := []Errand{}
+	for _, e := range phases.Errands(in.State, in.Snapshot, in.inventory, in.Planned, in.Asked) {
+		one := errandOf(in, e.Step, e.Action)
+		one.Now, one.Since, one.Seen = e.Now, stamp(e.Since), e.Saw
+		out = append(out, one)
+	}
+	return out
+}
+
+func errandOf(in Input, step plan.Step, a plan.Action) Errand {
+	n, _ := in.Config.Node(*a.Node)
+	out := Errand{Node: n.ID, Step: step.ID, Action: a.Kind, Argv: list(a.Argv), Path: a.Path, SHA256: a.After, Folder: n.Access.Files, Do: errandInWords(a, n)}
+	if a.Kind == plan.Write {
+		out.File = fileAt(in.Name, a.After)
+	}
+	return out
+}
+
+func fileAt(migration, sha string) string {
+	return fmt.Sprintf("/api/v1/migrations/%s/files/%s", migration, sha)
+}
+
+// changedFile is the content that a node's file had before somebody else wrote it, by
+// its SHA-256.
+func (in Input) changedFile(id int32) (sha string, ok bool) {
+	if step, open := in.State.OpenStep(); open && slices.Contains(step.Batch, id) {
+		return "", false // being written
+	}
+	file, seen := in.Snapshot.Files[id].Get()
+	sha = in.State.Files[id]
+	return sha, seen && sha != "" && file.SHA256 != sha
+}
+
+// Restores says that a content is one that a person may put back now.
+func (in Input) Restores(sha string) bool {
+	return slices.ContainsFunc(in.Config.Nodes, func(n config.Node) bool {
+		was, ok := in.changedFile(n.ID)
+		return ok && was == sha
+	})
+}
+
+// errandNow is what a person is to do first.
+func errandNow(all []Errand) (Errand, bool) {
+	for _, e := range all {
+		if e.Now {
+			return e, true
+		}
+	}
+	return Errand{}, false
+}
+
+// short is the errand as a headline.
+func (e Errand) short(in Input) string {
+	n, _ := in.Config.Node(e.Node)
+	who := fmt.Sprintf("%s %d on %s", n.Role, e.Node, n.Host)
+	switch e.Action {
+	case plan.Write:
+		return "Your turn: replace the file of " + who + "."
+	case plan.FormatDirs:
+		return "Your turn: format the folders of " + who + "."
+	case plan.Install:
+		return "Your turn: install Kafka for " + who + ", then start it."
+	case plan.Archive:
+		return "Your turn: move the folder of " + who + " aside."
+	default:
+		return fmt.Sprintf("Your turn: %s %s.", e.Action, who)
+	}
+}
+
+// command is the errand's own, to be copied; nil where migrations.yaml names none.
+func command(e Errand) *Act {
+	if len(e.Argv) == 0 {
+		return nil
+	}
+	return act("copy", "Copy the command", strings.Join(e.Argv, " "))
+}
+
+func errandInWords(a plan.Action, n config.Node) string {
+	who := fmt.Sprintf("%s %d on %s", n.Role, n.ID, n.Host)
+	switch a.Kind {
+	case plan.Stop:
+		return "stop " + who + " cleanly, and wait until its process is gone; never kill it"
+	case plan.Write:
+		if a.Before == "" {
+			return fmt.Sprintf("put the planned file at %s on %s, readable for the user that the node runs as and for nobody else, and a copy of it into the node's folder", a.Path, n.Host)
+		}
+		return fmt.Sprintf("put the planned file in place of %s on %s, with the owner and mode of the old one, and a copy of it into the node's folder", a.Path, n.Host)
+	case plan.FormatDirs:
+		return "format the folders of " + who + ", give them to the user that it runs as, and copy its meta.properties into the node's folder; a folder that is formatted already stays as it is"
+	case plan.Start:
+		return "start " + who
+	case plan.Archive:
+		return fmt.Sprintf("move the folder %s of %s aside, and the copy of its meta.properties with it; where a volume is mounted there, move its %s into a new folder %s instead", a.Path, who, strings.Join(plan.QuorumFiles(), ", "), a.Inside())
+	case plan.Install:
+		return fmt.Sprintf("put Kafka %s in place for %s before you start it, and see that %s is still the planned file", a.Version, who, a.Path)
+	case plan.Kill:
+		return "kill " + who + " now, as a crash would: the drill measures from the moment it is seen gone"
+	case plan.Enable:
+		return "see to it that " + who + " starts by itself after a reboot"
+	case plan.Disable:
+		return "keep " + who + " from starting again"
+	default:
+		return string(a.Kind) + " " + who
+	}
+}

@@ -1,0 +1,109 @@
+package status
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
+)
+
+// With a preflight that blocks, nine gates about controllers that nobody had set up yet
+// stood among the causes.
+func TestWhatOnlyALaterPlanNeedsHoldsNothing(t *testing.T) {
+	in := three(cluster.Initial)
+	for gate, set := range map[string]string{gates.QuorumFormed: phases.EnterKey("load"), gates.NoOffline: phases.EnterKey("initial")} {
+		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: "x"}, Sets: []string{set}})
+	}
+	s := Build(in)
+	for _, g := range s.Gates {
+		if g.Later != (g.Name == gates.QuorumFormed) {
+			t.Errorf("%s: later %v", g.Name, g.Later)
+		}
+	}
+	if len(s.Story.Causes) != 1 || s.Story.Causes[0].ID != gates.NoOffline {
+		t.Errorf("causes %+v", s.Story.Causes)
+	}
+}
+
+func TestANodeNeedNotRunBeforeItIsSetUp(t *testing.T) {
+	for phase, idle := range map[cluster.Phase]bool{cluster.Initial: true, cluster.DualWrite: false} {
+		in := three(phase)
+		in.Snapshot.Running[3001] = known(false)
+		s := Build(in)
+		i := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.ID == 3001 })
+		if s.Nodes[i].Idle != idle || s.Nodes[0].Idle {
+			t.Errorf("%s: controller idle %v, broker idle %v", phase, s.Nodes[i].Idle, s.Nodes[0].Idle)
+		}
+	}
+}
+
+func TestWhatIsAheadIsToldOnceByTheFirstPlanThatNeedsIt(t *testing.T) {
+	load := cluster.Load
+	told := map[string]string{}
+	for _, a := range (Status{Phase: &load, Gates: []Gate{{Name: gates.Parity}}}).Ahead() {
+		for _, g := range a.Gates {
+			if told[g.Name] != "" || g.Name == gates.Parity {
+				t.Errorf("%s of %s was told before", g.Name, a.Plan)
+			}
+			told[g.Name] = a.Plan
+		}
+	}
+	if told[gates.SoakWhole] != "finalize" || told[gates.AllKRaft] != "dual-write" {
+		t.Errorf("%v", told)
+	}
+}
+
+// For a second of each restart the page said that something was wrong: the node had not
+// registered yet.
+func TestARestartUnderWayIsNoCause(t *testing.T) {
+	in := three(cluster.Load)
+	runs(&in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+	in.Decision = phases.Decision{Verb: phases.Wait, Why: "restarted fail"}
+	in.Judgement.Verdicts = []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Restarted, Result: gates.Fail}, Sets: []string{phases.StepKey("roll-2", "done")}}}
+	in.Now = in.State.Run.OpenedAt.Add(time.Second)
+	if got := Build(in).Story; got.State != StoryWorking || got.Headline != "Restarting broker 2 (2 of 3)." {
+		t.Errorf("after a second: %+v", got)
+	}
+	in.Now = in.State.Run.OpenedAt.Add(2 * time.Minute)
+	if got := Build(in).Story; got.State != StoryWaiting || len(got.Causes) != 1 {
+		t.Errorf("after two minutes: %+v", got)
+	}
+}
+
+// A broker died while no plan ran, and the page said that migrations.yaml lacked a node.
+func TestABrokerThatDiedAtRestIsTheNews(t *testing.T) {
+	in := three(cluster.Initial)
+	in.Snapshot.Running[2] = known(false)
+	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Gate: gates.Inventory, What: "inventory: in migrations.yaml but not in /brokers/ids: 2", ToDo: "correct migrations.yaml"}}
+	if got := Build(in).Story; got.State != StoryStopped || got.Headline != "Broker 2 is down." || got.ToDo != "Start broker 2." || got.Act.Verb != "retry" {
+		t.Errorf("%+v", got)
+	}
+	in.State.Blocked.Gate = gates.ClusterID
+	if got := Build(in).Story; got.Headline == "Broker 2 is down." {
+		t.Error("what really stops it is hidden behind a broker that is down")
+	}
+}
+
+// Ansible wrote over a file, and nobody could say what had stood there.
+func TestAFileThatSomebodyChangedCanBeHadAgain(t *testing.T) {
+	in := three(cluster.Load)
+	in.State.Files = map[int32]string{1: "0ur5", 2: "c0ffee", 3: "abc"}
+	in.Snapshot.Files = map[int32]facts.Fact[facts.File]{1: known(facts.File{Exists: true, SHA256: "0ur5"}), 2: known(facts.File{Exists: true, SHA256: "7he1rs"})}
+	if !in.Restores("c0ffee") || in.Restores("0ur5") || in.Restores("abc") || in.Restores("") {
+		t.Error("only what was written over is to be had")
+	}
+	for _, n := range Build(in).Nodes {
+		if want := map[int32]string{2: "/api/v1/migrations/" + in.Name + "/files/c0ffee"}[n.ID]; n.Restore != want {
+			t.Errorf("node %d: %q, want %q", n.ID, n.Restore, want)
+		}
+	}
+	runs(&in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+	if in.Restores("c0ffee") {
+		t.Error("the file that the open step writes is no one else's")
+	}
+}

@@ -1,0 +1,135 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// observing feeds a monitor one snapshot of a healthy cluster in dual-write each second.
+type observing struct {
+	monitor Monitor
+	second  int
+}
+
+// over observes for a time; change alters each snapshot. It returns the conditions at the end.
+func (o *observing) over(d time.Duration, change func(in *Input, second int)) []ConditionID {
+	for range int(d.Seconds()) {
+		o.second++
+		in := three(cluster.DualWrite)
+		in.Now = moment.Add(time.Duration(o.second) * time.Second)
+		s, offset := &in.Snapshot, int64(100+o.second)
+		s.Begun, s.Holder, s.MinISR = in.Now, known(facts.Holder{}), known(map[string]int{"orders": 2})
+		s.Migration = known(facts.MigrationZnode{Present: true, Offset: new(offset - 1), Version: int32(o.second)})
+		s.Log = known(facts.Log{Leader: 3001, HighWatermark: offset, Image: kraftlog.Image{HasState: true, State: cluster.StateMigration}})
+		change(&in, o.second)
+		o.monitor = o.monitor.Observe(in, gates.Memory{})
+	}
+	var ids []ConditionID
+	for _, c := range o.monitor.conditions() {
+		if c.ID != QuorumUnavailable { // these snapshots have no quorum; the simulator's tests have
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
+}
+
+func withPartition(in *Input, p facts.Partition) {
+	in.Snapshot.Log = facts.Fact[facts.Log]{}
+	in.Snapshot.Metadata = known(facts.Metadata{Partitions: []facts.Partition{p}})
+}
+
+func offline(in *Input, _ int) {
+	withPartition(in, facts.Partition{Topic: "orders", Replicas: []int32{1}})
+}
+
+func TestMonitor_Conditions(t *testing.T) {
+	rollOne := plan.Plan{Steps: []plan.Step{{ID: "roll", Kind: plan.Roll, Batch: []int32{1}, Impact: []string{"orders-0"}}}}
+	for name, tc := range map[string]struct {
+		change func(in *Input, second int)
+		want   []ConditionID
+	}{
+		"healthy":              {func(*Input, int) {}, nil},
+		"an offline partition": {offline, []ConditionID{PartitionsOffline}},
+		"another topic is being created in each snapshot": {func(in *Input, second int) {
+			withPartition(in, facts.Partition{Topic: fmt.Sprint("new-", second), Replicas: []int32{1}})
+		}, nil},
+		"the plan announced it": {func(in *Input, second int) { offline(in, second); runs(in, rollOne, "roll") }, nil},
+		"it was offline before the plan": {func(in *Input, second int) {
+			offline(in, second)
+			in.State.Short = map[string]int{"orders-0": 0}
+		}, nil},
+		"a plan was approved while its broker is down": {func(in *Input, second int) {
+			offline(in, second)
+			in.State.Short = map[string]int{"orders-0": 0}
+			delete(in.Snapshot.API, 1)
+		}, []ConditionID{PartitionsOffline, NodeDown}},
+		"fewer replicas than min ISR": {func(in *Input, _ int) {
+			withPartition(in, facts.Partition{Topic: "orders", HasLeader: true, Replicas: []int32{1}, ISR: []int32{1}})
+		}, nil},
+		"below min ISR, which brokers no longer report": {func(in *Input, second int) {
+			withPartition(in, facts.Partition{Topic: "orders", HasLeader: true, Replicas: []int32{1, 2, 3}, ISR: []int32{1}})
+			if second > 1 {
+				in.Snapshot.MinISR = facts.Fact[map[string]int]{}
+			}
+		}, []ConditionID{UnderMinISR}},
+		"dual write stands still": {func(in *Input, _ int) {
+			in.Snapshot.Migration = known(facts.MigrationZnode{Present: true, Offset: new(int64(50)), Version: 7})
+		}, []ConditionID{DualWriteStopped}},
+		"dual write lags and moves": {func(in *Input, second int) {
+			in.Snapshot.Migration = known(facts.MigrationZnode{Present: true, Offset: new(int64(second)), Version: int32(second)})
+		}, nil},
+		"the canary cannot start": {func(in *Input, _ int) { in.CanaryError = "no broker" }, []ConditionID{CanaryCannotWrite}},
+		"the canary lost a record": {func(in *Input, _ int) {
+			var c facts.Canary
+			c.Lost = 1
+			in.CanaryRunning, in.Snapshot.CanaryStats = true, known(c)
+		}, []ConditionID{SafetyAlarm}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if got := new(observing).over(time.Minute, tc.change); !slices.Equal(got, tc.want) {
+				t.Errorf("got %v, want %v", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestMonitor_UnknownNeitherRaisesNorResolves(t *testing.T) {
+	unknown := func(in *Input, _ int) {
+		in.Snapshot.Log, in.Snapshot.Metadata = facts.Fact[facts.Log]{}, facts.Fact[facts.Metadata]{}
+	}
+	var o observing
+	for i, step := range []struct {
+		lasts  time.Duration
+		change func(*Input, int)
+		raised bool
+	}{
+		{raiseAfter - time.Second, offline, false},
+		{time.Minute, unknown, false},
+		{time.Second, offline, true},
+		{time.Minute, unknown, true},
+		{clearAfter - time.Second, func(*Input, int) {}, true},
+		{2 * time.Second, func(*Input, int) {}, false},
+	} {
+		if got := o.over(step.lasts, step.change); slices.Contains(got, PartitionsOffline) != step.raised {
+			t.Fatalf("after step %d: %v", i, got)
+		}
+	}
+}
+
+func TestDetectors_FollowTheOrderOfConditionIDs(t *testing.T) {
+	ids := []ConditionID{MigrationBroken}
+	for _, d := range detectors() {
+		ids = append(ids, d.id)
+	}
+	if got := slices.Compact(ids); !slices.Equal(got, ConditionIDs()) {
+		t.Errorf("detectors %v, ConditionIDs %v", got, ConditionIDs())
+	}
+}

@@ -1,0 +1,34 @@
+package status
+
+import (
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/quorum"
+)
+
+// quorumOf is nil before brokers use the quorum, and once a way back has begun to stop it.
+func quorumOf(in Input) *quorum.Summary {
+	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || len(in.State.Stopped()) > 0 {
+		return nil
+	}
+	return new(in.Pulse.Judge(in.Snapshot, in.inventory.Controllers))
+}
+
+// quorumInNeed comes before the nodes that are down: where a majority is missing, or was
+// recovered, "start them" can be the wrong advice.
+func quorumInNeed(in Input, q *quorum.Summary) Cause {
+	if q == nil {
+		return Cause{}
+	}
+	c := Cause{ID: "quorum", urgent: true, Why: q.Counts(), Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed},
+		ToDo: "Restart no broker, and ask `migrator quorum status " + in.Name + "`."}
+	switch {
+	case q.Recovery != "":
+		if c.Headline = "The controllers have no majority."; in.State.Phase != cluster.Finalize {
+			c.ToDo += " After the copy, going back needs the quorum too."
+		}
+	case q.Verdict.Commits() && q.Configured < len(in.inventory.Controllers):
+		c.Headline, c.Gates = "Not every controller is a voter.", append(c.Gates, gates.FilesOurs)
+	}
+	return c
+}

@@ -1,0 +1,229 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+)
+
+// StoryState is in which way a migration stands, for a person who has not slept.
+type StoryState string
+
+const (
+	StoryLooking  StoryState = "looking"
+	StoryYourTurn StoryState = "your-turn"
+	StoryWorking  StoryState = "working"
+	StoryWaiting  StoryState = "waiting" // it goes on by itself
+	StoryPaused   StoryState = "paused"
+	StoryStopped  StoryState = "stopped" // it needs a person
+	StoryDone     StoryState = "done"
+)
+
+// StoryStates lists them all.
+func StoryStates() []StoryState {
+	return []StoryState{StoryLooking, StoryYourTurn, StoryWorking, StoryWaiting, StoryPaused, StoryStopped, StoryDone}
+}
+
+// Words are the state as people read it.
+func (s StoryState) Words() string {
+	return strings.ToUpper(strings.ReplaceAll(string(s), "-", " "))
+}
+
+// Story is the status as one reads it once: what happens, why, and what to do. CLI,
+// page and messages show it as it is.
+type Story struct {
+	State    StoryState `json:"state"`
+	Back     bool       `json:"back"`     // the cluster goes back to ZooKeeper
+	Headline string     `json:"headline"` // at most a dozen words
+	Why      string     `json:"why"`
+	ToDo     string     `json:"todo"`
+	Act      *Act       `json:"act"`
+	// Progress counts what the plan does to nodes; null where it does nothing to them.
+	Progress    *Progress  `json:"progress"`
+	Since       *time.Time `json:"since"`
+	SecondsLeft *float64   `json:"seconds_left"`
+	More        int        `json:"more"` // further causes
+	Causes      []Cause    `json:"causes"`
+}
+
+// Act is what a person would most likely do now.
+type Act struct {
+	Verb  string `json:"verb"`
+	Label string `json:"label"`
+	CLI   string `json:"cli"`
+}
+
+// Progress is how far a plan is.
+type Progress struct {
+	Done int    `json:"done"`
+	Of   int    `json:"of"`
+	Unit string `json:"unit"` // brokers, controllers, nodes or steps
+}
+
+const nothing = "nothing"
+
+// tell makes the story of a status that is whole otherwise.
+func tell(in Input, s Status) Story {
+	causes := causesOf(in, s.Quorum)
+	out := theFirst(in, s, causes)
+	out.Causes, out.Since, out.SecondsLeft, out.Progress = causes, s.Since, s.ETASeconds, progressOf(in)
+	if len(causes) > 0 {
+		out.More = len(causes) - 1
+	}
+	if run := in.State.Run; run != nil && run.Plan.Revert {
+		out.Back, out.Headline = true, "Going back: "+within(out.Headline)
+	}
+	return out
+}
+
+// theFirst is the most important thing to say.
+func theFirst(in Input, s Status, causes []Cause) Story {
+	retry := act("retry", "Retry", "migrator retry "+in.Name)
+	switch {
+	case in.Broken != "":
+		c := in.journalFailure().condition()
+		return Story{State: StoryStopped, Headline: c.Headline, Why: c.Cause, ToDo: c.Action}
+	case in.State.Finished:
+		return atTheLast(in, causes)
+	case in.State.Blocked != nil:
+		b := in.State.Blocked
+		if b.Gate == gates.OneDriver {
+			retry = nil // it does not update a stale journal
+		}
+		if c, ok := behind(causes, b.Gate); ok {
+			return Story{State: StoryStopped, Headline: c.Headline, Why: clip(c.Why), ToDo: c.ToDo, Act: retry}
+		}
+		return Story{State: StoryStopped, Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step stopped and needs you."), Why: cmp.Or(b.Why, b.What), ToDo: b.ToDo, Act: retry}
+	case !in.Seen && in.State.Seq > 1:
+		return Story{State: StoryLooking, Headline: "migrator has just started and looks before it goes on.", ToDo: nothing}
+	case !in.Seen:
+		return Story{State: StoryLooking, Headline: "Checking the cluster. A plan follows in seconds.", ToDo: nothing}
+	}
+	if len(causes) > 0 && causes[0].urgent {
+		return causes[0].story(in)
+	}
+	if e, ok := errandNow(s.Manual); ok {
+		return Story{State: StoryYourTurn, Headline: e.short(in), Why: "this node is run by hand", ToDo: "Do it; it will be noticed.", Act: command(e)}
+	}
+	open, isOpen := in.State.OpenStep()
+	switch {
+	case in.State.Paused && !isOpen:
+		return paused(in)
+	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:
+		return offered(in, *in.Decision.Offer, causes)
+	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.AwaitsPerson()):
+		return causes[0].story(in)
+	case isOpen:
+		return working(in, open)
+	case in.State.Run != nil:
+		return Story{State: StoryWorking, Headline: "Getting ready for the next step.", ToDo: nothing}
+	case in.Config.Journey() && unplannable(in):
+		return Story{State: StoryWaiting, Headline: "The next plan cannot be made.", Why: in.OfferWhy, ToDo: "Remove the cause; the plan is then offered."}
+	case in.State.Phase == cluster.Finalize && !in.State.Onward:
+		return Story{State: StoryLooking, Headline: "Checking that all runs without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
+	default:
+		return Story{State: StoryLooking, Headline: "Checking the cluster. A plan follows in seconds.", Why: clip(in.Decision.Why), ToDo: nothing}
+	}
+}
+
+// behind is what explains the gate that blocks: a broker that died is missing, and no
+// fault of migrations.yaml.
+func behind(causes []Cause, gate string) (Cause, bool) {
+	i := slices.IndexFunc(causes, func(c Cause) bool { return c.urgent && slices.Contains(c.Gates, gate) })
+	if gate == "" || i < 0 {
+		return Cause{}, false
+	}
+	return causes[i], true
+}
+
+func atTheLast(in Input, causes []Cause) Story {
+	if len(causes) > 0 {
+		out := causes[0].story(in)
+		out.State, out.Why = StoryYourTurn, strings.TrimSuffix("the migration is done; "+out.Why, "; ")
+		return out
+	}
+	if retired(in) {
+		return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper, which is off.", Why: "`migrator plan --journey` lists what is left to change elsewhere", ToDo: "Keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+	}
+	return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper.", ToDo: "Stop ZooKeeper, and keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+}
+
+func paused(in Input) Story {
+	resume := act("resume", "Resume", "migrator resume "+in.Name)
+	if in.State.Phase == cluster.Hybrid {
+		return Story{State: StoryPaused, Headline: "Paused half way: brokers run in two modes.", Why: "this is no place to rest", ToDo: "Resume, or go back.", Act: resume}
+	}
+	return Story{State: StoryPaused, Headline: fmt.Sprintf("Paused by %s since %s.", cmp.Or(clip(in.State.PausedBy), "a person"), clock(in.State.PausedAt)), ToDo: "Resume when you are ready.", Act: resume}
+}
+
+// progressOf counts the nodes that the running plan restarts, or its steps on a way back.
+func progressOf(in Input) *Progress {
+	run := in.State.Run
+	if run == nil {
+		return nil
+	}
+	p := &Progress{Unit: "steps"}
+	if run.Plan.Revert {
+		for _, st := range run.Plan.Steps {
+			if p.Of++; !run.Done[st.ID].IsZero() {
+				p.Done++
+			}
+		}
+		return p
+	}
+	for _, st := range run.Plan.Steps {
+		if st.Kind != plan.Roll {
+			continue
+		}
+		if p.Of += len(st.Batch); !run.Done[st.ID].IsZero() {
+			p.Done += len(st.Batch)
+		}
+	}
+	if p.Of == 0 {
+		return nil
+	}
+	for _, st := range slices.Backward(run.Plan.Steps) {
+		if st.Kind != plan.Roll {
+			continue
+		}
+		if n, ok := in.Config.Node(st.Batch[0]); ok {
+			p.Unit = string(n.Role) + "s"
+			break
+		}
+	}
+	if run.Plan.Of == plans.Upgrade {
+		p.Unit = "nodes"
+	}
+	return p
+}
+
+func act(verb, label, cli string) *Act { return &Act{Verb: verb, Label: label, CLI: cli} }
+
+// within takes a sentence into another one; names keep their capitals.
+func within(headline string) string {
+	first, _, _ := strings.Cut(headline, " ")
+	if len(first) < 2 || first != strings.ToUpper(first[:1])+strings.ToLower(first[1:]) {
+		return headline // ZooKeeper, KRaft
+	}
+	return strings.ToLower(headline[:1]) + headline[1:]
+}
+
+func clock(t time.Time) string { return t.UTC().Format("15:04 UTC") }
+
+// mostWhy bounds a reason; the gates and the journal have the whole of it.
+const mostWhy = 160
+
+func clip(text string) string {
+	if len(text) <= mostWhy {
+		return text
+	}
+	return strings.ToValidUTF8(text[:mostWhy], "") + "..."
+}

@@ -1,0 +1,304 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/quorum"
+)
+
+// Cause is one reason why things do not go on, however many gates it holds.
+type Cause struct {
+	ID       string   `json:"id"`
+	Headline string   `json:"headline"`
+	Why      string   `json:"why"`
+	ToDo     string   `json:"todo"`
+	Nodes    []int32  `json:"nodes"`
+	Gates    []string `json:"gates"`
+	Hides    []string `json:"hides"` // gates that know nothing for this reason
+	urgent   bool     // said before anything else
+}
+
+func (c Cause) story(in Input) Story {
+	out := Story{State: StoryWaiting, Headline: c.Headline, Why: clip(c.Why), ToDo: c.ToDo}
+	if c.ID == "preflight" {
+		out.State, out.Act = StoryYourTurn, act("preflight", "Open the list", "migrator preflight "+in.Name+" --config migrations.yaml")
+	}
+	return out
+}
+
+// clientsWait is how long clients may stand before it is the news.
+const clientsWait = 10 * time.Second
+
+// causesOf finds what holds the migration, the worst first. What the open step does on
+// purpose is no cause.
+func causesOf(in Input, q *quorum.Summary) []Cause {
+	out := []Cause{}
+	if !in.Seen {
+		return out
+	}
+	add := func(c Cause) {
+		if c.Headline != "" {
+			out = append(out, c)
+		}
+	}
+	lagging := laggingBrokers(in)
+	add(withoutLock(in))
+	add(clientsHurt(in, lagging))
+	add(silentZooKeeper(in))
+	add(quorumInNeed(in, q))
+	add(deadNodes(in))
+	add(silentNodes(in))
+	add(notReady(in))
+	failing := failingGates(in)
+	if lagging.Headline != "" {
+		out = append(out, lagging)
+		failing = slices.DeleteFunc(failing, func(c Cause) bool { return slices.Contains(lagging.Gates, c.ID) })
+	}
+	if len(out) == 0 || out[0].ID == "lagging" {
+		out = append(out, failing...)
+	}
+	for i := range out {
+		out[i].Nodes, out[i].Gates, out[i].Hides = someIDs(out[i].Nodes), list(out[i].Gates), list(out[i].Hides)
+	}
+	return out
+}
+
+func someIDs(ids []int32) []int32 {
+	if ids == nil {
+		return []int32{}
+	}
+	return ids
+}
+
+func clientsHurt(in Input, lagging Cause) Cause {
+	c, ok := in.Snapshot.CanaryStats.Get()
+	if !ok || c.Stall < clientsWait || c.LastAck.IsZero() {
+		return Cause{}
+	}
+	why := "our own client gets no answer"
+	if lagging.Headline != "" {
+		why = lagging.Headline
+	}
+	return Cause{ID: "clients", urgent: true, Headline: "Clients have not been able to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the brokers back that are missing."}
+}
+
+// silentZooKeeper: none of its small reads was answered.
+func silentZooKeeper(in Input) Cause {
+	s := in.Snapshot
+	if in.State.Finished || in.State.Onward || s.ClusterID.Known() || s.Holder.Known() || s.ClusterID.Begun().IsZero() {
+		return Cause{}
+	}
+	why := s.ClusterID.Cause()
+	if members, ok := s.Ensemble.Get(); ok && len(members) > 0 {
+		why = fmt.Sprintf("%d of %d servers answer", serving(members), len(members))
+	}
+	return Cause{ID: "zookeeper", urgent: true, Headline: "ZooKeeper does not answer. Nothing is changed meanwhile.", Why: why, ToDo: "Look at ZooKeeper."}
+}
+
+// serving counts the ZooKeeper servers that say they serve requests.
+func serving(members []facts.ZKMember) int {
+	count := 0
+	for _, m := range members {
+		if m.Serving != nil && *m.Serving {
+			count++
+		}
+	}
+	return count
+}
+
+// watched are nodes that should run now: those that the open step restarts, and
+// controllers that do not exist yet or are stopped for good, should not.
+func watched(in *Input, n cluster.Node) bool {
+	if slices.Contains(in.State.Stopped(), n.ID) || in.State.Lost[n.ID] {
+		return false
+	}
+	if step, ok := in.State.OpenStep(); ok && slices.Contains(step.Batch, n.ID) {
+		return false
+	}
+	if n.Role == cluster.Broker {
+		return true
+	}
+	return in.State.Phase.Index() >= cluster.Load.Index() || in.State.Did(string(cluster.Initial))
+}
+
+// stuck is a node of the open step that nobody goes on with.
+func stuck(in *Input, n cluster.Node) bool {
+	step, ok := in.State.OpenStep()
+	return ok && in.State.Blocked != nil && slices.Contains(step.Batch, n.ID)
+}
+
+func deadNodes(in Input) Cause {
+	var ids []int32
+	for _, n := range in.Config.Nodes {
+		if running, known := in.Snapshot.Running[n.ID].Get(); known && !running && watched(&in, n.Node) {
+			ids = append(ids, n.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return Cause{}
+	}
+	c := Cause{ID: "node-down", urgent: true, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory}, ToDo: "Start " + nodesInWords(in, ids) + "."}
+	if step, ok := in.State.OpenStep(); ok && step.Kind == plan.DrillStep {
+		if in.Now.Sub(in.State.Run.OpenedAt) < 2*patience {
+			return Cause{} // down on purpose, and started again by the drill itself
+		}
+		c.Headline = "Failover drill: " + nodesInWords(in, ids) + " " + doesOrDo(ids) + " not come back."
+		return c
+	}
+	c.Headline = upperFirst(nodesInWords(in, ids)) + " " + isOrAre(ids) + " down."
+	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
+		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, harmless.Line(strings.Join(n.Commands.Start, " ")))
+	}
+	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
+		c.Why = lines.Fatal[len(lines.Fatal)-1]
+	}
+	return c
+}
+
+func silentNodes(in Input) Cause {
+	var ids []int32
+	why := ""
+	for _, n := range in.Config.Nodes {
+		f := in.Snapshot.Running[n.ID]
+		if f.Known() || f.Begun().IsZero() || in.Snapshot.API[n.ID].Known() || !watched(&in, n.Node) {
+			continue
+		}
+		if ids = append(ids, n.ID); why == "" {
+			why = f.Cause()
+		}
+	}
+	if len(ids) == 0 {
+		return Cause{}
+	}
+	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodesInWords(in, ids) + ".",
+		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodesInWords(in, ids)), doesOrDo(ids))}
+}
+
+// notReady counts what preflight wants to have mended first.
+func notReady(in Input) Cause {
+	p, ok := in.Snapshot.Preflight.Get()
+	if !ok || in.State.Run != nil || in.State.Phase != cluster.Initial || len(p.Blocks) == 0 || in.State.Did(string(cluster.Initial)) {
+		return Cause{}
+	}
+	things := fmt.Sprintf("%d things", len(p.Blocks))
+	if len(p.Blocks) == 1 {
+		things = "1 thing"
+	}
+	return Cause{ID: "preflight", Headline: "Not ready: " + things + " to fix first.", Why: p.Blocks[0].Text, ToDo: "Open the list; each has its remedy.", Gates: []string{gates.Preflight, gates.PreflightUse}}
+}
+
+// laggingBrokers counts partitions and names brokers.
+func laggingBrokers(in Input) Cause {
+	aboutISR := []string{gates.ISRWithout, gates.ISRFull, gates.ISRAsBefore, gates.ISRWhole}
+	var held []string
+	for _, v := range in.Judgement.Verdicts {
+		if v.Result == gates.Fail && slices.Contains(aboutISR, v.Gate) && matters(in, v) {
+			held = append(held, v.Gate)
+		}
+	}
+	partitions, ok := in.Snapshot.Partitions().Get()
+	if len(held) == 0 || !ok {
+		return Cause{}
+	}
+	behind, short := map[int32]bool{}, 0
+	for _, p := range partitions {
+		if len(p.ISR) >= len(p.Replicas) {
+			continue
+		}
+		short++
+		for _, id := range p.Replicas {
+			if !slices.Contains(p.ISR, id) {
+				behind[id] = true
+			}
+		}
+	}
+	if short == 0 {
+		return Cause{}
+	}
+	ids := slices.Sorted(maps.Keys(behind))
+	lags := "lag"
+	if len(ids) == 1 {
+		lags = "lags"
+	}
+	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: fmt.Sprintf("%d partitions lack a replica", short), ToDo: "Nothing yet: replicas catch up by themselves."}
+	c.Headline = fmt.Sprintf("%s %s behind.", upperFirst(nodesInWords(in, ids)), lags)
+	if slices.Contains(held, gates.ISRWithout) {
+		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", upperFirst(nodesInWords(in, ids)), lags)
+	}
+	return c
+}
+
+// failingGates are the gates that fail by themselves, each with what it hides.
+func failingGates(in Input) []Cause {
+	var out []Cause
+	for _, v := range in.Judgement.Verdicts {
+		starting := in.State.Finished && in.Now.Sub(v.Since) < patience // after the end people restart nodes as they like
+		if v.Result != gates.Fail || !matters(in, v) || later(&in, v) || v.Accepted || underWay(in, v) || starting {
+			continue
+		}
+		c := Cause{ID: v.Gate, Headline: faultOf(v.Gate), Why: v.Evidence, ToDo: firstSentence(v.ToDo), Gates: []string{v.Gate}}
+		for _, other := range in.Judgement.Verdicts {
+			if other.WaitsFor == v.Gate {
+				c.Hides = append(c.Hides, other.Gate)
+			}
+		}
+		out = append(out, c)
+	}
+	slices.SortStableFunc(out, func(a, b Cause) int { return len(b.Hides) - len(a.Hides) })
+	return out
+}
+
+// underWay: the gates of a step's end fail until it has ended, and hold nothing before
+// it takes longer than usual.
+func underWay(in Input, v gates.Judged) bool {
+	step, ok := in.State.OpenStep()
+	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.StepKey(step.ID, "done") }) {
+		return false
+	}
+	switch step.Kind {
+	case plan.SoakBegin, plan.SoakEnd:
+		return false // they do nothing but watch these gates
+	case plan.Roll:
+		_, _, slow := tooLong(in, step)
+		return !slow
+	default: // what the step has done takes a while to show, longest on a slow machine
+		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
+		return acting || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience
+	}
+}
+
+func faultOf(gate string) string {
+	info, _ := gates.Describe(gate)
+	return info.Fault
+}
+
+func firstSentence(text string) string {
+	if first, _, more := strings.Cut(text, ". "); more {
+		return first + "."
+	}
+	return text
+}
+
+func isOrAre(ids []int32) string {
+	if len(ids) == 1 {
+		return "is"
+	}
+	return "are"
+}
+
+func doesOrDo(ids []int32) string {
+	if len(ids) == 1 {
+		return "does"
+	}
+	return "do"
+}

@@ -1,0 +1,226 @@
+package status
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// three is a cluster of three brokers and three controllers that rests in a phase.
+func three(at cluster.Phase) Input {
+	in := resting()
+	in.Config.Nodes, in.Config.Approve = nil, cluster.Phases()
+	in.Snapshot.API, in.Snapshot.Running = map[int32]facts.Fact[facts.API]{}, map[int32]facts.Fact[bool]{}
+	var partitions []facts.Partition
+	for _, id := range []int32{1, 2, 3, 3001, 3002, 3003} {
+		n := config.Node{Node: cluster.Node{ID: id, Role: cluster.Broker, Host: "b"}}
+		if id > 3000 {
+			n.Role = cluster.Controller
+		} else {
+			partitions = append(partitions, facts.Partition{Topic: "orders", Partition: id, HasLeader: true, Leader: id, Replicas: []int32{1, 2, 3}, ISR: []int32{1, 2, 3}})
+		}
+		in.Config.Nodes = append(in.Config.Nodes, n)
+		in.Snapshot.API[id], in.Snapshot.Running[id] = known(facts.API{DescribeQuorum: true}), known(true)
+	}
+	in.Snapshot.ClusterID, in.Snapshot.Metadata = known("abc"), known(facts.Metadata{Partitions: partitions})
+	in.State.Phase, in.State.Seq, in.Offer = at, 9, nil
+	in.Decision = phases.Decision{Verb: phases.Wait, Why: "isr-full fail: short"}
+	return in
+}
+
+// runs has the cluster in a plan of a roll over all brokers with one more step after it.
+func runs(in *Input, p plan.Plan, open string, done ...string) {
+	in.State.Run = &record.Run{Plan: p, Approved: moment, Open: open, OpenedAt: moment.Add(55 * time.Second), Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]record.ActionState{}}
+	for _, id := range done {
+		in.State.Run.Done[id] = moment
+	}
+	in.Decision = phases.Decision{Verb: phases.Act}
+}
+
+func rollOf(p cluster.Phase, ids ...int32) plan.Plan {
+	out := plan.Plan{Phase: p, Limits: plan.Limits{Soak: 24 * time.Hour}}
+	for _, id := range ids {
+		out.Steps = append(out.Steps, plan.Step{ID: "roll-" + string(rune('0'+id%10)), Kind: plan.Roll, Batch: []int32{id}, Mode: cluster.KRaft, Expected: ptr(10.0)})
+	}
+	return out
+}
+
+// starting has controllers that were started some time ago, and reached nothing yet.
+func starting(ago time.Duration) func(*Input) {
+	return func(in *Input) {
+		runs(in, plan.Plan{Phase: cluster.Initial, Steps: []plan.Step{{ID: "provision", Kind: plan.Provision, Expected: ptr(12.0)}}}, "provision")
+		in.State.Run.OpenedAt, in.State.Run.LastEffect = in.Now.Add(-ago-time.Hour), in.Now.Add(-ago)
+		in.Decision.Verb = phases.Wait
+		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", ToDo: "Look at their logs."}, Sets: []string{phases.StepKey("provision", "done")}})
+	}
+}
+
+func offers(in *Input, p plan.Plan) {
+	in.Decision, in.Offer = phases.Decision{Verb: phases.Ask, Offer: &p}, &p
+}
+
+func fails(in *Input, gate, evidence string, hides ...string) {
+	in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: evidence}, Sets: []string{phases.WatchSet}})
+	for _, other := range hides {
+		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: other, WaitsFor: gate}, Sets: []string{phases.WatchSet}})
+	}
+}
+
+func lags(in *Input, id int32) {
+	md, _ := in.Snapshot.Metadata.Get()
+	for i := range md.Partitions {
+		md.Partitions[i].ISR = nil
+		for _, r := range md.Partitions[i].Replicas {
+			if r != id {
+				md.Partitions[i].ISR = append(md.Partitions[i].ISR, r)
+			}
+		}
+	}
+}
+
+// A tired person reads the first line once.
+func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
+	soak := plan.Plan{Phase: cluster.DualWrite, Limits: plan.Limits{Soak: 24 * time.Hour}, Steps: []plan.Step{{ID: "drill-clean", Kind: plan.DrillStep}, {ID: "soak-end", Kind: plan.SoakEnd}}}
+	blocked := func(b record.Blocked) func(*Input) {
+		return func(in *Input) { in.State.Blocked = &record.BlockedState{Blocked: b, At: moment} }
+	}
+	back := func(open string) plan.Plan {
+		return plan.Plan{Phase: cluster.Initial, Revert: true, Steps: []plan.Step{{ID: "drain", Kind: plan.Drain}, {ID: "stop-controllers", Kind: plan.StopControllers}, {ID: "follow", Kind: plan.Follow}}}
+	}
+	for _, tt := range []struct {
+		name     string
+		at       cluster.Phase
+		change   func(*Input)
+		state    StoryState
+		headline string
+		why      string
+	}{
+		{"the first look", cluster.Initial, func(in *Input) { in.Seen, in.State.Seq = false, 0 }, StoryLooking, "Checking the cluster. A plan follows in seconds.", ""},
+		{"after a restart of the service", cluster.Load, func(in *Input) { in.Seen = false }, StoryLooking, "migrator has just started and looks before it goes on.", ""},
+		{"preflight finds faults", cluster.Initial, func(in *Input) {
+			in.Snapshot.Preflight = known(facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202", Text: "/migration is left over"}, {Code: "MIG211"}, {Code: "MIG212"}}})
+			fails(in, gates.Preflight, "MIG202")
+		}, StoryYourTurn, "Not ready: 3 things to fix first.", "/migration is left over"},
+		{"the first plan", cluster.Initial, func(in *Input) { offers(in, plan.Plan{Phase: cluster.Initial}) }, StoryYourTurn, "Ready to prepare the controllers. No broker restarts.", "all checks pass"},
+		{"the second plan", cluster.Initial, func(in *Input) { offers(in, rollOf(cluster.Load, 1, 2, 3)) }, StoryYourTurn, "Ready to copy the metadata: 3 broker restarts, about 30 s.", "all checks pass"},
+		{"a plan whose first restart would wait", cluster.Load, func(in *Input) {
+			offers(in, rollOf(cluster.Hybrid, 1, 2, 3))
+			lags(in, 3)
+			fails(in, gates.ISRFull, "short")
+		}, StoryYourTurn, "Ready, but the first restart would wait.", "Broker 3 lags behind."},
+		{"controllers that are being made have not written /migration yet", cluster.Initial, starting(20 * time.Second), StoryWorking, "Preparing the controllers.", ""},
+		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "ZooKeeper lacks a fresh migration mark.", "/migration is absent"},
+		{"a roll", cluster.Hybrid, func(in *Input) { runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
+		{"a slow restart", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			in.State.Run.OpenedAt = moment.Add(-10 * time.Second)
+		}, StoryWaiting, "Broker 2 takes longer than usual: 70 s instead of 10 s.", ""},
+		{"another restart would stop writes", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "", "roll-1")
+			lags(in, 3)
+			fails(in, gates.ISRWithout, "short")
+			fails(in, gates.ISRFull, "short")
+		}, StoryWaiting, "Broker 3 lags. Another restart now would stop writes.", "3 partitions lack a replica"},
+		{"a silent node", cluster.Load, func(in *Input) {
+			in.Snapshot.API[2], in.Snapshot.Running[2] = facts.Unknown[facts.API]("connection refused", "test", moment), facts.Unknown[bool]("connection refused", "test", moment)
+		}, StoryWaiting, "Broker 2 does not answer. Nothing goes on until then.", "connection refused"},
+		{"a dead node", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", ""},
+		{"no ZooKeeper", cluster.Load, func(in *Input) {
+			in.Snapshot.ClusterID, in.Snapshot.Holder = facts.Unknown[string]("timeout", "test", moment), facts.Unknown[facts.Holder]("timeout", "test", moment)
+			in.Snapshot.Ensemble = known([]facts.ZKMember{{Serving: ptr(false)}, {Serving: ptr(false)}, {}})
+		}, StoryWaiting, "ZooKeeper does not answer. Nothing is changed meanwhile.", "0 of 3 servers answer"},
+		{"clients cannot write", cluster.Load, func(in *Input) {
+			in.Snapshot.CanaryStats = known(facts.Canary{Stall: 25 * time.Second, LastAck: moment})
+			offers(in, rollOf(cluster.Hybrid, 1))
+		}, StoryWaiting, "Clients have not been able to write for 25 s.", "our own client gets no answer"},
+		{"a broker died", cluster.Hybrid, blocked(record.Blocked{Headline: "Broker 2 started and died again.", Why: "No space left on device", ToDo: "free the disk"}), StoryStopped, "Broker 2 started and died again.", "No space left on device"},
+		{"a block of an earlier release", cluster.Hybrid, blocked(record.Blocked{What: "files: changed", Gate: gates.FilesOurs}), StoryStopped, "Somebody changed a node's file.", "files: changed"},
+		{"work by hand", cluster.Load, func(in *Input) {
+			p := rollOf(cluster.Hybrid, 2)
+			p.Steps[0].Actions = []plan.Action{{ID: "start-2", Kind: plan.Start, Node: ptr(int32(2)), Manual: true}}
+			runs(in, p, "roll-2")
+			in.State.Run.Actions["start-2"] = record.ActionState{Running: true, Begun: moment}
+			in.Snapshot.Running[2] = known(false)
+		}, StoryYourTurn, "Your turn: start broker 2 on b.", "this node is run by hand"},
+		{"a soak", cluster.DualWrite, func(in *Input) { runs(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soaking: 4 hours of 24 hours, all well.", ""},
+		{"a soak whose clock stands", cluster.DualWrite, func(in *Input) {
+			runs(in, soak, "soak-end")
+			in.Clock.PausedBecause, in.Clock.Held = "zookeeper-ensemble unknown", moment
+		}, StoryWaiting, "The soak clock has been stopped since 12:00 UTC.", "zookeeper-ensemble unknown"},
+		{"a soak that started over", cluster.DualWrite, func(in *Input) {
+			runs(in, soak, "soak-end")
+			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted by itself", moment
+		}, StoryWorking, "The soak started over at 12:00 UTC.", "broker 1 restarted by itself"},
+		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: the active controller is stopped on purpose.", ""},
+		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
+			runs(in, soak, "drill-clean")
+			in.Snapshot.Running[3002] = known(false)
+		}, StoryWorking, "Failover drill: the active controller is stopped on purpose.", ""},
+		{"one that stays away for minutes", cluster.DualWrite, func(in *Input) {
+			runs(in, soak, "drill-clean")
+			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
+			in.Snapshot.Running[3002] = known(false)
+		}, StoryWaiting, "Failover drill: controller 3002 does not come back.", ""},
+		{"finalize on offer", cluster.DualWrite, func(in *Input) { offers(in, rollOf(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to leave ZooKeeper. There is no way back after this.", "soak and drills passed"},
+		{"finalizing", cluster.DualWrite, func(in *Input) { runs(in, rollOf(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Leaving ZooKeeper: controller 2 of 3.", ""},
+		{"a pause", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
+		{"a pause half way", cluster.Hybrid, func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, StoryPaused, "Paused half way: brokers run in two modes.", "this is no place to rest"},
+		{"going back", cluster.Load, func(in *Input) { runs(in, back(""), "drain") }, StoryWorking, "Going back: waiting until both stores agree.", ""},
+		{"no controller", cluster.Load, func(in *Input) {
+			runs(in, back(""), "follow", "drain", "stop-controllers")
+			in.State.Window = &record.Window{Begun: moment.Add(51 * time.Second)}
+			in.Snapshot.Quorum = nil
+		}, StoryWorking, "Going back: no controller for 9 s.", "no topic can be created meanwhile"},
+		{"going back, stopped", cluster.Load, func(in *Input) {
+			runs(in, back(""), "drain")
+			blocked(record.Blocked{Headline: "Broker 2 started and died again.", Why: "No space left on device"})(in)
+		}, StoryStopped, "Going back: broker 2 started and died again.", "No space left on device"},
+		{"a journal that cannot be written", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
+		{"done", cluster.Finalize, func(in *Input) { in.State.Finished = true }, StoryDone, "Done. The cluster runs without ZooKeeper.", ""},
+		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the migration is done"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			in := three(tt.at)
+			tt.change(&in)
+			got := Build(in).Story
+			if got.State != tt.state || got.Headline != tt.headline || got.Why != tt.why {
+				t.Errorf("%s %q, why %q\nwant %s %q, why %q", got.State, got.Headline, got.Why, tt.state, tt.headline, tt.why)
+			}
+			if words := len(strings.Fields(got.Headline)); words > 12 || regexp.MustCompile(`/[a-z]|[0-9a-f]{12}`).MatchString(got.Headline) {
+				t.Errorf("%d words, or a path or hash, in %q", words, got.Headline)
+			}
+			if got.ToDo == "" && got.State != StoryWorking && tt.name != "a broker died" && got.State != StoryStopped {
+				t.Error("it does not say what to do")
+			}
+		})
+	}
+}
+
+func TestOneCauseIsToldOnce(t *testing.T) {
+	in := three(cluster.Load)
+	fails(&in, gates.NoControllerFault, "controller 3001 gives up at a setting", gates.CaughtUp, gates.Restarted, gates.QuorumFormed)
+	got := Build(in).Story
+	if len(got.Causes) != 1 || got.More != 0 || len(got.Causes[0].Hides) != 3 || got.Headline != "The controllers fail again and again." {
+		t.Errorf("%q and %d more: %+v", got.Headline, got.More, got.Causes)
+	}
+}
+
+// Who is paged must not be told that he let ten minutes pass in which another plan ran.
+func TestAPersonsTurnBeginsWhenThePlanCanStart(t *testing.T) {
+	in := three(cluster.Initial)
+	in.State.PhaseAt = moment.Add(-time.Hour)
+	offers(&in, rollOf(cluster.Load, 1))
+	in.Judgement.Sets = map[string]gates.SetState{phases.EnterKey("load"): {Passing: true, Good: 3, Since: moment.Add(-time.Minute)}}
+	if got := Build(in).Story.Since; got == nil || !got.Equal(moment.Add(-time.Minute)) {
+		t.Errorf("since %v, want a minute before %v", got, moment)
+	}
+}

@@ -1,0 +1,215 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/plans"
+)
+
+// offered says what the plan that waits for a person would do.
+func offered(in Input, p plan.Plan, causes []Cause) Story {
+	out := Story{State: StoryYourTurn, Why: "all checks pass", ToDo: "Read the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
+	if !phases.Asks(in.Config, p) {
+		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
+	}
+	restarts, took := restartsOf(in, p), about(p)
+	switch p.Called() {
+	case "initial":
+		out.Headline = "Ready to prepare the controllers. No broker restarts."
+	case "load":
+		out.Headline = fmt.Sprintf("Ready to copy the metadata: %s%s.", restarts, took)
+	case "hybrid":
+		out.Headline = fmt.Sprintf("Ready to move the brokers to KRaft: %s%s.", restarts, took)
+	case "dual-write":
+		out.Headline = fmt.Sprintf("Ready to prove it: %s of soaking, with failover drills.", long(p.Limits.Soak))
+	case "finalize":
+		out.Headline, out.Why, out.ToDo = "Ready to leave ZooKeeper. There is no way back after this.", "soak and drills passed", "Read the plan, then type the migration's name."
+		out.Act = act("advance", "Leave ZooKeeper", "migrator advance "+in.Name+" --confirm "+in.Name)
+	default:
+		out.Headline = "Ready for the plan " + p.Called() + "."
+	}
+	if row, _ := plans.Named(p.Called()); row.Journey {
+		out = offeredOnJourney(in, row, restarts+took, out)
+	}
+	if len(causes) > 0 && restarts != "" {
+		out.Headline, out.Why = "Ready, but the first restart would wait.", causes[0].Headline
+		out.ToDo = "Wait, then approve; or approve now."
+	}
+	return out
+}
+
+func restartsOf(in Input, p plan.Plan) string {
+	n, role := 0, ""
+	for _, st := range p.Steps {
+		if st.Kind == plan.Roll && len(st.Batch) > 0 {
+			n += len(st.Batch)
+			if node, ok := in.Config.Node(st.Batch[0]); ok && (role == "" || role == string(node.Role)+" ") {
+				role = string(node.Role) + " "
+			} else {
+				role = "node "
+			}
+		}
+	}
+	switch n {
+	case 0:
+		return ""
+	case 1:
+		return "1 " + role + "restart"
+	default:
+		return fmt.Sprintf("%d %srestarts", n, role)
+	}
+}
+
+// about is the time of a plan, where that is known.
+func about(p plan.Plan) string {
+	total := 0.0
+	for _, st := range p.Steps {
+		if st.Expected == nil {
+			return ""
+		}
+		total += *st.Expected
+	}
+	return ", about " + long(time.Duration(total)*time.Second)
+}
+
+// long is a duration as people say it.
+func long(d time.Duration) string {
+	switch {
+	case d >= 48*time.Hour && d%(24*time.Hour) == 0:
+		return fmt.Sprintf("%d days", d/(24*time.Hour))
+	case d >= 2*time.Hour:
+		return fmt.Sprintf("%d hours", d.Round(time.Hour)/time.Hour)
+	case d >= 90*time.Second:
+		return fmt.Sprintf("%d min", d.Round(time.Minute)/time.Minute)
+	default:
+		return fmt.Sprintf("%d s", max(d.Round(time.Second)/time.Second, 1))
+	}
+}
+
+// working says what the open step does.
+func working(in Input, step plan.Step) Story {
+	out := Story{State: StoryWorking, ToDo: nothing}
+	pause := act("pause", "Pause", "migrator pause "+in.Name)
+	if w := windowOf(in); w != nil && w.Open {
+		out.Headline, out.Why = fmt.Sprintf("no controller for %s.", long(in.Now.Sub(w.Begun))), "no topic can be created meanwhile"
+		return out
+	}
+	switch step.Kind {
+	case plan.Roll, plan.FlagBack:
+		out.Headline, out.Act = restarting(in, step), pause
+		if spent, usual, slow := tooLong(in, step); slow {
+			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", upperFirst(nodesInWords(in, step.Batch)), long(spent), long(usual))
+			out.Why, out.ToDo = clip(in.Decision.Why), "Look at its log."
+			out.Act = act("log", "Log", fmt.Sprintf("migrator log %s --node %d", in.Name, step.Batch[0]))
+		}
+	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
+		return workingOnJourney(in, step)
+	case plan.Provision:
+		out.Headline = "Preparing the controllers."
+	case plan.Backup:
+		out.Headline = "Saving every znode and every file."
+	case plan.Copy:
+		out.Headline = "Kafka copies the metadata."
+	case plan.Elect:
+		out.Headline = "Giving partitions back to their preferred leaders."
+	case plan.SoakBegin, plan.SoakEnd:
+		return soaking(in)
+	case plan.DrillStep:
+		out.Headline = "Failover drill: the active controller is stopped on purpose."
+	case plan.Drain:
+		out.Headline = "Waiting until both stores agree."
+	case plan.StopControllers:
+		out.Headline = "Stopping the controllers."
+	case plan.Compare:
+		out.Headline = "Comparing both stores."
+	case plan.Znodes, plan.Follow:
+		out.Headline = "Giving the lead back to the brokers."
+	case plan.CanaryRemove:
+		out.Headline = "Reading back every record of our own client."
+	case plan.Freeze, plan.Thaw:
+		out.Headline = "Running your own hook " + step.ID + "."
+	default:
+		out.Headline = "Preparing: our own client and its topic."
+	}
+	return out
+}
+
+func restarting(in Input, step plan.Step) string {
+	done, of := 0, 0
+	for _, st := range in.State.Run.Plan.Steps {
+		if st.Kind == plan.Roll && st.Mode == step.Mode {
+			if of += len(st.Batch); !in.State.Run.Done[st.ID].IsZero() {
+				done += len(st.Batch)
+			}
+		}
+	}
+	at := fmt.Sprintf("%d of %d", min(done+1, of), of)
+	if len(step.Batch) > 1 {
+		at = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), of)
+	}
+	if p := in.State.Run.Plan; p.Called() == string(cluster.Finalize) {
+		return "Leaving ZooKeeper: controller " + at + "."
+	}
+	if version := step.Installs()[step.Batch[0]]; version != "" {
+		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodesInWords(in, step.Batch), version, at)
+	}
+	return fmt.Sprintf("Restarting %s (%s).", nodesInWords(in, step.Batch), at)
+}
+
+// patience: figures of small clusters stand for the expected time at first, and a large
+// broker needs a minute.
+const patience = time.Minute
+
+// tooLong: twice the expected time is worth a word.
+func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
+	if step.Expected == nil {
+		return 0, 0, false
+	}
+	spent, usual = in.Now.Sub(in.State.Run.OpenedAt), time.Duration(*step.Expected*float64(time.Second))
+	return spent, usual, usual > 0 && spent > max(2*usual, patience)
+}
+
+func soaking(in Input) Story {
+	required := in.State.Run.Plan.Limits.Soak
+	out := Story{State: StoryWorking, ToDo: nothing, Headline: fmt.Sprintf("Soaking: %s of %s, all well.", long(in.Clock.Elapsed), long(required))}
+	switch c := in.Clock; {
+	case c.PausedBecause != "" && !c.Held.IsZero():
+		out.State, out.Headline, out.Why = StoryWaiting, "The soak clock has been stopped since "+clock(c.Held)+".", clip(c.PausedBecause)
+		out.ToDo = "Remove the cause; the clock then goes on by itself."
+	case c.RestartedBecause != "" && c.Elapsed < required/10 && !c.Begun.IsZero():
+		out.Headline, out.Why, out.ToDo = "The soak started over at "+clock(c.Begun)+".", clip(c.RestartedBecause), "Find out why."
+		out.Act = act("journal", "Journal", "migrator journal "+in.Name)
+	}
+	return out
+}
+
+// nodesInWords names up to three nodes, and counts more.
+func nodesInWords(in Input, ids []int32) string {
+	role := "node"
+	if n, ok := in.Config.Node(ids[0]); ok {
+		role = string(n.Role)
+	}
+	if last, ok := in.Config.Node(ids[len(ids)-1]); ok && string(last.Role) != role {
+		role = "node"
+	}
+	switch len(ids) {
+	case 1:
+		return fmt.Sprintf("%s %d", role, ids[0])
+	case 2, 3:
+		var names []string
+		for _, id := range ids {
+			names = append(names, fmt.Sprint(id))
+		}
+		last := len(names) - 1
+		return fmt.Sprintf("%ss %s and %s", role, strings.Join(names[:last], ", "), names[last])
+	default:
+		return fmt.Sprintf("%d %ss", len(ids), role)
+	}
+}
+
+func upperFirst(s string) string { return strings.ToUpper(s[:1]) + s[1:] }

@@ -1,0 +1,158 @@
+package evidence
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"migrator/internal/base/release"
+	"migrator/internal/config"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// Build folds a migration's whole journal into its evidence. A journal that
+// does not fit together is an error: half evidence is none.
+func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
+	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
+		Drill: Drill{Runs: []measured.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: release.This().String()}}
+	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
+	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
+	state := record.New()
+	for _, entry := range entries {
+		e := record.Event{Seq: entry.Seq, Time: entry.Time, Attempt: entry.Attempt, Actor: entry.Actor, Kind: record.Kind(entry.Kind)}
+		if len(entry.Body) > 0 {
+			if err := json.Unmarshal(entry.Body, &e.Body); err != nil {
+				return Pack{}, fmt.Errorf("journal entry %d (%s): %w", entry.Seq, entry.Kind, err)
+			}
+		}
+		b.take(state, e)
+		next, err := record.Apply(state, e)
+		if err != nil {
+			return Pack{}, err
+		}
+		state = next
+		b.takeWindow(state.Window)
+	}
+	list, err := writes(entries)
+	if err != nil {
+		return Pack{}, err
+	}
+	return b.finish(state, list), nil
+}
+
+func waivers(cfg config.Migration) []Waiver {
+	out := make([]Waiver, 0, len(cfg.Waivers))
+	for _, w := range cfg.Waivers {
+		out = append(out, Waiver{Code: w.Code, Reason: w.Reason})
+	}
+	return out
+}
+
+// toolVersion is the version this program was built as.
+
+type builder struct {
+	pack Pack
+	// canary has every run's newest figures: the fold forgets those of earlier attempts.
+	canary map[string]record.Canary
+}
+
+// take notes one event; before is the state without it.
+func (b *builder) take(before record.State, e record.Event) {
+	body := e.Body
+	switch {
+	case e.Kind == record.KindAdopted:
+		b.pack.Drill.Runs = []measured.Drill{} // a new attempt: drills count within one
+	case body.Moved != nil:
+		b.leavePhase(e.Time)
+		b.pack.Phases = append(b.pack.Phases, Phase{Phase: body.Moved.To, Entered: e.Time, Why: body.Moved.Why})
+	case body.Approved != nil:
+		a := body.Approved
+		b.liftBlock(e)
+		by := e.Actor
+		if a.First != nil {
+			by = a.First.By + " and " + by
+		}
+		if n := len(b.pack.Plans); n > 0 && b.pack.Plans[n-1].Ended == nil {
+			b.pack.Plans[n-1].Ended, b.pack.Plans[n-1].Void = &e.Time, "the plan "+a.Plan.Called()+" took its place"
+		}
+		b.pack.Plans = append(b.pack.Plans, Plan{Name: a.Plan.Called(), Phase: a.Plan.Phase, Revert: a.Plan.Revert, Digest: a.Plan.Digest, ApprovedBy: by, ApprovedAt: e.Time,
+			Confirmed: a.Confirmed, Verdicts: verdicts(a.Verdicts), Attempt: e.Attempt, Planned: planned(a.Plan)})
+	case e.Kind == record.KindPlanDone, e.Kind == record.KindPlanVoid:
+		b.endPlan(e)
+	case body.Opened != nil, body.Intent != nil, body.Outcome != nil, body.StepDone != nil:
+		b.takeStep(before, e)
+	case body.Blocked != nil:
+		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, What: body.Blocked.What, ToDo: body.Blocked.ToDo})
+	case e.Kind == record.KindRetried:
+		b.liftBlock(e)
+	case body.Accepted != nil:
+		a := body.Accepted
+		b.pack.Accepted = append(b.pack.Accepted, Accepted{At: e.Time, By: e.Actor, Gate: a.Gate, Subjects: a.Subjects, Reason: a.Reason})
+	case body.Drill != nil:
+		shown := body.Drill.Shown()
+		shown.At = e.Time
+		b.pack.Drill.Runs = append(b.pack.Drill.Runs, shown)
+	case body.Rehearsed != nil:
+		b.pack.Rehearsals = append(b.pack.Rehearsals, Rehearsed{At: e.Time, By: e.Actor, Rehearsal: *body.Rehearsed})
+	case body.Canary != nil:
+		b.canary[body.Canary.Run] = *body.Canary
+	case e.Kind == record.KindFinished:
+		at := e.Time
+		b.pack.Finished = &at
+	}
+}
+
+func planned(p plan.Plan) []Planned {
+	out := make([]Planned, 0, len(p.Steps))
+	for _, s := range p.Steps {
+		out = append(out, Planned{ID: s.ID, Kind: s.Kind, Sentence: s.Sentence})
+	}
+	return out
+}
+
+func (b *builder) leavePhase(at time.Time) {
+	if n := len(b.pack.Phases); n > 0 {
+		b.pack.Phases[n-1].Left = &at
+	}
+}
+
+func (b *builder) endPlan(e record.Event) {
+	n := len(b.pack.Plans)
+	if n == 0 {
+		return
+	}
+	at := e.Time
+	b.pack.Plans[n-1].Ended = &at
+	if e.Kind == record.KindPlanVoid && e.Body.Plan != nil {
+		b.pack.Plans[n-1].Void = e.Body.Plan.Why
+	}
+}
+
+func (b *builder) liftBlock(e record.Event) {
+	if n := len(b.pack.Blocked); n > 0 && b.pack.Blocked[n-1].Until == nil {
+		at := e.Time
+		b.pack.Blocked[n-1].Until, b.pack.Blocked[n-1].By = &at, e.Actor
+	}
+}
+
+// finish adds what only the whole fold tells.
+func (b *builder) finish(s record.State, files []FileSums) Pack {
+	p := b.pack
+	p.ClusterID, p.Attempt = s.ClusterID, s.Attempt
+	if !s.Started.IsZero() {
+		p.Started = &s.Started
+	}
+	if k := s.Soak; k != nil {
+		p.Soak = &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: k.Elapsed.Seconds()}
+		if k.RestartedBecause != "" {
+			p.Soak.RestartedBecause = &k.RestartedBecause
+		}
+	}
+	p.Rolls = rolls(p.Steps)
+	p.Files = files
+	p.Canary = record.State{Canary: b.canary}.CanaryTotals().Shown()
+	return p
+}

@@ -1,0 +1,77 @@
+package series
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/measured"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
+)
+
+func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", begin) }
+
+// inDualWrite: our client waits for 20 ms now; three waits have ended.
+func inDualWrite() Look {
+	offset := int64(90)
+	s := &facts.Snapshot{
+		Log:       known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration}}),
+		Migration: known(facts.MigrationZnode{Present: true, Offset: &offset}),
+		Quorum:    map[int32]facts.Fact[facts.Quorum]{3001: known(facts.Quorum{IsLeader: true, HighWatermark: 100})},
+		CanaryStats: known(facts.Canary{Stall: 20 * time.Millisecond, MetadataStall: time.Second, Waits: []measured.Wait{
+			{End: after(-time.Minute), Took: time.Hour}, {End: after(time.Second), Took: 700 * time.Millisecond}, {End: after(2 * time.Second), Took: 30 * time.Millisecond}}}),
+	}
+	return Look{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: begin, Now: after(3 * time.Second),
+		Judgement: gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Parity, Result: gates.Pass}}}}}
+}
+
+func TestASampleTellsWhatIsKnown(t *testing.T) {
+	for name, row := range map[string]struct {
+		change func(*Look)
+		want   Values
+	}{
+		"the longest wait since the sample before": {func(*Look) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0}},
+		"a stall that lasts": {func(l *Look) {
+			l.Snapshot.CanaryStats = known(facts.Canary{Stall: 9 * time.Second})
+		}, Values{Write: 9000, MetadataWrite: 0, Behind: 10, Differences: 0, OutOfSync: 0}},
+		"a client that was stopped waits for nothing": {func(l *Look) { l.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0}},
+		"after the end /migration stays behind for ever": {func(l *Look) {
+			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePostMigration}})
+		}, Values{Write: 700, MetadataWrite: 1000, Differences: 0, OutOfSync: 0}},
+		"a partition that lacks a replica": {func(l *Look) {
+			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration, Topics: map[string]kraftlog.Topic{
+				"a": {Partitions: map[int32]kraftlog.Partition{0: {Replicas: []int32{1, 2}, ISR: []int32{1}}, 1: {Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}}}}})
+		}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 1}},
+		"nothing was read": {func(l *Look) { l.Snapshot, l.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := inDualWrite()
+			row.change(&l)
+			if diff := cmp.Diff(row.want, Take(l, begin).Values); diff != "" {
+				t.Errorf("(-want +got)\n%s", diff)
+			}
+		})
+	}
+}
+
+// What is journalled at the very moment of a sample belongs to it or to the next one.
+func TestWhatHappenedIsMarkedOnce(t *testing.T) {
+	s := record.State{Restarts: map[int32]time.Time{1: begin, 2: after(time.Second), 3: after(2 * time.Second)}, Drills: []measured.Drill{{Node: 3001, At: after(3 * time.Second)}}}
+	var r Recorder
+	r.See(Sample{At: after(time.Second)})
+	for range 3 {
+		r.See(Sample{At: after(3 * time.Second), Marks: Marks(s, r.Until())})
+	}
+	var got []int32
+	for _, m := range r.Curves(nil).Marks {
+		got = append(got, *m.Node)
+	}
+	if want := []int32{2, 3, 3001}; !cmp.Equal(got, want) {
+		t.Errorf("marks of nodes %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,419 @@
+package facts
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/measured"
+)
+
+// Snapshot is everything observed of one cluster in one round. Maps are keyed
+// by node id; a node that was not read has the zero (unknown) fact.
+type Snapshot struct {
+	Begun time.Time // when the round started
+
+	// ZooKeeper.
+	ClusterID  Fact[string]
+	Holder     Fact[Holder]            // /controller
+	ZKEpoch    Fact[ZKEpoch]           // /controller_epoch
+	Migration  Fact[MigrationZnode]    // /migration
+	Registered Fact[[]Registration]    // /brokers/ids, by id
+	Ensemble   Fact[[]ZKMember]        // each configured member
+	Writable   Fact[bool]              // a write of our own driver znode went through
+	Driver     Fact[Driver]            // who drives this cluster
+	Deleting   Fact[[]string]          // /admin/delete_topics
+	ZKTopics   Fact[ZKTopics]          // full scan; only where wanted
+	ZKMarker   Fact[map[string]string] // /config/topics/<canary topic>
+	Sessions   Fact[[]string]          // the address of each client that is not this process; only where wanted
+	// Dynamic are the brokers' dynamic settings, by child of /config/brokers
+	// ("1", "<default>") and key. A value that may be secret is nil.
+	Dynamic Fact[map[string]map[string]*string]
+	// What a way back needs of ZooKeeper; only where wanted.
+	Refused Fact[[]string] // those of its writes that ZooKeeper would not let us make
+	Notices Fact[int]      // of changed settings, below /config/changes
+
+	// Quorum, asked of each controller directly.
+	Quorum map[int32]Fact[Quorum]
+	API    map[int32]Fact[API] // brokers and controllers
+	Log    Fact[Log]           // the metadata log, read from the active controller
+
+	// Data plane, through brokers.
+	Metadata    Fact[Metadata]
+	MinISR      Fact[map[string]int] // effective min.insync.replicas by topic
+	Preflight   Fact[Preflight]      // what the findings say; only where wanted
+	Reassigning Fact[[]string]       // "topic-partition"
+	// Named is whom each live broker takes for the controller, asked several times in a row.
+	Named       map[int32]Fact[[]int32]
+	CanaryStats Fact[Canary]
+	// Settings are what a broker says it runs with; only where wanted.
+	Settings map[int32]Fact[[]Setting]
+
+	// Own is what the operator's own command says of the next batch; only where wanted.
+	Own Fact[Own]
+
+	// Nodes.
+	Files   map[int32]Fact[File]
+	Kept    map[int32]Fact[[]KeptFile] // what our writes replaced; only where wanted
+	Running map[int32]Fact[bool]
+	Lines   map[int32]Fact[Lines]
+	Meta    map[int32]Fact[[]MetaProperties]
+
+	partitions *Fact[[]Partition] // see Partitions
+}
+
+// Setting is one setting in force as DescribeConfigs names it.
+type Setting struct {
+	Name      string
+	Value     string // empty where Sensitive
+	Null      bool
+	Sensitive bool
+	Source    string // dynamic-broker, dynamic-default, static, default
+}
+
+// Preflight is what the registry of findings says of the cluster before its
+// migration begins.
+type Preflight struct {
+	Blocks   []Blocking
+	Warnings int
+	// Says are gates that watch a fault which was found and is named here already.
+	Says []string
+	// Found is all that was found or cannot be ruled out, for people to read.
+	Found []Finding
+}
+
+// Finding is a row of the registry with what was seen where.
+type Finding struct {
+	Code, Severity, Title, Why string
+	Blocks, Safety, Unknown    bool
+	Waived                     string // the reason in migrations.yaml
+	Places                     []Place
+	More                       int // places beyond these
+}
+
+// Place is where something was seen, and the remedy there.
+type Place struct{ Where, Seen, Fix string }
+
+// Own is the answer of the operator's own command about a batch.
+type Own struct {
+	Batch []int32
+	Exit  int
+	Said  string // the end of what it printed
+}
+
+// Blocking is one finding that keeps a migration from beginning.
+type Blocking struct {
+	Code    string
+	Safety  bool // nobody may override it
+	Unknown bool // it could not be ruled out
+	Text    string
+	Fix     string
+}
+
+// Holder is /controller. KRaftEpoch is nil when the field is absent (older
+// brokers) and when it is -1, Kafka's "not a KRaft controller".
+type Holder struct {
+	Present    bool
+	ID         int32
+	KRaftEpoch *int32
+	Ephemeral  bool
+}
+
+// KRaft says whether a KRaft controller holds /controller: a persistent znode
+// with an epoch (KIP-866).
+func (h Holder) KRaft() bool { return h.Present && h.KRaftEpoch != nil }
+
+// ZKEpoch is /controller_epoch.
+type ZKEpoch struct {
+	Present bool
+	Value   int
+}
+
+// MigrationZnode is /migration. Offset is nil until the copy is done (Kafka
+// writes -1); Null means the znode exists without data (KAFKA-19480).
+type MigrationZnode struct {
+	Present         bool
+	Null            bool
+	ControllerID    *int32
+	ControllerEpoch *int32
+	Offset          *int64
+	Version         int32 // znode version, rises with each dual write
+}
+
+// Behind is how many records of the metadata log are not in ZooKeeper yet; false before
+// the copy is done.
+func (m MigrationZnode) Behind(highWatermark int64) (int64, bool) {
+	if !m.Present || m.Null || m.Offset == nil || *m.Offset <= 0 {
+		return 0, false
+	}
+	return max(0, highWatermark-*m.Offset), true
+}
+
+// Registration is one child of /brokers/ids. Czxid changes with each
+// registration, so a new one proves a restart.
+type Registration struct {
+	ID    int32
+	Host  string
+	Port  int
+	Rack  string
+	Czxid int64
+}
+
+// ZKMember is one configured ZooKeeper server. Serving is nil when its answer
+// could not be understood (four-letter words not allowed).
+type ZKMember struct {
+	Address string
+	Serving *bool
+	Down    bool   // nothing accepts a connection there
+	Silent  bool   // nor is one refused: it may only be cut off from us
+	Mode    string // leader, follower, observer, standalone, read-only; empty when it did not tell
+	Version string // empty when it did not tell
+	Why     string
+}
+
+// Driver is our own lock znode.
+type Driver struct {
+	Held  bool   // by this service
+	Owner string // who holds it, when not we
+	Stale string // why this service's journal is out of date; empty if it is not
+}
+
+// ZKTopics is a whole reading of /brokers/topics.
+type ZKTopics struct {
+	Topics map[string]ZKTopic
+	// Settings is what else the copy carries, read in the same scan. It is a fact
+	// of its own: who may read topics may still be kept from users.
+	Settings Fact[kraftlog.Settings]
+}
+
+// ZKTopic is one topic in ZooKeeper.
+type ZKTopic struct {
+	ID         string // base64; empty when the znode has none (HasID false)
+	HasID      bool
+	Partitions map[int32]ZKPartition
+}
+
+// ZKPartition is assignment and state; HasState false when the state znode is missing.
+type ZKPartition struct {
+	Replicas        []int32
+	HasState        bool
+	ISR             []int32
+	Leader          int32
+	LeaderEpoch     int32
+	ControllerEpoch int32
+}
+
+// Quorum is one controller's answer to DescribeQuorum. Only the leader gives
+// voters and offsets; a follower only that it is alive.
+type Quorum struct {
+	IsLeader  bool
+	Leader    int32
+	HasLeader bool
+	Epoch     int32
+	// HighWatermark is the offset below which all is decided. A leader that has just
+	// won does not know it yet: HasHighWatermark is false then.
+	HighWatermark    int64
+	HasHighWatermark bool
+	Voters           []Replica
+	Observers        []Replica
+}
+
+// Replica is a voter or observer as the leader sees it. A dead observer is listed
+// for five minutes more, so being listed is no sign of life.
+type Replica struct {
+	ID           int32
+	LogEndOffset int64 // 0 where the leader has not heard of one: far behind, never caught up
+	// By the leader's clock; zero for the leader itself, or where it has not seen one.
+	LastFetch    time.Time
+	LastCaughtUp time.Time
+}
+
+// API is what ApiVersions of one node says.
+type API struct {
+	DescribeQuorum   bool // key 55: KRaft nodes
+	UpdateMetadata   bool // key 6: ZooKeeper-mode brokers
+	ZkMigrationReady bool
+	MetadataVersion  *int16 // finalized; nil on ZooKeeper-mode brokers
+	Series           string // of its software, as cluster.Series has it; empty: its requests fit none
+	// Levels of features: in force, and the highest that the node could run with.
+	Finalized, Supported map[string]int16
+}
+
+// Log is the metadata log up to its high watermark.
+type Log struct {
+	Leader        int32
+	Epoch         int32
+	HighWatermark int64
+	Image         kraftlog.Image
+}
+
+// Metadata is the cluster as one of its brokers describes it. One in ZooKeeper mode
+// can be behind.
+type Metadata struct {
+	From       string // the address of that broker
+	ClusterID  string
+	Brokers    []MetadataBroker
+	Partitions []Partition
+}
+
+// MetadataBroker is a live broker and where clients reach it.
+type MetadataBroker struct {
+	ID   int32
+	Host string
+	Port int
+	Rack string // empty when it has none
+}
+
+// Partition is one partition of any topic, internal ones included. Leader says
+// nothing where HasLeader is false.
+type Partition struct {
+	Topic       string
+	TopicID     string // as Kafka's tools print it
+	Partition   int32
+	HasLeader   bool
+	Leader      int32
+	LeaderEpoch int32
+	Replicas    []int32
+	ISR         []int32
+}
+
+// Canary is what clients feel, measured by our own. Durations are since the
+// last accepted attempt, or the longest between two.
+type Canary struct {
+	measured.Client
+	Stall   time.Duration
+	LastAck time.Time
+	// What it waits for now, and waited for: of those that ended the ones that no later
+	// one was as long as, longest first.
+	MetadataStall        time.Duration   `json:"-"`
+	Waits, MetadataWaits []measured.Wait `json:"-"`
+	// MarkerKey, MarkerValue: the newest accepted metadata write, to be found in both stores.
+	MarkerKey, MarkerValue string
+	MarkerAt               time.Time
+	MarkerEvery            time.Duration // how far apart such writes are made at present
+}
+
+// File is a node's properties file. Content may hold secrets: it is never shown or stored as is.
+type File struct {
+	Exists  bool
+	SHA256  string
+	Content []byte       `json:"-"`
+	Mode    cluster.Mode // empty when the file does not say
+}
+
+// KeptFile is a copy on the node of what a write of ours replaced.
+type KeptFile struct {
+	Path string
+	File
+}
+
+// Lines are log events of a node after the cursor of the open step.
+type Lines struct {
+	Started   bool                   // its start line was seen
+	ShutDown  bool                   // its clean shutdown line was seen
+	State     cluster.MigrationState // the last replayed one, empty if none
+	CopyDone  bool
+	Version   string   // of Kafka, as the newest process logged it
+	Fatal     []string // lines of the fatal list
+	Dropped   string   // the line by which the newest process dropped all its dynamic settings at its start
+	Unapplied string   // the line by which it refused a change of them later, and kept what it had
+	StartRace bool     // the newest process died of the start-up race of a fresh quorum
+	// SessionLeft: the newest process of a broker died since /brokers/ids still had its
+	// earlier life, which ends by itself.
+	SessionLeft bool
+	Fault       string   // the newest line by which a process told of a fault of its own, whether it outlived it or not
+	Faults      int      // how many of them there were, in all lives of the node
+	Notes       []string // other known lines, newest last
+	Refused     string   // why registration was refused, last
+	StrayCount  int
+	// DeadChannels name the threads to the controller that ended in this process:
+	// what a broker sends by them (changes of the ISR, forwarded requests) is
+	// never sent until it is restarted.
+	DeadChannels []string
+	// Unsupported: the node has no readable logs (logs: none), or lines since the
+	// step began are missing for certain. Silence proves nothing then, and good news
+	// is left out.
+	Unsupported bool
+	Why         string // why lines are missing, where logs are configured
+}
+
+// FreezesISR: the broker can no longer ask for changes of the ISR. What it leads
+// gets no replica back until it is restarted.
+func (l Lines) FreezesISR() bool {
+	return slices.ContainsFunc(l.DeadChannels, func(name string) bool { return strings.Contains(name, "alter-partition") })
+}
+
+// MetaProperties is meta.properties of one log folder.
+type MetaProperties struct {
+	Dir       string
+	Exists    bool
+	Version   int
+	ClusterID string
+	NodeID    string
+	// DirectoryID is empty until the node has run in migration or KRaft mode (KIP-858).
+	DirectoryID string
+}
+
+// Mode is how a node runs now, told by its ApiVersions: ZooKeeper-mode brokers
+// serve UpdateMetadata, KRaft nodes DescribeQuorum (kafka 3.4 to 3.9).
+func (s *Snapshot) Mode(n cluster.Node) Fact[cluster.Mode] {
+	api := s.API[n.ID]
+	v, ok := api.Get()
+	switch {
+	case !ok:
+		return Unknown[cluster.Mode](api.Cause(), api.Source(), api.Begun())
+	case n.Role == cluster.Controller && v.DescribeQuorum && v.ZkMigrationReady:
+		return Known(cluster.KRaftMigrating, api.Source(), api.Begun())
+	case n.Role == cluster.Controller && v.DescribeQuorum:
+		return Known(cluster.KRaft, api.Source(), api.Begun())
+	case n.Role == cluster.Broker && v.DescribeQuorum && !v.UpdateMetadata:
+		return Known(cluster.KRaft, api.Source(), api.Begun())
+	case n.Role == cluster.Broker && v.UpdateMetadata && !v.DescribeQuorum && v.ZkMigrationReady:
+		return Known(cluster.ZKMigrating, api.Source(), api.Begun())
+	case n.Role == cluster.Broker && v.UpdateMetadata && !v.DescribeQuorum:
+		return Known(cluster.ZK, api.Source(), api.Begun())
+	default:
+		return Unknown[cluster.Mode]("its ApiVersions answer fits no mode", api.Source(), api.Begun())
+	}
+}
+
+// Leader is the active controller's own answer to DescribeQuorum. Two
+// controllers that both claim to lead (KAFKA-15489) is unknown, never a choice.
+func (s *Snapshot) Leader(controllers []cluster.Node) Fact[LeaderView] {
+	var found []LeaderView
+	var source string
+	var causes []string
+	begun := s.Begun
+	for _, n := range controllers {
+		f := s.Quorum[n.ID]
+		q, ok := f.Get()
+		if !ok {
+			if !slices.Contains(causes, f.Cause()) {
+				causes = append(causes, f.Cause())
+			}
+			continue
+		}
+		if q.IsLeader {
+			found = append(found, LeaderView{ID: n.ID, Quorum: q})
+			source, begun = f.Source(), f.Begun()
+		}
+	}
+	switch {
+	case len(found) == 1:
+		return Known(found[0], source, begun)
+	case len(found) > 1:
+		return Unknown[LeaderView]("more than one controller says it leads", source, begun)
+	case len(causes) > 0:
+		return Unknown[LeaderView]("no controller says it leads; no answer from some: "+strings.Join(causes, "; "), "DescribeQuorum", begun)
+	default:
+		return Unknown[LeaderView]("no controller says it leads", "DescribeQuorum", begun)
+	}
+}
+
+// LeaderView is the active controller and its view of the quorum.
+type LeaderView struct {
+	ID int32
+	Quorum
+}

@@ -1,0 +1,105 @@
+package gates
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+)
+
+// Audit is a comparison of both stores that a person asked for.
+type Audit struct {
+	Agree bool `json:"agree"`
+	// Reason is why the stores were not, or not wholly, compared; empty when they were.
+	Reason      string   `json:"reason"`
+	Compared    []Count  `json:"compared"`
+	Differences []string `json:"differences"` // seen in two scans, with what both stores say
+	ToDo        string   `json:"todo"`
+
+	scan time.Time // begun of the newest scan that was compared
+	last Comparison
+}
+
+// MarshalJSON writes empty lists as lists.
+func (a Audit) MarshalJSON() ([]byte, error) {
+	type plain Audit
+	out := plain(a)
+	if out.Compared == nil {
+		out.Compared = []Count{}
+	}
+	if out.Differences == nil {
+		out.Differences = []string{}
+	}
+	return json.Marshal(out)
+}
+
+// Counted says what was compared.
+func (a Audit) Counted() string { return Comparison{Counts: a.Compared}.Counted() }
+
+// Look takes one more snapshot in, of which only scans begun after since count,
+// and says whether the answer is final. Differences need a second scan, as in
+// gate parity: dual write lags, and clients go on changing things.
+func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bool) {
+	if why, todo := incomparable(s); why != "" {
+		return Audit{Reason: why, ToDo: todo}, true
+	}
+	scan, ok := s.ZKTopics.Get()
+	begun := s.ZKTopics.Begun()
+	if !ok || begun.Before(since) || !begun.After(a.scan) {
+		if a.scan.IsZero() {
+			a.Reason, a.ToDo = "the scan of ZooKeeper has not ended", "Ask again; if it stays so, look whether ZooKeeper answers."
+			if !ok {
+				a.Reason += ": " + harmless.Line(s.ZKTopics.Cause())
+			}
+		}
+		return a, false
+	}
+	lg, _ := s.Log.Get()
+	deleting, _ := s.Deleting.Get()
+	found := Compare(scan, lg.Image, deleting, canary, a.last)
+	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found}
+	if !scan.Settings.Known() {
+		next.Reason = "configs, quotas and ACLs in ZooKeeper could not be read: " + harmless.Line(scan.Settings.Cause())
+		next.ToDo = "Make them readable: gate parity does not pass without them."
+	}
+	if len(next.Differences) == 0 {
+		next.Agree = next.Reason == ""
+		return next, true
+	}
+	confirmed := slices.DeleteFunc(slices.Clone(next.Differences), func(d string) bool { return !slices.Contains(a.Differences, d) })
+	if !a.scan.IsZero() && begun.Sub(a.scan) >= parityLook && len(confirmed) > 0 {
+		next.Differences, next.ToDo = confirmed, ParityToDo
+		return next, true
+	}
+	if !a.scan.IsZero() && begun.Sub(a.scan) < parityLook {
+		return a, false // too close to the last one to confirm anything
+	}
+	next.Reason = "the stores differ in something else at each look: changes are under way"
+	next.ToDo = "Ask again when fewer things change."
+	return next, false
+}
+
+// incomparable says why there is nothing to compare, or with what it cannot be.
+func incomparable(s facts.Snapshot) (why, todo string) {
+	m, ok := s.Migration.Get()
+	if !ok {
+		return "ZooKeeper could not be read: " + harmless.Line(s.Migration.Cause()), "Make it answer, and ask again."
+	}
+	lg, okLog := s.Log.Get()
+	if okLog && lg.Image.State == cluster.StatePostMigration {
+		return "there is nothing to compare any more: the migration is finalized, and Kafka writes to the metadata log only", "Nothing."
+	}
+	if !m.Present || m.Offset == nil || okLog && lg.Image.State != cluster.StateMigration {
+		return "there is nothing to compare yet: the metadata was not copied to the metadata log", "Ask again when phase load is complete."
+	}
+	if !okLog {
+		return "the metadata log could not be read: " + harmless.Line(s.Log.Cause()), "Look at the controllers, and ask again when one leads."
+	}
+	if !s.Deleting.Known() {
+		return "/admin/delete_topics could not be read: " + harmless.Line(s.Deleting.Cause()), "Make it readable, and ask again."
+	}
+	return "", ""
+}

@@ -1,0 +1,169 @@
+package gates
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+)
+
+// ParityToDo is what to do about differences between the two stores.
+const ParityToDo = "While the two stores differ, the way back would lose what only one of them has. Look at what is named in both. " +
+	"The metadata log rules: a change made by hand in ZooKeeper is lost, so make it with Kafka's own tools. " +
+	"If dual write lives, restarting the active controller makes it compare everything again (KAFKA-15010) and write to ZooKeeper what it lacks. " +
+	"A setting, credential or ACL that may stay different can be accepted: `migrator advance NAME --accept parity --reason TEXT`."
+
+// Comparison is what both stores say about everything that the copy carries
+// and dual write keeps.
+type Comparison struct {
+	Counts []Count
+	// Topics and Settings are the differences, each with what both sides say, and
+	// no secret. Those in Topics are of topics and their partitions.
+	Topics, Settings []string
+
+	zk, log kraftlog.Settings
+}
+
+// Differences are all of them.
+func (c Comparison) Differences() []string { return append(slices.Clone(c.Topics), c.Settings...) }
+
+// Count is how many of one thing were compared.
+type Count struct {
+	What   string `json:"what"`
+	Number int    `json:"number"`
+}
+
+// Counted says what was compared.
+func (c Comparison) Counted() string {
+	parts := make([]string, 0, len(c.Counts))
+	for _, n := range c.Counts {
+		parts = append(parts, fmt.Sprintf("%d %s", n.Number, n.What))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// Compare takes a scan of ZooKeeper and what the metadata log held at about the
+// same moment. Settings that could not be read are not compared: who asks
+// looks whether they are known. The canary's topic is left out of configs,
+// since its own writes change it all the time; gate metadata-write follows them.
+// before is the comparison of the scan before, or zero: it tells what is under way.
+func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary string, before Comparison) Comparison {
+	out := Comparison{Counts: []Count{{"topics", len(log.Topics)}}, Topics: differences(zk, log.Topics, deleting)}
+	inZK, ok := zk.Settings.Get()
+	if !ok {
+		return out
+	}
+	own := kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: canary}
+	inLog, numbers := log.Settings(), map[kraftlog.Kind]int{}
+	out.zk, out.log = inZK, inLog
+	for of, settings := range inLog {
+		if of != own {
+			numbers[of.Kind] += len(settings)
+		}
+	}
+	for _, kind := range kraftlog.Kinds() {
+		out.Counts = append(out.Counts, Count{counted(kind), numbers[kind]})
+	}
+	for _, of := range differing(inZK, inLog) {
+		// Topics themselves are compared above; configs that outlived their topic are not copied.
+		if _, exists := log.Topics[of.Name]; of.Kind == kraftlog.TopicConfig && !exists || of == own {
+			continue
+		}
+		out.Settings = append(out.Settings, out.settingDifferences(of, before)...)
+	}
+	return out
+}
+
+// said is what a store says of one setting.
+type said struct {
+	value string
+	ok    bool
+}
+
+func saying(s kraftlog.Settings, of kraftlog.Entity, key string) said {
+	value, ok := s[of][key]
+	return said{value, ok}
+}
+
+// underWay: somebody who writes a setting again and again would make the stores
+// differ at every scan. What changed in the log since the last one, and in
+// ZooKeeper follows or agreed until then, is no difference yet.
+func (c Comparison) underWay(of kraftlog.Entity, key string, before Comparison) bool {
+	if before.log == nil {
+		return false
+	}
+	oldZK, oldLog := saying(before.zk, of, key), saying(before.log, of, key)
+	return saying(c.log, of, key) != oldLog && (saying(c.zk, of, key) != oldZK || oldZK == oldLog)
+}
+
+func counted(kind kraftlog.Kind) string {
+	switch kind {
+	case kraftlog.TopicConfig:
+		return "settings of topics"
+	case kraftlog.BrokerConfig:
+		return "settings of brokers"
+	case kraftlog.Quota:
+		return "quotas"
+	case kraftlog.Scram:
+		return "SCRAM credentials"
+	case kraftlog.ACL:
+		return "ACLs"
+	default:
+		return string(kind)
+	}
+}
+
+// differing are the entities that the two sides do not describe alike, in order.
+func differing(zk, log kraftlog.Settings) []kraftlog.Entity {
+	var out []kraftlog.Entity
+	for of, settings := range zk {
+		if !maps.Equal(settings, log[of]) {
+			out = append(out, of)
+		}
+	}
+	for of := range log {
+		if _, ok := zk[of]; !ok {
+			out = append(out, of)
+		}
+	}
+	slices.SortFunc(out, func(a, b kraftlog.Entity) int {
+		return strings.Compare(string(a.Kind)+a.Name, string(b.Kind)+b.Name)
+	})
+	return out
+}
+
+func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []string {
+	all := maps.Clone(c.zk[of])
+	if all == nil {
+		all = map[string]string{}
+	}
+	maps.Copy(all, c.log[of])
+	var out []string
+	for _, key := range keys(all) {
+		inZK, inLog := saying(c.zk, of, key), saying(c.log, of, key)
+		if inZK == inLog || c.underWay(of, key, before) {
+			continue
+		}
+		says := fmt.Sprintf(" is %s in ZooKeeper and %s in the log", harmless.Line(inZK.value), harmless.Line(inLog.value))
+		switch {
+		case !inLog.ok:
+			says = valued(inZK.value) + " is only in ZooKeeper"
+		case !inZK.ok:
+			says = valued(inLog.value) + " is only in the metadata log"
+		}
+		out = append(out, fmt.Sprintf("%s %s: %s%s", of.Kind, harmless.Line(of.Name), harmless.Line(key), says))
+	}
+	return out
+}
+
+// valued shows a value that there is: an ACL has none.
+func valued(value string) string {
+	if value == "" {
+		return ""
+	}
+	return "=" + harmless.Line(value)
+}

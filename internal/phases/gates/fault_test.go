@@ -1,0 +1,105 @@
+package gates
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+)
+
+const gaveUp = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException at epoch 12. Renouncing leadership. java.lang.NumberFormatException: For input string: "many"`
+
+// faulty is a roll in which controllers told of faults some time before the moment.
+func faulty(ago time.Duration, text string, ids ...int32) func(time.Time) View {
+	return func(time.Time) View {
+		v := rolling(moment.Add(-ago))
+		for _, id := range ids {
+			v.Snapshot.Lines[id] = known(facts.Lines{Started: true, Fault: text, Faults: 2}, v.Now)
+		}
+		return v
+	}
+}
+
+// since keeps what the logs said until now.
+func since(ids ...int32) func(*View) {
+	return func(v *View) {
+		for _, id := range ids {
+			v.Snapshot.Lines[id] = known(facts.Lines{Started: true, Fault: gaveUp, Faults: 2}, moment)
+		}
+	}
+}
+
+func leaderless(v *View) {
+	for _, id := range controllerIDs() {
+		v.Snapshot.Quorum[id] = known(facts.Quorum{Epoch: 8}, moment)
+	}
+}
+
+func stores(topic, key, value string) func(*View) {
+	return func(v *View) {
+		change(&v.Snapshot.Log, func(l *facts.Log) {
+			l.Image.TopicConfigs = map[string]map[string]string{topic: {key: value}, "other": {"max.message.bytes": "1 MB"}}
+			l.Image.Carried = kraftlog.Settings{}
+		})
+	}
+}
+
+func TestAFaultOfControllersIsTheCauseAsLongAsItGoesOn(t *testing.T) {
+	run(t, []row{
+		{name: "just now", from: faulty(0, gaveUp, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart no node"},
+		{name: "the setting that the line quotes is named with its command", from: faulty(0, gaveUp, 3002), edit: stores("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
+			doing: `min.insync.replicas="many": kafka-configs.sh --bootstrap-server HOST:PORT --entity-type topics --entity-name orders --alter --delete-config min.insync.replicas`},
+		{name: "another fault", from: faulty(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's log"},
+		{name: "a minute ago, and a controller leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002), gate: NoControllerFault, want: Pass, says: "none told of a fault since 11:58:59 UTC; controller 3002 had logged"},
+		{name: "a minute ago, and nobody leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: both(since(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
+		{name: "one more since", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
+		{name: "a new mark in the log begins anew", before: faulty(time.Second, gaveUp, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller told of a fault"},
+		{name: "logs that nobody can read know of none", from: rolling, gate: NoControllerFault, want: Pass, edit: func(v *View) {
+			for _, id := range controllerIDs() {
+				v.Snapshot.Lines[id] = unknown[facts.Lines]()
+			}
+		}},
+	})
+}
+
+// The broker that waits looked as if the cause were its own.
+func TestWhatABrokerWaitsForIsNotSaidBesideTheCause(t *testing.T) {
+	v := faulty(0, gaveUp, 3002)(moment)
+	observers(&v, func(o []facts.Replica) []facts.Replica { return o[1:] })
+	set := Set{Key: "done", Gates: []string{Running, Restarted, CaughtUp, ISRAsBefore, Elections, BatchFile, NoControllerFault}}
+	out, _ := Judge(Memory{}, v, []Set{set})
+	if first := out.Verdicts[0]; first.Gate != NoControllerFault || first.Result != Fail {
+		t.Errorf("first comes %s %s", first.Gate, first.Result)
+	}
+	for _, j := range out.Verdicts[1:] {
+		if waits := j.WaitsFor == NoControllerFault; waits != slices.Contains([]string{Restarted, CaughtUp, ISRAsBefore, Elections}, j.Gate) {
+			t.Errorf("%s %s waits for %q: %s", j.Gate, j.Result, j.WaitsFor, j.Evidence)
+		}
+	}
+	if cause, ok := out.Cause("done"); !ok || cause.Gate != NoControllerFault {
+		t.Errorf("the cause is %q", cause.Gate)
+	}
+}
+
+func TestAFaultIsQuotedWithBothItsEnds(t *testing.T) {
+	long := "Encountered quorum controller fault: " + strings.Repeat("x\x1b", 2000) + "the exception"
+	got := quoted(long)
+	if len(got) > 800 || !strings.Contains(got, "Encountered quorum") || !strings.HasSuffix(got, `the exception"`) || strings.Contains(got, "\x1b") {
+		t.Errorf("%d bytes: %s", len(got), got)
+	}
+}
+
+// The broker's own log has the name of the error alone.
+func TestWhyABrokerIsRefusedIsReadInTheControllersLog(t *testing.T) {
+	v := rolling(moment)
+	change(&v.Snapshot.Log, func(l *facts.Log) { delete(l.Image.Brokers, 1) })
+	v.Snapshot.Lines[1] = known(facts.Lines{Started: true, Refused: "UNSUPPORTED_VERSION"}, moment)
+	v.Snapshot.Lines[3002] = known(facts.Lines{Started: true, Refused: "the broker does not support version 21 of metadata.version"}, moment)
+	want := `(it logged "UNSUPPORTED_VERSION", controller 3002 logged "the broker does not support version 21 of metadata.version")`
+	if got := judged(t, Restarted, v); got.Result != Fail || !strings.Contains(got.Evidence, want) {
+		t.Errorf("%s: %s", got.Result, got.Evidence)
+	}
+}

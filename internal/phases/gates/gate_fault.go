@@ -1,0 +1,162 @@
+package gates
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/kafka/kraftlog"
+)
+
+// faultHealed is how long no controller may tell of a fault until the last one
+// counts as over. What goes on fails at every new leader, seconds apart.
+const faultHealed = time.Minute
+
+// faultMemory is how many faults a controller's log told of, and when we last
+// saw one more: by our own clock, nodes' clocks may be wrong.
+type faultMemory struct {
+	count int
+	last  time.Time
+}
+
+func observeFaults(old map[int32]faultMemory, v *View) map[int32]faultMemory {
+	next := map[int32]faultMemory{}
+	for _, n := range v.Settings.Inventory.Controllers {
+		f := fresh(v, v.Snapshot.Lines[n.ID])
+		lines, ok := f.Get()
+		seen := old[n.ID]
+		if ok && lines.Faults != seen.count {
+			seen = faultMemory{count: lines.Faults, last: f.Begun()}
+		}
+		if seen.count > 0 {
+			next[n.ID] = seen
+		}
+	}
+	return next
+}
+
+// NoControllerFault: no controller goes on failing, for which every broker waits.
+const NoControllerFault = "no-controller-fault"
+
+var noControllerFaultGate = safety(NoControllerFault, "MIG195", "No controller goes on failing.",
+	"The controllers fail again and again.", judgeNoControllerFault)
+
+// judgeNoControllerFault: while controllers fail one after the other nobody
+// elects leaders or takes registrations, and each broker that waits for that
+// looks as if the cause were its own. Where no log can be read it knows of none.
+func judgeNoControllerFault(l *look) {
+	l.todo = readTheFault
+	_, leads := l.leader()
+	newest, failing := l.newestFault()
+	lines, _ := peek(l, l.v.Snapshot.Lines[newest.ID])
+	seen := l.v.Memory.faults[newest.ID]
+	switch {
+	case !failing || lines.Fault == "":
+		l.pass("no controller told of a fault since the step began")
+	case leads && l.v.Now.Sub(seen.last) > faultHealed:
+		l.pass("a controller leads, and none told of a fault since %s", clock(seen.last))
+		l.note("%s had logged %s", newest.Name(), quoted(lines.Fault))
+	default:
+		l.todo = l.afterFault(lines.Fault)
+		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), plural(seen.count, "fault", "faults"), clock(seen.last))
+	}
+}
+
+// newestFault is the controller that told of a fault last.
+func (l *look) newestFault() (newest cluster.Node, ok bool) {
+	var last time.Time
+	for _, n := range l.v.Settings.Inventory.Controllers {
+		if seen, told := l.v.Memory.faults[n.ID]; told && seen.last.After(last) {
+			newest, last, ok = n, seen.last, true
+		}
+	}
+	return newest, ok
+}
+
+// quoted keeps both ends of a node's line: it begins with what failed and ends
+// with the exception.
+func quoted(text string) string {
+	const begin, end = 160, 130
+	if len(text) > begin+end {
+		text = strings.ToValidUTF8(text[:begin], "") + " ... " + strings.ToValidUTF8(text[len(text)-end:], "")
+	}
+	return strconv.Quote(text)
+}
+
+// afterFault says what to do. A number that Kafka cannot read is the one cause
+// that a command cures, and the line tells the value but not whose it is.
+func (l *look) afterFault(line string) string {
+	if strings.Contains(line, "NumberFormatException") {
+		if found := l.unreadable(line); len(found) > 0 {
+			return "Controllers give up the lead at a setting that Kafka cannot read: " + listed(found, "; ") + ". While no controller leads the command fails: repeat it until it is taken. Restart no node meanwhile."
+		}
+		return "Controllers give up the lead at a number that Kafka cannot read. The lines under this one in that controller's log say where it was read; `migrator preflight` names such settings as long as they stand in ZooKeeper. Correct it with kafka-configs.sh, and restart no node meanwhile."
+	}
+	return readTheFault
+}
+
+const readTheFault = "Read that controller's log from this line on: the exception and the lines under it say what failed. Restart no node meanwhile: the next controller to lead may fail at the same."
+
+// maxMended commands stand in one text; the next fault names the next.
+const maxMended = 3
+
+// unreadable are the commands that mend stored numbers which Kafka cannot read;
+// those that the line quotes, where it does.
+func (l *look) unreadable(line string) []string {
+	var all, told []string
+	settings := l.stored()
+	entities := slices.SortedFunc(maps.Keys(settings), func(a, b kraftlog.Entity) int {
+		return cmp.Or(cmp.Compare(b.Kind, a.Kind), cmp.Compare(a.Name, b.Name)) // topics first
+	})
+	for _, e := range entities {
+		scope, kind := configdef.Topic, "topics"
+		switch e.Kind {
+		case kraftlog.TopicConfig:
+		case kraftlog.BrokerConfig:
+			scope, kind = configdef.Broker, "brokers"
+		default:
+			continue // quotas, credentials and ACLs have no such numbers
+		}
+		for _, key := range keys(settings[e]) {
+			value := settings[e][key]
+			s, known := configdef.Find(scope, key)
+			if !known || !s.Number() || s.Unreadable(value) == "" {
+				continue
+			}
+			mend := fmt.Sprintf("%s=%q: %s", key, harmless.Line(value), s.Mend("HOST:PORT", kind, e.Name, value))
+			all = append(all, mend)
+			if strings.Contains(line, `For input string: "`+value+`"`) {
+				told = append(told, mend)
+			}
+		}
+	}
+	if len(told) > 0 {
+		all = told
+	}
+	return all[:min(len(all), maxMended)]
+}
+
+// stored are the settings as last read, however old: while no controller leads
+// the metadata log gives no newer ones, and ZooKeeper has what was copied.
+func (l *look) stored() kraftlog.Settings {
+	topics, _ := l.v.Snapshot.ZKTopics.Get()
+	inZK, _ := topics.Settings.Get()
+	lg, ok := l.v.Snapshot.Log.Get()
+	if !ok {
+		return inZK
+	}
+	all := lg.Image.Settings()
+	for of, settings := range inZK {
+		if _, there := all[of]; !there {
+			all[of] = settings
+		}
+	}
+	return all
+}

@@ -1,0 +1,110 @@
+package draft
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/config"
+)
+
+var brokerKeys = []asked{
+	{"access", "how this program reaches the brokers' machines", config.Local},
+	{"properties", "the file that each broker is started with", "/etc/kafka/broker-{id}.properties"},
+	{"user", "", ""},
+	{"log_dirs", "", ""},
+	{"logs", "its log files, or one command that follows the log, or none", `["/var/log/kafka/broker-{id}/server.log", "/var/log/kafka/broker-{id}/controller.log"]`},
+	{commands + "start", "may return early, harmless when it runs already", `[systemctl, start, "kafka@{id}"]`},
+	{commands + "stop", "a clean stop, which may take five minutes", `[systemctl, stop, "kafka@{id}"]`},
+	{commands + "running", "exits 0 while the process exists, 1 to 4 when not", `[systemctl, is-active, --quiet, "kafka@{id}"]`},
+}
+
+// common are the entries that stand in broker_defaults. A machine of which nobody
+// knows how to reach it keeps the way there open.
+func (c Cluster) common() []entry {
+	all := typical(c.Brokers).entries()
+	if !slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node != nil }) {
+		return nil
+	}
+	return slices.DeleteFunc(all, func(e entry) bool {
+		return e.key == "access" && slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node == nil }) && !c.reached()
+	})
+}
+
+// reached says that somebody told how to get to other machines.
+func (c Cluster) reached() bool {
+	return slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node != nil && !b.Node.Access.Here() })
+}
+
+func brokerDefaults(line func(string, ...any), common []entry) {
+	line("    broker_defaults:             # each key may be overridden at a single broker")
+	write(line, "      ", brokerKeys, common)
+}
+
+func brokers(line func(string, ...any), list []Broker, common []entry) {
+	line("    brokers:")
+	for _, b := range list {
+		for _, l := range b.Listeners {
+			line("      # %s %s at %s", harmless.Line(l.Name), harmless.Line(l.Protocol), harmless.Line(l.Address))
+		}
+		line("      - id: %d", b.ID)
+		if config.ValidHost(b.Host) {
+			line("        host: %s", quote(b.Host))
+		} else {
+			line("        host: %s it is registered as %s, which is no host name; such as b%d", Mark, quote(b.Host), b.ID)
+		}
+		if b.Rack != "" {
+			line("        rack: %s", quote(b.Rack))
+		}
+		switch {
+		case b.Node != nil:
+			write(line, "        ", its(), b.differing(common))
+		case len(common) > 0:
+			line("        # %s nobody saw it run (%s): what the others have is assumed", Check, harmless.Line(b.Unseen))
+		}
+	}
+}
+
+// its are the keys that a single broker may have, none of which must be there.
+func its() []asked {
+	var out []asked
+	for _, k := range brokerKeys {
+		out = append(out, asked{key: k.key})
+	}
+	return out
+}
+
+// differing are a broker's entries that the common ones do not give it.
+func (b Broker) differing(common []entry) []entry {
+	return slices.DeleteFunc(b.Node.entries(), func(e entry) bool {
+		i := slices.IndexFunc(common, func(c entry) bool { return c.key == e.key })
+		return i >= 0 && join(fill(common[i].words, b.ID, b.Host)) == join(e.words)
+	})
+}
+
+var threeNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
+
+// release is kafka.version, as far as the brokers show it.
+func (c Cluster) release(line func(string, ...any)) {
+	seen := versions(c.Brokers)
+	switch {
+	case len(seen) == 1 && threeNumbers.MatchString(seen[0]) && (c.Release == "" || strings.HasPrefix(seen[0], c.Release+".")):
+		line("      version: %s  # by the name of the brokers' jar", seen[0])
+	case len(seen) > 0:
+		line("      version: %s the brokers run %s; write the one release of Apache Kafka that this is; such as %s", Mark, harmless.Line(strings.Join(seen, ", ")), patch(c.Release))
+	case c.Release == "":
+		line("      version: %s the release that every broker runs, all three numbers; such as 3.9.2", Mark)
+	default:
+		line("      version: %s all three numbers; the brokers answer as %s; such as %s", Mark, harmless.Line(c.Release), patch(c.Release))
+	}
+}
+
+// patch is the newest patch of the release that migrations are proven with.
+func patch(release string) string {
+	if release == "3.9" || release == "" {
+		return "3.9.2"
+	}
+	return fmt.Sprintf("%s.0", release)
+}

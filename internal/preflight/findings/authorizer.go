@@ -1,0 +1,270 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+const (
+	aclAuthorizer      = "kafka.security.authorizer.AclAuthorizer"
+	simpleAuthorizer   = "kafka.security.auth.SimpleAclAuthorizer" // gone since Kafka 3.0
+	standardAuthorizer = "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+)
+
+const authorizerKey = "authorizer.class.name"
+
+var authorizersThatCannot = row{Row{Code: "MIG321", Severity: Block, Kind: gates.Safety, Title: "An authorizer does not fit the mode a broker runs in.",
+	Why: "The broker does not start, or denies or allows what it should not.", Reference: "KIP-801"}, checkAuthorizersThatCannot}
+
+// checkAuthorizersThatCannot: each of the stock classes belongs to one mode.
+func checkAuthorizersThatCannot(l *look) {
+	for _, f := range l.zooKeeperBrokers() {
+		switch f.value(authorizerKey) {
+		case standardAuthorizer:
+			l.found(f.at(authorizerKey), standardAuthorizer+" on a broker in ZooKeeper mode, where it never sees an ACL", "Use "+aclAuthorizer+" until the broker is in KRaft mode; migrator swaps it then. Leaving the authorizer out opens the cluster to everyone.")
+		case simpleAuthorizer:
+			l.found(f.at(authorizerKey), simpleAuthorizer+", which Kafka 3 does not have any more", "Use "+aclAuthorizer+", which reads the same ACLs.")
+		}
+	}
+}
+
+var foreignAuthorizers = row{Row{Code: "MIG322", Severity: Warn, Title: "An authorizer is not Kafka's own.",
+	Why: "It must support KRaft itself; the migration copies the ACLs of AclAuthorizer and of nobody else.", Reference: "KIP-801"}, checkForeignAuthorizers}
+
+// checkForeignAuthorizers: only the stock authorizer's ACLs are copied.
+func checkForeignAuthorizers(l *look) {
+	for _, f := range l.brokerFiles() {
+		class := f.value(authorizerKey)
+		if class != "" && !slices.Contains([]string{aclAuthorizer, simpleAuthorizer, standardAuthorizer}, class) && !strings.Contains(class, "${") {
+			l.found(f.at(authorizerKey), class+f.zooKeeperRules(), "Find out from its maker whether it works in KRaft mode and where its rules lie; its jar and settings must be on the controllers too. Then waive this with what you found out.")
+		}
+	}
+}
+
+// zooKeeperRules: authorizers of other distributions name the stores of their
+// rules; one of them is ZooKeeper's.
+func (f propertiesFile) zooKeeperRules() string {
+	for _, key := range f.doc.Keys() {
+		if strings.HasSuffix(key, "access.rule.providers") && strings.Contains(f.value(key), "ZK_ACL") {
+			return ", whose " + key + " has ZK_ACL: KRaft nodes need KRAFT_ACL there"
+		}
+	}
+	return ""
+}
+
+var authorizersDisagree = row{Row{Code: "MIG323", Severity: Block, Kind: gates.Safety, Title: "Brokers disagree on the authorizer.",
+	Why: "The controllers take over one of them and then decide for all.", Reference: "KIP-801"}, checkAuthorizersDisagree}
+
+func checkAuthorizersDisagree(l *look) {
+	l.disagree(authorizerKey, "", "Give all brokers the same authorizer: the controllers take over one of them.")
+}
+
+// disagree notes brokers whose value of a key differs from the first broker's.
+// A secret is compared and never shown.
+func (l *look) disagree(key, alias, fix string) {
+	value := func(f propertiesFile) string {
+		if v := f.value(key); v != "" || alias == "" {
+			return v
+		}
+		return f.value(alias)
+	}
+	files := l.zooKeeperBrokers()
+	for _, f := range files[min(1, len(files)):] {
+		if value(f) == value(files[0]) {
+			continue
+		}
+		l.found(f.at(key), fmt.Sprintf("%s is %s, and %s on %s", key, shown(key, value(f)), shown(key, value(files[0])), files[0].node.Name()), fix)
+	}
+}
+
+func shown(key, value string) string {
+	if value == "" {
+		return "not set"
+	}
+	return configgen.Redact(key, value)
+}
+
+var aclsElsewhere = row{Row{Code: "MIG324", Severity: Block, Kind: gates.Safety, Start: true, Title: "ACLs are kept in another ZooKeeper than the metadata.",
+	Why: "The copy does not see them: after it everything is denied, or everything is allowed.", Reference: "Kafka 3.9 AclAuthorizer, authorizer.zookeeper.url"}, checkAclsElsewhere}
+
+// checkAclsElsewhere: the copy takes ACLs from the controllers' zookeeper.connect only.
+func checkAclsElsewhere(l *look) {
+	for _, f := range l.zooKeeperBrokers() {
+		url := f.value("authorizer.zookeeper.url")
+		if f.value(authorizerKey) == aclAuthorizer && url != "" && compareConnect(url, l.s.Migration.ZooKeeper.Connect) == otherTree {
+			l.found(f.at("authorizer.zookeeper.url"), url, "Move the ACLs into the tree of zookeeper.connect first: list them with kafka-acls.sh, change the key on all brokers, add them again.")
+		}
+		if servers, _ := splitConnect(url); f.value(authorizerKey) == aclAuthorizer && len(servers) > 0 && !l.knowsAServer(servers) {
+			l.found(f.at("authorizer.zookeeper.url"), url, "If these are names of the same ensemble, write them as in zookeeper.connect; else move the ACLs there first.")
+		}
+	}
+}
+
+func (l *look) knowsAServer(servers []string) bool {
+	ours, _ := splitConnect(l.s.Migration.ZooKeeper.Connect)
+	return slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(ours, s) })
+}
+
+var noSuperUsers = row{Row{Code: "MIG325", Severity: Block, Kind: gates.Safety, Title: "Nodes are no super users although there is an authorizer.",
+	Why: "Registrations, votes and fetches of controllers and brokers are denied before ACLs can be read: the quorum does not form.", Reference: "KIP-801"}, checkNoSuperUsers}
+
+// checkNoSuperUsers: StandardAuthorizer cannot look ACLs up before the log is
+// readable, so whoever helps to make it readable must be a super user.
+func checkNoSuperUsers(l *look) {
+	for _, f := range l.brokerFiles() {
+		if f.value(authorizerKey) == "" || !slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.value(authorizerKey)) {
+			continue
+		}
+		l.mustBeSuper(f, f.value("super.users"), f.at("super.users"))
+	}
+	first := l.firstBroker() // reads every file: once for all nodes
+	for _, n := range l.s.Migration.Nodes {
+		if v, ok := setting(n, "super.users"); n.Role == cluster.Controller && ok && first.doc != nil && first.value(authorizerKey) != "" {
+			l.mustBeSuper(first, v, n.Name()+" settings in migrations.yaml")
+		}
+	}
+	l.callersMustBeSuper()
+	byName := l.byCertificates()
+	l.items = append(l.items, byName.items...)
+	if byName.unseen || len(byName.gaps) > 0 {
+		l.behind(untold)
+	}
+}
+
+// callersMustBeSuper: whoever calls the controllers by a login that
+// migrations.yaml gives it must be one of their super users.
+func (l *look) callersMustBeSuper() {
+	first := l.firstBroker()
+	if first.doc == nil || first.value(authorizerKey) == "" || !strings.HasPrefix(l.s.Migration.Quorum.Listener.Protocol, "SASL_") {
+		return
+	}
+	prefix := "listener.name." + strings.ToLower(l.s.Migration.Quorum.Listener.Name) + "."
+	for _, controller := range l.s.Migration.Nodes {
+		users, ok := setting(controller, "super.users")
+		if !ok {
+			users = first.value("super.users")
+		}
+		if controller.Role != cluster.Controller || strings.Contains(users, "${") {
+			continue
+		}
+		for _, n := range l.s.Migration.Nodes {
+			for _, s := range n.Settings {
+				if !strings.HasPrefix(s.Key, prefix) || !strings.HasSuffix(s.Key, "sasl.jaas.config") {
+					continue
+				}
+				jaas, _ := s.Text() // without it there is no plan, which says why
+				if user := userOf(jaas); user != "" && !slices.Contains(principals(users), "User:"+user) {
+					l.found(controller.Name()+" settings in migrations.yaml", n.Name()+" logs in to the controllers as User:"+user+", which is not in super.users",
+						"Add it to super.users of every controller, and of every broker.")
+				}
+			}
+		}
+	}
+}
+
+func (l *look) mustBeSuper(f propertiesFile, users, where string) {
+	if strings.Contains(users, "${") {
+		return
+	}
+	list := principals(users)
+	const fix = "Add the principals of all brokers and all controllers to super.users on every node, separated by semicolons."
+	if len(list) == 0 {
+		l.found(where, "an authorizer and no super.users", fix)
+		return
+	}
+	_, protocol, _ := interBroker(f)
+	for _, listener := range []struct{ what, protocol string }{{"the controllers' listener", l.s.Migration.Quorum.Listener.Protocol}, {"the inter-broker listener", protocol}} {
+		if listener.protocol == "PLAINTEXT" && !slices.Contains(list, "User:ANONYMOUS") {
+			l.found(where, listener.what+" is PLAINTEXT, so nodes are User:ANONYMOUS there, which is no super user", "Give the listener SASL or TLS and make those names super users, or add User:ANONYMOUS knowingly: it makes everybody on a PLAINTEXT listener a super user.")
+		}
+	}
+	user := f.loginName()
+	if user != "" && !slices.Contains(list, "User:"+user) {
+		l.found(where, "brokers log in as User:"+user+", which is no super user", fix)
+	}
+}
+
+func principals(users string) []string {
+	var out []string
+	for p := range strings.SplitSeq(users, ";") {
+		if p = strings.TrimSpace(p); p != "" {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// loginName is the user of a SASL/PLAIN or SCRAM login between brokers, when
+// the file itself has it.
+func (f propertiesFile) loginName() string {
+	name, protocol, ok := interBroker(f)
+	mechanism := f.value("sasl.mechanism.inter.broker.protocol")
+	if !ok || !strings.HasPrefix(protocol, "SASL_") || mechanism != "PLAIN" && !strings.HasPrefix(mechanism, "SCRAM-") {
+		return ""
+	}
+	return userOf(f.value("listener.name." + strings.ToLower(name) + "." + strings.ToLower(mechanism) + ".sasl.jaas.config"))
+}
+
+// userOf is the user of a JAAS entry; "" when it says none or hides it.
+func userOf(jaas string) string { return jaasValue(jaas, "username") }
+
+func jaasValue(jaas, name string) string {
+	value := configgen.LoginOption(jaas, name)
+	if strings.Contains(value, "${") {
+		return ""
+	}
+	return value
+}
+
+var oddSuperUsers = row{Row{Code: "MIG326", Severity: Warn, Title: "super.users is not read the way it is written.",
+	Why: "A name that Kafka builds otherwise is no super user.", Reference: "KIP-801"}, checkOddSuperUsers}
+
+// checkOddSuperUsers: the list is separated by semicolons and compared letter by letter.
+func checkOddSuperUsers(l *look) {
+	for _, f := range l.brokerFiles() {
+		l.oddUsers(f.at("super.users"), f.value("super.users"))
+	}
+	for _, n := range l.s.Migration.Nodes {
+		if users, ok := setting(n, "super.users"); ok {
+			l.oddUsers(n.Name()+" settings in migrations.yaml", users)
+		}
+	}
+}
+
+func (l *look) oddUsers(where, users string) {
+	switch {
+	case strings.Contains(users, ",User:"), strings.Contains(users, ", User:"):
+		l.found(where, "commas between users, which make one long name of them", "Separate users by semicolons.")
+	case strings.Contains(users, "user:"):
+		l.found(where, "user: in lower case, which is another type of principal", "Write User:.")
+	}
+	for _, p := range principals(users) {
+		if strings.HasPrefix(p, "User:CN=") && strings.Contains(p, ", ") {
+			l.found(where, p+" has blanks after its commas", "Write the name as Kafka builds it, without blanks: User:CN=b1,OU=X,O=Y. The authorizer's log shows it.")
+		}
+	}
+}
+
+// setting is an extra setting of a node in migrations.yaml; the last one counts.
+func setting(n config.Node, key string) (string, bool) {
+	for _, s := range slices.Backward(n.Settings) {
+		if s.Key == key {
+			return strings.TrimSpace(s.Value), true
+		}
+	}
+	return "", false
+}
+
+// firstBroker is the file that the controllers' settings are taken from.
+func (l *look) firstBroker() propertiesFile {
+	if files := l.brokerFiles(); len(files) > 0 {
+		return files[0]
+	}
+	return propertiesFile{}
+}

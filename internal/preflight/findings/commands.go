@@ -1,0 +1,223 @@
+package findings
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+)
+
+// Command is one of a node's commands, by its key in migrations.yaml.
+type Command struct {
+	Key  string
+	Argv []string
+}
+
+// CommandsOf are the commands that migrations.yaml gives a node.
+func CommandsOf(n config.Node) []Command {
+	c := n.Commands
+	all := []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
+	for _, s := range n.Software {
+		all = append(all, Command{"install of software " + s.Version, s.Install}, Command{"back of software " + s.Version, s.Back})
+	}
+	if s, _ := n.SoftwareOf(cluster.Bridge); len(s.Install) > 0 {
+		all = all[1:] // the program that formats may come with it
+	}
+	return slices.DeleteFunc(all, func(c Command) bool { return len(c.Argv) == 0 })
+}
+
+// Obstacle is what keeps a program from being run.
+type Obstacle string
+
+// Obstacles.
+const (
+	Absent    Obstacle = "absent"
+	Denied    Obstacle = "denied"
+	Forbidden Obstacle = "forbidden" // by sudo
+	Nameless  Obstacle = "nameless"  // what the command names is not there
+	Reserved  Obstacle = "reserved"  // systemd takes it from root alone
+	Doubtful  Obstacle = "doubtful"  // systemd may take it, if a rule of polkit for this unit says so
+)
+
+// Unusable is a program of a command that whoever runs the command cannot run, or,
+// in words, what the command names and nobody knows there.
+type Unusable struct {
+	Key, Program string
+	Why          Obstacle
+}
+
+// unworkable is the finding of a unit that is not there, which then starts at no boot either.
+const unworkable = "MIG387"
+
+var commandsThatFail = row{Row{Code: unworkable, Severity: Block, Kind: gates.Availability, Title: "A command of migrations.yaml cannot work on its node.",
+	Why: "Nobody tries a start before the node is stopped: it would stay down.", Reference: "migrations.yaml, commands"}, checkCommandsThatFail}
+
+// commandFault is one cause, which often is that of many nodes.
+type commandFault struct{ seen, fix string }
+
+func checkCommandsThatFail(l *look) {
+	names := map[commandFault][]string{}
+	units := map[commandFault][]string{}
+	untried := map[string][]string{}
+	for _, n := range l.s.Migration.Nodes {
+		if l.outOfReach(n) {
+			continue
+		}
+		programs := l.s.Machines[n.ID].Unusable
+		unusable, known := programs.Get()
+		if !known && !programs.Begun().IsZero() {
+			untried[programs.Cause()] = append(untried[programs.Cause()], n.Name())
+		}
+		keys := map[Unusable][]string{}
+		for _, u := range unusable {
+			if u.Why == Doubtful {
+				continue // another finding's
+			}
+			key := u.Key
+			if !strings.Contains(key, " of software ") {
+				key = "commands." + key
+			}
+			u.Key = ""
+			keys[u] = append(keys[u], key)
+		}
+		for u, of := range keys {
+			f := u.fault(strings.Join(of, ", "))
+			names[f] = append(names[f], n.Name())
+		}
+		if f, unit := l.nothingToStart(n); unit != "" {
+			names[f], units[f] = append(names[f], n.Name()), append(units[f], unit)
+		}
+		if f := l.startedWithAnother(n); f.seen != "" {
+			names[f] = append(names[f], n.Name())
+		}
+	}
+	for _, f := range slices.SortedFunc(maps.Keys(names), func(a, b commandFault) int { return strings.Compare(a.seen, b.seen) }) {
+		seen := f.seen
+		if len(units[f]) > 0 {
+			slices.Sort(units[f])
+			seen += ": " + some(slices.Compact(units[f]))
+		}
+		l.found(strings.Join(names[f], ", "), seen, f.fix)
+	}
+	for _, cause := range slices.Sorted(maps.Keys(untried)) {
+		l.unsure("the programs of "+strings.Join(untried[cause], ", ")+": "+cause, "Let migrator run sh on the node, which looks for them.")
+	}
+}
+
+func (u Unusable) fault(keys string) commandFault {
+	switch u.Why {
+	case Denied:
+		return commandFault{fmt.Sprintf("%s: %s is there, and migrator may not run it", keys, u.Program), "Make it executable for the user that access names (chmod +x), or name another program."}
+	case Forbidden:
+		return commandFault{fmt.Sprintf("%s: sudo does not let migrator run it without a password (%s)", keys, u.Program), "Allow exactly this command in sudoers, with NOPASSWD."}
+	case Reserved:
+		return commandFault{fmt.Sprintf("%s: systemd takes this from root alone, and migrator is not root there", keys), throughSudo}
+	case Nameless:
+		return commandFault{fmt.Sprintf("%s: there is no %s", keys, u.Program), "Correct the name in migrations.yaml. These show what there is: systemctl list-units --all '*kafka*', docker ps --all, docker compose config --services."}
+	}
+	return commandFault{fmt.Sprintf("%s: there is no program %s", keys, u.Program), "Write the program's whole path, as `command -v` shows it on the node, or install it there."}
+}
+
+const throughSudo = "Write become: [sudo, -n] into access, or sudo, -n before systemctl in these commands (running needs none), and allow it in sudoers with NOPASSWD."
+
+var doubtfulRights = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may refuse to start or stop a node for migrator.",
+	Why: "The refusal would come in the middle of a step, with the node down.", Reference: "systemctl(1); polkit(8)"}, checkDoubtfulRights}
+
+// checkDoubtfulRights: only root may ask polkit about a single unit, so that a rule for
+// it is seen by nobody else.
+func checkDoubtfulRights(l *look) {
+	var names []string
+	for _, n := range l.s.Migration.Nodes {
+		unusable, _ := l.s.Machines[n.ID].Unusable.Get()
+		if slices.ContainsFunc(unusable, func(u Unusable) bool { return u.Why == Doubtful }) {
+			names = append(names, n.Name())
+		}
+	}
+	if len(names) > 0 {
+		l.found(strings.Join(names, ", "), "migrator is not root there, and polkit does not let its user manage all units", throughSudo+" Where a rule of polkit allows these units, waive this finding.")
+	}
+}
+
+// startedBy is the manager that a node's commands go through, and that is asked for it.
+func startedBy(n config.Node) (config.Manager, bool) {
+	m, ok := n.Manager()
+	if !ok && n.Role == cluster.Broker {
+		m, ok = ManagerOf(n)
+	}
+	return m, ok && !n.Access.ByHand()
+}
+
+// nothingToStart names the unit or container that a command needs and that is not
+// there. A controller's container may be made by its first start.
+func (l *look) nothingToStart(n config.Node) (f commandFault, unit string) {
+	m, ok := startedBy(n)
+	if !ok {
+		return commandFault{}, ""
+	}
+	managed := l.s.Machines[n.ID].Managed
+	seen, known := managed.Get()
+	cause := strings.ToLower(managed.Cause())
+	switch {
+	case known && seen.Unit != nil && seen.Unit.Load == "not-found" && n.Role == cluster.Controller:
+		return commandFault{"systemd has no such unit", "Write one for the controllers, after the brokers' own: migrator init does so and puts it beside migrations.yaml (--out another.yaml where yours exists). Copy it to /etc/systemd/system on each controller's machine, then: systemctl daemon-reload. Or correct the name in migrations.yaml."}, m.Unit
+	case known && seen.Unit != nil && seen.Unit.Load == "not-found":
+		return commandFault{"systemd has no such unit", "Look for the unit's name (systemctl list-units --all '*kafka*'), and correct commands in migrations.yaml."}, m.Unit
+	case known && seen.Unit != nil && seen.Unit.Load == "masked":
+		return commandFault{"the unit is masked: it cannot be started", "Unmask it on its machine (systemctl unmask UNIT)."}, m.Unit
+	case !known && (strings.Contains(cause, "no such object") || strings.Contains(cause, "no such container")):
+		return commandFault{"there is no such container", "Look for the container's name (docker ps --all), and correct commands in migrations.yaml, or make it with docker create: migrator init writes the line for each controller."}, m.Unit
+	}
+	return commandFault{}, ""
+}
+
+// startedWithAnother: what is written into a file that the unit does not read has no
+// effect, and a controller without its own dies at once.
+func (l *look) startedWithAnother(n config.Node) commandFault {
+	m, ok := startedBy(n)
+	seen, _ := l.s.Machines[n.ID].Managed.Get()
+	if !ok || seen.Unit == nil || seen.Unit.Reads == "" || seen.Unit.Reads == n.Properties {
+		return commandFault{}
+	}
+	return commandFault{fmt.Sprintf("the unit %s starts Kafka with %s, and properties in migrations.yaml is %s", m.Unit, seen.Unit.Reads, n.Properties),
+		"Write the same path in both places: properties in migrations.yaml, or ExecStart of the unit (then systemctl daemon-reload)."}
+}
+
+var runningThatErrs = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The running command does not tell whether a node runs.",
+	Why: "After its restart the node counts as stopped, or one that is down as running, and the roll stands still there.", Reference: "migrations.yaml, commands.running"}, checkRunningThatErrs}
+
+// checkRunningThatErrs compares the command with what is known without it: a broker
+// that answered surely runs, and a controller without its file does not.
+func checkRunningThatErrs(l *look) {
+	nodes := map[string][]string{}
+	for _, n := range l.s.Migration.Nodes {
+		said, asked := l.s.Snapshot.Running[n.ID]
+		if !asked || n.Access.ByHand() || l.outOfReach(n) {
+			continue
+		}
+		if seen := l.runningErrs(n, said); seen != "" {
+			nodes[seen] = append(nodes[seen], n.Name())
+		}
+	}
+	l.foundOnNodes(nodes, "Run the command on the node, as the user that access names: it must exit 0 while this node's process exists, and 1 to 4 when not.")
+}
+
+func (l *look) runningErrs(n config.Node, said facts.Fact[bool]) string {
+	serves := n.Role == cluster.Broker && (l.s.LogDirs[n.ID].Known() || l.s.Effective[n.ID].Known())
+	running, known := said.Get()
+	switch {
+	case !known && (serves || n.Role == cluster.Controller && l.s.Machines[n.ID].Way.Known()):
+		return "commands.running does not tell: " + said.Cause()
+	case known && !running && serves:
+		return "it answers requests, and commands.running says that it does not run"
+	case running && n.Role == cluster.Controller:
+		if file, ok := l.s.Snapshot.Files[n.ID].Get(); ok && !file.Exists {
+			return "commands.running says that it runs, and it has no properties file yet: the command sees another process"
+		}
+	}
+	return ""
+}

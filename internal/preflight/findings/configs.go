@@ -1,0 +1,231 @@
+package findings
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/phases/gates"
+)
+
+// defaultEntity is what ZooKeeper calls the default of a kind.
+const defaultEntity = configdef.Default
+
+// entity is one znode with settings, below /config.
+type entity struct {
+	kind, name, path string // name as the znode spells it; "u/clients/c" for a user's client
+	null             bool
+	fault            string            // why Kafka reads no settings from it
+	values           map[string]string // as text
+	wrong            []string          // keys whose value is no text
+}
+
+// entities are the znodes of one kind, a user's clients included.
+func (l *look) entities(kind string) []entity {
+	root := "/config/" + kind
+	var out []entity
+	l.below(root, func(name string, z Znode) {
+		out = append(out, readEntity(kind, name, z))
+		if kind == "users" {
+			l.below(z.Path+"/clients", func(client string, z Znode) {
+				out = append(out, readEntity(kind, name+"/clients/"+client, z))
+			})
+		}
+	})
+	return out
+}
+
+// readEntity reads what Kafka reads (ConfigEntityZNode): no data and no
+// "config" are no settings, a value that is no text throws.
+func readEntity(kind, name string, z Znode) entity {
+	out := entity{kind: kind, name: name, path: z.Path, null: z.Data == nil, values: map[string]string{}}
+	fields, fault := object(z.Data)
+	if fault != "" {
+		out.fault = fault
+		return out
+	}
+	var config map[string]json.RawMessage
+	if json.Unmarshal(fields["config"], &config) != nil || config == nil {
+		out.fault = `it has no "config" of the form {"key":"value"}`
+		return out
+	}
+	for _, key := range sortedKeys(config) {
+		var text *string
+		if json.Unmarshal(config[key], &text) != nil || text == nil {
+			out.wrong = append(out.wrong, key)
+			continue
+		}
+		out.values[key] = *text
+	}
+	return out
+}
+
+func configKinds() []string { return []string{"brokers", "clients", "ips", "topics", "users"} }
+
+var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, Title: "A znode of settings cannot be understood.",
+	Why:       "Kafka takes it for no settings: what was meant is not in force, and is not copied.",
+	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkUnreadConfigs}
+
+// checkUnreadConfigs are znodes that Kafka takes for no settings. A user without
+// data is the usual parent of its clients.
+func checkUnreadConfigs(l *look) {
+	for _, kind := range configKinds() {
+		for _, e := range l.entities(kind) {
+			if e.fault != "" && (kind != "users" || !e.null) {
+				l.found(e.path, e.fault, "Set what was meant again with kafka-configs.sh, or delete the znode.")
+			}
+		}
+	}
+}
+
+var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A setting has a value that is no text.",
+	Why:       "The copy is aborted and the active controller halts.",
+	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkWrongConfigs}
+
+func checkWrongConfigs(l *look) {
+	for _, kind := range configKinds() {
+		for _, e := range l.entities(kind) {
+			if len(e.wrong) > 0 {
+				l.found(e.path, "values that are no text, of "+some(e.wrong), `Every value is a text: {"version":1,"config":{"key":"value"}}. Correct the znode, or delete it and set the values again with kafka-configs.sh.`)
+			}
+		}
+	}
+}
+
+var orphanedConfigs = row{Row{Code: "MIG243", Severity: Info, Copy: true, Title: "Settings belong to a topic that does not exist.",
+	Why:       "They are not copied.",
+	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkOrphanedConfigs}
+
+// checkOrphanedConfigs belong to topics that are not there.
+func checkOrphanedConfigs(l *look) {
+	t, ok := l.tree()
+	if !ok {
+		return
+	}
+	for _, name := range t.Children("/config/topics") {
+		if _, there := t.Get("/brokers/topics/" + name); !there {
+			l.found("/config/topics/"+name, "no topic has this name", "Nothing to do: it is not copied, and deleted when ZooKeeper is first brought up to KRaft's state.")
+		}
+	}
+}
+
+var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/config/brokers has a child that is no broker.",
+	Why:       "The copy reads its name as a number, is aborted, and the active controller halts.",
+	Reference: "Kafka 3.9 ZkMigrationClient.migrateBrokerConfigs"}, checkOddBrokerConfigs}
+
+// checkOddBrokerConfigs stop the copy: Kafka reads the name as a number.
+func checkOddBrokerConfigs(l *look) {
+	for _, e := range l.entities("brokers") {
+		if _, ok := plainID(e.name); !ok && e.name != defaultEntity {
+			l.found(e.path, "neither a broker's id nor "+defaultEntity, "Set its values again under the right id with kafka-configs.sh if they are wanted, and delete the znode.")
+		}
+	}
+}
+
+var strangersConfigs = row{Row{Code: "MIG234", Severity: Info, Copy: true, Title: "A broker that does not exist has settings.",
+	Why:       "They are copied and lie in wait for a broker of this id.",
+	Reference: "KIP-226"}, checkStrangersConfigs}
+
+// checkStrangersConfigs belong to brokers that are not there.
+func checkStrangersConfigs(l *look) {
+	live, ok := l.liveIDs()
+	if !ok {
+		return
+	}
+	for _, e := range l.entities("brokers") {
+		id, ok := plainID(e.name)
+		if _, ours := l.s.Migration.Node(id); ok && !ours && !live[id] && len(e.values) > 0 {
+			l.found(e.path, "settings of a broker that does not exist: "+some(sortedKeys(e.values)), "Delete them with kafka-configs.sh unless the broker comes back; a new broker of this id would take them over.")
+		}
+	}
+}
+
+var dynamicPlaceholders = row{Row{Code: "MIG239", Severity: Warn, Copy: true, Title: "Dynamic settings have placeholders.",
+	Why:       "Where the config provider is missing the value is dropped without a word.",
+	Reference: "KIP-421"}, checkDynamicPlaceholders}
+
+// checkDynamicPlaceholders are resolved on every node that reads them, controllers included.
+func checkDynamicPlaceholders(l *look) {
+	for _, kind := range []string{"brokers", "topics"} {
+		for _, e := range l.entities(kind) {
+			var keys []string
+			for _, key := range sortedKeys(e.values) {
+				if strings.Contains(e.values[key], "${") {
+					keys = append(keys, key)
+				}
+			}
+			if len(keys) > 0 {
+				l.found(e.path, "placeholders in "+some(keys), "Every node that reads them needs the config provider, its jars and its files; without them the value is dropped. Write the value itself.")
+			}
+		}
+	}
+}
+
+// passwordKeys end the names of settings of type password that can be dynamic
+// (Kafka 3.9 DynamicBrokerConfig).
+func passwordKeys() []string {
+	return []string{"ssl.keystore.password", "ssl.key.password", "ssl.keystore.key", "ssl.keystore.certificate.chain",
+		"ssl.truststore.password", "ssl.truststore.certificates", "sasl.jaas.config"}
+}
+
+// passwords are the keys of an entity that hold one, by whether it is encoded.
+func (e entity) passwords() (encoded, clear []string) {
+	for _, key := range sortedKeys(e.values) {
+		if !slices.ContainsFunc(passwordKeys(), func(end string) bool { return strings.HasSuffix(key, end) }) {
+			continue
+		}
+		switch value := e.values[key]; {
+		case strings.Contains(value, "encryptedPassword:"):
+			encoded = append(encoded, key)
+		case value != "":
+			clear = append(clear, key)
+		}
+	}
+	return encoded, clear
+}
+
+const encoderSecret = "password.encoder.secret"
+
+var passwordsWithoutSecret = row{Row{Code: "MIG237", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Dynamic passwords are encoded with a secret that a broker's file does not have.",
+	Why:       "A controller without the secret copies the encoded text as the password; the listener fails at the next restart.",
+	Reference: "KAFKA-14801"}, checkPasswordsWithoutSecret}
+
+// checkPasswordsWithoutSecret: a controller without the secret copies the encoded
+// text as if it were the password.
+func checkPasswordsWithoutSecret(l *look) {
+	for _, kind := range []string{"brokers", "topics"} {
+		for _, e := range l.entities(kind) {
+			encoded, _ := e.passwords()
+			if len(encoded) == 0 {
+				continue
+			}
+			for _, f := range l.brokerFiles() {
+				if f.value(encoderSecret) == "" {
+					l.found(e.path, fmt.Sprintf("encoded %s, and %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
+						"Put the secret that they were encoded with into every broker's file: controllers are given the brokers' own. Or delete the dynamic settings.")
+				}
+			}
+		}
+	}
+}
+
+var clearPasswords = row{Row{Code: "MIG238", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A dynamic password is not encoded.",
+	Why:       "A controller with the secret cannot decode it: the copy is aborted and the active controller halts.",
+	Reference: "Kafka 3.9 ZkConfigMigrationClient"}, checkClearPasswords}
+
+// checkClearPasswords: a controller with the secret cannot decode what was never encoded.
+func checkClearPasswords(l *look) {
+	secret := slices.ContainsFunc(l.brokerFiles(), func(f propertiesFile) bool { return f.value(encoderSecret) != "" })
+	if !secret {
+		return
+	}
+	for _, kind := range []string{"brokers", "topics"} {
+		for _, e := range l.entities(kind) {
+			if _, clear := e.passwords(); len(clear) > 0 {
+				l.found(e.path, "not encoded, though brokers have a "+encoderSecret+": "+some(clear), "Set it again with kafka-configs.sh, which encodes it, or delete it.")
+			}
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
+)
+
+// another is a value that somebody may have set in place of Kafka's default.
+func another(s configdef.Setting) string {
+	switch {
+	case s.Type == "BOOLEAN":
+		return fmt.Sprint(s.Default != "true")
+	case s.Type == "DOUBLE" && s.Default < "1":
+		return "0.5"
+	case s.Number() && len(s.Default) > 7:
+		return "100"
+	case s.Number():
+		return s.Default + "0"
+	case strings.HasSuffix(s.Key, ".overrides"):
+		return "10.0.0.1:500"
+	}
+	return "com.acme.Other"
+}
+
+// TestEveryDifferenceIsSaidTwiceInTheSameWords walks the table: preflight says a
+// row before the migration, the plan of the restart with which it begins again.
+func TestEveryDifferenceIsSaidTwiceInTheSameWords(t *testing.T) {
+	for _, row := range configgen.Differences() {
+		for _, key := range row.Keys {
+			setting, known := configdef.Find(configdef.Broker, key)
+			if !known || row.Source == "" || strings.HasSuffix(row.Do, ".") {
+				t.Errorf("%s: known to Kafka %t, source %q, remedy %q", key, known, row.Source, row.Do)
+			}
+			value := another(setting)
+			s, file := withZnodes(nil), key+"="+value+"\n"
+			if row.Dynamic {
+				s, file = withZnodes(map[string]*string{"/config/brokers/1": settings(`"` + key + `":"` + value + `"`)}), ""
+			}
+			s = withFile(s, 1, file)
+			var said []string
+			for _, code := range []string{"MIG349", "MIG411", "MIG412"} {
+				for _, i := range judged(t, s, code).Items {
+					said = append(said, i.Seen+". "+strings.TrimSuffix(i.Fix, "."))
+				}
+			}
+			if notes := notesOf(t, s, row.Mode, file, key, value); len(said) != 1 || !slices.Contains(notes, said[0]) {
+				t.Errorf("%s=%s: preflight says %q, the plan's file %q", key, value, said, notes)
+			}
+		}
+	}
+}
+
+// notesOf renders broker 1's file for a mode.
+func notesOf(t *testing.T, s Survey, mode cluster.Mode, file, key, value string) []string {
+	t.Helper()
+	known := configgen.Settings{KafkaVersion: "3.9.2", MetadataVersion: "3.9", ZooKeeperConnect: s.Migration.ZooKeeper.Connect,
+		Quorum: configgen.Quorum{Mode: "static", ListenerName: "CONTROLLER", ListenerProtocol: "PLAINTEXT", Voters: s.Migration.Inventory().Controllers}}
+	if file == "" {
+		known.Dynamic = configgen.InForce(1, map[string]map[string]*string{"1": {key: &value}})
+	}
+	out, err := configgen.Render(s.Migration.Nodes[0].Node, mode, []byte(brokerText(1)+file), known, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Notes
+}
+
+func TestWhatCountsOtherwiseAfterARestart(t *testing.T) {
+	dynamic := func(key, value, file string) Survey {
+		return withFile(withZnodes(map[string]*string{"/config/brokers/1": settings(`"` + key + `":"` + value + `"`)}), 1, file)
+	}
+	file := func(text string) Survey { return withFile(withZnodes(nil), 1, text) }
+	judgeAll(t, []seen{
+		{"a limit that only ZooKeeper has", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG412", Found, `max.connections.per.ip="500" of /config/brokers/1`},
+		{"and that nobody calls nothing to do", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=50\n"), "MIG235", Clear, ""},
+		{"the same in both", dynamic("max.connections.per.ip", "500", "max.connections.per.ip=500\n"), "MIG412", Clear, ""},
+		{"a limit that Kafka does keep", dynamic("max.connections", "500", ""), "MIG412", Clear, ""},
+		{"leaders that may stay elsewhere", file("leader.imbalance.per.broker.percentage=50\n"), "MIG411", Found, "KRaft controllers do not read it"},
+		{"leaders that nobody moves", file("leader.imbalance.per.broker.percentage=50\nauto.leader.rebalance.enable=false\n"), "MIG411", Clear, ""},
+		{"a cleaner with more threads than its file has", dynamic("log.cleaner.threads", "4", ""), "MIG411", Found, `log.cleaner.threads="4"`},
+		{"an unclean election for one broker", dynamic("unclean.leader.election.enable", "true", ""), "MIG412", Found, "the controllers decide it"},
+		{"one that its file has too", dynamic("unclean.leader.election.enable", "true", "unclean.leader.election.enable=true\n"), "MIG412", Clear, ""},
+		{"a reporter of somebody's", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter,com.acme.Metrics\n"), "MIG411", Found, "controller_defaults.settings"},
+		{"Kafka's own reporter", file("metric.reporters=org.apache.kafka.common.metrics.JmxReporter\n"), "MIG411", Clear, ""},
+		{"a secret", file("password.encoder.secret=hunter2\n"), "MIG411", Found, `password.encoder.secret="[redacted]"`},
+		{"the new coordinator", file("group.coordinator.new.enable=true\n"), "MIG412", Found, "new coordinator"},
+		{"Kafka's own example", file("leader.imbalance.per.broker.percentage=10\nzookeeper.session.timeout.ms=18000\ncontroller.socket.timeout.ms=30000\n"), "MIG411", Clear, ""},
+	})
+}

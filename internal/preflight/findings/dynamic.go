@@ -1,0 +1,100 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/configgen"
+	"migrator/internal/phases/gates"
+)
+
+// dynamicSettings are those of all brokers, as configgen.InForce wants them.
+func (l *look) dynamicSettings() map[string]map[string]*string {
+	all := map[string]map[string]*string{}
+	for _, e := range l.entities("brokers") {
+		all[e.name] = map[string]*string{}
+		for key, value := range e.values {
+			all[e.name][key] = configgen.Told(key, value)
+		}
+	}
+	return all
+}
+
+var dynamicOverrides = row{Row{Code: "MIG235", Severity: Info, Copy: true, Title: "Dynamic settings override brokers' files.",
+	Why:       "The file alone does not tell what a broker runs with, and a KRaft broker starts from it alone.",
+	Reference: "KIP-226"}, checkDynamicOverrides}
+
+// checkDynamicOverrides are settings of brokers that win over their files.
+func checkDynamicOverrides(l *look) {
+	all := l.dynamicSettings()
+	for _, f := range l.brokerFiles() {
+		said := l.differences(f, all)
+		for _, d := range configgen.Differing(f.doc, configgen.InForce(f.node.ID, all)) {
+			more := slices.ContainsFunc(said, func(s configgen.Different) bool { return s.Dynamic && s.Key == d.Key })
+			if more || strings.Contains(d.Value, "${") {
+				continue // MIG411 and MIG412 say more of it, MIG239 speaks of placeholders
+			}
+			l.found(f.at(d.Key), fmt.Sprintf("in force is %s=%s of %s", d.Key, harmless.Line(d.Value), d.From),
+				"Nothing to do: the file that the broker gets for KRaft mode says what is in force, and its plan shows the change.")
+		}
+	}
+}
+
+var dynamicSecrets = row{Row{Code: "MIG236", Severity: Warn, Copy: true, Title: "Keys or logins of listeners are set dynamically.",
+	Why:       "A KRaft broker starts with the file's, then takes the others as a change. Where Kafka refuses it, as for a certificate of another name, it drops all dynamic settings, and migrator stops the broker.",
+	Reference: "KAFKA-17431, KAFKA-18403"}, checkDynamicSecrets}
+
+// checkDynamicSecrets are not written into the file. One that is known to be there
+// already changes nothing.
+func checkDynamicSecrets(l *look) {
+	all, stored := l.dynamicSettings(), map[string]map[string]string{}
+	for _, e := range l.entities("brokers") {
+		stored[e.path] = e.values
+	}
+	for _, f := range l.brokerFiles() {
+		for _, d := range configgen.InForce(f.node.ID, all) {
+			if d.Secret && configgen.Opens(f.doc, d.Key) && !configgen.SameSecret(f.doc, d.Key, stored[d.From][d.Key]) {
+				l.found(f.at(d.Key), d.Key+" is also set in "+d.From+", and the file's is another one, or cannot be compared",
+					"Write the value in force into the broker's file, with the place and type of a key or trust store. A KRaft broker opens its listeners with the file's and changes to the other only if Kafka allows that change.")
+			}
+		}
+	}
+}
+
+var dynamicObstacles = row{Row{Code: "MIG240", Severity: Block, Kind: gates.Safety, Title: "A broker cannot start with its dynamic settings in migration or KRaft mode.",
+	Why:       "It dies at its start, opens a listener without its key or login, or drops all dynamic settings, retention among them.",
+	Reference: "KAFKA-17431, Kafka 3.9 DynamicBrokerConfig"}, checkDynamicObstacles}
+
+// checkDynamicObstacles stop brokers that start by what migrator can write.
+func checkDynamicObstacles(l *look) {
+	all, listener := l.dynamicSettings(), l.s.Migration.Quorum.Listener
+	q := configgen.Quorum{ListenerName: listener.Name, ListenerProtocol: listener.Protocol}
+	for _, f := range l.brokerFiles() {
+		for _, o := range configgen.Obstacles(l.withSettings(f), configgen.InForce(f.node.ID, all), q) {
+			fix := o.Fix + "."
+			if o.Delete {
+				fix = o.Fix + ": " + l.alter("brokers", fmt.Sprint(f.node.ID)) + " --delete-config " + o.Key
+			}
+			l.found(f.at(o.Key), o.Key+" "+o.Why, fix)
+		}
+	}
+}
+
+// withSettings is a broker's file with what migrations.yaml adds to it.
+func (l *look) withSettings(f propertiesFile) *configgen.Document {
+	doc, err := configgen.Parse(f.file.Content)
+	if err != nil {
+		return f.doc
+	}
+	for _, s := range f.node.Settings {
+		// A secret that is read later is there as well.
+		if value, err := s.Text(); err != nil {
+			_ = doc.Append(s.Key, "later")
+		} else {
+			_ = doc.Append(s.Key, value)
+		}
+	}
+	return doc
+}

@@ -1,0 +1,156 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+const metadataFolder = "__cluster_metadata-0"
+
+const readableFolders = "Let migrator run find in the broker's log folders."
+
+// eachBrokerFolder goes over what is odd in the folders of brokers, sorted.
+func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)) {
+	for _, n := range l.s.Migration.Nodes {
+		if n.Role != cluster.Broker {
+			continue
+		}
+		m, looked := l.s.Machines[n.ID]
+		if say && l.outOfReach(n) {
+			continue
+		}
+		dirs := make([]string, 0, len(m.Folders))
+		for dir := range m.Folders {
+			dirs = append(dirs, dir)
+		}
+		slices.Sort(dirs)
+		if say && (!looked || len(dirs) == 0) {
+			l.unsure("the log folders of "+n.Name()+" were not looked at", readableFolders)
+		}
+		for _, dir := range dirs {
+			f := m.Folders[dir]
+			folder, ok := f.Get()
+			if !ok && say {
+				l.unsure(n.Name()+" "+dir+": "+f.Cause(), readableFolders)
+			}
+			if ok {
+				look(n, dir, folder)
+			}
+		}
+	}
+}
+
+var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log folders could not be looked through.",
+	Why: "Old metadata logs and partitions without a topic id are noticed only when a broker does not start.", Reference: "KAFKA-16814, KAFKA-16463"}, checkUnseenFolders}
+
+// checkUnseenFolders is a warning of its own, so that what is found in folders can
+// block without blocking where nobody can look.
+func checkUnseenFolders(l *look) {
+	l.eachBrokerFolder(true, func(n config.Node, dir string, f Folder) {
+		if !f.Whole {
+			l.unsure(n.Name()+" "+dir+": too many partitions to compare every topic id", "Compare topic_id in each partition.metadata with /brokers/topics by hand if the disks were ever restored or repaired.")
+		}
+	})
+}
+
+// metadataDir is where a broker keeps the metadata log: the first folder
+// unless metadata.log.dir says another.
+func (l *look) metadataDir(n config.Node) string {
+	file, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
+	if doc == nil {
+		return ""
+	}
+	f := propertiesFile{node: n, file: file, doc: doc}
+	if dir := f.value("metadata.log.dir"); dir != "" {
+		return f.outside(dir)
+	}
+	for _, key := range []string{"log.dirs", "log.dir"} {
+		if dirs := f.list(key); len(dirs) > 0 {
+			return f.outside(dirs[0])
+		}
+	}
+	return ""
+}
+
+var oldMetadataLogs = row{Row{Code: "MIG355", Severity: Block, Kind: gates.Safety, Start: true, Title: "A metadata log lies in a broker's folder where it must not be.",
+	Why: "The broker does not start in KRaft mode: unexpected metadata location.", Reference: "KAFKA-16463"}, checkOldMetadataLogs}
+
+// checkOldMetadataLogs: Kafka 3.9 deletes the one in the metadata folder itself
+// (KAFKA-16463); any other keeps a KRaft broker from starting.
+func checkOldMetadataLogs(l *look) {
+	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
+		if slices.Contains(f.Odd, metadataFolder) && dir != l.metadataDir(n) {
+			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata folder", "Look whose it is, then move it away while the broker is stopped.")
+		}
+	})
+}
+
+var leftMetadataLogs = row{Row{Code: "MIG356", Severity: Info, Start: true, Title: "A metadata log of an earlier attempt is left on a broker.",
+	Why: "Kafka before 3.8 stumbled over it.", Reference: "KAFKA-16463"}, checkLeftMetadataLogs}
+
+func checkLeftMetadataLogs(l *look) {
+	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
+		if slices.Contains(f.Odd, metadataFolder) && dir == l.metadataDir(n) {
+			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log of an earlier attempt", "Nothing: the broker deletes it when it starts in migration mode.")
+		}
+	})
+}
+
+var strayFolders = row{Row{Code: "MIG357", Severity: Warn, Title: "Partitions that Kafka set aside fill a log folder.",
+	Why: "Nobody removes them, and some may be data that is missed.", Reference: "KAFKA-15605"}, checkStrayFolders}
+
+func checkStrayFolders(l *look) {
+	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
+		for _, name := range f.Odd {
+			if strings.HasSuffix(name, "-stray") {
+				l.found(n.Name()+" "+dir+"/"+name, "a partition that Kafka set aside", "Look whether its topic exists and the data is wanted; Kafka does not remove it.")
+			}
+		}
+	})
+}
+
+const noTopicID = "AAAAAAAAAAAAAAAAAAAAAA"
+
+var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition's folder has no topic id, or another topic's.",
+	Why: "The broker does not start in KRaft mode, or dies at the first metadata that names the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
+
+// checkPartitionsWithoutID: in KRaft mode a partition is known by its topic's id.
+func checkPartitionsWithoutID(l *look) {
+	const fix = "Look whether the topic exists. If it does, move the folder away while the broker is stopped and let it replicate anew from a full ISR; if not, move it away."
+	ids := l.topicIDs()
+	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
+		for _, name := range f.Bare {
+			l.found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
+		}
+		for name, id := range f.TopicIDs {
+			at := strings.LastIndexByte(name, '-')
+			if at < 0 || strings.HasSuffix(name, "-delete") || strings.HasSuffix(name, "-stray") || strings.HasSuffix(name, "-future") || name == metadataFolder {
+				continue
+			}
+			want, exists := ids[name[:at]]
+			switch {
+			case id == noTopicID || id == "":
+				l.found(n.Name()+" "+dir+"/"+name, "partition.metadata without a topic id", fix)
+			case exists && want != id:
+				l.found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic id %s, and /brokers/topics/%s has %s", id, name[:at], want), fix)
+			}
+		}
+	})
+}
+
+// topicIDs are those of ZooKeeper; topics without one are another finding's.
+func (l *look) topicIDs() map[string]string {
+	out := map[string]string{}
+	topics, _ := l.s.Snapshot.ZKTopics.Get()
+	for name, t := range topics.Topics {
+		if t.HasID {
+			out[name] = t.ID
+		}
+	}
+	return out
+}

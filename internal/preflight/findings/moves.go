@@ -1,0 +1,158 @@
+package findings
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"migrator/internal/phases/gates"
+)
+
+var ghosts = row{Row{Code: "MIG221", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A broker that is not alive is named in assignments.",
+	Why:       "The copy waits for its registration without end: Still waiting for ZK brokers found in metadata to register with KRaft.",
+	Reference: "Kafka 3.9 KRaftMigrationDriver"}, checkGhosts}
+
+// checkGhosts are brokers that assignments name and that are not there. The copy
+// waits for each of them (KRaftMigrationDriver: "found in metadata").
+func checkGhosts(l *look) {
+	live, ok := l.liveIDs()
+	if !ok {
+		return
+	}
+	missing := map[int32][]string{}
+	for _, t := range l.topics() {
+		for _, p := range t.partitions {
+			for _, id := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.replicas, p.adding, p.removing)))) {
+				if !live[id] && id >= 0 {
+					missing[id] = append(missing[id], fmt.Sprintf("%s-%d", t.name, p.number))
+				}
+			}
+		}
+	}
+	for _, id := range sortedKeys(missing) {
+		where := fmt.Sprintf("broker %d", id)
+		seen := fmt.Sprintf("not alive, and a replica of %d partitions: %s", len(missing[id]), some(missing[id]))
+		if _, ours := l.s.Migration.Node(id); ours {
+			l.found(where, seen, "Start it. If it is gone for good, move its partitions away with kafka-reassign-partitions.sh.")
+			continue
+		}
+		l.found(where, seen, "Move these partitions away from it with kafka-reassign-partitions.sh, or delete the topics.")
+	}
+}
+
+var movesInFlight = row{Row{Code: "MIG222", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoReassign, Title: "A reassignment is running.",
+	Why:       "In hybrid mode it stalls or leaves replica folders behind.",
+	Reference: "KAFKA-16120, KAFKA-16121"}, checkMovesInFlight}
+
+// checkMovesInFlight are reassignments that have not ended.
+func checkMovesInFlight(l *look) {
+	l.perTopic(func(p partition) bool { return len(p.adding)+len(p.removing) > 0 }, "replicas are being added or removed",
+		"Let the reassignment end, or take it back (kafka-reassign-partitions.sh --cancel). Pause Cruise Control and the like for the whole migration.")
+}
+
+var oldMove = row{Row{Code: "MIG223", Severity: Block, Kind: gates.Availability, Copy: true, Title: "/admin/reassign_partitions is left over or in use.",
+	Why:       "The next broker that becomes controller, in the middle of the roll, begins to move these partitions; a KRaft controller never looks at it.",
+	Reference: "KIP-455"}, checkOldMove}
+
+// checkOldMove is what tools of before 2.4 wrote; the next ZooKeeper controller acts
+// on it, and a KRaft controller never reads it.
+func checkOldMove(l *look) {
+	l.leftOver("/admin/reassign_partitions", "Look whether the named partitions are being moved (kafka-reassign-partitions.sh --list). If nothing runs, delete the znode: zookeeper-shell.sh CONNECT delete /admin/reassign_partitions")
+}
+
+var oldElection = row{Row{Code: "MIG224", Severity: Warn, Copy: true, Title: "A preferred leader election was asked for and not done.",
+	Why:       "The next ZooKeeper controller does it in the middle of the roll; a KRaft controller never looks at it.",
+	Reference: "KIP-460"}, checkOldElection}
+
+// checkOldElection is a preferred leader election that no controller has done.
+func checkOldElection(l *look) {
+	l.leftOver("/admin/preferred_replica_election", "The controller deletes it when the election is done. If it stays for minutes, delete it and run kafka-leader-election.sh --election-type preferred.")
+}
+
+// leftOver notes a znode of the old tools that is there.
+func (l *look) leftOver(path, fix string) {
+	if z, present, ok := l.znode(path); ok && present {
+		l.found(path, fmt.Sprintf("%s, changed %s", listedMoves(z.Data), at(z.ModifiedMs)), fix)
+	}
+}
+
+// listedMoves says how many partitions a znode of the old tools names.
+func listedMoves(data []byte) string {
+	fields, fault := object(data)
+	if fault != "" {
+		return fault
+	}
+	var list []json.RawMessage
+	if fields["partitions"] == nil || json.Unmarshal(fields["partitions"], &list) != nil {
+		return "it names no partitions"
+	}
+	return fmt.Sprintf("it names %d partitions", len(list))
+}
+
+var pendingDeletions = row{Row{Code: "MIG225", Severity: Block, Kind: gates.Safety, Copy: true, Gate: gates.NothingDeleting, Title: "A topic is pending deletion.",
+	Why:       "It is not copied: its data stays in the brokers' folders as stray directories, or the topic comes back.",
+	Reference: "KAFKA-15605, KAFKA-15799"}, checkPendingDeletions}
+
+// checkPendingDeletions are topics whose deletion has begun and not ended.
+func checkPendingDeletions(l *look) {
+	live, ok := l.liveIDs()
+	if !ok {
+		return
+	}
+	t, _ := l.tree()
+	l.below("/admin/delete_topics", func(name string, _ Znode) {
+		z, present, ok := l.znode("/brokers/topics/" + name)
+		if !ok || !present {
+			return
+		}
+		var away []int32
+		for _, p := range readTopic(name, z).partitions {
+			for _, id := range p.replicas {
+				if !live[id] && !slices.Contains(away, id) {
+					away = append(away, id)
+				}
+			}
+		}
+		slices.Sort(away)
+		switch {
+		case len(away) > 0:
+			l.found("topic "+name, "its deletion waits for brokers that are not alive: "+some(away), "Start them, and wait until the topic is gone. If they are gone for good, the topic cannot be deleted by Kafka alone: ask for help before you touch znodes.")
+		case l.deletionDisabled():
+			l.found("topic "+name, "its deletion waits: a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is gone; or take the mark back: zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+		default:
+			l.found("topic "+name, "its deletion has begun "+at(created(t, name)), "Wait until it is gone. If it stays, look into the controller's log (controller.log of the broker that holds /controller).")
+		}
+	})
+}
+
+func created(t Tree, topic string) int64 {
+	z, _ := t.Get("/admin/delete_topics/" + topic)
+	return z.CreatedMs
+}
+
+// deletionDisabled says whether any broker is known to refuse deletions.
+func (l *look) deletionDisabled() bool {
+	for _, f := range l.s.Effective {
+		list, _ := f.Get()
+		for _, s := range list {
+			if s.Name == "delete.topic.enable" && s.Value == strconv.FormatBool(false) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+var strayMarks = row{Row{Code: "MIG226", Severity: Warn, Copy: true, Title: "A topic that does not exist is marked for deletion.",
+	Why:       "The mark is a rest; it would delete a topic that is created under this name.",
+	Reference: "KAFKA-15605"}, checkStrayMarks}
+
+// checkStrayMarks are marks of topics that are not there.
+func checkStrayMarks(l *look) {
+	l.below("/admin/delete_topics", func(name string, z Znode) {
+		if _, present, ok := l.znode("/brokers/topics/" + name); ok && !present {
+			l.found("/admin/delete_topics/"+name, "no topic has this name; made "+at(z.CreatedMs), "zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+		}
+	})
+}

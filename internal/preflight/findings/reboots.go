@@ -1,0 +1,117 @@
+package findings
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+)
+
+var brokersThatStayOff = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not come back when its machine reboots.",
+	Why: "It stays off until a person starts it: partitions lack a replica, and a roll waits for it.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkBrokersThatStayOff}
+
+// checkBrokersThatStayOff: a unit that somebody started by hand years ago runs until
+// the first reboot.
+func checkBrokersThatStayOff(l *look) {
+	const how = "Look for yourself whether it starts with its machine: systemctl is-enabled UNIT, or docker inspect CONTAINER (RestartPolicy)."
+	l.eachManaged(l.brokerNodes(), how, l.staysOff)
+}
+
+func (l *look) staysOff(n config.Node, _ config.Manager, seen Managed) {
+	if _, unit := l.nothingToStart(n); unit != "" {
+		l.behind(unworkable)
+		return
+	}
+	if why, fix := StaysOff(n, seen); why != "" {
+		l.found(n.Name(), why, "On its machine: "+fix)
+	}
+}
+
+// StaysOff says why a node does not come back when its machine reboots, and what
+// to type there. Both are empty of one that does, and of one whose `enable` in
+// migrations.yaml is not its manager's: something else may start it.
+func StaysOff(n config.Node, seen Managed) (why, fix string) {
+	m, ok := ManagerOf(n)
+	switch own := n.Commands.Enable; {
+	case !ok || len(own) > 0 && !slices.Equal(own, m.Enable()):
+		return "", ""
+	case seen.Unit != nil:
+		return unitStaysOff(m, *seen.Unit)
+	case seen.Container != nil && seen.Container.policy() == "no":
+		return "the container " + m.Unit + " has no restart policy", restartPolicy(m)
+	}
+	return "", ""
+}
+
+func restartPolicy(m config.Manager) string {
+	fix := typed(m, "update", "--restart=unless-stopped", m.Unit)
+	if m.Podman() {
+		return fix + " (podman 5.1; before that make the container anew with --restart=always), and systemctl enable podman-restart"
+	}
+	return fix
+}
+
+// unitStaysOff says why a unit is not started with its machine, and what to type.
+func unitStaysOff(m config.Manager, u Unit) (why, fix string) {
+	enable := typed(m, "enable", m.Unit)
+	switch {
+	case u.Load == "not-found":
+		return "systemd has no unit " + m.Unit, "look for the unit's name (systemctl list-units '*kafka*'), and correct commands.start in migrations.yaml."
+	case u.Load == "masked" || strings.HasPrefix(u.File, "masked"):
+		return "the unit " + m.Unit + " is masked: it cannot be started", typed(m, "unmask", m.Unit) + " && " + enable
+	case strings.HasPrefix(u.File, "enabled") && u.File != "enabled-runtime" || u.wanted():
+		return "", ""
+	case u.File == "static":
+		return "the unit " + m.Unit + " has no [Install] section and nothing starts it", typed(m, "add-wants", "multi-user.target", m.Unit)
+	case u.File == "transient":
+		return "the unit " + m.Unit + " is gone after a reboot: systemd-run made it", "write a unit file for it, and then " + enable
+	}
+	return "the unit " + m.Unit + " is not enabled (" + cmp.Or(u.File, "no unit file") + ")", enable
+}
+
+var controllersThatStayOff = row{Row{Code: "MIG392", Severity: Warn, Title: "A controller does not come back when its machine reboots.",
+	Why: "It stays off until a person starts it: with a majority off no topic can be created and no leader elected.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkControllersThatStayOff}
+
+// checkControllersThatStayOff: migrator enables a controller when it provisions it,
+// where its manager lets it. One that runs already may be older than that.
+func checkControllersThatStayOff(l *look) {
+	l.eachManaged(l.controllerNodes(), "", func(n config.Node, m config.Manager, seen Managed) {
+		running, _ := l.s.Snapshot.Running[n.ID].Get()
+		if running || seen.Unit != nil && !seen.Unit.canBeEnabled() {
+			l.staysOff(n, m, seen)
+		}
+	})
+}
+
+func (u Unit) canBeEnabled() bool {
+	return u.File == "disabled" || u.File == "enabled-runtime" || strings.HasPrefix(u.File, "linked")
+}
+
+var controllersOfNoManager = row{Row{Code: "MIG393", Severity: Info, Title: "What starts the controllers after a reboot is not known.",
+	Why: "With a majority off no topic can be created and no leader elected, and clients may not notice for days.", Reference: "KIP-595"}, checkControllersOfNoManager}
+
+// checkControllersOfNoManager is said once: nothing is wrong, and nobody else will say it.
+func checkControllersOfNoManager(l *look) {
+	var names []string
+	for _, n := range l.controllerNodes() {
+		if _, ok := ManagerOf(n); !ok {
+			names = append(names, n.Name())
+		}
+	}
+	if len(names) > 0 {
+		l.found(strings.Join(names, ", "), "commands.start names neither a systemd unit nor a container",
+			"See to it that whatever starts them does so when their machines boot. migrator does it by itself for [systemctl, start, UNIT] and [docker, start, CONTAINER].")
+	}
+}
+
+func (l *look) controllerNodes() []config.Node {
+	var out []config.Node
+	for _, n := range l.s.Migration.Nodes {
+		if n.Role == cluster.Controller {
+			out = append(out, n)
+		}
+	}
+	return out
+}

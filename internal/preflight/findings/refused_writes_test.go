@@ -1,0 +1,22 @@
+package findings
+
+import (
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/facts"
+)
+
+func TestAWayBackThatZooKeeperWouldRefuseBlocks(t *testing.T) {
+	with := func(f facts.Fact[[]string]) Survey {
+		s := healthy()
+		s.Tree = known(NewTree([]Znode{{Path: "/cluster/id", Readable: true}}))
+		s.Refused = f
+		return s
+	}
+	judgeAll(t, []seen{
+		{"everything may be written", with(known([]string(nil))), "MIG431", Clear, ""},
+		{"the epoch may not", with(known([]string{"set /controller_epoch"})), "MIG431", Found, "set /controller_epoch"},
+		{"no answer", with(facts.Unknown[[]string]("no answer in time", "test", time.Unix(1, 0))), "MIG431", Unknown, "no answer in time"},
+	})
+}

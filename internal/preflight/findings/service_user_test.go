@@ -1,0 +1,42 @@
+package findings
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/facts"
+)
+
+func TestWhatAServiceUserLacks(t *testing.T) {
+	with := func(m Managed, tried facts.Fact[[]Tried]) Survey {
+		s := run(healthy(), 3001, "systemctl start kafka-controller", m)
+		seen := s.Machines[3001]
+		seen.Tried = tried
+		s.Machines[3001] = seen
+		return s
+	}
+	one := func(use Use, path, denied string) Survey {
+		return with(unit(nil), known([]Tried{{Usage: Usage{use, path, "ssl.keystore.location"}, Denied: denied}}))
+	}
+	silent := facts.Unknown[[]Tried]("nothing can be tried as kafka: sudo (not there)", "x", time.Unix(1, 0))
+	root := unit(func(u *Unit) { u.User = "" })
+	judgeAll(t, []seen{
+		{"a key store of root's", one(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka may not read /etc/k.jks (ssl.keystore.location)"},
+		{"a folder of root's", one(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
+		{"all may be read", one(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
+		{"a log folder in one of root's", one(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
+		{"which does not block", one(Write, "/var/lib/meta", "/var/lib"), "MIG397", Clear, ""},
+		{"nothing to try with", with(unit(nil), silent), "MIG399", Unknown, "sudo (not there)"},
+		{"which does not block either", with(unit(nil), silent), "MIG397", Clear, ""},
+		{"root may do all", with(root, facts.Fact[[]Tried]{}), "MIG399", Clear, ""},
+		{"a user that is not known", healthy(), "MIG399", Clear, ""},
+	})
+	s := controllerSetting(healthy(), "ssl.truststore.location", "/etc/ts.jks")
+	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[4])); got != "[{enter /etc/kafka properties} {read /etc/ts.jks ssl.truststore.location} {write /var/lib/kafka/metadata log folder}]" {
+		t.Errorf("controller 3002 uses %s", got)
+	}
+	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[0])); got != "[{enter /etc/kafka properties} {write /d1/a log folder} {write /d1/b log folder}]" {
+		t.Errorf("broker 1 uses %s", got)
+	}
+}

@@ -1,0 +1,185 @@
+package findings
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/journey"
+	"migrator/internal/phases/plans"
+)
+
+// raisesProtocol says that a plan gives every broker the protocol version of 3.9 before
+// the migration.
+func (l *look) raisesProtocol() bool {
+	row, _ := plans.Named(plans.Protocol)
+	return journey.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == journey.Due
+}
+
+// foundOnNodes notes each thing that was seen once, with the names of its nodes.
+func (l *look) foundOnNodes(names map[string][]string, fix string) {
+	for _, seen := range sortedKeys(names) {
+		l.found(strings.Join(names[seen], ", "), seen, fix)
+	}
+}
+
+// eachSoftware notes what see says of the versions that nodes get, each cause once.
+func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[facts.Present]) string) {
+	names := map[string][]string{}
+	for _, n := range l.s.Migration.Nodes {
+		for i, f := range l.s.Machines[n.ID].Software {
+			if seen := see(n.Software[i], f); seen != "" && len(n.Software[i].Install) > 0 {
+				names[seen] = append(names[seen], n.Name())
+			}
+		}
+	}
+	l.foundOnNodes(names, fix)
+}
+
+var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Availability, Title: "A version of software is not there on a node.",
+	Why: "The node would be stopped for software that it cannot start with.", Reference: "migrations.yaml, software"}, checkMissingSoftware}
+
+func checkMissingSoftware(l *look) {
+	l.eachSoftware(Remedy("MIG441"), func(s config.Software, f facts.Fact[facts.Present]) string {
+		if p, _ := need(l, "whether Kafka "+s.Version+" is there", f, "Let migrator run the command on the node, or name another one as present."); p.Missing != "" {
+			return "Kafka " + s.Version + ": " + p.Missing
+		}
+		return ""
+	})
+}
+
+var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "Nothing tells whether a version of software is there.",
+	Why: "Where it is missing, that shows only when the node is stopped already.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
+
+func checkUnprovenSoftware(l *look) {
+	l.eachSoftware(Remedy("MIG442"), func(s config.Software, f facts.Fact[facts.Present]) string {
+		if p, ok := f.Get(); ok && !p.Asked {
+			return "the install of Kafka " + s.Version + " does not show what it needs"
+		}
+		return ""
+	})
+}
+
+var sharedSoftware = row{Row{Code: "MIG443", Severity: Block, Kind: gates.Availability, Title: "Two nodes of one machine share their software.",
+	Why: "An install for one replaces the jars under the other, which then comes back from a crash with a version that nobody planned.", Reference: "migrations.yaml, software"}, checkSharedSoftware}
+
+func checkSharedSoftware(l *look) {
+	first := map[string]config.Node{}
+	for _, n := range l.s.Migration.Nodes {
+		for _, s := range n.Software {
+			same := fmt.Sprintf("%s %q %q", n.Host, n.Access.Argv, s.Install)
+			if other, ok := first[same]; ok && len(s.Install) > 0 {
+				l.found(other.Name()+", "+n.Name(), "the same install on "+n.Host, Remedy("MIG443"))
+				break
+			}
+			first[same] = n
+		}
+	}
+}
+
+// eachSetting goes through the brokers' files, their dynamic settings and those of
+// topics, and notes what see says, each cause once.
+func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, value string) string) {
+	names := map[string][]string{}
+	for _, f := range l.brokerFiles() {
+		for _, key := range f.doc.Keys() {
+			if seen := see(configdef.Broker, key, f.value(key)); seen != "" {
+				names[seen] = append(names[seen], f.node.Name())
+			}
+		}
+	}
+	l.foundOnNodes(names, fix)
+	for _, scope := range []configdef.Scope{configdef.Broker, configdef.Topic} {
+		for _, e := range l.entities(string(scope) + "s") {
+			for _, key := range sortedKeys(e.values) {
+				if seen := see(scope, key, e.values[key]); seen != "" {
+					l.found(e.path, seen, fix)
+				}
+			}
+		}
+	}
+}
+
+var oldFormats = row{Row{Code: "MIG444", Severity: Warn, Title: "A broker or a topic names a message format.",
+	Why: "From protocol version 3.0 on Kafka writes the newest format whatever is set, and 4.x converts for no old consumer.", Reference: "KIP-724"}, checkOldFormats}
+
+func checkOldFormats(l *look) {
+	if !l.s.Migration.Journey() {
+		return
+	}
+	l.eachSetting(Remedy("MIG444"), func(_ configdef.Scope, key, value string) string {
+		switch {
+		case strings.TrimPrefix(key, "log.") != "message.format.version":
+			return ""
+		case configgen.OldFormat(value):
+			return key + "=" + value + " is an old format, which is no longer written"
+		default:
+			return key + "=" + value + " has no effect"
+		}
+	})
+}
+
+var differentOn4 = row{Row{Code: "MIG445", Severity: Warn, Title: "Kafka 4.x refuses a setting, or reads it differently.",
+	Why: "The plan upgrade waits while one is refused; the others lose their effect without a word.", Reference: "Kafka 4.0 upgrade notes, KIP-1030"}, checkDifferentOn4}
+
+func checkDifferentOn4(l *look) {
+	if l.s.Migration.Installs(cluster.Series4) == "" {
+		return
+	}
+	takenOut := []string{protocolVersion, "control.plane.listener.name", "broker.id.generation.enable", "reserved.broker.max.id"} // by the migration
+	l.eachSetting(Remedy("MIG445"), func(scope configdef.Scope, key, value string) string {
+		d, ok := configdef.On4(scope, key, value)
+		if !ok || slices.Contains(takenOut, key) || strings.HasPrefix(key, "zookeeper.") || strings.HasSuffix(key, "message.format.version") {
+			return ""
+		}
+		return key + " " + d.What
+	})
+}
+
+var ensembleTooOld = row{Row{Code: "MIG446", Severity: Block, Kind: gates.Availability, Start: true, Title: "A ZooKeeper server is too old for the client of Kafka 3.9.",
+	Why: "That client, 3.8, is made for servers from 3.5 on: a broker may not come back from its roll.", Reference: "KIP-902"}, checkEnsembleTooOld}
+
+func checkEnsembleTooOld(l *look) {
+	for _, m := range l.members(false) {
+		if l.tooOldForJourney(m) {
+			l.found("ZooKeeper server "+m.Address, "version "+m.Version, Remedy("MIG446"))
+		}
+	}
+}
+
+func (l *look) tooOldForJourney(m facts.ZKMember) bool {
+	return l.s.Migration.Installs(cluster.Bridge) != "" && olderThan(m.Version, []int{3, 5, 0})
+}
+
+var dataInSoftware = row{Row{Code: "MIG447", Severity: Block, Kind: gates.Availability, Title: "A node's data or keys lie behind the link that install replaces.",
+	Why: "With the new version the node would start on empty folders, or not at all.", Reference: "migrations.yaml, software"}, checkDataInSoftware}
+
+func checkDataInSoftware(l *look) {
+	paths := map[int32][]string{}
+	for _, f := range l.brokerFiles() {
+		for _, key := range f.doc.Keys() {
+			if key == "log.dirs" || key == "log.dir" || key == "metadata.log.dir" || strings.HasSuffix(key, "store.location") {
+				paths[f.node.ID] = append(paths[f.node.ID], items(f.value(key))...)
+			}
+		}
+	}
+	for _, n := range l.s.Migration.Nodes {
+		for _, p := range slices.Concat(paths[n.ID], n.LogDirs) {
+			if slices.ContainsFunc(n.Software, func(s config.Software) bool { return relinks(s.Install, p) }) {
+				l.found(n.Name(), p, Remedy("MIG447"))
+			}
+		}
+	}
+}
+
+// relinks says that a command is ln, and that its link is on the way to a path.
+func relinks(argv []string, to string) bool {
+	return slices.ContainsFunc(argv, func(a string) bool { return path.Base(a) == "ln" }) && strings.HasPrefix(to, path.Clean(argv[len(argv)-1])+"/")
+}

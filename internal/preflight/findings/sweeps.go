@@ -1,0 +1,148 @@
+package findings
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+// Sweep is a stop that looks for Kafka's processes by their name, as Kafka's own
+// kafka-server-stop.sh does: it ends every one on the machine, unless it is given a
+// role or an id (KIP-979, 3.7).
+type Sweep struct {
+	Script string
+	Role   string // --process-role: those whose file has this process.roles
+	ID     string // --node-id: the one whose file has this node.id
+	InUnit bool   // a unit's ExecStop, after which systemd ends the unit's own process
+}
+
+func (s Sweep) ends(n config.Node) bool {
+	return s.ID == "" && (s.Role == "" || s.Role == string(n.Role))
+}
+
+// Neighbours are the other nodes on a node's machine. Containers that a wrapper
+// leads to see their own processes alone.
+func Neighbours(m config.Migration, n config.Node) []config.Node {
+	return slices.DeleteFunc(slices.Clone(m.Nodes), func(o config.Node) bool { return o.ID == n.ID || machineOf(o) != machineOf(n) })
+}
+
+func machineOf(n config.Node) string {
+	if n.Access.Here() {
+		return "this machine"
+	}
+	if inside := n.Access.Container(); inside != "" {
+		return "behind " + inside
+	}
+	return "host " + strings.ToLower(n.Machine())
+}
+
+var stopsThatTakeOthersAway = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "The stop of one node ends others on its machine, and they stay off.",
+	Why: "Each restart of a roll takes them away too: the roll stands still until a person starts them, and a quorum may lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopsThatTakeOthersAway}
+
+func checkStopsThatTakeOthersAway(l *look) { l.swept(false) }
+
+var stopsThatShakeOthers = row{Row{Code: "MIG395", Severity: Warn, Title: "The stop of one node ends others on its machine, and they come back.",
+	Why: "Each restart of a roll is an unplanned one of theirs too: more nodes are down at once than the plan says, and controllers fail over.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopsThatShakeOthers}
+
+func checkStopsThatShakeOthers(l *look) { l.swept(true) }
+
+// swept are nodes whose stop ends others that come back by themselves, or do not.
+func (l *look) swept(comesBack bool) {
+	for _, n := range l.s.Migration.Nodes {
+		sweep := l.s.Machines[n.ID].Sweep
+		if sweep == nil {
+			continue
+		}
+		var others []string
+		for _, o := range Neighbours(l.s.Migration, n) {
+			back, why := l.comesBack(o)
+			if back == comesBack && sweep.ends(o) && l.mayEnd(n, o) {
+				others = append(others, o.Name()+" ("+why+")")
+			}
+		}
+		if len(others) > 0 {
+			l.found(n.Name(), fmt.Sprintf("its stop runs %s, which also ends %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
+		}
+	}
+}
+
+// mayEnd: ExecStop runs as the unit's user, who ends nobody else's processes.
+func (l *look) mayEnd(n, other config.Node) bool {
+	a, _ := l.s.Machines[n.ID].Managed.Get()
+	b, _ := l.s.Machines[other.ID].Managed.Get()
+	return a.Unit == nil || b.Unit == nil || slices.Contains([]string{"", "root", "0", b.Unit.User}, a.Unit.User)
+}
+
+// comesBack says what follows when somebody ends a node behind its manager's back.
+func (l *look) comesBack(n config.Node) (back bool, why string) {
+	seen, _ := l.s.Machines[n.ID].Managed.Get()
+	switch {
+	case seen.Unit != nil && seen.Unit.restartsAfterTerm():
+		return true, "Restart=" + seen.Unit.Restart + " brings it back"
+	case seen.Unit != nil:
+		return false, "Restart=" + seen.Unit.Restart + " leaves it off"
+	case seen.Container != nil && seen.Container.policy() != "no":
+		return true, "its restart policy brings it back"
+	}
+	return false, "nothing is known to bring it back"
+}
+
+// restartsAfterTerm: a JVM that SIGTERM ends exits with 143, which is a failure to
+// systemd unless the unit says otherwise (systemd.service(5), Restart=).
+func (u Unit) restartsAfterTerm() bool {
+	const code = "143"
+	if slices.Contains(u.Final, code) {
+		return false
+	}
+	clean := slices.Contains(u.Clean, code)
+	return u.Restart == "always" || u.Restart == "on-failure" && !clean || u.Restart == "on-success" && clean
+}
+
+// ownStop is how a node's stop comes to end that node alone.
+func ownStop(n config.Node, s Sweep, seen Machine) string {
+	m, ok := ManagerOf(n)
+	managed, _ := seen.Managed.Get()
+	if !s.InUnit || !ok || managed.Unit == nil {
+		return "Name in commands.stop of migrations.yaml what ends this node alone, best [systemctl, stop, UNIT] of a unit without ExecStop."
+	}
+	unit, lines := m.Unit, `[Service]\nExecStop=\n`
+	if path.Ext(unit) != ".service" {
+		unit += ".service"
+	}
+	if managed.Unit.KillMode == "none" {
+		lines += `KillMode=mixed\n`
+	}
+	become := ""
+	if i := slices.IndexFunc(m.Program, func(a string) bool { return config.ManagerKind(a) == "systemd" }); i > 0 {
+		become = strings.Join(m.Program[:i], " ") + " "
+	}
+	return fmt.Sprintf("Take ExecStop out of the unit; systemd then ends the unit's own process. On its machine: printf '%s' | %sinstall -D -m 644 /dev/stdin /etc/systemd/system/%s.d/own-stop.conf && %s",
+		lines, become, unit, typed(m, "daemon-reload"))
+}
+
+var stopsThatMiss = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a broker in ZooKeeper mode.",
+	Why: "The broker goes on running, and the first roll stands still at it.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopsThatMiss}
+
+// checkStopsThatMiss: the script finds no broker in ZooKeeper mode by a role or an id.
+// In a unit that does no harm, since systemd ends what is left.
+func checkStopsThatMiss(l *look) {
+	for _, f := range l.brokerFiles() {
+		sweep := l.s.Machines[f.node.ID].Sweep
+		if sweep == nil || sweep.InUnit {
+			continue
+		}
+		key, given := "process.roles", sweep.Role
+		if sweep.ID != "" {
+			key, given = "node.id", sweep.ID
+		}
+		if given != "" && f.value(key) != given && f.node.Role == cluster.Broker {
+			l.found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the files of what runs, and this broker's has none", sweep.Script, key, given),
+				"Name in commands.stop of migrations.yaml what ends this node in every mode, best [systemctl, stop, UNIT] of a unit without ExecStop.")
+		}
+	}
+}

@@ -1,0 +1,42 @@
+package findings
+
+import (
+	"fmt"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/phases/gates"
+)
+
+var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safety, Title: "A setting of a topic or broker has a value that Kafka cannot read.",
+	Why:       "Each controller that becomes active gives up at it (NumberFormatException): none stays, and the cluster has no controller.",
+	Reference: "Kafka 3.9 QuorumController, ConfigDef"}, checkUnreadableValues}
+
+// checkUnreadableValues: brokers in ZooKeeper mode keep a value that Kafka cannot read
+// and go on with the one before. The next controller reads it anew, and gives up.
+func checkUnreadableValues(l *look) {
+	for _, kind := range []string{"topics", "brokers"} {
+		scope := map[string]configdef.Scope{"topics": configdef.Topic, "brokers": configdef.Broker}[kind]
+		for _, e := range l.entities(kind) {
+			for _, key := range sortedKeys(e.values) {
+				value := e.values[key]
+				s, known := configdef.Find(scope, key)
+				if !known || strings.Contains(value, "${") {
+					continue
+				}
+				if why := s.Unreadable(value); why != "" {
+					l.found(e.path, fmt.Sprintf("%s=%q: %s", key, harmless.Line(configgen.Redact(key, value)), why), s.Mend(l.bootstrap(), e.kind, e.name, value))
+				}
+			}
+		}
+	}
+}
+
+// alter begins a command that changes settings of one entity, or of all by default.
+func (l *look) alter(kind, name string) string {
+	return configdef.Alter(l.bootstrap(), kind, name)
+}
+
+func (l *look) bootstrap() string { return strings.Join(l.s.Migration.Kafka.Bootstrap, ",") }

@@ -1,0 +1,203 @@
+package findings
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"migrator/internal/phases/gates"
+)
+
+const rightTree = "Is this the right ensemble and chroot? zookeeper.connect in migrations.yaml must be the brokers' own, chroot included."
+
+// clusterIDOf reads /cluster/id; "" with a fault when it is of no use.
+func (l *look) clusterIDOf() (id, fault string, ok bool) {
+	z, present, ok := l.znode("/cluster/id")
+	if !ok || !present {
+		return "", "", false
+	}
+	fields, fault := object(z.Data)
+	if fault != "" {
+		return "", fault, true
+	}
+	if json.Unmarshal(fields["id"], &id) != nil || id == "" {
+		return "", `it has no "id"`, true
+	}
+	if raw, err := base64.RawURLEncoding.DecodeString(id); err != nil || len(raw) != 16 {
+		return "", "id " + id + " is no cluster id", true
+	}
+	return id, "", true
+}
+
+var clusterIDBroken = row{Row{Code: noCluster, Severity: Block, Kind: gates.Safety, Gate: gates.ClusterID, Title: "/cluster/id is missing or cannot be understood.",
+	Why:       "Controllers are formatted with the cluster's own id; with another one no broker may register.",
+	Reference: "Kafka 3.9 manual, provisioning the controllers"}, checkClusterIDBroken}
+
+func checkClusterIDBroken(l *look) {
+	if t, ok := l.s.Tree.Get(); ok {
+		if _, there := t.Get("/cluster/id"); !there {
+			seen := "there is none: no Kafka cluster has its znodes here"
+			if cause := l.s.Snapshot.ClusterID.Cause(); cause != "" {
+				seen = cause // it names where a cluster was found instead
+			}
+			l.found("/cluster/id", seen, rightTree)
+			return
+		}
+	}
+	if _, fault, ok := l.clusterIDOf(); ok && fault != "" {
+		l.found("/cluster/id", fault, rightTree)
+	}
+}
+
+var otherCluster = row{Row{Code: "MIG204", Severity: Block, Kind: gates.Safety, Title: "The brokers' addresses lead to another cluster than ZooKeeper.",
+	Why:       "One cluster would be looked at and another one migrated.",
+	Reference: "Kafka 3.9 manual, zookeeper.connect"}, checkOtherCluster}
+
+// checkOtherCluster: the addresses of kafka.bootstrap lead to another cluster than zookeeper.connect.
+func checkOtherCluster(l *look) {
+	id, fault, ok := l.clusterIDOf()
+	if !ok || fault != "" {
+		return
+	}
+	md, ok := need(l, "Metadata through the brokers", l.s.Snapshot.Metadata, "Make the brokers of kafka.bootstrap in migrations.yaml answer.")
+	if ok && md.ClusterID != id {
+		l.found("the brokers of kafka.bootstrap", fmt.Sprintf("they are of cluster %s, /cluster/id says %s", md.ClusterID, id), "Correct kafka.bootstrap or zookeeper.connect in migrations.yaml: "+rightTree)
+	}
+}
+
+// holder is /controller as JSON.
+type holder struct {
+	Broker *int32 `json:"brokerid"`
+	Epoch  *int32 `json:"kraftControllerEpoch"`
+}
+
+func (l *look) holder() (h holder, z Znode, fault string, ok bool) {
+	z, present, ok := l.znode("/controller")
+	if !ok {
+		return h, z, "", false
+	}
+	if !present {
+		return h, z, "absent: no broker is the controller", true
+	}
+	if _, fault = object(z.Data); fault != "" {
+		return h, z, fault, true
+	}
+	if json.Unmarshal(z.Data, &h) != nil || h.Broker == nil {
+		return h, z, `it has no "brokerid"`, true
+	}
+	return h, z, "", true
+}
+
+var noController = row{Row{Code: "MIG205", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "No living broker is the controller.",
+	Why:       "Nobody elects leaders, and the quorum takes the role over from a state that nobody keeps up.",
+	Reference: "KAFKA-13407"}, checkNoController}
+
+// checkNoController: nobody acts, and nothing could hand the role over.
+func checkNoController(l *look) {
+	const fix = "Some broker must be the controller before anything is begun: look at controller.log of every broker. If the znode is left over, delete it and wait until a broker takes it: zookeeper-shell.sh CONNECT delete /controller"
+	h, z, fault, ok := l.holder()
+	if !ok {
+		return
+	}
+	if fault != "" {
+		l.found("/controller", fault, fix)
+		return
+	}
+	live, ok := l.liveIDs()
+	switch {
+	case !ok || h.Epoch != nil && *h.Epoch >= 0: // a KRaft controller has a code of its own
+	case z.EphemeralOwner == 0:
+		l.found("/controller", fmt.Sprintf("it names broker %d, and no session holds it", *h.Broker), fix)
+	case !live[*h.Broker]:
+		l.found("/controller", fmt.Sprintf("it names broker %d, which is not alive", *h.Broker), fix)
+	}
+}
+
+var kraftHolder = row{Row{Code: "MIG206", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "/controller is held by a KRaft controller of an earlier migration.",
+	Why:       "A new quorum with a lower epoch is refused (ControllerMovedException), and no broker acts meanwhile.",
+	Reference: "KAFKA-16101"}, checkKraftHolder}
+
+// checkKraftHolder: a new quorum may not take the role from a KRaft epoch at or above its own.
+func checkKraftHolder(l *look) {
+	h, _, fault, ok := l.holder()
+	if ok && fault == "" && h.Epoch != nil && *h.Epoch >= 0 {
+		l.found("/controller", fmt.Sprintf("KRaft controller %d at epoch %d", *h.Broker, *h.Epoch),
+			"A migration was begun here before. Make sure that no controller of it runs, and end its way back: zookeeper-shell.sh CONNECT delete /controller, then a broker takes it.")
+	}
+}
+
+var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/controller_epoch is missing or no number.",
+	Why:       "A KRaft controller cannot claim the role: no ZK controller epoch present.",
+	Reference: "Kafka 3.9 KafkaZkClient.tryRegisterKRaftControllerAsActiveController"}, checkNoEpoch}
+
+// checkNoEpoch: without /controller_epoch a KRaft controller cannot claim the role.
+func checkNoEpoch(l *look) {
+	const path = "/controller_epoch"
+	const fix = "Every broker that becomes controller writes it. Find out who changed it; a restart of the broker that holds /controller makes it anew."
+	z, present, ok := l.znode(path)
+	switch {
+	case !ok:
+	case !present:
+		l.found(path, "absent", fix)
+	default:
+		if n, err := strconv.ParseInt(string(z.Data), 10, 32); err != nil || n < 0 {
+			l.found(path, fmt.Sprintf("%d bytes that are no epoch", len(z.Data)), fix)
+		}
+	}
+}
+
+var brokenProducerIDs = row{Row{Code: "MIG208", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/latest_producer_id_block cannot be understood.",
+	Why:       "The copy is aborted and the active controller halts.",
+	Reference: "KAFKA-15552, Kafka 3.9 ProducerIdBlockZNode"}, checkBrokenProducerIDs}
+
+// checkBrokenProducerIDs: a block that cannot be read stops the copy; null means that none was given yet.
+func checkBrokenProducerIDs(l *look) {
+	const path = "/latest_producer_id_block"
+	z, present, ok := l.znode(path)
+	if !ok || !present || z.Data == nil {
+		return
+	}
+	fields, fault := object(z.Data)
+	if fault == "" {
+		var broker *int32
+		var first, last *string
+		if optionalField(fields, "broker", &broker) && optionalField(fields, "block_start", &first) && optionalField(fields, "block_end", &last) &&
+			broker != nil && wholeNumber(first) && wholeNumber(last) {
+			return
+		}
+		fault = "broker, block_start or block_end is missing or no number"
+	}
+	l.found(path, fault, "Producer ids may not be given twice. Restore the znode from a backup, or write a block above every id in use: ask for help.")
+}
+
+func wholeNumber(text *string) bool {
+	if text == nil {
+		return false
+	}
+	_, err := strconv.ParseInt(strings.TrimSpace(*text), 10, 64)
+	return err == nil
+}
+
+var brokenFeatures = row{Row{Code: "MIG209", Severity: Warn, Copy: true, Title: "/feature holds something that is not copied or cannot be understood.",
+	Why:       "Finalized features of ZooKeeper mode do not reach the metadata log.",
+	Reference: "KIP-584"}, checkBrokenFeatures}
+
+// checkBrokenFeatures: /feature is not copied; one that cannot be read keeps brokers from starting.
+func checkBrokenFeatures(l *look) {
+	z, present, ok := l.znode("/feature")
+	if !ok || !present {
+		return
+	}
+	fields, fault := object(z.Data)
+	var features map[string]json.RawMessage
+	switch {
+	case fault != "":
+		l.found("/feature", fault, "Every broker writes it when it becomes controller. Restore it before any broker restarts.")
+	case !optionalField(fields, "features", &features):
+		l.found("/feature", `its "features" cannot be read`, "Every broker writes it when it becomes controller. Restore it before any broker restarts.")
+	case len(features) > 0:
+		l.found("/feature", "finalized features: "+some(sortedKeys(features)), "They are not copied. Finalize them again after the migration with kafka-features.sh, if they are still wanted.")
+	}
+}

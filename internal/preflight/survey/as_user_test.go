@@ -1,0 +1,93 @@
+package survey
+
+import (
+	"os"
+	"os/user"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"migrator/internal/preflight/findings"
+	"migrator/internal/remote"
+)
+
+// The first plan of everybody whose Kafka has a user of its own ended in
+// AccessDeniedException, over and over.
+func TestWhatAServiceUserMayDo(t *testing.T) {
+	dir, err := os.MkdirTemp("/tmp", "service-user-") // t.TempDir lies in folders that are closed to others
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	make := func(name string, mode os.FileMode) string {
+		at := filepath.Join(dir, name)
+		if strings.HasSuffix(name, ".jks") {
+			err = os.WriteFile(at, nil, mode)
+		} else {
+			err = os.Mkdir(at, mode)
+		}
+		if err == nil {
+			err = os.Chmod(at, mode)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return at
+	}
+	if err := os.Chmod(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	open, closed := make("open", 0o777), make("closed", 0o700)
+	uses := []struct {
+		findings.Usage
+		denied string // to somebody else
+	}{
+		{findings.Usage{Use: findings.Enter, Path: open}, ""}, {findings.Usage{Use: findings.Enter, Path: closed}, closed},
+		{findings.Usage{Use: findings.Read, Path: make("open.jks", 0o644)}, ""}, {findings.Usage{Use: findings.Read, Path: make("closed.jks", 0o600)}, filepath.Join(dir, "closed.jks")},
+		{findings.Usage{Use: findings.Read, Path: closed + "/sub/x.jks"}, closed}, {findings.Usage{Use: findings.Read, Path: open + "/absent.jks"}, ""},
+		{findings.Usage{Use: findings.Write, Path: open + "/a/b"}, ""}, {findings.Usage{Use: findings.Write, Path: dir + "/it's new"}, dir},
+		{findings.Usage{Use: findings.Write, Path: closed + "/data"}, closed},
+	}
+	me, err := user.Current()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var asked []findings.Usage
+	for _, u := range uses {
+		asked = append(asked, u.Usage)
+	}
+	for _, name := range []string{me.Username, "nobody"} {
+		if name == "nobody" && me.Uid != "0" {
+			t.Log("not root: what another user may do is not tried")
+			continue
+		}
+		got, err := looker{machine: remote.NewLocal()}.tryAs(t.Context(), name, asked)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for i, u := range uses {
+			want := u.denied
+			if name == me.Username {
+				want = ""
+			}
+			if got[i].Denied != want {
+				t.Errorf("%s to %s %s: denied at %q, want %q", name, u.Use, u.Path, got[i].Denied, want)
+			}
+		}
+	}
+	if _, err := (looker{machine: remote.NewLocal()}).tryAs(t.Context(), "no-such-user", asked); err == nil {
+		t.Error("a user that is not there was tried")
+	}
+}
+
+func TestOnlyWholeAnswersOfAServiceUserCount(t *testing.T) {
+	uses := []findings.Usage{{Use: findings.Read, Path: "/a"}, {Use: findings.Write, Path: "/b"}}
+	for _, odd := range []string{"", "ok\nok\n", "ok\nend\n", "ok\nno \nend\n", "ok\nmaybe\nend\n", "Welcome\nok\nok\nend\n"} {
+		if _, ok := triedOf(odd, uses); ok {
+			t.Errorf("%q is an answer", odd)
+		}
+	}
+	if got, ok := triedOf("ok\nno /\nend\n", uses); !ok || got[1].Denied != "/" || got[0].Denied != "" {
+		t.Errorf("%v, %v", got, ok)
+	}
+}

@@ -1,0 +1,149 @@
+package survey
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"migrator/internal/config"
+	"migrator/internal/preflight/findings"
+	"migrator/internal/remote"
+)
+
+func TestProgramsAreLookedForAndNotRun(t *testing.T) {
+	dir := t.TempDir()
+	ran := filepath.Join(dir, "ran")
+	for name, mode := range map[string]os.FileMode{"it's fine": 0o700, "plain": 0o600, "sudo": 0o700} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\ntouch "+ran+"-$1\n"), mode); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l := looker{machine: remote.NewLocal(), node: config.Node{Commands: config.Commands{
+		Start: []string{filepath.Join(dir, "it's fine"), "start"}, Stop: []string{filepath.Join(dir, "plain")},
+		Running: []string{filepath.Join(dir, "absent")}, Kill: []string{"no-such-program"}, Enable: []string{"sh", "-c", "exit 1"}}}}
+	got, err := l.commands(t.Context())
+	want := []findings.Unusable{{Key: "stop", Program: filepath.Join(dir, "plain"), Why: findings.Denied},
+		{Key: "running", Program: filepath.Join(dir, "absent"), Why: findings.Absent}, {Key: "kill", Program: "no-such-program", Why: findings.Absent}}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
+	}
+	// A script called sudo is not told to run what follows.
+	l.machine = remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil)
+	l.node.Commands = config.Commands{Stop: []string{"sudo", "-n", "stop"}}
+	if got, err := l.commands(t.Context()); err != nil || len(got) != 0 {
+		t.Errorf("behind a script called sudo: %v, %v", got, err)
+	}
+	if left, _ := filepath.Glob(ran + "*"); len(left) > 1 || len(left) == 1 && left[0] != ran+"--V" {
+		t.Errorf("something was run: %v", left)
+	}
+}
+
+// sudo says of a command whether it is there, and of most whether it is allowed.
+func TestSudoIsAskedAndRunsNothing(t *testing.T) {
+	dir := t.TempDir()
+	const sudo = `#!/bin/sh
+case "$*" in
+-V) echo "Sudo version 1.9.13p3" ;;
+"-n -l -n systemctl start kafka") echo /usr/bin/systemctl start kafka ;;
+"-n -l -n systemctl stop kafka") exit 1 ;;
+"-n -l kafka-ctl running") echo "sudo: kafka-ctl: command not found" >&2; exit 1 ;;
+*) echo "usage: sudo -h" >&2; exit 1 ;;
+esac
+`
+	if err := os.WriteFile(filepath.Join(dir, "sudo"), []byte(sudo), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	l := looker{machine: remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil), node: config.Node{Commands: config.Commands{
+		Start: []string{"sudo", "-n", "systemctl", "start", "kafka"}, Stop: []string{"sudo", "-n", "systemctl", "stop", "kafka"},
+		Running: []string{"sudo", "kafka-ctl", "running"}, Kill: []string{"sudo", "A=b", "kill"}}}}
+	got, err := l.commands(t.Context())
+	want := []findings.Unusable{{Key: "stop", Program: "sudo systemctl", Why: findings.Forbidden}, {Key: "running", Program: "sudo kafka-ctl", Why: findings.Absent}}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
+	}
+}
+
+// A unit's name was mistyped in running alone: the broker counted as stopped.
+func TestWhatCommandsNameIsLookedFor(t *testing.T) {
+	dir := t.TempDir()
+	for name, script := range map[string]string{
+		"systemctl": `case "$*" in "show -p LoadState -- kafka") echo LoadState=loaded ;; show*) echo LoadState=not-found ;; *) touch "$0.ran" ;; esac`,
+		"service":   `touch "$0.ran"`,
+		"docker":    `case "$*" in "compose -f x.yaml config --services") echo broker ;; *"-- kafka-1") echo ok ;; "inspect"*) echo "Error: No such container: $6" >&2; exit 1 ;; *) touch "$0.ran" ;; esac`,
+	} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	words := strings.Fields
+	l := looker{machine: remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil), node: config.Node{Commands: config.Commands{
+		Start: words("systemctl start kafka"), Stop: words("service kafk stop"), Running: words("systemctl is-active --quiet kafk"),
+		Kill: words("docker kill kafka-2"), Enable: words("docker compose -f x.yaml start brokr"), Disable: words("docker compose -f x.yaml stop broker")}}}
+	got, err := l.commands(t.Context())
+	want := []findings.Unusable{{Key: "stop", Program: "service kafk", Why: findings.Nameless}, {Key: "running", Program: "unit kafk", Why: findings.Nameless},
+		{Key: "kill", Program: "container kafka-2", Why: findings.Nameless}, {Key: "enable", Program: "compose service brokr", Why: findings.Nameless}}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v (-want +got):\n%s", err, diff)
+	}
+	if ran, _ := filepath.Glob(filepath.Join(dir, "*.ran")); len(ran) > 0 {
+		t.Errorf("something else was run: %v", ran)
+	}
+}
+
+// A login without sudo may ask systemd everything, and have it do nothing.
+func TestWhatSystemdTakesFromWhom(t *testing.T) {
+	for name, tt := range map[string]struct {
+		id, pkcheck string
+		want        findings.Obstacle
+	}{
+		"root":                    {"0", "", ""},
+		"a user without polkit":   {"1000", "", findings.Reserved},
+		"a user whom it lets":     {"1000", "exit 0", ""},
+		"a user whom it does not": {"1000", "exit 2", findings.Doubtful},
+	} {
+		dir := t.TempDir()
+		for program, text := range map[string]string{"id": "echo " + tt.id, "systemctl": "echo LoadState=loaded", "pkcheck": tt.pkcheck} {
+			if text == "" {
+				continue
+			}
+			if err := os.WriteFile(filepath.Join(dir, program), []byte("#!/bin/sh\n"+text+"\n"), 0o700); err != nil {
+				t.Fatal(err)
+			}
+		}
+		for _, program := range []string{"sh", "echo"} {
+			at, err := exec.LookPath(program)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := os.Symlink(at, filepath.Join(dir, program)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		l := looker{machine: remote.NewWrapper([]string{"/usr/bin/env", "PATH=" + dir}, nil), node: config.Node{Commands: config.Commands{
+			Start: []string{"systemctl", "start", "kafka"}, Running: []string{"systemctl", "is-active", "kafka"}}}}
+		var want []findings.Unusable
+		if tt.want != "" {
+			want = []findings.Unusable{{Key: "start", Program: "systemctl", Why: tt.want}}
+		}
+		got, err := l.commands(t.Context())
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); err != nil || diff != "" {
+			t.Errorf("%s: %v (-want +got):\n%s", name, err, diff)
+		}
+	}
+}
+
+func TestAWrappersOwnWordsAreNoMissingPrograms(t *testing.T) {
+	wrapper := []string{"sh", "-c", `case $1 in node-up) exit 0 ;; node-down) exit 1 ;; *) exec "$@" ;; esac`, "wrapper"}
+	for running, missing := range map[string]int{"node-up": 1, "node-down": 1, "node-mistyped": 3, "true": 2} {
+		l := looker{machine: remote.NewWrapper(wrapper, nil), node: config.Node{Commands: config.Commands{
+			Start: []string{"node-start"}, Stop: []string{"/no/such/stop"}, Running: []string{running}}}}
+		if got, err := l.commands(t.Context()); err != nil || len(got) != missing {
+			t.Errorf("with %s: %v, %v; want %d missing", running, got, err, missing)
+		}
+	}
+}

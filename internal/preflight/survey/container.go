@@ -1,0 +1,85 @@
+package survey
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/preflight/findings"
+)
+
+// containerFormat brings what is needed and no environment, which may hold secrets.
+const containerFormat = `{"User":{{json .Config.User}},"StopTimeout":{{json .Config.StopTimeout}},"Restart":{{json .HostConfig.RestartPolicy.Name}},` +
+	`"Network":{{json .HostConfig.NetworkMode}},"Ports":{{json .HostConfig.PortBindings}},"Running":{{json .State.Running}},"Mounts":{{json .Mounts}}}`
+
+func inspectContainer(name string) []string {
+	return []string{"inspect", "--type", "container", "--format", containerFormat, "--", name}
+}
+
+// dockersPatience is how long docker and podman wait by default, in milliseconds.
+const dockersPatience = 10_000
+
+const mostMounts = 100
+
+func containerOf(text string) (managed, error) {
+	var said struct {
+		User, Restart, Network string
+		Ports                  map[string]json.RawMessage
+		StopTimeout            *int64
+		Running                *bool
+		Mounts                 []struct{ Source, Destination string }
+	}
+	if err := json.Unmarshal([]byte(text), &said); err != nil {
+		return managed{}, fmt.Errorf("what inspect answers cannot be read: %w", err)
+	}
+	if said.Running == nil {
+		return managed{}, errors.New("inspect does not say whether the container runs")
+	}
+	c := findings.Container{User: harmless.Line(said.User), Restart: harmless.Line(said.Restart), Running: *said.Running,
+		OwnAddress: said.Network != "host" && said.Network != "none" && len(said.Ports) == 0}
+	for _, m := range said.Mounts[:min(len(said.Mounts), mostMounts)] {
+		if path.IsAbs(m.Source) && path.IsAbs(m.Destination) {
+			c.Mounts = append(c.Mounts, findings.Mount{Outside: path.Clean(m.Source), Inside: path.Clean(m.Destination)})
+		}
+	}
+	limit := int64(dockersPatience)
+	out := managed{Managed: findings.Managed{Container: &c}, stopLimit: &limit}
+	if said.StopTimeout != nil {
+		out.stopLimit = patience(*said.StopTimeout)
+	}
+	return out, nil
+}
+
+// patience is seconds as milliseconds; -1 waits for ever.
+func patience(seconds int64) *int64 {
+	if seconds < 0 {
+		return nil
+	}
+	ms := min(seconds, 1<<40) * 1000
+	return &ms
+}
+
+// givenTime is how long a command such as docker stop -t 300 NAME waits; ok is
+// false where it does not say.
+func givenTime(argv []string) (ms *int64, ok bool) {
+	for i, a := range argv {
+		option, value, joined := strings.Cut(a, "=")
+		if !slices.Contains([]string{"-t", "--time", "--timeout"}, option) {
+			if value, joined = strings.CutPrefix(a, "-t"); !joined {
+				continue
+			}
+		}
+		if !joined && i+1 < len(argv) {
+			value = argv[i+1]
+		}
+		if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
+			return patience(seconds), true
+		}
+	}
+	return nil, false
+}

@@ -1,0 +1,120 @@
+package survey
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/preflight/findings"
+)
+
+// process finds the JVM that runs with the node's properties file, by its
+// command line: settings there win over the file (--override).
+func (l looker) process(ctx context.Context) (findings.Process, error) {
+	if l.node.Properties == "" {
+		return findings.Process{}, errNoProcess
+	}
+	pids, _, err := l.output(ctx, []string{"pgrep", "-f", "--", regexp.QuoteMeta(l.node.Properties)}, 1)
+	if err != nil {
+		return findings.Process{}, err
+	}
+	for pid := range strings.FieldsSeq(pids) {
+		if _, err := strconv.Atoi(pid); err != nil {
+			continue
+		}
+		cmdline, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/cmdline")
+		if err != nil {
+			continue // it ended meanwhile, or is not ours to see
+		}
+		argv := strings.Split(strings.TrimRight(string(cmdline), "\x00"), "\x00")
+		if !slices.Contains(argv, l.node.Properties) || !startsKafka(argv) {
+			continue
+		}
+		p := commandLine(argv)
+		p.PID = pid
+		if environ, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/environ"); err == nil {
+			p.Environment = kafkaVariables(string(environ))
+		}
+		return p, nil
+	}
+	return findings.Process{}, errNoProcess
+}
+
+// startsKafka knows kafka.Kafka and vendors' classes that start it.
+func startsKafka(argv []string) bool {
+	return slices.ContainsFunc(argv, func(a string) bool { return strings.HasSuffix(a, "Kafka") && strings.Contains(a, ".") })
+}
+
+func commandLine(argv []string) findings.Process {
+	p := findings.Process{Java: argv[0]}
+	for i, a := range argv {
+		if slices.Contains([]string{"-cp", "-classpath", "--class-path"}, a) && i+1 < len(argv) {
+			p.ClassPath = argv[i+1]
+		}
+		if bytes, ok := heapOf(a); ok {
+			p.HeapBytes = &bytes
+		}
+		if archive, ok := strings.CutPrefix(a, "-XX:SharedArchiveFile="); ok {
+			p.Archive = archive
+		}
+		if option, ok := strings.CutPrefix(a, "-D"); ok {
+			p.Options = append(p.Options, keyOf(option))
+		}
+		if key, ok := strings.CutPrefix(a, "--override="); ok {
+			p.Overrides = append(p.Overrides, keyOf(key))
+		}
+		if a == "--override" && i+1 < len(argv) {
+			p.Overrides = append(p.Overrides, keyOf(argv[i+1]))
+		}
+	}
+	return p
+}
+
+// keyOf drops the value, which may be a secret.
+func keyOf(setting string) string {
+	key, _, _ := strings.Cut(setting, "=")
+	return harmless.Line(strings.TrimSpace(key))
+}
+
+// kafkaVariables are the names of the variables that images turn into settings.
+func kafkaVariables(environ string) []string {
+	var out []string
+	for entry := range strings.SplitSeq(environ, "\x00") {
+		name, _, _ := strings.Cut(entry, "=")
+		if strings.HasPrefix(name, "KAFKA_") {
+			out = append(out, harmless.Line(name))
+		}
+	}
+	slices.Sort(out)
+	return out
+}
+
+var maxHeap = regexp.MustCompile(`-Xmx(\d{1,15})([kKmMgGtT]?)\b`)
+
+func heapOf(text string) (int64, bool) {
+	m := maxHeap.FindStringSubmatch(text)
+	if m == nil {
+		return 0, false
+	}
+	n, err := strconv.ParseInt(m[1], 10, 64)
+	shift := map[string]int{"": 0, "k": 10, "m": 20, "g": 30, "t": 40}[strings.ToLower(m[2])]
+	if err != nil || n > 1<<62>>shift {
+		return 0, false
+	}
+	return n << shift, true
+}
+
+// heap is that of the running process, else what the unit gives the next one.
+func heap(process facts.Fact[findings.Process], manager facts.Fact[managed]) facts.Fact[int64] {
+	if p, ok := process.Get(); ok && p.HeapBytes != nil {
+		return facts.Known(*p.HeapBytes, process.Source(), process.Begun())
+	}
+	if m, ok := manager.Get(); ok && m.heapBytes != nil {
+		return facts.Known(*m.heapBytes, manager.Source(), manager.Begun())
+	}
+	return facts.Unknown[int64]("no -Xmx in a running process or a systemd unit", process.Source(), process.Begun())
+}

@@ -1,0 +1,198 @@
+package survey
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/preflight/findings"
+)
+
+// fakeJava notes each file that it is given, and answers as Kafka 3.9.2 did to a
+// file with the same fault (testdata).
+const fakeJava = `#!/bin/sh
+file=$(cat)
+echo "$*" >> "$0.arguments"
+printf '%s\n--\n' "$file" >> "$0.files"
+answer=takes
+case $file in
+*log.retention.ms=0*) answer=rule ;;
+*com.acme*) answer=class ;;
+*"broker.id=7"*) answer=no-kafka ;;
+esac
+cat "TESTDATA/$answer.txt"
+exit 1
+`
+
+// kafkas is a cluster whose brokers run on this machine with that java, and whose
+// controllers do not run yet.
+func kafkas(t *testing.T, more map[int32]string) (s findings.Survey, java string) {
+	t.Helper()
+	here, err := filepath.Abs("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	java = filepath.Join(t.TempDir(), "java")
+	if err := os.WriteFile(java, []byte(strings.ReplaceAll(fakeJava, "TESTDATA", here)), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	now := time.Unix(1, 0)
+	s.Migration = config.Migration{ZooKeeper: config.ZooKeeper{Connect: "zk:2181"}, Kafka: config.Kafka{Version: "3.9.2"},
+		Quorum: config.Quorum{Mode: "static", Listener: config.QuorumListener{Name: "CONTROLLER", Protocol: "PLAINTEXT", Port: 9093}}}
+	s.Snapshot.Files, s.Machines = map[int32]facts.Fact[facts.File]{}, map[int32]findings.Machine{}
+	s.Snapshot.Dynamic = facts.Known(map[string]map[string]*string{}, "test", now)
+	for _, id := range []int32{1, 2, 3} {
+		s.Migration.Nodes = append(s.Migration.Nodes, config.Node{Node: cluster.Node{ID: id, Role: cluster.Broker, Host: fmt.Sprint("b", id)}, Access: config.Access{Kind: "local"}, Properties: "/etc/kafka/server.properties"})
+		text := fmt.Sprintf("broker.id=%d\nlisteners=PLAINTEXT://b%d:9092\ninter.broker.protocol.version=3.9\nzookeeper.connect=zk:2181\nlog.dirs=/data\nssl.key.password=hunter2\n%s", id, id, more[id])
+		s.Snapshot.Files[id] = facts.Known(facts.File{Exists: true, Content: []byte(text), SHA256: fmt.Sprint(id, more[id]), Mode: cluster.ZK}, "test", now)
+		s.Machines[id] = findings.Machine{Process: facts.Known(findings.Process{PID: fmt.Sprint(os.Getpid()), Java: java, ClassPath: "/opt/kafka/libs/*"}, "test", now)}
+	}
+	for _, id := range []int32{3001, 3002, 3003} {
+		s.Migration.Nodes = append(s.Migration.Nodes, config.Node{Node: cluster.Node{ID: id, Role: cluster.Controller, Host: fmt.Sprint("c", id), Port: 9093}, Access: config.Access{Kind: "local"}, Properties: "/etc/kafka/controller.properties",
+			LogDirs: []string{"/meta"}, Settings: []config.Setting{{Key: "log.dirs", Value: "/meta"}}})
+		s.Snapshot.Files[id] = facts.Known(facts.File{}, "test", now)
+	}
+	return s, java
+}
+
+func noted(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil && !os.IsNotExist(err) {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// told is each node's readings in a few words.
+func told(s findings.Survey) string {
+	var out []string
+	for _, n := range s.Migration.Nodes {
+		for _, r := range s.Readings[n.ID] {
+			refusal, known := r.Refusal.Get()
+			if !known {
+				refusal = "? " + r.Refusal.Cause()
+			}
+			if refusal != "" {
+				out = append(out, fmt.Sprintf("%d %s: %s", n.ID, r.Mode, refusal))
+			}
+		}
+	}
+	return strings.Join(out, "\n")
+}
+
+func TestKafkaReadsEachKindOfFileOnce(t *testing.T) {
+	s, java := kafkas(t, nil)
+	var memory Memory
+	now := time.Unix(1000, 0)
+	for range 2 { // the second time nothing is asked
+		readings(t.Context(), &s, &memory, now)
+		if got := told(s); got != "" {
+			t.Errorf("sound files: %s", got)
+		}
+		for _, n := range s.Migration.Nodes {
+			if len(s.Readings[n.ID]) != 2 {
+				t.Errorf("%s has %d files to come, want 2", n.Name(), len(s.Readings[n.ID]))
+			}
+		}
+	}
+	files := noted(t, java+".files")
+	if n := strings.Count(files, "--\n"); n != 4 {
+		t.Errorf("%d readings, want one for brokers and controllers in each mode:\n%s", n, files)
+	}
+	if strings.Contains(files+noted(t, java+".arguments"), "hunter2") {
+		t.Error("a password was given to the tool")
+	}
+}
+
+func TestWhatKafkaRefuses(t *testing.T) {
+	const rule = "log.retention.ms must be unlimited (-1) or, greater than or equal to 1"
+	for name, c := range map[string]struct {
+		more map[int32]string
+		want string
+	}{
+		"a line of the file":        {map[int32]string{2: "log.retention.ms=0\n"}, "2 : " + rule},
+		"a class that is missing":   {map[int32]string{3: "principal.builder.class=com.acme.Builder\n"}, "3 : Invalid value com.acme.Builder for configuration principal.builder.class: Class com.acme.Builder could not be found."},
+		"what stands elsewhere":     {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders for other settings than secrets"},
+		"a password from elsewhere": {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
+	} {
+		s, _ := kafkas(t, c.more)
+		readings(t.Context(), &s, nil, time.Unix(1000, 0))
+		if got := told(s); got != c.want {
+			t.Errorf("%s: %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// A setting of migrations.yaml is in no file yet.
+func TestWhatKafkaRefusesOfAFileToCome(t *testing.T) {
+	s, _ := kafkas(t, nil)
+	s.Migration.Nodes[1].Settings = []config.Setting{{Key: "log.retention.ms", Value: "0"}}
+	s.Migration.Nodes[4].Settings = append(s.Migration.Nodes[4].Settings, config.Setting{Key: "principal.builder.class", Value: "com.acme.Builder"})
+	readings(t.Context(), &s, nil, time.Unix(1000, 0))
+	got := told(s)
+	if !strings.HasPrefix(got, "2 zk-migrating: log.retention.ms must") {
+		t.Errorf("broker 2: %q", got)
+	}
+	if !strings.Contains(got, "\n3002 kraft-migrating: ? Invalid value com.acme.Builder") {
+		t.Errorf("a class that only the controller's machine may have is refused: %q", got)
+	}
+}
+
+func TestWhereNoKafkaAnswersNothingIsRefused(t *testing.T) {
+	s, java := kafkas(t, nil)
+	var memory Memory
+	now := time.Unix(1000, 0)
+	if err := os.WriteFile(java, []byte("#!/bin/sh\necho x >> \"$0.files\"\necho 'Error: Could not find or load main class kafka.tools.StorageTool'\nexit 1\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		readings(t.Context(), &s, &memory, now)
+	}
+	if got := told(s); strings.Count(got, "? Kafka's tool answers") != 6 {
+		t.Errorf("%s", got)
+	}
+	if n := strings.Count(noted(t, java+".files"), "x"); n != 2 {
+		t.Errorf("asked %d times, want once for brokers and once for controllers", n)
+	}
+	readings(t.Context(), &s, &memory, now.Add(pauseClear))
+	if n := strings.Count(noted(t, java+".files"), "x"); n != 4 {
+		t.Errorf("asked %d times after an hour, want 4", n)
+	}
+	for id := range s.Machines {
+		s.Machines[id] = findings.Machine{}
+	}
+	readings(t.Context(), &s, &memory, now)
+	if len(s.Readings) != 0 {
+		t.Errorf("%d nodes were read without a process", len(s.Readings))
+	}
+}
+
+func TestOnlyARefusalIsOne(t *testing.T) {
+	const trace = "\n\tat kafka.server.KafkaConfig.<init>(KafkaConfig.scala:182)\nexit 1\n"
+	for text, want := range map[string]string{
+		"Found log directory:\n  /data\n\nexit 0\n": "",
+		"No directories specified.\nexit 0\n":       "",
+		"exit 124\n":                                "? Kafka's tool took longer than a minute",
+		"exit 137\n":                                `? Kafka's tool answers "exit 137"`,
+		"Exception in thread \"main\" java.lang.OutOfMemoryError: Java heap space" + trace:                                               `? Kafka's tool fails: "java.lang.OutOfMemoryError: Java heap space"`,
+		"Exception in thread \"main\" java.lang.IllegalArgumentException: x\n\tat a.B.c(B.java)":                                         `? Kafka's tool fails: "java.lang.IllegalArgumentException: x"`,
+		"Exception in thread \"main\" java.lang.NumberFormatException: For input string: \"9x\"" + trace:                                 `For input string: "9x"`,
+		"Exception in thread \"main\" org.apache.kafka.common.config.ConfigException: Invalid value a\nb for configuration c: d" + trace: "Invalid value a b for configuration c: d",
+		"Exception in thread \"main\" java.lang.IllegalArgumentException: requirement failed: password=hunter2" + trace:                  "password=[redacted]",
+	} {
+		got, err := answerOf(text)
+		if err != nil {
+			got = "? " + err.Error()
+		}
+		if got != want {
+			t.Errorf("%q is %q, want %q", text, got, want)
+		}
+	}
+}

@@ -1,0 +1,21 @@
+package survey
+
+import (
+	"context"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/zkread"
+)
+
+func refusedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) facts.Fact[[]string] {
+	const source = "writes of no effect to ZooKeeper"
+	begun := time.Now()
+	writes, err := observe.Refused(ctx, zk, snap)
+	if err != nil {
+		return facts.Unknown[[]string](harmless.Line(err.Error()), source, begun)
+	}
+	return facts.Known(writes, source, begun)
+}

@@ -1,0 +1,222 @@
+package recovery
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/steps"
+)
+
+// builder makes one plan. The first refusal stays, and voids all that is added after it.
+type builder struct {
+	Plan
+	survey Survey
+	wish   Wish
+	model  Machine          // whose file a new controller's is made from
+	voters []cluster.Node   // before the plan
+	files  map[int32][]byte // as the steps so far leave them
+	log    *kraftlog.Stored // the history that goes on
+	err    error
+}
+
+func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.Node) *builder {
+	b := &builder{survey: s, wish: w, voters: voters, log: source.Folder.Log, files: map[int32][]byte{}, Plan: Plan{
+		Verb: verb, ClusterID: source.Folder.ClusterID, Dynamic: source.Folder.Log.Voters() != nil, Listener: listener(source.File),
+		Source: source.ID, Position: source.Folder.Position(), Places: map[int32]Place{}, Files: map[string][]byte{}}}
+	for _, m := range s.Machines {
+		switch f := m.Folder; {
+		case f.ClusterID != "" && b.ClusterID != "" && f.ClusterID != b.ClusterID:
+			b.refuse("%s of %s belongs to cluster %s, not to %s: correct migrations.yaml, or move that folder away", f.Dir, m.Name(), f.ClusterID, b.ClusterID)
+		case f.NodeID != "" && f.NodeID != fmt.Sprint(m.ID):
+			b.refuse("%s of %s belongs to node %s: correct migrations.yaml, or move that folder away", f.Dir, m.Name(), f.NodeID)
+		}
+		b.ClusterID, b.Listener = cmp.Or(b.ClusterID, m.Folder.ClusterID), cmp.Or(b.Listener, listener(m.File))
+		if m.File != nil {
+			b.files[m.ID] = m.File.Bytes()
+		}
+	}
+	for _, id := range w.Lost {
+		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Machine) bool { return m.ID == id }) {
+			b.refuse("--lost names %d, which is no controller: the voters are %s", id, steps.Join(cluster.IDs(voters)))
+		}
+	}
+	switch {
+	case b.ClusterID == "":
+		b.refuse("no meta.properties says the cluster's id: put that file back into %s of %s", source.Folder.Dir, source.Name())
+	case b.upgrades() && !s.Observation.CanBeDynamic:
+		b.refuse("only Kafka 4.1 and later, from metadata version 3.9 on, makes a static quorum dynamic: leave --dynamic out")
+	}
+	return b
+}
+
+func (b *builder) refuse(format string, args ...any) {
+	if b.err == nil {
+		b.err = Refuse(format, args...)
+	}
+}
+
+// requireSpace refuses a full disk. Setting an old log aside frees nothing, because it stays on that disk.
+func (b *builder) requireSpace(m Machine) {
+	if a := checkSpace(m); !a.MayStart() {
+		b.refuse("%s", strings.TrimSuffix(describe(m, a), "."))
+	}
+}
+
+func (b *builder) upgrades() bool { return b.wish.Dynamic && !b.Dynamic }
+
+func (b *builder) votes(id int32) bool { return slices.Contains(cluster.IDs(b.voters), id) }
+
+func (b *builder) done() (Plan, error) {
+	if b.err != nil {
+		return Plan{}, b.err
+	}
+	if slices.ContainsFunc(b.Steps, func(s Step) bool { return s.Before != s.After }) {
+		b.Price = append(b.Price, "Files change as shown. Make sure that configuration management does not restore the old ones.")
+	}
+	b.seal()
+	return b.Plan, nil
+}
+
+// off wants a person's word for a lost node, and nothing that contradicts it.
+func (b *builder) off(n cluster.Node, why string) {
+	if sign := b.survey.sign(n.ID); sign != "" {
+		b.refuse("%s would count as lost (%s), but %s. If it has its log, make its machine reachable; if not, stop it for good. Then ask again", n.Name(), why, sign)
+	}
+	b.Found = append(b.Found, fmt.Sprintf("%s is lost: %s.", n.Name(), why))
+	b.Off = append(b.Off, configgen.HostPort(n))
+	b.Sentences = append(b.Sentences, fmt.Sprintf("%d is off and stays off", n.ID))
+}
+
+// place notes where a node is, for the steps that touch it.
+func (b *builder) place(m Machine) Place {
+	if p, known := b.Places[m.ID]; known {
+		return p
+	}
+	p := Place{Bound: Bound(m.Node), Dirs: m.Dirs, Host: m.Host, Port: m.Port, Combined: m.Combined()}
+	// Others know a voter by the address in their lists, which need not be the one that we reach it by.
+	if i := slices.Index(cluster.IDs(b.voters), m.ID); i >= 0 && m.Intact(b.log) {
+		n := b.voterAddress(m, b.voters[i])
+		p.Host, p.Port = n.Host, n.Port
+	}
+	p.Keep = path.Join(p.Dirs[0], "migrator-quorum.kept")
+	if m.Beside || p.Combined { // a broker takes a folder among its own for a partition, and does not start
+		p.Keep = Beside(p.Dirs[0])
+	}
+	b.Places[m.ID] = p
+	return p
+}
+
+// Beside is the folder next to a metadata folder in which copies are kept.
+func Beside(dir string) string { return path.Clean(dir) + ".migrator-quorum" }
+
+// keep is where a node's backup or old log goes.
+func (b *builder) keep(m Machine) string {
+	keep := b.place(m).Keep
+	if m.Combined() && !m.Beside {
+		b.refuse("%s is a broker too, so its old log cannot be kept in its own folder: make the folder %s there, for the user that migrator logs in as", m.Name(), keep)
+	}
+	return keep
+}
+
+func (b *builder) add(kind Kind, m Machine, text string) *Step {
+	b.place(m)
+	b.Steps = append(b.Steps, Step{Kind: kind, Node: m.ID, Text: text})
+	return &b.Steps[len(b.Steps)-1]
+}
+
+func (b *builder) await(members []Machine) {
+	b.add(Await, members[0], "wait until the high watermark moves, with "+steps.Join(idsOf(members))+" caught up").Voters = idsOf(members)
+}
+
+// write is a step that gives a node a list of controllers. It returns nil if a Write would change nothing.
+func (b *builder) write(kind Kind, m Machine, list []cluster.Node, dynamic bool, text string) *Step {
+	before, exists := b.files[m.ID]
+	from := before
+	if !exists {
+		from = b.sibling(m)
+	} else if m.Role == cluster.Controller && m.File != nil && !slices.Equal(m.File.List("node.id"), []string{fmt.Sprint(m.ID)}) {
+		b.refuse("%s of %s does not say node.id=%d: correct that file, or remove it to have one made", m.Properties, m.Name(), m.ID)
+	}
+	if m.Role == cluster.Controller && (dynamic || b.upgrades()) {
+		from = b.advertise(m, from)
+	}
+	after, err := configgen.WithVoters(from, list, dynamic)
+	if err != nil {
+		b.refuse("%s of %s: %v", m.Properties, m.Name(), err)
+	}
+	if kind == Write && bytes.Equal(before, after) {
+		return nil
+	}
+	step := b.add(kind, m, text)
+	step.After, step.Diff = steps.Hash(after), configgen.Diff(m.Properties, before, after)
+	if exists {
+		step.Before = steps.Hash(before)
+		b.Files[step.Before] = before // for an abort
+	}
+	if !dynamic {
+		step.Voters = cluster.IDs(list)
+	}
+	b.files[m.ID], b.Files[step.After] = after, after
+	return step
+}
+
+func (b *builder) sibling(m Machine) []byte {
+	var extra []configgen.Setting
+	for _, s := range m.Settings {
+		value, err := s.Text()
+		if err != nil {
+			b.refuse("setting %s of %s: %v", s.Key, m.Name(), err)
+		}
+		extra = append(extra, configgen.Setting{Key: s.Key, Value: value})
+	}
+	dirs := m.Dirs
+	if m.Contained() { // it has other names for them, most likely those that its siblings have
+		dirs = nil
+	}
+	file, err := configgen.Sibling(b.files[b.model.ID], m.Node.Node, dirs, extra)
+	if err != nil {
+		b.refuse("%s has no file %s, and %v: write it there", m.Name(), m.Properties, err)
+	}
+	b.Price = append(b.Price, fmt.Sprintf("The file of %s is made from that of %s. Kafka, and any key store that it names, must be on the machine.", m.Name(), b.model.Name()))
+	return file
+}
+
+// list is members as the others shall find them, in the order of migrations.yaml: a
+// quorum that is whole again has the files that it had.
+func (b *builder) list(members []Machine) []cluster.Node {
+	var out []cluster.Node
+	for _, m := range b.survey.Machines {
+		if slices.Contains(idsOf(members), m.ID) {
+			p := b.place(m)
+			out = append(out, cluster.Node{ID: m.ID, Role: cluster.Controller, Host: p.Host, Port: p.Port})
+		}
+	}
+	return out
+}
+
+// listWith is list, including voters that the plan does not touch.
+func (b *builder) listWith(members []Machine, absent []cluster.Node) []cluster.Node {
+	list, order := append(b.list(members), absent...), idsOf(b.survey.Machines)
+	slices.SortStableFunc(list, func(x, y cluster.Node) int { return slices.Index(order, x.ID) - slices.Index(order, y.ID) })
+	return list
+}
+
+// differs reports whether a list has other voters or addresses than the quorum has now.
+func (b *builder) differs(list []cluster.Node) bool {
+	return len(list) != len(b.voters) || slices.ContainsFunc(list, func(n cluster.Node) bool { return !slices.Contains(b.voters, n) })
+}
+
+func idsOf(machines []Machine) []int32 {
+	var ids []int32
+	for _, m := range machines {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}

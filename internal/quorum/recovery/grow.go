@@ -1,0 +1,186 @@
+package recovery
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/steps"
+	"migrator/internal/quorum"
+)
+
+// newcomers are the controllers of migrations.yaml that do not vote and can be reached.
+func (b *builder) newcomers() []Machine {
+	var out []Machine
+	for _, m := range b.survey.with(cluster.Controller) {
+		switch {
+		case b.votes(m.ID) || slices.Contains(b.wish.Lost, m.ID):
+		case m.Unread != "":
+			b.Left = append(b.Left, fmt.Sprintf("%s does not join: %s.", m.Name(), m.Unread))
+		case slices.Contains(b.Off, m.Address()):
+			b.Left = append(b.Left, m.Name()+" has the address of a lost one: `migrator quorum return` lets it join afterwards.")
+		default:
+			out = append(out, m)
+		}
+	}
+	return out
+}
+
+func (b *builder) backUp(m Machine) {
+	b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
+}
+
+func (b *builder) setAside(m Machine) {
+	b.add(SetAside, m, fmt.Sprintf("keep %s from starting, and move any log of its own into %s", m.Name(), b.keep(m)))
+}
+
+// grow lets joiners into a quorum whose members run and hold everything. relist: the
+// members of a static quorum need the new list.
+//
+// Empty nodes would elect each other, and the others would cut their logs to fit. So no joiner
+// can start before its turn, and no more than a bare majority runs until there is a leader: then
+// every vote is needed, and a member gives none to a shorter log.
+func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.Node) {
+	for _, m := range joiners {
+		b.requireSpace(m)
+		b.setAside(m)
+		if (m.Folder.HasLog() || m.Wiped != nil) && b.Verb != VerbRecover {
+			b.Held = append(b.Held, OnlyIn(m.ID, cmp.Or(m.Folder.Log, m.Wiped), b.log))
+		}
+	}
+	for _, m := range joiners {
+		b.write(Configure, m, list, b.Dynamic, "write the file of "+m.Name())
+	}
+	if relist && !b.Dynamic {
+		b.relist(members, list)
+	}
+	members = slices.Clone(members)
+	for _, m := range joiners {
+		b.add(Format, m, "give "+m.Name()+" its meta.properties, so that it can start")
+		b.add(Start, m, "start "+m.Name())
+		members = append(members, m)
+		if b.Dynamic || len(members) >= quorum.Majority(len(list)) {
+			b.await(members)
+		}
+		if b.Dynamic {
+			b.add(Add, m, "make "+m.Name()+" a voter")
+		}
+	}
+	if relist || len(joiners) > 0 {
+		b.add(Verify, members[0], "check that the leader still holds everything")
+	}
+}
+
+// relist restarts the members of a static quorum together: under two lists there could be two majorities.
+func (b *builder) relist(members []Machine, list []cluster.Node) {
+	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", steps.Join(idsOf(members))))
+	for _, m := range members {
+		b.add(Stop, m, "stop "+m.Name())
+	}
+	for _, m := range members {
+		if b.Verb != VerbRecover {
+			b.backUp(m)
+		}
+		b.write(Configure, m, list, false, "write the file of "+m.Name())
+	}
+	for _, m := range members {
+		b.add(Start, m, "start "+m.Name())
+	}
+	if len(members) >= quorum.Majority(len(list)) {
+		b.await(members)
+	}
+}
+
+// finish tells everybody of the quorum as it now is.
+func (b *builder) finish(members []Machine, list []cluster.Node) {
+	dynamic := b.Dynamic || b.wish.Dynamic
+	if dynamic {
+		b.fixAddresses(members, list)
+	}
+	for _, m := range members {
+		if dynamic {
+			b.write(Write, m, list, true, "write the file of "+m.Name()+", for its next start")
+		}
+		if m.Combined() && slices.ContainsFunc(b.Steps, func(s Step) bool { return s.Node == m.ID && (s.Kind == Stop || s.Kind == SetAside && m.Running) }) {
+			b.Price = append(b.Price, m.Name()+" is a broker too: its partitions are not served while it is stopped. Without a leader it cannot stop cleanly, so `kill` is used if there is one.")
+		}
+	}
+	b.tellBrokers(members, list, dynamic)
+	b.mindTheLog(list)
+	if len(list) < 3 {
+		b.Left = append(b.Left, "The quorum has no voter to spare. Put new machines under `controllers` in migrations.yaml, or repair the lost ones; then `migrator quorum return`.")
+	}
+}
+
+// tellBrokers restarts those that lack a controller: they would be cut off as soon as that one leads.
+// On a dynamic quorum they learn the voters from the log, so enough bootstrap addresses suffice.
+func (b *builder) tellBrokers(members []Machine, list []cluster.Node, dynamic bool) {
+	var running []Machine
+	for _, m := range b.survey.with(cluster.Broker) {
+		switch {
+		case m.Unread != "" || m.File == nil:
+			line, _ := configgen.WithVoters(nil, list, dynamic) // nothing in an empty file can be wrong
+			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Ask `migrator quorum return` when it can be, or see that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
+		case listener(m.File) == "": // in plain ZooKeeper mode
+		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.Knows(m.File, n) }):
+		case !m.Running:
+			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which does not run")
+			b.Left = append(b.Left, m.Name()+" does not run: start it afterwards, or when the restart of another waits for it.")
+		case dynamic && b.findsLeader(m, members, len(list)):
+			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+" for its next start (no restart)")
+		default:
+			running = append(running, m)
+		}
+	}
+	for _, m := range running { // last, since one may wait for a stopped broker, which needs its list first
+		b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new list, once its partitions can spare it")
+	}
+	if len(running) > 0 {
+		b.Price = append(b.Price, fmt.Sprintf("Last, brokers restart one at a time, %d in all. Partitions with one replica, or with min.insync.replicas equal to their replicas, pause for it. Until its restart a broker is cut off if a new controller takes the lead.", len(running)))
+	}
+}
+
+// mindTheLog says what only the metadata log knows of the cluster.
+func (b *builder) mindTheLog(list []cluster.Node) {
+	image, err := b.log.ImageWithoutACLs()
+	if err != nil {
+		return // Found says so
+	}
+	b.state, b.metadataLevel = image.State, image.Features[cluster.MetadataVersion]
+	for _, id := range slices.Sorted(maps.Keys(image.Brokers)) {
+		if !image.Brokers[id].Fenced && !b.votes(id) && !slices.Contains(idsOf(b.survey.Machines), id) {
+			b.Left = append(b.Left, fmt.Sprintf("broker %d is not in migrations.yaml: its log is not read and its list not changed. Add it there.", id))
+		}
+	}
+	if slices.ContainsFunc(list, func(n cluster.Node) bool { _, known := image.Controllers[n.ID]; return !known }) && len(image.Controllers) > 0 && len(b.Off) > 0 && b.Verb != VerbReplace {
+		b.Price = append(b.Price, "Kafka keeps a lost controller's id registered, and later refuses any metadata version that it did not know. To avoid that, give new machines the lost ids; they then join by `migrator quorum return`.")
+	}
+	if migrating := image.State == cluster.StateMigration || image.State == cluster.StatePreMigration; migrating && len(b.Steps) > 0 {
+		b.Price = append(b.Price, "The cluster is in a migration. Stop `migrator serve` first, or both would restart nodes.")
+		b.Sentences = append(b.Sentences, ServiceStopped)
+		b.Left = append(b.Left, "Once the quorum is whole, start `migrator serve` with this migrations.yaml. Then go on, or `migrator revert`.")
+	}
+}
+
+// OnlyIn lists what a node's old log holds and the history that goes on lacks.
+func OnlyIn(node int32, old, history *kraftlog.Stored) Held {
+	changes, exact, err := old.Beyond(history)
+	held := Held{Node: node, Changes: changes}
+	switch {
+	case err != nil:
+		held.Note = "its old log cannot be compared: " + harmless.Line(err.Error())
+	case len(changes) == 0:
+		held.Note = "its old log holds no topic or setting that the cluster lacks"
+	case exact:
+		held.Note = "only its old log holds these; make them again if you need them"
+	default:
+		held.Note = "its old log differs in these; a snapshot hides which were lost and which were changed since"
+	}
+	return held
+}

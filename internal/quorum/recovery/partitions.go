@@ -1,0 +1,41 @@
+package recovery
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/steps"
+)
+
+// CanSpare says why a broker may not stop now, or nothing. Brokers may have been lost with the
+// controllers, so it does not ask for every replica: only for those that writes need, as far
+// as the partition has any to spare. alive are the brokers that answer; Kafka may not have noticed the others yet.
+func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int, alive map[int32]bool) error {
+	for _, p := range partitions {
+		if !slices.Contains(p.ISR, broker) || len(p.Replicas) == 1 {
+			continue
+		}
+		least, known := minISR[p.Topic]
+		if !known {
+			return fmt.Errorf("min.insync.replicas of %s is not known", harmless.Line(p.Topic))
+		}
+		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == broker || !alive[id] })
+		if needed := max(1, min(least, len(p.Replicas)-1)); len(others) < needed {
+			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, harmless.Line(p.Topic), p.Partition, len(others), needed,
+				steps.Join(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
+		}
+	}
+	return nil
+}
+
+// InSync says which replica of a broker has not caught up with its leader, or nothing.
+func InSync(broker int32, partitions []facts.Partition) error {
+	for _, p := range partitions {
+		if p.HasLeader && slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
+			return fmt.Errorf("broker %d has not caught up in %s-%d", broker, harmless.Line(p.Topic), p.Partition)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,268 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/steps"
+	"migrator/internal/quorum"
+)
+
+// epochMargin keeps the recovered quorum ahead of lost nodes that come back: a candidate of
+// 3.9 that is cut off uses up an epoch every two seconds.
+const epochMargin = 1_000_000
+
+// recoveredSince says that a recovery lies between two epochs: no elections get that far.
+func recoveredSince(earlier, later int32) bool { return later-earlier >= epochMargin/2 }
+
+// IsRecoveredEpoch reports whether a leader epoch is the result of a recovery.
+func IsRecoveredEpoch(epoch int32) bool { return recoveredSince(0, epoch) }
+
+// Recover plans how a quorum without a majority gets a leader again: one node starts alone
+// with the newest log, and the others join it.
+func Recover(s Survey, w Wish) (Plan, error) {
+	if err := s.guardHistory(); err != nil {
+		return Plan{}, err
+	}
+	if leaders := s.Observation.Leaders(); len(leaders) > 0 {
+		return Plan{}, Refuse("controller %s leads, so there is nothing to recover: `migrator quorum status` says what is missing", leaders[0].Name())
+	}
+	if witnesses := s.Observation.Witnesses; len(witnesses) > 0 {
+		return Plan{}, Refuse("broker %d gets new metadata, so the quorum works, and only this machine does not reach it: check the network from here", witnesses[0])
+	}
+	s = s.WithoutUnreplayable()
+	if err := s.guardBlockers(); err != nil {
+		return Plan{}, err
+	}
+	voters, err := s.Voters()
+	if err != nil {
+		return Plan{}, Refuse("%v", err)
+	}
+	source, _ := s.Newest()
+	b := newBuilder(VerbRecover, s, w, source, voters)
+	seed, survivors := b.sortOut()
+	if b.err != nil {
+		return b.done()
+	}
+	if seed.Folder.Position() == b.Position {
+		source, b.Source = seed, seed.ID
+	}
+	b.model = seed
+	b.tellSource(source)
+	if !s.Observation.Stalled {
+		b.Found = append(b.Found, "NO KRaft BROKER WAS HEARD, so only your word says that the lost controllers do not work behind a cut network.")
+	}
+	b.weighLoss(b.weighReplay(source))
+	b.weighWipe()
+	b.raiseEpochs()
+	joiners := slices.DeleteFunc(slices.Clone(survivors), func(m Machine) bool { return m.ID == seed.ID })
+	joiners = append(joiners, b.newcomers()...)
+	all := append([]Machine{seed}, joiners...)
+	b.requireSpace(seed)
+	b.force(seed, source, all)
+	b.grow([]Machine{seed}, joiners, len(joiners) > 0, b.list(all))
+	b.finish(all, b.list(all))
+	return b.done()
+}
+
+func (s Survey) unread() string {
+	var text strings.Builder
+	for _, m := range s.with(cluster.Controller) {
+		if why := cmp.Or(m.Unread, m.Folder.Damage); why != "" {
+			fmt.Fprintf(&text, "\n  %s: %s", m.Name(), why)
+		}
+	}
+	return text.String()
+}
+
+// sortOut tells survivors from lost voters, and chooses who starts alone.
+func (b *builder) sortOut() (seed Machine, survivors []Machine) {
+	var rebuilt []Machine
+	lost := map[int32]string{}
+	for _, v := range b.voters {
+		switch m := b.survey.Machine(v.ID); {
+		case slices.Contains(b.wish.Lost, v.ID):
+			lost[v.ID] = "you say so"
+		case m.Unread != "":
+			lost[v.ID] = m.Unread
+		case m.Intact(b.log):
+			survivors = append(survivors, m)
+		default:
+			lost[v.ID] = m.Unfit()
+			rebuilt = append(rebuilt, m)
+		}
+	}
+	if len(survivors) >= quorum.Majority(len(b.voters)) {
+		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", steps.Join(idsOf(survivors)), len(b.voters))
+	}
+	candidates := survivors
+	if len(survivors) == 0 {
+		candidates = rebuilt
+	}
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Machine) bool { return m.File == nil })
+	if len(candidates) == 0 {
+		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", steps.Join(cluster.IDs(b.voters)), b.survey.unread())
+		return Machine{}, nil
+	}
+	// Any of them can be given the newest log, but a running broker finds only one that its file names.
+	seed = slices.MaxFunc(candidates, func(x, y Machine) int {
+		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
+	})
+	if ids := b.strangers(seed); len(ids) > 0 {
+		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", steps.Join(ids), seed.Name()))
+	}
+	for _, v := range b.voters {
+		if why, gone := lost[v.ID]; gone && v.ID != seed.ID {
+			b.off(v, why)
+			if m := b.survey.Machine(v.ID); m.Unread != "" {
+				b.Left = append(b.Left, fmt.Sprintf("Powering on the host of %s may start that controller. To boot it safely, %s", v.Name(), quorum.BootAdvice(m.Node)))
+			}
+		}
+	}
+	return seed, survivors
+}
+
+// strangers are the brokers whose files name controllers, but not this voter.
+func (b *builder) strangers(to Machine) []int32 {
+	voter := b.voters[slices.Index(cluster.IDs(b.voters), to.ID)]
+	return idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return listener(m.File) == "" || configgen.Knows(m.File, voter) }))
+}
+
+func (b *builder) tellSource(source Machine) {
+	for _, m := range b.survey.Machines {
+		if !m.Folder.HasLog() {
+			continue
+		}
+		relation, at := m.Folder.Log.Against(b.log)
+		if relation == kraftlog.Conflict {
+			b.refuse("%s and %s have different records at offset %d in the same epoch, so nobody can say which is newer. See what each holds with `migrator quorum inspect`, and move the wrong %s away", m.Name(), source.Name(), at, kraftlog.Folder)
+		}
+		if relation == kraftlog.Forked {
+			b.Held = append(b.Held, OnlyIn(m.ID, m.Folder.Log, b.log))
+		}
+		if m.ID != source.ID {
+			b.Found = append(b.Found, fmt.Sprintf("%s has %s (%s).", m.Name(), m.Folder.Position(), relation))
+		}
+	}
+	b.Found = append(b.Found, fmt.Sprintf("%s has the newest log: %s%s.", source.Name(), b.Position, Content(b.log)))
+}
+
+// Content counts what a log holds, for the end of a sentence.
+func Content(log *kraftlog.Stored) string {
+	image, err := log.ImageWithoutACLs()
+	if err != nil {
+		return "; its topics cannot be counted: " + harmless.Line(err.Error())
+	}
+	settings, _ := log.CountSettings() // fails only if the image does
+	return fmt.Sprintf("; topics: %d, settings: %d", len(image.Topics), settings)
+}
+
+// weighLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
+func (b *builder) weighLoss(dropsUnreplayable bool) {
+	floors, sets := append([]Floor{{}}, b.survey.Floors...), [][]int32{cluster.IDs(b.voters)}
+	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
+		if seen.Epoch < b.Position.Epoch { // a later leader has taken it over
+			continue
+		}
+		floors = append(floors, Floor{seen.HighWatermark, "`quorum watch`"})
+		if seen.HighWatermark >= b.Position.End {
+			sets = append(sets, seen.Voters)
+		}
+	}
+	floor := slices.MaxFunc(floors, func(x, y Floor) int { return cmp.Compare(x.End, y.End) })
+	// Until the last change of voters is known to be committed, the set before may have gone on without it.
+	if all := b.log.VoterSets; len(all) > 1 && all[len(all)-1].Offset >= floor.End {
+		var ids []int32
+		for _, v := range all[len(all)-2].Voters {
+			ids = append(ids, v.ID)
+		}
+		sets = append(sets, ids)
+	}
+	const halts = " A broker that holds more halts; started again, it sets the partitions of topics that are gone aside as -stray."
+	switch unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
+	case floor.End > b.Position.End:
+		lost := floor.End - b.Position.End
+		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED RECORDS ARE LOST: %s knows them up to end offset %d. An idle quorum writes two empty ones a second.%s", lost, floor.Source, floor.End, halts))
+		b.Sentences = append(b.Sentences, fmt.Sprintf("lose at least %d metadata records", lost))
+	case !slices.ContainsFunc(sets, b.couldCommitUnseen):
+		if !dropsUnreplayable {
+			b.Price = append(b.Price, "Nothing is lost: every committed record is in a log that was read.")
+		}
+	default:
+		text := "No other metadata record is known to be lost."
+		if !dropsUnreplayable {
+			text = "No record is known to be lost."
+		}
+		text += " But the lost voters could commit alone: what they did in their last moment is gone if it reached no log that was read."
+		if len(unread) > 0 {
+			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", steps.Join(unread), halts)
+		}
+		b.Price = append(b.Price, text)
+		b.Sentences = append(b.Sentences, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))
+	}
+}
+
+// couldCommitUnseen: the voters whose logs were not read to their end are a majority.
+func (b *builder) couldCommitUnseen(voters []int32) bool {
+	unseen := slices.DeleteFunc(slices.Clone(voters), func(id int32) bool {
+		m := b.survey.Machine(id)
+		return m.Intact(b.log) && m.Folder.Log.Cut == nil
+	})
+	return quorum.Losing(len(unseen), len(voters)) == quorum.MayLose
+}
+
+// force makes the seed lead alone.
+func (b *builder) force(seed, source Machine, all []Machine) {
+	b.chooseEpoch()
+	b.place(source)
+	b.Survivors = map[int32]kraftlog.Position{}
+	for _, m := range all {
+		b.add(Stop, m, "stop "+m.Name())
+	}
+	for _, m := range all {
+		if m.Folder.HasLog() {
+			b.Survivors[m.ID] = m.Folder.Position()
+			b.backUp(m)
+		}
+	}
+	if source.ID != seed.ID {
+		b.setAside(seed)
+		b.add(Copy, seed, fmt.Sprintf("give %s the log of %s", seed.Name(), source.Name()))
+	}
+	b.add(Format, seed, "see that "+seed.Name()+" has its meta.properties")
+	b.add(Force, seed, fmt.Sprintf("make %s the only voter, at epoch %d: irreversible once it commits", seed.Name(), b.Epoch))
+	list := b.list([]Machine{seed})
+	if b.Dynamic { // where the file only says whom to ask
+		list = b.list(all)
+	}
+	b.write(Configure, seed, list, b.Dynamic, "write the file of "+seed.Name())
+	b.add(Start, seed, "start "+seed.Name()+" alone")
+	b.await([]Machine{seed})
+	b.add(Verify, seed, "check that the leader holds the newest log")
+	b.Price = append(b.Price, "The lost controllers must never start as they are: they could form a second quorum. `migrator quorum return` brings them back.")
+}
+
+// chooseEpoch rounds up, so that the digest holds while survivors go on calling elections.
+func (b *builder) chooseEpoch() {
+	highest := b.Position.Epoch
+	for _, m := range b.survey.Machines {
+		highest = max(highest, m.Folder.Heard)
+		if m.Unreplayable != nil {
+			highest = max(highest, m.Unreplayable.Epoch)
+		}
+	}
+	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
+		highest = max(highest, seen.Epoch)
+	}
+	if highest > math.MaxInt32-3*epochMargin {
+		b.refuse("a node has heard of epoch %d, which leaves no room for a higher one: `migrator quorum inspect` shows whose quorum-state says so", highest)
+	}
+	b.Epoch = (highest/epochMargin + 2) * epochMargin
+}

@@ -1,0 +1,113 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/steps"
+	"migrator/internal/quorum"
+)
+
+// Return plans how a quorum that works comes to have the controllers of migrations.yaml:
+// those that were lost, got a new disk or are new join it, and dead ones that the file no
+// longer has leave. A plan without steps says that nothing can be done.
+func Return(s Survey, w Wish) (Plan, error) {
+	if err := s.guardHistory(); err != nil {
+		return Plan{}, err
+	}
+	health := quorum.Judge(s.Observation)
+	leaders := s.Observation.Leaders()
+	if len(leaders) == 0 || !s.Observation.Moves {
+		return Plan{}, Refuse("controllers can only join a quorum that works, and this one is %s: `migrator quorum status` says what to do", health.Verdict)
+	}
+	for _, other := range leaders[1:] {
+		// Only a recovery leaves a rival outside the voters and that far behind.
+		if slices.Contains(health.VoterIDs(), other.ID) || !recoveredSince(other.Answer.Epoch, health.Leader.Epoch) {
+			return Plan{}, Refuse("controllers %d and %d both lead, and it is not plain whose history counts: compare them with `migrator quorum inspect`, stop the side that was lost, and ask again", health.Leader.ID, other.ID)
+		}
+	}
+	b, err := newLiveBuilder(VerbReturn, s, w, health)
+	if err != nil {
+		return Plan{}, err
+	}
+	members, joiners, absent := b.muster(health)
+	if b.err != nil {
+		return b.done()
+	}
+	b.model = members[0]
+	joiners = append(joiners, b.newcomers()...)
+	all := slices.Concat(members, joiners)
+	list := b.listWith(all, absent)
+	relist := b.differs(list)
+	if len(absent) > 0 && (relist && !b.Dynamic || b.upgrades()) {
+		b.refuse("all voters of a static quorum must take the change together, and %s does not follow: run `migrator quorum status` to see why, or pass --lost %d", absent[0].Name(), absent[0].ID)
+	}
+	b.setForksAside(members)
+	for _, v := range b.log.Voters() {
+		if !slices.Contains(idsOf(members), v.ID) && !slices.Contains(cluster.IDs(absent), v.ID) {
+			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("take the dead voter %d out of the quorum", v.ID)})
+		}
+	}
+	b.grow(members, joiners, relist, list)
+	b.finish(all, list)
+	return b.done()
+}
+
+// newLiveBuilder starts a plan for a working quorum, from the log of its leader.
+func newLiveBuilder(verb string, s Survey, w Wish, health quorum.Health) (*builder, error) {
+	if err := s.guardBlockers(); err != nil {
+		return nil, err
+	}
+	leader := s.Machine(health.Leader.ID)
+	if !leader.Folder.HasLog() {
+		return nil, Refuse("the log of the leader, %s, was not read (%s): check its access and paths in migrations.yaml", leader.Name(), cmp.Or(leader.Unread, leader.Folder.Damage, "it is not in "+leader.Folder.Dir))
+	}
+	voters, err := leader.voters()
+	if err != nil {
+		return nil, Refuse("%v", err)
+	}
+	b := newBuilder(verb, s, w, leader, voters)
+	if listed := cluster.IDs(voters); !sameIDs(listed, health.VoterIDs()) {
+		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), steps.Join(health.VoterIDs()), steps.Join(listed))
+	}
+	b.Position = kraftlog.Position{Epoch: health.Leader.Epoch, End: health.Leader.HighWatermark}
+	b.Found = append(b.Found, fmt.Sprintf("%s leads: %s%s.", leader.Name(), health.Counts(), Content(b.log)))
+	return b, nil
+}
+
+// muster sorts the voters: those that follow, those that must join anew, and those that stay as they are.
+func (b *builder) muster(health quorum.Health) (members, joiners []Machine, absent []cluster.Node) {
+	for _, v := range b.voters {
+		m := b.survey.Machine(v.ID)
+		alive := health.IsAlive(v.ID)
+		switch lost := slices.Contains(b.wish.Lost, v.ID); {
+		case alive && lost:
+			b.refuse("%s is not lost: it follows the leader", v.Name())
+		case alive && (m.Unread != "" || m.File == nil):
+			b.refuse("%s votes, and was not read (%s): check it in migrations.yaml", v.Name(), cmp.Or(m.Unread, "it has no "+m.Properties))
+		case alive:
+			members = append(members, m)
+		case lost:
+			b.off(v, "you say so")
+		case !slices.Contains(idsOf(b.survey.Machines), v.ID):
+			b.off(v, m.Unread)
+		case m.Unread != "":
+			absent, b.Left = append(absent, v), append(b.Left, fmt.Sprintf("%s stays a voter, out of reach (%s). If it is gone for good: --lost %d.", v.Name(), m.Unread, v.ID))
+		case m.Intact(b.log):
+			text := v.Name() + " is a voter and has its log: `migrator quorum status` says whether to start it."
+			if a := b.survey.Assess(v.ID); !a.MayStart() {
+				text = "Do not start " + describe(m, a)
+			}
+			absent, b.Left = append(absent, v), append(b.Left, text)
+		default:
+			joiners = append(joiners, m)
+		}
+	}
+	if len(members) < quorum.Majority(len(b.voters)) {
+		b.refuse("fewer voters follow than the quorum needs: `migrator quorum status` says which")
+	}
+	return members, joiners, absent
+}

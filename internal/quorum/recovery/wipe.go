@@ -1,0 +1,62 @@
+package recovery
+
+import (
+	"cmp"
+	"fmt"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/quorum"
+)
+
+// SetWipedApart makes a log that empty controllers began count as none, so that no plan goes on with it.
+func SetWipedApart(machines []Machine) {
+	var folders []quorum.Folder
+	for _, m := range machines {
+		m.Folder.Log = cmp.Or(m.Folder.Log, m.Wiped) // it gives away those that have followed it
+		folders = append(folders, m.Folder)
+	}
+	for i, kept := range quorum.Wiped(folders) {
+		m := &machines[i]
+		m.Wiped, m.Folder.Log = folders[i].Log, nil
+		m.Folder.Damage = "its log was begun anew, without the topics that " + machines[kept].Name() + " has"
+	}
+}
+
+// Dropped is what shows that the controllers which run have lost the cluster's history; empty where nothing does.
+func (s Survey) Dropped() string {
+	leaders := s.Observation.Leaders()
+	for _, m := range s.with(cluster.Controller) {
+		switch {
+		case m.Wiped != nil && (len(leaders) == 0 && m.Running || len(leaders) > 0 && leaders[0].ID == m.ID):
+			return m.Name() + " runs, and " + m.Folder.Damage
+		case len(leaders) > 0 && recoveredSince(leaders[0].Answer.Epoch, m.Folder.Position().Epoch): // the leader came back from the dead
+			return fmt.Sprintf("%s holds the log of a later recovery (%s) than the leader does", m.Name(), m.Folder.Position())
+		}
+	}
+	return ""
+}
+
+func (s Survey) guardHistory() error {
+	if dropped := s.Dropped(); dropped != "" {
+		return Refuse("%s. Start no node: `migrator quorum status` says what to do", dropped)
+	}
+	return nil
+}
+
+// weighWipe asks for a person's word before what was done since a wipe is dropped.
+func (b *builder) weighWipe() {
+	var longest Machine
+	for _, m := range b.survey.Machines {
+		if m.Wiped != nil && (longest.Wiped == nil || m.Wiped.Compare(longest.Wiped.Position) > 0) {
+			longest = m
+		}
+	}
+	if longest.Wiped == nil {
+		return
+	}
+	b.Price = append(b.Price, fmt.Sprintf("THE QUORUM WAS WIPED, and goes back to the history from before. All that was done since is dropped: %s has %s%s.", longest.Name(), longest.Wiped.Position, Content(longest.Wiped)),
+		"If a broker was started since the wipe, first stop it and move its "+kraftlog.Folder+" away. Partitions that it has renamed to -stray are not brought back.")
+	b.Held = append(b.Held, OnlyIn(longest.ID, longest.Wiped, b.log))
+	b.Sentences = append(b.Sentences, fmt.Sprintf("lose the %d metadata records since the wipe", longest.Wiped.End))
+}

@@ -1,0 +1,30 @@
+package simcluster
+
+import (
+	"fmt"
+
+	"migrator/internal/kafka/cluster"
+)
+
+// Advance gives all nodes the files of dual-write and new processes that are up
+// at once: within two seconds the copy is done, however many brokers there are.
+func (c *Cluster) Advance() {
+	defer c.hold()()
+	for _, n := range c.controllers() {
+		n.file = newContent(fmt.Appendf(nil, "process.roles=controller\nnode.id=%d\nzookeeper.connect=%s\nzookeeper.metadata.migration.enable=true\n", n.ID, zooKeeperAddress), n.Role)
+		n.format(clusterID, c.brokers()[0].file.level)
+		n.up(c)
+	}
+	for _, n := range c.brokers() {
+		data := fmt.Appendf(firstFile(n.Node), "zookeeper.metadata.migration.enable=true\ncontroller.quorum.voters=3001@controller1:9093\ncontroller.listener.names=CONTROLLER\n")
+		n.file = newContent(data, cluster.Broker)
+		n.end(c, true)
+		n.up(c)
+	}
+}
+
+// up starts a process that needs no time for it.
+func (n *node) up(c *Cluster) {
+	n.launch(c)
+	n.proc.booted = true
+}

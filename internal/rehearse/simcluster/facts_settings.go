@@ -1,0 +1,63 @@
+package simcluster
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/configgen"
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/facts"
+)
+
+// settingFacts are what wanted brokers run with: their file as it was at their
+// start, and the dynamic settings above it.
+func (c *Cluster) settingFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
+	s.Settings = map[int32]facts.Fact[[]facts.Setting]{}
+	for _, n := range c.brokers() {
+		if !slices.Contains(want.Settings, n.ID) || !n.serves() || c.unreachable(n.ID) {
+			continue
+		}
+		const source = "DescribeConfigs"
+		if c.secretive {
+			s.Settings[n.ID] = facts.Unknown[[]facts.Setting]("not authorized", source, begun)
+		} else if list, err := c.inForce(n); err == nil {
+			s.Settings[n.ID] = facts.Known(list, source, begun)
+		}
+	}
+}
+
+func (c *Cluster) inForce(n *node) ([]facts.Setting, error) {
+	doc, err := configgen.Parse(n.proc.file)
+	if err != nil {
+		return nil, err
+	}
+	var list []facts.Setting
+	for _, d := range configgen.InForce(n.ID, c.dynamic) {
+		source := "dynamic-broker"
+		if strings.HasSuffix(d.From, "<default>") {
+			source = "dynamic-default"
+		}
+		list = append(list, facts.Setting{Name: d.Key, Value: d.Value, Sensitive: d.Secret, Source: source})
+	}
+	for _, key := range doc.Keys() {
+		if !slices.ContainsFunc(list, func(s facts.Setting) bool { return s.Name == key }) {
+			value, _ := doc.Value(key)
+			list = append(list, facts.Setting{Name: key, Value: value, Source: "static"})
+		}
+	}
+	return slices.DeleteFunc(list, func(s facts.Setting) bool { return n.proc.lost == s.Name }), nil
+}
+
+// LoseSetting lets a broker's next process run with Kafka's default of a setting,
+// whatever its file and the dynamic settings say, until that is set anew.
+func (c *Cluster) LoseSetting(id int32, key string) {
+	defer c.hold()()
+	c.nodes[id].loses = key
+}
+
+// TellNoSettings lets brokers refuse to say what they run with, or no longer.
+func (c *Cluster) TellNoSettings(refuse bool) {
+	defer c.hold()()
+	c.secretive = refuse
+}

@@ -1,0 +1,118 @@
+package simcluster
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"migrator/internal/datadir/journal"
+)
+
+// Store is a journal and its file contents in memory. It outlives the runs of
+// the service.
+type Store struct {
+	mu      sync.Mutex
+	entries []journal.Entry
+	blobs   map[string][]byte
+	full    bool
+	kept    []byte // the state that the entries up to keptSeq fold into
+	keptSeq uint64
+}
+
+// NewStore is an empty store.
+func NewStore() *Store { return &Store{blobs: map[string][]byte{}} }
+
+// Fill makes every later append fail, as a full disk would, until it is false.
+func (s *Store) Fill(full bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.full = full
+}
+
+// Append writes one entry if accept allows it.
+func (s *Store) Append(kind, actor string, attempt int, body any, accept func(journal.Entry) error) (journal.Entry, error) {
+	raw, err := json.Marshal(body)
+	if err != nil {
+		return journal.Entry{}, fmt.Errorf("encode the body: %w", err)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.full {
+		return journal.Entry{}, errors.New("no space left on device")
+	}
+	e := journal.Entry{V: 1, Seq: uint64(len(s.entries) + 1), Time: time.Now(), Attempt: attempt, Kind: kind, Actor: actor, Body: raw}
+	if err := accept(e); err != nil {
+		return journal.Entry{}, fmt.Errorf("%w: %w", journal.ErrRejected, err)
+	}
+	s.entries = append(s.entries, e)
+	return e, nil
+}
+
+// Read answers all entries.
+func (s *Store) Read() ([]journal.Entry, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clip(s.entries), nil // an entry never changes
+}
+
+// Each gives the entries after one.
+func (s *Store) Each(after uint64, take func(journal.Entry) error) error {
+	entries, _ := s.Read() // memory is always readable
+	for _, e := range entries[min(after, uint64(len(entries))):] {
+		if err := take(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Keep stores a state beside the entries.
+func (s *Store) Keep(seq uint64, state []byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.kept, s.keptSeq = slices.Clone(state), seq
+	return nil
+}
+
+// Kept answers the state stored last.
+func (s *Store) Kept() (seq uint64, state []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.keptSeq, slices.Clone(s.kept)
+}
+
+// Len is the number of entries.
+func (s *Store) Len() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.entries)
+}
+
+// Put keeps a content under its SHA-256.
+func (s *Store) Put(data []byte) (string, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.blobs[sum(data)] = slices.Clone(data)
+	return sum(data), nil
+}
+
+// Get answers a content by its SHA-256.
+func (s *Store) Get(sha string) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	data, ok := s.blobs[sha]
+	if !ok {
+		return nil, fmt.Errorf("no blob %s", sha)
+	}
+	return slices.Clone(data), nil
+}
+
+func sum(data []byte) string {
+	h := sha256.Sum256(data)
+	return hex.EncodeToString(h[:])
+}

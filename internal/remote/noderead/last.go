@@ -1,0 +1,62 @@
+package noderead
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/configgen"
+	"migrator/internal/remote"
+)
+
+// lastBytes of a log file are enough for what a person reads of it.
+const lastBytes = 64 << 10
+
+// LastLines are the newest lines of one log file.
+type LastLines struct {
+	Path  string   `json:"path"`
+	Lines []string `json:"lines"` // oldest first, without secrets and control characters
+}
+
+// Last reads the newest lines of a node's log file, at most so many.
+func Last(ctx context.Context, n remote.Node, path string, most int) (LastLines, error) {
+	out := LastLines{Path: path, Lines: []string{}}
+	data, err := lastBytesOf(ctx, n, path, lastBytes)
+	if err != nil {
+		return out, err
+	}
+	lines := bytes.Split(bytes.TrimRight(data, "\n"), []byte("\n"))
+	if len(lines) > most {
+		lines = lines[len(lines)-most:]
+	}
+	for _, line := range bytes.Split([]byte(configgen.RedactText(string(bytes.Join(lines, []byte("\n"))))), []byte("\n")) {
+		out.Lines = append(out.Lines, harmless.Within(string(line), 1000))
+	}
+	return out, nil
+}
+
+// lastBytesOf reads the whole lines within the last bytes of a file.
+func lastBytesOf(ctx context.Context, n remote.Node, path string, size int64) ([]byte, error) {
+	end, err := n.Tail(ctx, path, remote.Cursor{FromEnd: true})
+	if err != nil || end.Missing {
+		return nil, noLog(path, err)
+	}
+	from := end.Next
+	from.Offset, from.Mark = max(0, from.Offset-size), ""
+	tail, err := n.Tail(ctx, path, from)
+	if err != nil {
+		return nil, noLog(path, err)
+	}
+	if from.Offset > 0 { // it began in the middle of a line
+		_, tail.Data, _ = bytes.Cut(tail.Data, []byte("\n"))
+	}
+	return tail.Data, nil
+}
+
+func noLog(path string, err error) error {
+	if err == nil {
+		return fmt.Errorf("%s does not exist", path)
+	}
+	return fmt.Errorf("read the end of %s: %w", path, err)
+}

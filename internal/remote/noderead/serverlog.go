@@ -1,0 +1,90 @@
+package noderead
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/remote"
+)
+
+// causeBytes of a log file hold a whole failed start, with its dumps of the configuration.
+const causeBytes = 256 << 10
+
+// FindCause reads a controller's server log from the files that migrations.yaml names, or else
+// from its service manager. Without a cause, the error says whether a log could not be read.
+func FindCause(ctx context.Context, host remote.Node, n config.Node, running bool) (*facts.Cause, error) {
+	if len(n.Logs.Files) == 0 {
+		log, err := managerLog(ctx, host, n, running)
+		return log.Cause(), err
+	}
+	var problems []error
+	for _, path := range n.Logs.Files {
+		log, err := fileLog(ctx, host, n, path, running)
+		if cause := log.Cause(); cause != nil {
+			return cause, nil
+		}
+		problems = append(problems, err)
+	}
+	return nil, errors.Join(problems...)
+}
+
+// fileLog is empty if the file is too old to explain the state of the process.
+func fileLog(ctx context.Context, host remote.Node, n config.Node, path string, running bool) (ServerLog, error) {
+	log := ServerLog{Source: path, Running: running}
+	info, err := host.Stat(ctx, path)
+	if err != nil || !info.Exists {
+		return log, noLog(path, err)
+	}
+	if running { // by the node's clock, which also set the modification time
+		res, err := host.Run(ctx, []string{"date", "+%s"})
+		seconds, parseErr := strconv.ParseInt(strings.TrimSpace(res.Stdout), 10, 64)
+		if err != nil || parseErr != nil {
+			return log, fmt.Errorf("the age of %s is unknown: `date +%%s` failed on its host", path)
+		}
+		log.Idle = time.Unix(seconds, 0).Sub(info.ModTime)
+	} else {
+		// A later change of the configuration may be the fix, and a later line in another file belongs to a later run.
+		for _, other := range append([]string{n.Properties}, n.Logs.Files...) {
+			margin := exitWindow
+			if other == n.Properties {
+				margin = 0
+			}
+			if later, err := host.Stat(ctx, other); err == nil && later.ModTime.Sub(info.ModTime) > margin {
+				return log, nil
+			}
+		}
+	}
+	data, err := lastBytesOf(ctx, host, path, causeBytes)
+	log.Text = string(data)
+	return log, err
+}
+
+func managerLog(ctx context.Context, host remote.Node, n config.Node, running bool) (ServerLog, error) {
+	var argv []string
+	if unit, ok := n.Unit(); ok {
+		// -b: a failure from before the last boot says nothing about this one.
+		argv = []string{"journalctl", "-u", unit, "-b", "-o", "cat", "--no-pager", "-n", "2000"}
+		if running {
+			argv = append(argv, "--since=-60s")
+		}
+	} else if manager, ok := n.Manager(); ok && manager.Kind == "docker" {
+		if argv = manager.Command("logs", "--tail=2000"); running {
+			argv = append(argv, "--since=60s")
+		}
+		argv = append(argv, manager.Unit)
+	} else {
+		return ServerLog{}, errors.New("`logs` in migrations.yaml names no log file")
+	}
+	res, err := host.Run(ctx, argv)
+	if err != nil || res.Exit != 0 {
+		return ServerLog{}, fmt.Errorf("`%s` failed", strings.Join(argv, " "))
+	}
+	// Standard error has no times, so it comes first and counts only if Kafka logged nothing itself.
+	return ServerLog{Source: "`" + strings.Join(argv, " ") + "`", Text: res.Stderr + "\n" + res.Stdout, Running: running}, nil
+}

@@ -1,0 +1,248 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+const (
+	// commandLimit covers an approval that waits for its fresh snapshot and good polls.
+	commandLimit = 2 * time.Minute
+	// publishLimit is how long the read model may lag behind an accepted command.
+	publishLimit = 15 * time.Second
+	// retryWatch is how long a retry is watched that was begun: most that do not help
+	// end in the same reason at once.
+	retryWatch = 3 * time.Second
+	// pageLimit is how long somebody waits for a page that asks the migration's loop.
+	pageLimit = 20 * time.Second
+)
+
+func verbs() []orchestrate.Verb {
+	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Withdraw, orchestrate.Rehearsal}
+}
+
+// approves reports whether a verb can be the first of two approvals.
+func approves(verb orchestrate.Verb) bool {
+	return verb == orchestrate.Advance || verb == orchestrate.Revert
+}
+
+// order is the body of a command, as JSON or as a form of the page.
+type order struct {
+	Digest    string           `json:"digest" description:"advance, revert: of the plan that was read"`
+	Confirm   string           `json:"confirm" description:"the migration's name, for a plan that cannot be taken back"`
+	Accept    string           `json:"accept" description:"advance: a gate of availability, or a lost broker such as broker-3"`
+	Reason    string           `json:"reason" description:"why it is accepted"`
+	Skip      string           `json:"skip" description:"advance: an optional plan of a journey that is done without"`
+	Kind      string           `json:"kind" description:"drill: clean or crash"`
+	Actor     string           `json:"actor" description:"who it is, where the service knows no people"`
+	To        string           `json:"to" description:"revert: load, initial or software"`
+	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: what the pack of a green one says; migrator rehearsal add fills it in"`
+	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
+	// for: one that came since was read by nobody. Empty: whatever blocks.
+	Stopped string `json:"stopped" description:"retry: since when it is blocked, in milliseconds of 1970; a later block is left alone"`
+
+	page string // the page whose form this is
+}
+
+func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
+	return func(c echo.Context) error {
+		m, name, err := s.machine(c)
+		if err != nil {
+			return err
+		}
+		o, err := readOrder(c)
+		if err != nil {
+			return err
+		}
+		if err := typed(verb, name, o); err != nil {
+			return err
+		}
+		ctx, cancel := s.bounded(c.Request().Context(), commandLimit)
+		defer cancel()
+		before := m.Status()
+		if err := unread(before, o); err != nil {
+			return err
+		}
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal})
+		if err != nil {
+			return err
+		}
+		var now status.Status
+		if verb == orchestrate.Retry {
+			now = s.tried(ctx, m, before)
+		} else {
+			now = s.settled(ctx, m, verb, o)
+		}
+		if isForm(c) {
+			return s.redirect(c, http.StatusSeeOther, o.next()+"?name="+url.QueryEscape(name))
+		}
+		if approves(verb) && now.Approvals.Half(o.Digest) {
+			return c.JSON(http.StatusAccepted, now) // taken, and nothing started yet
+		}
+		return c.JSON(http.StatusOK, now)
+	}
+}
+
+// typed: who stops a controller from the page types the migration's name. A command
+// line and its scripts have named it already.
+func typed(verb orchestrate.Verb, name string, o order) error {
+	if verb != orchestrate.Drill || o.page == "" || o.Confirm == name {
+		return nil
+	}
+	return &problem{Status: http.StatusUnprocessableEntity, Code: "confirm", Exit: 3, Detail: fmt.Sprintf("type %s to stop its active controller: nothing was done", name)}
+}
+
+// next is the page after a form: the live one shows what was begun, and the checks
+// what was accepted.
+func (o order) next() string {
+	if o.Accept != "" && o.page == "/checks" {
+		return o.page
+	}
+	return "/"
+}
+
+// unread refuses a retry, or its second click, for another block than there is now.
+func unread(now status.Status, o order) error {
+	if o.Stopped == "" || now.Blocked != nil && strconv.FormatInt(now.Blocked.At.UnixMilli(), 10) == o.Stopped {
+		return nil
+	}
+	return &problem{Status: http.StatusConflict, Code: "other-block", Exit: 4, Detail: "that retry was carried out already, or something else holds the migration now: read it first"}
+}
+
+// bounded ends with the request, the limit, or the server.
+func (s *Server) bounded(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	go func() {
+		select {
+		case <-s.stop:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	return ctx, cancel
+}
+
+// settled waits until the read model shows what the command did: after an
+// approval nobody must read needs-approval, paused or blocked any more.
+func (s *Server) settled(ctx context.Context, m Machine, verb orchestrate.Verb, o order) status.Status {
+	ctx, cancel := context.WithTimeout(ctx, publishLimit)
+	defer cancel()
+	now, _ := await(ctx, m, func(now status.Status) bool { return shows(now, verb, o) })
+	return now
+}
+
+// tried waits until a retry is blocked anew, or goes on.
+func (s *Server) tried(ctx context.Context, m Machine, before status.Status) status.Status {
+	ctx, cancel := context.WithTimeout(ctx, publishLimit)
+	defer cancel()
+	anew := func(now status.Status) bool {
+		return now.Blocked != nil && (before.Blocked == nil || !now.Blocked.At.Equal(before.Blocked.At))
+	}
+	now, _ := await(ctx, m, func(now status.Status) bool { return now.Blocked == nil || anew(now) })
+	if now.Blocked != nil {
+		return now
+	}
+	ctx, stop := context.WithTimeout(ctx, retryWatch)
+	defer stop()
+	now, _ = await(ctx, m, anew)
+	return now
+}
+
+func shows(s status.Status, verb orchestrate.Verb, o order) bool {
+	now := s.RunStatus
+	if s.Approvals.Half(o.Digest) {
+		return true
+	}
+	switch verb {
+	case orchestrate.Advance, orchestrate.Drill, orchestrate.Revert:
+		onlyAccepted := verb == orchestrate.Advance && o.Digest == ""
+		return onlyAccepted || now != status.NeedsApproval && now != status.Paused && now != status.Blocked
+	case orchestrate.Resume:
+		return now != status.Paused
+	default:
+		return true
+	}
+}
+
+func (s *Server) machine(c echo.Context) (Machine, string, error) {
+	name := c.Param("name")
+	m, ok := s.service.Machine(name)
+	if !ok {
+		return nil, name, unknownName(name)
+	}
+	return m, name, nil
+}
+
+func isForm(c echo.Context) bool {
+	kind, _, err := mime.ParseMediaType(c.Request().Header.Get("Content-Type"))
+	return err == nil && kind == "application/x-www-form-urlencoded"
+}
+
+// readOrder takes an empty body as an order without particulars.
+func readOrder(c echo.Context) (order, error) {
+	var o order
+	if isForm(c) {
+		f := c.FormValue
+		return order{Digest: f("digest"), Confirm: f("confirm"), Accept: f("accept"), Skip: f("skip"), Reason: f("reason"), Kind: f("kind"), Actor: f("actor"), To: f("to"), Stopped: f("stopped"), page: f("page")}, nil
+	}
+	d := json.NewDecoder(c.Request().Body)
+	d.DisallowUnknownFields()
+	err := d.Decode(&o)
+	if errors.Is(err, io.EOF) {
+		return o, nil
+	}
+	if err != nil {
+		return o, usage("the body is not what a command takes: %v", err)
+	}
+	if _, err := d.Token(); !errors.Is(err, io.EOF) {
+		return o, usage("the body has more text after the JSON object; nothing was executed")
+	}
+	return o, nil
+}
+
+// maxActor bounds what the journal keeps of who asked.
+const maxActor = 120
+
+// actor is who the journal names: the owner of the token; where nobody has one
+// of their own what the client says, else the user of HTTP Basic, else where the
+// request came from.
+func actor(c echo.Context, o order) string {
+	if who := callerOf(c); who.name != "" {
+		return who.name
+	}
+	name := o.Actor
+	if user, _, ok := c.Request().BasicAuth(); ok && name == "" {
+		name = user
+	}
+	if name == "" && isForm(c) {
+		name = "page at " + c.RealIP()
+	}
+	if name == "" {
+		name = "API at " + c.RealIP()
+	}
+	return strings.ToValidUTF8(name[:min(len(name), maxActor)], "")
+}
+
+// from is the address that the journal keeps beside the name of a known person.
+func from(c echo.Context) string {
+	if callerOf(c).name == "" {
+		return ""
+	}
+	return c.RealIP()
+}

@@ -1,0 +1,114 @@
+package httpapi
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"migrator/internal/engine/status"
+)
+
+// pingEvery keeps proxies from closing a quiet stream and tells the reader that
+// it is alive.
+const pingEvery = 15 * time.Second
+
+// writeLimit is how long a reader may take nothing: a browser that went to sleep
+// or lost its network would hold its connection for hours.
+const writeLimit = 30 * time.Second
+
+type watched struct {
+	Name        string `query:"name" description:"of one migration; every one where it is left out"`
+	Of          string `query:"of" enum:"status,news,story,journal" description:"whole statuses (where it is left out), only that there is a newer one, stories alone and only when one changes, or the entries of one migration's journal"`
+	LastEventID string `header:"Last-Event-ID" description:"of=journal goes on behind this entry, without a gap"`
+}
+
+// events streams whole values, never differences. Statuses and stories: a reader that
+// is slow misses what was replaced meanwhile, and one that comes back gets the present
+// one. Entries of a journal: none is missed.
+func (s *Server) events(c echo.Context) error {
+	names := s.service.Names()
+	if want := c.QueryParam("name"); want != "" {
+		if _, ok := s.service.Machine(want); !ok {
+			return unknownName(want)
+		}
+		names = []string{want}
+	}
+	tell, err := s.teller(c, names)
+	if err != nil {
+		return err
+	}
+	w := c.Response()
+	w.Header().Set("Content-Type", "text/event-stream")
+	w.Header().Set("X-Accel-Buffering", "no")
+	w.WriteHeader(http.StatusOK)
+	if c.Request().Method == http.MethodHead {
+		return nil
+	}
+	stream := http.NewResponseController(w)
+	return s.stream(c.Request().Context(), names, tell, func(event string, id uint64, data []byte) error {
+		if err := stream.SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
+			return fmt.Errorf("limit the time of a write: %w", err)
+		}
+		if _, err := fmt.Fprintf(w, "event: %s\nid: %d\ndata: %s\n\n", event, id, data); err != nil {
+			return err
+		}
+		return stream.Flush()
+	})
+}
+
+func (s *Server) stream(ctx context.Context, names []string, tell teller, send sender) error {
+	ctx, cancel := context.WithCancel(ctx)
+	news := make(chan status.Status)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer cancel()
+	for _, name := range names {
+		if m, ok := s.service.Machine(name); ok {
+			wg.Go(func() { relay(ctx, m, news) })
+		}
+	}
+	ping := time.NewTicker(pingEvery)
+	defer ping.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			if errors.Is(context.Cause(ctx), errSessionEnded) {
+				return send("end", 0, []byte(`"the session has ended"`))
+			}
+			return nil
+		case <-s.stop:
+			return send("end", 0, []byte(`"the service is stopping"`))
+		case <-ping.C:
+			if err := send("ping", 0, []byte("{}")); err != nil {
+				return err
+			}
+		case st := <-news:
+			if err := tell(st, send); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// relay hands on one machine's statuses. A reader who was busy gets the newest.
+func relay(ctx context.Context, m Machine, news chan<- status.Status) {
+	box, giveBack := m.Subscribe()
+	defer giveBack()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-box:
+			select {
+			case news <- m.Status():
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}

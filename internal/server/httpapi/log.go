@@ -1,0 +1,61 @@
+package httpapi
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"migrator/internal/remote/noderead"
+	"migrator/internal/server/service"
+)
+
+const (
+	logLimit = 20 * time.Second // a node that does not answer holds nobody longer
+	logLines = 100
+	mostLog  = 1000
+)
+
+type logAsked struct {
+	named
+	ID    int32 `path:"id" description:"of the node"`
+	Lines int   `query:"lines" minimum:"0" maximum:"1000" description:"at most so many of each file; 100 where it is left out"`
+}
+
+type logTail struct {
+	Name  string               `json:"name"`
+	Node  int32                `json:"node"`
+	Files []noderead.LastLines `json:"files"`
+}
+
+// log shows the newest lines of a node's logs, without secrets.
+func (s *Server) log(c echo.Context) error {
+	_, name, err := s.machine(c)
+	if err != nil {
+		return err
+	}
+	id, err := strconv.ParseInt(c.Param("id"), 10, 32)
+	if err != nil {
+		return usage("%q is no node's id", c.Param("id"))
+	}
+	lines, err := number(c, "lines")
+	if err != nil {
+		return err
+	}
+	if lines == 0 {
+		lines = logLines
+	}
+	ctx, cancel := s.bounded(c.Request().Context(), logLimit)
+	defer cancel()
+	files, err := s.service.Log(ctx, name, int32(id), int(min(lines, mostLog)))
+	var none *service.LogError
+	if errors.As(err, &none) {
+		return &problem{Status: http.StatusUnprocessableEntity, Code: "no-log", Exit: 3, Detail: none.Why}
+	}
+	if err != nil {
+		return err
+	}
+	return answer(c, logTail{name, int32(id), files})
+}

@@ -1,0 +1,145 @@
+package httpapi
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/labstack/echo/v4"
+
+	"migrator/internal/engine/status"
+	"migrator/web"
+)
+
+// index is the whole page of a migration; it works without JavaScript. Where there are
+// several and none is named, it is the list of all.
+func (s *Server) index(c echo.Context) error {
+	if c.QueryParam("name") == "" && len(s.service.Names()) > 1 {
+		return s.all(c)
+	}
+	return s.live(c, s.page.Whole)
+}
+
+func (s *Server) all(c echo.Context) error {
+	var out bytes.Buffer
+	if err := s.page.Draw(&out, "all-page", web.NewAllPage(s.statuses(), s.opts.Now())); err != nil {
+		return err
+	}
+	return c.HTMLBlob(http.StatusOK, out.Bytes())
+}
+
+// fragment is the page's live regions alone, for the script to swap in.
+func (s *Server) fragment(c echo.Context) error { return s.live(c, s.page.Regions) }
+
+// live gives the live page: drawn once in a second for all who are shown the same.
+func (s *Server) live(c echo.Context, draw renderer) error {
+	all := s.statuses()
+	shown, err := s.chosen(c, all)
+	if err != nil {
+		return err
+	}
+	key := printed{kind: c.Path(), second: s.opts.Now().Unix()}
+	if shown != nil {
+		key.name, key.edition = shown.Name, shown.Edition
+	}
+	view := s.readerOf(c, shown)
+	key.reader = fmt.Sprintf("%#v %#v", view, web.Links(shown, all))
+	return hand(c, echo.MIMETextHTMLCharsetUTF8, s.prints.sheet(key, func() ([]byte, error) { return s.drawn(draw, shown, all, view, nil) }))
+}
+
+// reader is what a page depends on beside the statuses.
+type reader struct{ name, barred, barredApproval string }
+
+func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
+	var r reader
+	r.barred, r.barredApproval = callerOf(c).barred(shown)
+	if one := s.sessions.of(c.Request()); one != nil {
+		r.name = one.Name
+	}
+	return r
+}
+
+// drawn goes through a buffer: a page is whole or an error.
+func (s *Server) drawn(draw renderer, shown *status.Status, all []status.Status, r reader, notice *web.Notice) ([]byte, error) {
+	view := web.NewView(shown, all, notice, s.opts.Now())
+	view.Bar(r.barred, r.barredApproval)
+	view.Who = r.name
+	var out bytes.Buffer
+	err := draw(&out, view)
+	return out.Bytes(), err
+}
+
+// refusedPage shows a refusal of a form above the page it was sent from.
+func (s *Server) refusedPage(c echo.Context, p *problem) bool {
+	if _, ok := s.service.Machine(c.Param("name")); !ok {
+		return false
+	}
+	notice := web.Refused(p.Code, p.Detail)
+	var err error
+	if v, ok := s.views()[c.FormValue("page")]; ok {
+		err = s.drawView(c, p.Status, v, notice)
+	} else {
+		err = s.refusedLive(c, p.Status, notice)
+	}
+	if err != nil {
+		s.opts.Log.Error("render a refusal", "error", err.Error())
+		return c.Response().Committed
+	}
+	return true
+}
+
+// forReading says that a person's browser asked for a page.
+func forReading(c echo.Context) bool {
+	return c.Request().Method == http.MethodGet && acceptsHTML(c)
+}
+
+func acceptsHTML(c echo.Context) bool {
+	return strings.Contains(c.Request().Header.Get("Accept"), "text/html")
+}
+
+// problemPage says what went wrong as a page.
+func (s *Server) problemPage(c echo.Context, p *problem) bool {
+	var out bytes.Buffer
+	err := s.page.Draw(&out, "problem", web.Problem{Frame: web.Frame{Title: "migrator: " + p.Title}, Text: p.Detail})
+	if err == nil {
+		err = c.HTMLBlob(p.Status, out.Bytes())
+	}
+	if err != nil {
+		s.opts.Log.Error("show a problem", "error", err.Error())
+	}
+	return c.Response().Committed
+}
+
+type renderer func(*bytes.Buffer, web.View) error
+
+// refusedLive is the live page below what one person is told.
+func (s *Server) refusedLive(c echo.Context, code int, notice *web.Notice) error {
+	all := s.statuses()
+	shown, err := s.chosen(c, all)
+	if err != nil {
+		return err
+	}
+	page, err := s.drawn(s.page.Whole, shown, all, s.readerOf(c, shown), notice)
+	if err != nil {
+		return err
+	}
+	return c.HTMLBlob(code, page)
+}
+
+// chosen is the migration that the request names, else the first.
+func (s *Server) chosen(c echo.Context, all []status.Status) (*status.Status, error) {
+	name := c.Param("name")
+	if name == "" {
+		name = c.QueryParam("name")
+	}
+	for i := range all {
+		if all[i].Name == name || name == "" {
+			return &all[i], nil
+		}
+	}
+	if name != "" {
+		return nil, unknownName(name)
+	}
+	return nil, nil
+}

@@ -1,0 +1,160 @@
+package httpapi
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+const form = "application/x-www-form-urlencoded"
+
+func submit(s *Server, verb string, fields url.Values) (code int, place, body string) {
+	w := post(s, "/api/v1/migrations/payments/"+verb, fields.Encode(), func(r *http.Request) { r.Header.Set("Content-Type", form) })
+	return w.Code, w.Header().Get("Location"), w.Body.String()
+}
+
+// offersBack answers a revert as the machine does: without a digest, with the plan to read.
+func offersBack(c orchestrate.Command) error {
+	shown := &status.Plan{Name: "back-to-" + string(c.To), Digest: "5d1c", Revert: true, Steps: []status.StepView{{Step: plan.Step{ID: "stop-controllers", Sentence: "stop the controllers"}}}}
+	if c.Digest == shown.Digest {
+		return nil
+	}
+	return &orchestrate.Refusal{Code: map[bool]string{true: "no-digest", false: "stale-digest"}[c.Digest == ""], Exit: 4, Message: "read it again", Plan: shown}
+}
+
+func TestEveryPageAnswersAndShowsHostileTextAsText(t *testing.T) {
+	m := waiting()
+	hostile := `<script>alert("x")</script>`
+	m.do = offersBack
+	m.now.Gates = []status.Gate{{Name: "running", Kind: "availability", Verdict: "fail", Evidence: hostile, ToDo: hostile, Source: hostile, Subjects: []string{hostile}}}
+	m.now.Nodes = []status.Node{{ID: 1, Role: cluster.Broker, Host: hostile, Rack: hostile, Unknown: hostile}}
+	m.now.Plan.Steps[0].Warnings, m.now.Story.Headline = []string{hostile}, hostile
+	s := newServer(t, m, nil)
+	for path := range s.views() {
+		w := get(s, path+"?name=payments&id=1&show="+url.QueryEscape(hostile))
+		if w.Code != http.StatusOK || strings.Contains(w.Body.String(), "<script>alert") || !strings.Contains(w.Body.String(), "&lt;script&gt;") {
+			t.Errorf("%s: HTTP %d:\n%s", path, w.Code, w.Body)
+		}
+	}
+	for _, c := range m.commands() {
+		if c.Verb != orchestrate.Revert || c.Digest != "" || c.Confirm != "" {
+			t.Errorf("opening the pages gave the command %+v", c)
+		}
+	}
+	for path, code := range map[string]int{"/node?id=77": http.StatusNotFound, "/node?id=x": http.StatusBadRequest, "/nodes?name=orders": http.StatusNotFound, "/back?to=hybrid": http.StatusBadRequest} {
+		if w := get(s, path); w.Code != code {
+			t.Errorf("%s: HTTP %d, want %d", path, w.Code, code)
+		}
+	}
+}
+
+func TestARefusedFormComesBackOnItsPage(t *testing.T) {
+	m := waiting()
+	m.now.RunStatus = status.Reverting
+	m.do = offersBack
+	s := newServer(t, m, nil)
+	code, _, body := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"old"}, "confirm": {"payments"}})
+	for _, part := range []string{"read it again", "<h1>Back to ", `name="to" value="load"`, `name="digest" value="5d1c"`} {
+		if code != http.StatusConflict || !strings.Contains(body, part) {
+			t.Errorf("HTTP %d without %q:\n%s", code, part, body)
+		}
+	}
+	code, place, _ := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"5d1c"}, "confirm": {"payments"}})
+	if code != http.StatusSeeOther || place != "/?name=payments" {
+		t.Errorf("HTTP %d to %q", code, place)
+	}
+	if code, _, body := submit(s, "revert", url.Values{"page": {"https://elsewhere.example/"}, "digest": {"old"}}); code != http.StatusConflict || !strings.Contains(body, `id="regions"`) {
+		t.Errorf("a page that is none: HTTP %d:\n%s", code, body)
+	}
+}
+
+func TestABrokerIsGivenUpOnItsPage(t *testing.T) {
+	m, off := waiting(), false
+	m.now.Nodes = []status.Node{{ID: 2, Role: cluster.Broker, Running: &off}}
+	s := newServer(t, m, nil)
+	if w := get(s, "/node?id=2"); !strings.Contains(w.Body.String(), `name="accept" value="broker-2"`) {
+		t.Errorf("no way to give it up:\n%s", w.Body)
+	}
+	m.do = func(orchestrate.Command) error {
+		return &orchestrate.Refusal{Code: "not-lost", Exit: 3, Message: "the cluster counts it as live"}
+	}
+	code, _, body := submit(s, "advance", url.Values{"page": {"/node"}, "id": {"2"}, "accept": {"broker-2"}, "reason": {"its disk is gone"}})
+	if code != http.StatusUnprocessableEntity || !strings.Contains(body, "counts it as live") || !strings.Contains(body, "<h1>broker 2") {
+		t.Errorf("HTTP %d:\n%s", code, body)
+	}
+}
+
+// The name in an address is no word: who stops a controller from the page types it.
+func TestADrillFromThePageWantsTheNameTyped(t *testing.T) {
+	for name, row := range map[string]struct {
+		fields url.Values
+		code   int
+		got    []orchestrate.Command
+	}{
+		"not typed":   {url.Values{"page": {"/drill"}, "kind": {"clean"}}, http.StatusUnprocessableEntity, nil},
+		"typed":       {url.Values{"page": {"/drill"}, "kind": {"clean"}, "confirm": {"payments"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "clean", Confirm: "payments", Actor: "page at 192.0.2.1"}}},
+		"by a script": {url.Values{"kind": {"crash"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "crash", Actor: "page at 192.0.2.1"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := waiting()
+			m.now.RunStatus = status.Executing
+			code, _, _ := submit(newServer(t, m, nil), "drill", row.fields)
+			if diff := cmp.Diff(row.got, m.commands()); diff != "" || code != row.code {
+				t.Errorf("HTTP %d, want %d; commands (-want +got):\n%s", code, row.code, diff)
+			}
+		})
+	}
+}
+
+func TestAnAcceptedRiskIsShownAmongTheChecks(t *testing.T) {
+	m := waiting()
+	code, place, _ := submit(newServer(t, m, nil), "advance", url.Values{"page": {"/checks"}, "accept": {"isr-full"}, "reason": {"scratch data"}})
+	want := []orchestrate.Command{{Verb: orchestrate.Advance, Accept: "isr-full", Reason: "scratch data", Actor: "page at 192.0.2.1"}}
+	if diff := cmp.Diff(want, m.commands()); diff != "" || code != http.StatusSeeOther || place != "/checks?name=payments" {
+		t.Errorf("HTTP %d to %q; commands (-want +got):\n%s", code, place, diff)
+	}
+}
+
+func TestAPlanIsSkippedOnThePage(t *testing.T) {
+	m := waiting()
+	submit(newServer(t, m, nil), "advance", url.Values{"skip": {"features"}})
+	if got := m.commands(); len(got) != 1 || got[0].Skip != "features" {
+		t.Errorf("%+v", got)
+	}
+}
+
+// two is a service of two migrations.
+type two struct{ one }
+
+func (two) Names() []string { return []string{"payments", "orders"} }
+
+func (t two) Machine(string) (Machine, bool) { return t.m, true }
+
+func TestTheFirstPageIsTheListWhereThereAreSeveral(t *testing.T) {
+	const list = "<h1>All clusters</h1>"
+	several, err := New(two{one{waiting()}}, Options{Listen: "127.0.0.1:0", Now: func() time.Time { return epoch }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	single := newServer(t, waiting(), nil)
+	for name, row := range map[string]struct {
+		of   *Server
+		path string
+		list bool
+	}{
+		"several": {several, "/", true}, "several, one named": {several, "/?name=payments", false}, "a single one": {single, "/", false}, "a single one, all asked for": {single, "/all", true},
+	} {
+		if w := get(row.of, row.path); w.Code != http.StatusOK || strings.Contains(w.Body.String(), list) != row.list {
+			t.Errorf("%s: HTTP %d:\n%s", name, w.Code, w.Body)
+		}
+	}
+}

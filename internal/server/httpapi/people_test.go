@@ -1,0 +1,196 @@
+package httpapi
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"golang.org/x/crypto/bcrypt"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+)
+
+// crowd is a viewer, an operator and an approver with their tokens by role.
+func crowd(t *testing.T) (users func(*Options), tokens map[config.Role]string) {
+	t.Helper()
+	var list []config.User
+	tokens = map[config.Role]string{}
+	for name, role := range map[string]config.Role{"vera": config.Viewer, "otto": config.Operator, "ann": config.Approver} {
+		secret := "secret-of-" + name
+		hash, err := bcrypt.GenerateFromPassword([]byte(secret), bcrypt.MinCost)
+		if err != nil {
+			t.Fatal(err)
+		}
+		list, tokens[role] = append(list, config.User{Name: name, Role: role, Hash: string(hash)}), name+"."+secret
+	}
+	return func(o *Options) { o.Users = list; withToken(o) }, tokens
+}
+
+func bearer(token string) func(*http.Request) {
+	return func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
+}
+
+func page(s *Server, path, token string) string {
+	r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path, nil)
+	r.SetBasicAuth("anybody", token)
+	w := httptest.NewRecorder()
+	s.Handler().ServeHTTP(w, r)
+	return w.Body.String()
+}
+
+func TestTheJournalNamesTheOwnerOfTheTokenWhateverTheClientSays(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	s := newServer(t, m, users)
+	for _, token := range []string{tokens[config.Operator], tokens[config.Operator], "s3cret"} {
+		if w := post(s, "/api/v1/migrations/payments/pause", `{"actor":"somebody else"}`, bearer(token)); w.Code != http.StatusOK {
+			t.Fatalf("HTTP %d: %s", w.Code, w.Body)
+		}
+	}
+	otto := orchestrate.Command{Verb: orchestrate.Pause, Actor: "otto", From: "192.0.2.1", Role: config.Operator}
+	want := []orchestrate.Command{otto, otto, {Verb: orchestrate.Pause, Actor: "MIGRATOR_TOKEN", From: "192.0.2.1"}}
+	if diff := cmp.Diff(want, m.commands()); diff != "" {
+		t.Errorf("commands (-want +got):\n%s", diff)
+	}
+}
+
+func TestAViewerReadsAndCommandsNothing(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	s := newServer(t, m, users)
+	for _, verb := range []string{"advance", "pause", "resume", "retry", "drill", "revert", "rehearsal", "audit"} {
+		w := post(s, "/api/v1/migrations/payments/"+verb, `{"digest":"d1"}`, bearer(tokens[config.Viewer]))
+		if p := problemIn(t, w); w.Code != http.StatusForbidden || p.Code != "role" || p.Exit != 3 || !strings.Contains(p.Detail, "vera is a viewer") {
+			t.Errorf("%s: HTTP %d %+v", verb, w.Code, p)
+		}
+	}
+	if len(m.commands()) > 0 {
+		t.Errorf("the machine was given %v", m.commands())
+	}
+	for _, path := range []string{"/", "/plan"} {
+		if shown := page(s, path, tokens[config.Viewer]); !strings.Contains(shown, "payments") || strings.Contains(shown, "<form") || !strings.Contains(shown, "vera is a viewer and may only read") {
+			t.Errorf("the viewer's page %s has buttons, or does not say why not:\n%s", path, shown)
+		}
+	}
+	if shown := page(s, "/plan", tokens[config.Operator]); !strings.Contains(shown, "Approve and start") {
+		t.Error("an operator cannot approve load on the page")
+	}
+}
+
+func TestOnlyAnApproverIsOfferedFinalizeOnThePage(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	m.now.Plan.Phase = cluster.Finalize
+	s := newServer(t, m, users)
+	const button = "<button>Leave ZooKeeper"
+	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "an approver approves finalize") {
+		t.Errorf("the operator's page:\n%s", shown)
+	}
+	if !strings.Contains(page(s, "/leave", tokens[config.Approver]), button) {
+		t.Error("the approver has no button")
+	}
+}
+
+func TestWhoHasNoTokenOfThePeopleStaysOutside(t *testing.T) {
+	users, tokens := crowd(t)
+	s := newServer(t, waiting(), func(o *Options) { users(o); o.Token = config.Secret{} })
+	right := tokens[config.Approver]
+	_, secret, _ := strings.Cut(right, ".")
+	for name, token := range map[string]string{"another's name before it": "vera." + secret, "no name": secret, "an unknown name": "eve." + secret, "a part": right[:len(right)-1], "nothing": ""} {
+		if w := post(s, advancePath, `{}`, bearer(token)); w.Code != http.StatusForbidden {
+			t.Errorf("%s: HTTP %d", name, w.Code)
+		}
+	}
+	if w := get(s, "/api/v1/migrations"); w.Code != http.StatusUnauthorized {
+		t.Errorf("without a token: HTTP %d", w.Code)
+	}
+}
+
+func TestPeopleWithTokensAllowAnAddressThatOthersReach(t *testing.T) {
+	users, _ := crowd(t)
+	o := Options{Listen: "0.0.0.0:0"}
+	users(&o)
+	o.Token = config.Secret{}
+	if _, err := New(one{waiting()}, o); err != nil {
+		t.Error(err)
+	}
+}
+
+// What the loop refuses for a role is the same answer as a refusal at the door.
+func TestARefusalForARoleIsForbidden(t *testing.T) {
+	m := waiting()
+	m.now.RunStatus = status.NeedsApproval
+	m.do = func(orchestrate.Command) error { return &orchestrate.Refusal{Code: "role", Exit: 3, Message: "no"} }
+	if w := post(newServer(t, m, nil), advancePath, `{}`, nil); w.Code != http.StatusForbidden {
+		t.Errorf("HTTP %d", w.Code)
+	}
+}
+
+// The plan has not started: a script that reads 200 would think so.
+func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	m.now.Plan.Phase = cluster.Finalize
+	m.do = func(orchestrate.Command) error {
+		m.publish(func(now *status.Status) {
+			now.Approvals = &status.Approvals{Plan: "finalize", Phase: cluster.Finalize, Digest: "d1", Needed: 2, Given: []status.Approval{{By: "ann"}}, Awaited: "bob"}
+		})
+		return nil
+	}
+	s := newServer(t, m, users)
+	synctest.Test(t, func(t *testing.T) {
+		begun := time.Now()
+		w := post(s, advancePath, `{"digest":"d1","confirm":"payments"}`, bearer(tokens[config.Approver]))
+		if w.Code != http.StatusAccepted || time.Since(begun) > 0 {
+			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(begun), w.Body)
+		}
+	})
+	if shown := page(s, "/", tokens[config.Approver]); strings.Contains(shown, "Approve and start") || !strings.Contains(shown, "ann approved the plan finalize; it waits for bob") {
+		t.Errorf("the page of who has approved:\n%s", shown)
+	}
+}
+
+// Each page has forms of its own, and each must know who looks.
+func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	down := false
+	m.now.Plan.Phase = cluster.Finalize
+	m.now.Nodes = []status.Node{{ID: 1, Role: cluster.Broker, Host: "b1", Running: &down}}
+	m.now.Gates = []status.Gate{{Name: "isr-full", Kind: "availability", Verdict: "fail", Subjects: []string{"orders-1"}, Blocks: []string{"enter finalize"}}}
+	m.do = func(orchestrate.Command) error {
+		return &orchestrate.Refusal{Code: "no-digest", Exit: 4, Plan: &status.Plan{Phase: cluster.Initial, Digest: "b1", Revert: true, Steps: m.now.Plan.Steps}}
+	}
+	s := newServer(t, m, users)
+	const form = `<form class="approve" method="post"`
+	for path := range s.views() {
+		asks := func(role config.Role) string {
+			r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path+"?name=payments&id=1", nil)
+			bearer(tokens[role])(r)
+			w := httptest.NewRecorder()
+			s.Handler().ServeHTTP(w, r)
+			if w.Code != http.StatusOK {
+				t.Errorf("%s: HTTP %d", path, w.Code)
+			}
+			return w.Body.String()
+		}
+		offered := strings.Contains(asks(config.Approver), form)
+		if viewer := asks(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera is a viewer") {
+			t.Errorf("%s shows a viewer a button, or does not say why there is none", path)
+		}
+		grave := path == "/back" || path == "/leave"
+		if operator := asks(config.Operator); grave && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto is an operator")) {
+			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
+		}
+		if path == "/node" && !offered {
+			t.Error("/node does not offer to give up a dead broker: the test looks at nothing")
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package httpapi
+
+import (
+	"net/http"
+
+	"github.com/labstack/echo/v4"
+	"github.com/labstack/echo/v4/middleware"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/gates"
+	"migrator/web"
+)
+
+// maxBody bounds what a command may send.
+const maxBody = 64 << 10
+
+// eventsPath is a stream: to compress it would hold events back.
+const eventsPath = "/api/v1/events"
+
+const statusPath = "/api/v1/migrations/:name"
+
+func (s *Server) routes() *echo.Echo {
+	e := echo.New()
+	e.HideBanner, e.HidePort = true, true
+	e.IPExtractor = clientAddress(s.public, s.opts.Pages)
+	e.HTTPErrorHandler = s.answerError
+	e.Pre(s.recovering, headers, s.stripPrefix, s.knownHost, s.sameOrigin, s.token)
+	e.Use(validateBody) // after routing, so that a rejected form is shown on its migration's page
+
+	e.Use(middleware.GzipWithConfig(middleware.GzipConfig{MinLength: 1 << 10, Skipper: func(c echo.Context) bool { return c.Path() == eventsPath || handed(c.Path()) }}))
+	s.register(e, s.operations())
+	get := func(path string, h echo.HandlerFunc) { handle(e, http.MethodGet, path, h) }
+	get("/metrics", echo.WrapHandler(s.metrics()))
+	if s.sessions.provider != nil {
+		e.GET(loginPath, s.login)
+		e.GET(callbackPath, s.loggedIn)
+		e.POST(logoutPath, s.logout)
+	}
+	get("/", s.index)
+	get("/all", s.all)
+	get("/fragment", s.fragment)
+	get("/proof", s.still(s.proof)) // no form stands on it
+	for path, v := range s.views() {
+		get(path, s.still(v))
+	}
+	static := http.StripPrefix("/static/", http.FileServerFS(web.Static()))
+	get("/static/:file", echo.WrapHandler(static))
+	s.routeRoots = map[string]bool{}
+	for _, r := range e.Routes() {
+		s.routeRoots[firstSegment(r.Path)] = true
+	}
+	return e
+}
+
+// handle answers HEAD wherever it answers GET: the server leaves the body out.
+func handle(e *echo.Echo, method, path string, h echo.HandlerFunc) {
+	e.Add(method, path, h)
+	if method == http.MethodGet {
+		e.HEAD(path, h)
+	}
+}
+
+// operations is the API. No echo group: a group with an empty prefix would answer for
+// every other path too.
+func (s *Server) operations() []operation {
+	const all, one = "/api/v1/migrations", statusPath
+	out := []operation{
+		{http.MethodGet, all, "every migration", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
+		{http.MethodGet, one, "one migration", s.show, named{}, status.Status{}, "", "getMigration", []int{304}},
+		{http.MethodGet, one + "/wait", "the answer comes once the story is in one of some states, or the time is up", s.wait, awaited{}, waited{}, "", "waitForMigration", []int{304, 400}},
+		{http.MethodGet, one + "/journal", "what was done, and by whom", s.journal, part{}, entries{}, "", "getJournal", []int{304, 400}},
+		{http.MethodGet, one + "/facts", "what was last observed, whole", s.facts, named{}, map[string]any{}, "", "getFacts", nil},
+		{http.MethodGet, one + "/back", "what going back would take now; nothing is begun", s.backPlan, backAsked{}, wayBack{}, "", "getRevertPlan", []int{304, 400}},
+		{http.MethodGet, one + "/series", "how it went over time", s.series, named{}, curves{}, "", "getSeries", []int{304}},
+		{http.MethodGet, one + "/nodes/:id/log", "the newest lines of a node's logs", s.log, logAsked{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one + "/evidence", "the evidence pack", s.evidence, named{}, nil, "application/x-tar", "getEvidence", nil},
+		{http.MethodGet, one + "/files/:sha", "a file that a person is to write now", commanding(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
+		{http.MethodPost, one + "/audit", "compare both stores now", commanding(s.audit), named{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodGet, eventsPath, "a stream of server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
+		{http.MethodGet, healthPath, "whether the service is well, which says nothing of a cluster", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
+	}
+	for _, verb := range verbs() {
+		also := []int{303, 409, 422, 503}
+		if approves(verb) {
+			also = append(also, http.StatusAccepted)
+		}
+		out = append(out, operation{http.MethodPost, one + "/" + string(verb), verbInWords(string(verb)), commanding(s.command(verb)), commanded{}, status.Status{}, "", string(verb), also})
+	}
+	return out
+}

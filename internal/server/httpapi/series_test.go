@@ -1,0 +1,50 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/history/series"
+)
+
+// Series are two moments; nobody knew how long metadata writes waited.
+func (s *stub) Series() series.Curves {
+	var r series.Recorder
+	r.See(series.Sample{At: epoch, Values: series.Values{series.Write: 4.5}, Marks: []series.Mark{{At: epoch, Kind: series.Started}}})
+	r.See(series.Sample{At: epoch.Add(time.Second), Values: series.Values{series.Write: 812}})
+	return r.Curves(series.Values{series.Write: 15_000})
+}
+
+// Scripts read these names.
+func TestTheSeriesAsJSON(t *testing.T) {
+	w := get(newServer(t, waiting(), nil), "/api/v1/migrations/payments/series")
+	const want = `{"name":"payments","from":"2027-01-02T03:04:05Z","until":"2027-01-02T03:04:06Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2027-01-02T03:04:06Z"],` +
+		`"series":[{"name":"write_ms","limit":15000,"worst":{"at":"2027-01-02T03:04:06Z","value":812},"values":[4.5,812]},` +
+		`{"name":"metadata_write_ms","limit":null,"worst":null,"values":[null,null]},{"name":"zookeeper_behind","limit":null,"worst":null,"values":[null,null]},` +
+		`{"name":"out_of_sync","limit":null,"worst":null,"values":[null,null]},{"name":"soak_stopped","limit":null,"worst":null,"values":[null,null]},` +
+		`{"name":"differences","limit":null,"worst":null,"values":[null,null]}],"marks":[{"at":"2027-01-02T03:04:05Z","kind":"service","node":null,"count":1}]}`
+	if got := strings.TrimSpace(w.Body.String()); w.Code != http.StatusOK || got != want || !json.Valid(w.Body.Bytes()) {
+		t.Errorf("HTTP %d\n got %s\nwant %s", w.Code, got, want)
+	}
+	if w := get(newServer(t, waiting(), nil), "/api/v1/migrations/nobody/series"); w.Code != http.StatusNotFound {
+		t.Errorf("of an unknown migration: HTTP %d", w.Code)
+	}
+}
+
+func TestTheProofIsAPageOfOneMigration(t *testing.T) {
+	for path, row := range map[string]struct {
+		code int
+		says string
+	}{
+		"/proof?name=payments": {http.StatusOK, "At most 812 ms"},
+		"/proof":               {http.StatusOK, "<h1>payments: proof</h1>"}, // the first one, as on every page
+		"/proof?name=nobody":   {http.StatusNotFound, "nobody"},
+	} {
+		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.says) {
+			t.Errorf("%s: HTTP %d, want %d and %q:\n%s", path, w.Code, row.code, row.says, w.Body)
+		}
+	}
+}

@@ -1,0 +1,253 @@
+package httpapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"net/url"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/labstack/echo/v4"
+
+	"migrator/internal/config"
+	"migrator/internal/server/login"
+	"migrator/web"
+)
+
+const (
+	loginPath    = "/login"
+	callbackPath = "/login/callback"
+	logoutPath   = "/logout"
+
+	loginCode = "login"
+
+	sessionCookie = "migrator_session"
+	attemptCookie = "migrator_login_" // followed by the state, so that tabs log in independently
+
+	sessionLimit = 12 * time.Hour // a role taken away at the provider counts no longer than this
+	attemptLimit = 10 * time.Minute
+
+	// These two keep a browser's Cookie header below the 8 KiB that proxies accept.
+	maxAttempts   = 10
+	maxReturnPath = 256
+
+	maxCallbacks = 16 // that wait for the provider at the same time
+)
+
+// errSessionEnded cancels a request whose user logged out or whose session expired.
+var errSessionEnded = errors.New("the session has ended")
+
+// sessions are the people who logged in on the page.
+type sessions struct {
+	provider *login.Provider // nil: nobody can log in
+	secure   bool            // they come by TLS
+	store    sessionStore
+
+	failures  guesses       // failed callbacks by client address
+	callbacks chan struct{} // one element for each callback in progress
+}
+
+func newSessions(o Options, public publicURL) *sessions {
+	s := &sessions{secure: public.secure, store: sessionStore{now: o.Now, log: o.Log},
+		failures: guesses{of: map[string]*guesser{}}, callbacks: make(chan struct{}, maxCallbacks)}
+	if o.DataDir != "" {
+		s.store.dir = filepath.Join(o.DataDir, "sessions")
+	}
+	if cfg := o.Pages.Login; cfg != nil {
+		s.provider = login.NewProvider(*cfg, o.Pages.URL+callbackPath, o.Log)
+		s.store.policy = policyOf(*cfg)
+	}
+	s.store.load()
+	return s
+}
+
+// of returns the request's session, or nil. There may be several cookies when
+// services with different path prefixes share a host name.
+func (s *sessions) of(r *http.Request) *session {
+	for _, cookie := range r.CookiesNamed(sessionCookie) {
+		if found := s.store.find(cookie.Value); found != nil {
+			return found
+		}
+	}
+	return nil
+}
+
+// inSession runs a request as the session's user. A read, such as an event stream
+// or a long poll, ends with the session; a command that was accepted completes.
+func (s *Server) inSession(c echo.Context, one *session, next echo.HandlerFunc) error {
+	c.Set(callerKey, caller{name: one.Name, role: one.Role})
+	if c.Request().Method != http.MethodGet {
+		return next(c)
+	}
+	ctx, cancel := context.WithCancelCause(c.Request().Context())
+	defer cancel(nil)
+	end := func() { cancel(errSessionEnded) }
+	defer context.AfterFunc(one.active, end)()
+	defer time.AfterFunc(one.Expires.Sub(s.opts.Now()), end).Stop()
+	c.SetRequest(c.Request().WithContext(ctx))
+	return next(c)
+}
+
+// cookie: no script reads it, and no page of another site sends it along with a
+// command. Lax, since the provider sends people back from its own site.
+func (s *sessions) cookie(name, value, path string, lives time.Duration) *http.Cookie {
+	c := &http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(lives.Seconds()), HttpOnly: true, Secure: s.secure, SameSite: http.SameSiteLaxMode}
+	if value == "" {
+		c.MaxAge = -1
+	}
+	return c
+}
+
+// login sends the browser to the provider, and remembers in it where it wanted to go.
+func (s *Server) login(c echo.Context) error {
+	attempt, at, err := s.sessions.provider.Begin(c.Request().Context())
+	if err != nil {
+		return loginProblem(err)
+	}
+	pending := attemptsOf(c.Request())
+	for _, oldest := range pending[:max(0, len(pending)+1-maxAttempts)] {
+		s.setAttemptCookie(c, oldest, "")
+	}
+	to := c.QueryParam("to")
+	if len(to) > maxReturnPath {
+		to = "/"
+	}
+	s.setAttemptCookie(c, attempt.State, strings.Join([]string{attempt.Nonce, attempt.Verifier, base64.RawURLEncoding.EncodeToString([]byte(to))}, "."))
+	return c.Redirect(http.StatusFound, at)
+}
+
+// attemptsOf lists the states of a browser's unfinished logins. Browsers send the
+// oldest cookie first.
+func attemptsOf(r *http.Request) (states []string) {
+	for _, cookie := range r.Cookies() {
+		if state, ok := strings.CutPrefix(cookie.Name, attemptCookie); ok {
+			states = append(states, state)
+		}
+	}
+	return states
+}
+
+func (s *Server) setAttemptCookie(c echo.Context, state, value string) {
+	c.SetCookie(s.sessions.cookie(attemptCookie+state, value, s.public.prefix+loginPath, attemptLimit))
+}
+
+func (s *Server) setSessionCookie(c echo.Context, value string) {
+	c.SetCookie(s.sessions.cookie(sessionCookie, value, cmp.Or(s.public.prefix, "/"), sessionLimit))
+}
+
+// loggedIn takes a person in who comes back from the provider.
+func (s *Server) loggedIn(c echo.Context) error {
+	state := c.QueryParam("state")
+	var parts []string
+	if cookie, err := c.Cookie(attemptCookie + state); err == nil {
+		parts = strings.Split(cookie.Value, ".")
+	}
+	if len(parts) != 3 {
+		return loginProblem(login.ErrUnknownAttempt)
+	}
+	user, err := s.finishLogin(c, login.Attempt{State: state, Nonce: parts[0], Verifier: parts[1]})
+	if err != nil {
+		s.opts.Log.Info("login failed", "address", c.RealIP(), "reason", err.Error())
+		return err
+	}
+	// The new cookie replaces the previous user's, who could then no longer log out.
+	if previous := s.sessions.of(c.Request()); previous != nil && previous.Name != user.Name {
+		if err := s.endSessions(previous); err != nil {
+			return err
+		}
+	}
+	s.opts.Log.Info("logged in", "person", user.Name, "role", string(user.Role), "address", c.RealIP())
+	s.setSessionCookie(c, s.sessions.store.create(user))
+	return s.redirect(c, http.StatusFound, ours(parts[2]))
+}
+
+// finishLogin limits callbacks, because each one makes the service query the
+// provider for a client that is not authenticated yet. A callback that is turned
+// away keeps its cookie, so that reloading the page completes the login.
+func (s *Server) finishLogin(c echo.Context, attempt login.Attempt) (config.User, error) {
+	select {
+	case s.sessions.callbacks <- struct{}{}:
+		defer func() { <-s.sessions.callbacks }()
+	default:
+		return config.User{}, retryLogin(c, http.StatusServiceUnavailable, "too many logins are waiting for the provider", 5*time.Second)
+	}
+	repeated, wait, end := s.sessions.failures.begin(c.RealIP(), sha256.Sum256([]byte(attempt.State)), s.opts.Now())
+	if wait > 0 {
+		return config.User{}, retryLogin(c, http.StatusTooManyRequests, "too many failed logins came from "+c.RealIP(), wait)
+	}
+	s.setAttemptCookie(c, attempt.State, "")
+	if repeated {
+		return config.User{}, loginProblem(login.ErrUnknownAttempt)
+	}
+	user, err := s.sessions.provider.Finish(c.Request().Context(), attempt, c.QueryParams())
+	end(err == nil)
+	if err != nil {
+		return config.User{}, loginProblem(err)
+	}
+	return user, nil
+}
+
+func retryLogin(c echo.Context, status int, why string, wait time.Duration) error {
+	seconds := int(math.Ceil(wait.Seconds()))
+	c.Response().Header().Set("Retry-After", strconv.Itoa(seconds))
+	return &problem{Status: status, Code: loginCode, Exit: 1, Detail: fmt.Sprintf("%s: reload this page in %d s", why, seconds)}
+}
+
+func loginProblem(err error) error {
+	var refused *login.RefusedError
+	if errors.As(err, &refused) {
+		return &problem{Status: http.StatusForbidden, Code: loginCode, Exit: 3, Detail: refused.Why}
+	}
+	return &problem{Status: http.StatusBadGateway, Code: loginCode, Exit: 1, Detail: err.Error()}
+}
+
+// ours is a page of this service and of nobody else.
+func ours(encoded string) string {
+	to, err := base64.RawURLEncoding.DecodeString(encoded)
+	u, parseErr := url.Parse(string(to))
+	if err != nil || parseErr != nil || u.Host != "" || u.Scheme != "" || strings.HasPrefix(u.Path, loginPath) {
+		return "/"
+	}
+	if at := u.RequestURI(); strings.HasPrefix(at, "/") && !strings.HasPrefix(at, "//") {
+		return at
+	}
+	return "/"
+}
+
+func (s *Server) logout(c echo.Context) error {
+	s.setSessionCookie(c, "")
+	if one := s.sessions.of(c.Request()); one != nil {
+		if err := s.endSessions(one); err != nil {
+			return err
+		}
+	}
+	return s.tell(c, http.StatusOK, "Logged out", "This browser gives no more commands.")
+}
+
+// endSessions ends all sessions of this session's user.
+func (s *Server) endSessions(one *session) error {
+	s.opts.Log.Info("logged out", "person", one.Name)
+	if err := s.sessions.store.logout(one.Name); err != nil {
+		return &problem{Status: http.StatusInternalServerError, Code: loginCode, Exit: 1,
+			Detail: fmt.Sprintf("the session has ended, but its file could not be deleted (%v): delete the file before the service restarts", err)}
+	}
+	return nil
+}
+
+// tell is a page for who is not logged in.
+func (s *Server) tell(c echo.Context, code int, title, text string) error {
+	var out bytes.Buffer
+	if err := s.page.Draw(&out, "told", web.Told{Frame: web.Frame{Title: title}, Text: text}); err != nil {
+		return err
+	}
+	return c.HTMLBlob(code, out.Bytes())
+}

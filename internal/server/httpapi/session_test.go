@@ -1,0 +1,232 @@
+package httpapi
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"github.com/coreos/go-oidc/v3/oidc/oidctest"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+)
+
+// provider logs everybody in as claims say, at 127.0.0.1.
+type provider struct {
+	*oidctest.Server
+	key       *ecdsa.PrivateKey
+	url       string
+	claims    map[string]any
+	asked     url.Values // by the browser that was sent here last
+	forgets   string     // the parameter of the answer that is wrong: state, nonce
+	exchanged int
+	intercept func(w http.ResponseWriter, r *http.Request) (handled bool)
+}
+
+func startProvider(t *testing.T) *provider {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &provider{key: key, claims: map[string]any{"email": "ann@example.com", "email_verified": true, "groups": []string{"staff", "kafka-admins"}}}
+	p.Server = &oidctest.Server{Algorithms: []string{oidc.ES256}, PublicKeys: []oidctest.PublicKey{{PublicKey: key.Public(), KeyID: "k", Algorithm: oidc.ES256}}}
+	s := httptest.NewServer(p)
+	t.Cleanup(s.Close)
+	p.url = s.URL
+	p.SetIssuer(s.URL)
+	return p
+}
+
+func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if p.intercept != nil && p.intercept(w, r) {
+		return
+	}
+	switch r.URL.Path {
+	case "/auth":
+		p.asked = r.URL.Query()
+		state := p.asked.Get("state")
+		if p.forgets == "state" {
+			state = "another"
+		}
+		http.Redirect(w, r, p.asked.Get("redirect_uri")+"?code=c0de&state="+url.QueryEscape(state), http.StatusFound)
+	case "/token":
+		p.exchanged++
+		sum := sha256.Sum256([]byte(r.FormValue("code_verifier")))
+		_, secret, _ := r.BasicAuth()
+		if r.FormValue("code") != "c0de" || base64.RawURLEncoding.EncodeToString(sum[:]) != p.asked.Get("code_challenge") || secret != "s3cret" {
+			http.Error(w, `{"error":"invalid_grant"}`, http.StatusBadRequest)
+			return
+		}
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"access_token":"a","token_type":"Bearer","id_token":%q}`, p.idToken())
+	default:
+		p.Server.ServeHTTP(w, r)
+	}
+}
+
+func (p *provider) idToken() string {
+	claims := map[string]any{"iss": p.url, "aud": "migrator", "sub": "1", "exp": time.Now().Add(time.Hour).Unix(), "nonce": p.asked.Get("nonce")}
+	if p.forgets == "nonce" {
+		claims["nonce"] = "another"
+	}
+	for name, value := range p.claims {
+		claims[name] = value
+	}
+	raw, _ := json.Marshal(claims)
+	return oidctest.SignIDToken(p.key, "k", oidc.ES256, string(raw))
+}
+
+// browser is a person in front of a service that logs people in at the provider.
+func (p *provider) browser(t *testing.T, m *stub) (*http.Client, string) {
+	t.Helper()
+	t.Setenv("LOGIN_SECRET", "s3cret")
+	served := httptest.NewUnstartedServer(nil)
+	at := "http://" + served.Listener.Addr().String()
+	served.Config.Handler = newServer(t, m, func(o *Options) {
+		o.Now = time.Now
+		o.Pages = config.Service{URL: at, Login: &config.Login{Issuer: p.url, ClientID: "migrator", Secret: &config.SecretSource{Env: "LOGIN_SECRET"}, Name: "email", Claim: "groups", Scopes: []string{"groups"},
+			Roles: []config.LoginRole{{Value: "staff", Role: config.Viewer}, {Value: "kafka-admins", Role: config.Approver}}}}
+	}).Handler()
+	served.Start()
+	t.Cleanup(served.Close)
+	jar, err := cookiejar.New(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &http.Client{Jar: jar}, at
+}
+
+func open(t *testing.T, c *http.Client, at string) (*http.Response, string) {
+	t.Helper()
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, at, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Header.Set("Accept", "text/html,*/*")
+	answer, err := c.Do(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	body, err := io.ReadAll(answer.Body)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer, string(body)
+}
+
+func TestWhoOpensThePageLogsInAndCommandsUnderTheirName(t *testing.T) {
+	p, m := startProvider(t), waiting()
+	c, at := p.browser(t, m)
+	answer, body := open(t, c, at+"/plan?name=payments")
+	if answer.Request.URL.String() != at+"/plan?name=payments" || !strings.Contains(body, "restart broker 1") {
+		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
+	}
+	if answer, body = open(t, c, at); !strings.Contains(body, "<h1>payments") || !strings.Contains(body, "ann@example.com") {
+		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
+	}
+	if p.asked.Get("code_challenge_method") != "S256" || p.asked.Get("scope") != "openid profile email groups" || p.asked.Get("nonce") == "" || p.asked.Get("state") == "" {
+		t.Errorf("the provider was asked with %v", p.asked)
+	}
+	pause := func() int {
+		answer, err := c.Post(at+"/api/v1/migrations/payments/pause", "application/json", strings.NewReader(`{"actor":"eve"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer answer.Body.Close()
+		return answer.StatusCode
+	}
+	if code := pause(); code != http.StatusOK {
+		t.Errorf("a command: HTTP %d", code)
+	}
+	if got := m.commands(); len(got) != 1 || got[0].Actor != "ann@example.com" || got[0].Role != config.Approver || got[0].Verb != orchestrate.Pause {
+		t.Errorf("the machine was given %+v", got)
+	}
+	answer, err := c.Post(at+"/logout", "", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer answer.Body.Close()
+	if code := pause(); code != http.StatusUnauthorized {
+		t.Errorf("a command after the logout: HTTP %d", code)
+	}
+}
+
+func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
+	for name, row := range map[string]struct {
+		change func(*provider)
+		status int
+		says   string
+	}{
+		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "not begun by this browser"},
+		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "another login"},
+		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
+		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has none"},
+		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
+		"a name of the service's own":   {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "no name"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := startProvider(t)
+			row.change(p)
+			c, at := p.browser(t, waiting())
+			answer, body := open(t, c, at)
+			if answer.StatusCode != row.status || !strings.Contains(body, row.says) || !strings.Contains(body, `href="/login"`) {
+				t.Errorf("HTTP %d: %s", answer.StatusCode, body)
+			}
+			if row.status == http.StatusForbidden && p.forgets == "state" && p.exchanged > 0 {
+				t.Error("the code of another login was used")
+			}
+			c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+			if answer, _ := open(t, c, at); answer.StatusCode != http.StatusFound {
+				t.Errorf("afterwards the page answers %d", answer.StatusCode)
+			}
+		})
+	}
+}
+
+func TestASessionsCookieIsForThisServiceAlone(t *testing.T) {
+	for at, secure := range map[string]bool{"https://migrator.example.com": true, "http://127.0.0.1:8420": false} {
+		c := newServer(t, waiting(), func(o *Options) { o.Pages.URL = at }).sessions.cookie(sessionCookie, "x", "/", time.Hour)
+		if !c.HttpOnly || c.SameSite != http.SameSiteLaxMode || c.Secure != secure || c.Domain != "" {
+			t.Errorf("%s: %s", at, c)
+		}
+	}
+}
+
+func TestNobodyIsSentToAnotherSiteAfterTheLogin(t *testing.T) {
+	for to, want := range map[string]string{"/?name=payments": "/?name=payments", "//evil.example/": "/", "https://evil.example/": "/", "/\\evil.example": "/%5Cevil.example", "/plan?name=payments": "/plan?name=payments",
+		"////evil.example": "/", "javascript:alert(1)": "/", "/login?to=/": "/", "": "/"} {
+		if got := ours(base64.RawURLEncoding.EncodeToString([]byte(to))); got != want {
+			t.Errorf("%q leads to %q, want %q", to, got, want)
+		}
+	}
+}
+
+// A proxy on this machine ends TLS and keeps the name that people typed.
+func TestAProxyOnThisMachineTellsWhoAsks(t *testing.T) {
+	users, tokens := crowd(t)
+	m := waiting()
+	s := newServer(t, m, func(o *Options) { users(o); o.Pages.URL = "https://migrator.example.com" })
+	w := post(s, "/api/v1/migrations/payments/pause", "", func(r *http.Request) {
+		bearer(tokens[config.Operator])(r)
+		r.Host, r.RemoteAddr = "migrator.example.com", "127.0.0.1:5"
+		r.Header.Set("X-Forwarded-For", "198.51.100.1, 10.0.0.7")
+	})
+	if got := m.commands(); w.Code != http.StatusOK || len(got) != 1 || got[0].From != "10.0.0.7" {
+		t.Errorf("HTTP %d, commands %+v", w.Code, got)
+	}
+}

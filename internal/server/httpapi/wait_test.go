@@ -1,0 +1,49 @@
+package httpapi
+
+import (
+	"encoding/json"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+)
+
+func TestWaitingEndsWithTheStateOrTheTime(t *testing.T) {
+	for name, row := range map[string]struct {
+		query   string
+		reached bool
+		after   time.Duration
+	}{
+		"with the state":                {"?for=done,stopped&timeout=1m", true, 10 * time.Second},
+		"with the time":                 {"?for=done&timeout=30s", false, 30 * time.Second},
+		"at once, where it is there":    {"?for=working", true, 0},
+		"with a state that people want": {"", true, 10 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m := waiting()
+				m.now.Story.State = status.StoryWorking
+				go func() {
+					time.Sleep(10 * time.Second)
+					m.publish(func(now *status.Status) { now.Story.State = status.StoryStopped })
+				}()
+				begun := time.Now()
+				var got waited
+				if err := json.Unmarshal(get(newServer(t, m, nil), "/api/v1/migrations/payments/wait"+row.query).Body.Bytes(), &got); err != nil {
+					t.Fatal(err)
+				}
+				if got.Reached != row.reached || time.Since(begun) != row.after {
+					t.Errorf("reached %t after %s", got.Reached, time.Since(begun))
+				}
+				time.Sleep(time.Minute)
+			})
+		})
+	}
+	for _, wrong := range []string{"?for=soon", "?timeout=1h", "?timeout=x"} {
+		if code := get(newServer(t, waiting(), nil), "/api/v1/migrations/payments/wait"+wrong).Code; code != http.StatusBadRequest {
+			t.Errorf("%s: HTTP %d", wrong, code)
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package notify
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/status"
+)
+
+// An alert is an entry whose end is reported too. A migration has at most one alert of
+// each kind, however many conditions contribute to it.
+
+const (
+	// warningDelay is how long a warning must last before it is reported.
+	warningDelay = 2 * time.Minute
+	// resolveDelay is how long the cause of an alert must be absent before the alert is
+	// resolved. It keeps a flapping cluster from opening one alert after another.
+	resolveDelay = 15 * time.Second
+	// updateInterval is the shortest time between two messages about the same alert.
+	updateInterval = time.Minute
+)
+
+func (k Kind) isAlert() bool { return k == Critical || k == Warning || k == Stopped }
+
+// accepts reports whether a receiver gets messages of a kind. PagerDuty gets only alerts,
+// because anything else would open an incident that nothing resolves.
+func accepts(r config.Receiver, k Kind) bool { return r.Kind != config.PagerDuty || k.isAlert() }
+
+// resolves reports whether a receiver is notified of the end of an alert. A blocked plan
+// ends when an operator acts, which only an incident tracker needs to be told.
+func resolves(r config.Receiver, k Kind) bool {
+	return k.isAlert() && (k != Stopped || r.Kind == config.PagerDuty)
+}
+
+// sighting is when a condition was first and last seen.
+type sighting struct{ first, last time.Time }
+
+// reopen reuses the entry of an alert for its next occurrence. Open is kept: a recipient
+// that has not received the last resolution gets the next one instead.
+func (e *entry) reopen(n news, now time.Time) {
+	*e = entry{Kind: n.kind, Cause: n.cause, Since: now, Told: []string{}, Open: e.Open, Headline: e.Headline}
+}
+
+// track reports the alert again when it has gained a condition, so that an old alert
+// cannot hide a new outage. It returns whether the stored state changed.
+func (e *entry) track(conditions []status.ConditionID, now time.Time) bool {
+	if e.sightings == nil {
+		e.sightings = map[status.ConditionID]sighting{}
+		for _, id := range e.Conditions {
+			e.sightings[id] = sighting{now, now}
+		}
+	}
+	if e.Reported.IsZero() {
+		e.Conditions = conditions // the message that is still to be sent reports them all
+	}
+	gained := false
+	for _, id := range conditions {
+		seen, ok := e.sightings[id]
+		if !ok {
+			seen.first = now
+		}
+		e.sightings[id] = sighting{seen.first, now}
+		gained = gained || !slices.Contains(e.Conditions, id) && now.Sub(seen.first) >= e.Kind.delay()
+	}
+	before := len(e.Conditions)
+	for id, seen := range e.sightings {
+		if now.Sub(seen.last) >= goneFor {
+			delete(e.sightings, id)
+			e.Conditions = slices.DeleteFunc(slices.Clone(e.Conditions), func(other status.ConditionID) bool { return other == id })
+		}
+	}
+	if !gained || now.Sub(e.Reported) < updateInterval {
+		return len(e.Conditions) != before
+	}
+	e.Conditions, e.Reported, e.Told, e.tries = conditions, time.Time{}, []string{}, nil
+	e.Revision++
+	return true
+}
+
+// end marks an alert as resolved once its cause has been absent for long enough. It
+// returns whether the stored state changed.
+func (e *entry) end(now time.Time) bool {
+	delay := resolveDelay
+	if e.news.kind == "" {
+		delay = goneFor // restored from disk: a new process needs time to detect the condition again
+	}
+	if !e.Kind.isAlert() || !e.Ended.IsZero() || e.gone.IsZero() || now.Sub(e.gone) < delay {
+		return false
+	}
+	e.Ended, e.tries = e.gone, nil
+	return true
+}
+
+// resolution is the text of the message that ends an alert.
+func (e *entry) resolution(s status.Status) news {
+	const layout = "2006-01-02 15:04:05 UTC"
+	what := map[Kind]string{Critical: "critical alert", Warning: "warning", Stopped: "block"}[e.Kind]
+	n := news{kind: Resolved, headline: "Resolved: " + e.Headline, todo: "No action needed.",
+		why: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
+	if len(s.Conditions) > 0 {
+		n.todo = s.Conditions[0].Action
+	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
+		n.todo = toDo(s.Story)
+	}
+	return n
+}

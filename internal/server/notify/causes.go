@@ -1,0 +1,162 @@
+package notify
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
+)
+
+// Kind is what a message is about.
+type Kind string
+
+const (
+	YourTurn      Kind = "your-turn"
+	Stopped       Kind = "stopped"
+	SoakRestarted Kind = "soak-restarted"
+	WayBackClosed Kind = "way-back-closed"
+	Finished      Kind = "finished"
+
+	Critical        Kind = "critical"
+	Warning         Kind = "warning"
+	Resolved        Kind = "resolved"
+	ApprovalPending Kind = "approval-pending"
+)
+
+// Kinds lists them all.
+func Kinds() []Kind {
+	return []Kind{Critical, Warning, Resolved, ApprovalPending, YourTurn, Stopped, SoakRestarted, WayBackClosed, Finished}
+}
+
+// What the story says only while nothing else is more urgent.
+const (
+	soakRestarted = "The soak started over."
+	wayBackClosed = "The way back is closed."
+)
+
+// news is one thing that a status has to tell. As long as its cause is there it is the
+// same news, whatever figures its headline counts.
+type news struct {
+	kind                Kind
+	cause               string
+	headline, why, todo string
+	later               bool // there, while the story tells something more urgent
+	conditions          []status.ConditionID
+}
+
+// newsIn reads a status; known is false before the first look at the cluster, when
+// nothing says that a cause has gone.
+func newsIn(s status.Status) (all []news, known bool) {
+	all = severityNews(s)
+	if s.ObservedAt == nil {
+		return all, false
+	}
+	outage := s.Severity == status.SeverityCritical
+	story := func(kind Kind, cause string) news {
+		return news{kind: kind, cause: cause, headline: s.Story.Headline, why: s.Story.Why, todo: toDo(s.Story)}
+	}
+	if s.Story.State == status.StoryStopped || s.Blocked != nil {
+		stopped := story(Stopped, whatStopped(s))
+		stopped.later = s.Story.State != status.StoryStopped
+		all = append(all, stopped)
+	}
+	if s.Approvals.Pending() {
+		all = append(all, approvalNews(s))
+	}
+	// A pending approval replaces every request to the operator except a manual action.
+	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })
+	if s.Story.State == status.StoryYourTurn && (!s.Approvals.Pending() || manual) {
+		turn := story(YourTurn, whoseTurn(s))
+		turn.later = outage && !manual // the critical alert already asks for an operator
+		all = append(all, turn)
+	}
+	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
+		gate, _, _ := strings.Cut(*k.RestartedBecause, ":") // the rest changes with every look
+		all = append(all, news{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Find out why. migrator journal " + s.Name, later: outage})
+	}
+	if open, known := s.WayBackOpen(); known && !open && s.Phase.Index() > 0 { // before the first restart nobody needs one
+		all = append(all, news{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
+	}
+	if s.RunStatus == status.Finished {
+		done := story(Finished, "")
+		done.later = s.Story.State != status.StoryDone
+		all = append(all, done)
+	}
+	return all, true
+}
+
+// severityNews is one piece of news for each severity, with the text of its first condition.
+func severityNews(s status.Status) []news {
+	of := func(kind Kind, severity status.Severity) news {
+		n := news{kind: kind}
+		for _, c := range s.Conditions {
+			if c.Severity != severity {
+				continue
+			}
+			if n.conditions = append(n.conditions, c.ID); len(n.conditions) == 1 {
+				n.headline, n.why, n.todo = c.Headline, c.Cause, c.Action
+			}
+		}
+		return n
+	}
+	switch s.Severity {
+	case status.SeverityCritical:
+		// A warning that has escalated is neither reported nor resolved.
+		return []news{of(Critical, s.Severity), {kind: Warning, later: true}}
+	case status.SeverityWarning:
+		return []news{of(Warning, s.Severity)}
+	default:
+		return nil
+	}
+}
+
+// approvalNews does not use the story, which may describe something more urgent: the second
+// approver must be told about the pending plan and no other.
+func approvalNews(s status.Status) news {
+	a := s.Approvals
+	what := "plan " + a.Plan
+	if a.Revert {
+		what = "revert to " + plan.Goal(a.Plan, a.Phase)
+	}
+	return news{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
+		headline: "The " + what + " needs a second approval.", why: a.Text(), todo: "Review it, and then approve it: " + a.Command(s.Name)}
+}
+
+// whatStopped tells one stop from the next: a retry that stops again is news.
+func whatStopped(s status.Status) string {
+	if s.Blocked == nil || s.Blocked.Journal {
+		return "journal"
+	}
+	return s.Blocked.At.UTC().Format(time.RFC3339Nano)
+}
+
+// whoseTurn is what a person is asked for. Errands of one step are one cause: who does
+// the first sees the next. The cause never depends on the wording of the story.
+func whoseTurn(s status.Status) string {
+	for _, e := range s.Manual {
+		if e.Now {
+			return "errand " + e.Step
+		}
+	}
+	if s.RunStatus == status.NeedsApproval && s.Plan != nil {
+		return fmt.Sprintf("plan %s %d", s.Plan.Name, s.Attempt)
+	}
+	if len(s.Story.Causes) > 0 {
+		return s.Story.Causes[0].ID
+	}
+	return string(s.RunStatus)
+}
+
+// freshSoak is how much of a soak that started over has it still be the news, in
+// seconds: one that starts over again and again is told every ten minutes or so.
+func freshSoak(required float64) float64 { return min(required/10, (10 * time.Minute).Seconds()) }
+
+func toDo(t status.Story) string {
+	if t.Act == nil || t.ToDo == "" {
+		return t.ToDo
+	}
+	return t.ToDo + " " + t.Act.CLI
+}

@@ -1,0 +1,113 @@
+package notify
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/status"
+)
+
+// Tried is what one receiver said to an example of one kind.
+type Tried struct {
+	Receiver string `json:"receiver"`
+	Kind     Kind   `json:"kind"`
+	Answer   string `json:"answer"` // empty: it did not arrive
+	Error    string `json:"error"`
+}
+
+// Try sends each receiver one example of each kind that it accepts, and reports every
+// response as it arrives. Each alert is resolved immediately.
+func Try(ctx context.Context, m config.Migration, heard func(Tried)) {
+	for _, r := range m.Notify.Receivers {
+		report := func(kind Kind, answer string, err error) {
+			out := Tried{Receiver: r.Name, Kind: kind, Answer: answer}
+			if err != nil {
+				out.Error = err.Error()
+			}
+			heard(out)
+		}
+		for _, kind := range Kinds() {
+			if kind == Resolved || !accepts(r, kind) {
+				continue
+			}
+			if err := ctx.Err(); err != nil {
+				report(kind, "", err)
+				continue
+			}
+			trigger, resolve := example(m, kind, time.Now())
+			answer, accepted, err := send(ctx, r, recipients(r), trigger)
+			report(kind, answer, err)
+			if r.Kind == config.PagerDuty {
+				accepted = recipients(r) // it may have accepted an event whose response was lost
+			}
+			if resolves(r, kind) && len(accepted) > 0 {
+				answer, err = resolveExample(context.WithoutCancel(ctx), r, accepted, resolve, err == nil)
+				report(Resolved, answer, err)
+			}
+		}
+	}
+}
+
+// resolveExample sends the resolution of a test alert. It retries if the alert is known to
+// be open, because a test must not leave an incident behind.
+func resolveExample(ctx context.Context, r config.Receiver, to []string, m Message, open bool) (string, error) {
+	const attempts, maxPause = 3, 30 * time.Second
+	for attempt := 1; ; attempt++ {
+		answer, accepted, err := send(ctx, r, to, m)
+		switch {
+		case err == nil || !open:
+			return answer, err
+		case attempt == attempts && r.Kind == config.PagerDuty:
+			return "", fmt.Errorf("resolve the test incident %s in PagerDuty manually: %w", dedupKey(m), err)
+		case attempt == attempts:
+			return "", err
+		}
+		to = without(to, accepted)
+		<-time.After(min(max(retryAfter(err), time.Second), maxPause))
+	}
+}
+
+// example returns a test message of a kind, and the message that would resolve it.
+func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Message) {
+	healthy := status.Status{Name: m.Name, Severity: status.SeverityNone,
+		Story: status.Story{State: status.StoryWorking, Headline: "Soaking: 4 hours of 72 hours, all well.", ToDo: "nothing", Causes: []status.Cause{}}}
+	s, n := healthy, news{kind: kind}
+	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
+		s.Severity = id.Severity()
+		s.Conditions = []status.Condition{{ID: id, Severity: s.Severity, Headline: headline, Cause: cause, Action: action, Nodes: nodes, Since: now.UTC()}}
+		s.Story = status.Story{State: status.StoryWaiting, Headline: headline, Why: cause, ToDo: action}
+	}
+	switch kind {
+	case Critical:
+		condition(status.QuorumUnavailable, "The controller quorum has lost its majority.", "Controllers 3001 and 3002 are unreachable.", "Start the stopped controllers.", 3001, 3002)
+	case Warning:
+		condition(status.NodeDown, "Broker 2 is down.", "migrator did not stop it.", "Start broker 2.", 2)
+	case ApprovalPending:
+		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, and then approve it.",
+			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: "migrator revert " + m.Name}}
+	case YourTurn:
+		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to copy the metadata: 3 broker restarts, about 30 s.", Why: "all checks pass", ToDo: "Read the plan, then approve it.",
+			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: "migrator advance " + m.Name}}
+	case Stopped:
+		s.Story = status.Story{State: status.StoryStopped, Headline: "Broker 2 started and died again.", Why: "No space left on device", ToDo: "Free the disk.",
+			Act: &status.Act{Verb: "retry", Label: "Retry", CLI: "migrator retry " + m.Name}}
+	case Finished:
+		s.Story = status.Story{State: status.StoryDone, Headline: "Done. The cluster runs without ZooKeeper.", ToDo: "Stop ZooKeeper, and keep the report."}
+	case SoakRestarted:
+		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted by itself", "Find out why. migrator journal "+m.Name
+	case WayBackClosed:
+		n.headline, n.why = wayBackClosed, "the point of no return is passed"
+	}
+	if n.headline == "" {
+		n.headline, n.why, n.todo = s.Story.Headline, s.Story.Why, toDo(s.Story)
+	}
+	s.Story.Causes = []status.Cause{}
+	e := &entry{Kind: kind, Cause: "test", Since: now, Headline: n.headline, news: n}
+	trigger = messageOf(e, s, m.Notify.Page, now)
+	e.Ended = now
+	resolve = messageOf(e, healthy, m.Notify.Page, now)
+	trigger.Test, resolve.Test = true, true
+	return trigger, resolve
+}

@@ -1,0 +1,116 @@
+package notify
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/engine/status"
+)
+
+// Message is what a webhook gets as JSON; the other formats say the same in words.
+type Message struct {
+	ID        string       `json:"id"` // the same at each try
+	Time      time.Time    `json:"time"`
+	Migration string       `json:"migration"`
+	Kind      Kind         `json:"kind"`
+	Headline  string       `json:"headline"`
+	Why       string       `json:"why"`
+	ToDo      string       `json:"todo"`
+	Page      *string      `json:"page"`
+	Test      bool         `json:"test"` // sent by `migrator notify test`: nothing of it is so
+	Story     status.Story `json:"story"`
+
+	Severity   status.Severity    `json:"severity"` // of the cluster, when the message is sent
+	Conditions []status.Condition `json:"conditions"`
+	Resolves   *Kind              `json:"resolves"` // the kind of alert that a resolved message ends
+}
+
+// messageOf tells an entry of the ledger, with the story as it is now.
+func messageOf(e *entry, s status.Status, page string, now time.Time) Message {
+	n := e.news
+	var resolves *Kind
+	if !e.Ended.IsZero() {
+		n, resolves = e.resolution(s), new(e.Kind)
+	}
+	m := Message{ID: e.id(s.Name), Time: now.UTC(), Migration: s.Name, Kind: n.kind, Headline: n.headline, Why: n.why, ToDo: n.todo, Story: s.Story,
+		Severity: s.Severity, Conditions: append([]status.Condition{}, s.Conditions...), Resolves: resolves}
+	if page != "" {
+		m.Page = new(clusterPage(page, s.Name))
+	}
+	return m
+}
+
+// clusterPage is the dashboard page of one migration, given the base URL of the dashboard.
+// A URL that already selects a migration is used as it is.
+func clusterPage(base, name string) string {
+	u, err := url.Parse(base)
+	if err != nil || u.Query().Has("name") {
+		return base
+	}
+	u = u.JoinPath("/")
+	if u.RawQuery != "" {
+		u.RawQuery += "&"
+	}
+	u.RawQuery += "name=" + url.QueryEscape(name)
+	return u.String()
+}
+
+// label is the word that classifies the message at a glance.
+func (m Message) label() string {
+	switch m.Kind {
+	case Critical, Warning, Resolved, ApprovalPending:
+		return strings.ToUpper(strings.ReplaceAll(string(m.Kind), "-", " "))
+	default:
+		return m.Story.State.Words()
+	}
+}
+
+// subject is the message in one line, for mail. Parts of a story come from nodes: no line end of
+// theirs gets through.
+func (m Message) subject() string {
+	test := ""
+	if m.Test {
+		test = "TEST: "
+	}
+	severity := ""
+	if m.Kind == Critical || m.Kind == Warning {
+		severity = m.label() + ": "
+	}
+	return test + m.Migration + ": " + severity + harmless.Line(m.Headline)
+}
+
+// text is the message as `migrator status` would tell it.
+func (m Message) text() string {
+	var b strings.Builder
+	if m.Test {
+		b.WriteString("This is a test notification. It does not describe the cluster.\n")
+	}
+	fmt.Fprintf(&b, "%s  %s\n%s\n", m.Migration, m.label(), harmless.Line(m.Headline))
+	line := func(word, text string) {
+		if text != "" {
+			b.WriteString(word + ": " + harmless.Line(text) + "\n")
+		}
+	}
+	line("why", m.Why)
+	line("do", m.ToDo)
+	listed := m.Story.Headline == m.Headline
+	for _, c := range m.Conditions {
+		listed = listed || c.Headline == m.Story.Headline
+		if c.Headline != m.Headline {
+			line(string(c.Severity), c.Headline)
+		}
+	}
+	if !listed {
+		line("now", m.Story.Headline)
+	}
+	if m.Story.More > 0 {
+		fmt.Fprintf(&b, "and %d more: migrator status %s --all\n", m.Story.More, m.Migration)
+	}
+	if m.Page != nil {
+		line("page", *m.Page)
+	}
+	return b.String()
+}

@@ -1,0 +1,138 @@
+// Package notify tells people who do not look at the page: it follows the published
+// statuses of a migration and sends what is news to the receivers of migrations.yaml. It
+// decides nothing and holds up nobody.
+package notify
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/config"
+	"migrator/internal/engine/status"
+)
+
+// Teller tells of one migration.
+type Teller struct {
+	name   string
+	notify config.Notify
+	told   file
+	log    *slog.Logger
+
+	mu     sync.Mutex
+	counts []Count
+}
+
+// Count is how messages fared with one receiver since the service began.
+type Count struct {
+	Migration, Receiver string
+	Sent, Failed, Lost  uint64 // messages that arrived, tries that failed, messages given up
+}
+
+// New makes a teller that keeps what was told in a folder.
+func New(m config.Migration, dir string, log *slog.Logger) *Teller {
+	t := &Teller{name: m.Name, notify: m.Notify, told: fileOf(dir, m.Name), log: log.With("cluster", m.Name)}
+	for _, r := range m.Notify.Receivers {
+		t.counts = append(t.counts, Count{Migration: m.Name, Receiver: r.Name})
+	}
+	return t
+}
+
+// Silent says that nobody is to be told: nothing needs to be followed.
+func (t *Teller) Silent() bool { return len(t.notify.Receivers) == 0 }
+
+// Counts are the figures of all receivers.
+func (t *Teller) Counts() []Count {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Clone(t.counts)
+}
+
+// answer is what became of one try.
+type answer struct {
+	delivery
+	kind     Kind
+	accepted []string
+	err      error
+}
+
+// Run reads the status at each news of it until ctx ends. Messages are sent beside this
+// loop, one at a time in each lane, so that a receiver that hangs holds up no other.
+func (t *Teller) Run(ctx context.Context, news <-chan struct{}, read func() status.Status) {
+	var wg sync.WaitGroup
+	l := t.read()
+	answers := make(chan answer, 2*len(t.notify.Receivers)) // room for every lane: nobody waits for this loop
+	busy := map[lane]bool{}
+	look := time.NewTicker(time.Second)
+	defer look.Stop()
+	now := read() // a migration that is broken from the start may never publish
+	for {
+		changed := false
+		select {
+		case <-ctx.Done():
+			wg.Wait()
+			close(answers)
+			t.end(l, answers)
+			return
+		case <-news:
+			now = read()
+		case <-look.C:
+		case a := <-answers:
+			busy[a.lane], changed = false, true
+			t.heard(l, a)
+		}
+		changed = l.see(now, time.Now()) || changed
+		var starting []delivery
+		for _, r := range t.notify.Receivers {
+			for _, d := range l.due(r, time.Now()) {
+				if !busy[d.lane] {
+					busy[d.lane], starting = true, append(starting, d)
+					d.begin(time.Now())
+				}
+			}
+		}
+		if changed || len(starting) > 0 {
+			t.write(l) // before sending, so that an incident is resolved even after a crash
+		}
+		for _, d := range starting {
+			m := messageOf(d.entry, now, t.notify.Page, time.Now())
+			wg.Go(func() {
+				defer panics.Contain(ctx)
+				_, accepted, err := send(ctx, d.receiver, d.to, m)
+				answers <- answer{d, m.Kind, accepted, err}
+			})
+		}
+	}
+}
+
+// end takes in what arrived as the service stopped; what was cut off is tried again by
+// the next one.
+func (t *Teller) end(l *ledger, answers <-chan answer) {
+	for a := range answers {
+		if len(a.accepted) > 0 {
+			t.heard(l, a)
+			t.write(l)
+		}
+	}
+}
+
+// heard counts an answer and logs what did not arrive.
+func (t *Teller) heard(l *ledger, a answer) {
+	dropped := l.heard(a.delivery, a.accepted, a.err, time.Now())
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	c := &t.counts[slices.IndexFunc(t.counts, func(c Count) bool { return c.Receiver == a.receiver.Name })]
+	if len(a.accepted) > 0 {
+		c.Sent++
+	}
+	if a.err == nil {
+		return
+	}
+	if c.Failed++; dropped {
+		c.Lost++
+	}
+	t.log.Warn("a message did not arrive", "receiver", c.Receiver, "kind", string(a.kind), "given_up", dropped, "error", a.err.Error())
+}

@@ -1,0 +1,175 @@
+package service
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"sync"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/remote/connect"
+)
+
+// driverSession is how long ZooKeeper keeps our lock after we are gone.
+const driverSession = 10 * time.Second
+
+// driver keeps the lock that lets one service alone drive a cluster. It is
+// taken as soon as ZooKeeper answers and tried again in each round.
+type driver struct {
+	zk      config.ZooKeeper
+	topic   string // of our own client
+	journal book
+
+	mu     sync.Mutex
+	znodes *execute.ZNodes
+	opened bool // a session was opened before
+
+	turn     chan struct{} // a mutex that respects deadlines; it guards the fields below
+	driven   journal.Position
+	marked   journal.Position
+	markedAt time.Time // when the last successful write of the marker began
+}
+
+func newDriver(m config.Migration, b book) *driver {
+	return &driver{zk: m.ZooKeeper, topic: m.Canary.Topic, journal: b, turn: make(chan struct{}, 1)}
+}
+
+func owner() string {
+	host, err := os.Hostname()
+	if err != nil {
+		host = "unknown host"
+	}
+	return fmt.Sprintf("%s pid %d", host, os.Getpid())
+}
+
+// session opens the znode session once, and anew after the lock was lost.
+func (d *driver) session() (*execute.ZNodes, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.znodes != nil {
+		select {
+		case <-d.znodes.Lost():
+			d.znodes.Close()
+			d.znodes = nil
+		default:
+			return d.znodes, nil
+		}
+	}
+	z, err := execute.OpenZNodes(d.zk.Connect, driverSession, connect.ZooKeeper(d.zk), d.instance())
+	if err != nil {
+		return nil, err
+	}
+	z.RemovesNotices(d.topic)
+	z.RequireMarker(d.journal.checkMarker)
+	d.znodes = z
+	return z, nil
+}
+
+// instance lets a restarted service replace the lock of its dead predecessor at
+// once. Only the first session has one: a lock that this process lost has a live holder.
+func (d *driver) instance() string {
+	if d.opened {
+		return ""
+	}
+	d.opened = true
+	if id := d.journal.store.Instance(); id != "" {
+		return id + "/" + d.journal.name
+	}
+	return ""
+}
+
+// Driver says who drives the cluster; it takes the lock when it is free.
+func (d *driver) Driver(ctx context.Context) (facts.Driver, error) {
+	err := d.hold(ctx, time.Time{})
+	var held *execute.HeldError
+	var stale *execute.StaleError
+	switch {
+	case errors.As(err, &stale):
+		return facts.Driver{Owner: stale.Holder, Stale: stale.Reason}, nil
+	case errors.As(err, &held):
+		return facts.Driver{Owner: held.Owner}, nil
+	case err != nil:
+		return facts.Driver{}, err
+	default:
+		return facts.Driver{Held: true, Owner: owner()}, nil
+	}
+}
+
+// Confirm proves with a write that this service holds the lock, and publishes the
+// journal's position. It runs between the intent of an action and its effect.
+func (d *driver) Confirm(ctx context.Context) error {
+	asked := time.Now()
+	err := d.hold(ctx, asked)
+	if errors.Is(err, execute.ErrNotHeld) { // lost just now: find out to whom
+		err = d.hold(ctx, asked)
+	}
+	return err
+}
+
+// hold acquires the lock if necessary. It writes the marker if the journal has
+// advanced or if the last write began before notBefore. The parallel actions of a
+// large batch share one write that way.
+func (d *driver) hold(ctx context.Context, notBefore time.Time) error {
+	select {
+	case d.turn <- struct{}{}:
+		defer func() { <-d.turn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	z, err := d.session()
+	if err != nil {
+		return err
+	}
+	if !z.Held() {
+		if err := z.Acquire(ctx, owner()); err != nil {
+			return err
+		}
+		d.marked = journal.Position{}
+	}
+	newer, err := d.journal.lastDriven(d.driven.Seq)
+	if err != nil {
+		return err
+	}
+	if newer.Seq > 0 {
+		d.driven = newer
+	}
+	if d.driven.Seq == 0 || d.driven.Seq == d.marked.Seq && !d.markedAt.Before(notBefore) {
+		return nil // a service that has only observed leaves the marker alone
+	}
+	begun := time.Now()
+	data, err := json.Marshal(marker{Owner: owner(), Store: d.journal.store.ID(), Migration: d.journal.name, Position: d.driven})
+	if err == nil {
+		err = z.Mark(ctx, data)
+	}
+	if err == nil {
+		d.marked, d.markedAt = d.driven, begun
+	}
+	return err
+}
+
+// Writable proves a ZooKeeper majority by a write of our own znode.
+func (d *driver) Writable(ctx context.Context) (bool, error) {
+	z, err := d.session()
+	if err != nil {
+		return false, err
+	}
+	if err := z.Writable(ctx); err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
+// Close gives the lock up.
+func (d *driver) Close() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.znodes != nil {
+		d.znodes.Close()
+	}
+}

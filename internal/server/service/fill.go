@@ -1,0 +1,51 @@
+package service
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+)
+
+// fillAgain is the pause between two tries to read what settings need.
+const fillAgain = 10 * time.Second
+
+// fill reads the secrets of settings beside the machines: with a vault down, a
+// plan that needs them cannot be made, and everything else goes on. The answer
+// ends it and waits for it.
+func (s *Service) fill(ctx context.Context) (end func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	for _, r := range s.machines {
+		wg.Go(func() {
+			defer panics.Contain(r.machine.Supervise(ctx))
+			s.fillOne(ctx, r.cfg)
+		})
+	}
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+func (s *Service) fillOne(ctx context.Context, m config.Migration) {
+	told := ""
+	for {
+		err := secrets.Fill(ctx, m)
+		if err == nil || ctx.Err() != nil {
+			return
+		}
+		if err.Error() != told {
+			told = err.Error()
+			s.log.Warn("secrets of settings cannot be read: no plan that needs them can be made; it is tried again", "cluster", m.Name, "error", told)
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(fillAgain):
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+)
+
+// LogError says why a node's log cannot be shown.
+type LogError struct{ Why string }
+
+func (e *LogError) Error() string { return e.Why }
+
+// Log reads the newest lines of each log file of a node.
+func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]noderead.LastLines, error) {
+	m, ok := s.Config(name)
+	if !ok {
+		return nil, &LogError{fmt.Sprintf("no migration %q", name)}
+	}
+	i := slices.IndexFunc(m.Nodes, func(n config.Node) bool { return n.ID == id })
+	if i < 0 {
+		return nil, &LogError{fmt.Sprintf("migration %s has no node %d", name, id)}
+	}
+	n := m.Nodes[i]
+	if len(n.Logs.Files) == 0 {
+		why := n.Name() + " has no log files in migrations.yaml"
+		if len(n.Logs.Argv) > 0 {
+			why += "; its lines come from a command: " + strings.Join(n.Logs.Argv, " ")
+		}
+		return nil, &LogError{why}
+	}
+	machine, err := remote.Open(n.Access)
+	if err != nil {
+		return nil, fmt.Errorf("reach %s: %w", n.Name(), err)
+	}
+	var out []noderead.LastLines
+	for _, path := range n.Logs.Files {
+		last, err := noderead.Last(ctx, machine, path, most)
+		if err != nil {
+			return nil, &LogError{n.Name() + ": " + err.Error()}
+		}
+		out = append(out, last)
+	}
+	return out, nil
+}

@@ -1,0 +1,49 @@
+package service
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"migrator/internal/base/harmless"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/execute"
+	"migrator/internal/phases/record"
+)
+
+// marker is the content of execute.MarkerPath: the newest entry with which a lock
+// holder drove the cluster.
+type marker struct {
+	Owner     string `json:"owner"`
+	Store     string `json:"store"`
+	Migration string `json:"migration"`
+	journal.Position
+}
+
+// lastDriven is the newest entry after a sequence number that belongs in the marker.
+func (b book) lastDriven(after uint64) (journal.Position, error) {
+	return b.store.LastPosition(b.name, after, func(kind string) bool { return record.Kind(kind).Drives() })
+}
+
+// checkMarker returns an *execute.StaleError unless this journal contains the
+// marked entry or is a new journal that was started after it.
+func (b book) checkMarker(data []byte) error {
+	var m marker
+	if err := json.Unmarshal(data, &m); err != nil || m.Seq == 0 || m.Digest == "" {
+		return &execute.StaleError{Reason: "the znode " + execute.MarkerPath + " has invalid content, so the journal cannot be verified"}
+	}
+	driven := fmt.Sprintf("%s drove the cluster to journal entry %d at %s", harmless.Line(m.Owner), m.Seq, m.Time.UTC().Format(time.RFC3339))
+	if m.Store != b.store.ID() || m.Migration != b.name {
+		// An empty data directory is how an operator adopts a cluster whose journal is lost.
+		first, err := b.store.PositionAt(b.name, 1)
+		if err != nil || first.Seq == 0 || first.Time.After(m.Time) {
+			return err
+		}
+		return &execute.StaleError{Reason: driven + ", using a different journal"}
+	}
+	ours, err := b.store.PositionAt(b.name, m.Seq)
+	if err != nil || ours.Digest == m.Digest {
+		return err
+	}
+	return &execute.StaleError{Reason: driven + ", and this copy of the journal does not contain that entry"}
+}

@@ -1,0 +1,87 @@
+package docgen
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// openAPI is what the page needs of the description that the service itself serves.
+type openAPI struct {
+	Paths map[string]map[string]struct {
+		Summary     string
+		OperationID string
+		Responses   map[string]struct{ Description string }
+		Parameters  []struct {
+			Name, In, Description string
+			Schema                struct{ Enum []string }
+		}
+		RequestBody *struct{}
+	}
+	Components struct {
+		Schemas map[string]struct {
+			Properties map[string]struct{ Description string }
+		}
+	}
+}
+
+// API is the page about the routes, made from the service's own OpenAPI description.
+func API(description []byte) (string, error) {
+	var doc openAPI
+	if err := json.Unmarshal(description, &doc); err != nil {
+		return "", fmt.Errorf("read the description of the API: %w", err)
+	}
+	p := begin("API", "Programs read and do over HTTP what people do on the page and with commands, at the same address. `GET /api/v1/openapi.json` describes each answer whole (OpenAPI 3.1). Fields are added and never taken away.")
+	p.code("sh", "curl -s -H \"Authorization: Bearer $MIGRATOR_TOKEN\" http://127.0.0.1:8420/api/v1/migrations/payments | jq .story")
+	p.paragraph("- A service with tokens wants one in each request but `/healthz`: as above, or as the password of any user (HTTP Basic). What only reads gets a viewer's.\n" +
+		"- An answer has an `ETag`. Send it back as `If-None-Match`, and what has not changed is not sent again.\n" +
+		"- What is refused is a problem (RFC 9457) with `detail` in words, a `code`, and `exit`: the [exit code](commands.md#exit-codes) that the command would end with. Where a digest is missing or stale, `plan` is the one to read.")
+	p.heading("Routes")
+	p.paragraph("Paths are relative to the service's URL, including any [path prefix](../reverse-proxy.md). The same applies to a path in a response, such as the `file` of a manual action.")
+	var rows [][]string
+	statuses := map[string]string{}
+	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
+		for _, method := range slices.Sorted(maps.Keys(doc.Paths[path])) {
+			o := doc.Paths[path][method]
+			for status, response := range o.Responses {
+				statuses[status] = response.Description
+			}
+			var asks []string
+			for _, a := range o.Parameters {
+				if a.In == "path" {
+					continue // it stands in the path
+				}
+				text := code(a.Name) + ": " + a.Description
+				if len(a.Schema.Enum) > 0 {
+					text += " (`" + strings.Join(a.Schema.Enum, "`, `") + "`)"
+				}
+				asks = append(asks, text)
+			}
+			if o.RequestBody != nil {
+				asks = append(asks, "[a command's fields](#what-commands-take)")
+			}
+			rows = append(rows, []string{code(strings.ToUpper(method) + " " + path), code(o.OperationID), o.Summary, strings.Join(asks, "; ")})
+		}
+	}
+	p.table([]string{"route", "operation ID", "what it gives or does", "takes"}, rows)
+	p.heading("Status codes")
+	rows = nil
+	for _, status := range slices.Sorted(maps.Keys(statuses)) {
+		if status != "default" {
+			rows = append(rows, []string{status, statuses[status]})
+		}
+	}
+	p.table([]string{"status", "meaning"}, rows)
+	p.heading("What commands take")
+	p.paragraph("As JSON in the body, with `Content-Type: application/json`. What a command does not need is left out.")
+	rows = nil
+	fields := doc.Components.Schemas["Commanded"].Properties
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		rows = append(rows, []string{code(name), fields[name].Description})
+	}
+	p.table([]string{"field", "what it is"}, rows)
+	messages(p)
+	return p.String(), nil
+}

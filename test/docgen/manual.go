@@ -1,0 +1,87 @@
+// Package docgen makes the pages of docs/reference from what the program itself knows,
+// so that neither can say something else. Only tests use it: `make update` writes the
+// pages, and each is compared with its file.
+package docgen
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Check compares a page with its file in docs/reference, or writes it there. Tests
+// call it from a package two folders below the repository's.
+func Check(t *testing.T, name, page string, update bool) {
+	t.Helper()
+	path := filepath.Join("..", "..", "docs", "reference", name)
+	if update {
+		if err := os.WriteFile(path, []byte(page), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	have, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(have), page); diff != "" {
+		t.Errorf("docs/reference/%s is not what the program says: run `make update` and read the difference (-file +program):\n%s", name, diff)
+	}
+}
+
+// page is Markdown that grows.
+type page struct{ strings.Builder }
+
+func begin(title, intro string) *page {
+	p := &page{}
+	fmt.Fprintf(p, "# %s\n\n%s\n", title, intro)
+	return p
+}
+
+func (p *page) heading(text string) { fmt.Fprintf(p, "\n## %s\n", text) }
+
+func (p *page) paragraph(text string) {
+	if text != "" {
+		fmt.Fprintf(p, "\n%s\n", text)
+	}
+}
+
+func (p *page) code(language, text string) {
+	fmt.Fprintf(p, "\n```%s\n%s\n```\n", language, strings.Trim(text, "\n"))
+}
+
+func (p *page) table(head []string, rows [][]string) {
+	p.WriteString("\n")
+	p.row(head)
+	p.WriteString(strings.Repeat("|---", len(head)) + "|\n")
+	for _, r := range rows {
+		p.row(r)
+	}
+}
+
+func (p *page) row(cells []string) {
+	for _, c := range cells {
+		p.WriteString("| " + cell(c) + " ")
+	}
+	p.WriteString("|\n")
+}
+
+// cell keeps a text within its cell, and placeholders such as <path> from being HTML.
+func cell(text string) string {
+	out := strings.NewReplacer("|", `\|`, "\n", " ").Replace(text)
+	parts := strings.Split(out, "`")
+	for i := 0; i < len(parts); i += 2 { // between backticks nothing is HTML
+		parts[i] = strings.ReplaceAll(parts[i], "<", "&lt;")
+	}
+	return strings.Join(parts, "`")
+}
+
+func code(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "`" + text + "`"
+}

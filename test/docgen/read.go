@@ -1,0 +1,142 @@
+package docgen
+
+import (
+	"bytes"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"unicode"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/text"
+)
+
+// Page is one page of the manual, as far as tests judge it.
+type Page struct {
+	Path    string // below the repository's root
+	Anchors map[string]bool
+	Links   []Part // what they lead to, pictures too
+	Blocks  []Part
+	Codes   []Part // code within sentences
+	Words   int
+}
+
+// Part is a piece of a page with its line.
+type Part struct {
+	Line int
+	Text string
+	Kind string // of a block: the words behind its opening fence
+}
+
+// At names a place in the page.
+func (p Page) At(line int) string { return fmt.Sprintf("%s:%d", p.Path, line) }
+
+// Read reads README.md and every page below docs.
+func Read(root string) ([]Page, error) {
+	paths := []string{"README.md"}
+	err := fs.WalkDir(os.DirFS(root), "docs", func(path string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(path, ".md") {
+			paths = append(paths, path)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("look for pages: %w", err)
+	}
+	pages := make([]Page, 0, len(paths))
+	for _, path := range paths {
+		page, err := ReadPage(root, path)
+		if err != nil {
+			return nil, err
+		}
+		pages = append(pages, page)
+	}
+	return pages, nil
+}
+
+// ReadPage reads one page; path is below root.
+func ReadPage(root, path string) (Page, error) {
+	source, err := os.ReadFile(filepath.Join(root, path))
+	if err != nil {
+		return Page{}, fmt.Errorf("read a page: %w", err)
+	}
+	return parse(path, source), nil
+}
+
+func parse(path string, source []byte) Page {
+	p := Page{Path: path, Anchors: map[string]bool{}, Words: len(bytes.Fields(source))}
+	line := 1
+	root := goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(text.NewReader(source))
+	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // visit never fails
+		if entering {
+			p.visit(n, source, &line)
+		}
+		return ast.WalkContinue, nil
+	})
+	return p
+}
+
+func (p *Page) visit(n ast.Node, source []byte, line *int) {
+	if n.Type() == ast.TypeBlock && n.Lines().Len() > 0 {
+		*line = 1 + bytes.Count(source[:n.Lines().At(0).Start], []byte("\n"))
+	}
+	switch n := n.(type) {
+	case *ast.Text:
+		*line = 1 + bytes.Count(source[:n.Segment.Start], []byte("\n"))
+	case *ast.Heading:
+		p.anchor(plain(n, source))
+	case *ast.Link:
+		p.Links = append(p.Links, Part{Line: *line, Text: string(n.Destination)})
+	case *ast.Image:
+		p.Links = append(p.Links, Part{Line: *line, Text: string(n.Destination)})
+	case *ast.CodeSpan:
+		p.Codes = append(p.Codes, Part{Line: *line, Text: plain(n, source)})
+	case *ast.FencedCodeBlock:
+		kind := ""
+		if n.Info != nil {
+			kind = string(n.Info.Segment.Value(source))
+		}
+		p.Blocks = append(p.Blocks, Part{Line: *line, Text: string(n.Lines().Value(source)), Kind: kind})
+	}
+}
+
+// anchor keeps a heading's name as GitHub and GitLab make it.
+func (p *Page) anchor(heading string) {
+	name := strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case unicode.IsLetter(r), unicode.IsDigit(r), r == '-', r == '_':
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, heading)
+	one := name
+	for i := 1; p.Anchors[one]; i++ {
+		one = fmt.Sprintf("%s-%d", name, i)
+	}
+	p.Anchors[one] = true
+}
+
+// plain is what a reader sees of a node.
+func plain(n ast.Node, source []byte) string {
+	var b strings.Builder
+	for c := n.FirstChild(); c != nil; c = c.NextSibling() {
+		switch c := c.(type) {
+		case *ast.Text:
+			b.Write(c.Segment.Value(source))
+			if c.SoftLineBreak() {
+				b.WriteByte(' ')
+			}
+		case *ast.String:
+			b.Write(c.Value)
+		default:
+			b.WriteString(plain(c, source))
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,244 @@
+package simnodes
+
+import (
+	"context"
+	"net"
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/execute"
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/remote"
+	"migrator/internal/zkread/zkfake"
+)
+
+// bed is a cluster with machines, and the service's own hands and eyes on them.
+// Its ZooKeeper is empty, and its brokers' address hangs up on everybody.
+type bed struct {
+	c        *simcluster.Cluster
+	m        config.Migration
+	nodes    *Nodes
+	executor *execute.Executor
+	observer *observe.Observer
+	blobs    *simcluster.Store
+}
+
+func lie(t *testing.T) *bed {
+	t.Helper()
+	b := &bed{c: simcluster.New(simcluster.Options{Seed: 1, Speed: 20}), blobs: simcluster.NewStore()}
+	b.m = b.c.Migration()
+	zk, err := zkfake.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(zk.Close)
+	b.m.ZooKeeper.Connect = zk.Addr()
+	b.m.Kafka.Bootstrap = []string{nobody(t)}
+	for i, n := range b.m.Nodes {
+		b.m.Nodes[i].Host = "127.0.0.1"
+		if n.Role == cluster.Controller {
+			_, port, _ := net.SplitHostPort(nobody(t))
+			b.m.Nodes[i].Port, _ = net.LookupPort("tcp", port)
+		}
+	}
+	if b.nodes, err = Make(b.c, t.TempDir()); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := b.nodes.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := b.nodes.Describe(&b.m); err != nil {
+		t.Fatal(err)
+	}
+	if b.executor, err = execute.New(b.m, b.blobs); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(b.executor.Close)
+	if b.observer, err = observe.New(b.m, observe.Deps{}); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = b.observer.Close() })
+	return b
+}
+
+// nobody listens at an address and hangs up.
+func nobody(t *testing.T) string {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = l.Close() })
+	go func() {
+		for {
+			c, err := l.Accept()
+			if err != nil {
+				return
+			}
+			_ = c.Close()
+		}
+	}()
+	return l.Addr().String()
+}
+
+func (b *bed) do(t *testing.T, id int32, step plan.StepKind, a plan.Action) execute.Result {
+	t.Helper()
+	a.Node = &id
+	res, err := b.executor.Do(t.Context(), execute.Task{Step: plan.Step{Kind: step}, Action: a, ClusterID: b.c.ClusterID(), Try: 1})
+	if err != nil {
+		t.Fatalf("%s of node %d: %v", a.Kind, id, err)
+	}
+	return res
+}
+
+// write puts a content in place of what the disk holds.
+func (b *bed) write(t *testing.T, id int32, step plan.StepKind, file []byte) {
+	t.Helper()
+	sha, err := b.blobs.Put(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	n, _ := b.m.Node(id)
+	was, _ := b.look(t).Files[id].Get()
+	b.do(t, id, step, plan.Action{Kind: plan.Write, Path: n.Properties, Before: was.SHA256, After: sha})
+}
+
+func (b *bed) look(t *testing.T) facts.Snapshot {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	defer cancel()
+	brokers, controllers := b.c.NodeIDs()
+	return b.observer.Round(ctx, observe.Want{Files: true, Meta: true, Lines: append(brokers, controllers...)})
+}
+
+// until waits for what a node's log says.
+func (b *bed) until(t *testing.T, id int32, good func(facts.Lines) bool) facts.Snapshot {
+	t.Helper()
+	for limit := time.Now().Add(30 * time.Second); ; {
+		s := b.look(t)
+		lines, ok := s.Lines[id].Get()
+		if ok && good(lines) {
+			return s
+		}
+		if time.Now().After(limit) {
+			t.Fatalf("node %d says %+v, %s", id, lines, s.Lines[id].Cause())
+		}
+	}
+}
+
+// agrees compares what the disk says of the nodes with the cluster.
+func (b *bed) agrees(t *testing.T, s facts.Snapshot) {
+	t.Helper()
+	end := b.c.End()
+	for _, n := range b.m.Nodes {
+		runs, ok := s.Running[n.ID].Get()
+		if _, serves := end.Modes[n.ID]; !ok || runs != serves {
+			t.Errorf("node %d runs: %v %s, the cluster says %v", n.ID, runs, s.Running[n.ID].Cause(), serves)
+		}
+		file, ok := s.Files[n.ID].Get()
+		if !ok || file.SHA256 != end.Files[n.ID] || end.Modes[n.ID] != "" && file.Mode != end.Modes[n.ID] {
+			t.Errorf("node %d has the file %s in mode %q %s, the cluster says %s and %q", n.ID, file.SHA256, file.Mode, s.Files[n.ID].Cause(), end.Files[n.ID], end.Modes[n.ID])
+		}
+	}
+}
+
+func started(l facts.Lines) bool { return l.Started }
+
+func TestABrokerStartsInTheModeOfTheFileThatWasWritten(t *testing.T) {
+	b := lie(t)
+	b.agrees(t, b.look(t))
+	n, _ := b.m.Node(1)
+	if _, err := b.observer.MarkLogs(t.Context(), []int32{1}); err != nil {
+		t.Fatal(err)
+	}
+	if res := b.do(t, 1, plan.Roll, plan.Action{Kind: plan.Stop, Argv: n.Commands.Stop}); res.Unclean {
+		t.Errorf("the stop was not clean: %s", res.Detail)
+	}
+	s := b.until(t, 1, func(l facts.Lines) bool { return l.ShutDown })
+	b.agrees(t, s)
+	was, _ := s.Files[1].Get()
+	b.write(t, 1, plan.Roll, append(slices.Clone(was.Content), "zookeeper.metadata.migration.enable=true\n"...))
+	if p, err := remote.NewLocal().Find(t.Context(), n.Properties); err == nil {
+		t.Errorf("it was stopped, and process %s is there", p.PID)
+	}
+	b.do(t, 1, plan.Roll, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
+	s = b.until(t, 1, started)
+	if _, err := remote.NewLocal().Find(t.Context(), n.Properties); err != nil {
+		t.Errorf("it runs, and no process is found: %v", err)
+	}
+	b.agrees(t, s)
+	if got := b.c.End().Modes[1]; got != cluster.ZKMigrating {
+		t.Errorf("it runs in mode %q", got)
+	}
+	if metas, _ := s.Meta[1].Get(); len(metas) != 1 || metas[0].ClusterID != b.c.ClusterID() || metas[0].NodeID != "1" {
+		t.Errorf("its folders: %+v", metas)
+	}
+}
+
+// provision writes the files of all controllers, formats and starts them.
+func (b *bed) provision(t *testing.T) (controllers []config.Node) {
+	t.Helper()
+	for _, n := range b.m.Nodes {
+		if n.Role != cluster.Controller {
+			continue
+		}
+		controllers = append(controllers, n)
+		b.write(t, n.ID, plan.Provision, []byte("process.roles=controller\nzookeeper.metadata.migration.enable=true\nlog.dirs="+n.LogDirs[0]+"\n"))
+		argv := slices.Clone(n.Commands.Format)
+		argv[len(argv)-2], argv[len(argv)-1] = b.c.ClusterID(), "3.9"
+		b.do(t, n.ID, plan.Provision, plan.Action{Kind: plan.FormatDirs, Argv: argv})
+		b.do(t, n.ID, plan.Provision, plan.Action{Kind: plan.Enable, Argv: n.Commands.Enable})
+		b.do(t, n.ID, plan.Provision, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
+	}
+	for _, n := range controllers {
+		b.until(t, n.ID, started)
+	}
+	b.until(t, controllers[0].ID, func(l facts.Lines) bool { return l.Started && l.State == cluster.StatePreMigration })
+	return controllers
+}
+
+func TestAControllerNeedsAFileAndAFormattedFolder(t *testing.T) {
+	b := lie(t)
+	_, ids := b.c.NodeIDs()
+	first, _ := b.m.Node(ids[0])
+	if _, err := b.observer.MarkLogs(t.Context(), ids); err != nil {
+		t.Fatal(err)
+	}
+	// It is there for a moment only, which the executor may miss.
+	if res, err := remote.NewLocal().Run(t.Context(), first.Commands.Start); err != nil || res.Exit != 0 {
+		t.Fatalf("exit %d, %v", res.Exit, err)
+	}
+	b.until(t, first.ID, func(l facts.Lines) bool { return len(l.Fatal) > 0 })
+	b.provision(t)
+	s := b.look(t)
+	b.agrees(t, s)
+	if metas, _ := s.Meta[first.ID].Get(); len(metas) != 1 || metas[0].Version != 1 || metas[0].DirectoryID == "" {
+		t.Errorf("its folders: %+v", metas)
+	}
+}
+
+func TestTheQuorumGoesWithItsFolders(t *testing.T) {
+	b := lie(t)
+	_, ids := b.c.NodeIDs()
+	if _, err := b.observer.MarkLogs(t.Context(), ids); err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range b.provision(t) {
+		b.do(t, n.ID, plan.Roll, plan.Action{Kind: plan.Stop, Argv: n.Commands.Stop})
+		b.do(t, n.ID, plan.StopControllers, plan.Action{Kind: plan.Disable, Argv: n.Commands.Disable})
+		b.do(t, n.ID, plan.StopControllers, plan.Action{Kind: plan.Archive, Path: n.LogDirs[0], Argv: []string{"mv", "-T", "--", n.LogDirs[0], n.LogDirs[0] + ".aside"}})
+	}
+	for limit := time.Now().Add(30 * time.Second); b.c.End().State != ""; time.Sleep(lookEvery) {
+		if time.Now().After(limit) {
+			t.Fatalf("the cluster is still in state %s", b.c.End().State)
+		}
+	}
+	b.provision(t) // in new folders
+}

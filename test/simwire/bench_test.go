@@ -1,0 +1,135 @@
+package simwire
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/observe"
+	"migrator/internal/phases/gates"
+)
+
+var thousand = size{Brokers: 1000, Topics: 2000, Partitions: 100}
+
+// spent is what this process has used so far.
+type spent struct {
+	at        time.Time
+	processor time.Duration
+	read      int64  // bytes, of sockets above all
+	allocated uint64 // bytes
+}
+
+func spentNow(t testing.TB) spent {
+	t.Helper()
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		t.Fatal(err)
+	}
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	out := spent{at: time.Now(), processor: time.Duration(u.Utime.Nano() + u.Stime.Nano()), allocated: m.TotalAlloc}
+	if data, err := os.ReadFile("/proc/self/io"); err == nil {
+		fmt.Fscanf(bytes.NewReader(data), "rchar: %d", &out.read)
+	}
+	return out
+}
+
+// peak is the largest resident size since it was reset, in MiB.
+func peak(t testing.TB) float64 {
+	t.Helper()
+	data, err := os.ReadFile("/proc/self/status")
+	if err != nil {
+		t.Skip(err)
+	}
+	_, rest, _ := bytes.Cut(data, []byte("VmHWM:"))
+	var kib float64
+	fmt.Fscan(bytes.NewReader(rest), &kib)
+	return kib / 1024
+}
+
+func resetPeak() {
+	debug.FreeOSMemory()
+	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // without it the peak is that of the whole run
+}
+
+func report(b *testing.B, name string, n int, since, now spent) {
+	b.Helper()
+	each := float64(n)
+	b.ReportMetric(now.at.Sub(since.at).Seconds()/each, name+"-s")
+	b.ReportMetric((now.processor-since.processor).Seconds()/each, name+"-cpu-s")
+	b.ReportMetric(float64(now.read-since.read)/each/(1<<20), name+"-wire-MiB")
+	b.ReportMetric(float64(now.allocated-since.allocated)/each/(1<<20), name+"-alloc-MiB")
+}
+
+// BenchmarkRound is what the service does again and again at rest in dual-write.
+func BenchmarkRound(b *testing.B) {
+	m := inChild(b, thousand)
+	o := observer(b, m)
+	want := observe.Want{MinISR: true, Quorum: true, Log: true, WayBack: true, Rest: true, Machines: []int32{}}
+	resetPeak()
+	since := spentNow(b)
+	for s := o.Round(b.Context(), want); !s.MinISR.Known() || !s.Log.Known() || !s.Metadata.Known(); s = o.Round(b.Context(), want) {
+		if time.Since(since.at) > time.Minute {
+			b.Fatalf("not everything is known: %s; %s; %s", s.MinISR.Cause(), s.Log.Cause(), s.Metadata.Cause())
+		}
+	}
+	first := spentNow(b)
+	b.ResetTimer()
+	late := 0 // rounds without a fact, on a machine that is busy with other work
+	for range b.N {
+		s := o.Round(b.Context(), want)
+		causes := []string{s.Log.Cause(), s.Metadata.Cause(), s.Registered.Cause()}
+		for _, n := range m.Nodes {
+			causes = append(causes, s.API[n.ID].Cause())
+		}
+		if cause := strings.Join(slices.Compact(causes), "; "); cause != "" {
+			b.Log(cause)
+			late++
+		}
+	}
+	b.ReportMetric(float64(late), "late-rounds")
+	report(b, "first", 1, since, first)
+	report(b, "round", b.N, first, spentNow(b))
+	b.ReportMetric(peak(b), "peak-MiB")
+}
+
+// BenchmarkParity reads every topic of ZooKeeper and compares it with the log,
+// between the rounds that the service makes meanwhile.
+func BenchmarkParity(b *testing.B) {
+	m := inChild(b, thousand)
+	var o *observe.Observer
+	want := observe.Want{Quorum: true, Log: true, Machines: []int32{}}
+	ready := func() spent { // no scan has begun yet
+		o = observer(b, m)
+		for s := o.Round(b.Context(), want); !s.Log.Known(); s = o.Round(b.Context(), want) {
+		}
+		resetPeak()
+		return spentNow(b)
+	}
+	for range b.N {
+		begun := ready()
+		audit, audited := gates.Audit{}, false
+		for !audited {
+			with := want
+			with.TopicsSoon = true
+			audit, audited = audit.Look(o.Round(b.Context(), with), begun.at, m.Canary.Topic)
+			if audit.Reason != "" && time.Since(begun.at) < time.Minute {
+				audited = false // a read was late
+			}
+			time.Sleep(250 * time.Millisecond)
+		}
+		if len(audit.Differences) > 0 || !audit.Agree {
+			b.Fatalf("%+v", audit)
+		}
+		report(b, "audit", 1, begun, spentNow(b))
+		b.Log(audit.Counted())
+	}
+	b.ReportMetric(peak(b), "peak-MiB")
+}

@@ -1,0 +1,103 @@
+package simwire
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// The fakes of a measurement run in a process of their own, this test binary
+// again, so that what the readers cost can be told apart.
+
+const childCluster = "SIMWIRE_CLUSTER"
+
+// size is how large a cluster is.
+type size struct {
+	Brokers, Topics, Partitions int // partitions of each topic
+}
+
+func (s size) options() simcluster.Options {
+	topics := make([]simcluster.Topic, s.Topics)
+	for i := range topics {
+		topics[i] = simcluster.Topic{Name: fmt.Sprintf("topic-%05d", i), Partitions: s.Partitions, Replicas: 3, MinISR: 2}
+	}
+	return simcluster.Options{Brokers: s.Brokers, Topics: topics, Reading: time.Nanosecond}
+}
+
+func TestMain(m *testing.M) {
+	if spec := os.Getenv(childCluster); spec != "" {
+		if err := serveAsChild(spec); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
+	os.Exit(m.Run())
+}
+
+// serveAsChild serves a cluster in dual-write, says where, and ends with its input.
+func serveAsChild(spec string) error {
+	var s size
+	if err := json.Unmarshal([]byte(spec), &s); err != nil {
+		return fmt.Errorf("%s: %w", childCluster, err)
+	}
+	c := simcluster.New(s.options())
+	f, err := Serve(c)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	c.Advance()
+	for c.End().State != cluster.StateMigration {
+		time.Sleep(100 * time.Millisecond)
+	}
+	m := c.Migration()
+	f.Describe(&m)
+	if err := json.NewEncoder(os.Stdout).Encode(m); err != nil {
+		return fmt.Errorf("say where the cluster is: %w", err)
+	}
+	_, err = io.Copy(io.Discard, os.Stdin)
+	return err
+}
+
+// inChild has a cluster in dual-write served by another process.
+func inChild(t testing.TB, s size) config.Migration {
+	t.Helper()
+	spec, err := json.Marshal(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(os.Args[0])
+	cmd.Env, cmd.Stderr = append(os.Environ(), childCluster+"="+string(spec)), os.Stderr
+	in, err := cmd.StdinPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := cmd.StdoutPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		in.Close()
+		if err := cmd.Wait(); err != nil {
+			t.Error(err)
+		}
+		t.Logf("the fakes took %s of processor time", cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+	})
+	var m config.Migration
+	if err := json.NewDecoder(out).Decode(&m); err != nil {
+		t.Fatal(err)
+	}
+	return m
+}

@@ -1,0 +1,45 @@
+package simwire
+
+import (
+	"testing"
+	"time"
+
+	"migrator/internal/kafka/canary"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/remote/connect"
+)
+
+func TestOurClientFindsWhatItProducedAndChanged(t *testing.T) {
+	c, m := served(t, simcluster.Options{Topics: []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}}})
+	at, topic := connect.Canary(m.Kafka), m.Canary.Topic
+	if err := canary.CreateTopic(t.Context(), at, topic, 3, 3, 2); err != nil {
+		t.Fatal(err)
+	}
+	client, err := canary.Start(t.Context(), canary.Options{Cluster: at, Topic: topic, Interval: 5 * time.Millisecond, MetadataInterval: 20 * time.Millisecond})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for limit := time.Now().Add(30 * time.Second); client.Stats().Acked < 50 || client.Stats().MetadataAccepted < 3; {
+		if time.Now().After(limit) {
+			t.Fatalf("it gets nowhere: %+v", client.Stats())
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+	if err := client.Stop(t.Context()); err != nil {
+		t.Error(err)
+	}
+	v, err := client.Verify(t.Context())
+	if err != nil || v.Lost > 0 || v.ReadBack < 50 {
+		t.Errorf("%+v, %v", v, err)
+	}
+	marker := client.Stats().LastMetadataWrite
+	if got := c.Topics().Configs[topic][marker.Key]; got < marker.Value {
+		t.Errorf("%s is %q, accepted was %q", marker.Key, got, marker.Value)
+	}
+	if e, err := canary.ElectPreferred(t.Context(), at, nil); err != nil || e.Elected != 0 {
+		t.Errorf("an election that nobody needs: %+v, %v", e, err)
+	}
+	if err := canary.DeleteTopic(t.Context(), at, topic); err != nil || len(c.Topics().Topics) != 1 {
+		t.Errorf("%v, left are %d topics", err, len(c.Topics().Topics))
+	}
+}

@@ -1,0 +1,160 @@
+package simwire
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"sync"
+	"sync/atomic"
+
+	"github.com/twmb/franz-go/pkg/kbin"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/rehearse/simcluster"
+)
+
+// maxRequest is far above what a client of ours sends.
+const maxRequest = 16 << 20
+
+// body is an encoded answer; nil drops the connection, as Kafka does with a
+// request that it does not serve.
+type body []byte
+
+// answerer answers one request to a node.
+type answerer func(id int32, req kmsg.Request) body
+
+// encoded is the body of an answer in its request's version.
+func encoded(resp kmsg.Response) body { return resp.AppendTo(make([]byte, 0, 256)) }
+
+// listener is the socket of one node.
+type listener struct {
+	net.Listener
+	c      *simcluster.Cluster
+	id     int32
+	answer answerer
+	wait   sync.WaitGroup
+	asked  atomic.Int64 // requests of all clients
+
+	mu     sync.Mutex
+	conns  map[net.Conn]bool
+	closed bool
+}
+
+func listen(c *simcluster.Cluster, id int32, answer answerer) (*listener, error) {
+	socket, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	l := &listener{Listener: socket, c: c, id: id, answer: answer, conns: map[net.Conn]bool{}}
+	l.wait.Go(l.accept)
+	return l, nil
+}
+
+func (l *listener) close() {
+	l.Close()
+	l.mu.Lock()
+	l.closed = true
+	for conn := range l.conns {
+		conn.Close()
+	}
+	l.mu.Unlock()
+	l.wait.Wait()
+}
+
+func (l *listener) accept() {
+	for {
+		conn, err := l.Accept()
+		if err != nil {
+			return
+		}
+		serial := l.c.Answering(l.id)
+		l.mu.Lock()
+		if serial == 0 || l.closed {
+			conn.Close()
+			l.mu.Unlock()
+			continue
+		}
+		l.conns[conn] = true
+		l.wait.Go(func() {
+			// Whoever is cut off tries again; why does not matter to it.
+			_ = l.serve(conn, serial)
+			conn.Close()
+			l.mu.Lock()
+			delete(l.conns, conn)
+			l.mu.Unlock()
+		})
+		l.mu.Unlock()
+	}
+}
+
+var errGone = errors.New("the process that took the connection is gone")
+
+// serve answers one connection in order, as long as the process runs that accepted it.
+func (l *listener) serve(conn net.Conn, serial int) error {
+	in := bufio.NewReader(conn)
+	head := make([]byte, 4)
+	for {
+		if _, err := io.ReadFull(in, head); err != nil {
+			return err
+		}
+		size := binary.BigEndian.Uint32(head)
+		if size > maxRequest {
+			return fmt.Errorf("request of %d bytes", size)
+		}
+		frame := make([]byte, size)
+		if _, err := io.ReadFull(in, frame); err != nil {
+			return err
+		}
+		req, correlation, err := decode(frame)
+		if err != nil {
+			return err
+		}
+		l.asked.Add(1)
+		if l.c.Answering(l.id) != serial {
+			return errGone
+		}
+		answer := l.answer(l.id, req)
+		if answer == nil {
+			return fmt.Errorf("%s is not served here", kmsg.NameForKey(req.Key()))
+		}
+		if l.c.Answering(l.id) != serial {
+			return errGone
+		}
+		if err := reply(conn, req, correlation, answer); err != nil {
+			return err
+		}
+	}
+}
+
+// decode reads a request with its header.
+func decode(frame []byte) (kmsg.Request, int32, error) {
+	r := kbin.Reader{Src: frame}
+	key, version, correlation := r.Int16(), r.Int16(), r.Int32()
+	r.NullableString() // who asks
+	req := kmsg.RequestForKey(key)
+	if req == nil || version < 0 || version > req.MaxVersion() {
+		return nil, 0, fmt.Errorf("request %d version %d", key, version)
+	}
+	req.SetVersion(version)
+	if req.IsFlexible() {
+		kmsg.SkipTags(&r)
+	}
+	if err := errors.Join(r.Complete(), req.ReadFrom(r.Src)); err != nil {
+		return nil, 0, fmt.Errorf("%s: %w", kmsg.NameForKey(key), err)
+	}
+	return req, correlation, nil
+}
+
+func reply(conn net.Conn, req kmsg.Request, correlation int32, answer body) error {
+	head := binary.BigEndian.AppendUint32(make([]byte, 4, 9), uint32(correlation))
+	if req.IsFlexible() && req.Key() != apiVersions {
+		head = append(head, 0) // no tags
+	}
+	binary.BigEndian.PutUint32(head, uint32(len(head)-4+len(answer)))
+	parts := net.Buffers{head, answer}
+	_, err := parts.WriteTo(conn)
+	return err
+}

@@ -1,0 +1,134 @@
+package simwire
+
+import (
+	"maps"
+	"slices"
+	"sync"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// recordsInBatch keeps batches small enough to be fetched one by one.
+const recordsInBatch = 1000
+
+// metadataLog is the log whose folding gives what the quorum knows. A cluster
+// has no records, so they are made of what is new in it, each time somebody reads.
+type metadataLog struct {
+	mu      sync.Mutex
+	batches []batch
+	next    int64
+	epoch   int32
+	image   kraftlog.Image // what the batches fold into
+	topics  int            // the changes to topics that are in it
+}
+
+type batch struct {
+	base  int64
+	bytes []byte
+}
+
+// read answers batches from an offset on, at least one if there is any, and the
+// high watermark.
+func (l *metadataLog) read(c *simcluster.Cluster, from int64, limit int) ([]byte, int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	topics := c.Topics().Changes // before the image: what changes in between is looked at again
+	if now, ok := c.Quorum().Log.Get(); ok {
+		l.write(c, now, topics)
+	}
+	i, found := slices.BinarySearchFunc(l.batches, from, func(b batch, from int64) int { return int(b.base - from) })
+	if !found && i > 0 {
+		i-- // the batch that holds the offset
+	}
+	var out []byte
+	for _, b := range l.batches[i:] {
+		if len(out) > 0 && len(out)+len(b.bytes) > limit {
+			break
+		}
+		out = append(out, b.bytes...)
+	}
+	return out, l.next
+}
+
+// write appends what is new, and records that say nothing up to the high watermark.
+func (l *metadataLog) write(c *simcluster.Cluster, now facts.Log, topics int) {
+	if now.HighWatermark < l.next || now.Epoch < l.epoch {
+		l.batches, l.next, l.image, l.topics = nil, 0, kraftlog.Image{}, 0 // another quorum
+	}
+	l.epoch = now.Epoch
+	records := difference(l.image, now.Image)
+	if l.topics != topics || len(l.image.Topics) != len(now.Image.Topics) {
+		records = append(topicDifference(l.image, now.Image), records...)
+	}
+	l.topics = topics
+	for l.next < now.HighWatermark-int64(len(records)) {
+		l.append(slices.Repeat([][]byte{noOp()}, int(min(recordsInBatch, now.HighWatermark-int64(len(records))-l.next))))
+	}
+	for part := range slices.Chunk(records, recordsInBatch) {
+		l.append(part)
+	}
+	l.image = now.Image
+	c.Write(l.next)
+}
+
+func (l *metadataLog) append(records [][]byte) {
+	l.batches = append(l.batches, batch{l.next, encodeBatch(l.next, l.epoch, records)})
+	l.next += int64(len(records))
+}
+
+// difference is what to write so that one image becomes the other, topics apart.
+func difference(old, now kraftlog.Image) [][]byte {
+	var out [][]byte
+	for name, level := range now.Features {
+		if old.Features[name] != level {
+			out = append(out, featureLevel(name, level))
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(now.Controllers)) {
+		if c, was := now.Controllers[id], old.Controllers[id]; c.Offset != was.Offset || c.Incarnation != was.Incarnation {
+			out = append(out, registerController(c))
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(now.Brokers)) {
+		b, was := now.Brokers[id], old.Brokers[id]
+		if b.Epoch != was.Epoch || b.Incarnation != was.Incarnation || b.Fenced != was.Fenced || b.InControlledShutdown != was.InControlledShutdown {
+			out = append(out, registerBroker(b))
+		}
+	}
+	if now.HasState && (!old.HasState || old.State != now.State) {
+		out = append(out, migrationState(now.State))
+	}
+	return out
+}
+
+func topicDifference(old, now kraftlog.Image) [][]byte {
+	var out [][]byte
+	for name, t := range old.Topics {
+		if now.Topics[name].ID != t.ID {
+			out = append(out, removeTopic(t.ID))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(now.Topics)) {
+		t, was := now.Topics[name], old.Topics[name]
+		if was.ID != t.ID {
+			was = kraftlog.Topic{}
+			out = append(out, topicRecord(name, t.ID))
+		}
+		for i := range int32(len(t.Partitions)) {
+			p, before := t.Partitions[i], was.Partitions[i]
+			if len(before.Replicas) == 0 || p.PartitionEpoch != before.PartitionEpoch || p.LeaderEpoch != before.LeaderEpoch {
+				out = append(out, partitionRecord(i, t.ID, p))
+			}
+		}
+	}
+	for name, settings := range now.TopicConfigs {
+		for key, value := range settings {
+			if was, ok := old.TopicConfigs[name][key]; !ok || was != value || old.Topics[name].ID != now.Topics[name].ID {
+				out = append(out, topicConfig(name, key, value))
+			}
+		}
+	}
+	return out
+}

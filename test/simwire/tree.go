@@ -1,0 +1,202 @@
+package simwire
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/zkread/zkfake"
+)
+
+// someSession owns the ephemeral znodes of brokers.
+const someSession = 7
+
+// tree keeps the znodes of a ZooKeeper as the cluster has them.
+type tree struct {
+	c      *simcluster.Cluster
+	at     func(id int32) (host string, port int)
+	server *zkfake.Server
+	placed map[string]zkfake.Znode // what stands alone, as placed last
+	ids    map[int32]int64         // registrations
+	topics simcluster.Stored
+
+	notices int // of changed settings so far
+}
+
+func serveTree(c *simcluster.Cluster, at func(id int32) (host string, port int)) (*zkfake.Server, []string, error) {
+	server, err := zkfake.Start()
+	if err != nil {
+		return nil, nil, fmt.Errorf("serve ZooKeeper: %w", err)
+	}
+	t := &tree{c: c, at: at, server: server, placed: map[string]zkfake.Znode{}, ids: map[int32]int64{}}
+	var members []string
+	for i := range c.Tree().Serving {
+		addr, err := server.Member(func() bool {
+			now := c.Tree()
+			return now.Writable && now.Serving[i]
+		})
+		if err != nil {
+			server.Close()
+			return nil, nil, fmt.Errorf("serve ZooKeeper: %w", err)
+		}
+		members = append(members, addr)
+	}
+	for _, p := range []string{"/admin/delete_topics", "/brokers/ids", "/brokers/topics", "/config/changes", "/config/topics", "/config/brokers",
+		"/config/users", "/config/clients", "/config/ips", "/kafka-acl", "/kafka-acl-extended/prefixed", "/isr_change_notification"} {
+		server.Put(p, nil)
+	}
+	server.Answer("srvr", "Zookeeper version: 3.8.4-sim, built on 2024-02-12\nMode: follower\nNode count: 1\n")
+	server.Answer("isro", "rw")
+	server.Follow(t)
+	t.Refresh()
+	return server, members, nil
+}
+
+// Refresh brings the znodes up to date.
+func (t *tree) Refresh() {
+	now := t.c.Tree()
+	t.server.Freeze(!now.Writable)
+	if !now.Writable {
+		return
+	}
+	t.place("/cluster/id", true, zkfake.Znode{Data: text(map[string]any{"version": "1", "id": now.ClusterID})})
+	t.place("/controller", now.Holder.Present, holder(now.Holder))
+	t.place("/controller_epoch", true, zkfake.Znode{Data: []byte(strconv.Itoa(now.Epoch)), Version: int32(now.Epoch)})
+	t.place("/migration", now.Migration.Present, migration(now.Migration))
+	for name, settings := range now.Dynamic {
+		t.place("/config/brokers/"+name, true, zkfake.Znode{Data: text(map[string]any{"version": 1, "config": settings})})
+	}
+	t.register(now.Registered)
+	now.Topics.Since(t.topics, t.difference())
+	t.topics = now.Topics
+}
+
+// place writes a znode where it is not as it was placed last.
+func (t *tree) place(path string, present bool, n zkfake.Znode) {
+	was, there := t.placed[path]
+	switch {
+	case !present && there:
+		t.server.Remove(path)
+		delete(t.placed, path)
+	case present && (!there || string(was.Data) != string(n.Data) || was.Version != n.Version || was.Owner != n.Owner):
+		if there && was.Owner != n.Owner {
+			t.server.Remove(path)
+		}
+		t.server.Place(path, n)
+		t.placed[path] = n
+	}
+}
+
+// Wrote lets the cluster know what a client changed of a migration's own znodes.
+func (t *tree) Wrote(paths []string) {
+	for _, path := range paths {
+		data, there := t.server.Data(path)
+		switch {
+		case path == "/controller" && !there:
+			delete(t.placed, path)
+			t.c.Release()
+		case path == "/migration" && !there:
+			delete(t.placed, path)
+			t.c.Forget()
+		case path == "/controller_epoch" && there:
+			if epoch, err := strconv.Atoi(string(data)); err == nil {
+				delete(t.placed, path)
+				t.c.Raise(epoch)
+			}
+		}
+	}
+}
+
+func (t *tree) register(list []facts.Registration) {
+	for _, r := range list {
+		if t.ids[r.ID] == r.Czxid {
+			continue
+		}
+		t.ids[r.ID] = r.Czxid
+		host, port := t.at(r.ID)
+		t.server.Place(fmt.Sprintf("/brokers/ids/%d", r.ID), zkfake.Znode{Czxid: r.Czxid, Owner: someSession, Data: text(map[string]any{
+			"version": 5, "host": host, "port": port, "rack": r.Rack, "jmx_port": -1, "features": map[string]any{},
+			"endpoints":                      []string{fmt.Sprintf("PLAINTEXT://%s:%d", host, port)},
+			"listener_security_protocol_map": map[string]string{"PLAINTEXT": "PLAINTEXT"}})})
+	}
+	if len(t.ids) == len(list) {
+		return
+	}
+	for id := range t.ids {
+		if !slices.ContainsFunc(list, func(r facts.Registration) bool { return r.ID == id }) {
+			delete(t.ids, id)
+			t.server.Remove(fmt.Sprintf("/brokers/ids/%d", id))
+		}
+	}
+}
+
+func (t *tree) difference() simcluster.Difference {
+	return simcluster.Difference{
+		Gone: func(topic string) {
+			t.server.Remove("/brokers/topics/" + topic)
+			t.server.Remove("/config/topics/" + topic)
+		},
+		Topic: func(topic, id string, partitions []simcluster.StoredPartition, configs map[string]string) {
+			replicas := make(map[string][]int32, len(partitions))
+			for i, p := range partitions {
+				replicas[strconv.Itoa(i)] = p.Replicas
+			}
+			t.server.Place("/brokers/topics/"+topic, zkfake.Znode{Data: text(map[string]any{"version": 3, "topic_id": id, "partitions": replicas,
+				"adding_replicas": map[string]any{}, "removing_replicas": map[string]any{}})})
+			t.configure(topic, configs)
+		},
+		Partition: func(topic string, number int, p simcluster.StoredPartition) {
+			isr, _ := json.Marshal(p.ISR) // numbers
+			t.server.Place("/brokers/topics/"+topic+"/partitions/"+strconv.Itoa(number)+"/state", zkfake.Znode{Version: p.Changes,
+				Data: fmt.Appendf(nil, `{"controller_epoch":%d,"leader":%d,"version":1,"leader_epoch":%d,"isr":%s}`, p.ControllerEpoch, p.Leader, p.LeaderEpoch, isr)})
+		},
+	}
+}
+
+// configure writes a topic's settings, and a notice for brokers where they changed.
+func (t *tree) configure(topic string, configs map[string]string) {
+	if configs == nil {
+		configs = map[string]string{}
+	}
+	path, now := "/config/topics/"+topic, text(map[string]any{"version": 1, "config": configs})
+	was, there := t.server.Data(path)
+	t.server.Place(path, zkfake.Znode{Data: now})
+	if there && string(was) != string(now) {
+		t.notices++
+		t.server.Put(fmt.Sprintf("/config/changes/config_change_%010d", t.notices), text(map[string]any{"version": 2, "entity_path": "topics/" + topic}))
+	}
+}
+
+func holder(h facts.Holder) zkfake.Znode {
+	n := zkfake.Znode{}
+	if h.Ephemeral {
+		n.Owner = someSession
+	}
+	epoch := int32(-1)
+	if h.KRaftEpoch != nil {
+		epoch = *h.KRaftEpoch
+	}
+	n.Data = text(map[string]any{"version": 2, "brokerid": h.ID, "timestamp": "1", "kraftControllerEpoch": epoch})
+	return n
+}
+
+func migration(m facts.MigrationZnode) zkfake.Znode {
+	controller, epoch, offset := int32(-1), int32(-1), int64(-1)
+	if m.ControllerID != nil {
+		controller, epoch = *m.ControllerID, *m.ControllerEpoch
+	}
+	if m.Offset != nil {
+		offset = *m.Offset
+	}
+	return zkfake.Znode{Version: m.Version, Data: text(map[string]any{"version": 0, "kraft_controller_id": controller,
+		"kraft_controller_epoch": epoch, "kraft_metadata_offset": offset, "kraft_metadata_epoch": epoch})}
+}
+
+// text is JSON of values that always have one.
+func text(v any) []byte {
+	data, _ := json.Marshal(v)
+	return data
+}
