@@ -16,7 +16,7 @@ help: ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 build: go ## build bin/migrator
-	$(GO) build -trimpath -buildvcs=false -ldflags "-X migrator/internal/base/release.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
+	$(GO) build -trimpath -buildvcs=false -ldflags "-X migrator/internal/base/buildinfo.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
 
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)

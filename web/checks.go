@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
 )
 
 // ChecksPage shows the gates by what they mean for the next step.
@@ -75,7 +75,7 @@ func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
 		for _, g := range a.Gates {
 			needs = append(needs, g.Title)
 		}
-		out.Ahead = append(out.Ahead, Ahead{"For " + plans.Title(a.Plan), needs})
+		out.Ahead = append(out.Ahead, Ahead{"For " + catalog.Title(a.Plan), needs})
 	}
 	return out
 }

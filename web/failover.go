@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"migrator/internal/engine/status"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 )
 
 // Failover sets the drills beside the failover of ZooKeeper's own controller.
@@ -51,14 +51,14 @@ func failover(d *status.Drill, limit *float64) Failover {
 }
 
 // took is zero where the end was not seen.
-func took(d measured.Drill) float64 {
+func took(d facts.Drill) float64 {
 	if d.UnavailableMS == nil {
 		return 0
 	}
 	return float64(*d.UnavailableMS)
 }
 
-func bar(d measured.Drill, longest float64) Bar {
+func bar(d facts.Drill, longest float64) Bar {
 	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(took(d) / longest), Took: "not seen to end", Verdict: drill(d).Verdict, Why: d.Why}
 	if d.Baseline {
 		out.What, out.Verdict = fmt.Sprintf("ZooKeeper's own failover, from broker %d", d.Node), "for comparison"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
-	"migrator/internal/history/acts"
+	"migrator/internal/history/timeline"
 )
 
 // JournalPage is what was done, newest first.
@@ -26,26 +26,26 @@ type Day struct {
 
 // Line is one act.
 type Line struct {
-	acts.Act
+	timeline.Act
 	Time, Icon, Word string
 	Raw              string // where its entries are, as JSON
 }
 
 // NewJournalPage shows the acts that pass a filter: "", "people" or "trouble".
-func NewJournalPage(s status.Status, did []acts.Act, show string, page int, notice *Notice, now time.Time) JournalPage {
+func NewJournalPage(s status.Status, did []timeline.Act, show string, page int, notice *Notice, now time.Time) JournalPage {
 	out := JournalPage{Still: still(s, "/journal", notice, now)}
 	address := func(show string, page int) string { return addressOf("/journal", s.Name, show, page) }
 	out.Again = address(show, page)
-	var rows []acts.Act
+	var rows []timeline.Act
 	for _, f := range []struct {
 		key, title string
-		of         func(acts.Act) bool
+		of         func(timeline.Act) bool
 	}{
-		{"", "all", func(acts.Act) bool { return true }},
-		{"people", "by people", func(a acts.Act) bool { return a.Who != "" }},
-		{"trouble", "trouble", func(a acts.Act) bool { return a.End == acts.Failed }},
+		{"", "all", func(timeline.Act) bool { return true }},
+		{"people", "by people", func(a timeline.Act) bool { return a.Who != "" }},
+		{"trouble", "trouble", func(a timeline.Act) bool { return a.End == timeline.Failed }},
 	} {
-		found := slices.DeleteFunc(slices.Clone(did), func(a acts.Act) bool { return !f.of(a) })
+		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Act) bool { return !f.of(a) })
 		out.Filters = append(out.Filters, Filter{f.title, address(f.key, 1), len(found), f.key == show})
 		if f.key == show {
 			rows = found
@@ -64,16 +64,16 @@ func NewJournalPage(s status.Status, did []acts.Act, show string, page int, noti
 	return out
 }
 
-func line(name string, a acts.Act) Line {
+func line(name string, a timeline.Act) Line {
 	l := Line{Act: a, Time: a.At.UTC().Format("15:04:05"), Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
 	switch a.End {
-	case acts.Done:
+	case timeline.Done:
 		l.Icon, l.Word = "✓", "done"
-	case acts.Failed:
+	case timeline.Failed:
 		l.Icon, l.Word = "✗", "failed"
-	case acts.Running:
+	case timeline.Running:
 		l.Icon, l.Word = "▶", "under way"
-	case acts.Said:
+	case timeline.Said:
 		l.Icon = "·"
 	}
 	return l

@@ -6,7 +6,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 // ProvenPage asks for a word that weighs more than a click: to leave ZooKeeper, or to
@@ -26,11 +26,11 @@ type ProvenPage struct {
 // NewLeavePage is the last question of a migration.
 func NewLeavePage(s status.Status, notice *Notice, now time.Time) ProvenPage {
 	out := proven(s, "/leave", notice, now)
-	out.Title = s.Name + ": " + plans.Title(string(cluster.Finalize))
+	out.Title = s.Name + ": " + catalog.Title(string(cluster.Finalize))
 	out.Ready = out.Commands.Ask
 	switch {
 	case out.Ready && s.Plan.Goal() != string(cluster.Finalize):
-		out.Work = plans.Title(s.Plan.Name)
+		out.Work = catalog.Title(s.Plan.Name)
 		out.Title, out.Plan, out.Now = s.Name+": "+out.Work, planView(s.Plan, s.Nodes), s.Story.Headline+" Mind: "+s.Story.Why+"."
 	case out.Ready:
 		out.Plan, out.Now = planView(s.Plan, s.Nodes), "After this there is no way back to ZooKeeper."

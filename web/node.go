@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
-	"migrator/internal/history/acts"
+	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -48,7 +48,7 @@ type Command struct{ Title, Line string }
 const fewActs = 12
 
 // NewNodePage is false where the migration has no such node.
-func NewNodePage(s status.Status, id int32, log Log, did []acts.Act, notice *Notice, now time.Time) (NodePage, bool) {
+func NewNodePage(s status.Status, id int32, log Log, did []timeline.Act, notice *Notice, now time.Time) (NodePage, bool) {
 	i := slices.IndexFunc(s.Nodes, func(n status.Node) bool { return n.ID == id })
 	if i < 0 {
 		return NodePage{}, false
@@ -97,7 +97,7 @@ func noticed(l facts.Lines) []string {
 	}
 	out = slices.Compact(append(out, l.Fatal...))
 	for i := range out {
-		out[i] = harmless.Line(out[i])
+		out[i] = sanitize.Line(out[i])
 	}
 	return out
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"migrator/internal/engine/status"
-	"migrator/internal/history/acts"
+	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -50,11 +50,11 @@ func wayBackPlan() *status.Plan {
 			Actions: []plan.Action{{ID: "stop-1", Kind: plan.Stop, Node: &one, Argv: []string{"systemctl", "stop", "kafka"}}, {ID: "start-1", Kind: plan.Start, Node: &one, Argv: []string{"systemctl", "start", "kafka"}}}, Warnings: []string{"Lost with it: <a line>."}}}}}
 }
 
-func did() []acts.Act {
-	return []acts.Act{
+func did() []timeline.Act {
+	return []timeline.Act{
 		{At: now.Add(-25 * time.Hour), Seq: 3, Who: "anna", Text: `approved "Copy" (digest 44d40b06)`},
-		{At: now.Add(-time.Minute), Seq: 5, Text: "restart broker 1", Detail: "stopped in 2.1 s, started in 4.8 s, settled after 1.2 s", End: acts.Done, Nodes: []int32{1}},
-		{At: now.Add(-time.Second), Seq: 9, Text: "restart broker 2", End: acts.Failed, Why: "No space left on <device>", Nodes: []int32{2}}}
+		{At: now.Add(-time.Minute), Seq: 5, Text: "restart broker 1", Detail: "stopped in 2.1 s, started in 4.8 s, settled after 1.2 s", End: timeline.Done, Nodes: []int32{1}},
+		{At: now.Add(-time.Second), Seq: 9, Text: "restart broker 2", End: timeline.Failed, Why: "No space left on <device>", Nodes: []int32{2}}}
 }
 
 func found() facts.Preflight {

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 // PlanPage is the plan that is offered or runs, and the word to start it below it.
@@ -31,7 +31,7 @@ func planView(p *status.Plan, nodes []status.Node) *PlanView {
 	if p == nil {
 		return nil
 	}
-	out := &PlanView{Plan: *p, Work: plans.Title(p.Name), Cost: cost(*p, nodes)}
+	out := &PlanView{Plan: *p, Work: catalog.Title(p.Name), Cost: cost(*p, nodes)}
 	for _, st := range p.Steps {
 		out.Steps = append(out.Steps, step(st))
 	}

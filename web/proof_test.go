@@ -13,7 +13,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 )
 
 // soaked is an hour in dual-write: a failover after half of it, a service that
@@ -39,9 +39,9 @@ func soaked() series.Curves {
 
 func provenStatus() status.Status {
 	s := asking()
-	s.Drill.Runs = append([]measured.Drill{{Kind: "clean", Node: 2, At: now.Add(-2 * time.Hour), Baseline: true, UnavailableMS: ptr(int64(6200))}}, s.Drill.Runs...)
+	s.Drill.Runs = append([]facts.Drill{{Kind: "clean", Node: 2, At: now.Add(-2 * time.Hour), Baseline: true, UnavailableMS: ptr(int64(6200))}}, s.Drill.Runs...)
 	s.Drill.Verdict = "fail"
-	s.Drill.Runs = append(s.Drill.Runs, measured.Drill{Kind: "crash", Node: 3002, Why: "no metadata write was accepted within 15s of the <command>"})
+	s.Drill.Runs = append(s.Drill.Runs, facts.Drill{Kind: "crash", Node: 3002, Why: "no metadata write was accepted within 15s of the <command>"})
 	return s
 }
 

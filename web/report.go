@@ -8,8 +8,8 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -90,7 +90,7 @@ func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Ti
 func works(p evidence.Pack) []Work {
 	var out []Work
 	for i, a := range p.Plans {
-		w := Work{Title: plans.Title(a.Name), By: a.ApprovedBy, At: moment(a.ApprovedAt), Typed: a.Confirmed, Back: a.Revert, End: "under way"}
+		w := Work{Title: catalog.Title(a.Name), By: a.ApprovedBy, At: moment(a.ApprovedAt), Typed: a.Confirmed, Back: a.Revert, End: "under way"}
 		if a.Ended != nil {
 			w.End = "done after " + status.Lasting(a.Ended.Sub(a.ApprovedAt).Seconds())
 			if a.Void != "" {

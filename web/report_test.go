@@ -7,7 +7,7 @@ import (
 
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -38,9 +38,9 @@ func proved() evidence.Pack {
 			restarted(1, 3, false), restarted(2, 5, true), restarted(1, 31, false),
 			{ID: "canary", Kind: plan.CanaryRemove, Sentence: "delete the topic", Opened: minute(40), Actions: []evidence.Action{{Tries: []evidence.Try{{Records: &record.Records{Acked: 90, ReadBack: 89, Lost: 1}}}}}}},
 		Windows:  []evidence.Window{{Begun: minute(32), Seconds: ptr(9.0)}},
-		Drill:    evidence.Drill{Runs: []measured.Drill{{Kind: "clean", Node: 3001, Passed: true, UnavailableMS: ptr(int64(812))}}},
+		Drill:    evidence.Drill{Runs: []facts.Drill{{Kind: "clean", Node: 3001, Passed: true, UnavailableMS: ptr(int64(812))}}},
 		Soak:     &evidence.Soak{Phase: cluster.DualWrite, RequiredSeconds: 3600, ElapsedSeconds: 3600},
-		Canary:   measured.Felt{Sent: 100, Acked: 90, Lost: 1, LongestStallMS: 2100},
+		Canary:   facts.Felt{Sent: 100, Acked: 90, Lost: 1, LongestStallMS: 2100},
 		Accepted: []evidence.Accepted{{At: minute(1), By: "anna", Gate: "isr-full", Subjects: []string{"x-0"}, Reason: "scratch"}},
 		Blocked:  []evidence.Blocked{{At: minute(4), What: "no space left", Until: ptr(minute(5)), By: "ben"}}}
 }

@@ -8,8 +8,8 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
-	"migrator/internal/phases/plans"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 )
 
 // View is all that the templates see.
@@ -91,7 +91,7 @@ type Node struct {
 
 // Drill is one run in words.
 type Drill struct {
-	measured.Drill
+	facts.Drill
 	Verdict, Unavailable, Leader, DualWrite, Epochs string
 }
 
@@ -128,7 +128,7 @@ func migration(s status.Status, now time.Time) *Migration {
 	m := &Migration{Status: s, Ribbon: ribbon(s), StateWord: stateWord(s), Class: stateClass(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
 		ETA: left(s.ETASeconds), WayBack: wayBack(s), Squares: squares(s), Suspects: suspects(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Preflight: watchesPreflight(s), Commands: commands(s)}
 	if s.Plan != nil {
-		m.Work = plans.Title(s.Plan.Name)
+		m.Work = catalog.Title(s.Plan.Name)
 	}
 	for _, g := range s.Gates {
 		if g.Verdict == "pass" {
@@ -172,7 +172,7 @@ func ribbon(s status.Status) []Stop {
 		case i == at:
 			mark = "here"
 		}
-		out = append(out, Stop{Name: plans.Title(string(p)), Phase: string(p), Mark: mark, Wall: p == cluster.Finalize})
+		out = append(out, Stop{Name: catalog.Title(string(p)), Phase: string(p), Mark: mark, Wall: p == cluster.Finalize})
 	}
 	return out
 }
@@ -181,8 +181,8 @@ func ribbon(s status.Status) []Stop {
 func legs(journey []status.Leg) []Stop {
 	var out []Stop
 	for _, leg := range journey {
-		row, _ := plans.Named(leg.Plan)
-		stop := Stop{Name: plans.Title(leg.Plan), Phase: string(row.To), Mark: leg.State, Wall: leg.Plan == string(cluster.Finalize)}
+		row, _ := catalog.Named(leg.Plan)
+		stop := Stop{Name: catalog.Title(leg.Plan), Phase: string(row.To), Mark: leg.State, Wall: leg.Plan == string(cluster.Finalize)}
 		if leg.State == "skipped" {
 			stop.Name += " (skipped)"
 		}

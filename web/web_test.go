@@ -13,7 +13,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
@@ -41,10 +41,10 @@ func asking() status.Status {
 			{ID: 1, Role: cluster.Broker, Host: "b1", Rack: "a", Mode: ptr(cluster.KRaft), WantedMode: ptr(cluster.KRaft), Registered: ptr(true), Lag: ptr(int64(0)), ISRFull: ptr(false), Running: ptr(true), LastRestart: before(time.Hour)},
 			{ID: 3001, Role: cluster.Controller, Host: "c1", Leader: true, Unknown: "ApiVersions at c1:9093: i/o timeout"}},
 		Soak:   &status.Soak{Phase: cluster.DualWrite, RequiredSeconds: 259200, ElapsedSeconds: 259200, RestartedBecause: ptr("parity: topic x differs")},
-		Drill:  &status.Drill{Verdict: "pass", Runs: []measured.Drill{{Kind: "clean", Node: 3001, UnavailableMS: ptr(int64(812)), LeaderMS: ptr(int64(640)), NewLeader: ptr(int32(3002)), EpochBefore: ptr(int32(4)), EpochAfter: ptr(int32(5)), Passed: true}}},
+		Drill:  &status.Drill{Verdict: "pass", Runs: []facts.Drill{{Kind: "clean", Node: 3001, UnavailableMS: ptr(int64(812)), LeaderMS: ptr(int64(640)), NewLeader: ptr(int32(3002)), EpochBefore: ptr(int32(4)), EpochAfter: ptr(int32(5)), Passed: true}}},
 		Revert: status.Revert{Possible: true, Routes: []string{"e"}, Why: "two rolls"},
 		Epochs: &status.Epochs{ZooKeeper: 6, KRaft: ptr(5), Margin: ptr(2)},
-		Canary: &measured.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
+		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
 		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to leave ZooKeeper. There is no way back after this.", Why: "soak and drills passed", ToDo: "Read the plan, then type the migration's name."},
 		Plan: &status.Plan{Name: "finalize", Phase: cluster.Finalize, Digest: "9c1b", Approval: true, Steps: []status.StepView{{State: "planned",
 			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in kraft mode", Batch: []int32{3002}, Undo: "put the flag back", Expected: ptr(10.0),

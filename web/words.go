@@ -8,7 +8,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 )
 
 const none = "—"
@@ -61,7 +61,7 @@ func soak(s *status.Soak) string {
 	return line
 }
 
-func drill(d measured.Drill) Drill {
+func drill(d facts.Drill) Drill {
 	out := Drill{Drill: d, Verdict: "✗ fail", Unavailable: millis(d.UnavailableMS), Leader: millis(d.LeaderMS), DualWrite: millis(d.DualWriteMS), Epochs: none}
 	if d.Kind == "baseline" {
 		out.Kind = "ZooKeeper's own, to compare with"
@@ -141,7 +141,7 @@ func stateClass(s status.Status) string {
 }
 
 // clients is what our own client felt.
-func clients(c *measured.Felt) string {
+func clients(c *facts.Felt) string {
 	if c == nil {
 		return "nothing was written yet"
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
 )
@@ -179,7 +179,7 @@ func explain(cmd *cobra.Command, c *client.Client, name string, cause error) err
 	}
 	var b strings.Builder
 	writeGates(&b, s.Gates)
-	_, err = io.WriteString(cmd.ErrOrStderr(), harmless.Lines(b.String()))
+	_, err = io.WriteString(cmd.ErrOrStderr(), sanitize.Lines(b.String()))
 	return errors.Join(cause, err)
 }
 

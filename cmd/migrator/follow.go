@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
 )
@@ -80,7 +80,7 @@ func oneLine(s status.Status, now time.Time) string {
 	if s.ETASeconds != nil && s.RunStatus == status.Executing {
 		line += " (about " + seconds(*s.ETASeconds) + " left)"
 	}
-	return harmless.Lines(line)
+	return sanitize.Lines(line)
 }
 
 // stepOf is "step 3 of 7" while a plan runs.

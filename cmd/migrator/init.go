@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/preflight/draft"
 	"migrator/internal/preflight/survey"
@@ -126,7 +126,7 @@ func (a asked) sshLogin() (*config.SSH, error) {
 		out.User = ""
 	}
 	if strings.ContainsAny(out.User, "@:/ ") {
-		return nil, usagef("--ssh %s: write the user alone, such as --ssh deploy; the hosts are those that the brokers are registered with", harmless.Line(a.ssh))
+		return nil, usagef("--ssh %s: write the user alone, such as --ssh deploy; the hosts are those that the brokers are registered with", sanitize.Line(a.ssh))
 	}
 	if a.key == "" {
 		return &out, nil
@@ -156,7 +156,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
 	_, err := fmt.Fprintf(stdout, "%s: %d brokers of cluster %s; %d places to fill in, %d proposals to check (grep -E 'FILL IN|CHECK' %s)\n%s",
-		out, len(c.Brokers), harmless.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
+		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
 	if err == nil && len(c.Absent) > 0 {
 		_, err = fmt.Fprintln(stdout, "WARNING: "+c.Missing())
 	}

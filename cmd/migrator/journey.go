@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/planner"
 )
 
 // journeyFlags ask `plan` for the whole way.
@@ -44,18 +44,18 @@ func (j *journeyFlags) check(cmd *cobra.Command) error {
 
 // journeyDoc is what `plan --journey --json` prints.
 type journeyDoc struct {
-	Name      string        `json:"name"`
-	From      string        `json:"from"`
-	To        string        `json:"to"`
-	Routes    []steps.Route `json:"routes"` // the chosen one first
-	Elsewhere []string      `json:"elsewhere"`
+	Name      string          `json:"name"`
+	From      string          `json:"from"`
+	To        string          `json:"to"`
+	Routes    []planner.Route `json:"routes"` // the chosen one first
+	Elsewhere []string        `json:"elsewhere"`
 }
 
-func (j *journeyFlags) print(w io.Writer, s offline.Seen, m config.Migration, asJSON bool) error {
+func (j *journeyFlags) print(w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
 	if !s.Located.OK {
 		return &answered{code: exitRefused, text: fmt.Sprintf("no journey for %s: %s", m.Name, s.Located.Why)}
 	}
-	doc := journeyDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: plans.Elsewhere()}
+	doc := journeyDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
 	if asJSON {
 		return printJSON(w, doc)
 	}
@@ -77,7 +77,7 @@ func (j *journeyFlags) print(w io.Writer, s offline.Seen, m config.Migration, as
 	return printText(w, b.String())
 }
 
-func writeRoute(b *strings.Builder, r steps.Route, chosen bool) {
+func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {
 	how := "chosen"
 	if !chosen {
 		how = "with `route: " + r.Name + "` in migrations.yaml"
@@ -109,7 +109,7 @@ func writeRoute(b *strings.Builder, r steps.Route, chosen bool) {
 	_ = t.Flush() // a strings.Builder takes everything
 }
 
-func restartsOf(l steps.Leg) string {
+func restartsOf(l planner.Leg) string {
 	var out []string
 	if l.Controllers > 0 {
 		out = append(out, fmt.Sprintf("%d controllers", l.Controllers))

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/base/release"
+	"migrator/internal/base/buildinfo"
+	"migrator/internal/base/sanitize"
 )
 
 func main() { os.Exit(run()) }
@@ -22,7 +22,7 @@ func run() int {
 		return 0
 	}
 	if text := err.Error(); text != "" {
-		fmt.Fprintln(os.Stderr, harmless.Lines("migrator: "+text))
+		fmt.Fprintln(os.Stderr, sanitize.Lines("migrator: "+text))
 	}
 	code := exitCode(err)
 	if code == exitUsage {
@@ -45,7 +45,7 @@ be left out. New here? "migrator demo" goes the whole way on a simulated cluster
 Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 4 waiting for a person; 5 service not reachable.`,
 		SilenceErrors: true, SilenceUsage: true, DisableFlagsInUseLine: true,
-		Version: release.This().String(),
+		Version: buildinfo.This().String(),
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/server/notify"
 )
@@ -67,7 +67,7 @@ func tryMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error {
 			said = "did not arrive: " + t.Error
 		}
 		if !asJSON && broken == nil {
-			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-16s  %s\n", width, t.Receiver, t.Kind, harmless.Line(said))
+			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-16s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(said))
 		}
 	})
 	if asJSON {

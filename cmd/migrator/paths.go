@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 )
 
 // pathValue is a flag that names a file or a folder of this machine.
@@ -16,7 +16,7 @@ func (p *pathValue) String() string { return string(*p) }
 
 // Set is there because a shell leaves the ~ of --data=~/x as it is.
 func (p *pathValue) Set(said string) error {
-	path, err := home.Path(said)
+	path, err := homedir.Path(said)
 	if err == nil {
 		*p = pathValue(path)
 	}
@@ -47,7 +47,7 @@ func exists(path string) bool {
 
 // pathArgument is a path that stands by itself.
 func pathArgument(said string) (string, error) {
-	path, err := home.Path(said)
+	path, err := homedir.Path(said)
 	if err != nil {
 		return "", usagef("%v", err)
 	}

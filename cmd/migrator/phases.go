@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 type phaseRow struct {
@@ -25,8 +25,8 @@ type phaseRow struct {
 // phaseRows are the phases, each with the plan of its name.
 func phaseRows() []phaseRow {
 	var rows []phaseRow
-	for _, at := range plans.Phases() {
-		p, _ := plans.To(at.Phase)
+	for _, at := range catalog.Phases() {
+		p, _ := catalog.To(at.Phase)
 		approval := "as configured"
 		if p.Confirm {
 			approval = "always, with the cluster's name typed"

@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 func newPlanCommand() *cobra.Command {
@@ -47,7 +47,7 @@ runbook itself does not show.`,
 				return err
 			}
 			want := cluster.Phase(phase)
-			if row, _ := plans.Named(phase); phase != "" && want.Index() < 0 && (!row.Journey || row.OnDemand || !m.Journey()) {
+			if row, _ := catalog.Named(phase); phase != "" && want.Index() < 0 && (!row.Journey || row.OnDemand || !m.Journey()) {
 				return usagef("--phase %q: say one of %v", phase, cluster.Phases())
 			}
 			if err := cmp.Or(b.check(phase, asJSON), j.check(cmd)); err != nil {
@@ -57,7 +57,7 @@ runbook itself does not show.`,
 			if err != nil {
 				return err
 			}
-			s, err := offline.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
+			s, err := dryrun.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
 			if err != nil {
 				return err
 			}

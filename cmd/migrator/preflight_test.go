@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -18,15 +18,15 @@ func TestNothingUnknownOrFailingPassesPreflight(t *testing.T) {
 		return gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.NoReassign, Kind: gates.Availability, Result: r, Evidence: "seen", ToDo: "wait"}}}}
 	}
 	for name, row := range map[string]struct {
-		seen offline.Seen
+		seen dryrun.Seen
 		code string // of the finding that blocks
 	}{
-		"a gate that fails":                  {offline.Seen{Judgement: verdict(gates.Fail)}, "MIG145"},
-		"a gate without an answer":           {offline.Seen{Judgement: verdict(gates.Unknown)}, "MIG145"},
-		"a phase that cannot be told":        {offline.Seen{Judgement: verdict(gates.Pass), Located: phases.Located{Why: "broker 1: timeout"}}, "MIG001"},
-		"a state that nobody may touch":      {offline.Seen{Located: phases.Located{Emergency: "finalized too early"}}, "MIG001"},
-		"a cluster that can only go back":    {offline.Seen{Located: phases.Located{OK: true, Phase: cluster.Load, Refused: "only the way back is open"}}, "MIG001"},
-		"a plan that cannot be made of this": {offline.Seen{Located: phases.Located{OK: true, Phase: cluster.Initial}, ClusterID: "A43R"}, "MIG002"},
+		"a gate that fails":                  {dryrun.Seen{Judgement: verdict(gates.Fail)}, "MIG145"},
+		"a gate without an answer":           {dryrun.Seen{Judgement: verdict(gates.Unknown)}, "MIG145"},
+		"a phase that cannot be told":        {dryrun.Seen{Judgement: verdict(gates.Pass), Located: phases.Located{Why: "broker 1: timeout"}}, "MIG001"},
+		"a state that nobody may touch":      {dryrun.Seen{Located: phases.Located{Emergency: "finalized too early"}}, "MIG001"},
+		"a cluster that can only go back":    {dryrun.Seen{Located: phases.Located{OK: true, Phase: cluster.Load, Refused: "only the way back is open"}}, "MIG001"},
+		"a plan that cannot be made of this": {dryrun.Seen{Located: phases.Located{OK: true, Phase: cluster.Initial}, ClusterID: "A43R"}, "MIG002"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			doc := preflight.Of(row.seen, config.Migration{Name: "payments"})
@@ -47,7 +47,7 @@ func TestNothingUnknownOrFailingPassesPreflight(t *testing.T) {
 }
 
 func TestAFindingTakesThePlaceOfTheGateThatWatchesTheSameFault(t *testing.T) {
-	s := offline.Seen{Judgement: gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.NoMigration, Kind: gates.Safety, Result: gates.Fail, Evidence: "seen"}}}}}
+	s := dryrun.Seen{Judgement: gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.NoMigration, Kind: gates.Safety, Result: gates.Fail, Evidence: "seen"}}}}}
 	doc := preflight.Of(s, config.Migration{Name: "payments"})
 	row := findings.Row{Code: "MIG202", Severity: findings.Block, Kind: gates.Safety, Gate: gates.NoMigration, Title: "left over"}
 	doc.Add([]findings.Finding{{Row: row, Verdict: findings.Found, Items: []findings.Item{{Where: "/migration", Seen: "offset 4711", Fix: "delete it"}}}})

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 )
 
 func printStatuses(w io.Writer, all []status.Status) error {
@@ -80,7 +80,7 @@ func writeStatus(b *strings.Builder, s status.Status) {
 	}
 }
 
-func unchecked(c measured.Felt) string {
+func unchecked(c facts.Felt) string {
 	if c.Unchecked == 0 {
 		return ""
 	}
@@ -109,7 +109,7 @@ func wayBack(r status.Revert) string {
 }
 
 // drillText tells what a failover cost. ZooKeeper's own is measured as a broker restarts.
-func drillText(d measured.Drill) string {
+func drillText(d facts.Drill) string {
 	what := d.Kind + " at controller " + fmt.Sprint(d.Node)
 	if d.Baseline || d.Kind == "baseline" {
 		what = "for comparison, ZooKeeper's own failover"
@@ -191,6 +191,6 @@ func seconds(v float64) string {
 
 // printText prints what may quote nodes.
 func printText(w io.Writer, text string) error {
-	_, err := io.WriteString(w, harmless.Lines(text))
+	_, err := io.WriteString(w, sanitize.Lines(text))
 	return err
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"migrator/internal/engine/status"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
 
@@ -42,7 +42,7 @@ func TestAPrintedPlanNamesNodesAndGivesAReasonOnce(t *testing.T) {
 
 func TestADrillSaysWhatItCost(t *testing.T) {
 	ms := func(v int64) *int64 { return &v }
-	for want, d := range map[string]measured.Drill{
+	for want, d := range map[string]facts.Drill{
 		"crash at controller 3001: another led after 3.2s, metadata changes accepted after 3.9s, both stores moved together after 8.2s": {Kind: "crash", Node: 3001, LeaderMS: ms(3200), UnavailableMS: ms(3900), DualWriteMS: ms(8200), Passed: true},
 		"for comparison, ZooKeeper's own failover: metadata changes accepted after 1s":                                                  {Kind: "clean", Node: 2, UnavailableMS: ms(1000), Baseline: true, Passed: true},
 		"clean at controller 3002: failed: nobody led within 15s":                                                                       {Kind: "clean", Node: 3002, Why: "nobody led within 15s"},

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 	"migrator/internal/config"
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/quorumread"
 )
 
@@ -106,8 +106,8 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 		which = append(which, "--data", p.DataDir)
 	}
 	t := quorumTarget{cluster: m, reader: quorumread.New(m), which: quoted(which)}
-	if data, homeless := home.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeless == nil {
-		t.dir = recovering.Dir(data, m.Name)
+	if data, homeless := homedir.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeless == nil {
+		t.dir = recoveryrun.Dir(data, m.Name)
 	}
 	return t, err
 }

@@ -3,12 +3,12 @@ package main
 import (
 	"slices"
 
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/recovery"
 )
 
 // planAbort makes the command plan the abort of the unfinished run.
-func (r *repair) planAbort(last *recovering.Run) error {
+func (r *repair) planAbort(last *recoveryrun.Run) error {
 	if !last.Open() {
 		return recovery.Refuse("there is no unfinished recovery to abort. Run `migrator quorum status %s`", r.target.which)
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 )
 
 func newQuorumJournalCommand() *cobra.Command {
@@ -44,7 +44,7 @@ func newQuorumJournalCommand() *cobra.Command {
 	return cmd
 }
 
-func writeRun(b *strings.Builder, run *recovering.Run) {
+func writeRun(b *strings.Builder, run *recoveryrun.Run) {
 	fmt.Fprintf(b, "\n%s %s, plan %s, approved by %s\n", run.At.UTC().Format(time.RFC3339), run.Plan.Title(), run.Plan.Digest, run.By)
 	for _, sentence := range run.Plan.Sentences {
 		fmt.Fprintf(b, "typed: %s\n", sentence)
@@ -54,7 +54,7 @@ func writeRun(b *strings.Builder, run *recovering.Run) {
 	}
 	for i, detail := range run.Details {
 		if fmt.Fprintln(b, run.Line(i)); detail != "" {
-			fmt.Fprintln(b, recovering.Indented(detail))
+			fmt.Fprintln(b, recoveryrun.Indented(detail))
 		}
 	}
 	switch {

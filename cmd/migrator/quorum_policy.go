@@ -7,15 +7,15 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/config/secrets"
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/server/notify"
 )
 
 // findService works out where a service for the cluster would be.
-func (r *repair) findService() (recovering.Service, error) {
+func (r *repair) findService() (recoveryrun.Service, error) {
 	p, err := process(r.cmd)
-	s := recovering.Service{Cluster: r.target.cluster, DataDir: p.DataDir, Server: p.Server, Token: p.Token}
+	s := recoveryrun.Service{Cluster: r.target.cluster, DataDir: p.DataDir, Server: p.Server, Token: p.Token}
 	if s.Cluster.QuorumOnly && !r.cmd.Flags().Changed("server") && os.Getenv("MIGRATOR_SERVER") == "" {
 		s.Server = "" // no service can run with this entry of migrations.yaml
 	}
@@ -32,7 +32,7 @@ func (r *repair) refuseRunningService() error {
 
 // announceStart notifies the receivers in the background, so that none can delay a step.
 // The returned function reports the end of the plan, or its failure.
-func (r *repair) announceStart(ctx context.Context, run *recovering.Run) (announceEnd func(failure error)) {
+func (r *repair) announceStart(ctx context.Context, run *recoveryrun.Run) (announceEnd func(failure error)) {
 	ctx = context.WithoutCancel(ctx) // an interrupted plan is reported too
 	name := fmt.Sprintf("Quorum plan %s (%s)", run.Plan.Digest, run.Plan.Title())
 	start := notify.PlanEvent{Kind: notify.QuorumPlanStarted, Why: "Approved by " + run.By + ".", ToDo: "Do not start or stop nodes while it runs.",
@@ -59,7 +59,7 @@ func (r *repair) announceStart(ctx context.Context, run *recovering.Run) (announ
 }
 
 // nextAfterFailure names the commands that lead on from an unfinished plan.
-func (r *repair) nextAfterFailure(run *recovering.Run) string {
+func (r *repair) nextAfterFailure(run *recoveryrun.Run) string {
 	text := ""
 	if recovery.Abortable(run.Plan, len(run.Details)) {
 		text = r.target.abortHint() + " "

@@ -12,7 +12,7 @@ import (
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/recovery"
 )
 
@@ -78,7 +78,7 @@ type repair struct {
 	verb    string
 	build   func(recovery.Survey, recovery.Wish) (recovery.Plan, error)
 	target  quorumTarget
-	service recovering.Service
+	service recoveryrun.Service
 
 	wish             recovery.Wish
 	digest           string
@@ -140,18 +140,18 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Wish) (reco
 	return cmd
 }
 
-func (t quorumTarget) journal() (*recovering.Journal, error) {
+func (t quorumTarget) journal() (*recoveryrun.Journal, error) {
 	if t.dir == "" {
 		return nil, usagef("there is no home folder for the journal: say --data DIR, the same each time")
 	}
-	j, err := recovering.Open(t.dir, whoAmI())
+	j, err := recoveryrun.Open(t.dir, whoAmI())
 	if errors.Is(err, journal.ErrLocked) {
 		return nil, recovery.Refuse("a `migrator quorum recover`, `return` or `replace` for %s is running on this machine: let it end", t.cluster.Name)
 	}
 	return j, err
 }
 
-func (r *repair) run(j *recovering.Journal) error {
+func (r *repair) run(j *recoveryrun.Journal) error {
 	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // one that is missing is told where a file needs it
 	last := j.Last()
 	switch {
@@ -189,7 +189,7 @@ func (r *repair) run(j *recovering.Journal) error {
 	return r.goOn(j)
 }
 
-func (r *repair) resume(j *recovering.Journal) (err error) {
+func (r *repair) resume(j *recoveryrun.Journal) (err error) {
 	if r.emergency || j.Last().Emergency != nil {
 		r.tell(recovery.EmergencyNote)
 		err = j.Override()
@@ -214,7 +214,7 @@ func (r *repair) plan() (recovery.Plan, error) {
 	fmt.Fprintln(r.cmd.ErrOrStderr(), "Asking the controllers and reading every node; nothing is changed.")
 	s, err := r.target.reader.Survey(r.cmd.Context())
 	if err == nil {
-		s.Seen, err = recovering.LastSeen(r.target.dir)
+		s.Seen, err = recoveryrun.LastSeen(r.target.dir)
 	}
 	if err != nil {
 		return recovery.Plan{}, err
@@ -314,7 +314,7 @@ func (r *repair) tell(line string) {
 	_ = printText(to, line+"\n") // a lost terminal must not stop a step
 }
 
-func (r *repair) goOn(j *recovering.Journal) error {
+func (r *repair) goOn(j *recoveryrun.Journal) error {
 	ctx, stop := untilInterrupted(r.cmd)
 	defer stop()
 	announceEnd := r.announceStart(ctx, j.Last())
@@ -352,7 +352,7 @@ func (r *repair) show(p recovery.Plan) error {
 		fmt.Fprintf(&b, "  %2d. %s\n", i+1, step.Text)
 		for line := range strings.Lines(step.Diff) {
 			if line[0] == '+' || line[0] == '-' && !strings.HasPrefix(line, "--- ") {
-				b.WriteString(recovering.Indented(strings.TrimPrefix(line, "+++ ")) + "\n")
+				b.WriteString(recoveryrun.Indented(strings.TrimPrefix(line, "+++ ")) + "\n")
 			}
 		}
 	}

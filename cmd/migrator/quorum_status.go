@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
 )
@@ -87,7 +87,7 @@ func (t quorumTarget) noted() *recovery.Seen {
 	if t.dir == "" {
 		return nil
 	}
-	seen, _ := recovering.LastSeen(t.dir)
+	seen, _ := recoveryrun.LastSeen(t.dir)
 	return seen
 }
 
@@ -109,7 +109,7 @@ func (t quorumTarget) compareWithNotes(h quorum.Health, earlier *recovery.Seen) 
 			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and then it fell back", was.At.Format(time.RFC3339), was.HighWatermark, was.Epoch))
 		}
 		if doc.ToDo = doc.Health.ToDo(t.which, t.cluster); t.dir != "" {
-			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recovering.SeenFile(t.dir)+".")
+			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recoveryrun.SeenFile(t.dir)+".")
 		}
 	}
 	return doc
@@ -136,7 +136,7 @@ func (t quorumTarget) mindJournal(doc *healthDoc) {
 	if t.dir == "" {
 		return
 	}
-	switch run, err := recovering.Peek(t.dir); {
+	switch run, err := recoveryrun.Peek(t.dir); {
 	case errors.Is(err, journal.ErrLocked):
 		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `return` or `replace` is running on this machine. Let it end, and start no node unless it asks for that."}
 	case err != nil:

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/pause"
-	"migrator/internal/engine/recovering"
+	"migrator/internal/base/sleep"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/server/httpapi"
@@ -56,7 +56,7 @@ can then say how many records are lost, and status knows a quorum that was wiped
 				if err := w.look(ctx, cmd); err != nil && ctx.Err() == nil {
 					return err
 				}
-				_ = pause.For(ctx, w.interval) // the loop asks ctx itself
+				_ = sleep.For(ctx, w.interval) // the loop asks ctx itself
 			}
 			return nil
 		},
@@ -114,7 +114,7 @@ func (w *quorumWatch) note(ctx context.Context, cmd *cobra.Command, seen recover
 	if w.target.dir == "" {
 		return
 	}
-	err := recovering.KeepSeen(ctx, w.target.dir, seen)
+	err := recoveryrun.KeepSeen(ctx, w.target.dir, seen)
 	if err != nil && !w.unnoted && ctx.Err() == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know how far the quorum got; --data names another folder\n", err)
 	}

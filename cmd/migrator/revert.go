@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/server/client"
 )
 
@@ -78,7 +78,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: go back with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
 	what := "This restarts brokers and deletes znodes."
-	if row, _ := plans.Named(r.Plan.Name); row.Journey {
+	if row, _ := catalog.Named(r.Plan.Name); row.Journey {
 		what = "This restarts nodes."
 	}
 	if err := askFor(cmd, name, what+" Type the migration's name to start it: "); err != nil {

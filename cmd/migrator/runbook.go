@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/runbook"
-	"migrator/internal/phases/steps"
 	"migrator/internal/remote"
 )
 
@@ -54,7 +54,7 @@ func (b *book) kept(m config.Migration) []int32 {
 	return cluster.IDs(m.Inventory().Brokers)
 }
 
-func (b *book) build(s offline.Seen, m config.Migration) (steps.Built, error) {
+func (b *book) build(s dryrun.Seen, m config.Migration) (planner.Built, error) {
 	if b.revert != "" {
 		return s.BuildBack(m, cluster.Phase(b.revert))
 	}
@@ -62,7 +62,7 @@ func (b *book) build(s offline.Seen, m config.Migration) (steps.Built, error) {
 }
 
 // print prints the runbook, its files written first: what it names is there.
-func (b *book) print(w io.Writer, built steps.Built, s offline.Seen, m config.Migration) error {
+func (b *book) print(w io.Writer, built planner.Built, s dryrun.Seen, m config.Migration) error {
 	in := runbook.Input{Plan: built.Plan, Migration: m, Snapshot: s.Snapshot, Made: time.Now(), Backup: remote.BackupPath}
 	if b.out != "" {
 		folder, err := filepath.Abs(b.out)
@@ -79,7 +79,7 @@ func (b *book) print(w io.Writer, built steps.Built, s offline.Seen, m config.Mi
 
 // writeFiles writes whole files, which may hold secrets, for their owner only,
 // and over nothing that is there.
-func writeFiles(folder string, built steps.Built) error {
+func writeFiles(folder string, built planner.Built) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}

@@ -8,15 +8,15 @@ import (
 	"testing"
 
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/remote"
 )
 
-func writes(content string) steps.Built {
+func writes(content string) planner.Built {
 	id := int32(1)
 	sha := remote.Sum([]byte(content))
 	step := plan.Step{ID: "roll", Kind: plan.Roll, Actions: []plan.Action{{ID: "write-1", Kind: plan.Write, Node: &id, Path: "/p", After: sha}}}
-	return steps.Built{Plan: plan.Plan{Steps: []plan.Step{step}}, Contents: map[string][]byte{sha: []byte(content)}}
+	return planner.Built{Plan: plan.Plan{Steps: []plan.Step{step}}, Contents: map[string][]byte{sha: []byte(content)}}
 }
 
 func TestTheFilesOfARunbookAreForTheirOwnerOnly(t *testing.T) {

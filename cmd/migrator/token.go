@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/server/people"
+	"migrator/internal/server/auth"
 )
 
 func newTokenCommand() *cobra.Command {
@@ -31,7 +31,7 @@ An approver does everything.`,
 			if !slices.Contains(config.Roles(), config.Role(role)) {
 				return usagef("--role is viewer, operator or approver, not %q", role)
 			}
-			token, hash, err := people.NewToken(name)
+			token, hash, err := auth.NewToken(name)
 			if err != nil {
 				return err
 			}

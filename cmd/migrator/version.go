@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"migrator/internal/base/release"
+	"migrator/internal/base/buildinfo"
 )
 
 func newVersionCommand() *cobra.Command {
@@ -17,9 +17,9 @@ func newVersionCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
-				return printJSON(cmd.OutOrStdout(), release.This())
+				return printJSON(cmd.OutOrStdout(), buildinfo.This())
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "migrator %s\n", release.This())
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "migrator %s\n", buildinfo.This())
 			return err
 		},
 	}

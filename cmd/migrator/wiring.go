@@ -17,7 +17,7 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/preflight/findings"
@@ -43,7 +43,7 @@ func configFlag(cmd *cobra.Command, path *string) {
 func process(cmd *cobra.Command) (config.Process, error) {
 	p, err := config.LoadProcess(cmd.Flags())
 	if err == nil {
-		p.DataDir, err = home.Path(p.DataDir) // MIGRATOR_DATA
+		p.DataDir, err = homedir.Path(p.DataDir) // MIGRATOR_DATA
 	}
 	if err != nil {
 		return p, &usageError{err.Error()}

@@ -9,8 +9,8 @@ cyclonedx=github.com/CycloneDX/cyclonedx-gomod/cmd/cyclonedx-gomod@v1.10.0
 out=$(realpath "$1")
 shift
 GO=${GO:-go}
-RELEASE=$(cat internal/base/release/RELEASE)
-: "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y internal/base/release/RELEASE)}"
+RELEASE=$(cat internal/base/buildinfo/RELEASE)
+: "${SOURCE_DATE_EPOCH:=$(git log -1 --format=%ct 2>/dev/null || stat -c %Y internal/base/buildinfo/RELEASE)}"
 export GO RELEASE SOURCE_DATE_EPOCH
 umask 022
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -153,7 +153,7 @@ func (c *checker) here(at, file string) string {
 	if !strings.HasPrefix(file, "~") {
 		return c.whole(at, file, "/etc/migrator/")
 	}
-	whole, err := home.Path(file)
+	whole, err := homedir.Path(file)
 	if err != nil {
 		c.add(at, "%v", err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/token"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // field is a key that a part of the file may have.
@@ -83,7 +83,7 @@ func (r *reader) known(at string, before []*ast.MappingValueNode, entry *ast.Map
 	if r.joined(at, entry, keys) {
 		return true
 	}
-	place, path := start(entry.Key), strings.TrimPrefix(at+"."+harmless.Within(name, 60), ".")
+	place, path := start(entry.Key), strings.TrimPrefix(at+"."+sanitize.Within(name, 60), ".")
 	if len(before) > 0 && isRest(entry) {
 		if isRest(before[len(before)-1]) {
 			return false // the same text, with more commas

@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml/ast"
 	"github.com/goccy/go-yaml/parser"
 
-	"migrator/internal/config/mend"
+	"migrator/internal/config/yamlhint"
 )
 
 // mostSlips bounds how often a text is mended and parsed again.
@@ -20,7 +20,7 @@ const mostSlips = 40
 // parse answers the tree of a text. Where it is no YAML, it says why and goes on with
 // what was meant, so that all else is judged too; nil where that is not known.
 func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
-	t := mend.Text{
+	t := yamlhint.Text{
 		Lines: strings.Split(string(data), "\n"),
 		Belongs: func(parent, key string) bool {
 			return slices.ContainsFunc(parentsOf(folded(key), "", raw), func(path string) bool { return parent == "" || lastKey(path) == parent })
@@ -30,7 +30,7 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 			return problem.Line
 		},
 	}
-	mend.Blanks(t.Lines)
+	yamlhint.Blanks(t.Lines)
 	for range mostSlips {
 		tree, problem := parse(t.Lines)
 		if problem.Line == 0 {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // display is the file as it may be shown: physical lines stay, secrets are
@@ -149,5 +149,5 @@ func printable(text string) string {
 		}
 		text = b.String()
 	}
-	return harmless.Lines(text)
+	return sanitize.Lines(text)
 }

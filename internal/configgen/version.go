@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // release is one metadata version and its feature level.
@@ -88,4 +88,4 @@ func effectiveIBP(doc *Document, kafkaVersion string) (string, error) {
 }
 
 // bounded keeps what a file says from flooding an error.
-func bounded(text string) string { return harmless.Within(text, 80) }
+func bounded(text string) string { return sanitize.Within(text, 80) }

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // Ahead is a batch that goes before the one whose turn it is, since that one's
@@ -90,9 +90,9 @@ func said(inv cluster.Inventory, batch []int32, one, many string) string {
 	case len(batch) == 1:
 		return fmt.Sprintf("%s %d %s", n.Role, n.ID, one)
 	case more > 0:
-		return fmt.Sprintf("%ss %s and %d more %s", n.Role, steps.Join(batch[:mostNamed]), more, many)
+		return fmt.Sprintf("%ss %s and %d more %s", n.Role, planner.Join(batch[:mostNamed]), more, many)
 	default:
-		return fmt.Sprintf("%ss %s %s", n.Role, steps.Join(batch), many)
+		return fmt.Sprintf("%ss %s %s", n.Role, planner.Join(batch), many)
 	}
 }
 
@@ -100,5 +100,5 @@ func said(inv cluster.Inventory, batch []int32, one, many string) string {
 func firstFailure(j gates.Judgement, set string) string {
 	i := slices.IndexFunc(j.Verdicts, func(v gates.Judged) bool { return v.Result == gates.Fail && slices.Contains(v.Sets, set) })
 	found, _, _ := strings.Cut(j.Verdicts[i].Evidence, "; ")
-	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, harmless.Within(found, shortUnknown))
+	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Within(found, shortUnknown))
 }

@@ -9,11 +9,11 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 func TestApplyRecordsWhatEachEntrySays(t *testing.T) {
@@ -35,7 +35,7 @@ func TestApplyRecordsWhatEachEntrySays(t *testing.T) {
 		{"a later move adopts nothing", func(b *story) *story { return b.at(cluster.Initial).at(cluster.Load) },
 			func(s record.State) any { return []any{s.Phase, s.Adopt} }, []any{cluster.Load, false}},
 		{"adopting begins an attempt in which nothing counts yet", func(b *story) *story {
-			return b.at(cluster.DualWrite).add(record.KindDrill, record.Body{Drill: &measured.Drill{Kind: "clean", Passed: true}}).
+			return b.at(cluster.DualWrite).add(record.KindDrill, record.Body{Drill: &facts.Drill{Kind: "clean", Passed: true}}).
 				add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Hour}}).add(record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: gates.ISRFull}}).add(record.KindAdopted, record.Body{})
 		}, func(s record.State) any {
 			return []any{s.Attempt, len(s.PassedDrills()), s.Soak == nil, len(s.Accepted), s.Adopt}
@@ -97,15 +97,15 @@ func TestApplyRecordsWhatEachEntrySays(t *testing.T) {
 			return b.add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Second}}).add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Minute}})
 		}, func(s record.State) any { return s.Soak.Elapsed }, time.Minute},
 		{"drills that failed or were only the baseline do not count as passed", func(b *story) *story {
-			for _, d := range []measured.Drill{{Kind: "crash"}, {Kind: "crash", Passed: true}, {Kind: "clean", Passed: true}, {Kind: "clean", Passed: true}, {Kind: "zookeeper", Passed: true, Baseline: true}} {
+			for _, d := range []facts.Drill{{Kind: "crash"}, {Kind: "crash", Passed: true}, {Kind: "clean", Passed: true}, {Kind: "clean", Passed: true}, {Kind: "zookeeper", Passed: true, Baseline: true}} {
 				b.add(record.KindDrill, record.Body{Drill: &d})
 			}
 			return b
 		}, func(s record.State) any { return s.PassedDrills() }, []string{"clean", "crash"}},
 		{"a later note of a canary's run replaces the earlier", func(b *story) *story {
-			return b.add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r1", Client: measured.Client{Acked: 1, LongestStall: 3}}}).add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r1", Client: measured.Client{Acked: 5, LongestStall: 3}}}).
-				add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r2", Client: measured.Client{Acked: 2, LongestStall: 2}}})
-		}, func(s record.State) any { return s.CanaryTotals() }, measured.Client{Acked: 7, LongestStall: 3}},
+			return b.add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r1", Client: facts.Client{Acked: 1, LongestStall: 3}}}).add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r1", Client: facts.Client{Acked: 5, LongestStall: 3}}}).
+				add(record.KindCanary, record.Body{Canary: &record.Canary{Run: "r2", Client: facts.Client{Acked: 2, LongestStall: 2}}})
+		}, func(s record.State) any { return s.CanaryTotals() }, facts.Client{Acked: 7, LongestStall: 3}},
 		{"finished is the end", func(b *story) *story { return b.add(record.KindFinished, record.Body{}) },
 			func(s record.State) any { return s.Finished }, true},
 	}
@@ -171,7 +171,7 @@ func whole(t *testing.T) *story {
 		approved(rackPlan(t)).opened("roll-broker-1-2").done("stop-1", "stop-2", "write-1").failed("write-2").done("start-1", "start-2").
 		blocked().retried().done("stop-2", "write-2", "start-2").closed("roll-broker-1-2").at(cluster.Load).
 		opened("roll-broker-3").done("stop-3", "write-3", "start-3").closed("roll-broker-3").
-		add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Second}}).add(record.KindDrill, record.Body{Drill: &measured.Drill{Kind: "clean", Passed: true}})
+		add(record.KindSoak, record.Body{Soak: &record.Soak{Elapsed: time.Second}}).add(record.KindDrill, record.Body{Drill: &facts.Drill{Kind: "clean", Passed: true}})
 }
 
 func TestTheSameJournalTwiceGivesTheSameState(t *testing.T) {
@@ -223,7 +223,7 @@ func TestApplyChangesNeitherItsArgumentNorAnotherFuture(t *testing.T) {
 // A key that migrations.yaml had by mistake, and that blocked the plan, stayed
 // in the rehearsal's shape: production never had it and was refused.
 func TestWhatAVoidedPlanNeverDidIsNotInTheShape(t *testing.T) {
-	mistaken := built(t, cluster.Load, provisioned(), func(in *steps.Inputs) {
+	mistaken := built(t, cluster.Load, provisioned(), func(in *planner.Inputs) {
 		in.Migration.Nodes[0].Settings = []config.Setting{{Key: "num.netwrok.threads", Value: "3"}}
 	}).Plan
 	good := built(t, cluster.Load, provisioned()).Plan

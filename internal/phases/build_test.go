@@ -14,8 +14,8 @@ import (
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // shape is a plan as stepID: stage actions | stage actions.
@@ -39,27 +39,27 @@ func shape(p plan.Plan) []string {
 func TestBuildMakesThePlanOfEachPhase(t *testing.T) {
 	tests := []struct {
 		name string
-		plan steps.Built
+		plan planner.Built
 		want []string
 	}{
 		{"initial provisions all controllers in one step", built(t, cluster.Initial, atRest()), []string{"canary-topic: create-topic", "backup: save-znodes",
 			"provision: write-3001 write-3002 write-3003 | format-3001 format-3002 format-3003 | start-3001 start-3002 start-3003"}},
-		{"initial without a canary", built(t, cluster.Initial, atRest(), func(in *steps.Inputs) { in.Migration.Canary.Off = true }), []string{"backup: save-znodes",
+		{"initial without a canary", built(t, cluster.Initial, atRest(), func(in *planner.Inputs) { in.Migration.Canary.Off = true }), []string{"backup: save-znodes",
 			"provision: write-3001 write-3002 write-3003 | format-3001 format-3002 format-3003 | start-3001 start-3002 start-3003"}},
 		{"load takes the holder of /controller last", built(t, cluster.Load, provisioned()), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-3: stop-3 | write-3 | start-3",
 			"roll-broker-2: stop-2 | write-2 | start-2", "copy:", "elect: elect-preferred"}},
-		{"load with a soak of its own", built(t, cluster.Load, provisioned(), func(in *steps.Inputs) {
+		{"load with a soak of its own", built(t, cluster.Load, provisioned(), func(in *planner.Inputs) {
 			in.Migration.Soaks = []config.Soak{{Phase: cluster.Load, Duration: time.Minute}}
 		}), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-3: stop-3 | write-3 | start-3", "roll-broker-2: stop-2 | write-2 | start-2",
 			"copy:", "elect: elect-preferred", "soak-begin:", "soak-end:"}},
 		{"hybrid rolls every broker", built(t, cluster.Hybrid, loaded()), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-2: stop-2 | write-2 | start-2",
 			"roll-broker-3: stop-3 | write-3 | start-3", "elect: elect-preferred"}},
 		{"dual-write drills within its soak", built(t, cluster.DualWrite, dualWriting()), []string{"soak-begin:", "drill-clean: drill-clean", "drill-crash: drill-crash", "soak-end:"}},
-		{"a drill that passed in this attempt is not asked for again", built(t, cluster.DualWrite, dualWriting(), func(in *steps.Inputs) { in.DrillsPassed = []string{"clean"} }),
+		{"a drill that passed in this attempt is not asked for again", built(t, cluster.DualWrite, dualWriting(), func(in *planner.Inputs) { in.DrillsPassed = []string{"clean"} }),
 			[]string{"soak-begin:", "drill-crash: drill-crash", "soak-end:"}},
 		{"finalize takes the active controller last", built(t, cluster.Finalize, dualWriting()), []string{"roll-controller-3001: stop-3001 | write-3001 | start-3001",
 			"roll-controller-3003: stop-3003 | write-3003 | start-3003", "roll-controller-3002: stop-3002 | write-3002 | start-3002", "canary-remove: verify-canary | delete-topic"}},
-		{"a cluster begun by others is taken over first", built(t, cluster.Hybrid, loaded(), func(in *steps.Inputs) { in.Adopt = true }), []string{"adopt:", "canary-topic: create-topic",
+		{"a cluster begun by others is taken over first", built(t, cluster.Hybrid, loaded(), func(in *planner.Inputs) { in.Adopt = true }), []string{"adopt:", "canary-topic: create-topic",
 			"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-2: stop-2 | write-2 | start-2", "roll-broker-3: stop-3 | write-3 | start-3", "elect: elect-preferred"}},
 	}
 	for _, tt := range tests {
@@ -162,7 +162,7 @@ func TestBatchesFollowRollSettings(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			b := built(t, cluster.Hybrid, tt.snap, func(in *steps.Inputs) { in.Migration.Roll = tt.roll })
+			b := built(t, cluster.Hybrid, tt.snap, func(in *planner.Inputs) { in.Migration.Roll = tt.roll })
 			var got [][]int32
 			for _, s := range b.Plan.Steps {
 				if s.Kind == plan.Roll {
@@ -174,7 +174,7 @@ func TestBatchesFollowRollSettings(t *testing.T) {
 			}
 		})
 	}
-	fin := built(t, cluster.Finalize, dualWriting(), func(in *steps.Inputs) {
+	fin := built(t, cluster.Finalize, dualWriting(), func(in *planner.Inputs) {
 		in.Migration.Roll = config.Roll{Batch: "rack"}
 		for i := range in.Migration.Nodes {
 			in.Migration.Nodes[i].Rack = "a"
@@ -189,8 +189,8 @@ func TestBatchesFollowRollSettings(t *testing.T) {
 
 func TestTheDigestStandsForWhatAnApprovalPromises(t *testing.T) {
 	base := built(t, cluster.Load, provisioned()).Plan.Digest
-	setting := func(f func(*config.Migration)) steps.Built {
-		return built(t, cluster.Load, provisioned(), func(in *steps.Inputs) { f(&in.Migration) })
+	setting := func(f func(*config.Migration)) planner.Built {
+		return built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { f(&in.Migration) })
 	}
 	touched := provisioned()
 	file := append(brokerFile(1), "num.io.threads=16\n"...)
@@ -207,14 +207,14 @@ func TestTheDigestStandsForWhatAnApprovalPromises(t *testing.T) {
 	})
 	tests := []struct {
 		name string
-		b    steps.Built
+		b    planner.Built
 		same bool
 	}{
 		{"again", built(t, cluster.Load, provisioned()), true},
 		{"facts in another order", built(t, cluster.Load, shuffled), true},
 		{"another holder of /controller", built(t, cluster.Load, heldBy(1)), true},
 		{"later offsets and epochs", built(t, cluster.Load, later), true},
-		{"times measured meanwhile", built(t, cluster.Load, provisioned(), func(in *steps.Inputs) { in.Took = map[plan.StepKind][]float64{plan.Roll: {99}} }), true},
+		{"times measured meanwhile", built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { in.Took = map[plan.StepKind][]float64{plan.Roll: {99}} }), true},
 		{"another start command", setting(func(m *config.Migration) { m.Nodes[0].Commands.Start = []string{"start", "--fast", "1"} }), false},
 		{"another file on a node", built(t, cluster.Load, touched), false},
 		{"another properties path", setting(func(m *config.Migration) { m.Nodes[0].Properties = "/other" }), false},
@@ -226,7 +226,7 @@ func TestTheDigestStandsForWhatAnApprovalPromises(t *testing.T) {
 				m.Nodes[i].Rack = "a"
 			}
 		}), true}, // racks as registered count: none is
-		{"another cluster", built(t, cluster.Load, provisioned(), func(in *steps.Inputs) { in.ClusterID = "other" }), false},
+		{"another cluster", built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { in.ClusterID = "other" }), false},
 		{"another name", setting(func(m *config.Migration) { m.Name = "billing" }), false},
 		{"a partition that cannot stay available", built(t, cluster.Load, one), false},
 		{"another phase", built(t, cluster.Hybrid, loaded()), false},
@@ -266,7 +266,7 @@ func TestBuildRefusesWhatItCannotKnow(t *testing.T) {
 		name  string
 		phase cluster.Phase
 		snap  func() facts.Snapshot
-		edit  func(*steps.Inputs)
+		edit  func(*planner.Inputs)
 		want  string
 	}{
 		{"brokers at different protocol versions", cluster.Initial, func() facts.Snapshot {
@@ -292,7 +292,7 @@ func TestBuildRefusesWhatItCannotKnow(t *testing.T) {
 			return s
 		}, nil, "partitions are unknown: no broker answers"},
 		{"a topic whose min.insync.replicas is unknown", cluster.Load, func() facts.Snapshot { s := provisioned(); s.MinISR = known(map[string]int{}); return s }, nil, "min.insync.replicas of topic orders"},
-		{"a soak without any drill", cluster.DualWrite, dualWriting, func(in *steps.Inputs) { in.Migration.Drill.Kinds = nil }, "no drill kinds"},
+		{"a soak without any drill", cluster.DualWrite, dualWriting, func(in *planner.Inputs) { in.Migration.Drill.Kinds = nil }, "no drill kinds"},
 		{"a phase that does not exist", "later", dualWriting, nil, "no such plan"},
 	}
 	for _, tt := range tests {
@@ -301,7 +301,7 @@ func TestBuildRefusesWhatItCannotKnow(t *testing.T) {
 			if tt.edit != nil {
 				tt.edit(&in)
 			}
-			_, err := steps.Build(in)
+			_, err := planner.Build(in)
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("error %v, want one that says %q", err, tt.want)
 			}
@@ -321,7 +321,7 @@ func TestSecretsReachNeitherTheDiffNorTheDigestedPlan(t *testing.T) {
 }
 
 func TestExpectedTimeIsWhatThisMigrationMeasured(t *testing.T) {
-	b := built(t, cluster.Load, provisioned(), func(in *steps.Inputs) { in.Took = map[plan.StepKind][]float64{plan.Roll: {20, 40}} })
+	b := built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { in.Took = map[plan.StepKind][]float64{plan.Roll: {20, 40}} })
 	if got := *b.Plan.Steps[0].Expected; got != 30 {
 		t.Errorf("expected %v s, want the average of 20 and 40", got)
 	}
@@ -332,7 +332,7 @@ func TestExpectedTimeIsWhatThisMigrationMeasured(t *testing.T) {
 }
 
 func TestADrillOnDemandIsGuardedAsThePlannedOne(t *testing.T) {
-	p, err := steps.BuildDrill(migration(), testCluster, "crash")
+	p, err := planner.BuildDrill(migration(), testCluster, "crash")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -372,13 +372,13 @@ func TestConflictsNameWhatAnApprovedPlanNoLongerFits(t *testing.T) {
 			}
 			m := migration()
 			tt.edit(&m)
-			got := strings.Join(steps.Conflicts(told.s, m), "\n")
+			got := strings.Join(planner.Conflicts(told.s, m), "\n")
 			if (got == "") != (tt.want == "") || !strings.Contains(got, tt.want) {
 				t.Errorf("conflicts %q, want %q", got, tt.want)
 			}
 		})
 	}
-	if got := steps.Conflicts(record.New(), migration()); got != nil {
+	if got := planner.Conflicts(record.New(), migration()); got != nil {
 		t.Errorf("conflicts %v without a plan", got)
 	}
 }
@@ -401,11 +401,11 @@ func TestTheFirstPlanKeepsTheBrokersFilesToo(t *testing.T) {
 func TestAFileThatCannotBeReadDoesNotMakeThePlanVoid(t *testing.T) {
 	snap := provisioned()
 	b := begin(t).at(cluster.Load).approved(built(t, cluster.Load, snap).Plan)
-	if got, sure := steps.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || !sure {
+	if got, sure := planner.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || !sure {
 		t.Errorf("conflicts %q, sure %t, want none for sure", got, sure)
 	}
 	snap.Files[2] = facts.Unknown[facts.File]("connection timed out", "test", moment)
-	if got, sure := steps.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || sure {
+	if got, sure := planner.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || sure {
 		t.Errorf("conflicts %q, sure %t, want none, to be asked again", got, sure)
 	}
 }
@@ -421,12 +421,12 @@ func TestABrokenFileOfAnotherBrokerDoesNotMakeThePlanVoid(t *testing.T) {
 		approval.Files[id] = file.SHA256
 	}
 	b := begin(t).at(cluster.Load).add(record.KindApproved, record.Body{Approved: &approval})
-	if got, sure := steps.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || !sure {
+	if got, sure := planner.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || !sure {
 		t.Fatalf("conflicts %q, sure %t, want none for sure", got, sure)
 	}
 	cut := []byte("broker.id=2\ninter.broker.protocol.version=thr")
 	snap.Files[2] = known(facts.File{Exists: true, SHA256: sum(cut), Content: cut})
-	if got, sure := steps.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || sure {
+	if got, sure := planner.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 || sure {
 		t.Errorf("conflicts %q, sure %t, want none, to be asked again", got, sure)
 	}
 }

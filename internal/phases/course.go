@@ -6,11 +6,11 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/journey"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/upgrade"
 )
 
 // Course is which plans count for a cluster. The zero Course is a migration alone.
@@ -25,32 +25,32 @@ func CourseOf(m config.Migration, s record.State, snap facts.Snapshot) Course {
 	if !m.Journey() {
 		return out
 	}
-	c := journey.Cluster{Migration: m, State: s, Snapshot: snap}
-	for _, p := range plans.All() {
+	c := upgrade.Cluster{Migration: m, State: s, Snapshot: snap}
+	for _, p := range catalog.All() {
 		if !p.Journey {
 			continue
 		}
-		if need := c.Needs(p); need != journey.None {
+		if need := c.Needs(p); need != upgrade.None {
 			out.Journey = append(out.Journey, p.Name)
-			out.Due = out.Due || need == journey.Due && p.To == cluster.Finalize
+			out.Due = out.Due || need == upgrade.Due && p.To == cluster.Finalize
 		}
 	}
 	return out
 }
 
 // Plans are its rows, in the order of the list of plans.
-func (c Course) Plans() []plans.Plan {
-	return slices.DeleteFunc(plans.All(), func(p plans.Plan) bool { return p.Journey && !slices.Contains(c.Journey, p.Name) })
+func (c Course) Plans() []catalog.Plan {
+	return slices.DeleteFunc(catalog.All(), func(p catalog.Plan) bool { return p.Journey && !slices.Contains(c.Journey, p.Name) })
 }
 
 // First is the next plan of a journey in a phase.
-func (c Course) First(at cluster.Phase) (plans.Plan, bool) {
+func (c Course) First(at cluster.Phase) (catalog.Plan, bool) {
 	for _, p := range c.Plans() {
 		if p.Journey && p.To == at {
 			return p, true
 		}
 	}
-	return plans.Plan{}, false
+	return catalog.Plan{}, false
 }
 
 func (c Course) goesOn() bool {
@@ -69,6 +69,6 @@ func (c Course) Sets(s record.State, needGood int) []gates.Set {
 
 // Asks says whether a plan waits for a person.
 func Asks(m config.Migration, p plan.Plan) bool {
-	row, _ := plans.Named(p.Called())
+	row, _ := catalog.Named(p.Called())
 	return row.Confirm || m.NeedsApproval(p.Phase)
 }

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -176,29 +176,29 @@ func PhaseComplete(s record.State, j gates.Judgement, soakOfLoad time.Duration) 
 
 // Offered is the plan that would start next; ok is false while those of the recorded
 // phase are done but its gates do not pass.
-func Offered(list []plans.Plan, s record.State, j gates.Judgement, soakOfLoad time.Duration) (plans.Plan, bool) {
+func Offered(list []catalog.Plan, s record.State, j gates.Judgement, soakOfLoad time.Duration) (catalog.Plan, bool) {
 	if s.Phase == "" {
-		return plans.Plan{}, false
+		return catalog.Plan{}, false
 	}
 	if s.Adopt {
-		return plans.To(s.Phase)
+		return catalog.To(s.Phase)
 	}
 	complete := PhaseComplete(s, j, soakOfLoad)
-	next, _ := plans.Next(s.Phase)
+	next, _ := catalog.Next(s.Phase)
 	for _, p := range list {
 		own := p.Name == string(s.Phase) // the phase's gates show that it is done, whoever did it
 		switch {
 		case p.OnDemand:
 		case p.To == s.Phase && own && !complete:
 			if s.Did(p.Name) || s.Onward {
-				return plans.Plan{}, false
+				return catalog.Plan{}, false
 			}
 			return p, true
 		case p.To == s.Phase && !own && !s.Did(p.Name), p.To == next:
 			return p, true
 		}
 	}
-	return plans.Plan{}, false
+	return catalog.Plan{}, false
 }
 
 // await decides for an open step whose actions are all done.
@@ -340,7 +340,7 @@ func notPassing(in Situation, key string) string {
 		if v.Result == gates.Fail {
 			most = shortFailure
 		}
-		return harmless.Within(v.Evidence, most)
+		return sanitize.Within(v.Evidence, most)
 	})
 }
 

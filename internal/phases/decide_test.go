@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -391,11 +391,11 @@ func TestWhichPlanIsOffered(t *testing.T) {
 
 // A row of the list is enough for a plan that leaves the cluster in its phase.
 func TestAPlanThatMovesNoPhaseIsOfferedInItsPlace(t *testing.T) {
-	software := plans.Plan{Name: "software", From: cluster.Initial, To: cluster.Initial}
+	software := catalog.Plan{Name: "software", From: cluster.Initial, To: cluster.Initial}
 	all := Course{}.Plans()
 	for _, test := range []struct {
 		name  string
-		list  []plans.Plan
+		list  []catalog.Plan
 		order []string
 	}{
 		{"before the plan of its phase", slices.Insert(slices.Clone(all), 0, software), []string{"software", "initial", "load", "hybrid"}},

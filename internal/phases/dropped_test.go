@@ -9,8 +9,8 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 const droppedLine = "Cluster default configs could not be applied: [log.retention.ms]"
@@ -18,7 +18,7 @@ const droppedLine = "Cluster default configs could not be applied: [log.retentio
 // rollTo has one step of a phase's roll all but judged.
 func rollTo(t *testing.T, p cluster.Phase, step string, manual bool) *story {
 	t.Helper()
-	b := built(t, p, map[cluster.Phase]facts.Snapshot{cluster.Load: provisioned(), cluster.Hybrid: loaded(), cluster.Finalize: dualWriting()}[p], func(in *steps.Inputs) {
+	b := built(t, p, map[cluster.Phase]facts.Snapshot{cluster.Load: provisioned(), cluster.Hybrid: loaded(), cluster.Finalize: dualWriting()}[p], func(in *planner.Inputs) {
 		if manual {
 			in.Migration.Nodes[0].Access.Kind = config.Manual
 		}

@@ -9,7 +9,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // withDynamic has every broker's default settings in ZooKeeper; key, value and so on.
@@ -22,7 +22,7 @@ func withDynamic(s facts.Snapshot, pairs ...string) facts.Snapshot {
 	return s
 }
 
-func written(b steps.Built, id int32) string {
+func written(b planner.Built, id int32) string {
 	for _, s := range b.Plan.Steps {
 		if sha := s.Writes(id); sha != "" {
 			return string(b.Contents[sha])
@@ -47,9 +47,9 @@ func TestThePlanHybridCarriesDynamicSettingsIntoFiles(t *testing.T) {
 	if b := built(t, cluster.Load, withDynamic(provisioned(), "log.retention.ms", "-1")); strings.Contains(written(b, 2), "log.retention.ms") {
 		t.Error("a broker in migration mode reads them itself")
 	}
-	memo := &steps.Memo{}
+	memo := &planner.Memo{}
 	for _, want := range []string{"-1", "5"} {
-		b := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", want), func(in *steps.Inputs) { in.Memo = memo })
+		b := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", want), func(in *planner.Inputs) { in.Memo = memo })
 		if !strings.Contains(written(b, 1), "log.retention.ms="+want+"\n") {
 			t.Errorf("with an earlier plan in memory the file lacks %s", want)
 		}
@@ -59,13 +59,13 @@ func TestThePlanHybridCarriesDynamicSettingsIntoFiles(t *testing.T) {
 func TestWithoutTheDynamicSettingsNoBrokerIsPlannedFor(t *testing.T) {
 	for phase, snap := range map[cluster.Phase]facts.Snapshot{cluster.Load: provisioned(), cluster.Hybrid: loaded()} {
 		snap.Dynamic = unknown[map[string]map[string]*string]("not allowed")
-		if _, err := steps.Build(inputs(phase, snap)); err == nil || !strings.Contains(err.Error(), "dynamic settings are unknown: not allowed") {
+		if _, err := planner.Build(inputs(phase, snap)); err == nil || !strings.Contains(err.Error(), "dynamic settings are unknown: not allowed") {
 			t.Errorf("%s: %v", phase, err)
 		}
 	}
 	snap := provisioned()
 	snap.Dynamic = known(map[string]map[string]*string{"1": {"ssl.x.password": nil}})
-	if _, err := steps.Build(inputs(cluster.Load, snap)); err == nil || !strings.Contains(err.Error(), "ssl.x.password") || !strings.Contains(err.Error(), "Write it into the broker's file") {
+	if _, err := planner.Build(inputs(cluster.Load, snap)); err == nil || !strings.Contains(err.Error(), "ssl.x.password") || !strings.Contains(err.Error(), "Write it into the broker's file") {
 		t.Errorf("a secret that no file has: %v", err)
 	}
 	if _, err := tryBack(t, migrated(t).s, func() facts.Snapshot {
@@ -98,7 +98,7 @@ func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
 	late := built(t, cluster.Hybrid, withDynamic(loaded(), "log.retention.ms", "5000000000"))
 	for _, tt := range []struct {
 		name       string
-		plan       steps.Built
+		plan       planner.Built
 		key, value string
 		lost       string
 	}{
@@ -115,16 +115,16 @@ func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
 			snap := withDynamic(loaded(), tt.key, tt.value)
 			s := begin(t).at(cluster.Hybrid).approved(tt.plan.Plan).s
 			contents := kept(tt.plan)
-			if got, sure := steps.Rerendered(s, migration(), snap, contents, nil); len(got) > 0 || !sure {
+			if got, sure := planner.Rerendered(s, migration(), snap, contents, nil); len(got) > 0 || !sure {
 				t.Errorf("a dynamic setting reads as a change of migrations.yaml: %q", got)
 			}
-			got := steps.Lossy(s, migration(), snap, contents)
+			got := planner.Lossy(s, migration(), snap, contents)
 			if (len(got) > 0) != (tt.lost != "") || len(got) > 0 && !strings.Contains(got[0], tt.lost) {
 				t.Errorf("%q, want %q", got, tt.lost)
 			}
 			other := migration()
 			other.Nodes[0].Settings = append(other.Nodes[0].Settings, config.Setting{Key: "num.io.threads", Value: "9"})
-			if got, _ := steps.Rerendered(s, other, snap, contents, nil); len(got) != 1 {
+			if got, _ := planner.Rerendered(s, other, snap, contents, nil); len(got) != 1 {
 				t.Errorf("an edited migrations.yaml gives conflicts %q, want one", got)
 			}
 		})
@@ -165,7 +165,7 @@ func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
 		phase cluster.Phase
-		plan  steps.Built
+		plan  planner.Built
 		snap  facts.Snapshot
 		why   string
 	}{
@@ -176,7 +176,7 @@ func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
 		{"a broker in KRaft mode has started beside it", cluster.Finalize, finalize, withOwn(dualWriting(), login, ""), ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			got := steps.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, kept(tt.plan))
+			got := planner.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, kept(tt.plan))
 			if tt.why == "" && len(got) > 0 || tt.why != "" && (len(got) != 1 || !strings.Contains(got[0], "roll-broker-2: the file approved for broker 2 ") || !strings.Contains(got[0], tt.why)) {
 				t.Errorf("%q, want %q", got, tt.why)
 			}
@@ -196,14 +196,14 @@ func TestAPlanOfThisReleaseFitsTheSettingsItWasMadeBeside(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := built(t, cluster.Hybrid, snap)
-			if got := steps.Lossy(begin(t).at(cluster.Hybrid).approved(b.Plan).s, migration(), snap, kept(b)); len(got) > 0 {
+			if got := planner.Lossy(begin(t).at(cluster.Hybrid).approved(b.Plan).s, migration(), snap, kept(b)); len(got) > 0 {
 				t.Errorf("void at once: %q", got)
 			}
 		})
 	}
 }
 
-func kept(b steps.Built) steps.Contents {
+func kept(b planner.Built) planner.Contents {
 	return func(sha string) ([]byte, error) {
 		if c, ok := b.Contents[sha]; ok {
 			return c, nil

@@ -13,8 +13,8 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
 )
 
@@ -139,7 +139,7 @@ func beside(id int32, contents ...string) facts.Fact[[]facts.KeptFile] {
 }
 
 // writtenTo are the contents that a plan gives a node, in order.
-func writtenTo(id int32, b steps.Built) []string {
+func writtenTo(id int32, b planner.Built) []string {
 	var out []string
 	for _, st := range b.Plan.Steps {
 		for _, a := range st.Actions {
@@ -193,7 +193,7 @@ func TestTheWayBackKeepsAControllerThatReplacedALostOne(t *testing.T) {
 	s := migrated(t).s
 	for id := range kraft {
 		kraft[id] = bytes.ReplaceAll(kraft[id], []byte("3003@"), []byte("3003@new-"))
-		s.Files[id] = steps.Hash(kraft[id])
+		s.Files[id] = planner.Hash(kraft[id])
 	}
 	in := inputsBack(cluster.Load, holding(dualWriting(), kraft))
 	replaced := &in.Migration.Nodes[slices.IndexFunc(in.Migration.Nodes, func(n config.Node) bool { return n.ID == 3003 })]

@@ -7,8 +7,8 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -64,7 +64,7 @@ func TestAnUnsafeWayBackIsShownAndHoldsNoRollBack(t *testing.T) {
 			t.Errorf("in %s the way back is watched: %v, want %v", p, watched, want)
 		}
 	}
-	if row, _ := plans.To(cluster.Finalize); !slices.Contains(row.Enter, gates.WayBack) {
+	if row, _ := catalog.To(cluster.Finalize); !slices.Contains(row.Enter, gates.WayBack) {
 		t.Error("finalize can be entered without a way back")
 	}
 }

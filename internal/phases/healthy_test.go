@@ -11,11 +11,11 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // The builders make a healthy cluster of three brokers and three controllers;
@@ -246,27 +246,27 @@ func (b *story) planDone() *story {
 }
 
 // built is the real plan of a phase for a snapshot.
-func built(t *testing.T, p cluster.Phase, snap facts.Snapshot, change ...func(*steps.Inputs)) steps.Built {
+func built(t *testing.T, p cluster.Phase, snap facts.Snapshot, change ...func(*planner.Inputs)) planner.Built {
 	t.Helper()
-	b, err := steps.Build(inputs(p, snap, change...))
+	b, err := planner.Build(inputs(p, snap, change...))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return b
 }
 
-func inputs(p cluster.Phase, snap facts.Snapshot, change ...func(*steps.Inputs)) steps.Inputs {
-	in := steps.Inputs{Migration: migration(), Snapshot: snap, ClusterID: testCluster, Located: p}
-	in.Plan, _ = plans.To(p)
+func inputs(p cluster.Phase, snap facts.Snapshot, change ...func(*planner.Inputs)) planner.Inputs {
+	in := planner.Inputs{Migration: migration(), Snapshot: snap, ClusterID: testCluster, Located: p}
+	in.Plan, _ = catalog.To(p)
 	for _, f := range change {
 		f(&in)
 	}
 	return in
 }
 
-func inputsBack(p cluster.Phase, snap facts.Snapshot, change ...func(*steps.Inputs)) steps.Inputs {
+func inputsBack(p cluster.Phase, snap facts.Snapshot, change ...func(*planner.Inputs)) planner.Inputs {
 	in := inputs(p, snap, change...)
-	in.Plan = plans.BackTo(p)
+	in.Plan = catalog.BackTo(p)
 	return in
 }
 
@@ -279,5 +279,5 @@ func rackPlan(t *testing.T) plan.Plan {
 		}
 		(*regs)[2].Rack = "b"
 	})
-	return built(t, cluster.Load, snap, func(in *steps.Inputs) { in.Migration.Roll.Batch = "rack" }).Plan
+	return built(t, cluster.Load, snap, func(in *planner.Inputs) { in.Migration.Roll.Batch = "rack" }).Plan
 }

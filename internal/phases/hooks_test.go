@@ -9,12 +9,12 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
 )
 
-func withHooks(in *steps.Inputs) {
+func withHooks(in *planner.Inputs) {
 	in.Migration.Hooks = config.Hooks{Freeze: []string{"puppet", "off"}, Thaw: []string{"puppet", "on"},
 		BeforeNode: []string{"lb", "drain", "{id}", "{host}"}, AfterNode: []string{"lb", "add", "{id}", "{host}"}}
 }
@@ -82,13 +82,13 @@ func TestAnUncleanStopIsAcceptedWhileAHookIsStillToCome(t *testing.T) {
 
 func TestAHookThatChangedVoidsThePlan(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, provisioned(), withHooks).Plan)
-	in := steps.Inputs{Migration: migration()}
+	in := planner.Inputs{Migration: migration()}
 	withHooks(&in)
-	if got := steps.Conflicts(b.s, in.Migration); len(got) > 0 {
+	if got := planner.Conflicts(b.s, in.Migration); len(got) > 0 {
 		t.Fatalf("conflicts with what was approved: %q", got)
 	}
 	in.Migration.Hooks.BeforeNode = []string{"lb", "drain", "--now", "{id}"}
-	got := steps.Conflicts(b.s, in.Migration)
+	got := planner.Conflicts(b.s, in.Migration)
 	if len(got) != 3 || !strings.Contains(got[0], `the hook before-node-1 was approved as ["lb" "drain" "1" "b1"] and is now ["lb" "drain" "--now" "1"]`) {
 		t.Errorf("conflicts %q, want one for each broker with both commands", got)
 	}

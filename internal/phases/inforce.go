@@ -7,7 +7,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // Compares says that a step compares what its brokers run with before and after
@@ -16,7 +16,7 @@ func Compares(step plan.Step) bool { return slices.Contains(step.Done, gates.Set
 
 // InForce is what a step must remember of its brokers' settings before it stops
 // them; nil where it compares none.
-func InForce(step plan.Step, snap facts.Snapshot, contents steps.Contents) *gates.InForce {
+func InForce(step plan.Step, snap facts.Snapshot, contents planner.Contents) *gates.InForce {
 	if !Compares(step) {
 		return nil
 	}

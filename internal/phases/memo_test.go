@@ -11,13 +11,13 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // What is kept of earlier plans changes none: not when it is used again, and
 // not when a file that others depend on was edited meanwhile.
 func TestAMemoChangesNoPlan(t *testing.T) {
-	var memo steps.Memo
+	var memo planner.Memo
 	edited := provisioned()
 	edited.Files = maps.Clone(edited.Files)
 	for _, id := range brokers() {
@@ -27,7 +27,7 @@ func TestAMemoChangesNoPlan(t *testing.T) {
 	}
 	for _, p := range []cluster.Phase{cluster.Initial, cluster.Load, cluster.Hybrid} {
 		for i, snap := range []facts.Snapshot{provisioned(), edited, provisioned()} {
-			want, got := built(t, p, snap), built(t, p, snap, func(in *steps.Inputs) { in.Memo = &memo })
+			want, got := built(t, p, snap), built(t, p, snap, func(in *planner.Inputs) { in.Memo = &memo })
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("plan %s, snapshot %d (-without +with memo):\n%s", p, i, diff)
 			}
@@ -38,12 +38,12 @@ func TestAMemoChangesNoPlan(t *testing.T) {
 // The plan of load for three hundred brokers, as it is made again from every
 // snapshot while a person reads it.
 func BenchmarkAPlanMadeAgain(b *testing.B) {
-	for name, memo := range map[string]*steps.Memo{"without a memo": nil, "with a memo": {}} {
+	for name, memo := range map[string]*planner.Memo{"without a memo": nil, "with a memo": {}} {
 		b.Run(name, func(b *testing.B) {
 			in := inputs(cluster.Load, many(300))
 			in.Migration.Nodes, in.Memo = manyNodes(300), memo
 			for b.Loop() {
-				if _, err := steps.Build(in); err != nil {
+				if _, err := planner.Build(in); err != nil {
 					b.Fatal(err)
 				}
 			}

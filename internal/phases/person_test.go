@@ -9,13 +9,13 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // Commands may be left out for nodes that a person drives, who is told Kafka's
 // own way to format all the same, with the cluster's id in it.
 func TestAPersonIsToldHowToFormat(t *testing.T) {
-	b := built(t, cluster.Initial, atRest(), func(in *steps.Inputs) {
+	b := built(t, cluster.Initial, atRest(), func(in *planner.Inputs) {
 		for i := range in.Migration.Nodes {
 			in.Migration.Nodes[i].Access.Kind, in.Migration.Nodes[i].Commands.Format = config.Manual, nil
 		}
@@ -39,11 +39,11 @@ func TestAPersonIsToldHowToFormat(t *testing.T) {
 func TestAnotherWayToANodeVoidsThePlan(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, provisioned()).Plan)
 	m := migration()
-	if got := steps.Conflicts(b.s, m); len(got) > 0 {
+	if got := planner.Conflicts(b.s, m); len(got) > 0 {
 		t.Fatalf("conflicts with what was approved: %q", got)
 	}
 	m.Nodes[0].Access.Kind = config.Manual
-	if got := steps.Conflicts(b.s, m); len(got) != 3 {
+	if got := planner.Conflicts(b.s, m); len(got) != 3 {
 		t.Errorf("conflicts %q, want one for each action of broker 1", got)
 	}
 }

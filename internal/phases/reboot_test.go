@@ -6,9 +6,9 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/revert"
 )
 
@@ -32,14 +32,14 @@ func TestControllersComeBackAfterARebootUntilAWayBack(t *testing.T) {
 		}
 		return out
 	}
-	forward, err := steps.Build(in)
+	forward, err := planner.Build(in)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := stages(forward.Plan, plan.Enable); !slices.Equal(got, []int{1, 1, 2}) {
 		t.Errorf("enabled in stages %v, want it before the starts, and by a person with the start", got)
 	}
-	in.Snapshot, in.Plan = loaded(), plans.BackTo(cluster.Initial)
+	in.Snapshot, in.Plan = loaded(), catalog.BackTo(cluster.Initial)
 	store := built(t, cluster.Load, provisioned()).Contents
 	backward, _, err := revert.Build(revert.Inputs{Inputs: in, State: migrated(t).s, Content: func(sha string) ([]byte, error) { return store[sha], nil }})
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // boundToOne is a controller's file as the first release wrote it.
@@ -38,12 +38,12 @@ func TestAPlanOfTheFirstReleaseGoesOnAsApproved(t *testing.T) {
 		}
 	}
 	s := begin(t).approved(p).s
-	if got, sure := steps.Rerendered(s, migration(), snap, nil, nil); len(got) != 0 || !sure {
+	if got, sure := planner.Rerendered(s, migration(), snap, nil, nil); len(got) != 0 || !sure {
 		t.Errorf("conflicts %q, sure %t, want none for sure", got, sure)
 	}
 	other := migration()
 	other.Nodes[len(other.Nodes)-1].Settings = append(other.Nodes[len(other.Nodes)-1].Settings, config.Setting{Key: "num.io.threads", Value: "3"})
-	if got, _ := steps.Rerendered(s, other, snap, nil, nil); len(got) != 1 {
+	if got, _ := planner.Rerendered(s, other, snap, nil, nil); len(got) != 1 {
 		t.Errorf("with another setting for one controller: %q, want one conflict", got)
 	}
 }
@@ -54,7 +54,7 @@ func TestControllersOfTheFirstReleaseKeepTheirFiles(t *testing.T) {
 	snap, want := dualWriting(), boundToOne(3001)
 	snap.Files[3001] = known(facts.File{Exists: true, SHA256: sum([]byte(want)), Content: []byte(want), Mode: cluster.KRaftMigrating})
 	n, _ := migration().Node(3001)
-	b := steps.Builder{In: steps.Inputs{Migration: migration(), Snapshot: snap}, Contents: map[string][]byte{}}
+	b := planner.Builder{In: planner.Inputs{Migration: migration(), Snapshot: snap}, Contents: map[string][]byte{}}
 	_, after, _, err := b.Render(n, cluster.KRaft)
 	if err != nil {
 		t.Fatal(err)

@@ -11,13 +11,13 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
 )
 
 // back builds the plan of a way back for a journal and a snapshot.
-func back(t *testing.T, s record.State, snap facts.Snapshot, to cluster.Phase) steps.Built {
+func back(t *testing.T, s record.State, snap facts.Snapshot, to cluster.Phase) planner.Built {
 	t.Helper()
 	b, err := tryBack(t, s, snap, to)
 	if err != nil {
@@ -27,7 +27,7 @@ func back(t *testing.T, s record.State, snap facts.Snapshot, to cluster.Phase) s
 }
 
 // tryBack has the contents that the plan load left in the store.
-func tryBack(t *testing.T, s record.State, snap facts.Snapshot, to cluster.Phase) (steps.Built, error) {
+func tryBack(t *testing.T, s record.State, snap facts.Snapshot, to cluster.Phase) (planner.Built, error) {
 	t.Helper()
 	store := built(t, cluster.Load, provisioned()).Contents
 	b, _, err := revert.Build(revert.Inputs{Inputs: inputsBack(to, snap), State: s, Content: func(sha string) ([]byte, error) {
@@ -190,7 +190,7 @@ func TestAKilledServiceGoesOnWithItsRevert(t *testing.T) {
 		}
 		snap.Files[id] = known(facts.File{Exists: true, SHA256: sum(file), Content: file, Mode: cluster.KRaft})
 	}
-	if got, _ := steps.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 {
+	if got, _ := planner.Rerendered(b.s, migration(), snap, nil, nil); len(got) != 0 {
 		t.Errorf("the revert is void: %v", got)
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // A vault that did not answer kept the service from starting, with a broker
@@ -17,20 +17,20 @@ func TestASecretThatCannotBeReadHoldsNewPlansAndNotTheRunningOne(t *testing.T) {
 	m := migration()
 	m.Nodes[0].Settings = []config.Setting{{Key: "ssl.key.password", Secret: secret}}
 	snap := provisioned()
-	with := func(in *steps.Inputs) { in.Migration = m }
+	with := func(in *planner.Inputs) { in.Migration = m }
 
 	secret.Read(config.Secret{}, errors.New("the vault is sealed"))
-	if _, err := steps.Build(inputs(cluster.Load, snap, with)); err == nil || !strings.Contains(err.Error(), "setting ssl.key.password of broker 1: the vault is sealed") {
+	if _, err := planner.Build(inputs(cluster.Load, snap, with)); err == nil || !strings.Contains(err.Error(), "setting ssl.key.password of broker 1: the vault is sealed") {
 		t.Errorf("a plan without its secret: %v", err)
 	}
 	secret.Read(config.NewSecret("hush"), nil)
 	b := begin(t).at(cluster.Load).approved(built(t, cluster.Load, snap, with).Plan)
 	secret.Read(config.Secret{}, errors.New("the vault is sealed"))
-	if got, sure := steps.Rerendered(b.s, m, snap, nil, nil); len(got) != 0 || sure {
+	if got, sure := planner.Rerendered(b.s, m, snap, nil, nil); len(got) != 0 || sure {
 		t.Errorf("conflicts %q, sure %t, want none, to be asked again", got, sure)
 	}
 	secret.Read(config.NewSecret("hush"), nil)
-	if got, sure := steps.Rerendered(b.s, m, snap, nil, nil); len(got) != 0 || !sure {
+	if got, sure := planner.Rerendered(b.s, m, snap, nil, nil); len(got) != 0 || !sure {
 		t.Errorf("conflicts %q, sure %t, want none for sure", got, sure)
 	}
 }

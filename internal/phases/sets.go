@@ -5,11 +5,11 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // Keys of the gate sets that Decide asks for.
@@ -49,7 +49,7 @@ func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead Ahea
 		sets = append(sets, gates.Set{Key: StepKey(next.Step.ID, "before"), Blocks: "step " + next.Step.ID, Gates: next.Before, Need: 1})
 	}
 	if soaking(s) {
-		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the soak clock", Gates: plans.Soak(), Need: needGood})
+		sets = append(sets, gates.Set{Key: SoakSet, Blocks: "the soak clock", Gates: catalog.Soak(), Need: needGood})
 	}
 	return sets
 }
@@ -76,24 +76,24 @@ func watchGates(s record.State) []string {
 }
 
 func offerSets(s record.State, needGood int) []gates.Set {
-	here, ok := plans.At(s.Phase)
+	here, ok := catalog.At(s.Phase)
 	if !ok {
-		here, _ = plans.At(cluster.Initial)
+		here, _ = catalog.At(cluster.Initial)
 	}
 	if s.Onward { // that was proven, and ZooKeeper may be off by now
 		here.Done = slices.DeleteFunc(here.Done, func(g string) bool { return g == gates.MigrationStill })
 	}
 	sets := []gates.Set{{Key: DoneKey(here.Phase), Blocks: "leaving " + string(here.Phase), Gates: here.Done, Need: needGood}}
-	enter := func(p plans.Plan, list []string) {
+	enter := func(p catalog.Plan, list []string) {
 		sets = append(sets, gates.Set{Key: EnterKey(p.Name), Blocks: "the plan " + p.Name, Gates: list, Need: needGood})
 	}
 	if s.Adopt {
-		p, _ := plans.To(here.Phase)
-		enter(p, plans.AdoptEnter())
+		p, _ := catalog.To(here.Phase)
+		enter(p, catalog.AdoptEnter())
 		return sets
 	}
-	next, _ := plans.Next(here.Phase)
-	for _, p := range plans.All() {
+	next, _ := catalog.Next(here.Phase)
+	for _, p := range catalog.All() {
 		if !p.OnDemand && !p.Journey && !s.Onward && (p.To == here.Phase || p.To == next) && !s.Did(p.Name) {
 			enter(p, p.Enter)
 		}
@@ -131,7 +131,7 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 			left = append(left, &all[i])
 		}
 	}
-	holder, why := steps.RoleHolder(left[0].Rule, snap, inv)
+	holder, why := planner.RoleHolder(left[0].Rule, snap, inv)
 	if why != "" && len(left) > 1 {
 		return Upcoming{Why: why}
 	}

@@ -6,12 +6,12 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // GateSettings are the parts of migrations.yaml that gates judge by. clusterID
 // is the one the migration is bound to, empty before the first observation.
-func GateSettings(m config.Migration, clusterID string, snap facts.Snapshot, k *steps.Memo) gates.Settings {
+func GateSettings(m config.Migration, clusterID string, snap facts.Snapshot, k *planner.Memo) gates.Settings {
 	g, inv := m.Gates, m.Inventory()
 	return gates.Settings{Inventory: inv, ClusterID: clusterID, KafkaVersion: m.Kafka.Version, Quiet: m.ZooKeeper.Retire.Quiet,
 		GoodPolls: g.GoodPolls, PollInterval: g.PollInterval, MaxFactAge: g.MaxFactAge, StepTimeout: g.StepTimeout,
@@ -20,7 +20,7 @@ func GateSettings(m config.Migration, clusterID string, snap facts.Snapshot, k *
 
 // agreedLevel is the feature level all brokers' files ask for, nil when they
 // cannot be read or disagree; KRaft-mode files name none, the software does.
-func agreedLevel(brokers []cluster.Node, kafkaVersion string, snap facts.Snapshot, k *steps.Memo) *int16 {
+func agreedLevel(brokers []cluster.Node, kafkaVersion string, snap facts.Snapshot, k *planner.Memo) *int16 {
 	var agreed *int16
 	for _, n := range brokers {
 		f, ok := snap.Files[n.ID].Get()

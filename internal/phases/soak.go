@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -175,7 +175,7 @@ func why(j gates.Judgement) (reset, hold, by string) {
 	}
 	var resets, holds, names []string
 	for _, v := range j.Verdicts {
-		if v.Result == gates.Pass || !slices.Contains(plans.Soak(), v.Gate) {
+		if v.Result == gates.Pass || !slices.Contains(catalog.Soak(), v.Gate) {
 			continue
 		}
 		text := v.Gate + ": " + v.Evidence

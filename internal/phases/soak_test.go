@@ -9,8 +9,8 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -84,7 +84,7 @@ func TestTimeInWhichNobodyWatchedIsNotCounted(t *testing.T) {
 
 func TestTheSoakRestartsOrPausesByTheGateThatFails(t *testing.T) {
 	restarts := map[string]bool{gates.Parity: true, gates.DualWrite: true, gates.SameLeader: true, gates.NoOffline: true, gates.BrokersSteady: true, gates.CanaryHealthy: true}
-	for _, gate := range plans.Soak() {
+	for _, gate := range catalog.Soak() {
 		t.Run(gate, func(t *testing.T) {
 			k := beginSoak(t)
 			k.seen(0, good())

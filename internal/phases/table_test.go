@@ -8,18 +8,18 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 func TestEveryPhaseIsReachedFromTheOneBefore(t *testing.T) {
 	at := cluster.Initial
 	reached := []cluster.Phase{at}
 	for {
-		next, ok := plans.Next(at)
+		next, ok := catalog.Next(at)
 		if !ok {
 			break
 		}
@@ -39,13 +39,13 @@ func TestEveryPhaseIsReachedFromTheOneBefore(t *testing.T) {
 // everyPlan are all real plans, each from the cluster it starts at.
 func everyPlan(t *testing.T) []plan.Plan {
 	t.Helper()
-	soak := func(in *steps.Inputs) { in.Migration.Soaks[0].Phase = cluster.Load }
-	adopt := func(in *steps.Inputs) { in.Adopt = true }
-	rack := func(in *steps.Inputs) { in.Migration.Roll.Batch = "rack" }
+	soak := func(in *planner.Inputs) { in.Migration.Soaks[0].Phase = cluster.Load }
+	adopt := func(in *planner.Inputs) { in.Adopt = true }
+	rack := func(in *planner.Inputs) { in.Migration.Roll.Batch = "rack" }
 	out := []plan.Plan{built(t, cluster.Initial, atRest()).Plan, built(t, cluster.Load, provisioned()).Plan, built(t, cluster.Load, provisioned(), soak).Plan,
 		built(t, cluster.Hybrid, loaded()).Plan, built(t, cluster.Hybrid, loaded(), rack, adopt).Plan, built(t, cluster.DualWrite, dualWriting()).Plan,
 		built(t, cluster.Finalize, dualWriting()).Plan, rackPlan(t)}
-	drill, err := steps.BuildDrill(migration(), testCluster, "crash")
+	drill, err := planner.BuildDrill(migration(), testCluster, "crash")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,10 +70,10 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 			names[g] = true
 		}
 	}
-	for _, row := range plans.Phases() {
+	for _, row := range catalog.Phases() {
 		use("phase "+string(row.Phase), row.Done)
 	}
-	for _, row := range plans.All() {
+	for _, row := range catalog.All() {
 		use("plan "+row.Name, row.Enter)
 		for _, s := range row.Steps {
 			use("plan "+row.Name, s.Before)
@@ -86,10 +86,10 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 			use("step "+s.ID, s.Done)
 		}
 	}
-	for _, s := range built(t, cluster.Load, provisioned(), func(in *steps.Inputs) { in.Migration.Nodes[0].Access.Kind = config.Manual }).Plan.Steps {
+	for _, s := range built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { in.Migration.Nodes[0].Access.Kind = config.Manual }).Plan.Steps {
 		use("step "+s.ID+" by hand", s.Done)
 	}
-	use("the soak", plans.Soak())
+	use("the soak", catalog.Soak())
 	use("the clock", restarting)
 	use("the alarms", Alarms())
 	for _, p := range cluster.Phases() {
@@ -104,7 +104,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 		}
 	}
 	for _, g := range restarting {
-		if !slices.Contains(plans.Soak(), g) {
+		if !slices.Contains(catalog.Soak(), g) {
 			t.Errorf("gate %s would restart the soak and is not judged during it", g)
 		}
 	}
@@ -164,7 +164,7 @@ func actionsWithin(t *testing.T, s plan.Step) {
 
 // Finalize must not be offered before soak, drill and a way back are proven.
 func TestFinalizeIsEnteredOnlyAfterSoakAndDrill(t *testing.T) {
-	row, _ := plans.To(cluster.Finalize)
+	row, _ := catalog.To(cluster.Finalize)
 	for _, g := range []string{gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.AllKRaft, gates.IDsEmpty, gates.DualWrite, gates.FlagOn} {
 		if !slices.Contains(row.Enter, g) {
 			t.Errorf("finalize can be entered without gate %s", g)
@@ -177,8 +177,8 @@ func TestFinalizeIsEnteredOnlyAfterSoakAndDrill(t *testing.T) {
 
 func TestNoSnapshotMakesEveryRowPass(t *testing.T) {
 	// An empty snapshot proves nothing: no set of the table may pass on it.
-	for _, row := range plans.Phases() {
-		p, _ := plans.To(row.Phase)
+	for _, row := range catalog.Phases() {
+		p, _ := catalog.To(row.Phase)
 		v := gates.View{Settings: gates.Settings{Inventory: inventory()}, Phase: row.Phase, Snapshot: facts.Snapshot{Begun: moment}, Now: moment}
 		j, _ := gates.Judge(gates.Memory{}, v, []gates.Set{{Key: "enter", Gates: p.Enter}, {Key: "done", Gates: row.Done}})
 		for key, set := range j.Sets {

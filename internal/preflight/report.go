@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight/findings"
@@ -66,7 +66,7 @@ type Report struct {
 }
 
 // Of is what the gates say of a cluster, and where it is.
-func Of(s offline.Seen, m config.Migration) Report {
+func Of(s dryrun.Seen, m config.Migration) Report {
 	doc := Report{Name: m.Name, Plan: s.Offered, Passed: true}
 	doc.put(whereabouts(s))
 	if s.ClusterID != "" {
@@ -183,7 +183,7 @@ func safety(code, title string) Finding {
 	return Finding{Code: code, Severity: string(findings.Block), Kind: kindOf(gates.Safety), Title: title, Verdict: "pass", Items: []Item{}}
 }
 
-func whereabouts(s offline.Seen) Finding {
+func whereabouts(s dryrun.Seen) Finding {
 	f := safety(codePhase, titlePhase)
 	f.Evidence, f.Source = s.Located.Why, "all brokers"
 	switch {
@@ -200,7 +200,7 @@ func whereabouts(s offline.Seen) Finding {
 	return f
 }
 
-func plannable(s offline.Seen, m config.Migration) Finding {
+func plannable(s dryrun.Seen, m config.Migration) Finding {
 	f := safety(codePlan, titlePlan)
 	f.Source = "every node's properties file"
 	built, err := s.Build(m)

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -26,7 +26,7 @@ func TestGatesThatMissOnlyMachinesOutOfReachLeaveItToTheirFinding(t *testing.T) 
 		"one is reached, and its file unknown": {[]int32{1}, "unknown"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			report := Of(offline.Seen{Judgement: judged}, config.Migration{})
+			report := Of(dryrun.Seen{Judgement: judged}, config.Migration{})
 			report.restOn(row.outOfReach)
 			for _, f := range report.Findings {
 				if f.Gate != nil && (f.Verdict != row.want || f.Blocks != (row.want == "unknown")) {

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
@@ -16,7 +16,7 @@ import (
 // Run looks at a whole cluster once. progress is told how many znodes were read of how
 // many seen.
 func Run(ctx context.Context, m config.Migration, log *slog.Logger, progress func(done, seen int)) (Report, error) {
-	s, err := offline.Look(ctx, m, "", nil, log)
+	s, err := dryrun.Look(ctx, m, "", nil, log)
 	if err != nil {
 		return Report{}, err
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/kraftlog"
 )
 
@@ -97,7 +97,7 @@ func inspected(f, newest Folder) Inspected {
 		in.Only, _, err = f.Log.Beyond(newest.Log)
 	}
 	if err != nil {
-		in.Problem = "its records cannot be named: " + harmless.Line(err.Error())
+		in.Problem = "its records cannot be named: " + sanitize.Line(err.Error())
 	}
 	return in
 }

@@ -7,7 +7,7 @@ import (
 
 	"migrator/internal/base/junit"
 	"migrator/internal/history/evidence"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 // suite is the rehearsal for CI servers: a case for each gate that was judged,
@@ -21,7 +21,7 @@ func (r *Report) suite() junit.Suite {
 		cases = append(cases, r.planCases(i, i == last)...)
 	}
 	cases = append(cases, r.holding()...)
-	for _, p := range plans.All() {
+	for _, p := range catalog.All() {
 		if !p.OnDemand && !p.Journey && p.To.Index() <= r.To.Index() && !reached[p.Name] {
 			cases = append(cases, junit.Case{Class: "rehearsal." + p.Name, Name: "plan " + p.Work, Skipped: &junit.Text{Message: "not reached"}})
 		}

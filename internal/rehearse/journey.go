@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -57,7 +57,7 @@ func (o *Options) journey() error {
 
 // installs says that the journey has a plan of that name that only installs software.
 func (o *Options) installs(name cluster.Phase) bool {
-	return name == plans.Software && o.Route == config.Documented && o.From != o.Kafka || name == plans.Upgrade && cluster.Series(o.To) == cluster.Series4
+	return name == catalog.Software && o.Route == config.Documented && o.From != o.Kafka || name == catalog.Upgrade && cluster.Series(o.To) == cluster.Series4
 }
 
 // ensureJars gets every version on the way.
@@ -75,10 +75,10 @@ func (o *Options) ensureJars(ctx context.Context) error {
 }
 
 // outline is what `plan --journey` says of the chosen route.
-func outline(ctx context.Context, m config.Migration, log *slog.Logger) (steps.Route, error) {
-	seen, err := offline.Look(ctx, m, "", nil, log)
+func outline(ctx context.Context, m config.Migration, log *slog.Logger) (planner.Route, error) {
+	seen, err := dryrun.Look(ctx, m, "", nil, log)
 	if err != nil {
-		return steps.Route{}, err
+		return planner.Route{}, err
 	}
 	return seen.Routes(m, time.Second)[0], nil
 }
@@ -86,7 +86,7 @@ func outline(ctx context.Context, m config.Migration, log *slog.Logger) (steps.R
 // Journey is what was announced of one, and how it left ZooKeeper.
 type Journey struct {
 	To        string
-	Route     steps.Route
+	Route     planner.Route
 	ZooKeeper []string // servers that still ran at its end
 }
 

@@ -11,7 +11,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/server/service"
@@ -26,7 +26,7 @@ type stage struct {
 	witness *canary.Canary // a client the service knows nothing of
 	cfg     config.Migration
 	double  *double.Double     // what ZooKeeper was filled with; nil: nothing
-	route   steps.Route        // of a journey: what `plan --journey` said at the beginning
+	route   planner.Route      // of a journey: what `plan --journey` said at the beginning
 	found   []findings.Finding // what preflight said of the double
 }
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"migrator/internal/history/evidence"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -59,7 +59,7 @@ func times(b *strings.Builder, s Seen) {
 	b.WriteString("Time                                               took   stop  start  gates\n")
 	for _, pl := range p.Plans {
 		name := pl.Name
-		if row, ok := plans.Named(name); ok {
+		if row, ok := catalog.Named(name); ok {
 			// The table says "name of the plan: what it does".
 			if work, _, _ := strings.Cut(row.Work, ":"); work != name && !row.Journey {
 				name += ", " + work

@@ -13,7 +13,7 @@ import (
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -73,14 +73,14 @@ func wholePack(t *testing.T) evidence.Pack {
 	ms := func(n int64) *int64 { return &n }
 	b.plan(plan.Plan{Phase: cluster.Load, Digest: "d1", Steps: []plan.Step{roll(1), {ID: "copy", Kind: plan.Copy}}}, "", map[string]func(){
 		"roll": func() {
-			b.add(0, record.KindDrill, record.Body{Drill: &measured.Drill{Kind: "clean", Baseline: true, Node: 1, LeaderMS: ms(40), UnavailableMS: ms(310), Passed: true}})
+			b.add(0, record.KindDrill, record.Body{Drill: &facts.Drill{Kind: "clean", Baseline: true, Node: 1, LeaderMS: ms(40), UnavailableMS: ms(310), Passed: true}})
 		}})
 	soaked := func() {
 		b.add(0, record.KindSoak, record.Body{Soak: &record.Soak{Phase: cluster.DualWrite, Required: 20 * time.Second, Elapsed: 20 * time.Second}})
 	}
 	drilled := func(kind string, leader, write, dual int64) func() {
 		return func() {
-			b.add(0, record.KindDrill, record.Body{Drill: &measured.Drill{Kind: kind, Node: 3001, LeaderMS: ms(leader), UnavailableMS: ms(write), DualWriteMS: ms(dual), Passed: true}})
+			b.add(0, record.KindDrill, record.Body{Drill: &facts.Drill{Kind: kind, Node: 3001, LeaderMS: ms(leader), UnavailableMS: ms(write), DualWriteMS: ms(dual), Passed: true}})
 		}
 	}
 	b.plan(plan.Plan{Phase: cluster.DualWrite, Digest: "d2", Steps: []plan.Step{{ID: "soak-begin", Kind: plan.SoakBegin}, {ID: "drill-clean", Kind: plan.DrillStep},
@@ -100,7 +100,7 @@ func whole(t *testing.T) Seen {
 	t.Helper()
 	return Seen{Took: 150 * time.Second, Pack: wholePack(t), Alone: Alone{Records: 60, Writes: 2},
 		Witness: canary.Verification{Acked: 8000, ReadBack: 8000},
-		Stats:   canary.Stats{Client: measured.Client{LongestStall: 5400 * time.Millisecond, LongestMetadataStall: 2 * time.Second}},
+		Stats:   canary.Stats{Client: facts.Client{LongestStall: 5400 * time.Millisecond, LongestMetadataStall: 2 * time.Second}},
 		Nodes: []Node{{ID: 1, Role: cluster.Broker, Starts: 3, Running: true, KRaft: true},
 			{ID: 3001, Role: cluster.Controller, Starts: 4, Running: true, KRaft: true, State: cluster.StatePostMigration}}}
 }

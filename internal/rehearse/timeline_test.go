@@ -8,7 +8,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
 
@@ -25,7 +25,7 @@ func TestTheTimelineSaysEachChangeOnce(t *testing.T) {
 	soaking := executing("soak-end", "soak for 20s", "waiting for all gates")
 	ms := int64(1500)
 	drilled := soaking
-	drilled.Drill = &status.Drill{Runs: []measured.Drill{{Kind: "crash", Node: 3001, LeaderMS: &ms, UnavailableMS: &ms, Passed: true}}}
+	drilled.Drill = &status.Drill{Runs: []facts.Drill{{Kind: "crash", Node: 3001, LeaderMS: &ms, UnavailableMS: &ms, Passed: true}}}
 	moments := []struct {
 		at time.Duration
 		s  status.Status

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"syscall"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // whyUnwritten finds the cause of a write that failed at a path in a way that
@@ -103,8 +103,8 @@ func failure(name string, r execResult) error {
 // plain makes a complaint fit for a message: its last lines, as one.
 func plain(text string) string {
 	text = strings.TrimSpace(text)
-	if missing := len(text) - harmless.Most; missing > 0 {
-		return "... " + harmless.Line(strings.ToValidUTF8(text[missing:], ""))
+	if missing := len(text) - sanitize.Most; missing > 0 {
+		return "... " + sanitize.Line(strings.ToValidUTF8(text[missing:], ""))
 	}
-	return harmless.Line(text)
+	return sanitize.Line(text)
 }

@@ -11,16 +11,16 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // Inputs are what a plan back is made from, beside the usual.
 type Inputs struct {
-	steps.Inputs
+	planner.Inputs
 	State record.State
 	// Content answers a kept file by its SHA-256.
 	Content func(sha string) ([]byte, error)
@@ -28,7 +28,7 @@ type Inputs struct {
 
 // Build makes the plan of a way back. The facts choose which of its steps are
 // needed; the original files come back byte for byte from what was kept.
-func Build(in Inputs) (steps.Built, Choice, error) {
+func Build(in Inputs) (planner.Built, Choice, error) {
 	inv, to := in.Migration.Inventory(), in.Plan.To
 	if in.State.Run != nil {
 		in.Snapshot = seenSince(in.Snapshot, inv.Brokers, in.State.Run.LastEffect)
@@ -38,22 +38,22 @@ func Build(in Inputs) (steps.Built, Choice, error) {
 	}
 	choice := Choose(in.Snapshot, inv, to, in.State.Stopped())
 	if choice.Refused != "" {
-		return steps.Built{}, choice, fmt.Errorf("revert to %s: %s", to, choice.Refused)
+		return planner.Built{}, choice, fmt.Errorf("revert to %s: %s", to, choice.Refused)
 	}
-	b := steps.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}
+	b := planner.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}
 	back := backBuilder{Builder: &b, in: in, choice: choice, written: map[int32]string{}, reducedTo: map[int32]string{}}
 	for _, s := range in.Plan.Steps {
 		if !slices.Contains(choice.Steps, s.ID) {
 			continue
 		}
 		if err := back.step(s); err != nil {
-			return steps.Built{}, choice, fmt.Errorf("revert to %s by route %s: %w", to, choice.Route, err)
+			return planner.Built{}, choice, fmt.Errorf("revert to %s by route %s: %w", to, choice.Route, err)
 		}
 	}
 	back.warn()
 	b.Freeze()
 	sealed, err := b.Sealed()
-	return steps.Built{Plan: sealed, Contents: b.Contents}, choice, err
+	return planner.Built{Plan: sealed, Contents: b.Contents}, choice, err
 }
 
 // seenSince takes from the facts how brokers ran before the last action of the plan that
@@ -69,7 +69,7 @@ func seenSince(s facts.Snapshot, brokers []cluster.Node, effect time.Time) facts
 }
 
 type backBuilder struct {
-	*steps.Builder
+	*planner.Builder
 	in     Inputs
 	choice Choice
 	// written is what an earlier step of this plan leaves in a node's file.
@@ -78,7 +78,7 @@ type backBuilder struct {
 	reducedTo map[int32]string
 }
 
-func (b *backBuilder) step(s plans.Step) error {
+func (b *backBuilder) step(s catalog.Step) error {
 	switch s.Kind {
 	case plan.FlagBack:
 		return b.flagBack(s.Step)
@@ -98,8 +98,8 @@ func (b *backBuilder) step(s plans.Step) error {
 // first, keeps what the log held, and sees to it that none starts again.
 func (b *backBuilder) stopControllers(step plan.Step) {
 	controllers := b.in.Migration.Inventory().Controllers
-	step.Sentence = fmt.Sprintf("stop controllers %s for good, the active one last; move their folders aside", steps.Join(cluster.IDs(controllers)))
-	if slices.Contains(b.choice.Steps, plans.Compare) && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
+	step.Sentence = fmt.Sprintf("stop controllers %s for good, the active one last; move their folders aside", planner.Join(cluster.IDs(controllers)))
+	if slices.Contains(b.choice.Steps, catalog.Compare) && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
 		step.Actions = append(step.Actions, plan.Action{ID: "save-image", Kind: plan.SaveImage, Stage: 0})
 	}
 	leader, known := b.in.Snapshot.Leader(controllers).Get()
@@ -185,7 +185,7 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 			step.Sentence = fmt.Sprintf("give controller %d the migration flag back: stop, write, start", n.ID)
 			step.Actions = []plan.Action{{ID: fmt.Sprintf("stop-%d", n.ID), Kind: plan.Stop, Stage: 0, Node: &n.ID, Argv: n.Commands.Stop}, write,
 				{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start}}
-			step.Done = plans.AfterRestart(cluster.Controller, cluster.KRaftMigrating)
+			step.Done = catalog.AfterRestart(cluster.Controller, cluster.KRaftMigrating)
 		}
 		b.Add(step)
 	}

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // earlier is a broker's file as it was in another mode, and who knows that.
@@ -119,5 +119,5 @@ func (b *backBuilder) relisted(e earlier, mode cluster.Mode, now []byte) (earlie
 		return e, false
 	}
 	data, err := configgen.WithVoters(e.data, controllers, configgen.Bootstraps(now))
-	return earlier{steps.Hash(data), data, e.source}, err == nil
+	return earlier{planner.Hash(data), data, e.source}, err == nil
 }

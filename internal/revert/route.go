@@ -10,7 +10,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 // Route is a way back by its letter in the design.
@@ -71,17 +71,17 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controlle
 func (c *Choice) toLoad(v view) {
 	switch {
 	case v.flagless > 0:
-		c.Route, c.Steps = H, []string{plans.FlagBack}
+		c.Route, c.Steps = H, []string{catalog.FlagBack}
 		if v.kraft > 0 {
-			c.Steps = append(c.Steps, plans.BackToMigration)
+			c.Steps = append(c.Steps, catalog.BackToMigration)
 		}
 	case v.kraft == 0:
 		c.Refused = "no broker runs in KRaft mode: the cluster is not past load"
 		return
 	case v.zk+v.migrating > 0:
-		c.Route, c.Steps = D, []string{plans.BackToMigration}
+		c.Route, c.Steps = D, []string{catalog.BackToMigration}
 	default:
-		c.Route, c.Steps = E, []string{plans.BackToMigration}
+		c.Route, c.Steps = E, []string{catalog.BackToMigration}
 	}
 	c.Why = v.text
 }
@@ -93,36 +93,36 @@ func (c *Choice) toInitial(v view) {
 		// A revert was interrupted after the controllers went: whatever is left.
 		c.Route = G
 		if v.folders {
-			c.Steps = []string{plans.StopControllers} // its end was not reached everywhere
+			c.Steps = []string{catalog.StopControllers} // its end was not reached everywhere
 		}
 		if v.copied {
-			c.Steps = append(c.Steps, plans.Compare) // before the copy the log held nothing to compare with
+			c.Steps = append(c.Steps, catalog.Compare) // before the copy the log held nothing to compare with
 		}
 		if v.heldByKRaft || v.migrationThere {
-			c.Steps = append(c.Steps, plans.Znodes)
+			c.Steps = append(c.Steps, catalog.Znodes)
 		}
 		if v.heldByKRaft {
-			c.Steps = append(c.Steps, plans.Follow)
+			c.Steps = append(c.Steps, catalog.Follow)
 		}
 	case v.kraft == 0 && v.migrating == 0 && !v.heldByKRaft:
-		c.Route, c.Steps = A, []string{plans.StopControllers, plans.Znodes}
+		c.Route, c.Steps = A, []string{catalog.StopControllers, catalog.Znodes}
 	case v.kraft == 0 && !v.heldByKRaft:
-		c.Route, c.Steps = B, []string{plans.StopControllers, plans.Znodes}
+		c.Route, c.Steps = B, []string{catalog.StopControllers, catalog.Znodes}
 	case v.kraft == 0 && !v.copied:
-		c.Route, c.Steps = BB, []string{plans.StopControllers, plans.Znodes, plans.Follow}
+		c.Route, c.Steps = BB, []string{catalog.StopControllers, catalog.Znodes, catalog.Follow}
 	case v.kraft == 0:
-		c.Route, c.Steps = C, []string{plans.Drain, plans.StopControllers, plans.Compare, plans.Znodes, plans.Follow}
+		c.Route, c.Steps = C, []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	case v.zk+v.migrating > 0:
-		c.Route, c.Steps = D, []string{plans.BackToMigration, plans.Drain, plans.StopControllers, plans.Compare, plans.Znodes, plans.Follow}
+		c.Route, c.Steps = D, []string{catalog.BackToMigration, catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	default:
-		c.Route, c.Steps = E, []string{plans.BackToMigration, plans.Drain, plans.StopControllers, plans.Compare, plans.Znodes, plans.Follow}
+		c.Route, c.Steps = E, []string{catalog.BackToMigration, catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	}
 	if v.flagless > 0 && !c.Down {
 		c.Route = H
-		c.Steps = append([]string{plans.FlagBack}, c.Steps...)
+		c.Steps = append([]string{catalog.FlagBack}, c.Steps...)
 	}
 	if v.migrating+v.kraft > 0 {
-		c.Steps = append(c.Steps, plans.BackToZooKeeper)
+		c.Steps = append(c.Steps, catalog.BackToZooKeeper)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 var moment = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -69,7 +69,7 @@ const zk, mig, kraft = cluster.ZK, cluster.ZKMigrating, cluster.KRaft
 
 func TestTheRouteFollowsTheFacts(t *testing.T) {
 	all := []int32{3001, 3002, 3003}
-	back := []string{plans.Drain, plans.StopControllers, plans.Compare, plans.Znodes, plans.Follow}
+	back := []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	for _, test := range []struct {
 		name  string
 		s     facts.Snapshot
@@ -78,46 +78,46 @@ func TestTheRouteFollowsTheFacts(t *testing.T) {
 		route Route
 		steps []string
 	}{
-		{"controllers up, no broker touched", world(false, false, zk, zk, zk), cluster.Initial, nil, A, []string{plans.StopControllers, plans.Znodes}},
-		{"one broker in migration mode", world(false, false, mig, zk, zk), cluster.Initial, nil, B, []string{plans.StopControllers, plans.Znodes, plans.BackToZooKeeper}},
-		{"the copy failed with /controller taken", world(true, false, mig, mig, mig), cluster.Initial, nil, BB, []string{plans.StopControllers, plans.Znodes, plans.Follow, plans.BackToZooKeeper}},
-		{"copy done", world(true, true, mig, mig, mig), cluster.Initial, nil, C, append(back[:5:5], plans.BackToZooKeeper)},
-		{"some brokers in KRaft mode", world(true, true, kraft, mig, mig), cluster.Initial, nil, D, append(append([]string{plans.BackToMigration}, back...), plans.BackToZooKeeper)},
-		{"all brokers in KRaft mode", world(true, true, kraft, kraft, kraft), cluster.Initial, nil, E, append(append([]string{plans.BackToMigration}, back...), plans.BackToZooKeeper)},
-		{"to load from some", world(true, true, kraft, mig, mig), cluster.Load, nil, D, []string{plans.BackToMigration}},
-		{"to load from all", world(true, true, kraft, kraft, kraft), cluster.Load, nil, E, []string{plans.BackToMigration}},
-		{"interrupted before the znodes", archived(world(true, true, mig, mig, mig), all...), cluster.Initial, all, G, []string{plans.Compare, plans.Znodes, plans.Follow, plans.BackToZooKeeper}},
-		{"interrupted with a controller's folder in place", archived(world(true, true, mig, mig, mig), 3001, 3003), cluster.Initial, all, G, []string{plans.StopControllers, plans.Compare, plans.Znodes, plans.Follow, plans.BackToZooKeeper}},
-		{"interrupted before the znodes, nothing was ever copied", archived(world(false, false, mig, zk, zk), all...), cluster.Initial, all, G, []string{plans.Znodes, plans.BackToZooKeeper}},
+		{"controllers up, no broker touched", world(false, false, zk, zk, zk), cluster.Initial, nil, A, []string{catalog.StopControllers, catalog.Znodes}},
+		{"one broker in migration mode", world(false, false, mig, zk, zk), cluster.Initial, nil, B, []string{catalog.StopControllers, catalog.Znodes, catalog.BackToZooKeeper}},
+		{"the copy failed with /controller taken", world(true, false, mig, mig, mig), cluster.Initial, nil, BB, []string{catalog.StopControllers, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
+		{"copy done", world(true, true, mig, mig, mig), cluster.Initial, nil, C, append(back[:5:5], catalog.BackToZooKeeper)},
+		{"some brokers in KRaft mode", world(true, true, kraft, mig, mig), cluster.Initial, nil, D, append(append([]string{catalog.BackToMigration}, back...), catalog.BackToZooKeeper)},
+		{"all brokers in KRaft mode", world(true, true, kraft, kraft, kraft), cluster.Initial, nil, E, append(append([]string{catalog.BackToMigration}, back...), catalog.BackToZooKeeper)},
+		{"to load from some", world(true, true, kraft, mig, mig), cluster.Load, nil, D, []string{catalog.BackToMigration}},
+		{"to load from all", world(true, true, kraft, kraft, kraft), cluster.Load, nil, E, []string{catalog.BackToMigration}},
+		{"interrupted before the znodes", archived(world(true, true, mig, mig, mig), all...), cluster.Initial, all, G, []string{catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
+		{"interrupted with a controller's folder in place", archived(world(true, true, mig, mig, mig), 3001, 3003), cluster.Initial, all, G, []string{catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
+		{"interrupted before the znodes, nothing was ever copied", archived(world(false, false, mig, zk, zk), all...), cluster.Initial, all, G, []string{catalog.Znodes, catalog.BackToZooKeeper}},
 		{"interrupted in the last roll", func() facts.Snapshot {
 			s := world(false, false, zk, mig, mig)
 			s.Migration = known(facts.MigrationZnode{})
 			return archived(s, all...)
-		}(), cluster.Initial, all, G, []string{plans.BackToZooKeeper}},
+		}(), cluster.Initial, all, G, []string{catalog.BackToZooKeeper}},
 		{"a controller already without the flag", func() facts.Snapshot {
 			s := world(true, true, kraft, kraft, kraft)
 			s.API[3003] = known(facts.API{DescribeQuorum: true})
 			return s
-		}(), cluster.Load, nil, H, []string{plans.FlagBack, plans.BackToMigration}},
+		}(), cluster.Load, nil, H, []string{catalog.FlagBack, catalog.BackToMigration}},
 		{"a controller that is just starting with a file without the flag", func() facts.Snapshot {
 			s := world(true, true, kraft, kraft, kraft)
 			s.API[3003] = facts.Unknown[facts.API]("connection refused", "test", moment)
 			s.Running[3003] = known(true)
 			s.Files[3003] = known(facts.File{Exists: true, Mode: kraft})
 			return s
-		}(), cluster.Load, nil, H, []string{plans.FlagBack, plans.BackToMigration}},
+		}(), cluster.Load, nil, H, []string{catalog.FlagBack, catalog.BackToMigration}},
 		{"a controller whose file alone lost the flag", func() facts.Snapshot {
 			s := world(true, true, kraft, kraft, kraft)
 			s.Files[3003] = known(facts.File{Exists: true, Mode: kraft})
 			return s
-		}(), cluster.Load, nil, H, []string{plans.FlagBack, plans.BackToMigration}},
+		}(), cluster.Load, nil, H, []string{catalog.FlagBack, catalog.BackToMigration}},
 		{"a broker that is down counts by its file", func() facts.Snapshot {
 			s := world(true, true, kraft, mig, mig)
 			s.API[1] = facts.Unknown[facts.API]("refused", "test", moment)
 			s.Running[1] = known(false)
 			s.Files[1] = known(facts.File{Exists: true, Mode: kraft})
 			return s
-		}(), cluster.Load, nil, D, []string{plans.BackToMigration}},
+		}(), cluster.Load, nil, D, []string{catalog.BackToMigration}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := Choose(test.s, inventory(), test.to, test.down)

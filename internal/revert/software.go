@@ -6,20 +6,20 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/journey"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
+	"migrator/internal/phases/upgrade"
 )
 
 // ChooseSoftware answers whether the nodes can get their former software back.
-func ChooseSoftware(c journey.Cluster) Choice {
-	series := plans.SoftwareBack(c.State.Phase).Installs
+func ChooseSoftware(c upgrade.Cluster) Choice {
+	series := catalog.SoftwareBack(c.State.Phase).Installs
 	choice := Choice{Route: S, To: plan.FormerSoftware, Why: "to Kafka " + c.Migration.Before(series)}
 	choice.Refused, choice.Unknown = c.NoWayBack(series)
 	// The facts may not show yet what such a plan has just done.
 	if run := c.State.Run; run != nil && choice.Refused == "" && !run.Plan.Revert {
-		if row, _ := plans.Named(run.Plan.Called()); row.Confirm || !row.Journey {
+		if row, _ := catalog.Named(run.Plan.Called()); row.Confirm || !row.Journey {
 			choice.Refused = "the plan " + row.Name + " has begun"
 		}
 	}
@@ -27,32 +27,32 @@ func ChooseSoftware(c journey.Cluster) Choice {
 }
 
 // software makes the plan that puts it back.
-func software(in Inputs) (steps.Built, Choice, error) {
-	c := journey.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
+func software(in Inputs) (planner.Built, Choice, error) {
+	c := upgrade.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
 	choice := ChooseSoftware(c)
 	if choice.Refused != "" {
-		return steps.Built{}, choice, fmt.Errorf("revert to the former software: %s", choice.Refused)
+		return planner.Built{}, choice, fmt.Errorf("revert to the former software: %s", choice.Refused)
 	}
 	for _, n := range c.Rolled(in.Plan.Installs) {
 		running, known := in.Snapshot.Running[n.ID].Get()
 		if _, ours := in.State.Software[n.ID]; !ours && !in.Snapshot.API[n.ID].Known() && (running || !known) {
 			choice.Unknown = true
-			return steps.Built{}, choice, fmt.Errorf("revert to the former software: what %s runs is not known: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
+			return planner.Built{}, choice, fmt.Errorf("revert to the former software: what %s runs is not known: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
 		}
 	}
-	b := backBuilder{Builder: &steps.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}, in: in}
+	b := backBuilder{Builder: &planner.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}, in: in}
 	for _, s := range in.Plan.Steps {
 		step := b.Step
 		if s.Kind == plan.Roll {
-			step = func(s plans.Step) error { return b.Roll(s, b.unpinned) }
+			step = func(s catalog.Step) error { return b.Roll(s, b.unpinned) }
 		}
 		if err := step(s); err != nil {
-			return steps.Built{}, choice, fmt.Errorf("revert to the former software: %w", err)
+			return planner.Built{}, choice, fmt.Errorf("revert to the former software: %w", err)
 		}
 	}
 	b.Freeze()
 	sealed, err := b.Sealed()
-	return steps.Built{Plan: sealed, Contents: b.Contents}, choice, err
+	return planner.Built{Plan: sealed, Contents: b.Contents}, choice, err
 }
 
 // unpinned is a node's file without the protocol version that the plan software wrote

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/zkread/zkconnect"
 	"migrator/internal/zkread/zkwire"
 )
@@ -91,7 +91,7 @@ func parseCons(member, text string) []Client {
 		if err != nil {
 			continue
 		}
-		out = append(out, Client{Member: member, Address: harmless.Line(address[1:]), Session: int64(id)})
+		out = append(out, Client{Member: member, Address: sanitize.Line(address[1:]), Session: int64(id)})
 	}
 	return out
 }

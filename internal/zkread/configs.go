@@ -7,7 +7,7 @@ import (
 	"net/url"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // Kinds of entity below /config.
@@ -91,7 +91,7 @@ func decodeConfig(path string, data []byte) (map[string]string, *NodeError) {
 	out := make(map[string]string, len(v.Config))
 	for key, value := range v.Config {
 		if value == nil {
-			return nil, &NodeError{Path: path, Reason: "key " + harmless.Line(key) + " is null"}
+			return nil, &NodeError{Path: path, Reason: "key " + sanitize.Line(key) + " is null"}
 		}
 		out[key] = *value
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/zkread/zkconnect"
 )
 
@@ -31,8 +31,8 @@ func (r *Reader) ClusterID(ctx context.Context) (string, error) {
 	if v.ID == nil || *v.ID == "" {
 		return "", missing(path, "id")
 	}
-	if len(*v.ID) > 100 || harmless.Line(*v.ID) != *v.ID || strings.ContainsAny(*v.ID, "\"\\") {
-		return "", &NodeError{Path: path, Reason: "the id is no cluster id: " + harmless.Line(*v.ID)}
+	if len(*v.ID) > 100 || sanitize.Line(*v.ID) != *v.ID || strings.ContainsAny(*v.ID, "\"\\") {
+		return "", &NodeError{Path: path, Reason: "the id is no cluster id: " + sanitize.Line(*v.ID)}
 	}
 	return *v.ID, nil
 }
@@ -56,7 +56,7 @@ func (r *Reader) elsewhere(ctx context.Context) string {
 		chroot := "/" + top
 		path := strings.TrimSuffix(chroot, "/") + "/cluster/id"
 		if n, err := root.fresh(ctx, path); err == nil && n.present && strings.TrimSuffix(chroot, "/") != r.addr.Chroot {
-			at = append(at, harmless.Line(chroot))
+			at = append(at, sanitize.Line(chroot))
 		}
 	}
 	switch {

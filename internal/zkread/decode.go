@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // maxJSON bounds the text of one znode; the server's own limit is usually 1 MiB.
@@ -31,7 +31,7 @@ func decode(path string, data []byte, into any) *NodeError {
 		return &NodeError{Path: path, Reason: "not a json object; " + head(data)}
 	}
 	if err := json.Unmarshal(data, into); err != nil {
-		return &NodeError{Path: path, Reason: fmt.Sprintf("%s; %s", harmless.Line(err.Error()), head(data))}
+		return &NodeError{Path: path, Reason: fmt.Sprintf("%s; %s", sanitize.Line(err.Error()), head(data))}
 	}
 	return nil
 }

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 )
 
 // ServerState is what is known of one ZooKeeper member.
@@ -117,12 +117,12 @@ func parseSrvr(text string) (mode, version string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if v, ok := strings.CutPrefix(line, "Mode: "); ok {
-			mode = harmless.Line(v)
+			mode = sanitize.Line(v)
 		}
 		if v, ok := strings.CutPrefix(line, "Zookeeper version: "); ok {
 			v, _, _ = strings.Cut(v, ",")
 			v, _, _ = strings.Cut(v, "-")
-			version = harmless.Line(v)
+			version = sanitize.Line(v)
 		}
 	}
 	return mode, version

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 const topicsRoot = "/brokers/topics"
@@ -58,7 +58,7 @@ func decodeTopic(path string, data []byte) (Topic, *NodeError) {
 		return Topic{}, fault
 	}
 	if v.ID != nil && !isUUID(*v.ID) {
-		return Topic{}, &NodeError{Path: path, Reason: "topic_id " + harmless.Line(*v.ID) + " is no id of 22 base64 characters"}
+		return Topic{}, &NodeError{Path: path, Reason: "topic_id " + sanitize.Line(*v.ID) + " is no id of 22 base64 characters"}
 	}
 	t := Topic{ID: v.ID}
 	for _, part := range []struct {
@@ -70,7 +70,7 @@ func decodeTopic(path string, data []byte) (Topic, *NodeError) {
 		for key, replicas := range part.in {
 			id, ok := number(key)
 			if !ok {
-				return Topic{}, &NodeError{Path: path, Reason: part.field + " has the key " + harmless.Line(key) + ", which is no partition number"}
+				return Topic{}, &NodeError{Path: path, Reason: part.field + " has the key " + sanitize.Line(key) + ", which is no partition number"}
 			}
 			(*part.to)[id] = replicas
 		}

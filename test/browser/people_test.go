@@ -12,7 +12,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/simcluster"
-	"migrator/internal/server/people"
+	"migrator/internal/server/auth"
 )
 
 // crew has tokens of its own.
@@ -20,7 +20,7 @@ func crew(t *testing.T, tokens map[string]string) func(*served) {
 	t.Helper()
 	return func(s *served) {
 		for name, role := range map[string]config.Role{"vera": config.Viewer, "ann": config.Approver, "bob": config.Approver} {
-			token, hash, err := people.NewToken(name)
+			token, hash, err := auth.NewToken(name)
 			if err != nil {
 				t.Fatal(err)
 			}

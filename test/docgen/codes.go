@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
 	"migrator/internal/preflight"
 )
 
@@ -55,15 +55,15 @@ func Gates() string {
 // asked says where a gate holds a migration.
 func asked(gate string) string {
 	var offered, within, complete []string
-	for _, one := range plans.All() {
+	for _, one := range catalog.All() {
 		if has(one.Enter, gate) {
 			offered = append(offered, code(one.Name))
 		}
-		if slices.ContainsFunc(one.Steps, func(s plans.Step) bool { return has(s.Before, gate) || has(s.Done, gate) }) {
+		if slices.ContainsFunc(one.Steps, func(s catalog.Step) bool { return has(s.Before, gate) || has(s.Done, gate) }) {
 			within = append(within, code(one.Name))
 		}
 	}
-	for _, at := range plans.Phases() {
+	for _, at := range catalog.Phases() {
 		if has(at.Done, gate) {
 			complete = append(complete, code(string(at.Phase)))
 		}

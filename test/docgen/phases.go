@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
 )
 
 // Phases is the page about where a cluster can be, and the plans that lead on and back.
 func Phases() string {
 	p := begin("Phases and plans", "A phase says where the cluster is; a plan is the work that leads to it. `migrator phases` prints the same.")
-	for _, at := range plans.Phases() {
-		to, _ := plans.To(at.Phase)
+	for _, at := range catalog.Phases() {
+		to, _ := catalog.To(at.Phase)
 		approval := "by `approve` in `migrations.yaml`"
 		if to.Confirm {
 			approval = "always, with the migration's name typed"
@@ -25,7 +25,7 @@ func Phases() string {
 	journeyPlans(p)
 	p.heading("Plans on demand")
 	var rows [][]string
-	for _, one := range plans.All() {
+	for _, one := range catalog.All() {
 		if one.OnDemand {
 			command := "`migrator drill NAME`"
 			if one.Reverts() {
@@ -45,7 +45,7 @@ func journeyPlans(p *page) {
 	p.heading("Plans of a journey")
 	p.paragraph("They exist where nodes have `software`, and are left out where there is nothing to do. The first two come before `initial`, on the route `documented` only; the others after `finalize`.")
 	var rows [][]string
-	for _, one := range plans.All() {
+	for _, one := range catalog.All() {
 		if !one.Journey || one.OnDemand {
 			continue
 		}
@@ -60,7 +60,7 @@ func journeyPlans(p *page) {
 	}
 	p.table([]string{"plan", "what it does", "is offered when", "way back"}, rows)
 	p.heading("Left to change elsewhere")
-	p.paragraph("- " + strings.Join(plans.Elsewhere(), "\n- "))
+	p.paragraph("- " + strings.Join(catalog.Elsewhere(), "\n- "))
 }
 
 // linked names gates, each with its place in the manual.

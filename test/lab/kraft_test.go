@@ -20,7 +20,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"mvdan.cc/sh/v3/shell"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/quorum"
 	"migrator/internal/rehearse/lab"
 )
@@ -290,7 +290,7 @@ func (k *kraft) load() (serves, end func()) {
 	var longest time.Duration
 	var group errgroup.Group
 	group.Go(func() error {
-		for pause.For(ctx, 100*time.Millisecond) == nil {
+		for sleep.For(ctx, 100*time.Millisecond) == nil {
 			begun := time.Now()
 			if err := client.ProduceSync(k.ctx, kgo.StringRecord(fmt.Sprint(acked.Load()))).FirstErr(); err != nil {
 				return err

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
 )
@@ -118,7 +118,7 @@ func (s twoSites) keepWriting(client *kgo.Client) (stop func() []string) {
 	var acked []string
 	var done sync.WaitGroup
 	done.Go(func() {
-		for i := 0; pause.For(ctx, 200*time.Millisecond) == nil; i++ {
+		for i := 0; sleep.For(ctx, 200*time.Millisecond) == nil; i++ {
 			if values, err := s.write(s.ctx, client, fmt.Sprint("after", i)); err == nil {
 				acked = append(acked, values...)
 			}

@@ -18,7 +18,7 @@ import (
 
 	"github.com/creack/pty"
 
-	"migrator/internal/engine/recovering"
+	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
 )
@@ -162,7 +162,7 @@ func (k *kraft) killedInEveryStep(args []string) {
 		if err := cmd.Wait(); cmd.ProcessState.ExitCode() > 0 {
 			k.t.Fatal(err)
 		}
-		run, err := recovering.Peek(recovering.Dir(k.data, "payments"))
+		run, err := recoveryrun.Peek(recoveryrun.Dir(k.data, "payments"))
 		k.must(err)
 		if !run.Open() {
 			k.t.Logf("figure: killed %d times in %d steps", kills, len(run.Plan.Steps))
@@ -271,7 +271,7 @@ func TestQuorumWithALoginAtATerminal(t *testing.T) {
 		t.Errorf("yes in place of a sentence: exit %d", exit)
 	}
 	exit, said := k.atTerminal(func(sentence string) string { return sentence })
-	kept, err := os.ReadFile(filepath.Join(recovering.Dir(k.data, "payments"), "journal.db"))
+	kept, err := os.ReadFile(filepath.Join(recoveryrun.Dir(k.data, "payments"), "journal.db"))
 	if k.must(err); exit != 0 || strings.Contains(said+string(kept), password) {
 		t.Fatalf("exit %d, or the password is shown or journalled", exit)
 	}

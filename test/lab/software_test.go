@@ -17,9 +17,9 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -60,10 +60,10 @@ func newTraveller(t *testing.T, o lab.Options, route string) traveller {
 }
 
 // outline is the chosen route, as `plan --journey` has it.
-func (tr traveller) outline() steps.Route {
+func (tr traveller) outline() planner.Route {
 	tr.t.Helper()
 	exit, out, errs := runMigrator(tr.t.Context(), tr.t, "plan", tr.name, "--config", tr.config, "--journey", "--json")
-	var doc struct{ Routes []steps.Route }
+	var doc struct{ Routes []planner.Route }
 	if err := json.Unmarshal([]byte(out), &doc); exit != 0 || err != nil || len(doc.Routes) == 0 {
 		tr.t.Fatalf("plan --journey exited %d, %v:\n%s%s", exit, err, out, errs)
 	}
@@ -180,12 +180,12 @@ func TestTheDocumentedRouteBackFromEachPlan(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Documented)
-	tr.turnsBack(plans.Software, plan.FormerSoftware, plans.Software, death{orchestrate.AfterEffect, plan.Install})
+	tr.turnsBack(catalog.Software, plan.FormerSoftware, catalog.Software, death{orchestrate.AfterEffect, plan.Install})
 	tr.runs("3.7.2", tr.c.BrokerIDs()...)
 	tr.turnsBack("load", cluster.Initial, "initial")
 	tr.turnsBack("hybrid", cluster.Initial, "initial")
 	tr.runs(lab.DefaultVersion, tr.c.BrokerIDs()...)
-	tr.turnsBack(plans.Upgrade, plan.FormerSoftware, plans.Upgrade, death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterIntent, plan.Install})
+	tr.turnsBack(catalog.Upgrade, plan.FormerSoftware, catalog.Upgrade, death{orchestrate.AfterEffect, plan.Stop}, death{orchestrate.AfterIntent, plan.Install})
 	tr.runs(lab.DefaultVersion, tr.nodes()...)
 	tr.arrives()
 }
@@ -238,8 +238,8 @@ func TestAFinishedMigrationGoesToKafka4WithZooKeeperOff(t *testing.T) {
 	}
 	write(t, tr.config, tr.c.MigrationsYAML(toKafka4(t, y, "")))
 	tr.start()
-	tr.isOffered(plans.Features)
-	if exit, out, errs := tr.run("advance", tr.name, "--skip", plans.Features); exit != 0 {
+	tr.isOffered(catalog.Features)
+	if exit, out, errs := tr.run("advance", tr.name, "--skip", catalog.Features); exit != 0 {
 		t.Fatalf("--skip exited %d: %s%s", exit, out, errs)
 	}
 	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {

@@ -21,7 +21,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/quorum"
 	"migrator/internal/server/httpapi"
 	"migrator/internal/server/notify"
@@ -58,7 +58,7 @@ func metrics(t *testing.T) string {
 	t.Helper()
 	phase, at, zero, margin := cluster.DualWrite, time.Now(), 0.0, 1
 	s := status.Status{Name: "payments", Phase: &phase, RunStatus: status.Executing, ObservedAt: &at, ClientStall: &zero, Story: status.Story{State: status.StoryWorking},
-		Quorum: &quorum.Summary{Verdict: quorum.Healthy}, Soak: &status.Soak{Phase: phase}, Canary: &measured.Felt{}, Epochs: &status.Epochs{Margin: &margin},
+		Quorum: &quorum.Summary{Verdict: quorum.Healthy}, Soak: &status.Soak{Phase: phase}, Canary: &facts.Felt{}, Epochs: &status.Epochs{Margin: &margin},
 		Severity: status.SeverityCritical, Conditions: []status.Condition{{ID: status.QuorumUnavailable, Severity: status.SeverityCritical}, {ID: status.NodeDown, Severity: status.SeverityWarning}}}
 	server, err := httpapi.New(service{shown: shown{status: s}}, httpapi.Options{Listen: "127.0.0.1:0",
 		Messages: func() []notify.Count { return []notify.Count{{Migration: "payments", Receiver: "pager"}} }})

@@ -9,8 +9,8 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/facts"
 )
 
 // ControllerView is what /controller says. KRaftEpoch is nil where the holder is no KRaft controller.
@@ -71,7 +71,7 @@ func DualWriteLimit(partitions int) time.Duration {
 // Result of a drill. Spans are milliseconds from just before the command; nil
 // means not seen, so with the epochs.
 type Result struct {
-	measured.Drill
+	facts.Drill
 	Returned       bool // the start command succeeded
 	Started, Ended time.Time
 }
@@ -85,9 +85,9 @@ var ErrNotTaken = errors.New("the drill did not begin")
 // be started again. The start command is given in every case but the first.
 // progress may be nil; it is called from Run's goroutine.
 func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l Limits, progress func(Sample)) (Result, error) {
-	r := Result{Drill: measured.Drill{Kind: kind, Node: node}, Started: time.Now()}
+	r := Result{Drill: facts.Drill{Kind: kind, Node: node}, Started: time.Now()}
 	if err := before(ctx, &r, p, l); err != nil {
-		r.Why, r.Ended = harmless.Within(err.Error(), maxText), time.Now()
+		r.Why, r.Ended = sanitize.Within(err.Error(), maxText), time.Now()
 		return r, fmt.Errorf("%s drill of controller %d: %w: %w", kind, node, ErrNotTaken, err)
 	}
 	if progress == nil {
@@ -107,7 +107,7 @@ func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l L
 	r.Returned = returnErr == nil
 	r.Ended = time.Now()
 	if err := errors.Join(d.err, returnErr); err != nil {
-		r.Why = joinWhy(harmless.Within(err.Error(), maxText), d.why)
+		r.Why = joinWhy(sanitize.Within(err.Error(), maxText), d.why)
 		return r, fmt.Errorf("%s drill of controller %d: %w", kind, node, err)
 	}
 	r.Why, r.Passed = d.why, d.why == ""
@@ -127,7 +127,7 @@ func before(ctx context.Context, r *Result, p Probes, l Limits) error {
 		return fmt.Errorf("read the quorum: %w", err)
 	}
 	if !full {
-		return fmt.Errorf("the quorum is not full: %s", harmless.Within(lacks, maxText))
+		return fmt.Errorf("the quorum is not full: %s", sanitize.Within(lacks, maxText))
 	}
 	id, epoch, err := p.Leader(ctx, AskAll)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 const (
@@ -150,7 +150,7 @@ func (q *quorum) commands() Commands {
 			if q.takeHangs != 0 {
 				<-time.After(q.takeHangs)
 			}
-			if pause.For(ctx, q.stopTook) != nil {
+			if sleep.For(ctx, q.stopTook) != nil {
 				return ctx.Err()
 			}
 			return q.takeErr

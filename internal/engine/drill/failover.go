@@ -3,7 +3,7 @@ package drill
 import (
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // Sample is what the sampler knew at one tick; nil means not seen.
@@ -56,7 +56,7 @@ type failover struct {
 func (f *failover) see(o observation) {
 	switch {
 	case o.err != nil:
-		f.last.LastError = harmless.Within(o.err.Error(), maxText)
+		f.last.LastError = sanitize.Within(o.err.Error(), maxText)
 	case o.leader != nil:
 		f.seeLeader(o)
 	case o.written:

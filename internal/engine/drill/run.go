@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 )
 
 const (
@@ -66,7 +66,7 @@ func (d *run) away(ctx context.Context) (why string, err error) {
 				return "", ctx.Err()
 			}
 			if err != nil {
-				return "the command to take the node away failed: " + harmless.Within(err.Error(), maxText), nil
+				return "the command to take the node away failed: " + sanitize.Within(err.Error(), maxText), nil
 			}
 		case o := <-d.sampler.seen:
 			d.sampler.fold(&d.seen, o)
@@ -138,12 +138,12 @@ func (d *run) awaitQuorum(ctx context.Context) (why string) {
 			lastStart = time.Now()
 		}
 		d.progress(d.seen.sample(time.Now()))
-		if pause.For(ctx, sampleEvery) == nil {
+		if sleep.For(ctx, sampleEvery) == nil {
 			continue
 		}
-		why = fmt.Sprintf("the quorum was not full %v after the start: %s", d.l.Return, harmless.Within(lacks, maxText))
+		why = fmt.Sprintf("the quorum was not full %v after the start: %s", d.l.Return, sanitize.Within(lacks, maxText))
 		if startErr != nil {
-			why = joinWhy(why, "start again: "+harmless.Within(startErr.Error(), maxText))
+			why = joinWhy(why, "start again: "+sanitize.Within(startErr.Error(), maxText))
 		}
 		return why
 	}
@@ -170,7 +170,7 @@ func (d *run) giveStart(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		if pause.For(ctx, returnRetry) != nil {
+		if sleep.For(ctx, returnRetry) != nil {
 			return fmt.Errorf("start controller %d again, tried for %v: the node is down, start it by hand: %w", d.seen.from, d.l.Return, err)
 		}
 	}
@@ -188,8 +188,8 @@ func (d *run) settle(ctx context.Context) (why string) {
 			return ""
 		}
 		d.progress(d.seen.sample(time.Now()))
-		if pause.For(ctx, sampleEvery) != nil {
-			return fmt.Sprintf("dual write did not move %v after the quorum was full: %s", d.l.Return, harmless.Within(lacks, maxText))
+		if sleep.For(ctx, sampleEvery) != nil {
+			return fmt.Sprintf("dual write did not move %v after the quorum was full: %s", d.l.Return, sanitize.Within(lacks, maxText))
 		}
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"migrator/internal/engine/drill"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases/plan"
 )
 
@@ -259,10 +258,10 @@ func (e *Executor) quorumFull(ctx context.Context) (bool, string, error) {
 // watchFailover measures the ZooKeeper controller's own failover while its
 // broker is stopped: the baseline that drills are compared with. It answers
 // nothing for any other stop, and never makes a stop fail.
-func (e *Executor) watchFailover(ctx context.Context, t Task, n config.Node) func() *measured.Drill {
+func (e *Executor) watchFailover(ctx context.Context, t Task, n config.Node) func() *facts.Drill {
 	h, ok := t.Snapshot.Holder.Get()
 	if !ok || !h.Present || h.KRaft() || h.ID != n.ID || n.Role != cluster.Broker || t.Step.Rule != plan.ZooKeeperCtlLast || e.m.Canary.Off {
-		return func() *measured.Drill { return nil }
+		return func() *facts.Drill { return nil }
 	}
 	watching, cancel := context.WithTimeout(ctx, baselineTime)
 	done := make(chan drill.Baseline, 1)
@@ -275,9 +274,9 @@ func (e *Executor) watchFailover(ctx context.Context, t Task, n config.Node) fun
 		}
 		done <- b
 	}()
-	return func() *measured.Drill {
+	return func() *facts.Drill {
 		b := <-done
-		run := &measured.Drill{Kind: "clean", Baseline: true, Node: n.ID, NewLeader: b.NewHolder, LeaderMS: b.HolderMS, MetadataMS: b.MetadataWriteMS,
+		run := &facts.Drill{Kind: "clean", Baseline: true, Node: n.ID, NewLeader: b.NewHolder, LeaderMS: b.HolderMS, MetadataMS: b.MetadataWriteMS,
 			UnavailableMS: b.MetadataWriteMS, Passed: b.MetadataWriteMS != nil}
 		if !run.Passed {
 			run.Why = "not measured: no other holder of /controller accepted a write within " + baselineTime.String()

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/remote"
 )
 
@@ -44,10 +44,10 @@ func thawExample(t *testing.T, file, checkExit string) []string {
 	return strings.Split(strings.ReplaceAll(string(found[0][1]), "/usr/local/bin", bin), ", ")
 }
 
-func runThaw(t *testing.T, m config.Migration, row plans.Plan, argv []string) (Result, error) {
+func runThaw(t *testing.T, m config.Migration, row catalog.Plan, argv []string) (Result, error) {
 	t.Helper()
 	m.Name, m.Gates.StepTimeout = "payments", time.Minute
-	env := steps.HookEnv(m, plan.Plan{Of: row.Name, Revert: row.Reverts()})
+	env := planner.HookEnv(m, plan.Plan{Of: row.Name, Revert: row.Reverts()})
 	return (&Executor{m: m}).Do(t.Context(), Task{Action: plan.Action{ID: "thaw", Kind: plan.ThawHook, Argv: argv}, HookEnv: env})
 }
 
@@ -62,7 +62,7 @@ func TestThawExample_EnablesOnlyAfterLastPlan(t *testing.T) {
 		"docs/prepare.md": {upgrading, always},
 	} {
 		argv := thawExample(t, file, "0")
-		for _, row := range plans.All() {
+		for _, row := range catalog.All() {
 			res, err := runThaw(t, c.m, row, argv)
 			if want := slices.Contains(c.last, row.Name); err != nil || strings.Contains(res.Detail, "ENABLED") != want {
 				t.Errorf("%s after %s: %q, %v; want enabled: %t", file, row.Name, res.Detail, err, want)
@@ -72,7 +72,7 @@ func TestThawExample_EnablesOnlyAfterLastPlan(t *testing.T) {
 }
 
 func TestThawExample_BlocksWhileTemplatesAreOld(t *testing.T) {
-	finalize, _ := plans.Named("finalize")
+	finalize, _ := catalog.Named("finalize")
 	res, err := runThaw(t, config.Migration{}, finalize, thawExample(t, "migrations.yaml", "2"))
 	if err == nil || !strings.Contains(err.Error(), "migrator retry payments") || strings.Contains(res.Detail+err.Error(), "ENABLED") {
 		t.Errorf("%q, %v; want a failure that says how to continue", res.Detail, err)

@@ -15,7 +15,6 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/remote"
@@ -60,7 +59,7 @@ type Result struct {
 	Unclean bool            // a stop without proof of a clean shutdown
 	Blob    string          // SHA-256 of saved content
 	Records *record.Records // what the canary read back
-	Drill   *measured.Drill // a drill's figures, or the ZooKeeper controller's own failover
+	Drill   *facts.Drill    // a drill's figures, or the ZooKeeper controller's own failover
 }
 
 // Blobs keeps contents by SHA-256.

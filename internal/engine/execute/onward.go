@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/phases/plan"
@@ -28,7 +28,7 @@ func (e *Executor) raiseFeature(ctx context.Context, a plan.Action) (Result, err
 		if err == nil {
 			return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, nil
 		}
-		if time.Now().After(until) || pause.For(ctx, time.Second) != nil {
+		if time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
 			return Result{}, err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
@@ -214,7 +214,7 @@ func (q *Quorum) until(ctx context.Context, try func() error) error {
 			told = time.Now()
 			q.Waits(why.Error())
 		}
-		if pause.For(ctx, writeEvery) != nil {
+		if sleep.For(ctx, writeEvery) != nil {
 			return fmt.Errorf("%w: %w", context.Cause(ctx), why)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"sync"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/quorum/recovery"
@@ -98,7 +98,7 @@ func (q *Quorum) seesAllTopics(ctx context.Context, brokers *kafkaread.Brokers) 
 	}
 	hidden, _, err := brokers.Hidden(ctx, slices.Sorted(maps.Keys(image.Topics)))
 	if len(hidden) > 0 {
-		return recovery.Refuse("%d topics are hidden from our login, such as %s, so no restart is known to be safe: give it Describe and DescribeConfigs on all topics", len(hidden), harmless.Line(hidden[0]))
+		return recovery.Refuse("%d topics are hidden from our login, such as %s, so no restart is known to be safe: give it Describe and DescribeConfigs on all topics", len(hidden), sanitize.Line(hidden[0]))
 	}
 	q.topicsSeen = err == nil
 	return err

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config/secrets"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/remote"
 )
@@ -39,14 +39,14 @@ func (q *Quorum) withBrokerPolicy(ctx context.Context, m member, pending bool, r
 		}
 	}
 	if pending {
-		if before, err = q.runHook(ctx, "before_node", steps.NodeHookArgv(q.Cluster.Hooks.BeforeNode, m.Node), !running); err != nil {
+		if before, err = q.runHook(ctx, "before_node", planner.NodeHookArgv(q.Cluster.Hooks.BeforeNode, m.Node), !running); err != nil {
 			return "", err
 		}
 	}
 	if err := restart(); err != nil {
 		return "", err
 	}
-	after, err := q.runHook(ctx, "after_node", steps.NodeHookArgv(q.Cluster.Hooks.AfterNode, m.Node), false)
+	after, err := q.runHook(ctx, "after_node", planner.NodeHookArgv(q.Cluster.Hooks.AfterNode, m.Node), false)
 	return strings.TrimSpace(before + "\n" + after), err
 }
 
@@ -68,7 +68,7 @@ func (q *Quorum) awaitGateCommand(ctx context.Context, id int32) error {
 			reported = err.Error()
 			q.Waits(fmt.Sprintf("gates.command blocks the restart of broker %d: %s", id, reported))
 		}
-		if pause.For(ctx, gateCommandEvery) != nil {
+		if sleep.For(ctx, gateCommandEvery) != nil {
 			return fmt.Errorf("%w: gates.command blocks the restart of broker %d: %s. %s", context.Cause(ctx), id, reported, emergencyHint)
 		}
 	}
@@ -83,7 +83,7 @@ func (q *Quorum) runHook(ctx context.Context, name string, argv []string, option
 	if optional = optional || q.Emergency; optional {
 		limit = min(limit/2, optionalHookLimit)
 	}
-	err = runLocal(ctx, limit, argv, steps.HookVariables(q.Cluster.Name, "quorum-"+q.Plan.Verb, q.Plan.Aborts != "", q.Plan.LastPlan))
+	err = runLocal(ctx, limit, argv, planner.HookVariables(q.Cluster.Name, "quorum-"+q.Plan.Verb, q.Plan.Aborts != "", q.Plan.LastPlan))
 	switch {
 	case err == nil:
 		return "", nil
@@ -106,7 +106,7 @@ func runLocal(ctx context.Context, limit time.Duration, argv, env []string) erro
 	defer cancel()
 	res, err := (&remote.Local{Redact: secrets.Redact, Env: env}).Run(ctx, argv)
 	if err == nil && res.Exit != 0 {
-		err = fmt.Errorf("%s exited %d: %s", argv[0], res.Exit, harmless.Line(said(res)))
+		err = fmt.Errorf("%s exited %d: %s", argv[0], res.Exit, sanitize.Line(said(res)))
 	}
 	return err
 }

@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -100,7 +100,7 @@ func repeated(ctx context.Context, node remote.Node, n config.Node, a plan.Actio
 		if !lost || err != nil {
 			return err
 		}
-		if err := pause.For(ctx, doubtLimit); err != nil {
+		if err := sleep.For(ctx, doubtLimit); err != nil {
 			return fmt.Errorf("%s %s: %w", a.Kind, label(n), remote.ErrLost)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/zkread"
 	"migrator/internal/zkread/zkconnect"
 )
@@ -276,7 +276,7 @@ func (z *ZNodes) read(ctx context.Context) (seenLock, error) {
 			if err != nil {
 				return seenLock{}, err
 			}
-			return seenLock{present: true, stat: *stat, owner: harmless.Line(string(data))}.withContent(data), nil
+			return seenLock{present: true, stat: *stat, owner: sanitize.Line(string(data))}.withContent(data), nil
 		})
 		switch {
 		case err == nil:
@@ -293,7 +293,7 @@ func (z *ZNodes) read(ctx context.Context) (seenLock, error) {
 func (s seenLock) withContent(data []byte) seenLock {
 	var c lockContent
 	if len(data) <= 4096 && json.Unmarshal(data, &c) == nil && c.Owner != "" {
-		s.owner, s.instance = harmless.Line(c.Owner), c.Instance
+		s.owner, s.instance = sanitize.Line(c.Owner), c.Instance
 	}
 	return s
 }

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/noderead"
@@ -100,7 +100,7 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, erro
 	}
 	polled, err := l.follow.Poll(ctx)
 	if polled.Lost != "" && l.heard.lost == "" {
-		o.deps.Log.Warn("log lines of a node are missing until a step marks them again", "cluster", o.m.Name, "node", l.node.ID, "error", harmless.Within(polled.Lost, maxCause))
+		o.deps.Log.Warn("log lines of a node are missing until a step marks them again", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Within(polled.Lost, maxCause))
 	}
 	l.heard.add(polled)
 	if err == nil && polled.More {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
 )
@@ -55,5 +55,5 @@ func (o *Observer) askOwn(ctx context.Context, batch []int32) (facts.Own, error)
 	if said == "" {
 		said = "it printed nothing"
 	}
-	return facts.Own{Batch: batch, Exit: res.Exit, Said: harmless.Line(said)}, nil
+	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(said)}, nil
 }

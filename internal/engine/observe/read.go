@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 )
 
@@ -61,14 +61,14 @@ func fact[T any](v T, source string, begun time.Time, err error) facts.Fact[T] {
 }
 
 // maxCause bounds what a node, broker or znode can make us show.
-const maxCause = harmless.Told
+const maxCause = sanitize.Told
 
 func cause(err error) string {
 	text := err.Error()
 	if errors.Is(err, context.DeadlineExceeded) {
 		text = "no answer in time: " + text
 	}
-	return harmless.Within(text, maxCause)
+	return sanitize.Within(text, maxCause)
 }
 
 // byID keeps a fact of one node in a map of the snapshot.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 )
@@ -87,6 +87,6 @@ func (o *Observer) isRunning(ctx context.Context, n config.Node) (bool, error) {
 	case result.Signal != "":
 		return false, fmt.Errorf("%s was ended by %s", n.Commands.Running[0], result.Signal)
 	default:
-		return false, fmt.Errorf("%s exited %d: %s", n.Commands.Running[0], result.Exit, harmless.Within(result.Stderr, maxCause/2))
+		return false, fmt.Errorf("%s exited %d: %s", n.Commands.Running[0], result.Exit, sanitize.Within(result.Stderr, maxCause/2))
 	}
 }

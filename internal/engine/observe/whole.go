@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -30,7 +30,7 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 		return
 	}
 	unknown := func(format string, args ...any) {
-		s.Metadata = facts.Unknown[facts.Metadata](harmless.Within(fmt.Sprintf(format, args...), maxCause), s.Metadata.Source(), s.Metadata.Begun())
+		s.Metadata = facts.Unknown[facts.Metadata](sanitize.Within(fmt.Sprintf(format, args...), maxCause), s.Metadata.Source(), s.Metadata.Begun())
 	}
 	exist, where := topicsThatExist(*s, r)
 	names, ok := exist.Get()

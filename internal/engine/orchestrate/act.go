@@ -13,8 +13,8 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // performed is what came back from an action's goroutine: an outcome, or the
@@ -86,7 +86,7 @@ func (m *Machine) intend(a plan.Action, i record.Intent) bool {
 
 func (m *Machine) task(step plan.Step, a plan.Action, restore bool) execute.Task {
 	return execute.Task{Step: step, Action: a, ClusterID: m.state.ClusterID, Try: m.state.Run.Actions[a.ID].Tries, Restore: restore,
-		Snapshot: m.snap, NotPreferred: m.state.Run.NotPreferred, Kept: m.kept, Lost: m.state.LostNodes(), HookEnv: steps.HookEnv(m.cfg, m.state.Run.Plan)}
+		Snapshot: m.snap, NotPreferred: m.state.Run.NotPreferred, Kept: m.kept, Lost: m.state.LostNodes(), HookEnv: planner.HookEnv(m.cfg, m.state.Run.Plan)}
 }
 
 // spawn performs one action beside the loop. Its context outlives a drain: an

@@ -8,8 +8,8 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
 )
 
@@ -66,7 +66,7 @@ func (m *Machine) startRevert(r request) (err error, again bool) {
 }
 
 // turnBack answers with the plan to read, or starts it when its digest was named.
-func (m *Machine) turnBack(r request, built steps.Built, choice revert.Choice) error {
+func (m *Machine) turnBack(r request, built planner.Built, choice revert.Choice) error {
 	if len(built.Plan.Steps) == 0 {
 		return refuse("nothing-to-do", 3, "the cluster already is where a revert to %s would take it: %s", r.To, choice.Why)
 	}
@@ -101,12 +101,12 @@ func (m *Machine) turnBack(r request, built steps.Built, choice revert.Choice) e
 	return nil
 }
 
-func (m *Machine) buildRevert(to cluster.Phase) (steps.Built, revert.Choice, error) {
+func (m *Machine) buildRevert(to cluster.Phase) (planner.Built, revert.Choice, error) {
 	row, err := m.wayBack(to)
 	if err != nil {
-		return steps.Built{}, revert.Choice{}, err
+		return planner.Built{}, revert.Choice{}, err
 	}
 	return revert.Build(revert.Inputs{
-		Inputs: steps.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Plan: row, Software: m.state.Software, Located: m.located.Phase, Hooked: m.state.HookedNodes(), Took: took(m.state), Memo: &m.memo},
+		Inputs: planner.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Plan: row, Software: m.state.Software, Located: m.located.Phase, Hooked: m.state.HookedNodes(), Took: took(m.state), Memo: &m.memo},
 		State:  m.state, Content: m.deps.Blobs.Get})
 }

@@ -12,10 +12,10 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // Verb is an operator command.
@@ -343,7 +343,7 @@ func (m *Machine) fresh(w waiting) (err error, again bool) {
 		return refuse("gates", 3, "refused: %s", cmp.Or(d.Why, "no plan is offered at this moment; look at the status and try again")), settling
 	}
 	p := m.offer.built.Plan
-	row, _ := plans.Named(p.Called())
+	row, _ := catalog.Named(p.Called())
 	if err := m.mayApprove(w.request, row.Confirm); err != nil {
 		return err, false
 	}
@@ -413,11 +413,11 @@ func (m *Machine) startDrill(r request) error {
 	if !slices.Contains([]string{"clean", "crash"}, r.Kind) {
 		return refuse("usage", 2, "drill kind %q is neither clean nor crash", r.Kind)
 	}
-	p, err := steps.BuildDrill(m.cfg, m.state.ClusterID, r.Kind)
+	p, err := planner.BuildDrill(m.cfg, m.state.ClusterID, r.Kind)
 	if err != nil {
 		return err
 	}
-	m.offer = offer{built: &steps.Built{Plan: p, Contents: map[string][]byte{}}}
+	m.offer = offer{built: &planner.Built{Plan: p, Contents: map[string][]byte{}}}
 	if !m.approve(r.Command) {
 		return refuse("journal", 3, "blocked: journal: %v", m.broken)
 	}

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"sync"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/engine/status"
@@ -95,7 +95,7 @@ func (m *Machine) halt(value any, stack []byte) {
 // Abandon handles a panic in code that only reads the migration. The loop is intact, so
 // it first brings back the nodes that it has stopped.
 func (m *Machine) Abandon(value any, stack []byte) {
-	detail := "panic: " + harmless.Line(secrets.Redact(fmt.Sprint(value)))
+	detail := "panic: " + sanitize.Line(secrets.Redact(fmt.Sprint(value)))
 	m.deps.Log.Error("internal error; this migration has stopped", "cluster", m.cfg.Name, "error", detail, "stack", string(stack))
 	m.markBroken(status.InternalError, detail)
 }

@@ -5,8 +5,8 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -20,11 +20,11 @@ func (m *Machine) leaveZooKeeper(s *facts.Snapshot) {
 // skip records that a person does without an optional plan. Only the one whose turn it
 // is can be skipped: nobody has read the others.
 func (m *Machine) skip(r request) error {
-	row, _ := plans.Named(r.Skip)
+	row, _ := catalog.Named(r.Skip)
 	next, _ := m.course.First(m.state.Phase)
 	switch {
 	case !row.Optional:
-		return refuse("usage", 2, "%q cannot be skipped: only %s, %s and %s can", r.Skip, plans.Features, plans.DynamicQuorum, plans.Retire)
+		return refuse("usage", 2, "%q cannot be skipped: only %s, %s and %s can", r.Skip, catalog.Features, catalog.DynamicQuorum, catalog.Retire)
 	case m.state.Completed[row.Name].Skipped:
 		return nil
 	case m.state.Run != nil:
@@ -40,14 +40,14 @@ func (m *Machine) skip(r request) error {
 
 // wayBack is the row that a person means. While a plan before the migration runs there
 // are no controllers to stop, and back can only mean its software.
-func (m *Machine) wayBack(to cluster.Phase) (plans.Plan, error) {
+func (m *Machine) wayBack(to cluster.Phase) (catalog.Plan, error) {
 	run := m.state.Run
 	switch {
 	case to == plan.FormerSoftware, to == cluster.Initial && run != nil && run.Plan.Of != "" && run.Plan.Phase == cluster.Initial:
-		return plans.SoftwareBack(m.state.Phase), nil
+		return catalog.SoftwareBack(m.state.Phase), nil
 	case m.state.Onward:
-		return plans.Plan{}, errors.New("the point of no return is passed: no way leads back to ZooKeeper. `--to software` leads from 4.x back to 3.9")
+		return catalog.Plan{}, errors.New("the point of no return is passed: no way leads back to ZooKeeper. `--to software` leads from 4.x back to 3.9")
 	default:
-		return plans.BackTo(to), nil
+		return catalog.BackTo(to), nil
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/runbook"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/web"
@@ -22,12 +22,12 @@ func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
 	const back, name, skip = "to=software", `name="confirm"`, `name="skip"`
 	travel(t, simcluster.Options{}, nil, func(tr *trip) {
 		for _, tt := range []struct{ plan, offers, byHand string }{
-			{plans.Software, "", "+inter.broker.protocol.version=3.7"},
-			{plans.Protocol, back + name, "+inter.broker.protocol.version=3.9"},
-			{plans.Upgrade, "", "Kafka 4.1.1"},
-			{plans.Features, back + name + skip, "metadata.version=27"},
-			{plans.DynamicQuorum, name + skip, "kraft.version=1"},
-			{plans.Retire, name + skip, "migrator backup"},
+			{catalog.Software, "", "+inter.broker.protocol.version=3.7"},
+			{catalog.Protocol, back + name, "+inter.broker.protocol.version=3.9"},
+			{catalog.Upgrade, "", "Kafka 4.1.1"},
+			{catalog.Features, back + name + skip, "metadata.version=27"},
+			{catalog.DynamicQuorum, name + skip, "kraft.version=1"},
+			{catalog.Retire, name + skip, "migrator backup"},
 		} {
 			s := tr.to(offers(tt.plan))
 			var shown bytes.Buffer

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/engine/offline"
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -33,7 +33,7 @@ func TestAJourneyDoesWhatItsOutlineSaid(t *testing.T) {
 		t.Run(tt.from+" "+tt.route, func(t *testing.T) {
 			travel(t, simcluster.Options{From: tt.from, Route: tt.route, Hooks: true}, nil, func(tr *trip) {
 				tr.to(stands(status.NeedsApproval))
-				seen := offline.Seen{Snapshot: tr.m.Facts(), Located: phases.Located{Phase: cluster.Initial, OK: true}, Offered: cluster.Initial}
+				seen := dryrun.Seen{Snapshot: tr.m.Facts(), Located: phases.Located{Phase: cluster.Initial, OK: true}, Offered: cluster.Initial}
 				route := seen.Routes(tr.c.Migration(), time.Second)[0]
 				tr.arrives()
 				var said, done []string

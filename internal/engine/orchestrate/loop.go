@@ -7,7 +7,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // loop runs until ctx ends (at once), or until it is drained or broken and the
@@ -119,7 +119,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	now := m.deps.Now()
 	m.leaveZooKeeper(&s)
 	if !m.compared {
-		found, sure := steps.Rerendered(m.state, m.live, s, m.deps.Blobs.Get, &m.memo)
+		found, sure := planner.Rerendered(m.state, m.live, s, m.deps.Blobs.Get, &m.memo)
 		m.conflicts, m.compared = append(m.conflicts, found...), sure
 	}
 	m.weigh(s)

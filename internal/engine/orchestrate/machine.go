@@ -23,8 +23,8 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/quorum"
 )
 
@@ -159,7 +159,7 @@ type Machine struct {
 	kept        *kraftlog.Image // what the metadata log held last, for a revert
 	conflicts   []string        // how the configuration no longer fits the running plan
 	lossy       lossy
-	memo        steps.Memo
+	memo        planner.Memo
 	compared    bool // the running plan with what would be rendered now
 	reboots     reboots
 }
@@ -195,7 +195,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 		return nil, journalError{err}
 	}
 	if m.state.Run != nil {
-		m.conflicts = steps.Conflicts(m.state, cfg)
+		m.conflicts = planner.Conflicts(m.state, cfg)
 		if err := deps.Observer.RestoreLogs(m.state.Run.Baseline.Cursors); err != nil {
 			return nil, journalError{fmt.Errorf("log cursors of %s: %w", cfg.Name, err)}
 		}

@@ -7,7 +7,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // lossy is what the files that a running plan is still to write would lose of
@@ -20,7 +20,7 @@ type lossy struct {
 // weigh judges the running plan's files anew whenever the settings were read again.
 func (m *Machine) weigh(s facts.Snapshot) {
 	if s.Dynamic.Known() && !s.Dynamic.Begun().Equal(m.lossy.at.Begun()) {
-		m.lossy = lossy{at: s.Dynamic, why: steps.Lossy(m.state, m.live, s, m.deps.Blobs.Get)}
+		m.lossy = lossy{at: s.Dynamic, why: planner.Lossy(m.state, m.live, s, m.deps.Blobs.Get)}
 	}
 }
 

@@ -9,13 +9,13 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 )
 
 // offer is the plan that could be approved now, or why there is none.
 type offer struct {
-	built *steps.Built
+	built *planner.Built
 	why   string
 	fault string // it is due, and cannot be made
 }
@@ -33,7 +33,7 @@ func (m *Machine) makeOffer() offer {
 	if !ok {
 		return offer{why: "the gates for leaving the phase do not pass"}
 	}
-	built, err := steps.Build(steps.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Attempt: m.state.Attempt, Plan: next,
+	built, err := planner.Build(planner.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Attempt: m.state.Attempt, Plan: next,
 		Located: m.located.Phase, Adopt: m.state.Adopt, DrillsPassed: m.state.PassedDrills(), Hooked: m.state.HookedNodes(), Took: took(m.state), Software: m.state.Software, Memo: &m.memo})
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}

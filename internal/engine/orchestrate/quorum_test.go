@@ -10,8 +10,8 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -40,7 +40,7 @@ func TestOnlyTheNewListOfControllersIsTakenOver(t *testing.T) {
 				t.Fatal(err)
 			}
 			if id != 2 {
-				want[id] = steps.Hash(file)
+				want[id] = planner.Hash(file)
 			}
 		}
 		c.EditLine(2, "num.io.threads=9")

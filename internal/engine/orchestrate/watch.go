@@ -10,9 +10,9 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 )
 
 // eager is the time between rounds while something is about to become true.
@@ -129,7 +129,7 @@ func (m *Machine) eagerNow() bool {
 func (m *Machine) want() observe.Want {
 	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: m.needsTopics(), Preflight: m.atTheBeginning(), Rest: len(m.pending) == 0}
 	w.WayBack = m.state.Phase.Index() >= cluster.Load.Index() && m.state.Phase != cluster.Finalize
-	w.Sessions = m.state.Onward && !m.state.Did(plans.Retire)
+	w.Sessions = m.state.Onward && !m.state.Did(catalog.Retire)
 	// With every controller stopped for good nobody leads; waiting for a leader
 	// would only make the controllerless window longer.
 	w.Log = len(m.state.Down) < len(m.inv.Controllers)

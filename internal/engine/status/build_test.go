@@ -11,7 +11,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -222,14 +221,14 @@ func TestAPersonWhoIsAskedSeesNoGateThatOnlyALaterPlanNeeds(t *testing.T) {
 func TestTheDrillPassesOnlyWithEveryWantedKind(t *testing.T) {
 	tests := []struct {
 		name string
-		runs []measured.Drill
+		runs []facts.Drill
 		want string
 	}{
 		{"none yet", nil, "pending"},
-		{"one of two", []measured.Drill{{Kind: "clean", Passed: true}}, "pending"},
-		{"one failed", []measured.Drill{{Kind: "clean", Passed: true}, {Kind: "crash"}}, "fail"},
-		{"failed, then passed", []measured.Drill{{Kind: "crash"}, {Kind: "clean", Passed: true}, {Kind: "crash", Passed: true}}, "pass"},
-		{"the baseline is no drill", []measured.Drill{{Kind: "clean", Passed: true}, {Kind: "crash", Passed: true, Baseline: true}}, "pending"},
+		{"one of two", []facts.Drill{{Kind: "clean", Passed: true}}, "pending"},
+		{"one failed", []facts.Drill{{Kind: "clean", Passed: true}, {Kind: "crash"}}, "fail"},
+		{"failed, then passed", []facts.Drill{{Kind: "crash"}, {Kind: "clean", Passed: true}, {Kind: "crash", Passed: true}}, "pass"},
+		{"the baseline is no drill", []facts.Drill{{Kind: "clean", Passed: true}, {Kind: "crash", Passed: true, Baseline: true}}, "pending"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

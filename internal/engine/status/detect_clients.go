@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -116,7 +116,7 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Con
 	}
 	var names []string
 	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
-		names = append(names, fmt.Sprintf("%s-%d", harmless.Line(s.name), s.id))
+		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
 	}
 	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + someOf(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
@@ -164,6 +164,6 @@ func describeCanaryStall(in *Input, _ []subject) Condition {
 func findCanaryStartFailure(in *Input) ([]subject, bool) { return when(in.CanaryError != "") }
 
 func describeCanaryStartFailure(in *Input, _ []subject) Condition {
-	return Condition{Headline: "The canary cannot start.", Cause: clip(harmless.Line(in.CanaryError)),
+	return Condition{Headline: "The canary cannot start.", Cause: clip(sanitize.Line(in.CanaryError)),
 		Action: "Check that the brokers are reachable and that the topic " + in.Config.Canary.Topic + " is available."}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -168,7 +168,7 @@ func describeNodes(in *Input, ids []int32) Condition {
 	}
 	c.Headline, c.Cause, c.Action = upperFirst(names)+" "+isOrAre(ids)+" down.", "the process is not running", "Start "+names+"."
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
-		c.Cause = clip(harmless.Line(lines.Fatal[len(lines.Fatal)-1]))
+		c.Cause = clip(sanitize.Line(lines.Fatal[len(lines.Fatal)-1]))
 	}
 	if slices.ContainsFunc(in.inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) }) {
 		// A controller that lost its log can form a second quorum when it is simply started.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/phases/journey"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/upgrade"
 	"migrator/internal/revert"
 )
 
@@ -21,14 +21,14 @@ func (p Plan) Goal() string { return plan.Goal(p.Name, p.Phase) }
 
 // Final says that the plan cannot be taken back: its approval names the migration.
 func (p Plan) Final() bool {
-	row, _ := plans.Named(p.Goal())
+	row, _ := catalog.Named(p.Goal())
 	return row.Confirm && !p.Revert
 }
 
 // Skippable names the optional plan whose turn it is; empty: none.
 func (s Status) Skippable() string {
 	for _, leg := range s.Journey {
-		if row, _ := plans.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running) {
+		if row, _ := catalog.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running) {
 			return leg.Plan
 		}
 	}
@@ -41,7 +41,7 @@ func journeyOf(in Input) []Leg {
 	}
 	var out []Leg
 	next := "here"
-	for _, p := range plans.All() {
+	for _, p := range catalog.All() {
 		runs := in.State.Run != nil && in.State.Run.Plan.Called() == p.Name
 		passed := !p.Journey && (p.To.Index() < in.State.Phase.Index() || in.State.Onward)
 		switch {
@@ -63,9 +63,9 @@ func revertOnJourney(in Input, r Revert) Revert {
 	if !in.Config.Journey() || !in.Seen || in.State.Phase == "" {
 		return r
 	}
-	c := revert.ChooseSoftware(journey.Cluster{Migration: in.Config, State: in.State, Snapshot: in.Snapshot})
+	c := revert.ChooseSoftware(upgrade.Cluster{Migration: in.Config, State: in.State, Snapshot: in.Snapshot})
 	if c.Refused == "" {
-		r.Software = in.Config.Before(plans.SoftwareBack(in.State.Phase).Installs)
+		r.Software = in.Config.Before(catalog.SoftwareBack(in.State.Phase).Installs)
 	}
 	switch run := in.State.Run; {
 	case in.State.Onward:
@@ -80,24 +80,24 @@ func revertOnJourney(in Input, r Revert) Revert {
 }
 
 // offeredOnJourney says what such a plan would do, on top of what is said of any.
-func offeredOnJourney(in Input, row plans.Plan, cost string, out Story) Story {
+func offeredOnJourney(in Input, row catalog.Plan, cost string, out Story) Story {
 	switch row.Name {
-	case plans.Software, plans.Upgrade:
+	case catalog.Software, catalog.Upgrade:
 		out.Headline = fmt.Sprintf("Ready for Kafka %s: %s.", in.Config.Installs(row.Installs), cost)
-	case plans.Protocol:
+	case catalog.Protocol:
 		out.Headline, out.Why = "Ready to raise the protocol version: "+cost+".", "older software cannot run after this"
-	case plans.MetadataVersion:
+	case catalog.MetadataVersion:
 		out.Headline, out.Why = "Ready to raise the metadata version to 3.9. No restarts.", "it cannot be lowered again"
-	case plans.Features:
+	case catalog.Features:
 		out.Headline, out.Why = "Ready to raise the features of Kafka 4. No restarts.", "there is no way back to Kafka "+in.Config.Bridge()+" after this"
-	case plans.DynamicQuorum:
+	case catalog.DynamicQuorum:
 		out.Headline, out.Why = "Ready to make the quorum dynamic, if you want that.", "controllers could then be added and replaced without restarts; it cannot be made static again"
-	case plans.Retire:
+	case catalog.Retire:
 		out.Headline, out.Why = "Ready to stop ZooKeeper.", "the plan lists what is left to change elsewhere"
 	}
 	if row.Confirm {
 		out.ToDo = "Read the plan, then type the migration's name."
-		out.Act = act("advance", plans.Title(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.Act = act("advance", catalog.Title(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
 	}
 	if row.Optional {
 		out.ToDo += " To do without it, add --skip " + row.Name + "."
@@ -117,7 +117,7 @@ func workingOnJourney(in Input, step plan.Step) Story {
 		out.Headline, out.Why = "Raising features.", step.Sentence
 	case step.Kind == plan.Edit:
 		out.Headline = "Writing files. No node restarts."
-	case step.ID == plans.FindSoftware:
+	case step.ID == catalog.FindSoftware:
 		out.Headline = "Asking every node whether the new Kafka is there."
 	default:
 		out.Headline = "Checking the cluster before the next roll."
@@ -130,5 +130,5 @@ func unplannable(in Input) bool { return in.OfferWhy != "" && in.Decision.Why ==
 
 // retired says that the journey has stopped ZooKeeper.
 func retired(in Input) bool {
-	return in.State.Did(plans.Retire) && !in.State.Completed[plans.Retire].Skipped
+	return in.State.Did(catalog.Retire) && !in.State.Completed[catalog.Retire].Skipped
 }

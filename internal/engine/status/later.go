@@ -5,8 +5,8 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plans"
 )
 
 // later: only a plan after the next one needs the gate, which fails until then as it must.
@@ -41,7 +41,7 @@ func (s Status) Ahead() []Ahead {
 	if s.Plan != nil && !s.Plan.Revert {
 		at = max(at, s.Plan.Phase.Index())
 	}
-	for _, p := range plans.All() {
+	for _, p := range catalog.All() {
 		if !slices.Contains(s.Journey, Leg{p.Name, "ahead"}) && (p.OnDemand || p.Journey || p.To.Index() <= at) {
 			continue
 		}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
@@ -51,7 +51,7 @@ type Status struct {
 	Revert        Revert          `json:"revert"`
 	Epochs        *Epochs         `json:"epochs"`
 	Window        *Window         `json:"controllerless_window"` // null: there was none
-	Canary        *measured.Felt  `json:"canary"`
+	Canary        *facts.Felt     `json:"canary"`
 	ClientStall   *float64        `json:"client_stall_seconds"` // for how long our own client has not been able to write
 	Plan          *Plan           `json:"plan"`                 // offered or running
 	Journey       []Leg           `json:"journey,omitempty"`    // every plan of the way, where nodes have software
@@ -134,8 +134,8 @@ type Soak struct {
 
 // Drill is the failover drill of this attempt. Verdict: pass | fail | pending.
 type Drill struct {
-	Verdict string           `json:"verdict"`
-	Runs    []measured.Drill `json:"runs"`
+	Verdict string        `json:"verdict"`
+	Runs    []facts.Drill `json:"runs"`
 }
 
 // Revert says whether the way back exists now.

@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -142,7 +141,7 @@ func drillOf(in Input) *Drill {
 	if len(in.State.Drills) == 0 && in.State.Soak == nil {
 		return nil
 	}
-	out := &Drill{Verdict: "pending", Runs: []measured.Drill{}}
+	out := &Drill{Verdict: "pending", Runs: []facts.Drill{}}
 	failed := false
 	for _, d := range in.State.Drills {
 		out.Runs = append(out.Runs, d.Shown())
@@ -234,7 +233,7 @@ func epochsOf(in Input) *Epochs {
 }
 
 // canaryOf is the running client's figures added to those of earlier runs.
-func canaryOf(in Input) *measured.Felt {
+func canaryOf(in Input) *facts.Felt {
 	total := in.State.CanaryTotals()
 	c, ok := in.Snapshot.CanaryStats.Get()
 	if !ok && len(in.State.Canary) == 0 {

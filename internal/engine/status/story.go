@@ -9,9 +9,9 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 )
 
 // StoryState is in which way a migration stands, for a person who has not slept.
@@ -199,7 +199,7 @@ func progressOf(in Input) *Progress {
 			break
 		}
 	}
-	if run.Plan.Of == plans.Upgrade {
+	if run.Plan.Of == catalog.Upgrade {
 		p.Unit = "nodes"
 	}
 	return p

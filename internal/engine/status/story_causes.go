@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -157,7 +157,7 @@ func deadNodes(in Input) Cause {
 	}
 	c.Headline = upperFirst(nodesInWords(in, ids)) + " " + isOrAre(ids) + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
-		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, harmless.Line(strings.Join(n.Commands.Start, " ")))
+		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, sanitize.Line(strings.Join(n.Commands.Start, " ")))
 	}
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Why = lines.Fatal[len(lines.Fatal)-1]

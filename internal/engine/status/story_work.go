@@ -7,8 +7,8 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 )
 
 // offered says what the plan that waits for a person would do.
@@ -33,7 +33,7 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 	default:
 		out.Headline = "Ready for the plan " + p.Called() + "."
 	}
-	if row, _ := plans.Named(p.Called()); row.Journey {
+	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = offeredOnJourney(in, row, restarts+took, out)
 	}
 	if len(causes) > 0 && restarts != "" {

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/release"
+	"migrator/internal/base/buildinfo"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -17,7 +17,7 @@ import (
 // does not fit together is an error: half evidence is none.
 func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
-		Drill: Drill{Runs: []measured.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: release.This().String()}}
+		Drill: Drill{Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.This().String()}}
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
 	state := record.New()
@@ -64,7 +64,7 @@ func (b *builder) take(before record.State, e record.Event) {
 	body := e.Body
 	switch {
 	case e.Kind == record.KindAdopted:
-		b.pack.Drill.Runs = []measured.Drill{} // a new attempt: drills count within one
+		b.pack.Drill.Runs = []facts.Drill{} // a new attempt: drills count within one
 	case body.Moved != nil:
 		b.leavePhase(e.Time)
 		b.pack.Phases = append(b.pack.Phases, Phase{Phase: body.Moved.To, Entered: e.Time, Why: body.Moved.Why})

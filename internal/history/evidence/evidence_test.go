@@ -15,7 +15,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -64,10 +64,10 @@ func recorded(t *testing.T) []journal.Entry {
 	add(10, record.KindBlocked, "migrator", record.Body{Blocked: &record.Blocked{What: "no progress", ToDo: "look"}})
 	add(11, record.KindRetried, "ben", record.Body{})
 	add(12, record.KindStepDone, "migrator", record.Body{StepDone: &record.StepDone{Step: "roll-broker-1", Verdicts: seen}})
-	add(13, record.KindDrill, "migrator", record.Body{Drill: &measured.Drill{Kind: "clean", Node: 3001, Passed: true, UnavailableMS: ptr(int64(700))}})
-	add(13, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "a", Client: measured.Client{Sent: 10, Acked: 9, LongestStall: 2 * time.Second}}})
-	add(14, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "a", Client: measured.Client{Sent: 20, Acked: 19, Unchecked: 3, LongestStall: 2 * time.Second}}})
-	add(14, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "b", Client: measured.Client{Sent: 5, Acked: 5, Lost: 1, LongestStall: time.Second}}})
+	add(13, record.KindDrill, "migrator", record.Body{Drill: &facts.Drill{Kind: "clean", Node: 3001, Passed: true, UnavailableMS: ptr(int64(700))}})
+	add(13, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "a", Client: facts.Client{Sent: 10, Acked: 9, LongestStall: 2 * time.Second}}})
+	add(14, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "a", Client: facts.Client{Sent: 20, Acked: 19, Unchecked: 3, LongestStall: 2 * time.Second}}})
+	add(14, record.KindCanary, "migrator", record.Body{Canary: &record.Canary{Run: "b", Client: facts.Client{Sent: 5, Acked: 5, Lost: 1, LongestStall: time.Second}}})
 	add(14, record.KindSoak, "migrator", record.Body{Soak: &record.Soak{Phase: cluster.Load, Required: time.Hour, Elapsed: time.Hour}})
 	add(14, record.KindRehearsed, "ann", record.Body{Rehearsed: &gates.Rehearsal{Pack: "p", Name: "staging"}})
 	add(15, record.KindPlanDone, "migrator", record.Body{Plan: &record.PlanRef{Phase: cluster.Load, Digest: "d1"}})
@@ -108,9 +108,9 @@ func TestTheEvidenceTellsWhatTheJournalHolds(t *testing.T) {
 			Before: verdicts, After: verdicts, Diffs: []plan.Diff{}}},
 		Rolls:       []Roll{},
 		Windows:     []Window{},
-		Drill:       Drill{Runs: []measured.Drill{{Kind: "clean", Node: 3001, At: at(13), Passed: true, UnavailableMS: ptr(int64(700))}}},
+		Drill:       Drill{Runs: []facts.Drill{{Kind: "clean", Node: 3001, At: at(13), Passed: true, UnavailableMS: ptr(int64(700))}}},
 		Soak:        &Soak{Phase: cluster.Load, RequiredSeconds: 3600, ElapsedSeconds: 3600},
-		Canary:      measured.Felt{Sent: 25, Acked: 24, Lost: 1, Unchecked: 3, LongestStallMS: 2000},
+		Canary:      facts.Felt{Sent: 25, Acked: 24, Lost: 1, Unchecked: 3, LongestStallMS: 2000},
 		Waivers:     []Waiver{{Code: "MIG283", Reason: "scratch topics"}},
 		Accepted:    []Accepted{{At: at(1), By: "ann", Gate: "isr-full", Subjects: []string{"x-0"}, Reason: "scratch"}},
 		Blocked:     []Blocked{{At: at(10), What: "no progress", ToDo: "look", Until: ptr(at(11)), By: "ben"}},

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -14,28 +14,28 @@ import (
 
 // Pack is evidence.json. Absent is null.
 type Pack struct {
-	Name         string        `json:"name"`
-	Rehearsal    bool          `json:"rehearsal"` // migrations.yaml says that the cluster is one to rehearse on
-	KafkaVersion string        `json:"kafka_version"`
-	ClusterID    string        `json:"cluster_id"`
-	Started      *time.Time    `json:"started"`
-	Finished     *time.Time    `json:"finished"` // null: not finished when the pack was made
-	Attempt      int           `json:"attempt"`
-	Phases       []Phase       `json:"phases"`
-	Plans        []Plan        `json:"plans"`
-	Steps        []Step        `json:"steps"`
-	Rolls        []Roll        `json:"rolls"`
-	Windows      []Window      `json:"controllerless_windows"`
-	Drill        Drill         `json:"drill"`
-	Soak         *Soak         `json:"soak"`
-	Canary       measured.Felt `json:"canary"`
-	Accepted     []Accepted    `json:"accepted"`
-	Waivers      []Waiver      `json:"waivers"`
-	Blocked      []Blocked     `json:"blocked"`
-	Files        []FileSums    `json:"files"`
-	Shape        plan.Shape    `json:"shape"`      // what was changed on the way forward
-	Rehearsals   []Rehearsed   `json:"rehearsals"` // that were registered for this migration
-	ToolVersion  string        `json:"tool_version"`
+	Name         string      `json:"name"`
+	Rehearsal    bool        `json:"rehearsal"` // migrations.yaml says that the cluster is one to rehearse on
+	KafkaVersion string      `json:"kafka_version"`
+	ClusterID    string      `json:"cluster_id"`
+	Started      *time.Time  `json:"started"`
+	Finished     *time.Time  `json:"finished"` // null: not finished when the pack was made
+	Attempt      int         `json:"attempt"`
+	Phases       []Phase     `json:"phases"`
+	Plans        []Plan      `json:"plans"`
+	Steps        []Step      `json:"steps"`
+	Rolls        []Roll      `json:"rolls"`
+	Windows      []Window    `json:"controllerless_windows"`
+	Drill        Drill       `json:"drill"`
+	Soak         *Soak       `json:"soak"`
+	Canary       facts.Felt  `json:"canary"`
+	Accepted     []Accepted  `json:"accepted"`
+	Waivers      []Waiver    `json:"waivers"`
+	Blocked      []Blocked   `json:"blocked"`
+	Files        []FileSums  `json:"files"`
+	Shape        plan.Shape  `json:"shape"`      // what was changed on the way forward
+	Rehearsals   []Rehearsed `json:"rehearsals"` // that were registered for this migration
+	ToolVersion  string      `json:"tool_version"`
 }
 
 // Phase is one stay in a phase.
@@ -125,7 +125,7 @@ type Verdict struct {
 
 // Drill is every drill of the present attempt.
 type Drill struct {
-	Runs []measured.Drill `json:"runs"`
+	Runs []facts.Drill `json:"runs"`
 }
 
 // Soak is the last state of the soak clock.

@@ -8,7 +8,6 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
@@ -81,7 +80,7 @@ func zooKeeperBehind(l Look) (int64, bool) {
 
 // longest of the waits that ended since then, and of the one that lasts now. Each counts
 // whole, however long ago it began.
-func longest(ended []measured.Wait, lasts time.Duration, since time.Time) time.Duration {
+func longest(ended []facts.Wait, lasts time.Duration, since time.Time) time.Duration {
 	for _, w := range ended {
 		if w.End.After(since) {
 			lasts = max(lasts, w.Took)

@@ -9,7 +9,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 )
@@ -23,7 +22,7 @@ func inDualWrite() Look {
 		Log:       known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration}}),
 		Migration: known(facts.MigrationZnode{Present: true, Offset: &offset}),
 		Quorum:    map[int32]facts.Fact[facts.Quorum]{3001: known(facts.Quorum{IsLeader: true, HighWatermark: 100})},
-		CanaryStats: known(facts.Canary{Stall: 20 * time.Millisecond, MetadataStall: time.Second, Waits: []measured.Wait{
+		CanaryStats: known(facts.Canary{Stall: 20 * time.Millisecond, MetadataStall: time.Second, Waits: []facts.Wait{
 			{End: after(-time.Minute), Took: time.Hour}, {End: after(time.Second), Took: 700 * time.Millisecond}, {End: after(2 * time.Second), Took: 30 * time.Millisecond}}}),
 	}
 	return Look{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: begin, Now: after(3 * time.Second),
@@ -61,7 +60,7 @@ func TestASampleTellsWhatIsKnown(t *testing.T) {
 
 // What is journalled at the very moment of a sample belongs to it or to the next one.
 func TestWhatHappenedIsMarkedOnce(t *testing.T) {
-	s := record.State{Restarts: map[int32]time.Time{1: begin, 2: after(time.Second), 3: after(2 * time.Second)}, Drills: []measured.Drill{{Node: 3001, At: after(3 * time.Second)}}}
+	s := record.State{Restarts: map[int32]time.Time{1: begin, 2: after(time.Second), 3: after(2 * time.Second)}, Drills: []facts.Drill{{Node: 3001, At: after(3 * time.Second)}}}
 	var r Recorder
 	r.See(Sample{At: after(time.Second)})
 	for range 3 {

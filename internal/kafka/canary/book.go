@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/facts"
 )
 
 // Stats is a copy of what the canary saw since Since.
 type Stats struct {
-	measured.Client
+	facts.Client
 	Unknown    uint64 // records without an outcome: in flight, or cut off by Stop
 	Consumed   uint64 // read back, each record once
 	Expired    uint64 // acknowledged, deleted by retention before it was read
@@ -23,7 +23,7 @@ type Stats struct {
 	CurrentProduceStall  time.Duration
 	CurrentMetadataStall time.Duration
 	// Those that ended, as far as no later one was as long; oldest and longest first.
-	ProduceWaits, MetadataWaits []measured.Wait
+	ProduceWaits, MetadataWaits []facts.Wait
 
 	LastAck              time.Time // zero: none yet, so with the next two
 	LastConsume          time.Time
@@ -159,7 +159,7 @@ func (b *book) without(state *bool, on bool, now time.Time) {
 }
 
 func (b *book) fault(err error, now time.Time) {
-	b.counts.LastError = harmless.Line(err.Error())
+	b.counts.LastError = sanitize.Line(err.Error())
 	b.counts.LastErrorAt = now
 }
 

@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 // Cluster is where clients connect and how they get in.
@@ -175,7 +175,7 @@ func listOffsets(ctx context.Context, list func(context.Context, ...string) (kad
 		listed, err := list(ctx, topics...)
 		err = errors.Join(err, listed.Error())
 		moving := kerr.IsRetriable(err) && !errors.Is(err, kerr.UnknownTopicOrPartition)
-		if !moving || time.Now().After(until) || pause.For(ctx, topicPoll) != nil {
+		if !moving || time.Now().After(until) || sleep.For(ctx, topicPoll) != nil {
 			return listed, err
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // RaiseFeature asks the cluster to raise a feature. The level that it has is no error,
@@ -37,7 +37,7 @@ func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level in
 	case code == 0:
 		return nil
 	case message != nil:
-		return fmt.Errorf("raise %s to level %d: %s", feature, level, harmless.Line(*message))
+		return fmt.Errorf("raise %s to level %d: %s", feature, level, sanitize.Line(*message))
 	default:
 		return fmt.Errorf("raise %s to level %d: %w", feature, level, kerr.ErrorForCode(code))
 	}

@@ -3,7 +3,7 @@ package canary
 import (
 	"time"
 
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 )
 
 // maxStalls bounds the history of stalls. Stalls are kept in whole
@@ -15,7 +15,7 @@ const maxStalls = 512
 // stall can never be the answer, even where the longer one began before T and
 // is cut there: the earlier one lies within what is left of it.
 type stalls struct {
-	kept    []measured.Wait
+	kept    []facts.Wait
 	longest time.Duration
 }
 
@@ -28,7 +28,7 @@ func (s *stalls) add(from, end time.Time) {
 	if len(s.kept) == maxStalls {
 		s.kept = append(s.kept[:0], s.kept[1:]...)
 	}
-	s.kept = append(s.kept, measured.Wait{End: end, Took: took})
+	s.kept = append(s.kept, facts.Wait{End: end, Took: took})
 }
 
 func (s *stalls) longestSince(since time.Time) time.Duration {

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 // A topic is ours when both of these are set on the topic itself. The odd
@@ -70,7 +70,7 @@ func CreateTopic(ctx context.Context, cluster Cluster, topic string, partitions 
 			break
 		}
 		// A controller that has just begun does not know every broker yet.
-		if errors.Is(err, kerr.InvalidReplicationFactor) && pause.For(ctx, topicPoll) == nil {
+		if errors.Is(err, kerr.InvalidReplicationFactor) && sleep.For(ctx, topicPoll) == nil {
 			continue
 		}
 		return fmt.Errorf("create topic %q: %w", topic, err)
@@ -93,7 +93,7 @@ func awaitTopic(ctx context.Context, admin admin, topic string) error {
 		case err == nil:
 			err = errors.New("brokers do not know it yet")
 		}
-		if waitErr := pause.For(ctx, topicPoll); waitErr != nil {
+		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
 			return fmt.Errorf("wait for topic %q: %w", topic, errors.Join(waitErr, err))
 		}
 	}
@@ -183,7 +183,7 @@ func DeleteTopic(ctx context.Context, cluster Cluster, topic string) error {
 		if !exists {
 			return nil
 		}
-		if waitErr := pause.For(ctx, topicPoll); waitErr != nil {
+		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
 			return fmt.Errorf("wait for topic %q to be gone: %w", topic, errors.Join(waitErr, err))
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 // verifyPatience is how long Verify waits for end offsets to reach what was
@@ -120,7 +120,7 @@ func bounds(ctx context.Context, cluster Cluster, checks map[topicPartition]*che
 			}
 			break
 		}
-		if err := pause.For(ctx, topicPoll); err != nil {
+		if err := sleep.For(ctx, topicPoll); err != nil {
 			return nil, err
 		}
 	}

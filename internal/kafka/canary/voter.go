@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/kraftlog"
 )
 
@@ -60,7 +60,7 @@ func voterErr(code int16, message *string, already *kerr.Error) error {
 	case code == 0 || code == already.Code:
 		return nil
 	case message != nil:
-		return errors.New(harmless.Line(*message))
+		return errors.New(sanitize.Line(*message))
 	}
 	return kerr.ErrorForCode(code)
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // Default is how ZooKeeper spells the entity that speaks for all of its kind.
@@ -47,5 +47,5 @@ func shellWord(name string) string {
 	if strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") == "" && len(name) <= maxName {
 		return name
 	}
-	return "'" + strings.ReplaceAll(harmless.Within(name, maxName), "'", `'\''`) + "'"
+	return "'" + strings.ReplaceAll(sanitize.Within(name, maxName), "'", `'\''`) + "'"
 }

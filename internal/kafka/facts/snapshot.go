@@ -7,7 +7,6 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/kafka/measured"
 )
 
 // Snapshot is everything observed of one cluster in one round. Maps are keyed
@@ -282,13 +281,13 @@ type Partition struct {
 // Canary is what clients feel, measured by our own. Durations are since the
 // last accepted attempt, or the longest between two.
 type Canary struct {
-	measured.Client
+	Client
 	Stall   time.Duration
 	LastAck time.Time
 	// What it waits for now, and waited for: of those that ended the ones that no later
 	// one was as long as, longest first.
-	MetadataStall        time.Duration   `json:"-"`
-	Waits, MetadataWaits []measured.Wait `json:"-"`
+	MetadataStall        time.Duration `json:"-"`
+	Waits, MetadataWaits []Wait        `json:"-"`
 	// MarkerKey, MarkerValue: the newest accepted metadata write, to be found in both stores.
 	MarkerKey, MarkerValue string
 	MarkerAt               time.Time

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // Relation is how a log stands to another.
@@ -147,7 +147,7 @@ func differences(before, after content) []string {
 		}
 	}
 	for i := range out {
-		out[i] = harmless.Within(out[i], 600)
+		out[i] = sanitize.Within(out[i], 600)
 	}
 	slices.Sort(out)
 	return out

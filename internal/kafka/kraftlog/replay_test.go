@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kbin"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // aclChurn creates and removes ACLs from a pool so small that IDs and contents repeat.
@@ -50,7 +50,7 @@ func listACLChanges(from, to Image) []string {
 		for of, rules := range in {
 			for rule := range rules {
 				if _, found := notIn[of][rule]; !found {
-					out = append(out, harmless.Within(fmt.Sprintf("%s %s: %s%s", of.Kind, of.Name, rule, suffix), 600))
+					out = append(out, sanitize.Within(fmt.Sprintf("%s %s: %s%s", of.Kind, of.Name, rule, suffix), 600))
 				}
 			}
 		}

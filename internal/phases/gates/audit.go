@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -52,7 +52,7 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 		if a.scan.IsZero() {
 			a.Reason, a.ToDo = "the scan of ZooKeeper has not ended", "Ask again; if it stays so, look whether ZooKeeper answers."
 			if !ok {
-				a.Reason += ": " + harmless.Line(s.ZKTopics.Cause())
+				a.Reason += ": " + sanitize.Line(s.ZKTopics.Cause())
 			}
 		}
 		return a, false
@@ -62,7 +62,7 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	found := Compare(scan, lg.Image, deleting, canary, a.last)
 	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found}
 	if !scan.Settings.Known() {
-		next.Reason = "configs, quotas and ACLs in ZooKeeper could not be read: " + harmless.Line(scan.Settings.Cause())
+		next.Reason = "configs, quotas and ACLs in ZooKeeper could not be read: " + sanitize.Line(scan.Settings.Cause())
 		next.ToDo = "Make them readable: gate parity does not pass without them."
 	}
 	if len(next.Differences) == 0 {
@@ -86,7 +86,7 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 func incomparable(s facts.Snapshot) (why, todo string) {
 	m, ok := s.Migration.Get()
 	if !ok {
-		return "ZooKeeper could not be read: " + harmless.Line(s.Migration.Cause()), "Make it answer, and ask again."
+		return "ZooKeeper could not be read: " + sanitize.Line(s.Migration.Cause()), "Make it answer, and ask again."
 	}
 	lg, okLog := s.Log.Get()
 	if okLog && lg.Image.State == cluster.StatePostMigration {
@@ -96,10 +96,10 @@ func incomparable(s facts.Snapshot) (why, todo string) {
 		return "there is nothing to compare yet: the metadata was not copied to the metadata log", "Ask again when phase load is complete."
 	}
 	if !okLog {
-		return "the metadata log could not be read: " + harmless.Line(s.Log.Cause()), "Look at the controllers, and ask again when one leads."
+		return "the metadata log could not be read: " + sanitize.Line(s.Log.Cause()), "Look at the controllers, and ask again when one leads."
 	}
 	if !s.Deleting.Known() {
-		return "/admin/delete_topics could not be read: " + harmless.Line(s.Deleting.Cause()), "Make it readable, and ask again."
+		return "/admin/delete_topics could not be read: " + sanitize.Line(s.Deleting.Cause()), "Make it readable, and ask again."
 	}
 	return "", ""
 }

@@ -8,7 +8,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/kafka/measured"
 	"migrator/internal/phases/plan"
 )
 
@@ -74,7 +73,7 @@ func atRest(at time.Time) View {
 	s.Preflight = known(facts.Preflight{}, at)
 	s.MinISR = known(map[string]int{"orders": 2}, at)
 	s.Ensemble = known([]facts.ZKMember{{Address: "zk1", Serving: ptr(true)}, {Address: "zk2", Serving: ptr(true)}, {Address: "zk3", Serving: ptr(true)}}, at)
-	s.CanaryStats = known(facts.Canary{Client: measured.Client{Sent: 100, Acked: 100}, LastAck: at, MarkerKey: "delete.retention.ms", MarkerValue: "1700", MarkerAt: at.Add(-time.Second)}, at)
+	s.CanaryStats = known(facts.Canary{Client: facts.Client{Sent: 100, Acked: 100}, LastAck: at, MarkerKey: "delete.retention.ms", MarkerValue: "1700", MarkerAt: at.Add(-time.Second)}, at)
 	s.ZKMarker = known(map[string]string{"delete.retention.ms": "1700"}, at)
 	s.API, s.Quorum = map[int32]facts.Fact[facts.API]{}, map[int32]facts.Fact[facts.Quorum]{}
 	s.Files, s.Running = map[int32]facts.Fact[facts.File]{}, map[int32]facts.Fact[bool]{}

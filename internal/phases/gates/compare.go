@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -148,14 +148,14 @@ func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []
 		if inZK == inLog || c.underWay(of, key, before) {
 			continue
 		}
-		says := fmt.Sprintf(" is %s in ZooKeeper and %s in the log", harmless.Line(inZK.value), harmless.Line(inLog.value))
+		says := fmt.Sprintf(" is %s in ZooKeeper and %s in the log", sanitize.Line(inZK.value), sanitize.Line(inLog.value))
 		switch {
 		case !inLog.ok:
 			says = valued(inZK.value) + " is only in ZooKeeper"
 		case !inZK.ok:
 			says = valued(inLog.value) + " is only in the metadata log"
 		}
-		out = append(out, fmt.Sprintf("%s %s: %s%s", of.Kind, harmless.Line(of.Name), harmless.Line(key), says))
+		out = append(out, fmt.Sprintf("%s %s: %s%s", of.Kind, sanitize.Line(of.Name), sanitize.Line(key), says))
 	}
 	return out
 }
@@ -165,5 +165,5 @@ func valued(value string) string {
 	if value == "" {
 		return ""
 	}
-	return "=" + harmless.Line(value)
+	return "=" + sanitize.Line(value)
 }

@@ -3,7 +3,7 @@ package gates
 import (
 	"fmt"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -91,7 +91,7 @@ func logless(lines facts.Lines) string {
 	if lines.Why == "" {
 		return "has no readable log"
 	}
-	return "has no whole log (" + harmless.Line(lines.Why) + ")"
+	return "has no whole log (" + sanitize.Line(lines.Why) + ")"
 }
 
 func (l *look) newZKBroker(n cluster.Node) {
@@ -326,12 +326,12 @@ func judgeNoFatal(l *look) {
 		switch {
 		case !ok:
 		case n.Role == cluster.Broker && lines.Dropped != "":
-			l.bad("", "%s dropped its dynamic settings: %q", n.Name(), harmless.Line(lines.Dropped))
+			l.bad("", "%s dropped its dynamic settings: %q", n.Name(), sanitize.Line(lines.Dropped))
 		case n.Role == cluster.Broker && lines.Unapplied != "":
 			l.todo = "The broker goes on with the settings that it had, and nothing is lost while it runs; at its next start it would drop all of them, retention among them. The lines after this one name the setting that Kafka refused: correct or delete it with kafka-configs.sh, then restart this broker with its own command, and the step goes on."
-			l.bad("", "%s refused a change of its dynamic settings: %q", n.Name(), harmless.Line(lines.Unapplied))
+			l.bad("", "%s refused a change of its dynamic settings: %q", n.Name(), sanitize.Line(lines.Unapplied))
 		case len(lines.Fatal) > 0: // also when other lines are missing
-			l.bad("", "%s logged %q (%s in all)", n.Name(), harmless.Line(lines.Fatal[len(lines.Fatal)-1]), plural(len(lines.Fatal), "line", "lines"))
+			l.bad("", "%s logged %q (%s in all)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), plural(len(lines.Fatal), "line", "lines"))
 		case lines.Unsupported:
 			// Without logs, that it runs and answers must do.
 			if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && !running {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -78,7 +78,7 @@ func judgeNoReassign(l *look) {
 		return
 	}
 	for _, name := range slices.Sorted(slices.Values(running)) {
-		l.bad(harmless.Line(name), "%s is being reassigned", harmless.Line(name))
+		l.bad(sanitize.Line(name), "%s is being reassigned", sanitize.Line(name))
 	}
 	l.pass("no reassignment runs")
 }

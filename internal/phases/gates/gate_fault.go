@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
 	"migrator/internal/kafka/kraftlog"
@@ -130,7 +130,7 @@ func (l *look) unreadable(line string) []string {
 			if !known || !s.Number() || s.Unreadable(value) == "" {
 				continue
 			}
-			mend := fmt.Sprintf("%s=%q: %s", key, harmless.Line(value), s.Mend("HOST:PORT", kind, e.Name, value))
+			mend := fmt.Sprintf("%s=%q: %s", key, sanitize.Line(value), s.Mend("HOST:PORT", kind, e.Name, value))
 			all = append(all, mend)
 			if strings.Contains(line, `For input string: "`+value+`"`) {
 				told = append(told, mend)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -176,7 +176,7 @@ func clock(t time.Time) string { return t.UTC().Format(time.TimeOnly) + " UTC" }
 func (l *look) fatalLine() string {
 	for _, n := range l.v.Settings.Inventory.Controllers {
 		if lines, ok := peek(l, l.v.Snapshot.Lines[n.ID]); ok && len(lines.Fatal) > 0 {
-			return "; " + n.Name() + " logged " + harmless.Line(lines.Fatal[len(lines.Fatal)-1])
+			return "; " + n.Name() + " logged " + sanitize.Line(lines.Fatal[len(lines.Fatal)-1])
 		}
 	}
 	return ""

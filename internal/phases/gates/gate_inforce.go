@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 )
 
@@ -47,7 +47,7 @@ func judgeSettingsKnown(l *look) {
 		case f.Known() || f.Begun().IsZero():
 			_, _ = use(l, n.Name()+"'s settings", f) // not asked yet, or too long ago
 		default:
-			l.bad(unread, "%s answers and does not say what it runs with: %s", n.Name(), harmless.Line(f.Cause()))
+			l.bad(unread, "%s answers and does not say what it runs with: %s", n.Name(), sanitize.Line(f.Cause()))
 		}
 	}
 	l.pass("what %s with is known", running(l.v.Step.Batch))
@@ -160,7 +160,7 @@ func brokers(ids []int32) string {
 
 // String is the change as people see and accept it: on whatever broker.
 func (c changed) String() string {
-	return fmt.Sprintf("%s was %q and is %q", harmless.Line(c.key), harmless.Line(configgen.Redact(c.key, c.before)), harmless.Line(configgen.Redact(c.key, c.after)))
+	return fmt.Sprintf("%s was %q and is %q", sanitize.Line(c.key), sanitize.Line(configgen.Redact(c.key, c.before)), sanitize.Line(configgen.Redact(c.key, c.after)))
 }
 
 // typed is what can be pasted into a shell as it is.

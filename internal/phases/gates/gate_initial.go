@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -139,7 +139,7 @@ func (l *look) ibp(n cluster.Node) (level int16, name string, ok bool) {
 		level, err = configgen.FeatureLevel(name)
 	}
 	if err != nil {
-		l.unsure("%s's inter.broker.protocol.version: %s", n.Name(), harmless.Line(err.Error()))
+		l.unsure("%s's inter.broker.protocol.version: %s", n.Name(), sanitize.Line(err.Error()))
 		return 0, "", false
 	}
 	return level, name, true
@@ -161,7 +161,7 @@ func judgeFoldersFree(l *look) {
 		for _, d := range dirs {
 			if ok && d.Exists && !formattedFor(d, id, n) {
 				l.bad("", "%s: folder %s belongs to cluster %s, node %s; wanted are cluster %s, node %d",
-					n.Name(), harmless.Line(d.Dir), orNone(d.ClusterID), orNone(d.NodeID), id, n.ID)
+					n.Name(), sanitize.Line(d.Dir), orNone(d.ClusterID), orNone(d.NodeID), id, n.ID)
 			}
 		}
 	}
@@ -172,7 +172,7 @@ func orNone(s string) string {
 	if s == "" {
 		return "(none)"
 	}
-	return harmless.Line(s)
+	return sanitize.Line(s)
 }
 
 // clusterID is the bound id, or before that the one just read.
@@ -237,7 +237,7 @@ func (l *look) mustBeOurs(n cluster.Node) {
 	dirs, _ := l.folders(n)
 	for _, d := range dirs {
 		if !formattedFor(d, id, n) {
-			l.bad("", "%s runs, but folder %s is not formatted for cluster %s and node %d", n.Name(), harmless.Line(d.Dir), id, n.ID)
+			l.bad("", "%s runs, but folder %s is not formatted for cluster %s and node %d", n.Name(), sanitize.Line(d.Dir), id, n.ID)
 		}
 	}
 }
@@ -256,7 +256,7 @@ func judgeNothingDeleting(l *look) {
 	if len(topics) > 0 {
 		names := make([]string, 0, len(topics))
 		for _, t := range slices.Sorted(slices.Values(topics)) {
-			names = append(names, harmless.Line(t))
+			names = append(names, sanitize.Line(t))
 		}
 		l.bad("", "%s pending deletion: %s", plural(len(topics), "topic is", "topics are"), listed(names, ", "))
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -37,7 +37,7 @@ func judgeISRWithout(l *look) {
 		p := *hosting
 		need, known := minISR[p.Topic]
 		if !known {
-			l.unsure("effective min.insync.replicas of topic %s", harmless.Line(p.Topic))
+			l.unsure("effective min.insync.replicas of topic %s", sanitize.Line(p.Topic))
 			continue
 		}
 		if l.availableWithout(p, need) {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/kraftlog"
 )
 
@@ -27,7 +27,7 @@ func judgeOldKinds(l *look) {
 		return
 	}
 	for _, f := range lg.Image.Foreign {
-		l.bad("", "%s %s has settings, which ZooKeeper cannot hold%s", harmless.Line(f.Type), harmless.Line(f.Name), deleteLine(f))
+		l.bad("", "%s %s has settings, which ZooKeeper cannot hold%s", sanitize.Line(f.Type), sanitize.Line(f.Name), deleteLine(f))
 	}
 	l.pass("topics, brokers, users and clients only")
 }
@@ -36,5 +36,5 @@ func deleteLine(f kraftlog.Foreign) string {
 	if f.Type != "client-metrics" || strings.ContainsAny(f.Name, "' \n") {
 		return ""
 	}
-	return fmt.Sprintf(": kafka-client-metrics.sh --bootstrap-server HOST:PORT --delete --name %s", harmless.Line(f.Name))
+	return fmt.Sprintf(": kafka-client-metrics.sh --bootstrap-server HOST:PORT --delete --name %s", sanitize.Line(f.Name))
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -111,11 +111,11 @@ func (l *look) unready(n cluster.Node, r registries) []string {
 func (l *look) refused(n cluster.Node) string {
 	var said []string
 	if lines, ok := peek(l, l.v.Snapshot.Lines[n.ID]); ok && lines.Refused != "" {
-		said = append(said, fmt.Sprintf("it logged %q", harmless.Line(lines.Refused)))
+		said = append(said, fmt.Sprintf("it logged %q", sanitize.Line(lines.Refused)))
 	}
 	for _, c := range l.v.Settings.Inventory.Controllers {
 		if lines, ok := peek(l, l.v.Snapshot.Lines[c.ID]); ok && lines.Refused != "" && l.inBatch(n.ID) {
-			said = append(said, fmt.Sprintf("%s logged %q", c.Name(), harmless.Line(lines.Refused)))
+			said = append(said, fmt.Sprintf("%s logged %q", c.Name(), sanitize.Line(lines.Refused)))
 			break
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -222,7 +222,7 @@ func (l *look) lastLines(agrees func(cluster.MigrationState) bool) {
 		case agrees(lines.State):
 			l.note("%s logged it", n.Name())
 		default:
-			l.bad("", "%s logged state %s", n.Name(), harmless.Line(string(lines.State)))
+			l.bad("", "%s logged state %s", n.Name(), sanitize.Line(string(lines.State)))
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 )
 
@@ -60,7 +60,7 @@ func judgeZooKeeperUnused(l *look) {
 	f, seen, quiet := l.v.Snapshot.Sessions, l.v.Memory.sessions, l.v.Settings.Quiet
 	if _, answers := peek(l, l.v.Snapshot.Ensemble); answers && !f.Known() && !f.Begun().IsZero() {
 		l.todo = "Let every ZooKeeper server answer, with cons in its 4lw.commands.whitelist. Or look for yourself who is connected, and accept this gate."
-		l.bad("clients that are not listed", "%s", harmless.Line(f.Cause()))
+		l.bad("clients that are not listed", "%s", sanitize.Line(f.Cause()))
 		return
 	}
 	if _, ok := use(l, "ZooKeeper's clients", f); !ok {
@@ -85,7 +85,7 @@ func (l *look) provenOff() {
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if m.Silent {
-			l.bad(m.Address, "%s cannot be reached, and may still serve others", harmless.Line(m.Address))
+			l.bad(m.Address, "%s cannot be reached, and may still serve others", sanitize.Line(m.Address))
 		}
 	}
 	l.pass("ZooKeeper serves nobody any more")
@@ -109,7 +109,7 @@ func judgeZooKeeperOff(l *look) {
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if !m.Down {
-			l.bad("", "%s accepts connections", harmless.Line(m.Address))
+			l.bad("", "%s accepts connections", sanitize.Line(m.Address))
 		}
 	}
 	if ok && len(members) > 0 {

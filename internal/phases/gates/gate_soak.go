@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -144,11 +144,11 @@ func judgeEnsemble(l *look) {
 		switch {
 		case m.Serving == nil:
 			unclear++
-			not = append(not, harmless.Line(m.Address)+" gives no answer that can be read "+harmless.Line(m.Why))
+			not = append(not, sanitize.Line(m.Address)+" gives no answer that can be read "+sanitize.Line(m.Why))
 		case *m.Serving:
 			serving++
 		default:
-			not = append(not, harmless.Line(m.Address)+" does not serve "+harmless.Line(m.Why))
+			not = append(not, sanitize.Line(m.Address)+" does not serve "+sanitize.Line(m.Why))
 		}
 	}
 	majority := len(members)/2 + 1
@@ -185,9 +185,9 @@ func judgeEnsembleWhole(l *look) {
 	for _, m := range members {
 		switch {
 		case m.Serving == nil:
-			l.note("%s gives no answer that can be read: it is not counted", harmless.Line(m.Address))
+			l.note("%s gives no answer that can be read: it is not counted", sanitize.Line(m.Address))
 		case !*m.Serving:
-			l.bad(harmless.Line(m.Address), "%s does not serve %s", harmless.Line(m.Address), harmless.Line(m.Why))
+			l.bad(sanitize.Line(m.Address), "%s does not serve %s", sanitize.Line(m.Address), sanitize.Line(m.Why))
 		}
 	}
 	l.pass("%s configured, none is known to be away", plural(len(members), "server is", "servers are"))
@@ -336,7 +336,7 @@ func judgeDrillPassed(l *look) {
 	}
 	for _, kind := range slices.Sorted(slices.Values(wanted)) {
 		if !slices.Contains(l.v.DrillsPassed, kind) {
-			l.bad("", "drill %s has not passed in this attempt", harmless.Line(kind))
+			l.bad("", "drill %s has not passed in this attempt", sanitize.Line(kind))
 		}
 	}
 	l.pass("%s passed in this attempt", plural(len(wanted), "drill", "drills"))
@@ -357,9 +357,9 @@ func judgeWayBack(l *look) {
 			switch {
 			case !ok:
 			case !d.Exists:
-				l.bad("", "revert unsafe on %s: folder %s has no meta.properties", n.Name(), harmless.Line(d.Dir))
+				l.bad("", "revert unsafe on %s: folder %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
 			case d.Version != 0:
-				l.bad("", "revert unsafe on %s: folder %s has meta.properties version %d", n.Name(), harmless.Line(d.Dir), d.Version)
+				l.bad("", "revert unsafe on %s: folder %s has meta.properties version %d", n.Name(), sanitize.Line(d.Dir), d.Version)
 			}
 		}
 	}
@@ -409,7 +409,7 @@ func (l *look) mayGoBack() {
 	if len(l.problems) == 0 {
 		l.todo = "A way back would find it out with all controllers stopped. Give migrator the brokers' ZooKeeper login, or its own the rights with setAcl: to write what is set, and to delete in the parent of what is deleted."
 	}
-	l.bad("", "ZooKeeper refuses what a way back writes: %s", harmless.Line(listed(writes, ", ")))
+	l.bad("", "ZooKeeper refuses what a way back writes: %s", sanitize.Line(listed(writes, ", ")))
 }
 
 const PostMigration = "state-post-migration"

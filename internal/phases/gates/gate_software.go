@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
@@ -35,7 +35,7 @@ func judgeVersionReached(l *look) {
 		lines, _ := peek(l, l.v.Snapshot.Lines[n.ID])
 		numbers, _, _ := strings.Cut(want, "-")
 		if lines.Started && cluster.Series(lines.Version) == cluster.Series(want) && !strings.HasPrefix(numbers+".", lines.Version+".") {
-			l.bad("", "%s logged Kafka %s, wanted is %s", n.Name(), harmless.Line(lines.Version), want)
+			l.bad("", "%s logged Kafka %s, wanted is %s", n.Name(), sanitize.Line(lines.Version), want)
 		}
 		l.pass("%s Kafka %s", running(l.v.Step.Batch), want)
 	}
@@ -98,7 +98,7 @@ func judgeTakenBy4(l *look) {
 	}
 	for _, d := range DifferentOn4(lg.Image) {
 		if d.Refused {
-			l.bad("", "%s of %s %s", harmless.Line(d.Key), harmless.Line(d.Of), d.What)
+			l.bad("", "%s of %s %s", sanitize.Line(d.Key), sanitize.Line(d.Of), d.What)
 		}
 	}
 	l.pass("none is refused, of brokers and of %s", plural(len(lg.Image.Topics), "topic", "topics"))

@@ -3,7 +3,7 @@ package gates
 import (
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -24,11 +24,11 @@ func judgeClusterID(l *look) {
 	case id == "":
 		l.bad("", "/cluster/id is empty")
 	case want == "":
-		l.pass("cluster %s, to which this migration will be bound", harmless.Line(id))
+		l.pass("cluster %s, to which this migration will be bound", sanitize.Line(id))
 	case id != want:
-		l.bad("", "/cluster/id is %s, this migration is bound to %s", harmless.Line(id), want)
+		l.bad("", "/cluster/id is %s, this migration is bound to %s", sanitize.Line(id), want)
 	default:
-		l.pass("cluster %s", harmless.Line(id))
+		l.pass("cluster %s", sanitize.Line(id))
 	}
 }
 
@@ -63,11 +63,11 @@ const StaleJournalAction = "Stop this service and use the newest data directory.
 func WithoutLock(d facts.Driver) string {
 	switch {
 	case d.Stale != "" && d.Owner != "":
-		return "the cluster is driven by " + harmless.Line(d.Owner) + ", and this data directory is out of date: " + d.Stale
+		return "the cluster is driven by " + sanitize.Line(d.Owner) + ", and this data directory is out of date: " + d.Stale
 	case d.Stale != "":
 		return "this data directory is out of date: " + d.Stale
 	case d.Owner != "":
-		return "the cluster is driven by " + harmless.Line(d.Owner)
+		return "the cluster is driven by " + sanitize.Line(d.Owner)
 	default:
 		return "this service does not hold the driver znode"
 	}
@@ -255,7 +255,7 @@ func (l *look) guardFlag(n cluster.Node) {
 	f, ok := on(l, n, n.Name()+"'s file", l.v.Snapshot.Files)
 	switch {
 	case !ok && !answers:
-		l.unsure("%s does not answer: %s", n.Name(), harmless.Line(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
+		l.unsure("%s does not answer: %s", n.Name(), sanitize.Line(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
 	case !ok:
 	case !f.Exists || f.Mode != cluster.KRaftMigrating:
 		l.bad("", "%s's file has no migration flag: its next start is without it", n.Name())

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -84,7 +84,7 @@ func useAged[T any](l *look, what string, f facts.Fact[T], rule ageRule) (T, boo
 	value, ok := f.Get()
 	l.saw(f.Source(), f.Begun())
 	if !ok {
-		l.unsure("%s: %s", what, harmless.Line(f.Cause()))
+		l.unsure("%s: %s", what, sanitize.Line(f.Cause()))
 	}
 	return value, ok
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -25,7 +25,7 @@ func Gone(s facts.Snapshot, n cluster.Node) (gone bool, why string) {
 	case known:
 		return true, fmt.Sprintf("%s does not run and is registered nowhere as alive", n.Name())
 	default:
-		return true, fmt.Sprintf("%s is registered nowhere as alive, and whether it runs cannot be seen: %s", n.Name(), harmless.Line(running.Cause()))
+		return true, fmt.Sprintf("%s is registered nowhere as alive, and whether it runs cannot be seen: %s", n.Name(), sanitize.Line(running.Cause()))
 	}
 }
 
@@ -38,7 +38,7 @@ func aliveBy(s facts.Snapshot, n cluster.Node) (why string) {
 	regs, ok := s.Registered.Get()
 	switch {
 	case !ok:
-		return "whether " + n.Name() + " is in /brokers/ids is not known: " + harmless.Line(s.Registered.Cause())
+		return "whether " + n.Name() + " is in /brokers/ids is not known: " + sanitize.Line(s.Registered.Cause())
 	case slices.ContainsFunc(regs, func(r facts.Registration) bool { return r.ID == n.ID }):
 		return n.Name() + " is in /brokers/ids: its session lives"
 	}
@@ -51,7 +51,7 @@ func aliveBy(s facts.Snapshot, n cluster.Node) (why string) {
 	md, ok := s.Metadata.Get()
 	switch {
 	case !ok:
-		return "whether the cluster counts " + n.Name() + " as live is not known: " + harmless.Line(s.Metadata.Cause())
+		return "whether the cluster counts " + n.Name() + " as live is not known: " + sanitize.Line(s.Metadata.Cause())
 	case slices.ContainsFunc(md.Brokers, func(b facts.MetadataBroker) bool { return b.ID == n.ID }):
 		return n.Name() + " is a live broker of the cluster"
 	}

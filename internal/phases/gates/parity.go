@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -93,7 +93,7 @@ func judgeParity(l *look) {
 // knowsSettings: without them only topics were compared.
 func (l *look) knowsSettings(zk facts.ZKTopics) {
 	if !zk.Settings.Known() {
-		l.unsure("configs, quotas and ACLs in ZooKeeper: %s", harmless.Line(zk.Settings.Cause()))
+		l.unsure("configs, quotas and ACLs in ZooKeeper: %s", sanitize.Line(zk.Settings.Cause()))
 	}
 }
 
@@ -108,14 +108,14 @@ func differences(zk facts.ZKTopics, log map[string]kraftlog.Topic, deleting []st
 	for _, name := range keys(inZK) {
 		topic, ok := log[name]
 		if !ok {
-			out = append(out, fmt.Sprintf("topic %s is only in ZooKeeper", harmless.Line(name)))
+			out = append(out, fmt.Sprintf("topic %s is only in ZooKeeper", sanitize.Line(name)))
 			continue
 		}
 		out = append(out, topicDifferences(name, inZK[name], topic)...)
 	}
 	for _, name := range keys(log) {
 		if _, ok := inZK[name]; !ok {
-			out = append(out, fmt.Sprintf("topic %s is only in the metadata log", harmless.Line(name)))
+			out = append(out, fmt.Sprintf("topic %s is only in the metadata log", sanitize.Line(name)))
 		}
 	}
 	return out
@@ -124,13 +124,13 @@ func differences(zk facts.ZKTopics, log map[string]kraftlog.Topic, deleting []st
 func topicDifferences(name string, zk facts.ZKTopic, log kraftlog.Topic) []string {
 	switch {
 	case !zk.HasID:
-		return []string{fmt.Sprintf("topic %s has no id in ZooKeeper", harmless.Line(name))}
+		return []string{fmt.Sprintf("topic %s has no id in ZooKeeper", sanitize.Line(name))}
 	case zk.ID != log.ID:
-		return []string{fmt.Sprintf("topic %s has id %s in ZooKeeper and %s in the log", harmless.Line(name), harmless.Line(zk.ID), log.ID)}
+		return []string{fmt.Sprintf("topic %s has id %s in ZooKeeper and %s in the log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)}
 	}
 	var out []string
 	if len(zk.Partitions) != len(log.Partitions) {
-		out = append(out, fmt.Sprintf("topic %s has %d partitions in ZooKeeper and %d in the log", harmless.Line(name), len(zk.Partitions), len(log.Partitions)))
+		out = append(out, fmt.Sprintf("topic %s has %d partitions in ZooKeeper and %d in the log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions)))
 	}
 	for _, number := range keys(zk.Partitions) {
 		p, ok := log.Partitions[number]

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 const maxListed = 10 // of a list in evidence
@@ -46,7 +46,7 @@ func idList(ids []int32) string {
 
 // partitionName is how the plan, acceptances and View.Short name a partition.
 func partitionName(topic string, number int32) string {
-	return harmless.Line(topic) + "-" + strconv.Itoa(int(number))
+	return sanitize.Line(topic) + "-" + strconv.Itoa(int(number))
 }
 
 func plural(n int, one, many string) string {

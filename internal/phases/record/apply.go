@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 )
 
 // Apply folds one entry into the state. An entry that does not fit (another
@@ -77,7 +77,7 @@ func (s *State) apply(e Event) error {
 	case KindSoakClock:
 		return with(e.Body.SoakClock, s.soakWentOn)
 	case KindDrill:
-		return with(e.Body.Drill, func(d measured.Drill) error { d.At = e.Time; s.Drills = append(s.Drills, d); return nil })
+		return with(e.Body.Drill, func(d facts.Drill) error { d.At = e.Time; s.Drills = append(s.Drills, d); return nil })
 	case KindCanary:
 		return with(e.Body.Canary, func(c Canary) error { s.Canary[c.Run] = c; return nil })
 	case KindRehearsed:
@@ -136,10 +136,10 @@ func (s *State) planDone(e Event) {
 	p := s.Run.Plan
 	s.Run = nil
 	switch {
-	case p.Of == plans.BackFromSoftware:
-		delete(s.Completed, plans.Software)
-	case p.Of == plans.BackFromUpgrade:
-		for _, name := range []string{plans.Upgrade, plans.Features, plans.DynamicQuorum} { // the last two may have been skipped
+	case p.Of == catalog.BackFromSoftware:
+		delete(s.Completed, catalog.Software)
+	case p.Of == catalog.BackFromUpgrade:
+		for _, name := range []string{catalog.Upgrade, catalog.Features, catalog.DynamicQuorum} { // the last two may have been skipped
 			delete(s.Completed, name)
 		}
 	case p.Revert && p.Phase == cluster.Initial:
@@ -301,7 +301,7 @@ func (s *State) wrote(step plan.Step, a plan.Action) {
 	id := *a.Node
 	s.Files[id] = a.After
 	s.Wrote[id] = true
-	if s.Run.Plan.Of == plans.Software && a.After != a.Before {
+	if s.Run.Plan.Of == catalog.Software && a.After != a.Before {
 		s.Unpinned[a.After] = a.Before
 	}
 	if step.Mode == cluster.ZKMigrating && !s.Run.Plan.Revert {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -81,7 +81,7 @@ type Body struct {
 	Returned  *Returned        `json:"returned,omitempty"`
 	Soak      *Soak            `json:"soak,omitempty"`
 	SoakClock *SoakClock       `json:"soak_clock,omitempty"`
-	Drill     *measured.Drill  `json:"drill,omitempty"`
+	Drill     *facts.Drill     `json:"drill,omitempty"`
 	Canary    *Canary          `json:"canary,omitempty"`
 	Rehearsed *gates.Rehearsal `json:"rehearsed,omitempty"`
 	Agreed    *Agreed          `json:"agreed,omitempty"`
@@ -273,5 +273,5 @@ type SoakClock struct {
 // service; the totals of a migration are the sum over its runs.
 type Canary struct {
 	Run string `json:"run"`
-	measured.Client
+	facts.Client
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -43,7 +43,7 @@ type State struct {
 	// Lost are brokers that a person accepted as lost and that have not run since.
 	Lost     map[int32]bool
 	Soak     *Soak
-	Drills   []measured.Drill
+	Drills   []facts.Drill
 	Finished bool
 	// Onward: the migration itself has ended, and ZooKeeper counts no more.
 	Onward bool
@@ -235,8 +235,8 @@ func (s State) StoppedByUs() []int32 {
 }
 
 // CanaryTotals sums what our client saw over all its runs of this attempt.
-func (s State) CanaryTotals() measured.Client {
-	var sum measured.Client
+func (s State) CanaryTotals() facts.Client {
+	var sum facts.Client
 	for _, c := range s.Canary {
 		sum = sum.And(c.Client)
 	}

@@ -6,8 +6,8 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plans"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/planner"
 )
 
 func TestHooksStandWhereAPersonRunsThem(t *testing.T) {
@@ -15,8 +15,8 @@ func TestHooksStandWhereAPersonRunsThem(t *testing.T) {
 	hooks := config.Hooks{Freeze: []string{"puppet", "off"}, Thaw: []string{"puppet", "on"}, BeforeNode: []string{"lb", "drain", "{id}"}, AfterNode: []string{"lb", "add", "{id}"}}
 	m := migration()
 	m.Hooks = hooks
-	next, _ := plans.To(s.phase)
-	built, err := steps.Build(steps.Inputs{Migration: m, Snapshot: s.snap, ClusterID: "abcDEFghiJKLmnoPQRstuA", Plan: next})
+	next, _ := catalog.To(s.phase)
+	built, err := planner.Build(planner.Inputs{Migration: m, Snapshot: s.snap, ClusterID: "abcDEFghiJKLmnoPQRstuA", Plan: next})
 	if err != nil {
 		t.Fatal(err)
 	}

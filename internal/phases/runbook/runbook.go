@@ -13,8 +13,8 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 )
 
 // Input is all that a runbook is made from.
@@ -117,7 +117,7 @@ func (w *writer) title() {
 	if w.afterControllers() {
 		w.para("When this page was made no controller ran, which was taken for the work of a way back begun before. If they died instead, start them, wait for dual write, and make this page anew: what they had not yet written to ZooKeeper would be lost.")
 	}
-	if row, _ := plans.Named(p.Of); row.Confirm && !p.Revert {
+	if row, _ := catalog.Named(p.Of); row.Confirm && !p.Revert {
 		w.para("**This cannot be taken back.**")
 	}
 	if p.Called() == string(cluster.Finalize) {
@@ -166,7 +166,7 @@ func (w *writer) nodes() {
 
 // enter are the gates before the plan would be offered at all.
 func (w *writer) enter() {
-	row, _ := plans.Named(w.in.Plan.Called())
+	row, _ := catalog.Named(w.in.Plan.Called())
 	if len(row.Enter) == 0 || len(w.in.Plan.Steps) == 0 {
 		return
 	}
@@ -176,7 +176,7 @@ func (w *writer) enter() {
 
 func (w *writer) end() {
 	w.para("## At the end")
-	if row, ok := plans.At(w.in.Plan.Phase); ok && !w.in.Plan.Revert && !w.in.Plan.AdHoc && w.in.Plan.Of == "" {
+	if row, ok := catalog.At(w.in.Plan.Phase); ok && !w.in.Plan.Revert && !w.in.Plan.AdHoc && w.in.Plan.Of == "" {
 		w.checks(row.Done, plan.Step{})
 		w.para("The way back from here: %s.", row.WayBack)
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // step prints one step: what it is, checks, actions, checks, undo.
@@ -92,7 +92,7 @@ func (w *writer) afterNodes(s plan.Step) {
 // hook is a command of the operator's own, given where migrator runs.
 func (w *writer) hook(a plan.Action) {
 	w.para("The hook %s, on the machine where migrator runs; it may be given again:", a.ID)
-	w.code(Shell(slices.Concat([]string{"env"}, steps.HookEnv(w.in.Migration, w.in.Plan), a.Argv)))
+	w.code(Shell(slices.Concat([]string{"env"}, planner.HookEnv(w.in.Migration, w.in.Plan), a.Argv)))
 }
 
 func (w *writer) action(i int, s plan.Step, a plan.Action) {

@@ -11,9 +11,9 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/steps"
 	"migrator/internal/revert"
 )
 
@@ -138,21 +138,21 @@ func scenes() []scene {
 	}
 }
 
-func (s scene) build(t *testing.T) steps.Built {
+func (s scene) build(t *testing.T) planner.Built {
 	t.Helper()
-	in := steps.Inputs{Migration: migration(), Snapshot: s.snap, ClusterID: "abcDEFghiJKLmnoPQRstuA"}
-	in.Plan, _ = plans.To(s.phase)
-	var built steps.Built
+	in := planner.Inputs{Migration: migration(), Snapshot: s.snap, ClusterID: "abcDEFghiJKLmnoPQRstuA"}
+	in.Plan, _ = catalog.To(s.phase)
+	var built planner.Built
 	var err error
 	if s.revert {
-		in.Plan = plans.BackTo(s.phase)
+		in.Plan = catalog.BackTo(s.phase)
 		back := revert.Inputs{Inputs: in, State: record.New()}
 		if s.kept {
 			back.Content = keptIn(&back.State)
 		}
 		built, _, err = revert.Build(back)
 	} else {
-		built, err = steps.Build(in)
+		built, err = planner.Build(in)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
 
@@ -47,7 +47,7 @@ func brokers(line func(string, ...any), list []Broker, common []entry) {
 	line("    brokers:")
 	for _, b := range list {
 		for _, l := range b.Listeners {
-			line("      # %s %s at %s", harmless.Line(l.Name), harmless.Line(l.Protocol), harmless.Line(l.Address))
+			line("      # %s %s at %s", sanitize.Line(l.Name), sanitize.Line(l.Protocol), sanitize.Line(l.Address))
 		}
 		line("      - id: %d", b.ID)
 		if config.ValidHost(b.Host) {
@@ -62,7 +62,7 @@ func brokers(line func(string, ...any), list []Broker, common []entry) {
 		case b.Node != nil:
 			write(line, "        ", its(), b.differing(common))
 		case len(common) > 0:
-			line("        # %s nobody saw it run (%s): what the others have is assumed", Check, harmless.Line(b.Unseen))
+			line("        # %s nobody saw it run (%s): what the others have is assumed", Check, sanitize.Line(b.Unseen))
 		}
 	}
 }
@@ -93,11 +93,11 @@ func (c Cluster) release(line func(string, ...any)) {
 	case len(seen) == 1 && threeNumbers.MatchString(seen[0]) && (c.Release == "" || strings.HasPrefix(seen[0], c.Release+".")):
 		line("      version: %s  # by the name of the brokers' jar", seen[0])
 	case len(seen) > 0:
-		line("      version: %s the brokers run %s; write the one release of Apache Kafka that this is; such as %s", Mark, harmless.Line(strings.Join(seen, ", ")), patch(c.Release))
+		line("      version: %s the brokers run %s; write the one release of Apache Kafka that this is; such as %s", Mark, sanitize.Line(strings.Join(seen, ", ")), patch(c.Release))
 	case c.Release == "":
 		line("      version: %s the release that every broker runs, all three numbers; such as 3.9.2", Mark)
 	default:
-		line("      version: %s all three numbers; the brokers answer as %s; such as %s", Mark, harmless.Line(c.Release), patch(c.Release))
+		line("      version: %s all three numbers; the brokers answer as %s; such as %s", Mark, sanitize.Line(c.Release), patch(c.Release))
 	}
 }
 

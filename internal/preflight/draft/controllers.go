@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
 
@@ -54,7 +54,7 @@ func (c Cluster) seats() []seat {
 		for _, s := range servers[:3+2*min(1, len(servers)/5)] {
 			why := "ZooKeeper runs there: a usual place"
 			if unseen := c.Places[s].Why; unseen != "" {
-				why = "ZooKeeper runs there, a usual place, but nobody could look: " + harmless.Line(unseen)
+				why = "ZooKeeper runs there, a usual place, but nobody could look: " + sanitize.Line(unseen)
 			}
 			out = append(out, seat{s, port, why})
 		}
@@ -305,7 +305,7 @@ func controllers(line func(string, ...any), c Cluster, seats []seat) {
 	for i, s := range seats {
 		if like.Container.Name != "" {
 			line("      # %s its container must be there before, made like a broker's:", Check)
-			line("      #   %s", harmless.Within(like.create(base+int32(i)+1, s.host), longCommand))
+			line("      #   %s", sanitize.Within(like.create(base+int32(i)+1, s.host), longCommand))
 		}
 		line("      - id: %d", base+int32(i)+1)
 		if s.host == "" {

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
 
@@ -63,9 +63,9 @@ func YAML(c Cluster) string {
 	line("# Inside [ ] text with braces needs quotes. What is left out has its default.")
 	line("#")
 	line("# Cluster id: %s", quote(c.ID))
-	line("# %s", harmless.Line(c.Holder))
+	line("# %s", sanitize.Line(c.Holder))
 	for _, n := range c.Notes {
-		line("# Note: %s", harmless.Line(n))
+		line("# Note: %s", sanitize.Line(n))
 	}
 	line("migrations:")
 	line("  - name: %s  # what a person types to confirm a step", quote(c.Name))

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // asked is a key that a node must have. What nobody found a person fills in.
@@ -59,7 +59,7 @@ func (e entry) comment() string {
 	if e.note == "" {
 		return ""
 	}
-	return "  # " + harmless.Line(e.note)
+	return "  # " + sanitize.Line(e.note)
 }
 
 // plain is text that YAML takes for nothing else.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/phases/gates"
 )
@@ -36,7 +36,7 @@ func checkDynamicOverrides(l *look) {
 			if more || strings.Contains(d.Value, "${") {
 				continue // MIG411 and MIG412 say more of it, MIG239 speaks of placeholders
 			}
-			l.found(f.at(d.Key), fmt.Sprintf("in force is %s=%s of %s", d.Key, harmless.Line(d.Value), d.From),
+			l.found(f.at(d.Key), fmt.Sprintf("in force is %s=%s of %s", d.Key, sanitize.Line(d.Value), d.From),
 				"Nothing to do: the file that the broker gets for KRaft mode says what is in force, and its plan shows the change.")
 		}
 	}

@@ -7,7 +7,7 @@ package findings
 import (
 	"fmt"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -148,7 +148,7 @@ func CheckWaivers(f config.File) []config.Problem {
 			p := w.At
 			switch severity, known := severities[w.Code]; {
 			case !known:
-				p.Message = fmt.Sprintf("%s is no code of a finding: migrator findings lists them", harmless.Line(w.Code))
+				p.Message = fmt.Sprintf("%s is no code of a finding: migrator findings lists them", sanitize.Line(w.Code))
 			case severity == Block:
 				p.Message = w.Code + " blocks and cannot be waived: remove its cause; one about availability can be accepted by name when its plan is offered"
 			case severity == Info:

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -21,12 +21,12 @@ type look struct {
 
 // found notes one place. seen must hold no secret; fix says what to do there.
 func (l *look) found(where, seen, fix string) {
-	l.items = append(l.items, Item{Where: harmless.Line(where), Seen: harmless.Line(seen), Fix: fix})
+	l.items = append(l.items, Item{Where: sanitize.Line(where), Seen: sanitize.Line(seen), Fix: fix})
 }
 
 // unsure notes, once, what could not be seen and how to make it visible.
 func (l *look) unsure(cause, how string) {
-	g := Gap{Cause: harmless.Line(cause), How: how}
+	g := Gap{Cause: sanitize.Line(cause), How: how}
 	if !slices.Contains(l.gaps, g) {
 		l.gaps = append(l.gaps, g)
 	}

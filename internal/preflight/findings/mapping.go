@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 const mappingRules = "ssl.principal.mapping.rules"
@@ -43,7 +43,7 @@ func mappingOf(text string) (mapping, error) {
 		out = append(out, rule)
 		after = strings.TrimLeft(after, " \t")
 		if after != "" && after[0] != ',' {
-			return nil, fmt.Errorf("ssl.principal.mapping.rules: %q stands after a rule", harmless.Line(after))
+			return nil, fmt.Errorf("ssl.principal.mapping.rules: %q stands after a rule", sanitize.Line(after))
 		}
 		rest = strings.TrimLeft(after, ", \t")
 	}
@@ -56,13 +56,13 @@ func oneRule(text string) (rule mappingRule, after string, err error) {
 	}
 	after, ok := strings.CutPrefix(text, "RULE:")
 	if !ok {
-		return rule, "", fmt.Errorf("%q is neither RULE:pattern/replacement/ nor DEFAULT", harmless.Line(text))
+		return rule, "", fmt.Errorf("%q is neither RULE:pattern/replacement/ nor DEFAULT", sanitize.Line(text))
 	}
 	if rule.pattern, after, ok = upToSlash(after); ok {
 		rule.replacement, after, ok = upToSlash(after)
 	}
 	if !ok {
-		return rule, "", fmt.Errorf("a slash is missing in %q", harmless.Line(text))
+		return rule, "", fmt.Errorf("a slash is missing in %q", sanitize.Line(text))
 	}
 	if after != "" && (after[0] == 'L' || after[0] == 'U') {
 		rule.letters, after = after[0], after[1:]
@@ -92,7 +92,7 @@ func (m mapping) name(subject string) (string, error) {
 		}
 		out, applies, err := r.apply(subject)
 		if err != nil {
-			return "", fmt.Errorf("ssl.principal.mapping.rules, pattern %q: %w", harmless.Line(r.pattern), err)
+			return "", fmt.Errorf("ssl.principal.mapping.rules, pattern %q: %w", sanitize.Line(r.pattern), err)
 		}
 		if applies {
 			return out, nil

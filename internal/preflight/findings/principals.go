@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 )
@@ -167,7 +167,7 @@ func (s *superUsers) unsure(cause string) (string, bool) {
 
 // found notes a place once, however many controllers it is the same for.
 func (s *superUsers) found(where, seen, fix string) {
-	i := Item{Where: harmless.Line(where), Seen: harmless.Line(seen), Fix: harmless.Line(fix)}
+	i := Item{Where: sanitize.Line(where), Seen: sanitize.Line(seen), Fix: sanitize.Line(fix)}
 	if !slices.Contains(s.items, i) {
 		s.items = append(s.items, i)
 	}

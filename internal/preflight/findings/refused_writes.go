@@ -1,7 +1,7 @@
 package findings
 
 import (
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/phases/gates"
 )
 
@@ -21,6 +21,6 @@ func checkRefusedWrites(l *look) {
 		return
 	}
 	for _, what := range writes {
-		l.found(harmless.Line(what), "ZooKeeper refuses it (NoAuth)", fix)
+		l.found(sanitize.Line(what), "ZooKeeper refuses it (NoAuth)", fix)
 	}
 }

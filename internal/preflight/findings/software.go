@@ -11,16 +11,16 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/journey"
-	"migrator/internal/phases/plans"
+	"migrator/internal/phases/upgrade"
 )
 
 // raisesProtocol says that a plan gives every broker the protocol version of 3.9 before
 // the migration.
 func (l *look) raisesProtocol() bool {
-	row, _ := plans.Named(plans.Protocol)
-	return journey.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == journey.Due
+	row, _ := catalog.Named(catalog.Protocol)
+	return upgrade.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == upgrade.Due
 }
 
 // foundOnNodes notes each thing that was seen once, with the names of its nodes.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/configdef"
 	"migrator/internal/phases/gates"
@@ -27,7 +27,7 @@ func checkUnreadableValues(l *look) {
 					continue
 				}
 				if why := s.Unreadable(value); why != "" {
-					l.found(e.path, fmt.Sprintf("%s=%q: %s", key, harmless.Line(configgen.Redact(key, value)), why), s.Mend(l.bootstrap(), e.kind, e.name, value))
+					l.found(e.path, fmt.Sprintf("%s=%q: %s", key, sanitize.Line(configgen.Redact(key, value)), why), s.Mend(l.bootstrap(), e.kind, e.name, value))
 				}
 			}
 		}

@@ -3,7 +3,7 @@ package findings
 import (
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/phases/gates"
 )
@@ -29,7 +29,7 @@ func checkUnreachedMachines(l *look) {
 	}
 	for cause, names := range nodes {
 		// Its end is the command that helps.
-		l.items = append(l.items, Item{Where: harmless.Line(strings.Join(names, ", ")), Seen: harmless.Within(cause, harmless.Told),
+		l.items = append(l.items, Item{Where: sanitize.Line(strings.Join(names, ", ")), Seen: sanitize.Within(cause, sanitize.Told),
 			Fix: "Make the way that access describes work; until then nothing else can be said of these nodes."})
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/preflight/draft"
 	"migrator/internal/remote"
@@ -75,7 +75,7 @@ func Unseen(c draft.Cluster) string {
 	}
 	var out strings.Builder
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {
-		fmt.Fprintf(&out, "broker %s was not seen: %s\n", strings.Join(causes[cause], ", "), harmless.Line(cause))
+		fmt.Fprintf(&out, "broker %s was not seen: %s\n", strings.Join(causes[cause], ", "), sanitize.Line(cause))
 	}
 	return out.String()
 }

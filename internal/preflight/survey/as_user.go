@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
 )
@@ -83,7 +83,7 @@ func triedOf(text string, uses []findings.Usage) ([]findings.Tried, bool) {
 		denied, no := strings.CutPrefix(lines[i], "no /")
 		switch {
 		case no:
-			out = append(out, findings.Tried{Usage: u, Denied: harmless.Line("/" + denied)})
+			out = append(out, findings.Tried{Usage: u, Denied: sanitize.Line("/" + denied)})
 		case lines[i] == "ok":
 			out = append(out, findings.Tried{Usage: u})
 		default:

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
@@ -98,7 +98,7 @@ func answer[T any](ctx context.Context, what string, b facts.MetadataBroker, ask
 	defer cancel()
 	v, err := ask(ctx)
 	if err != nil {
-		return facts.Unknown[T](harmless.Line(err.Error()), source, begun)
+		return facts.Unknown[T](sanitize.Line(err.Error()), source, begun)
 	}
 	return facts.Known(v, source, begun)
 }

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/preflight/findings"
 )
 
@@ -40,7 +40,7 @@ func containerOf(text string) (managed, error) {
 	if said.Running == nil {
 		return managed{}, errors.New("inspect does not say whether the container runs")
 	}
-	c := findings.Container{User: harmless.Line(said.User), Restart: harmless.Line(said.Restart), Running: *said.Running,
+	c := findings.Container{User: sanitize.Line(said.User), Restart: sanitize.Line(said.Restart), Running: *said.Running,
 		OwnAddress: said.Network != "host" && said.Network != "none" && len(said.Ports) == 0}
 	for _, m := range said.Mounts[:min(len(said.Mounts), mostMounts)] {
 		if path.IsAbs(m.Source) && path.IsAbs(m.Destination) {

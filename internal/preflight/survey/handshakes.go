@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -65,7 +65,7 @@ func look(ctx context.Context, us *config.TLS, address string) (findings.Shown, 
 		return findings.Shown{}, nil, err
 	}
 	if presented.Failure != nil || len(presented.Chain) == 0 {
-		return findings.Shown{Failure: harmless.Line(fmt.Sprint(presented.Failure))}, nil, nil
+		return findings.Shown{Failure: sanitize.Line(fmt.Sprint(presented.Failure))}, nil, nil
 	}
 	leaf := presented.Chain[0]
 	out := findings.Shown{From: leaf.NotBefore, Until: leaf.NotAfter, Names: namesOf(leaf)}
@@ -87,13 +87,13 @@ const mostNames = 50
 func namesOf(c *x509.Certificate) []string {
 	var out []string
 	for _, name := range c.DNSNames {
-		out = append(out, harmless.Line(name))
+		out = append(out, sanitize.Line(name))
 	}
 	for _, ip := range c.IPAddresses {
 		out = append(out, ip.String())
 	}
 	if len(c.DNSNames) == 0 && c.Subject.CommonName != "" {
-		out = append(out, harmless.Line(c.Subject.CommonName))
+		out = append(out, sanitize.Line(c.Subject.CommonName))
 	}
 	return out[:min(len(out), mostNames)]
 }
@@ -153,7 +153,7 @@ func doubt(chain []*x509.Certificate, pool *x509.CertPool) string {
 	if err != nil {
 		return "its issuer cannot be read"
 	}
-	return harmless.Line("its issuer is " + issuer)
+	return sanitize.Line("its issuer is " + issuer)
 }
 
 func authorities(ctx context.Context, n config.Node, from findings.TrustStore) (*x509.CertPool, error) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
@@ -109,12 +109,12 @@ func answerOf(text string) (refusal string, err error) {
 		if strings.HasSuffix(text, "exit 124\n") {
 			return "", errors.New("Kafka's tool took longer than a minute")
 		}
-		return "", fmt.Errorf("Kafka's tool answers %q", harmless.Line(configgen.RedactText(strings.TrimSpace(text))))
+		return "", fmt.Errorf("Kafka's tool answers %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(text))))
 	}
 	sentence, trace, _ := strings.Cut(thrown, "\n\tat ")
 	class, message, _ := strings.Cut(sentence, ": ")
 	if !slices.Contains(refusals, strings.TrimPrefix(path.Ext(class), ".")) || !strings.Contains(trace, "KafkaConfig.<init>") {
-		return "", fmt.Errorf("Kafka's tool fails: %q", harmless.Line(configgen.RedactText(sentence)))
+		return "", fmt.Errorf("Kafka's tool fails: %q", sanitize.Line(configgen.RedactText(sentence)))
 	}
-	return harmless.Line(configgen.RedactText(strings.TrimPrefix(message, "requirement failed: "))), nil
+	return sanitize.Line(configgen.RedactText(strings.TrimPrefix(message, "requirement failed: "))), nil
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
@@ -30,9 +30,9 @@ func logEnds(ctx context.Context, n config.Node) (string, error) {
 	var notStarted *remote.NotStartedError
 	switch {
 	case ended == nil || ctx.Err() != nil:
-		return harmless.Line(heard.Lost), errors.Join(ended, closed)
+		return sanitize.Line(heard.Lost), errors.Join(ended, closed)
 	case errors.As(ended, &notStarted) && !notStarted.NoProgram() && !errors.Is(ended, remote.ErrFewSessions):
 		return "", ended // the node may not be reached at all; others say so
 	}
-	return harmless.Line(ended.Error()), nil
+	return sanitize.Line(ended.Error()), nil
 }

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -150,7 +150,7 @@ func fact[T any](ctx context.Context, source string, ask func(context.Context) (
 	defer cancel()
 	v, err := ask(ctx)
 	if err != nil {
-		return facts.Unknown[T](harmless.Within(err.Error(), harmless.Told), source, begun)
+		return facts.Unknown[T](sanitize.Within(err.Error(), sanitize.Told), source, begun)
 	}
 	return facts.Known(v, source, begun)
 }
@@ -162,7 +162,7 @@ func (l looker) output(ctx context.Context, argv []string, nothing int) (text st
 	case err != nil:
 		return "", false, err
 	case r.Exit != 0 && r.Exit != nothing || r.Signal != "":
-		return "", false, fmt.Errorf("%s exited %d: %s", argv[0], r.Exit, harmless.Line(strings.TrimSpace(r.Stderr)))
+		return "", false, fmt.Errorf("%s exited %d: %s", argv[0], r.Exit, sanitize.Line(strings.TrimSpace(r.Stderr)))
 	}
 	return r.Output(), !r.Truncated, nil
 }
@@ -247,7 +247,7 @@ func names(text, dir string) []string {
 	for line := range strings.Lines(text) {
 		name, ok := strings.CutPrefix(strings.TrimRight(line, "\n"), strings.TrimRight(dir, "/")+"/")
 		if ok && name != "" {
-			out = append(out, harmless.Line(name))
+			out = append(out, sanitize.Line(name))
 		}
 	}
 	return out
@@ -261,7 +261,7 @@ func topicIDs(text, dir string) map[string]string {
 		path, id, ok := strings.Cut(strings.TrimSpace(line), "/partition.metadata:topic_id:")
 		name, inside := strings.CutPrefix(path, strings.TrimRight(dir, "/")+"/")
 		if ok && inside {
-			out[harmless.Line(name)] = harmless.Line(strings.TrimSpace(id))
+			out[sanitize.Line(name)] = sanitize.Line(strings.TrimSpace(id))
 		}
 	}
 	return out

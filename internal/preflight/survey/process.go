@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
 )
@@ -77,7 +77,7 @@ func commandLine(argv []string) findings.Process {
 // keyOf drops the value, which may be a secret.
 func keyOf(setting string) string {
 	key, _, _ := strings.Cut(setting, "=")
-	return harmless.Line(strings.TrimSpace(key))
+	return sanitize.Line(strings.TrimSpace(key))
 }
 
 // kafkaVariables are the names of the variables that images turn into settings.
@@ -86,7 +86,7 @@ func kafkaVariables(environ string) []string {
 	for entry := range strings.SplitSeq(environ, "\x00") {
 		name, _, _ := strings.Cut(entry, "=")
 		if strings.HasPrefix(name, "KAFKA_") {
-			out = append(out, harmless.Line(name))
+			out = append(out, sanitize.Line(name))
 		}
 	}
 	slices.Sort(out)

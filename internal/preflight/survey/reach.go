@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
@@ -172,7 +172,7 @@ func clients(ctx context.Context, m config.Migration) facts.Fact[[]findings.ZKCl
 		var out []findings.ZKClient
 		for _, c := range now {
 			if slices.Contains(before, c) {
-				out = append(out, findings.ZKClient{Member: c.Member, Address: harmless.Line(c.Address), Session: c.Session})
+				out = append(out, findings.ZKClient{Member: c.Member, Address: sanitize.Line(c.Address), Session: c.Session})
 			}
 		}
 		return clientsOf(ctx, m, out), nil

@@ -9,13 +9,13 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
 )
@@ -110,9 +110,9 @@ func readersOf(s findings.Survey) map[int32]kafka {
 // readNode asks as little as tells all. The file of a broker in ZooKeeper mode is read
 // with the lines that migration mode adds, and by itself only to see whose fault a
 // refusal is. Only the first one is told: later files have the same lines.
-func readNode(now facts.File, files []steps.Coming, ask func([]byte) facts.Fact[string]) []findings.Reading {
+func readNode(now facts.File, files []planner.Coming, ask func([]byte) facts.Fact[string]) []findings.Reading {
 	if now.Exists && (now.Mode != cluster.ZK || len(files) == 0) {
-		files = slices.Insert(slices.Clone(files), 0, steps.Coming{File: now.Content})
+		files = slices.Insert(slices.Clone(files), 0, planner.Coming{File: now.Content})
 	}
 	var out []findings.Reading
 	for _, f := range files {
@@ -149,7 +149,7 @@ func refused(r findings.Reading) bool {
 type readBefore struct {
 	mu       sync.Mutex
 	files    map[[sha256.Size]byte]*reading
-	rendered steps.Memo
+	rendered planner.Memo
 }
 
 // reading is one file's. Its lock is held while Kafka reads: others wait for the answer.
@@ -161,10 +161,10 @@ type reading struct {
 
 const mostReadings = 10_000
 
-func (b *readBefore) coming(m config.Migration, snap facts.Snapshot) map[int32][]steps.Coming {
+func (b *readBefore) coming(m config.Migration, snap facts.Snapshot) map[int32][]planner.Coming {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return steps.ComingFiles(m, snap, &b.rendered)
+	return planner.ComingFiles(m, snap, &b.rendered)
 }
 
 func (b *readBefore) of(key string) *reading {
@@ -201,7 +201,7 @@ func (b *readBefore) ask(ctx context.Context, k kafka, n config.Node, file []byt
 	}
 	r.refusal, r.at = facts.Known(refusal, n.Name(), now), now
 	if err != nil {
-		r.refusal = facts.Unknown[string](harmless.Line(err.Error()), n.Name(), now)
+		r.refusal = facts.Unknown[string](sanitize.Line(err.Error()), n.Name(), now)
 	}
 	return r.refusal
 }

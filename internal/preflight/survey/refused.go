@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/zkread"
@@ -15,7 +15,7 @@ func refusedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) 
 	begun := time.Now()
 	writes, err := observe.Refused(ctx, zk, snap)
 	if err != nil {
-		return facts.Unknown[[]string](harmless.Line(err.Error()), source, begun)
+		return facts.Unknown[[]string](sanitize.Line(err.Error()), source, begun)
 	}
 	return facts.Known(writes, source, begun)
 }

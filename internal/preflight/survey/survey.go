@@ -7,7 +7,7 @@ import (
 	"context"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
@@ -61,7 +61,7 @@ func tree(ctx context.Context, zk *zkread.Reader, progress func(done, seen int))
 		return nil
 	}, progress)
 	if err != nil {
-		return facts.Unknown[findings.Tree](harmless.Line(err.Error()), source, begun)
+		return facts.Unknown[findings.Tree](sanitize.Line(err.Error()), source, begun)
 	}
 	return facts.Known(findings.NewTree(nodes), source, begun)
 }
@@ -72,7 +72,7 @@ func subject(ctx context.Context, t *config.TLS) facts.Fact[string] {
 	begun := time.Now()
 	name, err := connect.Subject(ctx, t)
 	if err != nil {
-		return facts.Unknown[string](harmless.Line(err.Error()), source, begun)
+		return facts.Unknown[string](sanitize.Line(err.Error()), source, begun)
 	}
 	return facts.Known(name, source, begun)
 }

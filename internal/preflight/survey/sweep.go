@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/preflight/findings"
 )
 
@@ -45,13 +45,13 @@ func (l looker) sweeps(ctx context.Context, command string, deep int) *findings.
 		return nil
 	}
 	if endsEvery(command) {
-		return &findings.Sweep{Script: harmless.Line(command)}
+		return &findings.Sweep{Script: sanitize.Line(command)}
 	}
 	words := strings.FieldsFunc(command, func(r rune) bool { return strings.ContainsRune(" \t\"';&|()`", r) })
 	for _, word := range words {
 		text := l.script(ctx, word)
 		if text == "" && kafkasOwn(word) || endsEvery(text) {
-			out := findings.Sweep{Script: harmless.Line(word)}
+			out := findings.Sweep{Script: sanitize.Line(word)}
 			if text == "" || strings.Contains(text, "--process-role") {
 				out.Role, out.ID = option(words, "--process-role="), option(words, "--node-id=")
 			}
@@ -73,7 +73,7 @@ func kafkasOwn(word string) bool {
 func option(words []string, name string) string {
 	for _, w := range words {
 		if v, ok := strings.CutPrefix(w, name); ok {
-			return harmless.Line(v)
+			return sanitize.Line(v)
 		}
 	}
 	return ""

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/preflight/findings"
 )
 
@@ -32,7 +32,7 @@ func unitOf(text string) (managed, error) {
 	limited := false
 	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		word := harmless.Line(value)
+		word := sanitize.Line(value)
 		switch key {
 		case "LoadState":
 			u.Load = word
@@ -54,7 +54,7 @@ func unitOf(text string) (managed, error) {
 			u.Final = strings.Fields(word)
 		case "ExecStart":
 			if argv := execArgv.FindStringSubmatch(value); argv != nil {
-				u.Reads = harmless.Line(fileIn(argv[1]))
+				u.Reads = sanitize.Line(fileIn(argv[1]))
 			}
 		case "ExecStop":
 			if argv := execArgv.FindStringSubmatch(value); argv != nil && len(u.Stops) < mostStops {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -33,7 +33,7 @@ func (r *Reader) checkAdvertised(ctx context.Context, o *quorum.Observation) {
 		}
 		_, port, _ := net.SplitHostPort(c.Address)
 		address := listeners[max(0, slices.IndexFunc(listeners, func(a string) bool { return strings.HasSuffix(a, ":"+port) }))]
-		o.Controllers[i].Advertised = harmless.Line(address)
+		o.Controllers[i].Advertised = sanitize.Line(address)
 		o.Controllers[i].AddressProblem = addressProblem(c, address, multiHost, func(host string) (string, bool) { return r.resolveOnBroker(ctx, host) },
 			func() bool { reach, _ := Knock(ctx, address); return !reach.Gone() })
 	})

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -57,7 +57,7 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 		}
 		// What the last check has waited for already is not waited for again.
 		settled := !ahead && (len(straying) == 0 || slices.Equal(straying, r.straying))
-		if last = s; settled || time.Since(begun) >= brokerPatience || pause.For(ctx, sampleEvery) != nil {
+		if last = s; settled || time.Since(begun) >= brokerPatience || sleep.For(ctx, sampleEvery) != nil {
 			r.straying = straying
 			return true
 		}

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"syscall"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
@@ -47,7 +47,7 @@ func identity(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fo
 	if err != nil {
 		return f, fmt.Errorf("%s: %w", path.Join(dir, Meta), err)
 	}
-	value := func(key string) string { return harmless.Line(strings.Join(doc.List(key), ",")) }
+	value := func(key string) string { return sanitize.Line(strings.Join(doc.List(key), ",")) }
 	f.ClusterID, f.NodeID, f.DirectoryID = value("cluster.id"), cmp.Or(value("node.id"), value("broker.id")), value("directory.id")
 	for range 3 { // a candidate replaces it at every election, also while it is read
 		if text, err = disk.ReadFile(ctx, path.Join(log, State)); err == nil || errors.Is(err, fs.ErrNotExist) {
@@ -96,7 +96,7 @@ func folder(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fold
 		},
 	}.Scan()
 	if err != nil && unread == nil {
-		f.Damage = "its log is damaged: " + harmless.Line(err.Error())
+		f.Damage = "its log is damaged: " + sanitize.Line(err.Error())
 	}
 	return f, unread
 }

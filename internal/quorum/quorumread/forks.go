@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/cluster"
@@ -109,7 +109,7 @@ func (r *Reader) findForks(ctx context.Context, s recovery.Survey, leaderID int3
 			fork.Evidence = recovery.ForkedLog(m.Folder.Log, history)
 		case !m.Running:
 			if err := inspectStopped(ctx, brokers, m, history, &fork, withReplicas); err != nil {
-				return out, fmt.Errorf("inspect %s: %s", m.Name(), harmless.Line(secrets.Redact(err.Error())))
+				return out, fmt.Errorf("inspect %s: %s", m.Name(), sanitize.Line(secrets.Redact(err.Error())))
 			}
 		}
 		if fork.Evidence != "" {
@@ -157,7 +157,7 @@ func deviatingBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader re
 	if len(first) == 0 {
 		return nil, nil
 	}
-	if err := pause.For(ctx, 2*sampleEvery); err != nil {
+	if err := sleep.For(ctx, 2*sampleEvery); err != nil {
 		return nil, err
 	}
 	disk, err := remote.OpenDisk(leader.Access)

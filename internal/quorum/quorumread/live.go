@@ -17,8 +17,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"migrator/internal/base/harmless"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
@@ -121,7 +121,7 @@ func (r *Reader) Observe(ctx context.Context, patience time.Duration) (quorum.Ob
 	begun, last := time.Now(), r.sample(ctx)
 	var applied map[int32]int64
 	for round := 1; ; round++ {
-		if err := pause.For(ctx, sampleEvery); err != nil {
+		if err := sleep.For(ctx, sampleEvery); err != nil {
 			return quorum.Observation{}, err
 		}
 		o := r.sample(ctx)
@@ -253,9 +253,9 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 	var silence error
 	switch c.Reach, silence = Knock(ctx, c.Address); {
 	case silence != nil:
-		c.Evidence = harmless.Line(silence.Error())
+		c.Evidence = sanitize.Line(silence.Error())
 	case c.Reach == quorum.Hung && !late:
-		c.Reach, c.Evidence = quorum.Denied, harmless.Line(secrets.Redact(err.Error()))
+		c.Reach, c.Evidence = quorum.Denied, sanitize.Line(secrets.Redact(err.Error()))
 	}
 	return api
 }
@@ -264,7 +264,7 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 func (r *Reader) witness(ctx context.Context, before map[int32]int64) (ids []int32, stalled bool) {
 	if before == nil { // silent ports used up the patience in one round
 		if before = r.applied(ctx, witnesses); len(before) > 0 {
-			_ = pause.For(ctx, 2*sampleEvery) // Observe asks ctx itself
+			_ = sleep.For(ctx, 2*sampleEvery) // Observe asks ctx itself
 		}
 	}
 	if len(before) == 0 {

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
@@ -104,7 +104,7 @@ func readCauses(ctx context.Context, h quorum.Health, machines []recovery.Machin
 			machines[i].Cause, err = noderead.FindCause(ctx, host, m.Node, m.Running)
 		}
 		if err != nil {
-			machines[i].LogUnread = harmless.Line(secrets.Redact(err.Error()))
+			machines[i].LogUnread = sanitize.Line(secrets.Redact(err.Error()))
 		}
 	})
 }
@@ -191,7 +191,7 @@ func (r *Reader) machines(ctx context.Context, wanted func(config.Node) bool) []
 	each(nodes, func(i int, n config.Node) {
 		out[i].Node = n
 		if err := readMachine(ctx, &out[i]); err != nil {
-			out[i].Unread = harmless.Line(secrets.Redact(err.Error()))
+			out[i].Unread = sanitize.Line(secrets.Redact(err.Error()))
 		}
 	})
 	return out
@@ -277,7 +277,7 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	})
 	read := func(c candidate) {
 		if f, err := Folder(ctx, c.disk, c.machine.Folder.Dir); err != nil {
-			c.machine.Unread = harmless.Line(secrets.Redact(err.Error()))
+			c.machine.Unread = sanitize.Line(secrets.Redact(err.Error()))
 		} else {
 			c.machine.Folder = f
 		}

@@ -11,7 +11,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // builder makes one plan. The first refusal stays, and voids all that is added after it.
@@ -44,7 +44,7 @@ func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.
 	}
 	for _, id := range w.Lost {
 		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Machine) bool { return m.ID == id }) {
-			b.refuse("--lost names %d, which is no controller: the voters are %s", id, steps.Join(cluster.IDs(voters)))
+			b.refuse("--lost names %d, which is no controller: the voters are %s", id, planner.Join(cluster.IDs(voters)))
 		}
 	}
 	switch {
@@ -132,7 +132,7 @@ func (b *builder) add(kind Kind, m Machine, text string) *Step {
 }
 
 func (b *builder) await(members []Machine) {
-	b.add(Await, members[0], "wait until the high watermark moves, with "+steps.Join(idsOf(members))+" caught up").Voters = idsOf(members)
+	b.add(Await, members[0], "wait until the high watermark moves, with "+planner.Join(idsOf(members))+" caught up").Voters = idsOf(members)
 }
 
 // write is a step that gives a node a list of controllers. It returns nil if a Write would change nothing.
@@ -155,9 +155,9 @@ func (b *builder) write(kind Kind, m Machine, list []cluster.Node, dynamic bool,
 		return nil
 	}
 	step := b.add(kind, m, text)
-	step.After, step.Diff = steps.Hash(after), configgen.Diff(m.Properties, before, after)
+	step.After, step.Diff = planner.Hash(after), configgen.Diff(m.Properties, before, after)
 	if exists {
-		step.Before = steps.Hash(before)
+		step.Before = planner.Hash(before)
 		b.Files[step.Before] = before // for an abort
 	}
 	if !dynamic {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // Fork is a broker that holds metadata of a history that a recovery has dropped.
@@ -36,12 +36,12 @@ type ForkedReplica struct {
 // Text describes what happens to the replica.
 func (r ForkedReplica) Text() string {
 	if r.Pending {
-		return fmt.Sprintf("%s is not compared yet: %s", harmless.Line(r.Dir), r.Why)
+		return fmt.Sprintf("%s is not compared yet: %s", sanitize.Line(r.Dir), r.Why)
 	}
 	if r.Keep != "" {
-		return fmt.Sprintf("%s stays in place (%s): %s", harmless.Line(r.Dir), r.Keep, r.Why)
+		return fmt.Sprintf("%s stays in place (%s): %s", sanitize.Line(r.Dir), r.Keep, r.Why)
 	}
-	return fmt.Sprintf("%s is set aside: %s", harmless.Line(r.Dir), r.Why)
+	return fmt.Sprintf("%s is set aside: %s", sanitize.Line(r.Dir), r.Why)
 }
 
 // ForkedLog says why a broker's metadata log belongs to a dropped history, or nothing.
@@ -78,11 +78,11 @@ func Deviations(served facts.Metadata, image kraftlog.Image) []string {
 		topic := image.Topics[p.Topic]
 		switch known, exists := topic.Partitions[p.Partition]; {
 		case topic.ID != p.TopicID:
-			out = append(out, fmt.Sprintf("it serves the topic %s, which does not exist", harmless.Line(p.Topic)))
+			out = append(out, fmt.Sprintf("it serves the topic %s, which does not exist", sanitize.Line(p.Topic)))
 		case !exists:
-			out = append(out, fmt.Sprintf("it serves the partition %s-%d, which does not exist", harmless.Line(p.Topic), p.Partition))
+			out = append(out, fmt.Sprintf("it serves the partition %s-%d, which does not exist", sanitize.Line(p.Topic), p.Partition))
 		case known.LeaderEpoch != p.LeaderEpoch:
-			out = append(out, fmt.Sprintf("it serves %s-%d at leader epoch %d instead of %d", harmless.Line(p.Topic), p.Partition, p.LeaderEpoch, known.LeaderEpoch))
+			out = append(out, fmt.Sprintf("it serves %s-%d at leader epoch %d instead of %d", sanitize.Line(p.Topic), p.Partition, p.LeaderEpoch, known.LeaderEpoch))
 		}
 	}
 	slices.Sort(out)
@@ -105,7 +105,7 @@ func (b *builder) raiseEpochs() {
 	}
 	risk := "It can serve topics and leaders that no longer exist, and it deletes the records that only it holds."
 	if err := b.log.CanRaiseEpochs(); err != nil {
-		b.Price = append(b.Price, "Leader epochs and producer IDs CANNOT be raised: "+harmless.Line(err.Error())+".")
+		b.Price = append(b.Price, "Leader epochs and producer IDs CANNOT be raised: "+sanitize.Line(err.Error())+".")
 		risk = "It can rejoin the ISR with different records, and records that are acknowledged after this recovery are then lost."
 	} else {
 		b.RaiseEpochs = true
@@ -114,7 +114,7 @@ func (b *builder) raiseEpochs() {
 	unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return m.Unread == "" }))
 	who := "A broker from the lost site"
 	if len(unread) > 0 {
-		who += " (brokers " + steps.Join(unread) + " were not read)"
+		who += " (brokers " + planner.Join(unread) + " were not read)"
 	}
 	b.Price = append(b.Price, who+" must not start before `migrator quorum return` has inspected it, because Kafka cannot fence it. "+risk)
 }

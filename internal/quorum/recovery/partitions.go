@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // CanSpare says why a broker may not stop now, or nothing. Brokers may have been lost with the
@@ -19,12 +19,12 @@ func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int,
 		}
 		least, known := minISR[p.Topic]
 		if !known {
-			return fmt.Errorf("min.insync.replicas of %s is not known", harmless.Line(p.Topic))
+			return fmt.Errorf("min.insync.replicas of %s is not known", sanitize.Line(p.Topic))
 		}
 		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == broker || !alive[id] })
 		if needed := max(1, min(least, len(p.Replicas)-1)); len(others) < needed {
-			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, harmless.Line(p.Topic), p.Partition, len(others), needed,
-				steps.Join(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
+			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, sanitize.Line(p.Topic), p.Partition, len(others), needed,
+				planner.Join(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
 		}
 	}
 	return nil
@@ -34,7 +34,7 @@ func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int,
 func InSync(broker int32, partitions []facts.Partition) error {
 	for _, p := range partitions {
 		if p.HasLeader && slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
-			return fmt.Errorf("broker %d has not caught up in %s-%d", broker, harmless.Line(p.Topic), p.Partition)
+			return fmt.Errorf("broker %d has not caught up in %s-%d", broker, sanitize.Line(p.Topic), p.Partition)
 		}
 	}
 	return nil

@@ -11,7 +11,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 )
 
 // Kind is what a step does. Each may be done twice.
@@ -151,12 +151,12 @@ func (p *Plan) seal() {
 		promised.Source, promised.Position = 0, kraftlog.Position{}
 	}
 	text, _ := json.Marshal(promised) // plain values
-	p.Digest = steps.Hash(text)[:16]
+	p.Digest = planner.Hash(text)[:16]
 }
 
 // Bound stands for which machine, file and process a node is.
 func Bound(n config.Node) string {
-	return steps.Hash(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
+	return planner.Hash(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
 }
 
 // Refusal is a guard's no: what is so, and what to do.

@@ -7,7 +7,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/journey"
+	"migrator/internal/phases/upgrade"
 )
 
 // ServiceStopped is the confirmation for a cluster that a service may manage. The checks
@@ -25,7 +25,7 @@ func WithPolicy(p Plan, m config.Migration, emergency bool) Plan {
 	if !m.QuorumOnly && !slices.Contains(p.Sentences, ServiceStopped) {
 		p.Sentences = append(p.Sentences, ServiceStopped)
 	}
-	p.LastPlan = m.QuorumOnly || p.state == cluster.StatePostMigration && (m.Installs(cluster.Series4) == "" || p.metadataLevel > journey.BridgeLevel)
+	p.LastPlan = m.QuorumOnly || p.state == cluster.StatePostMigration && (m.Installs(cluster.Series4) == "" || p.metadataLevel > upgrade.BridgeLevel)
 	if len(m.Hooks.Freeze) > 0 {
 		p.Steps = slices.Insert(slices.Clone(p.Steps), 0, Step{Kind: Freeze, Text: "run the freeze hook"})
 	}

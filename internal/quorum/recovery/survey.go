@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/steps"
+	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -127,7 +127,7 @@ func (m Machine) voters() ([]cluster.Node, error) {
 		n := cluster.Node{ID: v.ID, Role: cluster.Controller}
 		for i, e := range v.Endpoints {
 			if i == 0 || e.Name == listener(m.File) {
-				n.Host, n.Port = harmless.Line(e.Host), int(e.Port)
+				n.Host, n.Port = sanitize.Line(e.Host), int(e.Port)
 			}
 		}
 		nodes = append(nodes, n)
@@ -138,7 +138,7 @@ func (m Machine) voters() ([]cluster.Node, error) {
 			return nil, fmt.Errorf("%s of %s: %w", m.Properties, m.Name(), err)
 		}
 		if ran := m.Folder.Listed; len(ran) > 0 && !sameIDs(ran, cluster.IDs(nodes)) {
-			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can wipe every topic: put the list back", m.Name(), steps.Join(ran), m.Properties)
+			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can wipe every topic: put the list back", m.Name(), planner.Join(ran), m.Properties)
 		}
 	}
 	if len(nodes) == 0 {

@@ -10,7 +10,6 @@ import (
 
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/kafka/measured"
 )
 
 // client is our own client as it would fare: it produces to its topic and
@@ -69,8 +68,8 @@ func (c *Cluster) clientBeat() {
 }
 
 // waited remembers the waits of the last minute: nobody looks more seldom.
-func waited(kept []measured.Wait, from, now time.Time) []measured.Wait {
-	kept = append(kept, measured.Wait{End: now, Took: now.Sub(from)})
+func waited(kept []facts.Wait, from, now time.Time) []facts.Wait {
+	kept = append(kept, facts.Wait{End: now, Took: now.Sub(from)})
 	return kept[max(len(kept)-120, 0):]
 }
 

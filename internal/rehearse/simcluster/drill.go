@@ -7,7 +7,7 @@ import (
 
 	"migrator/internal/engine/drill"
 	"migrator/internal/engine/execute"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
 
@@ -19,7 +19,7 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 			return execute.Result{}, err
 		}
 	}
-	r := measured.Drill{Kind: t.Action.Drill}
+	r := facts.Drill{Kind: t.Action.Drill}
 	var epoch int32
 	err := l.within(func() error {
 		q := &c.quorum
@@ -62,7 +62,7 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 }
 
 // measure times the failover. An error says what did not come back in time.
-func (l *Life) measure(ctx context.Context, epoch int32, r *measured.Drill) error {
+func (l *Life) measure(ctx context.Context, epoch int32, r *facts.Drill) error {
 	c, begun := l.c, time.Now()
 	passed := func() *int64 { ms := time.Since(begun).Milliseconds(); return &ms }
 	limit := drill.DualWriteLimit(20) + c.cfg.Drill.MaxUnavailable
@@ -104,15 +104,15 @@ func (l *Life) bringBack(ctx context.Context) error {
 }
 
 // watchFailover times the ZooKeeper controller's own failover.
-func (l *Life) watchFailover(ctx context.Context, t execute.Task, n *node) func() *measured.Drill {
+func (l *Life) watchFailover(ctx context.Context, t execute.Task, n *node) func() *facts.Drill {
 	c := l.c
 	h := c.zk.holder
 	if t.Step.Rule != plan.ZooKeeperCtlLast || h == nil || h.owner == nil || h.id != n.ID {
-		return func() *measured.Drill { return nil }
+		return func() *facts.Drill { return nil }
 	}
 	begun := time.Now()
-	return func() *measured.Drill {
-		r := &measured.Drill{Kind: "clean", Baseline: true, Node: n.ID}
+	return func() *facts.Drill {
+		r := &facts.Drill{Kind: "clean", Baseline: true, Node: n.ID}
 		err := l.await(ctx, 15*time.Second, "no other holder", func() bool {
 			now := c.zk.holder
 			if now == nil || now.id == n.ID {

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/execute"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
 
@@ -105,7 +105,7 @@ func (l *Life) await(ctx context.Context, limit time.Duration, what string, good
 			return nil
 		case time.Now().After(until):
 			return fmt.Errorf("%s: not within %s", what, limit)
-		case pause.For(ctx, look) != nil:
+		case sleep.For(ctx, look) != nil:
 			return fmt.Errorf("%s: %w", what, ctx.Err())
 		}
 	}
@@ -113,7 +113,7 @@ func (l *Life) await(ctx context.Context, limit time.Duration, what string, good
 
 func (l *Life) stop(ctx context.Context, t execute.Task) (execute.Result, error) {
 	var n *node
-	baseline := func() *measured.Drill { return nil }
+	baseline := func() *facts.Drill { return nil }
 	err := l.within(func() (err error) {
 		if n, err = l.target(t); err == nil {
 			baseline = l.watchFailover(ctx, t, n)
@@ -139,7 +139,7 @@ func (l *Life) write(ctx context.Context, t execute.Task) (execute.Result, error
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("content of %s: %w", t.Action.ID, err)
 	}
-	if pause.For(ctx, writeTime) != nil {
+	if sleep.For(ctx, writeTime) != nil {
 		return execute.Result{}, ctx.Err()
 	}
 	detail := "written"
@@ -209,7 +209,7 @@ func (l *Life) start(ctx context.Context, t execute.Task) (execute.Result, error
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("start: %w", err)
 	}
-	if pause.For(ctx, look) != nil {
+	if sleep.For(ctx, look) != nil {
 		return execute.Result{}, ctx.Err()
 	}
 	return execute.Result{Detail: "started"}, nil
@@ -269,7 +269,7 @@ func (l *Life) lasting(ctx context.Context, is func(func(*node) bool) (execute.P
 		if err != nil || found == execute.ProbedDone || time.Now().After(until) {
 			return found, how, err
 		}
-		if pause.For(ctx, look) != nil {
+		if sleep.For(ctx, look) != nil {
 			return execute.ProbedUnknown, "", errors.Join(errKilled, ctx.Err())
 		}
 	}

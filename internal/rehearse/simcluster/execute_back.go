@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/execute"
 )
 
@@ -34,7 +34,7 @@ func (l *Life) saveImage(t execute.Task) (execute.Result, error) {
 // archive moves a controller's folder aside. When all are gone, so is the
 // quorum with its log.
 func (l *Life) archive(ctx context.Context, t execute.Task) (execute.Result, error) {
-	if pause.For(ctx, 50*time.Millisecond) != nil {
+	if sleep.For(ctx, 50*time.Millisecond) != nil {
 		return execute.Result{}, ctx.Err()
 	}
 	c := l.c
@@ -89,7 +89,7 @@ func (c *Cluster) forget(n *node) {
 // revertZnodes gives /controller back, and raises /controller_epoch where a
 // partition state carries a larger one (KAFKA-20488).
 func (l *Life) revertZnodes(ctx context.Context) (execute.Result, error) {
-	if pause.For(ctx, 50*time.Millisecond) != nil {
+	if sleep.For(ctx, 50*time.Millisecond) != nil {
 		return execute.Result{}, ctx.Err()
 	}
 	c := l.c

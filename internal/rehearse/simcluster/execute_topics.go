@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/execute"
 	"migrator/internal/phases/record"
 )
@@ -57,7 +57,7 @@ func (l *Life) verify() (execute.Result, error) {
 }
 
 func (l *Life) saveZnodes(ctx context.Context) (execute.Result, error) {
-	if pause.For(ctx, 300*time.Millisecond) != nil {
+	if sleep.For(ctx, 300*time.Millisecond) != nil {
 		return execute.Result{}, ctx.Err()
 	}
 	err := l.within(func() error {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/execute"
@@ -73,7 +73,7 @@ func (c *Cluster) startsWith(n *node) error {
 }
 
 func (l *Life) onJourney(ctx context.Context, t execute.Task) (execute.Result, error) {
-	if err := pause.For(ctx, writeTime); err != nil {
+	if err := sleep.For(ctx, writeTime); err != nil {
 		return execute.Result{}, err
 	}
 	c, a := l.c, t.Action

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/noderead"
@@ -16,7 +16,7 @@ import (
 // Round answers what readers would see.
 func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	begun := time.Now()
-	if pause.For(ctx, l.c.slow) != nil {
+	if sleep.For(ctx, l.c.slow) != nil {
 		return facts.Snapshot{Begun: begun}
 	}
 	defer l.c.still()()

@@ -11,9 +11,9 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/measured"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/plans"
 	"migrator/internal/phases/record"
 )
 
@@ -62,7 +62,7 @@ type story struct {
 	read     int // entries
 	approved record.Approved
 	actions  map[string]told // by step and action
-	drills   []measured.Drill
+	drills   []facts.Drill
 	soak     *record.Soak
 	accepted bool // a person took an availability gate upon himself
 }
@@ -136,7 +136,7 @@ func (r *rules) judge(c *Cluster, t execute.Task, a told, looked bool) {
 	if a.intents > 1 && !a.ended && !looked {
 		r.disaster(what + ": repeated without a look")
 	}
-	if row, _ := plans.Named(r.journal.approved.Plan.Of); row.Confirm && r.journal.approved.Confirmed != c.cfg.Name {
+	if row, _ := catalog.Named(r.journal.approved.Plan.Of); row.Confirm && r.journal.approved.Confirmed != c.cfg.Name {
 		r.disaster(what + ": " + row.Name + " without the typed name")
 	}
 	if r.journal.approved.Plan.Called() == string(cluster.Finalize) {
@@ -176,7 +176,7 @@ func (r *rules) mayFinalize(c *Cluster, what string) {
 		r.disaster(what + ": finalize without a whole soak")
 	}
 	for _, kind := range c.cfg.Drill.Kinds {
-		if !slices.ContainsFunc(s.drills, func(d measured.Drill) bool { return d.Kind == kind && d.Passed && !d.Baseline }) {
+		if !slices.ContainsFunc(s.drills, func(d facts.Drill) bool { return d.Kind == kind && d.Passed && !d.Baseline }) {
 			r.disaster(what + ": finalize without a passed drill " + kind)
 		}
 	}

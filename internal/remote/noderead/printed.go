@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"migrator/internal/base/harmless"
 	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 )
 
@@ -225,7 +225,7 @@ func (p *parser) line(events []Event, line []byte, file string) []Event {
 	if p.explained && len(events) > 0 {
 		if text := clean(line); exception.MatchString(text) {
 			last := &events[len(events)-1]
-			last.Text = harmless.Within(last.Text+" "+configgen.RedactText(text), maxText)
+			last.Text = sanitize.Within(last.Text+" "+configgen.RedactText(text), maxText)
 		}
 	}
 	e, ok := Parse(line)

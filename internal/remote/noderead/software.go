@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -28,7 +28,7 @@ func Software(ctx context.Context, machine remote.Node, s config.Software) (fact
 			return out, err
 		}
 		if res.Exit != 0 {
-			out.Missing = harmless.Line(fmt.Sprintf("`%s` exits %d", strings.Join(argv, " "), res.Exit))
+			out.Missing = sanitize.Line(fmt.Sprintf("`%s` exits %d", strings.Join(argv, " "), res.Exit))
 			break
 		}
 	}

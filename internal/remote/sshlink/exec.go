@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 // The output of a command is read to its end, however late a busy host sends it.
@@ -109,7 +109,7 @@ func (h *host) open(ctx context.Context) (*link, opened, error) {
 			return nil, opened{}, fmt.Errorf("ssh %s: %w", h.way.Host, err)
 		}
 		// A session that ended a moment ago may still count on the host.
-		if err := pause.For(ctx, time.Duration(max(tries, 1))*quiet/4); err != nil {
+		if err := sleep.For(ctx, time.Duration(max(tries, 1))*quiet/4); err != nil {
 			return nil, opened{}, fmt.Errorf("ssh %s: %w", h.way.Host, err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 )
 
 // settings is what an ssh_config says of one host, read as ssh_config(5) has it:
@@ -30,7 +30,7 @@ func readConfig(w Way, me string) (settings, error) {
 		s.values["user"] = [][]string{{w.User}}
 	}
 	if s.path == "" {
-		dir, err := home.Dir()
+		dir, err := homedir.Dir()
 		if err != nil {
 			return s, nil // a service without a home has no ssh_config
 		}
@@ -95,7 +95,7 @@ func (s *settings) take(key string, args []string, applies bool, depth int) (boo
 }
 
 func (s *settings) include(patterns []string, depth int) error {
-	dir, _ := home.Dir() // without one only absolute paths lead anywhere
+	dir, _ := homedir.Dir() // without one only absolute paths lead anywhere
 	for _, p := range patterns {
 		if rest, ok := strings.CutPrefix(p, "~/"); ok {
 			p = filepath.Join(dir, rest)

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"migrator/internal/base/home"
+	"migrator/internal/base/homedir"
 	"migrator/internal/config"
 )
 
@@ -132,7 +132,7 @@ func (l *login) agentSocket(said string) string {
 
 // expand replaces what ssh_config(5) allows in paths.
 func (l *login) expand(path string) string {
-	dir, err := home.Dir()
+	dir, err := homedir.Dir()
 	if err != nil {
 		dir = "/"
 	}

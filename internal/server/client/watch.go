@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/engine/status"
 )
 
@@ -52,7 +52,7 @@ func (c *Client) Watch(ctx context.Context, name string, see func(status.Status)
 			}
 			return &UnreachableError{Server: c.server, Cause: err}
 		}
-		if err := pause.For(ctx, reconnectEvery); err != nil {
+		if err := sleep.For(ctx, reconnectEvery); err != nil {
 			return err
 		}
 	}

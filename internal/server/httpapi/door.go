@@ -16,7 +16,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/config"
-	"migrator/internal/server/people"
+	"migrator/internal/server/auth"
 )
 
 // caller is who sent a request. The zero one holds this service's own token, or
@@ -36,7 +36,7 @@ const maxKnown = 4096
 // door lets in who has a token.
 type door struct {
 	own     config.Secret
-	people  *people.Register
+	people  *auth.Register
 	guesses guesses
 	now     func() time.Time
 	log     *slog.Logger
@@ -46,7 +46,7 @@ type door struct {
 }
 
 func newDoor(own config.Secret, users []config.User, now func() time.Time, log *slog.Logger) *door {
-	return &door{own: own, people: people.NewRegister(users), now: now, log: log, guesses: guesses{of: map[string]*guesser{}}, known: map[[sha256.Size]byte]caller{}}
+	return &door{own: own, people: auth.NewRegister(users), now: now, log: log, guesses: guesses{of: map[string]*guesser{}}, known: map[[sha256.Size]byte]caller{}}
 }
 
 // open says that no token is asked for.

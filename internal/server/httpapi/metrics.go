@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"migrator/internal/base/release"
+	"migrator/internal/base/buildinfo"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/server/notify"
@@ -30,7 +30,7 @@ func (s *Server) metrics() http.Handler {
 
 // newRegistry registers c and the metrics that describe the process itself.
 func newRegistry(c prometheus.Collector) *prometheus.Registry {
-	build, commit := release.This(), ""
+	build, commit := buildinfo.This(), ""
 	if build.Commit != nil {
 		commit = *build.Commit
 	}

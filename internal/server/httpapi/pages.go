@@ -10,9 +10,9 @@ import (
 
 	"github.com/labstack/echo/v4"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/datadir/journal"
-	"migrator/internal/history/acts"
+	"migrator/internal/history/timeline"
 	"migrator/internal/phases/record"
 	"migrator/web"
 )
@@ -135,7 +135,7 @@ func (s *Server) logOf(c echo.Context, m Machine, name string, id int32) web.Log
 	defer cancel()
 	files, err := s.service.Log(ctx, name, id, fewLines)
 	if err != nil {
-		out.None = harmless.Line(err.Error())
+		out.None = sanitize.Line(err.Error())
 	}
 	for _, f := range files {
 		out.Files = append(out.Files, web.LogFile(f))
@@ -153,7 +153,7 @@ func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, any, er
 }
 
 // did is the journal as people read it.
-func (s *Server) did(name string) ([]acts.Act, error) {
+func (s *Server) did(name string) ([]timeline.Act, error) {
 	entries, err := s.service.Journal(name, 0)
 	if err != nil {
 		return nil, err
@@ -166,7 +166,7 @@ func (s *Server) did(name string) ([]acts.Act, error) {
 		}
 		events = append(events, ev)
 	}
-	return acts.List(events), nil
+	return timeline.List(events), nil
 }
 
 func event(e journal.Entry) (record.Event, error) {

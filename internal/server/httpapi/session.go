@@ -19,7 +19,7 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/config"
-	"migrator/internal/server/login"
+	"migrator/internal/server/auth"
 	"migrator/web"
 )
 
@@ -48,8 +48,8 @@ var errSessionEnded = errors.New("the session has ended")
 
 // sessions are the people who logged in on the page.
 type sessions struct {
-	provider *login.Provider // nil: nobody can log in
-	secure   bool            // they come by TLS
+	provider *auth.Provider // nil: nobody can log in
+	secure   bool           // they come by TLS
 	store    sessionStore
 
 	failures  guesses       // failed callbacks by client address
@@ -63,7 +63,7 @@ func newSessions(o Options, public publicURL) *sessions {
 		s.store.dir = filepath.Join(o.DataDir, "sessions")
 	}
 	if cfg := o.Pages.Login; cfg != nil {
-		s.provider = login.NewProvider(*cfg, o.Pages.URL+callbackPath, o.Log)
+		s.provider = auth.NewProvider(*cfg, o.Pages.URL+callbackPath, o.Log)
 		s.store.policy = policyOf(*cfg)
 	}
 	s.store.load()
@@ -152,9 +152,9 @@ func (s *Server) loggedIn(c echo.Context) error {
 		parts = strings.Split(cookie.Value, ".")
 	}
 	if len(parts) != 3 {
-		return loginProblem(login.ErrUnknownAttempt)
+		return loginProblem(auth.ErrUnknownAttempt)
 	}
-	user, err := s.finishLogin(c, login.Attempt{State: state, Nonce: parts[0], Verifier: parts[1]})
+	user, err := s.finishLogin(c, auth.Attempt{State: state, Nonce: parts[0], Verifier: parts[1]})
 	if err != nil {
 		s.opts.Log.Info("login failed", "address", c.RealIP(), "reason", err.Error())
 		return err
@@ -173,7 +173,7 @@ func (s *Server) loggedIn(c echo.Context) error {
 // finishLogin limits callbacks, because each one makes the service query the
 // provider for a client that is not authenticated yet. A callback that is turned
 // away keeps its cookie, so that reloading the page completes the login.
-func (s *Server) finishLogin(c echo.Context, attempt login.Attempt) (config.User, error) {
+func (s *Server) finishLogin(c echo.Context, attempt auth.Attempt) (config.User, error) {
 	select {
 	case s.sessions.callbacks <- struct{}{}:
 		defer func() { <-s.sessions.callbacks }()
@@ -186,7 +186,7 @@ func (s *Server) finishLogin(c echo.Context, attempt login.Attempt) (config.User
 	}
 	s.setAttemptCookie(c, attempt.State, "")
 	if repeated {
-		return config.User{}, loginProblem(login.ErrUnknownAttempt)
+		return config.User{}, loginProblem(auth.ErrUnknownAttempt)
 	}
 	user, err := s.sessions.provider.Finish(c.Request().Context(), attempt, c.QueryParams())
 	end(err == nil)
@@ -203,7 +203,7 @@ func retryLogin(c echo.Context, status int, why string, wait time.Duration) erro
 }
 
 func loginProblem(err error) error {
-	var refused *login.RefusedError
+	var refused *auth.RefusedError
 	if errors.As(err, &refused) {
 		return &problem{Status: http.StatusForbidden, Code: loginCode, Exit: 3, Detail: refused.Why}
 	}

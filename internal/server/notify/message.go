@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 )
 
@@ -79,7 +79,7 @@ func (m Message) subject() string {
 	if m.Kind == Critical || m.Kind == Warning {
 		severity = m.label() + ": "
 	}
-	return test + m.Migration + ": " + severity + harmless.Line(m.Headline)
+	return test + m.Migration + ": " + severity + sanitize.Line(m.Headline)
 }
 
 // text is the message as `migrator status` would tell it.
@@ -88,10 +88,10 @@ func (m Message) text() string {
 	if m.Test {
 		b.WriteString("This is a test notification. It does not describe the cluster.\n")
 	}
-	fmt.Fprintf(&b, "%s  %s\n%s\n", m.Migration, m.label(), harmless.Line(m.Headline))
+	fmt.Fprintf(&b, "%s  %s\n%s\n", m.Migration, m.label(), sanitize.Line(m.Headline))
 	line := func(word, text string) {
 		if text != "" {
-			b.WriteString(word + ": " + harmless.Line(text) + "\n")
+			b.WriteString(word + ": " + sanitize.Line(text) + "\n")
 		}
 	}
 	line("why", m.Why)

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 )
@@ -68,16 +68,16 @@ func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
 	}
 	event.Action, event.Client = "trigger", "migrator"
 	event.Payload = &pagerDutyPayload{
-		Summary:   harmless.Within(m.subject(), maxSummary-len("...")),
+		Summary:   sanitize.Within(m.subject(), maxSummary-len("...")),
 		Source:    m.Migration,
 		Severity:  map[Kind]string{Critical: "critical", Warning: "warning", Stopped: "error", QuorumPlanFailed: "critical"}[m.Kind],
 		Timestamp: m.Time,
 		Component: "kafka",
 		Class:     string(m.Kind),
-		Details:   pagerDutyDetails{Cause: harmless.Line(m.Why), Action: harmless.Line(m.ToDo)},
+		Details:   pagerDutyDetails{Cause: sanitize.Line(m.Why), Action: sanitize.Line(m.ToDo)},
 	}
 	for _, c := range m.Conditions {
-		event.Payload.Details.Conditions = append(event.Payload.Details.Conditions, string(c.ID)+": "+harmless.Line(c.Headline))
+		event.Payload.Details.Conditions = append(event.Payload.Details.Conditions, string(c.ID)+": "+sanitize.Line(c.Headline))
 	}
 	if m.Page != nil {
 		event.ClientURL, event.Links = *m.Page, []pagerDutyLink{{Href: *m.Page, Text: "Dashboard of " + m.Migration}}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 )
@@ -45,7 +45,7 @@ func send(ctx context.Context, r config.Receiver, to []string, m Message) (answe
 		err = fmt.Errorf("no such kind of receiver: %q", r.Kind)
 	}
 	if err != nil {
-		return "", accepted, &sendError{text: harmless.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}
+		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}
 	}
-	return harmless.Line(secrets.Redact(answer)), to, nil
+	return sanitize.Line(secrets.Redact(answer)), to, nil
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 	"migrator/internal/server/notify"
 )
 
@@ -21,7 +21,7 @@ func (s *Service) tell(ctx context.Context) (end func()) {
 		}
 		wg.Go(func() {
 			// After a panic the notifier starts again: it has to report that very panic.
-			for r.notify(ctx); pause.For(ctx, notifierRestart) == nil; {
+			for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
 				r.notify(ctx)
 			}
 		})

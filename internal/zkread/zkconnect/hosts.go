@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"sync"
 
-	"migrator/internal/base/harmless"
+	"migrator/internal/base/sanitize"
 )
 
 // Hosts hands a client its servers by name, in turn. The client library's own
@@ -63,7 +63,7 @@ type LastWords struct {
 func (l *LastWords) Printf(format string, args ...any) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.text = harmless.Line(fmt.Sprintf(format, args...))
+	l.text = sanitize.Line(fmt.Sprintf(format, args...))
 }
 
 // Heard keeps a failure that the library itself would drop.

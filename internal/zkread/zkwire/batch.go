@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/base/pause"
+	"migrator/internal/base/sleep"
 )
 
 // tries is how often a question whose connection went away is asked.
@@ -34,7 +34,7 @@ func (c *Client) read(ctx context.Context, at int, ops []Op) ([]Result, error) {
 		case errors.Is(err, errClosed), errors.Is(err, ErrRefused), try >= tries:
 			return nil, err
 		}
-		if err := pause.For(ctx, time.Duration(try)*100*time.Millisecond); err != nil {
+		if err := sleep.For(ctx, time.Duration(try)*100*time.Millisecond); err != nil {
 			return nil, err
 		}
 	}

@@ -1,0 +1,80 @@
+// Package sanitize shows text that nodes, logs, znodes and brokers wrote: it may be
+// endless, broken, or made to disturb a terminal, a log or a sentence. Escaping for
+// HTML, Markdown and shells stays with those who write these.
+package sanitize
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Most is how much of a text Line shows, in bytes.
+const Most = 300
+
+// Told bounds an error that is shown whole: ours end with what to do, and the longest
+// is that of a changed host key.
+const Told = 800
+
+// Line is a text for a sentence of ours.
+func Line(text string) string { return Within(text, Most) }
+
+// Within is a text on one line, cut at a character behind at most so many bytes;
+// three dots then say that more follows. Line ends, and whatever else a terminal
+// might obey or no reader sees, are one blank for a run of them, and none at the
+// end; what is no character is a question mark.
+func Within(text string, most int) string {
+	end := ""
+	if len(text) > most {
+		text, end = text[:wholeWithin(text, most)], "..."
+	}
+	if !strings.ContainsFunc(text, func(r rune) bool { return !shown(r) }) {
+		return text + end
+	}
+	var b strings.Builder
+	gap := false
+	for _, r := range text {
+		if r != utf8.RuneError && !unicode.IsPrint(r) {
+			gap = true
+			continue
+		}
+		if gap {
+			b.WriteByte(' ')
+		}
+		if gap = false; r == utf8.RuneError {
+			r = '?'
+		}
+		b.WriteRune(r)
+	}
+	return b.String() + end
+}
+
+func shown(r rune) bool { return r != utf8.RuneError && unicode.IsPrint(r) }
+
+// wholeWithin is where the last whole character ends.
+func wholeWithin(text string, most int) int {
+	for i := most - 1; i >= max(0, most-utf8.UTFMax); i-- {
+		if utf8.RuneStart(text[i]) {
+			if !utf8.FullRuneInString(text[i:most]) {
+				return i
+			}
+			break
+		}
+	}
+	return most
+}
+
+// Lines keeps the lines and tabs of a text that is shown whole, such as a page for
+// a terminal, and shows what else a terminal might obey as \x escapes.
+func Lines(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		if r == '\n' || r == '\t' || unicode.IsPrint(r) {
+			b.WriteRune(r)
+			continue
+		}
+		fmt.Fprintf(&b, `\x%02x`, r)
+	}
+	return b.String()
+}

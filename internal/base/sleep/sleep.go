@@ -1,0 +1,19 @@
+// Package sleep waits for a time that somebody may cut short.
+package sleep
+
+import (
+	"context"
+	"time"
+)
+
+// For returns nil after d, or the context's error where that ends first.
+func For(ctx context.Context, d time.Duration) error {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,54 @@
+package dryrun
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/planner"
+	"migrator/internal/phases/record"
+)
+
+// state is as much of a journal as the facts tell.
+func (s *Seen) state(m config.Migration) record.State {
+	state := record.New()
+	state.Phase, state.ClusterID = s.Located.Phase, s.ClusterID
+	if !m.Journey() || !s.Snapshot.Ended() {
+		return state
+	}
+	state.Phase = cluster.Finalize // also while a broker is down
+	state.Onward = !slices.ContainsFunc(m.Inventory().Controllers, func(n cluster.Node) bool {
+		mode, _ := s.Snapshot.Mode(n).Get()
+		return mode == cluster.KRaftMigrating
+	})
+	if members, _ := s.Snapshot.Ensemble.Get(); facts.ZooKeeperOff(members) {
+		state.Completed[catalog.Retire] = record.Completed{To: cluster.Finalize, At: s.Snapshot.Begun}
+	}
+	return state
+}
+
+// Routes outline the plans that are left: by the chosen route, and by the other one
+// while that is a choice.
+func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route {
+	state := s.state(m)
+	by := func(route string) planner.Route {
+		m.Route = route
+		rows := slices.DeleteFunc(phases.CourseOf(m, state, s.Snapshot).Plans(), func(p catalog.Plan) bool {
+			return p.OnDemand || p.To.Index() < s.Offered.Index() || state.Onward && !p.Journey
+		})
+		return planner.Outline(m, s.Snapshot, rows, restart)
+	}
+	chosen := m.Route
+	out := []planner.Route{by(config.Documented), by(config.Express)}
+	if chosen == config.Express {
+		slices.Reverse(out)
+	}
+	if out[0].BrokerRestarts == out[1].BrokerRestarts {
+		return out[:1]
+	}
+	return out
+}

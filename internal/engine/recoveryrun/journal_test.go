@@ -1,0 +1,48 @@
+package recoveryrun
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/kafka/cluster"
+)
+
+// testdata/format1 is a recovery that failed in the second of its two steps.
+func TestAJournalOfFormat1GoesOnWhereItStopped(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "payments")
+	if err := os.CopyFS(dir, os.DirFS("testdata/format1")); err != nil {
+		t.Fatal(err)
+	}
+	if seen, err := LastSeen(dir); err != nil || seen.HighWatermark != 120 || len(seen.Voters) != 3 {
+		t.Errorf("notes of watch: %+v, %v", seen, err)
+	}
+	j, err := Open(dir, "operator")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer j.Close()
+	if run := j.Last(); !run.Open() || !strings.Contains(run.Failure, "node 2") || run.Plan.Position.End != 120 {
+		t.Fatalf("it holds %+v", run)
+	}
+	if _, err := Peek(dir); !errors.Is(err, journal.ErrLocked) {
+		t.Errorf("a second recovery gets in: %v", err)
+	}
+	var told []string
+	err = j.GoOn(t.Context(), stopped(2), func(line string) { told = append(told, line) })
+	if err != nil || j.Last().Open() || !slices.Equal(told, []string{"[2/2] stop controller 2"}) {
+		t.Errorf("going on: %q, %v", told, err)
+	}
+}
+
+// stopped is a cluster with one controller, which does not run.
+func stopped(id int32) config.Migration {
+	return config.Migration{Gates: config.Gates{StepTimeout: time.Minute}, Nodes: []config.Node{
+		{Node: cluster.Node{ID: id, Host: "c"}, Access: config.Access{Kind: config.Local}, Commands: config.Commands{Running: []string{"false"}}}}}
+}

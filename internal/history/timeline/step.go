@@ -1,0 +1,122 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// step is the act of a step that has not ended.
+type step struct {
+	act   int // its place in the list
+	of    plan.Step
+	begun map[string]time.Time // actions
+	kinds []plan.ActionKind    // in the order of their ends
+	took  map[plan.ActionKind]time.Duration
+	last  time.Time // when its newest action ended
+}
+
+// step pairs what was meant with what came of it.
+func (t *teller) step(e record.Event) {
+	b := e.Body
+	switch e.Kind {
+	case record.KindOpened:
+		t.begin(e, b.Opened.Step)
+	case record.KindIntent:
+		if t.open == nil { // it goes on after a retry: a line of its own
+			t.begin(e, b.Intent.Step)
+		}
+		t.open.begun[b.Intent.Action] = e.Time
+	case record.KindOutcome:
+		if t.open != nil {
+			t.ended(e, *b.Outcome)
+		}
+	case record.KindStepDone:
+		if t.open == nil {
+			t.begin(e, b.StepDone.Step)
+		}
+		t.tell(e.Time)
+		t.acts[t.open.act].End, t.open = Done, nil
+	default: // no other entry is of a step
+	}
+}
+
+func (t *teller) begin(e record.Event, id string) {
+	of, ok := t.plan.Step(id)
+	if !ok {
+		of = plan.Step{ID: id, Sentence: "step " + id}
+	}
+	t.say(e, Running, "", "%s", of.Sentence)
+	t.acts[len(t.acts)-1].Nodes = of.Batch
+	t.open = &step{act: len(t.acts) - 1, of: of, begun: map[string]time.Time{}, took: map[plan.ActionKind]time.Duration{}}
+}
+
+func (t *teller) ended(e record.Event, o record.Outcome) {
+	s := t.open
+	if !o.OK {
+		t.acts[s.act].Why = sanitize.Line(o.Detail)
+		return
+	}
+	begun, ok := s.begun[o.Action]
+	if !ok {
+		return
+	}
+	s.last = e.Time
+	for _, a := range s.of.Actions {
+		if a.ID != o.Action {
+			continue
+		}
+		if _, known := s.took[a.Kind]; !known {
+			s.kinds = append(s.kinds, a.Kind)
+		}
+		s.took[a.Kind] = max(s.took[a.Kind], e.Time.Sub(begun)) // of a batch the slowest
+	}
+	t.tell(time.Time{})
+}
+
+// tell says how long the parts took that a person waits for; done is when the
+// checks after the last of them passed.
+func (t *teller) tell(done time.Time) {
+	s := t.open
+	var parts []string
+	for _, kind := range s.kinds {
+		if word := map[plan.ActionKind]string{plan.Stop: "stopped", plan.Start: "started", plan.FormatDirs: "formatted"}[kind]; word != "" {
+			parts = append(parts, word+" in "+took(s.took[kind]))
+		}
+	}
+	if len(parts) > 0 && !done.IsZero() {
+		parts = append(parts, "settled after "+took(done.Sub(s.last)))
+	}
+	t.acts[s.act].Detail = strings.Join(parts, ", ")
+}
+
+// stop ends the open step as failed; false: none is open.
+func (t *teller) stop(why string) bool {
+	if t.open == nil {
+		return false
+	}
+	a := &t.acts[t.open.act]
+	a.End, a.Why, t.open = Failed, sanitize.Line(cmp.Or(why, a.Why)), nil
+	return true
+}
+
+// took is a time as people say it.
+func took(d time.Duration) string {
+	switch {
+	case d < 10*time.Second:
+		return fmt.Sprintf("%.1f s", d.Seconds())
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%d s", d/time.Second)
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%d min", d/time.Minute)
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%d h", d/time.Hour)
+	default:
+		return fmt.Sprintf("%d days", d/(24*time.Hour))
+	}
+}

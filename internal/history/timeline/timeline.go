@@ -1,0 +1,224 @@
+// Package timeline tells a journal to people: one act a line, with each intent and its
+// outcome in one. Pure.
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// End is how an act ended.
+type End string
+
+const (
+	Said    End = "" // something that has no end: a word, a change that was seen
+	Running End = "running"
+	Done    End = "done"
+	Failed  End = "failed"
+)
+
+// Act is one line.
+type Act struct {
+	At     time.Time
+	Seq    uint64 // the first journal entry of it
+	Who    string // the person; empty: migrator
+	Text   string
+	Detail string // how long its parts took
+	End    End
+	Why    string // of a failure, or as the person gave it
+	Nodes  []int32
+}
+
+// teller folds entries into acts.
+type teller struct {
+	acts  []Act
+	plan  plan.Plan
+	open  *step
+	pause string // why the soak clock stood
+}
+
+// List tells the entries, oldest first.
+func List(events []record.Event) []Act {
+	t := &teller{}
+	for _, e := range events {
+		if e.Body.Retried == nil { // entries of earlier releases have neither
+			e.Body.Retried = &record.Retried{}
+		}
+		if e.Body.Plan == nil {
+			e.Body.Plan = &record.PlanRef{}
+		}
+		t.take(e)
+	}
+	return t.acts
+}
+
+// service is the actor of what nobody asked for.
+const service = "migrator"
+
+func (t *teller) say(e record.Event, end End, why, format string, args ...any) {
+	a := Act{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(why)}
+	if e.Actor != service {
+		a.Who = e.Actor
+	}
+	t.acts = append(t.acts, a)
+}
+
+func (t *teller) take(e record.Event) {
+	b := e.Body
+	switch e.Kind {
+	case record.KindBound:
+		t.say(e, Said, "", "began to watch the cluster %s", b.Bound.ClusterID)
+	case record.KindAdopted:
+		t.say(e, Said, "", "took the cluster over as it was found")
+	case record.KindMoved:
+		t.say(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
+	case record.KindApproved:
+		t.plan = b.Approved.Plan
+		t.say(e, Said, "", "approved %q (digest %.8s)", catalog.Title(t.plan.Called()), t.plan.Digest)
+	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
+		t.step(e)
+	case record.KindPlanDone:
+		t.say(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
+	case record.KindPlanVoid:
+		t.stop("")
+		t.say(e, Failed, b.Plan.Why, "%q ended before its time", catalog.Title(t.plan.Called()))
+	case record.KindBlocked:
+		t.blocked(e)
+	case record.KindDrill:
+		t.say(e, endOf(b.Drill.Passed), b.Drill.Why, "%s", drill(*b.Drill))
+	case record.KindSoak:
+		t.soak(e)
+	case record.KindSoakClock:
+		t.clock(e)
+	default:
+		t.word(e)
+	}
+}
+
+// word tells what a person said, or what ended by itself.
+func (t *teller) word(e record.Event) {
+	b := e.Body
+	switch e.Kind {
+	case record.KindLifted:
+		t.say(e, Said, "", "what stopped it is gone: it goes on")
+	case record.KindRetried:
+		t.say(e, Said, b.Retried.Why, "tried again")
+	case record.KindPaused:
+		t.say(e, Said, "", "paused")
+	case record.KindResumed:
+		t.say(e, Said, "", "resumed")
+	case record.KindAccepted:
+		t.say(e, Said, b.Accepted.Reason, "%s", accepted(*b.Accepted))
+	case record.KindRelisted:
+		t.say(e, Said, "", "the file of node %d names the new controllers", b.Relisted.Node)
+	case record.KindReturned:
+		t.say(e, Said, "", "broker %d, given up as lost, runs again", b.Returned.Node)
+	case record.KindOnward:
+		t.say(e, Done, "", "the cluster has left ZooKeeper; the journey goes on")
+	case record.KindSkipped:
+		t.say(e, Said, "", "skipped %q", catalog.Title(b.Plan.Of))
+	case record.KindFinished:
+		t.say(e, Done, "", "the migration is done")
+	case record.KindAgreed:
+		t.say(e, Said, "", "was the first of two to approve %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
+	case record.KindLapsed:
+		if b.Lapsed.Withdrawn() {
+			t.say(e, Said, "", "withdrew the first approval")
+			return
+		}
+		t.say(e, Said, "its plan has changed since", "the first approval counts no more")
+	case record.KindRehearsed:
+		t.say(e, Said, "", "registered a green rehearsal")
+	default: // figures of our own client stand on the page of the proof
+	}
+}
+
+// blocked ends the open step, or tells of what holds everything.
+func (t *teller) blocked(e record.Event) {
+	b := e.Body.Blocked
+	why := b.Why
+	if why == "" {
+		why = b.What
+	}
+	if b.Headline != "" {
+		why = strings.TrimSpace(b.Headline + " " + b.Why)
+	}
+	if !t.stop(why) {
+		t.say(e, Failed, why, "stopped")
+	}
+}
+
+func (t *teller) soak(e record.Event) {
+	s := e.Body.Soak
+	switch {
+	case s.Elapsed >= s.Required:
+		t.say(e, Done, "", "soaked for %s", took(s.Elapsed))
+	case s.RestartedBecause != "":
+		t.say(e, Said, s.RestartedBecause, "the soak began anew")
+	case s.Elapsed == 0:
+		t.say(e, Said, "", "the soak began: %s", took(s.Required))
+	}
+	t.pause = s.PausedBecause
+}
+
+// clock tells of small entries only that it stands, and that it goes on.
+func (t *teller) clock(e record.Event) {
+	c := e.Body.SoakClock
+	switch {
+	case c.PausedBecause == t.pause:
+	case c.PausedBecause != "" && t.pause == "":
+		t.say(e, Said, c.PausedBecause, "the soak clock stands")
+	case c.PausedBecause == "":
+		t.say(e, Said, "", "the soak clock goes on")
+	}
+	t.pause = c.PausedBecause
+}
+
+func drill(d facts.Drill) string {
+	text := fmt.Sprintf("failover drill (%s) at controller %d", d.Kind, d.Node)
+	if d.Baseline {
+		text = "ZooKeeper's own failover, for comparison"
+	}
+	if d.UnavailableMS != nil {
+		text += ", no metadata writes for " + took(time.Duration(*d.UnavailableMS)*time.Millisecond)
+	}
+	return text
+}
+
+func endOf(ok bool) End {
+	if ok {
+		return Done
+	}
+	return Failed
+}
+
+func accepted(a record.Accepted) string {
+	if len(a.Lost) > 0 {
+		var names []string
+		for _, id := range a.Lost {
+			names = append(names, fmt.Sprintf("broker %d", id))
+		}
+		return "gave up as lost: " + few(names)
+	}
+	info, _ := gates.Describe(a.Gate)
+	return fmt.Sprintf("accepted, for %s: %s", few(a.Subjects), cmp.Or(info.Fault, a.Gate))
+}
+
+// named is how many subjects stand in a line.
+const named = 4
+
+func few(subjects []string) string {
+	if len(subjects) <= named {
+		return strings.Join(subjects, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(subjects[:named], ", "), len(subjects)-named)
+}

@@ -1,0 +1,70 @@
+package catalog
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+func TestEveryPhaseHasItsRowAndThePlanOfItsName(t *testing.T) {
+	var got []cluster.Phase
+	var walls []cluster.Phase
+	for _, row := range Phases() {
+		got = append(got, row.Phase)
+		if row.Where == "" || row.Rest == "" || len(row.Done) == 0 {
+			t.Errorf("phase %s says nothing of where it is or whether one may rest, or is left without a gate", row.Phase)
+		}
+		if p, ok := To(row.Phase); !ok || p.To != row.Phase || p.OnDemand {
+			t.Errorf("no plan leads into %s", row.Phase)
+		}
+		if strings.Contains(row.WayBack, "point of no return") {
+			walls = append(walls, row.Phase)
+		} else if row.WayBack == "" || strings.HasPrefix(row.WayBack, "none") {
+			t.Errorf("phase %s has no way back before the point of no return", row.Phase)
+		}
+	}
+	if !slices.Equal(got, cluster.Phases()) {
+		t.Errorf("rows %v, want %v", got, cluster.Phases())
+	}
+	if !slices.Equal(walls, []cluster.Phase{cluster.Finalize}) {
+		t.Errorf("points of no return %v, want finalize alone", walls)
+	}
+}
+
+func TestEveryPlanSaysHowItIsTakenBack(t *testing.T) {
+	for _, p := range All() {
+		if p.Name == "" || p.Work == "" || len(p.Steps) == 0 {
+			t.Errorf("plan %q says not what it does", p.Name)
+		}
+		if !p.OnDemand && len(p.Enter) == 0 {
+			t.Errorf("plan %s is offered without a gate", p.Name)
+		}
+		back, ok := Named(p.Back)
+		switch {
+		case p.Back != "" && (!ok || !back.OnDemand || back.To.Index() > p.From.Index()):
+			t.Errorf("plan %s is taken back by %q, which does not lead back to %s", p.Name, p.Back, p.From)
+		case p.Back == "" && !p.OnDemand && !p.Confirm:
+			t.Errorf("plan %s cannot be taken back, and its approval does not name the migration", p.Name)
+		}
+		for _, s := range p.Steps {
+			if s.ID == "" || s.Undo == "" {
+				t.Errorf("plan %s: step %q says not how it is undone", p.Name, s.ID)
+			}
+		}
+	}
+}
+
+// Clients that wait hold what goes forward; a way back may be what they wait for.
+func TestClientsThatWaitHoldEveryRollForwardAndNoWayBack(t *testing.T) {
+	for _, p := range All() {
+		for _, s := range p.Steps {
+			if s.Kind == plan.Roll && slices.Contains(s.Before, gates.ClientsServed) == p.Reverts() {
+				t.Errorf("plan %s, step %s: held %t", p.Name, s.ID, !p.Reverts())
+			}
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package catalog
+
+import (
+	"slices"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+// Phase is where a cluster is.
+type Phase struct {
+	Phase   cluster.Phase
+	Where   string   // in words
+	Done    []string // gates for leaving it
+	WayBack string
+	Rest    string // whether a person may rest here
+}
+
+// Phases lists the phases in order.
+func Phases() []Phase {
+	return []Phase{{
+		Phase:   cluster.Initial,
+		Where:   "all brokers in ZooKeeper mode, controllers up or not",
+		Done:    []string{gates.ClusterID, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh},
+		WayBack: "stop the controllers, delete /migration",
+		Rest:    "yes, with the controllers up",
+	}, {
+		Phase:   cluster.Load,
+		Where:   "some or all brokers in migration mode, none in KRaft mode; copy done or not",
+		Done:    []string{gates.ClusterID, gates.QuorumFormed, gates.BrokersRegistered, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity},
+		WayBack: "stop the controllers, delete /controller and /migration, roll the brokers once",
+		Rest:    "yes, when complete",
+	}, {
+		Phase:   cluster.Hybrid,
+		Where:   "some brokers in KRaft mode, some not",
+		Done:    []string{gates.AllKRaft, gates.IDsEmpty, gates.StateMigration, gates.DualWrite, gates.NoOffline},
+		WayBack: "roll the KRaft brokers back into migration mode, then as from load",
+		Rest:    "no: only while the roll takes; pause works and warns",
+	}, {
+		Phase:   cluster.DualWrite,
+		Where:   "all brokers in KRaft mode, state MIGRATION",
+		Done:    []string{gates.AllKRaft, gates.IDsEmpty, gates.StateMigration, gates.FlagOn, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered},
+		WayBack: "two rolls: back into migration mode, then as from load",
+		Rest:    "yes",
+	}, {
+		Phase:   cluster.Finalize,
+		Where:   "POST_MIGRATION",
+		Done:    []string{gates.ClusterID, gates.PostMigration, gates.FlagOff, gates.QuorumFormed, gates.AllKRaft, gates.MigrationStill},
+		WayBack: "none: POST_MIGRATION is the point of no return",
+		Rest:    "the end",
+	}}
+}
+
+// At finds the row of a phase; ok is false for a name that is no phase.
+func At(p cluster.Phase) (Phase, bool) {
+	all := Phases()
+	i := slices.IndexFunc(all, func(r Phase) bool { return r.Phase == p })
+	if i < 0 {
+		return Phase{}, false
+	}
+	return all[i], true
+}
+
+// Next is the phase after p; ok is false after the last.
+func Next(p cluster.Phase) (cluster.Phase, bool) {
+	all := cluster.Phases()
+	i := slices.Index(all, p)
+	if i < 0 || i+1 >= len(all) {
+		return "", false
+	}
+	return all[i+1], true
+}
+
+// BackTo is the way back to a phase. Where none leads it has no steps and no name;
+// why not, revert.Choose says.
+func BackTo(p cluster.Phase) Plan {
+	back, ok := Named("back-to-" + string(p))
+	if !ok {
+		return Plan{To: p}
+	}
+	return back
+}
+
+// To is the plan that leads into a phase, or is the work of the first one: the one
+// that has its name.
+func To(p cluster.Phase) (Plan, bool) { return Named(string(p)) }

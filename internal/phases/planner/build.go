@@ -1,0 +1,316 @@
+// Package planner makes a plan for a cluster out of its row in the list of plans: with
+// the nodes, their files and the actions on them. Pure.
+package planner
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// Inputs are all that a plan is made from.
+type Inputs struct {
+	Migration config.Migration
+	Snapshot  facts.Snapshot
+	ClusterID string
+	Plan      catalog.Plan // which one
+	Located   cluster.Phase
+	Attempt   int // which migration of this cluster it is, from 1
+	// Adopt: nothing is recorded of this cluster although it stands past initial.
+	Adopt bool
+	// DrillsPassed in this attempt are not asked for again.
+	DrillsPassed []string
+	Hooked       []int32                     // nodes whose hook before_node ran and whose after_node is still owed
+	Took         map[plan.StepKind][]float64 // seconds, measured in this migration
+	Software     map[int32]string            // as record.State has it
+	Memo         *Memo                       // of earlier plans of this migration
+}
+
+// Built is a plan with the file contents its hashes stand for. Contents may
+// hold secrets: they go to the blob store and nowhere else.
+type Built struct {
+	Plan     plan.Plan
+	Contents map[string][]byte // by SHA-256
+}
+
+// Build makes a plan of the cluster. The error says what is missing or refused;
+// the same facts and configuration always give the same digest.
+func Build(in Inputs) (Built, error) {
+	if len(in.Plan.Steps) == 0 {
+		return Built{}, fmt.Errorf("no such plan %q", in.Plan.Name)
+	}
+	b := Builder{In: in, Contents: map[string][]byte{}}
+	if in.Adopt && in.Located != cluster.Initial {
+		adopt := catalog.Adopt()
+		adopt.Sentence = "take over the cluster as it stands in " + string(in.Located) + "; changes nothing"
+		b.Add(adopt.Step)
+		b.canaryTopic(catalog.CanaryTopic())
+	}
+	for _, s := range in.Plan.Steps {
+		if err := b.Step(s); err != nil {
+			return Built{}, fmt.Errorf("plan %s: %w", in.Plan.Name, err)
+		}
+	}
+	b.Freeze()
+	b.keepFiles()
+	p, err := b.Sealed()
+	return Built{Plan: p, Contents: b.Contents}, err
+}
+
+// Sealed is the plan as it is approved.
+func (b *Builder) Sealed() (plan.Plan, error) {
+	row, m := b.In.Plan, b.In.Migration
+	p := plan.Plan{Name: m.Name, ClusterID: b.In.ClusterID, Phase: row.To, Steps: b.Steps, Revert: row.Reverts(), AdHoc: row.OnDemand && !row.Reverts(),
+		Limits: plan.Limits{GoodPolls: m.Gates.GoodPolls, PollInterval: m.Gates.PollInterval, StepTimeout: m.Gates.StepTimeout, MaxFactAge: m.Gates.MaxFactAge}}
+	if !row.OnDemand && !row.Journey {
+		p.Limits.Soak, p.Limits.MaxUnavailable = m.Soak(row.To), m.Drill.MaxUnavailable
+	}
+	if p.Called() != row.Name {
+		p.Of = row.Name
+	}
+	return p.Seal()
+}
+
+type Builder struct {
+	In       Inputs
+	Steps    []plan.Step
+	Contents map[string][]byte
+	common   *common // what all renderings of this plan share
+	Back     bool    // files of earlier modes are looked for, not made
+	earlier  bool    // configgen.Settings.Earlier
+	exposed  *exposed
+}
+
+func (b *Builder) Add(s plan.Step) { b.Steps = append(b.Steps, b.whole(b.aroundNodes(b.byHand(s)))) }
+
+// whole is a step with every list there, so that none reads as null, and with
+// its expected time.
+func (b *Builder) whole(s plan.Step) plan.Step {
+	for _, list := range []*[]string{&s.Before, &s.Done, &s.Impact, &s.Warnings} {
+		if *list == nil {
+			*list = []string{}
+		}
+	}
+	if s.Batch == nil {
+		s.Batch = []int32{}
+	}
+	if s.Actions == nil {
+		s.Actions = []plan.Action{}
+	}
+	if s.Diffs == nil {
+		s.Diffs = []plan.Diff{}
+	}
+	s.Expected = expected(s, b.In.Took)
+	return s
+}
+
+// Step adds what one step of the list is for this cluster.
+func (b *Builder) Step(s catalog.Step) error {
+	switch s.Kind {
+	case plan.CanaryTopic:
+		b.canaryTopic(s)
+	case plan.Provision:
+		return b.provision(s.Step)
+	case plan.Roll:
+		if b.In.Plan.Journey {
+			return b.journeyRoll(s)
+		}
+		return b.Roll(s, b.Render)
+	case plan.Check:
+		b.check(s)
+	case plan.Edit:
+		return b.edit(s)
+	case plan.Raise:
+		return b.raise(s)
+	case plan.Retire:
+		b.retire(s)
+	case plan.Backup:
+		if s.ID != catalog.LastBackup || !b.zooKeeperOff() {
+			b.Add(s.Step)
+		}
+	case plan.SoakBegin, plan.DrillStep, plan.SoakEnd:
+		return b.soak(s)
+	case plan.CanaryRemove:
+		b.canaryRemove(s)
+	default:
+		b.Add(s.Step)
+	}
+	return nil
+}
+
+// keepFiles keeps every node's file as it is: the approval expects each to stay
+// so, and one that somebody writes over can be put back.
+func (b *Builder) keepFiles() {
+	for _, n := range b.In.Migration.Nodes {
+		f := b.In.Snapshot.Files[n.ID]
+		if file, ok := f.Get(); ok && file.Exists {
+			b.Contents[file.SHA256] = file.Content
+		}
+	}
+}
+
+func (b *Builder) canaryTopic(s catalog.Step) {
+	c := b.In.Migration.Canary
+	if c.Off {
+		return
+	}
+	s.Sentence = "create the topic " + c.Topic + " for our own client"
+	s.Actions = []plan.Action{{ID: "create-topic", Kind: plan.CreateTopic, Topic: c.Topic}}
+	b.Add(s.Step)
+}
+
+func (b *Builder) canaryRemove(s catalog.Step) {
+	c := b.In.Migration.Canary
+	if c.Off {
+		return
+	}
+	s.Sentence = "read every acknowledged record of our client back, then delete its topic " + c.Topic
+	s.Actions = []plan.Action{{ID: "verify-canary", Kind: plan.VerifyCanary, Topic: c.Topic}, {ID: "delete-topic", Kind: plan.DeleteTopic, Stage: 1, Topic: c.Topic}}
+	b.Add(s.Step)
+}
+
+func (b *Builder) provision(step plan.Step) error {
+	m := b.In.Migration
+	step.Sentence = fmt.Sprintf("write, format and start controllers %s with the migration flag", Join(cluster.IDs(m.Inventory().Controllers)))
+	ibp, err := b.agreedIBP()
+	if err != nil {
+		return err
+	}
+	told, err := b.formatValues(ibp)
+	if err != nil {
+		return err
+	}
+	for _, n := range m.Nodes {
+		if n.Role != cluster.Controller {
+			continue
+		}
+		before, after, diff, err := b.Render(n, cluster.KRaftMigrating)
+		if err != nil {
+			return err
+		}
+		step.Batch = append(step.Batch, n.ID)
+		step.Diffs = append(step.Diffs, diff)
+		argv := slices.Clone(formatOf(n, m.Quorum.Mode))
+		for i, a := range argv {
+			argv[i] = told.Replace(a)
+		}
+		if install, ok := b.install(n, before); ok {
+			step.Actions = append(step.Actions, install)
+		}
+		step.Actions = append(step.Actions,
+			plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: 0, Node: &n.ID, Path: n.Properties, Before: before, After: after},
+			plan.Action{ID: fmt.Sprintf("format-%d", n.ID), Kind: plan.FormatDirs, Stage: 1, Node: &n.ID, Argv: argv},
+			plan.Action{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start})
+		if len(n.Commands.Enable) > 0 {
+			step.Actions = append(step.Actions, enabling(n))
+		}
+	}
+	b.stageInstalls(&step, 0)
+	if m.Journey() {
+		step.Done = append(slices.Clone(step.Done), gates.OnBridge)
+	}
+	if step.Warnings, err = b.disagreements(); err != nil {
+		return err
+	}
+	b.Add(step)
+	return nil
+}
+
+// enabling comes before the start, which what a way back has disabled may refuse.
+// Of a person nothing shows it but that the controller runs.
+func enabling(n config.Node) plan.Action {
+	stage := 1
+	if n.Access.ByHand() {
+		stage = 2
+	}
+	return plan.Action{ID: fmt.Sprintf("enable-%d", n.ID), Kind: plan.Enable, Stage: stage, Node: &n.ID, Argv: n.Commands.Enable}
+}
+
+// disagreements are what brokers have each for itself now, and what the
+// controllers decide for all of them by the first one's value.
+func (b *Builder) disagreements() ([]string, error) {
+	var files []configgen.BrokerFile
+	var hashes strings.Builder
+	for _, n := range b.In.Migration.Inventory().Brokers {
+		f := b.In.Snapshot.Files[n.ID]
+		file, ok := f.Get()
+		if !ok {
+			return nil, fmt.Errorf("the file of broker %d cannot be read: %s", n.ID, f.Cause())
+		}
+		files = append(files, configgen.BrokerFile{ID: n.ID, Content: file.Content})
+		fmt.Fprintf(&hashes, "%d %s\n", n.ID, file.SHA256)
+	}
+	return b.In.Memo.disagreements(hashes.String(), files)
+}
+
+// soak is asked for in every dual-write, and in other phases where migrations.yaml
+// names a time.
+func (b *Builder) soak(s catalog.Step) error {
+	at, drill := b.In.Plan.To, b.In.Migration.Drill
+	d := b.In.Migration.Soak(at)
+	switch {
+	case d == 0 && at != cluster.DualWrite:
+		return nil
+	case s.Kind == plan.DrillStep && at != drill.Phase:
+		return nil
+	case s.Kind == plan.DrillStep && len(drill.Kinds) == 0:
+		return fmt.Errorf("no drill kinds are configured: finalize needs a passed controller failover")
+	case s.Kind == plan.DrillStep:
+		for _, kind := range drill.Kinds {
+			if !slices.Contains(b.In.DrillsPassed, kind) {
+				b.drill(s, kind)
+			}
+		}
+		return nil
+	case s.Kind == plan.SoakEnd:
+		s.Sentence = fmt.Sprintf("soak for %s in all, counted only while every soak gate holds", d)
+	}
+	b.Add(s.Step)
+	return nil
+}
+
+func (b *Builder) drill(s catalog.Step, kind string) {
+	s.ID += "-" + kind
+	s.Sentence = "stop the active controller cleanly and time the failover; start it again"
+	if kind == "crash" {
+		s.Sentence = "kill the active controller and time the failover; start it again"
+	}
+	s.Actions = []plan.Action{{ID: s.ID, Kind: plan.RunDrill, Drill: kind}}
+	b.Add(s.Step)
+}
+
+// Hash is the SHA-256 by which plans name a content.
+func Hash(data []byte) string {
+	sum := sha256.Sum256(data)
+	return hex.EncodeToString(sum[:])
+}
+
+func Join(ids []int32) string {
+	var out []string
+	for _, id := range ids {
+		out = append(out, fmt.Sprint(id))
+	}
+	return strings.Join(out, ", ")
+}
+
+// BuildDrill is a plan of one drill, for a person who wants to see a failover
+// while the cluster rests in dual-write.
+func BuildDrill(m config.Migration, clusterID, kind string) (plan.Plan, error) {
+	row, _ := catalog.Named("drill")
+	b := Builder{In: Inputs{Migration: m, ClusterID: clusterID, Plan: row}}
+	for _, s := range row.Steps {
+		b.drill(s, kind)
+	}
+	b.Freeze()
+	return b.Sealed()
+}

@@ -1,0 +1,41 @@
+package planner
+
+import (
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/phases/plan"
+)
+
+// byHand marks the actions on nodes that a person drives.
+func (b *Builder) byHand(s plan.Step) plan.Step {
+	s.Actions = slices.Clone(s.Actions)
+	for i, a := range s.Actions {
+		if a.Node == nil {
+			continue
+		}
+		n, ok := b.In.Migration.Node(*a.Node)
+		s.Actions[i].Manual = ok && n.Access.ByHand()
+	}
+	return s
+}
+
+// formatOf is the format command of a controller. A person who drives one need
+// not name it: it is Kafka's own.
+func formatOf(n config.Node, quorumMode string) []string {
+	if len(n.Commands.Format) > 0 || !n.Access.ByHand() {
+		return n.Commands.Format
+	}
+	argv := []string{"kafka-storage.sh", "format", "--cluster-id={cluster_id}", "--release-version={metadata_version}", "--config", n.Properties}
+	if quorumMode == "dynamic" {
+		argv = append(argv, "--initial-controllers={initial_controllers}")
+	}
+	return argv
+}
+
+func doer(manual bool) string {
+	if manual {
+		return "a person"
+	}
+	return "the service"
+}

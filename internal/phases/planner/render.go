@@ -1,0 +1,136 @@
+package planner
+
+import (
+	"fmt"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+// Render answers the hashes before and after, and the redacted diff.
+func (b *Builder) Render(n config.Node, mode cluster.Mode) (before, after string, diff plan.Diff, err error) {
+	f := b.In.Snapshot.Files[n.ID]
+	file, ok := f.Get()
+	if !ok {
+		return "", "", plan.Diff{}, fmt.Errorf("%s of node %d cannot be read: %s", n.Properties, n.ID, f.Cause())
+	}
+	if n.Role == cluster.Broker && !file.Exists {
+		return "", "", plan.Diff{}, fmt.Errorf("%s of broker %d does not exist", n.Properties, n.ID)
+	}
+	var current []byte
+	if file.Exists {
+		current, before = file.Content, file.SHA256
+		b.Contents[before] = current
+	}
+	out, err := b.RenderFrom(n, mode, before, current)
+	if err != nil {
+		return "", "", plan.Diff{}, err
+	}
+	b.Contents[out.After] = out.File
+	return before, out.After, out.Diff, nil
+}
+
+// AsEarlier renders as the releases did that configgen.Settings.Earlier means.
+func (b Builder) AsEarlier() *Builder {
+	b.earlier = true
+	return &b
+}
+
+// RenderFrom makes a node's file for a mode out of a content; before is its
+// SHA-256, empty when there is no file yet.
+func (b *Builder) RenderFrom(n config.Node, mode cluster.Mode, before string, current []byte) (rendered, error) {
+	dynamic, err := b.dynamic(n, mode, current)
+	if err != nil {
+		return rendered{}, err
+	}
+	return b.RenderWith(n, mode, before, current, dynamic)
+}
+
+func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, current []byte, dynamic []configgen.Dynamic) (rendered, error) {
+	shared, err := b.shared()
+	if err != nil {
+		return rendered{}, err
+	}
+	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker, earlier: b.earlier}
+	if len(dynamic) > 0 {
+		key.dynamic = configgen.Said(dynamic)
+	}
+	settings := shared.settings
+	settings.Dynamic, settings.Earlier = dynamic, b.earlier
+	return b.In.Memo.render(key, n, current, settings)
+}
+
+// common is what every rendering of a plan takes from the files of others.
+type common struct {
+	settings    configgen.Settings
+	firstBroker string // SHA-256 of the file the inter-broker settings are from
+}
+
+func (b *Builder) shared() (common, error) {
+	if b.common != nil {
+		return *b.common, nil
+	}
+	m := b.In.Migration
+	ibp, err := b.agreedIBP()
+	if err != nil {
+		return common{}, err
+	}
+	brokers := m.Inventory().Brokers
+	f := b.In.Snapshot.Files[brokers[0].ID]
+	file, ok := f.Get()
+	if !ok || !file.Exists {
+		return common{}, fmt.Errorf("the file of broker %d cannot be read: %s", brokers[0].ID, f.Cause())
+	}
+	ib, err := configgen.FromBroker(file.Content)
+	if err != nil {
+		return common{}, fmt.Errorf("the file of broker %d: %w", brokers[0].ID, err)
+	}
+	b.common = &common{firstBroker: file.SHA256, settings: configgen.Settings{
+		Quorum:           quorumOf(m),
+		ZooKeeperConnect: m.ZooKeeper.Connect, KafkaVersion: m.Bridge(), MetadataVersion: ibp, InterBroker: ib, ControllerKeys: m.ControllerKeys(),
+	}}
+	return *b.common, nil
+}
+
+func quorumOf(m config.Migration) configgen.Quorum {
+	return configgen.Quorum{Mode: m.Quorum.Mode, ListenerName: m.Quorum.Listener.Name, ListenerProtocol: m.Quorum.Listener.Protocol,
+		Mechanism: mechanism(m.Quorum.SASL), Voters: m.Inventory().Controllers}
+}
+
+// mechanism is with which this program logs in to controllers, and so every node.
+func mechanism(s *config.SASL) string {
+	if s == nil {
+		return ""
+	}
+	return s.Mechanism
+}
+
+// agreedIBP is the inter.broker.protocol.version in effect, which controllers
+// are formatted with: another one and no broker can ever register (UNSUPPORTED_VERSION).
+func (b *Builder) agreedIBP() (string, error) {
+	var agreed string
+	for _, n := range b.In.Migration.Inventory().Brokers {
+		f := b.In.Snapshot.Files[n.ID]
+		file, ok := f.Get()
+		if !ok || !file.Exists {
+			return "", fmt.Errorf("the file of broker %d cannot be read: %s", n.ID, f.Cause())
+		}
+		if file.Mode == cluster.KRaft {
+			continue // it has none any more
+		}
+		v, err := b.In.Memo.IBP(file, b.In.Migration.Kafka.Version)
+		if err != nil {
+			return "", fmt.Errorf("the file of broker %d: %w", n.ID, err)
+		}
+		if agreed != "" && v != agreed {
+			return "", fmt.Errorf("broker %d runs at inter.broker.protocol.version %s, an earlier one at %s: make them equal first", n.ID, v, agreed)
+		}
+		agreed = v
+	}
+	if agreed == "" {
+		return configgen.NormalVersion(b.In.Migration.Bridge())
+	}
+	return agreed, nil
+}

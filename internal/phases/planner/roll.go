@@ -1,0 +1,301 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// filer answers a node's file before and after, by hash, and the redacted diff.
+type filer func(n config.Node, mode cluster.Mode) (before, after string, diff plan.Diff, err error)
+
+// Roll adds one step per batch of the nodes that do not yet run with their
+// wanted file. The shown order is the expected one: the node that holds the
+// rule's role now comes last; the digest does not depend on it.
+func (b *Builder) Roll(of catalog.Step, file filer) error {
+	var steps []plan.Step
+	role, mode := of.Role, of.Mode
+	if len(b.In.Migration.Gates.Command) == 0 {
+		of.Before = slices.DeleteFunc(slices.Clone(of.Before), func(g string) bool { return g == gates.OwnCommand })
+	}
+	for _, batch := range b.batches(role) {
+		step := of.Step
+		for _, n := range batch {
+			actions, diff, pending, err := b.restart(n, mode, file)
+			if err != nil {
+				return err
+			}
+			if pending {
+				step.Batch = append(step.Batch, n.ID)
+				step.Actions = append(step.Actions, actions...)
+				step.Diffs = append(step.Diffs, diff)
+			}
+		}
+		if len(step.Batch) == 0 {
+			continue
+		}
+		if role == cluster.Broker && slices.ContainsFunc(batch, func(n config.Node) bool { return n.Access.ByHand() }) {
+			step.Done = append(step.Done, gates.SettingsPlanned)
+		}
+		// Only the file of the way forward suits both versions: it is there whenever the new one is.
+		if b.Back {
+			b.stageInstalls(&step, 1)
+		} else {
+			b.stageInstalls(&step, 2)
+		}
+		slices.SortStableFunc(step.Actions, func(a, c plan.Action) int { return cmp.Compare(a.Stage, c.Stage) })
+		step.ID = fmt.Sprintf("%s-%s-%s", of.ID, role, dashed(step.Batch))
+		step.Sentence = fmt.Sprintf("restart %s %s%s", role, Join(step.Batch), b.into(step))
+		if role == cluster.Broker {
+			impact, err := b.impact(step.Batch)
+			if err != nil {
+				return err
+			}
+			step.Impact = impact
+		}
+		steps = append(steps, step)
+	}
+	holder, _ := RoleHolder(of.Rule, b.In.Snapshot, b.In.Migration.Inventory())
+	slices.SortStableFunc(steps, func(x, y plan.Step) int {
+		// A broker that is down already comes first: with it down no other may go.
+		return cmp.Or(cmp.Compare(b.down(y), b.down(x)), cmp.Compare(holds(x, holder), holds(y, holder)))
+	})
+	for _, s := range steps {
+		b.Add(s)
+	}
+	return nil
+}
+
+// down counts nodes of a step that surely do not run.
+func (b *Builder) down(s plan.Step) int {
+	n := 0
+	for _, id := range s.Batch {
+		if running, known := b.In.Snapshot.Running[id].Get(); known && !running {
+			n++
+		}
+	}
+	return n
+}
+
+func holds(s plan.Step, holder *int32) int {
+	if holder != nil && slices.Contains(s.Batch, *holder) {
+		return 1
+	}
+	return 0
+}
+
+// restart renders one node; pending is false when it runs with the wanted file already.
+func (b *Builder) restart(n config.Node, mode cluster.Mode, file filer) ([]plan.Action, plan.Diff, bool, error) {
+	before, after, diff, err := file(n, mode)
+	if err != nil {
+		return nil, plan.Diff{}, false, err
+	}
+	now, known := b.In.Snapshot.Mode(n.Node).Get()
+	install, installs := b.install(n, after)
+	if before == after && known && now == mode && !installs {
+		return nil, plan.Diff{}, false, nil
+	}
+	actions := []plan.Action{
+		{ID: fmt.Sprintf("stop-%d", n.ID), Kind: plan.Stop, Stage: 0, Node: &n.ID, Argv: n.Commands.Stop},
+		{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: 1, Node: &n.ID, Path: n.Properties, Before: before, After: after},
+		{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start},
+	}
+	if b.Back {
+		install.After = before
+	}
+	if installs {
+		actions = slices.Insert(actions, 2, install)
+	}
+	return actions, diff, true, nil
+}
+
+// batches groups nodes: one by one, or by the rack of migrations.yaml where the
+// plan says so (the gate before each batch judges the registered rack's
+// partitions anyway). Controllers always go one at a time.
+func (b *Builder) batches(role cluster.Role) [][]config.Node {
+	var nodes []config.Node
+	for _, n := range b.In.Migration.Nodes {
+		if n.Role == role {
+			nodes = append(nodes, n)
+		}
+	}
+	slices.SortFunc(nodes, func(a, c config.Node) int { return cmp.Compare(a.ID, c.ID) })
+	var out [][]config.Node
+	if role == cluster.Controller || b.In.Migration.Roll.Batch != "rack" {
+		for _, n := range nodes {
+			out = append(out, []config.Node{n})
+		}
+		return out
+	}
+	racks := b.racks()
+	slices.SortStableFunc(nodes, func(a, c config.Node) int { return cmp.Compare(racks[a.ID], racks[c.ID]) })
+	if b.In.Migration.Roll.First == "node" && len(nodes) > 0 {
+		out = append(out, nodes[:1])
+		nodes = nodes[1:]
+	}
+	for i := 0; i < len(nodes); {
+		j := i + 1
+		for j < len(nodes) && racks[nodes[j].ID] == racks[nodes[i].ID] && racks[nodes[i].ID] != "" && (b.In.Migration.Roll.MaxNodes == 0 || j-i < b.In.Migration.Roll.MaxNodes) {
+			j++
+		}
+		out = append(out, nodes[i:j])
+		i = j
+	}
+	return out
+}
+
+// racks are as registered where a registration is known, else as configured.
+func (b *Builder) racks() map[int32]string {
+	racks := map[int32]string{}
+	for _, n := range b.In.Migration.Inventory().Brokers {
+		racks[n.ID] = n.Rack
+	}
+	if regs, ok := b.In.Snapshot.Registered.Get(); ok {
+		for _, r := range regs {
+			racks[r.ID] = r.Rack
+		}
+	}
+	if l, ok := b.In.Snapshot.Log.Get(); ok {
+		for id, br := range l.Image.Brokers {
+			if br.Rack != nil {
+				racks[id] = *br.Rack
+			}
+		}
+	}
+	return racks
+}
+
+// impact lists partitions that no ISR could keep available while a single node
+// of the batch restarts: one replica, or min.insync.replicas of all of them.
+func (b *Builder) impact(batch []int32) ([]string, error) {
+	if b.exposed == nil {
+		all, err := exposures(b.In.Snapshot)
+		if err != nil {
+			return nil, err
+		}
+		b.exposed = all
+	}
+	var out []string
+	for _, id := range batch {
+		if topic, unknown := b.exposed.unknown[id]; unknown {
+			return nil, fmt.Errorf("min.insync.replicas of topic %s is unknown", topic)
+		}
+		out = append(out, b.exposed.partitions[id]...)
+	}
+	slices.Sort(out)
+	return slices.Compact(out), nil
+}
+
+// exposed is what the restart of each broker makes unavailable. A plan of a
+// thousand batches goes over all partitions once.
+type exposed struct {
+	partitions map[int32][]string
+	unknown    map[int32]string // a topic on the broker whose min.insync.replicas is not known
+}
+
+func exposures(snap facts.Snapshot) (*exposed, error) {
+	partitions, ok := snap.Partitions().Get()
+	if !ok {
+		return nil, fmt.Errorf("partitions are unknown: %s", snap.Partitions().Cause())
+	}
+	minISR, ok := snap.MinISR.Get()
+	if !ok {
+		return nil, fmt.Errorf("min.insync.replicas is unknown: %s", snap.MinISR.Cause())
+	}
+	out := exposed{partitions: map[int32][]string{}, unknown: map[int32]string{}}
+	for _, p := range partitions {
+		need, known := minISR[p.Topic]
+		if known && len(p.Replicas) > 1 && need < len(p.Replicas) {
+			continue
+		}
+		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
+		for _, id := range p.Replicas {
+			if known {
+				out.partitions[id] = append(out.partitions[id], name)
+			} else {
+				out.unknown[id] = p.Topic
+			}
+		}
+	}
+	return &out, nil
+}
+
+func dashed(ids []int32) string {
+	out := ""
+	for i, id := range ids {
+		if i > 0 {
+			out += "-"
+		}
+		out += fmt.Sprint(id)
+	}
+	return out
+}
+
+// typical are seconds per step measured on small clusters, used until this
+// migration has figures of its own; ok is false where only waiting is done.
+func typical(kind plan.StepKind) (seconds float64, ok bool) {
+	switch kind {
+	case plan.Provision, plan.DrillStep:
+		return 12, true
+	case plan.Roll:
+		return 10, true
+	case plan.Copy, plan.Backup, plan.Raise, plan.Retire:
+		return 5, true
+	case plan.Elect:
+		return 3, true
+	case plan.CanaryTopic, plan.CanaryRemove, plan.Freeze, plan.Thaw, plan.Check, plan.Edit:
+		return 2, true
+	case plan.Adopt:
+		return 0, true
+	default:
+		return 0, false
+	}
+}
+
+// expected is the average this migration measured for the kind of step, else
+// the typical figure, else nil.
+func expected(s plan.Step, took map[plan.StepKind][]float64) *float64 {
+	if seen := took[s.Kind]; len(seen) > 0 {
+		sum := 0.0
+		for _, v := range seen {
+			sum += v
+		}
+		avg := sum / float64(len(seen))
+		return &avg
+	}
+	if v, ok := typical(s.Kind); ok {
+		return &v
+	}
+	return nil
+}
+
+// RoleHolder names the node that must come last; nil when a rule does not apply.
+func RoleHolder(rule plan.Rule, snap facts.Snapshot, inv cluster.Inventory) (*int32, string) {
+	switch rule {
+	case plan.ZooKeeperCtlLast:
+		h, ok := snap.Holder.Get()
+		if !ok {
+			return nil, "who holds /controller is unknown: " + snap.Holder.Cause()
+		}
+		if !h.Present {
+			return nil, "nobody holds /controller"
+		}
+		return &h.ID, ""
+	case plan.ActiveCtlLast:
+		f := snap.Leader(inv.Controllers)
+		l, ok := f.Get()
+		if !ok {
+			return nil, "the active controller is unknown: " + f.Cause()
+		}
+		return &l.ID, ""
+	default:
+		return nil, ""
+	}
+}

@@ -1,0 +1,99 @@
+package planner
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/configdef"
+	"migrator/internal/phases/gates"
+)
+
+// places gathers where the same thing is so: sixty brokers have one file.
+type places map[string][]string
+
+func (p places) add(what, where string) { p[what] = append(p[what], sanitize.Line(where)) }
+
+// mostPlaces are named for one thing; preflight names all.
+const mostPlaces = 20
+
+func (p places) said() []string {
+	var out []string
+	for _, what := range slices.Sorted(maps.Keys(p)) {
+		where := p[what]
+		if more := len(where) - mostPlaces; more > 0 {
+			where = append(where[:mostPlaces], fmt.Sprintf("and %d more", more))
+		}
+		out = append(out, fmt.Sprintf("%s (%s)", sanitize.Line(what), strings.Join(where, ", ")))
+	}
+	return out
+}
+
+// on4 names what Kafka 4.x reads differently. What it refuses in a file is an error;
+// elsewhere a gate watches that, for it can be set at any time.
+func (b *Builder) on4() ([]string, error) {
+	differs, refused, set := places{}, places{}, map[string]int{}
+	for _, n := range b.In.Migration.Nodes {
+		_, after, _, err := b.Edited(n, configgen.ForKafka4)
+		if err != nil {
+			return nil, err
+		}
+		doc, err := configgen.Parse(b.Contents[after])
+		if err != nil {
+			return nil, err
+		}
+		for _, key := range doc.Keys() {
+			value, _ := doc.Value(key)
+			if d, ok := configdef.On4(configdef.Broker, key, value); d.Refused {
+				refused.add(key+" "+d.What, n.Name())
+			} else if ok {
+				differs.add(key+" "+d.What, n.Name())
+			}
+			if n.Role == cluster.Broker {
+				set[key]++
+			}
+		}
+	}
+	if len(refused) > 0 {
+		return nil, fmt.Errorf("on Kafka 4.x %s: give it another value in the node's settings in migrations.yaml, and restart the service", strings.Join(refused.said(), "; "))
+	}
+	l, _ := b.In.Snapshot.Log.Get()
+	for _, d := range gates.DifferentOn4(l.Image) {
+		differs.add(d.Key+" "+d.What, d.Of)
+	}
+	out := append([]string{"Kafka 4.x needs Java 17, takes its logging from a file for Log4j 2, and serves no client older than 2.1."}, differs.said()...)
+	brokers := len(b.In.Migration.Inventory().Brokers)
+	for _, d := range configdef.NewDefaults() {
+		unused := strings.HasPrefix(d.Key, "remote.log.") && set["remote.log.storage.system.enable"] == 0
+		if _, dynamic := l.Image.BrokerDefaults[d.Key]; dynamic || unused || set[d.Key] == brokers {
+			continue
+		}
+		text := fmt.Sprintf("%s is not set, and its default goes from %s to %s", d.Key, d.Was, d.Is)
+		if d.Key == "log.message.timestamp.after.max.ms" {
+			text += ": records dated more than an hour ahead are refused"
+		}
+		out = append(out, text)
+	}
+	return out, nil
+}
+
+// oldFormats repeats what preflight found of message formats, where it begins to count.
+func (b *Builder) oldFormats() []string {
+	p, _ := b.In.Snapshot.Preflight.Get()
+	found := places{}
+	for _, f := range p.Found {
+		for _, place := range f.Places {
+			if f.Code == OldFormats {
+				found.add(place.Seen, place.Where)
+			}
+		}
+	}
+	return found.said()
+}
+
+// OldFormats is the code of that finding.
+const OldFormats = "MIG444"
