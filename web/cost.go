@@ -1,11 +1,11 @@
 package web
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
@@ -73,8 +73,5 @@ func roleOf(nodes []status.Node, id int32) cluster.Role {
 }
 
 func counted(n int, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
+	return humanize.Count(n, what, what+"s")
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 )
 
@@ -16,7 +17,7 @@ func writeErrands(b *strings.Builder, s status.Status) {
 		}
 		fmt.Fprintf(b, "  by hand, %s: %s\n", when, e.Do)
 		if len(e.Argv) > 0 {
-			fmt.Fprintf(b, "    command: %s\n", quoted(e.Argv))
+			fmt.Fprintf(b, "    command: %s\n", shellquote.Join(e.Argv))
 		}
 		if e.File != "" {
 			fmt.Fprintf(b, "    file: `migrator file %s --node %d` (sha256 %s) to %s; folder of the node here: %s\n", s.Name, e.Node, e.SHA256, e.Path, e.Folder)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 )
@@ -147,7 +149,7 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 		return usagef("the flag %s belongs behind a command: `migrator --help` lists them in the order of work", typed)
 	}
 	if others := ownersOf(cmd.Root(), name); len(others) > 0 {
-		return usagef("%s: it belongs to %s", what, listed(others))
+		return usagef("%s: it belongs to %s", what, humanize.List(others, maxListed))
 	}
 	return usagef("%s: `%s --help` lists those it has", what, cmd.CommandPath())
 }

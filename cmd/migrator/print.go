@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
@@ -186,7 +187,7 @@ func phaseName(s status.Status) string {
 func utc(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
 func seconds(v float64) string {
-	return time.Duration(v * float64(time.Second)).Round(100 * time.Millisecond).String()
+	return humanize.Duration(time.Duration(v * float64(time.Second)))
 }
 
 // printText prints what may quote nodes.

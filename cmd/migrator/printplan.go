@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 )
 
@@ -47,7 +48,7 @@ func printPlan(w io.Writer, name string, p *status.Plan) error {
 		fmt.Fprintf(&b, "   undo: %s\n", s.Undo)
 		for _, a := range s.Step.Actions {
 			if len(a.Argv) > 0 {
-				fmt.Fprintf(&b, "   %s: %s\n", a.ID, quoted(a.Argv))
+				fmt.Fprintf(&b, "   %s: %s\n", a.ID, shellquote.Join(a.Argv))
 			}
 		}
 		for _, d := range s.Diffs {
@@ -115,17 +116,6 @@ func planTime(p *status.Plan) string {
 	default:
 		return "about " + seconds(total) + ", and the soak on top"
 	}
-}
-
-func quoted(argv []string) string {
-	var out []string
-	for _, a := range argv {
-		if strings.ContainsAny(a, " \t\n\"'") || a == "" {
-			a = fmt.Sprintf("%q", a)
-		}
-		out = append(out, a)
-	}
-	return strings.Join(out, " ")
 }
 
 func indent(text string) string {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/homedir"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/quorumread"
@@ -105,7 +106,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	if cmd.Flags().Changed("data") {
 		which = append(which, "--data", p.DataDir)
 	}
-	t := quorumTarget{cluster: m, reader: quorumread.New(m), which: quoted(which)}
+	t := quorumTarget{cluster: m, reader: quorumread.New(m), which: shellquote.Join(which)}
 	if data, homeless := homedir.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeless == nil {
 		t.dir = recoveryrun.Dir(data, m.Name)
 	}

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"migrator/internal/phases/planner"
+	"migrator/internal/base/humanize"
 	"migrator/internal/quorum"
 )
 
@@ -29,10 +29,10 @@ func (t quorumTarget) addForks(ctx context.Context, doc *healthDoc) {
 		}
 	}
 	if len(forks.Unread) > 0 {
-		todo = append(todo, fmt.Sprintf("The hosts of brokers %s are unreachable. If they were lost before the recovery, boot them without starting Kafka, and run %s first.", planner.Join(forks.Unread), command))
+		todo = append(todo, fmt.Sprintf("The hosts of brokers %s are unreachable. If they were lost before the recovery, boot them without starting Kafka, and run %s first.", humanize.Numbers(forks.Unread), command))
 	}
 	doc.ForkedBrokers, doc.ToDo = forks.Found, slices.Concat(todo, doc.ToDo)
 	if len(running) > 0 {
-		doc.Verdict, doc.Headline = quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", planner.Join(running))
+		doc.Verdict, doc.Headline = quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", humanize.Numbers(running))
 	}
 }

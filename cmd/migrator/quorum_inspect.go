@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 )
@@ -96,7 +96,7 @@ func (d inspectDoc) text() string {
 		}
 		say(f.Problem != "", "%s", f.Problem)
 		say(slices.Contains(d.InUse, f.Dir), "IN USE by a process, so it may still grow")
-		say(f.Voters != nil, "dynamic quorum, voters %s", planner.Join(f.Voters))
+		say(f.Voters != nil, "dynamic quorum, voters %s", humanize.Numbers(f.Voters))
 		say(f.Heard > f.Epoch, "quorum-state has heard of epoch %d, which does not count", f.Heard)
 		if f.Cut != nil {
 			say(true, "Kafka will cut %s at byte %d, and drop all after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)

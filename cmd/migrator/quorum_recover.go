@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config/secrets"
 	"migrator/internal/configgen"
 	"migrator/internal/datadir/journal"
@@ -303,7 +304,7 @@ func (r *repair) approval(p recovery.Plan) string {
 	for _, sentence := range p.Sentences {
 		flags = append(flags, "--confirm", sentence)
 	}
-	return fmt.Sprintf("migrator quorum %s %s %s", r.verb, r.target.which, quoted(flags))
+	return fmt.Sprintf("migrator quorum %s %s %s", r.verb, r.target.which, shellquote.Join(flags))
 }
 
 func (r *repair) tell(line string) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
 	"migrator/internal/kafka/cluster"
@@ -160,20 +161,13 @@ func pick(cmd *cobra.Command, names []string, where, said string) (string, error
 	case len(names) == 0:
 		return "", usagef("%s has no migration", where)
 	case said == "":
-		return "", usagef("%s has %d migrations, %s: say which, such as: %s %s", where, len(names), listed(names), cmd.CommandPath(), names[0])
+		return "", usagef("%s has %d migrations, %s: say which, such as: %s %s", where, len(names), humanize.List(names, maxListed), cmd.CommandPath(), names[0])
 	case cluster.Phase(said).Index() >= 0 && cmd.Flags().Lookup("phase") != nil:
 		return "", usagef("no migration %q in %s; the plan of that phase is shown by: %s %s --phase %s", said, where, cmd.CommandPath(), names[0], said)
 	default:
-		return "", usagef("no migration %q in %s: it has %s", said, where, listed(names))
+		return "", usagef("no migration %q in %s: it has %s", said, where, humanize.List(names, maxListed))
 	}
 }
 
 // maxListed is how many names fit into a sentence.
 const maxListed = 10
-
-func listed(names []string) string {
-	if more := len(names) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), more)
-	}
-	return strings.Join(names, ", ")
-}

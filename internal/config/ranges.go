@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"migrator/internal/base/humanize"
 )
 
 // maxRange is how many nodes one entry may stand for: a slip such as 1-600000
@@ -108,13 +110,10 @@ func counting(host string, n int) string {
 }
 
 func some(n int, noun string) string {
-	switch {
-	case n == 1:
-		return "1 " + noun
-	case strings.HasSuffix(noun, "s"):
-		noun += "e"
+	if strings.HasSuffix(noun, "s") {
+		return humanize.Count(n, noun, noun+"es")
 	}
-	return fmt.Sprintf("%d %ss", n, noun)
+	return humanize.Count(n, noun, noun+"s")
 }
 
 func ends(list []text) string {

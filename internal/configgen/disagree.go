@@ -3,9 +3,9 @@ package configgen
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/configdef"
 )
 
@@ -42,17 +42,9 @@ func (d Disagreement) String() string {
 		case h.Default:
 			value += " by default"
 		}
-		parts = append(parts, fmt.Sprintf("%s on broker %s", bounded(value), joinIDs(h.Brokers)))
+		parts = append(parts, fmt.Sprintf("%s on broker %s", bounded(value), humanize.Numbers(h.Brokers)))
 	}
 	return fmt.Sprintf("%s: %s; the controllers get the first", d.Key, strings.Join(parts, ", "))
-}
-
-func joinIDs(ids []int32) string {
-	var out []string
-	for _, id := range ids {
-		out = append(out, strconv.Itoa(int(id)))
-	}
-	return strings.Join(out, ", ")
 }
 
 // Disagreements compares the brokers' files in the order of the inventory,

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
 
@@ -90,9 +90,9 @@ func said(inv cluster.Inventory, batch []int32, one, many string) string {
 	case len(batch) == 1:
 		return fmt.Sprintf("%s %d %s", n.Role, n.ID, one)
 	case more > 0:
-		return fmt.Sprintf("%ss %s and %d more %s", n.Role, planner.Join(batch[:mostNamed]), more, many)
+		return fmt.Sprintf("%ss %s and %d more %s", n.Role, humanize.Numbers(batch[:mostNamed]), more, many)
 	default:
-		return fmt.Sprintf("%ss %s %s", n.Role, planner.Join(batch), many)
+		return fmt.Sprintf("%ss %s %s", n.Role, humanize.Numbers(batch), many)
 	}
 }
 

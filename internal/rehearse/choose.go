@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/atomicfile"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/server/service"
@@ -99,7 +100,8 @@ func (o *Existing) onlyOurs() error {
 	}
 	ours := []string{dataFolder, "service.log", packFolder, packFolder + ".new", reportFile + ".new"}
 	for _, e := range entries {
-		if !slices.Contains(ours, e.Name()) && !strings.HasPrefix(e.Name(), filepath.Base(o.JUnit)) {
+		interrupted := atomicfile.IsTemp(e.Name(), reportFile) || atomicfile.IsTemp(e.Name(), o.JUnit)
+		if !slices.Contains(ours, e.Name()) && !interrupted && !strings.HasPrefix(e.Name(), filepath.Base(o.JUnit)) {
 			return usage("--out %s: the folder is not empty", o.Out)
 		}
 	}

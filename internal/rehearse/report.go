@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"time"
 
+	"migrator/internal/base/atomicfile"
 	"migrator/internal/base/junit"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -92,9 +92,7 @@ func (r *Report) save(dir string) error {
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
 	}
-	path := filepath.Join(dir, reportFile)
-	aside := path + ".new"
-	if err := errors.Join(os.WriteFile(aside, append(data, '\n'), 0o644), os.Rename(aside, path)); err != nil {
+	if err := atomicfile.Write(filepath.Join(dir, reportFile), append(data, '\n'), 0o644); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/history/evidence"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
@@ -86,9 +87,9 @@ func (s Seen) stepName(st evidence.Step) string {
 		if len(st.Batch) > 1 {
 			role += "s"
 		}
-		return role + " " + ids(st.Batch)
+		return role + " " + humanize.Numbers(st.Batch)
 	case plan.Provision:
-		return "controllers " + ids(st.Batch)
+		return "controllers " + humanize.Numbers(st.Batch)
 	case plan.CanaryTopic:
 		return "canary topic"
 	case plan.Backup:
@@ -112,14 +113,6 @@ func (s Seen) stepName(st evidence.Step) string {
 	default:
 		return string(st.Kind)
 	}
-}
-
-func ids(list []int32) string {
-	var out []string
-	for _, id := range list {
-		out = append(out, fmt.Sprint(id))
-	}
-	return strings.Join(out, ", ")
 }
 
 // parts splits a restart into what the stop, the start and the gates took;

@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // osFiles are the files of this machine.
@@ -143,7 +145,7 @@ func (osFiles) rename(ctx context.Context, from, to string) error {
 		if err := os.Rename(from, to); err != nil {
 			return err
 		}
-		if err := syncDir(filepath.Dir(to)); err != nil {
+		if err := atomicfile.SyncDir(filepath.Dir(to)); err != nil {
 			return fmt.Errorf("%w: %w", ErrInDoubt, err)
 		}
 		return nil
@@ -164,14 +166,6 @@ func (osFiles) remove(ctx context.Context, paths ...string) error {
 		}
 		return errors.Join(failed...)
 	})
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }
 
 // within lets a caller leave at its deadline. A read from a dead network mount

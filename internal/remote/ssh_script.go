@@ -5,6 +5,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+
+	"migrator/internal/base/shellquote"
 )
 
 // begin tells for certain whether a command was started: sudo that wants a
@@ -36,12 +38,7 @@ func shellLine(become []string, script, mark string, argv []string) string {
 	words := append([]string{}, become...)
 	words = append(words, "sh", "-c", script, "sh", mark)
 	words = append(words, argv...)
-	var b strings.Builder
-	b.WriteString("exec")
-	for _, w := range words {
-		b.WriteString(" '" + strings.ReplaceAll(w, "'", `'\''`) + "'")
-	}
-	return b.String()
+	return "exec " + shellquote.Strict(words)
 }
 
 // markedStream finds the marks in a stream and passes on the rest: nothing of

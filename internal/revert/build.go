@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -98,7 +99,7 @@ func (b *backBuilder) step(s catalog.Step) error {
 // first, keeps what the log held, and sees to it that none starts again.
 func (b *backBuilder) stopControllers(step plan.Step) {
 	controllers := b.in.Migration.Inventory().Controllers
-	step.Sentence = fmt.Sprintf("stop controllers %s for good, the active one last; move their folders aside", planner.Join(cluster.IDs(controllers)))
+	step.Sentence = fmt.Sprintf("stop controllers %s for good, the active one last; move their folders aside", humanize.Numbers(cluster.IDs(controllers)))
 	if slices.Contains(b.choice.Steps, catalog.Compare) && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
 		step.Actions = append(step.Actions, plan.Action{ID: "save-image", Kind: plan.SaveImage, Stage: 0})
 	}

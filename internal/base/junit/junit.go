@@ -4,8 +4,8 @@ package junit
 import (
 	"encoding/xml"
 	"fmt"
-	"os"
-	"path/filepath"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // Suite is one report. New counts its cases.
@@ -60,24 +60,7 @@ func Write(path string, s Suite) error {
 		return fmt.Errorf("encode %s: %w", path, err)
 	}
 	data = append([]byte(xml.Header), append(data, '\n')...)
-	aside, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
-	if err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	_, err = aside.Write(data)
-	for _, next := range []func() error{func() error { return aside.Chmod(0o644) }, aside.Sync} {
-		if err == nil {
-			err = next()
-		}
-	}
-	if closed := aside.Close(); err == nil {
-		err = closed
-	}
-	if err == nil {
-		err = os.Rename(aside.Name(), path)
-	}
-	if err != nil {
-		_ = os.Remove(aside.Name()) // the first fault is the one to tell
+	if err := atomicfile.Write(path, data, 0o644); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // ErrBlobDamaged is a content that no longer has its hash.
@@ -36,7 +38,7 @@ func (b Blobs) Put(data []byte) (string, error) {
 	if _, err := b.Get(sum); err == nil {
 		return sum, nil
 	}
-	if err := b.write(sum, data); err != nil {
+	if err := atomicfile.Write(filepath.Join(b.dir, sum), data, secretMode); err != nil {
 		return "", fmt.Errorf("store content %s: %w", sum[:12], err)
 	}
 	return sum, nil
@@ -58,25 +60,6 @@ func (b Blobs) Get(sum string) ([]byte, error) {
 		return nil, fmt.Errorf("fetch content %s: %w", sum[:12], ErrBlobDamaged)
 	}
 	return data, nil
-}
-
-// write is whole or not at all: aside in the same folder, fsync, rename.
-func (b Blobs) write(sum string, data []byte) error {
-	f, err := os.CreateTemp(b.dir, "new-*") // 0600
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err == nil {
-		err = os.Rename(f.Name(), filepath.Join(b.dir, sum))
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return syncDir(b.dir)
 }
 
 func isSum(s string) bool { return regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString(s) }

@@ -6,11 +6,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // seriesDir holds one small file for each migration: how it went over time. They
 // are worth nothing to the migration itself. So nothing refuses to open for their
-// sake, and they are not synced to the disk: a rename keeps the old or the new one.
+// sake.
 const seriesDir = "series"
 
 func (s *Store) seriesFile(migration string) string {
@@ -22,10 +24,7 @@ func (s *Store) KeepSeries(migration string, data []byte) error {
 	path := s.seriesFile(migration)
 	err := os.MkdirAll(filepath.Dir(path), dirMode)
 	if err == nil {
-		err = os.WriteFile(path+".new", data, secretMode) // one name: a killed service leaves one file at most
-	}
-	if err == nil {
-		err = os.Rename(path+".new", path)
+		err = atomicfile.Write(path, data, secretMode)
 	}
 	if err != nil {
 		return fmt.Errorf("keep the series of %s: %w", migration, err)

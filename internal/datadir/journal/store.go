@@ -14,6 +14,8 @@ import (
 	"sync"
 	"time"
 
+	"migrator/internal/base/atomicfile"
+
 	"go.etcd.io/bbolt"
 	berrors "go.etcd.io/bbolt/errors"
 )
@@ -124,7 +126,7 @@ func create(path string) error {
 	if errors.Is(err, fs.ErrExist) {
 		err = nil
 	}
-	return errors.Join(err, os.Remove(aside), syncDir(filepath.Dir(path)))
+	return errors.Join(err, os.Remove(aside), atomicfile.SyncDir(filepath.Dir(path)))
 }
 
 func initialise(path string) error {
@@ -264,12 +266,4 @@ func ownDir(dir string) error {
 		return nil
 	}
 	return os.Chmod(dir, dirMode)
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -56,9 +56,9 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 	case !ok:
 		unknown("%d topics are missing in the answer, and why is not known: %s", len(missing), second.Cause())
 	case len(a.hidden) > 0:
-		unknown("%s left out of the answer, since we may not Describe every topic: %s. Give the migrator's user Describe on topic '*' (MIG337 has the command)", topicsAre(a.hidden), some(a.hidden))
+		unknown("%s left out of the answer, since we may not Describe every topic: %s. Give the migrator's user Describe on topic '*' (MIG337 has the command)", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5))
 	case len(old) > 0:
-		unknown("%s in %s and unknown to the brokers for over %s: %s. What they say is old, or the topic is broken", topicsAre(old), where, absentLimit, some(old))
+		unknown("%s in %s and unknown to the brokers for over %s: %s. What they say is old, or the topic is broken", humanize.Count(len(old), "topic is", "topics are"), where, absentLimit, humanize.List(old, 5))
 	}
 }
 
@@ -112,20 +112,4 @@ func (o *Observer) keepAbsent(absent []string, now time.Time) (old []string) {
 	}
 	o.absent = next
 	return old
-}
-
-func topicsAre(names []string) string {
-	if len(names) == 1 {
-		return "1 topic is"
-	}
-	return fmt.Sprintf("%d topics are", len(names))
-}
-
-// some names the first few.
-func some(names []string) string {
-	const few = 5
-	if len(names) <= few {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:few], ", "), len(names)-few)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -118,22 +119,13 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Con
 	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
 		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
 	}
-	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + someOf(names, len(subjects)),
+	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
 	if len(c.Nodes) > 0 {
 		c.Headline = fmt.Sprintf("%s %s, without %s.", count, state, nodesInWords(*in, c.Nodes))
 		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodesInWords(*in, c.Nodes))
 	}
 	return c
-}
-
-// someOf joins the first names of a longer list.
-func someOf(names []string, total int) string {
-	text := strings.Join(names, ", ")
-	if total > len(names) {
-		text += fmt.Sprintf(" and %d more", total-len(names))
-	}
-	return text
 }
 
 func findCanaryStall(in *Input) ([]subject, bool) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
@@ -74,7 +75,7 @@ func findDivergence(in *Input) ([]subject, bool) {
 }
 
 func describeDivergence(in *Input, subjects []subject) Condition {
-	return Condition{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: someOf([]string{clip(subjects[0].name)}, len(subjects)),
+	return Condition{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
 		Action: "Do not revert or finalize. List the differences with `migrator audit " + in.Name + "`."}
 }
 

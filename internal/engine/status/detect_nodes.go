@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -157,7 +158,7 @@ func describeDownNodes(in *Input, subjects []subject) Condition {
 // describeNodes tells a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Condition {
 	names := nodesInWords(*in, ids)
-	c := Condition{Nodes: ids, Headline: upperFirst(names) + " " + isOrAre(ids) + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
+	c := Condition{Nodes: ids, Headline: upperFirst(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
 		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator log %s --node %d`.", names, in.Name, ids[0])}
 	exited := !slices.ContainsFunc(ids, func(id int32) bool {
 		running, known := in.Snapshot.Running[id].Get()
@@ -166,7 +167,7 @@ func describeNodes(in *Input, ids []int32) Condition {
 	if !exited {
 		return c
 	}
-	c.Headline, c.Cause, c.Action = upperFirst(names)+" "+isOrAre(ids)+" down.", "the process is not running", "Start "+names+"."
+	c.Headline, c.Cause, c.Action = upperFirst(names)+" "+humanize.Plural(len(ids), "is", "are")+" down.", "the process is not running", "Start "+names+"."
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Cause = clip(sanitize.Line(lines.Fatal[len(lines.Fatal)-1]))
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -152,10 +153,10 @@ func deadNodes(in Input) Cause {
 		if in.Now.Sub(in.State.Run.OpenedAt) < 2*patience {
 			return Cause{} // down on purpose, and started again by the drill itself
 		}
-		c.Headline = "Failover drill: " + nodesInWords(in, ids) + " " + doesOrDo(ids) + " not come back."
+		c.Headline = "Failover drill: " + nodesInWords(in, ids) + " " + humanize.Plural(len(ids), "does", "do") + " not come back."
 		return c
 	}
-	c.Headline = upperFirst(nodesInWords(in, ids)) + " " + isOrAre(ids) + " down."
+	c.Headline = upperFirst(nodesInWords(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
 		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, sanitize.Line(strings.Join(n.Commands.Start, " ")))
 	}
@@ -181,7 +182,7 @@ func silentNodes(in Input) Cause {
 		return Cause{}
 	}
 	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodesInWords(in, ids) + ".",
-		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodesInWords(in, ids)), doesOrDo(ids))}
+		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodesInWords(in, ids)), humanize.Plural(len(ids), "does", "do"))}
 }
 
 // notReady counts what preflight wants to have mended first.
@@ -287,18 +288,4 @@ func firstSentence(text string) string {
 		return first + "."
 	}
 	return text
-}
-
-func isOrAre(ids []int32) string {
-	if len(ids) == 1 {
-		return "is"
-	}
-	return "are"
-}
-
-func doesOrDo(ids []int32) string {
-	if len(ids) == 1 {
-		return "does"
-	}
-	return "do"
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
@@ -207,18 +208,11 @@ func accepted(a record.Accepted) string {
 		for _, id := range a.Lost {
 			names = append(names, fmt.Sprintf("broker %d", id))
 		}
-		return "gave up as lost: " + few(names)
+		return "gave up as lost: " + humanize.List(names, named)
 	}
 	info, _ := gates.Describe(a.Gate)
-	return fmt.Sprintf("accepted, for %s: %s", few(a.Subjects), cmp.Or(info.Fault, a.Gate))
+	return fmt.Sprintf("accepted, for %s: %s", humanize.List(a.Subjects, named), cmp.Or(info.Fault, a.Gate))
 }
 
 // named is how many subjects stand in a line.
 const named = 4
-
-func few(subjects []string) string {
-	if len(subjects) <= named {
-		return strings.Join(subjects, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(subjects[:named], ", "), len(subjects)-named)
-}

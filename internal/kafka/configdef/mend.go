@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/shellquote"
 )
 
 // Default is how ZooKeeper spells the entity that speaks for all of its kind.
@@ -35,17 +36,9 @@ func (s Setting) Mend(bootstrap, kind, name, value string) string {
 
 // Alter begins a command that changes settings of one entity, or of all by default.
 func Alter(bootstrap, kind, name string) string {
-	which := "--entity-name " + shellWord(name)
+	which := "--entity-name " + shellquote.Word(sanitize.Within(name, maxName))
 	if name == Default {
 		which = "--entity-default"
 	}
 	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --entity-type %s %s --alter", bootstrap, kind, which)
-}
-
-// shellWord quotes a name unless it is made of what Kafka allows in topics' names.
-func shellWord(name string) string {
-	if strings.Trim(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") == "" && len(name) <= maxName {
-		return name
-	}
-	return "'" + strings.ReplaceAll(sanitize.Within(name, maxName), "'", `'\''`) + "'"
 }

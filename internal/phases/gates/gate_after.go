@@ -3,6 +3,7 @@ package gates
 import (
 	"fmt"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -239,7 +240,7 @@ func (l *look) reached(n cluster.Node, followers map[int32]facts.Replica, leader
 	case !ok:
 		l.bad("", "%s does not follow the quorum", n.Name())
 	case silent(leader, r) > fetchSilence:
-		l.bad("", "%s last fetched the metadata log %s ago", n.Name(), span(silent(leader, r)))
+		l.bad("", "%s last fetched the metadata log %s ago", n.Name(), humanize.Duration(silent(leader, r)))
 	case r.LogEndOffset < mark:
 		l.bad("", "%s is at offset %d of the metadata log, %d was committed when the step began", n.Name(), r.LogEndOffset, mark)
 	}
@@ -305,7 +306,7 @@ func (l *look) compareEpochs(partitions []facts.Partition, led int) {
 		l.pass("none of the %d sampled partitions exists any more: nothing to prove", led)
 		return
 	}
-	l.pass("%s that the batch led have had an election", plural(found, "sampled partition", "sampled partitions"))
+	l.pass("%s that the batch led have had an election", humanize.Count(found, "sampled partition", "sampled partitions"))
 	if found < led {
 		l.note("%d no longer exist", led-found)
 	}
@@ -331,7 +332,7 @@ func judgeNoFatal(l *look) {
 			l.todo = "The broker goes on with the settings that it had, and nothing is lost while it runs; at its next start it would drop all of them, retention among them. The lines after this one name the setting that Kafka refused: correct or delete it with kafka-configs.sh, then restart this broker with its own command, and the step goes on."
 			l.bad("", "%s refused a change of its dynamic settings: %q", n.Name(), sanitize.Line(lines.Unapplied))
 		case len(lines.Fatal) > 0: // also when other lines are missing
-			l.bad("", "%s logged %q (%s in all)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), plural(len(lines.Fatal), "line", "lines"))
+			l.bad("", "%s logged %q (%s in all)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), humanize.Count(len(lines.Fatal), "line", "lines"))
 		case lines.Unsupported:
 			// Without logs, that it runs and answers must do.
 			if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && !running {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 )
@@ -44,7 +45,7 @@ func judgeNoOtherDown(l *look) {
 			l.bad(n.Name(), "%s does not run%s", n.Name(), l.copiesOn(n))
 		}
 	}
-	l.pass("%s up", plural(others, "other node is", "other nodes are"))
+	l.pass("%s up", humanize.Count(others, "other node is", "other nodes are"))
 	for _, n := range l.v.Settings.Inventory.Lost {
 		l.note("%s is left out: accepted as lost", n.Name())
 	}
@@ -58,7 +59,7 @@ func (l *look) copiesOn(n cluster.Node) string {
 	if !ok || n.Role != cluster.Broker || len(on) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%s on it: %s)", plural(len(on), "partition has a replica", "partitions have a replica"), listed(on, ", "))
+	return fmt.Sprintf(" (%s on it: %s)", humanize.Count(len(on), "partition has a replica", "partitions have a replica"), listed(on, ", "))
 }
 
 // mustBeUp excepts the batch itself and what the approved plan holds down.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -72,15 +73,15 @@ func (l *look) moving(leader facts.LeaderView) string {
 	still := z.last.Sub(z.since)
 	switch {
 	case !z.seen || (!z.changed && still <= limit):
-		l.unsure("not yet seen moving, watched for %s", span(still))
+		l.unsure("not yet seen moving, watched for %s", humanize.Duration(still))
 	case still <= limit:
-		return "moved " + span(still) + " ago at the latest"
+		return "moved " + humanize.Duration(still) + " ago at the latest"
 	case z.highWatermark == nil:
-		l.unsure("/migration stands still for %s; what the high watermark was then is not known", span(still))
+		l.unsure("/migration stands still for %s; what the high watermark was then is not known", humanize.Duration(still))
 	case leader.HighWatermark > *z.highWatermark:
-		l.bad("", "/migration stands still at version %d for %s while the high watermark rose from %d to %d", z.version, span(still), *z.highWatermark, leader.HighWatermark)
+		l.bad("", "/migration stands still at version %d for %s while the high watermark rose from %d to %d", z.version, humanize.Duration(still), *z.highWatermark, leader.HighWatermark)
 	}
-	return "still for " + span(still) + " as there is nothing to write"
+	return "still for " + humanize.Duration(still) + " as there is nothing to write"
 }
 
 const MigrationStill = "migration-znode-still"
@@ -104,11 +105,11 @@ func judgeMigrationStill(l *look) {
 	case m.Null:
 		l.pass("/migration is empty: nothing moves")
 	case still >= migrationStill:
-		l.pass("/migration stands still at version %d for %s", z.version, span(still))
+		l.pass("/migration stands still at version %d for %s", z.version, humanize.Duration(still))
 	case z.changed:
-		l.bad("", "/migration moved to version %d %s ago", z.version, span(still))
+		l.bad("", "/migration moved to version %d %s ago", z.version, humanize.Duration(still))
 	default:
-		l.unsure("not yet watched long enough: /migration stands still for %s of %s", span(still), span(migrationStill))
+		l.unsure("not yet watched long enough: /migration stands still for %s of %s", humanize.Duration(still), humanize.Duration(migrationStill))
 	}
 }
 
@@ -132,7 +133,7 @@ func judgeMetadataWrite(l *look) {
 	newest := marker{key: c.MarkerKey, value: c.MarkerValue, at: c.MarkerAt}
 	if age := l.v.Snapshot.CanaryStats.Begun().Sub(c.MarkerAt); age > markerMaxAge+c.MarkerEvery {
 		l.todo = "Metadata writes fail: no topic can be created or changed. Look at who holds /controller and at the active controller's log."
-		l.bad("", "the newest accepted metadata write is %s old", span(age))
+		l.bad("", "the newest accepted metadata write is %s old", humanize.Duration(age))
 	}
 	inZK, inLog, ok := l.storesInUse()
 	if !ok {
@@ -201,7 +202,7 @@ func (l *look) findMarker(store, value string, newest marker, read time.Time) {
 			continue
 		}
 		if age := read.Sub(w.at); age > markerGrace {
-			l.bad("", "%s lacks a metadata write accepted %s before it was read", store, span(age))
+			l.bad("", "%s lacks a metadata write accepted %s before it was read", store, humanize.Duration(age))
 			return
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
@@ -65,7 +66,7 @@ func judgeNoControllerFault(l *look) {
 		l.note("%s had logged %s", newest.Name(), quoted(lines.Fault))
 	default:
 		l.todo = l.afterFault(lines.Fault)
-		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), plural(seen.count, "fault", "faults"), clock(seen.last))
+		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), humanize.Count(seen.count, "fault", "faults"), clock(seen.last))
 	}
 }
 

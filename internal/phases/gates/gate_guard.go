@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -133,9 +134,9 @@ func copied(m facts.MigrationZnode) bool {
 func (l *look) idle(format string, id int32) {
 	g := l.v.Memory.guard.idle
 	if total := g.last.Sub(g.since); total > copyStill {
-		l.bad("", "no controller acts since %s (%s): "+format, clock(g.since), span(total), id)
+		l.bad("", "no controller acts since %s (%s): "+format, clock(g.since), humanize.Duration(total), id)
 	}
-	l.pass("seen for %s: "+format, span(g.last.Sub(g.since)), id)
+	l.pass("seen for %s: "+format, humanize.Duration(g.last.Sub(g.since)), id)
 }
 
 // copying judges by progress, as far as the metadata log shows any: a large
@@ -147,12 +148,12 @@ func (l *look) copying(h facts.Holder) {
 	switch {
 	case limit > 0 && total > limit, known && still > copyStill, still > copyStill && l.noMajority():
 		l.bad("", "no controller acts since %s (%s): KRaft controller %d holds /controller at epoch %d, /migration has no offset, the copy has not moved for %s%s",
-			clock(g.since), span(total), h.ID, *h.KRaftEpoch, span(still), l.fatalLine())
+			clock(g.since), humanize.Duration(total), h.ID, *h.KRaftEpoch, humanize.Duration(still), l.fatalLine())
 	case !known && still > copyStill:
 		_, _ = use(l, "metadata log", l.v.Snapshot.Log)
-		l.unsure("whether the copy moves; nobody acts since %s (%s)", clock(g.since), span(total))
+		l.unsure("whether the copy moves; nobody acts since %s (%s)", clock(g.since), humanize.Duration(total))
 	default:
-		l.pass("KRaft controller %d copies since %s (%s); nobody acts meanwhile", h.ID, clock(g.since), span(total))
+		l.pass("KRaft controller %d copies since %s (%s); nobody acts meanwhile", h.ID, clock(g.since), humanize.Duration(total))
 	}
 }
 
@@ -226,7 +227,7 @@ func (l *look) whose(m facts.MigrationZnode, lg facts.Log) {
 	case state != cluster.StateMigration && l.v.Snapshot.Log.Begun().After(l.v.Memory.guard.offset):
 		// The state is written before the offset: a log read later cannot lag behind it.
 		l.bad("", "/migration has offset %d while this quorum's state is %s with %s in its log at high watermark %d",
-			offset, state, plural(len(lg.Image.Topics), "topic", "topics"), lg.HighWatermark)
+			offset, state, humanize.Count(len(lg.Image.Topics), "topic", "topics"), lg.HighWatermark)
 		return
 	case state != cluster.StateMigration:
 		l.unsure("state %s beside offset %d in /migration seen once, looking again", state, offset)
@@ -234,7 +235,7 @@ func (l *look) whose(m facts.MigrationZnode, lg facts.Log) {
 	}
 	l.ahead(m)
 	if s := l.v.Memory.guard.sparse; !s.first.IsZero() && s.scan.Sub(s.first) >= parityLook {
-		l.bad("", "the metadata log holds %s, ZooKeeper %d, seen in two scans", plural(s.inLog, "topic", "topics"), s.inZK)
+		l.bad("", "the metadata log holds %s, ZooKeeper %d, seen in two scans", humanize.Count(s.inLog, "topic", "topics"), s.inZK)
 	}
 	l.standsBehind()
 	l.pass("/migration at offset %d is of this quorum: state is MIGRATION, high watermark %d", offset, lg.HighWatermark)
@@ -276,7 +277,7 @@ func (l *look) standsBehind() {
 		still := z.last.Sub(z.since)
 		switch {
 		case still > dualWriteStill:
-			l.bad("", "%s logs that its image lacks what ZooKeeper has, and /migration stands still for %s", n.Name(), span(still))
+			l.bad("", "%s logs that its image lacks what ZooKeeper has, and /migration stands still for %s", n.Name(), humanize.Duration(still))
 		case !z.changed:
 			l.unsure("whether /migration moves although %s logged that its image lacks what ZooKeeper has", n.Name())
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -32,7 +33,7 @@ func judgeBrokersZK(l *look) {
 		}
 	}
 	l.stillAssigned()
-	l.pass("%s in ZooKeeper mode and registered", plural(len(l.v.Settings.Inventory.Brokers), "broker is", "brokers are"))
+	l.pass("%s in ZooKeeper mode and registered", humanize.Count(len(l.v.Settings.Inventory.Brokers), "broker is", "brokers are"))
 }
 
 const HolderBroker = "controller-is-broker" // /controller held by a broker
@@ -165,7 +166,7 @@ func judgeFoldersFree(l *look) {
 			}
 		}
 	}
-	l.pass("the folders of %s are free or already formatted for them", plural(len(l.v.Settings.Inventory.Controllers), "controller", "controllers"))
+	l.pass("the folders of %s are free or already formatted for them", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller", "controllers"))
 }
 
 func orNone(s string) string {
@@ -258,7 +259,7 @@ func judgeNothingDeleting(l *look) {
 		for _, t := range slices.Sorted(slices.Values(topics)) {
 			names = append(names, sanitize.Line(t))
 		}
-		l.bad("", "%s pending deletion: %s", plural(len(topics), "topic is", "topics are"), listed(names, ", "))
+		l.bad("", "%s pending deletion: %s", humanize.Count(len(topics), "topic is", "topics are"), listed(names, ", "))
 	}
 	l.pass("no topic is pending deletion")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -49,9 +50,9 @@ func judgeISRWithout(l *look) {
 		}
 		l.tooFew(p, need)
 	}
-	l.pass("%s on the batch keep enough in sync replicas without it", plural(len(hosted)-announced, "partition", "partitions"))
+	l.pass("%s on the batch keep enough in sync replicas without it", humanize.Count(len(hosted)-announced, "partition", "partitions"))
 	if announced > 0 {
-		l.note("%s unavailable meanwhile, as the plan says", plural(announced, "partition is", "partitions are"))
+		l.note("%s unavailable meanwhile, as the plan says", humanize.Count(announced, "partition is", "partitions are"))
 	}
 }
 
@@ -170,12 +171,12 @@ func (l *look) wholeISR() {
 			l.sayFrozen(p)
 		}
 	}
-	l.pass("ISR is full for the %s the batch hosts", plural(len(hosted), "partition", "partitions"))
+	l.pass("ISR is full for the %s the batch hosts", humanize.Count(len(hosted), "partition", "partitions"))
 	if short > 0 {
-		l.note("%s short before the plan, and no shorter now", plural(short, "was", "were"))
+		l.note("%s short before the plan, and no shorter now", humanize.Count(short, "was", "were"))
 	}
 	if frozen > 0 {
-		l.note("%s short until the restart of a leader that can change no ISR any more; this plan restarts it", plural(frozen, "stays", "stay"))
+		l.note("%s short until the restart of a leader that can change no ISR any more; this plan restarts it", humanize.Count(frozen, "stays", "stay"))
 	}
 }
 
@@ -249,12 +250,12 @@ func judgeISRWhole(l *look) {
 		case !isShort || l.oldest.Sub(since) < isrGapLimit:
 			brief++
 		default:
-			l.bad(name, "%s: ISR %s of replicas %s for %s", name, idList(p.ISR), idList(p.Replicas), span(l.oldest.Sub(since)))
+			l.bad(name, "%s: ISR %s of replicas %s for %s", name, idList(p.ISR), idList(p.Replicas), humanize.Duration(l.oldest.Sub(since)))
 		}
 	}
 	l.pass("%d of %d partitions have a full ISR", len(partitions)-brief, len(partitions))
 	if brief > 0 {
-		l.note("%s short for less than %s", plural(brief, "is", "are"), span(isrGapLimit))
+		l.note("%s short for less than %s", humanize.Count(brief, "is", "are"), humanize.Duration(isrGapLimit))
 	}
 }
 
@@ -283,8 +284,8 @@ func judgeNoOffline(l *look) {
 			l.bad(name, "%s has no leader", name)
 		}
 	}
-	l.pass("%s, none offline", plural(len(partitions), "partition", "partitions"))
+	l.pass("%s, none offline", humanize.Count(len(partitions), "partition", "partitions"))
 	if excused > 0 {
-		l.note("%s offline before the plan or by its announcement", plural(excused, "is", "are"))
+		l.note("%s offline before the plan or by its announcement", humanize.Count(excused, "is", "are"))
 	}
 }

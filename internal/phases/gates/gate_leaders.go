@@ -1,6 +1,10 @@
 package gates
 
-import "slices"
+import (
+	"slices"
+
+	"migrator/internal/base/humanize"
+)
 
 const PreferredLed = "preferred-leaders" // after the election that follows a roll
 
@@ -36,6 +40,6 @@ func judgePreferredLed(l *look) {
 	}
 	l.pass("every partition that had its preferred leader before the plan has it again")
 	if away > 0 {
-		l.note("%s another leader, since the preferred one is not in sync", plural(away, "partition has", "partitions have"))
+		l.note("%s another leader, since the preferred one is not in sync", humanize.Count(away, "partition has", "partitions have"))
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -64,7 +65,7 @@ func (l *look) brokersReady(brokers []cluster.Node) {
 			l.bad("", "%s %s%s", n.Name(), strings.Join(why, ", "), l.refused(n))
 		}
 	}
-	l.pass("%s in migration mode, in /brokers/ids and in the metadata log", plural(len(brokers), "broker is", "brokers are"))
+	l.pass("%s in migration mode, in /brokers/ids and in the metadata log", humanize.Count(len(brokers), "broker is", "brokers are"))
 }
 
 // deadFor says that a broker is down and gone from both registries; only then
@@ -100,7 +101,7 @@ func (l *look) unready(n cluster.Node, r registries) []string {
 	case !observes:
 		why = append(why, "is no observer of the quorum")
 	case silent(r.leader, observer) > fetchSilence:
-		why = append(why, "last fetched the metadata log "+span(silent(r.leader, observer))+" ago")
+		why = append(why, "last fetched the metadata log "+humanize.Duration(silent(r.leader, observer))+" ago")
 	}
 	return why
 }

@@ -1,6 +1,10 @@
 package gates
 
-import "fmt"
+import (
+	"fmt"
+
+	"migrator/internal/base/humanize"
+)
 
 const Preflight = "preflight" // no finding about safety
 
@@ -39,7 +43,7 @@ func (l *look) preflight(safety bool) {
 	}
 	kept := "no finding blocks"
 	if p.Warnings > 0 {
-		kept = fmt.Sprintf("no finding blocks; %s", plural(p.Warnings, "warning: see migrator preflight", "warnings: see migrator preflight"))
+		kept = fmt.Sprintf("no finding blocks; %s", humanize.Count(p.Warnings, "warning: see migrator preflight", "warnings: see migrator preflight"))
 	}
 	l.pass("%s", kept)
 }

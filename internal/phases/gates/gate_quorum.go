@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -125,7 +126,7 @@ func InQuorum(leader facts.LeaderView, id int32) bool {
 
 func silence(leader facts.LeaderView, r facts.Replica) string {
 	if d := silent(leader, r); d > fetchSilence {
-		return ", last fetch " + span(d) + " ago"
+		return ", last fetch " + humanize.Duration(d) + " ago"
 	}
 	return ""
 }
@@ -158,10 +159,10 @@ func judgeControllersReg(l *look) {
 		}
 	}
 	if okLog && !registersControllers(lg) {
-		l.pass("%s by its own word: at this metadata.version none registers in the log (KIP-919)", plural(len(controllers), "controller is ready to migrate", "controllers are ready to migrate"))
+		l.pass("%s by its own word: at this metadata.version none registers in the log (KIP-919)", humanize.Count(len(controllers), "controller is ready to migrate", "controllers are ready to migrate"))
 		return
 	}
-	l.pass("%s registered as ready to migrate", plural(len(controllers), "controller", "controllers"))
+	l.pass("%s registered as ready to migrate", humanize.Count(len(controllers), "controller", "controllers"))
 }
 
 const MetadataVersion = "metadata-version"

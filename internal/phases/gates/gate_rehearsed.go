@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 )
@@ -24,7 +25,7 @@ type Rehearsal struct {
 func (r Rehearsal) Speaks(for_ plan.Shape, within time.Duration, now time.Time) []string {
 	var why []string
 	if age := now.Sub(r.Ended); within > 0 && age > within {
-		why = append(why, fmt.Sprintf("it ended %s ago, at %s; migrations.yaml allows %s", span(age), r.Ended.UTC().Format("2006-01-02 15:04 UTC"), span(within)))
+		why = append(why, fmt.Sprintf("it ended %s ago, at %s; migrations.yaml allows %s", humanize.Duration(age), r.Ended.UTC().Format("2006-01-02 15:04 UTC"), humanize.Duration(within)))
 	}
 	return append(why, r.Shape.Differences(for_)...)
 }
@@ -47,7 +48,7 @@ func judgeRehearsed(l *look) {
 	case l.v.Phase == cluster.Hybrid:
 		l.pass("the plan hybrid was begun already")
 	case len(l.v.Rehearsals) == 0:
-		l.bad("", "no rehearsal is registered, and migrations.yaml asks for one within %s", span(within))
+		l.bad("", "no rehearsal is registered, and migrations.yaml asks for one within %s", humanize.Duration(within))
 	case !l.v.ShapeKnown:
 		l.unsure("what the plan hybrid is going to change: it is not made yet")
 	default:
@@ -62,7 +63,7 @@ func (l *look) speaks(within time.Duration) {
 		r := l.v.Rehearsals[i]
 		why := r.Speaks(l.v.Shape, within, l.v.Now)
 		if len(why) == 0 {
-			l.pass("rehearsed on %s (cluster %s), %s ago, pack %.12s", r.Name, r.ClusterID, span(l.v.Now.Sub(r.Ended)), r.Pack)
+			l.pass("rehearsed on %s (cluster %s), %s ago, pack %.12s", r.Name, r.ClusterID, humanize.Duration(l.v.Now.Sub(r.Ended)), r.Pack)
 			return
 		}
 		if newest == "" {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 )
@@ -68,15 +69,15 @@ func judgeZooKeeperUnused(l *look) {
 	}
 	for _, address := range keys(seen.clients) {
 		c := seen.clients[address]
-		l.bad(address, "%s had %s, last at %s", address, plural(c.sessions, "session", "sessions"), clock(c.last))
+		l.bad(address, "%s had %s, last at %s", address, humanize.Count(c.sessions, "session", "sessions"), clock(c.last))
 	}
 	if seen.watched < quiet {
 		if len(l.problems) == 0 {
 			l.todo = "Nothing: it goes on when zookeeper.retire.quiet has passed without a client."
 		}
-		l.bad("", "its clients were counted for %s of %s", span(seen.watched), span(quiet))
+		l.bad("", "its clients were counted for %s of %s", humanize.Duration(seen.watched), humanize.Duration(quiet))
 	}
-	l.pass("no session but this service's in the last %s", span(quiet))
+	l.pass("no session but this service's in the last %s", humanize.Duration(quiet))
 }
 
 // provenOff wants a person's word for each server whose machine does not even refuse.
@@ -113,6 +114,6 @@ func judgeZooKeeperOff(l *look) {
 		}
 	}
 	if ok && len(members) > 0 {
-		l.pass("%s off", plural(len(members), "server is", "servers are"))
+		l.pass("%s off", humanize.Count(len(members), "server is", "servers are"))
 	}
 }

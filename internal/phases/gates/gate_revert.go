@@ -1,6 +1,10 @@
 package gates
 
-import "slices"
+import (
+	"slices"
+
+	"migrator/internal/base/humanize"
+)
 
 const Drained = "drained" // /migration is at or past the last change that matters
 
@@ -74,7 +78,7 @@ func judgeStoresAgree(l *look) {
 	compared := Compare(zk, *l.v.Kept, deleting, l.v.Settings.CanaryTopic, Comparison{})
 	spared := func(d string) bool { return accepted(l.v.Accepted, Verdict{Gate: Parity, Subjects: []string{d}}) }
 	if found := append(compared.Topics, slices.DeleteFunc(compared.Settings, spared)...); len(found) > 0 {
-		l.bad("", "%s: %s", plural(len(found), "difference", "differences"), listed(found, "; "))
+		l.bad("", "%s: %s", humanize.Count(len(found), "difference", "differences"), listed(found, "; "))
 	}
 	l.pass("ZooKeeper holds all that the metadata log held: %s", compared.Counted())
 }
@@ -107,5 +111,5 @@ func judgeFollows(l *look) {
 			l.bad("", "broker %d does not yet name broker %d in all of %d answers", b.ID, holder.ID, len(named))
 		}
 	}
-	l.pass("%s name broker %d, the holder of /controller", plural(len(md.Brokers), "live broker", "live brokers"), holder.ID)
+	l.pass("%s name broker %d, the holder of /controller", humanize.Count(len(md.Brokers), "live broker", "live brokers"), holder.ID)
 }

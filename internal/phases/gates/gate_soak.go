@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -45,7 +46,7 @@ func judgeAllKRaft(l *look) {
 			l.bad("", "%s runs in mode %s", n.Name(), mode)
 		}
 	}
-	l.pass("%s in KRaft mode, registered and unfenced", plural(len(l.v.Settings.Inventory.Brokers), "broker is", "brokers are"))
+	l.pass("%s in KRaft mode, registered and unfenced", humanize.Count(len(l.v.Settings.Inventory.Brokers), "broker is", "brokers are"))
 }
 
 // deadAndGone says that a broker is down and no registry takes it for a
@@ -87,7 +88,7 @@ var flagOnGate = safety(FlagOn, "MIG163", "Every controller has the migration fl
 func judgeFlagOn(l *look) {
 	l.todo = "A controller without the migration flag that becomes active ends the migration for good. Put the flag back in its file first, then restart it if it is not the active one; until then cause no failover."
 	l.flags(cluster.KRaftMigrating)
-	l.pass("%s the migration flag, running and in the file", plural(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
+	l.pass("%s the migration flag, running and in the file", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
 }
 
 const FlagOff = "flag-off"
@@ -190,7 +191,7 @@ func judgeEnsembleWhole(l *look) {
 			l.bad(sanitize.Line(m.Address), "%s does not serve %s", sanitize.Line(m.Address), sanitize.Line(m.Why))
 		}
 	}
-	l.pass("%s configured, none is known to be away", plural(len(members), "server is", "servers are"))
+	l.pass("%s configured, none is known to be away", humanize.Count(len(members), "server is", "servers are"))
 }
 
 // client is what the canary measured; not ok: the verdict is given already.
@@ -215,7 +216,7 @@ func judgeCanaryHealthy(l *look) {
 	}
 	limit := WriteLimit(l.v.Settings.MaxUnavailable)
 	if c.Lost > 0 {
-		l.bad("", "%s acknowledged and then lost", plural(int(c.Lost), "record was", "records were"))
+		l.bad("", "%s acknowledged and then lost", humanize.Count(int(c.Lost), "record was", "records were"))
 	}
 	if c.LastAck.IsZero() {
 		l.unsure("no record of the canary was acknowledged yet")
@@ -223,9 +224,9 @@ func judgeCanaryHealthy(l *look) {
 	}
 	age := max(0, l.v.Snapshot.CanaryStats.Begun().Sub(c.LastAck))
 	if age > limit {
-		l.bad("", "the last acknowledged record is %s old, the limit is %s", span(age), span(limit))
+		l.bad("", "the last acknowledged record is %s old, the limit is %s", humanize.Duration(age), humanize.Duration(limit))
 	}
-	l.pass("%d records acknowledged, 0 lost, the last one %s ago", c.Acked, span(age))
+	l.pass("%d records acknowledged, 0 lost, the last one %s ago", c.Acked, humanize.Duration(age))
 }
 
 const ClientsServed = "clients-served" // our own client can write now
@@ -242,7 +243,7 @@ func judgeClientsServed(l *look) {
 	}
 	limit := WriteLimit(l.v.Settings.MaxUnavailable)
 	if c.Stall > limit {
-		l.bad("", "our own client has not been able to write for %s, the limit is %s", span(c.Stall), span(limit))
+		l.bad("", "our own client has not been able to write for %s, the limit is %s", humanize.Duration(c.Stall), humanize.Duration(limit))
 	}
 	if c.LastAck.IsZero() {
 		l.unsure("no record of the canary was acknowledged yet")
@@ -299,7 +300,7 @@ func judgeBrokersSteady(l *look) {
 			l.bad("", "broker %d has registered again: it restarted", id)
 		}
 	}
-	l.pass("%s since the soak began", plural(len(l.v.Soak.Incarnations), "broker runs unchanged", "brokers run unchanged"))
+	l.pass("%s since the soak began", humanize.Count(len(l.v.Soak.Incarnations), "broker runs unchanged", "brokers run unchanged"))
 }
 
 const SoakWhole = "soak-whole"
@@ -316,9 +317,9 @@ func judgeSoakWhole(l *look) {
 	case s.Required <= 0:
 		l.unsure("how long the soak must be")
 	case s.Elapsed < s.Required:
-		l.bad("", "%s of %s healthy", span(s.Elapsed), span(s.Required))
+		l.bad("", "%s of %s healthy", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
 	default:
-		l.pass("%s healthy, %s required", span(s.Elapsed), span(s.Required))
+		l.pass("%s healthy, %s required", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
 	}
 }
 
@@ -339,7 +340,7 @@ func judgeDrillPassed(l *look) {
 			l.bad("", "drill %s has not passed in this attempt", sanitize.Line(kind))
 		}
 	}
-	l.pass("%s passed in this attempt", plural(len(wanted), "drill", "drills"))
+	l.pass("%s passed in this attempt", humanize.Count(len(wanted), "drill", "drills"))
 }
 
 const WayBack = "way-back"

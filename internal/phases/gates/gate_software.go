@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -101,7 +102,7 @@ func judgeTakenBy4(l *look) {
 			l.bad("", "%s of %s %s", sanitize.Line(d.Key), sanitize.Line(d.Of), d.What)
 		}
 	}
-	l.pass("none is refused, of brokers and of %s", plural(len(lg.Image.Topics), "topic", "topics"))
+	l.pass("none is refused, of brokers and of %s", humanize.Count(len(lg.Image.Topics), "topic", "topics"))
 }
 
 // Different is a setting in the metadata log that Kafka 4.x does not read as 3.9 does.

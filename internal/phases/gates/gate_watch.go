@@ -3,6 +3,7 @@ package gates
 import (
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -178,7 +179,7 @@ func judgeFilesOurs(l *look) {
 		l.pass("no file is known by its content yet")
 		return
 	}
-	l.pass("%s as we know them", plural(count, "file is", "files are"))
+	l.pass("%s as we know them", humanize.Count(count, "file is", "files are"))
 }
 
 // sameFile compares a node's file with a hash; an empty one means that there is no file.
@@ -231,7 +232,7 @@ func judgeFlagGuard(l *look) {
 		guarded++
 		l.guardFlag(n)
 	}
-	l.pass("%s the migration flag, running and in the file", plural(guarded, "controller has", "controllers have"))
+	l.pass("%s the migration flag, running and in the file", humanize.Count(guarded, "controller has", "controllers have"))
 }
 
 // noQuorumYet holds in initial while every controller is known not to run.

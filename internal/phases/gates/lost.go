@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -82,7 +83,7 @@ func (l *look) stillAssigned() {
 	}
 	for _, n := range l.v.Settings.Inventory.Lost {
 		if on := OnBroker(md, n.ID); len(on) > 0 {
-			l.bad("", "%s is lost and %s still on it (%s): the copy would wait for it for ever; reassign them to live brokers first", n.Name(), plural(len(on), "partition is", "partitions are"), listed(on, ", "))
+			l.bad("", "%s is lost and %s still on it (%s): the copy would wait for it for ever; reassign them to live brokers first", n.Name(), humanize.Count(len(on), "partition is", "partitions are"), listed(on, ", "))
 		}
 	}
 }
@@ -104,5 +105,5 @@ func judgeLostUnregistered(l *look) {
 			l.bad("", "lost %s is still registered as ZooKeeper broker", n.Name())
 		}
 	}
-	l.pass("no lost broker is registered as ZooKeeper broker; %s accepted as lost", plural(len(l.v.Settings.Inventory.Lost), "is", "are"))
+	l.pass("no lost broker is registered as ZooKeeper broker; %s accepted as lost", humanize.Count(len(l.v.Settings.Inventory.Lost), "is", "are"))
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -82,10 +83,10 @@ func judgeParity(l *look) {
 		}
 	}
 	if len(confirmed) > 0 {
-		l.bad("", "%s, seen in two scans: %s", plural(len(confirmed), "difference", "differences"), listed(confirmed, "; "))
+		l.bad("", "%s, seen in two scans: %s", humanize.Count(len(confirmed), "difference", "differences"), listed(confirmed, "; "))
 	}
 	if len(once) > 0 {
-		l.unsure("%s seen once, looking again: %s", plural(len(once), "difference", "differences"), listed(once, "; "))
+		l.unsure("%s seen once, looking again: %s", humanize.Count(len(once), "difference", "differences"), listed(once, "; "))
 	}
 	l.pass("ZooKeeper and the metadata log agree on %s", p.last.Counted())
 }

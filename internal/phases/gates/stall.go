@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -109,6 +110,6 @@ func (l *look) ghosts(regs []facts.Registration, lg facts.Log) {
 		}
 	}
 	for _, id := range keys(on) {
-		l.bad("", "broker %d is in no registry and %s: reassign them or delete the topics", id, plural(len(on[id]), "partition names it ("+on[id][0]+")", "partitions name it (first "+on[id][0]+")"))
+		l.bad("", "broker %d is in no registry and %s: reassign them or delete the topics", id, humanize.Count(len(on[id]), "partition names it ("+on[id][0]+")", "partitions name it (first "+on[id][0]+")"))
 	}
 }

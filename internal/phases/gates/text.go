@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"migrator/internal/base/sanitize"
 )
@@ -18,18 +17,6 @@ func listed(items []string, sep string) string {
 		return strings.Join(items, sep)
 	}
 	return strings.Join(items[:maxListed], sep) + sep + fmt.Sprintf("and %d more", len(items)-maxListed)
-}
-
-// span writes a duration as a person would say it.
-func span(d time.Duration) string {
-	switch {
-	case d < time.Second:
-		return d.Round(time.Millisecond).String()
-	case d < time.Minute:
-		return d.Round(100 * time.Millisecond).String()
-	default:
-		return d.Round(time.Second).String()
-	}
 }
 
 func idList(ids []int32) string {
@@ -47,13 +34,6 @@ func idList(ids []int32) string {
 // partitionName is how the plan, acceptances and View.Short name a partition.
 func partitionName(topic string, number int32) string {
 	return sanitize.Line(topic) + "-" + strconv.Itoa(int(number))
-}
-
-func plural(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return strconv.Itoa(n) + " " + many
 }
 
 func short(hash string) string {

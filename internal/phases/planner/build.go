@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -181,7 +182,7 @@ func (b *Builder) canaryRemove(s catalog.Step) {
 
 func (b *Builder) provision(step plan.Step) error {
 	m := b.In.Migration
-	step.Sentence = fmt.Sprintf("write, format and start controllers %s with the migration flag", Join(cluster.IDs(m.Inventory().Controllers)))
+	step.Sentence = fmt.Sprintf("write, format and start controllers %s with the migration flag", humanize.Numbers(cluster.IDs(m.Inventory().Controllers)))
 	ibp, err := b.agreedIBP()
 	if err != nil {
 		return err
@@ -293,14 +294,6 @@ func (b *Builder) drill(s catalog.Step, kind string) {
 func Hash(data []byte) string {
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:])
-}
-
-func Join(ids []int32) string {
-	var out []string
-	for _, id := range ids {
-		out = append(out, fmt.Sprint(id))
-	}
-	return strings.Join(out, ", ")
 }
 
 // BuildDrill is a plan of one drill, for a person who wants to see a failover

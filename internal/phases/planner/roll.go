@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -52,7 +53,7 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 		}
 		slices.SortStableFunc(step.Actions, func(a, c plan.Action) int { return cmp.Compare(a.Stage, c.Stage) })
 		step.ID = fmt.Sprintf("%s-%s-%s", of.ID, role, dashed(step.Batch))
-		step.Sentence = fmt.Sprintf("restart %s %s%s", role, Join(step.Batch), b.into(step))
+		step.Sentence = fmt.Sprintf("restart %s %s%s", role, humanize.Numbers(step.Batch), b.into(step))
 		if role == cluster.Broker {
 			impact, err := b.impact(step.Batch)
 			if err != nil {

@@ -3,6 +3,7 @@ package runbook
 import (
 	"fmt"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -56,7 +57,7 @@ func (w *writer) aroundBack(s plan.Step) {
 // znodes is what gives /controller back, by hand.
 func (w *writer) znodes() {
 	w.para("**Do this quickly**, within one session of the ZooKeeper shell: until it is done there is no controller, no partition gets a new leader, and nothing can be created.")
-	w.code("zookeeper-shell.sh " + word(w.tools.zookeeper))
+	w.code("zookeeper-shell.sh " + shellquote.Word(w.tools.zookeeper))
 	w.para("Read and keep the four answers:")
 	w.code("get -s /controller_epoch", "get -s /controller", "get -s /migration", "get /brokers/topics/TOPIC/partitions/0/state")
 	w.para("The largest epoch in use is the largest of: LeaderEpoch noted before the controllers stopped, kraftControllerEpoch of /controller, kraft_controller_epoch of /migration, controller_epoch in the state of any partition. %s", w.epochsThen())

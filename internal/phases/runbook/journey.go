@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -15,7 +16,7 @@ func (w *writer) journeyAction(a plan.Action) {
 	switch a.Kind {
 	case plan.FindSoftware:
 		w.para("See that Kafka %s is on every node's machine. This names those that lack it (MIG441):", a.Version)
-		w.code(Shell([]string{"migrator", "preflight", m.Name}))
+		w.code(shellquote.Join([]string{"migrator", "preflight", m.Name}))
 	case plan.Install:
 		w.para("Put Kafka %s in place for node %s:", a.Version, node(a))
 		w.code(w.on(a.Node, a.Argv))
@@ -24,9 +25,9 @@ func (w *writer) journeyAction(a plan.Action) {
 			w.code(w.on(a.Node, []string{"sha256sum", a.Path}))
 		}
 	case plan.RaiseFeature:
-		w.code(Shell([]string{"kafka-features.sh", "--bootstrap-server", w.tools.bootstrap, "upgrade", "--feature", fmt.Sprintf("%s=%d", a.Feature, a.Level)}))
+		w.code(shellquote.Join([]string{"kafka-features.sh", "--bootstrap-server", w.tools.bootstrap, "upgrade", "--feature", fmt.Sprintf("%s=%d", a.Feature, a.Level)}))
 	case plan.LastBackup:
-		w.code(Shell([]string{"migrator", "backup", m.Name, "--out", m.Name + "-last.znodes"}))
+		w.code(shellquote.Join([]string{"migrator", "backup", m.Name, "--out", m.Name + "-last.znodes"}))
 	case plan.StopZooKeeper:
 		for _, server := range m.ZooKeeper.Retire.Servers {
 			if server.Address() == a.Server {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
@@ -62,7 +64,7 @@ func (w *writer) lookCluster(gate string, _ plan.Step) ([]look, bool) {
 	case gates.Inventory:
 		return []look{{t.zk("ls", "/brokers/ids"), "names no broker but " + ids(m, cluster.Broker)}, {t.quorum("--replication"), "names no other node than those above, once controllers run"}}, true
 	case gates.Preflight, gates.PreflightUse:
-		return []look{{Shell([]string{"migrator", "preflight", m.Name, "--config", "migrations.yaml"}), "exits 0: nothing blocks; it needs no service and changes nothing"}}, true
+		return []look{{shellquote.Join([]string{"migrator", "preflight", m.Name, "--config", "migrations.yaml"}), "exits 0: nothing blocks; it needs no service and changes nothing"}}, true
 	case gates.Ensemble:
 		return []look{{w.members(), "more than half of the servers answer with a `Mode:`"}}, true
 	case gates.EnsembleWhole:
@@ -153,7 +155,7 @@ func (w *writer) lookState(gate string, _ plan.Step) ([]look, bool) {
 	case gates.MigrationOurs:
 		return []look{{t.zkGet("/migration"), "does not exist, or kraft_metadata_offset is -1, or kraft_controller_epoch and the offset are not beyond LeaderEpoch and HighWatermark: beyond them it is another quorum's, and topics would be deleted"}, {t.quorum("--status"), "LeaderEpoch and HighWatermark, to compare"}}, true
 	case gates.OldKinds:
-		return []look{{Shell([]string{"kafka-client-metrics.sh", "--bootstrap-server", t.bootstrap, "--list"}), "nothing"}}, true
+		return []look{{shellquote.Join([]string{"kafka-client-metrics.sh", "--bootstrap-server", t.bootstrap, "--list"}), "nothing"}}, true
 	default:
 		return nil, false
 	}
@@ -193,22 +195,14 @@ func batchInWords(s plan.Step) string {
 	if len(s.Batch) == 0 {
 		return "any node"
 	}
-	return joined(s.Batch)
-}
-
-func joined(list []int32) string {
-	out := make([]string, 0, len(list))
-	for _, id := range list {
-		out = append(out, fmt.Sprint(id))
-	}
-	return strings.Join(out, ", ")
+	return humanize.Numbers(s.Batch)
 }
 
 func ids(m config.Migration, role cluster.Role) string {
 	if role == cluster.Broker {
-		return joined(cluster.IDs(m.Inventory().Brokers))
+		return humanize.Numbers(cluster.IDs(m.Inventory().Brokers))
 	}
-	return joined(cluster.IDs(m.Inventory().Controllers))
+	return humanize.Numbers(cluster.IDs(m.Inventory().Controllers))
 }
 
 func (w *writer) of(role cluster.Role) []config.Node {
@@ -236,7 +230,7 @@ func (w *writer) members() string {
 		if !ok {
 			port = "2181"
 		}
-		out = append(out, "echo srvr | "+Shell([]string{"nc", host, port}))
+		out = append(out, "echo srvr | "+shellquote.Join([]string{"nc", host, port}))
 	}
 	return strings.Join(out, "\n")
 }

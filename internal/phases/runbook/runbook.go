@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -186,9 +187,9 @@ func (w *writer) end() {
 func logsInWords(l config.Logs) string {
 	switch {
 	case len(l.Files) > 0:
-		return "`" + Shell(l.Files) + "`"
+		return "`" + shellquote.Join(l.Files) + "`"
 	case len(l.Argv) > 0:
-		return "`" + Shell(l.Argv) + "`"
+		return "`" + shellquote.Join(l.Argv) + "`"
 	default:
 		return "not named in migrations.yaml"
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
@@ -75,8 +76,8 @@ func TestEveryActionOfAPlanStandsInItsRunbook(t *testing.T) {
 			}
 			for _, step := range in.Plan.Steps {
 				for _, a := range step.Actions {
-					if len(a.Argv) > 0 && !strings.Contains(text, "\n"+Shell(a.Argv)+"\n") {
-						t.Errorf("%s %s: its command is not a line of its own: %s", step.ID, a.ID, Shell(a.Argv))
+					if len(a.Argv) > 0 && !strings.Contains(text, "\n"+shellquote.Join(a.Argv)+"\n") {
+						t.Errorf("%s %s: its command is not a line of its own: %s", step.ID, a.ID, shellquote.Join(a.Argv))
 					}
 					if a.Kind == plan.Write && a.Before != a.After && !strings.Contains(text, a.After) {
 						t.Errorf("%s %s: nothing says which file it ends with", step.ID, a.ID)
@@ -157,7 +158,7 @@ func TestWhatAPersonTypesIsQuoted(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			if got := Shell(tt.argv); got != tt.want {
+			if got := shellquote.Join(tt.argv); got != tt.want {
 				t.Errorf("%s, want %s", got, tt.want)
 			}
 		})

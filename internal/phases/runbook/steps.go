@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 )
@@ -92,7 +93,7 @@ func (w *writer) afterNodes(s plan.Step) {
 // hook is a command of the operator's own, given where migrator runs.
 func (w *writer) hook(a plan.Action) {
 	w.para("The hook %s, on the machine where migrator runs; it may be given again:", a.ID)
-	w.code(Shell(slices.Concat([]string{"env"}, planner.HookEnv(w.in.Migration, w.in.Plan), a.Argv)))
+	w.code(shellquote.Join(slices.Concat([]string{"env"}, planner.HookEnv(w.in.Migration, w.in.Plan), a.Argv)))
 }
 
 func (w *writer) action(i int, s plan.Step, a plan.Action) {

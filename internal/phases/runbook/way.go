@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 )
 
@@ -25,7 +26,7 @@ func (w *writer) on(id *int32, argv []string) string {
 			return on(n, argv)
 		}
 	}
-	return Shell(argv)
+	return shellquote.Join(argv)
 }
 
 // onAll runs one command with what each node adds to it: once for all nodes of
@@ -41,7 +42,7 @@ func onAll(nodes []config.Node, argv []string, more func(config.Node) []string) 
 		here = append(here, more(n)...)
 	}
 	if len(here) > len(argv) {
-		lines = append([]string{Shell(here)}, lines...)
+		lines = append([]string{shellquote.Join(here)}, lines...)
 	}
 	return strings.Join(lines, "\n")
 }
@@ -53,9 +54,9 @@ func place(n config.Node, source, target, hash string, isNew bool) []string {
 	case n.Access.Afar():
 		return sendAside(n, source, target, hash, isNew)
 	case isNew:
-		return []string{Shell([]string{"install", "-m", "0640", source, target}) + "     # then chown it to the user that the node runs as"}
+		return []string{shellquote.Join([]string{"install", "-m", "0640", source, target}) + "     # then chown it to the user that the node runs as"}
 	default:
-		return []string{Shell([]string{"cp", source, target}) + "     # owner and mode stay"}
+		return []string{shellquote.Join([]string{"cp", source, target}) + "     # owner and mode stay"}
 	}
 }
 
@@ -68,7 +69,7 @@ func sendAside(n config.Node, source, target, hash string, isNew bool) []string 
 		lines = []string{on(n, []string{"dd", "if=/dev/null", "of=" + aside}), on(n, []string{"chmod", "0640", aside}) + "     # then chown it to the user that the node runs as"}
 	}
 	return append(lines,
-		on(n, []string{"dd", "of=" + aside, "conv=fsync"})+" < "+Shell([]string{source})+"     # denied though the file is yours? chmod u+w it before, u-w after",
+		on(n, []string{"dd", "of=" + aside, "conv=fsync"})+" < "+shellquote.Join([]string{source})+"     # denied though the file is yours? chmod u+w it before, u-w after",
 		on(n, []string{"sha256sum", aside})+"     # "+hash+", else send it again",
 		on(n, []string{"mv", "-f", aside, target}))
 }
@@ -79,13 +80,13 @@ func (w *writer) copyAll() string {
 	var lines []string
 	for _, n := range w.in.Migration.Nodes {
 		if n.Access.Afar() {
-			lines = append(lines, on(n, []string{"cat", n.Properties})+" > "+Shell([]string{path.Join("FOLDER", fmt.Sprintf("%s-%d.properties", n.Role, n.ID))}))
+			lines = append(lines, on(n, []string{"cat", n.Properties})+" > "+shellquote.Join([]string{path.Join("FOLDER", fmt.Sprintf("%s-%d.properties", n.Role, n.ID))}))
 			continue
 		}
 		here = append(here, n.Properties)
 	}
 	if len(here) > 4 {
-		lines = append([]string{Shell(here)}, lines...)
+		lines = append([]string{shellquote.Join(here)}, lines...)
 	}
 	return strings.Join(lines, "\n")
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"migrator/internal/phases/runbook"
+	"migrator/internal/base/shellquote"
 )
 
 // contained is a controller in a container of its own, whose folders are mounted like
@@ -39,9 +39,9 @@ func (n Node) create(id int32, host string) string {
 	if len(c.Runs) > 1 {
 		argv = append(argv, c.Runs[1:]...)
 	}
-	text := runbook.Shell(fill(argv, id, host))
+	text := shellquote.Join(fill(argv, id, host))
 	if folders := c.ownFolders(); len(folders) > 0 {
-		text = runbook.Shell(fill(append([]string{"mkdir", "-p"}, folders...), id, host)) + " && " + text
+		text = shellquote.Join(fill(append([]string{"mkdir", "-p"}, folders...), id, host)) + " && " + text
 	}
 	return text
 }

@@ -1,12 +1,14 @@
 package findings
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/phases/gates"
 )
@@ -123,14 +125,7 @@ func more(n int) string {
 }
 
 func someOf(names []string) string {
-	const most = 5
-	switch {
-	case len(names) == 0:
-		return "no name"
-	case len(names) > most:
-		return strings.Join(names[:most], ", ") + more(len(names)-most)
-	}
-	return strings.Join(names, ", ")
+	return cmp.Or(humanize.List(names, 5), "no name")
 }
 
 func hostOf(address string) string { return address[:max(strings.LastIndexByte(address, ':'), 0)] }

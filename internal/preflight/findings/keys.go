@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
@@ -52,7 +53,7 @@ func checkContradictions(l *look) {
 			if shown := configgen.Redact(key, f.value(key)); shown == f.value(key) {
 				value = fmt.Sprintf("the last one, %q, counts", shown)
 			}
-			l.found(f.at(key), fmt.Sprintf("%s is set on lines %s with different values; %s", key, numbers(lines), value), "Keep one of them.")
+			l.found(f.at(key), fmt.Sprintf("%s is set on lines %s with different values; %s", key, humanize.Numbers(lines), value), "Keep one of them.")
 		}
 	}
 }
@@ -62,14 +63,6 @@ func (f propertiesFile) differ(key string) bool {
 	return slices.ContainsFunc(f.doc.Entries(), func(e configgen.Entry) bool {
 		return e.Key == key && strings.TrimSpace(e.Value) != last
 	})
-}
-
-func numbers(list []int) string {
-	var out []string
-	for _, n := range list {
-		out = append(out, strconv.Itoa(n))
-	}
-	return strings.Join(out, ", ")
 }
 
 // misspelt are keys that Kafka ignores without a word, and what was meant.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/noderead"
@@ -65,7 +66,7 @@ func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	var asked []findings.Unusable
 	script := tryPrograms + askSystemd + askForNames
 	ask := func(call string, argv []string, u findings.Unusable) {
-		script += call + quoted(argv) + "\n"
+		script += call + " " + shellquote.Strict(argv) + "\n"
 		asked = append(asked, u)
 	}
 	for _, c := range findings.CommandsOf(l.node) {
@@ -140,12 +141,4 @@ func programAfter(c findings.Command) string {
 		at = max(1, slices.IndexFunc(c.Argv[1:], func(a string) bool { return !strings.HasPrefix(a, "-") })+1)
 	}
 	return "sudo " + c.Argv[at]
-}
-
-func quoted(argv []string) string {
-	var out strings.Builder
-	for _, a := range argv {
-		out.WriteString(" '" + strings.ReplaceAll(a, "'", `'\''`) + "'")
-	}
-	return out.String()
 }

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -193,7 +193,7 @@ func (s Survey) currentVoters() []int32 {
 
 func (s Survey) checkMembership(m Machine) quorum.Assessment {
 	if voters := s.currentVoters(); len(voters) > 0 && !slices.Contains(voters, m.ID) {
-		return quorum.Assessment{Problem: quorum.NotVoter, Reason: "it is not one of the voters (" + planner.Join(voters) + ")"}
+		return quorum.Assessment{Problem: quorum.NotVoter, Reason: "it is not one of the voters (" + humanize.Numbers(voters) + ")"}
 	}
 	return quorum.Assessment{}
 }
@@ -231,7 +231,7 @@ func (s Survey) checkVoterList(m Machine) quorum.Assessment {
 	for _, voters := range wanted {
 		if len(voters) > 0 && !sameIDs(voters, cluster.IDs(listed)) {
 			return quorum.Assessment{Problem: quorum.EditedVoters,
-				Reason: fmt.Sprintf("controller.quorum.voters in %s lists %s, but the voters are %s", m.Properties, cmp.Or(planner.Join(cluster.IDs(listed)), "no voter"), planner.Join(voters)),
+				Reason: fmt.Sprintf("controller.quorum.voters in %s lists %s, but the voters are %s", m.Properties, cmp.Or(humanize.Numbers(cluster.IDs(listed)), "no voter"), humanize.Numbers(voters)),
 				Remedy: "Restore the previous list: starting a controller with an edited list can wipe every topic."}
 		}
 	}

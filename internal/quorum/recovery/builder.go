@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
@@ -44,7 +45,7 @@ func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.
 	}
 	for _, id := range w.Lost {
 		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Machine) bool { return m.ID == id }) {
-			b.refuse("--lost names %d, which is no controller: the voters are %s", id, planner.Join(cluster.IDs(voters)))
+			b.refuse("--lost names %d, which is no controller: the voters are %s", id, humanize.Numbers(cluster.IDs(voters)))
 		}
 	}
 	switch {
@@ -132,7 +133,7 @@ func (b *builder) add(kind Kind, m Machine, text string) *Step {
 }
 
 func (b *builder) await(members []Machine) {
-	b.add(Await, members[0], "wait until the high watermark moves, with "+planner.Join(idsOf(members))+" caught up").Voters = idsOf(members)
+	b.add(Await, members[0], "wait until the high watermark moves, with "+humanize.Numbers(idsOf(members))+" caught up").Voters = idsOf(members)
 }
 
 // write is a step that gives a node a list of controllers. It returns nil if a Write would change nothing.

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 )
 
 // Fork is a broker that holds metadata of a history that a recovery has dropped.
@@ -114,7 +114,7 @@ func (b *builder) raiseEpochs() {
 	unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return m.Unread == "" }))
 	who := "A broker from the lost site"
 	if len(unread) > 0 {
-		who += " (brokers " + planner.Join(unread) + " were not read)"
+		who += " (brokers " + humanize.Numbers(unread) + " were not read)"
 	}
 	b.Price = append(b.Price, who+" must not start before `migrator quorum return` has inspected it, because Kafka cannot fence it. "+risk)
 }

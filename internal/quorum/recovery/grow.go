@@ -7,11 +7,11 @@ import (
 	"maps"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -79,7 +79,7 @@ func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.N
 
 // relist restarts the members of a static quorum together: under two lists there could be two majorities.
 func (b *builder) relist(members []Machine, list []cluster.Node) {
-	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", planner.Join(idsOf(members))))
+	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", humanize.Numbers(idsOf(members))))
 	for _, m := range members {
 		b.add(Stop, m, "stop "+m.Name())
 	}

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/planner"
 )
 
 // CanSpare says why a broker may not stop now, or nothing. Brokers may have been lost with the
@@ -24,7 +24,7 @@ func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int,
 		others := slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return id == broker || !alive[id] })
 		if needed := max(1, min(least, len(p.Replicas)-1)); len(others) < needed {
 			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, sanitize.Line(p.Topic), p.Partition, len(others), needed,
-				planner.Join(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
+				humanize.Numbers(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
 		}
 	}
 	return nil

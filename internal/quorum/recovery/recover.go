@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -100,7 +100,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 		}
 	}
 	if len(survivors) >= quorum.Majority(len(b.voters)) {
-		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", planner.Join(idsOf(survivors)), len(b.voters))
+		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", humanize.Numbers(idsOf(survivors)), len(b.voters))
 	}
 	candidates := survivors
 	if len(survivors) == 0 {
@@ -108,7 +108,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 	}
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Machine) bool { return m.File == nil })
 	if len(candidates) == 0 {
-		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", planner.Join(cluster.IDs(b.voters)), b.survey.unread())
+		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.unread())
 		return Machine{}, nil
 	}
 	// Any of them can be given the newest log, but a running broker finds only one that its file names.
@@ -116,7 +116,7 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
 	})
 	if ids := b.strangers(seed); len(ids) > 0 {
-		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", planner.Join(ids), seed.Name()))
+		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", humanize.Numbers(ids), seed.Name()))
 	}
 	for _, v := range b.voters {
 		if why, gone := lost[v.ID]; gone && v.ID != seed.ID {
@@ -202,7 +202,7 @@ func (b *builder) weighLoss(dropsUnreplayable bool) {
 		}
 		text += " But the lost voters could commit alone: what they did in their last moment is gone if it reached no log that was read."
 		if len(unread) > 0 {
-			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", planner.Join(unread), halts)
+			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", humanize.Numbers(unread), halts)
 		}
 		b.Price = append(b.Price, text)
 		b.Sentences = append(b.Sentences, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))

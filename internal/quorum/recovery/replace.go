@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -86,7 +86,7 @@ func checkReplaceable(s Survey, w Wish, health quorum.Health) error {
 	case !slices.Contains(voters, w.Node) && listed(w.Node):
 		return Refuse("controller %d is not a voter, so there is nothing to replace. To add it, run %s", w.Node, w.command("return"))
 	case !slices.Contains(voters, w.Node):
-		return Refuse("node %d is not a voter. The voters are %s. Run %s to see which one has failed", w.Node, planner.Join(voters), w.command("status"))
+		return Refuse("node %d is not a voter. The voters are %s. Run %s to see which one has failed", w.Node, humanize.Numbers(voters), w.command("status"))
 	case health.IsAlive(w.Node):
 		return Refuse("controller %d is healthy. Run %s to see which controller has failed. To move a healthy controller to another host, check that all other voters are healthy, stop it, and repeat this command", w.Node, w.command("status"))
 	case w.With != w.Node && slices.Contains(voters, w.With):

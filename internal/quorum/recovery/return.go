@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -71,7 +71,7 @@ func newLiveBuilder(verb string, s Survey, w Wish, health quorum.Health) (*build
 	}
 	b := newBuilder(verb, s, w, leader, voters)
 	if listed := cluster.IDs(voters); !sameIDs(listed, health.VoterIDs()) {
-		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), planner.Join(health.VoterIDs()), planner.Join(listed))
+		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), humanize.Numbers(health.VoterIDs()), humanize.Numbers(listed))
 	}
 	b.Position = kraftlog.Position{Epoch: health.Leader.Epoch, End: health.Leader.HighWatermark}
 	b.Found = append(b.Found, fmt.Sprintf("%s leads: %s%s.", leader.Name(), health.Counts(), Content(b.log)))

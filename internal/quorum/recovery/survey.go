@@ -8,13 +8,13 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
-	"migrator/internal/phases/planner"
 	"migrator/internal/quorum"
 )
 
@@ -138,7 +138,7 @@ func (m Machine) voters() ([]cluster.Node, error) {
 			return nil, fmt.Errorf("%s of %s: %w", m.Properties, m.Name(), err)
 		}
 		if ran := m.Folder.Listed; len(ran) > 0 && !sameIDs(ran, cluster.IDs(nodes)) {
-			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can wipe every topic: put the list back", m.Name(), planner.Join(ran), m.Properties)
+			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can wipe every topic: put the list back", m.Name(), humanize.Numbers(ran), m.Properties)
 		}
 	}
 	if len(nodes) == 0 {

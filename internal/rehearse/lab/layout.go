@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // The folder of a cluster:
@@ -82,11 +84,7 @@ func readJSON(path string, into any) error {
 
 // writeWhole writes a file aside and renames it: a reader sees all or nothing.
 func writeWhole(path string, text []byte) error {
-	aside := path + ".new"
-	if err := os.WriteFile(aside, text, 0o600); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	if err := os.Rename(aside, path); err != nil {
+	if err := atomicfile.Write(path, text, 0o600); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil

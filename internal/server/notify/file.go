@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"migrator/internal/base/atomicfile"
 )
 
 // file keeps who was told what, so that a restart of the service does not tell it again.
@@ -45,10 +47,7 @@ func (t *Teller) read() *ledger {
 func (t *Teller) write(l *ledger) {
 	data, err := json.Marshal(l.entries)
 	if err == nil {
-		err = os.WriteFile(string(t.told)+".new", data, 0o600)
-	}
-	if err == nil {
-		err = os.Rename(string(t.told)+".new", string(t.told))
+		err = atomicfile.Write(string(t.told), data, 0o600)
 	}
 	if err != nil {
 		t.log.Warn("what was told cannot be kept: a restart would tell it again", "error", err.Error())

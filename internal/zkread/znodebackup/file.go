@@ -8,41 +8,26 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"filippo.io/age"
 
+	"migrator/internal/base/atomicfile"
 	"migrator/internal/base/textfile"
 )
 
 // Save writes a file that is whole or absent: aside, mode 0600, synced, then
 // renamed. With recipients (age1...) it is encrypted for them by age, so that
 // only the holders of their identities read it.
-func Save(path string, recipients []string, write func(io.Writer) error) (err error) {
+func Save(path string, recipients []string, write func(io.Writer) error) error {
 	to, err := parseRecipients(recipients)
 	if err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "."+filepath.Base(path)+".*")
-	if err != nil {
+	if err := atomicfile.WriteFunc(path, 0o600, func(w io.Writer) error { return encrypted(w, to, write) }); err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, f.Close(), os.Remove(f.Name()))
-		}
-	}()
-	if err := encrypted(f, to, write); err != nil {
-		return err
-	}
-	if err := f.Sync(); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return errors.Join(f.Close(), syncFolder(filepath.Dir(path)))
+	return nil
 }
 
 func encrypted(f io.Writer, to []age.Recipient, write func(io.Writer) error) error {
@@ -61,15 +46,6 @@ func encrypted(f io.Writer, to []age.Recipient, write func(io.Writer) error) err
 		return err
 	}
 	return errors.Join(sealed.Close(), buffered.Flush())
-}
-
-// syncFolder makes a rename last over a power cut.
-func syncFolder(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }
 
 // RecipientError is a recipient or identity that age does not understand.

@@ -1,4 +1,5 @@
-package runbook
+// Package shellquote quotes arguments for a shell.
+package shellquote
 
 import (
 	"fmt"
@@ -6,24 +7,24 @@ import (
 	"unicode"
 )
 
-// Shell quotes an argument list for a person who types it into bash.
-func Shell(argv []string) string {
+// Join quotes an argument list for a person who types it into bash.
+func Join(argv []string) string {
 	out := make([]string, 0, len(argv))
 	for _, a := range argv {
-		out = append(out, word(a))
+		out = append(out, Word(a))
 	}
 	return strings.Join(out, " ")
 }
 
-// word quotes one argument; one with control characters needs bash's $'...',
+// Word quotes one argument; one with control characters needs bash's $'...',
 // so that it stays on its line.
-func word(a string) string {
+func Word(a string) string {
 	control := strings.ContainsFunc(a, func(r rune) bool { return !unicode.IsPrint(r) })
 	switch {
 	case control:
 		return "$'" + escaped(a) + "'"
 	case a == "" || strings.ContainsFunc(a, special):
-		return "'" + strings.ReplaceAll(a, "'", `'\''`) + "'"
+		return singleQuote(a)
 	default:
 		return a
 	}
@@ -47,3 +48,14 @@ func escaped(a string) string {
 	}
 	return b.String()
 }
+
+// Strict quotes every argument for any POSIX shell. Use it for a line that is executed.
+func Strict(argv []string) string {
+	out := make([]string, 0, len(argv))
+	for _, a := range argv {
+		out = append(out, singleQuote(a))
+	}
+	return strings.Join(out, " ")
+}
+
+func singleQuote(a string) string { return "'" + strings.ReplaceAll(a, "'", `'\''`) + "'" }

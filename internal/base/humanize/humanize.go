@@ -1,0 +1,69 @@
+// Package humanize formats lists, counts and durations for messages.
+package humanize
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// Numbers joins node IDs, or other numbers, with commas.
+func Numbers[T int | int32](numbers []T) string {
+	out := make([]string, len(numbers))
+	for i, n := range numbers {
+		out[i] = fmt.Sprint(n)
+	}
+	return strings.Join(out, ", ")
+}
+
+// List joins at most limit items and counts the rest: "a, b and 3 more".
+func List(items []string, limit int) string {
+	return Sample(items[:min(limit, len(items))], len(items))
+}
+
+// Sample is List for the first items of a list that has total items.
+func Sample(first []string, total int) string {
+	text := strings.Join(first, ", ")
+	if total > len(first) {
+		text += fmt.Sprintf(" and %d more", total-len(first))
+	}
+	return text
+}
+
+// Plural chooses the word that agrees with n.
+func Plural(n int, one, many string) string {
+	if n == 1 {
+		return one
+	}
+	return many
+}
+
+// Count is n followed by the word that agrees with it: "1 broker", "3 brokers".
+func Count(n int, one, many string) string { return fmt.Sprintf("%d %s", n, Plural(n, one, many)) }
+
+// Age truncates a duration to one unit: "45 s", "3 min", "5 h". The dashboard's script
+// uses the same thresholds.
+func Age(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return fmt.Sprintf("%d s", max(d, 0)/time.Second)
+	case d < 2*time.Hour:
+		return fmt.Sprintf("%d min", d/time.Minute)
+	case d < 48*time.Hour:
+		return fmt.Sprintf("%d h", d/time.Hour)
+	default:
+		return fmt.Sprintf("%d days", d/(24*time.Hour))
+	}
+}
+
+// Duration rounds a measurement to a useful precision: "12ms", "4.2s", "3m5s".
+func Duration(d time.Duration) string {
+	switch {
+	case d < time.Second:
+		return d.Round(time.Millisecond).String()
+	case d < time.Minute:
+		return d.Round(100 * time.Millisecond).String()
+	default:
+		return d.Round(time.Second).String()
+	}
+}
