@@ -4,7 +4,6 @@ import (
 	"errors"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/goccy/go-yaml"
@@ -14,38 +13,38 @@ import (
 	"migrator/internal/config/yamlhint"
 )
 
-// mostSlips bounds how often a text is mended and parsed again.
-const mostSlips = 40
+// maxRepairs bounds how often a text is repaired and parsed again.
+const maxRepairs = 40
 
-// parse answers the tree of a text. Where it is no YAML, it says why and goes on with
-// what was meant, so that all else is judged too; nil where that is not known.
+// parse returns the syntax tree, or nil after it has recorded the first syntax error.
+// Each repair that was needed becomes a warning.
 func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
-	t := yamlhint.Text{
-		Lines: strings.Split(string(data), "\n"),
-		Belongs: func(parent, key string) bool {
-			return slices.ContainsFunc(parentsOf(folded(key), "", raw), func(path string) bool { return parent == "" || lastKey(path) == parent })
-		},
-		Stops: func(lines []string) int {
-			_, problem := parse(lines)
-			return problem.Line
-		},
+	lines := strings.Split(string(data), "\n")
+	warn := func(h yamlhint.Hint) {
+		c.warnings = append(c.warnings, Problem{Line: h.Line, Column: h.Column, Message: h.Message})
 	}
-	yamlhint.Blanks(t.Lines)
-	for range mostSlips {
-		tree, problem := parse(t.Lines)
-		if problem.Line == 0 {
-			return tree
-		}
-		t.Line = problem.Line
-		lines, fault := t.Next()
-		if lines == nil {
-			c.problems = append(c.problems, problem)
-			return nil
-		}
-		if t.Lines = lines; fault.Message != "" {
-			c.addAt(place{fault.Line, fault.Column}, "", "%s", fault.Message)
-		}
+	if hint, changed := yamlhint.NormalizeSpaces(lines); changed {
+		warn(hint)
 	}
+	tree, problem := parse(lines)
+	for repairs := 0; problem.Line != 0 && repairs < maxRepairs; repairs++ {
+		hint, repaired := yamlhint.Repair(lines, problem.Line)
+		if !repaired {
+			break
+		}
+		warn(hint)
+		tree, problem = parse(lines)
+	}
+	if problem.Line == 0 {
+		return tree
+	}
+	isKey := func(key string) bool { return len(parentsOf(folded(key), "", raw)) > 0 }
+	if hint, found := yamlhint.Explain(lines, problem.Line, isKey); found {
+		problem = Problem{Line: hint.Line, Column: hint.Column, Message: hint.Message}
+	} else {
+		problem.Message += "; check the indentation and punctuation of this line and the one above"
+	}
+	c.problems = append(c.problems, problem)
 	return nil
 }
 
@@ -68,14 +67,14 @@ var quotedWord = regexp.MustCompile(`(?s) "[^"]{2,}.*`)
 
 // yamlProblem turns the parser's only error into a problem with its place.
 func yamlProblem(err error) Problem {
-	p := Problem{Line: 1, Column: 1, Message: "not YAML here: " + err.Error()}
+	p := Problem{Line: 1, Column: 1, Message: "invalid YAML: " + err.Error()}
 	var y yaml.Error
 	if !errors.As(err, &y) {
 		return p
 	}
 	// An unquoted password that begins with * or ! is an alias or a tag to YAML,
 	// which names it, perhaps with quotes of its own; where it stands is said anyway.
-	p.Message = "not YAML here: " + quotedWord.ReplaceAllString(y.GetMessage(), "")
+	p.Message = "invalid YAML: " + quotedWord.ReplaceAllString(y.GetMessage(), "")
 	if t := y.GetToken(); t != nil && t.Position != nil {
 		p.Line, p.Column = t.Position.Line, t.Position.Column
 	}
