@@ -68,7 +68,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 	add("besides", "Besides:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())
 	teachHelp(root)
-	knowOtherWords(root)
+	addAliases(root)
 	explainMisuse(root)
 	markRan(root)
 	return root

@@ -132,7 +132,7 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 		typed = "-" + name
 	}
 	flags := cmd.Flags()
-	if words := flags.Args(); !cmd.HasParent() && len(words) > 0 { // `rollback --to load`: the command is wrong, not its flag
+	if words := flags.Args(); !cmd.HasParent() && len(words) > 0 { // `undo --to load`: the command is wrong, not its flag
 		return unknownCommand(cmd, words[0])
 	}
 	what := fmt.Sprintf("%s has no flag %s", pathBelow(cmd), typed)
@@ -158,13 +158,9 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 func nearFlags(cmd *cobra.Command, name string) []string {
 	flags := &cobra.Command{SuggestionsMinimumDistance: slips(name)}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		flags.AddCommand(&cobra.Command{Use: "--" + f.Name, SuggestFor: flagsElsewhere()[f.Name], Run: func(*cobra.Command, []string) {}})
+		flags.AddCommand(&cobra.Command{Use: "--" + f.Name, Run: func(*cobra.Command, []string) {}})
 	})
-	var near []string
-	for _, word := range []string{name, "--" + name} { // the first finds words of other tools, the second what is spelt alike
-		near = append(near, flags.SuggestionsFor(word)...)
-	}
-	return unique(near)
+	return flags.SuggestionsFor("--" + name)
 }
 
 func ownersOf(root *cobra.Command, flag string) []string {

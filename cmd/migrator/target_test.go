@@ -62,23 +62,3 @@ func TestEveryFlagThatNamesAPathKnowsHome(t *testing.T) {
 		})
 	})
 }
-
-// The table of other tools' words names commands and flags that exist.
-func TestOtherWordsLeadToWhatIsThere(t *testing.T) {
-	commands, flags := map[string]bool{}, map[string]bool{}
-	eachCommand(newRootCommand(), func(c *cobra.Command) {
-		commands[pathBelow(c)] = true
-		c.InitDefaultHelpFlag()
-		c.Flags().VisitAll(func(f *pflag.Flag) { flags[f.Name] = true })
-	})
-	for name := range commandsElsewhere() {
-		if !commands[name] {
-			t.Errorf("no command %q", name)
-		}
-	}
-	for name := range flagsElsewhere() {
-		if !flags[name] && name != "log-level" { // the root's
-			t.Errorf("no flag %q", name)
-		}
-	}
-}
