@@ -53,7 +53,8 @@ type reader struct{ name, barred, barredApproval string }
 
 func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 	var r reader
-	r.barred, r.barredApproval = callerOf(c).barred(shown)
+	permissions := permissionsOf(c, shown)
+	r.barred, r.barredApproval = permissions.Command, permissions.Approve
 	if one := s.sessions.of(c.Request()); one != nil {
 		r.name = one.Name
 	}

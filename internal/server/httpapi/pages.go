@@ -48,7 +48,7 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 		return err
 	}
 	if page, ok := data.(interface{ Bar(why string) }); ok {
-		page.Bar(callerOf(c).barredOn(pathOf(c), shown))
+		page.Bar(pageDenial(c, shown))
 	}
 	var out bytes.Buffer
 	if err := s.page.Draw(&out, template, data); err != nil {

@@ -74,8 +74,8 @@ func (s *Server) operations() []operation {
 		{http.MethodGet, one + "/series", "how it went over time", s.series, named{}, curves{}, "", "getSeries", []int{304}},
 		{http.MethodGet, one + "/nodes/:id/log", "the newest lines of a node's logs", s.log, logAsked{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
 		{http.MethodGet, one + "/evidence", "the evidence pack", s.evidence, named{}, nil, "application/x-tar", "getEvidence", nil},
-		{http.MethodGet, one + "/files/:sha", "a file that a person is to write now", commanding(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
-		{http.MethodPost, one + "/audit", "compare both stores now", commanding(s.audit), named{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodGet, one + "/files/:sha", "a file that a person is to write now", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
+		{http.MethodPost, one + "/audit", "compare both stores now", requireOperator(s.audit), named{}, gates.Audit{}, "", "audit", nil},
 		{http.MethodGet, eventsPath, "a stream of server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
 		{http.MethodGet, healthPath, "whether the service is well, which says nothing of a cluster", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
 	}
@@ -84,7 +84,7 @@ func (s *Server) operations() []operation {
 		if approves(verb) {
 			also = append(also, http.StatusAccepted)
 		}
-		out = append(out, operation{http.MethodPost, one + "/" + string(verb), verbInWords(string(verb)), commanding(s.command(verb)), commanded{}, status.Status{}, "", string(verb), also})
+		out = append(out, operation{http.MethodPost, one + "/" + string(verb), verbInWords(string(verb)), requireOperator(s.command(verb)), commanded{}, status.Status{}, "", string(verb), also})
 	}
 	return out
 }

@@ -1,0 +1,42 @@
+package auth
+
+import (
+	"fmt"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/status"
+)
+
+// Permissions says what a user may do. Each field is empty if the user has the
+// permission, and otherwise the reason why not.
+//
+// The engine checks the role of an approval again when it starts the plan, because the
+// plan on offer can change after the request was admitted.
+type Permissions struct {
+	Command string // give any command, or read a file that may contain secrets
+	Approve string // approve the plan on offer
+	Revert  string // approve a revert
+}
+
+// Authorize applies the role rules. An empty role has every permission. s is the
+// migration's status, or nil if the request is not about a plan.
+func Authorize(name string, role config.Role, s *status.Status) Permissions {
+	if role == config.Viewer {
+		denied := fmt.Sprintf("%s is a viewer and may only read: an operator or approver gives commands.", name)
+		return Permissions{Command: denied, Approve: denied, Revert: denied}
+	}
+	var p Permissions
+	if role == config.Operator && s != nil && s.Plan != nil && !s.Plan.Running && s.Plan.Final() {
+		p.Approve = fmt.Sprintf("%s is an operator: an approver approves finalize.", name)
+	}
+	switch approvedOnce := name != "" && s != nil && s.Approvals.By(name); {
+	case approvedOnce && s.Approvals.Revert:
+		p.Revert = s.Approvals.Text() + "."
+	case approvedOnce:
+		p.Approve = s.Approvals.Text() + "."
+	}
+	if role == config.Operator {
+		p.Revert = fmt.Sprintf("%s is an operator: an approver approves a way back.", name)
+	}
+	return p
+}
