@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -43,7 +44,7 @@ func actions(s record.State, step plan.Step, in Situation, now time.Time) (Decis
 		return Decision{}, false
 	case s.Blocked != nil && len(s.StoppedByUs()) == 0:
 		return Decision{}, false
-	case beginsDisturbance(s, step, todo) && (in.Draining || !in.Judgement.Set(StepKey(step.ID, "before")).Passed()):
+	case beginsDisturbance(s, step, todo) && (in.Draining || !in.Judgement.Set(gates.StepKey(step.ID, "before")).Passed()):
 		return Decision{}, false
 	default:
 		return Decision{Verb: Act, Step: step, Actions: todo, Why: step.Sentence}, true

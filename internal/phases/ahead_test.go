@@ -12,6 +12,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // apart gives each broker a topic that no other one of them has; of those named a
@@ -42,29 +43,29 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 		plan   plan.Plan
 		snap   facts.Snapshot
 		change func(*story)
-		want   Ahead
+		want   restartorder.Ahead
 		why    string
 	}{
-		{"the plan's order while the gates of the first pass", node, apart(), nil, Ahead{}, ""},
-		{"another one when they do not", node, apart("one"), nil, Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 goes first"},
-		{"never the one that comes last", node, apart("one", "three"), nil, Ahead{}, "no other batch can go meanwhile"},
+		{"the plan's order while the gates of the first pass", node, apart(), nil, restartorder.Ahead{}, ""},
+		{"another one when they do not", node, apart("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 goes first"},
+		{"never the one that comes last", node, apart("one", "three"), nil, restartorder.Ahead{}, "no other batch can go meanwhile"},
 		{"nobody where the gate is not about the batch", node, func() facts.Snapshot {
 			s := apart("one")
 			s.Reassigning = known([]string{"one-0"})
 			return s
-		}(), nil, Ahead{}, ""},
-		{"nobody while it is paused", node, apart("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, Ahead{}, ""},
+		}(), nil, restartorder.Ahead{}, ""},
+		{"nobody while it is paused", node, apart("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},
 		{"the first keeps its turn while it is only unknown", node, func() facts.Snapshot {
 			s := apart()
 			delete(s.Settings, 1)
 			return s
-		}(), nil, Ahead{}, ""},
+		}(), nil, restartorder.Ahead{}, ""},
 		{"who could go is asked first what it runs with", node, func() facts.Snapshot {
 			s := apart("one")
 			delete(s.Settings, 3)
 			return s
-		}(), nil, Ahead{Asks: []int32{3}}, ""},
-		{"no greater batch before the first has proven itself", rackPlan(t), apart("three"), nil, Ahead{}, ""},
+		}(), nil, restartorder.Ahead{Asks: []int32{3}}, ""},
+		{"no greater batch before the first has proven itself", rackPlan(t), apart("three"), nil, restartorder.Ahead{}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -75,17 +76,17 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 			for i := range b.s.Run.Plan.Steps {
 				b.s.Run.Plan.Steps[i].Before = []string{gates.ISRWithout, gates.ISRFull, gates.NoReassign, gates.SettingsKnown}
 			}
-			next := NextStep(b.s, tt.snap, inventory(), Ahead{})
+			next := restartorder.NextStep(b.s, tt.snap, inventory(), restartorder.Ahead{})
 			v := gates.View{Snapshot: tt.snap, Settings: GateSettings(migration(), testCluster, tt.snap, nil), Phase: cluster.Initial, Now: moment,
 				Step: &gates.Step{ID: next.Step.ID, Kind: plan.Roll, Batch: next.Step.Batch}}
-			j, memory := gates.Judge(gates.Memory{}, v, Sets(b.s, tt.snap, inventory(), Ahead{}, 3))
+			j, memory := gates.Judge(gates.Memory{}, v, Sets(b.s, tt.snap, inventory(), restartorder.Ahead{}, 3))
 			v.Memory = memory
-			got := GoesAhead(b.s, inventory(), v, j)
+			got := restartorder.GoesAhead(b.s, inventory(), v, j)
 			tt.want.Why = tt.why
 			if diff := cmp.Diff(tt.want, got); diff != "" {
 				t.Errorf("ahead (-want +got):\n%s", diff)
 			}
-			if up := NextStep(b.s, tt.snap, inventory(), got); got.Step != "" && (up.Step.ID != got.Step || !strings.HasSuffix(up.Why, "goes first")) {
+			if up := restartorder.NextStep(b.s, tt.snap, inventory(), got); got.Step != "" && (up.Step.ID != got.Step || !strings.HasSuffix(up.Why, "goes first")) {
 				t.Errorf("next is %s (%s)", up.Step.ID, up.Why)
 			}
 		})

@@ -16,6 +16,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // Verb is what to do now; Decide answers exactly one.
@@ -56,7 +57,7 @@ type Decision struct {
 type Situation struct {
 	Snapshot  facts.Snapshot
 	Judgement gates.Judgement
-	Ahead     Ahead
+	Ahead     restartorder.Ahead
 	Located   Located
 	Inventory cluster.Inventory
 	Course    Course
@@ -127,7 +128,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	case asking(s, step) != "":
 		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
 	default:
-		return Decision{Verb: Wait, Step: step, Why: notPassing(in, StepKey(step.ID, "before"))}
+		return Decision{Verb: Wait, Step: step, Why: notPassing(in, gates.StepKey(step.ID, "before"))}
 	}
 }
 
@@ -212,7 +213,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if d, ok := fell(s, step, in, now); ok {
 		return d
 	}
-	done := in.Judgement.Set(StepKey(step.ID, "done"))
+	done := in.Judgement.Set(gates.StepKey(step.ID, "done"))
 	if done.Passed() && ready(s, step) {
 		if id := unclean(s, step); id != "" {
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
@@ -227,20 +228,20 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.AwaitsPerson() && now.Sub(since) > in.StepTimeout && !in.Draining {
-		why := notPassingWhole(in, StepKey(step.ID, "done"))
+		why := notPassingWhole(in, gates.StepKey(step.ID, "done"))
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("no progress for %s: %s", in.StepTimeout, why), ToDo: cure(in, step)}, standstill(in, step), fmt.Sprintf("no progress for %s", in.StepTimeout))}
 	}
-	return Decision{Verb: Wait, Step: step, Why: notPassing(in, StepKey(step.ID, "done"))}
+	return Decision{Verb: Wait, Step: step, Why: notPassing(in, gates.StepKey(step.ID, "done"))}
 }
 
 // standstill is the headline of a step that stands still.
 func standstill(in Situation, step plan.Step) string {
-	if cause, ok := in.Judgement.Cause(StepKey(step.ID, "done")); ok {
+	if cause, ok := in.Judgement.Cause(gates.StepKey(step.ID, "done")); ok {
 		return fault(cause.Gate)
 	}
 	for _, v := range in.Judgement.Verdicts {
-		if v.Result == gates.Fail && slices.Contains(v.Sets, StepKey(step.ID, "done")) {
+		if v.Result == gates.Fail && slices.Contains(v.Sets, gates.StepKey(step.ID, "done")) {
 			return fault(v.Gate)
 		}
 	}
@@ -249,7 +250,7 @@ func standstill(in Situation, step plan.Step) string {
 
 // cure is what to do about a step that stands still.
 func cure(in Situation, step plan.Step) string {
-	if cause, ok := in.Judgement.Cause(StepKey(step.ID, "done")); ok {
+	if cause, ok := in.Judgement.Cause(gates.StepKey(step.ID, "done")); ok {
 		return cause.ToDo + " The step goes on after `migrator retry`"
 	}
 	return "remove the cause; the step goes on after `migrator retry`"
@@ -298,7 +299,7 @@ func between(s record.State, in Situation) Decision {
 	if in.Draining {
 		return Decision{Verb: Wait, Why: "stopping: no further step is begun"}
 	}
-	next := NextStep(s, in.Snapshot, in.Inventory, in.Ahead)
+	next := restartorder.NextStep(s, in.Snapshot, in.Inventory, in.Ahead)
 	if next.Step == nil && next.Why == "" {
 		if p := s.Run.Plan; p.Revert && (!in.Located.OK || in.Located.Phase != p.Phase) {
 			return Decision{Verb: Wait, Why: fmt.Sprintf("every step is done, but the facts do not show %s: %s", p.Phase, in.Located.Why)}
@@ -314,8 +315,8 @@ func between(s record.State, in Situation) Decision {
 	if w := in.Judgement.Set(WatchSet); !w.Passing {
 		return Decision{Verb: Wait, Step: *next.Step, Why: notPassing(in, WatchSet)}
 	}
-	if !in.Judgement.Set(StepKey(next.Step.ID, "before")).Passed() {
-		why := notPassing(in, StepKey(next.Step.ID, "before"))
+	if !in.Judgement.Set(gates.StepKey(next.Step.ID, "before")).Passed() {
+		why := notPassing(in, gates.StepKey(next.Step.ID, "before"))
 		if next.Why != "" {
 			why += "; " + next.Why
 		}

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // look is a situation in which everything is fine and nothing was judged to pass yet.
@@ -98,29 +99,29 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 		{"an emergency blocks", func(t *testing.T) *story { return begin(t).at(cluster.Initial) },
 			Situation{Located: Located{Emergency: "broker 9 is registered"}, Judgement: passing(WatchSet)}, told{Verb: Block}, ""},
 
-		{"the next batch opens when its gates pass", rolling, look(cluster.Initial, StepKey("roll-broker-3", "before")), told{Verb: Open, Step: "roll-broker-3"}, ""},
+		{"the next batch opens when its gates pass", rolling, look(cluster.Initial, gates.StepKey("roll-broker-3", "before")), told{Verb: Open, Step: "roll-broker-3"}, ""},
 		{"a batch whose gates do not pass is waited for", rolling,
 			func() Situation {
 				in := look(cluster.Initial)
-				in.Judgement = refuses(in.Judgement, StepKey("roll-broker-3", "before"), gates.ISRFull, gates.Fail)
+				in.Judgement = refuses(in.Judgement, gates.StepKey("roll-broker-3", "before"), gates.ISRFull, gates.Fail)
 				return in
 			}(), told{Verb: Wait, Step: "roll-broker-3"}, "isr-full"},
 		{"guards hold the next batch", rolling,
 			func() Situation {
-				in := look(cluster.Initial, StepKey("roll-broker-3", "before"))
+				in := look(cluster.Initial, gates.StepKey("roll-broker-3", "before"))
 				in.Judgement = refuses(in.Judgement, WatchSet, gates.OneDriver, gates.Unknown)
 				return in
 			}(), told{Verb: Wait, Step: "roll-broker-3"}, "one-driver"},
 		{"a pause opens no further batch", func(t *testing.T) *story { return rolling(t).add(record.KindPaused, record.Body{}) },
-			look(cluster.Initial, StepKey("roll-broker-3", "before")), told{Verb: Wait}, "paused"},
+			look(cluster.Initial, gates.StepKey("roll-broker-3", "before")), told{Verb: Wait}, "paused"},
 		{"a service that stops opens no further batch", rolling,
 			func() Situation {
-				in := look(cluster.Initial, StepKey("roll-broker-3", "before"))
+				in := look(cluster.Initial, gates.StepKey("roll-broker-3", "before"))
 				in.Draining = true
 				return in
 			}(), told{Verb: Wait}, "stopping"},
 		{"an open batch begins with its stops together", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2") },
-			look(cluster.Initial, StepKey("roll-broker-1-2", "before")), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-1", "stop-2"}}, ""},
+			look(cluster.Initial, gates.StepKey("roll-broker-1-2", "before")), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-1", "stop-2"}}, ""},
 		{"no file is written before both nodes are down", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2").done("stop-1") },
 			look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-2"}}, ""},
 		{"no node starts before both files are written", func(t *testing.T) *story {
@@ -145,19 +146,19 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 		},
 			func() Situation {
 				in := look(cluster.Initial)
-				in.Judgement = refuses(in.Judgement, StepKey("roll-broker-3", "done"), gates.CaughtUp, gates.Fail)
+				in.Judgement = refuses(in.Judgement, gates.StepKey("roll-broker-3", "done"), gates.CaughtUp, gates.Fail)
 				return in
 			}(), told{Verb: Wait, Step: "roll-broker-3"}, "caught-up"},
 		{"a step closes when its gates passed", func(t *testing.T) *story {
 			return rolling(t).opened("roll-broker-3").done("stop-3", "write-3", "start-3")
 		},
-			look(cluster.Initial, StepKey("roll-broker-3", "done")), told{Verb: CloseStep, Step: "roll-broker-3"}, ""},
+			look(cluster.Initial, gates.StepKey("roll-broker-3", "done")), told{Verb: CloseStep, Step: "roll-broker-3"}, ""},
 		{"a step does not close for one good poll", func(t *testing.T) *story {
 			return rolling(t).opened("roll-broker-3").done("stop-3", "write-3", "start-3")
 		},
 			func() Situation {
 				in := look(cluster.Initial)
-				in.Judgement.Sets[StepKey("roll-broker-3", "done")] = gates.SetState{Passing: true, Good: 1, Need: 3}
+				in.Judgement.Sets[gates.StepKey("roll-broker-3", "done")] = gates.SetState{Passing: true, Good: 1, Need: 3}
 				return in
 			}(), told{Verb: Wait, Step: "roll-broker-3"}, "1 of 3"},
 		{"the plan closes after its last step", func(t *testing.T) *story {
@@ -199,15 +200,15 @@ func TestAnOpenedStepIsJudgedAgainBeforeItsFirstStop(t *testing.T) {
 		t.Errorf("without a snapshot decided %s %v, want wait", d.Verb, ids(d.Actions))
 	}
 	in := look(cluster.Initial)
-	in.Judgement = refuses(in.Judgement, StepKey("roll-broker-3", "before"), gates.NoOtherDown, gates.Fail)
+	in.Judgement = refuses(in.Judgement, gates.StepKey("roll-broker-3", "before"), gates.NoOtherDown, gates.Fail)
 	if d := Decide(b.s, in, moment); d.Verb != Wait || !strings.Contains(d.Why, gates.NoOtherDown) {
 		t.Errorf("with another node down decided %s (%s), want to wait for it", d.Verb, d.Why)
 	}
-	if d := Decide(b.s, look(cluster.Initial, StepKey("roll-broker-3", "before")), moment); d.Verb != Act {
+	if d := Decide(b.s, look(cluster.Initial, gates.StepKey("roll-broker-3", "before")), moment); d.Verb != Act {
 		t.Errorf("with passing gates decided %s (%s), want act", d.Verb, d.Why)
 	}
-	sets := Sets(b.s, provisioned(), inventory(), Ahead{}, 3)
-	if !slices.ContainsFunc(sets, func(s gates.Set) bool { return s.Key == StepKey("roll-broker-3", "before") && len(s.Gates) > 5 }) {
+	sets := Sets(b.s, provisioned(), inventory(), restartorder.Ahead{}, 3)
+	if !slices.ContainsFunc(sets, func(s gates.Set) bool { return s.Key == gates.StepKey("roll-broker-3", "before") && len(s.Gates) > 5 }) {
 		t.Error("the gates before the opened step are not judged")
 	}
 }
@@ -218,7 +219,7 @@ func TestARetryJudgesTheGatesAgainBeforeItStopsANode(t *testing.T) {
 	if d := Decide(b.s, look(cluster.Initial), moment); d.Verb != Wait {
 		t.Errorf("decided %s %v without passing gates, want wait", d.Verb, ids(d.Actions))
 	}
-	if d := Decide(b.s, look(cluster.Initial, StepKey("roll-broker-1-2", "before")), moment); d.Verb != Act {
+	if d := Decide(b.s, look(cluster.Initial, gates.StepKey("roll-broker-1-2", "before")), moment); d.Verb != Act {
 		t.Errorf("decided %s (%s), want act", d.Verb, d.Why)
 	}
 }
@@ -227,7 +228,7 @@ func TestARetryJudgesTheGatesAgainBeforeItStopsANode(t *testing.T) {
 // step for done, although nothing of it was performed.
 func TestAServiceThatStopsClosesNoStepThatItDidNotPerform(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Initial, atRest()).Plan).closed("canary-topic").opened("backup")
-	in := look(cluster.Initial, StepKey("backup", "before"), StepKey("backup", "done"))
+	in := look(cluster.Initial, gates.StepKey("backup", "before"), gates.StepKey("backup", "done"))
 	in.Draining = true
 	if d := Decide(b.s, in, moment); d.Verb != Wait {
 		t.Errorf("decided %s, want wait: no znode was saved", d.Verb)
@@ -319,7 +320,7 @@ func TestTimeWithoutProgressBlocksAndProgressHoldsItOff(t *testing.T) {
 func TestASoakEndsOnlyWhenItsTimeIsWhole(t *testing.T) {
 	b := begin(t).at(cluster.DualWrite).approved(built(t, cluster.DualWrite, dualWriting()).Plan).
 		add(record.KindSoak, record.Body{Soak: &record.Soak{Required: time.Hour, Elapsed: 59 * time.Minute}}).closed("soak-begin", "drill-clean", "drill-crash").opened("soak-end")
-	in := look(cluster.DualWrite, StepKey("soak-end", "done"))
+	in := look(cluster.DualWrite, gates.StepKey("soak-end", "done"))
 	if d := Decide(b.s, in, moment); d.Verb != Wait {
 		t.Errorf("with a minute missing decided %s, want wait", d.Verb)
 	}

@@ -15,7 +15,7 @@ func TestAnElectionThatMissedPartitionsIsHeldAgain(t *testing.T) {
 	step, _ := b.s.OpenStep()
 	in := look(cluster.Initial)
 	later := b.s.Run.LastEffect.Add(electEvery)
-	in.Judgement = refuses(in.Judgement, StepKey("elect", "done"), gates.PreferredLed, gates.Fail)
+	in.Judgement = refuses(in.Judgement, gates.StepKey("elect", "done"), gates.PreferredLed, gates.Fail)
 	for _, row := range []struct {
 		name  string
 		at    time.Time

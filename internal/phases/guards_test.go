@@ -10,6 +10,7 @@ import (
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // guards are those that look for what could be found at any time.
@@ -52,14 +53,14 @@ func TestAnOldControllerIsAnAlarmAlsoAfterTheRevertIsDone(t *testing.T) {
 // A roll goes on while one broker could not go back to ZooKeeper; finalize does not begin.
 func TestAnUnsafeWayBackIsShownAndHoldsNoRollBack(t *testing.T) {
 	s := begin(t).at(cluster.Load).approved(built(t, cluster.Hybrid, loaded()).Plan).s
-	in := look(cluster.Load, StepKey("roll-broker-1", "before"))
+	in := look(cluster.Load, gates.StepKey("roll-broker-1", "before"))
 	in.Snapshot, in.Inventory = loaded(), inventory()
 	in.Judgement = refuses(in.Judgement, RevertSet, gates.WayBack, gates.Fail)
 	if d := Decide(s, in, moment); d.Verb != Open {
 		t.Errorf("decided %s (%s), want the next batch opened", d.Verb, d.Why)
 	}
 	for _, p := range cluster.Phases() {
-		watched := slices.ContainsFunc(Sets(record.State{Phase: p}, loaded(), inventory(), Ahead{}, 3), func(set gates.Set) bool { return set.Key == RevertSet })
+		watched := slices.ContainsFunc(Sets(record.State{Phase: p}, loaded(), inventory(), restartorder.Ahead{}, 3), func(set gates.Set) bool { return set.Key == RevertSet })
 		if want := p != cluster.Initial && p != cluster.Finalize; watched != want {
 			t.Errorf("in %s the way back is watched: %v, want %v", p, watched, want)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -51,7 +52,7 @@ func TestAfterNodeWaitsUntilTheNodesGatesPass(t *testing.T) {
 	if d := Decide(b.s, in, moment); d.Verb != Wait {
 		t.Errorf("decided %s while the node's gates do not pass, want wait", d.Verb)
 	}
-	in.Judgement = passing(StepKey("roll-broker-1", "done"))
+	in.Judgement = passing(gates.StepKey("roll-broker-1", "done"))
 	if d := Decide(b.s, in, moment); d.Verb != Act || strings.Join(ids(d.Actions), " ") != "after-node-1" {
 		t.Errorf("decided %s of %v, want after-node-1 to be run", d.Verb, ids(d.Actions))
 	}
@@ -70,7 +71,7 @@ func TestAfterNodeWaitsUntilTheNodesGatesPass(t *testing.T) {
 func TestAnUncleanStopIsAcceptedWhileAHookIsStillToCome(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, provisioned(), withHooks).Plan).closed("freeze").opened("roll-broker-1").
 		done("before-node-1").intent("stop-1").ended("stop-1", record.Outcome{OK: true, Unclean: true}).done("write-1", "start-1")
-	in := Situation{Judgement: passing(StepKey("roll-broker-1", "done")), StepTimeout: migration().Gates.StepTimeout}
+	in := Situation{Judgement: passing(gates.StepKey("roll-broker-1", "done")), StepTimeout: migration().Gates.StepTimeout}
 	if d := Decide(b.s, in, moment); d.Verb != Block {
 		t.Fatalf("decided %s, want block: the stop was not clean", d.Verb)
 	}

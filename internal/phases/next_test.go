@@ -9,6 +9,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 func heldBy(id int32) facts.Snapshot {
@@ -79,7 +80,7 @@ func TestTheHolderOfTheRoleNowComesLast(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			up := NextStep(tt.tell(t).s, tt.snap, inventory(), Ahead{})
+			up := restartorder.NextStep(tt.tell(t).s, tt.snap, inventory(), restartorder.Ahead{})
 			got := ""
 			if up.Step != nil {
 				got = up.Step.ID
@@ -99,7 +100,7 @@ func TestTheHolderOfTheRoleNowComesLast(t *testing.T) {
 func TestTheLastBatchOfLoadWaitsForEveryOtherBroker(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, heldBy(2)).Plan)
 	has := func() bool {
-		return slices.Contains(NextStep(b.s, heldBy(2), inventory(), Ahead{}).Before, gates.OthersReady)
+		return slices.Contains(restartorder.NextStep(b.s, heldBy(2), inventory(), restartorder.Ahead{}).Before, gates.OthersReady)
 	}
 	for _, id := range []string{"roll-broker-1", "roll-broker-3"} {
 		if has() {
@@ -111,12 +112,12 @@ func TestTheLastBatchOfLoadWaitsForEveryOtherBroker(t *testing.T) {
 		t.Error("the last batch does not wait for the other brokers")
 	}
 	b.opened("roll-broker-2")
-	sets := Sets(b.s, heldBy(2), inventory(), Ahead{}, 3)
+	sets := Sets(b.s, heldBy(2), inventory(), restartorder.Ahead{}, 3)
 	if !slices.ContainsFunc(sets, func(s gates.Set) bool { return slices.Contains(s.Gates, gates.OthersReady) }) {
 		t.Error("the opened last batch is not judged again for the other brokers")
 	}
 	hybrid := begin(t).at(cluster.Load).approved(built(t, cluster.Hybrid, loaded()).Plan).closed("roll-broker-1", "roll-broker-2")
-	if slices.Contains(NextStep(hybrid.s, loaded(), inventory(), Ahead{}).Before, gates.OthersReady) {
+	if slices.Contains(restartorder.NextStep(hybrid.s, loaded(), inventory(), restartorder.Ahead{}).Before, gates.OthersReady) {
 		t.Error("the last batch of hybrid waits for brokers in migration mode")
 	}
 }
@@ -147,7 +148,7 @@ func TestWhatIsJudgedFollowsWhatIsAwaited(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			var got []string
-			for _, set := range Sets(tt.s, heldBy(2), inventory(), Ahead{}, 3) {
+			for _, set := range Sets(tt.s, heldBy(2), inventory(), restartorder.Ahead{}, 3) {
 				got = append(got, set.Key)
 			}
 			if !slices.Equal(got, tt.want) {

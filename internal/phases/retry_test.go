@@ -6,6 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -19,7 +20,7 @@ func performs(b *story) [][]string {
 		if !ok {
 			return out
 		}
-		d, urgent := actions(b.s, step, Situation{Judgement: passing(StepKey(step.ID, "before"))}, moment)
+		d, urgent := actions(b.s, step, Situation{Judgement: passing(gates.StepKey(step.ID, "before"))}, moment)
 		if !urgent || d.Verb != Act {
 			return out
 		}
@@ -103,7 +104,7 @@ func TestARetryGivesFormattedFoldersToTheirControllersAgain(t *testing.T) {
 
 func TestAnAcceptedUncleanStopHoldsNothingAnyMore(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(rackPlan(t)).opened("roll-broker-3").intent("stop-3").ended("stop-3", record.Outcome{OK: true, Unclean: true}).done("write-3", "start-3")
-	in := Situation{Judgement: passing(StepKey("roll-broker-3", "done")), StepTimeout: migration().Gates.StepTimeout}
+	in := Situation{Judgement: passing(gates.StepKey("roll-broker-3", "done")), StepTimeout: migration().Gates.StepTimeout}
 	if d := Decide(b.s, in, moment); d.Verb != Block {
 		t.Fatalf("decided %s, want block: the stop was not clean", d.Verb)
 	}
@@ -120,7 +121,7 @@ func TestAnAcceptedUncleanStopHoldsNothingAnyMore(t *testing.T) {
 	for _, a := range next.Actions {
 		b.intent(a.ID).ended(a.ID, record.Outcome{OK: true, Unclean: a.Kind == plan.Stop})
 	}
-	in.Judgement = passing(StepKey(next.ID, "done"))
+	in.Judgement = passing(gates.StepKey(next.ID, "done"))
 	if d := Decide(b.s, in, moment); d.Verb != CloseStep {
 		t.Errorf("decided %s for %s, want close-step: what stops all nodes so was accepted", d.Verb, next.ID)
 	}

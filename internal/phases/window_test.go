@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // controllersStopped is a way back from load that has stopped all but the active controller: with our
@@ -42,8 +44,8 @@ func TestTheWindowWithoutAControllerEndsWhenAMetadataWriteIsAccepted(t *testing.
 func TestStepsWithoutAControllerAreProvenByOneLook(t *testing.T) {
 	b := controllersStopped(t, true).done("stop-3002")
 	need := func(step string) int {
-		for _, set := range Sets(b.s, loaded(), inventory(), Ahead{}, 3) {
-			if set.Key == StepKey(step, "done") {
+		for _, set := range Sets(b.s, loaded(), inventory(), restartorder.Ahead{}, 3) {
+			if set.Key == gates.StepKey(step, "done") {
 				return set.Need
 			}
 		}

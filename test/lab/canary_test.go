@@ -12,6 +12,7 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -102,7 +103,7 @@ func checkNothingLost(ctx context.Context, t *testing.T, c *lab.Cluster) {
 		produce, metadata := w.Longest()
 		t.Logf("broker %s: longest stall %v for a producer, %v for metadata writes", node, produce, metadata)
 	}
-	if e, err := canary.ElectPreferred(ctx, canary.Cluster{Bootstrap: c.Bootstrap()}, nil); err != nil {
+	if e, err := kafkaadmin.ElectPreferred(ctx, canary.Cluster{Bootstrap: c.Bootstrap()}, nil); err != nil {
 		t.Errorf("%d elected, %v", e.Elected, err)
 	}
 	s := ackedAgain(ctx, t, own, 50)

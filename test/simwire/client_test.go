@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/remote/connect"
 )
@@ -36,7 +37,7 @@ func TestOurClientFindsWhatItProducedAndChanged(t *testing.T) {
 	if got := c.Topics().Configs[topic][marker.Key]; got < marker.Value {
 		t.Errorf("%s is %q, accepted was %q", marker.Key, got, marker.Value)
 	}
-	if e, err := canary.ElectPreferred(t.Context(), at, nil); err != nil || e.Elected != 0 {
+	if e, err := kafkaadmin.ElectPreferred(t.Context(), at, nil); err != nil || e.Elected != 0 {
 		t.Errorf("an election that nobody needs: %+v, %v", e, err)
 	}
 	if err := canary.DeleteTopic(t.Context(), at, topic); err != nil || len(c.Topics().Topics) != 1 {

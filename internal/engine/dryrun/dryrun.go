@@ -19,6 +19,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
+	"migrator/internal/phases/restartorder"
 	"migrator/internal/revert"
 )
 
@@ -94,7 +95,7 @@ func (s *Seen) judge(m config.Migration, memory gates.Memory, want cluster.Phase
 	// Nothing is known of earlier approvals: a soak or drill that passed before counts for the service only.
 	view := gates.View{Snapshot: s.Snapshot, Settings: phases.GateSettings(m, s.ClusterID, s.Snapshot, nil), Phase: here, Onward: state.Onward, DrillsWanted: m.Drill.Kinds, Now: time.Now(), Memory: memory,
 		Soak: gates.Soak{Required: m.Soak(m.Drill.Phase)}}
-	done, memoryAfter := gates.Judge(memory, view, offlineSets(phases.Sets(state, s.Snapshot, m.Inventory(), phases.Ahead{}, 1)))
+	done, memoryAfter := gates.Judge(memory, view, offlineSets(phases.Sets(state, s.Snapshot, m.Inventory(), restartorder.Ahead{}, 1)))
 	s.Offered, s.Holding = here, nil
 	if phases.PhaseComplete(state, done, 0) {
 		if next, ok := catalog.Next(here); ok {

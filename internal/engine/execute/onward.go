@@ -10,7 +10,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
-	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/zkread"
@@ -23,7 +23,7 @@ const featureLimit = 30 * time.Second
 func (e *Executor) raiseFeature(ctx context.Context, a plan.Action) (Result, error) {
 	for until := time.Now().Add(featureLimit); ; {
 		limited, cancel := context.WithTimeout(ctx, featureLimit)
-		err := canary.RaiseFeature(limited, e.cluster, a.Feature, a.Level)
+		err := kafkaadmin.RaiseFeature(limited, e.cluster, a.Feature, a.Level)
 		cancel()
 		if err == nil {
 			return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, nil

@@ -14,10 +14,11 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
-	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 	"migrator/internal/quorum/recovery"
@@ -84,7 +85,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 		q.offSeen = true
 	}
 	if step.Kind == recovery.Remove { // the only one about a node that may be nowhere
-		return "", q.changeVoters(ctx, canary.RemoveVoter, kraftlog.Voter{ID: step.Node}, step.Directory)
+		return "", q.changeVoters(ctx, kafkaadmin.RemoveVoter, kraftlog.Voter{ID: step.Node}, step.Directory)
 	}
 	m, err := q.member(step.Node)
 	if err != nil {
@@ -123,7 +124,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 		return "", q.verifyAddresses(ctx, step.Addresses)
 	case recovery.Upgrade:
 		return "", q.until(ctx, func() error {
-			return canary.RaiseFeature(ctx, connect.Canary(q.Cluster.Kafka), cluster.KRaftVersion, 1)
+			return kafkaadmin.RaiseFeature(ctx, connect.Canary(q.Cluster.Kafka), cluster.KRaftVersion, 1)
 		})
 	case recovery.SetForkAside:
 		return q.setForkAside(ctx, m)
@@ -144,21 +145,29 @@ func (m member) stop(ctx context.Context) error {
 		return err
 	}
 	if m.Role == cluster.Broker || len(m.Commands.Kill) == 0 {
-		return m.end(ctx, "stop", m.Commands.Stop)
+		return m.control(ctx, plan.Stop, m.Commands.Stop)
 	}
 	grace, cancel := context.WithTimeout(ctx, stopGrace)
 	defer cancel()
-	if err := m.end(grace, "stop", m.Commands.Stop); err == nil || grace.Err() == nil || ctx.Err() != nil {
+	if err := m.control(grace, plan.Stop, m.Commands.Stop); err == nil || grace.Err() == nil || ctx.Err() != nil {
 		return err
 	}
-	return m.end(ctx, "kill", m.Commands.Kill)
+	return m.control(ctx, plan.Kill, m.Commands.Kill)
 }
 
-func (m member) end(ctx context.Context, what string, argv []string) error {
-	if err := m.run(ctx, what, argv...); err != nil {
-		return err
+// control stops, kills or starts a node the way a migration does, and waits for the result.
+func (m member) control(ctx context.Context, kind plan.ActionKind, argv []string) error {
+	// A stop is not retried: the check that allowed it would be out of date.
+	try, limit := tries(once), time.Duration(math.MaxInt64)
+	if kind == plan.Start {
+		try, limit = persist, startLimit
 	}
-	return await(ctx, m.Node, m.disk, false, math.MaxInt64)
+	action := plan.Action{Kind: kind, Argv: argv}
+	lost, err := given(ctx, try, m.disk, m.Node, action)
+	if err == nil {
+		_, err = obeyed(ctx, m.disk, m.Node, action, lost, limit)
+	}
+	return err
 }
 
 // stillOff looks at the lost nodes' ports again: hours may lie between a person's word and a step.
@@ -184,10 +193,7 @@ func (q *Quorum) start(ctx context.Context, m member) error {
 			return err
 		}
 	}
-	if err := m.run(ctx, "start", m.Commands.Start...); err != nil {
-		return err
-	}
-	return await(ctx, m.Node, m.disk, true, startLimit)
+	return m.control(ctx, plan.Start, m.Commands.Start)
 }
 
 // lives ends a wait for a node whose process is gone.
@@ -282,10 +288,10 @@ func (q *Quorum) addVoter(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
-	return q.changeVoters(ctx, canary.AddVoter, q.voter(m), f.DirectoryID)
+	return q.changeVoters(ctx, kafkaadmin.AddVoter, q.voter(m), f.DirectoryID)
 }
 
-func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, canary.Cluster, string, kraftlog.Voter) error, v kraftlog.Voter, directory string) (err error) {
+func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, kafkaadmin.Cluster, string, kraftlog.Voter) error, v kraftlog.Voter, directory string) (err error) {
 	if v.Directory, err = kraftlog.ParseDirectoryID(directory); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/phases/record"
 	"migrator/internal/zkread/znodebackup"
 )
@@ -57,7 +58,7 @@ func (e *Executor) verifyCanary(ctx context.Context) (Result, error) {
 func (e *Executor) elect(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, topicLimit)
 	defer cancel()
-	done, err := canary.ElectPreferred(limited, e.cluster, t.NotPreferred)
+	done, err := kafkaadmin.ElectPreferred(limited, e.cluster, t.NotPreferred)
 	if err != nil {
 		return Result{}, err
 	}

@@ -7,6 +7,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 )
 
 // upcoming is the open step of the plan under way, or the one that would open next.
@@ -17,7 +18,7 @@ func (m *Machine) upcoming() (step plan.Step, open, ok bool) {
 	if step, open := m.state.OpenStep(); open {
 		return step, true, true
 	}
-	next := phases.NextStep(m.state, m.snap, m.inv, m.ahead)
+	next := restartorder.NextStep(m.state, m.snap, m.inv, m.ahead)
 	if next.Step == nil || m.state.Paused {
 		return plan.Step{}, false, false
 	}

@@ -8,6 +8,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
+	"migrator/internal/phases/restartorder"
 )
 
 // loop runs until ctx ends (at once), or until it is drained or broken and the
@@ -97,11 +98,11 @@ func (m *Machine) judge() {
 		return
 	}
 	now := m.deps.Now()
-	m.ahead, m.course = phases.Ahead{}, phases.CourseOf(m.live, m.state, m.snap)
+	m.ahead, m.course = restartorder.Ahead{}, phases.CourseOf(m.live, m.state, m.snap)
 	view := m.view(now)
 	j, memory := gates.Judge(m.memory, view, m.sets())
 	view.Memory = memory
-	if m.ahead = phases.GoesAhead(m.state, m.inv, view, j); m.ahead.Step != "" {
+	if m.ahead = restartorder.GoesAhead(m.state, m.inv, view, j); m.ahead.Step != "" {
 		j, memory = gates.Judge(m.memory, m.view(now), m.sets())
 	}
 	j.At = m.snap.Begun

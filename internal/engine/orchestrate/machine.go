@@ -25,6 +25,7 @@ import (
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 	"migrator/internal/quorum"
 )
 
@@ -133,7 +134,7 @@ type Machine struct {
 	judgement gates.Judgement
 	memory    gates.Memory
 	judged    uint64 // state.Seq that judgement was made for
-	ahead     phases.Ahead
+	ahead     restartorder.Ahead
 	course    phases.Course
 	decision  phases.Decision
 	deaf      deafness

@@ -103,7 +103,7 @@ func (m *Machine) open(ctx context.Context, step plan.Step, why string) bool {
 		}
 	}
 	return m.append(record.KindOpened, service, record.Body{Opened: &record.Opened{Step: step.ID, Baseline: baseline,
-		Verdicts: m.seenVerdicts(phases.StepKey(step.ID, "before")), Why: why}})
+		Verdicts: m.seenVerdicts(gates.StepKey(step.ID, "before")), Why: why}})
 }
 
 // deafness is a step that cannot begin since the logs of its nodes cannot be marked.
@@ -233,7 +233,7 @@ func (m *Machine) closeStep(step plan.Step) bool {
 		return false
 	}
 	return m.append(record.KindStepDone, service, record.Body{StepDone: &record.StepDone{Step: step.ID,
-		Verdicts: m.seenVerdicts(phases.StepKey(step.ID, "done"))}})
+		Verdicts: m.seenVerdicts(gates.StepKey(step.ID, "done"))}})
 }
 
 // seenVerdicts is the evidence of one set as the journal keeps it.

@@ -6,6 +6,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/restartorder"
 )
 
 // view is what the gates may look at now.
@@ -26,7 +27,7 @@ func (m *Machine) view(now time.Time) gates.View {
 	v.Plan, v.Revert = m.state.Run.Plan.Phase, m.state.Run.Plan.Revert
 	step, opened := m.state.OpenStep()
 	if !opened {
-		next := phases.NextStep(m.state, m.snap, m.inv, m.ahead)
+		next := restartorder.NextStep(m.state, m.snap, m.inv, m.ahead)
 		if next.Step == nil {
 			return v
 		}

@@ -121,7 +121,7 @@ func (m *Machine) eagerNow() bool {
 		if step.Kind == plan.SoakEnd || step.AwaitsPerson() {
 			return false
 		}
-		return !m.judgement.Set(phases.StepKey(step.ID, "done")).Passing
+		return !m.judgement.Set(gates.StepKey(step.ID, "done")).Passing
 	}
 	return !m.state.Paused
 }

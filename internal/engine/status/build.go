@@ -189,7 +189,7 @@ func executing(in Input) (headline, next string) {
 	} else {
 		headline += orElse(in.Decision.Why, "between steps")
 	}
-	if cause, ok := in.Judgement.Cause(phases.StepKey(in.State.Run.Open, "done")); ok && in.Decision.Verb == phases.Wait {
+	if cause, ok := in.Judgement.Cause(gates.StepKey(in.State.Run.Open, "done")); ok && in.Decision.Verb == phases.Wait {
 		return headline, cause.ToDo
 	}
 	left := undone(in.State)

@@ -64,7 +64,7 @@ func TestARestartUnderWayIsNoCause(t *testing.T) {
 	in := three(cluster.Load)
 	runs(&in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 	in.Decision = phases.Decision{Verb: phases.Wait, Why: "restarted fail"}
-	in.Judgement.Verdicts = []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Restarted, Result: gates.Fail}, Sets: []string{phases.StepKey("roll-2", "done")}}}
+	in.Judgement.Verdicts = []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Restarted, Result: gates.Fail}, Sets: []string{gates.StepKey("roll-2", "done")}}}
 	in.Now = in.State.Run.OpenedAt.Add(time.Second)
 	if got := Build(in).Story; got.State != StoryWorking || got.Headline != "Restarting broker 2 (2 of 3)." {
 		t.Errorf("after a second: %+v", got)

@@ -263,7 +263,7 @@ func failingGates(in Input) []Cause {
 // it takes longer than usual.
 func underWay(in Input, v gates.Judged) bool {
 	step, ok := in.State.OpenStep()
-	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.StepKey(step.ID, "done") }) {
+	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != gates.StepKey(step.ID, "done") }) {
 		return false
 	}
 	switch step.Kind {

@@ -60,7 +60,7 @@ func starting(ago time.Duration) func(*Input) {
 		runs(in, plan.Plan{Phase: cluster.Initial, Steps: []plan.Step{{ID: "provision", Kind: plan.Provision, Expected: ptr(12.0)}}}, "provision")
 		in.State.Run.OpenedAt, in.State.Run.LastEffect = in.Now.Add(-ago-time.Hour), in.Now.Add(-ago)
 		in.Decision.Verb = phases.Wait
-		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", ToDo: "Look at their logs."}, Sets: []string{phases.StepKey("provision", "done")}})
+		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", ToDo: "Look at their logs."}, Sets: []string{gates.StepKey("provision", "done")}})
 	}
 }
 

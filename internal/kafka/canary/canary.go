@@ -1,6 +1,5 @@
 // Package canary is a client of our own: a producer, a consumer and metadata
-// writes that show what clients of the cluster feel. It holds every write to
-// Kafka of the program.
+// writes that show what clients of the cluster feel.
 //
 // The producer is idempotent with acks=all, so an acknowledged record that
 // cannot be read back is a lost record and nothing else. The consumer checks
@@ -22,13 +21,11 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sleep"
+	"migrator/internal/kafka/kafkaadmin"
 )
 
 // Cluster is where clients connect and how they get in.
-type Cluster struct {
-	Bootstrap []string  // host:port
-	Login     []kgo.Opt // dialer and SASL user; nil = plaintext, nobody
-}
+type Cluster = kafkaadmin.Cluster
 
 // Options configure a Canary. Zero durations take the defaults named here.
 type Options struct {

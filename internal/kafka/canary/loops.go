@@ -16,21 +16,8 @@ import (
 // maxBuffered bounds the records in flight; beyond it a record fails at once.
 const maxBuffered = 20_000
 
-// clientOptions are shared by all clients. Metadata and retries are quick, so
-// that a measured stall is the cluster's and not this client's patience.
-func clientOptions(cluster Cluster) []kgo.Opt {
-	return append([]kgo.Opt{
-		kgo.SeedBrokers(cluster.Bootstrap...),
-		kgo.ClientID("migrator-canary"),
-		kgo.DialTimeout(2 * time.Second),
-		kgo.MetadataMinAge(100 * time.Millisecond),
-		kgo.RetryBackoffFn(func(int) time.Duration { return 100 * time.Millisecond }),
-		kgo.RequestTimeoutOverhead(5 * time.Second),
-	}, cluster.Login...)
-}
-
 func newProducer(opts Options) (*kgo.Client, error) {
-	return kgo.NewClient(append(clientOptions(opts.Cluster),
+	return kgo.NewClient(append(opts.Cluster.ClientOptions(),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.RecordDeliveryTimeout(opts.DeliveryTimeout),
@@ -49,7 +36,7 @@ func newConsumer(cluster Cluster, from map[string]map[int32]int64) (*kgo.Client,
 			at[topic][p] = kgo.NewOffset().At(offset)
 		}
 	}
-	return kgo.NewClient(append(clientOptions(cluster),
+	return kgo.NewClient(append(cluster.ClientOptions(),
 		kgo.ConsumePartitions(at),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchMaxWait(500*time.Millisecond),

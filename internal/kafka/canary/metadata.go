@@ -86,7 +86,7 @@ func (w *MetadataWriter) take() (*kgo.Client, int64, error) {
 		w.idle = w.idle[:n-1]
 		return client, w.last, nil
 	}
-	client, err := kgo.NewClient(clientOptions(w.cluster)...)
+	client, err := kgo.NewClient(w.cluster.ClientOptions()...)
 	if err != nil {
 		return nil, 0, fmt.Errorf("make client for metadata writes: %w", err)
 	}

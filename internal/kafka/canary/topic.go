@@ -40,9 +40,9 @@ type admin struct {
 }
 
 func newAdmin(cluster Cluster) (admin, error) {
-	client, err := kgo.NewClient(clientOptions(cluster)...)
+	client, err := cluster.NewClient()
 	if err != nil {
-		return admin{}, fmt.Errorf("make admin client for %v: %w", cluster.Bootstrap, err)
+		return admin{}, err
 	}
 	return admin{Client: kadm.NewClient(client), client: client}, nil
 }

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"testing"
 
+	"migrator/internal/kafka/kafkaadmin"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -22,7 +24,7 @@ func TestTopicIsMadeAndDeletedOnce(t *testing.T) {
 	if n := len(cluster.PartitionInfos(topic)); n != 3 {
 		t.Errorf("%d partitions", n)
 	}
-	if _, err := ElectPreferred(t.Context(), own, nil); err != nil {
+	if _, err := kafkaadmin.ElectPreferred(t.Context(), own, nil); err != nil {
 		t.Error(err)
 	}
 	for range 2 {

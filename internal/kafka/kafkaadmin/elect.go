@@ -1,4 +1,4 @@
-package canary
+package kafkaadmin
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -28,17 +29,17 @@ type Election struct {
 // except ("topic-partition", such as were led by another replica on purpose).
 func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Election, error) {
 	var e Election
-	admin, err := newAdmin(cluster)
+	client, err := cluster.NewClient()
 	if err != nil {
 		return e, err
 	}
-	defer admin.Close()
-	wanted, err := allBut(ctx, admin, except)
+	defer client.Close()
+	wanted, err := allBut(ctx, client, except)
 	if err != nil {
 		return e, fmt.Errorf("elect preferred leaders: %w", err)
 	}
 	for part := range slices.Chunk(wanted, electedAtOnce) {
-		if err := e.elect(ctx, admin, part); err != nil {
+		if err := e.elect(ctx, client, part); err != nil {
 			return e, fmt.Errorf("elect preferred leaders of %d partitions, %d elected before: %w", len(part), e.Elected, err)
 		}
 	}
@@ -55,7 +56,7 @@ type partition struct {
 
 // elect sends one request itself: the admin client hides why one was refused as
 // a whole, which then reads like an election that nobody needed.
-func (e *Election) elect(ctx context.Context, admin admin, part []partition) error {
+func (e *Election) elect(ctx context.Context, client *kgo.Client, part []partition) error {
 	req := kmsg.NewPtrElectLeadersRequest()
 	req.ElectionType = int8(kadm.ElectPreferredReplica)
 	for _, p := range part { // in the order of topics
@@ -67,7 +68,7 @@ func (e *Election) elect(ctx context.Context, admin admin, part []partition) err
 		last := &req.Topics[len(req.Topics)-1]
 		last.Partitions = append(last.Partitions, p.number)
 	}
-	resp, err := req.RequestWith(ctx, admin.client)
+	resp, err := req.RequestWith(ctx, client)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}
@@ -98,8 +99,8 @@ func (e *Election) count(topic string, number int32, err error) {
 }
 
 // allBut lists every partition without the excepted ones, by topic.
-func allBut(ctx context.Context, admin admin, except []string) ([]partition, error) {
-	md, err := admin.Metadata(ctx)
+func allBut(ctx context.Context, client *kgo.Client, except []string) ([]partition, error) {
+	md, err := kadm.NewClient(client).Metadata(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -1,10 +1,11 @@
-package canary
+package kafkaadmin
 
 import (
 	"errors"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -23,7 +24,11 @@ func TestAnElectionIsNeverRefusedUnseen(t *testing.T) {
 		{"a controller that gave up", 3, kerr.UnknownServerError.Code, kerr.UnknownServerError},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			c := fakeCluster(t)
+			c, err := kfake.NewCluster(kfake.NumBrokers(3))
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(c.Close)
 			if err := c.CreateTopic("orders", row.partitions, nil); err != nil {
 				t.Fatal(err)
 			}

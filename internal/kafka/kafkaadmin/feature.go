@@ -1,4 +1,4 @@
-package canary
+package kafkaadmin
 
 import (
 	"context"
@@ -13,17 +13,17 @@ import (
 // RaiseFeature asks the cluster to raise a feature. The level that it has is no error,
 // and nothing is ever lowered.
 func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level int16) error {
-	admin, err := newAdmin(cluster)
+	client, err := cluster.NewClient()
 	if err != nil {
 		return err
 	}
-	defer admin.Close()
+	defer client.Close()
 	const upgrade = 1
 	update := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
 	update.Feature, update.MaxVersionLevel, update.UpgradeType = feature, level, upgrade
 	req := kmsg.NewPtrUpdateFeaturesRequest()
 	req.FeatureUpdates = append(req.FeatureUpdates, update)
-	resp, err := req.RequestWith(ctx, admin.client)
+	resp, err := req.RequestWith(ctx, client)
 	if err != nil {
 		return fmt.Errorf("raise %s to level %d: %w", feature, level, err)
 	}

@@ -44,7 +44,7 @@ func judgeISRWithout(l *look) {
 		if l.availableWithout(p, need) {
 			continue
 		}
-		if slices.Contains(l.v.Step.Impact, partitionName(p.Topic, p.Partition)) && unsatisfiable(p, need) {
+		if slices.Contains(l.v.Step.Impact, partitionName(p.Topic, p.Partition)) && !p.SurvivesRestart(need) {
 			announced++
 			continue
 		}
@@ -58,7 +58,7 @@ func judgeISRWithout(l *look) {
 
 // availableWithout says that the batch's stop takes nothing away that was there.
 func (l *look) availableWithout(p facts.Partition, need int) bool {
-	left := l.without(p.ISR)
+	left := p.ISRWithout(l.inBatch)
 	if len(left) >= need || len(left) > 0 && len(left)+l.returning(p) >= need {
 		return true
 	}
@@ -67,14 +67,10 @@ func (l *look) availableWithout(p facts.Partition, need int) bool {
 	return was && before < need && (len(left) > 0 || !p.HasLeader || before == 0)
 }
 
-// unsatisfiable partitions cannot stay available whichever single node of
-// theirs restarts: one replica, or min.insync.replicas as high as their number.
-func unsatisfiable(p facts.Partition, need int) bool { return len(p.Replicas)-1 < need }
-
 func (l *look) tooFew(p facts.Partition, need int) {
 	name := partitionName(p.Topic, p.Partition)
-	text := fmt.Sprintf("%s: ISR %s leaves %d without the batch, min.insync.replicas is %d", name, idList(p.ISR), len(l.without(p.ISR)), need)
-	if !unsatisfiable(p, need) && len(l.without(p.Replicas)) < need {
+	text := fmt.Sprintf("%s: ISR %s leaves %d without the batch, min.insync.replicas is %d", name, idList(p.ISR), len(p.ISRWithout(l.inBatch)), need)
+	if p.SurvivesRestart(need) && len(l.without(p.Replicas)) < need {
 		// One node at a time would be possible: no reason to accept this.
 		l.bad("", "%s, and the batch holds too many of its %d replicas", text, len(p.Replicas))
 		return

@@ -158,3 +158,6 @@ func (s SetState) count(need int, passes bool, begun time.Time, interval time.Du
 	}
 	return s
 }
+
+// StepKey is the set before or after a step: when is "before" or "done".
+func StepKey(id, when string) string { return "step/" + id + "/" + when }

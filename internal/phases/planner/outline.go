@@ -10,6 +10,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 )
 
 // Route is all plans that are left, in short: their files cannot be made yet.
@@ -68,9 +69,9 @@ func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 		times := 1
 		switch {
 		case s.Kind == plan.Roll && s.Role == cluster.Broker:
-			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.batches(s.Role)), (restart + proving).Seconds()
+			l.Brokers, times, each = len(m.Inventory().Brokers), len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role)), (restart + proving).Seconds()
 		case s.Kind == plan.Roll:
-			times = len(b.batches(s.Role))
+			times = len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role))
 			l.Controllers += times
 		case s.Kind == plan.DrillStep && row.To == m.Drill.Phase:
 			times = len(m.Drill.Kinds)

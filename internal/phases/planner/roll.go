@@ -12,6 +12,7 @@ import (
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 )
 
 // filer answers a node's file before and after, by hash, and the redacted diff.
@@ -26,7 +27,7 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 	if len(b.In.Migration.Gates.Command) == 0 {
 		of.Before = slices.DeleteFunc(slices.Clone(of.Before), func(g string) bool { return g == gates.OwnCommand })
 	}
-	for _, batch := range b.batches(role) {
+	for _, batch := range restartorder.Batches(b.In.Migration, b.In.Snapshot, role) {
 		step := of.Step
 		for _, n := range batch {
 			actions, diff, pending, err := b.restart(n, mode, file)
@@ -63,7 +64,7 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 		}
 		steps = append(steps, step)
 	}
-	holder, _ := RoleHolder(of.Rule, b.In.Snapshot, b.In.Migration.Inventory())
+	holder, _ := restartorder.RoleHolder(of.Rule, b.In.Snapshot, b.In.Migration.Inventory())
 	slices.SortStableFunc(steps, func(x, y plan.Step) int {
 		// A broker that is down already comes first: with it down no other may go.
 		return cmp.Or(cmp.Compare(b.down(y), b.down(x)), cmp.Compare(holds(x, holder), holds(y, holder)))
@@ -117,62 +118,6 @@ func (b *Builder) restart(n config.Node, mode cluster.Mode, file filer) ([]plan.
 	return actions, diff, true, nil
 }
 
-// batches groups nodes: one by one, or by the rack of migrations.yaml where the
-// plan says so (the gate before each batch judges the registered rack's
-// partitions anyway). Controllers always go one at a time.
-func (b *Builder) batches(role cluster.Role) [][]config.Node {
-	var nodes []config.Node
-	for _, n := range b.In.Migration.Nodes {
-		if n.Role == role {
-			nodes = append(nodes, n)
-		}
-	}
-	slices.SortFunc(nodes, func(a, c config.Node) int { return cmp.Compare(a.ID, c.ID) })
-	var out [][]config.Node
-	if role == cluster.Controller || b.In.Migration.Roll.Batch != "rack" {
-		for _, n := range nodes {
-			out = append(out, []config.Node{n})
-		}
-		return out
-	}
-	racks := b.racks()
-	slices.SortStableFunc(nodes, func(a, c config.Node) int { return cmp.Compare(racks[a.ID], racks[c.ID]) })
-	if b.In.Migration.Roll.First == "node" && len(nodes) > 0 {
-		out = append(out, nodes[:1])
-		nodes = nodes[1:]
-	}
-	for i := 0; i < len(nodes); {
-		j := i + 1
-		for j < len(nodes) && racks[nodes[j].ID] == racks[nodes[i].ID] && racks[nodes[i].ID] != "" && (b.In.Migration.Roll.MaxNodes == 0 || j-i < b.In.Migration.Roll.MaxNodes) {
-			j++
-		}
-		out = append(out, nodes[i:j])
-		i = j
-	}
-	return out
-}
-
-// racks are as registered where a registration is known, else as configured.
-func (b *Builder) racks() map[int32]string {
-	racks := map[int32]string{}
-	for _, n := range b.In.Migration.Inventory().Brokers {
-		racks[n.ID] = n.Rack
-	}
-	if regs, ok := b.In.Snapshot.Registered.Get(); ok {
-		for _, r := range regs {
-			racks[r.ID] = r.Rack
-		}
-	}
-	if l, ok := b.In.Snapshot.Log.Get(); ok {
-		for id, br := range l.Image.Brokers {
-			if br.Rack != nil {
-				racks[id] = *br.Rack
-			}
-		}
-	}
-	return racks
-}
-
 // impact lists partitions that no ISR could keep available while a single node
 // of the batch restarts: one replica, or min.insync.replicas of all of them.
 func (b *Builder) impact(batch []int32) ([]string, error) {
@@ -213,7 +158,7 @@ func exposures(snap facts.Snapshot) (*exposed, error) {
 	out := exposed{partitions: map[int32][]string{}, unknown: map[int32]string{}}
 	for _, p := range partitions {
 		need, known := minISR[p.Topic]
-		if known && len(p.Replicas) > 1 && need < len(p.Replicas) {
+		if known && p.SurvivesRestart(need) {
 			continue
 		}
 		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
@@ -275,28 +220,4 @@ func expected(s plan.Step, took map[plan.StepKind][]float64) *float64 {
 		return &v
 	}
 	return nil
-}
-
-// RoleHolder names the node that must come last; nil when a rule does not apply.
-func RoleHolder(rule plan.Rule, snap facts.Snapshot, inv cluster.Inventory) (*int32, string) {
-	switch rule {
-	case plan.ZooKeeperCtlLast:
-		h, ok := snap.Holder.Get()
-		if !ok {
-			return nil, "who holds /controller is unknown: " + snap.Holder.Cause()
-		}
-		if !h.Present {
-			return nil, "nobody holds /controller"
-		}
-		return &h.ID, ""
-	case plan.ActiveCtlLast:
-		f := snap.Leader(inv.Controllers)
-		l, ok := f.Get()
-		if !ok {
-			return nil, "the active controller is unknown: " + f.Cause()
-		}
-		return &l.ID, ""
-	default:
-		return nil, ""
-	}
 }

@@ -1,4 +1,4 @@
-package phases
+package restartorder
 
 import (
 	"fmt"
@@ -38,7 +38,7 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 	if len(next.Others) == 0 {
 		return Ahead{}
 	}
-	set := StepKey(next.Step.ID, "before")
+	set := gates.StepKey(next.Step.ID, "before")
 	if !j.HeldAlone(set) {
 		return Ahead{}
 	}
@@ -96,9 +96,12 @@ func said(inv cluster.Inventory, batch []int32, one, many string) string {
 	}
 }
 
+// maxEvidence bounds the evidence that a status line quotes.
+const maxEvidence = 160
+
 // firstFailure is the first gate of a set that fails, with the first of what it found.
 func firstFailure(j gates.Judgement, set string) string {
 	i := slices.IndexFunc(j.Verdicts, func(v gates.Judged) bool { return v.Result == gates.Fail && slices.Contains(v.Sets, set) })
 	found, _, _ := strings.Cut(j.Verdicts[i].Evidence, "; ")
-	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Within(found, shortUnknown))
+	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Within(found, maxEvidence))
 }

@@ -16,7 +16,7 @@ func on(n config.Node, argv []string) string {
 	if n.Access.ByHand() && len(argv) == 0 {
 		return "# at " + n.Host + ", as this node is driven: migrations.yaml names no command"
 	}
-	return n.Access.Typed(argv, Shell)
+	return n.Access.Typed(argv, shellquote.Join)
 }
 
 // on is the line for the node of an action.
