@@ -58,7 +58,7 @@ func lie(t *testing.T) *bed {
 	if err := b.nodes.Describe(&b.m); err != nil {
 		t.Fatal(err)
 	}
-	if b.executor, err = execute.New(b.m, b.blobs); err != nil {
+	if b.executor, err = execute.New(b.m, b.blobs, execute.Deps{}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(b.executor.Close)

@@ -74,7 +74,7 @@ func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Resu
 		change.Migration = &w.migration.ZnodeVersion
 		detail += "; /migration deleted"
 	}
-	z, err := e.ZNodes()
+	z, err := e.deps.ZNodes()
 	if err != nil {
 		return Result{}, err
 	}

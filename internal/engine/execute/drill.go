@@ -29,7 +29,7 @@ const (
 // the quorum must be full before anything is measured anew.
 func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	if t.Try > 1 {
-		if err := e.bringControllersBack(ctx); err != nil {
+		if err := e.bringControllersBack(ctx, t); err != nil {
 			return Result{}, err
 		}
 	}
@@ -52,7 +52,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	}
 	limits := drill.Limits{MaxUnavailable: e.m.Drill.MaxUnavailable, Return: returnLimit}
 	if n.Access.ByHand() {
-		commands, limits.Return = e.byHand(n, t.Action.Drill, take.Argv), personLimit
+		commands, limits.Return = e.byHand(t, n, t.Action.Drill, take.Argv), personLimit
 	}
 	partitions := 0
 	if m, ok := t.Snapshot.Metadata.Get(); ok {
@@ -96,26 +96,26 @@ func (e *Executor) giveStart(ctx context.Context, n config.Node) error {
 
 // bringControllersBack starts every controller that does not run and waits for
 // a full quorum.
-func (e *Executor) bringControllersBack(ctx context.Context) error {
-	return e.startUntil(ctx, e.quorumFull)
+func (e *Executor) bringControllersBack(ctx context.Context, t Task) error {
+	return e.startUntil(ctx, t, e.quorumFull)
 }
 
 // startUntil starts controllers that do not run until the quorum is full. One
 // that a killed service took away may still be on its way down at the first
 // look, and one behind a broken way cannot be looked at, so it looks on.
-func (e *Executor) startUntil(ctx context.Context, full func(context.Context) (bool, string, error)) error {
+func (e *Executor) startUntil(ctx context.Context, t Task, full func(context.Context) (bool, string, error)) error {
 	limit := settleLimit
 	if e.drivenByHand() {
 		limit = personLimit
 	}
 	limited, cancel := context.WithTimeout(ctx, limit)
-	defer e.ask(nil)
+	defer t.report(Progress{})
 	defer cancel()
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
 	started := map[int32]time.Time{}
 	for {
-		unstarted := e.startControllers(ctx, started)
+		unstarted := e.startControllers(ctx, t, started)
 		if unstarted != nil && !wayBroke(unstarted) {
 			return unstarted
 		}
@@ -132,7 +132,7 @@ func (e *Executor) startUntil(ctx context.Context, full func(context.Context) (b
 }
 
 // startControllers starts those that do not run and were not just started.
-func (e *Executor) startControllers(ctx context.Context, started map[int32]time.Time) error {
+func (e *Executor) startControllers(ctx context.Context, t Task, started map[int32]time.Time) error {
 	var failed []error
 	for _, n := range e.m.Nodes {
 		if n.Role != cluster.Controller || time.Since(started[n.ID]) < startAgain {
@@ -148,7 +148,7 @@ func (e *Executor) startControllers(ctx context.Context, started map[int32]time.
 		}
 		started[n.ID] = time.Now()
 		if n.Access.ByHand() {
-			e.ask(personal(plan.Start, n, n.Commands.Start))
+			t.report(Progress{Manual: personal(plan.Start, n, n.Commands.Start)})
 			continue
 		}
 		if err := e.giveStart(ctx, n); err != nil {

@@ -39,7 +39,7 @@ func TestAControllerStillStoppingAfterAnInterruptedDrillIsStartedOnceItIsDown(t 
 		}
 		return err == nil, "", err
 	}
-	if err := e.startUntil(t.Context(), full); err != nil {
+	if err := e.startUntil(t.Context(), Task{}, full); err != nil {
 		t.Fatal(err)
 	}
 	if looks < 2 {

@@ -51,6 +51,20 @@ type Task struct {
 	Kept *kraftlog.Image
 	// HookEnv tells a hook about the plan that it belongs to.
 	HookEnv []string
+	// Report receives the progress of a long action. It must not block, and may be nil.
+	Report func(Progress)
+}
+
+// Progress is the current state of a long action. Each report replaces the one before.
+type Progress struct {
+	Text   string
+	Manual *plan.Action // what the action is waiting for an operator to do
+}
+
+func (t Task) report(p Progress) {
+	if t.Report != nil {
+		t.Report(p)
+	}
 }
 
 // Result is what an action did.
@@ -68,6 +82,14 @@ type Blobs interface {
 	Get(sha string) ([]byte, error)
 }
 
+// Deps are what an executor shares with the rest of the service.
+type Deps struct {
+	Client Client // may be nil: no canary runs
+	ZNodes func() (*ZNodes, error)
+	// Backup saves all znodes and answers the file.
+	Backup func(ctx context.Context, label string) (string, error)
+}
+
 // Executor acts on one cluster.
 type Executor struct {
 	m           config.Migration
@@ -78,14 +100,7 @@ type Executor struct {
 	cluster     canary.Cluster
 	writer      *canary.MetadataWriter
 	accounts    sync.Map // as whom controllers run, by node id
-	Client      Client   // may be nil: no canary runs
-	ZNodes      func() (*ZNodes, error)
-	// Backup saves all znodes and answers the file.
-	Backup   func(ctx context.Context, label string) (string, error)
-	Progress func(text string) // may be nil: what a long action is doing
-	// Ask tells what a person is to do within an action of ours, nil when that is
-	// over; may be nil.
-	Ask func(*plan.Action)
+	deps        Deps
 }
 
 // Client is our own client as the last step ends it.
@@ -95,8 +110,8 @@ type Client interface {
 }
 
 // New opens the ways to the nodes; nothing is contacted yet.
-func New(m config.Migration, blobs Blobs) (*Executor, error) {
-	e := &Executor{m: m, cluster: connect.Canary(m.Kafka), nodes: map[int32]remote.Node{}, blobs: blobs}
+func New(m config.Migration, blobs Blobs, deps Deps) (*Executor, error) {
+	e := &Executor{m: m, cluster: connect.Canary(m.Kafka), nodes: map[int32]remote.Node{}, blobs: blobs, deps: deps}
 	var err error
 	for _, n := range m.Nodes {
 		node, err := remote.Open(n.Access)
@@ -141,7 +156,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	case plan.RaiseFeature:
 		return e.raiseFeature(ctx, t.Action)
 	case plan.LastBackup:
-		file, err := e.Backup(ctx, "last")
+		file, err := e.deps.Backup(ctx, "last")
 		return Result{Detail: file}, err
 	case plan.StopZooKeeper:
 		return e.stopZooKeeper(ctx, t.Action)

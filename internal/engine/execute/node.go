@@ -200,7 +200,7 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
-		e.sessionEnds(ctx, n, node)
+		e.sessionEnds(ctx, t, n, node)
 	}
 	lost, err := given(ctx, persist, node, n, t.Action)
 	if err != nil {

@@ -25,19 +25,13 @@ func (e *Executor) drivenByHand() bool {
 	return slices.ContainsFunc(e.m.Nodes, func(n config.Node) bool { return n.Access.ByHand() })
 }
 
-func (e *Executor) ask(a *plan.Action) {
-	if e.Ask != nil {
-		e.Ask(a)
-	}
-}
-
 func personal(kind plan.ActionKind, n config.Node, argv []string) *plan.Action {
 	return &plan.Action{ID: fmt.Sprintf("%s-%d", kind, n.ID), Kind: kind, Node: &n.ID, Argv: argv, Manual: true}
 }
 
 // byHand lets a person take the active controller away and bring it back, and
 // looks at its port.
-func (e *Executor) byHand(n config.Node, kind string, take []string) drill.Commands {
+func (e *Executor) byHand(t Task, n config.Node, kind string, take []string) drill.Commands {
 	away := plan.Stop
 	if kind == "crash" {
 		away = plan.Kill
@@ -46,14 +40,14 @@ func (e *Executor) byHand(n config.Node, kind string, take []string) drill.Comma
 	return drill.Commands{
 		TakenAt: func() time.Time { return gone },
 		Take: func(ctx context.Context) (err error) {
-			e.ask(personal(away, n, take))
-			defer e.ask(nil)
+			t.report(Progress{Manual: personal(away, n, take)})
+			defer t.report(Progress{})
 			gone, err = e.untilGone(ctx, n)
 			return err
 		},
 		Return: func(ctx context.Context) error {
-			e.ask(personal(plan.Start, n, n.Commands.Start))
-			defer e.ask(nil)
+			t.report(Progress{Manual: personal(plan.Start, n, n.Commands.Start)})
+			defer t.report(Progress{})
 			return e.untilUp(ctx, n, true)
 		}}
 }

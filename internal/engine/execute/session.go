@@ -24,7 +24,7 @@ const (
 // registration of its earlier life is gone. After a stop that ended in a kill it stays
 // until its session times out, and the broker would die of it. Whatever else is wrong
 // shows by the start itself, so this holds it no longer than that takes.
-func (e *Executor) sessionEnds(ctx context.Context, n config.Node, node remote.Node) {
+func (e *Executor) sessionEnds(ctx context.Context, t Task, n config.Node, node remote.Node) {
 	if n.Role != cluster.Broker || e.zk == nil {
 		return
 	}
@@ -41,8 +41,8 @@ func (e *Executor) sessionEnds(ctx context.Context, n config.Node, node remote.N
 		return
 	}
 	limit := sessionOf(ctx, n, node) + sessionMargin
-	e.tell(fmt.Sprintf("broker %d is started once ZooKeeper has ended the session of its earlier life, which was not closed: within %s", n.ID, limit))
-	defer e.tell("")
+	t.report(Progress{Text: fmt.Sprintf("broker %d is started once ZooKeeper has ended the session of its earlier life, which was not closed: within %s", n.ID, limit)})
+	defer t.report(Progress{})
 	tick, over := time.NewTicker(sessionLook), time.After(limit)
 	defer tick.Stop()
 	for there() {

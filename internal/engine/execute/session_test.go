@@ -34,7 +34,8 @@ func TestABrokerIsStartedOnceItsOldSessionHasEnded(t *testing.T) {
 	}
 	t.Cleanup(e.zk.Close)
 	var told []string
-	e.Progress = func(text string) {
+	report := func(p Progress) {
+		text := p.Text
 		told = append(told, text)
 		if text != "" {
 			if slices.Contains(h.heard, "start") {
@@ -44,7 +45,7 @@ func TestABrokerIsStartedOnceItsOldSessionHasEnded(t *testing.T) {
 		}
 	}
 	do := task(plan.Start, "start")
-	do.Step.Mode = cluster.ZK
+	do.Step.Mode, do.Report = cluster.ZK, report
 	if _, err := e.start(t.Context(), do); err != nil || !slices.Contains(h.heard, "start") {
 		t.Errorf("%v; the node was told %v", err, h.heard)
 	}

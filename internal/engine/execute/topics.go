@@ -37,10 +37,10 @@ func (e *Executor) deleteTopic(ctx context.Context, t Task) (Result, error) {
 
 // verifyCanary ends our client; a lost record is a failure that a person must see.
 func (e *Executor) verifyCanary(ctx context.Context) (Result, error) {
-	if e.Client == nil {
+	if e.deps.Client == nil {
 		return Result{Detail: "no client runs"}, nil
 	}
-	v, err := e.Client.Finish(ctx)
+	v, err := e.deps.Client.Finish(ctx)
 	if err != nil {
 		return Result{}, fmt.Errorf("read the canary's records back: %w", err)
 	}
@@ -73,7 +73,7 @@ func (e *Executor) elect(ctx context.Context, t Task) (Result, error) {
 // It may hold secrets (SCRAM credentials), so it goes nowhere else.
 func (e *Executor) saveZnodes(ctx context.Context, t Task) (Result, error) {
 	var buf bytes.Buffer
-	saved, err := znodebackup.Take(ctx, &buf, e.zk, znodebackup.NewHead(t.ClusterID), func(done, seen int) { e.tell(fmt.Sprintf("saved %d of %d znodes seen", done, seen)) })
+	saved, err := znodebackup.Take(ctx, &buf, e.zk, znodebackup.NewHead(t.ClusterID), func(done, seen int) { t.report(Progress{Text: fmt.Sprintf("saved %d of %d znodes seen", done, seen)}) })
 	if err != nil {
 		return Result{}, fmt.Errorf("save znodes: %w", err)
 	}
@@ -89,10 +89,4 @@ func (e *Executor) saveZnodes(ctx context.Context, t Task) (Result, error) {
 		detail += fmt.Sprintf("; %d changed while they were read", saved.Moved)
 	}
 	return Result{Detail: detail, Blob: sha}, nil
-}
-
-func (e *Executor) tell(text string) {
-	if e.Progress != nil {
-		e.Progress(text)
-	}
 }

@@ -205,7 +205,7 @@ func TestALinkThatBreaksAsControllersAreBroughtBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &host{breaks: map[string][]error{"running": {lostBefore}, "start": {notStarted}}}
 		full := func(context.Context) (bool, string, error) { return h.runs, "controller 7 does not answer", nil }
-		if err := h.on().startUntil(t.Context(), full); err != nil {
+		if err := h.on().startUntil(t.Context(), Task{}, full); err != nil {
 			t.Error(err)
 		}
 	})

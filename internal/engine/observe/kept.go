@@ -34,7 +34,7 @@ func (k *kept[T]) refresh(ctx context.Context, o *Observer, source string, every
 	}
 	_, started := o.running.start(ctx, source, begun, limit, func(ctx context.Context) func() {
 		v, err := ask(ctx)
-		return func() { k.finish(fact(v, source, begun, err)) }
+		return func() { k.finish(Fact(v, source, begun, err)) }
 	})
 	if started {
 		k.begun = begun

@@ -35,10 +35,6 @@ const (
 type Deps struct {
 	// Canary gives what our own client has seen; false while it does not run.
 	Canary func() (canary.Stats, bool)
-	// Driver says who holds our driver znode.
-	Driver func(context.Context) (facts.Driver, error)
-	// Writable tries a write of our own znode.
-	Writable func(context.Context) (bool, error)
 	// Preflight says what would make the migration stall, fail or lose data.
 	Preflight func(context.Context, config.Migration, facts.Snapshot) (facts.Preflight, error)
 

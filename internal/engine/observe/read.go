@@ -44,7 +44,7 @@ func located[T any](o *Observer, name string, set func(*facts.Snapshot, facts.Fa
 		wait: o.limit,
 		ask: func(ctx context.Context, begun time.Time) put {
 			v, source, err := ask(ctx)
-			f := fact(v, source, begun, err)
+			f := Fact(v, source, begun, err)
 			return func(s *facts.Snapshot) { set(s, f) }
 		},
 		missing: func(cause string, begun time.Time) put {
@@ -53,7 +53,8 @@ func located[T any](o *Observer, name string, set func(*facts.Snapshot, facts.Fa
 	}
 }
 
-func fact[T any](v T, source string, begun time.Time, err error) facts.Fact[T] {
+// Fact is the result of a read: its value, or unknown with the cause.
+func Fact[T any](v T, source string, begun time.Time, err error) facts.Fact[T] {
 	if err != nil {
 		return facts.Unknown[T](cause(err), source, begun)
 	}

@@ -3,6 +3,7 @@ package observe
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -22,8 +23,6 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 		s := healthy()
 		s.close = func() error { return nil }
 		o := newObserver(threeAndThree(), Deps{
-			Driver:   says(facts.Driver{Held: true}),
-			Writable: says(true),
 			Preflight: func(context.Context, config.Migration, facts.Snapshot) (facts.Preflight, error) {
 				return facts.Preflight{}, nil
 			},
@@ -39,7 +38,7 @@ func TestAHealthyClusterIsKnownInOneRound(t *testing.T) {
 			t.Errorf("two rounds took %s although nobody was slow", d)
 		}
 		for name, cause := range unknowns(snapshot) {
-			if name != "CanaryStats" && name != "Own" {
+			if !slices.Contains([]string{"CanaryStats", "Own", "Driver", "Writable"}, name) {
 				t.Errorf("%s is unknown: %s", name, cause)
 			}
 		}

@@ -34,7 +34,7 @@ func (o *Observer) runningFact(ctx context.Context, n config.Node, rest bool, so
 	}
 	if seen == nil {
 		v, err := o.isRunning(ctx, n)
-		*last = lastAnswer{fact: fact(v, source, begun, err)}
+		*last = lastAnswer{fact: Fact(v, source, begun, err)}
 		return last.fact
 	}
 	if last.holds(ctx, seen, begun) {
@@ -48,7 +48,7 @@ func (o *Observer) runningFact(ctx context.Context, n config.Node, rest bool, so
 	}
 	java, hidden := seen.Java(ctx) // before the command: what begins while it runs is news
 	v, err := o.isRunning(ctx, n)
-	next := lastAnswer{fact: fact(v, source, begun, err)}
+	next := lastAnswer{fact: Fact(v, source, begun, err)}
 	switch {
 	case err != nil:
 	case v:

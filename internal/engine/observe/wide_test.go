@@ -61,7 +61,7 @@ func TestEveryRoundKnowsEveryBrokerOfALargeDistantCluster(t *testing.T) {
 			}
 			s := healthy()
 			s.brokers, s.zk.names, s.zk.registered = openBrokers(reader), says([]string{"orders"}), says([]facts.Registration(nil))
-			o := newObserver(m, Deps{Driver: says(facts.Driver{Held: true}), Writable: says(true)}, s)
+			o := newObserver(m, Deps{}, s)
 			for round := range 3 {
 				snapshot := o.Round(context.WithoutCancel(t.Context()), Want{MinISR: true, Named: true})
 				for _, f := range []interface {

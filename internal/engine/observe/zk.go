@@ -63,7 +63,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			}
 			begun := time.Now()
 			settings, err := scanSettings(ctx, r)
-			topics.Settings = fact(settings, "scan of /config and /kafka-acl", begun, err)
+			topics.Settings = Fact(settings, "scan of /config and /kafka-acl", begun, err)
 			return topics, nil
 		},
 	}

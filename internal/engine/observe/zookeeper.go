@@ -18,8 +18,6 @@ func (o *Observer) zookeeperReads(want Want) []read {
 		question(o, "srvr of each ZooKeeper server", func(s *facts.Snapshot, f facts.Fact[[]facts.ZKMember]) { s.Ensemble = f }, zk.ensemble),
 		question(o, "znodes /admin/delete_topics", func(s *facts.Snapshot, f facts.Fact[[]string]) { s.Deleting = f }, zk.deleting),
 		o.marker(),
-		dependency(o, "our driver znode", func(s *facts.Snapshot, f facts.Fact[facts.Driver]) { s.Driver = f }, o.deps.Driver),
-		dependency(o, "a write of our driver znode", func(s *facts.Snapshot, f facts.Fact[bool]) { s.Writable = f }, o.deps.Writable),
 	}
 	if want.Sessions {
 		reads = append(reads, question(o, "cons of each ZooKeeper server", func(s *facts.Snapshot, f facts.Fact[[]string]) { s.Sessions = f }, zk.sessions))
@@ -50,12 +48,4 @@ func (o *Observer) marker() read {
 	return question(o, "znode /config/topics/"+topic, set, func(ctx context.Context) (map[string]string, error) {
 		return o.sources.zk.topic(ctx, topic)
 	})
-}
-
-// dependency is a question to a function that the owner of the observer may not have.
-func dependency[T any](o *Observer, source string, set func(*facts.Snapshot, facts.Fact[T]), ask func(context.Context) (T, error)) read {
-	if ask == nil {
-		return unasked(o, source, "this service does not ask", set)
-	}
-	return question(o, source, set, ask)
 }

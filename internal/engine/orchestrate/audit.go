@@ -26,7 +26,7 @@ func (m *Machine) Audit(ctx context.Context) gates.Audit {
 	tick := time.NewTicker(auditLook)
 	defer tick.Stop()
 	for {
-		next, final := found.Look(m.deps.Observer.Round(ctx, m.eye.stores()), since, m.cfg.Canary.Topic)
+		next, final := found.Look(m.deps.Observer.Round(ctx, m.poll.stores()), since, m.cfg.Canary.Topic)
 		if ctx.Err() == nil {
 			found = next // a round that was cut short knows nothing
 		}
@@ -42,10 +42,10 @@ func (m *Machine) Audit(ctx context.Context) gates.Audit {
 
 // stores asks for both stores on top of what the loop wants, so that what it
 // follows goes on being followed, and for no machine.
-func (e *eye) stores() observe.Want {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	w := e.want
+func (p *poller) stores() observe.Want {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	w := p.want
 	w.TopicsSoon, w.Log, w.Preflight, w.Machines = true, true, false, []int32{}
 	return w
 }

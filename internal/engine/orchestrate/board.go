@@ -7,7 +7,6 @@ import (
 	"migrator/internal/base/panics"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
@@ -17,9 +16,7 @@ import (
 type board struct {
 	mu     sync.Mutex
 	newest *edition
-	failed bool         // newest says so, and stays
-	doing  string       // what a long action says of itself
-	asked  *plan.Action // what a person is to do within an action of ours
+	failed bool // newest says so, and stays
 	subs   map[chan struct{}]struct{}
 }
 
@@ -67,21 +64,6 @@ func (m *Machine) PlannedFile(sha string) ([]byte, bool) {
 	return data, err == nil
 }
 
-// Doing is what a long action tells of its progress; the next published status shows it.
-func (m *Machine) Doing(text string) {
-	m.board.mu.Lock()
-	defer m.board.mu.Unlock()
-	m.board.doing = text
-}
-
-// AskPerson is what a long action wants a person to do, nil when that is over;
-// the next published status shows it.
-func (m *Machine) AskPerson(a *plan.Action) {
-	m.board.mu.Lock()
-	defer m.board.mu.Unlock()
-	m.board.asked = a
-}
-
 // Subscribe answers a mailbox that says when there is a newer status than the one read
 // last, and how to give it back. It begins with the present one.
 func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
@@ -102,28 +84,21 @@ func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
 
 // statusInput is the loop's state as a status is made from it.
 func (m *Machine) statusInput() status.Input {
-	in := status.Input{Name: m.cfg.Name, Config: m.live, State: m.state, Snapshot: m.snap, Seen: m.seen, Judgement: m.judgement,
-		Pulse: m.pulse, Located: m.located, Course: m.course, OfferWhy: m.offer.fault, Decision: m.decision, Clock: m.clock, Now: m.deps.Now(),
-		Monitor: m.monitor, CanaryRunning: m.canaryOn, CanaryError: m.canaryError}
-	if m.offer.built != nil {
-		in.Offer = &m.offer.built.Plan
-	}
-	if m.broken != nil {
-		in.Broken, in.BrokenAt = m.broken.Error(), m.brokenAt
+	in := status.Input{Situation: m.run.situation(), Name: m.cfg.Name, Config: m.rec.live, State: m.rec.state, Clock: m.rec.clock,
+		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Now: m.deps.Now(),
+		Monitor: m.monitor, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
+	if m.rec.broken != nil {
+		in.Broken, in.BrokenAt = m.rec.broken.Error(), m.rec.brokenAt
 	}
 	return in
 }
 
 func (m *Machine) publish() {
 	m.draw()
-	in := m.statusInput()
-	in.Busy, in.Planned, in.StayOff = m.busyNames(), m.toWrite(), m.stayOff()
+	in, progress := m.statusInput(), m.run.progress()
+	in.Doing, in.Asked, in.StayOff = progress.Text, progress.Manual, m.reboots.stayOff()
 	m.board.mu.Lock()
 	defer m.board.mu.Unlock()
-	if len(m.busy) == 0 {
-		m.board.doing, m.board.asked = "", nil
-	}
-	in.Doing, in.Asked = m.board.doing, m.board.asked
 	if !m.board.failed {
 		m.board.replace(&edition{input: in, number: m.board.nextNumber()})
 	}

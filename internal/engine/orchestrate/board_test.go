@@ -13,8 +13,8 @@ import (
 
 func TestStatus_PanicWhileBuildingMarksTheMigrationBroken(t *testing.T) {
 	m := newMachine(config.Migration{Name: "payments"}, Deps{Log: slog.New(slog.DiscardHandler), Now: time.Now})
-	m.seen, m.state.Phase = true, cluster.Load
-	m.decision = phases.Decision{Verb: phases.Ask} // without its offer
+	m.eval.seen, m.rec.state.Phase = true, cluster.Load
+	m.run.decision = phases.Decision{Verb: phases.Ask} // without its offer
 	for range 2 {
 		m.publish()
 		if s := m.Status(); !s.Critical() || s.Conditions[0].ID != status.MigrationBroken || *s.Phase != cluster.Load {

@@ -4,28 +4,89 @@ import (
 	"context"
 	"time"
 
+	"migrator/internal/base/panics"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
+// canaryStopTimeout bounds how long the canary may take to flush its records.
+const canaryStopTimeout = 10 * time.Second
+
+// canaryRunner starts and stops the canary beside the loop, one change at a time.
+type canaryRunner struct {
+	*env
+	rec  *recorder
+	eval *evaluator
+
+	running    bool
+	startError string     // why the canary, which should run, could not be started
+	triedAt    time.Time  // of the snapshot that led to the last start
+	starting   bool       // the change under way is a start
+	done       chan error // nil unless a change is under way
+}
+
 // runCanary keeps our own client running while its topic exists and the
 // migration is not finished.
-func (m *Machine) runCanary(ctx context.Context) {
-	m.deps.Canary.Quiet(m.state.Run != nil && m.state.Run.Plan.Revert)
-	m.deps.Canary.Rest(m.calm())
-	want := m.state.CanaryTopic && !m.state.Finished && !m.cfg.Canary.Off && !m.removing() && m.lock.Owned(m.state, m.judgement)
-	m.canaryError = ""
+func (c *canaryRunner) runCanary(ctx context.Context) {
+	state := c.rec.state
+	c.deps.Canary.Quiet(state.Run != nil && state.Run.Plan.Revert)
+	c.deps.Canary.Rest(c.rec.calm())
+	want := state.CanaryTopic && !state.Finished && !c.cfg.Canary.Off && !c.rec.removing() && c.eval.lock.Owned(state, c.eval.Judgement)
+	if !want {
+		c.startError = ""
+	}
+	switch snapshot := c.eval.Snapshot.Begun; {
+	case c.done != nil || want == c.running:
+	case !want:
+		c.change(ctx, false, c.stop)
+	case c.startError == "" || !snapshot.Equal(c.triedAt): // after a failure, once for each snapshot
+		c.triedAt = snapshot
+		c.change(ctx, true, func() error { return c.deps.Canary.Start(ctx) })
+	}
+}
+
+func (c *canaryRunner) change(ctx context.Context, start bool, do func() error) {
+	done := make(chan error, 1)
+	c.running, c.starting, c.done = false, start, done
+	go func() {
+		defer close(done) // after a panic too, so that close does not wait forever
+		defer panics.Contain(ctx)
+		done <- do()
+	}()
+}
+
+// finish takes the result of a change.
+func (c *canaryRunner) finish(err error) {
+	c.done = nil
 	switch {
-	case want && !m.canaryOn:
-		if err := m.deps.Canary.Start(ctx); err != nil {
-			m.canaryError = err.Error()
-			m.deps.Log.Warn("the canary cannot start; it is tried again", "cluster", m.cfg.Name, "error", err.Error())
-			return
+	case c.starting && err == nil:
+		c.running, c.startError = true, ""
+	case c.starting:
+		c.startError = err.Error()
+		c.deps.Log.Warn("the canary cannot start; it is tried again", "cluster", c.cfg.Name, "error", err.Error())
+	default:
+		if err != nil {
+			c.deps.Log.Warn("the canary did not stop cleanly", "cluster", c.cfg.Name, "error", err.Error())
 		}
-		m.canaryOn = true
-	case !want && m.canaryOn:
-		m.stopCanary()
+		c.noteCanary()
+	}
+}
+
+func (c *canaryRunner) stop() error {
+	ctx, cancel := context.WithTimeout(context.Background(), canaryStopTimeout)
+	defer cancel()
+	return c.deps.Canary.Stop(ctx)
+}
+
+// close stops the canary when the loop has ended.
+func (c *canaryRunner) close() {
+	if c.done != nil {
+		c.finish(<-c.done)
+	}
+	if c.running {
+		c.running, c.starting = false, false
+		c.finish(c.stop())
 	}
 }
 
@@ -40,43 +101,30 @@ const (
 
 // calm is the time between our client's metadata writes while the migration
 // rests, which can be for days; zero while something goes on.
-func (m *Machine) calm() time.Duration {
-	step, open := m.state.OpenStep()
+func (j *recorder) calm() time.Duration {
+	step, open := j.state.OpenStep()
 	switch {
-	case open && step.Kind == plan.SoakEnd, m.state.Run == nil:
+	case open && step.Kind == plan.SoakEnd, j.state.Run == nil:
 	default:
 		return 0
 	}
-	if m.state.Phase == cluster.DualWrite {
+	if j.state.Phase == cluster.DualWrite {
 		return calmest // no broker is left on ZooKeeper
 	}
-	return max(calmest, calmPerBroker*time.Duration(len(m.inv.Brokers)))
+	return max(calmest, calmPerBroker*time.Duration(len(j.inv.Brokers)))
 }
 
 // removing: the step that deletes the topic is open.
-func (m *Machine) removing() bool {
-	step, ok := m.state.OpenStep()
+func (j *recorder) removing() bool {
+	step, ok := j.state.OpenStep()
 	return ok && step.ID == "canary-remove"
 }
 
-func (m *Machine) stopCanary() {
-	if !m.canaryOn {
-		return
-	}
-	m.canaryOn = false
-	defer m.noteCanary()
-	stopping, cancel := context.WithTimeout(context.Background(), 10*time.Second)
-	defer cancel()
-	if err := m.deps.Canary.Stop(stopping); err != nil {
-		m.deps.Log.Warn("the canary did not stop cleanly", "cluster", m.cfg.Name, "error", err.Error())
-	}
-}
-
 // noteCanary journals what the present run of the client has seen.
-func (m *Machine) noteCanary() {
-	id, seen, ok := m.deps.Canary.Run()
+func (c *canaryRunner) noteCanary() {
+	id, seen, ok := c.deps.Canary.Run()
 	if !ok {
 		return
 	}
-	m.append(record.KindCanary, service, record.Body{Canary: &record.Canary{Run: id, Client: seen.Client}})
+	c.rec.append(record.KindCanary, service, record.Body{Canary: &record.Canary{Run: id, Client: seen.Client}})
 }

@@ -19,32 +19,32 @@ const keepAction = "backup-znodes"
 // keepZnodes begins the backup before a plan's first step and says whether it is
 // under way. One that fails is logged and holds nothing back. The plan initial
 // saves the znodes by a step of its own.
-func (m *Machine) keepZnodes(ctx context.Context) bool {
-	run := m.state.Run
-	if m.deps.KeepZnodes == nil || len(run.Done) > 0 || m.state.Onward || !run.Plan.Revert && run.Plan.Phase == cluster.Initial {
+func (x *runner) keepZnodes(ctx context.Context) bool {
+	run := x.rec.state.Run
+	if x.deps.KeepZnodes == nil || len(run.Done) > 0 || x.rec.state.Onward || !run.Plan.Revert && run.Plan.Phase == cluster.Initial {
 		return false
 	}
-	this := fmt.Sprintf("%d %s", m.state.Attempt, run.Plan.Digest)
-	if m.keptBefore == this {
-		_, underWay := m.busy[keepAction]
+	this := fmt.Sprintf("%d %s", x.rec.state.Attempt, run.Plan.Digest)
+	if x.keptBefore == this {
+		_, underWay := x.busy[keepAction]
 		return underWay
 	}
-	m.keptBefore = this
+	x.keptBefore = this
 	label := string(run.Plan.Phase)
 	if run.Plan.Revert {
 		label = "revert-to-" + label
 	}
 	taking, cancel := context.WithTimeout(ctx, keepLimit)
-	m.busy[keepAction] = cancel
+	x.busy[keepAction] = &inFlight{cancel: cancel}
 	go func() {
 		defer panics.Contain(ctx)
-		file, err := m.deps.KeepZnodes(taking, label)
+		file, err := x.deps.KeepZnodes(taking, label)
 		if err != nil {
-			m.deps.Log.Warn("no backup of the znodes before this plan; it goes on", "cluster", m.cfg.Name, "plan", label, "error", err.Error())
+			x.deps.Log.Warn("no backup of the znodes before this plan; it goes on", "cluster", x.cfg.Name, "plan", label, "error", err.Error())
 		} else {
-			m.deps.Log.Info("znodes kept", "cluster", m.cfg.Name, "plan", label, "file", file)
+			x.deps.Log.Info("znodes kept", "cluster", x.cfg.Name, "plan", label, "file", file)
 		}
-		m.deliver(ctx, performed{action: plan.Action{ID: keepAction}})
+		x.deliver(ctx, performed{action: plan.Action{ID: keepAction}})
 	}()
 	return true
 }

@@ -133,13 +133,21 @@ func TestCanary_StopsWhenLockIsLostButNotInZooKeeperOutage(t *testing.T) {
 	})
 }
 
+type unconfirmedLock struct{ cause error }
+
+func (l unconfirmedLock) Confirm(context.Context) error { return l.cause }
+
+func (unconfirmedLock) Renew(context.Context) (facts.Fact[facts.Driver], facts.Fact[bool]) {
+	return facts.Known(facts.Driver{Held: true}, "test", time.Now()), facts.Known(true, "test", time.Now())
+}
+
 // The snapshots still show the lock as held, as after a suspended host resumes.
 func TestConfirmLock_FailurePreventsEffect(t *testing.T) {
 	for _, cause := range []error{&execute.HeldError{Owner: "ops-1 pid 7"}, context.DeadlineExceeded} {
 		synctest.Test(t, func(t *testing.T) {
 			c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 			r := open(t, c.Migration(), c, &book{Store: s}, func(d *orchestrate.Deps) {
-				d.ConfirmLock = func(context.Context) error { return cause }
+				d.Lock = unconfirmedLock{cause}
 			})
 			defer r.end()
 			_, last := r.attend(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked }, r.onward)

@@ -5,27 +5,24 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases"
-	"migrator/internal/phases/gates"
-	"migrator/internal/phases/planner"
-	"migrator/internal/phases/restartorder"
 )
 
 // loop runs until ctx ends (at once), or until it is drained or broken and the
 // open batch is safe. Every turn: take in one thing, judge, decide, perform.
+// Whatever waits for the network runs beside it and reports through a channel.
 func (m *Machine) loop(ctx context.Context) error {
 	watching, stop := context.WithCancel(ctx)
 	done := make(chan struct{})
 	m.ask() // before the watching begins: the state belongs to this goroutine
-	go func() { defer close(done); defer panics.Contain(ctx); m.watch(watching) }()
+	go func() { defer close(done); defer panics.Contain(ctx); m.poll.watch(watching) }()
 	defer func() {
 		stop()
 		<-done
-		m.endBusy()
-		m.stopClock()
-		m.stopCanary()
+		m.run.endBusy()
+		m.rec.stopClock()
+		m.canary.close()
 		m.keepSeries()
-		m.refusePending()
+		m.cmds.refusePending()
 	}()
 	drain, broken := m.drain, m.failure.broken
 	m.publish()
@@ -34,21 +31,28 @@ func (m *Machine) loop(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-drain:
-			m.draining, drain = true, nil
+			m.run.draining, drain = true, nil
 		case <-broken:
-			m.draining, broken = true, nil
-		case s := <-m.snapshots:
+			m.run.draining, broken = true, nil
+		case s := <-m.poll.snapshots:
 			m.take(s)
-		case r := <-m.results:
-			m.record(ctx, r)
-		case c := <-m.commands:
-			m.command(c)
+		case r := <-m.run.results:
+			m.run.record(ctx, r)
+		case marks := <-m.run.marks.done:
+			m.run.marks.arrive(marks)
+		case err := <-m.canary.done:
+			m.canary.finish(err)
 		case answer := <-m.reboots.heard:
-			m.hearReboots(answer)
+			m.reboots.hearReboots(answer)
+		case r := <-m.commands:
+			if closed(m.failure.broken) {
+				m.cmds.answer(r, m.refuseBroken())
+			} else {
+				m.cmds.command(r)
+			}
 		}
-		m.askReboots(watching)
-		m.turn(ctx)
-		if m.draining && m.safe() {
+		m.turn(ctx, watching)
+		if m.run.draining && m.run.safe() {
 			return nil
 		}
 	}
@@ -57,83 +61,36 @@ func (m *Machine) loop(ctx context.Context) error {
 // Drain asks the machine to bring the open batch's nodes back and then end.
 func (m *Machine) Drain() { close(m.drain) }
 
-// safe: nothing is being performed and no node is down by our hand, or it
-// could not be brought back and only a person can go on.
-func (m *Machine) safe() bool {
-	atRest := m.state.Blocked != nil || len(m.toBringBack()) == 0 || m.seen && !m.lock.Owned(m.state, m.judgement)
-	return len(m.busy) == 0 && (m.broken != nil || atRest && m.decision.Verb != phases.Act)
-}
-
-// turn takes the consequences of one event.
-func (m *Machine) turn(ctx context.Context) {
-	m.decide(ctx)
-	if m.answerPending() {
-		m.decide(ctx)
-	}
-	m.runCanary(ctx)
-	m.ask()
-	m.publish()
-	m.giveAnswers()
-}
-
-// decide judges, decides and performs until there is nothing left to do now.
-func (m *Machine) decide(ctx context.Context) {
-	for range maxTurns {
-		m.judge()
-		m.decision = phases.Fence(phases.Decide(m.state, m.situation(), m.deps.Now()), m.state, m.lock, m.judgement)
-		if m.decision.Verb != phases.Open {
-			m.deaf = deafness{}
-		}
-		if !m.perform(ctx, m.decision) {
-			return
-		}
-	}
-}
-
-const maxTurns = 50 // bounds what one event can set off; more would be a loop of our own
-
-// judge judges the present snapshot for the present state, once for each pair.
-func (m *Machine) judge() {
-	if !m.seen || m.judged == m.state.Seq && m.judgement.At.Equal(m.snap.Begun) {
-		return
-	}
-	now := m.deps.Now()
-	m.ahead, m.course = restartorder.Ahead{}, phases.CourseOf(m.live, m.state, m.snap)
-	view := m.view(now)
-	j, memory := gates.Judge(m.memory, view, m.sets())
-	view.Memory = memory
-	if m.ahead = restartorder.GoesAhead(m.state, m.inv, view, j); m.ahead.Step != "" {
-		j, memory = gates.Judge(m.memory, m.view(now), m.sets())
-	}
-	j.At = m.snap.Begun
-	m.judgement, m.memory, m.judged = j, memory, m.state.Seq
-	m.located = phases.Locate(m.snap, m.inv)
-	m.offer = m.makeOffer()
-}
-
-func (m *Machine) sets() []gates.Set {
-	return append(phases.Sets(m.state, m.snap, m.inv, m.ahead, m.cfg.Gates.GoodPolls), m.course.Sets(m.state, m.cfg.Gates.GoodPolls)...)
-}
-
-// take folds a new snapshot into progress, judgement and the soak clock.
+// take passes a new snapshot through facts, journal, gates, soak clock and monitor.
 func (m *Machine) take(s facts.Snapshot) {
 	now := m.deps.Now()
-	m.leaveZooKeeper(&s)
-	if !m.compared {
-		found, sure := planner.Rerendered(m.state, m.live, s, m.deps.Blobs.Get, &m.memo)
-		m.conflicts, m.compared = append(m.conflicts, found...), sure
+	m.run.marks.keepLines(&s, m.eval.Snapshot)
+	m.eval.see(s, now)
+	m.rec.recordObservations(m.eval.Snapshot)
+	m.eval.judge()
+	m.rec.account(m.eval.Snapshot, m.eval.Judgement, now)
+	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
+}
+
+// turn takes the consequences of one event. Actions get ctx, which outlives the loop.
+func (m *Machine) turn(ctx, watching context.Context) {
+	m.run.decide(ctx)
+	if m.cmds.answerPending() {
+		m.run.decide(ctx)
 	}
-	m.weigh(s)
-	m.keepSettings(&s)
-	s.KeepPartitions()
-	m.snap, m.seen, m.lock = s, true, m.lock.See(s)
-	m.keep(s)
-	m.progress.see(s, now)
-	m.deaths = m.deaths.See(m.state, s)
-	m.followQuorum(s)
-	m.bind()
-	m.noteReturned()
-	m.judge()
-	m.account(s, now)
-	m.monitor = m.monitor.Observe(m.statusInput(), m.memory)
+	m.run.marks.expire()
+	m.canary.runCanary(ctx)
+	m.reboots.askReboots(watching)
+	m.ask()
+	m.publish()
+	m.cmds.giveAnswers()
+}
+
+// ask tells the observer what the phase and the open step need, and how often.
+func (m *Machine) ask() {
+	every, commandWaits := m.cfg.Gates.PollInterval, len(m.cmds.pending) > 0
+	if m.eval.eagerNow(commandWaits) {
+		every = min(eager, every)
+	}
+	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, m.cfg.Gates.PollInterval)
 }

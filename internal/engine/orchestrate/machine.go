@@ -6,7 +6,6 @@ package orchestrate
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"time"
@@ -17,16 +16,11 @@ import (
 	"migrator/internal/engine/observe"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
-	"migrator/internal/phases/restartorder"
-	"migrator/internal/quorum"
 )
 
 // Observer reads the cluster.
@@ -71,6 +65,15 @@ type Canary interface {
 	Rest(metadata time.Duration)
 }
 
+// Lock is the driver lock, which lets only one service change a cluster.
+type Lock interface {
+	// Renew takes the lock if it is free, and reports its holder and whether ZooKeeper
+	// accepts a write.
+	Renew(ctx context.Context) (holder facts.Fact[facts.Driver], writable facts.Fact[bool])
+	// Confirm proves that this service still holds the lock.
+	Confirm(ctx context.Context) error
+}
+
 // Deps are a machine's connections to the world.
 type Deps struct {
 	Observer Observer
@@ -82,8 +85,8 @@ type Deps struct {
 	Now      func() time.Time
 	// Claim ties a cluster id to this migration; an error when another one has it.
 	Claim func(clusterID string) error
-	// ConfirmLock proves that this service still holds the driver lock; nil where there is no lock.
-	ConfirmLock func(ctx context.Context) error
+	// Lock is nil where there is no driver lock.
+	Lock Lock
 	// KeepZnodes takes a backup of all znodes before a plan and answers its file; nil takes none.
 	KeepZnodes func(ctx context.Context, plan string) (file string, err error)
 	// StaysOff says of each node what keeps it off after a reboot of its machine, with
@@ -109,169 +112,75 @@ const (
 	AfterOutcome Boundary = "after-outcome"
 )
 
-// Machine is one migration under way. All fields below the channels belong to
-// the loop goroutine.
-type Machine struct {
-	cfg       config.Migration
-	live      config.Migration  // cfg without brokers that a person accepted as lost
-	inv       cluster.Inventory // of live
-	deps      Deps
-	commands  chan request
-	snapshots chan facts.Snapshot
-	results   chan performed
-	kick      chan struct{}
-	drain     chan struct{}
-	eye       eye // what the observing goroutine is asked for
-	board     board
-	chart     chart
-	failure   failure
+// env is what all parts of a machine share. It never changes.
+type env struct {
+	cfg  config.Migration
+	deps Deps
+}
 
-	state     record.State
-	stored    uint64 // the last entry that the stored state covers
-	snap      facts.Snapshot
-	seen      bool // a snapshot was taken since the start
-	lock      phases.Lock
-	judgement gates.Judgement
-	memory    gates.Memory
-	judged    uint64 // state.Seq that judgement was made for
-	ahead     restartorder.Ahead
-	course    phases.Course
-	decision  phases.Decision
-	deaf      deafness
-	located   phases.Located
-	offer     offer
-	clock     phases.Clock
-	busy      map[string]context.CancelFunc
-	progress  progress
-	pulse     quorum.Pulse
-	deaths    phases.Deaths
-	pending   []waiting // commands that wait for a fresh snapshot
-	answers   []func()  // given once the status is published
-	// keptBefore is the plan before which a backup was begun, at most one for each.
-	keptBefore  string
-	draining    bool
-	stepped     bool  // a step has ended since the observer was last told what to read
-	broken      error // the journal cannot be written: nothing more is executed
-	brokenAt    time.Time
-	canaryOn    bool
-	canaryError string // why it could not be started in this turn
-	monitor     status.Monitor
-	planned     planned
-	kept        *kraftlog.Image // what the metadata log held last, for a revert
-	conflicts   []string        // how the configuration no longer fits the running plan
-	lossy       lossy
-	memo        planner.Memo
-	compared    bool // the running plan with what would be rendered now
-	reboots     reboots
+// Machine is one migration under way. It only connects its parts, each of which uses
+// only those listed before it. They belong to the loop goroutine, except where their
+// types say otherwise.
+type Machine struct {
+	*env
+	poll    *poller       // observes the cluster
+	rec     *recorder     // writes the journal and folds it into the state
+	eval    *evaluator    // judges the newest snapshot against the state
+	canary  *canaryRunner // keeps the canary running
+	run     *runner       // decides, journals the intent and executes
+	cmds    *commander    // answers operator commands
+	reboots *rebootCheck  // finds nodes that would not start after a reboot
+
+	monitor status.Monitor
+	board   board
+	chart   chart
+	failure failure
+
+	commands chan request
+	drain    chan struct{}
 }
 
 func newMachine(cfg config.Migration, deps Deps) *Machine {
-	m := &Machine{cfg: cfg, deps: deps, commands: make(chan request), snapshots: make(chan facts.Snapshot),
-		results: make(chan performed), kick: make(chan struct{}, 1), drain: make(chan struct{}),
-		failure: failure{broken: make(chan struct{}), halted: make(chan struct{})},
-		state:   record.New(), busy: map[string]context.CancelFunc{}, reboots: reboots{found: map[int32]string{}, heard: make(chan map[int32]string, 1)}}
-	if m.deps.Failpoint == nil {
-		m.deps.Failpoint = func(Boundary, plan.Action) {}
+	if deps.Failpoint == nil {
+		deps.Failpoint = func(Boundary, plan.Action) {}
 	}
+	m := &Machine{env: &env{cfg, deps}, commands: make(chan request), drain: make(chan struct{}),
+		failure: failure{broken: make(chan struct{}), halted: make(chan struct{})}}
+	m.poll = &poller{env: m.env, snapshots: make(chan facts.Snapshot), kick: make(chan struct{}, 1)}
+	m.rec = &recorder{env: m.env, state: record.New(), halted: m.failure.halted}
+	m.eval = newEvaluator(m.env, m.rec)
+	m.canary = &canaryRunner{env: m.env, rec: m.rec, eval: m.eval}
+	m.run = &runner{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
+		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
+	m.cmds = &commander{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
+	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, heard: make(chan map[int32]string, 1)}
 	return m
 }
 
 // New recalls the state from the journal. An entry that cannot be understood is an error.
 func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	m := newMachine(cfg, deps)
-	if err := m.recall(); err != nil {
+	if err := m.rec.recall(); err != nil {
 		return nil, journalError{fmt.Errorf("journal of %s: %w", cfg.Name, err)}
 	}
-	m.leaveOut()
-	if m.state.ClusterID != "" {
-		if err := deps.Claim(m.state.ClusterID); err != nil {
+	state := m.rec.state
+	if state.ClusterID != "" {
+		if err := deps.Claim(state.ClusterID); err != nil {
 			return nil, err
 		}
 	}
-	m.progress.at = deps.Now() // the time in which no service ran is not time without progress
-	if m.state.Soak != nil {
-		m.clock = phases.Clock{Soak: *m.state.Soak}
-	}
-	if err := m.loadKept(); err != nil {
+	if err := m.eval.loadKept(); err != nil {
 		return nil, journalError{err}
 	}
-	if m.state.Run != nil {
-		m.conflicts = planner.Conflicts(m.state, cfg)
-		if err := deps.Observer.RestoreLogs(m.state.Run.Baseline.Cursors); err != nil {
+	if state.Run != nil {
+		m.eval.conflicts = planner.Conflicts(state, cfg)
+		if err := deps.Observer.RestoreLogs(state.Run.Baseline.Cursors); err != nil {
 			return nil, journalError{fmt.Errorf("log cursors of %s: %w", cfg.Name, err)}
 		}
 	}
 	m.recallSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
-	m.decision = phases.Decide(m.state, m.situation(), deps.Now())
+	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())
 	m.publish()
 	return m, nil
 }
-
-// append writes one entry and folds it in. When the journal cannot be written
-// the machine stops executing for good: what is not recorded must not happen.
-func (m *Machine) append(kind record.Kind, actor string, body record.Body) bool {
-	if closed(m.failure.halted) {
-		m.broken = errHalted
-	}
-	if m.broken != nil {
-		return false
-	}
-	// A durable entry that cannot be replayed would fail every later start.
-	var next record.State
-	e, err := m.deps.Journal.Append(string(kind), actor, m.state.Attempt, body, func(e journal.Entry) (err error) {
-		next, err = replay(m.state, e)
-		return err
-	})
-	if err != nil {
-		m.fail(fmt.Errorf("append to the journal: %w", err))
-		return false
-	}
-	m.state = next
-	if kind == record.KindAccepted || kind == record.KindReturned {
-		m.leaveOut()
-	}
-	if kind == record.KindPlanDone || kind == record.KindPlanVoid {
-		m.forgetReboots()
-	}
-	m.tell(kind, e.Seq, body)
-	m.storeState()
-	return true
-}
-
-// tell logs what an operator cares about; the rest at debug.
-func (m *Machine) tell(kind record.Kind, seq uint64, b record.Body) {
-	log := m.deps.Log.With("cluster", m.cfg.Name, "phase", string(m.state.Phase), "seq", seq)
-	switch {
-	case b.Moved != nil:
-		log.Info("phase recorded", "why", b.Moved.Why)
-	case b.Approved != nil:
-		log.Info("plan approved", "plan", b.Approved.Plan.Goal(), "digest", b.Approved.Plan.Digest)
-	case b.Opened != nil && b.Opened.Why != "":
-		log.Info("step begun", "step", b.Opened.Step, "why", b.Opened.Why)
-	case b.Opened != nil:
-		log.Info("step begun", "step", b.Opened.Step)
-	case b.StepDone != nil:
-		log.Info("step done", "step", b.StepDone.Step)
-	case b.Outcome != nil && !b.Outcome.OK:
-		log.Warn("action failed", "step", b.Outcome.Step, "action", b.Outcome.Action, "error", b.Outcome.Detail)
-	case b.Blocked != nil:
-		log.Warn("blocked", "what", b.Blocked.What)
-	case b.Retried != nil && b.Retried.Why != "":
-		log.Warn("the service tries again by itself", "why", b.Retried.Why)
-	case b.Drill != nil:
-		log.Info("drill measured", "kind", b.Drill.Kind, "node", b.Drill.Node, "passed", b.Drill.Passed)
-	case kind == record.KindPlanDone || kind == record.KindPlanVoid || kind == record.KindFinished || kind == record.KindLifted:
-		log.Info("migration moved on", "event", string(kind))
-	default:
-		log.Debug("journalled", "event", string(kind))
-	}
-}
-
-func (m *Machine) fail(err error) {
-	m.broken, m.brokenAt = errors.Join(m.broken, err), m.deps.Now()
-	m.deps.Log.Error("the journal cannot be used: nothing more is executed", "cluster", m.cfg.Name, "error", err.Error())
-}
-
-// service is the actor of what the service does by itself.
-const service = "migrator"

@@ -112,31 +112,3 @@ func TestEachBreakAsAStepBeginsIsWaitedForAnew(t *testing.T) {
 		}
 	})
 }
-
-// hangs never marks a log, and needs all the time it is given to say so.
-type hangs struct {
-	orchestrate.Observer
-	held time.Duration
-}
-
-func (h *hangs) MarkLogs(ctx context.Context, _ []int32) (map[int32]string, error) {
-	begun := time.Now()
-	<-ctx.Done()
-	h.held += time.Since(begun)
-	return nil, ctx.Err()
-}
-
-// A host that hung as a step began held the loop nearly all the time, and alarms
-// and commands waited behind it.
-func TestTheLoopIsFreeMostOfTheTimeWhileLogsCannotBeMarked(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
-		way := &hangs{}
-		r := open(t, c.Migration(), c, &book{Store: s}, func(d *orchestrate.Deps) { way.Observer, d.Observer = d.Observer, way })
-		defer r.end()
-		ok, last := r.attend(time.Hour, func(st status.Status) bool { return st.RunStatus == status.Blocked }, r.onward)
-		if limit := c.Migration().Gates.StepTimeout; !ok || way.held == 0 || way.held > limit/3 {
-			t.Errorf("%s %q: the loop was held for %s of %s", last.RunStatus, last.Headline, way.held, limit)
-		}
-	})
-}

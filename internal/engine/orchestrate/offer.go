@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
@@ -22,19 +21,19 @@ type offer struct {
 
 // makeOffer rebuilds the plan from the present snapshot; it is withdrawn by
 // itself when the facts no longer allow it.
-func (m *Machine) makeOffer() offer {
-	if m.state.Run != nil || !m.located.OK {
+func (e *evaluator) makeOffer() offer {
+	if e.rec.state.Run != nil || !e.Located.OK {
 		return offer{why: "no plan is offered while one runs"}
 	}
-	if m.state.HeldForRevert() {
+	if e.rec.state.HeldForRevert() {
 		return offer{why: "a revert needs its second approval"}
 	}
-	next, ok := phases.Offered(m.course.Plans(), m.state, m.judgement, m.cfg.Soak(cluster.Load))
+	next, ok := phases.Offered(e.Course.Plans(), e.rec.state, e.Judgement, e.cfg.Soak(cluster.Load))
 	if !ok {
 		return offer{why: "the gates for leaving the phase do not pass"}
 	}
-	built, err := planner.Build(planner.Inputs{Migration: m.live, Snapshot: m.snap, ClusterID: m.state.ClusterID, Attempt: m.state.Attempt, Plan: next,
-		Located: m.located.Phase, Adopt: m.state.Adopt, DrillsPassed: m.state.PassedDrills(), Hooked: m.state.HookedNodes(), Took: took(m.state), Software: m.state.Software, Memo: &m.memo})
+	built, err := planner.Build(planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
+		Located: e.Located.Phase, Adopt: e.rec.state.Adopt, DrillsPassed: e.rec.state.PassedDrills(), Hooked: e.rec.state.HookedNodes(), Took: took(e.rec.state), Software: e.rec.state.Software, Memo: &e.memo})
 	if err != nil {
 		return offer{why: err.Error(), fault: err.Error()}
 	}
@@ -52,50 +51,29 @@ func took(s record.State) map[plan.StepKind][]float64 {
 }
 
 // approveBySelf starts a plan that migrations.yaml does not hold for a person.
-func (m *Machine) approveBySelf(p plan.Plan) bool {
-	if phases.Asks(m.cfg, p) {
+func (x *runner) approveBySelf(p plan.Plan) bool {
+	if phases.Asks(x.cfg, p) {
 		return false
 	}
-	return m.approve(Command{Actor: "configuration"})
+	return x.approve(x.eval.offer.built, Command{Actor: "configuration"})
 }
 
 // approve stores the contents the plan's hashes stand for, then journals it.
-func (m *Machine) approve(by Command) bool {
-	built := m.offer.built
+func (x *runner) approve(built *planner.Built, by Command) bool {
 	for _, sha := range slices.Sorted(maps.Keys(built.Contents)) {
-		got, err := m.deps.Blobs.Put(built.Contents[sha])
+		got, err := x.deps.Blobs.Put(built.Contents[sha])
 		if err != nil || got != sha {
-			m.fail(fmt.Errorf("keep file content %s: got %q: %w", sha, got, err))
+			x.rec.fail(fmt.Errorf("keep file content %s: got %q: %w", sha, got, err))
 			return false
 		}
 	}
-	short, notPreferred := dataBaseline(m.snap)
+	short, notPreferred := dataBaseline(x.eval.Snapshot)
 	files := map[int32]string{}
-	for id, f := range m.snap.Files {
+	for id, f := range x.eval.Snapshot.Files {
 		if v, ok := f.Get(); ok && v.Exists {
 			files[id] = v.SHA256
 		}
 	}
-	return m.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: m.firstOf(built.Plan, by),
-		Short: short, NotPreferred: notPreferred, Files: files, Verdicts: m.seenVerdicts(phases.EnterKey(built.Plan.Called()))}})
-}
-
-// dataBaseline is what was short, offline or not led by its preferred replica
-// before the plan: only what gets worse is held against it.
-func dataBaseline(s facts.Snapshot) (short map[string]int, notPreferred []string) {
-	short, notPreferred = map[string]int{}, []string{}
-	partitions, _ := s.Partitions().Get()
-	for _, p := range partitions {
-		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
-		switch {
-		case !p.HasLeader:
-			short[name] = 0
-		case len(p.ISR) < len(p.Replicas):
-			short[name] = len(p.ISR)
-		}
-		if len(p.Replicas) > 0 && (!p.HasLeader || p.Leader != p.Replicas[0]) {
-			notPreferred = append(notPreferred, name)
-		}
-	}
-	return short, notPreferred
+	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstOf(built.Plan, by),
+		Short: short, NotPreferred: notPreferred, Files: files, Verdicts: x.eval.seenVerdicts(phases.EnterKey(built.Plan.Called()))}})
 }

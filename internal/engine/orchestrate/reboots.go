@@ -23,8 +23,13 @@ const (
 	unheardAgain = time.Hour
 )
 
-// reboots is what is known of the nodes after a reboot.
-type reboots struct {
+// rebootCheck finds the nodes that would stay off after a reboot.
+type rebootCheck struct {
+	*env
+	rec  *recorder
+	eval *evaluator
+
+	plan   string             // digest of the plan that was running in the last turn
 	found  map[int32]string   // by node: what to do, empty for one that comes back
 	next   time.Time          // when to ask again
 	asking context.CancelFunc // nil: nobody is asked now
@@ -34,13 +39,20 @@ type reboots struct {
 
 // askReboots begins to ask when it is time. Before the controllers exist
 // preflight tells of brokers.
-func (m *Machine) askReboots(ctx context.Context) {
-	r := &m.reboots
-	if m.deps.StaysOff == nil || !m.seen || m.state.Phase == "" || m.atTheBeginning() || m.changesReboots() || r.asking != nil || m.deps.Now().Before(r.next) {
+func (r *rebootCheck) askReboots(ctx context.Context) {
+	running := ""
+	if run := r.rec.state.Run; run != nil {
+		running = run.Plan.Digest
+	}
+	if r.plan != "" && r.plan != running { // it ended, and may have changed what starts with a host
+		r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.asking != nil
+	}
+	r.plan = running
+	if r.deps.StaysOff == nil || !r.eval.seen || r.rec.state.Phase == "" || r.eval.atTheBeginning() || r.changesReboots() || r.asking != nil || r.deps.Now().Before(r.next) {
 		return
 	}
 	var nodes []config.Node
-	for _, n := range m.live.Nodes {
+	for _, n := range r.rec.live.Nodes {
 		if text, known := r.found[n.ID]; !known || text != "" {
 			nodes = append(nodes, n)
 		}
@@ -51,48 +63,41 @@ func (m *Machine) askReboots(ctx context.Context) {
 	ctx, r.asking = context.WithCancel(ctx)
 	go func() {
 		defer panics.Contain(ctx)
-		r.heard <- m.deps.StaysOff(ctx, nodes)
+		r.heard <- r.deps.StaysOff(ctx, nodes)
 	}() // there is room for one answer
 }
 
 // hearReboots takes an answer in.
-func (m *Machine) hearReboots(answer map[int32]string) {
-	r := &m.reboots
+func (r *rebootCheck) hearReboots(answer map[int32]string) {
 	r.asking()
 	r.asking = nil
-	if r.stale || m.changesReboots() {
+	if r.stale || r.changesReboots() {
 		r.stale = false
 		return
 	}
-	r.next = m.deps.Now().Add(unheardAgain)
+	r.next = r.deps.Now().Add(unheardAgain)
 	for id, text := range answer {
 		if text != "" && text != r.found[id] {
-			m.deps.Log.Warn("a node stays off after a reboot", "cluster", m.cfg.Name, "node", id, "what", text)
+			r.deps.Log.Warn("a node stays off after a reboot", "cluster", r.cfg.Name, "node", id, "what", text)
 		}
 		r.found[id] = text
 	}
-	if len(m.stayOff()) > 0 {
-		r.next = m.deps.Now().Add(namedAgain)
+	if len(r.stayOff()) > 0 {
+		r.next = r.deps.Now().Add(namedAgain)
 	}
 }
 
 // changesReboots: the plan that runs enables controllers or disables them.
-func (m *Machine) changesReboots() bool {
-	return m.state.Run != nil && m.state.Run.Plan.Phase == cluster.Initial
-}
-
-// forgetReboots: a plan ended, and may have changed what starts with a machine.
-func (m *Machine) forgetReboots() {
-	r := &m.reboots
-	r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.asking != nil
+func (r *rebootCheck) changesReboots() bool {
+	return r.rec.state.Run != nil && r.rec.state.Run.Plan.Phase == cluster.Initial
 }
 
 // stayOff says of each node that stays off what to do, controllers first: two of
 // them can be the majority.
-func (m *Machine) stayOff() []string {
+func (r *rebootCheck) stayOff() []string {
 	var controllers, brokers []string
-	for _, n := range m.live.Nodes {
-		switch text := m.reboots.found[n.ID]; {
+	for _, n := range r.rec.live.Nodes {
+		switch text := r.found[n.ID]; {
 		case text == "":
 		case n.Role == cluster.Controller:
 			controllers = append(controllers, text)

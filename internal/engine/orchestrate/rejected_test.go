@@ -24,14 +24,14 @@ func TestAppend_RejectedEntryIsNotWritten(t *testing.T) {
 		return m
 	}
 	m := start()
-	if !m.append(record.KindPaused, "alice", record.Body{}) {
-		t.Fatal(m.broken)
+	if !m.rec.append(record.KindPaused, "alice", record.Body{}) {
+		t.Fatal(m.rec.broken)
 	}
 	// No plan is running, so no step can end.
-	if m.append(record.KindStepDone, service, record.Body{StepDone: &record.StepDone{Step: "roll-1"}}) || !errors.Is(m.broken, journal.ErrRejected) {
-		t.Errorf("append returned no ErrRejected: %v", m.broken)
+	if m.rec.append(record.KindStepDone, service, record.Body{StepDone: &record.StepDone{Step: "roll-1"}}) || !errors.Is(m.rec.broken, journal.ErrRejected) {
+		t.Errorf("append returned no ErrRejected: %v", m.rec.broken)
 	}
-	if again := start(); store.Len() != 1 || again.state.Seq != 1 || !again.state.Paused {
-		t.Errorf("after a restart: %d entries, state %+v", store.Len(), again.state)
+	if again := start(); store.Len() != 1 || again.rec.state.Seq != 1 || !again.rec.state.Paused {
+		t.Errorf("after a restart: %d entries, state %+v", store.Len(), again.rec.state)
 	}
 }

@@ -52,7 +52,7 @@ func (m *Machine) recallSeries() {
 	begun := series.Sample{At: now, Marks: []series.Mark{{At: now, Kind: series.Started}}}
 	if before := c.recorder.Until(); !before.IsZero() {
 		c.kept = before
-		begun.Marks = append(begun.Marks, series.Marks(m.state, before)...)
+		begun.Marks = append(begun.Marks, series.Marks(m.rec.state, before)...)
 	}
 	c.recorder.See(begun)
 }
@@ -60,13 +60,13 @@ func (m *Machine) recallSeries() {
 // draw adds the present snapshot to the series, once.
 func (m *Machine) draw() {
 	c := &m.chart
-	if !m.seen || m.snap.Begun.Equal(c.drawn) {
+	if !m.eval.seen || m.eval.Snapshot.Begun.Equal(c.drawn) {
 		return
 	}
 	now := m.deps.Now()
-	sample := series.Take(series.Look{Snapshot: &m.snap, Controllers: m.inv.Controllers, State: m.state, Clock: m.clock, Judgement: m.judgement,
-		Memory: m.memory, Client: m.canaryOn, Before: c.felt, Now: now}, c.recorder.Until())
-	c.drawn, c.felt = m.snap.Begun, m.snap.CanaryStats.Begun()
+	sample := series.Take(series.Look{Snapshot: &m.eval.Snapshot, Controllers: m.rec.inv.Controllers, State: m.rec.state, Clock: m.rec.clock, Judgement: m.eval.Judgement,
+		Memory: m.eval.memory, Client: m.canary.running, Before: c.felt, Now: now}, c.recorder.Until())
+	c.drawn, c.felt = m.eval.Snapshot.Begun, m.eval.Snapshot.CanaryStats.Begun()
 	c.mu.Lock()
 	c.recorder.See(sample)
 	c.mu.Unlock()

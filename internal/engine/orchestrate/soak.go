@@ -6,27 +6,28 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
 // stopClock journals what was counted since the last entry of the soak clock.
-func (m *Machine) stopClock() {
-	if s := m.state.Soak; m.state.Run != nil && s != nil && m.clock.Elapsed > s.Elapsed {
-		m.append(record.KindSoakClock, service, m.clock.Entry(record.KindSoakClock))
+func (j *recorder) stopClock() {
+	if s := j.state.Soak; j.state.Run != nil && s != nil && j.clock.Elapsed > s.Elapsed {
+		j.append(record.KindSoakClock, service, j.clock.Entry(record.KindSoakClock))
 	}
 }
 
 // account advances the clock by one snapshot. A drill stands still on it.
-func (m *Machine) account(s facts.Snapshot, now time.Time) {
-	if step, ok := m.state.OpenStep(); ok && step.Kind == plan.DrillStep {
-		m.clock = phases.AfterDrill(m.clock, s)
+func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, now time.Time) {
+	if step, ok := j.state.OpenStep(); ok && step.Kind == plan.DrillStep {
+		j.clock = phases.AfterDrill(j.clock, s)
 		return
 	}
-	clock, write := phases.Account(m.clock, m.state, m.judgement, s, maxGap(m.cfg.Gates), now)
-	m.clock = clock
+	clock, write := phases.Account(j.clock, j.state, judgement, s, maxGap(j.cfg.Gates), now)
+	j.clock = clock
 	if write != "" {
-		m.append(write, service, clock.Entry(write))
+		j.append(write, service, clock.Entry(write))
 	}
 }
 

@@ -18,26 +18,21 @@ import (
 
 // Input is all that a status is made from.
 type Input struct {
-	Name      string
-	Config    config.Migration
-	State     record.State
-	Snapshot  facts.Snapshot
-	Seen      bool
-	Judgement gates.Judgement
-	Located   phases.Located
-	Decision  phases.Decision
-	Offer     *plan.Plan
-	OfferWhy  string // the plan that is due cannot be made
-	Course    phases.Course
-	Clock     phases.Clock
-	Pulse     quorum.Pulse
-	Busy      []string
-	Doing     string // what a long action says of its progress
-	Broken    string
-	Asked     *plan.Action      // what a person is to do within an action of ours
-	Planned   map[string][]byte // contents that a person is to write, by SHA-256
-	StayOff   []string          // of each node that stays off after a reboot: what to type
-	Now       time.Time
+	phases.Situation // what the decision was made from
+
+	Name       string
+	Config     config.Migration
+	State      record.State
+	Seen       bool
+	Decision   phases.Decision
+	OfferFault string // the plan that is due cannot be made
+	Clock      phases.Clock
+	Pulse      quorum.Pulse
+	Doing      string // what a long action says of its progress
+	Broken     string
+	Asked      *plan.Action // what a person is to do within an action of ours
+	StayOff    []string     // of each node that stays off after a reboot: what to type
+	Now        time.Time
 
 	Monitor       Monitor
 	BrokenAt      time.Time

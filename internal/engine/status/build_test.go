@@ -43,7 +43,7 @@ func resting() Input {
 	state.Phase, state.PhaseAt, state.ClusterID = cluster.Load, moment, "abc"
 	return Input{Name: "payments", Config: config.Migration{Name: "payments", Approve: cluster.Phases(), Drill: config.Drill{Kinds: []string{"clean"}},
 		Nodes: []config.Node{{Node: cluster.Node{ID: 1, Role: cluster.Broker}}, {Node: cluster.Node{ID: 3001, Role: cluster.Controller}}}},
-		State: state, Snapshot: s, Seen: true, Decision: phases.Decision{Verb: phases.Ask, Offer: &p}, Offer: &p, Now: moment.Add(time.Minute)}
+		State: state, Situation: phases.Situation{Snapshot: s, Offer: &p}, Seen: true, Decision: phases.Decision{Verb: phases.Ask, Offer: &p}, Now: moment.Add(time.Minute)}
 }
 
 func executingPlan(in *Input, open string) {

@@ -126,7 +126,7 @@ func workingOnJourney(in Input, step plan.Step) Story {
 }
 
 // unplannable is a plan whose gates pass and that cannot be made.
-func unplannable(in Input) bool { return in.OfferWhy != "" && in.Decision.Why == in.OfferWhy }
+func unplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why == in.OfferFault }
 
 // retired says that the journey has stopped ZooKeeper.
 func retired(in Input) bool {

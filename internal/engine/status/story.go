@@ -126,7 +126,7 @@ func theFirst(in Input, s Status, causes []Cause) Story {
 	case in.State.Run != nil:
 		return Story{State: StoryWorking, Headline: "Getting ready for the next step.", ToDo: nothing}
 	case in.Config.Journey() && unplannable(in):
-		return Story{State: StoryWaiting, Headline: "The next plan cannot be made.", Why: in.OfferWhy, ToDo: "Remove the cause; the plan is then offered."}
+		return Story{State: StoryWaiting, Headline: "The next plan cannot be made.", Why: in.OfferFault, ToDo: "Remove the cause; the plan is then offered."}
 	case in.State.Phase == cluster.Finalize && !in.State.Onward:
 		return Story{State: StoryLooking, Headline: "Checking that all runs without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
 	default:

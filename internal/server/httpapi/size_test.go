@@ -18,7 +18,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -53,8 +52,8 @@ func large() status.Input {
 	state := record.New()
 	state.Phase, state.PhaseAt, state.ClusterID = cluster.Load, epoch, "abc"
 	state.Run = &record.Run{Plan: p, Approved: epoch, Open: "roll-broker-1", OpenedAt: epoch, Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]record.ActionState{}}
-	return status.Input{Name: m.Name, Config: m, State: state, Snapshot: snap, Seen: true, Now: epoch,
-		Decision: phases.Decision{Verb: phases.Wait, Why: "broker 1 starts"}, Judgement: gates.Judgement{}}
+	return status.Input{Name: m.Name, Config: m, State: state, Situation: phases.Situation{Snapshot: snap}, Seen: true, Now: epoch,
+		Decision: phases.Decision{Verb: phases.Wait, Why: "broker 1 starts"}}
 }
 
 // apart has each reader's answer made for him alone, as that of a status of no service is.

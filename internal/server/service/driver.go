@@ -12,6 +12,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/connect"
 )
@@ -82,6 +83,14 @@ func (d *driver) instance() string {
 		return id + "/" + d.journal.name
 	}
 	return ""
+}
+
+// Renew takes the lock if it is free, and then proves with a write that ZooKeeper has a majority.
+func (d *driver) Renew(ctx context.Context) (facts.Fact[facts.Driver], facts.Fact[bool]) {
+	begun := time.Now()
+	holder, holderErr := d.Driver(ctx)
+	writable, writeErr := d.Writable(ctx)
+	return observe.Fact(holder, "our driver znode", begun, holderErr), observe.Fact(writable, "a write of our driver znode", begun, writeErr)
 }
 
 // Driver says who drives the cluster; it takes the lock when it is free.

@@ -77,26 +77,24 @@ func known(kind string) bool { return slices.Contains(record.Kinds(), record.Kin
 func (s *Service) open(m config.Migration, o Options) (*running, error) {
 	r := &running{cfg: m, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name}), teller: notify.New(o.File.WithDefaultPage(m), o.DataDir, o.Log)}
 	var err error
-	if r.executor, err = execute.New(m, s.store.Blobs()); err != nil {
+	backup := func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
+	if r.executor, err = execute.New(m, s.store.Blobs(), execute.Deps{Client: r.canary, ZNodes: r.driver.session, Backup: backup}); err != nil {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
-	r.executor.Client, r.executor.ZNodes = r.canary, r.driver.session
-	r.executor.Backup = func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
-	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Driver: r.driver.Driver, Writable: r.driver.Writable, Preflight: new(preflight.Watch).Look, Log: o.Log})
+	r.observer, err = observe.New(m, observe.Deps{Canary: r.canary.Stats, Preflight: new(preflight.Watch).Look, Log: o.Log})
 	if err != nil {
 		r.executor.Close()
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
 	r.machine, err = orchestrate.NewOrBroken(m, orchestrate.Deps{Observer: r.observer, Executor: r.executor, Journal: book{s.store, m.Name},
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
-		Shelf:       shelf{s.store, m.Name},
-		Claim:       func(id string) error { return s.claim(id, m.Name) },
-		ConfirmLock: r.driver.Confirm,
-		KeepZnodes:  r.executor.Backup})
+		Shelf:      shelf{s.store, m.Name},
+		Claim:      func(id string) error { return s.claim(id, m.Name) },
+		Lock:       r.driver,
+		KeepZnodes: backup})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), r.close())
 	}
-	r.executor.Progress, r.executor.Ask = r.machine.Doing, r.machine.AskPerson
 	return r, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"migrator/internal/datadir/journal"
+	"migrator/internal/phases"
 	"migrator/internal/phases/record"
 )
 
@@ -13,21 +14,25 @@ import (
 const storeAfter = 100
 
 // recall folds the journal, from the stored state on where there is one.
-func (m *Machine) recall() error {
-	if seq, kept := m.deps.Journal.Kept(); seq > 0 {
+func (j *recorder) recall() error {
+	if seq, kept := j.deps.Journal.Kept(); seq > 0 {
 		var state record.State
 		if err := json.Unmarshal(kept, &state); err == nil && state.Seq == seq {
-			m.state, m.stored = state, seq
+			j.state, j.stored = state, seq
 		} // else the entries tell everything
 	}
-	err := m.deps.Journal.Each(m.state.Seq, func(e journal.Entry) (err error) {
-		m.state, err = replay(m.state, e)
+	err := j.deps.Journal.Each(j.state.Seq, func(e journal.Entry) (err error) {
+		j.state, err = replay(j.state, e)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	m.storeState()
+	j.leaveOut()
+	if j.state.Soak != nil {
+		j.clock = phases.Clock{Soak: *j.state.Soak}
+	}
+	j.storeState()
 	return nil
 }
 
@@ -53,16 +58,16 @@ func decode(e journal.Entry) (record.Event, error) {
 
 // storeState stores the state now and then. Without it nothing is lost: the next
 // start folds more entries.
-func (m *Machine) storeState() {
-	if m.state.Seq < m.stored+storeAfter {
+func (j *recorder) storeState() {
+	if j.state.Seq < j.stored+storeAfter {
 		return
 	}
-	m.stored = m.state.Seq
-	data, err := json.Marshal(m.state)
+	j.stored = j.state.Seq
+	data, err := json.Marshal(j.state)
 	if err == nil {
-		err = m.deps.Journal.Keep(m.state.Seq, data)
+		err = j.deps.Journal.Keep(j.state.Seq, data)
 	}
 	if err != nil {
-		m.deps.Log.Warn("the state was not stored beside the journal: the next start takes longer", "cluster", m.cfg.Name, "error", err.Error())
+		j.deps.Log.Warn("the state was not stored beside the journal: the next start takes longer", "cluster", j.cfg.Name, "error", err.Error())
 	}
 }

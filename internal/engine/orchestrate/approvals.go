@@ -9,12 +9,12 @@ import (
 )
 
 // mayApprove refuses an operator what cannot be taken back, and a way back.
-func (m *Machine) mayApprove(r request, grave bool) error {
+func (c *commander) mayApprove(r request, grave bool) error {
 	switch {
 	case !grave:
 		return nil
-	case r.Role == "" && m.cfg.Approvals > 1:
-		return refuse("role", 3, "%s wants two people (approvals: 2): approve with tokens of your own, this one is nobody's", m.cfg.Name)
+	case r.Role == "" && c.cfg.Approvals > 1:
+		return refuse("role", 3, "%s wants two people (approvals: 2): approve with tokens of your own, this one is nobody's", c.cfg.Name)
 	case r.Role == "" || r.Role == config.Approver:
 		return nil
 	}
@@ -23,33 +23,33 @@ func (m *Machine) mayApprove(r request, grave bool) error {
 
 // halfway journals the first of two approvals. The plan may start when it answers
 // false: one is enough, or somebody else gave the first for this very digest.
-func (m *Machine) halfway(r request, p plan.Plan) (bool, error) {
-	if m.cfg.Approvals < 2 {
+func (c *commander) halfway(r request, p plan.Plan) (bool, error) {
+	if c.cfg.Approvals < 2 {
 		return false, nil
 	}
-	first := m.state.Agreed
+	first := c.rec.state.Agreed
 	if first != nil && first.Digest == p.Digest {
 		return strings.EqualFold(first.By, r.Actor), nil // a provider may write a name otherwise than the users' file
 	}
-	return true, m.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
+	return true, c.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
 }
 
 // lapse takes the first approval of a plan back that has changed since.
-func (m *Machine) lapse(p plan.Plan) bool {
-	first := m.state.Agreed
+func (j *recorder) lapse(p plan.Plan) bool {
+	first := j.state.Agreed
 	if first == nil || first.Revert != p.Revert || first.Phase != p.Phase || first.Digest == p.Digest {
 		return false
 	}
 	// The request was to go back: its lapse must not set the migration moving forward.
-	if m.state.HeldForRevert() && !m.state.Paused && !m.state.Finished && !m.append(record.KindPaused, service, record.Body{}) {
+	if j.state.HeldForRevert() && !j.state.Paused && !j.state.Finished && !j.append(record.KindPaused, service, record.Body{}) {
 		return false
 	}
-	return m.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})
+	return j.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})
 }
 
 // firstOf is the approval that another person gave this plan before, if any.
-func (m *Machine) firstOf(p plan.Plan, by Command) *record.Agreement {
-	if first := m.state.Agreed; first != nil && first.Digest == p.Digest && !strings.EqualFold(first.By, by.Actor) {
+func (j *recorder) firstOf(p plan.Plan, by Command) *record.Agreement {
+	if first := j.state.Agreed; first != nil && first.Digest == p.Digest && !strings.EqualFold(first.By, by.Actor) {
 		return first
 	}
 	return nil

@@ -1,0 +1,225 @@
+package orchestrate
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/planner"
+	"migrator/internal/phases/record"
+)
+
+// wait answers what can be answered at once and keeps the rest for the next
+// fresh snapshot.
+func (c *commander) wait(r request) {
+	if err, done := c.early(r); done {
+		c.answer(r, err)
+		return
+	}
+	c.pending = append(c.pending, waiting{r, c.deps.Now()})
+	c.poll.effect()    // every machine is looked at: a person answers for what they see now
+	c.poll.soon = true // a way back wants to see more than what is asked for all the time
+}
+
+// early handles what needs no fresh snapshot.
+func (c *commander) early(r request) (error, bool) {
+	if c.rec.state.Finished && !(c.rec.state.Onward && r.Verb == Revert) { // who skipped the features can still go back to 3.9
+		return refuse("finished", 3, "the migration is finished"), true
+	}
+	if r.Confirm != "" && r.Confirm != c.cfg.Name {
+		return refuse("wrong-name", 3, "the typed name %q is not %q: nothing was started", r.Confirm, c.cfg.Name), true
+	}
+	if err := c.refuseForward(r); err != nil {
+		return err, true
+	}
+	if r.Verb == Advance && r.Skip != "" {
+		return c.skip(r), true
+	}
+	if r.Verb == Advance && r.Accept == "" && r.Digest == "" {
+		return refuse("no-digest", 4, "an approval names the digest of the plan it has seen: %s", c.offered()), true
+	}
+	run := c.rec.state.Run
+	if run == nil {
+		return nil, false
+	}
+	if r.Verb == Revert {
+		if r.Digest != "" && r.Digest == run.Plan.Digest {
+			return c.liftHolds(r), true
+		}
+		return nil, false
+	}
+	if r.Verb == Drill {
+		return refuse("plan-runs", 3, "the plan %s runs; its drills come by themselves", run.Plan.Goal()), true
+	}
+	if r.Digest == run.Plan.Digest {
+		return c.liftHolds(r), true
+	}
+	if r.Accept != "" {
+		return nil, false
+	}
+	return refuse("plan-runs", 3, "the plan %s (digest %s) is running: %s", run.Plan.Goal(), short(run.Plan.Digest), c.run.decision.Why), true
+}
+
+func (c *commander) offered() string {
+	if c.eval.offer.built == nil || c.run.decision.Verb != phases.Ask {
+		return "no plan is offered now: " + c.run.decision.Why
+	}
+	return fmt.Sprintf("plan %s has digest %s", c.eval.offer.built.Plan.Called(), c.eval.offer.built.Plan.Digest)
+}
+
+func short(digest string) string { return digest[:min(len(digest), 12)] }
+
+// answerPending goes through commands whose fresh snapshot has come; it says
+// whether any changed the state.
+func (c *commander) answerPending() bool {
+	before := c.rec.state.Seq
+	left := c.pending[:0]
+	for _, w := range c.pending {
+		if !c.eval.seen || !c.eval.Snapshot.Begun.After(w.since) {
+			left = append(left, w)
+			continue
+		}
+		err, again := c.fresh(w)
+		if again && c.deps.Now().Sub(w.since) < patience(c.cfg.Gates.PollInterval, c.cfg.Gates.GoodPolls) {
+			left = append(left, w)
+			continue
+		}
+		c.answer(w.request, err)
+	}
+	c.pending = left
+	return c.rec.state.Seq != before
+}
+
+// patience is how long an approval waits for gates that were only just
+// disturbed by a restart of the service.
+func patience(poll time.Duration, good int) time.Duration {
+	return time.Duration(good+2)*poll + 5*time.Second
+}
+
+// fresh carries out an approval on a snapshot taken after it was asked for.
+// again: the gates pass but not often enough yet.
+func (c *commander) fresh(w waiting) (err error, again bool) {
+	if err := c.refuseWithoutLock(w.Verb); err != nil {
+		return err, false
+	}
+	if err := c.refuseForward(w.request); err != nil { // the revert was requested while this command waited
+		return err, false
+	}
+	if w.Accept != "" {
+		if err := c.accept(w.request); err != nil {
+			return err, false
+		}
+		if w.Digest == "" {
+			return nil, false
+		}
+		c.eval.judge()
+		c.run.decision = phases.Decide(c.rec.state, c.run.situation(), c.deps.Now())
+	}
+	if w.Verb == Retry {
+		return c.retry(w.request), false
+	}
+	if w.Verb == Drill {
+		return c.startDrill(w.request), false
+	}
+	if w.Verb == Revert {
+		if !c.eval.keptRead() {
+			return refuse("no-way-back", 3, "refused: the copies beside the brokers' files were not read in time"), true
+		}
+		return c.startRevert(w.request)
+	}
+	if c.rec.state.Run != nil {
+		if c.rec.state.Run.Plan.Digest == w.Digest {
+			return nil, false
+		}
+		return refuse("plan-runs", 3, "the plan %s is running", c.rec.state.Run.Plan.Goal()), false
+	}
+	if d := c.unheld(); d.Verb != phases.Ask {
+		settling := d.Verb == phases.Wait && c.eval.settling()
+		return refuse("gates", 3, "refused: %s", cmp.Or(d.Why, "no plan is offered at this moment; look at the status and try again")), settling
+	}
+	p := c.eval.offer.built.Plan
+	row, _ := catalog.Named(p.Called())
+	if err := c.mayApprove(w.request, row.Confirm); err != nil {
+		return err, false
+	}
+	switch {
+	case w.Digest != p.Digest:
+		return refuse("stale-digest", 4, "digest %s is not the current one: plan %s now has %s; read it again", short(w.Digest), p.Goal(), p.Digest), false
+	case row.Confirm && w.Confirm != c.cfg.Name:
+		return refuse("confirm", 3, p.Called()+" cannot be taken back: type the migration's name (--confirm %s)", c.cfg.Name), false
+	}
+	if row.Confirm {
+		if half, err := c.halfway(w.request, p); half || err != nil {
+			return err, false
+		}
+	}
+	if !c.run.approve(c.eval.offer.built, w.Command) {
+		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken), false
+	}
+	return nil, false
+}
+
+// unheld is what would be decided without the pause or block that an approval
+// lifts. What the facts themselves hold back is still held back.
+func (c *commander) unheld() phases.Decision {
+	if !c.rec.state.Paused && c.rec.state.Blocked == nil {
+		return c.run.decision
+	}
+	s := c.rec.state
+	s.Paused, s.Blocked = false, nil
+	return phases.Decide(s, c.run.situation(), c.deps.Now())
+}
+
+// settling: every gate of the offered plan passes, only not often enough yet.
+func (e *evaluator) settling() bool {
+	next, ok := phases.Offered(e.Course.Plans(), e.rec.state, e.Judgement, e.cfg.Soak(cluster.Load))
+	if !ok {
+		return e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
+	}
+	return e.Judgement.Set(phases.EnterKey(next.Name)).Passing || e.Judgement.Set(phases.DoneKey(e.rec.state.Phase)).Passing
+}
+
+// accept records a person's word for exactly what an availability gate names now.
+func (c *commander) accept(r request) error {
+	if n, ok := c.eval.nodeNamed(r.Accept); ok {
+		return c.acceptLost(r, n)
+	}
+	v, ok := c.eval.Judgement.Verdict(r.Accept)
+	switch {
+	case !ok:
+		return refuse("no-gate", 3, "gate %q is not judged now", r.Accept)
+	case v.Kind != gates.Availability:
+		return refuse("safety-gate", 3, "gate %s is about safety and cannot be accepted: %s", r.Accept, v.Evidence)
+	case v.Result != gates.Fail:
+		return refuse("not-failing", 3, "gate %s does not fail: %s", r.Accept, v.Evidence)
+	case len(v.Subjects) == 0:
+		return refuse("safety-gate", 3, "what gate %s names cannot be accepted: %s", r.Accept, v.Evidence)
+	case strings.TrimSpace(r.Reason) == "":
+		return refuse("no-reason", 2, "accepting a gate needs --reason")
+	}
+	return c.note(r, record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: r.Accept, Subjects: v.Subjects, Reason: r.Reason, Lost: c.eval.goneOf(v.Subjects)}})
+}
+
+// startDrill runs one more drill while the cluster rests in dual-write.
+func (c *commander) startDrill(r request) error {
+	if c.rec.state.Phase != cluster.DualWrite || c.rec.state.Run != nil || c.rec.state.Blocked != nil {
+		return refuse("not-now", 3, "a drill runs only while the cluster rests in dual-write: %s", c.run.decision.Why)
+	}
+	if !slices.Contains([]string{"clean", "crash"}, r.Kind) {
+		return refuse("usage", 2, "drill kind %q is neither clean nor crash", r.Kind)
+	}
+	p, err := planner.BuildDrill(c.cfg, c.rec.state.ClusterID, r.Kind)
+	if err != nil {
+		return err
+	}
+	if !c.run.approve(&planner.Built{Plan: p}, r.Command) {
+		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
+	}
+	return nil
+}

@@ -1,0 +1,95 @@
+package orchestrate
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
+)
+
+// maxLed bounds the partitions whose elections are proven after a restart.
+const maxLed = 200
+
+func (e *evaluator) baseline(batch []int32) gates.Baseline {
+	b := gates.Baseline{Czxid: map[int32]int64{}, Incarnation: map[int32]string{}}
+	if regs, ok := e.Snapshot.Registered.Get(); ok {
+		for _, r := range regs {
+			if slices.Contains(batch, r.ID) {
+				b.Czxid[r.ID] = r.Czxid
+			}
+		}
+	}
+	if l, ok := e.Snapshot.Log.Get(); ok {
+		hw := l.HighWatermark
+		b.HighWatermark = &hw
+		for _, id := range batch {
+			if br, ok := l.Image.Brokers[id]; ok {
+				b.Incarnation[id] = br.Incarnation
+			}
+			if c, ok := l.Image.Controllers[id]; ok {
+				b.Incarnation[id] = c.Incarnation
+			}
+		}
+	}
+	for _, id := range batch {
+		if running, known := e.Snapshot.Running[id].Get(); known && !running {
+			b.Down = append(b.Down, id)
+		}
+	}
+	if partitions, ok := e.Snapshot.Partitions().Get(); ok {
+		b.Led = led(partitions, batch)
+	}
+	return b
+}
+
+// led samples the partitions that the batch leads and another replica in sync
+// could take over, evenly over all of them.
+func led(partitions []facts.Partition, batch []int32) []gates.Led {
+	var all []gates.Led
+	for _, p := range partitions {
+		if p.HasLeader && len(p.ISR) > 1 && slices.Contains(batch, p.Leader) {
+			all = append(all, gates.Led{Topic: p.Topic, Partition: p.Partition, Node: p.Leader, Epoch: p.LeaderEpoch})
+		}
+	}
+	if len(all) <= maxLed {
+		return all
+	}
+	out := make([]gates.Led, 0, maxLed)
+	for i := range maxLed {
+		out = append(out, all[i*len(all)/maxLed])
+	}
+	return out
+}
+
+// seenVerdicts is the evidence of one set as the journal keeps it.
+func (e *evaluator) seenVerdicts(key string) []record.Seen {
+	out := []record.Seen{}
+	for _, v := range e.Judgement.Verdicts {
+		if slices.Contains(v.Sets, key) {
+			out = append(out, record.Seen{Gate: v.Gate, Verdict: v.Result.String(), Evidence: v.Evidence, Source: v.Source, ObservedAt: v.ObservedAt, Since: v.Since})
+		}
+	}
+	return out
+}
+
+// dataBaseline is what was short, offline or not led by its preferred replica
+// before the plan: only what gets worse is held against it.
+func dataBaseline(s facts.Snapshot) (short map[string]int, notPreferred []string) {
+	short, notPreferred = map[string]int{}, []string{}
+	partitions, _ := s.Partitions().Get()
+	for _, p := range partitions {
+		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
+		switch {
+		case !p.HasLeader:
+			short[name] = 0
+		case len(p.ISR) < len(p.Replicas):
+			short[name] = len(p.ISR)
+		}
+		if len(p.Replicas) > 0 && (!p.HasLeader || p.Leader != p.Replicas[0]) {
+			notPreferred = append(notPreferred, name)
+		}
+	}
+	return short, notPreferred
+}

@@ -1,0 +1,117 @@
+package orchestrate
+
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/planner"
+	"migrator/internal/phases/restartorder"
+	"migrator/internal/quorum"
+)
+
+// evaluator derives from the state and the newest snapshot everything that a decision
+// needs. It writes no journal entry and contacts no cluster.
+type evaluator struct {
+	*env
+	rec *recorder // only read
+	// Situation is passed on to the decision and to the status.
+	phases.Situation
+	planFit
+
+	seen     bool // a snapshot was taken since the start
+	lock     phases.Lock
+	memory   gates.Memory
+	judged   uint64 // state.Seq that Judgement was made for
+	offer    offer
+	progress progress
+	pulse    quorum.Pulse
+	planned  planned
+	kept     *kraftlog.Image // what the metadata log held last, for a revert
+	memo     planner.Memo
+}
+
+func newEvaluator(shared *env, rec *recorder) *evaluator {
+	limits := shared.cfg.Gates
+	return &evaluator{env: shared, rec: rec,
+		Situation: phases.Situation{Located: phases.Located{Why: "no snapshot yet"}, StepTimeout: limits.StepTimeout,
+			PollInterval: limits.PollInterval, MaxFactAge: limits.MaxFactAge, SoakOfLoad: shared.cfg.Soak(cluster.Load)},
+		progress: progress{at: shared.deps.Now()}} // the time in which no service ran is not time without progress
+}
+
+// see completes a snapshot and makes it the current one.
+func (e *evaluator) see(s facts.Snapshot, now time.Time) {
+	e.leaveZooKeeper(&s)
+	e.keepSettings(&s)
+	s.KeepPartitions()
+	e.Snapshot, e.seen = s, true
+
+	// These depend only on the snapshot and their own past, so their order does not matter.
+	e.lock = e.lock.See(s)
+	e.Deaths = e.Deaths.See(e.rec.state, s)
+	e.pulse = e.pulse.See(s, e.rec.inv.Controllers)
+	e.progress.see(s, now)
+	e.weigh(s)
+	e.keep(s)
+}
+
+// judge judges the present snapshot for the present state, once for each pair.
+func (e *evaluator) judge() {
+	if !e.seen || e.judged == e.rec.state.Seq && e.Judgement.At.Equal(e.Snapshot.Begun) {
+		return
+	}
+	now := e.deps.Now()
+	e.Ahead, e.Course = restartorder.Ahead{}, phases.CourseOf(e.rec.live, e.rec.state, e.Snapshot)
+	view := e.view(now)
+	j, memory := gates.Judge(e.memory, view, e.sets())
+	view.Memory = memory
+	if e.Ahead = restartorder.GoesAhead(e.rec.state, e.rec.inv, view, j); e.Ahead.Step != "" {
+		j, memory = gates.Judge(e.memory, e.view(now), e.sets())
+	}
+	j.At = e.Snapshot.Begun
+	e.Judgement, e.memory, e.judged = j, memory, e.rec.state.Seq
+	e.Located = phases.Locate(e.Snapshot, e.rec.inv)
+	e.offer = e.makeOffer()
+}
+
+func (e *evaluator) sets() []gates.Set {
+	return append(phases.Sets(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead, e.cfg.Gates.GoodPolls), e.Course.Sets(e.rec.state, e.cfg.Gates.GoodPolls)...)
+}
+
+// leaveZooKeeper lets a migration that has ended do without it.
+func (e *evaluator) leaveZooKeeper(s *facts.Snapshot) {
+	if e.rec.state.Onward || e.cfg.Journey() && s.Ended() {
+		s.LeaveZooKeeper()
+	}
+}
+
+// keep remembers what the metadata log held last: with all controllers down a
+// revert has nothing else to compare ZooKeeper with.
+func (e *evaluator) keep(s facts.Snapshot) {
+	if l, ok := s.Log.Get(); ok {
+		e.kept = &l.Image
+	}
+}
+
+// loadKept reads it back after a restart of the service in the middle of a revert.
+func (e *evaluator) loadKept() error {
+	if e.rec.state.Image == "" || e.rec.state.Run == nil || !e.rec.state.Run.Plan.Revert {
+		return nil
+	}
+	raw, err := e.deps.Blobs.Get(e.rec.state.Image)
+	if err != nil {
+		return fmt.Errorf("what the metadata log of %s held: %w", e.cfg.Name, err)
+	}
+	if err := json.Unmarshal(raw, &e.kept); err != nil {
+		return fmt.Errorf("what the metadata log of %s held: %w", e.cfg.Name, err)
+	}
+	if !e.kept.HasOffset { // it held topics alone: settings would look lost, with no controller anywhere
+		return fmt.Errorf("%s is on its way back, begun by an earlier release of migrator: end it with that release", e.cfg.Name)
+	}
+	return nil
+}

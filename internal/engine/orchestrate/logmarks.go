@@ -1,0 +1,146 @@
+package orchestrate
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// markTimeout bounds one attempt to mark logs. A log command starts and prints its
+// first lines within it.
+const markTimeout = 8 * time.Second
+
+// logMarks are the positions from which the server logs of some nodes count.
+type logMarks struct {
+	key     string // the step or action that they were taken for
+	cursors map[int32]string
+	took    time.Duration
+	err     error
+}
+
+// logMarker marks server logs beside the loop, one request at a time.
+type logMarker struct {
+	observer Observer
+	done     chan logMarks // has room for the one result
+	marking  []int32       // the nodes of the request under way
+	arrived  *logMarks     // valid only in the current turn
+}
+
+// get returns the marks for key if they arrived in this turn. Otherwise it starts to take
+// them, and the caller decides again when they arrive. A failure on an optional node is
+// only logged.
+func (l *logMarker) get(ctx context.Context, log *slog.Logger, key string, required, optional []int32) (logMarks, bool) {
+	switch {
+	case len(required)+len(optional) == 0:
+		return logMarks{}, true
+	case l.arrived != nil && l.arrived.key == key:
+		return *l.arrived, true
+	case l.marking != nil:
+		return logMarks{}, false
+	}
+	l.marking = slices.Concat(required, optional)
+	go func() {
+		defer panics.Contain(ctx)
+		marks, begun := logMarks{key: key}, time.Now()
+		if len(required) > 0 {
+			marks.cursors, marks.err = markLogs(ctx, l.observer, required)
+		}
+		if marks.took = time.Since(begun); marks.err == nil && len(optional) > 0 {
+			cursors, err := markLogs(ctx, l.observer, optional)
+			if err != nil {
+				log.Warn("not every node's log is followed", "error", err.Error())
+			}
+			if cursors != nil {
+				maps.Copy(cursors, marks.cursors)
+				marks.cursors = cursors
+			}
+		}
+		l.done <- marks
+	}()
+	return logMarks{}, false
+}
+
+func (l *logMarker) arrive(marks logMarks) { l.marking, l.arrived = nil, &marks }
+
+// expire drops marks that were not used at once, for example because of a pause. With an
+// old mark, a line from before the step could pass for proof of the step.
+func (l *logMarker) expire() { l.arrived = nil }
+
+// keepLines carries over the log facts of the nodes that are being marked. Marking
+// discards those facts, and the decision that asked for the marks may depend on them.
+func (l *logMarker) keepLines(s *facts.Snapshot, previous facts.Snapshot) {
+	if l.marking == nil || s.Lines == nil {
+		return
+	}
+	s.Lines = maps.Clone(s.Lines)
+	for _, id := range l.marking {
+		if lines, ok := previous.Lines[id]; ok {
+			s.Lines[id] = lines
+		}
+	}
+}
+
+func markLogs(ctx context.Context, observer Observer, ids []int32) (map[int32]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, markTimeout)
+	defer cancel()
+	return observer.MarkLogs(ctx, ids)
+}
+
+// markRetry tracks a step that cannot start because the logs of its batch cannot be marked.
+type markRetry struct {
+	step  string
+	since time.Time
+	next  time.Time // no attempt before this
+	why   string
+}
+
+// minMarkRetry is the shortest time between two attempts. After a slow failure the wait is longer.
+const minMarkRetry = eager
+
+// markStep returns the log cursors with which a step starts. If they are not ready, changed
+// reports whether the state has changed, as for perform.
+func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int32]string, ready, changed bool) {
+	if x.retry.step != step.ID {
+		x.retry = markRetry{step: step.ID}
+	}
+	var beside []int32 // what a step waits for may be logged outside its batch
+	switch step.Kind {
+	case plan.Roll, plan.Copy:
+		beside = slices.DeleteFunc(cluster.IDs(x.rec.inv.Controllers), func(id int32) bool { return slices.Contains(step.Batch, id) })
+	case plan.Znodes:
+		beside = cluster.IDs(x.rec.inv.Brokers) // some do not survive the change to another controller intact
+	}
+	var marks logMarks
+	now := x.deps.Now()
+	if !now.Before(x.retry.next) {
+		marks, ready = x.marks.get(ctx, x.deps.Log.With("cluster", x.cfg.Name), step.ID, x.rec.state.Left(step.Batch), beside)
+	}
+	if ready && marks.err == nil {
+		x.retry = markRetry{}
+		return marks.cursors, true, false
+	}
+	if ready {
+		// Nothing was done yet, and a broken connection is often back in a moment.
+		why := "the logs of the batch cannot be read before it starts: " + marks.err.Error()
+		x.retry = markRetry{step: step.ID, since: cmp.Or(x.retry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
+		if now.Sub(x.retry.since) > x.cfg.Gates.StepTimeout {
+			x.retry = markRetry{}
+			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{Step: step.ID, What: why,
+				ToDo: "make them readable, then `migrator retry`", Headline: "The logs of the next nodes cannot be read.", Why: why}})
+		}
+	}
+	if x.retry.why != "" {
+		x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: x.retry.why}
+	}
+	return nil, false, false
+}

@@ -1,0 +1,71 @@
+package orchestrate
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// recordObservations journals what a snapshot establishes without any decision.
+func (j *recorder) recordObservations(s facts.Snapshot) {
+	j.recordRelisted(s)
+	j.bind(s)
+	j.noteReturned(s)
+}
+
+// recordRelisted accepts files that `migrator quorum` has changed: the known file with the
+// controllers of migrations.yaml, and no other change. If such a file counted as drift, an
+// operator would restore the old one and cut the node off from the quorum.
+func (j *recorder) recordRelisted(s facts.Snapshot) {
+	dynamic := slices.ContainsFunc(j.inv.Controllers, func(n cluster.Node) bool {
+		api, _ := s.API[n.ID].Get()
+		return api.Finalized[cluster.KRaftVersion] > 0
+	})
+	open, _ := j.state.OpenStep()
+	for _, n := range j.live.Nodes {
+		known := j.state.Files[n.ID]
+		file, read := s.Files[n.ID].Get()
+		if !read || known == "" || file.SHA256 == known || slices.ContainsFunc(open.Actions, func(a plan.Action) bool { return a.After == file.SHA256 }) {
+			continue
+		}
+		before, err := j.deps.Blobs.Get(known)
+		if err != nil {
+			continue // the gate about files says that it changed
+		}
+		if !configgen.IsRelisted(before, file.Content, n.Node, j.inv.Controllers, dynamic || configgen.Bootstraps(before)) {
+			continue
+		}
+		if sum, err := j.deps.Blobs.Put(file.Content); err == nil {
+			j.append(record.KindRelisted, service, record.Body{Relisted: &record.Relisted{Node: n.ID, SHA256: sum}})
+		}
+	}
+}
+
+// bind ties the migration's name to the cluster at the first observation.
+func (j *recorder) bind(s facts.Snapshot) {
+	id, ok := s.ClusterID.Get()
+	if !ok || j.state.ClusterID != "" || j.broken != nil {
+		return
+	}
+	if err := j.deps.Claim(id); err != nil {
+		j.broken, j.brokenAt = fmt.Errorf("cluster id %s: %w", id, err), j.deps.Now()
+		return
+	}
+	j.append(record.KindBound, service, record.Body{Bound: &record.Bound{ClusterID: id}})
+}
+
+// noteReturned ends the acceptance of a broker that runs and answers again:
+// from then on it is waited for, and rolled, like any other.
+func (j *recorder) noteReturned(s facts.Snapshot) {
+	for _, id := range j.state.LostNodes() {
+		running, ok := s.Running[id].Get()
+		if ok && running && s.API[id].Known() {
+			j.append(record.KindReturned, service, record.Body{Returned: &record.Returned{Node: id}})
+		}
+	}
+}

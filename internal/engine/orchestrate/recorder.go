@@ -1,0 +1,97 @@
+package orchestrate
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/datadir/journal"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/record"
+)
+
+// recorder is the only writer of the journal, and holds the state that it folds into.
+type recorder struct {
+	*env
+	state    record.State
+	live     config.Migration  // cfg without the brokers that were accepted as lost
+	inv      cluster.Inventory // of live
+	clock    phases.Clock      // the soak clock, which runs ahead of its last entry
+	stored   uint64            // the last entry that the stored state covers
+	broken   error             // the journal cannot be written, so nothing more is executed
+	brokenAt time.Time
+	halted   <-chan struct{}
+}
+
+// append writes one entry and folds it in. When the journal cannot be written
+// the machine stops executing for good: what is not recorded must not happen.
+func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool {
+	if closed(j.halted) {
+		j.broken = errHalted
+	}
+	if j.broken != nil {
+		return false
+	}
+	// A durable entry that cannot be replayed would fail every later start.
+	var next record.State
+	e, err := j.deps.Journal.Append(string(kind), actor, j.state.Attempt, body, func(e journal.Entry) (err error) {
+		next, err = replay(j.state, e)
+		return err
+	})
+	if err != nil {
+		j.fail(fmt.Errorf("append to the journal: %w", err))
+		return false
+	}
+	j.state = next
+	if kind == record.KindAccepted || kind == record.KindReturned {
+		j.leaveOut()
+	}
+	j.tell(kind, e.Seq, body)
+	j.storeState()
+	return true
+}
+
+// tell logs what an operator cares about; the rest at debug.
+func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
+	log := j.deps.Log.With("cluster", j.cfg.Name, "phase", string(j.state.Phase), "seq", seq)
+	switch {
+	case b.Moved != nil:
+		log.Info("phase recorded", "why", b.Moved.Why)
+	case b.Approved != nil:
+		log.Info("plan approved", "plan", b.Approved.Plan.Goal(), "digest", b.Approved.Plan.Digest)
+	case b.Opened != nil && b.Opened.Why != "":
+		log.Info("step begun", "step", b.Opened.Step, "why", b.Opened.Why)
+	case b.Opened != nil:
+		log.Info("step begun", "step", b.Opened.Step)
+	case b.StepDone != nil:
+		log.Info("step done", "step", b.StepDone.Step)
+	case b.Outcome != nil && !b.Outcome.OK:
+		log.Warn("action failed", "step", b.Outcome.Step, "action", b.Outcome.Action, "error", b.Outcome.Detail)
+	case b.Blocked != nil:
+		log.Warn("blocked", "what", b.Blocked.What)
+	case b.Retried != nil && b.Retried.Why != "":
+		log.Warn("the service tries again by itself", "why", b.Retried.Why)
+	case b.Drill != nil:
+		log.Info("drill measured", "kind", b.Drill.Kind, "node", b.Drill.Node, "passed", b.Drill.Passed)
+	case kind == record.KindPlanDone || kind == record.KindPlanVoid || kind == record.KindFinished || kind == record.KindLifted:
+		log.Info("migration moved on", "event", string(kind))
+	default:
+		log.Debug("journalled", "event", string(kind))
+	}
+}
+
+func (j *recorder) fail(err error) {
+	j.broken, j.brokenAt = errors.Join(j.broken, err), j.deps.Now()
+	j.deps.Log.Error("the journal cannot be used: nothing more is executed", "cluster", j.cfg.Name, "error", err.Error())
+}
+
+// service is the actor of what the service does by itself.
+const service = "migrator"
+
+// leaveOut makes the migration without brokers that a person accepted as lost.
+func (j *recorder) leaveOut() {
+	j.live = j.cfg.Without(j.state.LostNodes())
+	j.inv = j.live.Inventory()
+}

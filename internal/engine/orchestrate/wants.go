@@ -1,0 +1,165 @@
+package orchestrate
+
+import (
+	"slices"
+
+	"migrator/internal/engine/observe"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
+)
+
+// upcoming is the open step of the plan under way, or the one that would open next.
+func (e *evaluator) upcoming() (step plan.Step, open, ok bool) {
+	if e.rec.state.Run == nil {
+		return plan.Step{}, false, false
+	}
+	if step, open := e.rec.state.OpenStep(); open {
+		return step, true, true
+	}
+	next := restartorder.NextStep(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead)
+	if next.Step == nil || e.rec.state.Paused {
+		return plan.Step{}, false, false
+	}
+	return *next.Step, false, true
+}
+
+// asksOwn is the batch that the operator's own command is asked about.
+func (e *evaluator) asksOwn() []int32 {
+	step, _, ok := e.upcoming()
+	if ok && len(e.Ahead.Own) > 0 {
+		return e.Ahead.Own
+	}
+	if !ok || !slices.Contains(step.Before, gates.OwnCommand) || len(e.rec.state.StoppedByUs()) > 0 {
+		return nil
+	}
+	return e.rec.state.Left(step.Batch)
+}
+
+// telling are the brokers that must say what they run with: those of the open or
+// the next step of a plan under way, where a gate of it compares that, and of
+// batches that may go before the next.
+func (e *evaluator) telling() []int32 {
+	step, open, ok := e.upcoming()
+	if !ok {
+		return nil
+	}
+	if !phases.Compares(step) && !(open && slices.Contains(step.Done, gates.SettingsPlanned)) {
+		return nil
+	}
+	batch := e.rec.state.Left(step.Batch)
+	if !open {
+		batch = append(batch, e.Ahead.Asks...)
+	}
+	return batch
+}
+
+// askSettings are those of them whose answer is missing or about to be too old.
+// Each answer is hundreds of settings, and a batch can be a rack: four times a
+// second would be too much. One that does not answer at all is not asked.
+func (e *evaluator) askSettings() []int32 {
+	now, half := e.deps.Now(), e.cfg.Gates.MaxFactAge/2
+	return slices.DeleteFunc(slices.Clone(e.telling()), func(id int32) bool {
+		f := e.Snapshot.Settings[id]
+		isNew := f.Known() && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
+		return isNew || !e.Snapshot.API[id].Known()
+	})
+}
+
+// keepSettings takes the answers of earlier rounds into a new snapshot, with
+// their time, for brokers that were not asked again.
+func (e *evaluator) keepSettings(s *facts.Snapshot) {
+	kept := map[int32]facts.Fact[[]facts.Setting]{}
+	for _, id := range e.telling() {
+		if f, old := s.Settings[id], e.Snapshot.Settings[id]; f.Begun().IsZero() && !old.Begun().IsZero() {
+			kept[id] = old
+		}
+	}
+	for id, f := range s.Settings {
+		kept[id] = f
+	}
+	s.Settings = kept
+}
+
+// eagerNow: polled quickly until the awaited gates first all pass, then at the
+// poll interval, so that good polls lie that far apart.
+func (e *evaluator) eagerNow(commandWaits bool) bool {
+	if !e.seen || commandWaits {
+		return true
+	}
+	if e.rec.state.Run == nil || e.rec.state.Blocked != nil || phases.Asking(e.rec.state) {
+		return false
+	}
+	if step, ok := e.rec.state.OpenStep(); ok {
+		if step.Kind == plan.SoakEnd || step.AwaitsPerson() {
+			return false
+		}
+		return !e.Judgement.Set(gates.StepKey(step.ID, "done")).Passing
+	}
+	return !e.rec.state.Paused
+}
+
+func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
+	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: e.needsTopics(), Preflight: e.atTheBeginning(), Rest: !commandWaits}
+	w.WayBack = e.rec.state.Phase.Index() >= cluster.Load.Index() && e.rec.state.Phase != cluster.Finalize
+	w.Sessions = e.rec.state.Onward && !e.rec.state.Did(catalog.Retire)
+	// With every controller stopped for good nobody leads; waiting for a leader
+	// would only make the controllerless window longer.
+	w.Log = len(e.rec.state.Down) < len(e.rec.inv.Controllers)
+	if revertWaits {
+		w.Kept = cluster.IDs(e.rec.inv.Brokers)
+	}
+	if step, ok := e.rec.state.OpenStep(); ok {
+		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.AwaitsPerson() || e.rec.state.Blocked != nil) // each may last for days
+		w.Lines = slices.Clone(step.Batch)
+		w.Machines = slices.Clone(step.Batch)
+		parity, _ := e.Judgement.Verdict(gates.Parity)
+		settled := w.Rest && parity.Result == gates.Pass
+		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
+		w.Named = slices.Contains(step.Done, gates.Follows)
+		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
+	}
+	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
+		w.Topics = true // the setting that controllers fail at may stand there
+	}
+	w.Settings, w.Own = e.askSettings(), e.asksOwn()
+	heard := slices.Clone(e.rec.inv.Controllers)
+	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
+		heard = append(heard, e.rec.inv.Brokers...)
+	}
+	for _, n := range heard {
+		if !slices.Contains(w.Lines, n.ID) {
+			w.Lines = append(w.Lines, n.ID)
+		}
+	}
+	return w
+}
+
+// atTheBeginning: the plan whose steps make the first controller is still to be approved.
+func (e *evaluator) atTheBeginning() bool {
+	return e.seen && e.rec.state.Run == nil && !e.rec.state.Adopt && e.rec.state.Phase == cluster.Initial && !e.rec.state.Did(string(cluster.Initial))
+}
+
+// needsTopics: the full scan of ZooKeeper runs only where parity is asked for.
+func (e *evaluator) needsTopics() bool {
+	p := e.rec.state.Phase
+	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
+		return false // the open step asks for it by itself
+	}
+	if e.rec.state.Run != nil {
+		switch e.rec.state.Run.Plan.Phase {
+		case cluster.Load:
+			step, ok := e.rec.state.OpenStep()
+			return ok && slices.Contains(step.Done, gates.Parity)
+		case cluster.DualWrite:
+			return true
+		default:
+			return false
+		}
+	}
+	return p == cluster.Load || p == cluster.Hybrid || p == cluster.DualWrite
+}
