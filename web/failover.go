@@ -32,7 +32,7 @@ func failover(d *status.Drill, limit *float64) Failover {
 		longest = max(longest, took(run))
 	}
 	if limit != nil {
-		out.Limit, out.LimitAt = inTime(*limit), percent(*limit/longest)
+		out.Limit, out.LimitAt = formatMillis(*limit), percent(*limit/longest)
 	}
 	var before, since float64
 	ended := true
@@ -45,7 +45,7 @@ func failover(d *status.Drill, limit *float64) Failover {
 		since, ended = max(since, took(run)), ended && run.UnavailableMS != nil
 	}
 	if before > 0 && since > 0 && ended {
-		out.Compare = fmt.Sprintf("Without metadata writes for %s at most; before the migration, with ZooKeeper, a failover took %s.", inTime(since), inTime(before))
+		out.Compare = fmt.Sprintf("Without metadata writes for %s at most; before the migration, with ZooKeeper, a failover took %s.", formatMillis(since), formatMillis(before))
 	}
 	return out
 }
@@ -64,7 +64,7 @@ func bar(d facts.Drill, longest float64) Bar {
 		out.What, out.Verdict = fmt.Sprintf("ZooKeeper's own failover, from broker %d", d.Node), "for comparison"
 	}
 	if d.UnavailableMS != nil {
-		out.Took = inTime(took(d))
+		out.Took = formatMillis(took(d))
 	}
 	if !d.At.IsZero() {
 		out.When = moment(d.At)

@@ -26,26 +26,26 @@ type Day struct {
 
 // Line is one act.
 type Line struct {
-	timeline.Act
+	timeline.Event
 	Time, Icon, Word string
 	Raw              string // where its entries are, as JSON
 }
 
 // NewJournalPage shows the acts that pass a filter: "", "people" or "trouble".
-func NewJournalPage(s status.Status, did []timeline.Act, show string, page int, notice *Notice, now time.Time) JournalPage {
+func NewJournalPage(s status.Status, did []timeline.Event, show string, page int, notice *Notice, now time.Time) JournalPage {
 	out := JournalPage{Still: still(s, "/journal", notice, now)}
 	address := func(show string, page int) string { return addressOf("/journal", s.Name, show, page) }
 	out.Again = address(show, page)
-	var rows []timeline.Act
+	var rows []timeline.Event
 	for _, f := range []struct {
 		key, title string
-		of         func(timeline.Act) bool
+		of         func(timeline.Event) bool
 	}{
-		{"", "all", func(timeline.Act) bool { return true }},
-		{"people", "by people", func(a timeline.Act) bool { return a.Who != "" }},
-		{"trouble", "trouble", func(a timeline.Act) bool { return a.End == timeline.Failed }},
+		{"", "all", func(timeline.Event) bool { return true }},
+		{"people", "by people", func(a timeline.Event) bool { return a.Who != "" }},
+		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed }},
 	} {
-		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Act) bool { return !f.of(a) })
+		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Event) bool { return !f.of(a) })
 		out.Filters = append(out.Filters, Filter{f.title, address(f.key, 1), len(found), f.key == show})
 		if f.key == show {
 			rows = found
@@ -64,8 +64,8 @@ func NewJournalPage(s status.Status, did []timeline.Act, show string, page int, 
 	return out
 }
 
-func line(name string, a timeline.Act) Line {
-	l := Line{Act: a, Time: a.At.UTC().Format("15:04:05"), Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
+func line(name string, a timeline.Event) Line {
+	l := Line{Event: a, Time: a.At.UTC().Format("15:04:05"), Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
 	switch a.End {
 	case timeline.Done:
 		l.Icon, l.Word = "✓", "done"

@@ -44,11 +44,11 @@ type Log struct {
 // Command is one to copy.
 type Command struct{ Title, Line string }
 
-// fewActs of a node are shown; the journal has the rest.
-const fewActs = 12
+// maxNodeEvents of a node are shown; the journal has the rest.
+const maxNodeEvents = 12
 
 // NewNodePage is false where the migration has no such node.
-func NewNodePage(s status.Status, id int32, log Log, did []timeline.Act, notice *Notice, now time.Time) (NodePage, bool) {
+func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notice *Notice, now time.Time) (NodePage, bool) {
 	i := slices.IndexFunc(s.Nodes, func(n status.Node) bool { return n.ID == id })
 	if i < 0 {
 		return NodePage{}, false
@@ -71,7 +71,7 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Act, notice 
 		}
 	}
 	for _, a := range slices.Backward(did) {
-		if slices.Contains(a.Nodes, id) && len(out.Acts) < fewActs {
+		if slices.Contains(a.Nodes, id) && len(out.Acts) < maxNodeEvents {
 			out.Acts = append(out.Acts, line(s.Name, a))
 		}
 	}

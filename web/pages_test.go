@@ -50,8 +50,8 @@ func wayBackPlan() *status.Plan {
 			Actions: []plan.Action{{ID: "stop-1", Kind: plan.Stop, Node: &one, Argv: []string{"systemctl", "stop", "kafka"}}, {ID: "start-1", Kind: plan.Start, Node: &one, Argv: []string{"systemctl", "start", "kafka"}}}, Warnings: []string{"Lost with it: <a line>."}}}}}
 }
 
-func did() []timeline.Act {
-	return []timeline.Act{
+func did() []timeline.Event {
+	return []timeline.Event{
 		{At: now.Add(-25 * time.Hour), Seq: 3, Who: "anna", Text: `approved "Copy" (digest 44d40b06)`},
 		{At: now.Add(-time.Minute), Seq: 5, Text: "restart broker 1", Detail: "stopped in 2.1 s, started in 4.8 s, settled after 1.2 s", End: timeline.Done, Nodes: []int32{1}},
 		{At: now.Add(-time.Second), Seq: 9, Text: "restart broker 2", End: timeline.Failed, Why: "No space left on <device>", Nodes: []int32{2}}}
@@ -71,7 +71,7 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	in := func(name string, state status.StoryState) status.Status {
 		return status.Status{Name: name, Story: status.Story{State: state, Headline: "told"}, ObservedAt: &now}
 	}
-	page := NewAllPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, now)
+	page := NewClusterListPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, now)
 	var got []string
 	for _, c := range page.Clusters {
 		got = append(got, c.Name)
@@ -79,7 +79,7 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	if diff := cmp.Diff([]string{"stopped", "asks", "waits", "working", "done"}, got); diff != "" || page.Title != "(2) migrator" {
 		t.Errorf("%q (-want +got):\n%s", page.Title, diff)
 	}
-	if calm := NewAllPage([]status.Status{in("working", status.StoryWorking)}, now); calm.Title != "migrator" {
+	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, now); calm.Title != "migrator" {
 		t.Errorf("nobody is needed: %q", calm.Title)
 	}
 }
@@ -122,12 +122,12 @@ func pagesOf(t *testing.T) map[string]string {
 		"plan":          drawn(t, "plan-page", NewPlanPage(copying, nil, now)),
 		"plan-none":     drawn(t, "plan-page", NewPlanPage(wait, nil, now)),
 		"journal":       drawn(t, "journal-page", NewJournalPage(wait, did(), "", 1, nil, now)),
-		"back":          drawn(t, "back-page", NewBackPage(wait, cluster.Initial, wayBackPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
-		"back-none":     drawn(t, "back-page", NewBackPage(wait, cluster.Load, nil, "the point of no return is passed", nil, now)),
-		"leave":         drawn(t, "leave-page", NewLeavePage(finalize, nil, now)),
-		"leave-not-yet": drawn(t, "leave-page", NewLeavePage(wait, nil, now)),
+		"back":          drawn(t, "back-page", NewRevertPage(wait, cluster.Initial, wayBackPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
+		"back-none":     drawn(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return is passed", nil, now)),
+		"leave":         drawn(t, "leave-page", NewFinalizePage(finalize, nil, now)),
+		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
 		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":           drawn(t, "all-page", NewAllPage([]status.Status{wait, copying, stuck(), finalize}, now)),
+		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, now)),
 		"report":        drawn(t, "report-page", NewReportPage(copying, proved(), nil, now)),
 		"drill":         drawn(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}

@@ -21,17 +21,17 @@ type subject struct {
 func subjects() []subject {
 	const client = "Not measured yet: our own client writes from the first plan on, unless it is switched off."
 	return []subject{
-		{series.Write, "Longest wait for a write", "What a producer with acks=all would have felt.", client, inTime, inTime},
-		{series.MetadataWrite, "Longest wait for a metadata write", "Who creates or changes a topic waits as long. One is written each second, so a second is normal.", client, inTime, inTime},
+		{series.Write, "Longest wait for a write", "What a producer with acks=all would have felt.", client, formatMillis, formatMillis},
+		{series.MetadataWrite, "Longest wait for a metadata write", "Who creates or changes a topic waits as long. One is written each second, so a second is normal.", client, formatMillis, formatMillis},
 		{series.Behind, "How far ZooKeeper is behind KRaft", "Records of the metadata log that a way back would not find yet.", "Nothing is written to both: that lasts from the copy to the end of the migration.", countOf("record", "records"), plain},
 		{series.OutOfSync, "Partitions not in sync", "Each lacks a replica, as during every restart of a broker.", "The partitions were not read yet.", countOf("partition", "partitions"), plain},
-		{series.SoakStopped, "Soak clock", "It counts only while everything is well.", "No soak was under way yet.", clockSays, clockSays},
+		{series.SoakStopped, "Soak clock", "It counts only while everything is well.", "No soak was under way yet.", soakClockLabel, soakClockLabel},
 		{series.Differences, "Differences over time", "Between ZooKeeper and the metadata log.", "The two were not compared yet.", countOf("difference", "differences"), plain},
 	}
 }
 
-// inTime says milliseconds as people do.
-func inTime(v float64) string {
+// formatMillis says milliseconds as people do.
+func formatMillis(v float64) string {
 	switch {
 	case v < 1000:
 		return fmt.Sprintf("%.4g ms", v)
@@ -53,7 +53,7 @@ func countOf(one, many string) func(float64) string {
 	}
 }
 
-func clockSays(stopped float64) string {
+func soakClockLabel(stopped float64) string {
 	if stopped > 0 {
 		return "stopped"
 	}

@@ -11,8 +11,8 @@ import (
 // NodeLink leads to the page of a node.
 type NodeLink struct{ Name, URL string }
 
-// fewSuspects are named; the list of nodes has the rest.
-const fewSuspects = 3
+// maxSuspects are named; the list of nodes has the rest.
+const maxSuspects = 3
 
 // suspects are the nodes to look at: those that the first cause names, or the ones of a
 // step that stopped.
@@ -30,7 +30,7 @@ func suspects(s status.Status) []NodeLink {
 func nodeLinks(s status.Status, ids []int32) []NodeLink {
 	var out []NodeLink
 	for _, n := range s.Nodes {
-		if slices.Contains(ids, n.ID) && len(out) < fewSuspects {
+		if slices.Contains(ids, n.ID) && len(out) < maxSuspects {
 			out = append(out, NodeLink{fmt.Sprintf("%s %d", n.Role, n.ID), fmt.Sprintf("/node?name=%s&id=%d", url.QueryEscape(s.Name), n.ID)})
 		}
 	}

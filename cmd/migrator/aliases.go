@@ -18,7 +18,7 @@ var flagAliases = map[string]string{
 
 func addAliases(root *cobra.Command) {
 	eachCommand(root, func(c *cobra.Command) {
-		if alias, ok := commandAliases[pathBelow(c)]; ok {
+		if alias, ok := commandAliases[commandPath(c)]; ok {
 			c.Aliases = append(c.Aliases, alias)
 		}
 		for alias, name := range flagAliases {

@@ -12,7 +12,7 @@ func TestAliases_ResolveToTheirCommandOrFlag(t *testing.T) {
 	for path, alias := range commandAliases {
 		words := strings.Fields(path)
 		words[len(words)-1] = alias
-		if c, _, err := root.Find(words); err != nil || pathBelow(c) != path {
+		if c, _, err := root.Find(words); err != nil || commandPath(c) != path {
 			t.Errorf("%v resolves to %s (%v), want %s", words, c.CommandPath(), err, path)
 		}
 	}

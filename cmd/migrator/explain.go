@@ -17,7 +17,7 @@ func explained(all []preflight.Registered, wishes []string) ([]preflight.Registe
 	}
 	var out []preflight.Registered
 	for _, wish := range wishes {
-		i := slices.IndexFunc(all, func(r preflight.Registered) bool { return asksFor(wish, r) })
+		i := slices.IndexFunc(all, func(r preflight.Registered) bool { return matchesQuery(wish, r) })
 		if i < 0 {
 			return nil, usagef("no code and no gate is called %q: codes look like %s, and `migrator findings` lists them all", wish, all[0].Code)
 		}
@@ -26,7 +26,7 @@ func explained(all []preflight.Registered, wishes []string) ([]preflight.Registe
 	return out, nil
 }
 
-func asksFor(wish string, r preflight.Registered) bool {
+func matchesQuery(wish string, r preflight.Registered) bool {
 	plain := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToUpper(wish))
 	return strings.EqualFold("MIG"+strings.TrimPrefix(plain, "MIG"), r.Code) || r.Gate != nil && strings.EqualFold(wish, *r.Gate)
 }

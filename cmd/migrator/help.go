@@ -6,9 +6,9 @@ import (
 	"migrator/internal/preflight"
 )
 
-// teachHelp has cobra's help answer what it does not know like a command that does not
+// configureHelp has cobra's help answer what it does not know like a command that does not
 // exist, and explain codes.
-func teachHelp(root *cobra.Command) {
+func configureHelp(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, c := range root.Commands() {

@@ -76,9 +76,9 @@ func newInitCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			around, cancel := context.WithTimeout(cmd.Context(), survey.AroundLimit)
+			around, cancel := context.WithTimeout(cmd.Context(), survey.InspectTimeout)
 			defer cancel()
-			if err := survey.Around(around, &c, login); err != nil {
+			if err := survey.InspectHosts(around, &c, login); err != nil {
 				return err
 			}
 			return writeDraft(cmd.OutOrStdout(), a.out, c)

@@ -45,12 +45,12 @@ be left out. New here? "migrator demo" goes the whole way on a simulated cluster
 Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 4 waiting for a person; 5 service not reachable.`,
 		SilenceErrors: true, SilenceUsage: true, DisableFlagsInUseLine: true,
-		Version: buildinfo.This().String(),
+		Version: buildinfo.Current().String(),
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
 	root.SetVersionTemplate("migrator {{.Version}}\n")
-	root.SetFlagErrorFunc(flagFault)
+	root.SetFlagErrorFunc(flagError)
 	root.PersistentFlags().String("log-level", "info", "debug, info, warn or error; logs go to stderr (MIGRATOR_LOG_LEVEL)")
 	add := func(id, title string, commands ...*cobra.Command) {
 		root.AddGroup(&cobra.Group{ID: id, Title: title})
@@ -67,9 +67,9 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 	add("try", "To try it before:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
 	add("besides", "Besides:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())
-	teachHelp(root)
+	configureHelp(root)
 	addAliases(root)
-	explainMisuse(root)
+	installArgChecks(root)
 	markRan(root)
 	return root
 }

@@ -16,7 +16,7 @@ func newNotifyCommand() *cobra.Command {
 		Short: "try the messages that the service sends",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shown(cmd.Commands()[0], "that is how messages are tried")
+			return usageWithExample(cmd.Commands()[0], "that is how messages are tried")
 		},
 	}
 	cmd.AddCommand(newNotifyTestCommand())
@@ -43,7 +43,7 @@ running. Exits 1 if a notification was not delivered.`,
 			if len(m.Notify.Receivers) == 0 {
 				return usagef("%s has no receivers: name some in its migrations.yaml, notify.receivers", m.Name)
 			}
-			return tryMessages(cmd, m, asJSON)
+			return sendTestMessages(cmd, m, asJSON)
 		},
 	}
 	configFlag(cmd, &path)
@@ -51,15 +51,15 @@ running. Exits 1 if a notification was not delivered.`,
 	return cmd
 }
 
-// tryMessages prints each answer as it comes.
-func tryMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error {
+// sendTestMessages prints each answer as it comes.
+func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error {
 	width := 0
 	for _, r := range m.Notify.Receivers {
 		width = max(width, len(r.Name))
 	}
-	all, lost := []notify.Tried{}, 0
+	all, lost := []notify.TestResult{}, 0
 	var broken error
-	notify.Try(cmd.Context(), m, func(t notify.Tried) {
+	notify.Try(cmd.Context(), m, func(t notify.TestResult) {
 		all = append(all, t)
 		said := t.Answer
 		if t.Error != "" {

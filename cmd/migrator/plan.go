@@ -17,7 +17,7 @@ func newPlanCommand() *cobra.Command {
 	var path, phase string
 	var asJSON bool
 	var b book
-	var j journeyFlags
+	var j upgradeFlags
 	cmd := &cobra.Command{
 		Use:   "plan [NAME] [--config FILE] [--phase PHASE | --revert load|initial|software | --journey] [--runbook [--out DIR]]",
 		Short: "show the next plan: steps, changes of every file, expected time, digest",
@@ -74,7 +74,7 @@ runbook itself does not show.`,
 			if phase == "" && built.Plan.Phase == cluster.DualWrite {
 				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether soak and drills have passed: --phase finalize shows the plan after them")
 			}
-			shown := status.Planned(built.Plan, phases.Asks(m, built.Plan))
+			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), planDoc{shown})
 			}

@@ -84,12 +84,12 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	case byAddress && (len(args) > 0 || f.config != ""):
 		return quorumTarget{}, usagef("say either a cluster of migrations.yaml or --controllers, with commas and no blanks between the addresses")
 	case byAddress:
-		return f.addressed()
+		return f.targetFromAddresses()
 	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
 		return quorumTarget{}, usagef("--login and --brokers belong to --controllers: migrations.yaml says both by itself")
 	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
 		return quorumTarget{}, usagef("addresses follow a flag: %s --controllers %s", cmd.CommandPath(), args[0])
-	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(usualConfigs(), exists):
+	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(defaultConfigPaths(), exists):
 		return quorumTarget{}, usagef("no migrations.yaml here: name one with --config FILE; `migrator quorum --help` shows a short one. To look, addresses suffice: migrator quorum status --controllers c1:9093,c2:9093,c3:9093")
 	}
 	m, err := loadCluster(cmd, f.config, args, true)
@@ -113,7 +113,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	return t, err
 }
 
-func (f *quorumFlags) addressed() (t quorumTarget, err error) {
+func (f *quorumFlags) targetFromAddresses() (t quorumTarget, err error) {
 	own, err := readLogin(f.login)
 	if err != nil {
 		return t, err

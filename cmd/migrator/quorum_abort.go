@@ -13,7 +13,7 @@ func (r *repair) planAbort(last *recoveryrun.Run) error {
 		return recovery.Refuse("there is no unfinished recovery to abort. Run `migrator quorum status %s`", r.target.which)
 	}
 	failed, done := last.Plan, slices.Clone(last.Details)
-	r.build = func(s recovery.Survey, w recovery.Wish) (recovery.Plan, error) {
+	r.build = func(s recovery.Survey, w recovery.Options) (recovery.Plan, error) {
 		return recovery.Abort(s, w, failed, done)
 	}
 	return nil

@@ -41,13 +41,13 @@ racks in migrations.yaml, else by their hosts.`,
 				if err != nil {
 					return usagef("--layout: %v", err)
 				}
-				doc = layoutDoc{quorum.Analyse(l), "as typed"}
+				doc = layoutDoc{quorum.Analyze(l), "as typed"}
 			case counted && (voters < 1 || voters > quorum.MaxVoters || given("sites") && sites < 1):
 				return usagef("--voters takes 1 to %d, and --sites at least 1", quorum.MaxVoters)
 			case counted:
-				doc = layoutDoc{quorum.Analyse(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}
+				doc = layoutDoc{quorum.Analyze(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}
 			default:
-				if doc, err = presentLayout(cmd, &f, args); err != nil {
+				if doc, err = currentLayout(cmd, &f, args); err != nil {
 					return err
 				}
 			}
@@ -65,7 +65,7 @@ racks in migrations.yaml, else by their hosts.`,
 	return cmd
 }
 
-func presentLayout(cmd *cobra.Command, f *quorumFlags, args []string) (layoutDoc, error) {
+func currentLayout(cmd *cobra.Command, f *quorumFlags, args []string) (layoutDoc, error) {
 	t, err := f.target(cmd, args)
 	if err != nil {
 		return layoutDoc{}, err
@@ -75,7 +75,7 @@ func presentLayout(cmd *cobra.Command, f *quorumFlags, args []string) (layoutDoc
 		return layoutDoc{}, err
 	}
 	h := quorum.Judge(o)
-	doc := layoutDoc{quorum.Analyse(h.Layout()), "the voters that the leader names"}
+	doc := layoutDoc{quorum.Analyze(h.Layout()), "the voters that the leader names"}
 	if h.Leader == nil {
 		doc.Basis = "the controllers that you name; no leader answers"
 	} else if h.Verdict != quorum.Healthy {

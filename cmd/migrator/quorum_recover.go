@@ -77,11 +77,11 @@ quorum, brokers are not restarted while their bootstrap lists name enough live v
 type repair struct {
 	cmd     *cobra.Command
 	verb    string
-	build   func(recovery.Survey, recovery.Wish) (recovery.Plan, error)
+	build   func(recovery.Survey, recovery.Options) (recovery.Plan, error)
 	target  quorumTarget
 	service recoveryrun.Service
 
-	wish             recovery.Wish
+	wish             recovery.Options
 	digest           string
 	confirmed        []string
 	anew, asJSON     bool
@@ -95,7 +95,7 @@ type repairDoc struct {
 	Health *healthDoc    `json:"health"` // afterwards
 }
 
-func repairCommand(verb string, build func(recovery.Survey, recovery.Wish) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
+func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
 	var f quorumFlags
 	r := repair{cmd: cmd, verb: verb, build: build}
 	cmd.Use, cmd.Args = verb+" [NAME]", cobra.MaximumNArgs(1)
@@ -174,7 +174,7 @@ func (r *repair) run(j *recoveryrun.Journal) error {
 		return err
 	}
 	if len(p.Steps) == 0 {
-		return errors.Join(j.GiveUp(), r.show(p))
+		return errors.Join(j.Abandon(), r.show(p))
 	}
 	if p, err = r.approved(p); err != nil {
 		return err
@@ -243,7 +243,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approval(p)}
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each line only if it is true. Anything else starts nothing.")
-		for _, sentence := range append(slices.Clone(p.Sentences), r.finalWord()+" "+r.target.cluster.Name) {
+		for _, sentence := range append(slices.Clone(p.Sentences), r.finalVerb()+" "+r.target.cluster.Name) {
 			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
 				return p, err
 			}
@@ -265,8 +265,8 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 	return p, nil
 }
 
-// finalWord is the verb that an operator types last.
-func (r *repair) finalWord() string {
+// finalVerb is the verb that an operator types last.
+func (r *repair) finalVerb() string {
 	if r.abort {
 		return "abort"
 	}
@@ -319,7 +319,7 @@ func (r *repair) goOn(j *recoveryrun.Journal) error {
 	ctx, stop := untilInterrupted(r.cmd)
 	defer stop()
 	announceEnd := r.announceStart(ctx, j.Last())
-	err := j.GoOn(ctx, r.target.cluster, r.tell)
+	err := j.Resume(ctx, r.target.cluster, r.tell)
 	if announceEnd(err); err != nil {
 		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Start none yourself, unless the step asks for it. %s", err, r.nextAfterFailure(j.Last()))
 	}

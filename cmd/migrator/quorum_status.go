@@ -61,7 +61,7 @@ its logs are there; 30 majority silent, or unknown.`,
 			if err != nil {
 				return err
 			}
-			t.mindJournal(&doc)
+			t.applyJournal(&doc)
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), doc)
 			} else {
@@ -79,11 +79,11 @@ its logs are there; 30 majority silent, or unknown.`,
 }
 
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
-	return t.healthAfter(ctx, t.noted())
+	return t.healthAfter(ctx, t.lastSeenText())
 }
 
-// noted is what `quorum watch` last saw. Notes that cannot be read do not stop a look; a recovery names them.
-func (t quorumTarget) noted() *recovery.Seen {
+// lastSeenText is what `quorum watch` last saw. Notes that cannot be read do not stop a look; a recovery names them.
+func (t quorumTarget) lastSeenText() *recovery.Seen {
 	if t.dir == "" {
 		return nil
 	}
@@ -94,12 +94,12 @@ func (t quorumTarget) noted() *recovery.Seen {
 // healthAfter also holds the quorum against an earlier look: by itself a wiped one looks healthy.
 func (t quorumTarget) healthAfter(ctx context.Context, earlier *recovery.Seen) (healthDoc, error) {
 	h, err := t.reader.Health(ctx)
-	doc := t.compareWithNotes(h, earlier)
+	doc := t.compareWithLastSeen(h, earlier)
 	t.addForks(ctx, &doc)
 	return doc, err
 }
 
-func (t quorumTarget) compareWithNotes(h quorum.Health, earlier *recovery.Seen) healthDoc {
+func (t quorumTarget) compareWithLastSeen(h quorum.Health, earlier *recovery.Seen) healthDoc {
 	doc := healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}
 	if !doc.advances() {
 		return doc
@@ -131,8 +131,8 @@ func (d healthDoc) seen() recovery.Seen {
 	return seen
 }
 
-// mindJournal: in the middle of a plan, controllers are stopped on purpose, and the usual advice would be wrong.
-func (t quorumTarget) mindJournal(doc *healthDoc) {
+// applyJournal: in the middle of a plan, controllers are stopped on purpose, and the usual advice would be wrong.
+func (t quorumTarget) applyJournal(doc *healthDoc) {
 	if t.dir == "" {
 		return
 	}
@@ -235,7 +235,7 @@ helps nobody. Controllers must find each other before they are ready.`,
 			if err != nil {
 				return err
 			}
-			h = t.compareWithNotes(h, t.noted()).Health
+			h = t.compareWithLastSeen(h, t.lastSeenText()).Health
 			if !h.Verdict.Commits() {
 				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
 			}

@@ -40,7 +40,7 @@ can then say how many records are lost, and status knows a quorum that was wiped
 			if w.target, err = f.target(cmd, args); err != nil {
 				return err
 			}
-			w.seen = w.target.noted()
+			w.seen = w.target.lastSeenText()
 			ctx, stop := untilInterrupted(cmd)
 			defer stop()
 			if listen != "" {
@@ -103,7 +103,7 @@ func (w *quorumWatch) look(ctx context.Context, cmd *cobra.Command) error {
 		return nil
 	}
 	if w.told = line; w.asJSON {
-		w.target.mindJournal(&doc)
+		w.target.applyJournal(&doc)
 		return json.NewEncoder(cmd.OutOrStdout()).Encode(doc)
 	}
 	return printText(cmd.OutOrStdout(), doc.At.Format(time.RFC3339)+" "+line+"\n")
@@ -114,7 +114,7 @@ func (w *quorumWatch) note(ctx context.Context, cmd *cobra.Command, seen recover
 	if w.target.dir == "" {
 		return
 	}
-	err := recoveryrun.KeepSeen(ctx, w.target.dir, seen)
+	err := recoveryrun.SaveSeen(ctx, w.target.dir, seen)
 	if err != nil && !w.unnoted && ctx.Err() == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know how far the quorum got; --data names another folder\n", err)
 	}

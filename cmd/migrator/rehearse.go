@@ -119,7 +119,7 @@ func (e *existing) fits(cmd *cobra.Command) error {
 }
 
 func (e *existing) options(cmd *cobra.Command, out string, verbose bool) (rehearse.Existing, error) {
-	file, err := loadWarned(cmd, e.config)
+	file, err := loadWithWarnings(cmd, e.config)
 	if err != nil {
 		return rehearse.Existing{}, err
 	}

@@ -37,7 +37,7 @@ configuration errors. The systemd unit sets it to 78.`,
 			if p.DataDir == "" {
 				return usagef("serve needs --data DIR (or MIGRATOR_DATA): the folder where it keeps its journal, such as --data ./data; the same one at every start")
 			}
-			file, err := loadChosen(cmd, path)
+			file, err := loadSelectedConfig(cmd, path)
 			if err != nil {
 				return err
 			}

@@ -17,8 +17,8 @@ func eachCommand(c *cobra.Command, do func(*cobra.Command)) {
 	}
 }
 
-// pathBelow is the command without the program's name before it.
-func pathBelow(c *cobra.Command) string {
+// commandPath is the command without the program's name before it.
+func commandPath(c *cobra.Command) string {
 	return strings.TrimPrefix(c.CommandPath(), c.Root().Name()+" ")
 }
 
@@ -32,9 +32,9 @@ func unknownCommand(parent *cobra.Command, word string) error {
 		return usagef("%q is no command: `migrator findings %s` explains that code", word, word)
 	}
 	text := fmt.Sprintf("unknown command %q", word)
-	meant := suggested(parent, word)
+	meant := suggestCommands(parent, word)
 	if len(meant) == 0 {
-		meant = suggested(root, word)
+		meant = suggestCommands(root, word)
 	}
 	if len(meant) == 0 {
 		return usagef("%s: `%s --help` lists all in the order of work", text, parent.CommandPath())
@@ -46,16 +46,16 @@ func unknownCommand(parent *cobra.Command, word string) error {
 	return &usageError{text}
 }
 
-// slips are how many letters may be wrong: two of a short word make another one.
-func slips(word string) int { return min(2, len(word)/2) }
+// maxEditDistance are how many letters may be wrong: two of a short word make another one.
+func maxEditDistance(word string) int { return min(2, len(word)/2) }
 
-func suggested(below *cobra.Command, word string) []*cobra.Command {
+func suggestCommands(below *cobra.Command, word string) []*cobra.Command {
 	var out []*cobra.Command
 	eachCommand(below, func(parent *cobra.Command) {
 		if parent.Name() == "completion" {
 			return // names of shells
 		}
-		parent.SuggestionsMinimumDistance = slips(word)
+		parent.SuggestionsMinimumDistance = maxEditDistance(word)
 		names := parent.SuggestionsFor(word)
 		for _, c := range parent.Commands() {
 			if slices.Contains(names, c.Name()) {

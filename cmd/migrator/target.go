@@ -17,9 +17,11 @@ import (
 	"migrator/internal/server/client"
 )
 
-// usualConfigs are where a migrations.yaml is looked for that nobody names: where one
+// defaultConfigPaths are where a migrations.yaml is looked for that nobody names: where one
 // works on it, and where the packages put it.
-func usualConfigs() []string { return []string{"migrations.yaml", "/etc/migrator/migrations.yaml"} }
+func defaultConfigPaths() []string {
+	return []string{"migrations.yaml", "/etc/migrator/migrations.yaml"}
+}
 
 // chooseConfig is the file that --config names, else the first that is there. It says
 // which, where somebody may think of another one.
@@ -43,20 +45,20 @@ func chooseConfig(cmd *cobra.Command, named string, usual []string) (string, err
 	return there[0], nil
 }
 
-// loadChosen reads the file that a command without a service is about.
-func loadChosen(cmd *cobra.Command, named string) (config.File, error) {
-	path, err := chooseConfig(cmd, named, usualConfigs())
+// loadSelectedConfig reads the file that a command without a service is about.
+func loadSelectedConfig(cmd *cobra.Command, named string) (config.File, error) {
+	path, err := chooseConfig(cmd, named, defaultConfigPaths())
 	if err != nil {
 		return config.File{}, err
 	}
-	return loadWarned(cmd, path)
+	return loadWithWarnings(cmd, path)
 }
 
-// loadWarned is loadFile, with a word about secrets that may be copied wrongly: a login
+// loadWithWarnings is loadFile, with a word about secrets that may be copied wrongly: a login
 // that fails tells nobody why.
-func loadWarned(cmd *cobra.Command, path string) (config.File, error) {
+func loadWithWarnings(cmd *cobra.Command, path string) (config.File, error) {
 	f, err := loadFile(path)
-	for _, doubt := range secrets.Doubts(f) {
+	for _, doubt := range secrets.Warnings(f) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", doubt.In(f.Path))
 	}
 	return f, err
@@ -86,7 +88,7 @@ func loadCluster(cmd *cobra.Command, named string, args []string, wanted bool) (
 		}
 		named, said = path, ""
 	}
-	f, err := loadChosen(cmd, named)
+	f, err := loadSelectedConfig(cmd, named)
 	if err != nil {
 		return config.Migration{}, err
 	}

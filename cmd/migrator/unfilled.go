@@ -8,11 +8,11 @@ import (
 	"os"
 )
 
-// unfilled is the migrations.yaml that comes with the packages. It describes
+// configTemplate is the migrations.yaml that comes with the packages. It describes
 // nothing and tells people to run init.
 //
 //go:embed unfilled.yaml
-var unfilled []byte
+var configTemplate []byte
 
 // writeFilled is writeNew that also takes the place of a file which nobody has
 // touched since it was installed, with that file's owner and mode.
@@ -21,7 +21,7 @@ func writeFilled(path string, data []byte) error {
 	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	if there, unreadable := os.ReadFile(path); unreadable != nil || !bytes.Equal(there, unfilled) {
+	if there, unreadable := os.ReadFile(path); unreadable != nil || !bytes.Equal(there, configTemplate) {
 		return err
 	}
 	return os.WriteFile(path, data, 0o644)

@@ -14,8 +14,8 @@ func TestInitFillsTheInstalledFileAndNoOther(t *testing.T) {
 		name, there string
 		want        error
 	}{
-		{"as installed", string(unfilled), nil},
-		{"with a line of somebody's", string(unfilled) + "# zk1 moves on Monday\n", fs.ErrExist},
+		{"as installed", string(configTemplate), nil},
+		{"with a line of somebody's", string(configTemplate) + "# zk1 moves on Monday\n", fs.ErrExist},
 		{"empty", "", fs.ErrExist},
 	} {
 		t.Run(c.name, func(t *testing.T) {

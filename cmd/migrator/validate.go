@@ -50,7 +50,7 @@ func newValidateCommand() *cobra.Command {
 // toValidate reads the file, whichever way it is named.
 func toValidate(cmd *cobra.Command, named string, args []string) (config.File, error) {
 	if len(args) == 0 {
-		return loadChosen(cmd, named)
+		return loadSelectedConfig(cmd, named)
 	}
 	if named != "" {
 		return config.File{}, usagef("two files are named, --config %s and %s: validate judges one", named, args[0])
@@ -59,5 +59,5 @@ func toValidate(cmd *cobra.Command, named string, args []string) (config.File, e
 	if err != nil {
 		return config.File{}, err
 	}
-	return loadWarned(cmd, path)
+	return loadWithWarnings(cmd, path)
 }

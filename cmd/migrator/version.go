@@ -17,9 +17,9 @@ func newVersionCommand() *cobra.Command {
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
-				return printJSON(cmd.OutOrStdout(), buildinfo.This())
+				return printJSON(cmd.OutOrStdout(), buildinfo.Current())
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "migrator %s\n", buildinfo.This())
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "migrator %s\n", buildinfo.Current())
 			return err
 		},
 	}

@@ -100,7 +100,7 @@ func (c *checker) access(s source, n *Node) {
 		c.add(kindAt, "%q is a command's: write {kind: wrapper, argv: %s}", r.raw.Kind.value, argv)
 		return
 	}
-	if _, ok := c.required(kindAt, r.raw.Kind, KindsInWords()); !ok || !c.word(kindAt, r.raw.Kind, Kinds(), &n.Access.Kind) {
+	if _, ok := c.required(kindAt, r.raw.Kind, AccessKindList()); !ok || !c.word(kindAt, r.raw.Kind, Kinds(), &n.Access.Kind) {
 		return
 	}
 	w := n.Access.way()

@@ -71,7 +71,7 @@ func (c *checker) once(list *[]Problem, p Problem) {
 		}
 		c.owners[key] = c.judged
 	}
-	if !slices.Contains(*list, p) && !c.toldOfRange(*list, p.Path) {
+	if !slices.Contains(*list, p) && !c.rangeMessage(*list, p.Path) {
 		*list = append(*list, p)
 	}
 }

@@ -45,7 +45,7 @@ func openClientFile(path, prefix string) (*clientFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	doc, err := configgen.Parse(textfile.Plain(data))
+	doc, err := configgen.Parse(textfile.Normalize(data))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -251,7 +251,7 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 // loadClientLogin takes a client.properties for what LoadLogin reads; ok is false
 // for a file of another kind. ZooKeeper's keys in it count too.
 func loadClientLogin(path string, data []byte) (raw rawLogin, ok bool) {
-	doc, err := configgen.Parse(textfile.Plain(data))
+	doc, err := configgen.Parse(textfile.Normalize(data))
 	if err != nil {
 		return raw, false
 	}

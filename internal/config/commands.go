@@ -33,7 +33,7 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 	} {
 		at, raw := s.texts("commands."+cmd.key, func(r rawSettings) texts { return cmd.of(r.Commands) })
 		if !raw.set {
-			if cmd.needed && !n.Access.ByHand() { // a person knows how
+			if cmd.needed && !n.Access.IsManual() { // a person knows how
 				c.add(at, "missing: the argv that %s", cmd.why)
 			}
 			continue

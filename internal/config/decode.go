@@ -19,11 +19,11 @@ type reader struct {
 	left   int                         // parts that may still be read: aliases of aliases make a small file endless
 }
 
-const mostParts = 1 << 18
+const maxValues = 1 << 18
 
 // read fills raw, which points to a raw type.
 func (c *checker) read(raw any) {
-	r := &reader{c: c, root: reflect.TypeOf(raw), marked: map[string]ast.Node{}, meant: map[*ast.AliasNode]ast.Node{}, left: mostParts}
+	r := &reader{c: c, root: reflect.TypeOf(raw), marked: map[string]ast.Node{}, meant: map[*ast.AliasNode]ast.Node{}, left: maxValues}
 	if r.root == reflect.TypeFor[*rawFile]() {
 		c.doc = alone(c.doc)
 	}
@@ -76,8 +76,8 @@ func (r *reader) value(at string, node ast.Node, to reflect.Value) {
 	r.mapping(at, node, to)
 }
 
-// spoil notes a part that cannot be read at all.
-func (r *reader) spoil(at, format string, args ...any) {
+// markUnreadable notes a part that cannot be read at all.
+func (r *reader) markUnreadable(at, format string, args ...any) {
 	r.c.add(at, format, args...)
 	r.c.spoilt = append(r.c.spoilt, at)
 }
@@ -85,10 +85,10 @@ func (r *reader) spoil(at, format string, args ...any) {
 func (r *reader) list(at string, node ast.Node, to reflect.Value) {
 	list, ok := node.(*ast.SequenceNode)
 	if !ok {
-		r.spoil(at, "%s stands where a list belongs: write %s", shapeOf(node), shapes[lastKey(at)].form)
+		r.markUnreadable(at, "%s stands where a list belongs: write %s", shapeOf(node), shapes[lastKey(at)].form)
 		return
 	}
-	list.Values = r.writtenOut(at, list.Values, to.Type().Elem())
+	list.Values = r.expandShorthand(at, list.Values, to.Type().Elem())
 	r.c.sizes[at] = len(list.Values)
 	to.Set(reflect.MakeSlice(to.Type(), len(list.Values), len(list.Values)))
 	for i := range list.Values {
@@ -100,12 +100,12 @@ func (r *reader) list(at string, node ast.Node, to reflect.Value) {
 
 func (r *reader) mapping(at string, node ast.Node, to reflect.Value) {
 	if at == "" && len(entries(node)) == 0 && r.root == reflect.TypeFor[*rawFile]() {
-		r.spoil("", "this is no migrations.yaml, which begins with a line `migrations:` and has `- name: ...` below it: migrator init makes one")
+		r.markUnreadable("", "this is no migrations.yaml, which begins with a line `migrations:` and has `- name: ...` below it: migrator init makes one")
 		return
 	}
 	if len(entries(node)) == 0 {
 		if m, ok := node.(*ast.MappingNode); !ok || len(m.Values) > 0 {
-			r.spoil(at, "%s stands where a mapping belongs: write %s", shapeOf(node), formOf(at, to.Type()))
+			r.markUnreadable(at, "%s stands where a mapping belongs: write %s", shapeOf(node), formOf(at, to.Type()))
 		}
 		return
 	}
@@ -170,7 +170,7 @@ func (r *reader) resolve(at string, node ast.Node) ast.Node {
 	}
 	if r.left--; r.meant[alias] == nil {
 		// Not quoted: an unquoted password may begin with a star.
-		r.spoil(at, "a text that begins with * stands for a part marked with &, and there is none of that name before it: put the text into quotes")
+		r.markUnreadable(at, "a text that begins with * stands for a part marked with &, and there is none of that name before it: put the text into quotes")
 		return nil
 	}
 	return r.resolve(at, r.meant[alias])

@@ -102,7 +102,7 @@ func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 		n.Logs.Files = entries
 	case len(entries) == 1 || strings.HasSuffix(entries[0], ".log"):
 		c.add(at, "neither absolute paths nor an argv with arguments: say %s", say)
-	case n.Access.ByHand():
+	case n.Access.IsManual():
 		c.add(at, "a command, and nothing is run on the node of %s, which a person drives: name log files whose copies are put into its folder, or none", s.nodeAt)
 	default:
 		n.Logs.Argv = entries

@@ -15,17 +15,17 @@ func loadFolder(folder string) (File, error) {
 	if err != nil {
 		return File{}, fmt.Errorf("read configuration: %w", err)
 	}
-	var parts []part
+	var parts []configFile
 	users := map[string]bool{} // the people of the service may have their file beside the clusters'
 	for _, file := range files {
 		data, err := readBounded(file)
 		if err != nil {
 			return File{}, err
 		}
-		p := readPart(file, data)
+		p := readConfigFile(file, data)
 		parts, users[filepath.Clean(p.raw.Service.Users.value)] = append(parts, p), true
 	}
-	parts = slices.DeleteFunc(parts, func(p part) bool {
+	parts = slices.DeleteFunc(parts, func(p configFile) bool {
 		whole, err := filepath.Abs(p.c.file)
 		return err == nil && users[whole]
 	})

@@ -16,9 +16,9 @@ var nodePath = regexp.MustCompile(`^(migrations\[\d+\]\.)(broker|controller)s\[\
 // few nodes with one fault are named one by one.
 const few = 3
 
-// gathered is every problem in the order of its place. What nodes share is said once,
+// groupedProblems is every problem in the order of its place. What nodes share is said once,
 // where one line would mend it, and so is each place that migrator init left open.
-func (c *checker) gathered() []Problem {
+func (c *checker) groupedProblems() []Problem {
 	groups := map[string][]Problem{}
 	var order []string
 	for i, p := range c.problems {
@@ -77,14 +77,14 @@ func inOrder(list []Problem) []Problem {
 	return list
 }
 
-// openPlace is a key without a value that migrator init marked.
-var openPlace = regexp.MustCompile(`^\s*(?:-\s+)?[\w.-]+:\s*# FILL IN:`)
+// placeholderPattern is a key without a value that migrator init marked.
+var placeholderPattern = regexp.MustCompile(`^\s*(?:-\s+)?[\w.-]+:\s*# FILL IN:`)
 
-// openPlaces are the lines of those that are still as they were.
-func openPlaces(data []byte) map[int]bool {
+// placeholderLines are the lines of those that are still as they were.
+func placeholderLines(data []byte) map[int]bool {
 	open := map[int]bool{}
 	for i, line := range bytes.Split(data, []byte("\n")) {
-		if openPlace.Match(line) {
+		if placeholderPattern.Match(line) {
 			open[i+1] = true
 		}
 	}

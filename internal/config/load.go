@@ -68,7 +68,7 @@ func LoadLogin(path string) (ZooKeeper, Kafka, error) {
 // Parse judges the text of a migrations.yaml; path is only shown. Everything is
 // reported at once, except behind text that is no YAML.
 func Parse(path string, data []byte) (File, error) {
-	return judge(path, []part{readPart("", data)})
+	return judge(path, []configFile{readConfigFile("", data)})
 }
 
 // verdict is every problem in the order of the file's lines, or nil.
@@ -76,20 +76,20 @@ func (c *checker) verdict(path string) error {
 	if len(c.problems) == 0 {
 		return nil
 	}
-	return &Problems{Path: path, List: c.gathered()}
+	return &Problems{Path: path, List: c.groupedProblems()}
 }
 
 // decode fills raw from a text. The checker has no document where there is none, and
 // says why: empty is the word for a file with nothing in it.
 func decode(data []byte, raw any, empty string) *checker {
-	if data = textfile.Plain(data); !utf8.Valid(data) { // "ANSI" in Notepad: its letters are those of Latin-1
+	if data = textfile.Normalize(data); !utf8.Valid(data) { // "ANSI" in Notepad: its letters are those of Latin-1
 		letters := make([]rune, len(data))
 		for i, b := range data {
 			letters[i] = rune(b)
 		}
 		data = []byte(string(letters))
 	}
-	c := &checker{open: openPlaces(data), sizes: map[string]int{}, owners: map[string]string{}}
+	c := &checker{open: placeholderLines(data), sizes: map[string]int{}, owners: map[string]string{}}
 	if at := bytes.IndexFunc(data, unreadable); at >= 0 {
 		line := 1 + bytes.Count(data[:at], []byte("\n"))
 		c.addAt(place{line, at - bytes.LastIndexByte(data[:at], '\n')}, "", "a control character")

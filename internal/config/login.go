@@ -73,13 +73,13 @@ func (c *checker) secureURL(at string, t text, say string) string {
 	switch {
 	case err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "":
 		c.add(at, "not a URL such as https://host/path, without user, password or query")
-	case u.Scheme != "https" && (u.Scheme != "http" || !thisMachine(u.Hostname())):
+	case u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())):
 		c.add(at, "%q is not https: logins could be read on the way", v)
 	}
 	return v
 }
 
-func thisMachine(host string) bool {
+func isLoopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.IsLoopback()
 }

@@ -49,7 +49,7 @@ func (n Node) Unit() (string, bool) {
 		case !systemctl && i == 0 && (path.Base(a) == "sudo" || path.Base(a) == "doas"):
 		case !systemctl && !strings.HasPrefix(a, "-"):
 			return "", false
-		case systemctl && leadsAway(a):
+		case systemctl && targetsOtherHost(a):
 			return "", false
 		}
 	}
@@ -59,8 +59,8 @@ func (n Node) Unit() (string, bool) {
 	return m.Unit + ".service", true
 }
 
-// leadsAway is an option such as --host=b1, -M box or --user, however short.
-func leadsAway(option string) bool {
+// targetsOtherHost is an option such as --host=b1, -M box or --user, however short.
+func targetsOtherHost(option string) bool {
 	if long, ok := strings.CutPrefix(option, "--"); ok {
 		return strings.HasPrefix(long, "h") || strings.HasPrefix(long, "m") || strings.HasPrefix(long, "u")
 	}
@@ -91,12 +91,12 @@ func (m Manager) Bare() (bare Manager, ok bool) {
 
 // Enable is the argv after which the node comes back after a reboot; nil where
 // none is known. podman can change it only since 5.1, and leaves the start to a unit.
-func (m Manager) Enable() []string { return m.atBoot("enable", "unless-stopped") }
+func (m Manager) Enable() []string { return m.bootCommand("enable", "unless-stopped") }
 
 // Disable is the argv after which it stays off.
-func (m Manager) Disable() []string { return m.atBoot("disable", "no") }
+func (m Manager) Disable() []string { return m.bootCommand("disable", "no") }
 
-func (m Manager) atBoot(verb, policy string) []string {
+func (m Manager) bootCommand(verb, policy string) []string {
 	switch {
 	case m.Kind == "systemd":
 		return m.Command(verb, m.Unit)

@@ -82,7 +82,7 @@ func (c *checker) keep(migration, at string, n Node, m *Migration) {
 	c.nodesAt[migration] = append(c.nodesAt[migration], at)
 }
 
-func (c *checker) node(defaultsAt string, role cluster.Role, raw oneNode, common rawSettings, m Migration) Node {
+func (c *checker) node(defaultsAt string, role cluster.Role, raw expandedNode, common rawSettings, m Migration) Node {
 	at := raw.at
 	n := Node{Node: cluster.Node{ID: c.id(at+".id", raw.id), Role: role}}
 	if v, ok := c.required(at+".host", raw.host, "the name under which the other nodes reach this one"); ok {

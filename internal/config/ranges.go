@@ -14,8 +14,8 @@ import (
 // must not fill the memory.
 const maxRange = 10_000
 
-// oneNode is a node as it would stand in an entry of its own.
-type oneNode struct {
+// expandedNode is a node as it would stand in an entry of its own.
+type expandedNode struct {
 	at                   string // the entry that describes it, perhaps among others
 	id, host, port, rack text
 	own                  rawSettings
@@ -30,25 +30,25 @@ var idSpan = regexp.MustCompile(`^([0-9]+) *(?::|-|–|\.\.|to) *([0-9]+)$`)
 
 // nodesOf are the nodes of a list's entries, of which one may stand for many.
 // It is not whole when an entry's fault leaves open how many there are.
-func (c *checker) nodesOf(at string, entries []rawNode) (out []oneNode, whole bool) {
+func (c *checker) nodesOf(at string, entries []rawNode) (out []expandedNode, whole bool) {
 	whole = true
 	for i, raw := range entries {
-		nodes := c.spread(fmt.Sprintf("%s[%d]", at, i), raw)
+		nodes := c.expandRange(fmt.Sprintf("%s[%d]", at, i), raw)
 		whole = whole && len(nodes) > 0
 		out = append(out, nodes...)
 	}
 	return out, whole
 }
 
-// spread makes single nodes of an entry: ids and hosts are paired by their
+// expandRange makes single nodes of an entry: ids and hosts are paired by their
 // positions, racks are taken in turn.
-func (c *checker) spread(at string, raw rawNode) []oneNode {
+func (c *checker) expandRange(at string, raw rawNode) []expandedNode {
 	if !raw.ID.many() && !raw.Host.many() {
-		one := oneNode{at: at, id: raw.ID.first(), host: raw.Host.first(), port: raw.Port, rack: raw.Rack.first(), own: raw.Own}
+		one := expandedNode{at: at, id: raw.ID.first(), host: raw.Host.first(), port: raw.Port, rack: raw.Rack.first(), own: raw.Own}
 		if len(raw.Rack.items) > 1 {
 			c.add(at+".rack", "%d racks for one node", len(raw.Rack.items))
 		}
-		return []oneNode{one}
+		return []expandedNode{one}
 	}
 	c.ranges = append(c.ranges, at)
 	ids, ok := c.counted(at+".id", raw.ID, "the nodes' ids, such as 1-60")
@@ -67,9 +67,9 @@ func (c *checker) spread(at string, raw rawNode) []oneNode {
 	if len(racks) > len(ids) {
 		c.add(at+".rack", "%d racks for %d nodes: each rack is taken in turn", len(racks), len(ids))
 	}
-	out := make([]oneNode, 0, len(ids))
+	out := make([]expandedNode, 0, len(ids))
 	for i, id := range ids {
-		n := oneNode{at: at, id: id, host: hosts[i%len(hosts)], port: raw.Port, own: raw.Own}
+		n := expandedNode{at: at, id: id, host: hosts[i%len(hosts)], port: raw.Port, own: raw.Own}
 		if len(racks) > 0 {
 			n.rack = racks[i%len(racks)]
 		}
@@ -225,12 +225,12 @@ func (t texts) first() text {
 	return text{}
 }
 
-// toldOfRange: a fault of an entry that stands for many nodes is met for each of
+// rangeMessage: a fault of an entry that stands for many nodes is met for each of
 // them, and named for the first.
-func (c *checker) toldOfRange(list []Problem, path string) bool {
-	return c.ofRange(path) && slices.ContainsFunc(list, func(p Problem) bool { return p.Path == path })
+func (c *checker) rangeMessage(list []Problem, path string) bool {
+	return c.isRangePath(path) && slices.ContainsFunc(list, func(p Problem) bool { return p.Path == path })
 }
 
-func (c *checker) ofRange(path string) bool {
+func (c *checker) isRangePath(path string) bool {
 	return slices.ContainsFunc(c.ranges, func(at string) bool { return path == at || strings.HasPrefix(path, at+".") })
 }

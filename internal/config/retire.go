@@ -37,7 +37,7 @@ func (c *checker) retire(at string, raw rawRetire, m *Migration) {
 		n.Port, _ = strconv.Atoi(port)
 		c.access(source{c: c, nodeAt: at, defaultsAt: at, own: rawSettings{Access: raw.Access}}, &n)
 		n.Commands.Stop = c.argv(at+".stop", raw.Stop, filler{c: c, node: &n, nodeAt: at})
-		if !n.Access.ByHand() {
+		if !n.Access.IsManual() {
 			r.Servers = append(r.Servers, n)
 		}
 	}

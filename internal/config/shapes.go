@@ -136,8 +136,8 @@ func takesKeys(kind reflect.Type) bool {
 	return kind.Kind() == reflect.Struct && !reflect.PointerTo(kind).Implements(reflect.TypeFor[yaml.NodeUnmarshaler]())
 }
 
-// writtenOut gives entries such as `dual-write: 72h` and log.dirs=/data their keys.
-func (r *reader) writtenOut(at string, values []ast.Node, kind reflect.Type) []ast.Node {
+// expandShorthand gives entries such as `dual-write: 72h` and log.dirs=/data their keys.
+func (r *reader) expandShorthand(at string, values []ast.Node, kind reflect.Type) []ast.Node {
 	s := shapes[lastKey(at)]
 	if s.value == "" {
 		return values
@@ -150,7 +150,7 @@ func (r *reader) writtenOut(at string, values []ast.Node, kind reflect.Type) []a
 		switch pairs := entries(full); {
 		case single && s.key == "key" && strings.Contains(textOf(full), "="):
 			out = append(out, propertyLines(full).(*ast.SequenceNode).Values...)
-		case len(pairs) == 1 && pairs[0].Value != nil && pairs[0].Value.Type() != ast.NullType && r.stranger(keyOf(pairs[0]), s, keys):
+		case len(pairs) == 1 && pairs[0].Value != nil && pairs[0].Value.Type() != ast.NullType && r.unknownKey(keyOf(pairs[0]), s, keys):
 			out = append(out, r.listOf(full, s, keys).(*ast.SequenceNode).Values...)
 		default:
 			out = append(out, v)
@@ -159,8 +159,8 @@ func (r *reader) writtenOut(at string, values []ast.Node, kind reflect.Type) []a
 	return out
 }
 
-// stranger says whether a key is none that an entry can have, however it is written.
-func (r *reader) stranger(name string, s shape, keys []field) bool {
+// unknownKey says whether a key is none that an entry can have, however it is written.
+func (r *reader) unknownKey(name string, s shape, keys []field) bool {
 	if s.key == "key" {
 		return strings.Contains(name, ".")
 	}
@@ -176,7 +176,7 @@ func alone(doc ast.Node) ast.Node {
 	has := func(key string) bool {
 		return slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return keyOf(e) == key })
 	}
-	if nearest := slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return slips(folded(keyOf(e)), "migrations") < 4 }); nearest || !has("zookeeper") || !has("kafka") {
+	if nearest := slices.ContainsFunc(m.Values, func(e *ast.MappingValueNode) bool { return levenshtein(folded(keyOf(e)), "migrations") < 4 }); nearest || !has("zookeeper") || !has("kafka") {
 		return doc
 	}
 	file, one := *m, *m

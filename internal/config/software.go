@@ -85,7 +85,7 @@ func (c *checker) software(s source, in filler, n *Node, m Migration) {
 			if raw.set {
 				return c.argv(here+"."+key, raw, in)
 			}
-			if needed && version != m.Kafka.Version && !n.Access.ByHand() { // a person knows how
+			if needed && version != m.Kafka.Version && !n.Access.IsManual() { // a person knows how
 				c.add(here+"."+key, "missing: the argv that %s", why)
 			}
 			return nil

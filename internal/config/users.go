@@ -40,8 +40,8 @@ type Service struct {
 	TrustedProxies []netip.Prefix
 }
 
-// KnowsPeople says whether two of them can be told apart.
-func (s Service) KnowsPeople() bool { return s.Users != "" || s.Login != nil }
+// IdentifiesUsers says whether two of them can be told apart.
+func (s Service) IdentifiesUsers() bool { return s.Users != "" || s.Login != nil }
 
 type rawService struct {
 	Users text          `yaml:"users"`

@@ -115,8 +115,8 @@ func above(limit int64) func(*Document, string) bool {
 	}
 }
 
-// notKafkas is a class that somebody else made.
-func notKafkas(_ *Document, value string) bool {
+// isForeignKey is a class that somebody else made.
+func isForeignKey(_ *Document, value string) bool {
 	return slices.ContainsFunc(list(value), func(class string) bool { return !strings.HasPrefix(class, "org.apache.kafka.") })
 }
 

@@ -47,7 +47,7 @@ func onControllers() []Difference {
 func ofReporters() []Difference {
 	var out []Difference
 	for _, key := range []string{"kafka.metrics.reporters", "metric.reporters"} {
-		out = append(out, Difference{Keys: []string{key}, Mode: cluster.ZKMigrating, Answers: []string{key}, when: notKafkas,
+		out = append(out, Difference{Keys: []string{key}, Mode: cluster.ZKMigrating, Answers: []string{key}, when: isForeignKey,
 			Says:   "the active controller no longer runs on a broker, and the new controllers do not get this reporter",
 			Do:     toControllers(key, "VALUE") + " with the settings that it has of its own, and put its jar there",
 			Source: "Kafka 3.9 ControllerServer, KafkaRaftServer"})

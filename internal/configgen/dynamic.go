@@ -37,14 +37,14 @@ func Told(key, value string) *string {
 	return &value
 }
 
-// InForce answers which dynamic settings count for a broker, by key: its own
+// EffectiveDynamic answers which dynamic settings count for a broker, by key: its own
 // above the default of all, without what Kafka passes over (DynamicBrokerConfig
 // of 3.9). all has the children of /config/brokers, a secret's value being nil.
-func InForce(id int32, all map[string]map[string]*string) []Dynamic {
+func EffectiveDynamic(id int32, all map[string]map[string]*string) []Dynamic {
 	found := map[string]Dynamic{}
 	for _, of := range []string{allBrokers, strconv.Itoa(int(id))} {
 		for key, value := range all[of] {
-			if passedOver(key, value, of == allBrokers) {
+			if ignoredDynamic(key, value, of == allBrokers) {
 				continue
 			}
 			d := Dynamic{Key: key, Secret: value == nil, From: dynamicRoot + of}
@@ -77,10 +77,10 @@ func Said(all []Dynamic) string {
 	return b.String()
 }
 
-// passedOver: brokers ignore what cannot be dynamic, what cannot be read, key
+// ignoredDynamic: brokers ignore what cannot be dynamic, what cannot be read, key
 // stores without a listener's name, and in the default what is each broker's own.
 // Bandwidth limits of replication have no place in a file.
-func passedOver(key string, value *string, byDefault bool) bool {
+func ignoredDynamic(key string, value *string, byDefault bool) bool {
 	s, known := configdef.Find(configdef.Broker, key)
 	base, ofListener := listenerKey(key)
 	switch {
@@ -88,7 +88,7 @@ func passedOver(key string, value *string, byDefault bool) bool {
 		return true
 	case known && !ofListener && !s.Dynamic, !ofListener && storeKey(key):
 		return true
-	case known && value != nil && !strings.Contains(*value, "${") && s.Refuses(*value) != "":
+	case known && value != nil && !strings.Contains(*value, "${") && s.Validate(*value) != "":
 		return true
 	case !byDefault:
 		return false
@@ -153,14 +153,14 @@ func (r *renderer) obstacle() error {
 // and that can be written into it.
 func Differing(doc *Document, dynamic []Dynamic) []Dynamic {
 	return slices.DeleteFunc(slices.Clone(dynamic), func(d Dynamic) bool {
-		return d.Secret || secretBeside(d, dynamic) || sayAlike(doc, d)
+		return d.Secret || hasSecretSibling(d, dynamic) || fileMatchesDynamic(doc, d)
 	})
 }
 
-// secretBeside: a store's place is of no use without its password, which is not
+// hasSecretSibling: a store's place is of no use without its password, which is not
 // known here. The broker opens its listener with the file's store, then takes
 // the dynamic one.
-func secretBeside(d Dynamic, all []Dynamic) bool {
+func hasSecretSibling(d Dynamic, all []Dynamic) bool {
 	store := storeOf(d.Key)
 	return store != "" && slices.ContainsFunc(all, func(o Dynamic) bool { return o.Secret && storeOf(o.Key) == store })
 }
@@ -178,9 +178,9 @@ func storeOf(key string) string {
 	return strings.TrimSuffix(key, base) + kind
 }
 
-// sayAlike: the file alone brings the same into force. A listener's own key must
+// fileMatchesDynamic: the file alone brings the same into force. A listener's own key must
 // stand there itself: Kafka compares those by their text.
-func sayAlike(doc *Document, d Dynamic) bool {
+func fileMatchesDynamic(doc *Document, d Dynamic) bool {
 	value, written := doc.Value(d.Key)
 	if _, ofListener := listenerKey(d.Key); ofListener && !written {
 		return false

@@ -99,7 +99,7 @@ func Losses(file []byte, dynamic []Dynamic) ([]string, error) {
 	var out []string
 	for _, d := range dynamic {
 		has := InEffect(doc.Value, d.Key)
-		if d.Secret || strings.Contains(d.Value+has, "${") || sayAlike(doc, d) {
+		if d.Secret || strings.Contains(d.Value+has, "${") || fileMatchesDynamic(doc, d) {
 			continue
 		}
 		if why := loss(d, has); why != "" {

@@ -72,7 +72,7 @@ func TestAKRaftBrokersFileSaysWhatIsInForce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.Dynamic = InForce(1, znodes(tt.in...))
+			s.Dynamic = EffectiveDynamic(1, znodes(tt.in...))
 			with, err := Render(node, cluster.KRaft, []byte(plainFile+tt.file), s, nil)
 			if err != nil {
 				t.Fatal(err)
@@ -97,7 +97,7 @@ func TestAKRaftBrokersFileSaysWhatIsInForce(t *testing.T) {
 // A setting of migrations.yaml was not in force while a dynamic one won over it.
 func TestADynamicSettingWinsOverMigrationsYAML(t *testing.T) {
 	s := healthy()
-	s.Dynamic = InForce(1, znodes("<default> log.retention.ms=-1"))
+	s.Dynamic = EffectiveDynamic(1, znodes("<default> log.retention.ms=-1"))
 	out, err := Render(cluster.Node{ID: 1, Role: cluster.Broker}, cluster.KRaft, []byte("broker.id=1\nzookeeper.connect=zk:2181\n"), s, []Setting{{"log.retention.ms", "5"}})
 	if err != nil || !strings.Contains(string(out.File), "log.retention.ms=-1\n") {
 		t.Errorf("%v\n%s", err, out.File)
@@ -128,7 +128,7 @@ func TestWhatNoFileCanMendIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			s := healthy()
-			s.Dynamic = InForce(1, znodes(tt.in...))
+			s.Dynamic = EffectiveDynamic(1, znodes(tt.in...))
 			for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
 				out, err := Render(cluster.Node{ID: 1, Role: cluster.Broker}, mode, []byte("broker.id=1\nzookeeper.connect=zk:2181\n"+tt.file), s, nil)
 				if tt.want == nil {
@@ -166,7 +166,7 @@ func TestAFileThatLosesWhatIsInForceIsKnown(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := Losses([]byte(tt.file), InForce(1, znodes("1 "+tt.in)))
+			got, err := Losses([]byte(tt.file), EffectiveDynamic(1, znodes("1 "+tt.in)))
 			if err != nil || len(got) > 1 || (len(got) == 1) != (tt.want != "") || len(got) == 1 && !strings.Contains(got[0], tt.want) {
 				t.Errorf("%q, %v, want one with %q", got, err, tt.want)
 			}

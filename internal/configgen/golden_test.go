@@ -127,7 +127,7 @@ func (c *goldenCase) read(t *testing.T, key, value string) {
 			c.dynamic[of] = map[string]*string{}
 		}
 		c.dynamic[of][k] = Told(k, v)
-		c.settings.Dynamic = InForce(c.node.ID, c.dynamic)
+		c.settings.Dynamic = EffectiveDynamic(c.node.ID, c.dynamic)
 	case "set":
 		k, v, _ := strings.Cut(value, "=")
 		c.extra = append(c.extra, Setting{k, v})

@@ -20,7 +20,7 @@ func Refused(doc *Document) []Refusal {
 		if !known || strings.Contains(value, "${") {
 			continue
 		}
-		if why := s.Refuses(value); why != "" {
+		if why := s.Validate(value); why != "" {
 			out = append(out, Refusal{key, fmt.Sprintf("%s=%q: %s", bounded(key), bounded(Redact(key, value)), why)})
 		}
 	}

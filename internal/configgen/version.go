@@ -88,4 +88,4 @@ func effectiveIBP(doc *Document, kafkaVersion string) (string, error) {
 }
 
 // bounded keeps what a file says from flooding an error.
-func bounded(text string) string { return sanitize.Within(text, 80) }
+func bounded(text string) string { return sanitize.Truncate(text, 80) }

@@ -43,8 +43,8 @@ func StaticVoters(doc *Document) ([]cluster.Node, error) {
 	return out, nil
 }
 
-// Knows says that a node with this file looks for the quorum at a controller.
-func Knows(doc *Document, n cluster.Node) bool {
+// ListsVoters says that a node with this file looks for the quorum at a controller.
+func ListsVoters(doc *Document, n cluster.Node) bool {
 	return slices.ContainsFunc(slices.Concat(doc.List(votersKey), doc.List(bootstrapKey)), func(entry string) bool {
 		return strings.EqualFold(entry, HostPort(n)) || strings.EqualFold(entry, voters([]cluster.Node{n}))
 	})

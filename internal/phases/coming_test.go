@@ -12,7 +12,7 @@ import (
 // What Kafka is asked about before the first plan must be what later plans write.
 func TestFilesToComeAreThoseOfThePlans(t *testing.T) {
 	s := atRest()
-	coming := planner.ComingFiles(migration(), s, nil)
+	coming := planner.FutureFiles(migration(), s, nil)
 	for _, phase := range []cluster.Phase{cluster.Initial, cluster.Load} {
 		next, _ := catalog.To(phase)
 		built, err := planner.Build(planner.Inputs{Migration: migration(), Snapshot: s, ClusterID: testCluster, Attempt: 1, Plan: next, Located: cluster.Initial})
@@ -39,7 +39,7 @@ func TestFilesToComeAreThoseOfThePlans(t *testing.T) {
 	}
 	edit(1, func(f *facts.File) { f.Content, f.Mode = coming[1][0].File, cluster.ZKMigrating })
 	edit(2, func(f *facts.File) { f.Content, f.Mode = coming[2][1].File, cluster.KRaft })
-	left := planner.ComingFiles(migration(), s, nil)
+	left := planner.FutureFiles(migration(), s, nil)
 	if len(left[1]) != 1 || len(left[2]) != 0 || string(left[1][0].File) != string(coming[1][1].File) {
 		t.Errorf("in the middle of the rolls %d and %d files are to come", len(left[1]), len(left[2]))
 	}

@@ -67,8 +67,8 @@ func (c Course) Sets(s record.State, needGood int) []gates.Set {
 	return []gates.Set{{Key: EnterKey(p.Name), Blocks: "the plan " + p.Name, Gates: p.Enter, Need: needGood}}
 }
 
-// Asks says whether a plan waits for a person.
-func Asks(m config.Migration, p plan.Plan) bool {
+// NeedsApproval says whether a plan waits for a person.
+func NeedsApproval(m config.Migration, p plan.Plan) bool {
 	row, _ := catalog.Named(p.Called())
 	return row.Confirm || m.NeedsApproval(p.Phase)
 }

@@ -341,7 +341,7 @@ func notPassing(in Situation, key string) string {
 		if v.Result == gates.Fail {
 			most = shortFailure
 		}
-		return sanitize.Within(v.Evidence, most)
+		return sanitize.Truncate(v.Evidence, most)
 	})
 }
 

@@ -37,7 +37,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 				continue
 			}
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d dropped all its dynamic settings: %.300q", *start.Node, lines.Dropped),
-				ToDo: "stop it now: 30 s after its start it deletes records by the retention of its file. " + mendDynamic(in, *start.Node, lines.Dropped) + ", start the broker, then `migrator retry`"},
+				ToDo: "stop it now: 30 s after its start it deletes records by the retention of its file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then `migrator retry`"},
 				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), "it dropped all its dynamic settings")}, true
 		}
 		stops, line = append(stops, stop), lines.Dropped
@@ -45,10 +45,10 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Why: fmt.Sprintf("stopping a broker that dropped all its dynamic settings: %.300q", line)}, len(stops) > 0
 }
 
-// mendDynamic says how to correct what Kafka refused. A broker's own settings are
+// dynamicConfigRemedy says how to correct what Kafka refused. A broker's own settings are
 // changed through that broker; once it is down, only by a controller, or in
 // ZooKeeper as long as no KRaft controller acts.
-func mendDynamic(in Situation, id int32, line string) string {
+func dynamicConfigRemedy(in Situation, id int32, line string) string {
 	how := "with kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-default, through another broker"
 	if strings.Contains(line, "Per-broker") {
 		through := "--zookeeper HOST:PORT"
@@ -83,7 +83,7 @@ func halted(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		}
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("broker %d dropped all its dynamic settings as it started%s, and was stopped before it could delete records by the retention of its file", *start.Node, said),
-			ToDo: mendDynamic(in, *start.Node, lines.Dropped) + "; then `migrator retry` starts this one"},
+			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then `migrator retry` starts this one"},
 			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), "it dropped all its dynamic settings")}, true
 	}
 	return Decision{}, false

@@ -82,7 +82,7 @@ func TestTheCommandThatMendsDynamicSettingsReachesThem(t *testing.T) {
 		{zk, own, "--zookeeper HOST:PORT --entity-type brokers --entity-name 1"},
 		{kraft, own, "--bootstrap-controller HOST:PORT --entity-type brokers --entity-name 1"},
 	} {
-		if got := mendDynamic(tt.in, 1, tt.line); !strings.HasSuffix(got, tt.want) {
+		if got := dynamicConfigRemedy(tt.in, 1, tt.line); !strings.HasSuffix(got, tt.want) {
 			t.Errorf("%s: %s, want %s", tt.line, got, tt.want)
 		}
 	}

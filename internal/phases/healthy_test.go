@@ -266,7 +266,7 @@ func inputs(p cluster.Phase, snap facts.Snapshot, change ...func(*planner.Inputs
 
 func inputsBack(p cluster.Phase, snap facts.Snapshot, change ...func(*planner.Inputs)) planner.Inputs {
 	in := inputs(p, snap, change...)
-	in.Plan = catalog.BackTo(p)
+	in.Plan = catalog.RevertTo(p)
 	return in
 }
 

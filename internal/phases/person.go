@@ -258,7 +258,7 @@ func (w watcher) differs(file facts.File, known bool) string {
 		return "the copy of its file is still the one from before"
 	}
 	planned := w.planned[w.a.After]
-	if keys := differentKeys(planned, textfile.Plain(file.Content)); len(keys) > 0 {
+	if keys := differentKeys(planned, textfile.Normalize(file.Content)); len(keys) > 0 {
 		return "the copy of its file is not the planned one: " + strings.Join(keys, "; ")
 	}
 	return "the copy of its file has the planned settings, but " + otherBytes(planned, file.Content) + ": copy the file that `migrator file` fetches, not its text"
@@ -267,11 +267,11 @@ func (w watcher) differs(file facts.File, known bool) string {
 // otherBytes says what an editor or a copy made of the planned file. Every later plan
 // knows the file by its digest, so the same settings are not enough.
 func otherBytes(planned, found []byte) string {
-	saved := textfile.Oddity(found)
+	saved := textfile.DescribeEncoding(found)
 	switch {
-	case saved != "" && saved != textfile.Oddity(planned):
+	case saved != "" && saved != textfile.DescribeEncoding(planned):
 		return "it was saved " + saved
-	case saved == "" && textfile.Oddity(planned) != "":
+	case saved == "" && textfile.DescribeEncoding(planned) != "":
 		return "it lost its Windows line ends"
 	case bytes.Equal(bytes.TrimSpace(planned), bytes.TrimSpace(found)):
 		return "blank lines or line ends at its end differ"

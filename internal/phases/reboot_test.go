@@ -39,7 +39,7 @@ func TestControllersComeBackAfterARebootUntilAWayBack(t *testing.T) {
 	if got := stages(forward.Plan, plan.Enable); !slices.Equal(got, []int{1, 1, 2}) {
 		t.Errorf("enabled in stages %v, want it before the starts, and by a person with the start", got)
 	}
-	in.Snapshot, in.Plan = loaded(), catalog.BackTo(cluster.Initial)
+	in.Snapshot, in.Plan = loaded(), catalog.RevertTo(cluster.Initial)
 	store := built(t, cluster.Load, provisioned()).Contents
 	backward, _, err := revert.Build(revert.Inputs{Inputs: in, State: migrated(t).s, Content: func(sha string) ([]byte, error) { return store[sha], nil }})
 	if err != nil {

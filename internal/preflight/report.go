@@ -1,6 +1,5 @@
-// Package preflight is the one answer to the question what would make a migration
-// stall, fail or lose data: for a person who asks once, for a service that watches, and
-// for a rehearsal. It says each cause once.
+// Package preflight reports what would make a migration stall, fail or lose data. The
+// command, the service and the rehearsal share it, and it reports each cause once.
 package preflight
 
 import (

@@ -46,7 +46,7 @@ func Findings(ctx context.Context, m config.Migration, snap facts.Snapshot) ([]f
 }
 
 // Watch surveys a cluster again and again, and remembers what machines said.
-type Watch struct{ memory survey.Memory }
+type Watch struct{ memory survey.Cache }
 
 // Look is what the gates need of the findings before the migration.
 func (w *Watch) Look(ctx context.Context, m config.Migration, snap facts.Snapshot) (facts.Preflight, error) {

@@ -87,7 +87,7 @@ func inspected(f, newest Folder) Inspected {
 	for _, v := range f.Log.Voters() {
 		in.Voters = append(in.Voters, v.ID)
 	}
-	in.Relation, in.Shared = f.Log.Against(newest.Log)
+	in.Relation, in.Shared = f.Log.CompareLogs(newest.Log)
 	image, err := f.Log.ImageWithoutACLs()
 	if err == nil {
 		in.Topics = new(len(image.Topics))

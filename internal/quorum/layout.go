@@ -166,8 +166,8 @@ type Advice struct {
 	Gains  string `json:"gains"`
 }
 
-// Analyse judges a layout of at least one voter.
-func Analyse(l Layout) Analysis {
+// Analyze judges a layout of at least one voter.
+func Analyze(l Layout) Analysis {
 	n := l.Voters()
 	a := Analysis{Layout: l, Voters: n, Majority: Majority(n), MayFail: n - Majority(n), MayBurn: Majority(n) - 1, Weak: l.Weak(), Advice: l.advice()}
 	var pairs []Loss

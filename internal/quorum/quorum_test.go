@@ -44,7 +44,7 @@ func TestWeakPlacesAndAdvice(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := Analyse(l)
+		a := Analyze(l)
 		if weak := strings.Join(a.Weak, "\n"); !strings.Contains(weak, want.weak) || want.weak == "" && weak != "" {
 			t.Errorf("%s: weak %q", text, weak)
 		}

@@ -93,7 +93,7 @@ func (d *detour) there(now status.Status) bool {
 
 func (d *detour) goingBack(f *follower, now status.Status) (busy bool, err error) {
 	if d.to() == plan.FormerSoftware {
-		return d.softwareBack(f, now), nil
+		return d.downgrade(f, now), nil
 	}
 	if now.Phase == nil || *now.Phase != cluster.Initial || now.RunStatus == status.Reverting || now.RunStatus == status.Observing {
 		return true, nil

@@ -74,7 +74,7 @@ func (s *stage) look(ctx context.Context, keep bool) (Seen, error) {
 	for _, id := range s.cluster.ControllerIDs() {
 		seen.Nodes = append(seen.Nodes, Node{ID: id, Role: cluster.Controller})
 	}
-	if seen.Journey, err = s.lookAtJourney(ctx); err != nil {
+	if seen.Journey, err = s.inspectUpgrade(ctx); err != nil {
 		return seen, err
 	}
 	if seen.Alone, err = s.withoutZooKeeper(ctx, keep); err != nil {

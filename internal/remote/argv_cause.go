@@ -103,7 +103,7 @@ func failure(name string, r execResult) error {
 // plain makes a complaint fit for a message: its last lines, as one.
 func plain(text string) string {
 	text = strings.TrimSpace(text)
-	if missing := len(text) - sanitize.Most; missing > 0 {
+	if missing := len(text) - sanitize.MaxLineBytes; missing > 0 {
 		return "... " + sanitize.Line(strings.ToValidUTF8(text[missing:], ""))
 	}
 	return sanitize.Line(text)

@@ -79,7 +79,7 @@ func allJava() ([]javaProcess, error) {
 		if name, err := os.ReadFile(filepath.Join(dir, "comm")); err != nil || string(name) != "java\n" {
 			continue
 		}
-		p := javaProcess{Process: Process{PID: pid, Born: bornHere(pid)}}
+		p := javaProcess{Process: Process{PID: pid, Born: localStartTime(pid)}}
 		if p.Born == "" {
 			continue
 		}

@@ -34,7 +34,7 @@ func TestEveryJavaProcessShowsWithItsControlGroups(t *testing.T) {
 			}
 			earlier := look()
 			cmd := sshtest.Kafka(t, "relative.properties")
-			p := Process{PID: strconv.Itoa(cmd.Process.Pid), Born: bornHere(strconv.Itoa(cmd.Process.Pid))}
+			p := Process{PID: strconv.Itoa(cmd.Process.Pid), Born: localStartTime(strconv.Itoa(cmd.Process.Pid))}
 			var now Java
 			eventually(t, func() (ok bool) { // it has its name once exec is done
 				now = look()

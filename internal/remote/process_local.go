@@ -30,7 +30,7 @@ func (l *Local) Find(ctx context.Context, properties string) (Process, error) {
 
 // Lives is that of Watched.
 func (l *Local) Lives(_ context.Context, p Process) bool {
-	return p.Born != "" && bornHere(p.PID) == p.Born
+	return p.Born != "" && localStartTime(p.PID) == p.Born
 }
 
 // runsKafka says whether a command line is Java's with Kafka's class before the file.
@@ -39,7 +39,7 @@ func runsKafka(argv []byte, properties string) bool {
 	return filepath.Base(string(program)) == "java" && bytes.Contains(argv, []byte("Kafka\x00"+properties+"\x00"))
 }
 
-func bornHere(pid string) string {
+func localStartTime(pid string) string {
 	stat, err := os.ReadFile("/proc/" + pid + "/stat")
 	if err != nil {
 		return ""

@@ -29,7 +29,7 @@ func (w *Watched) Find(ctx context.Context, properties string) (Process, error) 
 		return Process{}, errors.Join(r.err, errNoProcess)
 	}
 	p := Process{PID: pids[0]}
-	if p.Born = w.born(ctx, p.PID); p.Born == "" {
+	if p.Born = w.startTime(ctx, p.PID); p.Born == "" {
 		return Process{}, errNoProcess
 	}
 	return p, nil
@@ -41,11 +41,11 @@ func (w *Watched) Lives(ctx context.Context, p Process) bool {
 		return false
 	}
 	defer w.watcher.giveBack()
-	return p.Born != "" && w.born(ctx, p.PID) == p.Born
+	return p.Born != "" && w.startTime(ctx, p.PID) == p.Born
 }
 
-// born is when a process started; empty when it ended or cannot be seen.
-func (w *Watched) born(ctx context.Context, pid string) string {
+// startTime is when a process started; empty when it ended or cannot be seen.
+func (w *Watched) startTime(ctx context.Context, pid string) string {
 	r := w.watcher.ask(ctx, "born %s", pid)
 	fields := strings.Fields(string(r.data))
 	if r.err != nil || r.word != "same" || len(fields) != 2 {

@@ -49,8 +49,8 @@ func (w *Watched) Follow(ctx context.Context, argv []string) (io.ReadCloser, err
 	}).Follow(ctx, argv)
 }
 
-// talk is a shell that is spoken with.
-type talk struct {
+// shellSession is a shell that is spoken with.
+type shellSession struct {
 	io.ReadCloser
 	io.Writer
 }
@@ -62,7 +62,7 @@ func (s *SSH) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	return talk{from, to}, nil
+	return shellSession{from, to}, nil
 }
 
 // watch needs a prefix that passes standard input on, as files do.
@@ -74,7 +74,7 @@ func (w *Wrapper) watch(ctx context.Context) (io.ReadWriteCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	return talk{from, to}, nil
+	return shellSession{from, to}, nil
 }
 
 // watchedFile is a small file, or one that is not there.
@@ -115,7 +115,7 @@ func (w *Watched) fileNow(ctx context.Context, path string) (f *watchedFile, see
 		return nil, 0, nil
 	}
 	defer w.watcher.giveBack()
-	if !w.sameLife(ctx) {
+	if !w.sameProcess(ctx) {
 		return nil, 0, nil
 	}
 	f = w.files[path]
@@ -137,8 +137,8 @@ func (w *Watched) fileNow(ctx context.Context, path string) (f *watchedFile, see
 	return f, f.changes, f.read
 }
 
-// sameLife forgets what an earlier shell knew. False: there is none.
-func (w *Watched) sameLife(ctx context.Context) bool {
+// sameProcess forgets what an earlier shell knew. False: there is none.
+func (w *Watched) sameProcess(ctx context.Context) bool {
 	if !w.watcher.ready(ctx) {
 		return false
 	}

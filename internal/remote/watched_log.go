@@ -55,7 +55,7 @@ func (w *Watched) heard(ctx context.Context, path string, from Cursor) (read Cur
 	if l == nil || from.FromEnd || from != l.next {
 		return from, nil, t, false
 	}
-	if !w.sameLife(ctx) || l.number == 0 || len(l.since) > maxSince {
+	if !w.sameProcess(ctx) || l.number == 0 || len(l.since) > maxSince {
 		return l.read, l.since, t, false
 	}
 	r := w.watcher.ask(ctx, "more %d %s", l.number, path)
@@ -87,7 +87,7 @@ func (w *Watched) listen(ctx context.Context, path string, at Cursor) {
 	}
 	number := l.number
 	*l = watchedLog{read: at, next: at, deaf: l.deaf}
-	if !w.sameLife(ctx) || time.Now().Before(l.deaf) {
+	if !w.sameProcess(ctx) || time.Now().Before(l.deaf) {
 		return
 	}
 	if number == 0 {

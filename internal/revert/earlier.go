@@ -80,7 +80,7 @@ func (b *backBuilder) became(n config.Node, copies []facts.KeptFile, now []byte)
 	all, _ := b.in.Snapshot.Dynamic.Get()
 	var out []facts.KeptFile
 	for _, c := range copies {
-		for _, dynamic := range [][]configgen.Dynamic{nil, configgen.InForce(n.ID, all)} { // an earlier release wrote none
+		for _, dynamic := range [][]configgen.Dynamic{nil, configgen.EffectiveDynamic(n.ID, all)} { // an earlier release wrote none
 			if forward, err := b.RenderWith(n, mode, c.SHA256, c.Content, dynamic); err == nil && bytes.Equal(forward.File, now) {
 				out = append(out, c)
 				break
@@ -115,7 +115,7 @@ func (b *backBuilder) relisted(e earlier, mode cluster.Mode, now []byte) (earlie
 	then, errThen := configgen.Parse(e.data)
 	present, errNow := configgen.Parse(now)
 	if mode == cluster.ZK || errThen != nil || errNow != nil ||
-		!slices.ContainsFunc(controllers, func(n cluster.Node) bool { return configgen.Knows(present, n) && !configgen.Knows(then, n) }) {
+		!slices.ContainsFunc(controllers, func(n cluster.Node) bool { return configgen.ListsVoters(present, n) && !configgen.ListsVoters(then, n) }) {
 		return e, false
 	}
 	data, err := configgen.WithVoters(e.data, controllers, configgen.Bootstraps(now))

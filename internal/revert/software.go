@@ -14,9 +14,9 @@ import (
 
 // ChooseSoftware answers whether the nodes can get their former software back.
 func ChooseSoftware(c upgrade.Cluster) Choice {
-	series := catalog.SoftwareBack(c.State.Phase).Installs
+	series := catalog.Downgrade(c.State.Phase).Installs
 	choice := Choice{Route: S, To: plan.FormerSoftware, Why: "to Kafka " + c.Migration.Before(series)}
-	choice.Refused, choice.Unknown = c.NoWayBack(series)
+	choice.Refused, choice.Unknown = c.DowngradeBlocker(series)
 	// The facts may not show yet what such a plan has just done.
 	if run := c.State.Run; run != nil && choice.Refused == "" && !run.Plan.Revert {
 		if row, _ := catalog.Named(run.Plan.Called()); row.Confirm || !row.Journey {

@@ -16,7 +16,7 @@ func Quorum() string {
 	p.table([]string{"verdict", "evidence"}, verdicts)
 	p.heading("Sizes")
 	for n := 1; n <= 7; n++ {
-		a := quorum.Analyse(quorum.Spread(n, n))
+		a := quorum.Analyze(quorum.Spread(n, n))
 		sizes = append(sizes, []string{strconv.Itoa(n), strconv.Itoa(a.Majority), strconv.Itoa(a.MayFail), strconv.Itoa(a.MayBurn)})
 	}
 	p.table([]string{"voters", "majority", "may fail, and it goes on", "may burn down, and nothing is lost"}, sizes)

@@ -28,7 +28,7 @@ func TestPrometheus_ReportsAnOutageOfARunningMigration(t *testing.T) {
 		`migrator_severity{severity="none"} == 1`,
 		`migrator_quorum_voters{kind="alive"} == 3`,
 		`migrator_canary_acked_total > 0`,
-		fmt.Sprintf(`migrator_build_info{version=%q}`, buildinfo.This().Release),
+		fmt.Sprintf(`migrator_build_info{version=%q}`, buildinfo.Current().Release),
 		`go_goroutines > 0`,
 		`process_resident_memory_bytes > 0`,
 	} {

@@ -19,13 +19,13 @@ type brokers struct {
 	at func(id int32) (host string, port int)
 
 	mu   sync.Mutex
-	told told
+	told brokerView
 	logs logs
 }
 
-// told is the answer about all topics, which is large and asked for in each
+// brokerView is the answer about all topics, which is large and asked for in each
 // round; it holds until a topic or a broker changes.
-type told struct {
+type brokerView struct {
 	version int16
 	changes int
 	live    string
@@ -57,7 +57,7 @@ func (b *brokers) metadata(req *kmsg.MetadataRequest) body {
 		return encoded(b.describe(req, b.c.Serving()))
 	}
 	live := b.c.Serving()
-	now := told{version: req.Version, changes: b.c.Topics().Changes, live: names(live)}
+	now := brokerView{version: req.Version, changes: b.c.Topics().Changes, live: names(live)}
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if old := b.told; old.version != now.version || old.changes != now.changes || old.live != now.live {

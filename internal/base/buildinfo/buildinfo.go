@@ -1,5 +1,5 @@
-// Package buildinfo tells which migrator this is. The number stands in RELEASE, and
-// nowhere else; what the program was built from, Go itself notes in it.
+// Package buildinfo reports the version of this binary. The version number is stored
+// only in the file RELEASE; the rest comes from the Go build information.
 package buildinfo
 
 import (
@@ -24,8 +24,8 @@ type Build struct {
 	Go      string  `json:"go"`
 }
 
-// This is the running program.
-func This() Build {
+// Current is the running program.
+func Current() Build {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		info = &debug.BuildInfo{GoVersion: "go unknown"}

@@ -1,4 +1,4 @@
-// Package homedir knows the folder of this process's user, and the paths that begin there.
+// Package homedir finds the current user's home directory and expands ~ in paths.
 package homedir
 
 import (

@@ -1,6 +1,6 @@
-// Package sanitize shows text that nodes, logs, znodes and brokers wrote: it may be
-// endless, broken, or made to disturb a terminal, a log or a sentence. Escaping for
-// HTML, Markdown and shells stays with those who write these.
+// Package sanitize strips control characters from untrusted text and truncates it. Use
+// it for anything that comes from a node, a log, a znode or a broker. Escaping for HTML,
+// Markdown or a shell is left to the code that writes those.
 package sanitize
 
 import (
@@ -10,24 +10,24 @@ import (
 	"unicode/utf8"
 )
 
-// Most is how much of a text Line shows, in bytes.
-const Most = 300
+// MaxLineBytes is how much of a text Line shows, in bytes.
+const MaxLineBytes = 300
 
-// Told bounds an error that is shown whole: ours end with what to do, and the longest
+// MaxCauseBytes bounds an error that is shown whole: ours end with what to do, and the longest
 // is that of a changed host key.
-const Told = 800
+const MaxCauseBytes = 800
 
 // Line is a text for a sentence of ours.
-func Line(text string) string { return Within(text, Most) }
+func Line(text string) string { return Truncate(text, MaxLineBytes) }
 
-// Within is a text on one line, cut at a character behind at most so many bytes;
+// Truncate is a text on one line, cut at a character behind at most so many bytes;
 // three dots then say that more follows. Line ends, and whatever else a terminal
 // might obey or no reader sees, are one blank for a run of them, and none at the
 // end; what is no character is a question mark.
-func Within(text string, most int) string {
+func Truncate(text string, most int) string {
 	end := ""
 	if len(text) > most {
-		text, end = text[:wholeWithin(text, most)], "..."
+		text, end = text[:runeBoundary(text, most)], "..."
 	}
 	if !strings.ContainsFunc(text, func(r rune) bool { return !shown(r) }) {
 		return text + end
@@ -52,8 +52,8 @@ func Within(text string, most int) string {
 
 func shown(r rune) bool { return r != utf8.RuneError && unicode.IsPrint(r) }
 
-// wholeWithin is where the last whole character ends.
-func wholeWithin(text string, most int) int {
+// runeBoundary is where the last whole character ends.
+func runeBoundary(text string, most int) int {
 	for i := most - 1; i >= max(0, most-utf8.UTFMax); i-- {
 		if utf8.RuneStart(text[i]) {
 			if !utf8.FullRuneInString(text[i:most]) {

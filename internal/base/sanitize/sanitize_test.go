@@ -27,11 +27,11 @@ func TestHostileTextIsOneShortLine(t *testing.T) {
 		"no character is cut in two":            {"ab東京", 4, "ab..."},
 		"a broken end does not hide all before": {"ab\xbf\xbf\xbf", 3, "ab?..."},
 	} {
-		if got := Within(tt.text, tt.most); got != tt.want {
+		if got := Truncate(tt.text, tt.most); got != tt.want {
 			t.Errorf("%s: %q, want %q", name, got, tt.want)
 		}
 	}
-	if got := Line(strings.Repeat("x", 10_000)); got != strings.Repeat("x", Most)+"..." {
+	if got := Line(strings.Repeat("x", 10_000)); got != strings.Repeat("x", MaxLineBytes)+"..." {
 		t.Errorf("an endless line takes %d bytes", len(got))
 	}
 }
@@ -46,11 +46,11 @@ func FuzzNoTextDoesHarm(f *testing.F) {
 	f.Add("\x1b]0;title\a\xff東", 5)
 	f.Fuzz(func(t *testing.T, text string, most int) {
 		most = max(0, min(most, 1000))
-		got := Within(text, most)
+		got := Truncate(text, most)
 		if len(got) > most+len("...") || !utf8.ValidString(got) || strings.ContainsFunc(got, func(r rune) bool { return !unicode.IsPrint(r) }) {
 			t.Errorf("%q of at most %d bytes: %q", text, most, got)
 		}
-		if again := Within(got, len(got)); again != got {
+		if again := Truncate(got, len(got)); again != got {
 			t.Errorf("%q changes once more, to %q", got, again)
 		}
 		if shown := Lines(text); strings.ContainsFunc(shown, func(r rune) bool { return r != '\n' && r != '\t' && !unicode.IsPrint(r) }) {

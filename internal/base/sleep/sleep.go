@@ -1,4 +1,4 @@
-// Package sleep waits for a time that somebody may cut short.
+// Package sleep waits for a duration or until a context ends.
 package sleep
 
 import (

@@ -1,5 +1,5 @@
-// Package textfile takes text as people save it: what an editor or a copy put
-// around it is no part of what they meant.
+// Package textfile normalizes the encoding, byte order mark and line endings of a
+// file that a user saved.
 package textfile
 
 import (
@@ -15,20 +15,20 @@ var (
 	windowsEnds = []byte("\r\n")
 )
 
-// Plain is the text in UTF-8, without a byte order mark and with LF at the ends of
+// Normalize is the text in UTF-8, without a byte order mark and with LF at the ends of
 // its lines. Notepad and PowerShell's `>` save UTF-16, some editors put a mark in
 // front, and Windows ends lines with CR LF.
-func Plain(data []byte) []byte {
-	if order := wide(data); order != nil {
-		data = narrow(data, order)
+func Normalize(data []byte) []byte {
+	if order := utf16Order(data); order != nil {
+		data = decodeUTF16(data, order)
 	}
 	data = bytes.TrimPrefix(data, markUTF8)
 	return bytes.ReplaceAll(data, windowsEnds, []byte("\n"))
 }
 
-// wide tells UTF-16 by its mark, or without one by zero bytes: letters of most languages
+// utf16Order tells UTF-16 by its mark, or without one by zero bytes: letters of most languages
 // have one in each pair, most of them on the same side. It is nil for anything else.
-func wide(data []byte) binary.ByteOrder {
+func utf16Order(data []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(data, markLittle):
 		return binary.LittleEndian
@@ -53,7 +53,7 @@ func wide(data []byte) binary.ByteOrder {
 	}
 }
 
-func narrow(data []byte, order binary.ByteOrder) []byte {
+func decodeUTF16(data []byte, order binary.ByteOrder) []byte {
 	units := make([]uint16, len(data)/2)
 	for i := range units {
 		units[i] = order.Uint16(data[2*i:])
@@ -61,11 +61,11 @@ func narrow(data []byte, order binary.ByteOrder) []byte {
 	return []byte(string(utf16.Decode(units))) // its mark is now that of UTF-8
 }
 
-// Oddity says how the text was saved where that is not plain, for programs that do not
+// DescribeEncoding says how the text was saved where that is not plain, for programs that do not
 // read it so: "as UTF-16", "with a byte order mark" or "with Windows line ends".
-func Oddity(data []byte) string {
+func DescribeEncoding(data []byte) string {
 	switch {
-	case wide(data) != nil:
+	case utf16Order(data) != nil:
 		return "as UTF-16"
 	case bytes.HasPrefix(data, markUTF8):
 		return "with a byte order mark"

@@ -31,10 +31,10 @@ func TestHoweverItWasSavedTheTextIsTheSame(t *testing.T) {
 		"UTF-16 without a mark":             saved(want, false),
 		"UTF-16, big end first and no mark": saved(want, true),
 	} {
-		if got := string(Plain(data)); got != want {
+		if got := string(Normalize(data)); got != want {
 			t.Errorf("%s: %q, want %q", name, got, want)
 		}
-		if odd := Oddity(data); (odd == "") != (name == "as it is") {
+		if odd := DescribeEncoding(data); (odd == "") != (name == "as it is") {
 			t.Errorf("%s: saved %q", name, odd)
 		}
 	}
@@ -42,7 +42,7 @@ func TestHoweverItWasSavedTheTextIsTheSame(t *testing.T) {
 
 func TestWhatIsNoTextStaysAsItIs(t *testing.T) {
 	for _, data := range []string{"", "a", "\x00", "\x00\x00", "\x05\x00\xff\x01\x80\x07", "a\rb", "\xe4\xf6\xfc", "\xfe\xed\xfe\xed"} {
-		if got := string(Plain([]byte(data))); got != data {
+		if got := string(Normalize([]byte(data))); got != data {
 			t.Errorf("%q became %q", data, got)
 		}
 	}

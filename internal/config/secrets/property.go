@@ -15,7 +15,7 @@ func property(path, key string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	doc, err := configgen.Parse(textfile.Plain([]byte(text)))
+	doc, err := configgen.Parse(textfile.Normalize([]byte(text)))
 	if err != nil {
 		return "", err
 	}

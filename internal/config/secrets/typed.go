@@ -20,7 +20,7 @@ var assignment = regexp.MustCompile(`^\s*(export\s+)?([A-Z][A-Z0-9]*(_[A-Z0-9]+)
 // typed is the secret in a text that a person wrote or pasted, without what an editor
 // adds. What else stands beside it may be meant: Doubts names that.
 func typed(text string) (string, error) {
-	plain := withoutEnd(string(textfile.Plain([]byte(text))))
+	plain := withoutEnd(string(textfile.Normalize([]byte(text))))
 	switch {
 	case !utf8.ValidString(plain):
 		return filled(withoutEnd(text)) // a key of random bytes
@@ -30,9 +30,9 @@ func typed(text string) (string, error) {
 	return filled(plain)
 }
 
-// Doubts names each secret of a file beside which something stands that would be a part
+// Warnings names each secret of a file beside which something stands that would be a part
 // of it. A login with it fails, but a secret may look so: it is taken as it is.
-func Doubts(f config.File) []config.Problem {
+func Warnings(f config.File) []config.Problem {
 	var out []config.Problem
 	for _, s := range f.Secrets {
 		if s.From.Key != "" || len(s.From.Command) > 0 {

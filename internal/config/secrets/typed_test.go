@@ -67,7 +67,7 @@ func TestWhatStandsBesideASecretIsNamedWithoutIt(t *testing.T) {
 		if got, err := secrets.Read(t.Context(), source); err != nil || got.Reveal() != strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r\n", "\n") {
 			t.Errorf("%q: got %q, %v", text, got.Reveal(), err)
 		}
-		doubts := secrets.Doubts(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
+		doubts := secrets.Warnings(config.File{Secrets: []config.PlacedSecret{{At: config.Problem{Line: 7}, From: source}}})
 		if says == "" {
 			if len(doubts) > 0 {
 				t.Errorf("%q is doubted: %v", text, doubts)

@@ -23,7 +23,7 @@ func TestDamageIsTold(t *testing.T) {
 	for i := range 300 {
 		mustAppend(t, s, "payments", "intent", map[string]any{"step": i, "text": strings.Repeat("x", 200)})
 	}
-	if err := s.Keep("payments", 300, []byte(strings.Repeat("state", 4000))); err != nil {
+	if err := s.SaveCheckpoint("payments", 300, []byte(strings.Repeat("state", 4000))); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Close(); err != nil {
@@ -84,10 +84,10 @@ func TestDamageIsTold(t *testing.T) {
 			if err != nil || len(entries) < 299 {
 				t.Errorf("page %d: opened with %d entries, %v", page, len(entries), err)
 			}
-			if _, state := s.Kept("payments"); state != nil && !bytes.Equal(state, []byte(strings.Repeat("state", 4000))) {
+			if _, state := s.Checkpoint("payments"); state != nil && !bytes.Equal(state, []byte(strings.Repeat("state", 4000))) {
 				t.Errorf("page %d: a damaged state counts", page)
 			}
-			if err := s.Keep("payments", 300, []byte("anew")); err != nil {
+			if err := s.SaveCheckpoint("payments", 300, []byte("anew")); err != nil {
 				t.Logf("page %d: %v", page, err) // the service goes on without
 			}
 			if err := s.Close(); err != nil {
@@ -135,7 +135,7 @@ func TestAcknowledgedEntriesSurviveAKill(t *testing.T) {
 	if acknowledged == 0 || len(entries) < acknowledged {
 		t.Errorf("%d entries, %d acknowledged", len(entries), acknowledged)
 	}
-	seq, state := s.Kept("m")
+	seq, state := s.Checkpoint("m")
 	if seq == 0 || seq > uint64(len(entries)) || string(state) != stateAt(seq) {
 		t.Errorf("of %d entries the state at %d is kept, with %d bytes of %d", len(entries), seq, len(state), len(stateAt(seq)))
 	}
@@ -154,7 +154,7 @@ func write(dir string) {
 			return
 		}
 		fmt.Println(e.Seq)
-		if err := s.Keep("m", e.Seq, []byte(stateAt(e.Seq))); err != nil {
+		if err := s.SaveCheckpoint("m", e.Seq, []byte(stateAt(e.Seq))); err != nil {
 			fmt.Println(err)
 			return
 		}

@@ -70,7 +70,7 @@ func (s *Store) append(migration string, entry Entry, body any, accept func(Entr
 	if entry.Body, err = json.Marshal(body); err != nil {
 		return Entry{}, fmt.Errorf("encode the body: %w", err)
 	}
-	stored, err := s.layAside(entry)
+	stored, err := s.storeLargeBody(entry)
 	if err != nil {
 		return Entry{}, err
 	}

@@ -15,7 +15,7 @@ func TestAJournalIsRemovedOnlyByTheOneItIsOf(t *testing.T) {
 		if _, err := s.Blobs().Put([]byte("a file of " + migration)); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.KeepSeries(migration, nil); err != nil {
+		if err := s.SaveSeries(migration, nil); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Close(); err != nil {

@@ -19,8 +19,8 @@ func (s *Store) seriesFile(migration string) string {
 	return filepath.Join(s.dir, seriesDir, migration+".json")
 }
 
-// KeepSeries replaces what was kept of a migration's series.
-func (s *Store) KeepSeries(migration string, data []byte) error {
+// SaveSeries replaces what was kept of a migration's series.
+func (s *Store) SaveSeries(migration string, data []byte) error {
 	path := s.seriesFile(migration)
 	err := os.MkdirAll(filepath.Dir(path), dirMode)
 	if err == nil {
@@ -32,8 +32,8 @@ func (s *Store) KeepSeries(migration string, data []byte) error {
 	return nil
 }
 
-// KeptSeries is what was kept last; nil without an error where nothing was.
-func (s *Store) KeptSeries(migration string) ([]byte, error) {
+// LoadSeries is what was kept last; nil without an error where nothing was.
+func (s *Store) LoadSeries(migration string) ([]byte, error) {
 	data, err := os.ReadFile(s.seriesFile(migration))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil

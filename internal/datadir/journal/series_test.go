@@ -10,11 +10,11 @@ import (
 func TestSeriesLieBesideTheJournal(t *testing.T) {
 	dir := t.TempDir()
 	s := mustOpen(t, dir)
-	if data, err := s.KeptSeries("m"); data != nil || err != nil {
+	if data, err := s.LoadSeries("m"); data != nil || err != nil {
 		t.Errorf("none were kept, and there is %q, %v", data, err)
 	}
 	for _, data := range []string{"first", "second"} {
-		if err := s.KeepSeries("m", []byte(data)); err != nil {
+		if err := s.SaveSeries("m", []byte(data)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -22,7 +22,7 @@ func TestSeriesLieBesideTheJournal(t *testing.T) {
 		t.Fatal(err)
 	}
 	s = mustOpen(t, dir)
-	if data, err := s.KeptSeries("m"); string(data) != "second" || err != nil {
+	if data, err := s.LoadSeries("m"); string(data) != "second" || err != nil {
 		t.Errorf("%q, %v", data, err)
 	}
 	if files, err := os.ReadDir(filepath.Join(dir, seriesDir)); err != nil || len(files) != 1 {

@@ -87,7 +87,7 @@ var ErrNotTaken = errors.New("the drill did not begin")
 func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l Limits, progress func(Sample)) (Result, error) {
 	r := Result{Drill: facts.Drill{Kind: kind, Node: node}, Started: time.Now()}
 	if err := before(ctx, &r, p, l); err != nil {
-		r.Why, r.Ended = sanitize.Within(err.Error(), maxText), time.Now()
+		r.Why, r.Ended = sanitize.Truncate(err.Error(), maxText), time.Now()
 		return r, fmt.Errorf("%s drill of controller %d: %w: %w", kind, node, ErrNotTaken, err)
 	}
 	if progress == nil {
@@ -107,7 +107,7 @@ func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l L
 	r.Returned = returnErr == nil
 	r.Ended = time.Now()
 	if err := errors.Join(d.err, returnErr); err != nil {
-		r.Why = joinWhy(sanitize.Within(err.Error(), maxText), d.why)
+		r.Why = joinWhy(sanitize.Truncate(err.Error(), maxText), d.why)
 		return r, fmt.Errorf("%s drill of controller %d: %w", kind, node, err)
 	}
 	r.Why, r.Passed = d.why, d.why == ""
@@ -127,7 +127,7 @@ func before(ctx context.Context, r *Result, p Probes, l Limits) error {
 		return fmt.Errorf("read the quorum: %w", err)
 	}
 	if !full {
-		return fmt.Errorf("the quorum is not full: %s", sanitize.Within(lacks, maxText))
+		return fmt.Errorf("the quorum is not full: %s", sanitize.Truncate(lacks, maxText))
 	}
 	id, epoch, err := p.Leader(ctx, AskAll)
 	if err != nil {

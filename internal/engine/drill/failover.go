@@ -56,7 +56,7 @@ type failover struct {
 func (f *failover) see(o observation) {
 	switch {
 	case o.err != nil:
-		f.last.LastError = sanitize.Within(o.err.Error(), maxText)
+		f.last.LastError = sanitize.Truncate(o.err.Error(), maxText)
 	case o.leader != nil:
 		f.seeLeader(o)
 	case o.written:

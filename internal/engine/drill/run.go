@@ -66,7 +66,7 @@ func (d *run) away(ctx context.Context) (why string, err error) {
 				return "", ctx.Err()
 			}
 			if err != nil {
-				return "the command to take the node away failed: " + sanitize.Within(err.Error(), maxText), nil
+				return "the command to take the node away failed: " + sanitize.Truncate(err.Error(), maxText), nil
 			}
 		case o := <-d.sampler.seen:
 			d.sampler.fold(&d.seen, o)
@@ -141,9 +141,9 @@ func (d *run) awaitQuorum(ctx context.Context) (why string) {
 		if sleep.For(ctx, sampleEvery) == nil {
 			continue
 		}
-		why = fmt.Sprintf("the quorum was not full %v after the start: %s", d.l.Return, sanitize.Within(lacks, maxText))
+		why = fmt.Sprintf("the quorum was not full %v after the start: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
 		if startErr != nil {
-			why = joinWhy(why, "start again: "+sanitize.Within(startErr.Error(), maxText))
+			why = joinWhy(why, "start again: "+sanitize.Truncate(startErr.Error(), maxText))
 		}
 		return why
 	}
@@ -189,7 +189,7 @@ func (d *run) settle(ctx context.Context) (why string) {
 		}
 		d.progress(d.seen.sample(time.Now()))
 		if sleep.For(ctx, sampleEvery) != nil {
-			return fmt.Sprintf("dual write did not move %v after the quorum was full: %s", d.l.Return, sanitize.Within(lacks, maxText))
+			return fmt.Sprintf("dual write did not move %v after the quorum was full: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
 		}
 	}
 }

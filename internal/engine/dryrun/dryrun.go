@@ -165,9 +165,9 @@ func (s *Seen) BuildBack(m config.Migration, to cluster.Phase) (planner.Built, e
 	if s.ClusterID == "" {
 		return planner.Built{}, fmt.Errorf("/cluster/id cannot be read: %s", s.Snapshot.ClusterID.Cause())
 	}
-	state, row := s.state(m), catalog.BackTo(to)
+	state, row := s.state(m), catalog.RevertTo(to)
 	if to == plan.FormerSoftware {
-		row = catalog.SoftwareBack(state.Phase)
+		row = catalog.Downgrade(state.Phase)
 	}
 	for _, n := range m.Inventory().Controllers {
 		if running, known := s.Snapshot.Running[n.ID].Get(); known && !running {

@@ -76,10 +76,10 @@ func emptied(ctx context.Context, node remote.Node, n config.Node, a plan.Action
 	return fmt.Sprintf("the folder cannot be renamed (%v): what it held was moved to %s", refused, a.Inside()), nil
 }
 
-// stopsForGood tries, before a controller is stopped for good, what has to be done once
+// checkPermanentStop tries, before a controller is stopped for good, what has to be done once
 // no controller is left in the cluster.
-func (e *Executor) stopsForGood(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
-	if err := asideLater(ctx, node, n, step); err != nil {
+func (e *Executor) checkPermanentStop(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
+	if err := checkArchivable(ctx, node, n, step); err != nil {
 		return err
 	}
 	for _, path := range []string{"/controller", "/migration"} {
@@ -93,8 +93,8 @@ func (e *Executor) stopsForGood(ctx context.Context, node remote.Node, n config.
 	return nil
 }
 
-// asideLater tries what the move of a controller's folder needs.
-func asideLater(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
+// checkArchivable tries what the move of a controller's folder needs.
+func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step plan.Step) error {
 	for _, a := range step.Actions {
 		if a.Kind != plan.Archive || a.Node == nil || *a.Node != n.ID {
 			continue

@@ -81,14 +81,14 @@ func TestTheContentOfAVolumeIsMovedWithinIt(t *testing.T) {
 func TestAControllerWhoseFolderCannotBeMovedIsNotStopped(t *testing.T) {
 	e, v, do := onVolume(t)
 	n := e.m.Nodes[0]
-	if err := asideLater(t.Context(), v, n, do.Step); err != nil {
+	if err := checkArchivable(t.Context(), v, n, do.Step); err != nil {
 		t.Errorf("a volume that can be written: %v", err)
 	}
 	if entries, err := os.ReadDir(v.mount); err != nil || len(entries) != 3 {
 		t.Errorf("trying left %v, %v", entries, err)
 	}
 	v.full = true
-	if err := asideLater(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "is not stopped") {
+	if err := checkArchivable(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "is not stopped") {
 		t.Errorf("a volume that cannot: %v", err)
 	}
 	h := &host{runs: true, breaks: map[string][]error{"mkdir": {remoteRefuses, remoteRefuses}}}

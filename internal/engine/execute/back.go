@@ -100,7 +100,7 @@ func (e *Executor) noneRuns(ctx context.Context) error {
 		}
 		err := persist(ctx, func() error {
 			look := e.isUp
-			if !n.Access.ByHand() {
+			if !n.Access.IsManual() {
 				look = func(ctx context.Context, n config.Node) (bool, error) { return mayRun(ctx, n, e.nodes[n.ID]) }
 			}
 			running, err := look(ctx, n)

@@ -51,7 +51,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 		Return: func(ctx context.Context) error { return e.giveStart(ctx, n) },
 	}
 	limits := drill.Limits{MaxUnavailable: e.m.Drill.MaxUnavailable, Return: returnLimit}
-	if n.Access.ByHand() {
+	if n.Access.IsManual() {
 		commands, limits.Return = e.byHand(t, n, t.Action.Drill, take.Argv), personLimit
 	}
 	partitions := 0
@@ -147,7 +147,7 @@ func (e *Executor) startControllers(ctx context.Context, t Task, started map[int
 			continue
 		}
 		started[n.ID] = time.Now()
-		if n.Access.ByHand() {
+		if n.Access.IsManual() {
 			t.report(Progress{Manual: personal(plan.Start, n, n.Commands.Start)})
 			continue
 		}

@@ -38,7 +38,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 		return Result{Detail: "did not run: nothing was stopped"}, nil
 	}
 	if t.Step.Kind == plan.StopControllers {
-		if err := e.stopsForGood(limited, node, n, t.Step); err != nil {
+		if err := e.checkPermanentStop(limited, node, n, t.Step); err != nil {
 			return Result{}, err
 		}
 	}
@@ -97,7 +97,7 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, label(n), err)
 	}
-	if err := e.mayInherit(ctx, t, n, node); err != nil {
+	if err := e.checkOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
 	expect := remote.Expect{SHA256: t.Action.Before}
@@ -131,7 +131,7 @@ func (e *Executor) format(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	return res, e.entrust(ctx, t, n, node)
+	return res, e.setOwnership(ctx, t, n, node)
 }
 
 func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node remote.Node) (Result, error) {
@@ -193,14 +193,14 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if err := e.entrust(ctx, t, n, node); err != nil {
+	if err := e.setOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
-	if err := e.startsWithOurs(ctx, t, n, node); err != nil {
+	if err := e.requirePlannedFile(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
-		e.sessionEnds(ctx, t, n, node)
+		e.awaitSessionExpiry(ctx, t, n, node)
 	}
 	lost, err := given(ctx, persist, node, n, t.Action)
 	if err != nil {

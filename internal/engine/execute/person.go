@@ -22,7 +22,7 @@ const personLimit = time.Hour
 const watchEvery = 50 * time.Millisecond
 
 func (e *Executor) drivenByHand() bool {
-	return slices.ContainsFunc(e.m.Nodes, func(n config.Node) bool { return n.Access.ByHand() })
+	return slices.ContainsFunc(e.m.Nodes, func(n config.Node) bool { return n.Access.IsManual() })
 }
 
 func personal(kind plan.ActionKind, n config.Node, argv []string) *plan.Action {
@@ -108,7 +108,7 @@ func (e *Executor) untilUp(ctx context.Context, n config.Node, want bool) error 
 // isUp says whether a node runs: by its command, or by the port of a controller
 // that a person drives.
 func (e *Executor) isUp(ctx context.Context, n config.Node) (bool, error) {
-	if !n.Access.ByHand() {
+	if !n.Access.IsManual() {
 		return isRunning(ctx, n, e.nodes[n.ID])
 	}
 	limited, cancel := context.WithTimeout(ctx, lookLimit)

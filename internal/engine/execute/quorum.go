@@ -79,7 +79,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	}
 	// An unfinished plan may be taken up days later, when the quorum has long healed. A broker that is down cannot wait for that question.
 	if !q.offSeen && step.Kind != recovery.Restart {
-		if err := q.stillOff(ctx); err != nil {
+		if err := q.checkLostNodesDown(ctx); err != nil {
 			return "", err
 		}
 		q.offSeen = true
@@ -123,7 +123,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	case recovery.VerifyAddresses:
 		return "", q.verifyAddresses(ctx, step.Addresses)
 	case recovery.Upgrade:
-		return "", q.until(ctx, func() error {
+		return "", q.retryUntil(ctx, func() error {
 			return kafkaadmin.RaiseFeature(ctx, connect.Canary(q.Cluster.Kafka), cluster.KRaftVersion, 1)
 		})
 	case recovery.SetForkAside:
@@ -170,12 +170,12 @@ func (m member) control(ctx context.Context, kind plan.ActionKind, argv []string
 	return err
 }
 
-// stillOff looks at the lost nodes' ports again: hours may lie between a person's word and a step.
-func (q *Quorum) stillOff(ctx context.Context) error {
+// checkLostNodesDown looks at the lost nodes' ports again: hours may lie between a person's word and a step.
+func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 	var group errgroup.Group
 	for _, address := range q.Plan.Off {
 		group.Go(func() error {
-			if reach, _ := quorumread.Knock(ctx, address); !reach.Gone() {
+			if reach, _ := quorumread.Dial(ctx, address); !reach.Gone() {
 				return recovery.Refuse("%s answers, where a lost controller was: switch it off for good. Only if no controller was made the only voter yet, keep it, and drop this plan with `migrator quorum return --anew`", address)
 			}
 			return ctx.Err()
@@ -189,23 +189,23 @@ func (q *Quorum) start(ctx context.Context, m member) error {
 		return err
 	}
 	if m.Role == cluster.Controller {
-		if err := q.stillOff(ctx); err != nil {
+		if err := q.checkLostNodesDown(ctx); err != nil {
 			return err
 		}
 	}
 	return m.control(ctx, plan.Start, m.Commands.Start)
 }
 
-// lives ends a wait for a node whose process is gone.
-func (m member) lives(ctx context.Context) error {
+// checkRunning ends a wait for a node whose process is gone.
+func (m member) checkRunning(ctx context.Context) error {
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
 		return err
 	}
 	return recovery.Refuse("%s ended after its start: read its log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
 }
 
-// until tries until it works or is refused, and says now and then why not.
-func (q *Quorum) until(ctx context.Context, try func() error) error {
+// retryUntil tries until it works or is refused, and says now and then why not.
+func (q *Quorum) retryUntil(ctx context.Context, try func() error) error {
 	const tellEvery = 20 * time.Second
 	var why error
 	for told := time.Now(); ; {
@@ -226,8 +226,8 @@ func (q *Quorum) until(ctx context.Context, try func() error) error {
 	}
 }
 
-// working is a look at the plan's own controllers that found a leader who commits.
-func (q *Quorum) working(ctx context.Context) (quorum.Observation, quorum.Controller, error) {
+// findLeader is a look at the plan's own controllers that found a leader who commits.
+func (q *Quorum) findLeader(ctx context.Context) (quorum.Observation, quorum.Controller, error) {
 	ours := q.Cluster
 	ours.Kafka.Bootstrap = nil // only a leader's own word counts here, so no witness is waited for
 	ours.Nodes = slices.DeleteFunc(slices.Clone(ours.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
@@ -255,13 +255,13 @@ func (q *Quorum) awaitVoters(ctx context.Context, ids []int32) error {
 		}
 		members = append(members, m)
 	}
-	return q.until(ctx, func() error {
+	return q.retryUntil(ctx, func() error {
 		for _, m := range members {
-			if err := m.lives(ctx); err != nil {
+			if err := m.checkRunning(ctx); err != nil {
 				return err
 			}
 		}
-		o, leader, err := q.working(ctx)
+		o, leader, err := q.findLeader(ctx)
 		if err != nil {
 			return err
 		}
@@ -295,8 +295,8 @@ func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, 
 	if v.Directory, err = kraftlog.ParseDirectoryID(directory); err != nil {
 		return err
 	}
-	return q.until(ctx, func() error {
-		_, leader, err := q.working(ctx)
+	return q.retryUntil(ctx, func() error {
+		_, leader, err := q.findLeader(ctx)
 		if err != nil {
 			return err
 		}
@@ -304,10 +304,10 @@ func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, 
 	})
 }
 
-// history is the log of whoever leads.
-func (q *Quorum) history(ctx context.Context) (log *kraftlog.Stored, err error) {
-	err = q.until(ctx, func() error {
-		_, leader, err := q.working(ctx)
+// leaderLog is the log of whoever leads.
+func (q *Quorum) leaderLog(ctx context.Context) (log *kraftlog.Stored, err error) {
+	err = q.retryUntil(ctx, func() error {
+		_, leader, err := q.findLeader(ctx)
 		if err != nil {
 			return err
 		}
@@ -315,7 +315,7 @@ func (q *Quorum) history(ctx context.Context) (log *kraftlog.Stored, err error) 
 		if err != nil {
 			return err
 		}
-		f, err := m.logIn(ctx, m.dir())
+		f, err := m.readLogDir(ctx, m.dir())
 		log = f.Log
 		return err
 	})
@@ -323,11 +323,11 @@ func (q *Quorum) history(ctx context.Context) (log *kraftlog.Stored, err error) 
 }
 
 func (q *Quorum) verify(ctx context.Context) (string, error) {
-	log, err := q.history(ctx)
+	log, err := q.leaderLog(ctx)
 	if err != nil {
 		return "", err
 	}
-	if !log.Holds(q.Plan.Position) {
+	if !log.Contains(q.Plan.Position) {
 		return "", recovery.Refuse("the leader's log does not go through %s. Stop all controllers now and restart no broker; the steps above name the backups", q.Plan.Position)
 	}
 	return "it does" + recovery.Content(log), nil

@@ -43,7 +43,7 @@ func (q *Quorum) restore(ctx context.Context, m member, backup string) (string, 
 
 // stageBackup copies the log of a backup, which stays as it is, and verifies the copy.
 func (q *Quorum) stageBackup(ctx context.Context, m member, backup string) (string, error) {
-	original, err := m.logIn(ctx, backup)
+	original, err := m.readLogDir(ctx, backup)
 	if err != nil {
 		return "", err
 	}
@@ -54,7 +54,7 @@ func (q *Quorum) stageBackup(ctx context.Context, m member, backup string) (stri
 	if err := m.run(ctx, "copy the backup of", "cp", "-R", "-p", "--", path.Join(backup, kraftlog.Folder), dir); err != nil {
 		return "", err
 	}
-	copied, err := m.logIn(ctx, dir)
+	copied, err := m.readLogDir(ctx, dir)
 	if err == nil && copied.Position() != original.Position() {
 		err = fmt.Errorf("the copy in %s has %s, but the backup has %s: check the disk", dir, copied.Position(), original.Position())
 	}

@@ -13,8 +13,8 @@ import (
 
 // verifyAddresses waits until the voter records in the leader's log have the wanted addresses.
 func (q *Quorum) verifyAddresses(ctx context.Context, want map[int32]string) error {
-	return q.until(ctx, func() error {
-		log, err := q.history(ctx)
+	return q.retryUntil(ctx, func() error {
+		log, err := q.leaderLog(ctx)
 		if err != nil {
 			return err
 		}

@@ -32,7 +32,7 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 	}
 	defer brokers.Close()
 	if !written {
-		if err := q.until(ctx, func() error { return q.mayStop(ctx, brokers, m) }); err != nil {
+		if err := q.retryUntil(ctx, func() error { return q.checkSafeToStop(ctx, brokers, m) }); err != nil {
 			return err
 		}
 		if err := m.stop(ctx); err != nil {
@@ -45,27 +45,27 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 	if err := q.start(ctx, m); err != nil {
 		return err
 	}
-	return q.until(ctx, func() error {
-		if err := m.lives(ctx); err != nil {
+	return q.retryUntil(ctx, func() error {
+		if err := m.checkRunning(ctx); err != nil {
 			return err
 		}
 		metadata, alive, err := peersOf(ctx, brokers, m.ID)
 		if err != nil || !alive[m.ID] {
 			return cmp.Or(err, fmt.Errorf("%s does not serve yet", m.Name()))
 		}
-		return recovery.InSync(m.ID, metadata.Partitions)
+		return recovery.CheckInSync(m.ID, metadata.Partitions)
 	})
 }
 
-// mayStop: without a leader a broker neither stops nor starts.
-func (q *Quorum) mayStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
-	if _, _, err := q.working(ctx); err != nil {
+// checkSafeToStop: without a leader a broker neither stops nor starts.
+func (q *Quorum) checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
+	if _, _, err := q.findLeader(ctx); err != nil {
 		return err
 	}
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || !running {
 		return err
 	}
-	if err := q.seesAllTopics(ctx, brokers); err != nil {
+	if err := q.checkTopicsVisible(ctx, brokers); err != nil {
 		return err
 	}
 	metadata, alive, err := peersOf(ctx, brokers, m.ID)
@@ -80,15 +80,15 @@ func (q *Quorum) mayStop(ctx context.Context, brokers *kafkaread.Brokers, m memb
 	if err != nil {
 		return err
 	}
-	return recovery.CanSpare(m.ID, metadata.Partitions, minISR, alive)
+	return recovery.CheckSafeToStop(m.ID, metadata.Partitions, minISR, alive)
 }
 
-// seesAllTopics: brokers leave out what we may not describe, and the rest looks healthy.
-func (q *Quorum) seesAllTopics(ctx context.Context, brokers *kafkaread.Brokers) error {
+// checkTopicsVisible: brokers leave out what we may not describe, and the rest looks healthy.
+func (q *Quorum) checkTopicsVisible(ctx context.Context, brokers *kafkaread.Brokers) error {
 	if q.topicsSeen {
 		return nil
 	}
-	log, err := q.history(ctx)
+	log, err := q.leaderLog(ctx)
 	if err != nil {
 		return err
 	}

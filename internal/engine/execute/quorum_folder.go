@@ -20,8 +20,8 @@ import (
 	"migrator/internal/remote"
 )
 
-// logIn reads a folder that must hold a log.
-func (m member) logIn(ctx context.Context, dir string) (quorum.Folder, error) {
+// readLogDir reads a folder that must hold a log.
+func (m member) readLogDir(ctx context.Context, dir string) (quorum.Folder, error) {
 	f, err := quorumread.Folder(ctx, m.disk, dir)
 	if err == nil && !f.HasLog() {
 		err = fmt.Errorf("%s of %s: %s", dir, m.Name(), cmp.Or(f.Damage, "no metadata log is there"))
@@ -35,7 +35,7 @@ func (q *Quorum) unchanged(ctx context.Context, id int32, want kraftlog.Position
 	if err != nil {
 		return quorum.Folder{}, err
 	}
-	f, err := m.logIn(ctx, m.dir())
+	f, err := m.readLogDir(ctx, m.dir())
 	if err == nil && f.Position() != want {
 		err = recovery.Refuse("the log of %s has %s, and the plan was made for %s: the quorum may have worked since. Plan again with --anew", m.Name(), f.Position(), want)
 	}
@@ -84,7 +84,7 @@ func (q *Quorum) shelf(ctx context.Context, m member, what string) (string, erro
 
 // backUp copies the metadata log with what belongs to it, and reads the copy back.
 func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
-	own, err := m.logIn(ctx, m.dir())
+	own, err := m.readLogDir(ctx, m.dir())
 	if err != nil {
 		return "", err
 	}
@@ -105,11 +105,11 @@ func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
 	if err := m.run(ctx, "back up", append(argv, to)...); err != nil {
 		return "", fmt.Errorf("%w; %s is no whole copy", err, to)
 	}
-	copied, err := m.logIn(ctx, to)
+	copied, err := m.readLogDir(ctx, to)
 	if err != nil {
 		return "", err
 	}
-	if relation, _ := copied.Log.Against(own.Log); relation != kraftlog.Equal {
+	if relation, _ := copied.Log.CompareLogs(own.Log); relation != kraftlog.Equal {
 		return "", fmt.Errorf("the copy in %s has %s, and the log itself %s: check the disk", to, copied.Position(), own.Position())
 	}
 	return to, m.flush(ctx, to)
@@ -144,7 +144,7 @@ func (q *Quorum) onlyIn(ctx context.Context, m member) ([]string, error) {
 	if err != nil || !old.HasLog() {
 		return nil, err
 	}
-	history, err := q.history(ctx)
+	history, err := q.leaderLog(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -157,11 +157,11 @@ func (m member) makeDir(ctx context.Context, dir string) error {
 	if err := m.run(ctx, "make a folder on", "mkdir", "-p", "--", dir); err != nil {
 		return err
 	}
-	return m.handOver(ctx, dir)
+	return m.chownToNode(ctx, dir)
 }
 
-// handOver gives away what root made for a node that does not run as root.
-func (m member) handOver(ctx context.Context, file string) error {
+// chownToNode gives away what root made for a node that does not run as root.
+func (m member) chownToNode(ctx context.Context, file string) error {
 	seen, err := owners(ctx, m.Node, m.disk, file, path.Dir(file))
 	if err != nil || len(seen) < 2 || seen[0].uid != "0" {
 		return err
@@ -233,10 +233,10 @@ func (q *Quorum) format(ctx context.Context, m member) (string, error) {
 
 // force is the step without a way back, so all that the plan stands on is looked at once more.
 func (q *Quorum) force(ctx context.Context, m member) error {
-	if f, err := m.logIn(ctx, m.dir()); err != nil || f.Log.Epoch >= q.Plan.Epoch {
+	if f, err := m.readLogDir(ctx, m.dir()); err != nil || f.Log.Epoch >= q.Plan.Epoch {
 		return err // or it was done before
 	}
-	if err := q.stillOff(ctx); err != nil {
+	if err := q.checkLostNodesDown(ctx); err != nil {
 		return err
 	}
 	for id, position := range q.Plan.Survivors {
@@ -290,7 +290,7 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 	if err := m.disk.Put(ctx, path.Join(log, kraftlog.SegmentName(f.Log.End)), batches); err != nil {
 		return err
 	}
-	if f, err = m.logIn(ctx, m.dir()); err == nil && (f.Log.Epoch != q.Plan.Epoch || q.Plan.Dynamic && len(f.Log.Voters()) != 1) {
+	if f, err = m.readLogDir(ctx, m.dir()); err == nil && (f.Log.Epoch != q.Plan.Epoch || q.Plan.Dynamic && len(f.Log.Voters()) != 1) {
 		return fmt.Errorf("read back, the log of %s has %s and %d voters: check the disk", m.Name(), f.Position(), len(f.Log.Voters()))
 	}
 	return err
@@ -330,7 +330,7 @@ func (q *Quorum) configure(ctx context.Context, m member, step recovery.Step) er
 	if err != nil || step.Before != "" {
 		return err
 	}
-	return m.handOver(ctx, m.Properties)
+	return m.chownToNode(ctx, m.Properties)
 }
 
 func (q *Quorum) replaceFile(ctx context.Context, m member, step recovery.Step) error {

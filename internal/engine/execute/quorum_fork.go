@@ -72,7 +72,7 @@ func (q *Quorum) forkedReplicas(ctx context.Context, m member, own *kraftlog.Sto
 		return nil, err
 	}
 	defer brokers.Close()
-	err = q.until(ctx, func() error {
+	err = q.retryUntil(ctx, func() error {
 		history, fenced, err := q.fenced(ctx, m.ID)
 		if err != nil || !fenced {
 			return cmp.Or(err, fmt.Errorf("%s is not fenced yet", m.Name()))
@@ -90,7 +90,7 @@ func (q *Quorum) forkedReplicas(ctx context.Context, m member, own *kraftlog.Sto
 
 // fenced asks the leader's log, because a forked broker would give a wrong answer.
 func (q *Quorum) fenced(ctx context.Context, broker int32) (history *kraftlog.Stored, fenced bool, err error) {
-	if history, err = q.history(ctx); err != nil {
+	if history, err = q.leaderLog(ctx); err != nil {
 		return nil, false, err
 	}
 	image, err := history.ImageWithoutACLs()
@@ -114,8 +114,8 @@ func (q *Quorum) startUnfenced(ctx context.Context, m member) error {
 	if err := q.start(ctx, m); err != nil {
 		return err
 	}
-	return q.until(ctx, func() error {
-		if err := m.lives(ctx); err != nil {
+	return q.retryUntil(ctx, func() error {
+		if err := m.checkRunning(ctx); err != nil {
 			return err
 		}
 		if _, fenced, err := q.fenced(ctx, m.ID); err != nil || fenced {

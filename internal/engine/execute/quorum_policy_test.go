@@ -75,10 +75,10 @@ func failedRecovery(t *testing.T, own, newest kraftlogtest.Log) (q *Quorum, prop
 	}
 	var s recovery.Survey
 	for _, n := range q.Cluster.Nodes {
-		s.Machines = append(s.Machines, recovery.Machine{Node: n, Dirs: []string{filepath.Dir(n.Properties)}})
+		s.Machines = append(s.Machines, recovery.Host{Node: n, Dirs: []string{filepath.Dir(n.Properties)}})
 	}
 	var err error
-	if q.Plan, err = recovery.Abort(s, recovery.Wish{}, q.Plan, done); err != nil {
+	if q.Plan, err = recovery.Abort(s, recovery.Options{}, q.Plan, done); err != nil {
 		t.Fatal(err)
 	}
 	q.Blob = func(string) ([]byte, error) { return nil, os.ErrNotExist } // as in a journal of an earlier release

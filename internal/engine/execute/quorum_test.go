@@ -29,7 +29,7 @@ func stoppedSurvivors(t *testing.T, own, newest kraftlogtest.Log) *Quorum {
 	for n, log := range map[cluster.Node]kraftlogtest.Log{{ID: 1, Role: cluster.Controller}: own, {ID: 9, Role: cluster.Broker}: newest} {
 		dir := t.TempDir()
 		log.Write(t, dir, n.ID, 17)
-		m := recovery.Machine{Dirs: []string{dir}, Node: config.Node{Node: n, Properties: filepath.Join(dir, "properties"),
+		m := recovery.Host{Dirs: []string{dir}, Node: config.Node{Node: n, Properties: filepath.Join(dir, "properties"),
 			Access: config.Access{Kind: config.Wrapper, Argv: []string{"env"}}, Commands: config.Commands{Running: []string{"false"}}}}
 		text := []byte("node.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.voters=1@c1:9093,2@c2:9093,3@c3:9093\n")
 		var errFile, errFolder error
@@ -41,7 +41,7 @@ func stoppedSurvivors(t *testing.T, own, newest kraftlogtest.Log) *Quorum {
 		s.Machines, q.Cluster.Nodes = append(s.Machines, m), append(q.Cluster.Nodes, m.Node)
 	}
 	var err error
-	if q.Plan, err = recovery.Recover(s, recovery.Wish{}); err != nil {
+	if q.Plan, err = recovery.Recover(s, recovery.Options{}); err != nil {
 		t.Fatal(err)
 	}
 	q.Plan.Off, q.Blob = nil, func(sum string) ([]byte, error) { return q.Plan.Files[sum], nil }
@@ -75,7 +75,7 @@ func TestEveryStepOfARecoveryMayBeDoneTwice(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		f, err := quorumread.Folder(t.Context(), remote.NewLocal(), q.Plan.Places[1].Dirs[0])
-		if err != nil || !f.Log.Holds(logs[1].Position) || f.Log.Cut != nil || max(f.Heard, f.Log.Epoch) < 1_000_017 || len(f.Listed)+len(f.Log.Voters()) != 1 {
+		if err != nil || !f.Log.Contains(logs[1].Position) || f.Log.Cut != nil || max(f.Heard, f.Log.Epoch) < 1_000_017 || len(f.Listed)+len(f.Log.Voters()) != 1 {
 			t.Errorf("%s: the seed has %+v at %s, %v", name, f, f.Position(), err)
 		}
 		if kept, err := os.ReadFile(filepath.Join(q.Plan.Places[1].Keep, "test-backup-1", kraftlog.Folder, kraftlog.SegmentName(0))); !bytes.Equal(kept, logs[0].Bytes) {

@@ -20,11 +20,11 @@ const (
 	sessionLook   = 500 * time.Millisecond
 )
 
-// sessionEnds waits, before a broker is started that registers in ZooKeeper, until the
+// awaitSessionExpiry waits, before a broker is started that registers in ZooKeeper, until the
 // registration of its earlier life is gone. After a stop that ended in a kill it stays
 // until its session times out, and the broker would die of it. Whatever else is wrong
 // shows by the start itself, so this holds it no longer than that takes.
-func (e *Executor) sessionEnds(ctx context.Context, t Task, n config.Node, node remote.Node) {
+func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node, node remote.Node) {
 	if n.Role != cluster.Broker || e.zk == nil {
 		return
 	}

@@ -22,21 +22,21 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// askedAtOnce are machines.
-const askedAtOnce = 16
+// maxConcurrentProbes are machines.
+const maxConcurrentProbes = 16
 
 // findSoftware asks every node for a version. Preflight did, but that may be weeks ago.
 func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	var asking errgroup.Group
-	asking.SetLimit(askedAtOnce)
+	asking.SetLimit(maxConcurrentProbes)
 	var mu sync.Mutex
 	var lacking []string
 	there, untold := 0, 0
 	for _, n := range e.m.Without(t.Lost).Nodes {
 		s, ok := n.SoftwareOf(cluster.Series(t.Action.Version))
-		if !ok || n.Access.ByHand() {
+		if !ok || n.Access.IsManual() {
 			continue
 		}
 		asking.Go(func() error {
@@ -123,7 +123,7 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 	}
 	data, err := e.blobs.Get(a.After)
 	if err == nil && len(was) > 0 && !expect.Absent { // first: what came with the software is readable for all
-		err = hand(ctx, n, node, "chmod", strconv.FormatUint(was[0].mode, 8), a.Path)
+		err = chownPath(ctx, n, node, "chmod", strconv.FormatUint(was[0].mode, 8), a.Path)
 	}
 	if err == nil {
 		options := remote.WriteOptions{Expect: expect}
@@ -133,7 +133,7 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 		err = persist(ctx, func() error { return node.WriteFile(ctx, a.Path, data, options) })
 	}
 	if err == nil && len(was) > 0 {
-		err = hand(ctx, n, node, "chown", was[0].uid+":"+was[0].gid, a.Path)
+		err = chownPath(ctx, n, node, "chown", was[0].uid+":"+was[0].gid, a.Path)
 	}
 	if err != nil {
 		return true, fmt.Errorf("the software replaced %s on %s, and it cannot be put back: %w", a.Path, label(n), err)
@@ -141,9 +141,9 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 	return true, nil
 }
 
-// startsWithOurs keeps a node down whose file went with its software: with the one of
+// requirePlannedFile keeps a node down whose file went with its software: with the one of
 // the distribution it would come up as another broker, on empty folders.
-func (e *Executor) startsWithOurs(ctx context.Context, t Task, n config.Node, node remote.Node) error {
+func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node, node remote.Node) error {
 	if !t.Restore || t.Step.Installs()[n.ID] == "" {
 		return nil
 	}

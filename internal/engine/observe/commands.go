@@ -198,7 +198,7 @@ func (o *Observer) markUnheard(l *nodeLog, why string) (string, error) {
 // proves nothing then, and two other signals must agree as for one without
 // logs. Bad news that was heard stays.
 func missing(l facts.Lines, why string) facts.Lines {
-	l.Unsupported, l.Why = true, sanitize.Within(why, maxCause)
+	l.Unsupported, l.Why = true, sanitize.Truncate(why, maxCause)
 	l.Started, l.ShutDown, l.State, l.CopyDone, l.Version = false, false, "", false, ""
 	return l
 }

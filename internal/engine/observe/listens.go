@@ -53,7 +53,7 @@ func (o *Observer) portOf(ctx context.Context, n config.Node) (string, error) {
 	host, port, err := net.SplitHostPort(strings.TrimSpace(at))
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("where it listens is not known: listeners=%s in %s", sanitize.Within(listeners, maxCause/4), n.Properties)
+		return "", fmt.Errorf("where it listens is not known: listeners=%s in %s", sanitize.Truncate(listeners, maxCause/4), n.Properties)
 	case host == "" || host == "0.0.0.0" || host == "::":
 		host = n.Host
 	}

@@ -100,7 +100,7 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, erro
 	}
 	polled, err := l.follow.Poll(ctx)
 	if polled.Lost != "" && l.heard.lost == "" {
-		o.deps.Log.Warn("log lines of a node are missing until a step marks them again", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Within(polled.Lost, maxCause))
+		o.deps.Log.Warn("log lines of a node are missing until a step marks them again", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Truncate(polled.Lost, maxCause))
 	}
 	l.heard.add(polled)
 	if err == nil && polled.More {

@@ -78,7 +78,7 @@ func keep[T any](nodes []config.Node, earlier map[int32]facts.Fact[T], now *map[
 // takes several commands, each of which connects anew where kubectl leads to it.
 func (o *Observer) onNode(n config.Node, r read) read {
 	r.turns, r.limit = o.turns, commandLimit
-	if n.Access.Afar() {
+	if n.Access.IsRemote() {
 		r.wait = farLimit
 	}
 	return r

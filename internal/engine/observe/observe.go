@@ -170,7 +170,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 		o.keptCopyReads(want),
 		o.lineReads(want),
 		o.keptReads(ctx, want),
-		o.ownReads(ctx, want),
+		o.gateCommandReads(ctx, want),
 		[]read{o.namesRead(r)},
 	))
 	o.keepMachines(&s, want)

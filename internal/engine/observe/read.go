@@ -62,14 +62,14 @@ func Fact[T any](v T, source string, begun time.Time, err error) facts.Fact[T] {
 }
 
 // maxCause bounds what a node, broker or znode can make us show.
-const maxCause = sanitize.Told
+const maxCause = sanitize.MaxCauseBytes
 
 func cause(err error) string {
 	text := err.Error()
 	if errors.Is(err, context.DeadlineExceeded) {
 		text = "no answer in time: " + text
 	}
-	return sanitize.Within(text, maxCause)
+	return sanitize.Truncate(text, maxCause)
 }
 
 // byID keeps a fact of one node in a map of the snapshot.

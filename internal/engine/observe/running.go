@@ -67,7 +67,7 @@ func (o *Observer) runningFact(ctx context.Context, n config.Node, rest bool, so
 // systemctl is-active answers), anything else is no answer. Of a node that a
 // person drives its port is asked.
 func (o *Observer) isRunning(ctx context.Context, n config.Node) (bool, error) {
-	if n.Access.ByHand() {
+	if n.Access.IsManual() {
 		return o.listens(ctx, n)
 	}
 	if len(n.Commands.Running) == 0 {
@@ -87,6 +87,6 @@ func (o *Observer) isRunning(ctx context.Context, n config.Node) (bool, error) {
 	case result.Signal != "":
 		return false, fmt.Errorf("%s was ended by %s", n.Commands.Running[0], result.Signal)
 	default:
-		return false, fmt.Errorf("%s exited %d: %s", n.Commands.Running[0], result.Exit, sanitize.Within(result.Stderr, maxCause/2))
+		return false, fmt.Errorf("%s exited %d: %s", n.Commands.Running[0], result.Exit, sanitize.Truncate(result.Stderr, maxCause/2))
 	}
 }

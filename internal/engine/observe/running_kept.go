@@ -11,9 +11,9 @@ import (
 	"migrator/internal/remote"
 )
 
-// askAgain is when a node's manager is asked although no process says that
+// recheckInterval is when a node's manager is asked although no process says that
 // anything changed.
-const askAgain = 10 * time.Minute
+const recheckInterval = 10 * time.Minute
 
 // processes is a way to a node that tells of its processes without a new one.
 type processes interface {
@@ -43,7 +43,7 @@ func (l *lastAnswer) holds(ctx context.Context, seen processes, now time.Time) b
 	switch {
 	case l.process != nil:
 		return seen.Lives(ctx, *l.process)
-	case l.java != nil && now.Sub(l.fact.Begun()) < askAgain:
+	case l.java != nil && now.Sub(l.fact.Begun()) < recheckInterval:
 		java, err := seen.Java(ctx)
 		return err == nil && java.NoneSince(*l.java)
 	}
@@ -73,7 +73,7 @@ func (o *Observer) processOf(ctx context.Context, n config.Node, seen processes,
 	if unit, ok := n.Unit(); ok {
 		own = func(name string) bool { return name == unit }
 	} else if m, ok := n.Manager(); ok && m.Kind == "docker" {
-		if now.Sub(c.asked) >= askAgain {
+		if now.Sub(c.asked) >= recheckInterval {
 			*c = containerID{o.idOf(ctx, n, m), now}
 		}
 		own = func(name string) bool { return c.id != "" && strings.Contains(name, c.id) }
@@ -90,7 +90,7 @@ func (o *Observer) processOf(ctx context.Context, n config.Node, seen processes,
 	return nil
 }
 
-var wholeID = regexp.MustCompile(`^[0-9a-f]{64}$`)
+var fullContainerID = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
 // idOf asks for a container's id; empty where the manager does not say.
 func (o *Observer) idOf(ctx context.Context, n config.Node, m config.Manager) string {
@@ -100,7 +100,7 @@ func (o *Observer) idOf(ctx context.Context, n config.Node, m config.Manager) st
 	}
 	r, err := machine.Run(ctx, m.Command("inspect", "--type", "container", "--format", "{{.Id}}", "--", m.Unit))
 	id := strings.TrimSpace(r.Output())
-	if err != nil || r.Exit != 0 || !wholeID.MatchString(id) {
+	if err != nil || r.Exit != 0 || !fullContainerID.MatchString(id) {
 		return ""
 	}
 	return id

@@ -30,7 +30,7 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 		return
 	}
 	unknown := func(format string, args ...any) {
-		s.Metadata = facts.Unknown[facts.Metadata](sanitize.Within(fmt.Sprintf(format, args...), maxCause), s.Metadata.Source(), s.Metadata.Begun())
+		s.Metadata = facts.Unknown[facts.Metadata](sanitize.Truncate(fmt.Sprintf(format, args...), maxCause), s.Metadata.Source(), s.Metadata.Begun())
 	}
 	exist, where := topicsThatExist(*s, r)
 	names, ok := exist.Get()

@@ -54,7 +54,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 		},
 		names:   r.TopicNames,
 		notices: r.Notices,
-		refused: func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return Refused(ctx, r, seen) },
+		refused: func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
 		dynamic: func(ctx context.Context) (map[string]map[string]*string, error) { return scanDynamic(ctx, r) },
 		topics: func(ctx context.Context) (facts.ZKTopics, error) {
 			topics, err := scanTopics(ctx, r)

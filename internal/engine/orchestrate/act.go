@@ -34,10 +34,10 @@ type performed struct {
 // after a restart are looked at first, never blindly repeated.
 func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 	todo, restore := d.Actions, d.Restore
-	if !restore && x.unweighed(d.Step) {
+	if !restore && x.awaitsDynamicConfigs(d.Step) {
 		return false
 	}
-	if x.eval.misfit() != "" && !restore {
+	if x.eval.planConflict() != "" && !restore {
 		todo, restore = x.onlyStarts(d.Step), true
 		if len(todo) == 0 {
 			return x.void()

@@ -145,7 +145,7 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	p := c.eval.offer.built.Plan
 	row, _ := catalog.Named(p.Called())
-	if err := c.mayApprove(w.request, row.Confirm); err != nil {
+	if err := c.requireApprover(w.request, row.Confirm); err != nil {
 		return err, false
 	}
 	switch {
@@ -155,7 +155,7 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 		return refuse("confirm", 3, p.Called()+" cannot be taken back: type the migration's name (--confirm %s)", c.cfg.Name), false
 	}
 	if row.Confirm {
-		if half, err := c.halfway(w.request, p); half || err != nil {
+		if half, err := c.recordFirstApproval(w.request, p); half || err != nil {
 			return err, false
 		}
 	}

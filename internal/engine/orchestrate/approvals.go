@@ -8,8 +8,8 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// mayApprove refuses an operator what cannot be taken back, and a way back.
-func (c *commander) mayApprove(r request, grave bool) error {
+// requireApprover refuses an operator what cannot be taken back, and a way back.
+func (c *commander) requireApprover(r request, grave bool) error {
 	switch {
 	case !grave:
 		return nil
@@ -21,9 +21,9 @@ func (c *commander) mayApprove(r request, grave bool) error {
 	return refuse("role", 3, "%s has the role %s: only an approver approves finalize, what else cannot be taken back, or a way back", r.Actor, r.Role)
 }
 
-// halfway journals the first of two approvals. The plan may start when it answers
+// recordFirstApproval journals the first of two approvals. The plan may start when it answers
 // false: one is enough, or somebody else gave the first for this very digest.
-func (c *commander) halfway(r request, p plan.Plan) (bool, error) {
+func (c *commander) recordFirstApproval(r request, p plan.Plan) (bool, error) {
 	if c.cfg.Approvals < 2 {
 		return false, nil
 	}
@@ -34,8 +34,8 @@ func (c *commander) halfway(r request, p plan.Plan) (bool, error) {
 	return true, c.note(r, record.KindAgreed, record.Body{Agreed: &record.Agreed{Plan: p.Called(), Phase: p.Phase, Revert: p.Revert, Digest: p.Digest}})
 }
 
-// lapse takes the first approval of a plan back that has changed since.
-func (j *recorder) lapse(p plan.Plan) bool {
+// expireApproval takes the first approval of a plan back that has changed since.
+func (j *recorder) expireApproval(p plan.Plan) bool {
 	first := j.state.Agreed
 	if first == nil || first.Revert != p.Revert || first.Phase != p.Phase || first.Digest == p.Digest {
 		return false
@@ -47,8 +47,8 @@ func (j *recorder) lapse(p plan.Plan) bool {
 	return j.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})
 }
 
-// firstOf is the approval that another person gave this plan before, if any.
-func (j *recorder) firstOf(p plan.Plan, by Command) *record.Agreement {
+// firstApproval is the approval that another person gave this plan before, if any.
+func (j *recorder) firstApproval(p plan.Plan, by Command) *record.Agreement {
 	if first := j.state.Agreed; first != nil && first.Digest == p.Digest && !strings.EqualFold(first.By, by.Actor) {
 		return first
 	}

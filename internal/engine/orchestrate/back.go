@@ -43,19 +43,19 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 		return refuse("nothing-to-do", 3, "the cluster already is where a revert to %s would take it: %s", r.To, choice.Why)
 	}
 	p := built.Plan
-	c.rec.lapse(p)
+	c.rec.expireApproval(p)
 	shown := status.Planned(p, true)
 	switch {
 	case r.Digest == "":
 		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the way back to %s by route %s has digest %s: an approval names it", r.To, choice.Route, p.Digest)}
 	case r.Digest != p.Digest:
 		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is not the current one: the way back to %s now has %s; read it again", short(r.Digest), r.To, p.Digest)}
-	case c.mayApprove(r, true) != nil:
-		return c.mayApprove(r, true)
+	case c.requireApprover(r, true) != nil:
+		return c.requireApprover(r, true)
 	case r.Confirm != c.cfg.Name:
 		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: type the migration's name (--confirm %s)", c.cfg.Name)
 	}
-	if half, err := c.halfway(r, p); half || err != nil {
+	if half, err := c.recordFirstApproval(r, p); half || err != nil {
 		return err
 	}
 	// The way back begins where the cluster is, which may be further than what
@@ -73,7 +73,7 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 }
 
 func (e *evaluator) buildRevert(to cluster.Phase) (planner.Built, revert.Choice, error) {
-	row, err := e.rec.wayBack(to)
+	row, err := e.rec.revertPlan(to)
 	if err != nil {
 		return planner.Built{}, revert.Choice{}, err
 	}

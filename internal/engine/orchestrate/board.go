@@ -94,9 +94,9 @@ func (m *Machine) statusInput() status.Input {
 }
 
 func (m *Machine) publish() {
-	m.draw()
+	m.sampleSeries()
 	in, progress := m.statusInput(), m.run.progress()
-	in.Doing, in.Asked, in.StayOff = progress.Text, progress.Manual, m.reboots.stayOff()
+	in.Doing, in.Asked, in.StayOff = progress.Text, progress.Manual, m.reboots.notEnabled()
 	m.board.mu.Lock()
 	defer m.board.mu.Unlock()
 	if !m.board.failed {

@@ -47,7 +47,7 @@ func newEvaluator(shared *env, rec *recorder) *evaluator {
 // see completes a snapshot and makes it the current one.
 func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.leaveZooKeeper(&s)
-	e.keepSettings(&s)
+	e.carryOverConfigs(&s)
 	s.KeepPartitions()
 	e.Snapshot, e.seen = s, true
 
@@ -56,7 +56,7 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.Deaths = e.Deaths.See(e.rec.state, s)
 	e.pulse = e.pulse.See(s, e.rec.inv.Controllers)
 	e.progress.see(s, now)
-	e.weigh(s)
+	e.checkPlanFit(s)
 	e.keep(s)
 }
 

@@ -21,7 +21,7 @@ func (m *Machine) loop(ctx context.Context) error {
 		m.run.endBusy()
 		m.rec.stopClock()
 		m.canary.close()
-		m.keepSeries()
+		m.saveSeries()
 		m.cmds.refusePending()
 	}()
 	drain, broken := m.drain, m.failure.broken
@@ -42,8 +42,8 @@ func (m *Machine) loop(ctx context.Context) error {
 			m.run.marks.arrive(marks)
 		case err := <-m.canary.done:
 			m.canary.finish(err)
-		case answer := <-m.reboots.heard:
-			m.reboots.hearReboots(answer)
+		case answer := <-m.reboots.results:
+			m.reboots.finishCheck(answer)
 		case r := <-m.commands:
 			if closed(m.failure.broken) {
 				m.cmds.answer(r, m.refuseBroken())
@@ -80,7 +80,7 @@ func (m *Machine) turn(ctx, watching context.Context) {
 	}
 	m.run.marks.expire()
 	m.canary.runCanary(ctx)
-	m.reboots.askReboots(watching)
+	m.reboots.startCheck(watching)
 	m.ask()
 	m.publish()
 	m.cmds.giveAnswers()

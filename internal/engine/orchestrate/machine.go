@@ -43,9 +43,9 @@ type Journal interface {
 	Append(kind string, actor string, attempt int, body any, accept func(journal.Entry) error) (journal.Entry, error)
 	// Each gives the entries after one, oldest first.
 	Each(after uint64, take func(journal.Entry) error) error
-	// Keep stores what the entries up to one fold into; Kept gives it back, if any.
-	Keep(seq uint64, state []byte) error
-	Kept() (seq uint64, state []byte)
+	// SaveCheckpoint stores what the entries up to one fold into; Kept gives it back, if any.
+	SaveCheckpoint(seq uint64, state []byte) error
+	Checkpoint() (seq uint64, state []byte)
 }
 
 // Blobs keeps file contents by SHA-256.
@@ -96,8 +96,8 @@ type Deps struct {
 	// TryAgain is told of a retry, before anything is tried: what was refused a
 	// moment ago may go now. Nil is told nothing.
 	TryAgain func()
-	// Shelf keeps the series over a restart; nil: each start begins them anew.
-	Shelf Shelf
+	// Series keeps the series over a restart; nil: each start begins them anew.
+	Series SeriesStore
 	// Failpoint is called at each boundary of an action; tests end the process there.
 	Failpoint func(Boundary, plan.Action)
 }
@@ -153,14 +153,14 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.run = &runner{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
 	m.cmds = &commander{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
-	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, heard: make(chan map[int32]string, 1)}
+	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, results: make(chan map[int32]string, 1)}
 	return m
 }
 
 // New recalls the state from the journal. An entry that cannot be understood is an error.
 func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	m := newMachine(cfg, deps)
-	if err := m.rec.recall(); err != nil {
+	if err := m.rec.restore(); err != nil {
 		return nil, journalError{fmt.Errorf("journal of %s: %w", cfg.Name, err)}
 	}
 	state := m.rec.state
@@ -178,7 +178,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 			return nil, journalError{fmt.Errorf("log cursors of %s: %w", cfg.Name, err)}
 		}
 	}
-	m.recallSeries()
+	m.loadSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())
 	m.publish()

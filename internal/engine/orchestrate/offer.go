@@ -52,7 +52,7 @@ func took(s record.State) map[plan.StepKind][]float64 {
 
 // approveBySelf starts a plan that migrations.yaml does not hold for a person.
 func (x *runner) approveBySelf(p plan.Plan) bool {
-	if phases.Asks(x.cfg, p) {
+	if phases.NeedsApproval(x.cfg, p) {
 		return false
 	}
 	return x.approve(x.eval.offer.built, Command{Actor: "configuration"})
@@ -74,6 +74,6 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 			files[id] = v.SHA256
 		}
 	}
-	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstOf(built.Plan, by),
+	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstApproval(built.Plan, by),
 		Short: short, NotPreferred: notPreferred, Files: files, Verdicts: x.eval.seenVerdicts(phases.EnterKey(built.Plan.Called()))}})
 }

@@ -17,7 +17,7 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 	}
 	switch d.Verb {
 	case phases.Ask:
-		return x.rec.lapse(*d.Offer) || x.approveBySelf(*d.Offer)
+		return x.rec.expireApproval(*d.Offer) || x.approveBySelf(*d.Offer)
 	case phases.Advance:
 		return x.rec.append(record.KindMoved, service, record.Body{Moved: &record.Moved{From: x.rec.state.Phase, To: d.To, Why: d.Why}})
 	case phases.Drift, phases.Block:
@@ -56,10 +56,10 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 
 // open journals what the step must remember before anything happens.
 func (x *runner) open(ctx context.Context, step plan.Step, why string) bool {
-	if x.eval.misfit() != "" {
+	if x.eval.planConflict() != "" {
 		return x.void()
 	}
-	if x.unweighed(step) {
+	if x.awaitsDynamicConfigs(step) {
 		return false
 	}
 	if x.keepZnodes(ctx) {
@@ -70,7 +70,7 @@ func (x *runner) open(ctx context.Context, step plan.Step, why string) bool {
 		return changed
 	}
 	baseline := x.eval.baseline(step.Batch)
-	baseline.InForce, baseline.Cursors = phases.InForce(step, x.eval.Snapshot, x.deps.Blobs.Get), cursors
+	baseline.InForce, baseline.Cursors = phases.EffectiveConfigs(step, x.eval.Snapshot, x.deps.Blobs.Get), cursors
 	if step.Kind == plan.SoakBegin {
 		soak := record.Soak{Phase: x.rec.state.Run.Plan.Phase, Required: x.rec.state.Run.Plan.Limits.Soak, Running: true}
 		x.rec.clock = phases.Clock{Soak: soak}
@@ -102,11 +102,11 @@ func (x *runner) closeStep(step plan.Step) bool {
 // void ends a plan that the configuration no longer describes.
 func (x *runner) void() bool {
 	run := x.rec.state.Run.Plan
-	why := x.eval.misfit()
+	why := x.eval.planConflict()
 	if !x.rec.append(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
-	x.eval.conflicts, x.eval.lossy.why = nil, nil
+	x.eval.conflicts, x.eval.lost.why = nil, nil
 	return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{What: why,
 		ToDo: "the rest is offered as a new plan with a new digest after `migrator retry`", Headline: "The plan no longer fits the configuration.", Why: why}})
 }

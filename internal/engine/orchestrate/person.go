@@ -14,7 +14,7 @@ import (
 func (j *recorder) toBringBack() []int32 {
 	return slices.DeleteFunc(j.state.StoppedByUs(), func(id int32) bool {
 		n, ok := j.cfg.Node(id)
-		return ok && n.Access.ByHand()
+		return ok && n.Access.IsManual()
 	})
 }
 

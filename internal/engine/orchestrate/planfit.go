@@ -14,45 +14,45 @@ import (
 type planFit struct {
 	conflicts []string // differences between the configuration and the plan
 	compared  bool     // the plan was compared with what would be rendered now
-	lossy     lossy
+	lost      lostConfigs
 }
 
-// lossy is what the files that a running plan is still to write would lose of
+// lostConfigs is what the files that a running plan is still to write would lose of
 // the brokers' dynamic settings.
-type lossy struct {
+type lostConfigs struct {
 	at  facts.Fact[map[string]map[string]*string] // the settings that it was judged by; zero until they were read
 	why []string
 }
 
-// weigh compares the running plan's files with the configuration once, and with the
+// checkPlanFit compares the running plan's files with the configuration once, and with the
 // dynamic configs whenever those were read again.
-func (e *evaluator) weigh(s facts.Snapshot) {
+func (e *evaluator) checkPlanFit(s facts.Snapshot) {
 	if !e.compared {
 		found, sure := planner.Rerendered(e.rec.state, e.rec.live, s, e.deps.Blobs.Get, &e.memo)
 		e.conflicts, e.compared = append(e.conflicts, found...), sure
 	}
-	if s.Dynamic.Known() && !s.Dynamic.Begun().Equal(e.lossy.at.Begun()) {
-		e.lossy = lossy{at: s.Dynamic, why: planner.Lossy(e.rec.state, e.rec.live, s, e.deps.Blobs.Get)}
+	if s.Dynamic.Known() && !s.Dynamic.Begun().Equal(e.lost.at.Begun()) {
+		e.lost = lostConfigs{at: s.Dynamic, why: planner.Lossy(e.rec.state, e.rec.live, s, e.deps.Blobs.Get)}
 	}
 }
 
-// misfit says why the running plan must not go on; "" when it may.
-func (e *evaluator) misfit() string {
+// planConflict says why the running plan must not go on; "" when it may.
+func (e *evaluator) planConflict() string {
 	switch {
 	case len(e.conflicts) > 0:
 		return "migrations.yaml or the program changed since the approval: " + e.conflicts[0]
 	case e.rec.state.Run != nil && e.rec.state.Run.Relisted:
 		return "the quorum has other controllers than at the approval"
-	case len(e.lossy.why) > 0:
-		return e.lossy.why[0]
+	case len(e.lost.why) > 0:
+		return e.lost.why[0]
 	}
 	return ""
 }
 
-// unweighed: brokers are about to start in KRaft mode, and nobody has seen since
+// awaitsDynamicConfigs: brokers are about to start in KRaft mode, and nobody has seen since
 // this process began what their files would lose.
-func (x *runner) unweighed(step plan.Step) bool {
-	if step.Kind != plan.Roll || step.Mode != cluster.KRaft || x.eval.lossy.at.Known() || x.rec.state.Run.Plan.Phase != cluster.Hybrid || len(x.rec.state.StoppedByUs()) > 0 {
+func (x *runner) awaitsDynamicConfigs(step plan.Step) bool {
+	if step.Kind != plan.Roll || step.Mode != cluster.KRaft || x.eval.lost.at.Known() || x.rec.state.Run.Plan.Phase != cluster.Hybrid || len(x.rec.state.StoppedByUs()) > 0 {
 		return false
 	}
 	x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: fmt.Sprintf("the brokers' dynamic settings are unknown: %s", x.eval.Snapshot.Dynamic.Cause())}

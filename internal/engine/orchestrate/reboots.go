@@ -17,10 +17,10 @@ import (
 // and then only of the nodes that are not known to come back.
 
 const (
-	// namedAgain is how soon a person who typed what the status says is believed.
-	namedAgain = 5 * time.Minute
-	// unheardAgain is for managers that do not answer: sudo may log each refusal.
-	unheardAgain = time.Hour
+	// recheckAfterFinding is how soon a person who typed what the status says is believed.
+	recheckAfterFinding = 5 * time.Minute
+	// recheckAfterFailure is for managers that do not answer: sudo may log each refusal.
+	recheckAfterFailure = time.Hour
 )
 
 // rebootCheck finds the nodes that would stay off after a reboot.
@@ -29,26 +29,26 @@ type rebootCheck struct {
 	rec  *recorder
 	eval *evaluator
 
-	plan   string             // digest of the plan that was running in the last turn
-	found  map[int32]string   // by node: what to do, empty for one that comes back
-	next   time.Time          // when to ask again
-	asking context.CancelFunc // nil: nobody is asked now
-	stale  bool               // a plan ended since
-	heard  chan map[int32]string
+	plan    string             // digest of the plan that was running in the last turn
+	found   map[int32]string   // by node: what to do, empty for one that comes back
+	next    time.Time          // when to ask again
+	cancel  context.CancelFunc // nil: nobody is asked now
+	stale   bool               // a plan ended since
+	results chan map[int32]string
 }
 
-// askReboots begins to ask when it is time. Before the controllers exist
+// startCheck begins to ask when it is time. Before the controllers exist
 // preflight tells of brokers.
-func (r *rebootCheck) askReboots(ctx context.Context) {
+func (r *rebootCheck) startCheck(ctx context.Context) {
 	running := ""
 	if run := r.rec.state.Run; run != nil {
 		running = run.Plan.Digest
 	}
 	if r.plan != "" && r.plan != running { // it ended, and may have changed what starts with a host
-		r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.asking != nil
+		r.found, r.next, r.stale = map[int32]string{}, time.Time{}, r.cancel != nil
 	}
 	r.plan = running
-	if r.deps.StaysOff == nil || !r.eval.seen || r.rec.state.Phase == "" || r.eval.atTheBeginning() || r.changesReboots() || r.asking != nil || r.deps.Now().Before(r.next) {
+	if r.deps.StaysOff == nil || !r.eval.seen || r.rec.state.Phase == "" || r.eval.atTheBeginning() || r.planChangesUnits() || r.cancel != nil || r.deps.Now().Before(r.next) {
 		return
 	}
 	var nodes []config.Node
@@ -60,41 +60,41 @@ func (r *rebootCheck) askReboots(ctx context.Context) {
 	if len(nodes) == 0 {
 		return
 	}
-	ctx, r.asking = context.WithCancel(ctx)
+	ctx, r.cancel = context.WithCancel(ctx)
 	go func() {
 		defer panics.Contain(ctx)
-		r.heard <- r.deps.StaysOff(ctx, nodes)
+		r.results <- r.deps.StaysOff(ctx, nodes)
 	}() // there is room for one answer
 }
 
-// hearReboots takes an answer in.
-func (r *rebootCheck) hearReboots(answer map[int32]string) {
-	r.asking()
-	r.asking = nil
-	if r.stale || r.changesReboots() {
+// finishCheck takes an answer in.
+func (r *rebootCheck) finishCheck(answer map[int32]string) {
+	r.cancel()
+	r.cancel = nil
+	if r.stale || r.planChangesUnits() {
 		r.stale = false
 		return
 	}
-	r.next = r.deps.Now().Add(unheardAgain)
+	r.next = r.deps.Now().Add(recheckAfterFailure)
 	for id, text := range answer {
 		if text != "" && text != r.found[id] {
 			r.deps.Log.Warn("a node stays off after a reboot", "cluster", r.cfg.Name, "node", id, "what", text)
 		}
 		r.found[id] = text
 	}
-	if len(r.stayOff()) > 0 {
-		r.next = r.deps.Now().Add(namedAgain)
+	if len(r.notEnabled()) > 0 {
+		r.next = r.deps.Now().Add(recheckAfterFinding)
 	}
 }
 
-// changesReboots: the plan that runs enables controllers or disables them.
-func (r *rebootCheck) changesReboots() bool {
+// planChangesUnits: the plan that runs enables controllers or disables them.
+func (r *rebootCheck) planChangesUnits() bool {
 	return r.rec.state.Run != nil && r.rec.state.Run.Plan.Phase == cluster.Initial
 }
 
-// stayOff says of each node that stays off what to do, controllers first: two of
+// notEnabled says of each node that stays off what to do, controllers first: two of
 // them can be the majority.
-func (r *rebootCheck) stayOff() []string {
+func (r *rebootCheck) notEnabled() []string {
 	var controllers, brokers []string
 	for _, n := range r.rec.live.Nodes {
 		switch text := r.found[n.ID]; {

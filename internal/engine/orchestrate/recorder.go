@@ -49,7 +49,7 @@ func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool
 		j.leaveOut()
 	}
 	j.tell(kind, e.Seq, body)
-	j.storeState()
+	j.checkpoint()
 	return true
 }
 

@@ -9,13 +9,13 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// storeAfter is the number of entries after which the state is stored anew: a
+// checkpointEvery is the number of entries after which the state is stored anew: a
 // start folds hardly more than these, however old the migration is.
-const storeAfter = 100
+const checkpointEvery = 100
 
-// recall folds the journal, from the stored state on where there is one.
-func (j *recorder) recall() error {
-	if seq, kept := j.deps.Journal.Kept(); seq > 0 {
+// restore folds the journal, from the stored state on where there is one.
+func (j *recorder) restore() error {
+	if seq, kept := j.deps.Journal.Checkpoint(); seq > 0 {
 		var state record.State
 		if err := json.Unmarshal(kept, &state); err == nil && state.Seq == seq {
 			j.state, j.stored = state, seq
@@ -32,7 +32,7 @@ func (j *recorder) recall() error {
 	if j.state.Soak != nil {
 		j.clock = phases.Clock{Soak: *j.state.Soak}
 	}
-	j.storeState()
+	j.checkpoint()
 	return nil
 }
 
@@ -56,16 +56,16 @@ func decode(e journal.Entry) (record.Event, error) {
 	return ev, nil
 }
 
-// storeState stores the state now and then. Without it nothing is lost: the next
+// checkpoint stores the state now and then. Without it nothing is lost: the next
 // start folds more entries.
-func (j *recorder) storeState() {
-	if j.state.Seq < j.stored+storeAfter {
+func (j *recorder) checkpoint() {
+	if j.state.Seq < j.stored+checkpointEvery {
 		return
 	}
 	j.stored = j.state.Seq
 	data, err := json.Marshal(j.state)
 	if err == nil {
-		err = j.deps.Journal.Keep(j.state.Seq, data)
+		err = j.deps.Journal.SaveCheckpoint(j.state.Seq, data)
 	}
 	if err != nil {
 		j.deps.Log.Warn("the state was not stored beside the journal: the next start takes longer", "cluster", j.cfg.Name, "error", err.Error())

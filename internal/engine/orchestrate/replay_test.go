@@ -34,7 +34,7 @@ func recallsTheSame(t *testing.T, s *simcluster.Store) {
 			t.Errorf("from %s at entry %d of %d (-all entries +that state):\n%s", what, state.Seq, len(entries), diff)
 		}
 	}
-	if _, kept := s.Kept(); kept != nil {
+	if _, kept := s.Checkpoint(); kept != nil {
 		from("the stored state", kept)
 	}
 	for _, cut := range []int{len(entries) / 3, 2 * len(entries) / 3} {

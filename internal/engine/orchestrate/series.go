@@ -8,15 +8,15 @@ import (
 	"migrator/internal/history/series"
 )
 
-// Shelf keeps the series of one migration over a restart of the service.
-type Shelf interface {
+// SeriesStore keeps the series of one migration over a restart of the service.
+type SeriesStore interface {
 	Save(series []byte) error
 	Load() ([]byte, error) // nil: there are none
 }
 
-// keepEvery is the least time between two writes of the series: a killed service
+// saveSeriesEvery is the least time between two writes of the series: a killed service
 // loses so much of them.
-const keepEvery = time.Minute
+const saveSeriesEvery = time.Minute
 
 // chart is how the migration went over time.
 type chart struct {
@@ -35,14 +35,14 @@ func (m *Machine) Series() series.Curves {
 	return m.chart.recorder.Curves(series.Limits(m.cfg.Drill.MaxUnavailable))
 }
 
-// recallSeries goes on with the series of the service before, and marks that this
+// loadSeries goes on with the series of the service before, and marks that this
 // one began. Without them everything else works.
-func (m *Machine) recallSeries() {
+func (m *Machine) loadSeries() {
 	c := &m.chart
-	if m.deps.Shelf != nil {
-		data, err := m.deps.Shelf.Load()
+	if m.deps.Series != nil {
+		data, err := m.deps.Series.Load()
 		if err == nil && data != nil {
-			c.recorder, err = series.Recall(data)
+			c.recorder, err = series.Load(data)
 		}
 		if err != nil {
 			m.deps.Log.Warn("the series begin anew", "cluster", m.cfg.Name, "error", err.Error())
@@ -57,33 +57,33 @@ func (m *Machine) recallSeries() {
 	c.recorder.See(begun)
 }
 
-// draw adds the present snapshot to the series, once.
-func (m *Machine) draw() {
+// sampleSeries adds the present snapshot to the series, once.
+func (m *Machine) sampleSeries() {
 	c := &m.chart
 	if !m.eval.seen || m.eval.Snapshot.Begun.Equal(c.drawn) {
 		return
 	}
 	now := m.deps.Now()
-	sample := series.Take(series.Look{Snapshot: &m.eval.Snapshot, Controllers: m.rec.inv.Controllers, State: m.rec.state, Clock: m.rec.clock, Judgement: m.eval.Judgement,
+	sample := series.Take(series.Input{Snapshot: &m.eval.Snapshot, Controllers: m.rec.inv.Controllers, State: m.rec.state, Clock: m.rec.clock, Judgement: m.eval.Judgement,
 		Memory: m.eval.memory, Client: m.canary.running, Before: c.felt, Now: now}, c.recorder.Until())
 	c.drawn, c.felt = m.eval.Snapshot.Begun, m.eval.Snapshot.CanaryStats.Begun()
 	c.mu.Lock()
 	c.recorder.See(sample)
 	c.mu.Unlock()
-	if since := now.Sub(c.kept); since < 0 || since >= keepEvery {
-		m.keepSeries()
+	if since := now.Sub(c.kept); since < 0 || since >= saveSeriesEvery {
+		m.saveSeries()
 	}
 }
 
-// keepSeries writes them. That it fails holds nothing back.
-func (m *Machine) keepSeries() {
-	if m.deps.Shelf == nil {
+// saveSeries writes them. That it fails holds nothing back.
+func (m *Machine) saveSeries() {
+	if m.deps.Series == nil {
 		return
 	}
 	m.chart.kept = m.deps.Now()
 	data, err := json.Marshal(m.Series())
 	if err == nil {
-		err = m.deps.Shelf.Save(data)
+		err = m.deps.Series.Save(data)
 	}
 	if err != nil && !m.chart.failed {
 		m.deps.Log.Warn("the series were not kept: after a restart they lack what came since", "cluster", m.cfg.Name, "error", err.Error())

@@ -30,7 +30,7 @@ func (s *shelf) Save(data []byte) error {
 func TestTheSeriesOutliveTheService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s, kept := simcluster.New(simcluster.Options{Seed: 1, Soak: 5 * time.Minute}), simcluster.NewStore(), &shelf{}
-		keeps := func(d *orchestrate.Deps) { d.Shelf = kept }
+		keeps := func(d *orchestrate.Deps) { d.Series = kept }
 		r := open(t, c.Migration(), c, &book{Store: s}, keeps)
 		if ok, last := r.attend(time.Hour, func(st status.Status) bool { return st.Soak != nil && st.Soak.ElapsedSeconds > 60 }, func(st status.Status) deed {
 			if st.RunStatus == status.NeedsApproval {
@@ -76,7 +76,7 @@ func TestTheSeriesOutliveTheService(t *testing.T) {
 func TestBrokenSeriesBeginAnew(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := simcluster.New(simcluster.Options{Seed: 1})
-		r := open(t, c.Migration(), c, &book{Store: simcluster.NewStore()}, func(d *orchestrate.Deps) { d.Shelf = &shelf{data: []byte(`{"times":["20`)} })
+		r := open(t, c.Migration(), c, &book{Store: simcluster.NewStore()}, func(d *orchestrate.Deps) { d.Series = &shelf{data: []byte(`{"times":["20`)} })
 		defer r.end()
 		time.Sleep(time.Minute)
 		if got := r.m.Series(); len(got.Times) < 2 || len(got.Marks) != 1 {

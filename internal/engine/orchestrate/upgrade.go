@@ -24,22 +24,22 @@ func (c *commander) skip(r request) error {
 	case !c.rec.state.Onward || next.Name != row.Name:
 		return refuse("not-now", 3, "the plan %s is not the next one: %s", row.Name, c.run.decision.Why)
 	}
-	if err := c.mayApprove(r, true); err != nil {
+	if err := c.requireApprover(r, true); err != nil {
 		return err
 	}
 	return c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: row.Name, Phase: row.To}})
 }
 
-// wayBack is the row that a person means. While a plan before the migration runs there
+// revertPlan is the row that a person means. While a plan before the migration runs there
 // are no controllers to stop, and back can only mean its software.
-func (j *recorder) wayBack(to cluster.Phase) (catalog.Plan, error) {
+func (j *recorder) revertPlan(to cluster.Phase) (catalog.Plan, error) {
 	run := j.state.Run
 	switch {
 	case to == plan.FormerSoftware, to == cluster.Initial && run != nil && run.Plan.Of != "" && run.Plan.Phase == cluster.Initial:
-		return catalog.SoftwareBack(j.state.Phase), nil
+		return catalog.Downgrade(j.state.Phase), nil
 	case j.state.Onward:
 		return catalog.Plan{}, errors.New("the point of no return is passed: no way leads back to ZooKeeper. `--to software` leads from 4.x back to 3.9")
 	default:
-		return catalog.BackTo(to), nil
+		return catalog.RevertTo(to), nil
 	}
 }

@@ -142,12 +142,12 @@ func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
 
 func TestSoftwareThatIsNotThereStopsNoNode(t *testing.T) {
 	travel(t, simcluster.Options{}, nil, func(tr *trip) {
-		tr.c.Spoil(3, simcluster.NotThere)
+		tr.c.BreakInstall(3, simcluster.NotThere)
 		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "Kafka 3.9.2 is not there on every node." {
 			tr.t.Error(s.Story.Headline)
 		}
 		tr.restartedEach(0)
-		tr.c.Spoil(3, simcluster.Works)
+		tr.c.BreakInstall(3, simcluster.Works)
 		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
 		tr.to(offers("protocol"))
 	})
@@ -155,13 +155,13 @@ func TestSoftwareThatIsNotThereStopsNoNode(t *testing.T) {
 
 func TestAfterAnInstallThatFailsTheBrokerRunsAndIsStoppedAgainForTheNextTry(t *testing.T) {
 	travel(t, simcluster.Options{}, nil, func(tr *trip) {
-		tr.c.Spoil(2, simcluster.Fails)
+		tr.c.BreakInstall(2, simcluster.Fails)
 		tr.to(stands(status.Blocked))
 		serves := func(status.Status) bool { return tr.c.Serves(2) }
 		if back, _ := tr.attend(time.Minute, serves, func(status.Status) deed { return nil }); !back {
 			tr.t.Error("broker 2 was left down")
 		}
-		tr.c.Spoil(2, simcluster.Works)
+		tr.c.BreakInstall(2, simcluster.Works)
 		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
 		tr.to(offers("protocol"))
 		tr.runs("3.9.2")
@@ -183,7 +183,7 @@ func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(tt.plan, " ", tt.node), func(t *testing.T) {
 			travel(t, simcluster.Options{From: tt.from}, nil, func(tr *trip) {
-				tr.c.Spoil(tt.node, tt.how)
+				tr.c.BreakInstall(tt.node, tt.how)
 				if s := tr.to(stands(status.Blocked)); !strings.Contains(s.Blocked.What, tt.says) {
 					tr.t.Error(s.Blocked.What)
 				}
@@ -197,12 +197,12 @@ func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
 
 func TestZooKeeperStaysWhileSomebodySpeaksToIt(t *testing.T) {
 	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
-		tr.c.Guests("192.0.2.7", "192.0.2.7")
+		tr.c.SetZooKeeperClients("192.0.2.7", "192.0.2.7")
 		tr.to(func(s status.Status) bool { return strings.Contains(s.Story.Why, "192.0.2.7 had 2 sessions") })
 		if offered, _ := tr.until(status.NeedsApproval, 5*time.Minute); offered {
 			tr.t.Fatal("offered beside a client")
 		}
-		tr.c.Guests()
+		tr.c.SetZooKeeperClients()
 		left := time.Now()
 		if tr.to(offers("retire")); time.Since(left) < time.Minute {
 			tr.t.Errorf("offered %s after the last client, want a minute", time.Since(left))
@@ -228,7 +228,7 @@ func TestOptionalPlansAreSkippedAndTheWayBackStaysOpen(t *testing.T) {
 		skip := func(name string) orchestrate.Command {
 			return orchestrate.Command{Verb: orchestrate.Advance, Skip: name}
 		}
-		tr.c.Guests("192.0.2.7")
+		tr.c.SetZooKeeperClients("192.0.2.7")
 		tr.to(offers("upgrade"))
 		tr.refused(tr.m.Do(tr.t.Context(), skip("upgrade")), "cannot be skipped")
 		tr.refused(tr.m.Do(tr.t.Context(), skip("retire")), "not the next")

@@ -28,8 +28,8 @@ func (e *evaluator) upcoming() (step plan.Step, open, ok bool) {
 	return *next.Step, false, true
 }
 
-// asksOwn is the batch that the operator's own command is asked about.
-func (e *evaluator) asksOwn() []int32 {
+// gateCommandBatch is the batch that the operator's own command is asked about.
+func (e *evaluator) gateCommandBatch() []int32 {
 	step, _, ok := e.upcoming()
 	if ok && len(e.Ahead.Own) > 0 {
 		return e.Ahead.Own
@@ -40,15 +40,15 @@ func (e *evaluator) asksOwn() []int32 {
 	return e.rec.state.Left(step.Batch)
 }
 
-// telling are the brokers that must say what they run with: those of the open or
+// brokersToDescribe are the brokers that must say what they run with: those of the open or
 // the next step of a plan under way, where a gate of it compares that, and of
 // batches that may go before the next.
-func (e *evaluator) telling() []int32 {
+func (e *evaluator) brokersToDescribe() []int32 {
 	step, open, ok := e.upcoming()
 	if !ok {
 		return nil
 	}
-	if !phases.Compares(step) && !(open && slices.Contains(step.Done, gates.SettingsPlanned)) {
+	if !phases.ComparesConfigs(step) && !(open && slices.Contains(step.Done, gates.SettingsPlanned)) {
 		return nil
 	}
 	batch := e.rec.state.Left(step.Batch)
@@ -58,23 +58,23 @@ func (e *evaluator) telling() []int32 {
 	return batch
 }
 
-// askSettings are those of them whose answer is missing or about to be too old.
+// staleConfigBrokers are those of them whose answer is missing or about to be too old.
 // Each answer is hundreds of settings, and a batch can be a rack: four times a
 // second would be too much. One that does not answer at all is not asked.
-func (e *evaluator) askSettings() []int32 {
+func (e *evaluator) staleConfigBrokers() []int32 {
 	now, half := e.deps.Now(), e.cfg.Gates.MaxFactAge/2
-	return slices.DeleteFunc(slices.Clone(e.telling()), func(id int32) bool {
+	return slices.DeleteFunc(slices.Clone(e.brokersToDescribe()), func(id int32) bool {
 		f := e.Snapshot.Settings[id]
 		isNew := f.Known() && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
 		return isNew || !e.Snapshot.API[id].Known()
 	})
 }
 
-// keepSettings takes the answers of earlier rounds into a new snapshot, with
+// carryOverConfigs takes the answers of earlier rounds into a new snapshot, with
 // their time, for brokers that were not asked again.
-func (e *evaluator) keepSettings(s *facts.Snapshot) {
+func (e *evaluator) carryOverConfigs(s *facts.Snapshot) {
 	kept := map[int32]facts.Fact[[]facts.Setting]{}
-	for _, id := range e.telling() {
+	for _, id := range e.brokersToDescribe() {
 		if f, old := s.Settings[id], e.Snapshot.Settings[id]; f.Begun().IsZero() && !old.Begun().IsZero() {
 			kept[id] = old
 		}
@@ -126,7 +126,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
 		w.Topics = true // the setting that controllers fail at may stand there
 	}
-	w.Settings, w.Own = e.askSettings(), e.asksOwn()
+	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
 	heard := slices.Clone(e.rec.inv.Controllers)
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
 		heard = append(heard, e.rec.inv.Brokers...)

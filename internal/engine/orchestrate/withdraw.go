@@ -17,7 +17,7 @@ func (c *commander) withdraw(r request) error {
 	if c.rec.state.Agreed == nil {
 		return refuse("nothing-pending", 3, "no approval is pending")
 	}
-	if err := c.mayApprove(r, true); err != nil {
+	if err := c.requireApprover(r, true); err != nil {
 		return err
 	}
 	return c.note(r, record.KindLapsed, record.Body{Lapsed: &record.Lapsed{Digest: c.rec.state.Agreed.Digest}})

@@ -330,9 +330,9 @@ func (l *life) Each(after uint64, take func(journal.Entry) error) error {
 	return nil
 }
 
-// Keep and Kept: this world's journals are short.
-func (l *life) Keep(uint64, []byte) error { return nil }
-func (l *life) Kept() (uint64, []byte)    { return 0, nil }
+// SaveCheckpoint and Kept: this world's journals are short.
+func (l *life) SaveCheckpoint(uint64, []byte) error { return nil }
+func (l *life) Checkpoint() (uint64, []byte)        { return 0, nil }
 
 // effects are the actions performed, without the looks.
 func (w *world) effects() []string {

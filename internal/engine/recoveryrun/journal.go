@@ -1,5 +1,5 @@
-// Package recoveryrun carries out a recovery or a return step by step, and keeps its journal.
-// It needs no service: the journal is one of its own, in DATA/quorum/NAME.
+// Package recoveryrun executes a quorum recovery plan step by step and journals it.
+// It needs no service: it has its own journal in DATA/quorum/NAME.
 package recoveryrun
 
 import (
@@ -175,8 +175,8 @@ func (j *Journal) write(kind string, body any) error {
 	return nil
 }
 
-// GiveUp closes the open run, if any. Nothing on the nodes is undone.
-func (j *Journal) GiveUp() error {
+// Abandon closes the open run, if any. Nothing on the nodes is undone.
+func (j *Journal) Abandon() error {
 	if !j.Last().Open() {
 		return nil
 	}
@@ -202,9 +202,9 @@ func (j *Journal) Approve(p recovery.Plan) error {
 	return j.write(approved, p)
 }
 
-// GoOn does the steps that are left of the last run, and tells of each. One that was begun
+// Resume does the steps that are left of the last run, and tells of each. One that was begun
 // and not seen to end is done again.
-func (j *Journal) GoOn(ctx context.Context, m config.Migration, tell func(line string)) error {
+func (j *Journal) Resume(ctx context.Context, m config.Migration, tell func(line string)) error {
 	run := j.Last()
 	below := func(text string) { tell(Indented(secrets.Redact(text))) }
 	hands := execute.Quorum{Cluster: m, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,

@@ -35,7 +35,7 @@ func TestAJournalOfFormat1GoesOnWhereItStopped(t *testing.T) {
 		t.Errorf("a second recovery gets in: %v", err)
 	}
 	var told []string
-	err = j.GoOn(t.Context(), stopped(2), func(line string) { told = append(told, line) })
+	err = j.Resume(t.Context(), stopped(2), func(line string) { told = append(told, line) })
 	if err != nil || j.Last().Open() || !slices.Equal(told, []string{"[2/2] stop controller 2"}) {
 		t.Errorf("going on: %q, %v", told, err)
 	}

@@ -16,8 +16,8 @@ import (
 // SeenFile holds the notes of `quorum watch`.
 func SeenFile(dir string) string { return filepath.Join(dir, "seen.json") }
 
-// KeepSeen notes how far a quorum has committed, so that a later recovery can prove a loss.
-func KeepSeen(ctx context.Context, dir string, seen recovery.Seen) error {
+// SaveSeen notes how far a quorum has committed, so that a later recovery can prove a loss.
+func SaveSeen(ctx context.Context, dir string, seen recovery.Seen) error {
 	text, err := json.Marshal(seen)
 	if err == nil {
 		err = os.MkdirAll(dir, 0o700)

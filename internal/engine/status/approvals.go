@@ -97,9 +97,9 @@ func awaited(approvers []string, but string) string {
 	return strings.Join(names, " or ")
 }
 
-// tellApprovals puts into the story who is awaited. A pending approval leads the story:
+// describeApprovals puts into the story who is awaited. A pending approval leads the story:
 // the second approver must be told of that plan and of no other.
-func (s *Status) tellApprovals(in Input) {
+func (s *Status) describeApprovals(in Input) {
 	a, t := s.Approvals, &s.Story
 	_, manual := errandNow(s.Manual)
 	switch {

@@ -87,13 +87,13 @@ func Build(in Input) Status {
 		s.Nodes = append(s.Nodes, lost)
 	}
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
-	s.Revert, s.Epochs, s.Canary = revertOnJourney(in, revertOf(in)), epochsOf(in), canaryOf(in)
+	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)), epochsOf(in), canaryOf(in)
 	s.ClientStall = clientStallOf(in)
 	s.Window = windowOf(in)
 	s.Quorum = quorumOf(in)
 	s.Plan, s.Step = planOf(in)
 	s.Manual = manualOf(in)
-	s.Journey = journeyOf(in)
+	s.Journey = upgradeOf(in)
 	s.ETASeconds = eta(in)
 	if in.State.Blocked != nil {
 		s.Blocked = &Reason{What: in.State.Blocked.What, ToDo: in.State.Blocked.ToDo, At: in.State.Blocked.At}
@@ -103,7 +103,7 @@ func Build(in Input) Status {
 	}
 	s.Story = tell(in, s)
 	s.Approvals = approvalsOf(in)
-	s.tellApprovals(in)
+	s.describeApprovals(in)
 	s.assess(in)
 	return s
 }
@@ -136,7 +136,7 @@ func runStatus(in Input) RunStatus {
 func words(in Input, rs RunStatus) (headline, next string) {
 	switch rs {
 	case Finished:
-		return atTheEnd(in)
+		return afterFinish(in)
 	case Blocked:
 		return "blocked: " + blockedWhat(in), "nothing is done by itself: remove the cause, then `migrator retry " + in.Name + "`"
 	case NeedsApproval:

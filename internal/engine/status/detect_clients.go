@@ -122,8 +122,8 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Con
 	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
 	if len(c.Nodes) > 0 {
-		c.Headline = fmt.Sprintf("%s %s, without %s.", count, state, nodesInWords(*in, c.Nodes))
-		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodesInWords(*in, c.Nodes))
+		c.Headline = fmt.Sprintf("%s %s, without %s.", count, state, nodeList(*in, c.Nodes))
+		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodeList(*in, c.Nodes))
 	}
 	return c
 }
@@ -147,7 +147,7 @@ func describeCanaryStall(in *Input, _ []subject) Condition {
 		Cause:  "a produce request with acks=all has not been acknowledged for " + long(stats.Stall),
 		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + "."}
 	if len(c.Nodes) > 0 {
-		c.Action = "Bring " + nodesInWords(*in, c.Nodes) + " back. Do not restart other brokers."
+		c.Action = "Bring " + nodeList(*in, c.Nodes) + " back. Do not restart other brokers."
 	}
 	return c
 }

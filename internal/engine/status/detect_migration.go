@@ -147,7 +147,7 @@ func describeSlowStep(in *Input, _ []subject) Condition {
 	c := Condition{Nodes: step.Batch, Headline: "The step " + step.ID + " takes longer than usual.",
 		Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual)), Action: "Check what it waits for: `migrator status " + in.Name + " --all`."}
 	if step.Kind == plan.Roll && len(step.Batch) > 0 {
-		c.Headline = "The restart of " + nodesInWords(*in, step.Batch) + " takes longer than usual."
+		c.Headline = "The restart of " + nodeList(*in, step.Batch) + " takes longer than usual."
 		c.Action = fmt.Sprintf("Check the server log: `migrator log %s --node %d`.", in.Name, step.Batch[0])
 	}
 	return c

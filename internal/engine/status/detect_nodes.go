@@ -95,7 +95,7 @@ func describeQuorumOutage(in *Input, _ []subject) Condition {
 	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), effect)
 	switch {
 	case up < quorum.Majority(len(controllers)):
-		c.Headline = "The controller quorum has no majority: " + nodesInWords(*in, c.Nodes) + " unreachable."
+		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
 	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
 	}
@@ -130,7 +130,7 @@ func findBrokerOutage(in *Input) ([]subject, bool) {
 func describeBrokerOutage(in *Input, _ []subject) Condition {
 	ids := unreachable(in, in.inventory.Brokers)
 	c := describeNodes(in, ids)
-	c.Headline = "Most brokers are unavailable: " + nodesInWords(*in, ids) + "."
+	c.Headline = "Most brokers are unavailable: " + nodeList(*in, ids) + "."
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.inventory.Brokers), c.Cause)
 	return c
 }
@@ -157,7 +157,7 @@ func describeDownNodes(in *Input, subjects []subject) Condition {
 
 // describeNodes tells a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Condition {
-	names := nodesInWords(*in, ids)
+	names := nodeList(*in, ids)
 	c := Condition{Nodes: ids, Headline: upperFirst(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
 		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator log %s --node %d`.", names, in.Name, ids[0])}
 	exited := !slices.ContainsFunc(ids, func(id int32) bool {

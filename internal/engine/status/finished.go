@@ -8,9 +8,9 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// atTheEnd says what is wrong now before it says that the migration is finished:
+// afterFinish says what is wrong now before it says that the migration is finished:
 // nobody else may be looking, and a quorum without majority lets clients go on.
-func atTheEnd(in Input) (headline, next string) {
+func afterFinish(in Input) (headline, next string) {
 	headline, next = "finished: the cluster runs without ZooKeeper", "ZooKeeper can be stopped; keep the evidence"
 	if retired(in) {
 		next = "ZooKeeper is off; keep the evidence"
@@ -23,7 +23,7 @@ func atTheEnd(in Input) (headline, next string) {
 	for _, n := range in.Config.Nodes {
 		what := trouble(in, n)
 		if what != "" {
-			wrong, todo = append(wrong, fmt.Sprintf("%s on %s %s", n.Name(), n.Host, what)), append(todo, mend(n))
+			wrong, todo = append(wrong, fmt.Sprintf("%s on %s %s", n.Name(), n.Host, what)), append(todo, remedy(n))
 		}
 		if what == "" && n.Role == cluster.Controller {
 			answering++
@@ -67,8 +67,8 @@ func trouble(in Input, n config.Node) string {
 	}
 }
 
-// mend is how a node comes back, now and after the next reboot.
-func mend(n config.Node) string {
+// remedy is how a node comes back, now and after the next reboot.
+func remedy(n config.Node) string {
 	text := "start " + n.Name()
 	if len(n.Commands.Start) > 0 {
 		text += fmt.Sprintf(" (`%s` on %s)", strings.Join(n.Commands.Start, " "), n.Host)

@@ -109,7 +109,7 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 	switch {
 	case len(lasting) > 0:
 		c := d.describe(in, lasting)
-		c.ID, c.Severity, c.Nodes, c.Since = d.id, d.id.Severity(), someIDs(c.Nodes), began
+		c.ID, c.Severity, c.Nodes, c.Since = d.id, d.id.Severity(), sampleIDs(c.Nodes), began
 		if t.active != nil {
 			c.Since = t.active.Since
 		}

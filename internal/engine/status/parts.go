@@ -270,7 +270,7 @@ func planOf(in Input) (*Plan, *StepView) {
 	if in.Offer == nil {
 		return nil, nil
 	}
-	return Planned(*in.Offer, phases.Asks(in.Config, *in.Offer)), nil
+	return Planned(*in.Offer, phases.NeedsApproval(in.Config, *in.Offer)), nil
 }
 
 // Planned shows a plan that does not run.

@@ -14,9 +14,9 @@ func quorumOf(in Input) *quorum.Summary {
 	return new(in.Pulse.Judge(in.Snapshot, in.inventory.Controllers))
 }
 
-// quorumInNeed comes before the nodes that are down: where a majority is missing, or was
+// quorumTrouble comes before the nodes that are down: where a majority is missing, or was
 // recovered, "start them" can be the wrong advice.
-func quorumInNeed(in Input, q *quorum.Summary) Cause {
+func quorumTrouble(in Input, q *quorum.Summary) Cause {
 	if q == nil {
 		return Cause{}
 	}

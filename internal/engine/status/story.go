@@ -73,7 +73,7 @@ const nothing = "nothing"
 // tell makes the story of a status that is whole otherwise.
 func tell(in Input, s Status) Story {
 	causes := causesOf(in, s.Quorum)
-	out := theFirst(in, s, causes)
+	out := firstCause(in, s, causes)
 	out.Causes, out.Since, out.SecondsLeft, out.Progress = causes, s.Since, s.ETASeconds, progressOf(in)
 	if len(causes) > 0 {
 		out.More = len(causes) - 1
@@ -84,8 +84,8 @@ func tell(in Input, s Status) Story {
 	return out
 }
 
-// theFirst is the most important thing to say.
-func theFirst(in Input, s Status, causes []Cause) Story {
+// firstCause is the most important thing to say.
+func firstCause(in Input, s Status, causes []Cause) Story {
 	retry := act("retry", "Retry", "migrator retry "+in.Name)
 	switch {
 	case in.Broken != "":
@@ -218,12 +218,12 @@ func within(headline string) string {
 
 func clock(t time.Time) string { return t.UTC().Format("15:04 UTC") }
 
-// mostWhy bounds a reason; the gates and the journal have the whole of it.
-const mostWhy = 160
+// maxWhyBytes bounds a reason; the gates and the journal have the whole of it.
+const maxWhyBytes = 160
 
 func clip(text string) string {
-	if len(text) <= mostWhy {
+	if len(text) <= maxWhyBytes {
 		return text
 	}
-	return strings.ToValidUTF8(text[:mostWhy], "") + "..."
+	return strings.ToValidUTF8(text[:maxWhyBytes], "") + "..."
 }

@@ -54,11 +54,11 @@ func causesOf(in Input, q *quorum.Summary) []Cause {
 	}
 	lagging := laggingBrokers(in)
 	add(withoutLock(in))
-	add(clientsHurt(in, lagging))
-	add(silentZooKeeper(in))
-	add(quorumInNeed(in, q))
+	add(clientImpact(in, lagging))
+	add(unreachableZooKeeper(in))
+	add(quorumTrouble(in, q))
 	add(deadNodes(in))
-	add(silentNodes(in))
+	add(unreachableNodes(in))
 	add(notReady(in))
 	failing := failingGates(in)
 	if lagging.Headline != "" {
@@ -69,19 +69,19 @@ func causesOf(in Input, q *quorum.Summary) []Cause {
 		out = append(out, failing...)
 	}
 	for i := range out {
-		out[i].Nodes, out[i].Gates, out[i].Hides = someIDs(out[i].Nodes), list(out[i].Gates), list(out[i].Hides)
+		out[i].Nodes, out[i].Gates, out[i].Hides = sampleIDs(out[i].Nodes), list(out[i].Gates), list(out[i].Hides)
 	}
 	return out
 }
 
-func someIDs(ids []int32) []int32 {
+func sampleIDs(ids []int32) []int32 {
 	if ids == nil {
 		return []int32{}
 	}
 	return ids
 }
 
-func clientsHurt(in Input, lagging Cause) Cause {
+func clientImpact(in Input, lagging Cause) Cause {
 	c, ok := in.Snapshot.CanaryStats.Get()
 	if !ok || c.Stall < clientsWait || c.LastAck.IsZero() {
 		return Cause{}
@@ -93,8 +93,8 @@ func clientsHurt(in Input, lagging Cause) Cause {
 	return Cause{ID: "clients", urgent: true, Headline: "Clients have not been able to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the brokers back that are missing."}
 }
 
-// silentZooKeeper: none of its small reads was answered.
-func silentZooKeeper(in Input) Cause {
+// unreachableZooKeeper: none of its small reads was answered.
+func unreachableZooKeeper(in Input) Cause {
 	s := in.Snapshot
 	if in.State.Finished || in.State.Onward || s.ClusterID.Known() || s.Holder.Known() || s.ClusterID.Begun().IsZero() {
 		return Cause{}
@@ -148,15 +148,15 @@ func deadNodes(in Input) Cause {
 	if len(ids) == 0 {
 		return Cause{}
 	}
-	c := Cause{ID: "node-down", urgent: true, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory}, ToDo: "Start " + nodesInWords(in, ids) + "."}
+	c := Cause{ID: "node-down", urgent: true, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory}, ToDo: "Start " + nodeList(in, ids) + "."}
 	if step, ok := in.State.OpenStep(); ok && step.Kind == plan.DrillStep {
 		if in.Now.Sub(in.State.Run.OpenedAt) < 2*patience {
 			return Cause{} // down on purpose, and started again by the drill itself
 		}
-		c.Headline = "Failover drill: " + nodesInWords(in, ids) + " " + humanize.Plural(len(ids), "does", "do") + " not come back."
+		c.Headline = "Failover drill: " + nodeList(in, ids) + " " + humanize.Plural(len(ids), "does", "do") + " not come back."
 		return c
 	}
-	c.Headline = upperFirst(nodesInWords(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
+	c.Headline = upperFirst(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
 		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, sanitize.Line(strings.Join(n.Commands.Start, " ")))
 	}
@@ -166,7 +166,7 @@ func deadNodes(in Input) Cause {
 	return c
 }
 
-func silentNodes(in Input) Cause {
+func unreachableNodes(in Input) Cause {
 	var ids []int32
 	why := ""
 	for _, n := range in.Config.Nodes {
@@ -181,8 +181,8 @@ func silentNodes(in Input) Cause {
 	if len(ids) == 0 {
 		return Cause{}
 	}
-	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodesInWords(in, ids) + ".",
-		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodesInWords(in, ids)), humanize.Plural(len(ids), "does", "do"))}
+	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodeList(in, ids) + ".",
+		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
 }
 
 // notReady counts what preflight wants to have mended first.
@@ -232,9 +232,9 @@ func laggingBrokers(in Input) Cause {
 		lags = "lags"
 	}
 	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: fmt.Sprintf("%d partitions lack a replica", short), ToDo: "Nothing yet: replicas catch up by themselves."}
-	c.Headline = fmt.Sprintf("%s %s behind.", upperFirst(nodesInWords(in, ids)), lags)
+	c.Headline = fmt.Sprintf("%s %s behind.", upperFirst(nodeList(in, ids)), lags)
 	if slices.Contains(held, gates.ISRWithout) {
-		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", upperFirst(nodesInWords(in, ids)), lags)
+		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", upperFirst(nodeList(in, ids)), lags)
 	}
 	return c
 }

@@ -14,7 +14,7 @@ import (
 // offered says what the plan that waits for a person would do.
 func offered(in Input, p plan.Plan, causes []Cause) Story {
 	out := Story{State: StoryYourTurn, Why: "all checks pass", ToDo: "Read the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
-	if !phases.Asks(in.Config, p) {
+	if !phases.NeedsApproval(in.Config, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
 	restarts, took := restartsOf(in, p), about(p)
@@ -34,7 +34,7 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 		out.Headline = "Ready for the plan " + p.Called() + "."
 	}
 	if row, _ := catalog.Named(p.Called()); row.Journey {
-		out = offeredOnJourney(in, row, restarts+took, out)
+		out = upgradeOffer(in, row, restarts+took, out)
 	}
 	if len(causes) > 0 && restarts != "" {
 		out.Headline, out.Why = "Ready, but the first restart would wait.", causes[0].Headline
@@ -103,12 +103,12 @@ func working(in Input, step plan.Step) Story {
 	case plan.Roll, plan.FlagBack:
 		out.Headline, out.Act = restarting(in, step), pause
 		if spent, usual, slow := tooLong(in, step); slow {
-			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", upperFirst(nodesInWords(in, step.Batch)), long(spent), long(usual))
+			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", upperFirst(nodeList(in, step.Batch)), long(spent), long(usual))
 			out.Why, out.ToDo = clip(in.Decision.Why), "Look at its log."
 			out.Act = act("log", "Log", fmt.Sprintf("migrator log %s --node %d", in.Name, step.Batch[0]))
 		}
 	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
-		return workingOnJourney(in, step)
+		return upgradeProgress(in, step)
 	case plan.Provision:
 		out.Headline = "Preparing the controllers."
 	case plan.Backup:
@@ -156,9 +156,9 @@ func restarting(in Input, step plan.Step) string {
 		return "Leaving ZooKeeper: controller " + at + "."
 	}
 	if version := step.Installs()[step.Batch[0]]; version != "" {
-		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodesInWords(in, step.Batch), version, at)
+		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodeList(in, step.Batch), version, at)
 	}
-	return fmt.Sprintf("Restarting %s (%s).", nodesInWords(in, step.Batch), at)
+	return fmt.Sprintf("Restarting %s (%s).", nodeList(in, step.Batch), at)
 }
 
 // patience: figures of small clusters stand for the expected time at first, and a large
@@ -188,8 +188,8 @@ func soaking(in Input) Story {
 	return out
 }
 
-// nodesInWords names up to three nodes, and counts more.
-func nodesInWords(in Input, ids []int32) string {
+// nodeList names up to three nodes, and counts more.
+func nodeList(in Input, ids []int32) string {
 	role := "node"
 	if n, ok := in.Config.Node(ids[0]); ok {
 		role = string(n.Role)

@@ -17,7 +17,7 @@ import (
 // does not fit together is an error: half evidence is none.
 func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
-		Drill: Drill{Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.This().String()}}
+		Drill: Drill{Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.Current().String()}}
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
 	state := record.New()

@@ -69,10 +69,10 @@ func pointer[K comparable, V any](m map[K]V, key K) *V {
 	return nil
 }
 
-// Recall makes the recorder that kept these curves as JSON. Series that this
+// Load makes the recorder that kept these curves as JSON. Series that this
 // program does not know are left out. An error: it is no such thing, and the
 // zero Recorder begins anew.
-func Recall(kept []byte) (Recorder, error) {
+func Load(kept []byte) (Recorder, error) {
 	var c Curves
 	if err := json.Unmarshal(kept, &c); err != nil {
 		return Recorder{}, fmt.Errorf("read kept series: %w", err)

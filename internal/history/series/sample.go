@@ -13,8 +13,8 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// Look is what a sample is taken of: what the loop knew as it published.
-type Look struct {
+// Input is what a sample is taken of: what the loop knew as it published.
+type Input struct {
 	Snapshot    *facts.Snapshot
 	Controllers []cluster.Node
 	State       record.State
@@ -32,7 +32,7 @@ func Limits(maxUnavailable time.Duration) Values {
 }
 
 // Take reads the figures of one look. Marks are those from since on.
-func Take(l Look, since time.Time) Sample {
+func Take(l Input, since time.Time) Sample {
 	out := Sample{At: l.Now, Values: Values{}, Marks: Marks(l.State, since)}
 	if c, ok := l.Snapshot.CanaryStats.Get(); ok && l.Client {
 		out.Values[Write] = ms(longest(c.Waits, c.Stall, l.Before))
@@ -68,7 +68,7 @@ func Take(l Look, since time.Time) Sample {
 
 // zooKeeperBehind is known only while Kafka writes to both: afterwards /migration
 // stays as it is for ever.
-func zooKeeperBehind(l Look) (int64, bool) {
+func zooKeeperBehind(l Input) (int64, bool) {
 	log, okLog := l.Snapshot.Log.Get()
 	z, okZ := l.Snapshot.Migration.Get()
 	leader, ok := l.Snapshot.Leader(l.Controllers).Get()

@@ -16,7 +16,7 @@ import (
 func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", begin) }
 
 // inDualWrite: our client waits for 20 ms now; three waits have ended.
-func inDualWrite() Look {
+func inDualWrite() Input {
 	offset := int64(90)
 	s := &facts.Snapshot{
 		Log:       known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration}}),
@@ -25,28 +25,28 @@ func inDualWrite() Look {
 		CanaryStats: known(facts.Canary{Stall: 20 * time.Millisecond, MetadataStall: time.Second, Waits: []facts.Wait{
 			{End: after(-time.Minute), Took: time.Hour}, {End: after(time.Second), Took: 700 * time.Millisecond}, {End: after(2 * time.Second), Took: 30 * time.Millisecond}}}),
 	}
-	return Look{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: begin, Now: after(3 * time.Second),
+	return Input{Snapshot: s, Controllers: []cluster.Node{{ID: 3001, Role: cluster.Controller}}, Client: true, Before: begin, Now: after(3 * time.Second),
 		Judgement: gates.Judgement{Verdicts: []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Parity, Result: gates.Pass}}}}}
 }
 
 func TestASampleTellsWhatIsKnown(t *testing.T) {
 	for name, row := range map[string]struct {
-		change func(*Look)
+		change func(*Input)
 		want   Values
 	}{
-		"the longest wait since the sample before": {func(*Look) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0}},
-		"a stall that lasts": {func(l *Look) {
+		"the longest wait since the sample before": {func(*Input) {}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 0}},
+		"a stall that lasts": {func(l *Input) {
 			l.Snapshot.CanaryStats = known(facts.Canary{Stall: 9 * time.Second})
 		}, Values{Write: 9000, MetadataWrite: 0, Behind: 10, Differences: 0, OutOfSync: 0}},
-		"a client that was stopped waits for nothing": {func(l *Look) { l.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0}},
-		"after the end /migration stays behind for ever": {func(l *Look) {
+		"a client that was stopped waits for nothing": {func(l *Input) { l.Client = false }, Values{Behind: 10, Differences: 0, OutOfSync: 0}},
+		"after the end /migration stays behind for ever": {func(l *Input) {
 			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StatePostMigration}})
 		}, Values{Write: 700, MetadataWrite: 1000, Differences: 0, OutOfSync: 0}},
-		"a partition that lacks a replica": {func(l *Look) {
+		"a partition that lacks a replica": {func(l *Input) {
 			l.Snapshot.Log = known(facts.Log{Image: kraftlog.Image{HasState: true, State: cluster.StateMigration, Topics: map[string]kraftlog.Topic{
 				"a": {Partitions: map[int32]kraftlog.Partition{0: {Replicas: []int32{1, 2}, ISR: []int32{1}}, 1: {Replicas: []int32{1, 2}, ISR: []int32{1, 2}}}}}}})
 		}, Values{Write: 700, MetadataWrite: 1000, Behind: 10, Differences: 0, OutOfSync: 1}},
-		"nothing was read": {func(l *Look) { l.Snapshot, l.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
+		"nothing was read": {func(l *Input) { l.Snapshot, l.Judgement = &facts.Snapshot{}, gates.Judgement{} }, Values{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := inDualWrite()

@@ -1,6 +1,5 @@
-// Package series keeps how a migration went over time: a few curves and marks that
-// stay small however long it takes, and still show the worst moment of weeks. It
-// is pure: every sample brings its time.
+// Package series records a migration's metrics over time, downsampled to a fixed size
+// that keeps the worst value of each interval. It is pure: each sample has its time.
 package series
 
 import (

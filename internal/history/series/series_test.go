@@ -58,7 +58,7 @@ func TestARestartGoesOnWithWhatWasKept(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := Recall(kept)
+	again, err := Load(kept)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestWhatIsNoSeriesIsRefused(t *testing.T) {
 		"times out of order":   `{"until":"2027-01-02T03:04:05Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2026-01-02T03:04:05Z"],"series":[]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			if r, err := Recall([]byte(kept)); err == nil {
+			if r, err := Load([]byte(kept)); err == nil {
 				t.Errorf("taken for %+v", r)
 			}
 		})

@@ -23,7 +23,7 @@ type step struct {
 }
 
 // step pairs what was meant with what came of it.
-func (t *teller) step(e record.Event) {
+func (t *builder) step(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindOpened:
@@ -47,7 +47,7 @@ func (t *teller) step(e record.Event) {
 	}
 }
 
-func (t *teller) begin(e record.Event, id string) {
+func (t *builder) begin(e record.Event, id string) {
 	of, ok := t.plan.Step(id)
 	if !ok {
 		of = plan.Step{ID: id, Sentence: "step " + id}
@@ -57,7 +57,7 @@ func (t *teller) begin(e record.Event, id string) {
 	t.open = &step{act: len(t.acts) - 1, of: of, begun: map[string]time.Time{}, took: map[plan.ActionKind]time.Duration{}}
 }
 
-func (t *teller) ended(e record.Event, o record.Outcome) {
+func (t *builder) ended(e record.Event, o record.Outcome) {
 	s := t.open
 	if !o.OK {
 		t.acts[s.act].Why = sanitize.Line(o.Detail)
@@ -82,7 +82,7 @@ func (t *teller) ended(e record.Event, o record.Outcome) {
 
 // tell says how long the parts took that a person waits for; done is when the
 // checks after the last of them passed.
-func (t *teller) tell(done time.Time) {
+func (t *builder) tell(done time.Time) {
 	s := t.open
 	var parts []string
 	for _, kind := range s.kinds {
@@ -97,7 +97,7 @@ func (t *teller) tell(done time.Time) {
 }
 
 // stop ends the open step as failed; false: none is open.
-func (t *teller) stop(why string) bool {
+func (t *builder) stop(why string) bool {
 	if t.open == nil {
 		return false
 	}

@@ -1,5 +1,5 @@
-// Package timeline tells a journal to people: one act a line, with each intent and its
-// outcome in one. Pure.
+// Package timeline turns a journal into the audit history: one event per line, with
+// each intent and its outcome combined. It is pure.
 package timeline
 
 import (
@@ -27,8 +27,8 @@ const (
 	Failed  End = "failed"
 )
 
-// Act is one line.
-type Act struct {
+// Event is one line.
+type Event struct {
 	At     time.Time
 	Seq    uint64 // the first journal entry of it
 	Who    string // the person; empty: migrator
@@ -39,17 +39,17 @@ type Act struct {
 	Nodes  []int32
 }
 
-// teller folds entries into acts.
-type teller struct {
-	acts  []Act
+// builder folds entries into acts.
+type builder struct {
+	acts  []Event
 	plan  plan.Plan
 	open  *step
 	pause string // why the soak clock stood
 }
 
 // List tells the entries, oldest first.
-func List(events []record.Event) []Act {
-	t := &teller{}
+func List(events []record.Event) []Event {
+	t := &builder{}
 	for _, e := range events {
 		if e.Body.Retried == nil { // entries of earlier releases have neither
 			e.Body.Retried = &record.Retried{}
@@ -65,15 +65,15 @@ func List(events []record.Event) []Act {
 // service is the actor of what nobody asked for.
 const service = "migrator"
 
-func (t *teller) say(e record.Event, end End, why, format string, args ...any) {
-	a := Act{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(why)}
+func (t *builder) say(e record.Event, end End, why, format string, args ...any) {
+	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(why)}
 	if e.Actor != service {
 		a.Who = e.Actor
 	}
 	t.acts = append(t.acts, a)
 }
 
-func (t *teller) take(e record.Event) {
+func (t *builder) take(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindBound:
@@ -106,7 +106,7 @@ func (t *teller) take(e record.Event) {
 }
 
 // word tells what a person said, or what ended by itself.
-func (t *teller) word(e record.Event) {
+func (t *builder) word(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindLifted:
@@ -144,7 +144,7 @@ func (t *teller) word(e record.Event) {
 }
 
 // blocked ends the open step, or tells of what holds everything.
-func (t *teller) blocked(e record.Event) {
+func (t *builder) blocked(e record.Event) {
 	b := e.Body.Blocked
 	why := b.Why
 	if why == "" {
@@ -158,7 +158,7 @@ func (t *teller) blocked(e record.Event) {
 	}
 }
 
-func (t *teller) soak(e record.Event) {
+func (t *builder) soak(e record.Event) {
 	s := e.Body.Soak
 	switch {
 	case s.Elapsed >= s.Required:
@@ -172,7 +172,7 @@ func (t *teller) soak(e record.Event) {
 }
 
 // clock tells of small entries only that it stands, and that it goes on.
-func (t *teller) clock(e record.Event) {
+func (t *builder) clock(e record.Event) {
 	c := e.Body.SoakClock
 	switch {
 	case c.PausedBecause == t.pause:

@@ -83,9 +83,9 @@ func (s Setting) Number() bool {
 	return slices.Contains([]string{"SHORT", "INT", "LONG", "DOUBLE"}, s.Type)
 }
 
-// Refuses says why Kafka does not take a value; "" when it does, or when the
+// Validate says why Kafka does not take a value; "" when it does, or when the
 // table cannot tell.
-func (s Setting) Refuses(value string) string {
+func (s Setting) Validate(value string) string {
 	trimmed := strings.TrimFunc(value, func(r rune) bool { return r <= ' ' }) // as Java's String.trim
 	switch s.Type {
 	case "BOOLEAN":

@@ -28,7 +28,7 @@ func TestWhatKafkaRefuses(t *testing.T) {
 		if !ok {
 			t.Errorf("%s %s is not in the table", c.scope, c.key)
 		}
-		if why := s.Refuses(c.value); why != c.why {
+		if why := s.Validate(c.value); why != c.why {
 			t.Errorf("%s=%q: %q, want %q", c.key, c.value, why, c.why)
 		}
 	}

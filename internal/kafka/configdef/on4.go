@@ -39,8 +39,8 @@ func On4(scope Scope, key, value string) (d Difference, ok bool) {
 		return Difference{}, false // a plug-in's
 	case !kept:
 		return Difference{What: "is no longer read"}, true
-	case was.Refuses(value) == "" && is.Refuses(value) != "":
-		return Difference{Refused: true, What: "is refused: " + is.Refuses(value)}, true
+	case was.Validate(value) == "" && is.Validate(value) != "":
+		return Difference{Refused: true, What: "is refused: " + is.Validate(value)}, true
 	case key == "metric.reporters" && !strings.Contains(value, JMXReporter):
 		return Difference{What: "switches metrics over JMX off unless it names " + JMXReporter}, true
 	default:

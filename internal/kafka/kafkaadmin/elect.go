@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// electedAtOnce is how many partitions one request names. A KRaft controller
+// maxPartitionsPerElection is how many partitions one request names. A KRaft controller
 // moves at most 10,000 leaders for one and refuses a larger one as a whole
 // (MAX_RECORDS_PER_USER_OP, 3.4 to 3.9).
-const electedAtOnce = 2000
+const maxPartitionsPerElection = 2000
 
 // Election is what became of an election of preferred leaders.
 type Election struct {
@@ -34,11 +34,11 @@ func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Elec
 		return e, err
 	}
 	defer client.Close()
-	wanted, err := allBut(ctx, client, except)
+	wanted, err := partitionsExcept(ctx, client, except)
 	if err != nil {
 		return e, fmt.Errorf("elect preferred leaders: %w", err)
 	}
-	for part := range slices.Chunk(wanted, electedAtOnce) {
+	for part := range slices.Chunk(wanted, maxPartitionsPerElection) {
 		if err := e.elect(ctx, client, part); err != nil {
 			return e, fmt.Errorf("elect preferred leaders of %d partitions, %d elected before: %w", len(part), e.Elected, err)
 		}
@@ -98,8 +98,8 @@ func (e *Election) count(topic string, number int32, err error) {
 	}
 }
 
-// allBut lists every partition without the excepted ones, by topic.
-func allBut(ctx context.Context, client *kgo.Client, except []string) ([]partition, error) {
+// partitionsExcept lists every partition without the excepted ones, by topic.
+func partitionsExcept(ctx context.Context, client *kgo.Client, except []string) ([]partition, error) {
 	md, err := kadm.NewClient(client).Metadata(ctx)
 	if err != nil {
 		return nil, err

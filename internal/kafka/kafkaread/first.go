@@ -53,7 +53,7 @@ func first[T any](ctx context.Context, b *Brokers, question func(context.Context
 		go func() {
 			defer panics.Contain(ctx)
 			defer cancel()
-			answer, err := askAt(ctx, b, addr, question)
+			answer, err := requestFrom(ctx, b, addr, question)
 			replies <- reply[T]{addr, answer, err}
 		}()
 	}
@@ -84,7 +84,7 @@ func first[T any](ctx context.Context, b *Brokers, question func(context.Context
 	return zero, errors.Join(problems...)
 }
 
-func askAt[T any](ctx context.Context, b *Brokers, addr string, question func(context.Context, *node) (T, error)) (T, error) {
+func requestFrom[T any](ctx context.Context, b *Brokers, addr string, question func(context.Context, *node) (T, error)) (T, error) {
 	n, err := b.node(addr)
 	if err != nil {
 		var zero T

@@ -22,8 +22,8 @@ const (
 	Apart Relation = "apart"
 )
 
-// Against compares the log with another, and tells the offset before which they agree.
-func (s *Stored) Against(other *Stored) (Relation, int64) {
+// CompareLogs compares the log with another, and tells the offset before which they agree.
+func (s *Stored) CompareLogs(other *Stored) (Relation, int64) {
 	if s.Replaces(other) || other.Replaces(s) { // their epochs have nothing to do with each other
 		return Forked, 0
 	}
@@ -47,8 +47,8 @@ func (s *Stored) Against(other *Stored) (Relation, int64) {
 	return Forked, shared
 }
 
-// Holds says that the log goes through a position, as far as it keeps that part of its history.
-func (s *Stored) Holds(p Position) bool {
+// Contains says that the log goes through a position, as far as it keeps that part of its history.
+func (s *Stored) Contains(p Position) bool {
 	if end, kept := s.epochEnds()[p.Epoch]; kept {
 		return end >= p.End
 	}
@@ -106,7 +106,7 @@ func (s *Stored) markAt(end int64) (i int, exact bool) {
 // there. Where a snapshot hides the parting, exact is false: then the list is every
 // difference, also what was done only in the other.
 func (s *Stored) Beyond(other *Stored) (changes []string, exact bool, err error) {
-	relation, shared := s.Against(other)
+	relation, shared := s.CompareLogs(other)
 	if relation == Equal || relation == Behind {
 		return nil, true, nil
 	}
@@ -147,7 +147,7 @@ func differences(before, after content) []string {
 		}
 	}
 	for i := range out {
-		out[i] = sanitize.Within(out[i], 600)
+		out[i] = sanitize.Truncate(out[i], 600)
 	}
 	slices.Sort(out)
 	return out

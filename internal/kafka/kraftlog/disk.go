@@ -169,7 +169,7 @@ func (s *Stored) readSegment(name string, r *segmentReader) error {
 			held = r.buffer
 			continue
 		}
-		if err != nil && onlyItsFormatIsWrong(held) {
+		if err != nil && hasUnsupportedFormat(held) {
 			return fmt.Errorf("byte %d: %w", at, err)
 		}
 		if err != nil {
@@ -189,8 +189,8 @@ func (s *Stored) readSegment(name string, r *segmentReader) error {
 	return nil
 }
 
-// onlyItsFormatIsWrong: Kafka does not cut at a batch that claims a later format and has a right checksum.
-func onlyItsFormatIsWrong(b []byte) bool {
+// hasUnsupportedFormat: Kafka does not cut at a batch that claims a later format and has a right checksum.
+func hasUnsupportedFormat(b []byte) bool {
 	if len(b) < headerEnd || int8(b[16]) <= 2 {
 		return false
 	}

@@ -112,14 +112,14 @@ func TestWhatOnlyOneLogHolds(t *testing.T) {
 	trimmed := folder{snapshotName(Position{7, 90}): snapshotOf(topic("a", 1))}.stored(t)
 	for want, pair := range map[Relation][2]*Stored{Forked: {old, history}, Behind: {log(), history}, Equal: {log(), log()}, Apart: {old, trimmed},
 		Conflict: {log(batchOf(3, 1, topic("x", 3))), log(batchOf(3, 1, topic("y", 3)))}} {
-		if got, at := pair[0].Against(pair[1]); got != want || want != Apart && at != 3 {
+		if got, at := pair[0].CompareLogs(pair[1]); got != want || want != Apart && at != 3 {
 			t.Errorf("%s at %d, want %s at 3", got, at, want)
 		}
 	}
 	if _, exact, _ := old.Beyond(trimmed); exact {
 		t.Error("a list across a snapshot passes for exact")
 	}
-	if history.Holds(old.Position) || !history.Holds(Position{1, 3}) {
+	if history.Contains(old.Position) || !history.Contains(Position{1, 3}) {
 		t.Error("a longer log of another history passes for one that holds everything")
 	}
 }
@@ -132,7 +132,7 @@ func FuzzScan(f *testing.F) {
 			return
 		}
 		part := folder{SegmentName(0): segment[:min(int(cut), len(segment))]}.stored(t)
-		if relation, _ := part.Against(whole); relation != Equal && relation != Behind {
+		if relation, _ := part.CompareLogs(whole); relation != Equal && relation != Behind {
 			t.Errorf("a part of a log is %s", relation)
 		}
 		if last, ok := LastMark(segment); whole.Cut == nil && whole.End > 0 && (!ok || last.Position != whole.Position) {

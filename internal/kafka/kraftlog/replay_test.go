@@ -50,7 +50,7 @@ func listACLChanges(from, to Image) []string {
 		for of, rules := range in {
 			for rule := range rules {
 				if _, found := notIn[of][rule]; !found {
-					out = append(out, sanitize.Within(fmt.Sprintf("%s %s: %s%s", of.Kind, of.Name, rule, suffix), 600))
+					out = append(out, sanitize.Truncate(fmt.Sprintf("%s %s: %s%s", of.Kind, of.Name, rule, suffix), 600))
 				}
 			}
 		}

@@ -1,6 +1,5 @@
-// Package catalog is the list of every plan there is, and of the phases they lead
-// through. Values only: steps makes a plan of a cluster from its row, and phases
-// says which one comes next.
+// Package catalog lists every plan and the phases that they lead through. It contains
+// only values: planner builds a plan for a cluster, and phases picks the next one.
 package catalog
 
 import (

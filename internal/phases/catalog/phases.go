@@ -71,9 +71,9 @@ func Next(p cluster.Phase) (cluster.Phase, bool) {
 	return all[i+1], true
 }
 
-// BackTo is the way back to a phase. Where none leads it has no steps and no name;
+// RevertTo is the way back to a phase. Where none leads it has no steps and no name;
 // why not, revert.Choose says.
-func BackTo(p cluster.Phase) Plan {
+func RevertTo(p cluster.Phase) Plan {
 	back, ok := Named("back-to-" + string(p))
 	if !ok {
 		return Plan{To: p}

@@ -263,7 +263,7 @@ func described(at time.Time) View {
 	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{1: facts.Known([]facts.Setting{{Name: "broker.id", Value: "1", Source: "static"},
 		{Name: "num.io.threads", Value: "8", Source: "static"}, {Name: "ssl.keystore.password", Sensitive: true, Source: "static"}}, "DescribeConfigs", at)}
 	list, _ := v.Snapshot.Settings[1].Get()
-	v.Step.Baseline.InForce = NewInForce(map[int32][]facts.Setting{1: list}, nil)
+	v.Step.Baseline.InForce = NewEffectiveConfig(map[int32][]facts.Setting{1: list}, nil)
 	v.Snapshot.Dynamic = known(map[string]map[string]*string{}, at)
 	return v
 }

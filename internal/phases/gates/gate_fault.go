@@ -53,7 +53,7 @@ var noControllerFaultGate = safety(NoControllerFault, "MIG195", "No controller g
 // elects leaders or takes registrations, and each broker that waits for that
 // looks as if the cause were its own. Where no log can be read it knows of none.
 func judgeNoControllerFault(l *look) {
-	l.todo = readTheFault
+	l.todo = faultAdvice
 	_, leads := l.leader()
 	newest, failing := l.newestFault()
 	lines, _ := peek(l, l.v.Snapshot.Lines[newest.ID])
@@ -100,13 +100,13 @@ func (l *look) afterFault(line string) string {
 		}
 		return "Controllers give up the lead at a number that Kafka cannot read. The lines under this one in that controller's log say where it was read; `migrator preflight` names such settings as long as they stand in ZooKeeper. Correct it with kafka-configs.sh, and restart no node meanwhile."
 	}
-	return readTheFault
+	return faultAdvice
 }
 
-const readTheFault = "Read that controller's log from this line on: the exception and the lines under it say what failed. Restart no node meanwhile: the next controller to lead may fail at the same."
+const faultAdvice = "Read that controller's log from this line on: the exception and the lines under it say what failed. Restart no node meanwhile: the next controller to lead may fail at the same."
 
-// maxMended commands stand in one text; the next fault names the next.
-const maxMended = 3
+// maxRemedies commands stand in one text; the next fault names the next.
+const maxRemedies = 3
 
 // unreadable are the commands that mend stored numbers which Kafka cannot read;
 // those that the line quotes, where it does.
@@ -141,7 +141,7 @@ func (l *look) unreadable(line string) []string {
 	if len(told) > 0 {
 		all = told
 	}
-	return all[:min(len(all), maxMended)]
+	return all[:min(len(all), maxRemedies)]
 }
 
 // stored are the settings as last read, however old: while no controller leads

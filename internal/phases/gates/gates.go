@@ -92,7 +92,7 @@ type Baseline struct {
 	// Down are nodes of the batch that did not run as the step began.
 	Down []int32 `json:",omitempty"`
 	// InForce is nil where nothing was told, and in steps of earlier releases.
-	InForce *InForce `json:",omitempty"`
+	InForce *EffectiveConfig `json:",omitempty"`
 }
 
 // Led is a partition that a node of the batch led, with its leader epoch.

@@ -1,5 +1,5 @@
-// Package planner makes a plan for a cluster out of its row in the list of plans: with
-// the nodes, their files and the actions on them. Pure.
+// Package planner builds the plan for a cluster from its entry in the catalog, with
+// the nodes, their files and the actions on them. It is pure.
 package planner
 
 import (
@@ -124,7 +124,7 @@ func (b *Builder) Step(s catalog.Step) error {
 		return b.provision(s.Step)
 	case plan.Roll:
 		if b.In.Plan.Journey {
-			return b.journeyRoll(s)
+			return b.upgradeRoll(s)
 		}
 		return b.Roll(s, b.Render)
 	case plan.Check:
@@ -231,7 +231,7 @@ func (b *Builder) provision(step plan.Step) error {
 // Of a person nothing shows it but that the controller runs.
 func enabling(n config.Node) plan.Action {
 	stage := 1
-	if n.Access.ByHand() {
+	if n.Access.IsManual() {
 		stage = 2
 	}
 	return plan.Action{ID: fmt.Sprintf("enable-%d", n.ID), Kind: plan.Enable, Stage: stage, Node: &n.ID, Argv: n.Commands.Enable}

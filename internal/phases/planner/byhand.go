@@ -15,7 +15,7 @@ func (b *Builder) byHand(s plan.Step) plan.Step {
 			continue
 		}
 		n, ok := b.In.Migration.Node(*a.Node)
-		s.Actions[i].Manual = ok && n.Access.ByHand()
+		s.Actions[i].Manual = ok && n.Access.IsManual()
 	}
 	return s
 }
@@ -23,7 +23,7 @@ func (b *Builder) byHand(s plan.Step) plan.Step {
 // formatOf is the format command of a controller. A person who drives one need
 // not name it: it is Kafka's own.
 func formatOf(n config.Node, quorumMode string) []string {
-	if len(n.Commands.Format) > 0 || !n.Access.ByHand() {
+	if len(n.Commands.Format) > 0 || !n.Access.IsManual() {
 		return n.Commands.Format
 	}
 	argv := []string{"kafka-storage.sh", "format", "--cluster-id={cluster_id}", "--release-version={metadata_version}", "--config", n.Properties}

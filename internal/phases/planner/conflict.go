@@ -50,7 +50,7 @@ func conflict(a plan.Action, m config.Migration) string {
 		}
 		return ""
 	}
-	if byHand := n.Access.ByHand(); a.Manual != byHand {
+	if byHand := n.Access.IsManual(); a.Manual != byHand {
 		return fmt.Sprintf("how node %d is reached changed: %s was approved to be done by %s and is now done by %s", *a.Node, a.ID, doer(a.Manual), doer(byHand))
 	}
 	switch a.Kind {

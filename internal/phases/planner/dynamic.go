@@ -27,7 +27,7 @@ func (b *Builder) dynamic(n config.Node, mode cluster.Mode, current []byte) ([]c
 	if !ok {
 		return nil, fmt.Errorf("the brokers' dynamic settings are unknown: %s", b.In.Snapshot.Dynamic.Cause())
 	}
-	found := configgen.InForce(n.ID, all)
+	found := configgen.EffectiveDynamic(n.ID, all)
 	if file, _ := b.In.Snapshot.Files[n.ID].Get(); file.Mode != cluster.KRaft {
 		return found, nil
 	}
@@ -87,7 +87,7 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 				continue // it cannot be written either
 			}
 			now, _ := snap.Files[*a.Node].Get()
-			if why := unfit(content, now.Mode, step.Mode, configgen.InForce(*a.Node, all), quorumOf(m)); why != "" {
+			if why := unfit(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), quorumOf(m)); why != "" {
 				out = append(out, fmt.Sprintf("%s: the file approved for broker %d %s", step.ID, *a.Node, why))
 			}
 		}

@@ -36,7 +36,7 @@ func isLastPlan(m config.Migration, name string) bool {
 	case string(cluster.Finalize), catalog.MetadataVersion:
 		return m.Installs(cluster.Series4) == ""
 	case catalog.Upgrade, catalog.Features, catalog.DynamicQuorum, catalog.Retire,
-		catalog.BackTo(cluster.Initial).Name, catalog.BackFromSoftware, catalog.BackFromUpgrade:
+		catalog.RevertTo(cluster.Initial).Name, catalog.BackFromSoftware, catalog.BackFromUpgrade:
 		return true
 	default:
 		return false

@@ -43,7 +43,7 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 		if len(step.Batch) == 0 {
 			continue
 		}
-		if role == cluster.Broker && slices.ContainsFunc(batch, func(n config.Node) bool { return n.Access.ByHand() }) {
+		if role == cluster.Broker && slices.ContainsFunc(batch, func(n config.Node) bool { return n.Access.IsManual() }) {
 			step.Done = append(step.Done, gates.SettingsPlanned)
 		}
 		// Only the file of the way forward suits both versions: it is there whenever the new one is.

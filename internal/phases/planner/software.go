@@ -56,7 +56,7 @@ func (b *Builder) stageInstalls(step *plan.Step, stage int) {
 	const start = 3 // once the others have made room
 	for i, a := range step.Actions {
 		switch n, _ := b.In.Migration.Node(*a.Node); {
-		case a.Kind == plan.Install && n.Access.ByHand():
+		case a.Kind == plan.Install && n.Access.IsManual():
 			step.Actions[i].Stage = start // nothing shows it but that the node runs with it
 		case a.Kind == plan.Install:
 			step.Actions[i].Stage = stage

@@ -25,8 +25,8 @@ type Ahead struct {
 	Own []int32
 }
 
-// mostAsked bounds the batches whose brokers are asked for their settings meanwhile.
-const mostAsked = 3
+// maxDescribedBatches bounds the batches whose brokers are asked for their settings meanwhile.
+const maxDescribedBatches = 3
 
 // GoesAhead looks for the first batch that can go while the next one waits. v is
 // the view that j judged, with the memory that came of it.
@@ -39,7 +39,7 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 		return Ahead{}
 	}
 	set := gates.StepKey(next.Step.ID, "before")
-	if !j.HeldAlone(set) {
+	if !j.BlockedOnlyByBatch(set) {
 		return Ahead{}
 	}
 	asked, out := 0, Ahead{}
@@ -47,15 +47,15 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 	step.Later = append(slices.Clone(step.Later), step.Batch...)
 	for _, other := range next.Others {
 		step.ID, step.Batch, step.Mode, step.Impact = other.ID, s.Left(other.Batch), other.Mode, other.Impact
-		switch missed := tryout.Misses(step, other.Before); {
+		switch missed := tryout.FirstUnmet(step, other.Before); {
 		case missed == "":
-			return Ahead{Step: other.ID, Why: said(inv, s.Left(next.Step.Batch), "waits", "wait") + ": " + firstFailure(j, set) + "; " + said(inv, step.Batch, "goes first", "go first")}
+			return Ahead{Step: other.ID, Why: describeBatch(inv, s.Left(next.Step.Batch), "waits", "wait") + ": " + firstFailure(j, set) + "; " + describeBatch(inv, step.Batch, "goes first", "go first")}
 		case missed == gates.OwnCommand:
 			out.Own = step.Batch
 			return out
 		case missed == gates.SettingsKnown:
 			out.Asks, asked = append(out.Asks, step.Batch...), asked+1
-			if asked == mostAsked {
+			if asked == maxDescribedBatches {
 				return out
 			}
 		case !gates.OfBatch(missed):
@@ -68,9 +68,9 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 	return out
 }
 
-// others are the batches that may go before the first of them. Before any batch of
+// alternatives are the batches that may go before the first of them. Before any batch of
 // a roll has proven itself, no greater one goes than the plan begins with.
-func others(s record.State, left []*plan.Step) []*plan.Step {
+func alternatives(s record.State, left []*plan.Step) []*plan.Step {
 	rolled := slices.ContainsFunc(s.Run.Plan.Steps, func(st plan.Step) bool {
 		return st.Kind == plan.Roll && st.Mode == left[0].Mode && st.Rule == left[0].Rule && !s.Run.Done[st.ID].IsZero()
 	})
@@ -80,17 +80,17 @@ func others(s record.State, left []*plan.Step) []*plan.Step {
 	return slices.DeleteFunc(slices.Clone(left[1:]), func(st *plan.Step) bool { return len(st.Batch) > len(left[0].Batch) })
 }
 
-// mostNamed is how many nodes of a batch stand in one line.
-const mostNamed = 5
+// maxNamedNodes is how many nodes of a batch stand in one line.
+const maxNamedNodes = 5
 
-// said names the nodes of a batch with what they do.
-func said(inv cluster.Inventory, batch []int32, one, many string) string {
+// describeBatch names the nodes of a batch with what they do.
+func describeBatch(inv cluster.Inventory, batch []int32, one, many string) string {
 	n, _ := inv.Node(batch[0])
-	switch more := len(batch) - mostNamed; {
+	switch more := len(batch) - maxNamedNodes; {
 	case len(batch) == 1:
 		return fmt.Sprintf("%s %d %s", n.Role, n.ID, one)
 	case more > 0:
-		return fmt.Sprintf("%ss %s and %d more %s", n.Role, humanize.Numbers(batch[:mostNamed]), more, many)
+		return fmt.Sprintf("%ss %s and %d more %s", n.Role, humanize.Numbers(batch[:maxNamedNodes]), more, many)
 	default:
 		return fmt.Sprintf("%ss %s %s", n.Role, humanize.Numbers(batch), many)
 	}
@@ -103,5 +103,5 @@ const maxEvidence = 160
 func firstFailure(j gates.Judgement, set string) string {
 	i := slices.IndexFunc(j.Verdicts, func(v gates.Judged) bool { return v.Result == gates.Fail && slices.Contains(v.Sets, set) })
 	found, _, _ := strings.Cut(j.Verdicts[i].Evidence, "; ")
-	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Within(found, maxEvidence))
+	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Truncate(found, maxEvidence))
 }

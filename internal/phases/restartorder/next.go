@@ -51,7 +51,7 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 	if len(free) == 0 {
 		free = left
 	}
-	later := others(s, free)
+	later := alternatives(s, free)
 	if i := slices.IndexFunc(later, func(st *plan.Step) bool { return st.ID == ahead.Step }); i >= 0 {
 		return Upcoming{Step: later[i], Before: GatesBefore(s, *later[i]), Why: ahead.Why}
 	}

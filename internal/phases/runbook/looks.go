@@ -44,7 +44,7 @@ func (w *writer) checks(names []string, step plan.Step) {
 
 // looks says how a person sees that a gate passes.
 func (w *writer) looks(gate string, s plan.Step) []look {
-	families := []func(string, plan.Step) ([]look, bool){w.lookCluster, w.lookQuorum, w.lookState, w.lookPartitions, w.lookBatch, w.lookBack, w.lookJourney}
+	families := []func(string, plan.Step) ([]look, bool){w.lookCluster, w.lookQuorum, w.lookState, w.lookPartitions, w.lookBatch, w.lookBack, w.upgradeChecks}
 	for _, f := range families {
 		if out, ok := f(gate, s); ok {
 			return out

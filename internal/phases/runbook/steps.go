@@ -126,7 +126,7 @@ func (w *writer) action(i int, s plan.Step, a plan.Action) {
 	case plan.Write:
 		w.write(i, s, a)
 	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
-		w.journeyAction(a)
+		w.upgradeAction(a)
 	case plan.RevertZnodes:
 		w.znodes()
 	case plan.RunDrill:

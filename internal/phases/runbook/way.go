@@ -13,7 +13,7 @@ import (
 // on is the line that runs argv where a node's commands run, typed on the
 // machine where migrator runs. What a person drives is typed at the node itself.
 func on(n config.Node, argv []string) string {
-	if n.Access.ByHand() && len(argv) == 0 {
+	if n.Access.IsManual() && len(argv) == 0 {
 		return "# at " + n.Host + ", as this node is driven: migrations.yaml names no command"
 	}
 	return n.Access.Typed(argv, shellquote.Join)
@@ -35,7 +35,7 @@ func onAll(nodes []config.Node, argv []string, more func(config.Node) []string) 
 	here := slices.Clone(argv)
 	var lines []string
 	for _, n := range nodes {
-		if n.Access.Afar() {
+		if n.Access.IsRemote() {
 			lines = append(lines, on(n, slices.Concat(argv, more(n))))
 			continue
 		}
@@ -51,7 +51,7 @@ func onAll(nodes []config.Node, argv []string, more func(config.Node) []string) 
 // mode of one that is there stay.
 func place(n config.Node, source, target, hash string, isNew bool) []string {
 	switch {
-	case n.Access.Afar():
+	case n.Access.IsRemote():
 		return sendAside(n, source, target, hash, isNew)
 	case isNew:
 		return []string{shellquote.Join([]string{"install", "-m", "0640", source, target}) + "     # then chown it to the user that the node runs as"}
@@ -79,7 +79,7 @@ func (w *writer) copyAll() string {
 	here := []string{"cp", "-p", "-t", "FOLDER"}
 	var lines []string
 	for _, n := range w.in.Migration.Nodes {
-		if n.Access.Afar() {
+		if n.Access.IsRemote() {
 			lines = append(lines, on(n, []string{"cat", n.Properties})+" > "+shellquote.Join([]string{path.Join("FOLDER", fmt.Sprintf("%s-%d.properties", n.Role, n.ID))}))
 			continue
 		}

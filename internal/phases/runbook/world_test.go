@@ -145,7 +145,7 @@ func (s scene) build(t *testing.T) planner.Built {
 	var built planner.Built
 	var err error
 	if s.revert {
-		in.Plan = catalog.BackTo(s.phase)
+		in.Plan = catalog.RevertTo(s.phase)
 		back := revert.Inputs{Inputs: in, State: record.New()}
 		if s.kept {
 			back.Content = keptIn(&back.State)

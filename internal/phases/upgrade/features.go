@@ -47,16 +47,16 @@ func (c Cluster) Raises(name string) ([]Level, error) {
 	return slices.DeleteFunc(wanted, func(l Level) bool { return l.From >= l.To }), nil
 }
 
-// NoWayBack says why the nodes cannot get the software that they had before that of a
+// DowngradeBlocker says why the nodes cannot get the software that they had before that of a
 // series; empty: they can. unknown: only for want of facts.
-func (c Cluster) NoWayBack(series string) (why string, unknown bool) {
+func (c Cluster) DowngradeBlocker(series string) (why string, unknown bool) {
 	version, former := c.Migration.Installs(series), c.Migration.Before(series)
 	left := func(n cluster.Node) bool { has, known := c.Has(n.ID, former, version); return known && !has }
 	switch {
 	case version == "" || !slices.ContainsFunc(c.Rolled(series), left):
 		return "no node has got new software since Kafka " + former, false
 	case series == cluster.Series4:
-		return c.featuresBar(former)
+		return c.featuresBlocker(former)
 	case c.Begun():
 		return "the migration has begun: go back to initial first", false
 	}
@@ -70,8 +70,8 @@ func (c Cluster) NoWayBack(series string) (why string, unknown bool) {
 	}
 }
 
-// featuresBar asks the log and the nodes: kraft.version is no record of features.
-func (c Cluster) featuresBar(former string) (why string, unknown bool) {
+// featuresBlocker asks the log and the nodes: kraft.version is no record of features.
+func (c Cluster) featuresBlocker(former string) (why string, unknown bool) {
 	l, ok := c.Snapshot.Log.Get()
 	if !ok {
 		return "the features in force are not known: " + c.Snapshot.Log.Cause(), true

@@ -1,5 +1,5 @@
-// Package upgrade says which plans a cluster needs on its way from an older Kafka to 4.x,
-// by what migrations.yaml wants, what the journal knows and what the nodes show. Pure.
+// Package upgrade decides which plans a cluster needs to get from an older Kafka
+// version to 4.x, from the configuration, the journal and the facts. It is pure.
 package upgrade
 
 import (

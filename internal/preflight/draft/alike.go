@@ -14,8 +14,8 @@ type own struct {
 	words []string
 }
 
-// spotsTried is in how many places of a text a node's id or host is looked for.
-const spotsTried = 6
+// maxIDPositions is in how many places of a text a node's id or host is looked for.
+const maxIDPositions = 6
 
 // template is the text that most nodes have once {id} and {host} are filled in; the
 // one with fewest of them, so that what is the same for all stays as it is.
@@ -50,25 +50,25 @@ func fill(words []string, id int32, host string) []string {
 	return strings.Split(text, between)
 }
 
-// spot is where a node's id or host stands in a text.
-type spot struct {
+// idPosition is where a node's id or host stands in a text.
+type idPosition struct {
 	from, to int
 	name     string
 }
 
-// spots finds an id only as a whole number, and a host where the id is not a part of it.
-func spots(o own, text string) []spot {
+// idPositions finds an id only as a whole number, and a host where the id is not a part of it.
+func idPositions(o own, text string) []idPosition {
 	id := strconv.Itoa(int(o.id))
 	digit := func(i int) bool { return i >= 0 && i < len(text) && text[i] >= '0' && text[i] <= '9' }
-	var out []spot
-	for i := 0; i < len(text) && len(out) < spotsTried; i++ {
+	var out []idPosition
+	for i := 0; i < len(text) && len(out) < maxIDPositions; i++ {
 		rest := text[i:]
 		switch {
 		case strings.HasPrefix(rest, id) && !digit(i-1) && !digit(i+len(id)):
-			out = append(out, spot{i, i + len(id), "{id}"})
+			out = append(out, idPosition{i, i + len(id), "{id}"})
 			i += len(id) - 1
 		case o.host != "" && !strings.Contains(o.host, id) && strings.HasPrefix(rest, o.host):
-			out = append(out, spot{i, i + len(o.host), "{host}"})
+			out = append(out, idPosition{i, i + len(o.host), "{host}"})
 			i += len(o.host) - 1
 		}
 	}
@@ -82,7 +82,7 @@ func variants(o own) [][]string {
 		return [][]string{nil}
 	}
 	text := join(o.words)
-	found := spots(o, text)
+	found := idPositions(o, text)
 	choices := make([]uint, 1<<len(found))
 	for i := range choices {
 		choices[i] = uint(i)

@@ -35,7 +35,7 @@ func (c Cluster) common() []entry {
 
 // reached says that somebody told how to get to other machines.
 func (c Cluster) reached() bool {
-	return slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node != nil && !b.Node.Access.Here() })
+	return slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node != nil && !b.Node.Access.IsLocal() })
 }
 
 func brokerDefaults(line func(string, ...any), common []entry) {

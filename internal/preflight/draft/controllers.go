@@ -26,16 +26,16 @@ var controllerCommands = []asked{
 	{commands + "kill", "only the crash drill uses it", `[systemctl, kill, --signal=KILL, "kafka-controller@{id}"]`},
 }
 
-// seat is where a controller may stand.
-type seat struct {
+// placement is where a controller may stand.
+type placement struct {
 	host string
 	port int
 	why  string
 }
 
-// seats are three or five: the machines of ZooKeeper, whose work a quorum takes
+// placements are three or five: the machines of ZooKeeper, whose work a quorum takes
 // over; or the only machine that there is; or nobody knows.
-func (c Cluster) seats() []seat {
+func (c Cluster) placements() []placement {
 	_, port := FreeListener(c)
 	var servers, hosts []string
 	for _, s := range c.Servers {
@@ -48,7 +48,7 @@ func (c Cluster) seats() []seat {
 			hosts = append(hosts, b.Host)
 		}
 	}
-	var out []seat
+	var out []placement
 	switch {
 	case len(servers) >= 3:
 		for _, s := range servers[:3+2*min(1, len(servers)/5)] {
@@ -56,26 +56,26 @@ func (c Cluster) seats() []seat {
 			if unseen := c.Places[s].Why; unseen != "" {
 				why = "ZooKeeper runs there, a usual place, but nobody could look: " + sanitize.Line(unseen)
 			}
-			out = append(out, seat{s, port, why})
+			out = append(out, placement{s, port, why})
 		}
 	case len(hosts) == 1 && len(servers) == 1 && c.Brokers[0].Node != nil && config.ValidHost(hosts[0]):
 		for i := range 3 {
-			out = append(out, seat{hosts[0], port, "all on one machine, as everything here"})
+			out = append(out, placement{hosts[0], port, "all on one machine, as everything here"})
 			for port++; i < 2 && c.taken(port); port++ {
 			}
 		}
 	default:
-		out = slices.Repeat([]seat{{port: port}}, 3)
+		out = slices.Repeat([]placement{{port: port}}, 3)
 	}
 	return out
 }
 
 // together says that several controllers share a machine, and need names of their own.
-func together(seats []seat) bool { return seats[0].host != "" && seats[0].host == seats[1].host }
+func together(seats []placement) bool { return seats[0].host != "" && seats[0].host == seats[1].host }
 
 // standing is a unit that starts a controller on every machine where one is to
 // stand; ok is false where one of them lacks it.
-func (c Cluster) standing(seats []seat) (u Unit, ok bool) {
+func (c Cluster) standing(seats []placement) (u Unit, ok bool) {
 	for i, s := range seats {
 		there := c.Places[s.host].Unit
 		if there.Name == "" || i > 0 && there.Name != u.Name || len(propertiesIn.FindString(there.Text)) == 0 {
@@ -95,7 +95,7 @@ var logsIn = regexp.MustCompile(`(?:\bLOG_DIR=|-Dkafka\.logs\.dir=)(/[^ "'\n]+)`
 const byExample = Check + " beside the brokers' own"
 
 // controllerLike is a controller laid out as the brokers are.
-func (c Cluster) controllerLike(seats []seat) (n Node, unit Unit) {
+func (c Cluster) controllerLike(seats []placement) (n Node, unit Unit) {
 	n = typical(c.Brokers)
 	n.LogDirs = slices.Clone(n.LogDirs)
 	many, logs := together(seats), dirOf(n.Logs)
@@ -215,7 +215,7 @@ func controllerUnit(unit string, many bool) string {
 
 // controllerEntries are what controller_defaults can say already, and the metadata
 // log's folder as the controller itself calls it.
-func (c Cluster) controllerEntries(seats []seat) (out []entry, folder string) {
+func (c Cluster) controllerEntries(seats []placement) (out []entry, folder string) {
 	if typical(c.Brokers).Properties == "" {
 		return nil, ""
 	}
@@ -274,7 +274,7 @@ func (n Node) folder() string {
 	return dirs[0]
 }
 
-func controllerDefaults(line func(string, ...any), c Cluster, seats []seat) {
+func controllerDefaults(line func(string, ...any), c Cluster, seats []placement) {
 	found, folder := c.controllerEntries(seats)
 	if !slices.ContainsFunc(found, func(e entry) bool { return e.key == commands+"format" }) {
 		found = append(found, entry{key: commands + "format", words: slices.Concat([]string{"kafka-storage.sh"}, formatArguments, []string{"{properties}"}), list: true})
@@ -293,7 +293,7 @@ func controllerDefaults(line func(string, ...any), c Cluster, seats []seat) {
 
 // controllers proposes ids that are far from every broker's: both kinds share one
 // space of ids.
-func controllers(line func(string, ...any), c Cluster, seats []seat) {
+func controllers(line func(string, ...any), c Cluster, seats []placement) {
 	base := int32(3000)
 	for _, b := range c.Brokers {
 		for base <= b.ID && base < 1<<30 {
@@ -305,7 +305,7 @@ func controllers(line func(string, ...any), c Cluster, seats []seat) {
 	for i, s := range seats {
 		if like.Container.Name != "" {
 			line("      # %s its container must be there before, made like a broker's:", Check)
-			line("      #   %s", sanitize.Within(like.create(base+int32(i)+1, s.host), longCommand))
+			line("      #   %s", sanitize.Truncate(like.create(base+int32(i)+1, s.host), longCommand))
 		}
 		line("      - id: %d", base+int32(i)+1)
 		if s.host == "" {

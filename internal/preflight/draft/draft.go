@@ -77,7 +77,7 @@ func YAML(c Cluster) string {
 	line("      bootstrap: [%s]", strings.Join(quoted(c.Bootstrap), ", "))
 	kafkaLogin(line, c.Kafka)
 	quorum(line, c)
-	common, seats := c.common(), c.seats()
+	common, seats := c.common(), c.placements()
 	brokerDefaults(line, common)
 	controllerDefaults(line, c, seats)
 	brokers(line, c.Brokers, common)

@@ -12,7 +12,7 @@ import (
 // ControllerUnit is a systemd unit for the controllers, made after the brokers' own;
 // ok is false where none is needed, or nobody saw the brokers'.
 func ControllerUnit(c Cluster) (file, text string, ok bool) {
-	seats := c.seats()
+	seats := c.placements()
 	i := slices.IndexFunc(c.Brokers, func(b Broker) bool { return b.Node != nil && b.Node.Unit.Text != "" })
 	if _, stands := c.standing(seats); stands || i < 0 {
 		return "", "", false
@@ -32,7 +32,7 @@ func ControllerUnit(c Cluster) (file, text string, ok bool) {
 		file: strings.NewReplacer(names...),
 		logs: perNode(dirOf(like.Logs)), brokerLogs: dirOf(broker.Logs),
 		beside: slices.ContainsFunc(c.Brokers, func(b Broker) bool {
-			return slices.ContainsFunc(seats, func(s seat) bool { return s.host == b.Host })
+			return slices.ContainsFunc(seats, func(s placement) bool { return s.host == b.Host })
 		}),
 	}
 	head := "# /etc/systemd/system/" + file + ": the controllers' unit, made by migrator init after the brokers'\n" +

@@ -41,7 +41,7 @@ func checkBoundToLoopback(l *look) {
 	}
 	for _, n := range l.controllerNodes() {
 		name := BoundTo(*l.s, n)
-		if name == "" || l.outOfReach(n) {
+		if name == "" || l.unreachable(n) {
 			continue
 		}
 		address, ok := need(l, "where "+name+" leads on the machine of "+n.Name(), l.s.Machines[n.ID].Leads, "Run getent ahosts "+name+" there: a loopback address must not come first.")

@@ -165,7 +165,7 @@ func checkUntoldCertificates(l *look) {
 		l.unsure(g.Cause, g.How)
 	}
 	for _, t := range l.s.Trusts {
-		if !t.Doubt.Known() && !l.outOfReach(l.node(t.Who)) {
+		if !t.Doubt.Known() && !l.unreachable(l.node(t.Who)) {
 			l.unsure(l.node(t.Who).Name()+" "+t.Store+": "+t.Doubt.Cause(), "Let migrator read the trust store, and say its right password in the node's settings; or compare it with the certificates by hand.")
 		}
 	}

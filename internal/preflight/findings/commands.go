@@ -65,7 +65,7 @@ func checkCommandsThatFail(l *look) {
 	units := map[commandFault][]string{}
 	untried := map[string][]string{}
 	for _, n := range l.s.Migration.Nodes {
-		if l.outOfReach(n) {
+		if l.unreachable(n) {
 			continue
 		}
 		programs := l.s.Machines[n.ID].Unusable
@@ -125,12 +125,12 @@ func (u Unusable) fault(keys string) commandFault {
 
 const throughSudo = "Write become: [sudo, -n] into access, or sudo, -n before systemctl in these commands (running needs none), and allow it in sudoers with NOPASSWD."
 
-var doubtfulRights = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may refuse to start or stop a node for migrator.",
-	Why: "The refusal would come in the middle of a step, with the node down.", Reference: "systemctl(1); polkit(8)"}, checkDoubtfulRights}
+var unverifiedPermissions = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may refuse to start or stop a node for migrator.",
+	Why: "The refusal would come in the middle of a step, with the node down.", Reference: "systemctl(1); polkit(8)"}, checkUnverifiedPermissions}
 
-// checkDoubtfulRights: only root may ask polkit about a single unit, so that a rule for
+// checkUnverifiedPermissions: only root may ask polkit about a single unit, so that a rule for
 // it is seen by nobody else.
-func checkDoubtfulRights(l *look) {
+func checkUnverifiedPermissions(l *look) {
 	var names []string
 	for _, n := range l.s.Migration.Nodes {
 		unusable, _ := l.s.Machines[n.ID].Unusable.Get()
@@ -149,7 +149,7 @@ func startedBy(n config.Node) (config.Manager, bool) {
 	if !ok && n.Role == cluster.Broker {
 		m, ok = ManagerOf(n)
 	}
-	return m, ok && !n.Access.ByHand()
+	return m, ok && !n.Access.IsManual()
 }
 
 // nothingToStart names the unit or container that a command needs and that is not
@@ -187,16 +187,16 @@ func (l *look) startedWithAnother(n config.Node) commandFault {
 		"Write the same path in both places: properties in migrations.yaml, or ExecStart of the unit (then systemctl daemon-reload)."}
 }
 
-var runningThatErrs = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The running command does not tell whether a node runs.",
-	Why: "After its restart the node counts as stopped, or one that is down as running, and the roll stands still there.", Reference: "migrations.yaml, commands.running"}, checkRunningThatErrs}
+var wrongRunningCommand = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The running command does not tell whether a node runs.",
+	Why: "After its restart the node counts as stopped, or one that is down as running, and the roll stands still there.", Reference: "migrations.yaml, commands.running"}, checkWrongRunningCommand}
 
-// checkRunningThatErrs compares the command with what is known without it: a broker
+// checkWrongRunningCommand compares the command with what is known without it: a broker
 // that answered surely runs, and a controller without its file does not.
-func checkRunningThatErrs(l *look) {
+func checkWrongRunningCommand(l *look) {
 	nodes := map[string][]string{}
 	for _, n := range l.s.Migration.Nodes {
 		said, asked := l.s.Snapshot.Running[n.ID]
-		if !asked || n.Access.ByHand() || l.outOfReach(n) {
+		if !asked || n.Access.IsManual() || l.unreachable(n) {
 			continue
 		}
 		if seen := l.runningErrs(n, said); seen != "" {

@@ -17,11 +17,11 @@ func checkShorterSessions(l *look) {
 	l.different(nil, func(d configgen.Different) bool { return slices.Contains(ownFinding(), d.Key) })
 }
 
-var countsOtherwise = row{Row{Code: "MIG411", Severity: Info, Copy: true, Title: "A broker's setting counts otherwise after a restart of the migration.",
-	Why: "Another node reads it, or nobody, or it has another meaning.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkCountsOtherwise}
+var changedSemantics = row{Row{Code: "MIG411", Severity: Info, Copy: true, Title: "A broker's setting counts otherwise after a restart of the migration.",
+	Why: "Another node reads it, or nobody, or it has another meaning.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkChangedSemantics}
 
-// checkCountsOtherwise are settings that a restart or KRaft mode gives another meaning.
-func checkCountsOtherwise(l *look) {
+// checkChangedSemantics are settings that a restart or KRaft mode gives another meaning.
+func checkChangedSemantics(l *look) {
 	l.different(l.dynamicSettings(), func(d configgen.Different) bool { return !d.Lost && !slices.Contains(ownFinding(), d.Key) })
 }
 
@@ -45,5 +45,5 @@ func (l *look) different(dynamic map[string]map[string]*string, wanted func(conf
 }
 
 func (l *look) differences(f propertiesFile, dynamic map[string]map[string]*string) []configgen.Different {
-	return configgen.DifferencesOf(l.withSettings(f), configgen.InForce(f.node.ID, dynamic), l.s.Migration.ControllerKeys())
+	return configgen.DifferencesOf(l.withSettings(f), configgen.EffectiveDynamic(f.node.ID, dynamic), l.s.Migration.ControllerKeys())
 }

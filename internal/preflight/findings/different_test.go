@@ -62,7 +62,7 @@ func notesOf(t *testing.T, s Survey, mode cluster.Mode, file, key, value string)
 	known := configgen.Settings{KafkaVersion: "3.9.2", MetadataVersion: "3.9", ZooKeeperConnect: s.Migration.ZooKeeper.Connect,
 		Quorum: configgen.Quorum{Mode: "static", ListenerName: "CONTROLLER", ListenerProtocol: "PLAINTEXT", Voters: s.Migration.Inventory().Controllers}}
 	if file == "" {
-		known.Dynamic = configgen.InForce(1, map[string]map[string]*string{"1": {key: &value}})
+		known.Dynamic = configgen.EffectiveDynamic(1, map[string]map[string]*string{"1": {key: &value}})
 	}
 	out, err := configgen.Render(s.Migration.Nodes[0].Node, mode, []byte(brokerText(1)+file), known, nil)
 	if err != nil {

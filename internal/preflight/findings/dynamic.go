@@ -31,7 +31,7 @@ func checkDynamicOverrides(l *look) {
 	all := l.dynamicSettings()
 	for _, f := range l.brokerFiles() {
 		said := l.differences(f, all)
-		for _, d := range configgen.Differing(f.doc, configgen.InForce(f.node.ID, all)) {
+		for _, d := range configgen.Differing(f.doc, configgen.EffectiveDynamic(f.node.ID, all)) {
 			more := slices.ContainsFunc(said, func(s configgen.Different) bool { return s.Dynamic && s.Key == d.Key })
 			if more || strings.Contains(d.Value, "${") {
 				continue // MIG411 and MIG412 say more of it, MIG239 speaks of placeholders
@@ -54,7 +54,7 @@ func checkDynamicSecrets(l *look) {
 		stored[e.path] = e.values
 	}
 	for _, f := range l.brokerFiles() {
-		for _, d := range configgen.InForce(f.node.ID, all) {
+		for _, d := range configgen.EffectiveDynamic(f.node.ID, all) {
 			if d.Secret && configgen.Opens(f.doc, d.Key) && !configgen.SameSecret(f.doc, d.Key, stored[d.From][d.Key]) {
 				l.found(f.at(d.Key), d.Key+" is also set in "+d.From+", and the file's is another one, or cannot be compared",
 					"Write the value in force into the broker's file, with the place and type of a key or trust store. A KRaft broker opens its listeners with the file's and changes to the other only if Kafka allows that change.")
@@ -72,7 +72,7 @@ func checkDynamicObstacles(l *look) {
 	all, listener := l.dynamicSettings(), l.s.Migration.Quorum.Listener
 	q := configgen.Quorum{ListenerName: listener.Name, ListenerProtocol: listener.Protocol}
 	for _, f := range l.brokerFiles() {
-		for _, o := range configgen.Obstacles(l.withSettings(f), configgen.InForce(f.node.ID, all), q) {
+		for _, o := range configgen.Obstacles(l.withSettings(f), configgen.EffectiveDynamic(f.node.ID, all), q) {
 			fix := o.Fix + "."
 			if o.Delete {
 				fix = o.Fix + ": " + l.alter("brokers", fmt.Sprint(f.node.ID)) + " --delete-config " + o.Key

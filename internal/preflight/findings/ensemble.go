@@ -33,7 +33,7 @@ var oldEnsemble = row{Row{Code: "MIG405", Severity: Warn, Title: "A ZooKeeper se
 // checkOldEnsemble: Kafka's upgrade notes want 3.8.3 under brokers of 3.9.
 func checkOldEnsemble(l *look) {
 	for _, m := range l.members(true) {
-		if m.Version != "" && olderThan(m.Version, []int{3, 8, 3}) && !l.tooOldForJourney(m) {
+		if m.Version != "" && olderThan(m.Version, []int{3, 8, 3}) && !l.tooOldToUpgrade(m) {
 			l.found("ZooKeeper server "+m.Address, "version "+m.Version, "Upgrade the servers one by one, or accept that this pair of versions is not one that Kafka tests.")
 		}
 	}

@@ -116,7 +116,7 @@ func checkUnreadableFiles(l *look) {
 		_, _, err := readable(f, n.Role)
 		switch {
 		case err == "":
-		case !f.Known() && l.outOfReach(n):
+		case !f.Known() && l.unreachable(n):
 		case !f.Known():
 			l.unsure(where+": "+err, "Let migrator read the file: correct properties and access in migrations.yaml, or the file's rights.")
 		default:

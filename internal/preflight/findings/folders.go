@@ -21,7 +21,7 @@ func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)
 			continue
 		}
 		m, looked := l.s.Machines[n.ID]
-		if say && l.outOfReach(n) {
+		if say && l.unreachable(n) {
 			continue
 		}
 		dirs := make([]string, 0, len(m.Folders))

@@ -72,7 +72,7 @@ func checkFoldersWithoutMeta(l *look) {
 		if n.Role != cluster.Broker {
 			continue
 		}
-		if !l.s.Snapshot.Meta[n.ID].Known() && l.outOfReach(n) {
+		if !l.s.Snapshot.Meta[n.ID].Known() && l.unreachable(n) {
 			continue
 		}
 		dirs, ok := need(l, n.Name()+"'s meta.properties", l.s.Snapshot.Meta[n.ID], "Let migrator read the broker's log folders, and mend a meta.properties that is named here.")

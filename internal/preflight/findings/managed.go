@@ -48,7 +48,7 @@ type Mount struct{ Outside, Inside string }
 // ManagerOf is what starts and stops a node, by its start command, else by its
 // stop command. Of a node that a person drives nobody can ask.
 func ManagerOf(n config.Node) (config.Manager, bool) {
-	if n.Access.ByHand() {
+	if n.Access.IsManual() {
 		return config.Manager{}, false
 	}
 	if m, ok := n.Manager(); ok {
@@ -79,7 +79,7 @@ func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.No
 		f := l.s.Machines[n.ID].Managed
 		if managed, ok := f.Get(); ok {
 			judge(n, m, managed)
-		} else if how != "" && !l.outOfReach(n) {
+		} else if how != "" && !l.unreachable(n) {
 			unseen[f.Cause()] = append(unseen[f.Cause()], n.Name())
 		}
 	}

@@ -77,7 +77,7 @@ func checkShortStops(l *look) {
 		f := l.s.Machines[n.ID].StopLimit
 		limit, ok := f.Get()
 		switch {
-		case !ok && l.outOfReach(n):
+		case !ok && l.unreachable(n):
 		case !ok:
 			unseen[f.Cause()] = append(unseen[f.Cause()], n.Name())
 		case limit != nil && *limit < fiveMinutes:
@@ -106,13 +106,13 @@ var otherClocks = row{Row{Code: "MIG367", Severity: Warn, Title: "A machine's cl
 func checkOtherClocks(l *look) {
 	unseen := map[string][]string{}
 	for _, n := range l.s.Migration.Nodes {
-		if n.Access.Here() {
+		if n.Access.IsLocal() {
 			continue // it is this clock
 		}
 		f := l.s.Machines[n.ID].ClockAheadMs
 		ahead, ok := f.Get()
 		switch {
-		case !ok && l.outOfReach(n):
+		case !ok && l.unreachable(n):
 		case !ok:
 			unseen[f.Cause()] = append(unseen[f.Cause()], n.Name())
 		case ahead > clockTolerance:
@@ -160,7 +160,7 @@ func checkSmallHeaps(l *look) {
 		switch {
 		case known && replicas > smallCluster && heap < wanted:
 			l.found(n.Name(), fmt.Sprintf("a heap of %d MiB for %d replicas", heap>>20, replicas), fmt.Sprintf("Give the controller at least %d MiB (KAFKA_HEAP_OPTS).", wanted>>20))
-		case !known && replicas > smallCluster && !l.outOfReach(n):
+		case !known && replicas > smallCluster && !l.unreachable(n):
 			l.unsure("the heap of "+n.Name()+": "+f.Cause(), fmt.Sprintf("See that it gets at least %d MiB for %d replicas.", wanted>>20, replicas))
 		}
 	}
@@ -187,7 +187,7 @@ func FilesNeeded(s Survey, n config.Node) []NeededFile {
 			out = append(out, NeededFile{value, key})
 		}
 	}
-	if !n.Access.ByHand() && n.Properties != "" {
+	if !n.Access.IsManual() && n.Properties != "" {
 		out = append(out, NeededFile{path.Dir(n.Properties), folderOfFile})
 	}
 	for _, e := range n.Settings {

@@ -126,7 +126,7 @@ var untriedWays = row{Row{Code: "MIG402", Severity: Warn, Title: "A connection t
 // connection, the migration is not kept from beginning.
 func checkUntriedWays(l *look) {
 	for _, n := range l.s.Migration.Nodes {
-		if l.outOfReach(n) {
+		if l.unreachable(n) {
 			continue
 		}
 		reach := l.s.Machines[n.ID].Reach

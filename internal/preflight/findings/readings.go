@@ -92,7 +92,7 @@ func checkUnreadFiles(l *look) {
 	unseen := map[string][]string{}
 	for _, n := range l.s.Migration.Nodes {
 		for _, r := range l.s.Readings[n.ID] {
-			if !r.Refusal.Known() && !l.outOfReach(n) {
+			if !r.Refusal.Known() && !l.unreachable(n) {
 				unseen[r.Refusal.Cause()] = append(unseen[r.Refusal.Cause()], n.Name())
 			}
 		}

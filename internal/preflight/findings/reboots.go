@@ -9,12 +9,12 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-var brokersThatStayOff = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not come back when its machine reboots.",
-	Why: "It stays off until a person starts it: partitions lack a replica, and a roll waits for it.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkBrokersThatStayOff}
+var brokersNotEnabled = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not come back when its machine reboots.",
+	Why: "It stays off until a person starts it: partitions lack a replica, and a roll waits for it.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkBrokersNotEnabled}
 
-// checkBrokersThatStayOff: a unit that somebody started by hand years ago runs until
+// checkBrokersNotEnabled: a unit that somebody started by hand years ago runs until
 // the first reboot.
-func checkBrokersThatStayOff(l *look) {
+func checkBrokersNotEnabled(l *look) {
 	const how = "Look for yourself whether it starts with its machine: systemctl is-enabled UNIT, or docker inspect CONTAINER (RestartPolicy)."
 	l.eachManaged(l.brokerNodes(), how, l.staysOff)
 }
@@ -71,12 +71,12 @@ func unitStaysOff(m config.Manager, u Unit) (why, fix string) {
 	return "the unit " + m.Unit + " is not enabled (" + cmp.Or(u.File, "no unit file") + ")", enable
 }
 
-var controllersThatStayOff = row{Row{Code: "MIG392", Severity: Warn, Title: "A controller does not come back when its machine reboots.",
-	Why: "It stays off until a person starts it: with a majority off no topic can be created and no leader elected.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkControllersThatStayOff}
+var controllersNotEnabled = row{Row{Code: "MIG392", Severity: Warn, Title: "A controller does not come back when its machine reboots.",
+	Why: "It stays off until a person starts it: with a majority off no topic can be created and no leader elected.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkControllersNotEnabled}
 
-// checkControllersThatStayOff: migrator enables a controller when it provisions it,
+// checkControllersNotEnabled: migrator enables a controller when it provisions it,
 // where its manager lets it. One that runs already may be older than that.
-func checkControllersThatStayOff(l *look) {
+func checkControllersNotEnabled(l *look) {
 	l.eachManaged(l.controllerNodes(), "", func(n config.Node, m config.Manager, seen Managed) {
 		running, _ := l.s.Snapshot.Running[n.ID].Get()
 		if running || seen.Unit != nil && !seen.Unit.canBeEnabled() {
@@ -89,11 +89,11 @@ func (u Unit) canBeEnabled() bool {
 	return u.File == "disabled" || u.File == "enabled-runtime" || strings.HasPrefix(u.File, "linked")
 }
 
-var controllersOfNoManager = row{Row{Code: "MIG393", Severity: Info, Title: "What starts the controllers after a reboot is not known.",
-	Why: "With a majority off no topic can be created and no leader elected, and clients may not notice for days.", Reference: "KIP-595"}, checkControllersOfNoManager}
+var unmanagedControllers = row{Row{Code: "MIG393", Severity: Info, Title: "What starts the controllers after a reboot is not known.",
+	Why: "With a majority off no topic can be created and no leader elected, and clients may not notice for days.", Reference: "KIP-595"}, checkUnmanagedControllers}
 
-// checkControllersOfNoManager is said once: nothing is wrong, and nobody else will say it.
-func checkControllersOfNoManager(l *look) {
+// checkUnmanagedControllers is said once: nothing is wrong, and nobody else will say it.
+func checkUnmanagedControllers(l *look) {
 	var names []string
 	for _, n := range l.controllerNodes() {
 		if _, ok := ManagerOf(n); !ok {

@@ -50,7 +50,7 @@ func table() []row {
 		contradictions, misspeltKeys, flaglessControllers, otherControllers, earlyKRaft, otherTrees, otherServerNames, placeholders, providers,
 		trailingBlanks, windowsLines, othersDisagree,
 		// around the cluster
-		brokenWays, untriedWays, foreignClients, foreignZnodes, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, countsOtherwise, losesEffect,
+		brokenWays, untriedWays, foreignClients, foreignZnodes, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, changedSemantics, losesEffect,
 		// in security
 		authorizersThatCannot, foreignAuthorizers, authorizersDisagree, aclsElsewhere, noSuperUsers, oddSuperUsers, encoderSecretsDisagree, tokenKeysDisagree,
 		principalBuilders, policies, scramControllers, outsideLogins, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,
@@ -63,8 +63,8 @@ func table() []row {
 		controlledShutdownOff, unseenFolders, shortStops, overridden, fromEnvironment, missingLogs, smallHeaps, madeBySomethingElse, otherClocks, openFiles,
 		crowdedHost, crowdedRack, otherRacks,
 		// in how machines start, stop and run their nodes
-		commandsThatFail, doubtfulRights, runningThatErrs, stopsPastTheManager, vanishingControllers, brokersThatStayOff, controllersThatStayOff, controllersOfNoManager, stopsThatTakeOthersAway,
-		stopsThatShakeOthers, stopsThatMiss, deniedReads, deniedWrites, untriedUses,
+		commandsThatFail, unverifiedPermissions, wrongRunningCommand, stopBypassesManager, vanishingControllers, brokersNotEnabled, controllersNotEnabled, unmanagedControllers, stopKillsNeighbors,
+		stopRestartsNeighbors, stopMissesNode, deniedReads, deniedWrites, untriedUses,
 		// in certificates
 		endedCertificates, endingCertificates, failedHandshakes, otherNames, untrustedCertificates, untoldCertificates,
 		// as Kafka itself reads files

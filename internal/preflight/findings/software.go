@@ -148,13 +148,13 @@ var ensembleTooOld = row{Row{Code: "MIG446", Severity: Block, Kind: gates.Availa
 
 func checkEnsembleTooOld(l *look) {
 	for _, m := range l.members(false) {
-		if l.tooOldForJourney(m) {
+		if l.tooOldToUpgrade(m) {
 			l.found("ZooKeeper server "+m.Address, "version "+m.Version, Remedy("MIG446"))
 		}
 	}
 }
 
-func (l *look) tooOldForJourney(m facts.ZKMember) bool {
+func (l *look) tooOldToUpgrade(m facts.ZKMember) bool {
 	return l.s.Migration.Installs(cluster.Bridge) != "" && olderThan(m.Version, []int{3, 5, 0})
 }
 

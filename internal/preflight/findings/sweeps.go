@@ -25,14 +25,14 @@ func (s Sweep) ends(n config.Node) bool {
 	return s.ID == "" && (s.Role == "" || s.Role == string(n.Role))
 }
 
-// Neighbours are the other nodes on a node's machine. Containers that a wrapper
+// Neighbors are the other nodes on a node's machine. Containers that a wrapper
 // leads to see their own processes alone.
-func Neighbours(m config.Migration, n config.Node) []config.Node {
+func Neighbors(m config.Migration, n config.Node) []config.Node {
 	return slices.DeleteFunc(slices.Clone(m.Nodes), func(o config.Node) bool { return o.ID == n.ID || machineOf(o) != machineOf(n) })
 }
 
 func machineOf(n config.Node) string {
-	if n.Access.Here() {
+	if n.Access.IsLocal() {
 		return "this machine"
 	}
 	if inside := n.Access.Container(); inside != "" {
@@ -41,15 +41,15 @@ func machineOf(n config.Node) string {
 	return "host " + strings.ToLower(n.Machine())
 }
 
-var stopsThatTakeOthersAway = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "The stop of one node ends others on its machine, and they stay off.",
-	Why: "Each restart of a roll takes them away too: the roll stands still until a person starts them, and a quorum may lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopsThatTakeOthersAway}
+var stopKillsNeighbors = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "The stop of one node ends others on its machine, and they stay off.",
+	Why: "Each restart of a roll takes them away too: the roll stands still until a person starts them, and a quorum may lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopKillsNeighbors}
 
-func checkStopsThatTakeOthersAway(l *look) { l.swept(false) }
+func checkStopKillsNeighbors(l *look) { l.swept(false) }
 
-var stopsThatShakeOthers = row{Row{Code: "MIG395", Severity: Warn, Title: "The stop of one node ends others on its machine, and they come back.",
-	Why: "Each restart of a roll is an unplanned one of theirs too: more nodes are down at once than the plan says, and controllers fail over.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopsThatShakeOthers}
+var stopRestartsNeighbors = row{Row{Code: "MIG395", Severity: Warn, Title: "The stop of one node ends others on its machine, and they come back.",
+	Why: "Each restart of a roll is an unplanned one of theirs too: more nodes are down at once than the plan says, and controllers fail over.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopRestartsNeighbors}
 
-func checkStopsThatShakeOthers(l *look) { l.swept(true) }
+func checkStopRestartsNeighbors(l *look) { l.swept(true) }
 
 // swept are nodes whose stop ends others that come back by themselves, or do not.
 func (l *look) swept(comesBack bool) {
@@ -59,7 +59,7 @@ func (l *look) swept(comesBack bool) {
 			continue
 		}
 		var others []string
-		for _, o := range Neighbours(l.s.Migration, n) {
+		for _, o := range Neighbors(l.s.Migration, n) {
 			back, why := l.comesBack(o)
 			if back == comesBack && sweep.ends(o) && l.mayEnd(n, o) {
 				others = append(others, o.Name()+" ("+why+")")
@@ -125,12 +125,12 @@ func ownStop(n config.Node, s Sweep, seen Machine) string {
 		lines, become, unit, typed(m, "daemon-reload"))
 }
 
-var stopsThatMiss = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a broker in ZooKeeper mode.",
-	Why: "The broker goes on running, and the first roll stands still at it.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopsThatMiss}
+var stopMissesNode = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a broker in ZooKeeper mode.",
+	Why: "The broker goes on running, and the first roll stands still at it.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopMissesNode}
 
-// checkStopsThatMiss: the script finds no broker in ZooKeeper mode by a role or an id.
+// checkStopMissesNode: the script finds no broker in ZooKeeper mode by a role or an id.
 // In a unit that does no harm, since systemd ends what is left.
-func checkStopsThatMiss(l *look) {
+func checkStopMissesNode(l *look) {
 	for _, f := range l.brokerFiles() {
 		sweep := l.s.Machines[f.node.ID].Sweep
 		if sweep == nil || sweep.InUnit {

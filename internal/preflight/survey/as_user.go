@@ -41,7 +41,7 @@ func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) (
 		return nil, err
 	}
 	var failed []string
-	for _, way := range waysToBe(user, strings.TrimSpace(me)) {
+	for _, way := range switchUserCommands(user, strings.TrimSpace(me)) {
 		r, err := l.machine.Run(ctx, slices.Concat(way, script))
 		var absent *remote.NotStartedError
 		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
@@ -59,9 +59,9 @@ func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) (
 	return nil, fmt.Errorf("nothing can be tried as %s: %s", user, strings.Join(failed, ", "))
 }
 
-// waysToBe are the prefixes that run a command as a user. Only root may use the first
+// switchUserCommands are the prefixes that run a command as a user. Only root may use the first
 // two: for others su would count as a failed login.
-func waysToBe(user, me string) [][]string {
+func switchUserCommands(user, me string) [][]string {
 	sudo := []string{"sudo", "-n", "-u", user, "--"}
 	switch me {
 	case user:

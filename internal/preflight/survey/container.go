@@ -21,10 +21,10 @@ func inspectContainer(name string) []string {
 	return []string{"inspect", "--type", "container", "--format", containerFormat, "--", name}
 }
 
-// dockersPatience is how long docker and podman wait by default, in milliseconds.
-const dockersPatience = 10_000
+// dockerStopTimeout is how long docker and podman wait by default, in milliseconds.
+const dockerStopTimeout = 10_000
 
-const mostMounts = 100
+const maxMounts = 100
 
 func containerOf(text string) (managed, error) {
 	var said struct {
@@ -42,12 +42,12 @@ func containerOf(text string) (managed, error) {
 	}
 	c := findings.Container{User: sanitize.Line(said.User), Restart: sanitize.Line(said.Restart), Running: *said.Running,
 		OwnAddress: said.Network != "host" && said.Network != "none" && len(said.Ports) == 0}
-	for _, m := range said.Mounts[:min(len(said.Mounts), mostMounts)] {
+	for _, m := range said.Mounts[:min(len(said.Mounts), maxMounts)] {
 		if path.IsAbs(m.Source) && path.IsAbs(m.Destination) {
 			c.Mounts = append(c.Mounts, findings.Mount{Outside: path.Clean(m.Source), Inside: path.Clean(m.Destination)})
 		}
 	}
-	limit := int64(dockersPatience)
+	limit := int64(dockerStopTimeout)
 	out := managed{Managed: findings.Managed{Container: &c}, stopLimit: &limit}
 	if said.StopTimeout != nil {
 		out.stopLimit = patience(*said.StopTimeout)

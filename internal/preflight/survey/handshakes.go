@@ -100,13 +100,13 @@ func namesOf(c *x509.Certificate) []string {
 
 // trusts looks whether nodes trust what they will be shown, by the trust stores
 // that their files and settings name.
-func trusts(ctx context.Context, s *findings.Survey, seen chains, memory *Memory) {
+func trusts(ctx context.Context, s *findings.Survey, seen chains, memory *Cache) {
 	s.Trusts = nil
 	stores := map[string]*facts.Fact[*x509.CertPool]{}
 	var wg sync.WaitGroup
 	turns := make(chan struct{}, machinesAtOnce)
 	needed := slices.DeleteFunc(findings.Trusts(*s), func(t findings.Trust) bool {
-		return len(seen[t.Address]) == 0 || t.Who.Access.ByHand()
+		return len(seen[t.Address]) == 0 || t.Who.Access.IsManual()
 	})
 	for _, t := range needed {
 		if stores[storeOf(t)] != nil {

@@ -90,7 +90,7 @@ func (k kafka) asItsUser(ctx context.Context) ([][]string, error) {
 	case said[1] == "UNKNOWN":
 		return nil, errors.New("the user of its process has no name")
 	}
-	return waysToBe(said[1], "root"), nil
+	return switchUserCommands(said[1], "root"), nil
 }
 
 // refusals are the exceptions with which Kafka turns a file down.

@@ -11,11 +11,11 @@ import (
 
 var endpoint = regexp.MustCompile(`://([A-Za-z0-9.-]*):([1-9]\d{0,4})\b`)
 
-// likeOthers is a file without what tells a node from the others and decides
+// comparableFile is a file without what tells a node from the others and decides
 // nothing for Kafka: names of hosts, numbers of ports, paths, the id. One reading then
 // speaks for all nodes with the same. What Kafka compares stays: whether two ports are
 // the same, how many folders there are, whether a host is 0.0.0.0 or none.
-func likeOthers(n config.Node, file []byte) string {
+func comparableFile(n config.Node, file []byte) string {
 	ports := map[string]int{}
 	text := endpoint.ReplaceAllStringFunc(string(file), func(at string) string {
 		m := endpoint.FindStringSubmatch(at)

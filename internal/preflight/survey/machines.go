@@ -32,7 +32,7 @@ const (
 
 // machines looks at every node through remote: folders, process, service
 // manager, files and the connections that the migration will need.
-func machines(ctx context.Context, m config.Migration, s *findings.Survey, memory *Memory, now time.Time) {
+func machines(ctx context.Context, m config.Migration, s *findings.Survey, memory *Cache, now time.Time) {
 	s.Machines = map[int32]findings.Machine{}
 	needed := findings.Connections(*s)
 	turns, listening := make(chan struct{}, machinesAtOnce), make(chan struct{}, logsAtOnce)
@@ -40,7 +40,7 @@ func machines(ctx context.Context, m config.Migration, s *findings.Survey, memor
 	var mu sync.Mutex
 	for _, n := range m.Nodes {
 		on := asks(*s, n, needed[n.ID])
-		if seen, ok := memory.recall(n, on, now); ok {
+		if seen, ok := memory.load(n, on, now); ok {
 			mu.Lock()
 			s.Machines[n.ID] = seen
 			mu.Unlock()
@@ -75,7 +75,7 @@ func inTurn(turns chan struct{}, do func()) {
 
 func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Machine {
 	machine, err := remote.Open(n.Access)
-	if err != nil || n.Access.ByHand() {
+	if err != nil || n.Access.IsManual() {
 		return findings.Machine{} // everything stays unknown; the gates say that the node cannot be reached
 	}
 	l := looker{machine: machine, node: n}
@@ -150,7 +150,7 @@ func fact[T any](ctx context.Context, source string, ask func(context.Context) (
 	defer cancel()
 	v, err := ask(ctx)
 	if err != nil {
-		return facts.Unknown[T](sanitize.Within(err.Error(), sanitize.Told), source, begun)
+		return facts.Unknown[T](sanitize.Truncate(err.Error(), sanitize.MaxCauseBytes), source, begun)
 	}
 	return facts.Known(v, source, begun)
 }

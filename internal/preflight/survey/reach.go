@@ -33,7 +33,7 @@ func reach(ctx context.Context, n config.Node, seen findings.Machine, list []fin
 	var out []findings.Reach
 	for _, c := range list {
 		result := fact(ctx, "a connection from "+n.Name(), func(ctx context.Context) (findings.Reached, error) {
-			if n.Access.Here() {
+			if n.Access.IsLocal() {
 				return dial(ctx, c.To)
 			}
 			if failed != nil {

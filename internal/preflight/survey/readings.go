@@ -20,15 +20,15 @@ import (
 	"migrator/internal/remote"
 )
 
-// readersAtOnce are hosts. On each one file is read at a time: a reading takes a
+// maxConcurrentReaders are hosts. On each one file is read at a time: a reading takes a
 // processor for a second or two.
-const readersAtOnce = 16
+const maxConcurrentReaders = 16
 
 // readings has Kafka itself read the nodes' files and those that the migration is
 // going to write, before anything is stopped for them.
-func readings(ctx context.Context, s *findings.Survey, memory *Memory, now time.Time) {
+func readings(ctx context.Context, s *findings.Survey, memory *Cache, now time.Time) {
 	if memory == nil {
-		memory = new(Memory)
+		memory = new(Cache)
 	}
 	said := &memory.said
 	coming := said.coming(s.Migration, s.Snapshot)
@@ -38,13 +38,13 @@ func readings(ctx context.Context, s *findings.Survey, memory *Memory, now time.
 	for _, n := range s.Migration.Nodes {
 		if k, ok := readers[n.ID]; ok {
 			host := k.node.Host
-			if k.node.Access.Here() {
+			if k.node.Access.IsLocal() {
 				host = "this machine"
 			}
 			byHost[host] = append(byHost[host], n)
 		}
 	}
-	turns := make(chan struct{}, readersAtOnce)
+	turns := make(chan struct{}, maxConcurrentReaders)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, nodes := range byHost {
@@ -110,9 +110,9 @@ func readersOf(s findings.Survey) map[int32]kafka {
 // readNode asks as little as tells all. The file of a broker in ZooKeeper mode is read
 // with the lines that migration mode adds, and by itself only to see whose fault a
 // refusal is. Only the first one is told: later files have the same lines.
-func readNode(now facts.File, files []planner.Coming, ask func([]byte) facts.Fact[string]) []findings.Reading {
+func readNode(now facts.File, files []planner.FutureFile, ask func([]byte) facts.Fact[string]) []findings.Reading {
 	if now.Exists && (now.Mode != cluster.ZK || len(files) == 0) {
-		files = slices.Insert(slices.Clone(files), 0, planner.Coming{File: now.Content})
+		files = slices.Insert(slices.Clone(files), 0, planner.FutureFile{File: now.Content})
 	}
 	var out []findings.Reading
 	for _, f := range files {
@@ -159,12 +159,12 @@ type reading struct {
 	at      time.Time
 }
 
-const mostReadings = 10_000
+const maxReadings = 10_000
 
-func (b *readBefore) coming(m config.Migration, snap facts.Snapshot) map[int32][]planner.Coming {
+func (b *readBefore) coming(m config.Migration, snap facts.Snapshot) map[int32][]planner.FutureFile {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return planner.ComingFiles(m, snap, &b.rendered)
+	return planner.FutureFiles(m, snap, &b.rendered)
 }
 
 func (b *readBefore) of(key string) *reading {
@@ -173,7 +173,7 @@ func (b *readBefore) of(key string) *reading {
 	sum := sha256.Sum256([]byte(key))
 	r := b.files[sum]
 	if r == nil {
-		if b.files == nil || len(b.files) >= mostReadings {
+		if b.files == nil || len(b.files) >= maxReadings {
 			b.files = map[[sha256.Size]byte]*reading{}
 		}
 		r = new(reading)
@@ -189,7 +189,7 @@ func (b *readBefore) ask(ctx context.Context, k kafka, n config.Node, file []byt
 	if !ok {
 		return facts.Unknown[string]("it has placeholders for other settings than secrets", n.Name(), now)
 	}
-	r := b.of(k.jars() + "\n" + likeOthers(n, text))
+	r := b.of(k.jars() + "\n" + comparableFile(n, text))
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.refusal.Known() || !r.at.IsZero() && now.Sub(r.at) < pauseClear {

@@ -89,7 +89,7 @@ func told(s findings.Survey) string {
 
 func TestKafkaReadsEachKindOfFileOnce(t *testing.T) {
 	s, java := kafkas(t, nil)
-	var memory Memory
+	var memory Cache
 	now := time.Unix(1000, 0)
 	for range 2 { // the second time nothing is asked
 		readings(t.Context(), &s, &memory, now)
@@ -147,7 +147,7 @@ func TestWhatKafkaRefusesOfAFileToCome(t *testing.T) {
 
 func TestWhereNoKafkaAnswersNothingIsRefused(t *testing.T) {
 	s, java := kafkas(t, nil)
-	var memory Memory
+	var memory Cache
 	now := time.Unix(1000, 0)
 	if err := os.WriteFile(java, []byte("#!/bin/sh\necho x >> \"$0.files\"\necho 'Error: Could not find or load main class kafka.tools.StorageTool'\nexit 1\n"), 0o700); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 func refusedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) facts.Fact[[]string] {
 	const source = "writes of no effect to ZooKeeper"
 	begun := time.Now()
-	writes, err := observe.Refused(ctx, zk, snap)
+	writes, err := observe.DeniedWrites(ctx, zk, snap)
 	if err != nil {
 		return facts.Unknown[[]string](sanitize.Line(err.Error()), source, begun)
 	}

@@ -57,7 +57,7 @@ func unitOf(text string) (managed, error) {
 				u.Reads = sanitize.Line(fileIn(argv[1]))
 			}
 		case "ExecStop":
-			if argv := execArgv.FindStringSubmatch(value); argv != nil && len(u.Stops) < mostStops {
+			if argv := execArgv.FindStringSubmatch(value); argv != nil && len(u.Stops) < maxStopCommands {
 				u.Stops = append(u.Stops, argv[1])
 			}
 		case "Environment":
@@ -89,8 +89,8 @@ func fileIn(command string) string {
 	return found[0]
 }
 
-// mostStops is how many lines of ExecStop are looked at.
-const mostStops = 10
+// maxStopCommands is how many lines of ExecStop are looked at.
+const maxStopCommands = 10
 
 // execArgv finds the command in { path=/a ; argv[]=/a -b ; ignore_errors=no ; ... }.
 var execArgv = regexp.MustCompile(`argv\[\]=(.+?) ; ignore_errors=`)

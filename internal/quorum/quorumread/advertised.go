@@ -35,7 +35,7 @@ func (r *Reader) checkAdvertised(ctx context.Context, o *quorum.Observation) {
 		address := listeners[max(0, slices.IndexFunc(listeners, func(a string) bool { return strings.HasSuffix(a, ":"+port) }))]
 		o.Controllers[i].Advertised = sanitize.Line(address)
 		o.Controllers[i].AddressProblem = addressProblem(c, address, multiHost, func(host string) (string, bool) { return r.resolveOnBroker(ctx, host) },
-			func() bool { reach, _ := Knock(ctx, address); return !reach.Gone() })
+			func() bool { reach, _ := Dial(ctx, address); return !reach.Gone() })
 	})
 }
 

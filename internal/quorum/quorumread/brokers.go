@@ -18,8 +18,8 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-// brokerPatience is how long brokers get to find a new leader and be unfenced. It outlasts a broker session of 9 seconds.
-const brokerPatience = 20 * time.Second
+// brokerTimeout is how long brokers get to find a new leader and be unfenced. It outlasts a broker session of 9 seconds.
+const brokerTimeout = 20 * time.Second
 
 // checkBrokers adds to an observation of one working leader whether the brokers follow it, and
 // whether one has applied records that the leader lacks. With wipeOnly it waits only for the latter.
@@ -57,7 +57,7 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 		}
 		// What the last check has waited for already is not waited for again.
 		settled := !ahead && (len(straying) == 0 || slices.Equal(straying, r.straying))
-		if last = s; settled || time.Since(begun) >= brokerPatience || sleep.For(ctx, sampleEvery) != nil {
+		if last = s; settled || time.Since(begun) >= brokerTimeout || sleep.For(ctx, sampleEvery) != nil {
 			r.straying = straying
 			return true
 		}

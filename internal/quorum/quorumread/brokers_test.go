@@ -19,7 +19,7 @@ import (
 // surveyOf has controller 0 and brokers from 1 on, read as before readNewestBroker.
 func surveyOf(t *testing.T, logs ...kraftlogtest.Log) (s recovery.Survey) {
 	for id, log := range logs {
-		m, read := recovery.Machine{Node: config.Node{Node: cluster.Node{ID: int32(id), Role: cluster.Broker}, Access: config.Access{Kind: config.Local}}, Running: true}, Identity
+		m, read := recovery.Host{Node: config.Node{Node: cluster.Node{ID: int32(id), Role: cluster.Broker}, Access: config.Access{Kind: config.Local}}, Running: true}, Identity
 		if id == 0 {
 			m.Role, read = cluster.Controller, Folder
 		}

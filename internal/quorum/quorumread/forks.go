@@ -86,7 +86,7 @@ func (r *Reader) findForks(ctx context.Context, s recovery.Survey, leaderID int3
 		return Forks{}, err
 	}
 	snapshots := make([]string, len(s.Machines))
-	each(s.Machines, func(i int, m recovery.Machine) {
+	each(s.Machines, func(i int, m recovery.Host) {
 		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" {
 			names, _ := disk.List(ctx, path.Join(m.Folder.Dir, kraftlog.Folder)) // the broker's metadata is compared as well
 			snapshots[i] = recovery.ForkedSnapshot(kraftlog.Snapshots(names), history)
@@ -119,7 +119,7 @@ func (r *Reader) findForks(ctx context.Context, s recovery.Survey, leaderID int3
 	return out, ctx.Err()
 }
 
-func inspectStopped(ctx context.Context, brokers *kafkaread.Brokers, m recovery.Machine, history *kraftlog.Stored, fork *recovery.Fork, withReplicas bool) error {
+func inspectStopped(ctx context.Context, brokers *kafkaread.Brokers, m recovery.Host, history *kraftlog.Stored, fork *recovery.Fork, withReplicas bool) error {
 	disk, err := remote.OpenDisk(m.Access)
 	if err != nil {
 		return err
@@ -146,7 +146,7 @@ func inspectStopped(ctx context.Context, brokers *kafkaread.Brokers, m recovery.
 // deviatingBrokers compares what each broker serves with the leader's log. Changes in
 // flight differ too, so a difference counts only if a second reading of both shows it
 // again, after the broker has applied everything that the first reading held.
-func deviatingBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader recovery.Machine, image kraftlog.Image) (map[int32]string, error) {
+func deviatingBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader recovery.Host, image kraftlog.Image) (map[int32]string, error) {
 	limited, cancel := context.WithTimeout(ctx, 3*askLimit)
 	defer cancel()
 	metadata, err := brokers.Metadata(limited)

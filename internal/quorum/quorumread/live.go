@@ -132,7 +132,7 @@ func (r *Reader) Observe(ctx context.Context, patience time.Duration) (quorum.Ob
 			}
 		}
 		if o.Moves && len(leaders) == 1 {
-			r.believe(quorum.Judge(o).VoterIDs())
+			r.rememberVoters(quorum.Judge(o).VoterIDs())
 			return o, nil
 		}
 		refusing := slices.DeleteFunc(slices.Clone(o.Controllers), func(c quorum.Controller) bool { return !c.Voter || c.Reach != quorum.Refused })
@@ -153,8 +153,8 @@ func grew(before, now facts.Quorum) bool {
 	return before.Leader == now.Leader && before.Epoch == now.Epoch && before.HasHighWatermark && now.HighWatermark > before.HighWatermark
 }
 
-// believe keeps who votes, for when no leader says it. Without every id the list stays as it was given.
-func (r *Reader) believe(voters []int32) {
+// rememberVoters keeps who votes, for when no leader says it. Without every id the list stays as it was given.
+func (r *Reader) rememberVoters(voters []int32) {
 	if slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == quorum.NoID }) {
 		return
 	}
@@ -212,8 +212,8 @@ func (r *Reader) sample(ctx context.Context) quorum.Observation {
 	return o
 }
 
-// Knock says whether anything at all answers at a port: Hung if so, since nothing more was asked.
-func Knock(ctx context.Context, address string) (quorum.Reach, error) {
+// Dial says whether anything at all answers at a port: Hung if so, since nothing more was asked.
+func Dial(ctx context.Context, address string) (quorum.Reach, error) {
 	ctx, cancel := context.WithTimeout(ctx, askLimit)
 	defer cancel()
 	switch open, err := connect.Listens(ctx, address); {
@@ -251,7 +251,7 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 	}
 	late := limited.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
 	var silence error
-	switch c.Reach, silence = Knock(ctx, c.Address); {
+	switch c.Reach, silence = Dial(ctx, c.Address); {
 	case silence != nil:
 		c.Evidence = sanitize.Line(silence.Error())
 	case c.Reach == quorum.Hung && !late:

@@ -94,7 +94,7 @@ func imageAtFork(own, history *kraftlog.Stored) kraftlog.Image {
 	if own == nil {
 		return kraftlog.Image{}
 	}
-	relation, shared := own.Against(history)
+	relation, shared := own.CompareLogs(history)
 	for _, log := range []*kraftlog.Stored{history, own} {
 		if image, ok := log.ImageAt(shared); ok && relation == kraftlog.Forked {
 			return image

@@ -92,8 +92,8 @@ func (r *Reader) Readiness(ctx context.Context, patience time.Duration) (quorum.
 }
 
 // readCauses reads the server logs of the controllers that do not follow a leader.
-func readCauses(ctx context.Context, h quorum.Health, machines []recovery.Machine) {
-	each(machines, func(i int, m recovery.Machine) {
+func readCauses(ctx context.Context, h quorum.Health, machines []recovery.Host) {
+	each(machines, func(i int, m recovery.Host) {
 		if m.Role != cluster.Controller || m.Unread != "" || h.Verdict.Commits() && h.IsAlive(m.ID) {
 			return
 		}
@@ -111,7 +111,7 @@ func readCauses(ctx context.Context, h quorum.Health, machines []recovery.Machin
 
 // suspects are the machines that explain a verdict. Logs are large, so while the controllers
 // answer as before they are read only once a minute.
-func (r *Reader) suspects(ctx context.Context, h quorum.Health, young bool) []recovery.Machine {
+func (r *Reader) suspects(ctx context.Context, h quorum.Health, young bool) []recovery.Host {
 	answers := string(h.Verdict)
 	for _, c := range h.Controllers {
 		answers += fmt.Sprint(c.Reach, c.Alive, c.Answer.IsLeader)
@@ -138,7 +138,7 @@ func (r *Reader) suspects(ctx context.Context, h quorum.Health, young bool) []re
 type visit struct {
 	answers  string
 	at       time.Time
-	machines []recovery.Machine
+	machines []recovery.Host
 }
 
 // askVoters asks the voters that the disks name, also where migrations.yaml has them no more, or elsewhere.
@@ -153,7 +153,7 @@ func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey) (err error) 
 			r.known = append(r.known, quorum.Controller{ID: v.ID, Address: address, Former: true})
 		}
 	}
-	r.believe(cluster.IDs(voters))
+	r.rememberVoters(cluster.IDs(voters))
 	if len(r.known) > len(s.Observation.Controllers) {
 		s.Observation, err = r.Observe(ctx, quorum.Patience)
 		return err
@@ -174,7 +174,7 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 	if mayBeWiped(o) {
 		readNewestBroker(ctx, s)
 	}
-	recovery.SetWipedApart(s.Machines)
+	recovery.ExcludeWiped(s.Machines)
 	s = s.WithoutUnreplayable()
 	if len(o.Leaders()) == 0 {
 		s.Floors = r.floors(ctx)
@@ -185,19 +185,19 @@ func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 	return s, cmp.Or(err, ctx.Err())
 }
 
-func (r *Reader) machines(ctx context.Context, wanted func(config.Node) bool) []recovery.Machine {
+func (r *Reader) machines(ctx context.Context, wanted func(config.Node) bool) []recovery.Host {
 	nodes := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(n config.Node) bool { return !wanted(n) })
-	out := make([]recovery.Machine, len(nodes))
+	out := make([]recovery.Host, len(nodes))
 	each(nodes, func(i int, n config.Node) {
 		out[i].Node = n
-		if err := readMachine(ctx, &out[i]); err != nil {
+		if err := readHost(ctx, &out[i]); err != nil {
 			out[i].Unread = sanitize.Line(secrets.Redact(err.Error()))
 		}
 	})
 	return out
 }
 
-func readMachine(ctx context.Context, m *recovery.Machine) error {
+func readHost(ctx context.Context, m *recovery.Host) error {
 	disk, err := remote.OpenDisk(m.Access)
 	if err != nil {
 		return err
@@ -232,13 +232,13 @@ func readMachine(ctx context.Context, m *recovery.Machine) error {
 		m.Folder, err = Identity(ctx, disk, m.Dirs[0])
 		return err
 	}
-	readRoom(ctx, disk, m)
+	readFreeSpace(ctx, disk, m)
 	m.Folder, err = Folder(ctx, disk, m.Dirs[0])
 	return err
 }
 
-// readRoom finds out where copies may go, and how full the disk is.
-func readRoom(ctx context.Context, disk remote.Disk, m *recovery.Machine) {
+// readFreeSpace finds out where copies may go, and how full the disk is.
+func readFreeSpace(ctx context.Context, disk remote.Disk, m *recovery.Host) {
 	ctx, cancel := context.WithTimeout(ctx, reachLimit)
 	defer cancel()
 	dir := path.Clean(m.Dirs[0])
@@ -259,13 +259,13 @@ func readRoom(ctx context.Context, disk remote.Disk, m *recovery.Machine) {
 // that were wiped, whose epochs mean nothing. Logs are read one at a time, and only a few are kept.
 func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	type candidate struct {
-		machine *recovery.Machine
+		machine *recovery.Host
 		disk    remote.Disk
 		atMost  kraftlog.Position
 		last    kraftlog.Mark
 	}
 	candidates := make([]candidate, len(s.Machines))
-	each(s.Machines, func(i int, m recovery.Machine) {
+	each(s.Machines, func(i int, m recovery.Host) {
 		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" && !m.OnZooKeeper() {
 			last, ok := lastMark(ctx, disk, m.Folder.Dir)
 			at := last.Position
@@ -288,27 +288,27 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 		read(candidates[0])
 		candidates = candidates[1:]
 	}
-	recovery.SetWipedApart(s.Machines)
+	recovery.ExcludeWiped(s.Machines)
 	slices.SortStableFunc(candidates, func(a, b candidate) int { return b.atMost.Compare(a.atMost) })
 	anyLog := func(is func(*kraftlog.Stored) bool) bool {
-		return slices.ContainsFunc(s.Machines, func(m recovery.Machine) bool { return m.Folder.Log != nil && is(m.Folder.Log) })
+		return slices.ContainsFunc(s.Machines, func(m recovery.Host) bool { return m.Folder.Log != nil && is(m.Folder.Log) })
 	}
-	isWiped := func(m recovery.Machine) bool { return m.Wiped != nil }
-	var kept *recovery.Machine
+	isWiped := func(m recovery.Host) bool { return m.Wiped != nil }
+	var kept *recovery.Host
 	for _, c := range candidates {
 		wipeKnown := slices.ContainsFunc(s.Machines, isWiped)
 		mayRevealWipe := !wipeKnown && anyLog((*kraftlog.Stored).IsFromStart) && !anyLog(func(log *kraftlog.Stored) bool { return log.Has(c.last) })
-		if best, _ := s.NewestSound(); c.atMost.Compare(best.Folder.Position()) <= 0 && !mayRevealWipe {
+		if best, _ := s.NewestReplayable(); c.atMost.Compare(best.Folder.Position()) <= 0 && !mayRevealWipe {
 			continue
 		}
 		read(c)
-		recovery.SetWipedApart(s.Machines)
+		recovery.ExcludeWiped(s.Machines)
 		if wipeKnown {
 			c.machine.Wiped = nil
 		}
 		// A thousand logs would not fit into memory.
 		drop := c.machine
-		if best, found := s.NewestSound(); found && best.ID == c.machine.ID {
+		if best, found := s.NewestReplayable(); found && best.ID == c.machine.ID {
 			drop, kept = kept, c.machine
 		}
 		if drop != nil {

@@ -26,7 +26,7 @@ func TestWhoseLogIsTheNewest(t *testing.T) {
 	} {
 		var s recovery.Survey
 		for id, log := range c.logs {
-			m, read := recovery.Machine{Node: config.Node{Node: cluster.Node{ID: int32(id), Role: cluster.Broker}, Access: config.Access{Kind: config.Local}}}, Identity
+			m, read := recovery.Host{Node: config.Node{Node: cluster.Node{ID: int32(id), Role: cluster.Broker}, Access: config.Access{Kind: config.Local}}}, Identity
 			if id == 0 {
 				m.Role, read = cluster.Controller, Folder
 			}

@@ -16,7 +16,7 @@ func Abortable(p Plan, done int) bool {
 
 // Abort plans how a failed recovery is undone. done has the details of its finished steps.
 // Until the forced quorum commits, a recovery has changed only its seed.
-func Abort(s Survey, w Wish, failed Plan, done []string) (Plan, error) {
+func Abort(s Survey, w Options, failed Plan, done []string) (Plan, error) {
 	force := slices.IndexFunc(failed.Steps, func(s Step) bool { return s.Kind == Force })
 	if failed.Verb != VerbRecover || force < 0 {
 		return Plan{}, Refuse("plan %s is not a recovery, so it cannot be aborted. Resume it with %s, or plan again with --anew", failed.Digest, w.command(failed.Verb))
@@ -67,7 +67,7 @@ func Abort(s Survey, w Wish, failed Plan, done []string) (Plan, error) {
 }
 
 // commitEvidence describes what shows that the forced quorum has committed, or returns "".
-func commitEvidence(s Survey, failed Plan, seed Machine, done int) string {
+func commitEvidence(s Survey, failed Plan, seed Host, done int) string {
 	if !Abortable(failed, done) {
 		return "the journal shows that its high watermark advanced"
 	}
@@ -93,7 +93,7 @@ func HoldsCommitted(log *kraftlog.Stored, epoch int32, isSeed bool) bool {
 
 // watchBrokers lists the brokers to check again once the seed is stopped. The operator
 // must vouch for those that cannot be read, if the seed was ever the leader.
-func (p *Plan) watchBrokers(s Survey, seed Machine) {
+func (p *Plan) watchBrokers(s Survey, seed Host) {
 	for _, m := range s.with(cluster.Broker) {
 		switch {
 		case m.Unread == "" && len(m.Dirs) > 0:

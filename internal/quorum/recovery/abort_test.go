@@ -25,13 +25,13 @@ func TestAbort_RefusesOnceCommitted(t *testing.T) {
 		"the seed is unreachable": {func(s *scene) { s.node(1).Unread = "no route" }, 0, "^refused.*unknown"},
 	} {
 		s := newScene(t, 3, 1, 0)
-		failed, err := Recover(s.Survey, Wish{})
+		failed, err := Recover(s.Survey, Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		done := slices.Repeat([]string{"/backup"}, slices.IndexFunc(failed.Steps, func(s Step) bool { return s.Kind == Await })+c.past)
 		c.change(s)
-		s.expect(name, func(s Survey, w Wish) (Plan, error) { return Abort(s, w, failed, done) }, c.want, "")
+		s.expect(name, func(s Survey, w Options) (Plan, error) { return Abort(s, w, failed, done) }, c.want, "")
 	}
 }
 

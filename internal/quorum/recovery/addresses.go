@@ -14,15 +14,15 @@ import (
 // voterAddress returns the address at which the other nodes should reach an existing voter.
 // A voter record may hold a name that Kafka guessed. The address that both migrations.yaml
 // and the bootstrap list give is known to be meant.
-func (b *builder) voterAddress(m Machine, recorded cluster.Node) cluster.Node {
-	if b.Dynamic && m.File != nil && configgen.Advertised(m.File.Bytes()) == "" && configgen.Knows(m.File, m.Node.Node) && !configgen.Knows(m.File, recorded) {
+func (b *builder) voterAddress(m Host, recorded cluster.Node) cluster.Node {
+	if b.Dynamic && m.File != nil && configgen.Advertised(m.File.Bytes()) == "" && configgen.ListsVoters(m.File, m.Node.Node) && !configgen.ListsVoters(m.File, recorded) {
 		return m.Node.Node
 	}
 	return recorded
 }
 
 // advertise returns a controller's file with its advertised address.
-func (b *builder) advertise(m Machine, file []byte) []byte {
+func (b *builder) advertise(m Host, file []byte) []byte {
 	p := b.place(m)
 	after, err := configgen.WithAdvertised(file, cluster.Node{Host: p.Host, Port: p.Port})
 	if err != nil {
@@ -33,7 +33,7 @@ func (b *builder) advertise(m Machine, file []byte) []byte {
 
 // fixAddresses restarts, one at a time, the voters that run without the right advertised
 // address. Kafka writes the voter records from what the processes were started with.
-func (b *builder) fixAddresses(members []Machine, list []cluster.Node) {
+func (b *builder) fixAddresses(members []Host, list []cluster.Node) {
 	var restarted []int32
 	for _, m := range members {
 		if bytes.Equal(b.files[m.ID], b.advertise(m, b.files[m.ID])) {
@@ -80,7 +80,7 @@ func (b *builder) fixAddresses(members []Machine, list []cluster.Node) {
 
 // findsLeader reports whether a running broker can do without a restart on a dynamic
 // quorum: every possible majority must include a live voter that it bootstraps from.
-func (b *builder) findsLeader(m Machine, live []Machine, voters int) bool {
+func (b *builder) findsLeader(m Host, live []Host, voters int) bool {
 	known := 0
 	for _, n := range b.list(live) {
 		if slices.ContainsFunc(b.wish.Bootstrap[m.ID], func(address string) bool { return strings.EqualFold(address, configgen.HostPort(n)) }) {

@@ -25,7 +25,7 @@ func (s Survey) Assess(id int32) quorum.Assessment {
 	if m.Unread != "" {
 		return quorum.Assessment{Problem: quorum.NotInspected, Reason: m.Unread}
 	}
-	for _, check := range []func(Machine) quorum.Assessment{s.identityCheck(), checkSpace, s.checkLog, s.checkMembership, s.checkFiles} {
+	for _, check := range []func(Host) quorum.Assessment{s.identityCheck(), checkSpace, s.checkLog, s.checkMembership, s.checkFiles} {
 		if a := check(m); !a.MayStart() {
 			return a
 		}
@@ -68,7 +68,7 @@ func (s Survey) guardBlockers() error {
 	return nil
 }
 
-func describe(m Machine, a quorum.Assessment) string {
+func describe(m Host, a quorum.Assessment) string {
 	return fmt.Sprintf("%s: %s. %s", m.Name(), a.Reason, a.Remedy)
 }
 
@@ -106,7 +106,7 @@ func (s Survey) Assessed() quorum.Observation {
 }
 
 // leader is the host of the controller that leads in the latest epoch.
-func (s Survey) leader() (m Machine, found bool) {
+func (s Survey) leader() (m Host, found bool) {
 	leaders := s.Observation.Leaders()
 	if len(leaders) == 0 {
 		return m, false
@@ -132,18 +132,18 @@ func (s Survey) clusterID() string {
 }
 
 // reference is the node whose metadata log the others are compared with: the leader, or else the cluster's newest.
-func (s Survey) reference() (Machine, bool) {
+func (s Survey) reference() (Host, bool) {
 	if m, _ := s.leader(); m.Folder.HasLog() {
 		return m, true
 	}
 	checkIdentity := s.identityCheck()
-	return Survey{Machines: slices.DeleteFunc(slices.Clone(s.Machines), func(m Machine) bool { return !checkIdentity(m).MayStart() })}.Newest()
+	return Survey{Machines: slices.DeleteFunc(slices.Clone(s.Machines), func(m Host) bool { return !checkIdentity(m).MayStart() })}.Newest()
 }
 
-func (s Survey) identityCheck() func(Machine) quorum.Assessment {
+func (s Survey) identityCheck() func(Host) quorum.Assessment {
 	const remedy = "Check that the right volume is mounted and that migrations.yaml names the right host and directory. If so, move that directory aside; do not edit its meta.properties."
 	ours := s.clusterID()
-	return func(m Machine) quorum.Assessment {
+	return func(m Host) quorum.Assessment {
 		switch f := m.Folder; {
 		case f.ClusterID != "" && f.ClusterID != ours:
 			return quorum.Assessment{Problem: quorum.ForeignCluster, Remedy: remedy,
@@ -155,7 +155,7 @@ func (s Survey) identityCheck() func(Machine) quorum.Assessment {
 	}
 }
 
-func checkSpace(m Machine) quorum.Assessment {
+func checkSpace(m Host) quorum.Assessment {
 	if m.FreeKiB == nil || *m.FreeKiB >= minFreeKiB {
 		return quorum.Assessment{}
 	}
@@ -163,7 +163,7 @@ func checkSpace(m Machine) quorum.Assessment {
 		Remedy: "Free space on that file system or enlarge it. Do not delete anything in " + kraftlog.Folder + "."}
 }
 
-func (s Survey) checkLog(m Machine) quorum.Assessment {
+func (s Survey) checkLog(m Host) quorum.Assessment {
 	source, found := s.reference()
 	leaders := s.Observation.Leaders()
 	switch {
@@ -191,14 +191,14 @@ func (s Survey) currentVoters() []int32 {
 	return source.Folder.Listed
 }
 
-func (s Survey) checkMembership(m Machine) quorum.Assessment {
+func (s Survey) checkMembership(m Host) quorum.Assessment {
 	if voters := s.currentVoters(); len(voters) > 0 && !slices.Contains(voters, m.ID) {
 		return quorum.Assessment{Problem: quorum.NotVoter, Reason: "it is not one of the voters (" + humanize.Numbers(voters) + ")"}
 	}
 	return quorum.Assessment{}
 }
 
-func (s Survey) checkFiles(m Machine) quorum.Assessment {
+func (s Survey) checkFiles(m Host) quorum.Assessment {
 	if m.File == nil {
 		return quorum.Assessment{Problem: quorum.NoConfig, Reason: m.Properties + " does not exist", Remedy: "Restore that file, with the same voters as before."}
 	}
@@ -216,7 +216,7 @@ func (s Survey) checkFiles(m Machine) quorum.Assessment {
 }
 
 // checkVoterList compares controller.quorum.voters with the voters of a static quorum.
-func (s Survey) checkVoterList(m Machine) quorum.Assessment {
+func (s Survey) checkVoterList(m Host) quorum.Assessment {
 	if source, found := s.reference(); m.File == nil || found && source.Folder.Log.Voters() != nil || s.Observation.Kind == configgen.DynamicQuorum {
 		return quorum.Assessment{}
 	}

@@ -107,7 +107,7 @@ func TestStatus_NeverAdvisesWhatAPlanRefuses(t *testing.T) {
 			}
 		}
 		advice := s.advice()
-		plan, err := build(s.WithoutUnreplayable(), Wish{})
+		plan, err := build(s.WithoutUnreplayable(), Options{})
 		for _, id := range ids {
 			if !strings.Contains(advice, fmt.Sprint("Start controller ", id)) {
 				continue

@@ -19,15 +19,15 @@ import (
 type builder struct {
 	Plan
 	survey Survey
-	wish   Wish
-	model  Machine          // whose file a new controller's is made from
+	wish   Options
+	model  Host             // whose file a new controller's is made from
 	voters []cluster.Node   // before the plan
 	files  map[int32][]byte // as the steps so far leave them
 	log    *kraftlog.Stored // the history that goes on
 	err    error
 }
 
-func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.Node) *builder {
+func newBuilder(verb string, s Survey, w Options, source Host, voters []cluster.Node) *builder {
 	b := &builder{survey: s, wish: w, voters: voters, log: source.Folder.Log, files: map[int32][]byte{}, Plan: Plan{
 		Verb: verb, ClusterID: source.Folder.ClusterID, Dynamic: source.Folder.Log.Voters() != nil, Listener: listener(source.File),
 		Source: source.ID, Position: source.Folder.Position(), Places: map[int32]Place{}, Files: map[string][]byte{}}}
@@ -44,7 +44,7 @@ func newBuilder(verb string, s Survey, w Wish, source Machine, voters []cluster.
 		}
 	}
 	for _, id := range w.Lost {
-		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Machine) bool { return m.ID == id }) {
+		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Host) bool { return m.ID == id }) {
 			b.refuse("--lost names %d, which is no controller: the voters are %s", id, humanize.Numbers(cluster.IDs(voters)))
 		}
 	}
@@ -64,7 +64,7 @@ func (b *builder) refuse(format string, args ...any) {
 }
 
 // requireSpace refuses a full disk. Setting an old log aside frees nothing, because it stays on that disk.
-func (b *builder) requireSpace(m Machine) {
+func (b *builder) requireSpace(m Host) {
 	if a := checkSpace(m); !a.MayStart() {
 		b.refuse("%s", strings.TrimSuffix(describe(m, a), "."))
 	}
@@ -96,7 +96,7 @@ func (b *builder) off(n cluster.Node, why string) {
 }
 
 // place notes where a node is, for the steps that touch it.
-func (b *builder) place(m Machine) Place {
+func (b *builder) place(m Host) Place {
 	if p, known := b.Places[m.ID]; known {
 		return p
 	}
@@ -118,7 +118,7 @@ func (b *builder) place(m Machine) Place {
 func Beside(dir string) string { return path.Clean(dir) + ".migrator-quorum" }
 
 // keep is where a node's backup or old log goes.
-func (b *builder) keep(m Machine) string {
+func (b *builder) keep(m Host) string {
 	keep := b.place(m).Keep
 	if m.Combined() && !m.Beside {
 		b.refuse("%s is a broker too, so its old log cannot be kept in its own folder: make the folder %s there, for the user that migrator logs in as", m.Name(), keep)
@@ -126,18 +126,18 @@ func (b *builder) keep(m Machine) string {
 	return keep
 }
 
-func (b *builder) add(kind Kind, m Machine, text string) *Step {
+func (b *builder) add(kind Kind, m Host, text string) *Step {
 	b.place(m)
 	b.Steps = append(b.Steps, Step{Kind: kind, Node: m.ID, Text: text})
 	return &b.Steps[len(b.Steps)-1]
 }
 
-func (b *builder) await(members []Machine) {
+func (b *builder) await(members []Host) {
 	b.add(Await, members[0], "wait until the high watermark moves, with "+humanize.Numbers(idsOf(members))+" caught up").Voters = idsOf(members)
 }
 
 // write is a step that gives a node a list of controllers. It returns nil if a Write would change nothing.
-func (b *builder) write(kind Kind, m Machine, list []cluster.Node, dynamic bool, text string) *Step {
+func (b *builder) write(kind Kind, m Host, list []cluster.Node, dynamic bool, text string) *Step {
 	before, exists := b.files[m.ID]
 	from := before
 	if !exists {
@@ -168,7 +168,7 @@ func (b *builder) write(kind Kind, m Machine, list []cluster.Node, dynamic bool,
 	return step
 }
 
-func (b *builder) sibling(m Machine) []byte {
+func (b *builder) sibling(m Host) []byte {
 	var extra []configgen.Setting
 	for _, s := range m.Settings {
 		value, err := s.Text()
@@ -191,7 +191,7 @@ func (b *builder) sibling(m Machine) []byte {
 
 // list is members as the others shall find them, in the order of migrations.yaml: a
 // quorum that is whole again has the files that it had.
-func (b *builder) list(members []Machine) []cluster.Node {
+func (b *builder) list(members []Host) []cluster.Node {
 	var out []cluster.Node
 	for _, m := range b.survey.Machines {
 		if slices.Contains(idsOf(members), m.ID) {
@@ -203,7 +203,7 @@ func (b *builder) list(members []Machine) []cluster.Node {
 }
 
 // listWith is list, including voters that the plan does not touch.
-func (b *builder) listWith(members []Machine, absent []cluster.Node) []cluster.Node {
+func (b *builder) listWith(members []Host, absent []cluster.Node) []cluster.Node {
 	list, order := append(b.list(members), absent...), idsOf(b.survey.Machines)
 	slices.SortStableFunc(list, func(x, y cluster.Node) int { return slices.Index(order, x.ID) - slices.Index(order, y.ID) })
 	return list
@@ -214,7 +214,7 @@ func (b *builder) differs(list []cluster.Node) bool {
 	return len(list) != len(b.voters) || slices.ContainsFunc(list, func(n cluster.Node) bool { return !slices.Contains(b.voters, n) })
 }
 
-func idsOf(machines []Machine) []int32 {
+func idsOf(machines []Host) []int32 {
 	var ids []int32
 	for _, m := range machines {
 		ids = append(ids, m.ID)

@@ -50,7 +50,7 @@ func ForkedLog(own, history *kraftlog.Stored) string {
 	if !recoveredSince(own.Epoch, history.Epoch) {
 		return ""
 	}
-	switch relation, shared := own.Against(history); relation {
+	switch relation, shared := own.CompareLogs(history); relation {
 	case kraftlog.Forked, kraftlog.Conflict:
 		return fmt.Sprintf("its metadata log has records from offset %d on that the recovery dropped", shared)
 	case kraftlog.Apart:
@@ -63,7 +63,7 @@ func ForkedLog(own, history *kraftlog.Stored) string {
 // nothing. Kafka truncates the log of such a broker, but still loads the snapshot.
 func ForkedSnapshot(snapshots []kraftlog.Position, history *kraftlog.Stored) string {
 	for _, at := range snapshots {
-		if at.End > 0 && recoveredSince(at.Epoch, history.Epoch) && !history.Holds(at) {
+		if at.End > 0 && recoveredSince(at.Epoch, history.Epoch) && !history.Contains(at) {
 			return fmt.Sprintf("it has a metadata snapshot (%s) of the history that the recovery dropped", at)
 		}
 	}
@@ -111,7 +111,7 @@ func (b *builder) raiseEpochs() {
 		b.RaiseEpochs = true
 		b.Price = append(b.Price, "Every leader epoch and the next producer ID are raised past those that the lost controllers may have handed out. Clients see this as one leader change for each partition.")
 	}
-	unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return m.Unread == "" }))
+	unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return m.Unread == "" }))
 	who := "A broker from the lost site"
 	if len(unread) > 0 {
 		who += " (brokers " + humanize.Numbers(unread) + " were not read)"
@@ -121,7 +121,7 @@ func (b *builder) raiseEpochs() {
 
 // setForksAside comes before every other step of a return: a stopped broker may be
 // started at any time, and a later restart may wait for it.
-func (b *builder) setForksAside(members []Machine) {
+func (b *builder) setForksAside(members []Host) {
 	for _, fork := range b.survey.Forks {
 		m := b.survey.Machine(fork.Node)
 		for _, member := range members {

@@ -15,9 +15,9 @@ import (
 	"migrator/internal/quorum"
 )
 
-// newcomers are the controllers of migrations.yaml that do not vote and can be reached.
-func (b *builder) newcomers() []Machine {
-	var out []Machine
+// joiningNodes are the controllers of migrations.yaml that do not vote and can be reached.
+func (b *builder) joiningNodes() []Host {
+	var out []Host
 	for _, m := range b.survey.with(cluster.Controller) {
 		switch {
 		case b.votes(m.ID) || slices.Contains(b.wish.Lost, m.ID):
@@ -32,11 +32,11 @@ func (b *builder) newcomers() []Machine {
 	return out
 }
 
-func (b *builder) backUp(m Machine) {
+func (b *builder) backUp(m Host) {
 	b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
 }
 
-func (b *builder) setAside(m Machine) {
+func (b *builder) setAside(m Host) {
 	b.add(SetAside, m, fmt.Sprintf("keep %s from starting, and move any log of its own into %s", m.Name(), b.keep(m)))
 }
 
@@ -46,7 +46,7 @@ func (b *builder) setAside(m Machine) {
 // Empty nodes would elect each other, and the others would cut their logs to fit. So no joiner
 // can start before its turn, and no more than a bare majority runs until there is a leader: then
 // every vote is needed, and a member gives none to a shorter log.
-func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.Node) {
+func (b *builder) grow(members, joiners []Host, relist bool, list []cluster.Node) {
 	for _, m := range joiners {
 		b.requireSpace(m)
 		b.setAside(m)
@@ -78,7 +78,7 @@ func (b *builder) grow(members, joiners []Machine, relist bool, list []cluster.N
 }
 
 // relist restarts the members of a static quorum together: under two lists there could be two majorities.
-func (b *builder) relist(members []Machine, list []cluster.Node) {
+func (b *builder) relist(members []Host, list []cluster.Node) {
 	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", humanize.Numbers(idsOf(members))))
 	for _, m := range members {
 		b.add(Stop, m, "stop "+m.Name())
@@ -98,7 +98,7 @@ func (b *builder) relist(members []Machine, list []cluster.Node) {
 }
 
 // finish tells everybody of the quorum as it now is.
-func (b *builder) finish(members []Machine, list []cluster.Node) {
+func (b *builder) finish(members []Host, list []cluster.Node) {
 	dynamic := b.Dynamic || b.wish.Dynamic
 	if dynamic {
 		b.fixAddresses(members, list)
@@ -111,24 +111,24 @@ func (b *builder) finish(members []Machine, list []cluster.Node) {
 			b.Price = append(b.Price, m.Name()+" is a broker too: its partitions are not served while it is stopped. Without a leader it cannot stop cleanly, so `kill` is used if there is one.")
 		}
 	}
-	b.tellBrokers(members, list, dynamic)
-	b.mindTheLog(list)
+	b.updateBrokers(members, list, dynamic)
+	b.checkOrphanedMetadata(list)
 	if len(list) < 3 {
 		b.Left = append(b.Left, "The quorum has no voter to spare. Put new machines under `controllers` in migrations.yaml, or repair the lost ones; then `migrator quorum return`.")
 	}
 }
 
-// tellBrokers restarts those that lack a controller: they would be cut off as soon as that one leads.
+// updateBrokers restarts those that lack a controller: they would be cut off as soon as that one leads.
 // On a dynamic quorum they learn the voters from the log, so enough bootstrap addresses suffice.
-func (b *builder) tellBrokers(members []Machine, list []cluster.Node, dynamic bool) {
-	var running []Machine
+func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic bool) {
+	var running []Host
 	for _, m := range b.survey.with(cluster.Broker) {
 		switch {
 		case m.Unread != "" || m.File == nil:
 			line, _ := configgen.WithVoters(nil, list, dynamic) // nothing in an empty file can be wrong
 			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Ask `migrator quorum return` when it can be, or see that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
 		case listener(m.File) == "": // in plain ZooKeeper mode
-		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.Knows(m.File, n) }):
+		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
 		case !m.Running:
 			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which does not run")
 			b.Left = append(b.Left, m.Name()+" does not run: start it afterwards, or when the restart of another waits for it.")
@@ -146,8 +146,8 @@ func (b *builder) tellBrokers(members []Machine, list []cluster.Node, dynamic bo
 	}
 }
 
-// mindTheLog says what only the metadata log knows of the cluster.
-func (b *builder) mindTheLog(list []cluster.Node) {
+// checkOrphanedMetadata says what only the metadata log knows of the cluster.
+func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 	image, err := b.log.ImageWithoutACLs()
 	if err != nil {
 		return // Found says so

@@ -9,10 +9,10 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// CanSpare says why a broker may not stop now, or nothing. Brokers may have been lost with the
+// CheckSafeToStop says why a broker may not stop now, or nothing. Brokers may have been lost with the
 // controllers, so it does not ask for every replica: only for those that writes need, as far
 // as the partition has any to spare. alive are the brokers that answer; Kafka may not have noticed the others yet.
-func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int, alive map[int32]bool) error {
+func CheckSafeToStop(broker int32, partitions []facts.Partition, minISR map[string]int, alive map[int32]bool) error {
 	for _, p := range partitions {
 		if !slices.Contains(p.ISR, broker) || len(p.Replicas) == 1 {
 			continue
@@ -34,8 +34,8 @@ func CanSpare(broker int32, partitions []facts.Partition, minISR map[string]int,
 	return nil
 }
 
-// InSync says which replica of a broker has not caught up with its leader, or nothing.
-func InSync(broker int32, partitions []facts.Partition) error {
+// CheckInSync says which replica of a broker has not caught up with its leader, or nothing.
+func CheckInSync(broker int32, partitions []facts.Partition) error {
 	for _, p := range partitions {
 		if p.HasLeader && slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
 			return fmt.Errorf("broker %d has not caught up in %s-%d", broker, sanitize.Line(p.Topic), p.Partition)

@@ -167,8 +167,8 @@ func (r *Refusal) Error() string { return r.text }
 // Refuse makes a Refusal.
 func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
 
-// Wish is what a person says beside migrations.yaml.
-type Wish struct {
+// Options is what a person says beside migrations.yaml.
+type Options struct {
 	Lost    []int32 // gone for good, whatever their machines show
 	Dynamic bool    // a static quorum shall end as a dynamic one
 	// Node is the voter to replace, and With the ID of its replacement.
@@ -180,6 +180,6 @@ type Wish struct {
 }
 
 // command formats a `migrator quorum` command for a message.
-func (w Wish) command(verb string, flags ...string) string {
+func (w Options) command(verb string, flags ...string) string {
 	return "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(w.Which, "NAME")}, flags...), " ") + "`"
 }

@@ -27,7 +27,7 @@ func IsRecoveredEpoch(epoch int32) bool { return recoveredSince(0, epoch) }
 
 // Recover plans how a quorum without a majority gets a leader again: one node starts alone
 // with the newest log, and the others join it.
-func Recover(s Survey, w Wish) (Plan, error) {
+func Recover(s Survey, w Options) (Plan, error) {
 	if err := s.guardHistory(); err != nil {
 		return Plan{}, err
 	}
@@ -47,7 +47,7 @@ func Recover(s Survey, w Wish) (Plan, error) {
 	}
 	source, _ := s.Newest()
 	b := newBuilder(VerbRecover, s, w, source, voters)
-	seed, survivors := b.sortOut()
+	seed, survivors := b.classifyNodes()
 	if b.err != nil {
 		return b.done()
 	}
@@ -55,19 +55,19 @@ func Recover(s Survey, w Wish) (Plan, error) {
 		source, b.Source = seed, seed.ID
 	}
 	b.model = seed
-	b.tellSource(source)
+	b.describeSource(source)
 	if !s.Observation.Stalled {
 		b.Found = append(b.Found, "NO KRaft BROKER WAS HEARD, so only your word says that the lost controllers do not work behind a cut network.")
 	}
-	b.weighLoss(b.weighReplay(source))
-	b.weighWipe()
+	b.assessLoss(b.assessReplay(source))
+	b.assessWipe()
 	b.raiseEpochs()
-	joiners := slices.DeleteFunc(slices.Clone(survivors), func(m Machine) bool { return m.ID == seed.ID })
-	joiners = append(joiners, b.newcomers()...)
-	all := append([]Machine{seed}, joiners...)
+	joiners := slices.DeleteFunc(slices.Clone(survivors), func(m Host) bool { return m.ID == seed.ID })
+	joiners = append(joiners, b.joiningNodes()...)
+	all := append([]Host{seed}, joiners...)
 	b.requireSpace(seed)
 	b.force(seed, source, all)
-	b.grow([]Machine{seed}, joiners, len(joiners) > 0, b.list(all))
+	b.grow([]Host{seed}, joiners, len(joiners) > 0, b.list(all))
 	b.finish(all, b.list(all))
 	return b.done()
 }
@@ -82,9 +82,9 @@ func (s Survey) unread() string {
 	return text.String()
 }
 
-// sortOut tells survivors from lost voters, and chooses who starts alone.
-func (b *builder) sortOut() (seed Machine, survivors []Machine) {
-	var rebuilt []Machine
+// classifyNodes tells survivors from lost voters, and chooses who starts alone.
+func (b *builder) classifyNodes() (seed Host, survivors []Host) {
+	var rebuilt []Host
 	lost := map[int32]string{}
 	for _, v := range b.voters {
 		switch m := b.survey.Machine(v.ID); {
@@ -106,13 +106,13 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 	if len(survivors) == 0 {
 		candidates = rebuilt
 	}
-	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Machine) bool { return m.File == nil })
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Host) bool { return m.File == nil })
 	if len(candidates) == 0 {
 		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.unread())
-		return Machine{}, nil
+		return Host{}, nil
 	}
 	// Any of them can be given the newest log, but a running broker finds only one that its file names.
-	seed = slices.MaxFunc(candidates, func(x, y Machine) int {
+	seed = slices.MaxFunc(candidates, func(x, y Host) int {
 		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
 	})
 	if ids := b.strangers(seed); len(ids) > 0 {
@@ -130,17 +130,17 @@ func (b *builder) sortOut() (seed Machine, survivors []Machine) {
 }
 
 // strangers are the brokers whose files name controllers, but not this voter.
-func (b *builder) strangers(to Machine) []int32 {
+func (b *builder) strangers(to Host) []int32 {
 	voter := b.voters[slices.Index(cluster.IDs(b.voters), to.ID)]
-	return idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return listener(m.File) == "" || configgen.Knows(m.File, voter) }))
+	return idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return listener(m.File) == "" || configgen.ListsVoters(m.File, voter) }))
 }
 
-func (b *builder) tellSource(source Machine) {
+func (b *builder) describeSource(source Host) {
 	for _, m := range b.survey.Machines {
 		if !m.Folder.HasLog() {
 			continue
 		}
-		relation, at := m.Folder.Log.Against(b.log)
+		relation, at := m.Folder.Log.CompareLogs(b.log)
 		if relation == kraftlog.Conflict {
 			b.refuse("%s and %s have different records at offset %d in the same epoch, so nobody can say which is newer. See what each holds with `migrator quorum inspect`, and move the wrong %s away", m.Name(), source.Name(), at, kraftlog.Folder)
 		}
@@ -164,8 +164,8 @@ func Content(log *kraftlog.Stored) string {
 	return fmt.Sprintf("; topics: %d, settings: %d", len(image.Topics), settings)
 }
 
-// weighLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
-func (b *builder) weighLoss(dropsUnreplayable bool) {
+// assessLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
+func (b *builder) assessLoss(dropsUnreplayable bool) {
 	floors, sets := append([]Floor{{}}, b.survey.Floors...), [][]int32{cluster.IDs(b.voters)}
 	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
 		if seen.Epoch < b.Position.Epoch { // a later leader has taken it over
@@ -186,7 +186,7 @@ func (b *builder) weighLoss(dropsUnreplayable bool) {
 		sets = append(sets, ids)
 	}
 	const halts = " A broker that holds more halts; started again, it sets the partitions of topics that are gone aside as -stray."
-	switch unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Machine) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
+	switch unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
 	case floor.End > b.Position.End:
 		lost := floor.End - b.Position.End
 		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED RECORDS ARE LOST: %s knows them up to end offset %d. An idle quorum writes two empty ones a second.%s", lost, floor.Source, floor.End, halts))
@@ -219,7 +219,7 @@ func (b *builder) couldCommitUnseen(voters []int32) bool {
 }
 
 // force makes the seed lead alone.
-func (b *builder) force(seed, source Machine, all []Machine) {
+func (b *builder) force(seed, source Host, all []Host) {
 	b.chooseEpoch()
 	b.place(source)
 	b.Survivors = map[int32]kraftlog.Position{}
@@ -238,13 +238,13 @@ func (b *builder) force(seed, source Machine, all []Machine) {
 	}
 	b.add(Format, seed, "see that "+seed.Name()+" has its meta.properties")
 	b.add(Force, seed, fmt.Sprintf("make %s the only voter, at epoch %d: irreversible once it commits", seed.Name(), b.Epoch))
-	list := b.list([]Machine{seed})
+	list := b.list([]Host{seed})
 	if b.Dynamic { // where the file only says whom to ask
 		list = b.list(all)
 	}
 	b.write(Configure, seed, list, b.Dynamic, "write the file of "+seed.Name())
 	b.add(Start, seed, "start "+seed.Name()+" alone")
-	b.await([]Machine{seed})
+	b.await([]Host{seed})
 	b.add(Verify, seed, "check that the leader holds the newest log")
 	b.Price = append(b.Price, "The lost controllers must never start as they are: they could form a second quorum. `migrator quorum return` brings them back.")
 }

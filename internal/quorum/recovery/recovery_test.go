@@ -25,7 +25,7 @@ const broker = 99
 type scene struct {
 	Survey
 	t    *testing.T
-	wish Wish
+	wish Options
 	list string
 }
 
@@ -55,10 +55,10 @@ func (s *scene) add(id int32, role cluster.Role) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.Machines = append(s.Machines, Machine{Node: config.Node{Node: cluster.Node{ID: id, Role: role, Host: fmt.Sprint("c", id), Port: 9093}}, File: file, Dirs: []string{"/data"}})
+	s.Machines = append(s.Machines, Host{Node: config.Node{Node: cluster.Node{ID: id, Role: role, Host: fmt.Sprint("c", id), Port: 9093}}, File: file, Dirs: []string{"/data"}})
 }
 
-func (s *scene) node(id int32) *Machine { return &s.Machines[slices.Index(idsOf(s.Machines), id)] }
+func (s *scene) node(id int32) *Host { return &s.Machines[slices.Index(idsOf(s.Machines), id)] }
 
 func (s *scene) holds(id int32, log kraftlogtest.Log) {
 	s.node(id).Folder = quorum.Folder{ClusterID: "ours", DirectoryID: kraftlogtest.Voter(id).DirectoryID(), Log: log.Stored(s.t)}
@@ -77,8 +77,8 @@ func (s *scene) leads(epoch int32, voters ...int32) {
 }
 
 // told is the refusal, or the plan as people and the journal get it.
-func (s *scene) told(build func(Survey, Wish) (Plan, error)) string {
-	SetWipedApart(s.Machines)
+func (s *scene) told(build func(Survey, Options) (Plan, error)) string {
+	ExcludeWiped(s.Machines)
 	p, err := build(s.Survey, s.wish)
 	if err != nil {
 		return "refused: " + err.Error()
@@ -141,7 +141,7 @@ func TestNoMajorityOfEmptyNodesCanEverStart(t *testing.T) {
 	for voters := int32(2); voters <= 7; voters++ {
 		for survivors := int32(1); survivors <= voters/2; survivors++ {
 			for newcomers := range int32(6) {
-				p, err := Recover(newScene(t, voters, survivors, newcomers).Survey, Wish{})
+				p, err := Recover(newScene(t, voters, survivors, newcomers).Survey, Options{})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -170,7 +170,7 @@ func TestNoMajorityOfEmptyNodesCanEverStart(t *testing.T) {
 
 func TestTheDigestFollowsTheLogAndNotTheElections(t *testing.T) {
 	s := newScene(t, 3, 1, 2)
-	digest := func() string { p, _ := Recover(s.Survey, Wish{}); return p.Digest }
+	digest := func() string { p, _ := Recover(s.Survey, Options{}); return p.Digest }
 	first := digest()
 	if s.node(1).Folder.Heard = 400; digest() != first {
 		t.Error("an election voids the approval")
@@ -233,7 +233,7 @@ func TestABrokerStopsOnlyWhereItCanBeSpared(t *testing.T) {
 		"the last one":             {all[:1], map[string]int{"t": 1}, true, false},
 		"the need is unknown":      {all, nil, true, false},
 	} {
-		if err := CanSpare(1, []facts.Partition{{Topic: "t", Replicas: all, ISR: c.isr}}, c.minISR, map[int32]bool{1: true, 2: true, 3: c.third}); (err == nil) != c.may {
+		if err := CheckSafeToStop(1, []facts.Partition{{Topic: "t", Replicas: all, ISR: c.isr}}, c.minISR, map[int32]bool{1: true, 2: true, 3: c.third}); (err == nil) != c.may {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 // Replace plans the replacement of one failed voter, w.Node, by the controller w.With,
 // which may have the same ID. Other failed controllers are left as they are.
-func Replace(s Survey, w Wish) (Plan, error) {
+func Replace(s Survey, w Options) (Plan, error) {
 	if err := s.guardHistory(); err != nil {
 		return Plan{}, err
 	}
@@ -26,14 +26,14 @@ func Replace(s Survey, w Wish) (Plan, error) {
 	s.Machines = slices.Clone(s.Machines)
 	for i, m := range s.Machines {
 		if m.Role == cluster.Controller && m.ID != w.With && !health.IsAlive(m.ID) {
-			s.Machines[i] = Machine{Node: m.Node, Unread: "it is not part of this plan"}
+			s.Machines[i] = Host{Node: m.Node, Unread: "it is not part of this plan"}
 		}
 	}
 	b, err := newLiveBuilder(VerbReplace, s, w, health)
 	if err != nil {
 		return Plan{}, err
 	}
-	var members []Machine
+	var members []Host
 	var absent []cluster.Node
 	for _, v := range b.voters {
 		switch m := s.Machine(v.ID); {
@@ -69,13 +69,13 @@ func Replace(s Survey, w Wish) (Plan, error) {
 			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("remove the failed voter %d from the quorum", v.ID)})
 		}
 	}
-	b.grow(members, []Machine{joiner}, relist, list)
+	b.grow(members, []Host{joiner}, relist, list)
 	b.finish(all, list)
 	return b.done()
 }
 
 // checkReplaceable refuses a replacement that is the wrong action, and names the right one.
-func checkReplaceable(s Survey, w Wish, health quorum.Health) error {
+func checkReplaceable(s Survey, w Options, health quorum.Health) error {
 	listed := func(id int32) bool { return slices.Contains(idsOf(s.with(cluster.Controller)), id) }
 	voters := health.VoterIDs()
 	switch {
@@ -102,7 +102,7 @@ func checkReplaceable(s Survey, w Wish, health quorum.Health) error {
 }
 
 // retire makes sure that the failed voter cannot come back next to its replacement.
-func (b *builder) retire(old cluster.Node, joiner Machine) {
+func (b *builder) retire(old cluster.Node, joiner Host) {
 	address := configgen.HostPort(old)
 	switch {
 	case joiner.ID == old.ID && joiner.Intact(b.log):

@@ -24,17 +24,17 @@ func degraded(t *testing.T, voters, alive int32, dynamic bool) *scene {
 		}
 	}
 	s.leads(1, ids...)
-	s.wish = Wish{Node: voters, With: voters, Which: "payments", Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
+	s.wish = Options{Node: voters, With: voters, Which: "payments", Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
 	return s
 }
 
 // withNewID removes the failed voter from migrations.yaml, and replaces it by the next ID.
 func (s *scene) withNewID() {
 	s.wish.With++
-	s.Machines = slices.DeleteFunc(s.Machines, func(m Machine) bool { return m.ID == s.wish.Node })
+	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == s.wish.Node })
 }
 
-func (s *scene) expect(name string, build func(Survey, Wish) (Plan, error), want, unwanted string) {
+func (s *scene) expect(name string, build func(Survey, Options) (Plan, error), want, unwanted string) {
 	s.t.Helper()
 	told := s.told(build)
 	if !regexp.MustCompile(want).MatchString(told) || unwanted != "" && regexp.MustCompile(unwanted).MatchString(told) {
@@ -111,7 +111,7 @@ func TestReturn_AssessesAStoppedVoter(t *testing.T) {
 
 func TestReturnDynamic_AdvertisesBeforeUpgrade(t *testing.T) {
 	s := degraded(t, 3, 3, false)
-	s.Machines = slices.DeleteFunc(s.Machines, func(m Machine) bool { return m.ID == 4 })
+	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == 4 })
 	s.wish.Dynamic, s.Observation.CanBeDynamic = true, true
 	s.node(3).File, _ = configgen.Parse(append(s.node(3).File.Bytes(), "process.roles=broker,controller\r\n"...))
 	s.node(3).Beside = true
@@ -140,7 +140,7 @@ func TestReturnDynamic_AdvertisesBeforeUpgrade(t *testing.T) {
 
 func TestReturn_CorrectsGuessedVoterAddress(t *testing.T) {
 	s := degraded(t, 3, 3, true)
-	s.Machines = slices.DeleteFunc(s.Machines, func(m Machine) bool { return m.ID == 4 })
+	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == 4 })
 	s.node(2).Host = "c2.example.com" // its voter record has the short name
 	s.node(2).File, _ = configgen.Parse([]byte("node.id=2\nlisteners=CONTROLLER://:9093\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=c1:9093,c2.example.com:9093,c3:9093\n"))
 	s.expect("return", Return, `stop controller 2 and write its advertised address.*"addresses":\{"2":"c2.example.com:9093"\}`, "stop controller [13]")

@@ -13,7 +13,7 @@ import (
 
 // ReplayError says why a controller would crash on this node's metadata log. It is nil for a
 // node without a log, and for a log that is only newer than our reader.
-func (m Machine) ReplayError() error {
+func (m Host) ReplayError() error {
 	if !m.Folder.HasLog() {
 		return nil
 	}
@@ -23,14 +23,14 @@ func (m Machine) ReplayError() error {
 	return nil
 }
 
-// NewestSound is like Newest, among the logs that can be replayed. It replays as few as possible.
-func (s Survey) NewestSound() (Machine, bool) {
+// NewestReplayable is like Newest, among the logs that can be replayed. It replays as few as possible.
+func (s Survey) NewestReplayable() (Host, bool) {
 	for {
 		m, found := s.Newest()
 		if !found || m.ReplayError() == nil {
 			return m, found
 		}
-		s.Machines = slices.DeleteFunc(slices.Clone(s.Machines), func(other Machine) bool { return other.ID == m.ID })
+		s.Machines = slices.DeleteFunc(slices.Clone(s.Machines), func(other Host) bool { return other.ID == m.ID })
 	}
 }
 
@@ -40,7 +40,7 @@ func (s Survey) WithoutUnreplayable() Survey {
 	health := quorum.Judge(s.Observation)
 	alternatives := s.Machines
 	if leader, found := s.leader(); found {
-		alternatives = []Machine{leader}
+		alternatives = []Host{leader}
 	}
 	s.Machines = slices.Clone(s.Machines)
 	for i, m := range s.Machines {
@@ -48,7 +48,7 @@ func (s Survey) WithoutUnreplayable() Survey {
 			continue // Kafka is replaying it right now
 		}
 		err := m.ReplayError()
-		if err == nil || !slices.ContainsFunc(alternatives, func(other Machine) bool {
+		if err == nil || !slices.ContainsFunc(alternatives, func(other Host) bool {
 			return other.Folder.HasLog() && !recoveredSince(other.Folder.Log.Epoch, m.Folder.Log.Epoch) && other.ReplayError() == nil
 		}) {
 			continue
@@ -60,8 +60,8 @@ func (s Survey) WithoutUnreplayable() Survey {
 	return s
 }
 
-// weighReplay announces what is dropped with the logs that cannot be replayed, and reports whether anything is.
-func (b *builder) weighReplay(source Machine) (drops bool) {
+// assessReplay announces what is dropped with the logs that cannot be replayed, and reports whether anything is.
+func (b *builder) assessReplay(source Host) (drops bool) {
 	if err := source.ReplayError(); err != nil {
 		b.Price = append(b.Price, fmt.Sprintf("The metadata log of %s CANNOT BE REPLAYED (%s), and no node that was read has a sound one. The controller will probably crash on it. First make every broker reachable, because one may have a sound copy.", source.Name(), sanitize.Line(err.Error())))
 		b.Sentences = append(b.Sentences, "force a metadata log that cannot be replayed")
@@ -72,7 +72,7 @@ func (b *builder) weighReplay(source Machine) (drops bool) {
 			continue
 		}
 		b.Found = append(b.Found, fmt.Sprintf("%s has %s, but %s.", m.Name(), m.Unreplayable.Position, m.Folder.Damage))
-		relation, shared := m.Unreplayable.Against(b.log)
+		relation, shared := m.Unreplayable.CompareLogs(b.log)
 		if relation == kraftlog.Apart {
 			shared = b.Position.End
 		}

@@ -14,7 +14,7 @@ import (
 // Return plans how a quorum that works comes to have the controllers of migrations.yaml:
 // those that were lost, got a new disk or are new join it, and dead ones that the file no
 // longer has leave. A plan without steps says that nothing can be done.
-func Return(s Survey, w Wish) (Plan, error) {
+func Return(s Survey, w Options) (Plan, error) {
 	if err := s.guardHistory(); err != nil {
 		return Plan{}, err
 	}
@@ -33,12 +33,12 @@ func Return(s Survey, w Wish) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	members, joiners, absent := b.muster(health)
+	members, joiners, absent := b.classifyControllers(health)
 	if b.err != nil {
 		return b.done()
 	}
 	b.model = members[0]
-	joiners = append(joiners, b.newcomers()...)
+	joiners = append(joiners, b.joiningNodes()...)
 	all := slices.Concat(members, joiners)
 	list := b.listWith(all, absent)
 	relist := b.differs(list)
@@ -57,7 +57,7 @@ func Return(s Survey, w Wish) (Plan, error) {
 }
 
 // newLiveBuilder starts a plan for a working quorum, from the log of its leader.
-func newLiveBuilder(verb string, s Survey, w Wish, health quorum.Health) (*builder, error) {
+func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*builder, error) {
 	if err := s.guardBlockers(); err != nil {
 		return nil, err
 	}
@@ -78,8 +78,8 @@ func newLiveBuilder(verb string, s Survey, w Wish, health quorum.Health) (*build
 	return b, nil
 }
 
-// muster sorts the voters: those that follow, those that must join anew, and those that stay as they are.
-func (b *builder) muster(health quorum.Health) (members, joiners []Machine, absent []cluster.Node) {
+// classifyControllers sorts the voters: those that follow, those that must join anew, and those that stay as they are.
+func (b *builder) classifyControllers(health quorum.Health) (members, joiners []Host, absent []cluster.Node) {
 	for _, v := range b.voters {
 		m := b.survey.Machine(v.ID)
 		alive := health.IsAlive(v.ID)

@@ -18,8 +18,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-// Machine is a node as it was found.
-type Machine struct {
+// Host is a node as it was found.
+type Host struct {
 	config.Node
 	// Unread says why the machine, or some of it, could not be looked at.
 	Unread  string
@@ -42,12 +42,12 @@ type Machine struct {
 }
 
 // Combined says that a controller is a broker too.
-func (m Machine) Combined() bool {
+func (m Host) Combined() bool {
 	return m.Role == cluster.Controller && m.File != nil && slices.Contains(m.File.List("process.roles"), "broker")
 }
 
 // OnZooKeeper says that a broker follows no controller. Any metadata log of it is left from a migration that went back.
-func (m Machine) OnZooKeeper() bool {
+func (m Host) OnZooKeeper() bool {
 	return m.File != nil && listener(m.File) == "" && len(m.File.List("zookeeper.connect")) > 0
 }
 
@@ -78,28 +78,28 @@ type Floor struct {
 // Survey is all that a plan is made from.
 type Survey struct {
 	Observation quorum.Observation
-	Machines    []Machine
+	Machines    []Host
 	Floors      []Floor
 	Seen        *Seen
 	Forks       []Fork
 }
 
 // Machine finds a node; one that migrations.yaml does not have is unread.
-func (s Survey) Machine(id int32) Machine {
+func (s Survey) Machine(id int32) Host {
 	for _, m := range s.Machines {
 		if m.ID == id {
 			return m
 		}
 	}
-	return Machine{Node: config.Node{Node: cluster.Node{ID: id, Role: cluster.Controller}}, Unread: "it is not in migrations.yaml"}
+	return Host{Node: config.Node{Node: cluster.Node{ID: id, Role: cluster.Controller}}, Unread: "it is not in migrations.yaml"}
 }
 
-func (s Survey) with(role cluster.Role) []Machine {
-	return slices.DeleteFunc(slices.Clone(s.Machines), func(m Machine) bool { return m.Role != role })
+func (s Survey) with(role cluster.Role) []Host {
+	return slices.DeleteFunc(slices.Clone(s.Machines), func(m Host) bool { return m.Role != role })
 }
 
 // Newest is the node whose log goes furthest, by epoch and then offset; of equals, a controller.
-func (s Survey) Newest() (newest Machine, found bool) {
+func (s Survey) Newest() (newest Host, found bool) {
 	for _, m := range append(s.with(cluster.Controller), s.with(cluster.Broker)...) {
 		if m.Folder.HasLog() && m.Folder.Position().Compare(newest.Folder.Position()) > 0 {
 			newest, found = m, true
@@ -121,7 +121,7 @@ func (s Survey) Voters() ([]cluster.Node, error) {
 	return m.voters()
 }
 
-func (m Machine) voters() ([]cluster.Node, error) {
+func (m Host) voters() ([]cluster.Node, error) {
 	var nodes []cluster.Node
 	for _, v := range m.Folder.Log.Voters() {
 		n := cluster.Node{ID: v.ID, Role: cluster.Controller}
@@ -161,14 +161,14 @@ func listener(file *configgen.Document) string {
 
 // Intact says that a controller still has the folder with which it voted in a log.
 // One from before a recovery does not count: started, it would bring back an old history.
-func (m Machine) Intact(in *kraftlog.Stored) bool {
+func (m Host) Intact(in *kraftlog.Stored) bool {
 	return m.Folder.HasLog() && !recoveredSince(m.Folder.Log.Epoch, in.Epoch) && !slices.ContainsFunc(in.Voters(), func(v kraftlog.Voter) bool {
 		return v.ID == m.ID && v.DirectoryID() != m.Folder.DirectoryID
 	})
 }
 
 // Unfit says why a controller that was read is not Intact.
-func (m Machine) Unfit() string {
+func (m Host) Unfit() string {
 	if m.Folder.HasLog() {
 		return "the metadata log in " + m.Folder.Dir + " is not the one that it last voted with"
 	}

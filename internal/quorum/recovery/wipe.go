@@ -9,8 +9,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-// SetWipedApart makes a log that empty controllers began count as none, so that no plan goes on with it.
-func SetWipedApart(machines []Machine) {
+// ExcludeWiped makes a log that empty controllers began count as none, so that no plan goes on with it.
+func ExcludeWiped(machines []Host) {
 	var folders []quorum.Folder
 	for _, m := range machines {
 		m.Folder.Log = cmp.Or(m.Folder.Log, m.Wiped) // it gives away those that have followed it
@@ -44,9 +44,9 @@ func (s Survey) guardHistory() error {
 	return nil
 }
 
-// weighWipe asks for a person's word before what was done since a wipe is dropped.
-func (b *builder) weighWipe() {
-	var longest Machine
+// assessWipe asks for a person's word before what was done since a wipe is dropped.
+func (b *builder) assessWipe() {
+	var longest Host
 	for _, m := range b.survey.Machines {
 		if m.Wiped != nil && (longest.Wiped == nil || m.Wiped.Compare(longest.Wiped.Position) > 0) {
 			longest = m

@@ -15,7 +15,7 @@ func TestAWipedLogNeverGoesOn(t *testing.T) {
 	followed = followed.Elect(7).Topic("since").Topic("more")
 	for name, c := range map[string]struct {
 		change func(*scene)
-		build  func(Survey, Wish) (Plan, error)
+		build  func(Survey, Options) (Plan, error)
 		want   string
 	}{
 		"they lead":               {func(s *scene) { s.leads(7, 2, 3, 1) }, Return, "^refused.*without the topics that controller 1 has"},

@@ -39,7 +39,7 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.Start:
 		return l.start(ctx, t)
 	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
-		return l.onJourney(ctx, t)
+		return l.upgrading(ctx, t)
 	case plan.CreateTopic:
 		return l.createTopic(ctx, t)
 	case plan.DeleteTopic:

@@ -33,7 +33,7 @@ func (c *Cluster) inForce(n *node) ([]facts.Setting, error) {
 		return nil, err
 	}
 	var list []facts.Setting
-	for _, d := range configgen.InForce(n.ID, c.dynamic) {
+	for _, d := range configgen.EffectiveDynamic(n.ID, c.dynamic) {
 		source := "dynamic-broker"
 		if strings.HasSuffix(d.From, "<default>") {
 			source = "dynamic-default"

@@ -71,16 +71,16 @@ func (s *Store) Each(after uint64, take func(journal.Entry) error) error {
 	return nil
 }
 
-// Keep stores a state beside the entries.
-func (s *Store) Keep(seq uint64, state []byte) error {
+// SaveCheckpoint stores a state beside the entries.
+func (s *Store) SaveCheckpoint(seq uint64, state []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.kept, s.keptSeq = slices.Clone(state), seq
 	return nil
 }
 
-// Kept answers the state stored last.
-func (s *Store) Kept() (seq uint64, state []byte) {
+// Checkpoint answers the state stored last.
+func (s *Store) Checkpoint() (seq uint64, state []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.keptSeq, slices.Clone(s.kept)

@@ -261,7 +261,7 @@ func readPEM(path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := textfile.Plain(data)
+	text := textfile.Normalize(data)
 	if block, _ := pem.Decode(text); block == nil {
 		return nil, fmt.Errorf("%s is not PEM, which begins with -----BEGIN: a Java key store (JKS or PKCS12) is named as truststore or keystore instead", path)
 	}

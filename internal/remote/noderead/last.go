@@ -31,7 +31,7 @@ func Last(ctx context.Context, n remote.Node, path string, most int) (LastLines,
 		lines = lines[len(lines)-most:]
 	}
 	for _, line := range bytes.Split([]byte(configgen.RedactText(string(bytes.Join(lines, []byte("\n"))))), []byte("\n")) {
-		out.Lines = append(out.Lines, sanitize.Within(string(line), 1000))
+		out.Lines = append(out.Lines, sanitize.Truncate(string(line), 1000))
 	}
 	return out, nil
 }

@@ -43,7 +43,7 @@ func Parse(line []byte) (Event, bool) {
 			continue
 		}
 		if fields, ok := r.fields(message, how); ok {
-			return Event{Kind: r.kind, Severity: r.severity, Time: at, Text: sanitize.Within(configgen.RedactText(message), maxText), Fields: fields}, true
+			return Event{Kind: r.kind, Severity: r.severity, Time: at, Text: sanitize.Truncate(configgen.RedactText(message), maxText), Fields: fields}, true
 		}
 	}
 	return Event{}, false
@@ -63,7 +63,7 @@ func (r rule) fields(message string, how layout) (map[string]string, bool) {
 		if fields == nil {
 			fields = map[string]string{}
 		}
-		fields[key] = sanitize.Within(value, maxText)
+		fields[key] = sanitize.Truncate(value, maxText)
 	}
 	for i, name := range expression.SubexpNames() {
 		if name == "" || m[2*i] < 0 {
@@ -133,5 +133,5 @@ func isLevel(s string) bool {
 
 // clean bounds a line and takes out what could disturb a terminal or a page.
 func clean(line []byte) string {
-	return strings.TrimRight(sanitize.Within(string(line[:min(len(line), maxLine)]), maxLine), " ")
+	return strings.TrimRight(sanitize.Truncate(string(line[:min(len(line), maxLine)]), maxLine), " ")
 }

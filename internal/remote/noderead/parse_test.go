@@ -68,7 +68,7 @@ func TestKnownMessages(t *testing.T) {
 		{"[KRaftMigrationDriver id=3001] Aborting the metadata migration from ZooKeeper to KRaft. 3 records. (x.Y)", CopyAborted, nil},
 	}
 	for _, tt := range tests {
-		t.Run(string(tt.kind)+" "+sanitize.Within(tt.line, 60), func(t *testing.T) {
+		t.Run(string(tt.kind)+" "+sanitize.Truncate(tt.line, 60), func(t *testing.T) {
 			for _, line := range []string{tt.line, strings.ToUpper(tt.line[:1]) + tt.line[1:]} {
 				e, ok := Parse([]byte(stamp + line + "\r\n"))
 				if !ok || e.Kind != tt.kind {

@@ -225,7 +225,7 @@ func (p *parser) line(events []Event, line []byte, file string) []Event {
 	if p.explained && len(events) > 0 {
 		if text := clean(line); exception.MatchString(text) {
 			last := &events[len(events)-1]
-			last.Text = sanitize.Within(last.Text+" "+configgen.RedactText(text), maxText)
+			last.Text = sanitize.Truncate(last.Text+" "+configgen.RedactText(text), maxText)
 		}
 	}
 	e, ok := Parse(line)

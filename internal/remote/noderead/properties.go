@@ -72,7 +72,7 @@ func ParseMeta(dir string, content []byte) (Meta, error) {
 	if v, ok := keys["version"]; ok {
 		n, err := strconv.Atoi(v)
 		if err != nil || n < 0 || n > 1 {
-			return Meta{}, fmt.Errorf("version %q is neither 0 nor 1", sanitize.Within(clean([]byte(v)), 40))
+			return Meta{}, fmt.Errorf("version %q is neither 0 nor 1", sanitize.Truncate(clean([]byte(v)), 40))
 		}
 		meta.Version = n
 	}
@@ -83,7 +83,7 @@ func ParseMeta(dir string, content []byte) (Meta, error) {
 	if v, ok := keys[idKey]; ok {
 		n, err := strconv.ParseInt(v, 10, 32)
 		if err != nil || n < 0 {
-			return Meta{}, fmt.Errorf("%s %q is no node id", idKey, sanitize.Within(clean([]byte(v)), 40))
+			return Meta{}, fmt.Errorf("%s %q is no node id", idKey, sanitize.Truncate(clean([]byte(v)), 40))
 		}
 		id := int32(n)
 		meta.NodeID = &id
@@ -98,7 +98,7 @@ func optional(keys map[string]string, key string) *string {
 	if !ok {
 		return nil
 	}
-	v = sanitize.Within(clean([]byte(v)), maxText)
+	v = sanitize.Truncate(clean([]byte(v)), maxText)
 	return &v
 }
 

@@ -51,7 +51,7 @@ func readHostKeys(l login) (hostKeys, error) {
 	var err error
 	h.db, err = knownhosts.NewDB(there...)
 	if err != nil {
-		return h, fmt.Errorf("known_hosts: %w%s", err, oddlySaved(there))
+		return h, fmt.Errorf("known_hosts: %w%s", err, encodingHint(there))
 	}
 	return h, nil
 }
@@ -150,7 +150,7 @@ func (h hostKeys) refusal(key ssh.PublicKey, want []xknownhosts.KnownKey) error 
 	}
 	compare := fmt.Sprintf("Only if the host's own console (ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub) shows the offered one: ", short(key.Type()))
 	if len(want) == 0 {
-		e.text = fmt.Sprintf("the host's key is not known: it offers %s, and %s has none for %s%s. %s%s", e.Offered, strings.Join(h.names, ", "), h.name(), oddlySaved(h.names), compare, h.scan(key))
+		e.text = fmt.Sprintf("the host's key is not known: it offers %s, and %s has none for %s%s. %s%s", e.Offered, strings.Join(h.names, ", "), h.name(), encodingHint(h.names), compare, h.scan(key))
 		return e
 	}
 	e.text = fmt.Sprintf("the host's key has changed: it offers %s, but %s. Nothing was sent; it was set up anew, or another machine answers. %sssh-keygen -R '%s' -f %s; %s",

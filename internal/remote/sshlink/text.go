@@ -15,15 +15,15 @@ import (
 // readText reads what people keep in ~/.ssh, whatever editor saved it.
 func readText(path string) ([]byte, error) {
 	data, err := os.ReadFile(path)
-	return textfile.Plain(data), err
+	return textfile.Normalize(data), err
 }
 
-// oddlySaved explains known_hosts files that ssh cannot read either: their first line is
+// encodingHint explains known_hosts files that ssh cannot read either: their first line is
 // not what it looks like, or none is.
-func oddlySaved(paths []string) string {
+func encodingHint(paths []string) string {
 	for _, path := range paths {
 		data, err := os.ReadFile(path)
-		if odd := textfile.Oddity(data); err == nil && odd != "" && odd != "with Windows line ends" {
+		if odd := textfile.DescribeEncoding(data); err == nil && odd != "" && odd != "with Windows line ends" {
 			return fmt.Sprintf(" (%s was saved %s, which ssh does not read: save it as plain UTF-8)", path, odd)
 		}
 	}

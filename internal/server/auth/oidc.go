@@ -22,12 +22,12 @@ import (
 	"migrator/internal/config/secrets"
 )
 
-// answerLimit is how long the provider may take for one answer.
-const answerLimit = 10 * time.Second
+// requestTimeout is how long the provider may take for one answer.
+const requestTimeout = 10 * time.Second
 
-// loginLimit bounds all requests of one callback together. It is below the 30 s
+// loginTimeout bounds all requests of one callback together. It is below the 30 s
 // after which common load balancers give up.
-const loginLimit = 25 * time.Second
+const loginTimeout = 25 * time.Second
 
 // Provider is where people log in. It is asked at the first login, so that a
 // migration does not need it.
@@ -77,7 +77,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, query url.Values) (con
 	if why := query.Get("error"); why != "" {
 		return config.User{}, &RefusedError{fmt.Sprintf("the provider refuses the login: %q %q", sanitize.Line(why), sanitize.Line(query.Get("error_description")))}
 	}
-	ctx, cancel := context.WithTimeout(p.bounded(ctx), loginLimit)
+	ctx, cancel := context.WithTimeout(p.bounded(ctx), loginTimeout)
 	defer cancel()
 	client, found, err := p.client(ctx)
 	if err != nil {

@@ -127,7 +127,7 @@ func TestFinish_TimesOutAndRecovers(t *testing.T) {
 				var logins sync.WaitGroup
 				for range 5 {
 					logins.Go(func() {
-						if got := finish(t, p); !strings.Contains(got, "failed") || time.Since(start) > loginLimit {
+						if got := finish(t, p); !strings.Contains(got, "failed") || time.Since(start) > loginTimeout {
 							t.Errorf("after %s: %s", time.Since(start), got)
 						}
 					})

@@ -26,37 +26,37 @@ func NewToken(name string) (token config.Secret, hash string, err error) {
 	return config.NewSecret(url.PathEscape(name) + "." + secret), string(h), nil
 }
 
-// Register is who is known by name.
-type Register struct {
+// Users is who is known by name.
+type Users struct {
 	users map[string]config.User
 	// one: a flood of wrong tokens takes no more than one core from the loops.
 	one sync.Mutex
 }
 
-// NewRegister takes the users' file as it was read.
-func NewRegister(users []config.User) *Register {
-	r := &Register{users: map[string]config.User{}}
+// NewUsers takes the users' file as it was read.
+func NewUsers(users []config.User) *Users {
+	r := &Users{users: map[string]config.User{}}
 	for _, u := range users {
 		r.users[u.Name] = u
 	}
 	return r
 }
 
-// Known says whether anybody is.
-func (r *Register) Known() bool { return len(r.users) > 0 }
+// Any says whether anybody is.
+func (r *Users) Any() bool { return len(r.users) > 0 }
 
-// nobodys is compared for a name that does not exist, so that the time of an
+// dummyHash is compared for a name that does not exist, so that the time of an
 // answer does not tell which names do.
-const nobodys = "$2a$10$ja6oM0GHU12gFud044xgy.a9zsj6k2r.Jl/fuMHWnND1eIUKncoG2"
+const dummyHash = "$2a$10$ja6oM0GHU12gFud044xgy.a9zsj6k2r.Jl/fuMHWnND1eIUKncoG2"
 
-// Find answers whose token this is. It takes a good part of a tenth of a second.
-func (r *Register) Find(token string) (config.User, bool) {
+// Authenticate answers whose token this is. It takes a good part of a tenth of a second.
+func (r *Users) Authenticate(token string) (config.User, bool) {
 	at := max(strings.LastIndex(token, "."), 0)
 	name, _ := url.PathUnescape(token[:at]) // empty on error, which matches no user
 	user, ok := r.users[name]
 	hash := user.Hash
 	if !ok {
-		hash = nobodys
+		hash = dummyHash
 	}
 	r.one.Lock()
 	defer r.one.Unlock()

@@ -13,13 +13,13 @@ func TestATokenIsItsOwnersAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	ann := config.User{Name: "ann.b@example.com", Role: config.Approver, Hash: hash}
-	r := NewRegister([]config.User{ann, {Name: "bob", Role: config.Viewer, Hash: nobodys}})
-	if got, ok := r.Find(token.Reveal()); !ok || got != ann {
+	r := NewUsers([]config.User{ann, {Name: "bob", Role: config.Viewer, Hash: dummyHash}})
+	if got, ok := r.Authenticate(token.Reveal()); !ok || got != ann {
 		t.Errorf("found %+v, %t", got, ok)
 	}
 	_, secret, _ := strings.Cut(token.Reveal(), ".com.")
 	for _, wrong := range []string{"", ".", "bob." + secret, "." + secret, secret, token.Reveal() + "x"} {
-		if got, ok := r.Find(wrong); ok {
+		if got, ok := r.Authenticate(wrong); ok {
 			t.Errorf("%q counts as %s", wrong, got.Name)
 		}
 	}
@@ -34,7 +34,7 @@ func TestNew_EncodesNameInToken(t *testing.T) {
 	if !strings.HasPrefix(token.Reveal(), "O%27Pr%C3%BCfer%20Eins.") {
 		t.Errorf("the token %s needs quoting", token.Reveal())
 	}
-	if got, ok := NewRegister([]config.User{{Name: name, Hash: hash}}).Find(token.Reveal()); !ok || got.Name != name {
+	if got, ok := NewUsers([]config.User{{Name: name, Hash: hash}}).Authenticate(token.Reveal()); !ok || got.Name != name {
 		t.Errorf("found %+v, %t", got, ok)
 	}
 }

@@ -16,7 +16,7 @@ const maxResponse = 1 << 20
 
 // bounded makes go-oidc and oauth2 use a client with limits on time and size.
 func (p *Provider) bounded(ctx context.Context) context.Context {
-	return oidc.ClientContext(ctx, &http.Client{Timeout: answerLimit, Transport: limitedTransport{p.transport}})
+	return oidc.ClientContext(ctx, &http.Client{Timeout: requestTimeout, Transport: limitedTransport{p.transport}})
 }
 
 type limitedTransport struct{ http.RoundTripper }

@@ -93,9 +93,9 @@ type Server struct {
 	opts     Options
 	local    bool // listens on loopback only
 	page     *web.Page
-	door     *door
+	door     *authenticator
 	sessions *sessions
-	prints   prints
+	prints   responseCache
 	echo     *echo.Echo
 	started  time.Time
 	stop     chan struct{} // closed when streams must end
@@ -122,7 +122,7 @@ func New(s Service, o Options) (*Server, error) {
 		return nil, fmt.Errorf("listen address %q: %w", o.Listen, err)
 	}
 	local := loopback(host)
-	door := newDoor(o.Token, o.Users, o.Now, o.Log)
+	door := newAuthenticator(o.Token, o.Users, o.Now, o.Log)
 	if !local && door.open() && o.Pages.Login == nil {
 		return nil, &ExposedError{o.Listen}
 	}
@@ -138,7 +138,7 @@ func New(s Service, o Options) (*Server, error) {
 		return nil, err
 	}
 	page.SetPrefix(public.prefix)
-	srv := &Server{service: s, opts: o, local: local, public: public, page: page, door: door, sessions: newSessions(o, public), prints: prints{of: map[printed]*sheet{}}, started: o.Now(), stop: make(chan struct{})}
+	srv := &Server{service: s, opts: o, local: local, public: public, page: page, door: door, sessions: newSessions(o, public), prints: responseCache{of: map[cachedEdition]*cachedResponse{}}, started: o.Now(), stop: make(chan struct{})}
 	srv.echo = srv.routes()
 	return srv, nil
 }

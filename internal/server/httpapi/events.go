@@ -38,7 +38,7 @@ func (s *Server) events(c echo.Context) error {
 		}
 		names = []string{want}
 	}
-	tell, err := s.teller(c, names)
+	tell, err := s.newEventStream(c, names)
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (s *Server) events(c echo.Context) error {
 	})
 }
 
-func (s *Server) stream(ctx context.Context, names []string, tell teller, send sender) error {
+func (s *Server) stream(ctx context.Context, names []string, tell eventStream, send sender) error {
 	ctx, cancel := context.WithCancel(ctx)
 	news := make(chan status.Status)
 	var wg sync.WaitGroup

@@ -18,8 +18,8 @@ const (
 	mostLog  = 1000
 )
 
-type logAsked struct {
-	named
+type logQuery struct {
+	nameParams
 	ID    int32 `path:"id" description:"of the node"`
 	Lines int   `query:"lines" minimum:"0" maximum:"1000" description:"at most so many of each file; 100 where it is left out"`
 }

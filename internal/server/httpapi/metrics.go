@@ -30,7 +30,7 @@ func (s *Server) metrics() http.Handler {
 
 // newRegistry registers c and the metrics that describe the process itself.
 func newRegistry(c prometheus.Collector) *prometheus.Registry {
-	build, commit := buildinfo.This(), ""
+	build, commit := buildinfo.Current(), ""
 	if build.Commit != nil {
 		commit = *build.Commit
 	}

@@ -43,7 +43,7 @@ func wantSamples(t *testing.T, got string, want ...string) {
 func TestMetrics_DescribeTheProcess(t *testing.T) {
 	watch := QuorumMetrics("payments", func() (*quorum.Summary, time.Time) { return nil, time.Time{} })
 	for _, h := range []http.Handler{newServer(t, waiting(), nil).Handler(), watch} {
-		wantSamples(t, scrape(t, h), "\ngo_goroutines ", "\nprocess_start_time_seconds ", `version="`+buildinfo.This().Release+`"} 1`)
+		wantSamples(t, scrape(t, h), "\ngo_goroutines ", "\nprocess_start_time_seconds ", `version="`+buildinfo.Current().Release+`"} 1`)
 	}
 }
 

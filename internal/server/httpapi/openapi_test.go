@@ -153,7 +153,7 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 				m.now.RunStatus = status.Executing // so that no command waits for its effect
 				ctx, cancel := context.WithCancel(t.Context())
 				cancel() // ends streams and long polls at once
-				s.service, s.door = one{m}, newDoor(s.opts.Token, s.opts.Users, s.opts.Now, s.opts.Log)
+				s.service, s.door = one{m}, newAuthenticator(s.opts.Token, s.opts.Users, s.opts.Now, s.opts.Log)
 				e := exchange{m, s, httptest.NewRequestWithContext(ctx, method, at, strings.NewReader(`{"digest":"d1"}`))}
 				bearer("s3cret")(e.r)
 				arrange(e)

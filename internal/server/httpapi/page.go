@@ -23,7 +23,7 @@ func (s *Server) index(c echo.Context) error {
 
 func (s *Server) all(c echo.Context) error {
 	var out bytes.Buffer
-	if err := s.page.Draw(&out, "all-page", web.NewAllPage(s.statuses(), s.opts.Now())); err != nil {
+	if err := s.page.Draw(&out, "all-page", web.NewClusterListPage(s.statuses(), s.opts.Now())); err != nil {
 		return err
 	}
 	return c.HTMLBlob(http.StatusOK, out.Bytes())
@@ -39,13 +39,13 @@ func (s *Server) live(c echo.Context, draw renderer) error {
 	if err != nil {
 		return err
 	}
-	key := printed{kind: c.Path(), second: s.opts.Now().Unix()}
+	key := cachedEdition{kind: c.Path(), second: s.opts.Now().Unix()}
 	if shown != nil {
 		key.name, key.edition = shown.Name, shown.Edition
 	}
 	view := s.readerOf(c, shown)
 	key.reader = fmt.Sprintf("%#v %#v", view, web.Links(shown, all))
-	return hand(c, echo.MIMETextHTMLCharsetUTF8, s.prints.sheet(key, func() ([]byte, error) { return s.drawn(draw, shown, all, view, nil) }))
+	return writeCached(c, echo.MIMETextHTMLCharsetUTF8, s.prints.get(key, func() ([]byte, error) { return s.drawn(draw, shown, all, view, nil) }))
 }
 
 // reader is what a page depends on beside the statuses.

@@ -87,7 +87,7 @@ func (s *Server) plan(_ echo.Context, m Machine, n *web.Notice) (string, any, er
 }
 
 func (s *Server) leave(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
-	page := web.NewLeavePage(m.Status(), n, s.opts.Now())
+	page := web.NewFinalizePage(m.Status(), n, s.opts.Now())
 	return "leave-page", &page, nil
 }
 
@@ -148,12 +148,12 @@ func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, any, er
 	if err != nil {
 		return "", nil, err
 	}
-	page := web.NewBackPage(m.Status(), found.To, found.Plan, found.Why, n, s.opts.Now())
+	page := web.NewRevertPage(m.Status(), found.To, found.Plan, found.Why, n, s.opts.Now())
 	return "back-page", &page, nil
 }
 
 // did is the journal as people read it.
-func (s *Server) did(name string) ([]timeline.Act, error) {
+func (s *Server) did(name string) ([]timeline.Event, error) {
 	entries, err := s.service.Journal(name, 0)
 	if err != nil {
 		return nil, err

@@ -40,12 +40,12 @@ func (s *Server) show(c echo.Context) error {
 	if unchanged(c, found.tag()) {
 		return c.NoContent(http.StatusNotModified)
 	}
-	return hand(c, echo.MIMEApplicationJSON, found)
+	return writeCached(c, echo.MIMEApplicationJSON, found)
 }
 
 // part of a journal; without a limit it is the rest.
 type part struct {
-	named
+	nameParams
 	After uint64 `query:"after" description:"entries behind this sequence number"`
 	Limit int    `query:"limit" minimum:"0" description:"at most so many; 0 is all"`
 }
@@ -116,7 +116,7 @@ func (s *Server) evidence(c echo.Context) error {
 }
 
 type planned struct {
-	named
+	nameParams
 	SHA string `path:"sha" description:"SHA-256 of the file, as status names it"`
 }
 

@@ -66,16 +66,16 @@ func (s *Server) operations() []operation {
 	const all, one = "/api/v1/migrations", statusPath
 	out := []operation{
 		{http.MethodGet, all, "every migration", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
-		{http.MethodGet, one, "one migration", s.show, named{}, status.Status{}, "", "getMigration", []int{304}},
-		{http.MethodGet, one + "/wait", "the answer comes once the story is in one of some states, or the time is up", s.wait, awaited{}, waited{}, "", "waitForMigration", []int{304, 400}},
+		{http.MethodGet, one, "one migration", s.show, nameParams{}, status.Status{}, "", "getMigration", []int{304}},
+		{http.MethodGet, one + "/wait", "the answer comes once the story is in one of some states, or the time is up", s.wait, waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
 		{http.MethodGet, one + "/journal", "what was done, and by whom", s.journal, part{}, entries{}, "", "getJournal", []int{304, 400}},
-		{http.MethodGet, one + "/facts", "what was last observed, whole", s.facts, named{}, map[string]any{}, "", "getFacts", nil},
-		{http.MethodGet, one + "/back", "what going back would take now; nothing is begun", s.backPlan, backAsked{}, wayBack{}, "", "getRevertPlan", []int{304, 400}},
-		{http.MethodGet, one + "/series", "how it went over time", s.series, named{}, curves{}, "", "getSeries", []int{304}},
-		{http.MethodGet, one + "/nodes/:id/log", "the newest lines of a node's logs", s.log, logAsked{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
-		{http.MethodGet, one + "/evidence", "the evidence pack", s.evidence, named{}, nil, "application/x-tar", "getEvidence", nil},
+		{http.MethodGet, one + "/facts", "what was last observed, whole", s.facts, nameParams{}, map[string]any{}, "", "getFacts", nil},
+		{http.MethodGet, one + "/back", "what going back would take now; nothing is begun", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
+		{http.MethodGet, one + "/series", "how it went over time", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
+		{http.MethodGet, one + "/nodes/:id/log", "the newest lines of a node's logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one + "/evidence", "the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
 		{http.MethodGet, one + "/files/:sha", "a file that a person is to write now", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
-		{http.MethodPost, one + "/audit", "compare both stores now", requireOperator(s.audit), named{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodPost, one + "/audit", "compare both stores now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},
 		{http.MethodGet, eventsPath, "a stream of server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
 		{http.MethodGet, healthPath, "whether the service is well, which says nothing of a cluster", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
 	}
@@ -84,7 +84,7 @@ func (s *Server) operations() []operation {
 		if approves(verb) {
 			also = append(also, http.StatusAccepted)
 		}
-		out = append(out, operation{http.MethodPost, one + "/" + string(verb), verbInWords(string(verb)), requireOperator(s.command(verb)), commanded{}, status.Status{}, "", string(verb), also})
+		out = append(out, operation{http.MethodPost, one + "/" + string(verb), describeVerb(string(verb)), requireOperator(s.command(verb)), commandParams{}, status.Status{}, "", string(verb), also})
 	}
 	return out
 }

@@ -52,13 +52,13 @@ type sessions struct {
 	secure   bool           // they come by TLS
 	store    sessionStore
 
-	failures  guesses       // failed callbacks by client address
+	failures  tokenLimiter  // failed callbacks by client address
 	callbacks chan struct{} // one element for each callback in progress
 }
 
 func newSessions(o Options, public publicURL) *sessions {
 	s := &sessions{secure: public.secure, store: sessionStore{now: o.Now, log: o.Log},
-		failures: guesses{of: map[string]*guesser{}}, callbacks: make(chan struct{}, maxCallbacks)}
+		failures: tokenLimiter{of: map[string]*clientFailures{}}, callbacks: make(chan struct{}, maxCallbacks)}
 	if o.DataDir != "" {
 		s.store.dir = filepath.Join(o.DataDir, "sessions")
 	}

@@ -101,17 +101,17 @@ func (s *Server) register(e *echo.Echo, all []operation) {
 	}
 }
 
-// named are the parameters of what is asked about one migration.
-type named struct {
+// nameParams are the parameters of what is asked about one migration.
+type nameParams struct {
 	Name string `path:"name" description:"as in migrations.yaml"`
 }
 
-type commanded struct {
-	named
+type commandParams struct {
+	nameParams
 	order
 }
 
-func verbInWords(verb string) string {
+func describeVerb(verb string) string {
 	return map[string]string{
 		"advance": "approve the offered plan by its digest, or accept a risk",
 		"pause":   "stop after the open step", "resume": "go on", "retry": "try a blocked step again",

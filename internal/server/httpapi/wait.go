@@ -16,8 +16,8 @@ import (
 // waitLimit is how long one request may wait at most; proxies end longer ones.
 const waitLimit = 5 * time.Minute
 
-type awaited struct {
-	named
+type waitQuery struct {
+	nameParams
 	For            string `query:"for" description:"states of the story, divided by commas; your-turn,stopped,done where it is left out"`
 	Timeout        string `query:"timeout" description:"such as 30s, at most 5m, which is also what counts where it is left out"`
 	IgnoreCritical bool   `query:"ignore_critical" description:"true: keep waiting while the severity is critical"`
@@ -35,7 +35,7 @@ func (s *Server) wait(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	wanted, limit, err := readAwaited(c)
+	wanted, limit, err := parseWaitQuery(c)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func await(ctx context.Context, m Machine, wanted func(status.Status) bool) (now
 	return now, true
 }
 
-func readAwaited(c echo.Context) (wanted []string, limit time.Duration, err error) {
+func parseWaitQuery(c echo.Context) (wanted []string, limit time.Duration, err error) {
 	wanted, limit = []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, waitLimit
 	if text := c.QueryParam("for"); text != "" {
 		wanted = nil

@@ -39,7 +39,7 @@ type sighting struct{ first, last time.Time }
 
 // reopen reuses the entry of an alert for its next occurrence. Open is kept: a recipient
 // that has not received the last resolution gets the next one instead.
-func (e *entry) reopen(n news, now time.Time) {
+func (e *entry) reopen(n event, now time.Time) {
 	*e = entry{Kind: n.kind, Cause: n.cause, Since: now, Told: []string{}, Open: e.Open, Headline: e.Headline}
 }
 
@@ -94,10 +94,10 @@ func (e *entry) end(now time.Time) bool {
 }
 
 // resolution is the text of the message that ends an alert.
-func (e *entry) resolution(s status.Status) news {
+func (e *entry) resolution(s status.Status) event {
 	const layout = "2006-01-02 15:04:05 UTC"
 	what := map[Kind]string{Critical: "critical alert", Warning: "warning", Stopped: "block"}[e.Kind]
-	n := news{kind: Resolved, headline: "Resolved: " + e.Headline, todo: "No action needed.",
+	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, todo: "No action needed.",
 		why: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
 	if len(s.Conditions) > 0 {
 		n.todo = s.Conditions[0].Action

@@ -42,7 +42,7 @@ func blockedAt(when time.Time) func(*status.Status) {
 // timeline feeds a ledger one status per second and records what the receivers get.
 type timeline struct {
 	t      *testing.T
-	teller *Teller
+	teller *Notifier
 	ledger *ledger
 	now    time.Time
 	fail   map[string]error // by receiver
@@ -220,7 +220,7 @@ func TestApprovalPending_ReplacesTheForwardPlan(t *testing.T) {
 	}
 	tl := newTimeline(t, t.TempDir(), hook, pagerDuty)
 	tl.play(pending(noon), time.Hour).play(pending(noon.Add(time.Hour)), time.Hour)
-	n := approvalNews(pending(noon))
+	n := approvalEvent(pending(noon))
 	if !strings.HasPrefix(n.headline, "The revert to ") || !strings.Contains(n.why, "ann") || !strings.Contains(n.todo, "migrator revert payments") {
 		t.Errorf("the message does not describe the revert: %+v", n)
 	}

@@ -37,9 +37,9 @@ const (
 	wayBackClosed = "The way back is closed."
 )
 
-// news is one thing that a status has to tell. As long as its cause is there it is the
+// event is one thing that a status has to tell. As long as its cause is there it is the
 // same news, whatever figures its headline counts.
-type news struct {
+type event struct {
 	kind                Kind
 	cause               string
 	headline, why, todo string
@@ -47,38 +47,38 @@ type news struct {
 	conditions          []status.ConditionID
 }
 
-// newsIn reads a status; known is false before the first look at the cluster, when
+// eventsIn reads a status; known is false before the first look at the cluster, when
 // nothing says that a cause has gone.
-func newsIn(s status.Status) (all []news, known bool) {
-	all = severityNews(s)
+func eventsIn(s status.Status) (all []event, known bool) {
+	all = severityEvent(s)
 	if s.ObservedAt == nil {
 		return all, false
 	}
 	outage := s.Severity == status.SeverityCritical
-	story := func(kind Kind, cause string) news {
-		return news{kind: kind, cause: cause, headline: s.Story.Headline, why: s.Story.Why, todo: toDo(s.Story)}
+	story := func(kind Kind, cause string) event {
+		return event{kind: kind, cause: cause, headline: s.Story.Headline, why: s.Story.Why, todo: toDo(s.Story)}
 	}
 	if s.Story.State == status.StoryStopped || s.Blocked != nil {
-		stopped := story(Stopped, whatStopped(s))
+		stopped := story(Stopped, blockedCause(s))
 		stopped.later = s.Story.State != status.StoryStopped
 		all = append(all, stopped)
 	}
 	if s.Approvals.Pending() {
-		all = append(all, approvalNews(s))
+		all = append(all, approvalEvent(s))
 	}
 	// A pending approval replaces every request to the operator except a manual action.
 	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })
 	if s.Story.State == status.StoryYourTurn && (!s.Approvals.Pending() || manual) {
-		turn := story(YourTurn, whoseTurn(s))
+		turn := story(YourTurn, actionRequired(s))
 		turn.later = outage && !manual // the critical alert already asks for an operator
 		all = append(all, turn)
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
 		gate, _, _ := strings.Cut(*k.RestartedBecause, ":") // the rest changes with every look
-		all = append(all, news{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Find out why. migrator journal " + s.Name, later: outage})
+		all = append(all, event{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Find out why. migrator journal " + s.Name, later: outage})
 	}
 	if open, known := s.WayBackOpen(); known && !open && s.Phase.Index() > 0 { // before the first restart nobody needs one
-		all = append(all, news{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
+		all = append(all, event{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
 	}
 	if s.RunStatus == status.Finished {
 		done := story(Finished, "")
@@ -88,10 +88,10 @@ func newsIn(s status.Status) (all []news, known bool) {
 	return all, true
 }
 
-// severityNews is one piece of news for each severity, with the text of its first condition.
-func severityNews(s status.Status) []news {
-	of := func(kind Kind, severity status.Severity) news {
-		n := news{kind: kind}
+// severityEvent is one piece of news for each severity, with the text of its first condition.
+func severityEvent(s status.Status) []event {
+	of := func(kind Kind, severity status.Severity) event {
+		n := event{kind: kind}
 		for _, c := range s.Conditions {
 			if c.Severity != severity {
 				continue
@@ -105,37 +105,37 @@ func severityNews(s status.Status) []news {
 	switch s.Severity {
 	case status.SeverityCritical:
 		// A warning that has escalated is neither reported nor resolved.
-		return []news{of(Critical, s.Severity), {kind: Warning, later: true}}
+		return []event{of(Critical, s.Severity), {kind: Warning, later: true}}
 	case status.SeverityWarning:
-		return []news{of(Warning, s.Severity)}
+		return []event{of(Warning, s.Severity)}
 	default:
 		return nil
 	}
 }
 
-// approvalNews does not use the story, which may describe something more urgent: the second
+// approvalEvent does not use the story, which may describe something more urgent: the second
 // approver must be told about the pending plan and no other.
-func approvalNews(s status.Status) news {
+func approvalEvent(s status.Status) event {
 	a := s.Approvals
 	what := "plan " + a.Plan
 	if a.Revert {
 		what = "revert to " + plan.Goal(a.Plan, a.Phase)
 	}
-	return news{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
+	return event{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
 		headline: "The " + what + " needs a second approval.", why: a.Text(), todo: "Review it, and then approve it: " + a.Command(s.Name)}
 }
 
-// whatStopped tells one stop from the next: a retry that stops again is news.
-func whatStopped(s status.Status) string {
+// blockedCause tells one stop from the next: a retry that stops again is news.
+func blockedCause(s status.Status) string {
 	if s.Blocked == nil || s.Blocked.Journal {
 		return "journal"
 	}
 	return s.Blocked.At.UTC().Format(time.RFC3339Nano)
 }
 
-// whoseTurn is what a person is asked for. Errands of one step are one cause: who does
+// actionRequired is what a person is asked for. Errands of one step are one cause: who does
 // the first sees the next. The cause never depends on the wording of the story.
-func whoseTurn(s status.Status) string {
+func actionRequired(s status.Status) string {
 	for _, e := range s.Manual {
 		if e.Now {
 			return "errand " + e.Step

@@ -55,7 +55,7 @@ func TestWhatIsNews(t *testing.T) {
 		{"a service that has just started", at(status.StoryLooking, func(s *status.Status) { s.ObservedAt, s.Revert = nil, status.Revert{} }), ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			all, _ := newsIn(tt.s)
+			all, _ := eventsIn(tt.s)
 			var got []string
 			for _, n := range all {
 				got = append(got, string(n.kind))

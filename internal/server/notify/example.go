@@ -9,8 +9,8 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Tried is what one receiver said to an example of one kind.
-type Tried struct {
+// TestResult is what one receiver said to an example of one kind.
+type TestResult struct {
 	Receiver string `json:"receiver"`
 	Kind     Kind   `json:"kind"`
 	Answer   string `json:"answer"` // empty: it did not arrive
@@ -19,10 +19,10 @@ type Tried struct {
 
 // Try sends each receiver one example of each kind that it accepts, and reports every
 // response as it arrives. Each alert is resolved immediately.
-func Try(ctx context.Context, m config.Migration, heard func(Tried)) {
+func Try(ctx context.Context, m config.Migration, heard func(TestResult)) {
 	for _, r := range m.Notify.Receivers {
 		report := func(kind Kind, answer string, err error) {
-			out := Tried{Receiver: r.Name, Kind: kind, Answer: answer}
+			out := TestResult{Receiver: r.Name, Kind: kind, Answer: answer}
 			if err != nil {
 				out.Error = err.Error()
 			}
@@ -73,7 +73,7 @@ func resolveExample(ctx context.Context, r config.Receiver, to []string, m Messa
 func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Message) {
 	healthy := status.Status{Name: m.Name, Severity: status.SeverityNone,
 		Story: status.Story{State: status.StoryWorking, Headline: "Soaking: 4 hours of 72 hours, all well.", ToDo: "nothing", Causes: []status.Cause{}}}
-	s, n := healthy, news{kind: kind}
+	s, n := healthy, event{kind: kind}
 	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
 		s.Severity = id.Severity()
 		s.Conditions = []status.Condition{{ID: id, Severity: s.Severity, Headline: headline, Cause: cause, Action: action, Nodes: nodes, Since: now.UTC()}}

@@ -17,9 +17,9 @@ type file string
 func fileOf(dir, migration string) file { return file(filepath.Join(dir, "told-"+migration+".json")) }
 
 // read begins anew where the file is missing or broken: then what is so now is told again.
-func (t *Teller) read() *ledger {
+func (t *Notifier) read() *ledger {
 	l := &ledger{migration: t.name}
-	data, err := os.ReadFile(string(t.told))
+	data, err := os.ReadFile(string(t.statePath))
 	if err == nil {
 		err = json.Unmarshal(data, &l.entries)
 	}
@@ -30,7 +30,7 @@ func (t *Teller) read() *ledger {
 	if !whole {
 		l.entries = nil
 		if !errors.Is(err, fs.ErrNotExist) {
-			t.log.Info("what was told before cannot be read: what is so now is told again", "path", string(t.told))
+			t.log.Info("what was told before cannot be read: what is so now is told again", "path", string(t.statePath))
 		}
 	}
 	var current []string
@@ -44,10 +44,10 @@ func (t *Teller) read() *ledger {
 }
 
 // write replaces the file as a whole. A full disk costs a message told twice, no more.
-func (t *Teller) write(l *ledger) {
+func (t *Notifier) write(l *ledger) {
 	data, err := json.Marshal(l.entries)
 	if err == nil {
-		err = atomicfile.Write(string(t.told), data, 0o600)
+		err = atomicfile.Write(string(t.statePath), data, 0o600)
 	}
 	if err != nil {
 		t.log.Warn("what was told cannot be kept: a restart would tell it again", "error", err.Error())

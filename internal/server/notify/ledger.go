@@ -53,11 +53,11 @@ type entry struct {
 	Reported   time.Time            `json:"reported,omitzero"`    // first attempt to send this revision
 	Ended      time.Time            `json:"ended,omitzero"`
 
-	news      news
+	news      event
 	gone      time.Time // since when it is away; zero: it is there
 	held      time.Time // when something more urgent last held it back
 	sightings map[status.ConditionID]sighting
-	tries     map[string]try // by receiver
+	tries     map[string]attempt // by receiver
 }
 
 // delay is how long a cause must last before it is reported.
@@ -67,7 +67,7 @@ func (k Kind) delay() time.Duration {
 
 // see takes in a status; changed says that what a restart needs to know did.
 func (l *ledger) see(s status.Status, now time.Time) (changed bool) {
-	all, known := newsIn(s)
+	all, known := eventsIn(s)
 	l.observed, l.critical = l.observed || known, s.Severity == status.SeverityCritical
 	for _, e := range l.entries {
 		if known && e.gone.IsZero() {
@@ -88,7 +88,7 @@ func (l *ledger) see(s status.Status, now time.Time) (changed bool) {
 }
 
 // note records that a cause is present. It returns whether the stored state changed.
-func (l *ledger) note(n news, now time.Time) (changed bool) {
+func (l *ledger) note(n event, now time.Time) (changed bool) {
 	i := slices.IndexFunc(l.entries, func(e *entry) bool { return e.Kind == n.kind && e.Cause == n.cause })
 	if i < 0 && n.kind.isAlert() {
 		i = slices.IndexFunc(l.entries, func(e *entry) bool { return e.Kind == n.kind })
@@ -215,7 +215,7 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 		return true
 	}
 	if e.tries == nil {
-		e.tries = map[string]try{}
+		e.tries = map[string]attempt{}
 	}
 	e.tries[name] = t
 	return false

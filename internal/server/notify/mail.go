@@ -23,7 +23,7 @@ import (
 func mailRecipient(r config.Receiver, address string) string { return r.Name + " " + address }
 
 func sendMail(ctx context.Context, r config.Receiver, to []string, m Message) (answer string, accepted []string, err error) {
-	msg, err := letter(r, m)
+	msg, err := composeMail(r, m)
 	if err != nil {
 		return "", nil, err
 	}
@@ -103,8 +103,8 @@ func writeData(conn *smtp.Client, msg *mail.Msg) (answer string, err error) {
 	return answer, nil
 }
 
-// letter is plain text: there is no markup that a node's words could use.
-func letter(r config.Receiver, m Message) (*mail.Msg, error) {
+// composeMail is plain text: there is no markup that a node's words could use.
+func composeMail(r config.Receiver, m Message) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	if err := msg.From(r.From); err != nil {
 		return nil, fmt.Errorf("the sender %q: %w", r.From, err)

@@ -1,6 +1,5 @@
-// Package notify tells people who do not look at the page: it follows the published
-// statuses of a migration and sends what is news to the receivers of migrations.yaml. It
-// decides nothing and holds up nobody.
+// Package notify sends changes of the published status to the receivers in
+// migrations.yaml. It makes no decisions, and nothing waits for it.
 package notify
 
 import (
@@ -15,12 +14,12 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Teller tells of one migration.
-type Teller struct {
-	name   string
-	notify config.Notify
-	told   file
-	log    *slog.Logger
+// Notifier tells of one migration.
+type Notifier struct {
+	name      string
+	notify    config.Notify
+	statePath file
+	log       *slog.Logger
 
 	mu     sync.Mutex
 	counts []Count
@@ -33,19 +32,19 @@ type Count struct {
 }
 
 // New makes a teller that keeps what was told in a folder.
-func New(m config.Migration, dir string, log *slog.Logger) *Teller {
-	t := &Teller{name: m.Name, notify: m.Notify, told: fileOf(dir, m.Name), log: log.With("cluster", m.Name)}
+func New(m config.Migration, dir string, log *slog.Logger) *Notifier {
+	t := &Notifier{name: m.Name, notify: m.Notify, statePath: fileOf(dir, m.Name), log: log.With("cluster", m.Name)}
 	for _, r := range m.Notify.Receivers {
 		t.counts = append(t.counts, Count{Migration: m.Name, Receiver: r.Name})
 	}
 	return t
 }
 
-// Silent says that nobody is to be told: nothing needs to be followed.
-func (t *Teller) Silent() bool { return len(t.notify.Receivers) == 0 }
+// Disabled says that nobody is to be told: nothing needs to be followed.
+func (t *Notifier) Disabled() bool { return len(t.notify.Receivers) == 0 }
 
 // Counts are the figures of all receivers.
-func (t *Teller) Counts() []Count {
+func (t *Notifier) Counts() []Count {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slices.Clone(t.counts)
@@ -61,7 +60,7 @@ type answer struct {
 
 // Run reads the status at each news of it until ctx ends. Messages are sent beside this
 // loop, one at a time in each lane, so that a receiver that hangs holds up no other.
-func (t *Teller) Run(ctx context.Context, news <-chan struct{}, read func() status.Status) {
+func (t *Notifier) Run(ctx context.Context, news <-chan struct{}, read func() status.Status) {
 	var wg sync.WaitGroup
 	l := t.read()
 	answers := make(chan answer, 2*len(t.notify.Receivers)) // room for every lane: nobody waits for this loop
@@ -110,7 +109,7 @@ func (t *Teller) Run(ctx context.Context, news <-chan struct{}, read func() stat
 
 // end takes in what arrived as the service stopped; what was cut off is tried again by
 // the next one.
-func (t *Teller) end(l *ledger, answers <-chan answer) {
+func (t *Notifier) end(l *ledger, answers <-chan answer) {
 	for a := range answers {
 		if len(a.accepted) > 0 {
 			t.heard(l, a)
@@ -120,7 +119,7 @@ func (t *Teller) end(l *ledger, answers <-chan answer) {
 }
 
 // heard counts an answer and logs what did not arrive.
-func (t *Teller) heard(l *ledger, a answer) {
+func (t *Notifier) heard(l *ledger, a answer) {
 	dropped := l.heard(a.delivery, a.accepted, a.err, time.Now())
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -68,7 +68,7 @@ func pagerDutyEventOf(m Message, key config.Secret) pagerDutyEvent {
 	}
 	event.Action, event.Client = "trigger", "migrator"
 	event.Payload = &pagerDutyPayload{
-		Summary:   sanitize.Within(m.subject(), maxSummary-len("...")),
+		Summary:   sanitize.Truncate(m.subject(), maxSummary-len("...")),
 		Source:    m.Migration,
 		Severity:  map[Kind]string{Critical: "critical", Warning: "warning", Stopped: "error", QuorumPlanFailed: "critical"}[m.Kind],
 		Timestamp: m.Time,

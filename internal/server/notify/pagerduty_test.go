@@ -133,7 +133,7 @@ func TestTry_LeavesNoIncidentOpen(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
-				Try(ctx, api.migration(), func(tried Tried) {
+				Try(ctx, api.migration(), func(tried TestResult) {
 					if tt.interrupt {
 						cancel()
 					} else if tried.Error != "" {
@@ -153,7 +153,7 @@ func TestTry_NamesAnIncidentThatItCannotResolve(t *testing.T) {
 	api.respond = func(action string) int { return map[string]int{"resolve": http.StatusBadGateway}[action] }
 	var failures []string
 	synctest.Test(t, func(t *testing.T) {
-		Try(t.Context(), api.migration(), func(tried Tried) { failures = append(failures, tried.Error) })
+		Try(t.Context(), api.migration(), func(tried TestResult) { failures = append(failures, tried.Error) })
 	})
 	if !strings.Contains(strings.Join(failures, "\n"), "resolve the test incident migrator/payments/critical/test in PagerDuty manually") {
 		t.Errorf("got %q", failures)
@@ -182,7 +182,7 @@ func TestPagerDuty_MatchesThePublishedSchema(t *testing.T) {
 	}
 	api := newEventsAPI(t)
 	api.playOutage(t)
-	Try(t.Context(), api.migration(), func(Tried) {})
+	Try(t.Context(), api.migration(), func(TestResult) {})
 	if len(api.bodies) != 12 {
 		t.Fatalf("got the events %q", api.log)
 	}

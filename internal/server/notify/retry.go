@@ -20,18 +20,18 @@ const (
 	maxRetryAfter = 15 * time.Minute
 )
 
-// try is the retry state of one message for one receiver.
-type try struct {
+// attempt is the retry state of one message for one receiver.
+type attempt struct {
 	first, next time.Time
 	pause       time.Duration
 }
 
 // failed schedules the next attempt, with exponential backoff.
-func (t try) failed(now time.Time) try {
+func (t attempt) failed(now time.Time) attempt {
 	if t.first.IsZero() {
-		t = try{first: now, pause: firstPause}
+		t = attempt{first: now, pause: firstPause}
 	}
-	return try{first: t.first, next: now.Add(t.pause), pause: min(2*t.pause, mostPause)}
+	return attempt{first: t.first, next: now.Add(t.pause), pause: min(2*t.pause, mostPause)}
 }
 
 // sendError is a failed attempt, with the delay that the receiver requested.

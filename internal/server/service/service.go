@@ -52,7 +52,7 @@ type running struct {
 	executor *execute.Executor
 	canary   *workload
 	driver   *driver
-	teller   *notify.Teller
+	teller   *notify.Notifier
 }
 
 // Open opens the store and replays every migration's journal. Nothing runs yet.
@@ -88,7 +88,7 @@ func (s *Service) open(m config.Migration, o Options) (*running, error) {
 	}
 	r.machine, err = orchestrate.NewOrBroken(m, orchestrate.Deps{Observer: r.observer, Executor: r.executor, Journal: book{s.store, m.Name},
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
-		Shelf:      shelf{s.store, m.Name},
+		Series:     seriesStore{s.store, m.Name},
 		Claim:      func(id string) error { return s.claim(id, m.Name) },
 		Lock:       r.driver,
 		KeepZnodes: backup})
@@ -113,7 +113,7 @@ func (s *Service) claim(clusterID, name string) error {
 // to a safe end first; Run returns when all have.
 func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	defer s.fill(ctx)()
-	defer s.tell(ctx)()
+	defer s.startNotifiers(ctx)()
 	var wg sync.WaitGroup
 	errs := make([]error, len(s.machines))
 	for i, r := range s.machines {
@@ -207,16 +207,18 @@ func (b book) Each(after uint64, take func(journal.Entry) error) error {
 	return b.store.Each(b.name, after, take)
 }
 
-func (b book) Keep(seq uint64, state []byte) error { return b.store.Keep(b.name, seq, state) }
+func (b book) SaveCheckpoint(seq uint64, state []byte) error {
+	return b.store.SaveCheckpoint(b.name, seq, state)
+}
 
-func (b book) Kept() (seq uint64, state []byte) { return b.store.Kept(b.name) }
+func (b book) Checkpoint() (seq uint64, state []byte) { return b.store.Checkpoint(b.name) }
 
-// shelf is where one migration's series lie.
-type shelf struct {
+// seriesStore is where one migration's series lie.
+type seriesStore struct {
 	store *journal.Store
 	name  string
 }
 
-func (s shelf) Save(series []byte) error { return s.store.KeepSeries(s.name, series) }
+func (s seriesStore) Save(series []byte) error { return s.store.SaveSeries(s.name, series) }
 
-func (s shelf) Load() ([]byte, error) { return s.store.KeptSeries(s.name) }
+func (s seriesStore) Load() ([]byte, error) { return s.store.LoadSeries(s.name) }

@@ -286,7 +286,7 @@ func BenchmarkStartAfterAWeek(b *testing.B) {
 				s := start(b, dir, "large")
 				b.StopTimer()
 				if c.before {
-					err = s.store.Keep("large", 0, nil) // none
+					err = s.store.SaveCheckpoint("large", 0, nil) // none
 				}
 				if err = errors.Join(err, s.Close()); err != nil {
 					b.Fatal(err)

@@ -27,7 +27,7 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	for _, m := range o.File.Migrations {
 		b := book{s.store, m.Name}
 		deps := connect(m, b.Read, s.store.Blobs())
-		deps.Journal, deps.Shelf, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, shelf{s.store, m.Name}, s.store.Blobs(), o.Log, time.Now, o.Failpoint
+		deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), o.Log, time.Now, o.Failpoint
 		deps.Claim = func(id string) error { return s.claim(id, m.Name) }
 		machine, err := orchestrate.NewOrBroken(m, deps)
 		if err != nil {

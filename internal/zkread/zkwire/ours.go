@@ -13,7 +13,7 @@ import (
 // others: on this machine, or behind the same NAT.
 var ours struct {
 	sync.Mutex
-	conns map[*noting]bool
+	conns map[*sessionRecorder]bool
 }
 
 // lingers is how long a member may go on listing a session whose connection we closed.
@@ -37,11 +37,11 @@ func (l Login) openSession(ctx context.Context, server string) (net.Conn, error)
 	if err != nil {
 		return nil, err
 	}
-	return &noting{Conn: conn}, nil
+	return &sessionRecorder{Conn: conn}, nil
 }
 
-// noting takes the session's id from the first answer on a connection.
-type noting struct {
+// sessionRecorder takes the session's id from the first answer on a connection.
+type sessionRecorder struct {
 	net.Conn
 	head    []byte
 	session int64
@@ -51,7 +51,7 @@ type noting struct {
 // The id stands behind length, protocol version and timeout.
 const sessionFrom, sessionTo = 12, 20
 
-func (n *noting) Read(into []byte) (int, error) {
+func (n *sessionRecorder) Read(into []byte) (int, error) {
 	got, err := n.Conn.Read(into)
 	if lacks := sessionTo - len(n.head); lacks > 0 {
 		if n.head = append(n.head, into[:min(got, lacks)]...); len(n.head) == sessionTo {
@@ -61,17 +61,17 @@ func (n *noting) Read(into []byte) (int, error) {
 	return got, err
 }
 
-func (n *noting) note() {
+func (n *sessionRecorder) note() {
 	ours.Lock()
 	defer ours.Unlock()
 	if ours.conns == nil {
-		ours.conns = map[*noting]bool{}
+		ours.conns = map[*sessionRecorder]bool{}
 	}
-	maps.DeleteFunc(ours.conns, func(c *noting, _ bool) bool { return !c.closed.IsZero() && time.Since(c.closed) > lingers })
+	maps.DeleteFunc(ours.conns, func(c *sessionRecorder, _ bool) bool { return !c.closed.IsZero() && time.Since(c.closed) > lingers })
 	n.session, ours.conns[n] = int64(binary.BigEndian.Uint64(n.head[sessionFrom:])), true
 }
 
-func (n *noting) Close() error {
+func (n *sessionRecorder) Close() error {
 	ours.Lock()
 	n.closed = time.Now()
 	ours.Unlock()

@@ -113,7 +113,7 @@ func readIdentities(path string) ([]age.Identity, error) {
 		return nil, fmt.Errorf("read the identity: %w", err)
 	}
 	var lines []string
-	for line := range strings.Lines(string(textfile.Plain(data))) {
+	for line := range strings.Lines(string(textfile.Normalize(data))) {
 		lines = append(lines, strings.TrimSpace(line))
 	}
 	text := strings.Join(lines, "\n")

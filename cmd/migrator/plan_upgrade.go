@@ -1,0 +1,121 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/dryrun"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/planner"
+)
+
+// upgradeFlags ask `plan` for the whole way.
+type upgradeFlags struct {
+	wanted  bool
+	restart time.Duration
+}
+
+func (j *upgradeFlags) flags(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&j.wanted, "journey", false, "every plan that is left, up to Kafka 4.x, by both routes")
+	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: how long one of your brokers takes from its stop until it is in sync")
+}
+
+func (j *upgradeFlags) check(cmd *cobra.Command) error {
+	switch given := cmd.Flags().Changed; {
+	case given("restart") && !j.wanted:
+		return usagef("--restart goes with --journey")
+	case j.restart <= 0:
+		return usagef("--restart %s: say a time such as 90s", j.restart)
+	case j.wanted && (given("phase") || given("revert") || given("runbook")):
+		return usagef("--journey shows all plans in short; --phase, --revert and --runbook are about one")
+	default:
+		return nil
+	}
+}
+
+// upgradeDoc is what `plan --journey --json` prints.
+type upgradeDoc struct {
+	Name      string          `json:"name"`
+	From      string          `json:"from"`
+	To        string          `json:"to"`
+	Routes    []planner.Route `json:"routes"` // the chosen one first
+	Elsewhere []string        `json:"elsewhere"`
+}
+
+func (j *upgradeFlags) print(w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
+	if !s.Located.OK {
+		return &answered{code: exitRefused, text: fmt.Sprintf("no journey for %s: %s", m.Name, s.Located.Why)}
+	}
+	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
+	if asJSON {
+		return printJSON(w, doc)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "journey of %s: from Kafka %s with ZooKeeper to %s without; now in phase %s\n", doc.Name, doc.From, doc.To, s.Located.Phase)
+	for i, r := range doc.Routes {
+		writeRoute(&b, r, i == 0)
+	}
+	if len(doc.Routes[0].Legs) > 0 {
+		fmt.Fprintf(&b, "\nTimes count %s for a broker's restart; say yours with --restart. One plan in full: --phase NAME.\n", j.restart)
+	}
+	if m.Installs(cluster.Series4) == "" {
+		b.WriteString("For the plans from an older Kafka to 3.9 and on to 4.x, give the nodes `software` in migrations.yaml.\n")
+	}
+	b.WriteString("\nLeft to change elsewhere:\n")
+	for _, text := range doc.Elsewhere {
+		b.WriteString("  - " + text + "\n")
+	}
+	return printText(w, b.String())
+}
+
+func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {
+	how := "chosen"
+	if !chosen {
+		how = "with `route: " + r.Name + "` in migrations.yaml"
+	}
+	switch {
+	case r.Closed != "":
+		fmt.Fprintf(b, "\nroute %s (%s) is closed: %s\n", r.Name, how, r.Closed)
+		return
+	case len(r.Legs) == 0:
+		b.WriteString("\nNo plan is left.\n")
+		return
+	}
+	fmt.Fprintf(b, "\nroute %s (%s): about %s of work; restarts of each broker: %d, %d of them until ZooKeeper is left\n\n", r.Name, how, status.Lasting(r.Seconds), r.BrokerRestarts, r.RestartsToKRaft)
+	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(t, "  plan\twhat\trestarts\ttime\trest after\tway back")
+	for _, l := range r.Legs {
+		name, took, rest := l.Plan, status.Lasting(l.Seconds), "no"
+		if l.Optional {
+			name += " (optional)"
+		}
+		if l.WaitSeconds > 0 {
+			took += " + " + status.Lasting(l.WaitSeconds) + " waiting"
+		}
+		if l.Rest {
+			rest = "yes"
+		}
+		fmt.Fprintf(t, "  %s\t%s\t%s\t%s\t%s\t%s\n", name, l.What, restartsOf(l), took, rest, l.WayBack)
+	}
+	_ = t.Flush() // a strings.Builder takes everything
+}
+
+func restartsOf(l planner.Leg) string {
+	var out []string
+	if l.Controllers > 0 {
+		out = append(out, fmt.Sprintf("%d controllers", l.Controllers))
+	}
+	if l.Brokers > 0 {
+		out = append(out, fmt.Sprintf("%d brokers", l.Brokers))
+	}
+	return cmp.Or(strings.Join(out, ", "), "none")
+}

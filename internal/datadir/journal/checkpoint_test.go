@@ -1,0 +1,88 @@
+package journal
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func mustKeep(t *testing.T, s *Store, seq uint64, state string) {
+	t.Helper()
+	if err := s.SaveCheckpoint("m", seq, []byte(state)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestTheStateKeptLastComesBack(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir)
+	if seq, state := s.Checkpoint("m"); seq != 0 || state != nil {
+		t.Errorf("nothing was kept, and there is %q at %d", state, seq)
+	}
+	for range 3 {
+		mustAppend(t, s, "m", "intent", nil)
+	}
+	mustKeep(t, s, 2, "two")
+	mustKeep(t, s, 3, "three")
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	s = mustOpen(t, dir)
+	if seq, state := s.Checkpoint("m"); seq != 3 || string(state) != "three" {
+		t.Errorf("%q at %d, want the newer one", state, seq)
+	}
+	if entries, err := s.Read("m", 0); err != nil || len(entries) != 3 {
+		t.Errorf("%d entries, %v: the history stays whole", len(entries), err)
+	}
+	if names, err := s.Migrations(); err != nil || len(names) != 1 {
+		t.Errorf("migrations %v, %v", names, err)
+	}
+}
+
+// Another build may fold otherwise, and know fewer kinds: it reads all entries.
+func TestAnotherBuildTrustsNoKeptState(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir)
+	mustAppend(t, s, "m", "future", nil)
+	s.program = func() ([]byte, error) { return bytes.Repeat([]byte{1}, 32), nil }
+	mustKeep(t, s, 1, "state")
+	if _, state := s.Checkpoint("m"); string(state) != "state" {
+		t.Errorf("the build that kept it reads %q", state)
+	}
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(dir, func(k string) bool { return k != "future" }); !errors.Is(err, ErrUnknownKind) {
+		t.Errorf("error %v, want the kind that is unknown here", err)
+	}
+	if seq, state := mustOpen(t, dir).Checkpoint("m"); seq != 0 || state != nil {
+		t.Errorf("another build's state %q at %d counts", state, seq)
+	}
+}
+
+func TestADamagedStateLeavesTheEntries(t *testing.T) {
+	dir := t.TempDir()
+	s := mustOpen(t, dir)
+	mustAppend(t, s, "m", "intent", nil)
+	mustKeep(t, s, 1, "the state")
+	if err := s.Close(); err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(dir, fileName)
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(path, bytes.ReplaceAll(data, []byte("the state"), []byte("the stale")), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s = mustOpen(t, dir)
+	if seq, state := s.Checkpoint("m"); seq != 0 || state != nil {
+		t.Errorf("a damaged state %q counts", state)
+	}
+	if entries, err := s.Read("m", 0); err != nil || len(entries) != 1 {
+		t.Errorf("%d entries, %v", len(entries), err)
+	}
+}

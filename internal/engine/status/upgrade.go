@@ -1,0 +1,134 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/upgrade"
+	"migrator/internal/revert"
+)
+
+// Leg is one plan of a journey.
+type Leg struct {
+	Plan  string `json:"plan"`
+	State string `json:"state"` // done | skipped | here | ahead
+}
+
+// Goal is the word for the plan in "plan load" and "way back to load".
+func (p Plan) Goal() string { return plan.Goal(p.Name, p.Phase) }
+
+// Final says that the plan cannot be taken back: its approval names the migration.
+func (p Plan) Final() bool {
+	row, _ := catalog.Named(p.Goal())
+	return row.Confirm && !p.Revert
+}
+
+// Skippable names the optional plan whose turn it is; empty: none.
+func (s Status) Skippable() string {
+	for _, leg := range s.Journey {
+		if row, _ := catalog.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running) {
+			return leg.Plan
+		}
+	}
+	return ""
+}
+
+func upgradeOf(in Input) []Leg {
+	if !in.Config.Journey() || !in.Seen {
+		return nil
+	}
+	var out []Leg
+	next := "here"
+	for _, p := range catalog.All() {
+		runs := in.State.Run != nil && in.State.Run.Plan.Called() == p.Name
+		passed := !p.Journey && (p.To.Index() < in.State.Phase.Index() || in.State.Onward)
+		switch {
+		case p.OnDemand:
+		case in.State.Completed[p.Name].Skipped:
+			out = append(out, Leg{p.Name, "skipped"})
+		case !runs && (passed || in.State.Did(p.Name)):
+			out = append(out, Leg{p.Name, "done"})
+		case runs || !p.Journey || slices.Contains(in.Course.Journey, p.Name):
+			out, next = append(out, Leg{p.Name, next}), "ahead"
+		}
+	}
+	return out
+}
+
+// upgradeRevert is the way back where it is not that of the migration: before it and
+// after it only software goes back.
+func upgradeRevert(in Input, r Revert) Revert {
+	if !in.Config.Journey() || !in.Seen || in.State.Phase == "" {
+		return r
+	}
+	c := revert.ChooseSoftware(upgrade.Cluster{Migration: in.Config, State: in.State, Snapshot: in.Snapshot})
+	if c.Refused == "" {
+		r.Software = in.Config.Before(catalog.Downgrade(in.State.Phase).Installs)
+	}
+	switch run := in.State.Run; {
+	case in.State.Onward:
+		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration has ended: the point of no return is passed", Software: r.Software}
+	case run != nil && run.Plan.Of != "" && c.Refused != "":
+		return Revert{Routes: []string{}, Unknown: c.Unknown, Why: c.Refused}
+	case run != nil && run.Plan.Of != "":
+		return Revert{Possible: true, Routes: []string{fmt.Sprintf("%s (to %s)", c.Route, c.To)}, Why: c.Why, Software: r.Software}
+	default:
+		return r
+	}
+}
+
+// upgradeOffer says what such a plan would do, on top of what is said of any.
+func upgradeOffer(in Input, row catalog.Plan, cost string, out Story) Story {
+	switch row.Name {
+	case catalog.Software, catalog.Upgrade:
+		out.Headline = fmt.Sprintf("Ready for Kafka %s: %s.", in.Config.Installs(row.Installs), cost)
+	case catalog.Protocol:
+		out.Headline, out.Why = "Ready to raise the protocol version: "+cost+".", "older software cannot run after this"
+	case catalog.MetadataVersion:
+		out.Headline, out.Why = "Ready to raise the metadata version to 3.9. No restarts.", "it cannot be lowered again"
+	case catalog.Features:
+		out.Headline, out.Why = "Ready to raise the features of Kafka 4. No restarts.", "there is no way back to Kafka "+in.Config.Bridge()+" after this"
+	case catalog.DynamicQuorum:
+		out.Headline, out.Why = "Ready to make the quorum dynamic, if you want that.", "controllers could then be added and replaced without restarts; it cannot be made static again"
+	case catalog.Retire:
+		out.Headline, out.Why = "Ready to stop ZooKeeper.", "the plan lists what is left to change elsewhere"
+	}
+	if row.Confirm {
+		out.ToDo = "Read the plan, then type the migration's name."
+		out.Act = act("advance", catalog.Title(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
+	}
+	if row.Optional {
+		out.ToDo += " To do without it, add --skip " + row.Name + "."
+	}
+	return out
+}
+
+// upgradeProgress says what a step does that only a journey has.
+func upgradeProgress(in Input, step plan.Step) Story {
+	out := Story{State: StoryWorking, ToDo: nothing}
+	switch {
+	case step.AwaitsPerson():
+		return Story{State: StoryYourTurn, Headline: "Your turn: stop ZooKeeper for good.", Why: "zookeeper.retire.stop names no command", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + "; it will be noticed."}
+	case step.Kind == plan.Retire:
+		out.Headline = "Stopping ZooKeeper."
+	case step.Kind == plan.Raise:
+		out.Headline, out.Why = "Raising features.", step.Sentence
+	case step.Kind == plan.Edit:
+		out.Headline = "Writing files. No node restarts."
+	case step.ID == catalog.FindSoftware:
+		out.Headline = "Asking every node whether the new Kafka is there."
+	default:
+		out.Headline = "Checking the cluster before the next roll."
+	}
+	return out
+}
+
+// unplannable is a plan whose gates pass and that cannot be made.
+func unplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why == in.OfferFault }
+
+// retired says that the journey has stopped ZooKeeper.
+func retired(in Input) bool {
+	return in.State.Did(catalog.Retire) && !in.State.Completed[catalog.Retire].Skipped
+}

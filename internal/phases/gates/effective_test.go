@@ -1,0 +1,162 @@
+package gates
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/kafka/facts"
+)
+
+// tells is what a broker of Kafka answers: the key in milliseconds is null as long
+// as another unit says it.
+func tells(extra ...facts.Setting) []facts.Setting {
+	return append([]facts.Setting{
+		{Name: "broker.id", Value: "1", Source: "static"}, {Name: "node.id", Value: "1", Source: "static"},
+		{Name: "log.retention.hours", Value: "168", Source: "default"}, {Name: "log.retention.minutes", Null: true, Source: "default"},
+		{Name: "log.dirs", Value: "/d1,/d2", Source: "static"}, {Name: "ssl.keystore.password", Null: true, Sensitive: true, Source: "static"},
+	}, extra...)
+}
+
+func retention(ms, source string) facts.Setting {
+	return facts.Setting{Name: "log.retention.ms", Value: ms, Null: ms == "", Source: source}
+}
+
+func set(name, value string) facts.Setting {
+	return facts.Setting{Name: name, Value: value, Source: "static"}
+}
+
+// compared is broker 1 after its restart.
+func compared(before, after []facts.Setting, rewritten ...string) View {
+	v := rolling(moment)
+	v.Step.Baseline.InForce = NewEffectiveConfig(map[int32][]facts.Setting{1: before}, map[int32][]string{1: rewritten})
+	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{1: known(after, moment)}
+	v.Snapshot.Dynamic = known(map[string]map[string]*string{}, moment)
+	return v
+}
+
+func stored(v View, key, value string) View {
+	v.Snapshot.Dynamic = known(map[string]map[string]*string{"<default>": {key: &value}}, moment)
+	return v
+}
+
+func TestWhatARestartChangedSilentlyIsNamed(t *testing.T) {
+	forever := tells(retention("-1", "dynamic-default"))
+	byFile := tells(retention("", "default"))
+	for _, tt := range []struct {
+		name string
+		view View
+		want Result
+		says string
+	}{
+		{"nothing changed", compared(forever, forever), Pass, "with the settings of before"},
+		{"a dynamic setting is lost", stored(compared(forever, byFile), "log.retention.ms", "-1"), Fail,
+			`log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> says otherwise`},
+		{"it is lost although the plan wrote it into the file", stored(compared(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
+		{"the file's line counts now instead of the dynamic setting", stored(compared(forever, tells(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
+		{"a person deleted the dynamic setting meanwhile", compared(forever, byFile), Pass, "changed meanwhile as dynamic settings: log.retention.ms"},
+		{"a person set one meanwhile", stored(compared(byFile, forever), "log.retention.ms", "-1"), Pass, "changed meanwhile"},
+		{"the same time in another unit", compared(tells(retention("604800000", "static")), byFile), Pass, "with the settings of before"},
+		{"the plan's file changes it", compared(tells(), tells(set("process.roles", "broker")), "process.roles"), Pass, "with the settings of before"},
+		{"a setting of the file is lost", compared(tells(set("min.insync.replicas", "2")), tells(set("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
+		{"a setting that nobody had", compared(tells(), tells(set("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
+		{"another spelling", compared(tells(), tells(set("log.dirs", "/d1, /d2"))), Pass, ""},
+		{"nothing was told before", compared(nil, forever), Pass, "nothing was recorded of broker 1 before its restart"},
+		{"it tells nothing now", compared(forever, nil), Unknown, "broker 1 names no setting"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			got := judged(t, SettingsInForce, tt.view)
+			if got.Result != tt.want || !strings.Contains(got.Evidence, tt.says) {
+				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.says)
+			}
+		})
+	}
+}
+
+func TestWhatCannotBeReadAfterTheRestartIsUnknown(t *testing.T) {
+	before, after := tells(retention("-1", "dynamic-default")), tells()
+	v := compared(before, before)
+	v.Snapshot.Settings[1] = unknown[[]facts.Setting]()
+	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, "connection refused") {
+		t.Errorf("without the broker's answer: %s: %s", got.Result, got.Evidence)
+	}
+	v = compared(before, after)
+	v.Snapshot.Dynamic = unknown[map[string]map[string]*string]()
+	if got := judged(t, SettingsInForce, v); got.Result != Unknown || !strings.Contains(got.Evidence, `log.retention.ms was "-1"`) {
+		t.Errorf("not knowing whether somebody changed it: %s: %s", got.Result, got.Evidence)
+	}
+}
+
+func TestAnAcceptedChangeCoversTheSameOneOnOtherBrokersOnly(t *testing.T) {
+	v := compared(tells(set("num.io.threads", "16")), tells(set("num.io.threads", "9")))
+	first := judged(t, SettingsInForce, v)
+	v.Accepted = []Acceptance{{Gate: SettingsInForce, Subjects: first.Subjects}}
+	v.Step.Batch = []int32{2}
+	v.Step.Baseline.InForce.Brokers = []int32{2}
+	v.Snapshot.Settings[2] = v.Snapshot.Settings[1]
+	if got := judged(t, SettingsInForce, v); got.Result != Pass || !got.Accepted {
+		t.Errorf("broker 2 with the same change: %s: %s", got.Result, got.Evidence)
+	}
+	v.Snapshot.Settings[2] = known(tells(set("num.io.threads", "1")), moment)
+	if got := judged(t, SettingsInForce, v); got.Result != Fail {
+		t.Errorf("broker 2 with another change: %s: %s", got.Result, got.Evidence)
+	}
+}
+
+func TestWhatBrokersRunWithIsKnownBeforeTheirRestart(t *testing.T) {
+	for _, tt := range []struct {
+		name string
+		edit func(*facts.Snapshot)
+		want Result
+		says string
+	}{
+		{"it tells", func(*facts.Snapshot) {}, Pass, "is known"},
+		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not say what it runs with: connection refused"},
+		{"it was not asked yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "never read"},
+		{"it is down already", func(s *facts.Snapshot) {
+			delete(s.Settings, 1)
+			s.API[1], s.Running[1] = unknown[facts.API](), known(false, moment)
+		}, Pass, "nothing of it can be compared"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			v := compared(tells(), tells())
+			tt.edit(&v.Snapshot)
+			if got := judged(t, SettingsKnown, v); got.Result != tt.want || !strings.Contains(got.Evidence, tt.says) {
+				t.Errorf("%s: %s\nwant %s with %s", got.Result, got.Evidence, tt.want, tt.says)
+			}
+		})
+	}
+}
+
+// A rack of 300 brokers goes into one entry of the journal, without a secret.
+func TestTheRecordOfARackIsSmallAndHasNoSecret(t *testing.T) {
+	all := map[int32][]facts.Setting{}
+	for id := int32(1); id <= 300; id++ {
+		list := tells(retention("-1", "dynamic-default"), set("advertised.listeners", fmt.Sprintf("PLAINTEXT://broker-%d.%s:9092", id, strings.Repeat("long.", 40))),
+			set("sasl.jaas.config", "org.apache.kafka.common.security.plain.PlainLoginModule required password=\"hidden\";"), set("ssl.cipher.suites", "hidden-password=hidden"))
+		for i := range 60 {
+			list = append(list, set(fmt.Sprintf("vendor.setting.%d", i), "value"))
+		}
+		all[id] = list
+	}
+	record := NewEffectiveConfig(all, nil)
+	text, err := json.Marshal(record)
+	if err != nil || len(text) > 100_000 || strings.Contains(string(text), "hidden") {
+		t.Errorf("%d bytes, %v: %.300s", len(text), err, text)
+	}
+	var back EffectiveConfig
+	if err := json.Unmarshal(text, &back); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(record, &back); diff != "" {
+		t.Errorf("after the journal (-before +after):\n%s", diff)
+	}
+	for id, list := range all {
+		if found := back.changed(id, list); len(found) > 0 {
+			t.Fatalf("broker %d against itself: %v", id, found)
+		}
+	}
+}

@@ -1,0 +1,180 @@
+package gates
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/configgen"
+)
+
+// dynamicMaxAge: the znodes of dynamic settings are read every ten seconds.
+const dynamicMaxAge = 30 * time.Second
+
+// unread is what a person accepts who cannot let migrator ask brokers.
+const unread = "settings that are not told"
+
+const SettingsKnown = "settings-known"
+
+var settingsKnownGate = availability(SettingsKnown, "MIG147", "What the brokers of the batch run with is known before their restart.",
+	"What the next broker runs with is not known.", judgeSettingsKnown)
+
+// judgeSettingsKnown wants to see before a restart what the next gate compares
+// after it. A broker that answers nothing has nothing to be compared with, and its
+// restart may be what it needs.
+func judgeSettingsKnown(l *look) {
+	l.todo = "After the restart nobody could tell whether a setting was lost. Let migrator ask the brokers (DescribeConfigs on the cluster for its user). Where that cannot be, accept this gate: the roll goes on without that comparison."
+	if !l.needStep() {
+		return
+	}
+	for _, n := range l.batch() {
+		f := l.v.Snapshot.Settings[n.ID]
+		list, told := peek(l, f)
+		_, answers := peek(l, l.v.Snapshot.API[n.ID])
+		switch {
+		case told && len(list) > 0:
+		case !answers:
+			if _, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok {
+				l.note("%s does not answer: nothing of it can be compared after its restart", n.Name())
+			}
+		case told:
+			l.bad(unread, "%s names no setting", n.Name())
+		case f.Known() || f.Begun().IsZero():
+			_, _ = use(l, n.Name()+"'s settings", f) // not asked yet, or too long ago
+		default:
+			l.bad(unread, "%s answers and does not say what it runs with: %s", n.Name(), sanitize.Line(f.Cause()))
+		}
+	}
+	l.pass("what %s with is known", running(l.v.Step.Batch))
+}
+
+const SettingsInForce = "settings-in-force" // what brokers run with is as before, but for what the plan or people changed
+
+var settingsInForceGate = availability(SettingsInForce, "MIG159", "The brokers of the batch run with the settings that they had before their restart.",
+	"A restarted broker lost settings.", judgeSettingsInForce, ModeReached)
+
+// judgeSettingsInForce finds what a restart changed silently: a broker in another
+// mode can drop dynamic settings, or read what its earlier process did not.
+func judgeSettingsInForce(l *look) {
+	l.todo = "Bring the old value back with the command that this gate names. It takes effect without a restart, and the roll goes on by itself. If the new value is right, accept the gate."
+	if !l.needStep() {
+		return
+	}
+	before := l.v.Step.Baseline.InForce
+	found := map[int32][]changed{}
+	for _, n := range l.batch() {
+		if before == nil || !slices.Contains(before.Brokers, n.ID) {
+			_, _ = on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running)
+			l.note("nothing was recorded of %s before its restart: there is nothing to compare with", n.Name())
+			continue
+		}
+		list, ok := use(l, n.Name()+"'s settings", l.v.Snapshot.Settings[n.ID])
+		switch {
+		case !ok:
+		case len(list) == 0:
+			l.unsure("%s names no setting", n.Name())
+		default:
+			// What the step's file changes and nobody had set dynamically is right as it is.
+			all := slices.DeleteFunc(before.changed(n.ID, list), func(c changed) bool { return c.rewritten && !c.dynamic })
+			if l.v.Step.Installs[n.ID] != "" {
+				all = l.besideSoftware(n, all)
+			}
+			if len(all) > 0 {
+				found[n.ID] = all
+			}
+		}
+	}
+	if len(found) > 0 {
+		l.weigh(found)
+	}
+	l.pass("%s with the settings of before", running(l.v.Step.Batch))
+}
+
+// loss is a change that nobody asked for. Many brokers can have the same one.
+type loss struct {
+	changed
+	from string // the znode that still has another value; empty: none
+}
+
+// weigh leaves out what the plan's files and people changed, and names the rest.
+func (l *look) weigh(found map[int32][]changed) {
+	all, ok := useAged(l, "whether somebody changed dynamic settings", l.v.Snapshot.Dynamic, ageRule{limit: max(l.v.Settings.MaxFactAge, dynamicMaxAge), afterEffect: true})
+	if !ok {
+		for _, id := range slices.Sorted(maps.Keys(found)) {
+			l.unsure("why %s of broker %d", found[id][0], id)
+		}
+		return
+	}
+	lost := map[loss][]int32{}
+	var byPeople []string
+	for _, id := range slices.Sorted(maps.Keys(found)) {
+		dynamic := map[string]configgen.Dynamic{}
+		for _, d := range configgen.EffectiveDynamic(id, all) {
+			dynamic[d.Key] = d
+		}
+		for _, c := range found[id] {
+			d, set := dynamic[c.key]
+			switch {
+			case set && !d.Secret && !strings.Contains(d.Value, "${") && !configgen.Alike(brief(d.Value), c.after):
+				lost[loss{c, d.From}] = append(lost[loss{c, d.From}], id)
+			case set, c.dynamic:
+				byPeople = append(byPeople, c.key)
+			case !c.rewritten:
+				lost[loss{c, ""}] = append(lost[loss{c, ""}], id)
+			}
+		}
+	}
+	if len(byPeople) > 0 {
+		slices.Sort(byPeople)
+		l.note("changed meanwhile as dynamic settings: %s", listed(slices.Compact(byPeople), ", "))
+	}
+	l.blame(lost)
+}
+
+// blame names each change once, with its brokers; what costs records comes first.
+func (l *look) blame(lost map[loss][]int32) {
+	order := slices.SortedFunc(maps.Keys(lost), func(a, b loss) int { return cmp.Or(byImportance(a.changed, b.changed), cmp.Compare(a.from, b.from)) })
+	for i, c := range order {
+		still := ""
+		if c.from != "" {
+			still = ", although " + c.from + " says otherwise"
+		}
+		l.bad(c.String(), "%s on %s%s", c, brokers(lost[c]), still)
+		if i == 0 {
+			l.todo = c.remedy(lost[c])
+		}
+	}
+}
+
+func brokers(ids []int32) string {
+	if len(ids) == 1 {
+		return fmt.Sprintf("broker %d", ids[0])
+	}
+	return "brokers " + idList(ids)
+}
+
+// String is the change as people see and accept it: on whatever broker.
+func (c changed) String() string {
+	return fmt.Sprintf("%s was %q and is %q", sanitize.Line(c.key), sanitize.Line(configgen.Redact(c.key, c.before)), sanitize.Line(configgen.Redact(c.key, c.after)))
+}
+
+// typed is what can be pasted into a shell as it is.
+var typed = regexp.MustCompile(`^[A-Za-z0-9_.:/@+,-]+$`)
+
+// remedy is what brings the old value back.
+func (l loss) remedy(ids []int32) string {
+	const harmless = " If the new value is right, accept this gate: that covers the same change on other brokers."
+	if !configgen.Changeable(l.key) || !typed.MatchString(l.before) || !typed.MatchString(l.key) {
+		return "If the old value must stay: write it into the node's settings in migrations.yaml and restart the service, which offers the rest as a new plan." + harmless
+	}
+	value := l.before
+	if strings.Contains(value, ",") {
+		value = "'[" + value + "]'"
+	}
+	return fmt.Sprintf("Bring the old value back now, on each named broker: `kafka-configs.sh --bootstrap-server ... --entity-type brokers --entity-name %d --alter --add-config %s=%s`. The roll goes on once it is in force; after a block, `migrator retry`.", ids[0], l.key, value) + harmless
+}

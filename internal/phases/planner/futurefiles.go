@@ -1,0 +1,45 @@
+package planner
+
+import (
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+)
+
+// FutureFile is a file that a node is going to get.
+type FutureFile struct {
+	Mode cluster.Mode
+	File []byte // with its secrets
+}
+
+// FutureFiles are those that later plans write, by node, each made from the one
+// before. What cannot be made is left out: no plan can be made then.
+func FutureFiles(m config.Migration, snap facts.Snapshot, k *Memo) map[int32][]FutureFile {
+	b := Builder{In: Inputs{Migration: m, Snapshot: snap, Memo: k}}
+	out := map[int32][]FutureFile{}
+	for _, n := range m.Nodes {
+		file, ok := snap.Files[n.ID].Get()
+		if !ok || n.Role == cluster.Broker && !file.Exists {
+			continue
+		}
+		modes := []cluster.Mode{cluster.ZKMigrating, cluster.KRaft}
+		if n.Role == cluster.Controller {
+			modes[0] = cluster.KRaftMigrating
+		}
+		if at := slices.Index(modes, file.Mode); file.Exists && at >= 0 {
+			modes = modes[at+1:] // it has come so far already
+		}
+		before, content := file.SHA256, file.Content
+		for _, mode := range modes {
+			next, err := b.RenderFrom(n, mode, before, content)
+			if err != nil {
+				break
+			}
+			before, content = next.After, next.File
+			out[n.ID] = append(out[n.ID], FutureFile{mode, content})
+		}
+	}
+	return out
+}

@@ -1,0 +1,126 @@
+package planner
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/plan"
+)
+
+// Edited answers a node's file before and after an edit, by hash, and the redacted diff.
+func (b *Builder) Edited(n config.Node, edit configgen.Edit) (before, after string, diff plan.Diff, err error) {
+	f, m := b.In.Snapshot.Files[n.ID], b.In.Migration
+	file, ok := f.Get()
+	if !ok || !file.Exists {
+		return "", "", plan.Diff{}, fmt.Errorf("%s of %s cannot be read: %s", n.Properties, n.Name(), cmp.Or(f.Cause(), "it does not exist"))
+	}
+	settings := configgen.Settings{KafkaVersion: m.Kafka.Version}
+	if edit == configgen.FindQuorum {
+		settings.Quorum = quorumOf(m)
+	}
+	out, err := b.In.Memo.render(rendering{node: n.ID, edit: edit, before: file.SHA256}, n, file.Content, settings)
+	if err != nil {
+		return "", "", plan.Diff{}, err
+	}
+	b.Contents[file.SHA256], b.Contents[out.After] = file.Content, out.File
+	return file.SHA256, out.After, out.Diff, nil
+}
+
+// editOf is what a step of a journey's plan changes in files.
+func editOf(row catalog.Plan, step plan.Step) configgen.Edit {
+	for _, s := range row.Steps {
+		if s.Kind == step.Kind {
+			return s.Edit
+		}
+	}
+	return ""
+}
+
+// upgradeRoll restarts nodes in the mode that they have.
+func (b *Builder) upgradeRoll(s catalog.Step) error {
+	err := b.Roll(s, func(n config.Node, _ cluster.Mode) (string, string, plan.Diff, error) { return b.Edited(n, s.Edit) })
+	if err != nil || s.Role != cluster.Broker || len(b.Steps) == 0 {
+		return err
+	}
+	// They are about the whole plan, and stand at its top.
+	var warnings []string
+	switch s.Edit {
+	case configgen.ForKafka4:
+		warnings, err = b.on4()
+	case configgen.RaiseProtocol:
+		warnings = b.oldFormats()
+	default:
+	}
+	b.Steps[0].Warnings = append(b.Steps[0].Warnings, warnings...)
+	return err
+}
+
+// edit writes the files of nodes that go on running.
+func (b *Builder) edit(s catalog.Step) error {
+	for _, n := range b.In.Migration.Nodes {
+		if s.Role != "" && n.Role != s.Role {
+			continue
+		}
+		before, after, diff, err := b.Edited(n, s.Edit)
+		if err != nil {
+			return err
+		}
+		if before != after {
+			s.Batch, s.Diffs = append(s.Batch, n.ID), append(s.Diffs, diff)
+			s.Actions = append(s.Actions, plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: len(s.Actions) / writesAtOnce, Node: &n.ID, Path: n.Properties, Before: before, After: after})
+		}
+	}
+	if len(s.Batch) > 0 {
+		b.Add(s.Step)
+	}
+	return nil
+}
+
+// writesAtOnce keeps a thousand brokers from being written to in the same moment.
+const writesAtOnce = 16
+
+func (b *Builder) raise(s catalog.Step) error {
+	levels, err := b.journey().Raises(b.In.Plan.Name)
+	if err != nil || len(levels) == 0 {
+		return err
+	}
+	var said []string
+	for i, l := range levels {
+		said = append(said, fmt.Sprintf("%s from level %d to %d", l.Feature, l.From, l.To))
+		s.Actions = append(s.Actions, plan.Action{ID: "raise-" + l.Feature, Kind: plan.RaiseFeature, Stage: i, Feature: l.Feature, Level: l.To})
+	}
+	s.Sentence = "raise " + strings.Join(said, ", ")
+	if b.In.Plan.Name == catalog.Features {
+		s.Warnings = []string{"Other features stay off; kafka-features.sh turns them on. Read up on eligible.leader.replicas.version first: it deletes min.insync.replicas of single brokers and sets one for all."}
+	}
+	b.Add(s.Step)
+	return nil
+}
+
+func (b *Builder) zooKeeperOff() bool {
+	members, _ := b.In.Snapshot.Ensemble.Get()
+	return facts.ZooKeeperOff(members)
+}
+
+func (b *Builder) retire(s catalog.Step) {
+	zk := b.In.Migration.ZooKeeper
+	s.Warnings = catalog.Elsewhere()
+	switch {
+	case b.zooKeeperOff():
+		s.Sentence = "see that ZooKeeper stays off; it is too late for a last backup"
+	case len(zk.Retire.Servers) == 0:
+		s.Sentence = "wait until a person has stopped every server of " + zk.Connect + "; zookeeper.retire.stop would name the command"
+	default:
+		s.Sentence = "stop every server of " + zk.Connect
+		for _, server := range zk.Retire.Servers {
+			s.Actions = append(s.Actions, plan.Action{ID: fmt.Sprintf("stop-zookeeper-%d", server.ID), Kind: plan.StopZooKeeper, Server: server.Address(), Argv: server.Commands.Stop})
+		}
+	}
+	b.Add(s.Step)
+}

@@ -1,0 +1,65 @@
+package runbook
+
+import (
+	"fmt"
+	"strings"
+
+	"migrator/internal/base/shellquote"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// upgradeAction is what only plans with software do.
+func (w *writer) upgradeAction(a plan.Action) {
+	m := w.in.Migration
+	switch a.Kind {
+	case plan.FindSoftware:
+		w.para("See that Kafka %s is on every node's machine. This names those that lack it (MIG441):", a.Version)
+		w.code(shellquote.Join([]string{"migrator", "preflight", m.Name}))
+	case plan.Install:
+		w.para("Put Kafka %s in place for node %s:", a.Version, node(a))
+		w.code(w.on(a.Node, a.Argv))
+		if a.After != "" {
+			w.para("That may have replaced its file. Put it back unless this prints %s:", a.After)
+			w.code(w.on(a.Node, []string{"sha256sum", a.Path}))
+		}
+	case plan.RaiseFeature:
+		w.code(shellquote.Join([]string{"kafka-features.sh", "--bootstrap-server", w.tools.bootstrap, "upgrade", "--feature", fmt.Sprintf("%s=%d", a.Feature, a.Level)}))
+	case plan.LastBackup:
+		w.code(shellquote.Join([]string{"migrator", "backup", m.Name, "--out", m.Name + "-last.znodes"}))
+	case plan.StopZooKeeper:
+		for _, server := range m.ZooKeeper.Retire.Servers {
+			if server.Address() == a.Server {
+				w.para("Stop ZooKeeper at %s:", a.Server)
+				w.code(on(server, a.Argv))
+			}
+		}
+	default:
+	}
+}
+
+// upgradeChecks are their gates.
+func (w *writer) upgradeChecks(gate string, s plan.Step) ([]look, bool) {
+	const versionLine = "Kafka version: "
+	switch gate {
+	case gates.VersionReached:
+		return w.lines(w.batch(s), versionLine, "the last line names the version that was installed"), true
+	case gates.OnBridge:
+		nodes := w.batch(s)
+		if len(nodes) == 0 {
+			nodes = w.of(cluster.Broker)
+		}
+		return w.lines(nodes, versionLine, "the last line names 3.9"), true
+	case gates.TakenBy4:
+		return []look{{w.tools.topics("--describe", "--topics-with-overrides"), "no segment.bytes is below 1048576, nor a broker's dynamic log.segment.bytes"}}, true
+	case gates.FeaturesRaised:
+		return []look{{w.tools.features(), "FinalizedVersionLevel is the new one"}}, true
+	case gates.ZooKeeperUnused:
+		return []look{{strings.ReplaceAll(w.members(), "echo srvr", "echo cons"), "no line has `sid=`, whenever you look within " + w.in.Migration.ZooKeeper.Retire.Quiet.String()}}, true
+	case gates.ZooKeeperOff:
+		return []look{{w.members(), "no server accepts the connection"}}, true
+	default:
+		return nil, false
+	}
+}

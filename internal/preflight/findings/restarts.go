@@ -1,0 +1,40 @@
+package findings
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/phases/gates"
+)
+
+var killCommands = map[string]bool{"kill": true, "pkill": true, "killall": true}
+
+var stopBypassesManager = row{Row{Code: "MIG390", Severity: Block, Kind: gates.Availability, Title: "A node that is stopped is started again by its service manager.",
+	Why: "It runs with its old file in the middle of its step: the roll stands still there.", Reference: "systemd.service(5), Restart=; docker run, restart policies"}, checkStopBypassesManager}
+
+// checkStopBypassesManager: whoever ends a process behind its manager's back gets a new
+// one, with the file that was to be replaced meanwhile. A script that is not known
+// to end processes may well ask the manager.
+func checkStopBypassesManager(l *look) {
+	l.eachManaged(l.s.Migration.Nodes, "", func(n config.Node, m config.Manager, seen Managed) {
+		sweep := l.s.Machines[n.ID].Sweep
+		kills := sweep != nil && !sweep.InUnit || slices.ContainsFunc(n.Commands.Stop, func(a string) bool { return killCommands[path.Base(a)] })
+		if !kills || m.Stops(n.Commands.Stop) {
+			return
+		}
+		var why string
+		switch {
+		case seen.Unit != nil && seen.Unit.restartsAfterTerm():
+			why = fmt.Sprintf("%s has Restart=%s", m.Unit, seen.Unit.Restart)
+		case seen.Container != nil && seen.Container.policy() != "no":
+			why = fmt.Sprintf("the container %s has the restart policy %s", m.Unit, seen.Container.Restart)
+		default:
+			return
+		}
+		l.found(n.Name(), fmt.Sprintf("commands.stop runs %s, which does not tell whatever started the node: %s", n.Commands.Stop[0], why),
+			fmt.Sprintf("Write into migrations.yaml stop: [%s]", strings.Join(m.Command("stop", m.Unit), ", ")))
+	})
+}

@@ -1,0 +1,55 @@
+package findings
+
+import (
+	"strings"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+	"migrator/internal/phases/gates"
+)
+
+// Unreached is the code of the finding that says why nothing could be seen of a
+// machine; what rests on that is not judged.
+const Unreached = "MIG300"
+
+// OutOfReach says that somebody tried to reach the machine, in vain.
+func (m Machine) OutOfReach() bool { return !m.Way.Known() && !m.Way.Begun().IsZero() }
+
+var unreachedMachines = row{Row{Code: Unreached, Severity: Block, Kind: gates.Safety, Plan: true, Title: "A node's machine cannot be reached.",
+	Why: "Its files, folders, logs and processes are unknown, and nothing can be done there.", Reference: "migrations.yaml, access"}, checkUnreachableHosts}
+
+// checkUnreachableHosts has one item for each cause: where a key is refused, twenty
+// nodes have one fault.
+func checkUnreachableHosts(l *look) {
+	nodes := map[string][]string{}
+	for _, n := range l.s.Migration.Nodes {
+		if m := l.s.Machines[n.ID]; m.OutOfReach() {
+			nodes[m.Way.Cause()] = append(nodes[m.Way.Cause()], n.Name())
+		}
+	}
+	for cause, names := range nodes {
+		// Its end is the command that helps.
+		l.items = append(l.items, Item{Where: sanitize.Line(strings.Join(names, ", ")), Seen: sanitize.Truncate(cause, sanitize.MaxCauseBytes),
+			Fix: "Make the way that access describes work; until then nothing else can be said of these nodes."})
+	}
+}
+
+// unreachable leaves to the finding above what is not known of a machine for its reason.
+func (l *look) unreachable(n config.Node) bool {
+	if !l.s.Machines[n.ID].OutOfReach() {
+		return false
+	}
+	l.behind(Unreached)
+	return true
+}
+
+// OutOfReach are the nodes of which nothing could be seen on their machines.
+func (s *Survey) OutOfReach() []int32 {
+	var out []int32
+	for _, n := range s.Migration.Nodes {
+		if s.Machines[n.ID].OutOfReach() {
+			out = append(out, n.ID)
+		}
+	}
+	return out
+}

@@ -1,0 +1,151 @@
+package survey
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"migrator/internal/preflight/draft"
+	"migrator/internal/remote"
+	"migrator/internal/remote/sshtest"
+)
+
+// brokerRuns starts what looks like a broker, with its file and its log folder.
+func brokerRuns(t *testing.T, id, cluster, more string) (file, data string) {
+	t.Helper()
+	dir := t.TempDir()
+	file, data = filepath.Join(dir, "server.properties"), filepath.Join(dir, "data")
+	if err := os.Mkdir(data, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	for path, text := range map[string]string{
+		file:                                   fmt.Sprintf("%s\nlog.dirs=%s\n%s\n", id, data, more),
+		filepath.Join(data, "meta.properties"): "version=0\nbroker.id=7\ncluster.id=" + cluster + "\n",
+	} {
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	sshtest.Kafka(t, file)
+	return file, data
+}
+
+// Two clusters of one machine both had a broker 7, one by an id that Kafka gave.
+func TestABrokerIsKnownByItsFolder(t *testing.T) {
+	brokerRuns(t, "broker.id=7", "another", "")
+	file, data := brokerRuns(t, "broker.id=-1", "ours", "")
+	brokerRuns(t, "node.id=7", "ours", "process.roles=broker")
+	c := draft.Cluster{ID: "ours", Brokers: []draft.Broker{{ID: 7, Host: "b7"}, {ID: 8, Host: "b8"}}}
+	if err := InspectHosts(t.Context(), &c, nil); err != nil {
+		t.Fatal(err)
+	}
+	n := c.Brokers[0].Node
+	if n == nil || n.Properties != file || !slices.Equal(n.LogDirs, []string{data}) || n.User == "" || !n.Access.IsLocal() {
+		t.Errorf("broker 7 is %+v, want the one with %s", n, file)
+	}
+	// Why depends on what else runs here: another Kafka may hide its file.
+	if c.Brokers[1].Node != nil || !strings.HasPrefix(Unseen(c), "broker 8 was not seen: ") {
+		t.Errorf("broker 8 is %+v: %s", c.Brokers[1].Node, Unseen(c))
+	}
+}
+
+// A login without sudo was told that no broker runs there.
+func TestABrokerWhoseFileIsHiddenIsSaidToRun(t *testing.T) {
+	file, _ := brokerRuns(t, "broker.id=7", "ours", "")
+	if err := os.Remove(file); err != nil {
+		t.Fatal(err)
+	}
+	c := draft.Cluster{ID: "ours", Brokers: []draft.Broker{{ID: 7, Host: "b7"}}}
+	if err := InspectHosts(t.Context(), &c, nil); err != nil {
+		t.Fatal(err)
+	}
+	if got := Unseen(c); !strings.Contains(got, "its file cannot be read") || !strings.Contains(got, "sudo") {
+		t.Errorf("it says %s", got)
+	}
+}
+
+// The brokers of machines within this one were said to hide their files, which were
+// looked for at the same paths here.
+func TestWhatRunsInAMachineWithinIsNotOnThisOne(t *testing.T) {
+	const container = "0::/system.slice/docker-a6c72727297dfb4ffe30eacf06eef69e0eee2b11b47a4f56afca2c5897a35670.scope"
+	var got []string
+	for _, k := range javasOf("space pid:[1]\n" +
+		"pid 10\nspace pid:[1]\ngroup 0::/system.slice/kafka.service\n" +
+		"pid 11\nspace pid:[2]\ngroup 0::/lxc.payload.b1/system.slice/kafka.service\n" +
+		"pid 12\nspace pid:[3]\ngroup " + container + "\n" +
+		"pid 13\nspace \nuser kafka\nend\n") {
+		got = append(got, k.pid)
+	}
+	if diff := cmp.Diff([]string{"10", "12", "13"}, got); diff != "" {
+		t.Errorf("processes of this machine and its containers (-want +got):\n%s", diff)
+	}
+}
+
+// A folder that cannot be read may be any cluster's, so one that says its name counts first.
+func TestABrokerIsTakenByItsClusterFirst(t *testing.T) {
+	c := draft.Cluster{ID: "ours", Brokers: []draft.Broker{{ID: 7}}}
+	meet(&c, visit{found: []jvm{{id: 7, node: draft.Node{Properties: "/another"}}, {id: 7, cluster: "ours", node: draft.Node{Properties: "/ours"}}}}, "")
+	if n := c.Brokers[0].Node; n == nil || n.Properties != "/ours" {
+		t.Errorf("broker 7 is %+v", n)
+	}
+}
+
+func TestWhoseProcessItIs(t *testing.T) {
+	const id = "a6c72727297dfb4ffe30eacf06eef69e0eee2b11b47a4f56afca2c5897a35670"
+	type owner struct{ Unit, Program, Container string }
+	for name, tt := range map[string]struct {
+		groups []string
+		want   owner
+	}{
+		"a unit":                           {[]string{"0::/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
+		"one of a template":                {[]string{"0::/system.slice/system-kafka.slice/kafka@1.service"}, owner{Unit: "kafka@1.service"}},
+		"a container":                      {[]string{"0::/system.slice/docker-" + id + ".scope"}, owner{Program: "docker", Container: id}},
+		"one of the older kind":            {[]string{"4:memory:/docker/" + id}, owner{Program: "docker", Container: id}},
+		"podman's":                         {[]string{"0::/machine.slice/libpod-" + id + ".scope"}, owner{Program: "podman", Container: id}},
+		"a unit of a machine in container": {[]string{"7:blkio:/docker/" + id, "0::/docker/" + id + "/system.slice/kafka.service"}, owner{Unit: "kafka.service"}},
+		"a person's session":               {[]string{"0::/user.slice/user-0.slice/session-3.scope"}, owner{}},
+		"a person's own manager":           {[]string{"0::/user.slice/user-1000.slice/user@1000.service/app.slice/kafka.service"}, owner{}},
+	} {
+		program, container := containerIn(tt.groups)
+		if diff := cmp.Diff(tt.want, owner{unitIn(tt.groups), program, container}); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+	}
+}
+
+// kafka-quorum.service was there, and init proposed another unit beside it.
+func TestAControllersUnitIsKnownByWhatItStarts(t *testing.T) {
+	dir := t.TempDir()
+	const systemctl = `#!/bin/sh
+case "$*" in
+list-unit-files*"*kafka*"*) echo "kafka.service enabled"; echo "kafka-quorum.service disabled" ;;
+"cat -- kafka.service") echo "ExecStart=/opt/kafka/start /etc/kafka/server.properties" ;;
+"cat -- kafka-quorum.service") echo "ExecStart=/opt/kafka/start /etc/kafka/controller.properties" ;;
+*) exit 1 ;;
+esac
+`
+	if err := os.WriteFile(filepath.Join(dir, "systemctl"), []byte(systemctl), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	l := looker{machine: remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil)}
+	if u := l.controllerUnit(t.Context()); u.Name != "kafka-quorum" {
+		t.Errorf("the unit is %q", u.Name)
+	}
+}
+
+func TestWhereTheSoftwareIs(t *testing.T) {
+	for classPath, want := range map[string]string{
+		"/opt/kafka/bin/../libs/a.jar:/opt/kafka/bin/../libs/kafka_2.13-3.9.2.jar": "/opt/kafka/libs",
+		"/opt/kafka/libs/*": "/opt/kafka/libs",
+		"/opt/x.jar":        "",
+	} {
+		if got := libsOf([]string{"java", "-cp", classPath, "kafka.Kafka", "x"}); got != want {
+			t.Errorf("%s: %q, want %q", classPath, got, want)
+		}
+	}
+}

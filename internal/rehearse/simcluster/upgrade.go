@@ -1,0 +1,177 @@
+package simcluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/base/sleep"
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+const kafka4 = "4.1.1"
+
+// journey gives every node software, and ZooKeeper its commands.
+func (o Options) journey(m *config.Migration) {
+	m.Kafka.Version, m.Route = o.From, cmp.Or(o.Route, config.Documented)
+	for i, n := range m.Nodes {
+		install := func(version string) []string { return []string{"sim", "install", fmt.Sprint(n.ID), version} }
+		m.Nodes[i].Software = []config.Software{
+			{Version: kafkaVersion, Install: install(kafkaVersion), Back: install(o.From)},
+			{Version: kafka4, Install: install(kafka4), Back: install(kafkaVersion)}}
+	}
+	m.ZooKeeper.Retire.Quiet = time.Minute
+	for id := int32(1); id <= 3; id++ {
+		m.ZooKeeper.Retire.Servers = append(m.ZooKeeper.Retire.Servers,
+			config.Node{Node: cluster.Node{ID: id, Host: fmt.Sprint("zk", id), Port: 2181}, Commands: config.Commands{Stop: []string{"sim", "stop"}}})
+	}
+}
+
+// supported are the highest levels of features that a version runs with.
+func supported(version string) map[string]int16 {
+	if version == kafka4 {
+		return map[string]int16{cluster.MetadataVersion: 27, cluster.KRaftVersion: 1, "group.version": 1, "transaction.version": 2}
+	}
+	level, _ := configgen.FeatureLevel(version)
+	return map[string]int16{cluster.MetadataVersion: level}
+}
+
+func (q *quorum) finalized() map[string]int16 {
+	out := map[string]int16{cluster.MetadataVersion: q.level}
+	maps.Copy(out, q.features)
+	return out
+}
+
+// startsWith judges the software and the file of a new process together.
+func (c *Cluster) startsWith(n *node) error {
+	p := n.proc
+	wrong := func(text string) {
+		c.rules.disaster(fmt.Sprintf("node %d starts with Kafka %s %s", n.ID, p.version, text))
+	}
+	switch {
+	case p.version == kafka4 && c.quorum.state != cluster.StatePostMigration:
+		wrong("before the migration has ended")
+	case p.mode == cluster.KRaft && supported(p.version)[cluster.MetadataVersion] < c.quorum.level, configgen.Outgrew(p.file, p.version):
+		wrong("after its version was raised")
+	case p.version == kafka4 && n.broker() && slices.ContainsFunc(c.controllers(), func(o *node) bool { return o.software != kafka4 }):
+		wrong("before the controllers")
+	case n.broker() && p.mode != cluster.KRaft && configgen.Pinned(p.file) == "" && cluster.Series(p.version) != cluster.Series(c.cfg.Kafka.Version):
+		wrong("and raises its protocol version unasked")
+	case n.installs == StartsNot && p.version != c.cfg.Kafka.Version:
+		return errors.New("fatal error during startup")
+	}
+	return nil
+}
+
+func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, error) {
+	if err := sleep.For(ctx, writeTime); err != nil {
+		return execute.Result{}, err
+	}
+	c, a := l.c, t.Action
+	return execute.Result{Detail: "done"}, l.within(func() error {
+		switch a.Kind {
+		case plan.FindSoftware:
+			for _, n := range c.nodes {
+				if n.installs == NotThere {
+					return fmt.Errorf("%s lacks it", n.Name())
+				}
+			}
+		case plan.Install:
+			n, err := l.target(t)
+			if err != nil {
+				return err
+			}
+			return c.install(n, a.Argv[len(a.Argv)-1])
+		case plan.RaiseFeature:
+			return c.raise(a.Feature, a.Level)
+		case plan.StopZooKeeper:
+			c.zk.members[slices.Index(strings.Split(zooKeeperAddress, ","), a.Server)] = false
+		default:
+		}
+		return nil
+	})
+}
+
+func (c *Cluster) install(n *node, version string) error {
+	if n.proc != nil {
+		c.rules.disaster(fmt.Sprintf("the software of node %d is replaced while it runs", n.ID))
+	}
+	switch n.installs {
+	case NotThere, Fails:
+		return errors.New("exited 1")
+	case DoesNothing:
+	default:
+		n.software = version
+	}
+	return nil
+}
+
+func (c *Cluster) raise(feature string, level int16) error {
+	for _, n := range c.nodes {
+		if supported(n.software)[feature] < level {
+			return fmt.Errorf("%s does not support level %d of %s", n.Name(), level, feature)
+		}
+	}
+	if feature == cluster.MetadataVersion {
+		c.quorum.level = level
+		return nil
+	}
+	if c.quorum.features == nil {
+		c.quorum.features = map[string]int16{}
+	}
+	c.quorum.features[feature] = level
+	return nil
+}
+
+// InstallFault is what goes wrong with a node's new software.
+type InstallFault int
+
+// Faults of software.
+const (
+	Works       InstallFault = iota
+	NotThere                 // and who asks is told so
+	Fails                    // the command does
+	DoesNothing              // the command succeeds, and the node keeps what it has
+	StartsNot                // no process lives with another version than the first
+)
+
+// BreakInstall says how a node's software behaves from now on.
+func (c *Cluster) BreakInstall(id int32, how InstallFault) {
+	defer c.hold()()
+	c.nodes[id].installs = how
+}
+
+// SetZooKeeperClients says from which addresses other programs have a session at ZooKeeper.
+func (c *Cluster) SetZooKeeperClients(addresses ...string) {
+	defer c.hold()()
+	c.zk.guests = addresses
+}
+
+// Arrived is what a journey has changed.
+type Arrived struct {
+	Versions  []string // that nodes run, each once
+	Features  map[string]int16
+	ZooKeeper bool // a server runs
+}
+
+// Arrived says it of the present.
+func (c *Cluster) Arrived() Arrived {
+	defer c.still()()
+	out := Arrived{Features: c.quorum.finalized(), ZooKeeper: slices.Contains(c.zk.members, true)}
+	for _, n := range c.nodes {
+		if n.proc != nil && !slices.Contains(out.Versions, n.proc.version) {
+			out.Versions = append(out.Versions, n.proc.version)
+		}
+	}
+	slices.Sort(out.Versions)
+	return out
+}

@@ -1,0 +1,172 @@
+package rehearse
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/dryrun"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
+	"migrator/internal/rehearse/lab"
+)
+
+// tried are the patches that stand for a release named by two numbers.
+var tried = map[string]string{"3.6": "3.6.2", "3.7": "3.7.2", "3.8": "3.8.1", "3.9": lab.DefaultVersion, "4": "4.1.1", "4.x": "4.1.1", "4.1": "4.1.1"}
+
+var (
+	journeyFrom = regexp.MustCompile(`^3\.[6-9]\.\d+$`)
+	journeyTo   = regexp.MustCompile(`^(3\.9|4\.[1-9]\d*)\.\d+$`)
+)
+
+// journey completes the options of one; with neither From nor To there is none.
+func (o *Options) journey() error {
+	if o.From == "" && o.To == "" {
+		if o.Route != "" {
+			return usage("--route belongs to --from")
+		}
+		return nil
+	}
+	o.From, o.To = cmp.Or(tried[o.From], o.From, o.Kafka), cmp.Or(tried[o.To], o.To, tried["4"])
+	o.Route = or(o.Route, config.Documented)
+	switch {
+	case !journeyFrom.MatchString(o.From):
+		return usage("--from %q: want a version of Kafka from 3.6 to 3.9, such as 3.7.2", o.From)
+	case !journeyTo.MatchString(o.To):
+		return usage("--to %q: want 3.9, 4.1, or a later 4.x with all three numbers; a phase belongs to --config", o.To)
+	case o.Route != config.Documented && o.Route != config.Express:
+		return usage("--route %q: want documented or express", o.Route)
+	case cluster.Series(o.To) == cluster.Bridge:
+		o.Kafka = o.To
+	}
+	if o.RevertFrom = or(o.RevertFrom, cluster.Hybrid); o.RevertFrom == "none" {
+		o.RevertFrom = ""
+	}
+	return nil
+}
+
+// installs says that the journey has a plan of that name that only installs software.
+func (o *Options) installs(name cluster.Phase) bool {
+	return name == catalog.Software && o.Route == config.Documented && o.From != o.Kafka || name == catalog.Upgrade && cluster.Series(o.To) == cluster.Series4
+}
+
+// ensureJars gets every version on the way.
+func (o *Options) ensureJars(ctx context.Context) error {
+	for i, version := range slices.Compact([]string{or(o.From, o.Kafka), o.Kafka, or(o.To, o.Kafka)}) {
+		jars, err := lab.EnsureJars(ctx, version, o.Stderr)
+		if err != nil {
+			return err
+		}
+		if i > 0 {
+			o.software = append(o.software, jars)
+		}
+	}
+	return nil
+}
+
+// outline is what `plan --journey` says of the chosen route.
+func outline(ctx context.Context, m config.Migration, log *slog.Logger) (planner.Route, error) {
+	seen, err := dryrun.Look(ctx, m, "", nil, log)
+	if err != nil {
+		return planner.Route{}, err
+	}
+	return seen.Routes(m, time.Second)[0], nil
+}
+
+// Journey is what was announced of one, and how it left ZooKeeper.
+type Journey struct {
+	To        string
+	Route     planner.Route
+	ZooKeeper []string // servers that still ran at its end
+}
+
+func (s *stage) inspectUpgrade(ctx context.Context) (*Journey, error) {
+	if !s.cfg.Journey() {
+		return nil, nil
+	}
+	j := &Journey{To: or(s.cfg.Installs(cluster.Series4), s.cfg.Bridge()), Route: s.route}
+	for _, name := range s.cluster.ZooKeeperNames() {
+		runs, err := s.cluster.Running(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		if runs {
+			j.ZooKeeper = append(j.ZooKeeper, name)
+		}
+	}
+	return j, nil
+}
+
+func (j *Journey) promises(s Seen) []Promise {
+	version := func(n Node) string {
+		if n.Version != j.To {
+			return "logged " + orText(n.Version, "no version")
+		}
+		return ""
+	}
+	extra := detoured(s.Pack)
+	restarts := func(n Node) string {
+		if got := n.Starts - 1 - extra[n.ID]; got != j.Route.BrokerRestarts {
+			return fmt.Sprintf("%d restarts", got)
+		}
+		return ""
+	}
+	asPlanned := fmt.Sprintf("each broker was restarted %d times, as the plan of the route %s said", j.Route.BrokerRestarts, j.Route.Name)
+	if len(extra) > 0 {
+		asPlanned += ", and twice more for each restart that was taken back"
+	}
+	return []Promise{
+		everyNode(s, cluster.Broker, "every broker runs Kafka "+j.To, version),
+		everyNode(s, cluster.Controller, "every controller runs Kafka "+j.To, version),
+		everyNode(s, cluster.Broker, asPlanned, restarts),
+		{Text: "the journey stopped ZooKeeper", Kept: len(j.ZooKeeper) == 0, Seen: "still running: " + orText(strings.Join(j.ZooKeeper, ", "), "none")},
+	}
+}
+
+// detoured are the restarts that ways back cost each node: their own, and as many to
+// get there again.
+func detoured(p evidence.Pack) map[int32]int {
+	out := map[int32]int{}
+	for _, st := range p.Steps {
+		if st.Kind == plan.Roll && slices.ContainsFunc(p.Plans, func(pl evidence.Plan) bool { return pl.Revert && pl.Digest == st.Digest }) {
+			for _, id := range st.Batch {
+				out[id] += 2
+			}
+		}
+	}
+	return out
+}
+
+// to is where the detour leads.
+func (d *detour) to() cluster.Phase {
+	if d.from.Index() < 0 {
+		return plan.FormerSoftware
+	}
+	return cluster.Initial
+}
+
+// restartsBroker says that the plan of that name has come to a broker.
+func restartsBroker(now status.Status, name string) bool {
+	return now.Plan != nil && now.Plan.Name == name && now.Step != nil &&
+		slices.ContainsFunc(now.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && slices.Contains(now.Step.Batch, n.ID) })
+}
+
+// downgrade ends the detour once no node has the new software, and its plan is offered again.
+func (d *detour) downgrade(f *follower, now status.Status) (busy bool) {
+	if now.RunStatus != status.NeedsApproval || now.Plan.Name != string(d.from) || now.Revert.Software != "" {
+		return true
+	}
+	d.ended = true
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "back on the former software; forward again"))
+	return false
+}

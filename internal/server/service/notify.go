@@ -1,0 +1,58 @@
+package service
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/sleep"
+	"migrator/internal/server/notify"
+)
+
+// startNotifiers has the receivers of migrations.yaml told what is news, beside the machines. The
+// answer ends it and waits for it.
+func (s *Service) startNotifiers(ctx context.Context) (end func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	for _, r := range s.machines {
+		if r.teller.Disabled() {
+			continue // each status that somebody waits for is built
+		}
+		wg.Go(func() {
+			// After a panic the notifier starts again: it has to report that very panic.
+			for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
+				r.notify(ctx)
+			}
+		})
+	}
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+const notifierRestart = 5 * time.Second
+
+// notify runs the migration's notifier until ctx ends or the notifier panics.
+func (r *running) notify(ctx context.Context) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ctx = panics.WithHandler(ctx, func(value any, stack []byte) {
+		r.machine.Abandon(value, stack)
+		cancel()
+	})
+	defer panics.Contain(ctx)
+	news, giveBack := r.machine.Subscribe()
+	defer giveBack()
+	r.teller.Run(ctx, news, r.machine.Status)
+}
+
+// Messages says how messages fared with each receiver.
+func (s *Service) Messages() []notify.Count {
+	var out []notify.Count
+	for _, r := range s.machines {
+		out = append(out, r.teller.Counts()...)
+	}
+	return out
+}

@@ -1,0 +1,48 @@
+package web
+
+import (
+	"net/url"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+// RevertPage is the way back with its price, from the plan that would run.
+type RevertPage struct {
+	Still
+	To      cluster.Phase
+	Where   string // in words
+	Others  []Filter
+	Plan    *PlanView // nil: there is no way back now
+	Why     string    // there is none
+	Later   bool      // there may be one in a moment
+	Note    string    // on how safe it is
+	Command string
+}
+
+// NewRevertPage shows the way to load, to initial, or to the former software.
+func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string, notice *Notice, now time.Time) RevertPage {
+	out := RevertPage{Still: still(s, "/back", notice, now), To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
+	out.Again += "&to=" + url.QueryEscape(string(to))
+	for _, goal := range []struct {
+		to    cluster.Phase
+		where string
+	}{{cluster.Initial, "plain ZooKeeper"}, {cluster.Load, "ZooKeeper with the controllers kept"}} {
+		if goal.to == to {
+			out.Where = goal.where
+		}
+		if s.Phase != nil && s.Phase.Index() >= cluster.Hybrid.Index() { // before that there is one way alone
+			q := url.Values{"name": {s.Name}, "to": {string(goal.to)}}
+			out.Others = append(out.Others, Filter{Title: goal.where, URL: "/back?" + q.Encode(), Here: goal.to == to})
+		}
+	}
+	if to == plan.FormerSoftware {
+		out.Where, out.Others, out.Note, out.Later = "the former software", nil, "", s.Revert.Software != ""
+	}
+	if p != nil {
+		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest + " --confirm " + s.Name
+	}
+	return out
+}
