@@ -12,16 +12,16 @@ git cat-file -e "$base^{commit}" 2>/dev/null || {
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# New lines as FILE:FIRST:COUNT; of a file that git does not know yet, all.
+# New lines as FILE:FIRST:COUNT; of a file that git does not know yet, all. Moved files are followed.
 {
-	git diff --unified=0 --no-ext-diff --no-color --src-prefix=a/ --dst-prefix=b/ "$base" -- '*.go' |
+	git diff --find-renames=30% -l0 --unified=0 --no-ext-diff --no-color --src-prefix=a/ --dst-prefix=b/ "$base" -- '*.go' |
 		awk '/^\+\+\+ b\// { file = substr($0, 7) }
 			/^@@ / { split(substr($3, 2), at, ","); print file ":" at[1] ":" (at[2] == "" ? 1 : at[2]) }'
 	git ls-files --others --exclude-standard -- '*.go' | sed 's/$/:1:1000000/'
 } > "$work/new"
 
 # It exits 1 for findings. Error texts may begin with a capital: Kafka is a name.
-GOFLAGS= "${GO:-go}" run "$staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
+GOFLAGS=-trimpath "${GO:-go}" run "$staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
 	cat "$work/said" >&2
 	exit 1
 }

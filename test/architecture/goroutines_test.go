@@ -9,12 +9,13 @@ import (
 
 // A panic in any goroutine ends the process, and with it every migration of the service.
 func TestGoroutinesOfAMigration_ContainTheirPanics(t *testing.T) {
-	packages := []string{"orchestrate", "observe", "execute", "drill", "canary", "survey", "notify", "kafkaread", "noderead"}
+	packages := []string{"engine/orchestrate", "engine/observe", "engine/execute", "engine/drill", "kafka/canary", "kafka/kafkaread", "preflight/survey", "server/notify", "remote/noderead"}
 	exempt := []string{
 		"internal/engine/observe/nodes.go", // closes connections at shutdown
 		"internal/engine/execute/quorum",   // runs in a command, not in the service
 		"internal/engine/execute/znode",    // the ZooKeeper session outlives every context
 	}
+	requirePackages(t, packages)
 	for _, f := range sources(t) {
 		if !slices.Contains(packages, strings.TrimPrefix(f.pkg, "internal/")) || slices.ContainsFunc(exempt, func(prefix string) bool { return strings.HasPrefix(f.at, prefix) }) {
 			continue

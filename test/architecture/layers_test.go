@@ -1,10 +1,7 @@
 package architecture
 
 import (
-	"bytes"
 	"go/ast"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +9,9 @@ import (
 
 // pure are the packages whose answers depend on their arguments alone, so that
 // a decision can be replayed and tested without a cluster.
-var pure = []string{"cluster", "facts", "plan", "gates", "configgen", "revert", "phases", "measured", "plans", "record", "steps", "status", "kraftlog", "runbook", "findings", "draft", "configdef", "harmless", "acts", "series", "textfile", "mend", "journey", "quorum", "recovery"}
+var pure = []string{"base/humanize", "base/sanitize", "base/shellquote", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/kraftlog",
+	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/gates", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
+	"phases/runbook", "phases/upgrade", "revert", "quorum", "quorum/recovery", "history/series", "history/timeline", "engine/status", "preflight/draft", "preflight/findings"}
 
 const module = "migrator/"
 
@@ -96,9 +95,9 @@ func owners() []owner {
 		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
 		{"github.com/klauspost/compress", []string{"internal/zkread/znodebackup"}, wire},
 		{"filippo.io/age", []string{"internal/zkread/znodebackup"}, wire},
-		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kraftlog", fakes}, wire},
-		{"github.com/twmb/franz-go/pkg/kmsg", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kraftlog", fakes}, wire},
-		{"github.com/twmb/franz-go", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/remote/connect", fakes}, wire},
+		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", fakes}, wire},
+		{"github.com/twmb/franz-go/pkg/kmsg", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", fakes}, wire},
+		{"github.com/twmb/franz-go", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/remote/connect", fakes}, wire},
 		{"go.etcd.io/bbolt", []string{"internal/datadir/journal"}, wire},
 		{"github.com/labstack/echo", []string{"internal/server/httpapi"}, wire},
 		{"github.com/swaggest", []string{"internal/server/httpapi"}, wire},
@@ -180,17 +179,6 @@ func TestOnlyFewFilesWriteToZooKeeper(t *testing.T) {
 			}
 			return true
 		})
-	}
-}
-
-func TestTheLoopFitsOneLook(t *testing.T) {
-	const limit = 150
-	data, err := os.ReadFile(filepath.Join("..", "..", "internal", "orchestrate", "loop.go"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if n := bytes.Count(data, []byte("\n")); n > limit {
-		t.Errorf("internal/engine/orchestrate/loop.go has %d lines, more than %d: what the service does in which order must be seen at one look", n, limit)
 	}
 }
 

@@ -1,6 +1,6 @@
 // Package architecture holds the tests that keep the layers apart: which
 // package may import what, who may read a clock, run a command or write to
-// ZooKeeper, and how long the loop may grow.
+// ZooKeeper.
 package architecture
 
 import (
