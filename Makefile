@@ -8,6 +8,12 @@ ARCHS ?= amd64 arm64
 GO ?= go
 # Somebody else's checkout, such as a user's that root installs, is read all the same.
 COMMIT = $(shell git -c safe.directory='*' describe --always --dirty --abbrev=40 --exclude='*' 2>/dev/null)
+# The binary must not depend on this host's C library. Tests use the same settings, so
+# that they run what is shipped and share one build cache with it.
+export CGO_ENABLED = 0
+export GOFLAGS := $(GOFLAGS) -trimpath
+# Simulations and the compiler spend much of their time on garbage collection.
+check test nightly sim: export GOGC = 400
 WITHOUT_KAFKA = $$($(GO) list ./... | grep -v /test/lab)
 
 .PHONY: help build check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
@@ -37,8 +43,8 @@ test: jars sshd chromium promtool ## all that CI runs, real ZooKeeper and Kafka 
 	$(GO) test -count=1 -p 4 -timeout 40m $(WITHOUT_KAFKA)
 	$(GO) test -count=1 -timeout 40m ./test/lab
 
-nightly: jars sshd chromium promtool hosts-tools ## longer matrices: every test with the race detector, 3000 seeds of random faults, every death for real, more on real Kafka
-	MIGRATOR_NIGHTLY=1 SIM_SWEEP=1 SIM_N=3000 $(GO) test -race -count=1 -p 1 -timeout 180m ./...
+nightly: jars sshd chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
+	GO="$(GO)" sh test/nightly/run.sh $(SUITE)
 
 hosts: jars hosts-tools ## seven machines with systemd, ssh and sudo: there, back and to the end, as root
 	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestMachinesGoForwardAndBack|TestUnit_' ./test/hosts
@@ -92,9 +98,6 @@ bench: jars ## 404,000 znodes of a real ZooKeeper, read in bulk and plainly, sid
 licences: ## the licence texts of all that is linked into the program, as bin/LICENCES
 	@mkdir -p $(OUT)
 	GO="$(GO)" sh deploy/package/licences.sh > $(OUT)/LICENCES
-
-# A program for other machines must not depend on this one's C library.
-install package: export CGO_ENABLED = 0
 
 install: build licences ## build and install below PREFIX (/usr/local): the program, manual pages, completion for shells, an example
 	sh deploy/package/install.sh $(OUT) "$(DESTDIR)$(PREFIX)"

@@ -18,7 +18,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 # Tools run here, whatever the program is built for.
-tool() { env -u GOOS -u GOARCH GOFLAGS= "$GO" run "$@"; }
+tool() { env -u GOOS -u GOARCH GOFLAGS=-trimpath "$GO" run "$@"; }
 
 # What is the same for all architectures; the program tells of itself, so it is this machine's.
 root=$work/root name=migrator-$RELEASE

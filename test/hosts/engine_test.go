@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -32,7 +33,7 @@ type engine struct {
 const image = "migrator-host"
 
 // packages are those of a small server.
-const packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,procps,iproute2,openjdk-17-jre-headless"
+const packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,procps,iproute2,rpm,openjdk-17-jre-headless"
 
 // startEngine starts an engine that ends with the test, and builds the hosts'
 // system once.
@@ -49,7 +50,7 @@ func startEngine(t testing.TB) *engine {
 	}
 	e.starts()
 	t.Cleanup(e.ends)
-	e.build()
+	e.build(image, packages)
 	return e
 }
 
@@ -83,12 +84,14 @@ func (e *engine) restarts() {
 	e.starts()
 }
 
-func (e *engine) build() {
+func (e *engine) build(name, packages string) {
 	e.t.Helper()
-	if _, err := e.try("image", "inspect", image); err == nil {
+	cached := fmt.Sprintf("system-%08x", crc32.ChecksumIEEE([]byte(packages)))
+	defer func() { e.do("tag", cached, name) }()
+	if _, err := e.try("image", "inspect", cached); err == nil {
 		return
 	}
-	system := filepath.Join(e.cache, "system.tar")
+	system := filepath.Join(e.cache, cached+".tar")
 	if _, err := os.Stat(system); err != nil {
 		e.t.Log("building the hosts' system from packages, once")
 		aside := system + ".new"
@@ -99,7 +102,7 @@ func (e *engine) build() {
 			e.t.Fatal(err)
 		}
 	}
-	e.do("import", system, image)
+	e.do("import", system, cached)
 }
 
 // try runs a command of the engine.

@@ -47,7 +47,7 @@ Restart=no
 // installed is a machine on which the package was just installed.
 func installed(t *testing.T) *machines {
 	t.Helper()
-	deb := builtPackage(t)
+	deb := builtPackage(t, "deb")
 	m := &machines{engine: startEngine(t), names: []string{"ops"}}
 	m.wires()
 	m.runs(0, m.libs+":/opt/lab/kafka-3.9.2/libs:ro", deb+":/migrator.deb:ro")
@@ -110,15 +110,15 @@ func TestAPackageMigratesItsMachine(t *testing.T) {
 	}
 }
 
-func builtPackage(t *testing.T) string {
+func builtPackage(t *testing.T, kind string) string {
 	t.Helper()
 	out := t.TempDir()
 	if said, err := exec.CommandContext(t.Context(), "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH).CombinedOutput(); err != nil {
 		t.Fatalf("make package: %v\n%s", err, said)
 	}
-	found, err := filepath.Glob(out + "/package/*.deb")
+	found, err := filepath.Glob(out + "/package/*." + kind)
 	if err != nil || len(found) != 1 {
-		t.Fatalf("%v, %v, want one deb", found, err)
+		t.Fatalf("%v, %v, want one %s", found, err, kind)
 	}
 	return found[0]
 }

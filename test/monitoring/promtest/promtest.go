@@ -12,7 +12,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"testing"
@@ -231,10 +230,10 @@ func binary(t testing.TB) string {
 	return ""
 }
 
-// root is the root directory of the repository.
+// root is the root directory of the repository, seen from a package directly below test/.
 func root() string {
-	_, file, _, _ := runtime.Caller(0)
-	return filepath.Join(filepath.Dir(file), "..", "..", "..")
+	dir, _ := filepath.Abs(filepath.Join("..", "..")) // without a working directory, nothing is found there
+	return dir
 }
 
 func freeAddress(t testing.TB) string {

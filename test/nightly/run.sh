@@ -1,0 +1,40 @@
+#!/bin/sh
+# run.sh [SUITE...]: runs nightly suites one after another, all of them by default.
+# A failure does not stop the remaining suites. The summary has each result and time.
+set -eu
+cd "$(dirname "$0")/../.."
+go=${GO:-go}
+table=test/nightly/suites.txt
+known="$(awk '/^[a-z]/ && !seen[$1]++ { printf "%s ", $1 }' "$table")simulation"
+export MIGRATOR_NIGHTLY=1
+
+# shellcheck disable=SC2086 # a list of names
+[ $# -gt 0 ] || set -- $known
+for suite; do
+	case " $known " in
+	*" $suite "*) ;;
+	*) echo "unknown suite \"$suite\": choose from $known" >&2 && exit 2 ;;
+	esac
+done
+
+run_suite() {
+	if [ "$1" = simulation ]; then
+		SIM_SWEEP=1 SIM_N=3000 "$go" test -count=1 -timeout 80m ./internal/engine/orchestrate ./test/resilience ./test/wide
+		return
+	fi
+	package=$(awk -v suite="$1" '$1 == suite { print $2; exit }' "$table")
+	tests=$(awk -v suite="$1" '$1 == suite { printf "%s%s", separator, $3; separator = "|" }' "$table")
+	[ "$package" != test/hosts ] || sh test/hosts/install.sh || return
+	"$go" test -count=1 -v -timeout 80m -run "^($tests)\$" "./$package"
+}
+
+summary='' status=0
+for suite; do
+	start=$(date +%s) result=passed
+	run_suite "$suite" || result=FAILED status=1
+	seconds=$(($(date +%s) - start))
+	summary="$summary$(printf '%-11s %s in %d min %d s' "$suite" "$result" $((seconds / 60)) $((seconds % 60)))
+"
+done
+printf '\n%s' "$summary"
+exit "$status"
