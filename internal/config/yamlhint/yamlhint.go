@@ -39,10 +39,12 @@ var lineRules = []rule{
 	newRule(keyStart+`(?P<key>[\w-]+)(?P<at>\s*=)`, "separate a key from its value with a colon and a space, not with ="),
 	newRule(keyStart+`(?P<key>[\w-]+)(?P<at>\s*$|\s+[^\s:])`, "add a colon after the key"),
 	newRule(`^[^"]*(?:"[^"]*"[^"]*)*"(?:[^"\\]|\\.)*?(?P<at>\\)[^0abtnvfre "/\\N_LPxuU]`, "a backslash in double quotes starts an escape sequence: use single quotes"),
-	newRule(keyStart+"[\\w.-]+:\\s+(?P<at>[@`%]|[>|][^\\s\\d+-])", "put quotes around a value that starts with this character"),
+	newRule("(?:"+keyStart+"[\\w.-]+:\\s+|[\\[,]\\s*)(?P<at>[@`%]|[>|][^\\s\\d+-])", "put quotes around a value that starts with this character"),
 	newRule(keyStart+`[\w.-]+:\s+(?P<at>[^\s"'\[{|>&*!#])[^#]*?:(?:\s|$)`, "put quotes around a value that contains a colon and a space, or move the second key to its own line"),
-	newRule(`^[^"#]*(?:"(?:[^"\\]|\\.)*"[^"#]*)*(?P<at>")[^"]*$`, "unmatched quote"),
 }
+
+// quoteRule comes last, because a quoted string may legally span lines.
+var quoteRule = newRule(`^[^"#]*(?:"(?:[^"\\]|\\.)*"[^"#]*)*(?P<at>")[^"]*$`, "unmatched quote")
 
 // Explain looks for the cause of a syntax error that the parser reported at errorLine.
 func Explain(lines []string, errorLine int, isKey func(string) bool) (Hint, bool) {
@@ -53,6 +55,11 @@ func Explain(lines []string, errorLine int, isKey func(string) bool) (Hint, bool
 	}
 	for _, i := range nearbyLines(lines, errorLine) {
 		if hint, ok := match(lineRules, lines[i], i, isKey); ok {
+			return hint, true
+		}
+	}
+	for i, line := range lines[:min(errorLine, len(lines))] {
+		if hint, ok := match([]rule{quoteRule}, line, i, isKey); ok {
 			return hint, true
 		}
 	}
