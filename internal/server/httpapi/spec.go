@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -31,11 +32,17 @@ type operation struct {
 
 const specPath = "/api/v1/openapi.json"
 
+// releasedSchemaNames keeps the names of schemas whose Go type or package was renamed.
+// Generated clients name their types after them.
+var releasedSchemaNames = map[string]string{
+	"HttpapiCommandParams": "Commanded", "HttpapiRevertResponse": "WayBack", "FactsDrill": "MeasuredDrill", "FactsFelt": "MeasuredFelt",
+}
+
 // spec makes the description of the API, in OpenAPI 3.1.
 func (s *Server) spec(all []operation) ([]byte, error) {
 	r := openapi31.NewReflector()
 	r.DefaultOptions = append(r.DefaultOptions, orNull, jsonschema.InterceptDefName(func(_ reflect.Type, name string) string {
-		return strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status")
+		return cmp.Or(releasedSchemaNames[name], strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status"))
 	}))
 	r.Spec.Info.WithTitle("migrator").WithVersion("v1").
 		WithDescription("Drives and shows migrations of Kafka clusters from ZooKeeper to KRaft. Fields are added and never taken away. Every refusal is a problem with a code and the exit code that the command line ends with.")
