@@ -14,10 +14,17 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// testdata/format1 is a recovery that failed in the second of its two steps.
-func TestAJournalOfFormat1GoesOnWhereItStopped(t *testing.T) {
+// Each fixture is a recovery that failed in the second of its two steps. The first was
+// written when format 1 was introduced, the second by commit 6685811.
+func TestResume_ContinuesAJournalOfFormat1(t *testing.T) {
+	for _, fixture := range []string{"format1", "6685811"} {
+		t.Run(fixture, func(t *testing.T) { resumeFixture(t, "testdata/"+fixture) })
+	}
+}
+
+func resumeFixture(t *testing.T, fixture string) {
 	dir := filepath.Join(t.TempDir(), "payments")
-	if err := os.CopyFS(dir, os.DirFS("testdata/format1")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(fixture)); err != nil {
 		t.Fatal(err)
 	}
 	if seen, err := LastSeen(dir); err != nil || seen.HighWatermark != 120 || len(seen.Voters) != 3 {
