@@ -9,13 +9,14 @@ import (
 	"migrator/internal/config/secrets"
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/recovery"
+	"migrator/internal/server/detect"
 	"migrator/internal/server/notify"
 )
 
 // findService works out where a service for the cluster would be.
-func (r *repair) findService() (recoveryrun.Service, error) {
+func (r *repair) findService() (detect.Service, error) {
 	p, err := process(r.cmd)
-	s := recoveryrun.Service{Cluster: r.target.cluster, DataDir: p.DataDir, Server: p.Server, Token: p.Token}
+	s := detect.Service{Cluster: r.target.cluster, DataDir: p.DataDir, Server: p.Server, Token: p.Token}
 	if s.Cluster.QuorumOnly && !r.cmd.Flags().Changed("server") && os.Getenv("MIGRATOR_SERVER") == "" {
 		s.Server = "" // no service can run with this entry of migrations.yaml
 	}

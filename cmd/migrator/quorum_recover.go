@@ -15,6 +15,7 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/quorum/recovery"
+	"migrator/internal/server/detect"
 )
 
 const approvalHelp = `
@@ -79,7 +80,7 @@ type repair struct {
 	verb    string
 	build   func(recovery.Survey, recovery.Options) (recovery.Plan, error)
 	target  quorumTarget
-	service recoveryrun.Service
+	service detect.Service
 
 	wish             recovery.Options
 	digest           string

@@ -27,6 +27,17 @@ type file struct {
 // sources parses every Go file of the module that is no test.
 func sources(t *testing.T) []file {
 	t.Helper()
+	if parsedSources == nil {
+		parsedSources = parseSources(t)
+	}
+	return parsedSources
+}
+
+// parsedSources is shared by the tests, which run one after another.
+var parsedSources []file
+
+func parseSources(t *testing.T) []file {
+	t.Helper()
 	root := filepath.Join("..", "..")
 	var out []file
 	err := filepath.WalkDir(root, func(p string, d fs.DirEntry, err error) error {

@@ -76,6 +76,8 @@ func (e *engine) ends() {
 	if err := errors.Join(e.daemon.Process.Signal(syscall.SIGTERM), e.daemon.Wait()); err != nil {
 		e.t.Error(err)
 	}
+	// The engine leaves this mount behind if a container used the host's network.
+	_ = syscall.Unmount(filepath.Join(e.run, "exec", "netns", "default"), syscall.MNT_DETACH)
 }
 
 func (e *engine) restarts() {

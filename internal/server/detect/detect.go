@@ -1,4 +1,6 @@
-package recoveryrun
+// Package detect finds out whether a service is managing a cluster, from its data
+// directory, its API and its driver lock.
+package detect
 
 import (
 	"context"
