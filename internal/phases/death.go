@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -95,7 +96,7 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: what + harm(in, dead),
 		ToDo: "read its log and remove the cause, then `migrator retry`: it starts what does not run again, and restarts nothing that runs"},
-		upper(called(in.Inventory, *dead[0].Node))+" started and died again.", lastWords(in, dead[:1]))}, true
+		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" started and died again.", lastWords(in, dead[:1]))}, true
 }
 
 // ofStartRace: controllers that were just provisioned and died of the race

@@ -2,8 +2,8 @@ package phases
 
 import (
 	"fmt"
-	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -32,9 +32,9 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 	}
 	switch a.Kind {
 	case plan.Stop:
-		return upper(node) + " does not stop."
+		return humanize.Capitalize(node) + " does not stop."
 	case plan.Start:
-		return upper(node) + " does not start."
+		return humanize.Capitalize(node) + " does not start."
 	case plan.Write:
 		return "The file of " + node + " could not be written."
 	case plan.FindSoftware:
@@ -75,5 +75,3 @@ func fault(gate string) string {
 	info, _ := gates.Describe(gate)
 	return info.Fault
 }
-
-func upper(s string) string { return strings.ToUpper(s[:1]) + s[1:] }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -82,7 +83,7 @@ func asks(s record.State, step plan.Step, in Situation, asked []plan.Action) (De
 		case w.wrong && s.Blocked == nil:
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: w.saw,
 				ToDo: "put the planned file on the node and into its folder, restart the node with it, then `migrator retry`"},
-				upper(called(in.Inventory, *a.Node))+" was not restarted with the planned file.", w.saw)}, true
+				humanize.Capitalize(called(in.Inventory, *a.Node))+" was not restarted with the planned file.", w.saw)}, true
 		}
 	}
 	return Decision{}, false

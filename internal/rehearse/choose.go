@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,7 +32,7 @@ func (o *Existing) complete() error {
 	}
 	o.cfg = o.File.Migrations[i]
 	if at := o.cfg.RehearsalAt; !o.cfg.Rehearsal {
-		return usage("%s:%d: %s: %s is not a cluster to rehearse on: this command approves every plan by itself, finalize too. If it may be migrated and rebuilt at will, write `rehearsal: true` into its entry", or(at.File, o.File.Path), at.Line, at.Path, o.Name)
+		return usage("%s:%d: %s: %s is not a cluster to rehearse on: this command approves every plan by itself, finalize too. If it may be migrated and rebuilt at will, write `rehearsal: true` into its entry", cmp.Or(at.File, o.File.Path), at.Line, at.Path, o.Name)
 	}
 	if o.To == "" {
 		o.To = cluster.Finalize
@@ -47,7 +48,7 @@ func (o *Existing) complete() error {
 	case o.Patience < 0:
 		return usage("--patience %s is negative", o.Patience)
 	}
-	o.Patience = or(o.Patience, o.cfg.Gates.StepTimeout)
+	o.Patience = cmp.Or(o.Patience, o.cfg.Gates.StepTimeout)
 	if o.Open == nil {
 		o.Open = service.Open
 	}
@@ -60,7 +61,7 @@ func (o *Existing) complete() error {
 // folders makes the folder of the rehearsal, or goes on in that of an earlier
 // run that did not come to its end.
 func (o *Existing) folders() error {
-	out, err := filepath.Abs(or(o.Out, "rehearsal-"+o.Name))
+	out, err := filepath.Abs(cmp.Or(o.Out, "rehearsal-"+o.Name))
 	if err != nil {
 		return usage("--out %q: %v", o.Out, err)
 	}

@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -69,7 +70,7 @@ func doubled(d double.Double) string {
 
 // labOptions are the cluster to be started; a double is loaded before its brokers.
 func (s *stage) labOptions(o Options, dir string) lab.Options {
-	out := lab.Options{Dir: dir, Version: or(o.From, o.Kafka), Brokers: o.Brokers, BrokersPerRack: o.perRack()}
+	out := lab.Options{Dir: dir, Version: cmp.Or(o.From, o.Kafka), Brokers: o.Brokers, BrokersPerRack: o.perRack()}
 	if s.double == nil {
 		return out
 	}

@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -24,8 +25,8 @@ var version39 = regexp.MustCompile(`^3\.9\.\d+$`)
 // evidence folder.
 func (o *Options) complete(now time.Time) error {
 	d := Defaults()
-	o.Brokers, o.Soak = or(o.Brokers, d.Brokers), or(o.Soak, d.Soak)
-	o.Roll, o.Kafka = or(o.Roll, d.Roll), or(o.Kafka, d.Kafka)
+	o.Brokers, o.Soak = cmp.Or(o.Brokers, d.Brokers), cmp.Or(o.Soak, d.Soak)
+	o.Roll, o.Kafka = cmp.Or(o.Roll, d.Roll), cmp.Or(o.Kafka, d.Kafka)
 	if err := o.journey(); err != nil {
 		return err
 	}
@@ -70,14 +71,6 @@ func emptyFolder(dir string) error {
 		return fmt.Errorf("make the folder of the evidence: %w", err)
 	}
 	return nil
-}
-
-func or[T comparable](value, otherwise T) T {
-	var zero T
-	if value == zero {
-		return otherwise
-	}
-	return value
 }
 
 // perRack spreads brokers over three racks when racks are rolled.

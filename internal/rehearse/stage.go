@@ -1,6 +1,7 @@
 package rehearse
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ type stage struct {
 
 // build starts everything; on an error nothing runs any more.
 func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (_ *stage, err error) {
-	fmt.Fprintf(o.Stderr, "starting ZooKeeper and %d brokers of Kafka %s\n", o.Brokers, or(o.From, o.Kafka))
+	fmt.Fprintf(o.Stderr, "starting ZooKeeper and %d brokers of Kafka %s\n", o.Brokers, cmp.Or(o.From, o.Kafka))
 	dir, err := os.MkdirTemp("", "rehearsal-")
 	if err != nil {
 		return nil, fmt.Errorf("make the cluster's folder: %w", err)

@@ -38,7 +38,7 @@ func (o *Options) journey() error {
 		return nil
 	}
 	o.From, o.To = cmp.Or(tried[o.From], o.From, o.Kafka), cmp.Or(tried[o.To], o.To, tried["4"])
-	o.Route = or(o.Route, config.Documented)
+	o.Route = cmp.Or(o.Route, config.Documented)
 	switch {
 	case !journeyFrom.MatchString(o.From):
 		return usage("--from %q: want a version of Kafka from 3.6 to 3.9, such as 3.7.2", o.From)
@@ -49,7 +49,7 @@ func (o *Options) journey() error {
 	case cluster.Series(o.To) == cluster.Bridge:
 		o.Kafka = o.To
 	}
-	if o.RevertFrom = or(o.RevertFrom, cluster.Hybrid); o.RevertFrom == "none" {
+	if o.RevertFrom = cmp.Or(o.RevertFrom, cluster.Hybrid); o.RevertFrom == "none" {
 		o.RevertFrom = ""
 	}
 	return nil
@@ -62,7 +62,7 @@ func (o *Options) installs(name cluster.Phase) bool {
 
 // ensureJars gets every version on the way.
 func (o *Options) ensureJars(ctx context.Context) error {
-	for i, version := range slices.Compact([]string{or(o.From, o.Kafka), o.Kafka, or(o.To, o.Kafka)}) {
+	for i, version := range slices.Compact([]string{cmp.Or(o.From, o.Kafka), o.Kafka, cmp.Or(o.To, o.Kafka)}) {
 		jars, err := lab.EnsureJars(ctx, version, o.Stderr)
 		if err != nil {
 			return err
@@ -94,7 +94,7 @@ func (s *stage) inspectUpgrade(ctx context.Context) (*Journey, error) {
 	if !s.cfg.Journey() {
 		return nil, nil
 	}
-	j := &Journey{To: or(s.cfg.Installs(cluster.Series4), s.cfg.Bridge()), Route: s.route}
+	j := &Journey{To: cmp.Or(s.cfg.Installs(cluster.Series4), s.cfg.Bridge()), Route: s.route}
 	for _, name := range s.cluster.ZooKeeperNames() {
 		runs, err := s.cluster.Running(ctx, name)
 		if err != nil {

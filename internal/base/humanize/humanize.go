@@ -67,3 +67,9 @@ func Duration(d time.Duration) string {
 		return d.Round(time.Second).String()
 	}
 }
+
+// Capitalize makes the first letter of an English sentence upper case.
+func Capitalize(s string) string {
+	first := min(1, len(s))
+	return strings.ToUpper(s[:first]) + s[first:]
+}

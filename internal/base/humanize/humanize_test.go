@@ -12,6 +12,8 @@ func TestFormats_AtTheirBoundaries(t *testing.T) {
 		{List([]string{"a", "b", "c"}, 2), "a, b and 1 more"},
 		{Count(0, "broker", "brokers"), "0 brokers"},
 		{Count(1, "broker", "brokers"), "1 broker"},
+		{Capitalize("broker 1"), "Broker 1"},
+		{Capitalize(""), ""},
 		{Age(-time.Second), "0 s"},
 		{Age(119 * time.Second), "119 s"},
 		{Age(2 * time.Minute), "2 min"},

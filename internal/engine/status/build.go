@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,21 +40,20 @@ type Input struct {
 	CanaryRunning bool
 	CanaryError   string // why the canary, which should run, could not be started
 
-	memory    gates.Memory // only while the monitor observes
-	inventory cluster.Inventory
-	leader    facts.Fact[facts.LeaderView]
+	memory gates.Memory // only while the monitor observes
+	leader facts.Fact[facts.LeaderView]
 }
 
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
-	in.inventory = in.Config.Inventory()
-	in.leader = in.Snapshot.Leader(in.inventory.Controllers)
+	in.Inventory = in.Config.Inventory()
+	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
 }
 
 // Build makes the read model; pure.
 func Build(in Input) Status {
 	in.prepare()
-	nodes := in.inventory.Nodes()
+	nodes := in.Inventory.Nodes()
 	s := Status{Name: in.Name, Attempt: in.State.Attempt, Seq: in.State.Seq,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
@@ -81,7 +81,7 @@ func Build(in Input) Status {
 	for _, n := range nodes {
 		s.Nodes = append(s.Nodes, nodeOf(&in, n, behind))
 	}
-	for _, n := range in.inventory.Lost {
+	for _, n := range in.Inventory.Lost {
 		lost := nodeOf(&in, n, behind)
 		lost.Lost = true
 		s.Nodes = append(s.Nodes, lost)
@@ -150,7 +150,7 @@ func words(in Input, rs RunStatus) (headline, next string) {
 	case Executing, Reverting:
 		return executing(in)
 	case Observing:
-		return "observing: " + orElse(in.Decision.Why, in.Located.Why), "the first complete snapshot decides what comes next"
+		return "observing: " + cmp.Or(in.Decision.Why, in.Located.Why), "the first complete snapshot decides what comes next"
 	default:
 		return "waiting: " + in.Decision.Why, "goes on by itself when the named gates pass"
 	}
@@ -182,7 +182,7 @@ func executing(in Input) (headline, next string) {
 	if step, ok := in.State.OpenStep(); ok {
 		headline += step.Sentence + doing(in, step)
 	} else {
-		headline += orElse(in.Decision.Why, "between steps")
+		headline += cmp.Or(in.Decision.Why, "between steps")
 	}
 	if cause, ok := in.Judgement.Cause(gates.StepKey(in.State.Run.Open, "done")); ok && in.Decision.Verb == phases.Wait {
 		return headline, cause.ToDo
@@ -269,13 +269,6 @@ func pausedFor(in Input) string {
 		return fmt.Sprintf(" for %s in hybrid: do not rest here, half the brokers run in another mode", age)
 	}
 	return fmt.Sprintf(" for %s", age)
-}
-
-func orElse(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
 }
 
 func since(in Input, rs RunStatus) *time.Time {

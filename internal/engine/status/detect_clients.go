@@ -68,7 +68,7 @@ func expectedImpact(in *Input) func(*facts.Partition) bool {
 		}
 	}
 	deleting, _ := in.Snapshot.Deleting.Get()
-	down, lost := unreachable(in, in.inventory.Brokers), cluster.IDs(in.inventory.Lost)
+	down, lost := unreachable(in, in.Inventory.Brokers), cluster.IDs(in.Inventory.Lost)
 	return func(p *facts.Partition) bool {
 		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
 		if agreed[name] || slices.Contains(deleting, p.Topic) {
@@ -143,7 +143,7 @@ func findCanaryStall(in *Input) ([]subject, bool) {
 
 func describeCanaryStall(in *Input, _ []subject) Condition {
 	stats, _ := in.Snapshot.CanaryStats.Get()
-	c := Condition{Nodes: unreachable(in, in.inventory.Brokers), Headline: "The canary cannot write.",
+	c := Condition{Nodes: unreachable(in, in.Inventory.Brokers), Headline: "The canary cannot write.",
 		Cause:  "a produce request with acks=all has not been acknowledged for " + long(stats.Stall),
 		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + "."}
 	if len(c.Nodes) > 0 {

@@ -28,7 +28,7 @@ func dualWriting(in *Input) (writing, known bool) {
 	if step, stepping := activeStep(in); stepping {
 		// After the metadata migration and after a failover, the active controller compares
 		// all of ZooKeeper before it writes again, which takes minutes on a large cluster.
-		restartsController := slices.ContainsFunc(in.inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(step.Batch, n.ID) })
+		restartsController := slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(step.Batch, n.ID) })
 		if step.Kind == plan.Copy || drilling(in) || restartsController {
 			return false, false
 		}

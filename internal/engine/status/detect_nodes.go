@@ -43,7 +43,7 @@ func drilling(in *Input) bool {
 // quorumRequired is false before the controllers are provisioned, once a revert stops
 // them, and while the open step takes away the majority of a quorum of one or two.
 func quorumRequired(in *Input) bool {
-	controllers := in.inventory.Controllers
+	controllers := in.Inventory.Controllers
 	if len(in.State.Down) > 0 {
 		return false
 	}
@@ -63,7 +63,7 @@ func findQuorumOutage(in *Input) ([]subject, bool) {
 	if !quorumRequired(in) {
 		return nil, true
 	}
-	q := in.Pulse.Judge(in.Snapshot, in.inventory.Controllers)
+	q := in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers)
 	return when(!q.Verdict.Commits() && !(q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)))
 }
 
@@ -84,7 +84,7 @@ func idlesSilently(in *Input) bool {
 }
 
 func describeQuorumOutage(in *Input, _ []subject) Condition {
-	controllers := in.inventory.Controllers
+	controllers := in.Inventory.Controllers
 	c := Condition{Nodes: unreachable(in, controllers), Headline: "The controller quorum makes no progress.",
 		Action: "Do not restart brokers. Run `migrator quorum status " + in.Name + "` and follow its advice."}
 	up := len(controllers) - len(c.Nodes)
@@ -124,24 +124,24 @@ func describeZooKeeperOutage(in *Input, _ []subject) Condition {
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
 // stale or cannot be read.
 func findBrokerOutage(in *Input) ([]subject, bool) {
-	return when(2*len(unreachable(in, in.inventory.Brokers)) > len(in.inventory.Brokers))
+	return when(2*len(unreachable(in, in.Inventory.Brokers)) > len(in.Inventory.Brokers))
 }
 
 func describeBrokerOutage(in *Input, _ []subject) Condition {
-	ids := unreachable(in, in.inventory.Brokers)
+	ids := unreachable(in, in.Inventory.Brokers)
 	c := describeNodes(in, ids)
 	c.Headline = "Most brokers are unavailable: " + nodeList(*in, ids) + "."
-	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.inventory.Brokers), c.Cause)
+	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
 	return c
 }
 
 func findDownNodes(in *Input) ([]subject, bool) {
-	controllers := unreachable(in, in.inventory.Controllers)
+	controllers := unreachable(in, in.Inventory.Controllers)
 	if drilling(in) && len(controllers) == 1 {
 		controllers = nil
 	}
 	var out []subject
-	for _, id := range slices.Concat(unreachable(in, in.inventory.Brokers), controllers) {
+	for _, id := range slices.Concat(unreachable(in, in.Inventory.Brokers), controllers) {
 		out = append(out, subject{id: id})
 	}
 	return out, true
@@ -158,7 +158,7 @@ func describeDownNodes(in *Input, subjects []subject) Condition {
 // describeNodes tells a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Condition {
 	names := nodeList(*in, ids)
-	c := Condition{Nodes: ids, Headline: upperFirst(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
+	c := Condition{Nodes: ids, Headline: humanize.Capitalize(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
 		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator log %s --node %d`.", names, in.Name, ids[0])}
 	exited := !slices.ContainsFunc(ids, func(id int32) bool {
 		running, known := in.Snapshot.Running[id].Get()
@@ -167,11 +167,11 @@ func describeNodes(in *Input, ids []int32) Condition {
 	if !exited {
 		return c
 	}
-	c.Headline, c.Cause, c.Action = upperFirst(names)+" "+humanize.Plural(len(ids), "is", "are")+" down.", "the process is not running", "Start "+names+"."
+	c.Headline, c.Cause, c.Action = humanize.Capitalize(names)+" "+humanize.Plural(len(ids), "is", "are")+" down.", "the process is not running", "Start "+names+"."
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Cause = clip(sanitize.Line(lines.Fatal[len(lines.Fatal)-1]))
 	}
-	if slices.ContainsFunc(in.inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) }) {
+	if slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) }) {
 		// A controller that lost its log can form a second quorum when it is simply started.
 		c.Action = "Run `migrator quorum status " + in.Name + "` before you start a controller."
 	}

@@ -30,7 +30,7 @@ type Errand struct {
 
 func manualOf(in Input) []Errand {
 	out := []Errand{}
-	for _, e := range phases.Errands(in.State, in.Snapshot, in.inventory, in.Planned, in.Asked) {
+	for _, e := range phases.Errands(in.State, in.Snapshot, in.Inventory, in.Planned, in.Asked) {
 		one := errandOf(in, e.Step, e.Action)
 		one.Now, one.Since, one.Seen = e.Now, stamp(e.Since), e.Saw
 		out = append(out, one)

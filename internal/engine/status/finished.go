@@ -19,7 +19,7 @@ func afterFinish(in Input) (headline, next string) {
 		return headline, next
 	}
 	var wrong, todo []string
-	answering, controllers := 0, len(in.inventory.Controllers)
+	answering, controllers := 0, len(in.Inventory.Controllers)
 	for _, n := range in.Config.Nodes {
 		what := trouble(in, n)
 		if what != "" {

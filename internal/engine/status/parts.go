@@ -168,7 +168,7 @@ func revertOf(in Input) Revert {
 	var why []string
 	unknown := false
 	for _, to := range []cluster.Phase{cluster.Load, cluster.Initial} {
-		c := revert.Choose(in.Snapshot, in.inventory, to, in.State.Stopped())
+		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State.Stopped())
 		if c.Refused == "" && len(c.Steps) > 0 {
 			r.Possible = true
 			r.Routes = append(r.Routes, fmt.Sprintf("%s (to %s)", c.Route, to))

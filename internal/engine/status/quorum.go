@@ -11,7 +11,7 @@ func quorumOf(in Input) *quorum.Summary {
 	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || len(in.State.Stopped()) > 0 {
 		return nil
 	}
-	return new(in.Pulse.Judge(in.Snapshot, in.inventory.Controllers))
+	return new(in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers))
 }
 
 // quorumTrouble comes before the nodes that are down: where a majority is missing, or was
@@ -27,7 +27,7 @@ func quorumTrouble(in Input, q *quorum.Summary) Cause {
 		if c.Headline = "The controllers have no majority."; in.State.Phase != cluster.Finalize {
 			c.ToDo += " After the copy, going back needs the quorum too."
 		}
-	case q.Verdict.Commits() && q.Configured < len(in.inventory.Controllers):
+	case q.Verdict.Commits() && q.Configured < len(in.Inventory.Controllers):
 		c.Headline, c.Gates = "Not every controller is a voter.", append(c.Gates, gates.FilesOurs)
 	}
 	return c

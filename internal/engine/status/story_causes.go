@@ -156,7 +156,7 @@ func deadNodes(in Input) Cause {
 		c.Headline = "Failover drill: " + nodeList(in, ids) + " " + humanize.Plural(len(ids), "does", "do") + " not come back."
 		return c
 	}
-	c.Headline = upperFirst(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
+	c.Headline = humanize.Capitalize(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
 		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, sanitize.Line(strings.Join(n.Commands.Start, " ")))
 	}
@@ -182,7 +182,7 @@ func unreachableNodes(in Input) Cause {
 		return Cause{}
 	}
 	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodeList(in, ids) + ".",
-		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", upperFirst(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
+		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
 }
 
 // notReady counts what preflight wants to have mended first.
@@ -232,9 +232,9 @@ func laggingBrokers(in Input) Cause {
 		lags = "lags"
 	}
 	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: fmt.Sprintf("%d partitions lack a replica", short), ToDo: "Nothing yet: replicas catch up by themselves."}
-	c.Headline = fmt.Sprintf("%s %s behind.", upperFirst(nodeList(in, ids)), lags)
+	c.Headline = fmt.Sprintf("%s %s behind.", humanize.Capitalize(nodeList(in, ids)), lags)
 	if slices.Contains(held, gates.ISRWithout) {
-		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", upperFirst(nodeList(in, ids)), lags)
+		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", humanize.Capitalize(nodeList(in, ids)), lags)
 	}
 	return c
 }

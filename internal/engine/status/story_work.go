@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -103,7 +104,7 @@ func working(in Input, step plan.Step) Story {
 	case plan.Roll, plan.FlagBack:
 		out.Headline, out.Act = restarting(in, step), pause
 		if spent, usual, slow := tooLong(in, step); slow {
-			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", upperFirst(nodeList(in, step.Batch)), long(spent), long(usual))
+			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
 			out.Why, out.ToDo = clip(in.Decision.Why), "Look at its log."
 			out.Act = act("log", "Log", fmt.Sprintf("migrator log %s --node %d", in.Name, step.Batch[0]))
 		}
@@ -211,5 +212,3 @@ func nodeList(in Input, ids []int32) string {
 		return fmt.Sprintf("%d %ss", len(ids), role)
 	}
 }
-
-func upperFirst(s string) string { return strings.ToUpper(s[:1]) + s[1:] }

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -60,11 +61,11 @@ type ZooKeeperOptions struct {
 }
 
 func (o Options) withDefaults() (Options, error) {
-	o.Version = or(o.Version, DefaultVersion)
-	o.Heap = or(o.Heap, "256m")
-	o.Brokers, o.Controllers = or(o.Brokers, 3), or(o.Controllers, 3)
-	o.BrokersPerRack, o.ZooKeeperServers = or(o.BrokersPerRack, 1), or(o.ZooKeeperServers, 1)
-	o.FirstBroker = or(o.FirstBroker, 1)
+	o.Version = cmp.Or(o.Version, DefaultVersion)
+	o.Heap = cmp.Or(o.Heap, "256m")
+	o.Brokers, o.Controllers = cmp.Or(o.Brokers, 3), cmp.Or(o.Controllers, 3)
+	o.BrokersPerRack, o.ZooKeeperServers = cmp.Or(o.BrokersPerRack, 1), cmp.Or(o.ZooKeeperServers, 1)
+	o.FirstBroker = cmp.Or(o.FirstBroker, 1)
 	if !strings.HasPrefix(o.Version, "3.") && !o.Bare {
 		return o, fmt.Errorf("kafka %s has no ZooKeeper mode (KIP-833): start with 3.x", o.Version)
 	}
@@ -91,14 +92,6 @@ func (o Options) withDefaults() (Options, error) {
 		o.Binary = self
 	}
 	return o, nil
-}
-
-func or[T comparable](value, otherwise T) T {
-	var zero T
-	if value == zero {
-		return otherwise
-	}
-	return value
 }
 
 func newMembers(o Options) []member {

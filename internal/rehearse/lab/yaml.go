@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"strconv"
@@ -38,7 +39,7 @@ type YAMLOptions struct {
 func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 	var b strings.Builder
 	b.WriteString("migrations:\n")
-	fmt.Fprintf(&b, "  - name: %s\n", strconv.Quote(or(o.Name, "lab")))
+	fmt.Fprintf(&b, "  - name: %s\n", strconv.Quote(cmp.Or(o.Name, "lab")))
 	fmt.Fprintf(&b, "    zookeeper:\n      connect: %s\n", strconv.Quote(c.ZooKeeperConnect()))
 	writeLines(&b, o.ZooKeeper)
 	c.writeRetire(&b, o)
@@ -87,11 +88,11 @@ func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 }
 
 func (c *Cluster) writeQuorum(b *strings.Builder, o YAMLOptions) {
-	fmt.Fprintf(b, "    quorum:\n      mode: %s\n", or(o.QuorumMode, "static"))
+	fmt.Fprintf(b, "    quorum:\n      mode: %s\n", cmp.Or(o.QuorumMode, "static"))
 	writeLines(b, o.Quorum)
 	for _, m := range c.members {
 		if m.Kind == controllerKind { // each has a port of its own below
-			fmt.Fprintf(b, "      listener: {name: CONTROLLER, protocol: %s, port: %d}\n", or(o.ControllerProtocol, "PLAINTEXT"), m.port)
+			fmt.Fprintf(b, "      listener: {name: CONTROLLER, protocol: %s, port: %d}\n", cmp.Or(o.ControllerProtocol, "PLAINTEXT"), m.port)
 			return
 		}
 	}
