@@ -12,11 +12,10 @@ COMMIT = $(shell git -c safe.directory='*' describe --always --dirty --abbrev=40
 # that they run what is shipped and share one build cache with it.
 export CGO_ENABLED = 0
 export GOFLAGS := $(GOFLAGS) -trimpath
-# Simulations and the compiler spend much of their time on garbage collection.
-check test nightly sim: export GOGC = 400
-WITHOUT_KAFKA = $$($(GO) list ./... | grep -v /test/lab)
+# The compiler and the linters spend much of their time on garbage collection.
+lint check test: export GOGC = 400
 
-.PHONY: help build check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
 help: ## this list
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -30,18 +29,16 @@ go: # said before Go's own words, which name no remedy
 rehearse: jars build ## the main job: migrate a real cluster on this machine, forward to the end
 	$(OUT)/migrator rehearse $(ARGS)
 
-check: ## everything that needs no Kafka, under a minute
+lint: ## gofmt, go vet, and staticcheck on new lines
 	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
 	$(GO) vet ./...
 	GO="$(GO)" sh test/staticcheck.sh $(LINTED_SINCE)
-	$(GO) test -short $(WITHOUT_KAFKA)
+
+check: lint ## lint and the short tests, without Kafka; only what changed runs again
+	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
 
 test: jars sshd chromium promtool ## all that CI runs, real ZooKeeper and Kafka included
-	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
-	$(GO) vet ./...
-	GO="$(GO)" sh test/staticcheck.sh $(LINTED_SINCE)
-	$(GO) test -count=1 -p 4 -timeout 40m $(WITHOUT_KAFKA)
-	$(GO) test -count=1 -timeout 40m ./test/lab
+	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
 nightly: jars sshd chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
 	GO="$(GO)" sh test/nightly/run.sh $(SUITE)

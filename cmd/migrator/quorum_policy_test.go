@@ -108,6 +108,9 @@ func (q *lostQuorum) approval(args []string, words ...string) []string {
 }
 
 func TestQuorumRecover_PolicyAndAbort(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for real timeouts: runs in `make test`")
+	}
 	q := newLostQuorum(t)
 	q.run(q.args("recover", "--abort"), 3, "no unfinished recovery")
 	approval := q.approval(q.args("recover"), "run the freeze hook", "MIGRATOR_LAST_PLAN=true")

@@ -26,6 +26,9 @@ import (
 // other, at a terminal and on a simulated cluster. Each command of a block of the kind sh
 // must succeed; in one of the kind console the answers that are shown must come.
 func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the program and runs a migration: runs in `make test`")
+	}
 	program := filepath.Join(t.TempDir(), "migrator")
 	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
 		t.Fatalf("build migrator: %v\n%s", err, said)

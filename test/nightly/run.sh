@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 go=${GO:-go}
 table=test/nightly/suites.txt
-known="$(awk '/^[a-z]/ && !seen[$1]++ { printf "%s ", $1 }' "$table")simulation"
+known="$(awk '/^[a-z]/ && !seen[$1]++ { printf "%s ", $1 }' "$table")simulation race"
 export MIGRATOR_NIGHTLY=1
 
 # shellcheck disable=SC2086 # a list of names
@@ -18,10 +18,17 @@ for suite; do
 done
 
 run_suite() {
-	if [ "$1" = simulation ]; then
+	case $1 in
+	simulation)
 		SIM_SWEEP=1 SIM_N=3000 "$go" test -count=1 -timeout 80m ./internal/engine/orchestrate ./test/resilience ./test/wide
 		return
-	fi
+		;;
+	race)
+		# shellcheck disable=SC2046 # a list of packages
+		MIGRATOR_NIGHTLY='' CGO_ENABLED=1 "$go" test -count=1 -short -race -timeout 80m $("$go" list ./... | grep -v /test/lab)
+		return
+		;;
+	esac
 	package=$(awk -v suite="$1" '$1 == suite { print $2; exit }' "$table")
 	tests=$(awk -v suite="$1" '$1 == suite { printf "%s%s", separator, $3; separator = "|" }' "$table")
 	[ "$package" != test/hosts ] || sh test/hosts/install.sh || return

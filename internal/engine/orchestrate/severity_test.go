@@ -62,6 +62,7 @@ func TestSeverity_HealthyMigrationRaisesNothing(t *testing.T) {
 }
 
 func TestSeverity_HealthyRevertRaisesNothing(t *testing.T) {
+	skipLong(t)
 	for _, w := range ways() {
 		if w.copyFails || len(w.turns) > 1 {
 			continue
@@ -117,6 +118,7 @@ func outages() []outage {
 }
 
 func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
+	skipLong(t)
 	offered := func(p cluster.Phase) func(status.Status) bool { return turn{offered: p}.here }
 	for name, reached := range map[string]func(status.Status) bool{
 		"initial": offered(cluster.Load), "load": offered(cluster.Hybrid), "dual-write": offered(cluster.Finalize),

@@ -102,6 +102,7 @@ func identity(kind string, b record.Body) string {
 // The service dies once, at any entry: before it is written, after it, and a
 // moment later. Its successor ends the migration in the same way.
 func TestKilledOnceTheMigrationEndsTheSame(t *testing.T) {
+	skipLong(t)
 	var want whole
 	var d *deaths
 	synctest.Test(t, func(t *testing.T) {
@@ -124,6 +125,7 @@ func TestKilledOnceTheMigrationEndsTheSame(t *testing.T) {
 // a cluster that it would leave behind: at every so manyth entry, at each with
 // SIM_SWEEP=1.
 func TestKilledForRealTheMigrationEndsTheSame(t *testing.T) {
+	skipLong(t)
 	want := forward(t)
 	stride := fromEnv(t, "SIM_SWEEP", 61)
 	for k := 1 + 6%stride; k <= want.entries; k += stride {

@@ -20,6 +20,7 @@ import (
 )
 
 func TestAJourneyDoesWhatItsOutlineSaid(t *testing.T) {
+	skipLong(t)
 	const migration, onward = "initial load hybrid dual-write finalize ", "upgrade features dynamic-quorum retire"
 	for _, tt := range []struct {
 		from, route, plans string
@@ -53,6 +54,7 @@ func TestAJourneyDoesWhatItsOutlineSaid(t *testing.T) {
 }
 
 func TestAJourneyGoesBackFromTheMiddleOfEachPlan(t *testing.T) {
+	skipLong(t)
 	for _, tt := range []struct {
 		route, plan  string
 		to           cluster.Phase
@@ -109,6 +111,7 @@ func TestWhatCannotBeTakenBackAsksForTheNameAndEndsTheWayBack(t *testing.T) {
 }
 
 func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
+	skipLong(t)
 	for route, restarts := range map[string]int{config.Documented: 5, config.Express: 3} {
 		for _, when := range []death{afterEntry, beforeEntry} {
 			t.Run(route+" "+when.String(), func(t *testing.T) {
@@ -169,6 +172,7 @@ func TestAfterAnInstallThatFailsTheBrokerRunsAndIsStoppedAgainForTheNextTry(t *t
 }
 
 func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
+	skipLong(t)
 	for _, tt := range []struct {
 		from, plan string
 		node       int32
@@ -281,6 +285,7 @@ func TestAPersonInstallsByHand(t *testing.T) {
 // mode. The time is the simulator's, and the same on every machine; -v prints the table
 // of docs/performance.md.
 func TestTheRoutesSideBySide(t *testing.T) {
+	skipLong(t)
 	const restart = 90 * time.Second
 	for _, tt := range []struct {
 		route, batch string

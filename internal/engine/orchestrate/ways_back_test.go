@@ -175,6 +175,7 @@ func (r *run) turned(p turn, name, actor string) (bool, status.Status) {
 // of the way back, its successor ends it in the same way, and afterwards a
 // second migration ends as the first would have.
 func TestKilledAtAnyEntryAWayBackEndsTheSame(t *testing.T) {
+	skipLong(t)
 	end := forward(t).end
 	for _, w := range ways() {
 		t.Run(w.name, func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 // however many brokers it has and however long it rests. `make nightly` lets it
 // rest for a week.
 func TestDaysInDualWriteGrowTheJournalByWhatHappened(t *testing.T) {
+	skipLong(t)
 	days := time.Duration(7)
 	if sampled() > 1 {
 		days = 1
