@@ -110,8 +110,8 @@ const minMarkRetry = eager
 // markStep returns the log cursors with which a step starts. If they are not ready, changed
 // reports whether the state has changed, as for perform.
 func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int32]string, ready, changed bool) {
-	if x.retry.step != step.ID {
-		x.retry = markRetry{step: step.ID}
+	if x.markRetry.step != step.ID {
+		x.markRetry = markRetry{step: step.ID}
 	}
 	var beside []int32 // what a step waits for may be logged outside its batch
 	switch step.Kind {
@@ -122,25 +122,25 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 	}
 	var marks logMarks
 	now := x.deps.Now()
-	if !now.Before(x.retry.next) {
+	if !now.Before(x.markRetry.next) {
 		marks, ready = x.marks.get(ctx, x.deps.Log.With("cluster", x.cfg.Name), step.ID, x.rec.state.Left(step.Batch), beside)
 	}
 	if ready && marks.err == nil {
-		x.retry = markRetry{}
+		x.markRetry = markRetry{}
 		return marks.cursors, true, false
 	}
 	if ready {
 		// Nothing was done yet, and a broken connection is often back in a moment.
 		why := "the logs of the batch cannot be read before it starts: " + marks.err.Error()
-		x.retry = markRetry{step: step.ID, since: cmp.Or(x.retry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
-		if now.Sub(x.retry.since) > x.cfg.Gates.StepTimeout {
-			x.retry = markRetry{}
+		x.markRetry = markRetry{step: step.ID, since: cmp.Or(x.markRetry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
+		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout {
+			x.markRetry = markRetry{}
 			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{Step: step.ID, What: why,
 				ToDo: "make them readable, then `migrator retry`", Headline: "The logs of the next nodes cannot be read.", Why: why}})
 		}
 	}
-	if x.retry.why != "" {
-		x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: x.retry.why}
+	if x.markRetry.why != "" {
+		x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: x.markRetry.why}
 	}
 	return nil, false, false
 }

@@ -17,12 +17,12 @@ type runner struct {
 	eval   *evaluator
 	canary *canaryRunner
 
-	decision phases.Decision
-	draining bool
-	busy     map[string]*inFlight // by action ID
-	results  chan performed
-	marks    logMarker
-	retry    markRetry
+	decision  phases.Decision
+	draining  bool
+	busy      map[string]*inFlight // by action ID
+	results   chan performed
+	marks     logMarker
+	markRetry markRetry
 	// keptBefore is the plan before which a backup was begun, at most one for each.
 	keptBefore string
 }
@@ -69,7 +69,7 @@ func (x *runner) decide(ctx context.Context) {
 		x.eval.judge()
 		x.decision = phases.Fence(phases.Decide(x.rec.state, x.situation(), x.deps.Now()), x.rec.state, x.eval.lock, x.eval.Judgement)
 		if x.decision.Verb != phases.Open {
-			x.retry = markRetry{}
+			x.markRetry = markRetry{}
 		}
 		if !x.perform(ctx, x.decision) {
 			return
