@@ -74,6 +74,9 @@ func (p *page) commands(parent *cobra.Command) {
 
 func (p *page) command(c *cobra.Command) {
 	p.heading(c.CommandPath())
+	for _, alias := range c.Aliases {
+		p.paragraph("Alias: `" + c.Parent().CommandPath() + " " + alias + "`")
+	}
 	use := c.CommandPath() + strings.TrimPrefix(c.Use, c.Name())
 	p.code("text", use)
 	said := c.Long
