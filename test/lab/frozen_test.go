@@ -30,15 +30,17 @@ func TestAWayBackWhereABrokerFreezesItsISR(t *testing.T) {
 			order = append(order, s.Batch...)
 		}
 	}
-	wish := filepath.Join(filepath.Dir(c.PropertiesPath(order[1])), "orphan")
+	// The new ZooKeeper controller is restarted last, so either of the first two may go first.
+	victim := order[len(order)-1]
+	wish := filepath.Join(filepath.Dir(c.PropertiesPath(victim)), "orphan")
 	if err := os.WriteFile(wish, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	op.until("the broker is prepared", 10*time.Second, func() bool { _, err := os.Stat(wish); return os.IsNotExist(err) })
 	op.goesBack(cluster.Initial, originals)
-	log, err := os.ReadFile(c.LogPath(order[1], "server.log"))
+	log, err := os.ReadFile(c.LogPath(victim, "server.log"))
 	if err != nil || !bytes.Contains(log, []byte("alter-partition-channel-manager]: Error due to")) {
-		t.Errorf("broker %d did not lose its thread, %v", order[1], err)
+		t.Errorf("broker %d did not lose its thread, %v", victim, err)
 	}
 	op.startedSince(started, 1)
 }
