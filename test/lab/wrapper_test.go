@@ -1,11 +1,14 @@
 package lab_test
 
 import (
+	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -49,6 +52,7 @@ func TestBehindAWrapper(t *testing.T) {
 	op.drive(8*time.Minute, complete(cluster.Load))
 
 	write(t, gone, "")
+	endContainerShells(t, gone)
 	op.until("a gate says what is wrong with the way to the brokers", time.Minute, func() bool {
 		s := op.status()
 		if s.RunStatus == status.Blocked {
@@ -67,4 +71,23 @@ func TestBehindAWrapper(t *testing.T) {
 
 	op.goesBack(cluster.Initial, originals)
 	op.startedSince(before, 2) // once forward, once back
+}
+
+// endContainerShells kills what runs behind the prefix, as the removal of a container
+// does. Otherwise the shell that watches a node keeps reporting its true state.
+func endContainerShells(t *testing.T, gone string) {
+	t.Helper()
+	marker := []byte("PATH=" + filepath.Join(filepath.Dir(gone), "bin") + "\x00")
+	processes, _ := filepath.Glob("/proc/[0-9]*")
+	killed := 0
+	for _, dir := range processes {
+		environment, _ := os.ReadFile(filepath.Join(dir, "environ")) // it may have exited
+		pid, _ := strconv.Atoi(filepath.Base(dir))
+		if bytes.Contains(environment, marker) && syscall.Kill(pid, syscall.SIGKILL) == nil {
+			killed++
+		}
+	}
+	if killed == 0 {
+		t.Fatal("no shell runs behind the prefix")
+	}
 }
