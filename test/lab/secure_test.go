@@ -181,6 +181,7 @@ func TestSecuredClustersThereAndBack(t *testing.T) {
 	t.Parallel()
 	for _, p := range securedKinds() {
 		t.Run(strings.ReplaceAll(p.name, " ", "-"), func(t *testing.T) {
+			t.Parallel()
 			began := time.Now()
 			kind := p.of(t)
 			op, r := kind.start(t)
