@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -105,9 +106,9 @@ func TestAPersonsMistakeIsNamedAndHoldsEverything(t *testing.T) {
 				c, s := simcluster.New(simcluster.Options{Seed: 1, Manual: everyNode()}), simcluster.NewStore()
 				r := begin(t, c, s, afterEntry, nil)
 				defer r.end()
-				right := false
+				var right atomic.Bool
 				person{c: c, s: s, odd: func(e status.Errand) bool {
-					if right || e.Node != 2 || e.Action != plan.Write || e.Step != "roll-broker-2" {
+					if right.Load() || e.Node != 2 || e.Action != plan.Write || e.Step != "roll-broker-2" {
 						return false
 					}
 					if planned, err := s.Get(e.SHA256); err == nil && tt.file != nil {
@@ -124,7 +125,7 @@ func TestAPersonsMistakeIsNamedAndHoldsEverything(t *testing.T) {
 				if now := r.m.Status(); now.RunStatus != status.Blocked || now.Step == nil || now.Step.ID != "roll-broker-2" {
 					t.Errorf("it went on to %s %v", now.RunStatus, now.Headline)
 				}
-				right = true
+				right.Store(true)
 				if ok, last := r.attend(30*time.Minute, func(st status.Status) bool { return len(st.Manual) == 0 }, func(status.Status) deed { return nil }); !ok {
 					t.Fatalf("what was done right is not seen: %+v", last.Manual)
 				}

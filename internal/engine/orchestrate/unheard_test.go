@@ -44,7 +44,9 @@ func (u *unheard) Do(ctx context.Context, t execute.Task) (execute.Result, error
 		time.AfterFunc(away, func() { u.c.Repair(other) })
 		return execute.Result{}, fmt.Errorf("%w: %w", execute.ErrNotBegun, errors.New("ssh b1: connection refused"))
 	}
-	u.early = u.early || stops && time.Now().Before(u.back)
+	if stops && time.Now().Before(u.back) {
+		u.early = true
+	}
 	return u.Executor.Do(ctx, t)
 }
 
