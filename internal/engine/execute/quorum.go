@@ -157,16 +157,23 @@ func (m member) stop(ctx context.Context) error {
 
 // control stops, kills or starts a node the way a migration does, and waits for the result.
 func (m member) control(ctx context.Context, kind plan.ActionKind, argv []string) error {
-	// A stop is not retried: the check that allowed it would be out of date.
 	try, limit := tries(once), time.Duration(math.MaxInt64)
 	if kind == plan.Start {
 		try, limit = persist, startLimit
 	}
 	action := plan.Action{Kind: kind, Argv: argv}
 	lost, err := given(ctx, try, m.disk, m.Node, action)
-	if err == nil {
-		_, err = obeyed(ctx, m.disk, m.Node, action, lost, limit)
+	if err != nil {
+		return err
 	}
+	// A broker's stop is never repeated: the ISR check that allowed it would be out of date.
+	if lost && kind == plan.Stop && m.Role == cluster.Broker {
+		if err := await(ctx, m.Node, m.disk, false, unseenLimit); err != nil {
+			return fmt.Errorf("the connection to %s was lost during its stop command, and it has not stopped: %w", m.Name(), err)
+		}
+		return nil
+	}
+	_, err = obeyed(ctx, m.disk, m.Node, action, lost, limit)
 	return err
 }
 
