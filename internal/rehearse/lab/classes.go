@@ -35,7 +35,7 @@ func ShareClasses(ctx context.Context, o Options) error {
 		return fmt.Errorf("share Kafka's classes: %w", err)
 	}
 	archive := filepath.Join(jars.Home, classesFile(version))
-	if isFile(archive) {
+	if isUsable(ctx, java, jars, archive) {
 		return nil
 	}
 	aside, err := os.MkdirTemp(jars.Home, "classes-")
@@ -53,6 +53,12 @@ func ShareClasses(ctx context.Context, o Options) error {
 		return fmt.Errorf("share Kafka's classes: %w", err)
 	}
 	return nil
+}
+
+// isUsable asks Java, which silently ignores an archive whose jars have moved.
+func isUsable(ctx context.Context, java string, jars Jars, archive string) bool {
+	return isFile(archive) && exec.CommandContext(ctx, java, "-Xshare:on", "-XX:+UseSerialGC", "-XX:SharedArchiveFile="+archive,
+		"-cp", filepath.Join(jars.Home, "libs", "*"), "-version").Run() == nil
 }
 
 // learnClasses lets ZooKeeper, a broker, a controller and the storage tool each
@@ -105,8 +111,12 @@ func dumpClasses(ctx context.Context, java string, jars Jars, dir string) error 
 	if err := mergeLists(lists, all); err != nil {
 		return err
 	}
+	home, err := filepath.EvalSymlinks(jars.Home) // the archive records this path
+	if err != nil {
+		return err
+	}
 	said, err := exec.CommandContext(ctx, java, "-Xshare:dump", "-XX:+UseSerialGC", "-XX:SharedClassListFile="+all,
-		"-XX:SharedArchiveFile="+filepath.Join(dir, "archive"), "-cp", filepath.Join(jars.Home, "libs", "*")).CombinedOutput()
+		"-XX:SharedArchiveFile="+filepath.Join(dir, "archive"), "-cp", filepath.Join(home, "libs", "*")).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("java -Xshare:dump: %w: %s", err, bounded(said))
 	}

@@ -19,6 +19,7 @@ func (s spec) jvm(dir string, n nodeSpec, logging, class string, args ...string)
 	home := nodeDir(dir, n.Name)
 	argv := []string{
 		"-Xmx" + s.Heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
+		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
 		"-Djava.awt.headless=true",
 		"-Dmigrator.lab=" + dir,
 		"-Dkafka.logs.dir=" + logsDir(dir, n.Name),
