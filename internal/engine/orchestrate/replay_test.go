@@ -23,7 +23,17 @@ func recallsTheSame(t *testing.T, s *simcluster.Store) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	whole := foldOn(t, record.New(), entries)
+	whole := record.New()
+	var stored [][]byte
+	for _, cut := range []int{len(entries) / 3, 2 * len(entries) / 3} {
+		whole = foldOn(t, whole, entries[whole.Seq:cut])
+		data, err := json.Marshal(whole)
+		if err != nil {
+			t.Fatal(err)
+		}
+		stored = append(stored, data)
+	}
+	whole = foldOn(t, whole, entries[whole.Seq:])
 	from := func(what string, data []byte) {
 		t.Helper()
 		var state record.State
@@ -37,11 +47,7 @@ func recallsTheSame(t *testing.T, s *simcluster.Store) {
 	if _, kept := s.Checkpoint(); kept != nil {
 		from("the stored state", kept)
 	}
-	for _, cut := range []int{len(entries) / 3, 2 * len(entries) / 3} {
-		data, err := json.Marshal(foldOn(t, record.New(), entries[:cut]))
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, data := range stored {
 		from("a state", data)
 	}
 }

@@ -4,6 +4,7 @@ package catalog
 
 import (
 	"slices"
+	"sync"
 
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -14,7 +15,10 @@ import (
 // All lists every plan there is. Read this first. A phase says where a cluster is,
 // a plan is work with a name. Those forward are offered in this order; a row whose
 // From and To are the same may also move no phase.
-func All() []Plan {
+func All() []Plan { return slices.Clone(plans()) }
+
+// plans is built once, because every decision and status reads it.
+var plans = sync.OnceValue(func() []Plan {
 	return []Plan{{
 		Name: Software, From: cluster.Initial, To: cluster.Initial, Back: BackFromSoftware, Journey: true, Installs: cluster.Bridge,
 		Work:  "software to 3.9: roll every broker, its protocol version held where it is",
@@ -96,7 +100,7 @@ func All() []Plan {
 		Work:  "drill: one more controller failover, for a person who wants to see it",
 		Steps: []Step{drill},
 	}}
-}
+})
 
 // Gates that several rows share. A gate that must pass before each restart is one
 // more name in beforeRestart.
@@ -137,7 +141,7 @@ type Step struct {
 
 // Named finds a plan.
 func Named(name string) (Plan, bool) {
-	all := All()
+	all := plans()
 	i := slices.IndexFunc(all, func(p Plan) bool { return p.Name == name })
 	if i < 0 {
 		return Plan{}, false

@@ -99,6 +99,9 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 // file in mode next; "" when it may. One that runs in KRaft mode has shown that
 // it starts beside its dynamic settings.
 func unfit(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q configgen.Quorum) string {
+	if len(dynamic) == 0 {
+		return ""
+	}
 	doc, err := configgen.Parse(file)
 	if err != nil {
 		return ""
