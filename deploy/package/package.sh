@@ -39,7 +39,7 @@ for ARCH; do
 		(cd "$root" && tool "$nfpm" package --config nfpm.yaml --packager "$kind" --target "$out/package/")
 	done
 	tar --create --directory "$root/usr" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
-		--transform "s,^\.,$name," --exclude=./lib . | gzip -9n > "$out/package/$name-linux-$ARCH.tar.gz"
+		--transform "s,^\.,$name," --exclude=./lib . | gzip -n > "$out/package/$name-linux-$ARCH.tar.gz"
 done
 # It warns that migrator itself is in no module proxy.
 tool "$cyclonedx" bin -json -licenses -noserial -notimestamp -version "$RELEASE" -output "$out/package/$name.cdx.json" "$out/migrator" 2> "$work/said" || {

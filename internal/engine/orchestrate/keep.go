@@ -34,10 +34,11 @@ func (x *runner) keepZnodes(ctx context.Context) bool {
 	if run.Plan.Revert {
 		label = "revert-to-" + label
 	}
-	taking, cancel := context.WithTimeout(ctx, keepLimit)
-	x.busy[keepAction] = &inFlight{cancel: cancel}
+	running, _ := x.begin(ctx, keepAction)
 	go func() {
 		defer panics.Contain(ctx)
+		taking, cancel := context.WithTimeout(running, keepLimit)
+		defer cancel()
 		file, err := x.deps.KeepZnodes(taking, label)
 		if err != nil {
 			x.deps.Log.Warn("no backup of the znodes before this plan; it goes on", "cluster", x.cfg.Name, "plan", label, "error", err.Error())

@@ -22,10 +22,7 @@ func CheckSafeToStop(broker int32, partitions []facts.Partition, minISR map[stri
 			return fmt.Errorf("min.insync.replicas of %s is not known", sanitize.Line(p.Topic))
 		}
 		others := p.ISRWithout(func(id int32) bool { return id == broker || !alive[id] })
-		needed := max(1, least)
-		if !p.SurvivesRestart(least) {
-			needed = len(p.Replicas) - 1
-		}
+		needed := max(1, min(least, len(p.Replicas)-1))
 		if len(others) < needed {
 			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, sanitize.Line(p.Topic), p.Partition, len(others), needed,
 				humanize.Numbers(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))

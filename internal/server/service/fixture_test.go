@@ -5,15 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
-	"log/slog"
 	"os"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"migrator/internal/config"
-	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/execute"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/plan"
@@ -35,14 +32,7 @@ var pausedFixtures = []struct {
 // reports that it is done.
 func serveUntil(t *testing.T, sim *simcluster.Cluster, dir string, react func(*orchestrate.Machine, status.Status) (done bool)) status.Status {
 	t.Helper()
-	o := Options{File: config.File{Migrations: []config.Migration{sim.Migration()}}, DataDir: dir, Log: slog.New(slog.DiscardHandler)}
-	s, err := OpenWith(o, func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-		life := sim.Live(simcluster.RecordFunc(record), blobs)
-		return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := openOn(t, sim, dir)
 	drain, ended := make(chan struct{}), make(chan error)
 	go func() { ended <- s.Run(t.Context(), drain) }()
 	defer func() {

@@ -33,7 +33,11 @@ var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 // start opens the service for one migration of a simulated cluster.
 func start(t testing.TB, dir, name string) *Service {
 	t.Helper()
-	sim := simcluster.New(simcluster.Options{Name: name, Seed: 1})
+	return openOn(t, simcluster.New(simcluster.Options{Name: name, Seed: 1}), dir)
+}
+
+func openOn(t testing.TB, sim *simcluster.Cluster, dir string) *Service {
+	t.Helper()
 	o := Options{File: config.File{Migrations: []config.Migration{sim.Migration()}}, DataDir: dir, Log: slog.New(slog.DiscardHandler)}
 	s, err := OpenWith(o, func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
 		life := sim.Live(simcluster.RecordFunc(record), blobs)
