@@ -4,7 +4,6 @@ package catalog
 
 import (
 	"slices"
-	"sync"
 
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -15,92 +14,90 @@ import (
 // All lists every plan there is. Read this first. A phase says where a cluster is,
 // a plan is work with a name. Those forward are offered in this order; a row whose
 // From and To are the same may also move no phase.
-func All() []Plan { return slices.Clone(plans()) }
+func All() []Plan { return slices.Clone(plans) }
 
 // plans is built once, because every decision and status reads it.
-var plans = sync.OnceValue(func() []Plan {
-	return []Plan{{
-		Name: Software, From: cluster.Initial, To: cluster.Initial, Back: BackFromSoftware, Journey: true, Installs: cluster.Bridge,
-		Work:  "software to 3.9: roll every broker, its protocol version held where it is",
-		Enter: beforeMigration,
-		Steps: []Step{findSoftware, canaryTopic, ontoBridge, elect},
-	}, {
-		Name: Protocol, From: cluster.Initial, To: cluster.Initial, Confirm: true, Journey: true,
-		Work:  "protocol version to 3.9: roll every broker; the former software cannot run after it",
-		Enter: and(beforeMigration, gates.OnBridge),
-		Steps: []Step{canaryTopic, raiseProtocol, elect},
-	}, {
-		Name: "initial", From: cluster.Initial, To: cluster.Initial, Back: "back-to-initial", Installs: cluster.Bridge,
-		Work:  "provision controllers: save znodes and files; write, format and start all controllers with the migration flag",
-		Enter: and(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.NoMigration, gates.SameIBP, gates.FoldersFree, gates.ControllersOff, gates.NothingDeleting),
-		Steps: []Step{findSoftware, canaryTopic, backup, provision},
-	}, {
-		Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial", Installs: cluster.Bridge,
-		Work:  "enter migration mode: roll every broker, the holder of /controller last; then Kafka copies the metadata",
-		Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed),
-		Steps: []Step{findSoftware, intoMigration, copied, elect, soakBegin, drill, soakEnd},
-	}, {
-		Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",
-		Work:  "migrate brokers: roll every broker to KRaft",
-		Enter: and(healthy, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity, gates.Rehearsed, gates.ClientsServed),
-		Steps: []Step{intoKRaft, elect},
-	}, {
-		Name: "dual-write", From: cluster.Hybrid, To: cluster.DualWrite, Back: "back-to-load",
-		Work:  "soak and drill: a required healthy time with deliberate controller failovers inside",
-		Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.ClientsServed),
-		Steps: []Step{soakBegin, drill, soakEnd},
-	}, {
-		Name: "finalize", From: cluster.DualWrite, To: cluster.Finalize, Confirm: true,
-		Work:  "finalize: roll the controllers without the flag, the active one last",
-		Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.Parity, gates.CanaryHealthy, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered),
-		Steps: []Step{withoutFlag, canaryRemove},
-	}, {
-		Name: MetadataVersion, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true,
-		Work:  "metadata version to 3.9: no restart",
-		Enter: afterMigration,
-		Steps: []Step{raise},
-	}, {
-		Name: Upgrade, From: cluster.Finalize, To: cluster.Finalize, Back: BackFromUpgrade, Journey: true, Installs: cluster.Series4,
-		Work:  "software to 4.x: roll the controllers, the active one last, then every broker",
-		Enter: and(afterMigration, gates.TakenBy4),
-		Steps: []Step{findSoftware, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
-	}, {
-		Name: Features, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-		Work:  "metadata version and features of 4.x: no restart; 3.9 cannot run after it",
-		Enter: afterMigration,
-		Steps: []Step{raise},
-	}, {
-		Name: DynamicQuorum, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-		Work:  "static to dynamic quorum: roll the controllers; brokers get their file and no restart",
-		Enter: afterMigration,
-		Steps: []Step{canaryTopic, raise, controllersFindQuorum, brokersFindQuorum, canaryRemove},
-	}, {
-		Name: Retire, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-		Work:  "retire ZooKeeper once nobody speaks to it: a last backup, zookeeper.* out of every file, its servers stopped",
-		Enter: and(afterMigration, gates.ZooKeeperUnused),
-		Steps: []Step{lastBackup, dropZooKeeper, stopZooKeeper},
-	}, {
-		Name: BackFromSoftware, From: cluster.Initial, To: cluster.Initial, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Bridge,
-		Work:  "back to the software of the beginning: roll the brokers that have 3.9",
-		Steps: []Step{offBridge},
-	}, {
-		Name: BackFromUpgrade, From: cluster.Finalize, To: cluster.Finalize, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Series4,
-		Work:  "back to 3.9: roll the brokers that have 4.x, then such controllers",
-		Steps: []Step{brokersOff4, settle, controllersOff4},
-	}, {
-		Name: "back-to-load", From: cluster.DualWrite, To: cluster.Load, OnDemand: true, Confirm: true,
-		Work:  "back to load: roll the KRaft brokers back into migration mode",
-		Steps: []Step{flagBack, backToMigration},
-	}, {
-		Name: "back-to-initial", From: cluster.DualWrite, To: cluster.Initial, OnDemand: true, Confirm: true, Installs: cluster.Bridge,
-		Work:  "back to ZooKeeper: stop the controllers for good, give /controller back, roll the brokers to their original files",
-		Steps: []Step{flagBack, backToMigration, drain, stopControllers, compare, znodes, follow, backToZooKeeper},
-	}, {
-		Name: "drill", From: cluster.DualWrite, To: cluster.DualWrite, OnDemand: true,
-		Work:  "drill: one more controller failover, for a person who wants to see it",
-		Steps: []Step{drill},
-	}}
-})
+var plans = []Plan{{
+	Name: Software, From: cluster.Initial, To: cluster.Initial, Back: BackFromSoftware, Journey: true, Installs: cluster.Bridge,
+	Work:  "software to 3.9: roll every broker, its protocol version held where it is",
+	Enter: beforeMigration,
+	Steps: []Step{findSoftware, canaryTopic, ontoBridge, elect},
+}, {
+	Name: Protocol, From: cluster.Initial, To: cluster.Initial, Confirm: true, Journey: true,
+	Work:  "protocol version to 3.9: roll every broker; the former software cannot run after it",
+	Enter: and(beforeMigration, gates.OnBridge),
+	Steps: []Step{canaryTopic, raiseProtocol, elect},
+}, {
+	Name: "initial", From: cluster.Initial, To: cluster.Initial, Back: "back-to-initial", Installs: cluster.Bridge,
+	Work:  "provision controllers: save znodes and files; write, format and start all controllers with the migration flag",
+	Enter: and(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.NoMigration, gates.SameIBP, gates.FoldersFree, gates.ControllersOff, gates.NothingDeleting),
+	Steps: []Step{findSoftware, canaryTopic, backup, provision},
+}, {
+	Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial", Installs: cluster.Bridge,
+	Work:  "enter migration mode: roll every broker, the holder of /controller last; then Kafka copies the metadata",
+	Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed),
+	Steps: []Step{findSoftware, intoMigration, copied, elect, soakBegin, drill, soakEnd},
+}, {
+	Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",
+	Work:  "migrate brokers: roll every broker to KRaft",
+	Enter: and(healthy, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity, gates.Rehearsed, gates.ClientsServed),
+	Steps: []Step{intoKRaft, elect},
+}, {
+	Name: "dual-write", From: cluster.Hybrid, To: cluster.DualWrite, Back: "back-to-load",
+	Work:  "soak and drill: a required healthy time with deliberate controller failovers inside",
+	Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.ClientsServed),
+	Steps: []Step{soakBegin, drill, soakEnd},
+}, {
+	Name: "finalize", From: cluster.DualWrite, To: cluster.Finalize, Confirm: true,
+	Work:  "finalize: roll the controllers without the flag, the active one last",
+	Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.Parity, gates.CanaryHealthy, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered),
+	Steps: []Step{withoutFlag, canaryRemove},
+}, {
+	Name: MetadataVersion, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true,
+	Work:  "metadata version to 3.9: no restart",
+	Enter: afterMigration,
+	Steps: []Step{raise},
+}, {
+	Name: Upgrade, From: cluster.Finalize, To: cluster.Finalize, Back: BackFromUpgrade, Journey: true, Installs: cluster.Series4,
+	Work:  "software to 4.x: roll the controllers, the active one last, then every broker",
+	Enter: and(afterMigration, gates.TakenBy4),
+	Steps: []Step{findSoftware, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
+}, {
+	Name: Features, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+	Work:  "metadata version and features of 4.x: no restart; 3.9 cannot run after it",
+	Enter: afterMigration,
+	Steps: []Step{raise},
+}, {
+	Name: DynamicQuorum, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+	Work:  "static to dynamic quorum: roll the controllers; brokers get their file and no restart",
+	Enter: afterMigration,
+	Steps: []Step{canaryTopic, raise, controllersFindQuorum, brokersFindQuorum, canaryRemove},
+}, {
+	Name: Retire, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
+	Work:  "retire ZooKeeper once nobody speaks to it: a last backup, zookeeper.* out of every file, its servers stopped",
+	Enter: and(afterMigration, gates.ZooKeeperUnused),
+	Steps: []Step{lastBackup, dropZooKeeper, stopZooKeeper},
+}, {
+	Name: BackFromSoftware, From: cluster.Initial, To: cluster.Initial, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Bridge,
+	Work:  "back to the software of the beginning: roll the brokers that have 3.9",
+	Steps: []Step{offBridge},
+}, {
+	Name: BackFromUpgrade, From: cluster.Finalize, To: cluster.Finalize, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Series4,
+	Work:  "back to 3.9: roll the brokers that have 4.x, then such controllers",
+	Steps: []Step{brokersOff4, settle, controllersOff4},
+}, {
+	Name: "back-to-load", From: cluster.DualWrite, To: cluster.Load, OnDemand: true, Confirm: true,
+	Work:  "back to load: roll the KRaft brokers back into migration mode",
+	Steps: []Step{flagBack, backToMigration},
+}, {
+	Name: "back-to-initial", From: cluster.DualWrite, To: cluster.Initial, OnDemand: true, Confirm: true, Installs: cluster.Bridge,
+	Work:  "back to ZooKeeper: stop the controllers for good, give /controller back, roll the brokers to their original files",
+	Steps: []Step{flagBack, backToMigration, drain, stopControllers, compare, znodes, follow, backToZooKeeper},
+}, {
+	Name: "drill", From: cluster.DualWrite, To: cluster.DualWrite, OnDemand: true,
+	Work:  "drill: one more controller failover, for a person who wants to see it",
+	Steps: []Step{drill},
+}}
 
 // Gates that several rows share. A gate that must pass before each restart is one
 // more name in beforeRestart.
@@ -141,12 +138,11 @@ type Step struct {
 
 // Named finds a plan.
 func Named(name string) (Plan, bool) {
-	all := plans()
-	i := slices.IndexFunc(all, func(p Plan) bool { return p.Name == name })
+	i := slices.IndexFunc(plans, func(p Plan) bool { return p.Name == name })
 	if i < 0 {
 		return Plan{}, false
 	}
-	return all[i], true
+	return plans[i], true
 }
 
 // and makes a list of its own: who appends to a row's must not write into another's.
