@@ -71,6 +71,7 @@ num.io.threads=4
 log.dirs=%[5]s
 num.partitions=1
 num.recovery.threads.per.data.dir=1
+log.cleaner.dedupe.buffer.size=4194304
 
 # Nobody should lose a record to one broken disk
 default.replication.factor=%[6]d

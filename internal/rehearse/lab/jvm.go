@@ -27,6 +27,10 @@ func (s spec) jvm(dir string, n nodeSpec, logging, class string, args ...string)
 		"-Dlog4j2.configurationFile=" + filepath.Join(home, logging+".log4j2.properties"),
 		"-cp", filepath.Join(home, "kafka", "libs", "*"),
 	}
+	// Huge pages save most page faults. Without them Java warns, which would spoil a tool's output.
+	if logging == nodeLogging {
+		argv = append(argv, "-XX:+UseTransparentHugePages")
+	}
 	// A newer Java complains of an archive that is not there.
 	if archive := filepath.Join(home, "kafka", s.Classes); s.Classes != "" && isFile(archive) {
 		argv = append(argv, "-XX:SharedArchiveFile="+archive)
