@@ -29,6 +29,7 @@ func TestRollsBegunByTheFirstRelease(t *testing.T) {
 		keep bool // records for ever, by a dynamic setting
 	}{{"into migration mode", cluster.ZKMigrating, false}, {"into KRaft mode", cluster.KRaft, false}, {"into KRaft mode with records kept for ever", cluster.KRaft, true}} {
 		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
 			k := &keeper{t: t, c: startCluster(t, lab.Options{ExtraBroker: []string{"log.retention.hours=168", "log.retention.check.interval.ms=2000"}})}
 			k.admin = adminOf(t, k.c)
 			if c.keep {

@@ -87,7 +87,11 @@ func sideBySide() error {
 			}
 		}
 	}
-	return flag.Set("test.parallel", strconv.Itoa(max(1, min(runtime.NumCPU(), available/cluster))))
+	most := runtime.NumCPU()
+	if isNightly() { // no other tests use the time in which a cluster waits
+		most++
+	}
+	return flag.Set("test.parallel", strconv.Itoa(max(1, min(most, available/cluster))))
 }
 
 // ownCluster says "owning" when the cluster is up, and stays until killed.

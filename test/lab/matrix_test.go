@@ -32,6 +32,7 @@ func TestOriginalFilesInEveryMode(t *testing.T) {
 	t.Parallel()
 	for _, o := range originals() {
 		t.Run(strings.ReplaceAll(o.name, " ", "-"), func(t *testing.T) {
+			t.Parallel()
 			ctx, cancel := within(t.Context(), 5*time.Minute)
 			defer cancel()
 			began := time.Now()

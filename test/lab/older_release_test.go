@@ -23,6 +23,7 @@ func TestAnOlderReleaseIsRefusedAndMigratesOnceItRuns39(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"3.7.2", "3.6.2"} {
 		t.Run(version, func(t *testing.T) {
+			t.Parallel()
 			kind := tlsBetweenAll(t)
 			kind.options.Version, kind.yaml.Name = version, "payments"
 			c, r := kind.cluster(t)

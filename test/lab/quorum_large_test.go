@@ -18,7 +18,8 @@ import (
 // takes several reads. ACLs make it large: as many partitions would not fit on one machine.
 func TestQuorumWithLargeMetadata(t *testing.T) {
 	nightly(t)
-	const batches, perBatch = 60, 5000
+	t.Parallel()
+	const batches, perBatch = 600, 500 // Kafka's time for a request is quadratic in its size
 	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, heap: "768m", extra: []string{"metadata.log.segment.bytes=8388608",
 		"authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "super.users=User:ANONYMOUS"}})
 	k.topics("orders", 3)

@@ -18,6 +18,7 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 	t.Parallel()
 	for _, shape := range []kraftShape{{version: "3.9.2", voters: 3}, {version: "4.1.1", dynamic: true, voters: 3}} {
 		t.Run(shape.String(), func(t *testing.T) {
+			t.Parallel()
 			k := startKRaft(t, shape)
 			k.topics("orders", 3)
 			k.holdsAll()

@@ -113,6 +113,7 @@ func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
 	t.Parallel()
 	for _, shape := range []kraftShape{{version: "3.9.2", dynamic: true, voters: 3}, {version: "4.1.1", voters: 3, spares: 2}} {
 		t.Run(shape.String(), func(t *testing.T) {
+			t.Parallel()
 			if !shape.dynamic {
 				nightly(t)
 			}
@@ -304,6 +305,7 @@ func TestQuorumKeepsItsIDsOnNewMachines(t *testing.T) {
 	for _, dynamic := range []bool{false, true} {
 		shape := kraftShape{version: "3.9.2", dynamic: dynamic, voters: 3, spares: 2}
 		t.Run(shape.String(), func(t *testing.T) {
+			t.Parallel()
 			k := startKRaft(t, shape)
 			k.topics("orders", 3)
 			k.burn(3002, 3003)
