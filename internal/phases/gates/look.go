@@ -124,10 +124,12 @@ func (l *look) verdict(info Info) Verdict {
 func (l *look) fail(out *Verdict) {
 	var texts []string
 	acceptable := out.Kind == Availability
+	seen := map[string]bool{"": true} // a large cluster has thousands of subjects
 	for _, p := range l.problems {
 		texts = append(texts, p.text)
 		acceptable = acceptable && p.subject != ""
-		if p.subject != "" && !slices.Contains(out.Subjects, p.subject) {
+		if !seen[p.subject] {
+			seen[p.subject] = true
 			out.Subjects = append(out.Subjects, p.subject)
 		}
 	}
