@@ -21,7 +21,9 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	tab := browse(t, 390, 844)
 	do(t, tab, chromedp.EmulateViewport(390, 844, chromedp.EmulateMobile), chromedp.Navigate(s.url("/")))
 	until(t, tab, "a plan is offered", headline+`.startsWith("Ready")`)
-	do(t, tab, chromedp.Click(`a.button`), chromedp.WaitVisible(`form.approve`))
+	// The link is in the banner, which an update may replace between lookup and click.
+	seen[bool](t, tab, `document.querySelector("a.button").click(), true`)
+	do(t, tab, chromedp.WaitVisible(`form.approve`))
 	do(t, tab, chromedp.Click(`form.approve button`))
 	until(t, tab, "the controllers are prepared", first("Ready to copy"))
 
