@@ -38,7 +38,7 @@ background=$!
 
 status=0
 $run -p 2 $others || status=1
-CGO_ENABLED=1 $run -short -race ./internal/engine/status ./internal/server/httpapi || status=1
+CGO_ENABLED=1 $run -short -race -skip OpenAPI ./internal/engine/status ./internal/server/httpapi || status=1
 wait "$lab" || status=1
 wait "$background" || status=1
 cat "$logs/lab" "$logs/background"

@@ -46,7 +46,7 @@ func stand(t testing.TB, brokers, racks, topics int) (*simcluster.Cluster, *simw
 		t.Fatal(err)
 	}
 	m.Rehearsal, m.Roll.First = true, "rack"
-	m.Gates.PollInterval, m.Gates.GoodPolls = 250*time.Millisecond, 1
+	m.Gates.PollInterval, m.Gates.GoodPolls = 500*time.Millisecond, 1
 	return c, front, m
 }
 
