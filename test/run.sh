@@ -1,12 +1,13 @@
 #!/bin/sh
-# The body of `make test`. Tests on real processes spend much of their time waiting, so
-# three lanes run at once: the lab, the other packages, and, at the lowest priority,
-# the work that has no real-time deadline.
+# The body of `make test`. Tests on real processes poll while they wait, so they cost
+# more the longer they take: they run one group at a time. Work without real-time
+# deadlines fills their idle time.
 # shellcheck disable=SC2086 # lists of packages
 set -eu
 go=${GO:-go}
 run="$go test -count=1 -vet=off -timeout 60m"
-others=$("$go" list ./... | grep -Ev '/(test/lab|test/install|engine/orchestrate)$')
+slowest='./test/wide ./test/browser ./internal/remote' # started first
+others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
 # The loop's tests that have concurrent actions, commands or readers. The nightly
 # suite "race" runs the rest.
@@ -21,25 +22,27 @@ if ! command -v "$cc" >/dev/null && [ "$(id -u)" = 0 ] && command -v apt-get >/d
 fi
 command -v "$cc" >/dev/null || { echo "the race detector needs a C compiler: install $cc" >&2; exit 1; }
 
-"$go" build ./... # once, instead of in every lane
+"$go" build ./... # once, instead of in both branches
 
-logs=$(mktemp -d)
-trap 'rm -rf "$logs"' EXIT
-
-GOGC=100 $run ./test/lab > "$logs/lab" 2>&1 &
-lab=$!
-
-nice -n 19 sh -ec "
+# Linux shares processors between sessions before it looks at nice values, and each
+# node of the lab has a session. So the background work gets one with a low priority.
+log=$(mktemp)
+setsid nice -n 19 sh -ec "
+	{ echo 19 > /proc/self/autogroup; } 2>/dev/null || true
 	${MAKE:-make} --no-print-directory lint
-	$run ./internal/engine/orchestrate ./test/install
+	$run ./test/install ./internal/engine/orchestrate
 	CGO_ENABLED=1 $run -short -race -run '^($concurrent)\$' ./internal/engine/orchestrate
-" > "$logs/background" 2>&1 &
+" > "$log" 2>&1 &
 background=$!
+trap 'rm -f "$log"; kill -TERM "-$background" 2>/dev/null || true' EXIT
+trap 'exit 1' HUP INT TERM
 
 status=0
-$run -p 2 $others || status=1
-CGO_ENABLED=1 $run -short -race -skip OpenAPI ./internal/engine/status ./internal/server/httpapi || status=1
-wait "$lab" || status=1
+$run -p 5 $slowest $others || status=1
+CGO_ENABLED=1 $run -short -race -skip OpenAPI ./internal/engine/status ./internal/server/httpapi &
+race=$!
+GOGC=100 $run ./test/lab || status=1
+wait "$race" || status=1
 wait "$background" || status=1
-cat "$logs/lab" "$logs/background"
+cat "$log"
 exit "$status"
