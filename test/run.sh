@@ -6,7 +6,7 @@
 set -eu
 go=${GO:-go}
 run="$go test -count=1 -vet=off -timeout 60m"
-slowest='./test/wide ./test/browser ./internal/remote' # started first
+slowest='./test/browser ./internal/remote' # started first
 others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
 # The loop's tests that have concurrent actions, commands or readers. The nightly
@@ -38,11 +38,14 @@ trap 'rm -f "$log"; kill -TERM "-$background" 2>/dev/null || true' EXIT
 trap 'exit 1' HUP INT TERM
 
 status=0
-$run -p 5 $slowest $others || status=1
+$run ./test/wide & # outlasts the other packages, so the lab does not wait for it
+wide=$!
+$run -p 4 $slowest $others || status=1
 CGO_ENABLED=1 $run -short -race -skip OpenAPI ./internal/engine/status ./internal/server/httpapi &
 race=$!
 GOGC=100 $run ./test/lab || status=1
-wait "$race" || status=1
-wait "$background" || status=1
+for job in "$wide" "$race" "$background"; do
+	wait "$job" || status=1
+done
 cat "$log"
 exit "$status"
