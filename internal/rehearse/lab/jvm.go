@@ -19,8 +19,6 @@ func (s spec) jvm(dir string, n nodeSpec, logging, class string, args ...string)
 	home := nodeDir(dir, n.Name)
 	argv := []string{
 		"-Xmx" + s.Heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData",
-		// Nodes live for minutes, so start-up is most of their cost: compile less, verify nothing.
-		"-XX:CompileThresholdScaling=4", "-XX:C1MaxInlineSize=8", "-XX:C1MaxInlineLevel=3",
 		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
 		"-Djava.awt.headless=true",
 		"-Dmigrator.lab=" + dir,
