@@ -1,7 +1,7 @@
 #!/bin/sh
 # The body of `make test`. Tests on real processes poll while they wait, so they cost
-# more the longer they take: they run one group at a time. Work without real-time
-# deadlines fills their idle time.
+# more the longer they take: the lab starts when all other packages but test/wide have
+# ended. Work without real-time deadlines fills the idle time.
 # shellcheck disable=SC2086 # lists of packages
 set -eu
 go=${GO:-go}
