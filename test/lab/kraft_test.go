@@ -282,7 +282,7 @@ func (k *kraft) holdsAll() {
 // load produces with acks=all. serves waits for ten more records; end reads all of them back.
 func (k *kraft) load() (serves, end func()) {
 	k.topics("load", 1)
-	client, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.DefaultProduceTopic("load-0"), kgo.MetadataMinAge(250*time.Millisecond))
+	client, err := kgo.NewClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.DefaultProduceTopic("load-0"), kgo.MetadataMinAge(250*time.Millisecond), awaitNewTopics)
 	k.must(err)
 	k.t.Cleanup(client.Close)
 	ctx, stop := context.WithCancel(k.ctx)

@@ -317,7 +317,7 @@ func (j *journey) awaitLine(ctx context.Context, id int32, text string) {
 
 func (j *journey) client(opts ...kgo.Opt) *kgo.Client {
 	j.t.Helper()
-	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(j.c.Bootstrap()...), kgo.MetadataMinAge(100 * time.Millisecond), kgo.RecordDeliveryTimeout(20 * time.Second)}, opts...)...)
+	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(j.c.Bootstrap()...), kgo.MetadataMinAge(100 * time.Millisecond), awaitNewTopics, kgo.RecordDeliveryTimeout(20 * time.Second)}, opts...)...)
 	if err != nil {
 		j.t.Fatal(err)
 	}

@@ -38,7 +38,7 @@ func (k *kraft) clientAt(brokers []int32, opts ...kgo.Opt) *kgo.Client {
 	for _, id := range brokers {
 		seeds = append(seeds, k.Bootstrap()[id-1])
 	}
-	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(seeds...), kgo.MetadataMinAge(100*time.Millisecond), kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
+	client, err := kgo.NewClient(append(opts, kgo.SeedBrokers(seeds...), kgo.MetadataMinAge(100*time.Millisecond), awaitNewTopics, kgo.RecordPartitioner(kgo.ManualPartitioner()))...)
 	k.must(err)
 	k.t.Cleanup(client.Close)
 	return client

@@ -10,6 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// awaitNewTopics is for producers with a short MetadataMinAge. They use up the default
+// four retries before a busy broker has learned of a new topic.
+var awaitNewTopics = kgo.UnknownTopicRetries(100)
+
 func adminAt(t *testing.T, seeds ...string) *kadm.Client {
 	t.Helper()
 	client, err := kgo.NewClient(kgo.SeedBrokers(seeds...))
