@@ -43,8 +43,13 @@ func startEngine(t testing.TB) *engine {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// runc rejects a root file system whose path has a symbolic link.
+	cache, err := filepath.EvalSymlinks(filepath.Dir(jars.Home))
+	if err != nil {
+		t.Fatal(err)
+	}
 	run := t.TempDir()
-	e := &engine{t: t, run: run, socket: "unix://" + filepath.Join(run, "engine.sock"), cache: filepath.Join(filepath.Dir(jars.Home), "hosts"), libs: filepath.Join(jars.Home, "libs")}
+	e := &engine{t: t, run: run, socket: "unix://" + filepath.Join(run, "engine.sock"), cache: filepath.Join(cache, "hosts"), libs: filepath.Join(jars.Home, "libs")}
 	if err := os.MkdirAll(e.cache, 0o700); err != nil {
 		t.Fatal(err)
 	}
