@@ -175,6 +175,9 @@ func look(s facts.Snapshot, inv cluster.Inventory) (view, string) {
 		metas, read := s.Meta[n.ID].Get()
 		v.folders = v.folders || !read || slices.ContainsFunc(metas, func(m facts.MetaProperties) bool { return m.Exists })
 	}
+	// A fact of an earlier round may predate the metadata migration. It would select a
+	// route that stops the controllers before ZooKeeper has caught up.
+	s.Holder, s.Migration = s.Holder.Fresh(s.Begun), s.Migration.Fresh(s.Begun)
 	if h, ok := s.Holder.Get(); ok {
 		v.heldByKRaft = h.KRaft()
 	} else {
@@ -188,7 +191,9 @@ func look(s facts.Snapshot, inv cluster.Inventory) (view, string) {
 	}
 	if l, ok := s.Log.Get(); ok && l.Image.HasState {
 		v.post = l.Image.State == cluster.StatePostMigration
-		v.copied = v.copied && l.Image.State == cluster.StateMigration
+		if s.Log.Fresh(s.Begun).Known() {
+			v.copied = v.copied && l.Image.State == cluster.StateMigration
+		}
 	}
 	holder := "a broker"
 	if v.heldByKRaft {

@@ -165,6 +165,36 @@ func TestNoWayBack(t *testing.T) {
 	}
 }
 
+// Routes b and b' neither wait for dual write nor compare, so a fact that was read
+// before the metadata migration ended must not select them.
+func TestChoose_IgnoresFactsOfAnEarlierRound(t *testing.T) {
+	before := world(false, false, mig, mig, mig)
+	for name, tc := range map[string]struct {
+		outdate func(*facts.Snapshot)
+		want    Route
+	}{
+		"metadata log": {func(s *facts.Snapshot) { s.Log = before.Log }, C},
+		"/migration":   {func(s *facts.Snapshot) { s.Migration = before.Migration }, None},
+		"/controller":  {func(s *facts.Snapshot) { s.Holder = before.Holder }, None},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := world(true, true, mig, mig, mig)
+			s.Begun = moment.Add(time.Second)
+			s.Log, s.Migration, s.Holder = readAt(s.Log, s.Begun), readAt(s.Migration, s.Begun), readAt(s.Holder, s.Begun)
+			tc.outdate(&s)
+			got := Choose(s, inventory(), cluster.Initial, nil)
+			if got.Route != tc.want || got.Unknown != (tc.want == None) {
+				t.Errorf("route %q, unknown %t (%s); want route %q", got.Route, got.Unknown, got.Refused, tc.want)
+			}
+		})
+	}
+}
+
+func readAt[T any](f facts.Fact[T], at time.Time) facts.Fact[T] {
+	v, _ := f.Get()
+	return facts.Known(v, "test", at)
+}
+
 func TestAControllerThatRunsWithTheFlagLacksItInItsFileAlone(t *testing.T) {
 	n := cluster.Node{ID: 3003, Role: cluster.Controller}
 	with, without, silent := known(facts.API{DescribeQuorum: true, ZkMigrationReady: true}), known(facts.API{DescribeQuorum: true}), facts.Unknown[facts.API]("refused", "test", moment)
