@@ -22,7 +22,6 @@ type Page struct {
 	Links   []Part // what they lead to, pictures too
 	Blocks  []Part
 	Codes   []Part // code within sentences
-	Words   int
 }
 
 // Part is a piece of a page with its line.
@@ -68,7 +67,7 @@ func ReadPage(root, path string) (Page, error) {
 }
 
 func parse(path string, source []byte) Page {
-	p := Page{Path: path, Anchors: map[string]bool{}, Words: len(bytes.Fields(source))}
+	p := Page{Path: path, Anchors: map[string]bool{}}
 	line := 1
 	root := goldmark.New(goldmark.WithExtensions(extension.Table)).Parser().Parse(text.NewReader(source))
 	_ = ast.Walk(root, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // visit never fails

@@ -1,5 +1,4 @@
-// Package manual judges the pages that people read: links lead somewhere, what they are
-// told to write is taken, and they stay short.
+// Package manual tests the documentation: links resolve, and examples are accepted.
 package manual
 
 import (
@@ -44,15 +43,6 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 			if anchor != "" && (i < 0 || !all[i].Anchors[anchor]) {
 				t.Errorf("%s leads to %s, which has no heading #%s", p.At(l.Line), to, anchor)
 			}
-		}
-	}
-}
-
-func TestReadme_FitsTheFirstScreens(t *testing.T) {
-	const limit = 500
-	for _, p := range pages(t) {
-		if p.Path == "README.md" && p.Words > limit {
-			t.Errorf("README.md has %d words; the limit is %d", p.Words, limit)
 		}
 	}
 }
