@@ -24,44 +24,44 @@ func newAdvanceCommand() *cobra.Command {
 	var f advanceFlags
 	cmd := &cobra.Command{
 		Use:   "advance [NAME]",
-		Short: "approve the plan that status shows, and start it",
-		Long: `advance approves one plan by its digest. At a terminal it prints the plan and asks;
-elsewhere it needs --digest, and without it prints plan and digest and exits 4.
-When it returns 0 the plan runs. What cannot be taken back, such as finalize, needs
-the migration's name, typed or as --confirm.
+		Short: "approve and start the plan that status shows",
+		Long: `advance approves one plan, identified by its digest. At a terminal it prints the plan and
+prompts for confirmation. In a script it requires --digest; without it, advance prints the
+plan and its digest and exits 4. Exit code 0 means that the plan has started. An
+irreversible plan, such as finalize, also requires the migration's name, typed at the
+prompt or passed as --confirm.
 
---accept names a failing availability gate that a person takes upon himself; it
-covers exactly the partitions or nodes that the gate names now. --accept broker-3
-accepts that broker 3 is lost: until it runs again no plan waits for it, forward
-or back, and its replicas are not missed.`,
+--accept overrides a failing availability gate, for exactly the partitions or nodes that
+the gate reports now. --accept broker-3 declares broker 3 lost: until it runs again, no
+plan or revert waits for it, and its replicas do not count as under-replicated.`,
 		Example: `  migrator advance
   migrator advance payments --digest 3f2a... --wait
   migrator advance payments --digest 9c1b... --confirm payments
   migrator advance payments --accept isr-full --reason "topic scratch is unused"
-  migrator advance payments --accept broker-3 --reason "its machine burnt down"`,
+  migrator advance payments --accept broker-3 --reason "hardware failure"`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error { return advance(cmd, c, name, f) }),
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
-	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that was read")
-	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, for a plan that cannot be taken back")
-	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "a failing availability gate, or a lost broker such as broker-3, to accept")
-	cmd.Flags().StringVar(&f.order.Reason, "reason", "", "why it is accepted; goes into the journal and the evidence")
-	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "do without the optional plan whose turn it is: features, dynamic-quorum or retire")
-	cmd.Flags().BoolVar(&f.wait, "wait", false, "follow until a person is needed again or it is finished (exit 0), or blocked (exit 3)")
+	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
+	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm an irreversible plan")
+	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "override a failing availability gate, or declare a broker such as broker-3 lost")
+	cmd.Flags().StringVar(&f.order.Reason, "reason", "", "reason for --accept; recorded in the journal and the evidence")
+	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "skip the optional plan that is next: features, dynamic-quorum or retire")
+	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator or is finished (exit 0), or is blocked (exit 3)")
 	return cmd
 }
 
 func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
 	if f.order.Accept != "" && strings.TrimSpace(f.order.Reason) == "" {
-		return usagef("--accept needs --reason: it goes into the journal and the evidence")
+		return usagef("--accept needs --reason, which is recorded in the journal and the evidence")
 	}
 	if f.order.Skip != "" && (f.order.Digest != "" || f.order.Accept != "") {
-		return usagef("--skip approves nothing: leave --digest and --accept out")
+		return usagef("--skip does not approve a plan: omit --digest and --accept")
 	}
 	if f.order.Reason != "" && f.order.Accept == "" {
-		return usagef("--reason belongs to --accept")
+		return usagef("--reason requires --accept")
 	}
 	if f.order.Digest == "" && f.order.Accept == "" && f.order.Skip == "" {
 		var err error
@@ -97,7 +97,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		if err := sayPlanless(cmd.OutOrStdout(), s, f.json); err != nil {
 			return f.order, err
 		}
-		return f.order, &answered{code: exitRefused, text: "no plan is offered now: " + s.Headline}
+		return f.order, &answered{code: exitRefused, text: "no plan is ready for approval: " + s.Headline}
 	}
 	if f.json {
 		if err := printJSON(cmd.OutOrStdout(), planDoc{s.Plan}); err != nil {
@@ -111,7 +111,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	f.order.Digest = s.Plan.Digest
 	switch {
 	case s.Plan.Running:
-		return f.order, &answered{code: exitWaiting, text: "this plan runs already: " + s.Headline}
+		return f.order, &answered{code: exitWaiting, text: "this plan is already running: " + s.Headline}
 	case !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()):
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve it with --digest %s%s", s.Plan.Digest, needsName(s))}
 	}
@@ -138,7 +138,7 @@ func needsName(s status.Status) string {
 func ask(cmd *cobra.Command, s status.Status) (confirm string, err error) {
 	word, question := "yes", "Start this plan? Type yes: "
 	if s.Plan.Final() {
-		word, question = s.Name, "This cannot be taken back. Type the migration's name to start it: "
+		word, question = s.Name, "This cannot be undone. Type the migration's name to start it: "
 	}
 	if err := askFor(cmd, word, question); err != nil {
 		return "", err

@@ -15,12 +15,14 @@ func newAuditCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "audit [NAME]",
-		Short: "compare ZooKeeper with the metadata log now, and name each difference",
-		Long: `audit reads both stores whole, now, and compares what the copy carries and dual
-write keeps: topics, partitions, configs, quotas, SCRAM credentials and ACLs. A
-difference counts when two scans show it; secrets are compared and never shown. It
-changes nothing. Exit code 0: both agree; 3: they differ, one could not be read, or
-there is nothing to compare yet.`,
+		Short: "compare ZooKeeper with the KRaft metadata log, and list the differences",
+		Long: `audit reads ZooKeeper and the KRaft metadata log in full, and compares the migrated
+metadata: topics, partitions, configs, quotas, SCRAM credentials and ACLs. A difference is
+reported only if two scans show it. Secrets are compared but never printed. audit changes
+nothing.
+
+Exit codes: 0 both agree; 3 they differ, one could not be read, or there is nothing to
+compare yet.`,
 		Example: "  migrator audit payments\n  migrator audit payments --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {

@@ -28,12 +28,14 @@ func newBackupCommand() *cobra.Command {
 	var f backupFlags
 	cmd := &cobra.Command{
 		Use:   "backup [NAME] [--config F] --out FILE",
-		Short: "keep all znodes of a cluster in one checked, compressed file",
-		Long: `Reads every znode below the cluster's chroot (content, ACLs, versions, owners, times) into
-one file of mode 0600. It changes nothing and needs no service. The file can hold secrets
-(SCRAM credentials): encrypt it with --recipient, or keep it where only you read.
+		Short: "back up all znodes of a cluster to one compressed, checksummed file",
+		Long: `backup reads every znode below the cluster's chroot (data, ACLs, versions, owners and
+timestamps) into one file with mode 0600. It changes nothing and does not need the service.
+The file can contain secrets, such as SCRAM credentials. Encrypt it with --recipient, or
+store it where only you can read it.
 
-The file appears only when it is whole; Ctrl-C leaves none. "zstd -dc FILE" shows it as JSON lines.`,
+The file is created only when the backup is complete; Ctrl-C leaves no file.
+"zstd -dc FILE" prints it as JSON lines.`,
 		Example: `  migrator backup --out payments.znodes
   migrator backup payments --config migrations.yaml --out payments.znodes.age --recipient age1...
   migrator backup verify payments.znodes
@@ -47,7 +49,7 @@ The file appears only when it is whole; Ctrl-C leaves none. "zstd -dc FILE" show
 	}
 	configFlag(cmd, &f.config)
 	jsonFlag(cmd, &f.asJSON)
-	pathVar(cmd.Flags(), &f.out, "out", "", "the file to write; it must not exist yet")
+	pathVar(cmd.Flags(), &f.out, "out", "", "output file; it must not exist")
 	cmd.Flags().StringArrayVar(&f.recipients, "recipient", nil, "encrypt for this age recipient (age1...); may be repeated")
 	// Only an unknown flag's name makes this fail.
 	_ = cmd.MarkFlagRequired("out")
@@ -73,7 +75,7 @@ func takeBackup(ctx context.Context, cmd *cobra.Command, args []string, f backup
 		return err
 	}
 	if _, err := os.Lstat(f.out); err == nil {
-		return usagef("--out %s exists already: an earlier backup is not written over", f.out)
+		return usagef("--out %s already exists: migrator does not overwrite a backup", f.out)
 	}
 	r, err := connect.Reader(m.ZooKeeper, zkSession)
 	if err != nil {
@@ -111,9 +113,10 @@ func newBackupVerifyCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
-		Short: "prove a backup whole, from its first to its last byte",
-		Long: `Reads the whole file: each block's checksum, the checksum of the file, every line. A file that
-was cut off or in which a bit changed is refused (exit 1), with the place named.`,
+		Short: "verify the integrity of a backup",
+		Long: `verify reads the whole file, and checks every line, the checksum of each block and the
+checksum of the file. If the file is truncated or corrupted, it reports the position and
+exits 1.`,
 		Example: "  migrator backup verify payments.znodes\n  migrator backup verify payments.znodes.age --identity key.txt",
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -132,7 +135,7 @@ was cut off or in which a bit changed is refused (exit 1), with the place named.
 }
 
 func identityFlag(cmd *cobra.Command, identity *string) {
-	pathVar(cmd.Flags(), identity, "identity", "", "file of the age identity that an encrypted backup was made for")
+	pathVar(cmd.Flags(), identity, "identity", "", "age identity file to decrypt the backup")
 }
 
 // verifyBackup reads the file, so that what is said was proven from the disk.
@@ -157,17 +160,17 @@ func describeBackup(d backupDoc) string {
 	var b strings.Builder
 	state := "whole"
 	if !d.Proven {
-		state = "written, encrypted; prove it with: migrator backup verify --identity FILE"
+		state = "written and encrypted; verify it with: migrator backup verify --identity FILE"
 	}
 	fmt.Fprintf(&b, "%s: %s: %d znodes of cluster %s, read %s, %d KiB\n", d.File, state, d.Znodes, d.ClusterID, d.Begun.Format(time.RFC3339), (d.Bytes+1023)/1024)
 	fmt.Fprintf(&b, "  sha256 of the content %s\n", d.SHA256)
 	if d.Unreadable > 0 {
-		fmt.Fprintf(&b, "  %d znodes exist and could not be read with our rights: their content is not in it\n", d.Unreadable)
+		fmt.Fprintf(&b, "  %d znodes could not be read for lack of permissions: their data is not in the backup\n", d.Unreadable)
 	}
 	if d.Moved == 0 {
-		fmt.Fprintf(&b, "  nothing changed while it was read: it is the tree at zxid 0x%x\n", d.FromZxid)
+		fmt.Fprintf(&b, "  nothing changed during the backup: it is the tree at zxid 0x%x\n", d.FromZxid)
 		return b.String()
 	}
-	fmt.Fprintf(&b, "  %d znodes changed while it was read (zxid 0x%x to 0x%x), among them %s\n", d.Moved, d.FromZxid, d.ToZxid, strings.Join(d.Moving[:min(3, len(d.Moving))], ", "))
+	fmt.Fprintf(&b, "  %d znodes changed during the backup (zxid 0x%x to 0x%x), including %s\n", d.Moved, d.FromZxid, d.ToZxid, strings.Join(d.Moving[:min(3, len(d.Moving))], ", "))
 	return b.String()
 }

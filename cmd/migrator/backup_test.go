@@ -73,7 +73,7 @@ func say(t *testing.T, args ...string) (code int, out, errs string) {
 func backedUp(t *testing.T, config string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "payments.znodes")
-	if code, out, errs := say(t, "backup", "payments", "--config", config, "--out", file); code != 0 || !strings.Contains(out, "nothing changed while it was read") {
+	if code, out, errs := say(t, "backup", "payments", "--config", config, "--out", file); code != 0 || !strings.Contains(out, "nothing changed during the backup") {
 		t.Fatalf("exit %d: %s%s", code, out, errs)
 	}
 	return file
@@ -88,7 +88,7 @@ func TestABackupIsProvenAndNotWrittenOver(t *testing.T) {
 	if code, out, _ := say(t, "backup", "verify", file, "--json"); code != 0 || !json.Valid([]byte(out)) || !strings.Contains(out, `"cluster_id": "Some-id_of22characters"`) {
 		t.Errorf("exit %d: %s", code, out)
 	}
-	if code, _, errs := say(t, "backup", "payments", "--config", config, "--out", file); code != exitUsage || !strings.Contains(errs, "exists already") {
+	if code, _, errs := say(t, "backup", "payments", "--config", config, "--out", file); code != exitUsage || !strings.Contains(errs, "already exists") {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 	raw, err := os.ReadFile(file)
@@ -166,9 +166,9 @@ func TestARestoreShowsItsPlanAndWritesOnlyByDigest(t *testing.T) {
 
 func TestWhatMustNotBeRestoredIsRefused(t *testing.T) {
 	for name, row := range map[string]struct{ path, data, says string }{
-		"another cluster":             {"/kafka/cluster/id", `{"version":"1","id":"Other-id_of2characters"}`, "the backup is of cluster Some-id_of22characters"},
+		"another cluster":             {"/kafka/cluster/id", `{"version":"1","id":"Other-id_of2characters"}`, "the backup belongs to cluster Some-id_of22characters"},
 		"a cluster that KRaft rules":  {"/kafka/controller", `{"version":2,"brokerid":3001,"timestamp":"1","kraftControllerEpoch":4}`, "KRaft controller 3001 holds /controller"},
-		"a cluster that KRaft copied": {"/kafka/migration", `{"version":0,"kraft_metadata_offset":9,"kraft_controller_id":3001,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`, "the copy to KRaft was done"},
+		"a cluster that KRaft copied": {"/kafka/migration", `{"version":0,"kraft_metadata_offset":9,"kraft_controller_id":3001,"kraft_metadata_epoch":1,"kraft_controller_epoch":1}`, "the metadata was migrated to KRaft"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, config := kept(t)

@@ -25,13 +25,14 @@ func newDemoCommand() *cobra.Command {
 	var speed float64
 	cmd := &cobra.Command{
 		Use:   "demo [--listen HOST:PORT] [--speed N]",
-		Short: "a first look: the service and its page on a simulated cluster",
-		Long: `Runs the real service and page on a cluster that exists only in this process's
-memory: three brokers, three controllers, a few topics, and restarts that take as
-long as they did on a small real cluster. No Java and no Kafka are needed, and
-nothing outside is touched; the journal goes into a temporary folder that is
-removed at the end. It shows how a migration is driven, and proves nothing about
-Kafka: for that there is rehearse.`,
+		Short: "run the service and the dashboard on a simulated cluster",
+		Long: `demo runs the real service and dashboard on an in-memory cluster with three brokers, three
+controllers and a few topics. Restarts take as long as on a small real cluster. It needs
+neither Java nor Kafka. The journal is written to a temporary directory that is removed on
+exit.
+
+The demo shows how to operate a migration, but it does not test Kafka. For that, use
+"migrator rehearse".`,
 		Example: `  migrator demo
   migrator advance      # in a second terminal
   migrator demo --speed 5`,
@@ -42,20 +43,20 @@ Kafka: for that there is rehearse.`,
 				return err
 			}
 			if speed < 0.1 || speed > 100 {
-				return usagef("--speed %g: between 0.1 and 100", speed)
+				return usagef("--speed %g: must be between 0.1 and 100", speed)
 			}
 			return demo(cmd, p, speed)
 		},
 	}
-	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the page; others than loopback need MIGRATOR_TOKEN (MIGRATOR_LISTEN)")
-	cmd.Flags().Float64Var(&speed, "speed", 1, "how many times faster the simulated nodes are")
+	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the dashboard; a non-loopback address requires MIGRATOR_TOKEN (MIGRATOR_LISTEN)")
+	cmd.Flags().Float64Var(&speed, "speed", 1, "speed factor of the simulated nodes")
 	return cmd
 }
 
 func demo(cmd *cobra.Command, p config.Process, speed float64) (err error) {
 	folder, err := os.MkdirTemp("", "migrator-demo-")
 	if err != nil {
-		return fmt.Errorf("a folder for the demo's journal: %w", err)
+		return fmt.Errorf("create a directory for the demo's journal: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
 	log := newLog(cmd, p.LogLevel)
@@ -74,17 +75,17 @@ func demo(cmd *cobra.Command, p config.Process, speed float64) (err error) {
 
 // welcome says that nothing of what follows is real.
 func welcome(w io.Writer, url string) {
-	fmt.Fprintf(w, `SIMULATED: no Kafka and no ZooKeeper run; the cluster is in this process's memory.
+	fmt.Fprintf(w, `SIMULATED: no Kafka or ZooKeeper is running. The cluster exists only in memory.
 
-  page           %s
-  where it is    migrator status%s      (in a second terminal)
-  the next plan  migrator advance%s
-  the end        Ctrl-C; nothing is left behind
+  dashboard      %s
+  show status    migrator status%s      (in a second terminal)
+  approve a plan migrator advance%s
+  stop           Ctrl-C; no files are left behind
 
-The service, its gates, plans, journal and page are the real ones. Each plan waits for
-you; the last one, finalize, asks for the name %s.
-For your own cluster begin with: migrator init. For a real one that is thrown away, on
-this machine, with Java: migrator rehearse.
+The service, gates, plans, journal and dashboard are the real ones. Each plan needs your
+approval. The last one, finalize, asks for the name %s.
+For your own cluster, start with: migrator init. For a temporary real cluster on this
+host (requires Java), run: migrator rehearse.
 
 `, url, serverArgument(url), serverArgument(url), demoName)
 }

@@ -11,12 +11,12 @@ func newDrillCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "drill [NAME] [--kind clean|crash]",
 		Short:   "stop or kill the active controller now, and time the failover",
-		Long:    "drill runs one controller failover while the cluster rests in dual-write, and starts the controller again in any case.",
+		Long:    "drill runs one controller failover while the cluster is idle in dual-write. The controller is always started again.",
 		Example: "  migrator drill payments\n  migrator drill payments --kind crash",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if kind != "clean" && kind != "crash" {
-				return usagef("--kind %q: say clean or crash", kind)
+				return usagef("--kind %q: specify clean or crash", kind)
 			}
 			return give(cmd, args, (*client.Client).Drill, client.Command{Kind: kind})
 		},

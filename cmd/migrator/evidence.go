@@ -14,12 +14,12 @@ func newEvidenceCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:     "evidence [NAME] --out DIR",
-		Short:   "write the evidence pack: what was done, when, on whose word, and what was seen",
+		Short:   "export the evidence: what was done, when, who approved it, and what was observed",
 		Example: "  migrator evidence payments --out evidence-payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			if found, err := os.ReadDir(dir); err == nil && len(found) > 0 {
-				return usagef("--out %s is not empty: a pack is one folder of its own", dir)
+				return usagef("--out %s is not empty: the evidence needs its own directory", dir)
 			}
 			if err := c.Evidence(cmd.Context(), name, dir); err != nil {
 				return err
@@ -29,7 +29,7 @@ func newEvidenceCommand() *cobra.Command {
 		}),
 	}
 	serverFlag(cmd)
-	pathVar(cmd.Flags(), &dir, "out", "", "the folder to write, absent or empty")
+	pathVar(cmd.Flags(), &dir, "out", "", "output directory; it must be empty or not exist")
 	// Only an unknown flag's name makes this fail.
 	_ = cmd.MarkFlagRequired("out")
 	return cmd

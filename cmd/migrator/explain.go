@@ -19,7 +19,7 @@ func explained(all []preflight.Registered, wishes []string) ([]preflight.Registe
 	for _, wish := range wishes {
 		i := slices.IndexFunc(all, func(r preflight.Registered) bool { return matchesQuery(wish, r) })
 		if i < 0 {
-			return nil, usagef("no code and no gate is called %q: codes look like %s, and `migrator findings` lists them all", wish, all[0].Code)
+			return nil, usagef("there is no code or gate named %q: codes look like %s, and `migrator findings` lists them all", wish, all[0].Code)
 		}
 		out = append(out, all[i])
 	}
@@ -37,14 +37,14 @@ func explainCodes(w io.Writer, rows []preflight.Registered) error {
 	for _, r := range rows {
 		fmt.Fprintf(&b, "%s %s\n", r.Code, r.Title)
 		if r.Gate != nil {
-			fmt.Fprintf(&b, "  kind        the gate %s: the sentence is true when it passes\n", *r.Gate)
+			fmt.Fprintf(&b, "  kind        gate %s: the statement is true when the gate passes\n", *r.Gate)
 		} else if r.Why != "" {
-			fmt.Fprint(&b, "  kind        a finding of preflight: the sentence is true when it is there\n")
+			fmt.Fprint(&b, "  kind        preflight finding: the statement is true when it is reported\n")
 		}
 		if r.Why != "" {
 			fmt.Fprintf(&b, "  why         %s (%s)\n", r.Why, r.Reference)
 		}
-		fmt.Fprintf(&b, "  weight      %s\n  what to do  %s\n", consequence(r), remedy(r))
+		fmt.Fprintf(&b, "  severity    %s\n  what to do  %s\n", consequence(r), remedy(r))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -54,27 +54,27 @@ func explainCodes(w io.Writer, rows []preflight.Registered) error {
 func consequence(r preflight.Registered) string {
 	switch {
 	case r.Severity == "warn":
-		return "a warning: it stops nothing"
+		return "warning: it does not block"
 	case r.Severity == "info":
-		return "for information: it stops nothing"
+		return "information: it does not block"
 	case r.Kind != nil && *r.Kind == "availability":
-		return "it blocks, for availability: a person may take it upon himself"
+		return "it blocks to protect availability: an operator can override it"
 	default:
-		return "it blocks, for safety: nobody may override it"
+		return "it blocks to protect data: it cannot be overridden"
 	}
 }
 
 // remedy is what to do, where the places are named, and how to go on in spite of it.
 func remedy(r preflight.Registered) string {
 	const indent = "\n              "
-	text := r.Remedy + indent + "`migrator preflight` names each place, and what to do there."
+	text := r.Remedy + indent + "`migrator preflight` lists each occurrence and how to fix it."
 	accept := "preflight-availability"
 	if r.Gate != nil {
 		accept = *r.Gate
 	}
 	switch {
 	case r.Severity == "warn":
-		text += indent + fmt.Sprintf("If it is meant so, write into migrations.yaml: waivers: [{code: %s, reason: \"...\"}]", r.Code)
+		text += indent + fmt.Sprintf("If this is intended, add to migrations.yaml: waivers: [{code: %s, reason: \"...\"}]", r.Code)
 	case r.Kind != nil && *r.Kind == "availability":
 		text += indent + fmt.Sprintf("To accept it: migrator advance --accept %s --reason \"...\"", accept)
 	}

@@ -18,11 +18,10 @@ func newFileCommand() *cobra.Command {
 	var out string
 	cmd := &cobra.Command{
 		Use:   "file [NAME] --node ID",
-		Short: "fetch the planned file that a person is to put on a node",
-		Long: `Fetch the planned file that a person is to put on a node of access kind manual
-in the step that is open, or the one that somebody else wrote over on any node, whole
-and byte for byte. It may hold secrets: it goes to
-standard output or into a new file that only you can read.`,
+		Short: "download the planned properties file of a node, to install it manually",
+		Long: `file downloads the exact properties file that the current step plans for a node with
+manual access, or the planned file of any node on which it was overwritten. The file can
+contain secrets. It is written to standard output, or to a new file that only you can read.`,
 		Example: "  migrator file payments --node 2 --out server.properties\n  migrator file payments --node 2 | ssh b2 'cat > /etc/kafka/server.properties'",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -32,7 +31,7 @@ standard output or into a new file that only you can read.`,
 			}
 			at, path, known := fileFor(s, node)
 			if !known {
-				return &answered{code: exitRefused, text: fmt.Sprintf("no file is to be written on node %d by hand now: %s", node, s.Headline)}
+				return &answered{code: exitRefused, text: fmt.Sprintf("no file needs to be written manually on node %d now: %s", node, s.Headline)}
 			}
 			data, err := c.File(cmd.Context(), at)
 			if err != nil {
@@ -50,8 +49,8 @@ standard output or into a new file that only you can read.`,
 		}),
 	}
 	serverFlag(cmd)
-	cmd.Flags().Int32Var(&node, "node", 0, "the node's id")
-	pathVar(cmd.Flags(), &out, "out", "", "write into this file instead of standard output")
+	cmd.Flags().Int32Var(&node, "node", 0, "node ID")
+	pathVar(cmd.Flags(), &out, "out", "", "write to this file instead of standard output")
 	return cmd
 }
 

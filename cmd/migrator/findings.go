@@ -14,11 +14,12 @@ func newFindingsCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "findings [CODE...]",
-		Short: "explain codes such as MIG283: what each says, why it matters, what to do",
-		Long: `findings prints every code that preflight and status can show. A gate's title is
-true when it passes, a finding's when it is there. What blocks for safety nobody
-may override; what blocks for availability a person may accept by name; a warning
-can be waived in migrations.yaml with a reason.`,
+		Short: "explain codes such as MIG283: the meaning, the risk and the fix",
+		Long: `findings lists every code that preflight and status can report. The title of a gate is
+true when the gate passes; the title of a finding is true when it is reported.
+
+A safety check cannot be overridden. An availability check can be overridden with
+"migrator advance --accept". A warning can be waived in migrations.yaml, with a reason.`,
 		Example: "  migrator findings MIG283\n  migrator findings\n  migrator findings --json",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {

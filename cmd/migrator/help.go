@@ -14,7 +14,7 @@ func configureHelp(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		switch c.Name() {
 		case "completion":
-			c.Short = "write the script with which a shell completes commands"
+			c.Short = "print a shell completion script"
 		case "help":
 			c.Short, c.Example = "explain a command or a code", "  migrator help plan\n  migrator help MIG283"
 			show := c.Run

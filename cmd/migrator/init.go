@@ -18,20 +18,20 @@ import (
 	"migrator/internal/preflight/survey"
 )
 
-const initLong = `init reads a cluster's ZooKeeper, changes nothing anywhere, and writes a commented
-migrations.yaml: brokers, ids, hosts, racks, listeners, and proposals for the
-controllers. A file that exists is never overwritten.
+const initLong = `init reads a cluster's ZooKeeper and writes a commented migrations.yaml with the brokers,
+their IDs, hosts, racks and listeners, and proposed controllers. It does not change the
+cluster, and it never overwrites a file.
 
-Where it sees the brokers run it also writes how: properties file, logs, systemd unit
-or container, release, and the same layout for the controllers. It looks on this
-machine, and with --ssh on theirs, through sudo where that asks for no password. Keys,
-ports and jump hosts come from ~/.ssh/config, as ssh itself takes them.
+If init can inspect a running broker, it also records the properties file, server logs,
+systemd unit or container, and Kafka version, and proposes the same layout for the
+controllers. It inspects this host and, with --ssh, the brokers' hosts, using sudo if that
+needs no password. Keys, ports and jump hosts are taken from ~/.ssh/config.
 
-What is still open is marked "# FILL IN:", and what is only proposed "# CHECK:".
+Missing values are marked "# FILL IN:", and proposed values "# CHECK:".
 
-Where ZooKeeper or the brokers ask who comes, --login names the client.properties
-with which Kafka's own tools get in, or a file with the keys tls, sasl and digest
-below zookeeper and kafka, written as in migrations.yaml:
+If ZooKeeper or the brokers require authentication, pass --login. It takes the
+client.properties file that you use with Kafka's own tools, or a YAML file with the tls,
+sasl and digest keys of migrations.yaml:
 
   zookeeper: {digest: {user: super, password: {env: ZK_PASSWORD}}}
   kafka: {tls: {ca: /etc/kafka/ca.pem}, sasl: {mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}}`
@@ -50,7 +50,7 @@ func newInitCommand() *cobra.Command {
 	var a asked
 	cmd := &cobra.Command{
 		Use:   "init --zookeeper CONNECT [--ssh [USER]] [--out migrations.yaml]",
-		Short: "look at a cluster and write the migrations.yaml for it, with few places to fill in",
+		Short: "inspect a cluster and generate its migrations.yaml",
 		Long:  initLong,
 		Example: "  migrator init --zookeeper zk1:2181,zk2:2181,zk3:2181/kafka --name payments --ssh deploy\n" +
 			"  migrator init --zookeeper zk1:2181 --out -\n  migrator init --zookeeper zk1:2182 --login /etc/kafka/client.properties",
@@ -84,14 +84,14 @@ func newInitCommand() *cobra.Command {
 			return writeDraft(cmd.OutOrStdout(), a.out, c)
 		},
 	}
-	cmd.Flags().StringVar(&a.connect, "zookeeper", "", "the brokers' zookeeper.connect, chroot included")
+	cmd.Flags().StringVar(&a.connect, "zookeeper", "", "the brokers' zookeeper.connect, including the chroot")
 	cmd.Flags().StringSliceVar(&a.bootstrap, "bootstrap", nil, "brokers as host:port, if the registered listeners cannot be reached from here")
-	pathVar(cmd.Flags(), &a.login, "login", "", "a file that says how to get in: a client.properties, or YAML with TLS, SASL, digest")
-	cmd.Flags().StringVar(&a.ssh, config.OverSSH, "", "look at the brokers' machines too, as this `user` (default: ssh's own choice)")
+	pathVar(cmd.Flags(), &a.login, "login", "", "credentials file: a client.properties, or YAML with tls, sasl and digest")
+	cmd.Flags().StringVar(&a.ssh, config.OverSSH, "", "also inspect the brokers' hosts, as this `user` (default: from the SSH configuration)")
 	cmd.Flags().Lookup(config.OverSSH).NoOptDefVal = ownUser
-	pathVar(cmd.Flags(), &a.key, "key", "", "the private key `file` for --ssh (default: ssh's own choice)")
-	cmd.Flags().StringVar(&a.name, "name", "", "a name for the cluster (default: the end of its chroot)")
-	pathVar(cmd.Flags(), &a.out, "out", "migrations.yaml", "the file to write; - is standard output")
+	pathVar(cmd.Flags(), &a.key, "key", "", "private key `file` for --ssh (default: from the SSH configuration)")
+	cmd.Flags().StringVar(&a.name, "name", "", "name of the cluster (default: the last part of its chroot)")
+	pathVar(cmd.Flags(), &a.out, "out", "migrations.yaml", "output file; - is standard output")
 	// Only an unknown flag's name makes this fail.
 	_ = cmd.MarkFlagRequired("zookeeper")
 	return cmd
@@ -126,7 +126,7 @@ func (a asked) sshLogin() (*config.SSH, error) {
 		out.User = ""
 	}
 	if strings.ContainsAny(out.User, "@:/ ") {
-		return nil, usagef("--ssh %s: write the user alone, such as --ssh deploy; the hosts are those that the brokers are registered with", sanitize.Line(a.ssh))
+		return nil, usagef("--ssh %s: specify only the user, such as --ssh deploy; the hosts are taken from the broker registrations", sanitize.Line(a.ssh))
 	}
 	if a.key == "" {
 		return &out, nil
@@ -151,7 +151,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	}
 	switch err := writeFilled(out, []byte(text)); {
 	case errors.Is(err, fs.ErrExist):
-		return usagef("%s exists and is not overwritten: name another with --out, or - for standard output", out)
+		return usagef("%s exists and is not overwritten: specify another file with --out, or - for standard output", out)
 	case err != nil:
 		return fmt.Errorf("write the configuration: %w", err)
 	}
@@ -179,12 +179,12 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 	file := filepath.Join(dir, name)
 	switch err := writeNew(file, []byte(text)); {
 	case errors.Is(err, fs.ErrExist):
-		_, err := fmt.Fprintf(stdout, "%s exists and is not overwritten: see that it fits\n", file)
+		_, err := fmt.Fprintf(stdout, "%s exists and is not overwritten: check that it matches\n", file)
 		return err
 	case err != nil:
 		return fmt.Errorf("write the controllers' unit: %w", err)
 	}
-	_, err := fmt.Fprintf(stdout, "%s: a systemd unit for the controllers, which have none yet: put it into /etc/systemd/system on their machines, then systemctl daemon-reload there\n", file)
+	_, err := fmt.Fprintf(stdout, "%s: a systemd unit for the controllers. Copy it to /etc/systemd/system on their hosts, then run systemctl daemon-reload there\n", file)
 	return err
 }
 
@@ -192,7 +192,7 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 func unseen(c draft.Cluster) string {
 	text := survey.Unseen(c)
 	if text != "" {
-		text += "Most places fill themselves where init can look: run it on the brokers' machine, or add --ssh USER (and --key FILE).\n"
+		text += "init fills in most values if it can inspect the brokers: run it on a broker's host, or add --ssh USER (and --key FILE).\n"
 	}
 	return text
 }

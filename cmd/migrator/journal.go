@@ -19,7 +19,7 @@ func newJournalCommand() *cobra.Command {
 	var after uint64
 	cmd := &cobra.Command{
 		Use:     "journal [NAME]",
-		Short:   "print what was recorded, oldest first",
+		Short:   "print the journal of a migration, oldest entry first",
 		Example: "  migrator journal payments\n  migrator journal payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -35,7 +35,7 @@ func newJournalCommand() *cobra.Command {
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().Uint64Var(&after, "after", 0, "only entries after this one")
+	cmd.Flags().Uint64Var(&after, "after", 0, "print only entries after this sequence number")
 	return cmd
 }
 

@@ -14,12 +14,12 @@ func newLogCommand() *cobra.Command {
 	var most int
 	cmd := &cobra.Command{
 		Use:     "log [NAME] --node ID",
-		Short:   "show the newest lines of a node's logs",
+		Short:   "show the last lines of a node's server logs",
 		Example: "  migrator log payments --node 2\n  migrator log payments --node 2 --lines 500",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			if !cmd.Flags().Changed("node") || most < 1 {
-				return usagef("say whose log: --node ID; --lines is a number from 1 on")
+				return usagef("specify the node with --node ID; --lines must be at least 1")
 			}
 			files, err := c.Log(cmd.Context(), name, node, most)
 			if err != nil {
@@ -38,7 +38,7 @@ func newLogCommand() *cobra.Command {
 		}),
 	}
 	serverFlag(cmd)
-	cmd.Flags().Int32Var(&node, "node", 0, "the node's id")
-	cmd.Flags().IntVar(&most, "lines", 100, "at most so many lines of each file, up to 1000")
+	cmd.Flags().Int32Var(&node, "node", 0, "node ID")
+	cmd.Flags().IntVar(&most, "lines", 100, "maximum number of lines per file, up to 1000")
 	return cmd
 }

@@ -35,15 +35,16 @@ func newRootCommand() *cobra.Command {
 	cobra.EnableCommandSorting = false // --help lists commands in the order of work
 	root := &cobra.Command{
 		Use:   "migrator",
-		Short: "take Kafka clusters from ZooKeeper to KRaft, one proven step at a time",
-		Long: `migrator takes Apache Kafka 3.9 clusters from ZooKeeper to KRaft: it observes the
-cluster, judges gates, shows a plan, and does nothing that was not approved.
+		Short: "migrate Apache Kafka clusters from ZooKeeper to KRaft",
+		Long: `migrator migrates Apache Kafka 3.6 to 3.9 clusters from ZooKeeper to KRaft with gated
+rolling restarts, and can roll back until you finalize. It also upgrades Kafka to 4.x and
+recovers lost controller quorums. It restarts nodes only in a plan that you have approved.
 
-Commands are listed in the order of work. Where there is one migration, its name may
-be left out. New here? "migrator demo" goes the whole way on a simulated cluster.
+Commands are listed in the order in which you need them. If there is only one migration,
+you can omit its name. To try migrator on a simulated cluster, run "migrator demo".
 
-Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
-4 waiting for a person; 5 service not reachable.`,
+Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gate;
+4 waiting for an operator; 5 service not reachable.`,
 		SilenceErrors: true, SilenceUsage: true, DisableFlagsInUseLine: true,
 		Version: buildinfo.Current().String(),
 		Args:    cobra.NoArgs,
@@ -59,12 +60,12 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration; 3 refused by a gate;
 			root.AddCommand(c)
 		}
 	}
-	add("first", "First, in this order; the cluster is only read:", newInitCommand(), newValidateCommand(), newPreflightCommand(), newPlanCommand())
-	add("then", "Then, with the service:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
-	add("while", "While a migration goes on:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newWithdrawCommand(),
+	add("first", "Prepare (these commands only read the cluster):", newInitCommand(), newValidateCommand(), newPreflightCommand(), newPlanCommand())
+	add("then", "Migrate:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
+	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newWithdrawCommand(),
 		newFileCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand())
-	add("kraft", "For any cluster on KRaft:", newQuorumCommand())
-	add("try", "To try it before:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
+	add("kraft", "Maintain any KRaft cluster:", newQuorumCommand())
+	add("try", "Try and rehearse:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
 	add("besides", "Besides:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())
 	configureHelp(root)

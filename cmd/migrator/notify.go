@@ -13,10 +13,10 @@ import (
 func newNotifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "notify",
-		Short: "try the messages that the service sends",
+		Short: "test notifications",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return usageWithExample(cmd.Commands()[0], "that is how messages are tried")
+			return usageWithExample(cmd.Commands()[0], "a subcommand is missing")
 		},
 	}
 	cmd.AddCommand(newNotifyTestCommand())
@@ -28,7 +28,7 @@ func newNotifyTestCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "test [NAME] [--config FILE]",
-		Short: "send each receiver one message of each kind, and say what it answered",
+		Short: "send a test notification of each kind to every receiver",
 		Long: `Sends one test notification of each kind to every receiver under notify in
 migrations.yaml, and prints each response. Test alerts are resolved immediately, but
 PagerDuty may page the on-call engineer before that. The service does not need to be
@@ -41,7 +41,7 @@ running. Exits 1 if a notification was not delivered.`,
 				return err
 			}
 			if len(m.Notify.Receivers) == 0 {
-				return usagef("%s has no receivers: name some in its migrations.yaml, notify.receivers", m.Name)
+				return usagef("%s has no receivers: add them under notify.receivers in its migrations.yaml", m.Name)
 			}
 			return sendTestMessages(cmd, m, asJSON)
 		},

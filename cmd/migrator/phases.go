@@ -40,7 +40,7 @@ func newPhasesCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "phases",
-		Short:   "print the phase table: where, what is done, which gates, which way back",
+		Short:   "print the phases with their steps, gates and revert paths",
 		Example: "  migrator phases\n  migrator phases --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

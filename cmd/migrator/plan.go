@@ -20,22 +20,21 @@ func newPlanCommand() *cobra.Command {
 	var j upgradeFlags
 	cmd := &cobra.Command{
 		Use:   "plan [NAME] [--config FILE] [--phase PHASE | --revert load|initial|software | --journey] [--runbook [--out DIR]]",
-		Short: "show the next plan: steps, changes of every file, expected time, digest",
-		Long: `plan looks at the cluster, changes nothing, and prints the plan that comes next by
-the facts alone. The digest is that of the service for the same facts and
-configuration; what only the service knows (a soak or drill that passed before)
-can make its plan another one.
+		Short: "show the next plan: its steps, property diffs, estimated time and digest",
+		Long: `plan reads the cluster and prints the next plan. It changes nothing. For the same cluster
+state and configuration, the digest equals that of the service. The service can still offer
+a different plan, because only it knows which soaks and drills have passed.
 
---journey prints the whole way to Kafka 4.x of a cluster whose nodes have software: every
-plan with its restarts and its time, by both routes.
+--journey prints all plans up to Kafka 4.x, with their restarts and estimated times, for
+both upgrade routes. It requires the software key in migrations.yaml.
 
---revert prints the way back. Which files the brokers had at first the service's journal
-knows best: without it the copies kept beside each broker's file are taken, or, where
-there is none, the file is rendered. Its digest can be another one.
+--revert prints the revert plan. The service's journal has the brokers' original files.
+Without the journal, plan uses the copy stored next to each properties file, or renders the
+file if there is no copy, so the digest can differ from that of the service.
 
---runbook prints the same plan as a procedure to follow by hand, with the service
-dead; --out writes the whole new files beside it. They may hold secrets, which the
-runbook itself does not show.`,
+--runbook prints the plan as a manual procedure, for use when the service is down. --out
+also writes the complete new properties files. These can contain secrets; the runbook
+does not.`,
 		Example: `  migrator plan
   migrator plan payments --journey --restart 90s
   migrator plan payments --config migrations.yaml --phase hybrid --json
@@ -48,7 +47,7 @@ runbook itself does not show.`,
 			}
 			want := cluster.Phase(phase)
 			if row, _ := catalog.Named(phase); phase != "" && want.Index() < 0 && (!row.Journey || row.OnDemand || !m.Journey()) {
-				return usagef("--phase %q: say one of %v", phase, cluster.Phases())
+				return usagef("--phase %q: specify one of %v", phase, cluster.Phases())
 			}
 			if err := cmp.Or(b.check(phase, asJSON), j.check(cmd)); err != nil {
 				return err
@@ -83,7 +82,7 @@ runbook itself does not show.`,
 	}
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().StringVar(&phase, "phase", "", "whose plan, instead of the next one; on a journey also a plan's name")
+	cmd.Flags().StringVar(&phase, "phase", "", "show the plan of this phase instead of the next plan; during an upgrade, also a plan name")
 	b.flags(cmd)
 	j.flags(cmd)
 	return cmd

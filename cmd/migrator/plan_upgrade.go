@@ -25,18 +25,18 @@ type upgradeFlags struct {
 }
 
 func (j *upgradeFlags) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&j.wanted, "journey", false, "every plan that is left, up to Kafka 4.x, by both routes")
-	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: how long one of your brokers takes from its stop until it is in sync")
+	cmd.Flags().BoolVar(&j.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
+	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: time from a broker's stop until it is back in the ISR")
 }
 
 func (j *upgradeFlags) check(cmd *cobra.Command) error {
 	switch given := cmd.Flags().Changed; {
 	case given("restart") && !j.wanted:
-		return usagef("--restart goes with --journey")
+		return usagef("--restart requires --journey")
 	case j.restart <= 0:
-		return usagef("--restart %s: say a time such as 90s", j.restart)
+		return usagef("--restart %s: specify a duration such as 90s", j.restart)
 	case j.wanted && (given("phase") || given("revert") || given("runbook")):
-		return usagef("--journey shows all plans in short; --phase, --revert and --runbook are about one")
+		return usagef("--journey summarizes all plans, so it cannot be combined with --phase, --revert or --runbook")
 	default:
 		return nil
 	}

@@ -20,11 +20,11 @@ func newPreflightCommand() *cobra.Command {
 	var asJSON, all bool
 	cmd := &cobra.Command{
 		Use:   "preflight [NAME] [--config FILE]",
-		Short: "look at the whole cluster, and say what would make the migration stall, fail or lose data",
-		Long: `preflight reads the cluster, changes nothing, and judges the gates before the next
-plan and every finding of the registry (migrator findings lists them). It exits 3
-when something blocks, or when something that could block cannot be seen. Whether
-another service drives the cluster is left to the service.`,
+		Short: "check a cluster for problems that would stall the migration or lose data",
+		Long: `preflight reads the cluster, and evaluates the gates of the next plan and all findings
+("migrator findings" lists them). It changes nothing. It exits 3 if a check blocks, or if
+a check that could block cannot be evaluated. It does not check whether another service
+holds the cluster's lock.`,
 		Example: "  migrator preflight\n  migrator preflight payments --config migrations.yaml --json\n  migrator preflight payments --config migrations.yaml --junit preflight.xml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -61,8 +61,8 @@ another service drives the cluster is left to the service.`,
 	}
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
-	pathVar(cmd.Flags(), &report, "junit", "", "write the checks as JUnit XML to this file too")
-	cmd.Flags().BoolVar(&all, "all", false, "show also what is clear")
+	pathVar(cmd.Flags(), &report, "junit", "", "also write the checks to this file as JUnit XML")
+	cmd.Flags().BoolVar(&all, "all", false, "also show the checks that pass")
 	return cmd
 }
 

@@ -20,12 +20,14 @@ import (
 func newQuorumCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "quorum",
-		Short: "know the controller quorum, watch it, bring it back",
-		Long: `For any KRaft cluster of Kafka 3.7 to 4.x, migrated or not. No service is needed.
-In an alarm begin with "migrator quorum status", and do what it says.
+		Short: "check, monitor and recover a KRaft controller quorum",
+		Long: `These commands work on any KRaft cluster of Kafka 3.7 to 4.x, whether or not it was
+migrated. They do not need the service. During an incident, run "migrator quorum status"
+first, and follow its instructions.
 
-To look, the controllers' addresses suffice. replace, recover and return work on the
-hosts, so they need a migrations.yaml. For a cluster without ZooKeeper this is all:
+To check a quorum, the controllers' addresses are enough. replace, recover and return
+work on the hosts, so they need a migrations.yaml. A cluster without ZooKeeper needs
+only this:
 
   migrations:
     - name: payments
@@ -41,7 +43,7 @@ hosts, so they need a migrations.yaml. For a cluster without ZooKeeper this is a
       brokers: [{id: 1-3, host: "b[1:3]"}]
       controllers: [{id: 101-103, host: "c[1:3]", log_dirs: [/var/lib/kafka]}]
 
-A node that is both stands under controllers only.`,
+List a combined broker and controller under controllers only.`,
 		Example: "  migrator quorum status --controllers c1:9093,c2:9093,c3:9093\n  migrator quorum recover payments",
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -59,15 +61,15 @@ type quorumFlags struct {
 
 func (f *quorumFlags) byName(cmd *cobra.Command) {
 	configFlag(cmd, &f.config)
-	pathVar(cmd.Flags(), new(string), "data", "", "where the journal of recoveries and the notes of watch lie (MIGRATOR_DATA; default ~/.local/state/migrator)")
+	pathVar(cmd.Flags(), new(string), "data", "", "directory for the recovery journal and the offsets that watch records (MIGRATOR_DATA; default ~/.local/state/migrator)")
 }
 
 func (f *quorumFlags) byNameOrAddress(cmd *cobra.Command) {
 	f.byName(cmd)
-	cmd.Flags().StringSliceVar(&f.controllers, "controllers", nil, "every controller as host:port or id@host:port, in place of a migrations.yaml")
-	cmd.Flags().StringSliceVar(&f.brokers, "brokers", nil, "with --controllers: a broker or two as host:port; they show a quorum that works out of our reach")
-	pathVar(cmd.Flags(), &f.login, "login", "", "with --controllers: a client.properties with TLS and SASL")
-	pathVar(cmd.Flags(), &f.brokerLogin, "broker-login", "", "the same for --brokers (default: that of --login)")
+	cmd.Flags().StringSliceVar(&f.controllers, "controllers", nil, "all controllers, as host:port or id@host:port, instead of a migrations.yaml")
+	cmd.Flags().StringSliceVar(&f.brokers, "brokers", nil, "with --controllers: one or two brokers as host:port, to detect a working quorum that this host cannot reach")
+	pathVar(cmd.Flags(), &f.login, "login", "", "with --controllers: a client.properties file with TLS and SASL properties")
+	pathVar(cmd.Flags(), &f.brokerLogin, "broker-login", "", "client.properties file for --brokers (default: the same as for the controllers)")
 }
 
 // quorumTarget is the quorum that a command is about.
@@ -82,15 +84,15 @@ type quorumTarget struct {
 func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, error) {
 	switch byAddress := cmd.Flags().Changed("controllers"); {
 	case byAddress && (len(args) > 0 || f.config != ""):
-		return quorumTarget{}, usagef("say either a cluster of migrations.yaml or --controllers, with commas and no blanks between the addresses")
+		return quorumTarget{}, usagef("specify either a cluster of migrations.yaml or --controllers; separate addresses with commas, without spaces")
 	case byAddress:
 		return f.targetFromAddresses()
 	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
-		return quorumTarget{}, usagef("--login and --brokers belong to --controllers: migrations.yaml says both by itself")
+		return quorumTarget{}, usagef("--login and --brokers require --controllers: otherwise migrations.yaml provides both")
 	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
-		return quorumTarget{}, usagef("addresses follow a flag: %s --controllers %s", cmd.CommandPath(), args[0])
+		return quorumTarget{}, usagef("pass addresses with a flag: %s --controllers %s", cmd.CommandPath(), args[0])
 	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(defaultConfigPaths(), exists):
-		return quorumTarget{}, usagef("no migrations.yaml here: name one with --config FILE; `migrator quorum --help` shows a short one. To look, addresses suffice: migrator quorum status --controllers c1:9093,c2:9093,c3:9093")
+		return quorumTarget{}, usagef("no migrations.yaml was found: specify one with --config FILE (`migrator quorum --help` shows a short example). To check a quorum, addresses are enough: migrator quorum status --controllers c1:9093,c2:9093,c3:9093")
 	}
 	m, err := loadCluster(cmd, f.config, args, true)
 	if err != nil {

@@ -26,14 +26,16 @@ func newQuorumInspectCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "inspect DIR...",
-		Short: "how far metadata logs on disk go, which holds the most, and what the others lack",
-		Long: `inspect reads folders of controllers or brokers, or copies of them, and changes
-nothing. DIR is metadata.log.dir (else the first of log.dirs), or the
-__cluster_metadata-0 in it.
+		Short: "compare metadata logs on disk, and show which is the newest",
+		Long: `inspect reads the metadata directories of controllers or brokers, or copies of them, and
+shows what each log lacks compared with the newest. It changes nothing. DIR is
+metadata.log.dir (by default the first of log.dirs), or the __cluster_metadata-0
+directory in it.
 
-A log ends where Kafka would cut it at its start: before the first damaged batch. The
-newest is that with the latest epoch in its last batch, then the highest offset; the
-leaderEpoch of quorum-state does not count. It exits 3 where no newest can be named.`,
+A log ends where Kafka would truncate it at startup: before the first damaged batch. The
+newest log has the highest epoch in its last batch, then the highest offset. The
+leaderEpoch in quorum-state is ignored. inspect exits 3 if the newest log cannot be
+determined.`,
 		Example: "  migrator quorum inspect copies/controller-1 copies/controller-2 copies/broker-7",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -65,7 +67,7 @@ func inspectFolders(ctx context.Context, dirs []string) (doc inspectDoc, err err
 		}
 		f, inUse, err := quorumread.Local(ctx, dir)
 		if err != nil {
-			return doc, usagef("%v: name a node's metadata.log.dir (else the first of its log.dirs) that you may read", err)
+			return doc, usagef("%v: specify a readable metadata.log.dir (by default the first of the node's log.dirs)", err)
 		}
 		if folders = append(folders, f); inUse {
 			doc.InUse = append(doc.InUse, dir)
@@ -82,7 +84,7 @@ func inspectFolders(ctx context.Context, dirs []string) (doc inspectDoc, err err
 
 func (d inspectDoc) text() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "The newest log: %s\n", cmp.Or(d.Newest, "NOBODY CAN SAY"))
+	fmt.Fprintf(&b, "The newest log: %s\n", cmp.Or(d.Newest, "CANNOT BE DETERMINED"))
 	for i, f := range d.Folders {
 		var lines []string
 		say := func(when bool, format string, args ...any) {
@@ -97,15 +99,15 @@ func (d inspectDoc) text() string {
 		say(f.Problem != "", "%s", f.Problem)
 		say(slices.Contains(d.InUse, f.Dir), "IN USE by a process, so it may still grow")
 		say(f.Voters != nil, "dynamic quorum, voters %s", humanize.Numbers(f.Voters))
-		say(f.Heard > f.Epoch, "quorum-state has heard of epoch %d, which does not count", f.Heard)
+		say(f.Heard > f.Epoch, "quorum-state has epoch %d, which is ignored", f.Heard)
 		if f.Cut != nil {
-			say(true, "Kafka will cut %s at byte %d, and drop all after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)
+			say(true, "Kafka will truncate %s at byte %d, and drop everything after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)
 		}
 		say(i > 0 && f.Relation == kraftlog.Equal, "the same as the newest")
 		say(f.Relation == kraftlog.Behind, "%d records behind", d.Folders[0].End-f.End)
 		say(f.Relation == kraftlog.Forked, "FORK at offset %d: the newest log does not have its last %d records", f.Shared, f.End-f.Shared)
 		say(f.Relation == kraftlog.Conflict, "FORK within one epoch at offset %d: two leaders wrote these logs, or one is damaged", f.Shared)
-		say(f.Relation == kraftlog.Apart, "older than all that the newest log keeps beside its snapshot, so a fork would not show")
+		say(f.Relation == kraftlog.Apart, "it ends before the first segment of the newest log, so a fork cannot be detected")
 		writeList(&b, fmt.Sprintf("%s (node %s)", f.Dir, cmp.Or(f.NodeID, "unknown")), slices.Concat(lines, prefixed("lacks: ", f.Lacks), prefixed("only here: ", f.Only)))
 	}
 	return b.String()

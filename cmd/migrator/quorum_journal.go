@@ -15,7 +15,7 @@ func newQuorumJournalCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "journal [NAME]",
-		Short:   "what replace, recover and return did, where the backups lie, and what old logs held",
+		Short:   "show past replace, recover and return plans, their backups, and dropped changes",
 		Example: "  migrator quorum journal payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -59,7 +59,7 @@ func writeRun(b *strings.Builder, run *recoveryrun.Run) {
 	}
 	switch {
 	case run.GivenUp:
-		fmt.Fprintln(b, "given up at", run.Line(len(run.Details)), run.Failure)
+		fmt.Fprintln(b, "abandoned at", run.Line(len(run.Details)), run.Failure)
 	case run.Open():
 		fmt.Fprintln(b, "UNFINISHED at", run.Line(len(run.Details)), run.Failure)
 	}

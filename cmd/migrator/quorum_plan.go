@@ -24,9 +24,9 @@ func newQuorumPlanCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "plan [NAME]",
-		Short: "what a layout of controllers survives, its weak places, and better ones",
-		Long: `plan judges a layout that you type, or the voters that a cluster has now: by their
-racks in migrations.yaml, else by their hosts.`,
+		Short: "show which failures a controller layout tolerates, and suggest better layouts",
+		Long: `plan evaluates a layout that you specify, or the current voters of a cluster. Voters are
+grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 		Example: "  migrator quorum plan --layout east=2,west=1\n  migrator quorum plan --voters 5 --sites 3\n  migrator quorum plan payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
@@ -35,7 +35,7 @@ racks in migrations.yaml, else by their hosts.`,
 			counted := given("voters") || given("sites")
 			switch {
 			case given("layout") && counted, (given("layout") || counted) && (len(args) > 0 || given("config") || given("controllers")):
-				return usagef("say one of --layout, --voters and a cluster")
+				return usagef("specify only one of --layout, --voters and a cluster")
 			case given("layout"):
 				l, err := quorum.ParseLayout(layout)
 				if err != nil {
@@ -43,7 +43,7 @@ racks in migrations.yaml, else by their hosts.`,
 				}
 				doc = layoutDoc{quorum.Analyze(l), "as typed"}
 			case counted && (voters < 1 || voters > quorum.MaxVoters || given("sites") && sites < 1):
-				return usagef("--voters takes 1 to %d, and --sites at least 1", quorum.MaxVoters)
+				return usagef("--voters must be from 1 to %d, and --sites at least 1", quorum.MaxVoters)
 			case counted:
 				doc = layoutDoc{quorum.Analyze(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}
 			default:
@@ -58,8 +58,8 @@ racks in migrations.yaml, else by their hosts.`,
 		},
 	}
 	cmd.Flags().StringVar(&layout, "layout", "", "voters by rack or site: east=2,west=2,north=1, or 2-2-1")
-	cmd.Flags().IntVar(&voters, "voters", 0, "so many voters")
-	cmd.Flags().IntVar(&sites, "sites", 0, "with --voters: over so many racks or sites (default: one for each)")
+	cmd.Flags().IntVar(&voters, "voters", 0, "number of voters")
+	cmd.Flags().IntVar(&sites, "sites", 0, "with --voters: number of racks or sites (default: one per voter)")
 	f.byNameOrAddress(cmd)
 	jsonFlag(cmd, &asJSON)
 	return cmd
@@ -86,7 +86,7 @@ func currentLayout(cmd *cobra.Command, f *quorumFlags, args []string) (layoutDoc
 
 func (d layoutDoc) text() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Layout %s (%s)\n\n  voters          %d\n  majority        %d\n  may fail        %d, and the quorum goes on\n  may burn down   %d, and nothing is lost\n",
+	fmt.Fprintf(&b, "Layout %s (%s)\n\n  voters          %d\n  majority        %d\n  may fail        %d, and the quorum stays available\n  may be lost     %d, and no metadata is lost\n",
 		d.Layout, d.Basis, d.Voters, d.Majority, d.MayFail, d.MayBurn)
 	var losses, advice []string
 	for _, outcome := range []quorum.Outcome{quorum.GoesOn, quorum.Lossless, quorum.MayLose} {
@@ -103,8 +103,8 @@ func (d layoutDoc) text() string {
 	for _, a := range d.Advice {
 		advice = append(advice, fmt.Sprintf("%d voters as %s: %s", a.Voters, a.Layout, a.Gains))
 	}
-	writeList(&b, "If these are lost for good", losses)
-	writeList(&b, "Weak places", d.Weak)
-	writeList(&b, "Other layouts, the fewest voters first", advice)
+	writeList(&b, "If these are permanently lost", losses)
+	writeList(&b, "Weaknesses", d.Weak)
+	writeList(&b, "Other layouts, smallest first", advice)
 	return b.String()
 }

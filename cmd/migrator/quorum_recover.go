@@ -20,25 +20,26 @@ import (
 
 const approvalHelp = `
 
-It shows a plan first. At a terminal you then type its sentences; a script gives
---digest and a --confirm for each. Every step is journalled: after a failure or a
-kill, the same command goes on.
+The command shows a plan first. At a terminal, approve it by typing each confirmation
+sentence. In a script, pass --digest and one --confirm per sentence. Every step is
+journaled, so the same command resumes after a failure or an interruption.
 
 Stop "migrator serve" first. Broker restarts run gates.command and the hooks of
 migrations.yaml, and its receivers are notified. --emergency overrides the service
 check, gates.command and failing hooks.
 
-Exit codes: 0 done; 1 a step failed; 3 refused; 4 the plan waits for you.`
+Exit codes: 0 done; 1 a step failed; 3 refused; 4 the plan needs approval.`
 
 func newQuorumRecoverCommand() *cobra.Command {
 	return repairCommand(recovery.VerbRecover, recovery.Recover, &cobra.Command{
-		Short: "give a quorum whose majority is lost for good a leader again",
-		Long: `recover backs up the survivors, finds the newest metadata log on controllers and
-brokers, and starts one controller alone with it. Other survivors and new controllers
-of migrations.yaml then join one by one, and brokers learn of them.
+		Short: "recover a controller quorum that has permanently lost its majority",
+		Long: `recover backs up the surviving controllers, finds the newest metadata log on controllers
+and brokers, and starts one controller with that log as the only voter. The other
+survivors and the new controllers in migrations.yaml then join one at a time, and the
+brokers' voter lists are updated.
 
-It refuses while a majority has its logs, a lost node's port answers, or a broker
-still gets new metadata. Leave the brokers running.
+recover refuses to run while a majority still has its metadata logs, a lost node accepts
+connections, or a broker still receives new metadata. Leave the brokers running.
 
 If a recovery fails before its quorum has committed anything, --abort restores the
 backups, so that you can plan again.` + approvalHelp,
@@ -48,12 +49,14 @@ backups, so that you can plan again.` + approvalHelp,
 
 func newQuorumReturnCommand() *cobra.Command {
 	return repairCommand(recovery.VerbReturn, recovery.Return, &cobra.Command{
-		Short: "let lost, repaired or new controllers join a quorum that works",
-		Long: `return makes the controllers of migrations.yaml the voters. One that was lost has its
-old log moved aside, and what only that log holds is listed, so that you can make it
-again. Dead voters that the file no longer has leave the quorum. Brokers whose list
-lacks a voter restart, one at a time; on a dynamic quorum, only if they know too few
-live voters. To replace a single failed controller, use "migrator quorum replace".` + approvalHelp,
+		Short: "add lost, repaired or new controllers to a working quorum",
+		Long: `return makes the controllers in migrations.yaml the voters of the quorum. The old metadata
+log of a lost controller is moved aside. Changes that only this log contains are listed,
+so that you can repeat them. Failed voters that are no longer in the file are removed.
+
+Brokers whose voter list is incomplete restart one at a time. On a dynamic quorum, they
+restart only if their bootstrap list has too few live voters. To replace a single failed
+controller, use "migrator quorum replace".` + approvalHelp,
 		Example: "  migrator quorum return payments\n  migrator quorum return payments --dynamic",
 	})
 }
@@ -131,8 +134,8 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 		cmd.Flags().BoolVar(&r.wish.Dynamic, "dynamic", false, "end with a dynamic quorum (Kafka 4.1 and later); this cannot be undone")
 	}
 	cmd.Flags().StringVar(&r.digest, "digest", "", "approve the plan with this digest")
-	cmd.Flags().StringArrayVar(&r.confirmed, "confirm", nil, "a sentence that the plan asks for; once for each")
-	cmd.Flags().BoolVar(&r.anew, "anew", false, "plan from what is so now, in place of an unfinished plan")
+	cmd.Flags().StringArrayVar(&r.confirmed, "confirm", nil, "a confirmation sentence that the plan requires; repeat the flag for each")
+	cmd.Flags().BoolVar(&r.anew, "anew", false, "discard an unfinished plan, and plan again from the current state")
 	cmd.Flags().BoolVar(&r.emergency, "emergency", false, "skip gates.command, ignore failing hooks and a running service; recorded in the journal")
 	if verb == recovery.VerbRecover {
 		cmd.Flags().BoolVar(&r.abort, "abort", false, "undo an unfinished recovery whose quorum has committed nothing")
@@ -144,11 +147,11 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 
 func (t quorumTarget) journal() (*recoveryrun.Journal, error) {
 	if t.dir == "" {
-		return nil, usagef("there is no home folder for the journal: say --data DIR, the same each time")
+		return nil, usagef("there is no home directory for the journal: specify --data DIR, and use the same directory every time")
 	}
 	j, err := recoveryrun.Open(t.dir, whoAmI())
 	if errors.Is(err, journal.ErrLocked) {
-		return nil, recovery.Refuse("a `migrator quorum recover`, `return` or `replace` for %s is running on this machine: let it end", t.cluster.Name)
+		return nil, recovery.Refuse("a `migrator quorum recover`, `return` or `replace` for %s is running on this host: wait for it to finish", t.cluster.Name)
 	}
 	return j, err
 }
@@ -163,9 +166,9 @@ func (r *repair) run(j *recoveryrun.Journal) error {
 		}
 	case last.Open() && !r.anew:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
-			return recovery.Refuse("plan %s is unfinished: go on with `migrator quorum %s %s`, or replace it with --anew", last.Plan.Digest, last.Plan.Verb, r.target.which)
+			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --anew", last.Plan.Digest, last.Plan.Verb, r.target.which)
 		}
-		r.tell(fmt.Sprintf("Going on with plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
+		r.tell(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
 	case last.Open() && recovery.Abortable(last.Plan, len(last.Details)):
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "--anew does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
@@ -213,7 +216,7 @@ func (r *repair) plan() (recovery.Plan, error) {
 	if r.verb == recovery.VerbReplace && !r.cmd.Flags().Changed("node") {
 		return recovery.Plan{}, usagef("name the failed controller with --node ID; `migrator quorum status %s` shows which one has failed", r.target.which)
 	}
-	fmt.Fprintln(r.cmd.ErrOrStderr(), "Asking the controllers and reading every node; nothing is changed.")
+	fmt.Fprintln(r.cmd.ErrOrStderr(), "Querying the controllers and reading every node. Nothing is changed.")
 	s, err := r.target.reader.Survey(r.cmd.Context())
 	if err == nil {
 		s.Seen, err = recoveryrun.LastSeen(r.target.dir)
@@ -243,7 +246,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 		if r.asJSON || !isTerminal(r.cmd.InOrStdin()) || !isTerminal(r.cmd.OutOrStdout()) {
 			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approval(p)}
 		}
-		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each line only if it is true. Anything else starts nothing.")
+		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
 		for _, sentence := range append(slices.Clone(p.Sentences), r.finalVerb()+" "+r.target.cluster.Name) {
 			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
 				return p, err
@@ -256,7 +259,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 		}
 	}
 	if r.digest != p.Digest {
-		return p, recovery.Refuse("the plan is now %s, not %s: something changed. Nothing was started; read it again, without --digest", p.Digest, r.digest)
+		return p, recovery.Refuse("the plan is now %s, not %s, because something changed. Nothing was started. Run the command without --digest to review the new plan", p.Digest, r.digest)
 	}
 	for _, sentence := range p.Sentences {
 		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {
@@ -322,7 +325,7 @@ func (r *repair) goOn(j *recoveryrun.Journal) error {
 	announceEnd := r.announceStart(ctx, j.Last())
 	err := j.Resume(ctx, r.target.cluster, r.tell)
 	if announceEnd(err); err != nil {
-		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Start none yourself, unless the step asks for it. %s", err, r.nextAfterFailure(j.Last()))
+		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Do not start any node unless the step asks for it. %s", err, r.nextAfterFailure(j.Last()))
 	}
 	doc, err := r.target.health(ctx)
 	if err != nil {
@@ -333,7 +336,7 @@ func (r *repair) goOn(j *recoveryrun.Journal) error {
 	}
 	var b strings.Builder
 	b.WriteString("\nDone.\n\n" + doc.text())
-	writeList(&b, "Left to you", j.Last().Plan.Left)
+	writeList(&b, "Remaining manual steps", j.Last().Plan.Left)
 	return printText(r.cmd.OutOrStdout(), b.String())
 }
 
@@ -346,7 +349,7 @@ func (r *repair) show(p recovery.Plan) error {
 	case len(p.Steps) == 0 && p.Aborts != "":
 		fmt.Fprintf(&b, "%s: recovery %s is aborted. It had not changed any metadata log or file.\n", r.target.cluster.Name, p.Aborts)
 	case len(p.Steps) == 0:
-		fmt.Fprintf(&b, "%s: no controller can join, and no list needs a change.\n", r.target.cluster.Name)
+		fmt.Fprintf(&b, "%s: there is no controller to add, and no voter list needs a change.\n", r.target.cluster.Name)
 	default:
 		fmt.Fprintf(&b, "%s: plan to %s, digest %s\n\nSteps\n", r.target.cluster.Name, p.Title(), p.Digest)
 	}
@@ -364,6 +367,6 @@ func (r *repair) show(p recovery.Plan) error {
 		writeList(&b, fmt.Sprintf("Node %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
 	}
 	writeList(&b, "Price", p.Price)
-	writeList(&b, "Left to you", p.Left)
+	writeList(&b, "Remaining manual steps", p.Left)
 	return printText(r.cmd.OutOrStdout(), b.String())
 }

@@ -36,20 +36,21 @@ func newQuorumStatusCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
-		Short: "whether the quorum commits, who is missing, and what to do",
-		Long: `status asks each controller directly. The quorum works only if its high watermark
-moves; it gets 10 seconds for that. With a migrations.yaml, status also looks at the
-hosts of those that are missing: it checks whether each may be started, and reads
-the cause from its server log. While the metadata log is short, it also examines the
-brokers' copies, which show a quorum that was wiped.
+		Short: "show whether the quorum commits, which controllers are missing, and what to do",
+		Long: `status queries each controller directly. The quorum works only if its high watermark
+advances within 10 seconds. With a migrations.yaml, status also inspects the hosts of
+missing controllers: it checks whether each may be started, and reads the cause from its
+server log. While the metadata log is short, it also examines the brokers' copies to
+detect a quorum that was wiped.
 
-Healthy also requires that running KRaft brokers follow the leader (they get 20 seconds
-for that), and that the voters of a dynamic quorum advertise usable addresses.
+Healthy also requires that running KRaft brokers follow the leader within 20 seconds, and
+that the voters of a dynamic quorum advertise usable addresses.
 
-Exit codes: 0 healthy; 10 degraded, or a recovery is unfinished; 20 wedged: a majority
-runs, never force it; 21 majority down or lost, a recovery loses nothing; 22 the same,
-a recovery may lose something; 23 two leaders, or history was cut; 24 majority stopped,
-its logs are there; 30 majority silent, or unknown.`,
+Exit codes: 0 healthy; 10 degraded, or a recovery is unfinished; 20 wedged (a majority is
+running; never force it); 21 majority down or lost, and a recovery loses nothing;
+22 majority down or lost, and a recovery may lose metadata; 23 two leaders, or committed
+metadata is missing; 24 majority stopped, with its metadata logs intact; 30 majority
+unreachable, or unknown.`,
 		Example: "  migrator quorum status payments\n  migrator quorum status --controllers c1:9093,c2:9093,c3:9093 --brokers b1:9092",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -106,7 +107,7 @@ func (t quorumTarget) compareWithLastSeen(h quorum.Health, earlier *recovery.See
 	}
 	if was := doc.seen().After(earlier).BeforeCut; was != nil {
 		if doc.BeforeCut = was; h.Verdict != quorum.HistoryCut {
-			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and then it fell back", was.At.Format(time.RFC3339), was.HighWatermark, was.Epoch))
+			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and its offset has decreased since", was.At.Format(time.RFC3339), was.HighWatermark, was.Epoch))
 		}
 		if doc.ToDo = doc.Health.ToDo(t.which, t.cluster); t.dir != "" {
 			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recoveryrun.SeenFile(t.dir)+".")
@@ -138,13 +139,13 @@ func (t quorumTarget) applyJournal(doc *healthDoc) {
 	}
 	switch run, err := recoveryrun.Peek(t.dir); {
 	case errors.Is(err, journal.ErrLocked):
-		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `return` or `replace` is running on this machine. Let it end, and start no node unless it asks for that."}
+		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `return` or `replace` is running on this host. Wait for it to finish, and do not start any node unless it asks for that."}
 	case err != nil:
-		doc.ToDo = append(doc.ToDo, "Whether a recovery is unfinished is not known: "+err.Error())
+		doc.ToDo = append(doc.ToDo, "Could not check for an unfinished recovery: "+err.Error())
 	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stands at %s. Start no node unless the step asks for it. Go on: `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
 		if run.Failure != "" {
-			doc.ToDo = append([]string{"Remove what stopped the plan: " + run.Failure}, doc.ToDo...)
+			doc.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, doc.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {
 				doc.ToDo = append(doc.ToDo, t.abortHint())
 			}
@@ -179,9 +180,9 @@ func (d healthDoc) text() string {
 		b.WriteString("; " + d.Kind)
 	}
 	if l := d.Leader; l != nil {
-		moves := "STANDS STILL"
+		moves := "IS STALLED"
 		if l.Moves {
-			moves = "moves"
+			moves = "advances"
 		}
 		fmt.Fprintf(&b, "\n  leader %d, epoch %d; the high watermark %s, at %d", l.ID, l.Epoch, moves, l.HighWatermark)
 	}
@@ -213,17 +214,18 @@ func newQuorumProbeCommand() *cobra.Command {
 	var within time.Duration
 	cmd := &cobra.Command{
 		Use:   "probe [NAME]",
-		Short: "a readiness check: exits 0 only while the quorum commits",
-		Long: `probe exits 0 if one leader's high watermark moves, and with --node only if that
-voter follows it too; else 1. It takes about a second while all is well.
+		Short: "check readiness: exit 0 only while the quorum commits metadata",
+		Long: `probe exits 0 if there is one leader and its high watermark advances, and 1 otherwise.
+With --node, that voter must also follow the leader. On a healthy quorum, probe takes
+about one second.
 
-A quorum that was wiped is not ready. probe detects a wipe from a running broker that
-is ahead of the leader, from the notes of watch, and, while the metadata log is short,
-from the nodes' disks. With --controllers it has only the first of these, and only
-with --brokers: it cannot see a wipe once the brokers have stopped or restarted.
+A quorum that was wiped is not ready. probe detects a wipe from a running broker that is
+ahead of the leader, from the offsets that watch recorded, and, while the metadata log is
+short, from the nodes' disks. With --controllers it has only the first of these, and only
+with --brokers: it cannot detect a wipe once the brokers have stopped or restarted.
 
-Use it for readiness, never for liveness: restarting the survivors of a lost majority
-helps nobody. Controllers must find each other before they are ready.`,
+Use probe for readiness, never for liveness: restarting the survivors does not restore a
+lost majority. Controllers must be able to reach each other before they are ready.`,
 		Example: "  migrator quorum probe --controllers c1:9093,c2:9093,c3:9093 --node 3001",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -240,13 +242,13 @@ helps nobody. Controllers must find each other before they are ready.`,
 				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
 			}
 			if cmd.Flags().Changed("node") && !h.IsAlive(node) {
-				return fmt.Errorf("not ready: the quorum commits, but %d is no voter that follows it", node)
+				return fmt.Errorf("not ready: the quorum commits, but %d is not a voter that follows the leader", node)
 			}
 			return printText(cmd.OutOrStdout(), "ready: "+h.Counts()+"\n")
 		},
 	}
 	f.byNameOrAddress(cmd)
-	cmd.Flags().Int32Var(&node, "node", 0, "the id of a controller that must follow")
-	cmd.Flags().DurationVar(&within, "within", quorum.Patience, "how long the high watermark may stand still")
+	cmd.Flags().Int32Var(&node, "node", 0, "ID of a controller that must follow the leader")
+	cmd.Flags().DurationVar(&within, "within", quorum.Patience, "how long to wait for the high watermark to advance")
 	return cmd
 }

@@ -28,7 +28,7 @@ func TestInspectRanksByTheLogAndFindsAFork(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"The newest log: " + late, "(node 1)", "FORK at offset 2", "lacks: topic d ", "only here: topic c ", "epoch 900, which does not count"} {
+	for _, want := range []string{"The newest log: " + late, "(node 1)", "FORK at offset 2", "lacks: topic d ", "only here: topic c ", "epoch 900, which is ignored"} {
 		if !strings.Contains(doc.text(), want) {
 			t.Errorf("no %q in:\n%s", want, doc.text())
 		}

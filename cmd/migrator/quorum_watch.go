@@ -25,17 +25,18 @@ func newQuorumWatchCommand() *cobra.Command {
 	var listen string
 	cmd := &cobra.Command{
 		Use:   "watch [NAME]",
-		Short: "print each change of the quorum's health, and serve it as metrics",
-		Long: `watch judges as status does, until Ctrl-C. Of a cluster of migrations.yaml it notes in
-the data folder how far the quorum has committed: a recovery with the same data folder
-can then say how many records are lost, and status knows a quorum that was wiped.
+		Short: "print changes in the quorum's health, and export Prometheus metrics",
+		Long: `watch runs the checks of status repeatedly, until Ctrl-C. For a cluster of migrations.yaml,
+it records the committed offset in the data directory. With the same data directory,
+recover can then report how many metadata records are lost, and status can detect a
+quorum that was wiped.
 
---listen serves /metrics and nothing else, to everybody who reaches that address.`,
+--listen serves only /metrics, without authentication.`,
 		Example: "  migrator quorum watch payments\n  migrator quorum watch --controllers c1:9093,c2:9093,c3:9093 --listen 127.0.0.1:8421",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if w.interval <= 0 {
-				return usagef("--interval takes a time above 0, such as 2s")
+				return usagef("--interval must be a positive duration, such as 2s")
 			}
 			if w.target, err = f.target(cmd, args); err != nil {
 				return err
@@ -62,7 +63,7 @@ can then say how many records are lost, and status knows a quorum that was wiped
 		},
 	}
 	f.byNameOrAddress(cmd)
-	cmd.Flags().DurationVar(&w.interval, "interval", 2*time.Second, "the pause between two looks")
+	cmd.Flags().DurationVar(&w.interval, "interval", 2*time.Second, "time between two checks")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve metrics for Prometheus at this host:port")
 	cmd.Flags().BoolVar(&w.asJSON, "json", false, "print one line of JSON for each change")
 	return cmd
@@ -116,7 +117,7 @@ func (w *quorumWatch) note(ctx context.Context, cmd *cobra.Command, seen recover
 	}
 	err := recoveryrun.SaveSeen(ctx, w.target.dir, seen)
 	if err != nil && !w.unnoted && ctx.Err() == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know how far the quorum got; --data names another folder\n", err)
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know the last committed offset; specify another directory with --data\n", err)
 	}
 	w.unnoted = err != nil
 }

@@ -19,27 +19,27 @@ func newRehearseCommand() *cobra.Command {
 	var e existing
 	cmd := &cobra.Command{
 		Use:   "rehearse [--config FILE --name NAME]",
-		Short: "migrate a whole throwaway or staging cluster, approve every plan, leave evidence",
-		Long: `Starts ZooKeeper and brokers from Kafka's own jars (got through Maven once; Java
-17 or later is needed), takes them through every phase with a workload running,
-and checks from outside that every promise held. Nothing else is touched.
+		Short: "rehearse a complete migration on a temporary or staging cluster",
+		Long: `rehearse starts ZooKeeper and brokers on this host, migrates them through every phase under
+load, and verifies the result as a client. It requires Java 17 or later, and downloads
+Kafka's jars through Maven on first use.
 
-With --from and --to it is a journey: from that older Kafka through 3.9 to 4.x, with
-ZooKeeper stopped at the end, and back once from the middle of hybrid.
+With --from and --to, it rehearses an upgrade from that Kafka version through 3.9 to 4.x.
+It reverts once from the middle of hybrid, and stops ZooKeeper at the end.
 
-With --from-backup the cluster is a double of the one that was backed up: its topics,
-configurations, quotas, users and ACLs on a few local brokers, without records. It
-shows whether this metadata copies, how long that takes, and what preflight says.
+With --from-backup, the cluster is a clone of the one that was backed up: its topics,
+configs, quotas, users and ACLs on a few local brokers, without topic data. This shows
+whether the metadata can be migrated, how long that takes, and what preflight reports.
 
-With --config it drives a cluster that is there already, by the same code as serve:
-same gates, plans, soak, drills and journal. Its entry must say rehearsal: true, for
-every plan is approved without asking, finalize too; the journal names "rehearsal"
-as who did. Report, JUnit file and evidence go into --out. Ctrl-C brings the open
-batch's nodes back; the same command goes on, also after a gate held it. Only its
-data folder may hold secrets: keep that from being published.
+With --config, it migrates an existing cluster with the same gates, plans, soak, drills and
+journal as serve. Every plan is approved automatically, including finalize, so the
+cluster's entry must set rehearsal: true. The journal records "rehearsal" as the approver.
+The report, the JUnit file and the evidence are written to --out. Ctrl-C first brings the
+nodes of the current batch back. The same command resumes, also after a gate has blocked.
+The data directory can contain secrets: do not publish it.
 
-Exit 0: all promises held. 1: one did not, or the rehearsal was interrupted.
-2: an option or the configuration makes no sense. 3: a gate or a failed step held it.`,
+Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrupted;
+2 invalid option or configuration; 3 blocked by a gate or a failed step.`,
 		Example: `  migrator rehearse
   migrator rehearse --from 3.7.2 --to 4.1 --route express
   migrator rehearse --config staging.yaml --name staging --out rehearsal --junit rehearsal.xml
@@ -61,18 +61,18 @@ Exit 0: all promises held. 1: one did not, or the rehearsal was interrupted.
 		},
 	}
 	f := cmd.Flags()
-	f.BoolVar(&o.Keep, "keep", false, "leave the cluster and its page up until Ctrl-C")
-	f.IntVar(&o.Brokers, "brokers", o.Brokers, "how many brokers")
-	pathVar(f, &o.Out, "out", "", "folder for the evidence (default ./rehearsal-<time>, with --config ./rehearsal-<name>)")
+	f.BoolVar(&o.Keep, "keep", false, "keep the cluster and the dashboard running until Ctrl-C")
+	f.IntVar(&o.Brokers, "brokers", o.Brokers, "number of brokers")
+	pathVar(f, &o.Out, "out", "", "directory for the evidence (default ./rehearsal-<time>, with --config ./rehearsal-<name>)")
 	f.DurationVar(&o.Soak, "soak", o.Soak, "required healthy time in dual-write")
-	f.StringVar(&o.Roll, "roll", o.Roll, "what is restarted at once: node or rack")
+	f.StringVar(&o.Roll, "roll", o.Roll, "unit of a restart batch: node or rack")
 	f.StringVar(&o.Kafka, "kafka", o.Kafka, "Kafka version, 3.9.x")
-	f.StringVar(&o.From, "from", "", "begin a journey at this Kafka version, 3.6 to 3.9")
-	f.StringVar(&o.Route, "route", "", "of a journey: documented (default) or express")
-	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "go back to plain ZooKeeper once from load, hybrid or dual-write, then migrate again; on a journey also software, upgrade or none")
-	pathVar(f, &o.FromBackup, "from-backup", "", "fill ZooKeeper with the znodes of a migrator backup, folded onto --brokers, without records")
-	pathVar(f, &o.Identity, "identity", "", "file with the age identity of an encrypted --from-backup")
-	f.BoolVar(&o.Verbose, "verbose", false, "every change in the timeline, and the service's log on stderr")
+	f.StringVar(&o.From, "from", "", "rehearse an upgrade from this Kafka version, 3.6 to 3.9")
+	f.StringVar(&o.Route, "route", "", "upgrade route: documented (default) or express")
+	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "revert to ZooKeeper once from load, hybrid or dual-write, then migrate again; during an upgrade also software, upgrade or none")
+	pathVar(f, &o.FromBackup, "from-backup", "", "load the znodes of a migrator backup, with replicas reassigned to --brokers and no topic data")
+	pathVar(f, &o.Identity, "identity", "", "age identity file to decrypt --from-backup")
+	f.BoolVar(&o.Verbose, "verbose", false, "print every timeline event, and the service's log on stderr")
 	e.flags(cmd)
 	return cmd
 }
@@ -92,20 +92,20 @@ var (
 
 func (e *existing) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	pathVar(f, &e.config, "config", "", "migrations.yaml of a cluster that is there already, such as staging")
-	f.StringVar(&e.name, "name", "", "the migration in it, where there are several")
-	pathVar(f, &e.data, "data", "", "folder for the journal and file contents (default <out>/data)")
+	pathVar(f, &e.config, "config", "", "migrations.yaml of an existing cluster, such as staging")
+	f.StringVar(&e.name, "name", "", "name of the migration, if the file has several")
+	pathVar(f, &e.data, "data", "", "data directory for the journal and properties files (default <out>/data)")
 	pathVar(f, &e.junit, "junit", "", "JUnit XML with a case for each gate and step (default <out>/junit.xml)")
-	f.StringVar(&e.to, "to", "", "the Kafka version at the end of a journey (default 4.1); with --config: end in initial, load or dual-write, complete (default finalize)")
-	f.BoolVar(&e.revert, "then-revert", false, "end in dual-write, after soak and drill, and go back to plain ZooKeeper")
-	f.DurationVar(&e.patience, "patience", 0, "how long gates may hold it while no plan runs (default: its step_timeout)")
+	f.StringVar(&e.to, "to", "", "target Kafka version of an upgrade (default 4.1); with --config: the last phase to complete, initial, load or dual-write (default finalize)")
+	f.BoolVar(&e.revert, "then-revert", false, "after the dual-write soak and drills, revert to ZooKeeper instead of finalizing")
+	f.DurationVar(&e.patience, "patience", 0, "how long gates may block while no plan is running (default: the migration's step_timeout)")
 	jsonFlag(cmd, &e.json)
 }
 
 func (e *existing) fits(cmd *cobra.Command) error {
-	wrong, why := throwawayFlags, "is about a throwaway cluster: with --config the cluster and its entry say that"
+	wrong, why := throwawayFlags, "applies only to a temporary cluster: with --config, it comes from the cluster and migrations.yaml"
 	if e.config == "" {
-		wrong, why = existingFlags, "belongs to --config"
+		wrong, why = existingFlags, "requires --config"
 		if cluster.Phase(e.to).Index() >= 0 {
 			return usagef("--to %s", why)
 		}
@@ -125,7 +125,7 @@ func (e *existing) options(cmd *cobra.Command, out string, verbose bool) (rehear
 	}
 	if e.name == "" {
 		if len(file.Migrations) != 1 {
-			return rehearse.Existing{}, usagef("%s has %d migrations: say which with --name", e.config, len(file.Migrations))
+			return rehearse.Existing{}, usagef("%s has %d migrations: select one with --name", e.config, len(file.Migrations))
 		}
 		e.name = file.Migrations[0].Name
 	}

@@ -28,17 +28,19 @@ func newRestoreCommand() *cobra.Command {
 	var f restoreFlags
 	cmd := &cobra.Command{
 		Use:   "restore FILE [NAME] [--config F] --select topics,configs,acls",
-		Short: "bring chosen znodes back from a backup, by digest",
-		Long: `Prints what would be created, changed and left, with a digest, and does nothing (exit 4) until
-it is run again with that digest. For clusters that ZooKeeper alone rules: it is refused (exit 3)
-once a KRaft controller has /controller, and for a backup of another cluster.
+		Short: "restore topics, configs or ACLs from a backup to ZooKeeper",
+		Long: `restore prints which znodes it would create, change and skip, with a digest, and exits 4.
+Run it again with that digest to apply the changes. It works only on a cluster in ZooKeeper
+mode: it exits 3 if a KRaft controller holds /controller, or if the backup belongs to
+another cluster.
 
-  topics   topics that are gone, with their id and replicas; they begin without records
-  configs  of topics, brokers, users (SCRAM and quotas), clients and ips
+  topics   deleted topics, with their IDs and replica assignments but without data
+  configs  of topics, brokers, users (SCRAM and quotas), clients and IPs
   acls     literal and prefixed
 
-It never deletes, and never writes /controller, /brokers/ids, /migration, /cluster or the state
-of a partition. Each write names the version that was read, and brokers are told as Kafka tells them.`,
+restore never deletes a znode, and never writes /controller, /brokers/ids, /migration,
+/cluster or a partition state. Each write is conditional on the version that was read.
+Brokers are notified through Kafka's change notification znodes.`,
 		Example: `  migrator backup restore payments.znodes --select configs
   migrator backup restore payments.znodes payments --config migrations.yaml --select configs --digest 9c1b...`,
 		Args: cobra.RangeArgs(1, 2),
@@ -51,8 +53,8 @@ of a partition. Each write names the version that was read, and brokers are told
 	configFlag(cmd, &f.config)
 	identityFlag(cmd, &f.identity)
 	jsonFlag(cmd, &f.asJSON)
-	cmd.Flags().StringSliceVar(&f.parts, "select", nil, "what to bring back: topics, configs, acls")
-	cmd.Flags().StringVar(&f.digest, "digest", "", "the digest of the printed plan, to do it")
+	cmd.Flags().StringSliceVar(&f.parts, "select", nil, "what to restore: topics, configs, acls")
+	cmd.Flags().StringVar(&f.digest, "digest", "", "apply the printed plan with this digest")
 	// Only an unknown flag's name makes this fail.
 	_ = cmd.MarkFlagRequired("select")
 	return cmd
@@ -72,7 +74,7 @@ func restore(ctx context.Context, cmd *cobra.Command, args []string, f restoreFl
 	var parts []znodebackup.Part
 	for _, p := range f.parts {
 		if !slices.Contains(znodebackup.Parts(), znodebackup.Part(p)) {
-			return usagef("--select %q: say topics, configs or acls", p)
+			return usagef("--select %q: specify topics, configs or acls", p)
 		}
 		parts = append(parts, znodebackup.Part(p))
 	}
@@ -107,9 +109,9 @@ func restore(ctx context.Context, cmd *cobra.Command, args []string, f restoreFl
 	case doc.Done || !work:
 		return nil
 	case f.digest == "":
-		return &answered{exitWaiting, "nothing was done; to do it: --digest " + doc.Digest}
+		return &answered{exitWaiting, "nothing was changed; to apply the plan, add --digest " + doc.Digest}
 	}
-	return &answered{exitWaiting, "nothing was done: the digest is stale, ZooKeeper or the choice has changed; read the plan again"}
+	return &answered{exitWaiting, "nothing was changed: the digest is stale, because ZooKeeper or --select has changed; review the plan again"}
 }
 
 // planRestore reads backup and cluster, and refuses what must not be restored.
@@ -157,7 +159,7 @@ func mayRestore(ctx context.Context, r *zkread.Reader, of string) (zkread.Epoch,
 		return zkread.Epoch{}, err
 	}
 	if id != of {
-		return zkread.Epoch{}, &answered{exitRefused, fmt.Sprintf("refused: the backup is of cluster %s, this one is %s", of, id)}
+		return zkread.Epoch{}, &answered{exitRefused, fmt.Sprintf("refused: the backup belongs to cluster %s, but this cluster is %s", of, id)}
 	}
 	controller, err := r.Controller(ctx)
 	if err != nil {
@@ -168,13 +170,13 @@ func mayRestore(ctx context.Context, r *zkread.Reader, of string) (zkread.Epoch,
 	case err != nil:
 		return zkread.Epoch{}, err
 	case controller.HeldByKRaft():
-		return zkread.Epoch{}, &answered{exitRefused, fmt.Sprintf("refused: KRaft controller %d holds /controller, so the metadata log is the truth: change topics, configs and ACLs with Kafka's own tools", controller.BrokerID)}
+		return zkread.Epoch{}, &answered{exitRefused, fmt.Sprintf("refused: KRaft controller %d holds /controller, so the metadata log is authoritative: change topics, configs and ACLs with Kafka's own tools", controller.BrokerID)}
 	case migration.Null || migration.Present && migration.Offset >= 0:
-		return zkread.Epoch{}, &answered{exitRefused, "refused: /migration says that the copy to KRaft was done: go back with migrator revert NAME --to initial first"}
+		return zkread.Epoch{}, &answered{exitRefused, "refused: /migration shows that the metadata was migrated to KRaft: run migrator revert NAME --to initial first"}
 	}
 	epoch, err := r.ControllerEpoch(ctx)
 	if err == nil && !epoch.Present {
-		err = errors.New("/controller_epoch does not exist: no broker ever ruled this cluster")
+		err = errors.New("/controller_epoch does not exist: no broker has ever been the controller of this cluster")
 	}
 	return epoch, err
 }

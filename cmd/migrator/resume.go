@@ -9,7 +9,7 @@ import (
 func newResumeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "resume [NAME]",
-		Short:   "go on after a pause",
+		Short:   "resume a paused migration",
 		Example: "  migrator resume payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

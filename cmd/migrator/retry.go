@@ -9,7 +9,7 @@ import (
 func newRetryCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "retry [NAME]",
-		Short:   "try a blocked step again after its cause is gone",
+		Short:   "retry a blocked step after you have fixed its cause",
 		Example: "  migrator retry payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -14,15 +14,17 @@ func newRevertCommand() *cobra.Command {
 	var f advanceFlags
 	cmd := &cobra.Command{
 		Use:   "revert [NAME] --to load|initial|software",
-		Short: "go back to ZooKeeper mode, from wherever the cluster stands",
-		Long: `revert shows the way back that the facts leave open, and starts it when its digest
-and the migration's name are given. --to load takes KRaft brokers back into migration
-mode while dual write goes on; --to initial ends with no controllers left and every
-broker's original file in place, byte for byte. --to software puts the former Kafka back
-on a journey, until a version or feature was raised. It lifts a pause or a block.
+		Short: "roll back a migration or an upgrade that is not finalized",
+		Long: `revert shows the rollback plan for the current state of the cluster, and starts it when you
+provide its digest and the migration's name. It also clears a pause or a block.
 
-At a terminal it prints the plan and asks; elsewhere, without --digest, it prints plan
-and digest and exits 4.`,
+--to load returns KRaft brokers to migration mode; dual write continues. --to initial
+stops the controllers and restores every broker's original properties file, byte for byte.
+--to software restores the previous Kafka version during an upgrade, which is possible
+until a protocol version or feature level has been raised.
+
+At a terminal, revert prints the plan and prompts for confirmation. In a script without
+--digest, it prints the plan and its digest and exits 4.`,
 		Example: `  migrator revert payments --to load
   migrator revert payments --to initial --digest 5d1c... --confirm payments --wait`,
 		Args: cobra.MaximumNArgs(1),
@@ -31,15 +33,15 @@ and digest and exits 4.`,
 	serverFlag(cmd)
 	jsonFlag(cmd, &f.json)
 	cmd.Flags().StringVar(&f.order.To, "to", "", "load, initial or software")
-	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that was read")
-	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name")
-	cmd.Flags().BoolVar(&f.wait, "wait", false, "follow until a person is needed again (exit 0), or blocked (exit 3)")
+	cmd.Flags().StringVar(&f.order.Digest, "digest", "", "digest of the plan that you reviewed")
+	cmd.Flags().StringVar(&f.order.Confirm, "confirm", "", "the migration's name, to confirm the revert")
+	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator (exit 0) or is blocked (exit 3)")
 	return cmd
 }
 
 func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
 	if f.order.To != "load" && f.order.To != "initial" && f.order.To != "software" {
-		return usagef("--to is load or initial, or software on a journey, not %q", f.order.To)
+		return usagef("--to must be load, initial or (during an upgrade) software, not %q", f.order.To)
 	}
 	f.order.Actor = whoAmI()
 	err := c.Revert(cmd.Context(), name, f.order)
@@ -75,7 +77,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 		return f.order, err
 	}
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
-		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: go back with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
+		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve the revert with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
 	what := "This restarts brokers and deletes znodes."
 	if row, _ := catalog.Named(r.Plan.Name); row.Journey {

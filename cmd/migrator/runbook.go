@@ -26,21 +26,21 @@ type book struct {
 }
 
 func (b *book) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&b.runbook, "runbook", false, "print a procedure to follow by hand")
-	cmd.Flags().StringVar(&b.revert, "revert", "", "the way back instead: load, initial or software")
-	pathVar(cmd.Flags(), &b.out, "out", "", "with --runbook: an empty or new folder for the whole new files")
+	cmd.Flags().BoolVar(&b.runbook, "runbook", false, "print the plan as a manual procedure")
+	cmd.Flags().StringVar(&b.revert, "revert", "", "show the revert plan instead: load, initial or software")
+	pathVar(cmd.Flags(), &b.out, "out", "", "with --runbook: a new or empty directory for the complete properties files")
 }
 
 func (b *book) check(phase string, asJSON bool) error {
 	switch {
 	case b.revert != "" && b.revert != "load" && b.revert != "initial" && b.revert != "software":
-		return usagef("--revert is load or initial, or software on a journey, not %q", b.revert)
+		return usagef("--revert must be load, initial or (during an upgrade) software, not %q", b.revert)
 	case b.revert != "" && phase != "":
-		return usagef("--phase is of plans forward: say --phase or --revert")
+		return usagef("--phase applies only to forward plans: specify either --phase or --revert")
 	case b.runbook && asJSON:
-		return usagef("a runbook is for people: say --runbook or --json")
+		return usagef("a runbook has no JSON form: specify either --runbook or --json")
 	case b.out != "" && !b.runbook:
-		return usagef("--out goes with --runbook")
+		return usagef("--out requires --runbook")
 	default:
 		return nil
 	}
@@ -88,7 +88,7 @@ func writeFiles(folder string, built planner.Built) error {
 		return err
 	}
 	if len(present) > 0 {
-		return fmt.Errorf("%s is not empty: files of another plan must not lie among these", folder)
+		return fmt.Errorf("%s is not empty: use a new directory, so that files of different plans are not mixed", folder)
 	}
 	for _, f := range runbook.Files(built.Plan) {
 		data, ok := built.Contents[f.SHA]

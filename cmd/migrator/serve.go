@@ -16,12 +16,12 @@ func newServeCommand() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:   "serve [--config FILE] --data DIR [--listen HOST:PORT]",
-		Short: "run the service: API, page, and one loop per migration",
-		Long: `serve observes every cluster of migrations.yaml and carries out approved plans.
+		Short: "run the service: the API, the dashboard and the migrations",
+		Long: `serve observes every cluster of migrations.yaml and executes approved plans.
 
-SIGTERM or Ctrl-C finishes bringing the open batch's nodes back and then ends; a
-second one ends at once. Killed at any instant, it goes on correctly when it is
-started again with the same data folder.
+On SIGTERM or Ctrl-C, serve brings the nodes of the current batch back and then exits. A
+second signal exits immediately. After a crash, it resumes where it stopped when you start
+it with the same data directory.
 
 A configuration error exits 2, and so does a crash of the Go runtime. To let a
 supervisor tell them apart, set MIGRATOR_USAGE_EXIT_CODE to the exit code for
@@ -35,7 +35,7 @@ configuration errors. The systemd unit sets it to 78.`,
 				return err
 			}
 			if p.DataDir == "" {
-				return usagef("serve needs --data DIR (or MIGRATOR_DATA): the folder where it keeps its journal, such as --data ./data; the same one at every start")
+				return usagef("serve needs --data DIR (or MIGRATOR_DATA): the directory for its journal, such as --data ./data. Use the same directory at every start")
 			}
 			file, err := loadSelectedConfig(cmd, path)
 			if err != nil {
@@ -62,8 +62,8 @@ configuration errors. The systemd unit sets it to 78.`,
 		},
 	}
 	configFlag(cmd, &path)
-	pathVar(cmd.Flags(), new(string), "data", "", "the data folder: journal and file contents (MIGRATOR_DATA)")
-	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the page; others than loopback need MIGRATOR_TOKEN or service.users (MIGRATOR_LISTEN)")
+	pathVar(cmd.Flags(), new(string), "data", "", "data directory for the journal and properties files (MIGRATOR_DATA)")
+	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the dashboard; a non-loopback address requires MIGRATOR_TOKEN or service.users (MIGRATOR_LISTEN)")
 	return cmd
 }
 
@@ -71,7 +71,7 @@ configuration errors. The systemd unit sets it to 78.`,
 func runService(cmd *cobra.Command, svc *service.Service, o serving.Options) error {
 	err := serving.Run(cmd.Context(), svc, o)
 	if errors.Is(err, syscall.EADDRINUSE) {
-		return fmt.Errorf("%w: another program has that port, perhaps another migrator. Stop it, or take another one, such as --listen 127.0.0.1:8421", err)
+		return fmt.Errorf("%w: the port is in use, possibly by another migrator. Stop that program, or choose another port, such as --listen 127.0.0.1:8421", err)
 	}
 	return err
 }

@@ -15,9 +15,10 @@ func newStatusCommand() *cobra.Command {
 	var asJSON, whole, coded bool
 	cmd := &cobra.Command{
 		Use:   "status [NAME]",
-		Short: "say what a migration does, why, and what you should do",
-		Long: `status says in a few lines what happens, why, and what to do. At a terminal --all shows
-gates, nodes and figures too; elsewhere they always follow.
+		Short: "show the state of a migration and your next action",
+		Long: `status summarizes what a migration is doing, why, and what you should do next. At a
+terminal, --all adds the gates, nodes and measurements. They are always included when the
+output is not a terminal.
 
 With --exit-code it exits 3 when the severity is critical or the migration is blocked,
 4 when it needs an approval or another action from you, and 0 otherwise.`,
@@ -33,7 +34,7 @@ With --exit-code it exits 3 when the severity is critical or the migration is bl
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &asJSON)
-	cmd.Flags().BoolVar(&whole, "all", false, "show gates, nodes and figures too")
+	cmd.Flags().BoolVar(&whole, "all", false, "also show gates, nodes and measurements")
 	cmd.Flags().BoolVar(&coded, "exit-code", false, "exit 3 when critical or blocked, 4 when it needs your approval or action")
 	return cmd
 }

@@ -26,10 +26,10 @@ func commandPath(c *cobra.Command) string {
 func unknownCommand(parent *cobra.Command, word string) error {
 	root := parent.Root()
 	if isConfig(word) {
-		return usagef("%q is no command: `migrator validate %s` judges such a file, `migrator preflight %s` its cluster", word, word, word)
+		return usagef("%q is not a command: `migrator validate %s` validates the file, and `migrator preflight %s` checks its cluster", word, word, word)
 	}
 	if slices.ContainsFunc(preflight.Registry(), func(r preflight.Registered) bool { return strings.EqualFold(r.Code, word) }) {
-		return usagef("%q is no command: `migrator findings %s` explains that code", word, word)
+		return usagef("%q is not a command: `migrator findings %s` explains that code", word, word)
 	}
 	text := fmt.Sprintf("unknown command %q", word)
 	meant := suggestCommands(parent, word)
@@ -37,7 +37,7 @@ func unknownCommand(parent *cobra.Command, word string) error {
 		meant = suggestCommands(root, word)
 	}
 	if len(meant) == 0 {
-		return usagef("%s: `%s --help` lists all in the order of work", text, parent.CommandPath())
+		return usagef("%s: `%s --help` lists all commands", text, parent.CommandPath())
 	}
 	text += ". Did you mean:"
 	for _, c := range meant {

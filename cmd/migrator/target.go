@@ -30,17 +30,17 @@ func chooseConfig(cmd *cobra.Command, named string, usual []string) (string, err
 		return named, nil
 	}
 	if cmd.Flags().Changed("config") {
-		return "", usagef("--config is empty, perhaps from a variable of your shell that is not set: name the file, or leave --config out")
+		return "", usagef("--config is empty, possibly because a shell variable is not set: specify the file, or omit --config")
 	}
 	there := slices.DeleteFunc(slices.Clone(usual), func(path string) bool {
 		_, err := os.Stat(path)
 		return errors.Is(err, os.ErrNotExist)
 	})
 	if len(there) == 0 {
-		return "", usagef("no migrations.yaml in this folder, and no %s: name the file with --config FILE, or write one with `migrator init --zookeeper HOST:PORT`", usual[len(usual)-1])
+		return "", usagef("no migrations.yaml in this directory, and no %s: specify the file with --config FILE, or generate one with `migrator init --zookeeper HOST:PORT`", usual[len(usual)-1])
 	}
 	if there[0] != usual[0] || len(there) > 1 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "reading %s (--config names another)\n", there[0])
+		fmt.Fprintf(cmd.ErrOrStderr(), "reading %s (use --config for another file)\n", there[0])
 	}
 	return there[0], nil
 }
@@ -75,7 +75,7 @@ func loadMigration(cmd *cobra.Command, named string, args []string) (config.Migr
 }
 
 func nothingToMigrate(m config.Migration) error {
-	return usagef("%s has no `zookeeper`, so only `migrator quorum` knows it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
+	return usagef("%s has no `zookeeper`, so only `migrator quorum` can use it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
 }
 
 // loadCluster is loadMigration for clusters on KRaft too. Unless they are wanted, they do not stand in the way of the only migration.
@@ -163,9 +163,9 @@ func pick(cmd *cobra.Command, names []string, where, said string) (string, error
 	case len(names) == 0:
 		return "", usagef("%s has no migration", where)
 	case said == "":
-		return "", usagef("%s has %d migrations, %s: say which, such as: %s %s", where, len(names), humanize.List(names, maxListed), cmd.CommandPath(), names[0])
+		return "", usagef("%s has %d migrations, %s: specify one, such as: %s %s", where, len(names), humanize.List(names, maxListed), cmd.CommandPath(), names[0])
 	case cluster.Phase(said).Index() >= 0 && cmd.Flags().Lookup("phase") != nil:
-		return "", usagef("no migration %q in %s; the plan of that phase is shown by: %s %s --phase %s", said, where, cmd.CommandPath(), names[0], said)
+		return "", usagef("no migration %q in %s; to show the plan of that phase, run: %s %s --phase %s", said, where, cmd.CommandPath(), names[0], said)
 	default:
 		return "", usagef("no migration %q in %s: it has %s", said, where, humanize.List(names, maxListed))
 	}

@@ -14,13 +14,13 @@ func newTokenCommand() *cobra.Command {
 	var role string
 	cmd := &cobra.Command{
 		Use:   "token NAME --role viewer|operator|approver",
-		Short: "make a person's token for the service, and their line for its users' file",
-		Long: `token makes a random token. The token goes to stderr, this once; the line for the
-file that service.users names goes to stdout and holds only a hash. The service
-reads that file when it starts.
+		Short: "generate an access token and its entry for the users file",
+		Long: `token generates a random token and prints it once, to stderr. The entry for the file in
+service.users is printed to stdout, and contains only a hash of the token. The service
+reads that file at startup.
 
-A viewer reads. An operator does everything but approve finalize and a way back.
-An approver does everything.`,
+A viewer has read-only access. An operator can do everything except approve finalize or a
+revert. An approver can do everything.`,
 		Example: `  migrator token ann --role approver >> /etc/migrator/users.yaml`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -29,13 +29,13 @@ An approver does everything.`,
 				return usagef("%q: %s", name, config.UserNameRule)
 			}
 			if !slices.Contains(config.Roles(), config.Role(role)) {
-				return usagef("--role is viewer, operator or approver, not %q", role)
+				return usagef("--role must be viewer, operator or approver, not %q", role)
 			}
 			token, hash, err := auth.NewToken(name)
 			if err != nil {
 				return err
 			}
-			if _, err := fmt.Fprintf(cmd.ErrOrStderr(), "%s\nThis token is shown once. %s sets it as MIGRATOR_TOKEN, or types it as the password of the page.\n", token.Reveal(), name); err != nil {
+			if _, err := fmt.Fprintf(cmd.ErrOrStderr(), "%s\nThis token is shown once. %s sets it as MIGRATOR_TOKEN, or enters it as the dashboard password.\n", token.Reveal(), name); err != nil {
 				return err
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "- {name: %q, role: %s, hash: %q}\n", name, role, hash)

@@ -25,14 +25,14 @@ func installArgChecks(c *cobra.Command) {
 func checkArgs(cmd *cobra.Command, args []string, fits cobra.PositionalArgs) error {
 	// Left out, a name means the only migration. A script whose variable is empty does not.
 	if slices.ContainsFunc(args, func(a string) bool { return strings.TrimSpace(a) == "" }) {
-		return usageWithExample(cmd, "one of its words is empty, perhaps a variable of your shell that is not set")
+		return usageWithExample(cmd, "an argument is empty, possibly because a shell variable is not set")
 	}
 	if fits == nil || fits(cmd, args) == nil {
 		return missingFlags(cmd)
 	}
 	for _, a := range args {
 		if strings.HasPrefix(a, "–") || strings.HasPrefix(a, "—") {
-			return usagef("%q begins with a long dash, which word processors make of two short ones: write --%s", a, strings.TrimLeft(a, "–—-"))
+			return usagef("%q begins with a long dash, which word processors substitute for two hyphens: use --%s", a, strings.TrimLeft(a, "–—-"))
 		}
 	}
 	if most := maxArgs(cmd, fits); len(args) > most {
@@ -40,11 +40,11 @@ func checkArgs(cmd *cobra.Command, args []string, fits cobra.PositionalArgs) err
 			return unknownCommand(cmd, args[0])
 		}
 		if flag := truncatedListFlag(cmd); flag != "" {
-			return usagef("--%s ends with a comma, so a blank behind it cut its value off from %q: leave the blank out, or put the whole value into quotes", flag, args[most])
+			return usagef("--%s ends with a comma, so a space separated its value from %q: remove the space, or quote the whole value", flag, args[most])
 		}
-		return usageWithExample(cmd, fmt.Sprintf("%q is one word too many", args[most]))
+		return usageWithExample(cmd, fmt.Sprintf("unexpected argument %q", args[most]))
 	}
-	return usageWithExample(cmd, "something is missing")
+	return usageWithExample(cmd, "an argument is missing")
 }
 
 // maxArgs asks the command itself: cobra's checks only count.
@@ -85,9 +85,9 @@ func missingFlags(cmd *cobra.Command) error {
 
 // usageWithExample ends a complaint with how the command is written, and an example.
 func usageWithExample(cmd *cobra.Command, what string) error {
-	text := fmt.Sprintf("%s: %s.\n  write    %s", commandPath(cmd), what, strings.TrimSuffix(cmd.UseLine(), " [flags]"))
+	text := fmt.Sprintf("%s: %s.\n  usage    %s", commandPath(cmd), what, strings.TrimSuffix(cmd.UseLine(), " [flags]"))
 	if example, _, _ := strings.Cut(strings.TrimSpace(cmd.Example), "\n"); example != "" {
-		text += "\n  such as  " + example
+		text += "\n  example  " + example
 	}
 	return &usageError{text}
 }
@@ -101,7 +101,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	case errors.As(err, &unknown):
 		return unknownFlag(cmd, unknown)
 	case errors.As(err, &empty):
-		return usageWithExample(cmd, fmt.Sprintf("--%s needs a value behind it: %s", empty.GetFlag().Name, empty.GetFlag().Usage))
+		return usageWithExample(cmd, fmt.Sprintf("--%s needs a value: %s", empty.GetFlag().Name, empty.GetFlag().Usage))
 	case errors.As(err, &wrong):
 		return usagef("--%s %q: %s", wrong.GetFlag().Name, wrong.GetValue(), expectedValue(wrong))
 	default:
@@ -113,13 +113,13 @@ func flagError(cmd *cobra.Command, err error) error {
 func expectedValue(wrong *pflag.InvalidValueError) string {
 	switch wrong.GetFlag().Value.Type() {
 	case "duration":
-		return "write a time such as 90s, 30m or 2h"
+		return "specify a duration such as 90s, 30m or 2h"
 	case "int", "int32", "uint64":
-		return "write a whole number such as 3"
+		return "specify an integer such as 3"
 	case "float64":
-		return "write a number such as 2.5"
+		return "specify a number such as 2.5"
 	case "bool":
-		return "it takes no value: leave it out, or write it alone"
+		return "this flag takes no value"
 	default:
 		return wrong.Unwrap().Error()
 	}
@@ -138,20 +138,20 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 	what := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
 	switch near := suggestFlags(cmd, name); {
 	case name == "config" && flags.Lookup("server") != nil: // --confirm would be near
-		return usagef("%s: it asks the service, which has read its own migrations.yaml. Leave %s out", what, typed)
+		return usagef("%s: this command queries the service, which has its own migrations.yaml. Omit %s", what, typed)
 	case name == "server" && flags.Lookup("config") != nil:
-		return usagef("%s: it needs no service and reads migrations.yaml itself. Leave %s out", what, typed)
+		return usagef("%s: this command reads migrations.yaml directly and does not use the service. Omit %s", what, typed)
 	case slices.Contains([]string{"name", "migration", "cluster"}, name) && strings.Contains(cmd.Use, "NAME"):
-		return usageWithExample(cmd, what+": the name stands by itself")
+		return usageWithExample(cmd, what+": pass the name as an argument")
 	case len(near) > 0:
 		return usagef("%s: did you mean %s?", what, strings.Join(near, " or "))
 	case !cmd.HasParent():
-		return usagef("the flag %s belongs behind a command: `migrator --help` lists them in the order of work", typed)
+		return usagef("the flag %s must follow a command: `migrator --help` lists the commands", typed)
 	}
 	if others := commandsWithFlag(cmd.Root(), name); len(others) > 0 {
 		return usagef("%s: it belongs to %s", what, humanize.List(others, maxListed))
 	}
-	return usagef("%s: `%s --help` lists those it has", what, cmd.CommandPath())
+	return usagef("%s: `%s --help` lists its flags", what, cmd.CommandPath())
 }
 
 // suggestFlags lets cobra judge which flags are near, as it does for commands.

@@ -14,7 +14,7 @@ func newValidateCommand() *cobra.Command {
 	var path string
 	cmd := &cobra.Command{
 		Use:     "validate [FILE]",
-		Short:   "judge a migrations.yaml: all problems at once, with their places",
+		Short:   "validate migrations.yaml and report all errors with line numbers",
 		Example: "  migrator validate\n  migrator validate staging.yaml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -37,7 +37,7 @@ func newValidateCommand() *cobra.Command {
 				names = append(names, fmt.Sprintf("%s (%d brokers, %d controllers)", m.Name, len(inv.Brokers), len(inv.Controllers)))
 			}
 			for _, m := range f.Quorums {
-				names = append(names, fmt.Sprintf("%s (%d controllers; no `zookeeper`, so for `migrator quorum` alone)", m.Name, len(m.Inventory().Controllers)))
+				names = append(names, fmt.Sprintf("%s (%d controllers; no `zookeeper`, so only for `migrator quorum`)", m.Name, len(m.Inventory().Controllers)))
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is valid: %s\n", f.Path, strings.Join(names, ", "))
 			return err
@@ -53,7 +53,7 @@ func toValidate(cmd *cobra.Command, named string, args []string) (config.File, e
 		return loadSelectedConfig(cmd, named)
 	}
 	if named != "" {
-		return config.File{}, usagef("two files are named, --config %s and %s: validate judges one", named, args[0])
+		return config.File{}, usagef("two files were specified, --config %s and %s: validate takes one", named, args[0])
 	}
 	path, err := pathArgument(args[0])
 	if err != nil {

@@ -12,7 +12,7 @@ func newVersionCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:     "version",
-		Short:   "print the release, the commit and the version of Go it was built with",
+		Short:   "print the version, the commit and the Go version",
 		Example: "  migrator version\n  migrator version --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -61,7 +61,7 @@ the timeout expires.`,
 			}
 			switch {
 			case errors.Is(err, context.DeadlineExceeded):
-				return &answered{code: exitFailed, text: fmt.Sprintf("time is up: within %s it was not %s", limit, strings.Join(states, " or "))}
+				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", limit, strings.Join(states, " or "))}
 			case errors.Is(err, context.Canceled):
 				return &answered{code: exitFailed, text: "interrupted"}
 			case err == nil && last.Critical() && !ignoreCritical:
@@ -73,6 +73,6 @@ the timeout expires.`,
 	serverFlag(cmd)
 	cmd.Flags().StringSliceVar(&states, "for", []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, "states to wait for")
 	cmd.Flags().BoolVar(&ignoreCritical, "ignore-critical", false, "keep waiting while the severity is critical")
-	cmd.Flags().DurationVar(&limit, "timeout", 0, "give up after this time; 0: never")
+	cmd.Flags().DurationVar(&limit, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
 	return cmd
 }

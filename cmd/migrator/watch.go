@@ -17,7 +17,7 @@ import (
 func newWatchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "watch [NAME]",
-		Short:   "follow a migration, one line per change, until it is finished",
+		Short:   "follow a migration until it is finished, printing one line per change",
 		Example: "  migrator watch payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {

@@ -29,15 +29,15 @@ const usualServer = "http://127.0.0.1:8420"
 
 // serverFlag is for commands that talk to the service.
 func serverFlag(cmd *cobra.Command) {
-	cmd.Flags().String("server", usualServer, "the service to ask (MIGRATOR_SERVER); its token comes from MIGRATOR_TOKEN")
+	cmd.Flags().String("server", usualServer, "URL of the service (MIGRATOR_SERVER); the token is read from MIGRATOR_TOKEN")
 }
 
 func jsonFlag(cmd *cobra.Command, asJSON *bool) {
-	cmd.Flags().BoolVar(asJSON, "json", false, "print one JSON document and nothing else")
+	cmd.Flags().BoolVar(asJSON, "json", false, "print the output as one JSON document")
 }
 
 func configFlag(cmd *cobra.Command, path *string) {
-	pathVar(cmd.Flags(), path, "config", "", "the migrations.yaml, or a folder with one for each cluster (default ./migrations.yaml, else /etc/migrator/migrations.yaml)")
+	pathVar(cmd.Flags(), path, "config", "", "path of migrations.yaml, or a directory with one file per cluster (default ./migrations.yaml, then /etc/migrator/migrations.yaml)")
 }
 
 func process(cmd *cobra.Command) (config.Process, error) {

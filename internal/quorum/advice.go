@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	holdStill   = "Do not restart a broker, and do not edit the list of voters: that can wipe every topic."
+	holdStill   = "Do not restart a broker, and do not edit the voter list: that can delete every topic."
 	newMachines = " List new hosts under `controllers` in migrations.yaml in place of the lost ones, preferably with the same IDs."
 )
 
@@ -40,12 +40,12 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 		return []string{"Do not change topics or configs now.", "If controllers came back after a recovery, " + a.command("return") + " stops them and lists the changes that only they hold.",
 			"Otherwise check that all addresses belong to one cluster, and compare the metadata logs with `migrator quorum inspect`."}
 	case HistoryCut:
-		return []string{"Start or restart no controller and no broker: it would truncate its " + kraftlog.Folder + ", which may be the last copy of the topics. `migrator quorum inspect` shows what each copy holds.",
+		return []string{"Do not start or restart any controller or broker: it would truncate its " + kraftlog.Folder + ", which may be the last copy of the topics. `migrator quorum inspect` shows what each copy holds.",
 			"To get the topics back, stop all controllers. Then run " + a.command("status") + " for the next step.",
 			"Only if the cluster was rebuilt on purpose: move that directory aside on the nodes that have the old one."}
 	case Unknown:
-		return slices.Concat(a.findings(h.voters(anyone)), []string{"Check the addresses and the credentials (--login, or `quorum` in migrations.yaml). Without a leader, only super.users get an answer.",
-			"Try again from a broker's host; with --controllers, add --brokers as witnesses. Do not recover on this evidence."})
+		return slices.Concat(a.findings(h.voters(anyone)), []string{"Check the addresses and the credentials (--login, or `quorum` in migrations.yaml). Without a leader, controllers answer only principals in super.users.",
+			"Try again from a broker's host. With --controllers, add --brokers to check whether brokers still receive metadata. Do not start a recovery on this evidence alone."})
 	case Stopped:
 		return slices.Concat([]string{holdStill}, a.perController(h.voters(gone)),
 			a.plan("Only if they can never run again: "+a.command("recover", "--lost", strings.ReplaceAll(names(h.voters(gone)), " ", ""))+"."))
@@ -139,7 +139,7 @@ func (a adviser) wedged() []string {
 	}
 	todo = append(todo, "No cause was found on the running controllers. Read their server logs. Check the network, DNS and certificates between them, their disks, and whether a process is paused.")
 	if len(a.Blockers) == 0 && len(a.voters(func(c Controller) bool { return !gone(c) && (c.Assessment == nil || !c.Assessment.MayStart()) })) == 0 {
-		todo = append(todo, "If nothing shows, restart the running controllers one at a time, the leader last.")
+		todo = append(todo, "If you find no cause, restart the running controllers one at a time, the leader last.")
 	} else {
 		todo = append(todo, "Stop a controller that was started on an empty disk. Restart a controller only after "+a.command("status")+" has inspected its host.")
 	}
@@ -241,22 +241,22 @@ func (c Controller) explained() bool { return c.unfit() || c.Cause != nil }
 
 // State says what was found of a controller.
 func (c Controller) State() string {
-	text := map[Reach]string{Silent: "no connection", Refused: "connection refused", Hung: "takes connections and does not answer",
-		Denied: "does not answer our question", Answers: "answers, does not lead", Unasked: "not asked"}[c.Reach]
+	text := map[Reach]string{Silent: "no connection", Refused: "connection refused", Hung: "accepts connections but does not respond",
+		Denied: "rejected the DescribeQuorum request", Answers: "responds, is not the leader", Unasked: "not queried"}[c.Reach]
 	switch {
 	case c.Answer.IsLeader:
-		text = "leads"
+		text = "leader"
 	case c.Alive && c.Lag != nil && c.Reach == Answers:
 		text = fmt.Sprintf("follows, lag %d", *c.Lag)
 	case c.Alive && c.Lag != nil:
 		text += ", but fetches from the leader"
 	case c.Voter && !c.Alive && c.Reach == Answers:
-		text = "answers, does not follow the leader"
+		text = "responds, does not follow the leader"
 	}
 	if !c.Voter && c.ID != NoID {
-		text += "; no voter"
+		text += "; not a voter"
 	}
-	text += map[Disk]string{Runs: "; its process exists", HasLog: "; its log is there"}[c.Disk]
+	text += map[Disk]string{Runs: "; its process is running", HasLog: "; its metadata log is present"}[c.Disk]
 	if c.AddressProblem != "" {
 		text += "; advertises " + c.Advertised + ", which " + c.AddressProblem
 	}

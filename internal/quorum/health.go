@@ -131,16 +131,16 @@ func Verdicts() []Verdict {
 // Meaning is what a verdict stands on.
 func (v Verdict) Meaning() string {
 	return map[Verdict]string{
-		Healthy:    "One leader's high watermark advances, every controller votes and follows, and one may fail. The running KRaft brokers that can be checked follow the leader, and the voters' addresses are usable.",
-		Degraded:   "The high watermark advances, but a minority is missing, a controller cannot vote, none may fail, a running broker does not follow the leader, or a voter advertises an unusable address.",
-		Wedged:     "A majority runs, and the high watermark stands still. Never force it.",
-		TwoLeaders: "Two controllers go on saying that they lead.",
-		HistoryCut: "Empty or old controllers took over: a node's log has what theirs lack, a running broker has applied more than the leader has committed, or `quorum watch` saw the quorum fall back. Logs are compared only with a migrations.yaml, and until the new one has 172,800 records: an idle day.",
-		Stopped:    "Too few run, and enough logs were seen on their machines. A full disk ends so.",
-		Down:       "Too many ports refuse connections. The disks were not seen.",
-		OutOfReach: "Too many ports are silent: dead machines, or a cut network.",
-		Lost:       "The machines were reached, and too many logs are gone.",
-		Unknown:    "The login is refused, nothing is in reach, or brokers see a quorum that we do not.",
+		Healthy:    "There is one leader, its high watermark advances, every controller votes and follows it, and the quorum can tolerate a failure. The running KRaft brokers that can be checked follow the leader, and the voters' addresses are usable.",
+		Degraded:   "The high watermark advances, but a minority of voters is missing, a controller cannot vote, the quorum cannot tolerate a failure, a running broker does not follow the leader, or a voter advertises an unusable address.",
+		Wedged:     "A majority of the controllers is running, but the high watermark does not advance. Never force a recovery of this quorum.",
+		TwoLeaders: "Two controllers keep reporting that they are the leader.",
+		HistoryCut: "Empty or outdated controllers took over the quorum: a node's metadata log has records that theirs lack, a running broker has applied more than the leader has committed, or `quorum watch` saw the committed offset decrease. Metadata logs are compared only with a migrations.yaml, and only until the new log has 172,800 records (one day of an idle quorum).",
+		Stopped:    "Too few controllers are running, but enough metadata logs were found on their hosts. Full disks are a typical cause.",
+		Down:       "Too many controllers refuse connections, and their disks could not be inspected.",
+		OutOfReach: "Too many controllers are unreachable. Their hosts are down, or the network is partitioned.",
+		Lost:       "The hosts were reached, and too many metadata logs are missing.",
+		Unknown:    "Authentication failed, no controller is reachable, or brokers receive metadata from a quorum that migrator cannot reach.",
 	}[v]
 }
 
@@ -202,13 +202,13 @@ func Judge(o Observation) Health {
 	h.Headroom, h.Weak = h.Alive-h.Needed, h.Layout().Weak()
 	switch {
 	case len(leaders) > 1:
-		h.Verdict, h.Headline = TwoLeaders, fmt.Sprintf("Controllers %s each lead: two histories are being written.", names(leaders))
+		h.Verdict, h.Headline = TwoLeaders, fmt.Sprintf("Controllers %s each claim to be the leader: two metadata histories are being written.", names(leaders))
 	case o.Dropped != "":
 		h = h.Cut(o.Dropped)
 	case len(leaders) == 1 && o.Moves:
 		h.working()
 	case len(o.Witnesses) > 0:
-		h.Verdict, h.Headline = Unknown, fmt.Sprintf("No working leader is in reach from here, but broker %d gets new metadata: the quorum commits.", o.Witnesses[0])
+		h.Verdict, h.Headline = Unknown, fmt.Sprintf("No working leader is reachable from this host, but broker %d still receives new metadata, so the quorum is committing.", o.Witnesses[0])
 	default:
 		h.standing(o.Stalled)
 	}
@@ -217,7 +217,7 @@ func Judge(o Observation) Health {
 
 // Cut is the health of a quorum that has dropped its history, however well it works.
 func (h Health) Cut(evidence string) Health {
-	h.Verdict, h.Headline = HistoryCut, "The controllers that run lack committed records, perhaps every topic: "+evidence+"."
+	h.Verdict, h.Headline = HistoryCut, "The running controllers are missing committed metadata records, possibly every topic: "+evidence+"."
 	return h
 }
 
@@ -266,13 +266,13 @@ func (h *Health) working() {
 		h.Verdict, h.Headline = Healthy, "The quorum works, and every voter follows."
 	}
 	if h.Headroom <= 0 {
-		h.Headline += " The next failure or restart stops it."
+		h.Headline += " The next controller failure or restart will stop it."
 	}
 }
 
 // standing judges a quorum that commits nothing.
 func (h *Health) standing(stalled bool) {
-	const cost = " Clients go on for now, but no topic can be created and no partition gets a new leader."
+	const cost = " Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
 	lost := h.voters(gone)
 	unproven := h.voters(func(c Controller) bool { return gone(c) && c.Disk != HasLog })
 	burnt := h.voters(func(c Controller) bool { return gone(c) && c.Disk == NoLog })
@@ -280,17 +280,17 @@ func (h *Health) standing(stalled bool) {
 	stops := func(some []Controller) bool { return Losing(len(some), h.Configured) != GoesOn }
 	switch {
 	case len(denied) > 0 && !stops(lost):
-		h.Verdict, h.Headline = Unknown, fmt.Sprintf("Nothing can be said: %s would not answer our question.", called(denied))
+		h.Verdict, h.Headline = Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", called(denied))
 	case !stops(lost):
-		h.Verdict, h.Headline = Wedged, "A majority of the controllers runs, and nothing is committed."+cost
+		h.Verdict, h.Headline = Wedged, "A majority of the controllers is running, but no metadata is being committed."+cost
 	case !stops(unproven):
 		h.Verdict, h.Headline = Stopped, "The quorum is stalled because controllers are not running. Enough metadata logs are intact: nothing is lost."+cost
 	case stops(burnt):
 		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt))+cost
 	case !stalled && len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
-		h.Verdict, h.Headline = Unknown, "No controller is in reach from here: all are down, or the addresses or this machine's network are wrong."
+		h.Verdict, h.Headline = Unknown, "No controller is reachable from this host. Either all are down, the addresses are wrong, or this host has a network problem."
 	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
-		h.Verdict, h.Headline = OutOfReach, fmt.Sprintf("No majority is in reach: nothing comes from %s. A dead machine, a cut network and a hung process look the same from here.", called(lost))+cost
+		h.Verdict, h.Headline = OutOfReach, fmt.Sprintf("A majority is unreachable: there is no response from %s. A failed host, a network partition and a hung process cannot be told apart from here.", called(lost))+cost
 	default:
 		h.Verdict, h.Headline = Down, fmt.Sprintf("The majority is down: nothing listens on %s. Their metadata logs could not be verified.", called(lost))+cost
 	}

@@ -63,12 +63,12 @@ func Inspect(folders []Folder) ([]Inspected, error) {
 	for i, f := range folders {
 		for _, other := range folders[:i] {
 			if f.ClusterID != "" && other.ClusterID != "" && f.ClusterID != other.ClusterID {
-				return nil, fmt.Errorf("%s is of cluster %s and %s of cluster %s: name folders of one cluster", f.Dir, f.ClusterID, other.Dir, other.ClusterID)
+				return nil, fmt.Errorf("%s belongs to cluster %s, and %s to cluster %s: specify directories of one cluster", f.Dir, f.ClusterID, other.Dir, other.ClusterID)
 			}
 		}
 		in := inspected(f, folders[newest])
 		if kept, is := wiped[i]; is {
-			in.Relation, in.Shared, in.Problem = kraftlog.Forked, 0, "WIPED: empty controllers began this log anew, without the topics of "+folders[kept].Dir
+			in.Relation, in.Shared, in.Problem = kraftlog.Forked, 0, "WIPED: empty controllers started a new metadata log, without the topics of "+folders[kept].Dir
 			last = append(last, in)
 		} else {
 			out = append(out, in)
@@ -80,7 +80,7 @@ func Inspect(folders []Folder) ([]Inspected, error) {
 func inspected(f, newest Folder) Inspected {
 	in := Inspected{Dir: f.Dir, NodeID: f.NodeID, Position: f.Position(), Heard: f.Heard}
 	if f.Log == nil || newest.Log == nil {
-		in.Problem = cmp.Or(f.Damage, "it holds no metadata log")
+		in.Problem = cmp.Or(f.Damage, "it contains no metadata log")
 		return in
 	}
 	in.Cut = f.Log.Cut
@@ -97,7 +97,7 @@ func inspected(f, newest Folder) Inspected {
 		in.Only, _, err = f.Log.Beyond(newest.Log)
 	}
 	if err != nil {
-		in.Problem = "its records cannot be named: " + sanitize.Line(err.Error())
+		in.Problem = "its metadata records cannot be decoded: " + sanitize.Line(err.Error())
 	}
 	return in
 }

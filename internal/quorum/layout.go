@@ -41,11 +41,11 @@ func Losing(lost, n int) Outcome {
 func (o Outcome) Words() string {
 	switch o {
 	case GoesOn:
-		return "the quorum goes on"
+		return "the quorum stays available"
 	case Lossless:
-		return "the quorum stops; a recovery loses nothing"
+		return "the quorum stops, and a recovery loses nothing"
 	}
-	return "the quorum stops; a recovery may lose the newest changes"
+	return "the quorum stops, and a recovery may lose the latest metadata changes"
 }
 
 // Domain is what fails as one: a site, a rack or a host.
@@ -73,16 +73,16 @@ func ParseLayout(text string) (Layout, error) {
 		n, err := strconv.Atoi(strings.TrimSpace(count))
 		switch {
 		case err != nil || n < 1 || name == "":
-			return nil, fmt.Errorf("%q is no place with its number of voters: write east=2,west=2,north=1, or 2-2-1", part)
+			return nil, fmt.Errorf("%q is not a site with a number of voters: use east=2,west=2,north=1, or 2-2-1", part)
 		case n > MaxVoters-l.Voters():
 			return nil, fmt.Errorf("more than %d voters: count controllers, not brokers", MaxVoters)
 		case slices.ContainsFunc(l, func(d Domain) bool { return d.Name == name }):
-			return nil, fmt.Errorf("%s is named twice: name each place once, with all its voters", name)
+			return nil, fmt.Errorf("%s is listed twice: list each site once, with all its voters", name)
 		}
 		l = append(l, Domain{name, n})
 	}
 	if len(l) == 0 {
-		return nil, errors.New("no voters: write east=2,west=2,north=1, or 2-2-1")
+		return nil, errors.New("the layout has no voters: use east=2,west=2,north=1, or 2-2-1")
 	}
 	return l, nil
 }
@@ -187,15 +187,15 @@ func Analyze(l Layout) Analysis {
 func (l Layout) Weak() []string {
 	n, weak := l.Voters(), []string{}
 	if n < 3 {
-		weak = append(weak, "with fewer than three voters every restart of a controller stops the quorum")
+		weak = append(weak, "with fewer than three voters, every controller restart stops the quorum")
 	}
 	for _, d := range l {
 		if o := Losing(d.Voters, n); o != GoesOn {
-			weak = append(weak, fmt.Sprintf("%s holds %d of %d: if it is lost, %s", d.Name, d.Voters, n, o.Words()))
+			weak = append(weak, fmt.Sprintf("%s has %d of %d voters: if it is lost, %s", d.Name, d.Voters, n, o.Words()))
 		}
 	}
 	if n > 5 {
-		weak = append(weak, fmt.Sprintf("every change waits for %d voters: measure the latency between them", Majority(n)))
+		weak = append(weak, fmt.Sprintf("every metadata change waits for %d voters: measure the latency between them", Majority(n)))
 	}
 	return weak
 }
@@ -208,11 +208,11 @@ func (l Layout) advice() []Advice {
 		layout Layout
 		gains  string
 	}{
-		{l.worst(1) != GoesOn, Spread(3, 3), "goes on when any one of three places is lost"},
-		{l.worst(1) == MayLose && len(l) < 3, Spread(4, 2), "with only two places: stops when one is lost, but a recovery loses nothing"},
-		{l.worst(2) == MayLose && len(l) >= 3, Spread(4, 4), "a recovery loses nothing when any two of four places are lost; three places never give that"},
-		{Losing(2, l.Voters()) != GoesOn, Spread(5, 3), "goes on when any two controllers, or one of three places, are lost"},
-		{l.worst(2) != GoesOn && len(l) >= 3, Spread(5, 5), "goes on when any two of five places are lost"},
+		{l.worst(1) != GoesOn, Spread(3, 3), "stays available when any one of three sites is lost"},
+		{l.worst(1) == MayLose && len(l) < 3, Spread(4, 2), "needs only two sites; stops when one is lost, but a recovery loses nothing"},
+		{l.worst(2) == MayLose && len(l) >= 3, Spread(4, 4), "a recovery loses nothing when any two of four sites are lost, which no layout with three sites can guarantee"},
+		{Losing(2, l.Voters()) != GoesOn, Spread(5, 3), "stays available when any two controllers, or one of three sites, are lost"},
+		{l.worst(2) != GoesOn && len(l) >= 3, Spread(5, 5), "stays available when any two of five sites are lost"},
 	} {
 		if a.lacks {
 			out = append(out, Advice{a.layout.String(), a.layout.Voters(), a.gains})

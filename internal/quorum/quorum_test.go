@@ -34,10 +34,10 @@ func TestOutcomesAgreeWithTryingEveryMajority(t *testing.T) {
 
 func TestWeakPlacesAndAdvice(t *testing.T) {
 	for text, want := range map[string]struct{ weak, first string }{
-		"eu-west=2, eu-east=1": {"eu-west holds 2 of 3: if it is lost, the quorum stops; a recovery may lose", "1-1-1"},
-		"2-2":                  {"b holds 2 of 4: if it is lost, the quorum stops; a recovery loses nothing", "1-1-1"},
+		"eu-west=2, eu-east=1": {"eu-west has 2 of 3 voters: if it is lost, the quorum stops, and a recovery may lose", "1-1-1"},
+		"2-2":                  {"b has 2 of 4 voters: if it is lost, the quorum stops, and a recovery loses nothing", "1-1-1"},
 		"2-2-2":                {"waits for 4 voters", "1-1-1-1"},
-		"1":                    {"every restart", "1-1-1"},
+		"1":                    {"every controller restart", "1-1-1"},
 		"1,1,1":                {"", "1-1-1-1"},
 	} {
 		l, err := ParseLayout(text)

@@ -23,7 +23,7 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.says([]string{"quorum", "status", "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost")}, 0, "3 alive")
 	k.says([]string{"quorum", "status", "--controllers", k.Bootstrap()[0]}, 30, "a broker's listener")
 	k.says(k.args("recover"), 3, "nothing to recover")
-	k.says(k.args("return"), 0, "no controller can join")
+	k.says(k.args("return"), 0, "no controller to add")
 	// From here no controller answers, and the brokers know better.
 	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum commits")
 	metrics := k.watched()

@@ -49,7 +49,7 @@ func TestQuorumWithLargeMetadata(t *testing.T) {
 	t.Logf("figure: %d MiB of segments, %d MiB of snapshots", sizes[".log"]>>20, sizes[".checkpoint"]>>20)
 
 	k.measured([]string{"quorum", "inspect", k.DataDir(3001), k.DataDir(3002) + ".burnt", k.DataDir(1)})
-	k.measured(k.approval(k.args("recover"), "the log of broker"))
+	k.measured(k.approval(k.args("recover"), "the metadata log of broker"))
 	k.unearth(3002, 3003)
 	k.measured(k.approval(k.args("return")))
 	k.each(k.Kill, 3001)

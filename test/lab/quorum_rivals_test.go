@@ -36,7 +36,7 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 			k.each(k.Start, 3002, 3003)
 			k.each(k.Ready, 3002, 3003)
 			k.says(k.args("status"), 23, "HISTORY CUT")
-			k.says(k.args("return"), 3, "holds the log of a later recovery")
+			k.says(k.args("return"), 3, "has the metadata log of a later recovery")
 			k.each(k.Resume, 1, 2, 3001)
 			if !shape.dynamic {
 				k.says(k.args("status"), 23, "TWO LEADERS", "migrator quorum return")
@@ -69,8 +69,8 @@ func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
 			}
 			k.says(k.args("status"), 23, "seen.json")
 			k.data = t.TempDir() // from here on without the notes of watch
-			k.says(k.args("status"), 23, "Start or restart no controller", "stop all controllers")
-			k.says(k.args("return"), 3, "begun anew")
+			k.says(k.args("status"), 23, "Do not start or restart any controller", "stop all controllers")
+			k.says(k.args("return"), 3, "started again from empty")
 
 			k.each(k.Kill, k.ids...)
 			said := k.says(k.approval(k.commandIn(k.says(k.args("status"), 22, "MAJORITY LOST"), "recover"), "topics: 40,", "records since the wipe"), 0)
@@ -108,13 +108,13 @@ func TestQuorumAfterTheObviousEdit(t *testing.T) {
 	k.each(k.Kill, edited...)
 	k.each(k.Resume, 1)
 	said := k.says(k.args("status"), 22, "bring back controllers 3002, 3003:")
-	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.approval(k.commandIn(said, "recover"), "the log of broker", "topics: 28,")...)
+	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.approval(k.commandIn(said, "recover"), "the metadata log of broker", "topics: 28,")...)
 	out, err := cmd.StdoutPipe()
 	k.must(err)
 	cmd.Stderr = cmd.Stdout
 	k.must(cmd.Start())
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if t.Log(lines.Text()); strings.Contains(lines.Text(), "bring back brokers 2") {
+		if t.Log(lines.Text()); strings.Contains(lines.Text(), "restore brokers 2") {
 			k.each(k.Start, 2)
 		}
 	}

@@ -127,13 +127,13 @@ func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
 			k.burn(voters[:2]...)
 			k.says([]string{"quorum", "inspect", k.DataDir(voters[2]), k.DataDir(1)}, 0, "The newest log: "+k.DataDir(1), "IN USE", "lacks: topic missed-7", "lacks: config of topic missed-7: retention.ms="+kraftRetention)
 
-			k.killedInEveryStep(k.approval(k.args("recover"), "the log of broker"))
+			k.killedInEveryStep(k.approval(k.args("recover"), "the metadata log of broker"))
 			k.holdsAll()
 			k.unearth(voters[0]) // the other comes back with a new disk
 			if shape.spares > 0 {
 				k.describe(k.ids...)
 			}
-			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "return"), "holds no topic or setting that the cluster lacks"))
+			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "return"), "has no topic or config that the cluster lacks"))
 			k.each(k.Kill, k.leaderFirst()[0])
 			k.holdsAll()
 			if starts, _ := k.Starts(1); starts != 1+min(1, shape.spares) {
@@ -188,7 +188,7 @@ func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
 	for _, id := range k.BrokerIDs() {
 		k.must(os.RemoveAll(filepath.Join(k.DataDir(id), kraftlog.Folder)))
 	}
-	approval := k.approval(k.args("recover"), "COMMITTED RECORDS ARE LOST: `quorum watch`")
+	approval := k.approval(k.args("recover"), "COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): `quorum watch`")
 	k.says(approval[:len(approval)-2], 4, "lose at least")
 	k.says(k.args("recover", "--digest", "0123"), 3, "Nothing was started")
 	k.says(approval, 0)
@@ -218,7 +218,7 @@ func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
 	k.topics("orders", 5)
 	k.holdsAll()
 	k.burn(k.ids...)
-	k.says(k.approval(k.args("recover"), "the log of broker"), 0)
+	k.says(k.approval(k.args("recover"), "the metadata log of broker"), 0)
 	k.says(k.approval(k.args("return")), 0, "HEALTHY")
 	k.holdsAll()
 
@@ -230,7 +230,7 @@ func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
 	last, err := os.ReadFile(segments[len(segments)-1])
 	k.must(err)
 	k.must(os.WriteFile(segments[len(segments)-1], append(last, last[:30]...), 0o600))
-	k.says(k.approval(k.args("recover"), fmt.Sprintf("controller %d has the newest log", voters[0])), 0)
+	k.says(k.approval(k.args("recover"), fmt.Sprintf("controller %d has the newest metadata log", voters[0])), 0)
 	k.holdsAll()
 }
 
@@ -242,7 +242,7 @@ func TestQuorumOfNodesThatAreBrokersToo(t *testing.T) {
 	_, end := k.load()
 	voters := k.leaderFirst()
 	k.burn(voters[:2]...)
-	k.says(k.approval(k.args("recover"), "is a broker too"), 0)
+	k.says(k.approval(k.args("recover"), "is also a broker"), 0)
 	k.unearth(voters[0])
 	k.says(k.approval(k.args("return")), 0, "HEALTHY")
 	k.holdsAll()

@@ -96,7 +96,7 @@ func folder(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fold
 		},
 	}.Scan()
 	if err != nil && unread == nil {
-		f.Damage = "its log is damaged: " + sanitize.Line(err.Error())
+		f.Damage = "its metadata log is damaged: " + sanitize.Line(err.Error())
 	}
 	return f, unread
 }
@@ -116,7 +116,7 @@ func Local(ctx context.Context, said string) (f quorum.Folder, inUse bool, err e
 	if _, snapshot := kraftlog.NewestSnapshot(names); snapshot || len(kraftlog.Segments(names)) > 0 {
 		dir, log = filepath.Dir(dir), dir
 	} else if !slices.Contains(names, kraftlog.Folder) && !slices.Contains(names, Meta) {
-		return f, false, fmt.Errorf("%s holds no %s", said, kraftlog.Folder)
+		return f, false, fmt.Errorf("%s contains no %s", said, kraftlog.Folder)
 	}
 	f, err = folder(ctx, disk, dir, log)
 	f.Dir = said

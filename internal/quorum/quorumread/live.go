@@ -75,7 +75,7 @@ func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 		if id, address, has := strings.Cut(c.Address, "@"); has {
 			n, err := strconv.ParseUint(id, 10, 31)
 			if err != nil {
-				return nil, fmt.Errorf("%q: before @ stands the node id, as in 1@c1:9093", said)
+				return nil, fmt.Errorf("%q: the part before @ must be a node ID, as in 1@c1:9093", said)
 			}
 			c.ID, c.Address = int32(n), address
 		}
@@ -91,7 +91,7 @@ func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 		r.known = append(r.known, c)
 	}
 	if len(r.known) == 0 {
-		return nil, errors.New("no address: name every controller, as in c1:9093,c2:9093,c3:9093")
+		return nil, errors.New("no address was given: list every controller, as in c1:9093,c2:9093,c3:9093")
 	}
 	return r, nil
 }
@@ -234,7 +234,7 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 		api, err = client.API(limited)
 	}
 	if api.Broker { // which would pass the question on, and look like a second leader
-		err = errors.New("this is a broker's listener: name the controller's")
+		err = errors.New("this is a broker's listener: specify the controller listener")
 	}
 	var answer facts.Quorum
 	if err == nil {

@@ -209,11 +209,11 @@ func readHost(ctx context.Context, m *recovery.Host) error {
 		err = failed.Err // which command it was does not matter
 	}
 	if err != nil {
-		return fmt.Errorf("its machine cannot be asked: %w", err)
+		return fmt.Errorf("its host is unreachable: %w", err)
 	}
 	var known bool
 	if m.Running, known = res.Running(); !known {
-		return fmt.Errorf("its `running` command exits %d, which means neither yes nor no", res.Exit)
+		return fmt.Errorf("its `running` command exited with %d, which means neither running nor stopped", res.Exit)
 	}
 	text, err := disk.ReadFile(ctx, m.Properties)
 	if err == nil {
@@ -226,7 +226,7 @@ func readHost(ctx context.Context, m *recovery.Host) error {
 		return err
 	}
 	if len(m.Dirs) == 0 {
-		return fmt.Errorf("it has no %s, and no `log_dirs` in migrations.yaml says where its log would be", m.Properties)
+		return fmt.Errorf("it has no %s, and migrations.yaml has no `log_dirs` that locates its metadata log", m.Properties)
 	}
 	if m.Role == cluster.Broker {
 		m.Folder, err = Identity(ctx, disk, m.Dirs[0])

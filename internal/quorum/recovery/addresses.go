@@ -65,7 +65,7 @@ func (b *builder) fixAddresses(members []Host, list []cluster.Node) {
 		b.Price = append(b.Price, fmt.Sprintf("Controllers restart one at a time (%d in all), so that the voter records get addresses that the other nodes can reach.", len(restarted)))
 	}
 	if b.upgrades() {
-		b.add(Upgrade, members[0], "make the quorum dynamic (kraft.version 1): no way back")
+		b.add(Upgrade, members[0], "make the quorum dynamic (kraft.version 1); this cannot be undone")
 	} else if len(restarted) == 0 {
 		return
 	}

@@ -119,7 +119,7 @@ func TestStatus_NeverAdvisesWhatAPlanRefuses(t *testing.T) {
 				t.Fatalf("round %d: status advises starting %d (faulty: %v; plan: %v):\n%s", round, id, faulty, err, advice)
 			}
 		}
-		if err != nil && regexp.MustCompile("belongs to|put the list back").MatchString(err.Error()) {
+		if err != nil && regexp.MustCompile("belongs to|restore the previous list").MatchString(err.Error()) {
 			if refusals++; regexp.MustCompile("migrator quorum (" + verbs + ")").MatchString(advice) {
 				t.Fatalf("round %d: status offers a plan that is refused (%v):\n%s", round, err, advice)
 			}
@@ -152,15 +152,15 @@ func TestRecover_AvoidsALogThatCannotBeReplayed(t *testing.T) {
 		change func(*scene)
 		want   string
 	}{
-		"a broker has a sound log":    {func(s *scene) { s.holds(broker, history()) }, `UP TO 3 METADATA RECORDS ARE LOST.*"lose up to 3 metadata records.*give controller 1 the log of broker 99`},
+		"a broker has a sound log":    {func(s *scene) { s.holds(broker, history()) }, `UP TO 3 METADATA RECORDS ARE LOST.*"lose up to 3 metadata records.*give controller 1 the metadata log of broker 99`},
 		"no log is sound":             {func(*scene) {}, `CANNOT BE REPLAYED.*"force a metadata log that cannot be replayed"`},
-		"the broker's is the bad one": {func(s *scene) { s.holds(1, history()); s.holds(broker, corrupt) }, `controller 1 has the newest log.*UP TO 3`},
+		"the broker's is the bad one": {func(s *scene) { s.holds(1, history()); s.holds(broker, corrupt) }, `controller 1 has the newest metadata log.*UP TO 3`},
 		"the sound log predates a recovery": {func(s *scene) {
 			s.holds(1, history().Elect(recoveredEpoch).Unreplayable())
 			s.holds(broker, history())
 		}, `"force a metadata log`},
 		"a newer version is not corrupt": {func(s *scene) { s.holds(1, history().NewerVersion()); s.holds(broker, history()) },
-			`controller 1 has the newest log.*"sentences":\["2 is off and stays off","3 is off and stays off","lose an unknown number of metadata records from offset 3"\]`},
+			`controller 1 has the newest metadata log.*"sentences":\["2 is off and stays off","3 is off and stays off","lose an unknown number of metadata records from offset 3"\]`},
 	} {
 		s := newScene(t, 3, 1, 0)
 		s.holds(1, corrupt)

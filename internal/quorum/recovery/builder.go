@@ -34,9 +34,9 @@ func newBuilder(verb string, s Survey, w Options, source Host, voters []cluster.
 	for _, m := range s.Machines {
 		switch f := m.Folder; {
 		case f.ClusterID != "" && b.ClusterID != "" && f.ClusterID != b.ClusterID:
-			b.refuse("%s of %s belongs to cluster %s, not to %s: correct migrations.yaml, or move that folder away", f.Dir, m.Name(), f.ClusterID, b.ClusterID)
+			b.refuse("%s of %s belongs to cluster %s, not to %s: correct migrations.yaml, or move that directory aside", f.Dir, m.Name(), f.ClusterID, b.ClusterID)
 		case f.NodeID != "" && f.NodeID != fmt.Sprint(m.ID):
-			b.refuse("%s of %s belongs to node %s: correct migrations.yaml, or move that folder away", f.Dir, m.Name(), f.NodeID)
+			b.refuse("%s of %s belongs to node %s: correct migrations.yaml, or move that directory aside", f.Dir, m.Name(), f.NodeID)
 		}
 		b.ClusterID, b.Listener = cmp.Or(b.ClusterID, m.Folder.ClusterID), cmp.Or(b.Listener, listener(m.File))
 		if m.File != nil {
@@ -45,14 +45,14 @@ func newBuilder(verb string, s Survey, w Options, source Host, voters []cluster.
 	}
 	for _, id := range w.Lost {
 		if !b.votes(id) && !slices.ContainsFunc(s.with(cluster.Controller), func(m Host) bool { return m.ID == id }) {
-			b.refuse("--lost names %d, which is no controller: the voters are %s", id, humanize.Numbers(cluster.IDs(voters)))
+			b.refuse("--lost lists %d, which is not a controller: the voters are %s", id, humanize.Numbers(cluster.IDs(voters)))
 		}
 	}
 	switch {
 	case b.ClusterID == "":
-		b.refuse("no meta.properties says the cluster's id: put that file back into %s of %s", source.Folder.Dir, source.Name())
+		b.refuse("no meta.properties contains the cluster ID: restore that file in %s of %s", source.Folder.Dir, source.Name())
 	case b.upgrades() && !s.Observation.CanBeDynamic:
-		b.refuse("only Kafka 4.1 and later, from metadata version 3.9 on, makes a static quorum dynamic: leave --dynamic out")
+		b.refuse("converting a static quorum to a dynamic one requires Kafka 4.1 or later and metadata version 3.9 or later: omit --dynamic")
 	}
 	return b
 }
@@ -88,7 +88,7 @@ func (b *builder) done() (Plan, error) {
 // off wants a person's word for a lost node, and nothing that contradicts it.
 func (b *builder) off(n cluster.Node, why string) {
 	if sign := b.survey.sign(n.ID); sign != "" {
-		b.refuse("%s would count as lost (%s), but %s. If it has its log, make its machine reachable; if not, stop it for good. Then ask again", n.Name(), why, sign)
+		b.refuse("%s would count as lost (%s), but %s. If it still has its metadata log, make its host reachable. Otherwise stop it permanently. Then repeat this command", n.Name(), why, sign)
 	}
 	b.Found = append(b.Found, fmt.Sprintf("%s is lost: %s.", n.Name(), why))
 	b.Off = append(b.Off, configgen.HostPort(n))
@@ -121,7 +121,7 @@ func Beside(dir string) string { return path.Clean(dir) + ".migrator-quorum" }
 func (b *builder) keep(m Host) string {
 	keep := b.place(m).Keep
 	if m.Combined() && !m.Beside {
-		b.refuse("%s is a broker too, so its old log cannot be kept in its own folder: make the folder %s there, for the user that migrator logs in as", m.Name(), keep)
+		b.refuse("%s is also a broker, so its old metadata log cannot be kept in its log directory. Create the directory %s on its host, owned by the user that migrator logs in as", m.Name(), keep)
 	}
 	return keep
 }
@@ -133,7 +133,7 @@ func (b *builder) add(kind Kind, m Host, text string) *Step {
 }
 
 func (b *builder) await(members []Host) {
-	b.add(Await, members[0], "wait until the high watermark moves, with "+humanize.Numbers(idsOf(members))+" caught up").Voters = idsOf(members)
+	b.add(Await, members[0], "wait until the high watermark advances, with "+humanize.Numbers(idsOf(members))+" caught up").Voters = idsOf(members)
 }
 
 // write is a step that gives a node a list of controllers. It returns nil if a Write would change nothing.
@@ -143,7 +143,7 @@ func (b *builder) write(kind Kind, m Host, list []cluster.Node, dynamic bool, te
 	if !exists {
 		from = b.sibling(m)
 	} else if m.Role == cluster.Controller && m.File != nil && !slices.Equal(m.File.List("node.id"), []string{fmt.Sprint(m.ID)}) {
-		b.refuse("%s of %s does not say node.id=%d: correct that file, or remove it to have one made", m.Properties, m.Name(), m.ID)
+		b.refuse("%s of %s does not set node.id=%d: correct that file, or remove it so that migrator generates one", m.Properties, m.Name(), m.ID)
 	}
 	if m.Role == cluster.Controller && (dynamic || b.upgrades()) {
 		from = b.advertise(m, from)
@@ -183,9 +183,9 @@ func (b *builder) sibling(m Host) []byte {
 	}
 	file, err := configgen.Sibling(b.files[b.model.ID], m.Node.Node, dirs, extra)
 	if err != nil {
-		b.refuse("%s has no file %s, and %v: write it there", m.Name(), m.Properties, err)
+		b.refuse("%s has no file %s, and %v: create the file on that host", m.Name(), m.Properties, err)
 	}
-	b.Price = append(b.Price, fmt.Sprintf("The file of %s is made from that of %s. Kafka, and any key store that it names, must be on the machine.", m.Name(), b.model.Name()))
+	b.Price = append(b.Price, fmt.Sprintf("The properties file of %s is generated from that of %s. Kafka, and any keystore that the file refers to, must already be on the host.", m.Name(), b.model.Name()))
 	return file
 }
 

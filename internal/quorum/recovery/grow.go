@@ -24,7 +24,7 @@ func (b *builder) joiningNodes() []Host {
 		case m.Unread != "":
 			b.Left = append(b.Left, fmt.Sprintf("%s does not join: %s.", m.Name(), m.Unread))
 		case slices.Contains(b.Off, m.Address()):
-			b.Left = append(b.Left, m.Name()+" has the address of a lost one: `migrator quorum return` lets it join afterwards.")
+			b.Left = append(b.Left, m.Name()+" has the address of a lost controller. Add it afterward with `migrator quorum return`.")
 		default:
 			out = append(out, m)
 		}
@@ -33,11 +33,11 @@ func (b *builder) joiningNodes() []Host {
 }
 
 func (b *builder) backUp(m Host) {
-	b.add(Backup, m, fmt.Sprintf("back up the folder of %s into %s", m.Name(), b.keep(m)))
+	b.add(Backup, m, fmt.Sprintf("back up the metadata directory of %s to %s", m.Name(), b.keep(m)))
 }
 
 func (b *builder) setAside(m Host) {
-	b.add(SetAside, m, fmt.Sprintf("keep %s from starting, and move any log of its own into %s", m.Name(), b.keep(m)))
+	b.add(SetAside, m, fmt.Sprintf("prevent %s from starting, and move any metadata log that it has to %s", m.Name(), b.keep(m)))
 }
 
 // grow lets joiners into a quorum whose members run and hold everything. relist: the
@@ -73,13 +73,13 @@ func (b *builder) grow(members, joiners []Host, relist bool, list []cluster.Node
 		}
 	}
 	if relist || len(joiners) > 0 {
-		b.add(Verify, members[0], "check that the leader still holds everything")
+		b.add(Verify, members[0], "check that the leader still has all metadata")
 	}
 }
 
 // relist restarts the members of a static quorum together: under two lists there could be two majorities.
 func (b *builder) relist(members []Host, list []cluster.Node) {
-	b.Price = append(b.Price, fmt.Sprintf("A static quorum takes a new list only by a restart (of %s): no controller leads meanwhile.", humanize.Numbers(idsOf(members))))
+	b.Price = append(b.Price, fmt.Sprintf("A static quorum applies a new voter list only when its controllers restart (%s). There is no leader during that restart.", humanize.Numbers(idsOf(members))))
 	for _, m := range members {
 		b.add(Stop, m, "stop "+m.Name())
 	}
@@ -108,13 +108,13 @@ func (b *builder) finish(members []Host, list []cluster.Node) {
 			b.write(Write, m, list, true, "write the file of "+m.Name()+", for its next start")
 		}
 		if m.Combined() && slices.ContainsFunc(b.Steps, func(s Step) bool { return s.Node == m.ID && (s.Kind == Stop || s.Kind == SetAside && m.Running) }) {
-			b.Price = append(b.Price, m.Name()+" is a broker too: its partitions are not served while it is stopped. Without a leader it cannot stop cleanly, so `kill` is used if there is one.")
+			b.Price = append(b.Price, m.Name()+" is also a broker, so its partitions are not served while it is stopped. It cannot shut down cleanly without an active controller, so its `kill` command is used if one is configured.")
 		}
 	}
 	b.updateBrokers(members, list, dynamic)
 	b.checkOrphanedMetadata(list)
 	if len(list) < 3 {
-		b.Left = append(b.Left, "The quorum has no voter to spare. Put new machines under `controllers` in migrations.yaml, or repair the lost ones; then `migrator quorum return`.")
+		b.Left = append(b.Left, "The quorum has no voter to spare. Add new hosts under `controllers` in migrations.yaml, or repair the lost ones. Then run `migrator quorum return`.")
 	}
 }
 
@@ -126,12 +126,12 @@ func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic boo
 		switch {
 		case m.Unread != "" || m.File == nil:
 			line, _ := configgen.WithVoters(nil, list, dynamic) // nothing in an empty file can be wrong
-			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Ask `migrator quorum return` when it can be, or see that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
+			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run `migrator quorum return` when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
 		case listener(m.File) == "": // in plain ZooKeeper mode
 		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
 		case !m.Running:
-			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which does not run")
-			b.Left = append(b.Left, m.Name()+" does not run: start it afterwards, or when the restart of another waits for it.")
+			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which is not running")
+			b.Left = append(b.Left, m.Name()+" is not running. Start it afterward, or earlier if another broker's restart is waiting for it.")
 		case dynamic && b.findsLeader(m, members, len(list)):
 			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+" for its next start (no restart)")
 		default:
@@ -139,10 +139,10 @@ func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic boo
 		}
 	}
 	for _, m := range running { // last, since one may wait for a stopped broker, which needs its list first
-		b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new list, once its partitions can spare it")
+		b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new voter list, once its partitions can spare it")
 	}
 	if len(running) > 0 {
-		b.Price = append(b.Price, fmt.Sprintf("Last, brokers restart one at a time, %d in all. Partitions with one replica, or with min.insync.replicas equal to their replicas, pause for it. Until its restart a broker is cut off if a new controller takes the lead.", len(running)))
+		b.Price = append(b.Price, fmt.Sprintf("Finally, brokers restart one at a time (%d in all). Partitions with one replica, or with min.insync.replicas equal to the replication factor, are unavailable during the restart. Until it has restarted, a broker loses contact with the quorum if a new controller becomes the leader.", len(running)))
 	}
 }
 
@@ -155,16 +155,16 @@ func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 	b.state, b.metadataLevel = image.State, image.Features[cluster.MetadataVersion]
 	for _, id := range slices.Sorted(maps.Keys(image.Brokers)) {
 		if !image.Brokers[id].Fenced && !b.votes(id) && !slices.Contains(idsOf(b.survey.Machines), id) {
-			b.Left = append(b.Left, fmt.Sprintf("broker %d is not in migrations.yaml: its log is not read and its list not changed. Add it there.", id))
+			b.Left = append(b.Left, fmt.Sprintf("broker %d is not in migrations.yaml, so its metadata log is not read and its voter list is not updated. Add it to the file.", id))
 		}
 	}
 	if slices.ContainsFunc(list, func(n cluster.Node) bool { _, known := image.Controllers[n.ID]; return !known }) && len(image.Controllers) > 0 && len(b.Off) > 0 && b.Verb != VerbReplace {
-		b.Price = append(b.Price, "Kafka keeps a lost controller's id registered, and later refuses any metadata version that it did not know. To avoid that, give new machines the lost ids; they then join by `migrator quorum return`.")
+		b.Price = append(b.Price, "Kafka keeps the ID of a lost controller registered, and later rejects any metadata version that this controller did not support. To avoid that, give the new hosts the lost IDs, and add them with `migrator quorum return`.")
 	}
 	if migrating := image.State == cluster.StateMigration || image.State == cluster.StatePreMigration; migrating && len(b.Steps) > 0 {
-		b.Price = append(b.Price, "The cluster is in a migration. Stop `migrator serve` first, or both would restart nodes.")
+		b.Price = append(b.Price, "The cluster is being migrated. Stop `migrator serve` first, or both would restart nodes.")
 		b.Sentences = append(b.Sentences, ServiceStopped)
-		b.Left = append(b.Left, "Once the quorum is whole, start `migrator serve` with this migrations.yaml. Then go on, or `migrator revert`.")
+		b.Left = append(b.Left, "Once the quorum is healthy, start `migrator serve` with this migrations.yaml. Then continue the migration, or run `migrator revert`.")
 	}
 }
 
@@ -174,13 +174,13 @@ func OnlyIn(node int32, old, history *kraftlog.Stored) Held {
 	held := Held{Node: node, Changes: changes}
 	switch {
 	case err != nil:
-		held.Note = "its old log cannot be compared: " + sanitize.Line(err.Error())
+		held.Note = "its old metadata log cannot be compared: " + sanitize.Line(err.Error())
 	case len(changes) == 0:
-		held.Note = "its old log holds no topic or setting that the cluster lacks"
+		held.Note = "its old metadata log has no topic or config that the cluster lacks"
 	case exact:
-		held.Note = "only its old log holds these; make them again if you need them"
+		held.Note = "only its old metadata log has these changes; repeat them if you need them"
 	default:
-		held.Note = "its old log differs in these; a snapshot hides which were lost and which were changed since"
+		held.Note = "its old metadata log differs in these items; because of a snapshot, lost changes cannot be told from later ones"
 	}
 	return held
 }

@@ -24,7 +24,7 @@ func CheckSafeToStop(broker int32, partitions []facts.Partition, minISR map[stri
 		others := p.ISRWithout(func(id int32) bool { return id == broker || !alive[id] })
 		needed := max(1, min(least, len(p.Replicas)-1))
 		if len(others) < needed {
-			return fmt.Errorf("without broker %d, %s-%d has %d replicas in sync and needs %d: bring back brokers %s, or move the partition", broker, sanitize.Line(p.Topic), p.Partition, len(others), needed,
+			return fmt.Errorf("without broker %d, %s-%d has %d in-sync replicas and needs %d: restore brokers %s, or reassign the partition", broker, sanitize.Line(p.Topic), p.Partition, len(others), needed,
 				humanize.Numbers(slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return id == broker || slices.Contains(others, id) })))
 		}
 	}
@@ -35,7 +35,7 @@ func CheckSafeToStop(broker int32, partitions []facts.Partition, minISR map[stri
 func CheckInSync(broker int32, partitions []facts.Partition) error {
 	for _, p := range partitions {
 		if p.HasLeader && slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker) {
-			return fmt.Errorf("broker %d has not caught up in %s-%d", broker, sanitize.Line(p.Topic), p.Partition)
+			return fmt.Errorf("broker %d has not rejoined the ISR of %s-%d", broker, sanitize.Line(p.Topic), p.Partition)
 		}
 	}
 	return nil

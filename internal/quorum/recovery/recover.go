@@ -32,10 +32,10 @@ func Recover(s Survey, w Options) (Plan, error) {
 		return Plan{}, err
 	}
 	if leaders := s.Observation.Leaders(); len(leaders) > 0 {
-		return Plan{}, Refuse("controller %s leads, so there is nothing to recover: `migrator quorum status` says what is missing", leaders[0].Name())
+		return Plan{}, Refuse("controller %s is the leader, so there is nothing to recover: run `migrator quorum status` to see what is missing", leaders[0].Name())
 	}
 	if witnesses := s.Observation.Witnesses; len(witnesses) > 0 {
-		return Plan{}, Refuse("broker %d gets new metadata, so the quorum works, and only this machine does not reach it: check the network from here", witnesses[0])
+		return Plan{}, Refuse("broker %d still receives new metadata, so the quorum works and only this host cannot reach it: check the network from this host", witnesses[0])
 	}
 	s = s.WithoutUnreplayable()
 	if err := s.guardBlockers(); err != nil {
@@ -57,7 +57,7 @@ func Recover(s Survey, w Options) (Plan, error) {
 	b.model = seed
 	b.describeSource(source)
 	if !s.Observation.Stalled {
-		b.Found = append(b.Found, "NO KRaft BROKER WAS HEARD, so only your word says that the lost controllers do not work behind a cut network.")
+		b.Found = append(b.Found, "NO KRaft BROKER RESPONDED, so only your confirmation shows that the lost controllers are not running behind a network partition.")
 	}
 	b.assessLoss(b.assessReplay(source))
 	b.assessWipe()
@@ -89,7 +89,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 	for _, v := range b.voters {
 		switch m := b.survey.Machine(v.ID); {
 		case slices.Contains(b.wish.Lost, v.ID):
-			lost[v.ID] = "you say so"
+			lost[v.ID] = "you listed it in --lost"
 		case m.Unread != "":
 			lost[v.ID] = m.Unread
 		case m.Intact(b.log):
@@ -100,7 +100,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 		}
 	}
 	if len(survivors) >= quorum.Majority(len(b.voters)) {
-		b.refuse("the majority is not lost: controllers %s of %d have their logs. Never force such a quorum; `migrator quorum status` says what to do. Name with --lost those that can never run again", humanize.Numbers(idsOf(survivors)), len(b.voters))
+		b.refuse("the majority is not lost: controllers %s of %d still have their metadata logs. Never force such a quorum. Run `migrator quorum status` for the next step, or list the controllers that can never run again in --lost", humanize.Numbers(idsOf(survivors)), len(b.voters))
 	}
 	candidates := survivors
 	if len(survivors) == 0 {
@@ -108,7 +108,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 	}
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Host) bool { return m.File == nil })
 	if len(candidates) == 0 {
-		b.refuse("no controller is left to start. Brokers look for the quorum only where it was: set up one of %s anew at its old address, with Kafka and its properties file, do not start it, and ask again%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.unread())
+		b.refuse("no controller is left to start. Brokers look for the quorum only at its old addresses. Set up one of %s again at its old address, with Kafka and its properties file, do not start it, and repeat this command%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.unread())
 		return Host{}, nil
 	}
 	// Any of them can be given the newest log, but a running broker finds only one that its file names.
@@ -116,7 +116,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
 	})
 	if ids := b.strangers(seed); len(ids) > 0 {
-		b.Price = append(b.Price, fmt.Sprintf("The files of brokers %s do not name %s: unless they reach it by another name, they are fenced until they restart.", humanize.Numbers(ids), seed.Name()))
+		b.Price = append(b.Price, fmt.Sprintf("The properties files of brokers %s do not list %s. Unless they reach it under another name, these brokers are fenced until they restart.", humanize.Numbers(ids), seed.Name()))
 	}
 	for _, v := range b.voters {
 		if why, gone := lost[v.ID]; gone && v.ID != seed.ID {
@@ -142,7 +142,7 @@ func (b *builder) describeSource(source Host) {
 		}
 		relation, at := m.Folder.Log.CompareLogs(b.log)
 		if relation == kraftlog.Conflict {
-			b.refuse("%s and %s have different records at offset %d in the same epoch, so nobody can say which is newer. See what each holds with `migrator quorum inspect`, and move the wrong %s away", m.Name(), source.Name(), at, kraftlog.Folder)
+			b.refuse("%s and %s have different metadata records at offset %d in the same epoch, so the newer log cannot be determined. Compare them with `migrator quorum inspect`, and move the wrong %s aside", m.Name(), source.Name(), at, kraftlog.Folder)
 		}
 		if relation == kraftlog.Forked {
 			b.Held = append(b.Held, OnlyIn(m.ID, m.Folder.Log, b.log))
@@ -151,7 +151,7 @@ func (b *builder) describeSource(source Host) {
 			b.Found = append(b.Found, fmt.Sprintf("%s has %s (%s).", m.Name(), m.Folder.Position(), relation))
 		}
 	}
-	b.Found = append(b.Found, fmt.Sprintf("%s has the newest log: %s%s.", source.Name(), b.Position, Content(b.log)))
+	b.Found = append(b.Found, fmt.Sprintf("%s has the newest metadata log: %s%s.", source.Name(), b.Position, Content(b.log)))
 }
 
 // Content counts what a log holds, for the end of a sentence.
@@ -161,7 +161,7 @@ func Content(log *kraftlog.Stored) string {
 		return "; its topics cannot be counted: " + sanitize.Line(err.Error())
 	}
 	settings, _ := log.CountSettings() // fails only if the image does
-	return fmt.Sprintf("; topics: %d, settings: %d", len(image.Topics), settings)
+	return fmt.Sprintf("; topics: %d, configs: %d", len(image.Topics), settings)
 }
 
 // assessLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
@@ -185,24 +185,24 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 		}
 		sets = append(sets, ids)
 	}
-	const halts = " A broker that holds more halts; started again, it sets the partitions of topics that are gone aside as -stray."
+	const halts = " A broker that has a longer metadata log halts. When it is started again, it renames the partitions of topics that no longer exist to -stray."
 	switch unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
 	case floor.End > b.Position.End:
 		lost := floor.End - b.Position.End
-		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED RECORDS ARE LOST: %s knows them up to end offset %d. An idle quorum writes two empty ones a second.%s", lost, floor.Source, floor.End, halts))
+		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): %s saw them committed up to end offset %d. An idle quorum writes two empty records per second.%s", lost, floor.Source, floor.End, halts))
 		b.Sentences = append(b.Sentences, fmt.Sprintf("lose at least %d metadata records", lost))
 	case !slices.ContainsFunc(sets, b.couldCommitUnseen):
 		if !dropsUnreplayable {
-			b.Price = append(b.Price, "Nothing is lost: every committed record is in a log that was read.")
+			b.Price = append(b.Price, "Nothing is lost: every committed metadata record is in a log that was read.")
 		}
 	default:
 		text := "No other metadata record is known to be lost."
 		if !dropsUnreplayable {
-			text = "No record is known to be lost."
+			text = "No metadata record is known to be lost."
 		}
-		text += " But the lost voters could commit alone: what they did in their last moment is gone if it reached no log that was read."
+		text += " However, the lost voters could commit without the survivors. Their last changes are lost unless they reached a log that was read."
 		if len(unread) > 0 {
-			text += fmt.Sprintf(" The logs of brokers %s were NOT read.%s", humanize.Numbers(unread), halts)
+			text += fmt.Sprintf(" The metadata logs of brokers %s were NOT read.%s", humanize.Numbers(unread), halts)
 		}
 		b.Price = append(b.Price, text)
 		b.Sentences = append(b.Sentences, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))
@@ -234,9 +234,9 @@ func (b *builder) force(seed, source Host, all []Host) {
 	}
 	if source.ID != seed.ID {
 		b.setAside(seed)
-		b.add(Copy, seed, fmt.Sprintf("give %s the log of %s", seed.Name(), source.Name()))
+		b.add(Copy, seed, fmt.Sprintf("give %s the metadata log of %s", seed.Name(), source.Name()))
 	}
-	b.add(Format, seed, "see that "+seed.Name()+" has its meta.properties")
+	b.add(Format, seed, "make sure that "+seed.Name()+" has its meta.properties")
 	b.add(Force, seed, fmt.Sprintf("make %s the only voter, at epoch %d: irreversible once it commits", seed.Name(), b.Epoch))
 	list := b.list([]Host{seed})
 	if b.Dynamic { // where the file only says whom to ask
@@ -245,8 +245,8 @@ func (b *builder) force(seed, source Host, all []Host) {
 	b.write(Configure, seed, list, b.Dynamic, "write the file of "+seed.Name())
 	b.add(Start, seed, "start "+seed.Name()+" alone")
 	b.await([]Host{seed})
-	b.add(Verify, seed, "check that the leader holds the newest log")
-	b.Price = append(b.Price, "The lost controllers must never start as they are: they could form a second quorum. `migrator quorum return` brings them back.")
+	b.add(Verify, seed, "check that the leader has the newest metadata log")
+	b.Price = append(b.Price, "Never start the lost controllers with their old metadata logs: they could form a second quorum. Use `migrator quorum return` to bring them back.")
 }
 
 // chooseEpoch rounds up, so that the digest holds while survivors go on calling elections.
@@ -262,7 +262,7 @@ func (b *builder) chooseEpoch() {
 		highest = max(highest, seen.Epoch)
 	}
 	if highest > math.MaxInt32-3*epochMargin {
-		b.refuse("a node has heard of epoch %d, which leaves no room for a higher one: `migrator quorum inspect` shows whose quorum-state says so", highest)
+		b.refuse("a node has seen epoch %d, which leaves no room for a higher one: run `migrator quorum inspect` to find that quorum-state file", highest)
 	}
 	b.Epoch = (highest/epochMargin + 2) * epochMargin
 }

@@ -100,8 +100,8 @@ func TestRecoverOfTwoOfFour(t *testing.T) {
 		"a longer log":             {func(s *scene) { s.holds(2, longer) }, "start controller 2 alone"},
 		"a later epoch beats that": {func(s *scene) { s.holds(1, longer); s.holds(2, history().Elect(2)) }, "start controller 2 alone"},
 		"a heard epoch does not":   {func(s *scene) { s.holds(2, longer); s.node(1).Folder.Heard = 1_999_999 }, "controller 2 the only voter, at epoch 3000000"},
-		"a broker is ahead":        {func(s *scene) { s.holds(broker, longer) }, "give controller 1 the log of broker 99"},
-		"a lost disk can be read":  {func(s *scene) { s.holds(3, longer); s.wish.Lost = []int32{3} }, "the log of controller 3"},
+		"a broker is ahead":        {func(s *scene) { s.holds(broker, longer) }, "give controller 1 the metadata log of broker 99"},
+		"a lost disk can be read":  {func(s *scene) { s.holds(3, longer); s.wish.Lost = []int32{3} }, "the metadata log of controller 3"},
 		"a broker applied more":    {func(s *scene) { s.Floors = []Floor{{9, "broker 7"}} }, `"lose at least 7 metadata records"`},
 		"watch saw more":           {func(s *scene) { s.Seen = &Seen{Epoch: 1, HighWatermark: 5} }, `"lose at least 3 metadata records"`},
 		"watch saw more before a wipe": {func(s *scene) {
@@ -109,24 +109,24 @@ func TestRecoverOfTwoOfFour(t *testing.T) {
 		}, `"lose at least 3 metadata records"`},
 		"a fork is named":                     {func(s *scene) { s.holds(broker, longer); s.holds(2, history().Elect(2)) }, `"node":99.*"topic a `},
 		"a stopped broker's file comes first": {func(s *scene) { s.add(100, cluster.Broker) }, "write the file of broker 100.*restart broker 99"},
-		"no broker answers":                   {func(*scene) {}, "NO KRaft BROKER WAS HEARD"},
+		"no broker answers":                   {func(*scene) {}, "NO KRaft BROKER RESPONDED"},
 		"a survivor's log is cut":             {func(s *scene) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
 		"voters had just changed": {func(s *scene) {
 			s.holds(1, history().Voters(1, 3, 4).Voters(1, 2, 3, 4))
 		}, `"lose an unknown number`},
-		"logs from before a recovery": {func(s *scene) { s.holds(3, history()); s.holds(broker, history().Elect(2_000_001)) }, "the log of broker 99"},
+		"logs from before a recovery": {func(s *scene) { s.holds(3, history()); s.holds(broker, history().Elect(2_000_001)) }, "the metadata log of broker 99"},
 		"a broker out of reach":       {func(s *scene) { s.node(broker).Unread = "no route" }, "runs with controller.quorum.voters=1@c1:9093,2@c2:9093,5@c5:9093"},
 
 		"a lost port takes connections": {func(s *scene) { s.Observation.Controllers[2].Reach = quorum.Hung }, "^refused.*answers"},
-		"a lost process exists":         {func(s *scene) { s.node(4).Running = true }, "^refused.*process exists"},
+		"a lost process is running":         {func(s *scene) { s.node(4).Running = true }, "^refused.*process is running"},
 		"only stopped":                  {func(s *scene) { s.holds(3, history()) }, "^refused.*not lost"},
-		"a leader":                      {func(s *scene) { s.leads(1, 1) }, "^refused.*leads"},
-		"a witness":                     {func(s *scene) { s.Observation.Witnesses = []int32{7} }, "^refused.*gets new metadata"},
-		"two writers in an epoch":       {func(s *scene) { s.holds(1, longer); s.holds(2, history().Topic("z")) }, "^refused.*different records"},
+		"a leader":                      {func(s *scene) { s.leads(1, 1) }, "^refused.*is the leader"},
+		"a witness":                     {func(s *scene) { s.Observation.Witnesses = []int32{7} }, "^refused.*receives new metadata"},
+		"two writers in an epoch":       {func(s *scene) { s.holds(1, longer); s.holds(2, history().Topic("z")) }, "^refused.*different metadata records"},
 		"another cluster's folder":      {func(s *scene) { s.node(5).Folder.ClusterID = "theirs" }, "^refused.*theirs"},
-		"the obvious edit":              {func(s *scene) { s.node(1).Folder.Listed = []int32{1, 2, 7, 8} }, "^refused.*put the list back"},
+		"the obvious edit":              {func(s *scene) { s.node(1).Folder.Listed = []int32{1, 2, 7, 8} }, "^refused.*restore the previous list"},
 		"dynamic on 3.9":                {func(s *scene) { s.wish.Dynamic = true }, "^refused.*4.1"},
-		"a mistyped id":                 {func(s *scene) { s.wish.Lost = []int32{broker} }, "^refused.*no controller"},
+		"a mistyped id":                 {func(s *scene) { s.wish.Lost = []int32{broker} }, "^refused.*not a controller"},
 	} {
 		s := newScene(t, 4, 2, 1)
 		c.change(s)
@@ -194,13 +194,13 @@ func TestReturn(t *testing.T) {
 		}
 	}
 	s := recovered()
-	wants(s, "^refused.*a quorum that works")
+	wants(s, "^refused.*only a working quorum")
 	s.leads(2_000_001, 1)
 	wants(s, `"changes":\["topic late [^"]*"\].*restart broker 99`)
 	s.leads(4, 2, 1, 3) // the lost site came back by itself
-	wants(s, "keep controller 2 from starting")
+	wants(s, "prevent controller 2 from starting")
 	s.leads(2_000_005, 2, 1, 3)
-	wants(s, "^refused.*both lead")
+	wants(s, "^refused.*both claim to be the leader")
 
 	s = newScene(t, 3, 2, 0)
 	s.leads(1, 1, 2, 3)

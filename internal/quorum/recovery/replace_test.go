@@ -104,7 +104,7 @@ func TestReturn_RestartsNoBrokerOnDynamicQuorum(t *testing.T) {
 func TestReturn_AssessesAStoppedVoter(t *testing.T) {
 	s := degraded(t, 3, 2, true)
 	s.holds(3, history().Voters(1, 2, 3))
-	s.expect("intact", Return, "controller 3 is a voter and has its log", "Do not start")
+	s.expect("intact", Return, "controller 3 is a voter and has its metadata log", "Do not start")
 	s.node(3).FreeKiB = new(int64(12))
 	s.expect("full disk", Return, "Do not start controller 3: its disk is full", "")
 }

@@ -21,12 +21,12 @@ func Return(s Survey, w Options) (Plan, error) {
 	health := quorum.Judge(s.Observation)
 	leaders := s.Observation.Leaders()
 	if len(leaders) == 0 || !s.Observation.Moves {
-		return Plan{}, Refuse("controllers can only join a quorum that works, and this one is %s: `migrator quorum status` says what to do", health.Verdict)
+		return Plan{}, Refuse("controllers can join only a working quorum, and this one is %s: run `migrator quorum status` for the next step", health.Verdict)
 	}
 	for _, other := range leaders[1:] {
 		// Only a recovery leaves a rival outside the voters and that far behind.
 		if slices.Contains(health.VoterIDs(), other.ID) || !recoveredSince(other.Answer.Epoch, health.Leader.Epoch) {
-			return Plan{}, Refuse("controllers %d and %d both lead, and it is not plain whose history counts: compare them with `migrator quorum inspect`, stop the side that was lost, and ask again", health.Leader.ID, other.ID)
+			return Plan{}, Refuse("controllers %d and %d both claim to be the leader, and it is unclear which history is valid: compare them with `migrator quorum inspect`, stop the side that was lost, and repeat this command", health.Leader.ID, other.ID)
 		}
 	}
 	b, err := newLiveBuilder(VerbReturn, s, w, health)
@@ -48,7 +48,7 @@ func Return(s Survey, w Options) (Plan, error) {
 	b.setForksAside(members)
 	for _, v := range b.log.Voters() {
 		if !slices.Contains(idsOf(members), v.ID) && !slices.Contains(cluster.IDs(absent), v.ID) {
-			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("take the dead voter %d out of the quorum", v.ID)})
+			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("remove the failed voter %d from the quorum", v.ID)})
 		}
 	}
 	b.grow(members, joiners, relist, list)
@@ -63,7 +63,7 @@ func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*bu
 	}
 	leader := s.Machine(health.Leader.ID)
 	if !leader.Folder.HasLog() {
-		return nil, Refuse("the log of the leader, %s, was not read (%s): check its access and paths in migrations.yaml", leader.Name(), cmp.Or(leader.Unread, leader.Folder.Damage, "it is not in "+leader.Folder.Dir))
+		return nil, Refuse("the metadata log of the leader, %s, was not read (%s): check its access and paths in migrations.yaml", leader.Name(), cmp.Or(leader.Unread, leader.Folder.Damage, "it is not in "+leader.Folder.Dir))
 	}
 	voters, err := leader.voters()
 	if err != nil {
@@ -71,10 +71,10 @@ func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*bu
 	}
 	b := newBuilder(verb, s, w, leader, voters)
 	if listed := cluster.IDs(voters); !sameIDs(listed, health.VoterIDs()) {
-		b.refuse("%s runs with the voters %s, and its files say %s: put back the list that it runs with, and ask again", leader.Name(), humanize.Numbers(health.VoterIDs()), humanize.Numbers(listed))
+		b.refuse("%s runs with the voters %s, but its files list %s: restore the list that it runs with, and repeat this command", leader.Name(), humanize.Numbers(health.VoterIDs()), humanize.Numbers(listed))
 	}
 	b.Position = kraftlog.Position{Epoch: health.Leader.Epoch, End: health.Leader.HighWatermark}
-	b.Found = append(b.Found, fmt.Sprintf("%s leads: %s%s.", leader.Name(), health.Counts(), Content(b.log)))
+	b.Found = append(b.Found, fmt.Sprintf("%s is the leader: %s%s.", leader.Name(), health.Counts(), Content(b.log)))
 	return b, nil
 }
 
@@ -87,17 +87,17 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		case alive && lost:
 			b.refuse("%s is not lost: it follows the leader", v.Name())
 		case alive && (m.Unread != "" || m.File == nil):
-			b.refuse("%s votes, and was not read (%s): check it in migrations.yaml", v.Name(), cmp.Or(m.Unread, "it has no "+m.Properties))
+			b.refuse("%s is a voter, but its host was not read (%s): check its entry in migrations.yaml", v.Name(), cmp.Or(m.Unread, "it has no "+m.Properties))
 		case alive:
 			members = append(members, m)
 		case lost:
-			b.off(v, "you say so")
+			b.off(v, "you listed it in --lost")
 		case !slices.Contains(idsOf(b.survey.Machines), v.ID):
 			b.off(v, m.Unread)
 		case m.Unread != "":
-			absent, b.Left = append(absent, v), append(b.Left, fmt.Sprintf("%s stays a voter, out of reach (%s). If it is gone for good: --lost %d.", v.Name(), m.Unread, v.ID))
+			absent, b.Left = append(absent, v), append(b.Left, fmt.Sprintf("%s is unreachable (%s) and stays a voter. If it is permanently lost, add --lost %d.", v.Name(), m.Unread, v.ID))
 		case m.Intact(b.log):
-			text := v.Name() + " is a voter and has its log: `migrator quorum status` says whether to start it."
+			text := v.Name() + " is a voter and has its metadata log. Run `migrator quorum status` to see whether it may be started."
 			if a := b.survey.Assess(v.ID); !a.MayStart() {
 				text = "Do not start " + describe(m, a)
 			}
@@ -107,7 +107,7 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		}
 	}
 	if len(members) < quorum.Majority(len(b.voters)) {
-		b.refuse("fewer voters follow than the quorum needs: `migrator quorum status` says which")
+		b.refuse("fewer than a majority of the voters follow the leader: run `migrator quorum status` to see which are missing")
 	}
 	return members, joiners, absent
 }

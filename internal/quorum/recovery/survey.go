@@ -64,7 +64,7 @@ func Folders(n config.Node, file *configgen.Document) ([]string, error) {
 		dirs[0], dirs[i] = dirs[i], dirs[0]
 	}
 	if err == nil && (len(dirs) == 0 || slices.ContainsFunc(dirs, func(dir string) bool { return !path.IsAbs(dir) })) {
-		return nil, fmt.Errorf("%s does not name its log folders from / on", n.Properties)
+		return nil, fmt.Errorf("the log directories in %s are not absolute paths", n.Properties)
 	}
 	return dirs, err
 }
@@ -138,11 +138,11 @@ func (m Host) voters() ([]cluster.Node, error) {
 			return nil, fmt.Errorf("%s of %s: %w", m.Properties, m.Name(), err)
 		}
 		if ran := m.Folder.Listed; len(ran) > 0 && !sameIDs(ran, cluster.IDs(nodes)) {
-			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can wipe every topic: put the list back", m.Name(), humanize.Numbers(ran), m.Properties)
+			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can delete every topic: restore the previous list", m.Name(), humanize.Numbers(ran), m.Properties)
 		}
 	}
 	if len(nodes) == 0 {
-		return nil, fmt.Errorf("neither the log of %s nor its file %s names any voter", m.Name(), m.Properties)
+		return nil, fmt.Errorf("neither the metadata log of %s nor its file %s lists any voter", m.Name(), m.Properties)
 	}
 	return nodes, nil
 }
@@ -183,7 +183,7 @@ func (s Survey) sign(id int32) string {
 		}
 	}
 	if s.Machine(id).Running {
-		return "its process exists"
+		return "its process is running"
 	}
 	return ""
 }

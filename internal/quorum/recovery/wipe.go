@@ -19,7 +19,7 @@ func ExcludeWiped(machines []Host) {
 	for i, kept := range quorum.Wiped(folders) {
 		m := &machines[i]
 		m.Wiped, m.Folder.Log = folders[i].Log, nil
-		m.Folder.Damage = "its log was begun anew, without the topics that " + machines[kept].Name() + " has"
+		m.Folder.Damage = "its metadata log was started again from empty, without the topics that " + machines[kept].Name() + " has"
 	}
 }
 
@@ -31,7 +31,7 @@ func (s Survey) Dropped() string {
 		case m.Wiped != nil && (len(leaders) == 0 && m.Running || len(leaders) > 0 && leaders[0].ID == m.ID):
 			return m.Name() + " runs, and " + m.Folder.Damage
 		case len(leaders) > 0 && recoveredSince(leaders[0].Answer.Epoch, m.Folder.Position().Epoch): // the leader came back from the dead
-			return fmt.Sprintf("%s holds the log of a later recovery (%s) than the leader does", m.Name(), m.Folder.Position())
+			return fmt.Sprintf("%s has the metadata log of a later recovery (%s) than the leader", m.Name(), m.Folder.Position())
 		}
 	}
 	return ""
@@ -39,7 +39,7 @@ func (s Survey) Dropped() string {
 
 func (s Survey) guardHistory() error {
 	if dropped := s.Dropped(); dropped != "" {
-		return Refuse("%s. Start no node: `migrator quorum status` says what to do", dropped)
+		return Refuse("%s. Do not start any node. Run `migrator quorum status` for the next step", dropped)
 	}
 	return nil
 }
@@ -55,8 +55,8 @@ func (b *builder) assessWipe() {
 	if longest.Wiped == nil {
 		return
 	}
-	b.Price = append(b.Price, fmt.Sprintf("THE QUORUM WAS WIPED, and goes back to the history from before. All that was done since is dropped: %s has %s%s.", longest.Name(), longest.Wiped.Position, Content(longest.Wiped)),
-		"If a broker was started since the wipe, first stop it and move its "+kraftlog.Folder+" away. Partitions that it has renamed to -stray are not brought back.")
+	b.Price = append(b.Price, fmt.Sprintf("THE QUORUM WAS WIPED. This plan restores the metadata from before the wipe, and drops all changes since then: %s has %s%s.", longest.Name(), longest.Wiped.Position, Content(longest.Wiped)),
+		"If a broker was started since the wipe, first stop it and move its "+kraftlog.Folder+" aside. Partitions that it has renamed to -stray are not restored.")
 	b.Held = append(b.Held, OnlyIn(longest.ID, longest.Wiped, b.log))
 	b.Sentences = append(b.Sentences, fmt.Sprintf("lose the %d metadata records since the wipe", longest.Wiped.End))
 }

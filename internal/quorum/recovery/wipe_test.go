@@ -19,12 +19,12 @@ func TestAWipedLogNeverGoesOn(t *testing.T) {
 		want   string
 	}{
 		"they lead":               {func(s *scene) { s.leads(7, 2, 3, 1) }, Return, "^refused.*without the topics that controller 1 has"},
-		"one still runs":          {func(s *scene) { s.node(3).Running = true }, Recover, "^refused.*begun anew"},
+		"one still runs":          {func(s *scene) { s.node(3).Running = true }, Recover, "^refused.*started again from empty"},
 		"they are stopped":        {func(*scene) {}, Recover, "start controller 1 alone"},
 		"their records are lost":  {func(*scene) {}, Recover, `"lose the 3 metadata records since the wipe"`},
 		"their topics are named":  {func(*scene) {}, Recover, `"changes":\["topic since `},
-		"the survivor followed":   {func(s *scene) { s.holds(1, empty); s.holds(broker, history()) }, Recover, "the log of broker 99"},
-		"and kept its beginning":  {func(s *scene) { s.holds(1, followed); s.holds(broker, history()) }, Recover, "the log of broker 99"},
+		"the survivor followed":   {func(s *scene) { s.holds(1, empty); s.holds(broker, history()) }, Recover, "the metadata log of broker 99"},
+		"and kept its beginning":  {func(s *scene) { s.holds(1, followed); s.holds(broker, history()) }, Recover, "the metadata log of broker 99"},
 		"only a clock is wrong":   {func(s *scene) { s.holds(1, kraftlogtest.Log{}.Elect(2).Topic("since")) }, Recover, "^refused.*not lost"},
 		"the older has no topics": {func(s *scene) { s.holds(1, kraftlogtest.Log{}.Elect(2)) }, Recover, "^refused.*not lost"},
 	} {
