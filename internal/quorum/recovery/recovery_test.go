@@ -118,7 +118,7 @@ func TestRecoverOfTwoOfFour(t *testing.T) {
 		"a broker out of reach":       {func(s *scene) { s.node(broker).Unread = "no route" }, "runs with controller.quorum.voters=1@c1:9093,2@c2:9093,5@c5:9093"},
 
 		"a lost port takes connections": {func(s *scene) { s.Observation.Controllers[2].Reach = quorum.Hung }, "^refused.*answers"},
-		"a lost process is running":         {func(s *scene) { s.node(4).Running = true }, "^refused.*process is running"},
+		"a lost process is running":     {func(s *scene) { s.node(4).Running = true }, "^refused.*process is running"},
 		"only stopped":                  {func(s *scene) { s.holds(3, history()) }, "^refused.*not lost"},
 		"a leader":                      {func(s *scene) { s.leads(1, 1) }, "^refused.*is the leader"},
 		"a witness":                     {func(s *scene) { s.Observation.Witnesses = []int32{7} }, "^refused.*receives new metadata"},
