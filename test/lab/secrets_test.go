@@ -166,7 +166,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		}
 	}
 	for _, must := range []string{"ssl.truststore.password", "hook", "Exiting Kafka due to fatal exception", "ssl.keystore.password",
-		"create /config/users/alice", "FILL IN", "event: ", "not started: go back with --to initial"} {
+		"create /config/users/alice", "FILL IN", "event: ", "not started: approve the revert with --to initial"} {
 		if !strings.Contains(shown.String(), must) {
 			t.Errorf("%q was not shown at all: the test looks at too little", must)
 		}
