@@ -25,7 +25,7 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.says(k.args("recover"), 3, "nothing to recover")
 	k.says(k.args("return"), 0, "no controller to add")
 	// From here no controller answers, and the brokers know better.
-	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum commits")
+	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum is committing")
 	metrics := k.watched()
 	metrics(`migrator_quorum_headroom{migration="payments"} 1`)
 
