@@ -77,10 +77,10 @@ func demo(cmd *cobra.Command, p config.Process, speed float64) (err error) {
 func welcome(w io.Writer, url string) {
 	fmt.Fprintf(w, `SIMULATED: no Kafka or ZooKeeper is running. The cluster exists only in memory.
 
-  dashboard      %s
-  show status    migrator status%s      (in a second terminal)
-  approve a plan migrator advance%s
-  stop           Ctrl-C; no files are left behind
+  dashboard       %s
+  show status     migrator status%s      (in a second terminal)
+  approve a plan  migrator advance%s
+  stop            Ctrl-C; no files are left behind
 
 The service, gates, plans, journal and dashboard are the real ones. Each plan needs your
 approval. The last one, finalize, asks for the name %s.
