@@ -108,7 +108,7 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 			return err
 		}
 		if r.abort && (r.anew || r.wish.Dynamic || len(r.wish.Lost) > 0) {
-			return usagef("--abort cannot be combined with --anew, --lost or --dynamic: abort first, then plan again")
+			return usagef("--abort cannot be combined with --replan, --lost or --dynamic: abort first, then plan again")
 		}
 		if r.service, err = r.findService(); err != nil {
 			return err
@@ -166,12 +166,12 @@ func (r *repair) run(j *recoveryrun.Journal) error {
 		}
 	case last.Open() && !r.anew:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
-			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --anew", last.Plan.Digest, last.Plan.Verb, r.target.which)
+			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, last.Plan.Verb, r.target.which)
 		}
 		r.tell(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
 	case last.Open() && recovery.Abortable(last.Plan, len(last.Details)):
-		fmt.Fprintf(r.cmd.ErrOrStderr(), "--anew does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
+		fmt.Fprintf(r.cmd.ErrOrStderr(), "--replan does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
 	}
 	p, err := r.plan()
 	if err != nil {
@@ -293,7 +293,7 @@ func (r *repair) approval(p recovery.Plan) string {
 		flags = append(flags, "--dynamic")
 	}
 	if r.anew {
-		flags = append(flags, "--anew")
+		flags = append(flags, "--replan")
 	}
 	if r.abort {
 		flags = append(flags, "--abort")

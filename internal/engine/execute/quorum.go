@@ -63,7 +63,7 @@ func (q *Quorum) member(id int32) (member, error) {
 	n, known := q.Cluster.Node(id)
 	place := q.Plan.Places[id]
 	if !known || recovery.Bound(n) != place.Bound {
-		return member{}, recovery.Refuse("migrations.yaml no longer has node %d where the plan has it: put its entry back, or plan again with --anew", id)
+		return member{}, recovery.Refuse("migrations.yaml no longer has node %d where the plan has it: restore its entry, or plan again with --replan", id)
 	}
 	disk, err := remote.OpenDisk(n.Access)
 	return member{n, place, disk}, err
@@ -183,7 +183,7 @@ func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 	for _, address := range q.Plan.Off {
 		group.Go(func() error {
 			if reach, _ := quorumread.Dial(ctx, address); !reach.Gone() {
-				return recovery.Refuse("%s answers, where a lost controller was: switch it off for good. Only if no controller was made the only voter yet, keep it, and drop this plan with `migrator quorum return --anew`", address)
+				return recovery.Refuse("%s answers at the address of a lost controller: stop it permanently. If no controller has been made the only voter yet, you can instead keep it and discard this plan with `migrator quorum return --replan`", address)
 			}
 			return ctx.Err()
 		})

@@ -37,7 +37,7 @@ func (q *Quorum) unchanged(ctx context.Context, id int32, want kraftlog.Position
 	}
 	f, err := m.readLogDir(ctx, m.dir())
 	if err == nil && f.Position() != want {
-		err = recovery.Refuse("the log of %s has %s, and the plan was made for %s: the quorum may have worked since. Plan again with --anew", m.Name(), f.Position(), want)
+		err = recovery.Refuse("the log of %s has %s, and the plan was made for %s: the quorum may have worked since. Plan again with --replan", m.Name(), f.Position(), want)
 	}
 	return f, err
 }
@@ -316,7 +316,7 @@ func (m member) written(ctx context.Context, step recovery.Step) (bool, error) {
 		return false, err
 	}
 	if now != step.Before && now != step.After {
-		return false, recovery.Refuse("somebody changed %s of %s since the plan was made: put it back, or plan again with --anew", m.Properties, m.Name())
+		return false, recovery.Refuse("%s of %s has changed since the plan was made: restore it, or plan again with --replan", m.Properties, m.Name())
 	}
 	return now == step.After, nil
 }

@@ -19,14 +19,14 @@ func Abortable(p Plan, done int) bool {
 func Abort(s Survey, w Options, failed Plan, done []string) (Plan, error) {
 	force := slices.IndexFunc(failed.Steps, func(s Step) bool { return s.Kind == Force })
 	if failed.Verb != VerbRecover || force < 0 {
-		return Plan{}, Refuse("plan %s is not a recovery, so it cannot be aborted. Resume it with %s, or plan again with --anew", failed.Digest, w.command(failed.Verb))
+		return Plan{}, Refuse("plan %s is not a recovery, so it cannot be aborted. Resume it with %s, or plan again with --replan", failed.Digest, w.command(failed.Verb))
 	}
 	seed := s.Machine(failed.Steps[force].Node)
 	if evidence := commitEvidence(s, failed, seed, len(done)); evidence != "" {
 		return Plan{}, Refuse("the recovery cannot be aborted, because the forced quorum has committed: %s. Restoring the backups would lose that history. Fix the cause of the failure, and resume with %s", evidence, w.command(VerbRecover))
 	}
 	if seed.Unread != "" {
-		return Plan{}, Refuse("the host of %s was not read (%s), so it is unknown whether the forced quorum has committed. Make it reachable. If it is permanently lost, run %s", seed.Name(), seed.Unread, w.command(VerbRecover, "--anew", "--lost", fmt.Sprint(seed.ID)))
+		return Plan{}, Refuse("the host of %s was not read (%s), so it is unknown whether the forced quorum has committed. Make it reachable. If it is permanently lost, run %s", seed.Name(), seed.Unread, w.command(VerbRecover, "--replan", "--lost", fmt.Sprint(seed.ID)))
 	}
 	p := Plan{Verb: VerbRecover, Aborts: failed.Digest, ClusterID: failed.ClusterID, Dynamic: failed.Dynamic, Listener: failed.Listener, Epoch: failed.Epoch,
 		Places: map[int32]Place{seed.ID: failed.Places[seed.ID]}}
