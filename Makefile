@@ -17,7 +17,7 @@ lint check test: export GOGC = 400
 
 .PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
-help: ## this list
+help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 build: go ## build bin/migrator
@@ -26,7 +26,7 @@ build: go ## build bin/migrator
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)
 
-rehearse: jars build ## the main job: migrate a real cluster on this machine, forward to the end
+rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
 	$(OUT)/migrator rehearse $(ARGS)
 
 lint: ## gofmt, go vet, and staticcheck on new lines
@@ -37,70 +37,70 @@ lint: ## gofmt, go vet, and staticcheck on new lines
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
 
-test: jars sshd chromium promtool ## all that CI runs, real ZooKeeper and Kafka included
+test: jars sshd chromium promtool ## run the tests that CI runs, including those on real Kafka
 	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
 nightly: jars sshd chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
 	GO="$(GO)" sh test/nightly/run.sh $(SUITE)
 
-hosts: jars hosts-tools ## seven machines with systemd, ssh and sudo: there, back and to the end, as root
+hosts: jars hosts-tools ## migrate, revert and finalize on seven hosts with systemd, SSH and sudo; needs root
 	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestMachinesGoForwardAndBack|TestUnit_' ./test/hosts
 
-quorum: jars ## real clusters lose their majority under load and are recovered: TRIES=10 times with three voters, once each other kind
+quorum: jars ## recover real quorums from majority loss under load: TRIES=10 times with three voters, and once for each other layout
 	MIGRATOR_QUORUM_TRIES=$(or $(TRIES),10) $(GO) test -count=1 -v -timeout 120m -run TestQuorumMatrix ./test/lab
 
 hosts-tools:
 	@sh test/hosts/install.sh
 
-sim: ## the simulator: a death at every journal entry, 500 seeds of random faults; N=2000 seeds, or SEED=7 alone
+sim: ## run the simulator: a crash at every journal entry, and 500 seeds of random faults; N=2000 seeds, or SEED=7 alone
 	@echo "seeds: $(or $(SEED),1 to $(or $(N),500))"
 	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch') ./internal/engine/orchestrate
 
-demo: build ## the service and its page on a simulated cluster, no Java
+demo: build ## run the service and the dashboard on a simulated cluster, without Java
 	$(OUT)/migrator demo $(ARGS)
 
-jars: ## get Kafka's and ZooKeeper's jars through Maven into .lab, once
+jars: ## download the JARs of Kafka and ZooKeeper into .lab with Maven
 	@sh internal/rehearse/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
 
-sshd: ## install OpenSSH's server, sudo and busybox for the tests of access to nodes, as root where they are missing
+sshd: ## install the OpenSSH server, sudo and BusyBox for the node access tests; needs root if they are missing
 	@sh internal/remote/sshtest/install.sh
 
 chromium: ## install Chromium, axe-core, nginx and an OpenID Connect provider for the tests of the dashboard
 	@sh test/browser/install.sh .lab/axe.min.js
 
-pictures: chromium ## take the pictures of the README and the guide anew
+pictures: chromium ## regenerate the screenshots of the README and the manual
 	mkdir -p docs/pictures
 	MIGRATOR_PICTURES=$(CURDIR)/docs/pictures $(GO) test -count=1 ./test/browser -run TestPictures
 
 promtool: ## install Prometheus and promtool into .lab, for the tests of metrics and alerts
 	@sh test/monitoring/install.sh .lab/promtool
 
-update: ## rewrite golden files and docs/reference; read the difference before you commit it
+update: ## rewrite golden files and docs/reference; review the diff before you commit it
 	$(GO) test ./internal/configgen ./internal/config ./internal/preflight/draft ./internal/phases/runbook ./web ./cmd/migrator -update
 	$(GO) test ./test/monitoring -run TestTheManual -update
 
-vuln: ## known vulnerabilities in what the program really calls; asks VULN_DB on the internet, so no test does it
+vuln: ## check for known vulnerabilities; needs internet access to VULN_DB, so no test runs it
 	GOFLAGS= $(GO) run golang.org/x/vuln/cmd/govulncheck@v1.9.0 -db $(VULN_DB) ./cmd/migrator
 
-fix: ## format
+fix: ## format the Go code
 	gofmt -w cmd internal test web
 
-fuzz: ## each fuzz target for a minute
+fuzz: ## run each fuzz target for a minute
 	@for p in $$($(GO) list ./internal/...); do for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do \
 		$(GO) test $$p -run '^$$' -fuzz "^$$f$$" -fuzztime 60s -fuzzminimizetime 5x || exit 1; done; done
 
-bench: jars ## 404,000 znodes of a real ZooKeeper, read in bulk and plainly, side by side
+bench: jars ## compare bulk and plain reads of 404,000 znodes in a real ZooKeeper
 	$(GO) test ./test/lab -run '^$$' -bench BulkReading -benchtime 1x -timeout 20m
 
-licences: ## the licence texts of all that is linked into the program, as bin/LICENCES
+licences: ## write the license texts of all linked modules to bin/LICENCES
 	@mkdir -p $(OUT)
 	GO="$(GO)" sh deploy/package/licences.sh > $(OUT)/LICENCES
 
-install: build licences ## build and install below PREFIX (/usr/local): the program, manual pages, completion for shells, an example
+install: build licences ## install the binary, man pages, shell completions and manual under PREFIX (/usr/local)
 	sh deploy/package/install.sh $(OUT) "$(DESTDIR)$(PREFIX)"
 
-package: build licences ## a deb, an rpm and a tar.gz for each of ARCHS, with checksums and an SBOM, in bin/package
+package: build licences ## build a deb, an rpm and a tar.gz for each of ARCHS, with checksums and an SBOM, in bin/package
 	sh deploy/package/package.sh $(OUT) $(ARCHS)
 
-clean: ## remove what was built; keeps the jars
+clean: ## remove the build output, but keep the JARs
 	rm -rf $(OUT)

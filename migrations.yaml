@@ -1,63 +1,73 @@
-# An example that `migrator validate --config migrations.yaml` accepts: one
-# cluster of three brokers and three future controllers, all on this machine.
-# Copy it, change names and paths, and delete what keeps its default. --config also
-# takes a folder with such a file for each cluster.
+# An annotated migrations.yaml for one cluster of three brokers and three new controllers,
+# all on this host. Optional keys are shown with their default, or commented out.
+# `migrator init` generates this file from your cluster, `migrator validate` checks it, and
+# docs/reference/configuration.md describes every key. --config also accepts a directory
+# with one file for each cluster.
 #
-# Text in braces is replaced for each node: {id} {host} {rack} {port}
-# {properties}, in paths, commands and settings. Commands are lists of
-# arguments; no shell ever reads them. Inside [ ] text with braces needs quotes. Times need a unit (100ms, 15s, 10m, 72h).
+# - {id}, {host}, {rack}, {port} and {properties} are replaced for each node, in paths,
+#   commands and settings. Inside [ ], quote any value that contains braces.
+# - Commands are lists of arguments. They do not run in a shell.
+# - Durations need a unit: 100ms, 15s, 10m, 72h.
+# - Secrets are references: {env: NAME}, {file: /path} or {command: [argv]}.
 
-# Who may do what in the service. Without it one MIGRATOR_TOKEN, or on loopback
-# nothing, opens all: docs/authentication.md. `migrator token` makes entries.
+# Users and roles (docs/authentication.md). Without this section, one MIGRATOR_TOKEN grants
+# full access. Without a token, the service listens only on loopback.
 # service:
 #   users: /etc/migrator/users.yaml    # - {name: ann, role: viewer | operator | approver, hash: ...}
-#   url: https://migrator.example.com  # under which people reach the page, such as through a proxy
+#   url: https://migrator.example.com  # the dashboard URL, usually behind a reverse proxy
 #   trusted_proxies: [10.0.4.7]        # reverse proxies on other hosts
-#   login:                             # on the page, by OpenID Connect
+#   login:                             # dashboard login with OpenID Connect
 #     issuer: https://sso.example.com/realms/ops
 #     client_id: migrator
 #     client_secret: {env: LOGIN_SECRET}
-#     name: email                      # claim that the journal names people by
-#     claim: groups                    # claim that gives roles
-#     scopes: [groups]                 # where the provider tells them only when asked
+#     name: email                      # the claim that identifies a user
+#     claim: groups                    # the claim that determines roles
+#     scopes: [groups]                 # if the provider returns groups only on request
 #     roles: [{value: kafka-admins, role: approver}, {value: staff, role: viewer}]
 
 migrations:                      # one entry per cluster
-  - name: payments               # what a person types to confirm a step
+  - name: payments               # used in commands, and typed to confirm irreversible plans
 
     zookeeper:
-      # As in the brokers' zookeeper.connect. A chroot stands once, at the end.
+      # The brokers' zookeeper.connect, with the chroot once at the end.
       connect: zk1:2181,zk2:2181,zk3:2181/kafka
-      # With software: how the last plan stops it, once nobody used it for so long.
+      # Credentials, if ZooKeeper requires them (docs/secured.md):
+      # client_properties: /etc/kafka/zookeeper-client.properties
+      # tls: {ca: /etc/migrator/ca.pem}
+      # sasl: {user: kafka, password: {env: ZK_PASSWORD}}
+      # digest: {user: super, password: {env: ZK_PASSWORD}}
+      # With `software`: how to stop ZooKeeper after it has had no clients for `quiet`.
       # retire: {quiet: 1h, access: {kind: ssh, become: [sudo, -n]}, stop: [systemctl, disable, --now, zookeeper]}
 
     kafka:
-      version: 3.9.2             # what the brokers run at the beginning; preflight compares it
+      version: 3.9.2             # the version at the start; preflight verifies it
       bootstrap: [b1:9092, b2:9092]
-      # How this program gets in, if the brokers ask (docs/secured.md): with the file that
-      # Kafka's own tools take as --command-config,
+      # Credentials, if the brokers require them (docs/secured.md). Use the file that you
+      # pass to Kafka's tools as --command-config:
       # client_properties: /etc/kafka/client.properties
-      # or with keys. Secrets are named by where they are kept: {env: NAME}, {file: /path},
-      # {command: [argv]}. The same keys stand below zookeeper (also digest) and quorum.
+      # Or set them here:
       # tls: {ca: /etc/migrator/ca.pem, cert: /etc/migrator/me.pem, key: /etc/migrator/me.key}
       # sasl: {mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}
 
     quorum:
-      mode: static               # or dynamic (KIP-853): then format needs --initial-controllers={initial_controllers}
+      mode: static               # or dynamic (KIP-853), which needs this in `format`: --initial-controllers={initial_controllers}
       listener: {name: CONTROLLER, protocol: PLAINTEXT, port: 9093}
+      # client_properties, tls and sasl are also valid here, for the controller listener.
 
-    broker_defaults:             # each key may be overridden at a single broker
-      access: {kind: local}      # or wrapper, ssh, manual: docs/nodes.md
-      # access: {kind: ssh, user: kafka, address: "admin-{id}.example.com:22"}  # without address: at the node's host
+    broker_defaults:             # each broker can override any key
+      access: {kind: local}      # or ssh, wrapper, manual (docs/nodes.md)
+      # access: {kind: ssh, user: deploy, become: [sudo, -n], key_file: /etc/migrator/id_ed25519}
+      # access: {kind: wrapper, argv: [docker, exec, -i, "kafka-{id}"]}
+      # access: {kind: manual, files: /srv/by-hand}
       properties: /etc/kafka/broker-{id}.properties
-      # Absolute paths; or one command that follows the log, such as
-      # [journalctl, -u, "kafka@{id}", -o, cat, -f, -n, "0"]; or the word none.
+      # The server logs: absolute paths, the word none, or one command that follows the log,
+      # such as [journalctl, -u, "kafka@{id}", -o, cat, -f, -n, "0"].
       logs: ["/var/log/kafka/broker-{id}/server.log", "/var/log/kafka/broker-{id}/controller.log"]
       commands:
-        start: [systemctl, start, "kafka@{id}"]                # may return early; harmless when it runs already
-        stop: [systemctl, stop, "kafka@{id}"]                  # a clean stop
-        running: [systemctl, is-active, --quiet, "kafka@{id}"] # exits 0: process exists; 1 to 4: it does not; else unknown
-      # To begin before 3.9, or to go on to 4.x; the same for controllers: docs/journey.md.
+        start: [systemctl, start, "kafka@{id}"]                # may return early; harmless if already running
+        stop: [systemctl, stop, "kafka@{id}"]                  # a clean shutdown
+        running: [systemctl, is-active, --quiet, "kafka@{id}"] # exit code 0: running; 1 to 4: stopped; other: unknown
+      # To upgrade to 3.9 first, or to 4.x afterward. Controllers need it too (docs/journey.md).
       # software:
       #   - {version: 4.1.1, install: [ln, -sfn, /opt/kafka-4.1.1, "/opt/kafka-{id}"], back: [ln, -sfn, /opt/kafka-3.9.2, "/opt/kafka-{id}"]}
 
@@ -65,75 +75,73 @@ migrations:                      # one entry per cluster
       access: {kind: local}
       properties: /etc/kafka/controller-{id}.properties
       logs: ["/var/log/kafka/controller-{id}/server.log", "/var/log/kafka/controller-{id}/controller.log"]
-      log_dirs: ["/var/lib/kafka/metadata-{id}"]               # what format writes and a way back archives
-      # user: kafka:kafka        # as whom it runs, who gets its file and folders; else its unit or container is asked
-      settings:                  # further lines for the file that is written for a controller
+      log_dirs: ["/var/lib/kafka/metadata-{id}"]               # formatted by `format`, archived by a revert
+      # user: kafka:kafka        # owner of its files; by default, the user of its unit or container
+      settings:                  # additional properties for the generated file
         - {key: log.dirs, value: "/var/lib/kafka/metadata-{id}"}
       commands:
-        # Only here: {cluster_id} and {metadata_version}, read from the running
-        # cluster, and {initial_controllers}.
+        # Only this command has {cluster_id} and {metadata_version}, which migrator reads
+        # from the cluster, and {initial_controllers}.
         format: [kafka-storage.sh, format, "--cluster-id={cluster_id}", "--release-version={metadata_version}", --config, "{properties}"]
         start: [systemctl, start, "kafka-controller@{id}"]
         stop: [systemctl, stop, "kafka-controller@{id}"]
         running: [systemctl, is-active, --quiet, "kafka-controller@{id}"]
-        kill: [systemctl, kill, --signal=KILL, "kafka-controller@{id}"]   # only the crash drill uses it
-        # Optional where start names a unit or a docker container: it comes back
-        # after a reboot, and after a way back it does not.
+        kill: [systemctl, kill, --signal=KILL, "kafka-controller@{id}"]   # used only by the crash drill
+        # Start at boot, and stop doing so after a revert. Both are optional if `start`
+        # refers to a systemd unit or a Docker container.
         enable: [systemctl, enable, "kafka-controller@{id}"]
         disable: [systemctl, disable, "kafka-controller@{id}"]
 
-    brokers:                     # one entry each, or one for many: ids and hosts in step, racks in turn
+    brokers:                     # one entry per broker, or a range with racks in round-robin order:
       # - {id: 1-60, host: "kafka[01:60].example.com", rack: [a, b, c]}
       - {id: 1, host: b1, rack: a}
       - {id: 2, host: b2, rack: b}
       - {id: 3, host: b3, rack: c}
 
-    controllers:                 # an odd number, at least three; ids that no broker has
+    controllers:                 # three or five, with IDs that no broker has
       - {id: 3001, host: c1, port: 9093, rack: a}
       - {id: 3002, host: c2, port: 9093, rack: b}
       - {id: 3003, host: c3, port: 9093, rack: c}
 
-    # How patient the judgement is: so many good looks, that far apart; a step
-    # without progress for step_timeout is blocked; older facts count as unknown.
+    # A step needs good_polls consecutive successful polls, and is blocked after step_timeout
+    # without progress. Observations older than max_fact_age count as unknown.
     gates: {good_polls: 3, poll_interval: 2s, step_timeout: 10m, max_fact_age: 15s}
 
-    # A command on this machine that is asked before each batch is restarted, with the
-    # nodes' ids: 0 lets them go, 1 holds them, anything else says nothing and holds too.
+    # Your own gate, run on this host before each batch. Only exit code 0 allows the restart.
     #   gates: {command: [/usr/local/bin/may-restart, "{ids}"]}
 
-    soak:                        # required healthy time; the one in dual-write cannot be left out
+    soak:                        # required healthy time; mandatory for dual-write
       - {phase: load, duration: 0s}
       - {phase: dual-write, duration: 72h}
 
-    # The rehearsed loss of the active controller inside that soak. Metadata
-    # writes must be accepted again within max_unavailable.
+    # Controller failovers during the soak. Metadata writes must resume within max_unavailable.
     drill: {phase: dual-write, kinds: [clean, crash], max_unavailable: 15s}
 
-    # Brokers restart one by one. With batch: rack, one rack at a time, at most
-    # max_nodes of it (0: all), the first batch being a single node.
+    # batch: node restarts one broker at a time. batch: rack restarts one rack, or max_nodes of
+    # it (0 means all). first: node makes the first batch a single broker.
     roll: {batch: node, max_nodes: 0, first: node}
 
-    # With software from before 3.9: four rolls until KRaft, or with express two.
+    # When upgrading from before 3.9: documented (four rolling restarts) or express (two).
     route: documented
 
-    # The migrator's own client, whose writes prove that none is lost.
+    # migrator's own client. It measures client impact and verifies that no record is lost.
     canary: {topic: __migrator_canary, interval: 100ms, off: false}
 
-    # Phases whose plan waits for a person. finalize waits even if it is not listed.
+    # The plans that need approval. finalize always does, even if it is not listed.
     approve: [initial, load, hybrid, dual-write, finalize]
 
-    # How many people approve finalize and a way back: 1 or 2. Two need service.users.
+    # How many users must approve an irreversible plan or a revert. 2 requires `service`.
     approvals: 1
 
-    # Warnings of preflight that a person knows and accepts, each with a reason,
-    # which stands in the evidence. What blocks cannot be waived.
+    # Preflight warnings that you accept. The reason is recorded in the evidence. Blocking
+    # findings cannot be waived.
     # waivers:
     #   - {code: MIG283, reason: scratch topics with one replica}
 
     # Commands that run on this host around each plan and each node's restart. They may
     # run more than once. thaw runs after EVERY plan, so it must not simply re-enable
     # configuration management: docs/examples/kafka-thaw waits for the last plan and
-    # for a clean dry run (docs/prepare.md).
+    # for a clean dry run (docs/configuration-management.md).
     # hooks:
     #   freeze: [/usr/local/bin/cm-disable]
     #   thaw: [/usr/local/bin/kafka-thaw, /usr/local/bin/cm-check, /usr/local/bin/cm-enable]
@@ -151,7 +159,7 @@ migrations:                      # one entry per cluster
     #     - {name: ops, kind: slack, url: {file: /etc/migrator/slack-url}}
     #     - {name: night, kind: mail, server: "smtp.example.org:587", from: migrator@example.org, to: [ops@example.org], user: migrator, password: {env: SMTP_PASSWORD}}
 
-    # A staging cluster that `migrator rehearse --config` may drive says
+    # Only for a staging cluster that `migrator rehearse --config` may migrate unattended:
     #   rehearsal: true
-    # and production can ask for a green rehearsal before its plan hybrid:
+    # For production, to require a successful rehearsal before the plan hybrid:
     #   require_rehearsal: {within: 720h}

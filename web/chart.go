@@ -95,17 +95,17 @@ func (t subject) summary(s series.Series) (sign, text string) {
 	when := moment(s.Worst.At)
 	switch {
 	case t.name == series.SoakStopped && s.Worst.Value > 0:
-		return "!", "It stopped first at " + when + "."
+		return "!", "First paused at " + when + "."
 	case t.name == series.SoakStopped:
-		return "✓", "It never stopped while a soak was under way."
+		return "✓", "Never paused during a soak."
 	case s.Worst.Value == 0:
 		return "✓", "None at any time."
 	case s.Limit == nil:
-		return "", fmt.Sprintf("At most %s, at %s.", t.say(s.Worst.Value), when)
+		return "", fmt.Sprintf("Maximum %s, at %s.", t.say(s.Worst.Value), when)
 	case s.Worst.Value > *s.Limit:
-		return "✗", fmt.Sprintf("Above the limit of %s: %s, at %s.", t.say(*s.Limit), t.say(s.Worst.Value), when)
+		return "✗", fmt.Sprintf("Exceeded the limit of %s: %s, at %s.", t.say(*s.Limit), t.say(s.Worst.Value), when)
 	default:
-		return "✓", fmt.Sprintf("At most %s, at %s. The limit is %s.", t.say(s.Worst.Value), when, t.say(*s.Limit))
+		return "✓", fmt.Sprintf("Maximum %s, at %s. The limit is %s.", t.say(s.Worst.Value), when, t.say(*s.Limit))
 	}
 }
 
@@ -168,7 +168,7 @@ func (t subject) table(c series.Curves, s series.Series) []Row {
 				worst = max(worst, *v)
 			}
 		}
-		row := Row{moment(c.Times[from]), "not known"}
+		row := Row{moment(c.Times[from]), "unknown"}
 		if worst >= 0 {
 			row.Worst = t.say(worst)
 		}

@@ -75,7 +75,7 @@ func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
 		for _, g := range a.Gates {
 			needs = append(needs, g.Title)
 		}
-		out.Ahead = append(out.Ahead, Ahead{"For " + catalog.Title(a.Plan), needs})
+		out.Ahead = append(out.Ahead, Ahead{"For the plan " + catalog.Title(a.Plan), needs})
 	}
 	return out
 }

@@ -30,16 +30,16 @@ func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage
 	out.Ready = out.Commands.Ask
 	switch {
 	case out.Ready && s.Plan.Goal() != string(cluster.Finalize):
-		out.Work = catalog.Title(s.Plan.Name)
-		out.Title, out.Plan, out.Now = s.Name+": "+out.Work, planView(s.Plan, s.Nodes), s.Story.Headline+" Mind: "+s.Story.Why+"."
+		out.Work = catalog.Summary(s.Plan.Name)
+		out.Title, out.Plan, out.Now = s.Name+": "+out.Work, planView(s.Plan, s.Nodes), s.Story.Headline+" Note: "+s.Story.Why+"."
 	case out.Ready:
-		out.Plan, out.Now = planView(s.Plan, s.Nodes), "After this there is no way back to ZooKeeper."
+		out.Plan, out.Now = planView(s.Plan, s.Nodes), "After this plan, the cluster cannot be reverted to ZooKeeper."
 	case s.RunStatus == status.Finished || slices.Contains(s.Journey, status.Leg{Plan: string(cluster.Finalize), State: "done"}):
-		out.Now = "This is done."
+		out.Now = "This plan is complete."
 	case s.Plan != nil && s.Plan.Running && s.Plan.Phase == cluster.Finalize:
-		out.Now = "This is under way."
+		out.Now = "This plan is running."
 	default:
-		out.Now = "This is not offered yet."
+		out.Now = "This plan is not ready for approval yet."
 	}
 	return out
 }

@@ -45,7 +45,7 @@ func failover(d *status.Drill, limit *float64) Failover {
 		since, ended = max(since, took(run)), ended && run.UnavailableMS != nil
 	}
 	if before > 0 && since > 0 && ended {
-		out.Compare = fmt.Sprintf("Without metadata writes for %s at most; before the migration, with ZooKeeper, a failover took %s.", formatMillis(since), formatMillis(before))
+		out.Compare = fmt.Sprintf("Metadata writes were unavailable for at most %s. Before the migration, a ZooKeeper-mode failover took %s.", formatMillis(since), formatMillis(before))
 	}
 	return out
 }
@@ -59,9 +59,9 @@ func took(d facts.Drill) float64 {
 }
 
 func bar(d facts.Drill, longest float64) Bar {
-	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(took(d) / longest), Took: "not seen to end", Verdict: drill(d).Verdict, Why: d.Why}
+	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(took(d) / longest), Took: "did not complete", Verdict: drill(d).Verdict, Why: d.Why}
 	if d.Baseline {
-		out.What, out.Verdict = fmt.Sprintf("ZooKeeper's own failover, from broker %d", d.Node), "for comparison"
+		out.What, out.Verdict = fmt.Sprintf("ZooKeeper-mode failover from broker %d", d.Node), "baseline"
 	}
 	if d.UnavailableMS != nil {
 		out.Took = formatMillis(took(d))

@@ -22,13 +22,13 @@ type PageLink struct {
 // pages are those of a migration, in the order of their links. A new one is a row,
 // a template of its own and a route in httpapi.
 var pages = []struct{ path, title string }{
-	{"/", "Migration"},
-	{"/checks", "Checks"},
+	{"/", "Overview"},
+	{"/checks", "Gates"},
 	{"/nodes", "Nodes"},
 	{"/plan", "Plan"},
-	{"/journal", "Journal"},
-	{"/proof", "Proof"},
-	{"/back", "Go back"},
+	{"/journal", "History"},
+	{"/proof", "Soak"},
+	{"/back", "Revert"},
 	{"/report", "Report"},
 }
 

@@ -42,7 +42,7 @@ func NewJournalPage(s status.Status, did []timeline.Event, show string, page int
 		of         func(timeline.Event) bool
 	}{
 		{"", "all", func(timeline.Event) bool { return true }},
-		{"people", "by people", func(a timeline.Event) bool { return a.Who != "" }},
+		{"people", "by operators", func(a timeline.Event) bool { return a.Who != "" }},
 		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed }},
 	} {
 		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Event) bool { return !f.of(a) })
@@ -72,7 +72,7 @@ func line(name string, a timeline.Event) Line {
 	case timeline.Failed:
 		l.Icon, l.Word = "✗", "failed"
 	case timeline.Running:
-		l.Icon, l.Word = "▶", "under way"
+		l.Icon, l.Word = "▶", "running"
 	case timeline.Said:
 		l.Icon = "·"
 	}

@@ -56,7 +56,7 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 	out := NodePage{Still: still(s, "/nodes", notice, now), Node: node(s.Nodes[i], now), Noticed: noticed(log.Known), Log: log.Files, NoLog: log.None}
 	out.Title = s.Name + ": " + out.Node.Name
 	out.Again = fmt.Sprintf("/node?name=%s&id=%d", url.QueryEscape(s.Name), id)
-	out.Commands = []Command{{"its log", fmt.Sprintf("migrator log %s --node %d", s.Name, id)}}
+	out.Commands = []Command{{"server log", fmt.Sprintf("migrator logs %s --node %d", s.Name, id)}}
 	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Square.State == "dead" {
 		out.Lose = fmt.Sprintf("%s-%d", n.Role, id)
 	}

@@ -98,9 +98,9 @@ func nodeFilters(s status.Status) []nodeFilter {
 	out := []nodeFilter{
 		{"", "all", func(status.Node) bool { return true }},
 		{"down", "down", in("dead")},
-		{"silent", "do not answer", in("unknown")},
+		{"silent", "unreachable", in("unknown")},
 		{"behind", "behind", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
-		{"todo", "to do", in("todo")},
+		{"todo", "pending", in("todo")},
 	}
 	racks := map[string]bool{}
 	for _, n := range s.Nodes {

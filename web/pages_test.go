@@ -60,7 +60,7 @@ func did() []timeline.Event {
 func found() facts.Preflight {
 	return facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202"}, {Code: "MIG230"}}, Warnings: 1, Found: []facts.Finding{
 		{Code: "MIG202", Severity: "block", Title: "/migration is left over.", Why: "The copy would not begin.", Blocks: true, Safety: true, More: 7, Places: []facts.Place{
-			{Where: "/migration", Seen: "offset <4711>", Fix: "delete it"}, {Where: "/controller", Seen: "epoch 3", Fix: "delete it"}, {Seen: "not known: /x is not readable", Fix: "let us read it"}}},
+			{Where: "/migration", Seen: "offset <4711>", Fix: "delete it"}, {Where: "/controller", Seen: "epoch 3", Fix: "delete it"}, {Seen: "unknown: /x is not readable", Fix: "let us read it"}}},
 		{Code: "MIG210", Severity: "warn", Title: "An old client is connected.", Places: []facts.Place{{Where: "broker 1", Seen: "zk-tool", Fix: "stop it"}}},
 		{Code: "MIG211", Severity: "warn", Title: "A quota is odd.", Waived: "we <know>"},
 		{Code: "MIG230", Severity: "block", Title: "A topic has one replica.", Blocks: true, Places: []facts.Place{{Where: "scratch-0", Seen: "1 replica", Fix: "add one"}}}}}
@@ -96,9 +96,9 @@ func TestPreflightShowsFirstWhatBlocks(t *testing.T) {
 		at = max(at, next)
 	}
 	for want, seen := range map[string]facts.Fact[facts.Preflight]{
-		"Not watched now":                       {},
-		"Not known yet: nobody &lt;answers&gt;": facts.Unknown[facts.Preflight]("nobody <answers>", "survey", now),
-		"Nothing is in the way":                 facts.Known(facts.Preflight{}, "survey", now),
+		"Preflight runs only until":             {},
+		"No result yet: nobody &lt;answers&gt;": facts.Unknown[facts.Preflight]("nobody <answers>", "survey", now),
+		"No finding blocks":                     facts.Known(facts.Preflight{}, "survey", now),
 	} {
 		if page := drawn(t, "preflight-page", NewPreflightPage(held(), seen, nil, now)); !strings.Contains(page, want) {
 			t.Errorf("no %q in\n%s", want, page)
@@ -123,7 +123,7 @@ func pagesOf(t *testing.T) map[string]string {
 		"plan-none":     drawn(t, "plan-page", NewPlanPage(wait, nil, now)),
 		"journal":       drawn(t, "journal-page", NewJournalPage(wait, did(), "", 1, nil, now)),
 		"back":          drawn(t, "back-page", NewRevertPage(wait, cluster.Initial, wayBackPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
-		"back-none":     drawn(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return is passed", nil, now)),
+		"back-none":     drawn(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
 		"leave":         drawn(t, "leave-page", NewFinalizePage(finalize, nil, now)),
 		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
 		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),

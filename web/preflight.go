@@ -13,9 +13,10 @@ import (
 // fail or lose data.
 type PreflightPage struct {
 	Still
-	Now    string
-	Looked string // when the survey began; empty: there is none to show
-	Groups []Findings
+	Command string
+	Now     string
+	Looked  string // when the survey began; empty: there is none to show
+	Groups  []Findings
 }
 
 // Findings weigh the same.
@@ -40,20 +41,20 @@ type Remedy struct {
 
 // NewPreflightPage shows the last finished survey; it begins none.
 func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice *Notice, now time.Time) PreflightPage {
-	out := PreflightPage{Still: still(s, "/preflight", notice, now)}
+	out := PreflightPage{Still: still(s, "/preflight", notice, now), Command: s.PreflightCommand()}
 	out.Title = s.Name + ": Preflight"
 	p, ok := seen.Get()
 	switch {
 	case seen.Source() == "":
-		out.Now = "Not watched now: that is done until the first plan is approved."
+		out.Now = "Preflight runs only until the first plan is approved."
 		return out
 	case !ok:
-		out.Now = "Not known yet: " + seen.Cause()
+		out.Now = "No result yet: " + seen.Cause()
 		return out
 	case len(p.Blocks) > 0:
-		out.Now = counted(len(p.Blocks), "thing") + " to fix first."
+		out.Now = counted(len(p.Causes()), "blocking finding") + "."
 	default:
-		out.Now = "Nothing is in the way of the first plan."
+		out.Now = "No finding blocks the first plan."
 	}
 	begun := seen.Begun()
 	out.Looked = ago(&begun, now)
@@ -63,7 +64,7 @@ func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice 
 
 // weighed puts first what keeps the migration from beginning.
 func weighed(s status.Status, found []facts.Finding) []Findings {
-	groups := []Findings{{Title: "Fix first", Kind: "block"}, {Title: "Warnings", Kind: "warn"}, {Title: "Good to know", Kind: "info"}}
+	groups := []Findings{{Title: "Blocking", Kind: "block"}, {Title: "Warnings", Kind: "warn"}, {Title: "Information", Kind: "info"}}
 	for _, f := range found {
 		row, group := Finding{Finding: f, Remedies: remedies(f.Places), Accepted: accepted(s, f.Code)}, 2
 		switch {

@@ -52,7 +52,7 @@ func TestFailoversAreComparedOnceAllHaveEnded(t *testing.T) {
 		t.Errorf("with a drill that was not seen to end: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
-	const want = "Without metadata writes for 812 ms at most; before the migration, with ZooKeeper, a failover took 6.2 s."
+	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
 	if c := NewProof(s, soaked(), now).Failover.Compare; c != want {
 		t.Errorf("%q, want %q", c, want)
 	}
@@ -116,11 +116,11 @@ func TestTheProofNeedsNoInlineStyleAndNoScript(t *testing.T) {
 func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
 	p := NewProof(provenStatus(), soaked(), now)
 	for i, want := range []string{
-		"✗ Above the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
+		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
 		" ", // its metadata writes were never seen
-		"✓ At most 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
+		"✓ Maximum 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
 		"✓ None at any time.",
-		"! It stopped first at 2027-01-02 02:34:05.",
+		"! First paused at 2027-01-02 02:34:05.",
 	} {
 		if got := p.Charts[i].Sign + " " + p.Charts[i].Summary; got != want {
 			t.Errorf("%s: %q, want %q", p.Charts[i].Title, got, want)
@@ -131,7 +131,7 @@ func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
 // There is nothing left to compare with, and an audit would fail.
 func TestAfterTheEndNobodyIsSentToCompare(t *testing.T) {
 	s := status.Status{Name: "payments", RunStatus: status.Finished}
-	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator audit") || !strings.Contains(page, "runs without ZooKeeper") {
+	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator compare") || !strings.Contains(page, "runs without ZooKeeper") {
 		t.Error(page)
 	}
 }

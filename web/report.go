@@ -46,13 +46,13 @@ type Noted struct{ At, What, Who string }
 
 // NewReportPage puts a pack into words.
 func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Time) ReportPage {
-	out := ReportPage{Still: still(s, "/report", notice, now), Pack: p, Began: "not begun", Until: moment(now), Works: works(p), Restarts: restarts(p.Steps, s.Nodes), Records: readBack(p.Steps)}
+	out := ReportPage{Still: still(s, "/report", notice, now), Pack: p, Began: "not started", Until: moment(now), Works: works(p), Restarts: restarts(p.Steps, s.Nodes), Records: readBack(p.Steps)}
 	out.Waited = millisInWords(p.Canary.LongestStallMS)
 	for _, w := range p.Windows {
 		if w.Seconds != nil {
 			out.Gaps = append(out.Gaps, status.Lasting(*w.Seconds))
 		} else {
-			out.Gaps = append(out.Gaps, "a time whose end was not seen")
+			out.Gaps = append(out.Gaps, "a period whose end was not observed")
 		}
 	}
 	end := now
@@ -77,9 +77,9 @@ func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Ti
 		out.Accepted = append(out.Accepted, Noted{moment(a.At), fmt.Sprintf("%s, for %s: %s", a.Gate, strings.Join(a.Subjects, ", "), a.Reason), a.By})
 	}
 	for _, b := range p.Blocked {
-		row := Noted{moment(b.At), b.What, "not ended"}
+		row := Noted{moment(b.At), b.What, "not resolved"}
 		if b.Until != nil {
-			row.Who = "ended by " + b.By + ", after " + status.Lasting(b.Until.Sub(b.At).Seconds())
+			row.Who = "resolved by " + b.By + ", after " + status.Lasting(b.Until.Sub(b.At).Seconds())
 		}
 		out.Stops = append(out.Stops, row)
 	}
@@ -90,11 +90,11 @@ func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Ti
 func works(p evidence.Pack) []Work {
 	var out []Work
 	for i, a := range p.Plans {
-		w := Work{Title: catalog.Title(a.Name), By: a.ApprovedBy, At: moment(a.ApprovedAt), Typed: a.Confirmed, Back: a.Revert, End: "under way"}
+		w := Work{Title: catalog.Title(a.Name), By: a.ApprovedBy, At: moment(a.ApprovedAt), Typed: a.Confirmed, Back: a.Revert, End: "running"}
 		if a.Ended != nil {
-			w.End = "done after " + status.Lasting(a.Ended.Sub(a.ApprovedAt).Seconds())
+			w.End = "completed after " + status.Lasting(a.Ended.Sub(a.ApprovedAt).Seconds())
 			if a.Void != "" {
-				w.End = "given up after " + status.Lasting(a.Ended.Sub(a.ApprovedAt).Seconds()) + ": " + a.Void
+				w.End = "canceled after " + status.Lasting(a.Ended.Sub(a.ApprovedAt).Seconds()) + ": " + a.Void
 			}
 		}
 		var steps []evidence.Step
@@ -118,7 +118,7 @@ func done(steps []evidence.Step) []Did {
 		for steps[0].Kind == plan.Roll && n < len(steps) && steps[n].Kind == plan.Roll {
 			n++
 		}
-		d := Did{What: steps[0].Sentence, At: moment(steps[0].Opened), Took: "not ended"}
+		d := Did{What: steps[0].Sentence, At: moment(steps[0].Opened), Took: "not resolved"}
 		if n > 1 {
 			d.What = fmt.Sprintf("%s, and %s after it", steps[0].Sentence, counted(n-1, "more restart"))
 		}

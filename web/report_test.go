@@ -47,11 +47,11 @@ func proved() evidence.Pack {
 
 func TestTheReportSaysWhileItIsUnfinished(t *testing.T) {
 	p := proved()
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); !strings.Contains(page, "Unfinished.") {
+	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); !strings.Contains(page, "Not finished.") {
 		t.Error("a report of work under way looks finished")
 	}
 	p.Finished = ptr(minute(50))
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); strings.Contains(page, "Unfinished.") || !strings.Contains(page, "took 50 min") {
+	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); strings.Contains(page, "Not finished.") || !strings.Contains(page, "took 50 min") {
 		t.Errorf("a finished one:\n%s", page)
 	}
 }

@@ -29,7 +29,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 	for _, goal := range []struct {
 		to    cluster.Phase
 		where string
-	}{{cluster.Initial, "plain ZooKeeper"}, {cluster.Load, "ZooKeeper with the controllers kept"}} {
+	}{{cluster.Initial, "ZooKeeper mode"}, {cluster.Load, "migration mode, with the KRaft controllers"}} {
 		if goal.to == to {
 			out.Where = goal.where
 		}
@@ -39,7 +39,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 		}
 	}
 	if to == plan.FormerSoftware {
-		out.Where, out.Others, out.Note, out.Later = "the former software", nil, "", s.Revert.Software != ""
+		out.Where, out.Others, out.Note, out.Later = "the previous Kafka version", nil, "", s.Revert.Software != ""
 	}
 	if p != nil {
 		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest + " --confirm " + s.Name

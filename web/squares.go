@@ -44,20 +44,20 @@ func square(n status.Node) Square {
 	name := fmt.Sprintf("%s %d", n.Role, n.ID)
 	switch {
 	case n.Lost:
-		return Square{"✗", "dead", "given up as lost", name + " is accepted as lost"}
+		return Square{"✗", "dead", "accepted as lost", name + " is accepted as lost"}
 	case n.Running != nil && !*n.Running && n.Idle:
-		return Square{"□", "todo", "off, as planned", name + " does not run, as planned"}
+		return Square{"□", "todo", "stopped, as planned", name + " is stopped, as planned"}
 	case n.Running != nil && !*n.Running:
 		return Square{"✗", "dead", "down", name + " is down"}
 	case n.Mode == nil && n.Idle:
-		return Square{"□", "todo", "off, as planned", name + " is not set up yet"}
+		return Square{"□", "todo", "stopped, as planned", name + " is not provisioned yet"}
 	case n.Mode == nil:
-		return Square{"?", "unknown", "does not answer", name + ": " + n.Unknown}
+		return Square{"?", "unknown", "unreachable", name + ": " + n.Unknown}
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
-		return Square{"□", "todo", "to do", fmt.Sprintf("%s runs in %s mode, planned is %s", name, *n.Mode, *n.WantedMode)}
+		return Square{"□", "todo", "pending", fmt.Sprintf("%s is running in %s mode (planned: %s)", name, *n.Mode, *n.WantedMode)}
 	case n.Leader:
-		return Square{"★", "leads", "leads", name + " leads"}
+		return Square{"★", "leads", "leads", name + " is the active controller"}
 	default:
-		return Square{"■", "done", "as planned", fmt.Sprintf("%s runs in %s mode", name, *n.Mode)}
+		return Square{"■", "done", "as planned", fmt.Sprintf("%s is running in %s mode", name, *n.Mode)}
 	}
 }

@@ -25,7 +25,7 @@ type Still struct {
 func (s *Still) Bar(why string) { s.Barred = why }
 
 func still(s status.Status, path string, notice *Notice, now time.Time) Still {
-	out := Still{Frame: NewFrame(s.Name, path), Notice: notice, Again: path + "?name=" + url.QueryEscape(s.Name), State: stateClass(s), Word: stateWord(s), News: s.Story.Headline, AsOf: "nothing was seen yet", Stale: stale(s, now)}
+	out := Still{Frame: NewFrame(s.Name, path), Notice: notice, Again: path + "?name=" + url.QueryEscape(s.Name), State: stateClass(s), Word: stateWord(s), News: s.Story.Headline, AsOf: "not polled yet", Stale: stale(s, now)}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
 	}
@@ -34,16 +34,16 @@ func still(s status.Status, path string, notice *Notice, now time.Time) Still {
 
 // Refused says of a form what came of it, first in words for somebody who is tired.
 func Refused(code, why string) *Notice {
-	title := "Refused. Nothing was done."
+	title := "The request was rejected. Nothing was changed."
 	switch code {
 	case "stale-digest":
-		title = "The plan has changed. Read it again, then decide."
+		title = "The plan has changed. Review it again."
 	case "wrong-name", "confirm":
-		title = "The name is not right. Nothing was done."
+		title = "The name does not match. Nothing was changed."
 	case "no-reason":
-		title = "A reason is missing. Nothing was done."
+		title = "A reason is required. Nothing was changed."
 	case "no-answer":
-		title = "No answer in time. Look what happens before you try again."
+		title = "The request timed out. Check the status before you try again."
 	}
 	return &Notice{Title: title, Text: why, Code: code}
 }

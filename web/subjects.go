@@ -19,14 +19,14 @@ type subject struct {
 
 // subjects of the page Proof, in its order; the last one is shown with parity.
 func subjects() []subject {
-	const client = "Not measured yet: our own client writes from the first plan on, unless it is switched off."
+	const client = "Not measured yet. The canary starts with the first plan, unless it is disabled."
 	return []subject{
-		{series.Write, "Longest wait for a write", "What a producer with acks=all would have felt.", client, formatMillis, formatMillis},
-		{series.MetadataWrite, "Longest wait for a metadata write", "Who creates or changes a topic waits as long. One is written each second, so a second is normal.", client, formatMillis, formatMillis},
-		{series.Behind, "How far ZooKeeper is behind KRaft", "Records of the metadata log that a way back would not find yet.", "Nothing is written to both: that lasts from the copy to the end of the migration.", countOf("record", "records"), plain},
-		{series.OutOfSync, "Partitions not in sync", "Each lacks a replica, as during every restart of a broker.", "The partitions were not read yet.", countOf("partition", "partitions"), plain},
-		{series.SoakStopped, "Soak clock", "It counts only while everything is well.", "No soak was under way yet.", soakClockLabel, soakClockLabel},
-		{series.Differences, "Differences over time", "Between ZooKeeper and the metadata log.", "The two were not compared yet.", countOf("difference", "differences"), plain},
+		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", client, formatMillis, formatMillis},
+		{series.MetadataWrite, "Longest metadata write stall", "Creating or changing a topic would have taken this long. The canary writes once per second, so one second is normal.", client, formatMillis, formatMillis},
+		{series.Behind, "Dual-write lag", "Metadata records that have not reached ZooKeeper yet and that a revert would lose.", "Dual write is not active. It runs from the metadata migration until finalization.", countOf("record", "records"), plain},
+		{series.OutOfSync, "Under-replicated partitions", "Partitions with a replica outside the ISR. This is normal during a broker restart.", "The partitions have not been polled yet.", countOf("partition", "partitions"), plain},
+		{series.SoakStopped, "Soak clock", "The clock runs only while all soak gates pass.", "No soak has started yet.", soakClockLabel, soakClockLabel},
+		{series.Differences, "Differences over time", "Differences between ZooKeeper and the KRaft metadata log.", "No comparison has run yet.", countOf("difference", "differences"), plain},
 	}
 }
 

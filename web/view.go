@@ -110,7 +110,7 @@ func NewView(shown *status.Status, all []status.Status, notice *Notice, now time
 		return v
 	}
 	v.Frame = NewFrame(shown.Name, "/")
-	v.Title = fmt.Sprintf("%s: %s, %s", shown.Name, phaseOf(*shown), shown.RunStatus)
+	v.Title = fmt.Sprintf("%s: %s, %s", shown.Name, phaseOf(*shown), shown.State())
 	v.M = migration(*shown, now)
 	return v
 }
@@ -119,7 +119,7 @@ func NewView(shown *status.Status, all []status.Status, notice *Notice, now time
 func Links(shown *status.Status, all []status.Status) []Link {
 	var out []Link
 	for _, s := range all {
-		out = append(out, Link{Name: s.Name, Phase: phaseOf(s), RunStatus: string(s.RunStatus), Headline: s.Headline, Shown: shown != nil && s.Name == shown.Name})
+		out = append(out, Link{Name: s.Name, Phase: phaseOf(s), RunStatus: s.State(), Headline: s.Headline, Shown: shown != nil && s.Name == shown.Name})
 	}
 	return out
 }

@@ -35,7 +35,7 @@ type Page struct {
 func New() (*Page, error) {
 	set, err := template.New("").Funcs(prefixFunc("")).ParseFS(templates, "templates/*.html")
 	if err != nil {
-		return nil, fmt.Errorf("parse the page's templates: %w", err)
+		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}
 	return &Page{set: set}, nil
 }

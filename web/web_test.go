@@ -30,12 +30,12 @@ func before(d time.Duration) *time.Time { return ptr(now.Add(-d)) }
 func asking() status.Status {
 	return status.Status{
 		Name: "payments", ClusterID: ptr("A43RsOKe"), Phase: ptr(cluster.DualWrite), PhaseComplete: true, RunStatus: status.NeedsApproval,
-		Headline: "phase dual-write: the plan finalize is ready and waits for a person", Next: "`migrator advance payments` shows the plan and asks",
+		Headline: "phase dual-write: the plan finalize is ready and needs approval", Next: "`migrator advance payments` shows the plan and prompts for approval",
 		Since: before(90 * time.Second), ETASeconds: ptr(30.0), Attempt: 1, Seq: 142, ObservedAt: before(2 * time.Second),
 		Gates: []status.Gate{
 			{Name: "isr-full", Kind: "availability", Verdict: "fail", Evidence: "scratch-0 has 2 of 3 replicas in its ISR", ToDo: "wait for broker 3", Since: before(time.Minute),
 				Source: "Metadata", ObservedAt: before(2 * time.Second), Blocks: []string{"the plan finalize"}, Subjects: []string{"scratch-0"}},
-			{Name: "parity", Kind: "safety", Verdict: "unknown", Evidence: "not known: the scan has not ended", ToDo: "wait", Source: "scan", Blocks: []string{"the plan finalize"}},
+			{Name: "parity", Kind: "safety", Verdict: "unknown", Evidence: "unknown: the scan has not resolved", ToDo: "wait", Source: "scan", Blocks: []string{"the plan finalize"}},
 			{Name: "flag-on", Kind: "safety", Verdict: "pass", Evidence: "all have it", Since: before(time.Hour), ObservedAt: before(2 * time.Second), Source: "ApiVersions"}},
 		Nodes: []status.Node{
 			{ID: 1, Role: cluster.Broker, Host: "b1", Rack: "a", Mode: ptr(cluster.KRaft), WantedMode: ptr(cluster.KRaft), Registered: ptr(true), Lag: ptr(int64(0)), ISRFull: ptr(false), Running: ptr(true), LastRestart: before(time.Hour)},
@@ -45,10 +45,10 @@ func asking() status.Status {
 		Revert: status.Revert{Possible: true, Routes: []string{"e"}, Why: "two rolls"},
 		Epochs: &status.Epochs{ZooKeeper: 6, KRaft: ptr(5), Margin: ptr(2)},
 		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
-		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to leave ZooKeeper. There is no way back after this.", Why: "soak and drills passed", ToDo: "Read the plan, then type the migration's name."},
+		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
 		Plan: &status.Plan{Name: "finalize", Phase: cluster.Finalize, Digest: "9c1b", Approval: true, Steps: []status.StepView{{State: "planned",
-			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in kraft mode", Batch: []int32{3002}, Undo: "put the flag back", Expected: ptr(10.0),
-				Diffs: []plan.Diff{{Node: 3002, Path: "/etc/kafka/controller.properties", Unified: "-zookeeper.metadata.migration.enable=true\n", Reasons: []plan.Reason{{Key: "zookeeper.metadata.migration.enable", Op: "remove", Reason: "ends the migration", Source: "manual"}}}}}}}},
+			Step: plan.Step{ID: "roll-controller-3002", Kind: plan.Roll, Sentence: "restart controller 3002 in kraft mode", Batch: []int32{3002}, Undo: "enable migration again", Expected: ptr(10.0),
+				Diffs: []plan.Diff{{Node: 3002, Path: "/etc/kafka/controller.properties", Unified: "-zookeeper.metadata.migration.enable=true\n", Reasons: []plan.Reason{{Key: "zookeeper.metadata.migration.enable", Op: "remove", Reason: "with migration disabled finalizes the migration", Source: "manual"}}}}}}}},
 	}
 }
 
@@ -63,7 +63,7 @@ func rolling() status.Status {
 	s.Plan.Steps[0].Warnings = []string{`broker 1's file was changed by somebody. Lost with it: "num.io.threads=<9>".`}
 	s.Manual = []status.Errand{
 		{Node: 1, Step: "roll-broker-1", Action: plan.Write, Path: "/etc/kafka/server.properties", File: "/api/v1/migrations/payments/files/c0ffee", SHA256: "c0ffee", Folder: "/srv/by-hand/1", Now: true,
-			Do: "put the planned file in place of /etc/kafka/server.properties on b1", Seen: `the copy of its file is not the planned one: "<key>" is missing`},
+			Do: "replace /etc/kafka/server.properties on b1", Seen: `the copy of its properties file differs from the planned file: "<key>" is missing`},
 		{Node: 1, Step: "roll-broker-1", Action: plan.Start, Argv: []string{"systemctl", "start", "kafka"}, Folder: "/srv/by-hand/1", Do: "start broker 1 on b1"}}
 	s.Plan.Steps[0].Actions = []status.Action{{ID: "stop-1", State: "done"}, {ID: "write-1", State: "failed", Error: "no space left"}}
 	return s
@@ -75,12 +75,12 @@ func stuck() status.Status {
 	s.RunStatus, s.Blocked = status.Blocked, &status.Reason{What: "write-1: no space left", ToDo: "free the disk, then `migrator retry`", At: now}
 	s.ObservedAt = before(5 * time.Minute)
 	s.Quorum = &quorum.Summary{Verdict: quorum.Degraded, Headline: "The quorum works without controller 3003.", Alive: 2, Needed: 2, Configured: 3, Weak: quorum.Layout{{Name: "rack <a>", Voters: 2}, {Name: "rack b", Voters: 1}}.Weak()}
-	s.Window = &status.Window{Begun: *before(40 * time.Second), Seconds: ptr(40.0), Open: true, Text: "no controller for 40s"}
+	s.Window = &status.Window{Begun: *before(40 * time.Second), Seconds: ptr(40.0), Open: true, Text: "No active controller for 40s"}
 	return s
 }
 
 func TestThePageOfEachFixtureIsTheGoldenOne(t *testing.T) {
-	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(), "just-started": {Name: "payments", RunStatus: status.Observing, Headline: "observing: no snapshot yet"}} {
+	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(), "just-started": {Name: "payments", RunStatus: status.Observing, Headline: "observing: the cluster has not been polled yet"}} {
 		t.Run(name, func(t *testing.T) {
 			got := draw(t, NewView(&s, []status.Status{s}, nil, now))
 			golden := filepath.Join("testdata", name+".html")

@@ -51,12 +51,12 @@ func soak(s *status.Soak) string {
 	if s == nil {
 		return ""
 	}
-	line := fmt.Sprintf("%s of %s counted in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
+	line := fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
 	if s.PausedBecause != nil {
-		line += "; the clock stands: " + *s.PausedBecause
+		line += "; the clock is paused: " + *s.PausedBecause
 	}
 	if s.RestartedBecause != nil {
-		line += "; it began anew: " + *s.RestartedBecause
+		line += "; the soak was reset: " + *s.RestartedBecause
 	}
 	return line
 }
@@ -64,7 +64,7 @@ func soak(s *status.Soak) string {
 func drill(d facts.Drill) Drill {
 	out := Drill{Drill: d, Verdict: "✗ fail", Unavailable: millis(d.UnavailableMS), Leader: millis(d.LeaderMS), DualWrite: millis(d.DualWriteMS), Epochs: none}
 	if d.Kind == "baseline" {
-		out.Kind = "ZooKeeper's own, to compare with"
+		out.Kind = "ZooKeeper-mode baseline"
 	}
 	if d.Passed {
 		out.Verdict = "✓ pass"
@@ -123,7 +123,7 @@ func age(t *time.Time, now time.Time) *Age {
 
 func stateWord(s status.Status) string {
 	label, _ := s.Label()
-	return cmp.Or(label, strings.ToUpper(string(s.RunStatus)))
+	return label
 }
 
 // stateAge is for how long stateWord has applied.
@@ -143,9 +143,9 @@ func stateClass(s status.Status) string {
 // clients is what our own client felt.
 func clients(c *facts.Felt) string {
 	if c == nil {
-		return "nothing was written yet"
+		return "no records written yet"
 	}
-	return fmt.Sprintf("%d writes acknowledged, %d lost, longest wait %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
+	return fmt.Sprintf("%d records acknowledged, %d lost, longest stall %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
 }
 
 func millisInWords(ms float64) string {
@@ -158,11 +158,11 @@ func millisInWords(ms float64) string {
 func wayBack(s status.Status) string {
 	switch {
 	case s.Revert.Software != "":
-		return "open to Kafka " + s.Revert.Software
+		return "possible to Kafka " + s.Revert.Software
 	case s.Revert.Possible:
 		return "open"
 	case s.Revert.Unknown:
-		return "not known at this moment"
+		return "currently unknown"
 	case s.Revert.Why == "":
 		return "none"
 	default:

@@ -105,7 +105,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		}
 		return f.order, &answered{code: exitWaiting}
 	}
-	if err := printPlan(cmd.OutOrStdout(), name, s.Plan); err != nil {
+	if err := printPlan(cmd.OutOrStdout(), name, s.Plan, false); err != nil {
 		return f.order, err
 	}
 	f.order.Digest = s.Plan.Digest
@@ -159,7 +159,7 @@ func promptLine(cmd *cobra.Command, question string, accepts func(line string) b
 	fmt.Fprint(cmd.ErrOrStderr(), question)
 	line, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
-		return fmt.Errorf("read the answer: %w", err)
+		return fmt.Errorf("read the response: %w", err)
 	}
 	if !accepts(strings.TrimSpace(line)) {
 		return &answered{code: exitWaiting, text: "nothing was started"}
@@ -187,7 +187,7 @@ func sayResult(cmd *cobra.Command, s status.Status, asJSON bool) error {
 	if asJSON {
 		return printJSON(cmd.OutOrStdout(), s)
 	}
-	return printText(cmd.OutOrStdout(), fmt.Sprintf("%s: phase %s, %s: %s\n", s.Name, phaseName(s), s.RunStatus, s.Headline))
+	return printText(cmd.OutOrStdout(), fmt.Sprintf("%s: %s, %s: %s\n", s.Name, s.Position(), s.State(), headline(s)))
 }
 
 // halfway: the approval counts, and the plan waits for another person's.

@@ -90,16 +90,16 @@ func TestAdvanceEndsWithTheCodeThatScriptsRelyOn(t *testing.T) {
 		stderr  string
 	}{
 		"without a digest it shows the plan and starts nothing": {answering{before: offered(cluster.Load)}, nil, 4, "digest: d1", "--digest d1"},
-		"finalize says that it wants the name":                  {answering{before: offered(cluster.Finalize)}, nil, 4, "plan finalize", "--confirm payments"},
-		"without a plan a gate is in the way":                   {answering{before: none}, nil, 3, "payments: phase initial, waiting", "no plan is ready for approval"},
-		"a stale digest waits for a person":                     {answering{before: offered(cluster.Load), refuse: stale}, []string{"--digest", "d0"}, 4, "", "not the current one"},
-		"an approval starts":                                    {answering{before: offered(cluster.Load), after: as(status.Executing)}, []string{"--digest", "d1"}, 0, "executing", ""},
-		"the first of two approvals waits for another person":   {answering{after: half}, []string{"--digest", "d1", "--wait"}, 4, "needs-approval", "ann approved the plan finalize; it waits for bob"},
+		"finalize says that it wants the name":                  {answering{before: offered(cluster.Finalize)}, nil, 4, "Plan finalize", "--confirm payments"},
+		"without a plan a gate is in the way":                   {answering{before: none}, nil, 3, "payments: phase initial, Waiting", "no plan is ready for approval"},
+		"a stale digest waits for a person":                     {answering{before: offered(cluster.Load), refuse: stale}, []string{"--digest", "d0"}, 4, "", "is not the current one"},
+		"an approval starts":                                    {answering{before: offered(cluster.Load), after: as(status.Executing)}, []string{"--digest", "d1"}, 0, "Running", ""},
+		"the first of two approvals waits for another person":   {answering{after: half}, []string{"--digest", "d1", "--wait"}, 4, "Needs approval", "ann approved the plan finalize; it still needs approval by bob"},
 		"waiting ends when a person is needed again": {answering{before: offered(cluster.Load), after: as(status.Executing), then: []status.Status{as(status.Executing), as(status.NeedsApproval)}},
-			[]string{"--digest", "d1", "--wait"}, 0, "needs-approval", "0 of 1 steps done"},
-		"waiting ends when it is finished": {answering{after: as(status.Executing), then: []status.Status{as(status.Finished)}}, []string{"--digest", "d1", "--wait"}, 0, "finished", ""},
+			[]string{"--digest", "d1", "--wait"}, 0, "Needs approval", "0 of 1 steps done"},
+		"waiting ends when it is finished": {answering{after: as(status.Executing), then: []status.Status{as(status.Finished)}}, []string{"--digest", "d1", "--wait"}, 0, "Finished", ""},
 		"waiting ends refused when it is blocked": {answering{after: as(status.Executing), then: []status.Status{as(status.Blocked)}},
-			[]string{"--digest", "d1", "--wait"}, 3, "blocked", "stop-1 failed; look at broker 1"},
+			[]string{"--digest", "d1", "--wait"}, 3, "Blocked", "stop-1 failed; look at broker 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, stdout, stderr := runAdvance(t, &row.service, row.args...)

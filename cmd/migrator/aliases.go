@@ -5,15 +5,15 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// commandAliases are the names that operators try first, by command.
+// commandAliases are other names that operators try, or that earlier releases used.
 var commandAliases = map[string]string{
-	"advance": "approve", "revert": "rollback", "findings": "explain", "journal": "history",
-	"audit": "compare", "log": "logs", "quorum return": "rejoin",
+	"advance": "approve", "revert": "rollback", "findings": "explain", "history": "journal",
+	"compare": "audit", "logs": "log", "quorum rejoin": "return",
 }
 
-// flagAliases maps the names used by Kafka's own tools, and other usual ones, to flags.
+// flagAliases maps such names to flags.
 var flagAliases = map[string]string{
-	"bootstrap-server": "bootstrap", "command-config": "login", "replan": "anew", "gate-timeout": "patience",
+	"bootstrap-server": "bootstrap", "login": "command-config", "anew": "replan", "patience": "gate-timeout",
 }
 
 func addAliases(root *cobra.Command) {

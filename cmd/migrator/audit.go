@@ -14,19 +14,21 @@ import (
 func newAuditCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "audit [NAME]",
+		Use:   "compare [NAME]",
 		Short: "compare ZooKeeper with the KRaft metadata log, and list the differences",
-		Long: `audit reads ZooKeeper and the KRaft metadata log in full, and compares the migrated
+		Long: `compare reads ZooKeeper and the KRaft metadata log in full, and compares the migrated
 metadata: topics, partitions, configs, quotas, SCRAM credentials and ACLs. A difference is
-reported only if two scans show it. Secrets are compared but never printed. audit changes
+reported only if two scans show it. Secrets are compared but never printed. compare changes
 nothing.
 
-Exit codes: 0 both agree; 3 they differ, one could not be read, or there is nothing to
+Exit codes: 0 they match; 3 they differ, one could not be read, or there is nothing to
 compare yet.`,
-		Example: "  migrator audit payments\n  migrator audit payments --json",
+		Example: "  migrator compare payments\n  migrator compare payments --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
+			done := startActivity(cmd.ErrOrStderr(), "Scanning ZooKeeper and the metadata log").stop
 			found, err := c.Audit(cmd.Context(), name)
+			done()
 			if err != nil {
 				return err
 			}
@@ -53,12 +55,12 @@ func printAudit(w io.Writer, name string, a gates.Audit) error {
 	}
 	switch {
 	case a.Agree:
-		b.WriteString("ZooKeeper and the metadata log agree\n")
+		b.WriteString("ZooKeeper and the KRaft metadata log match\n")
 	case a.Reason != "":
 		fmt.Fprintf(&b, "%s: %s\n", name, a.Reason)
 	}
 	for _, d := range a.Differences {
-		fmt.Fprintf(&b, "  differs: %s\n", d)
+		fmt.Fprintf(&b, "  difference: %s\n", d)
 	}
 	if !a.Agree {
 		fmt.Fprintf(&b, "  what to do: %s\n", a.ToDo)

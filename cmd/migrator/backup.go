@@ -82,9 +82,9 @@ func takeBackup(ctx context.Context, cmd *cobra.Command, args []string, f backup
 		return err
 	}
 	defer r.Close()
-	meter := newMeter(cmd.ErrOrStderr(), "znodes")
-	taken, err := znodebackup.TakeFile(ctx, f.out, f.recipients, r, meter.tell)
-	meter.end()
+	meter := startActivity(cmd.ErrOrStderr(), "Backing up ZooKeeper")
+	taken, err := znodebackup.TakeFile(ctx, f.out, f.recipients, r, meter.counter("znodes"))
+	meter.stop()
 	if err != nil {
 		return recipientUsage(err)
 	}
@@ -163,7 +163,7 @@ func describeBackup(d backupDoc) string {
 		state = "written and encrypted; verify it with: migrator backup verify --identity FILE"
 	}
 	fmt.Fprintf(&b, "%s: %s: %d znodes of cluster %s, read %s, %d KiB\n", d.File, state, d.Znodes, d.ClusterID, d.Begun.Format(time.RFC3339), (d.Bytes+1023)/1024)
-	fmt.Fprintf(&b, "  sha256 of the content %s\n", d.SHA256)
+	fmt.Fprintf(&b, "  SHA-256 of the content: %s\n", d.SHA256)
 	if d.Unreadable > 0 {
 		fmt.Fprintf(&b, "  %d znodes could not be read for lack of permissions: their data is not in the backup\n", d.Unreadable)
 	}

@@ -99,7 +99,7 @@ func TestABackupIsProvenAndNotWrittenOver(t *testing.T) {
 	if err := os.WriteFile(file, raw, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if code, _, errs := say(t, "backup", "verify", file); code != exitFailed || !strings.Contains(errs, "damaged at byte") {
+	if code, _, errs := say(t, "backup", "verify", file); code != exitFailed || !strings.Contains(errs, "corrupt at byte") {
 		t.Errorf("exit %d: %s", code, errs)
 	}
 }

@@ -10,7 +10,7 @@ func newDrillCommand() *cobra.Command {
 	var kind string
 	cmd := &cobra.Command{
 		Use:     "drill [NAME] [--kind clean|crash]",
-		Short:   "stop or kill the active controller now, and time the failover",
+		Short:   "stop or kill the active controller now, and measure the failover",
 		Long:    "drill runs one controller failover while the cluster is idle in dual-write. The controller is always started again.",
 		Example: "  migrator drill payments\n  migrator drill payments --kind crash",
 		Args:    cobra.MaximumNArgs(1),

@@ -15,15 +15,15 @@ func writeErrands(b *strings.Builder, s status.Status) {
 		if e.Now {
 			when = "NOW"
 		}
-		fmt.Fprintf(b, "  by hand, %s: %s\n", when, e.Do)
+		fmt.Fprintf(b, "  manual action (%s): %s\n", when, e.Do)
 		if len(e.Argv) > 0 {
 			fmt.Fprintf(b, "    command: %s\n", shellquote.Join(e.Argv))
 		}
 		if e.File != "" {
-			fmt.Fprintf(b, "    file: `migrator file %s --node %d` (sha256 %s) to %s; folder of the node here: %s\n", s.Name, e.Node, e.SHA256, e.Path, e.Folder)
+			fmt.Fprintf(b, "    file: download it with `migrator file %s --node %d` (SHA-256 %s) and install it as %s; put the copy into %s\n", s.Name, e.Node, e.SHA256, e.Path, e.Folder)
 		}
 		if e.Seen != "" {
-			fmt.Fprintf(b, "    seen: %s\n", e.Seen)
+			fmt.Fprintf(b, "    observed: %s\n", e.Seen)
 		}
 	}
 }

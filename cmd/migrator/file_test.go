@@ -20,7 +20,7 @@ import (
 func TestThePlannedFileOfANodeIsFetched(t *testing.T) {
 	const planned = "node.id=2\r\nssl.keystore.password=hunter2"
 	s := as(status.Executing)
-	s.Manual = []status.Errand{{Node: 2, Action: plan.Write, Now: true, Do: "put the planned file in place", Path: "/etc/kafka/server.properties",
+	s.Manual = []status.Errand{{Node: 2, Action: plan.Write, Now: true, Do: "replace", Path: "/etc/kafka/server.properties",
 		File: "/api/v1/migrations/payments/files/c0ffee", SHA256: "c0ffee", Folder: "/srv/by-hand/2"}}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasSuffix(r.URL.Path, "/files/c0ffee") {
@@ -60,7 +60,7 @@ func TestThePlannedFileOfANodeIsFetched(t *testing.T) {
 	if code, _ := run("file", "payments", "--node", "3"); code != exitRefused {
 		t.Errorf("for a node that is not to be written it exited %d, want %d", code, exitRefused)
 	}
-	if _, out := run("status", "payments"); !strings.Contains(out, "by hand, NOW: put the planned file in place") || !strings.Contains(out, "migrator file payments --node 2") {
+	if _, out := run("status", "payments"); !strings.Contains(out, "manual action (NOW): replace") || !strings.Contains(out, "migrator file payments --node 2") {
 		t.Errorf("status does not say what is to be done:\n%s", out)
 	}
 }

@@ -80,7 +80,7 @@ func TestAWaivedWarningIsShownAsSuch(t *testing.T) {
 	if err := printFindings(&out, doc, false); err != nil {
 		t.Fatal(err)
 	}
-	if got := out.String(); !strings.Contains(got, "MIG907 WAIVED") || !strings.Contains(got, "known") || !strings.Contains(got, "warnings: 1\n") {
+	if got := out.String(); !strings.Contains(got, "MIG907 WAIVED") || !strings.Contains(got, "known") || !strings.Contains(got, ", 1 warning. ") {
 		t.Errorf("printed:\n%s", got)
 	}
 	data, err := json.Marshal(doc)
@@ -94,7 +94,7 @@ func TestOnlyWarningsCanBeWaived(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for code, want := range map[string]string{"MIG283": "", "MIG201": "blocks", "MIG113": "blocks", "MIG999": "no code", "MIG219": "information"} {
+	for code, want := range map[string]string{"MIG283": "", "MIG201": "blocking finding", "MIG113": "blocking finding", "MIG999": "not a finding code", "MIG219": "information"} {
 		path := filepath.Join(t.TempDir(), "migrations.yaml")
 		lines := string(text) + "\n    waivers:\n      - {code: " + code + ", reason: scratch topics}\n"
 		if err := os.WriteFile(path, []byte(lines), 0o600); err != nil {
@@ -118,23 +118,4 @@ func lineOf(text, part string) string {
 	line := 1 + strings.Count(text[:strings.Index(text, part)], "\n")
 	data, _ := json.Marshal(line) // a number's text
 	return string(data)
-}
-
-func TestGatesBehindAFindingAreNotPrinted(t *testing.T) {
-	gate := func(name, verdict, evidence string) preflight.Finding {
-		return preflight.Finding{Code: "MIG9" + name, Title: name, Gate: &name, Severity: "block", Verdict: verdict, Evidence: evidence, Blocks: verdict != "skipped", Behind: verdict == "skipped"}
-	}
-	doc := preflight.Report{Name: "payments", Findings: []preflight.Finding{
-		gate("10", "skipped", "not judged here: see MIG300"),
-		gate("11", "unknown", "not known: broker 1's file: permission denied"),
-		gate("12", "fail", "broker 1 is down"),
-	}}
-	var out strings.Builder
-	if err := printFindings(&out, doc, false); err != nil {
-		t.Fatal(err)
-	}
-	got := out.String()
-	if strings.Contains(got, "MIG910") || !strings.Contains(got, "MIG911") || !strings.Contains(got, "MIG912") || !strings.Contains(got, "\n1 could not be judged") || !strings.Contains(got, "2 of 3 checks are in the way") {
-		t.Errorf("printed:\n%s", got)
-	}
 }

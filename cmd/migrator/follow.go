@@ -63,12 +63,12 @@ func headline(s status.Status) string {
 }
 
 func oneLine(s status.Status, now time.Time) string {
-	line := fmt.Sprintf("%s %s: %s, %s", now.UTC().Format("15:04:05"), s.Name, phaseName(s), s.RunStatus)
+	line := fmt.Sprintf("%s %s: %s, %s", now.UTC().Format("15:04:05"), s.Name, s.Position(), s.State())
 	if step := stepOf(s); step != "" {
 		line += ", " + step
 	}
 	if s.Critical() {
-		line += ", CRITICAL"
+		line += ", " + status.LabelCritical
 	}
 	line += ": " + headline(s)
 	if s.Critical() || s.Story.State == status.StoryWaiting || s.Story.State == status.StoryStopped {

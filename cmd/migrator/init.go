@@ -29,7 +29,7 @@ needs no password. Keys, ports and jump hosts are taken from ~/.ssh/config.
 
 Missing values are marked "# FILL IN:", and proposed values "# CHECK:".
 
-If ZooKeeper or the brokers require authentication, pass --login. It takes the
+If ZooKeeper or the brokers require authentication, pass --command-config. It takes the
 client.properties file that you use with Kafka's own tools, or a YAML file with the tls,
 sasl and digest keys of migrations.yaml:
 
@@ -53,7 +53,7 @@ func newInitCommand() *cobra.Command {
 		Short: "inspect a cluster and generate its migrations.yaml",
 		Long:  initLong,
 		Example: "  migrator init --zookeeper zk1:2181,zk2:2181,zk3:2181/kafka --name payments --ssh deploy\n" +
-			"  migrator init --zookeeper zk1:2181 --out -\n  migrator init --zookeeper zk1:2182 --login /etc/kafka/client.properties",
+			"  migrator init --zookeeper zk1:2181 --out -\n  migrator init --zookeeper zk1:2182 --command-config /etc/kafka/client.properties",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if a.ssh == ownUser && len(args) == 1 {
 				a.ssh = args[0] // --ssh USER, as ssh -l takes it
@@ -66,12 +66,14 @@ func newInitCommand() *cobra.Command {
 				a.name = nameOf(a.connect)
 			}
 			if !config.ValidName(a.name) {
-				return usagef("--name %q: use up to 63 letters, digits, dots, dashes and underscores, beginning with a letter or digit", a.name)
+				return usagef("--name %q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", a.name)
 			}
 			login, err := a.sshLogin()
 			if err != nil {
 				return err
 			}
+			done := startActivity(cmd.ErrOrStderr(), "Inspecting the cluster").stop
+			defer done()
 			c, err := a.discover(cmd.Context())
 			if err != nil {
 				return err
@@ -81,12 +83,13 @@ func newInitCommand() *cobra.Command {
 			if err := survey.InspectHosts(around, &c, login); err != nil {
 				return err
 			}
+			done()
 			return writeDraft(cmd.OutOrStdout(), a.out, c)
 		},
 	}
 	cmd.Flags().StringVar(&a.connect, "zookeeper", "", "the brokers' zookeeper.connect, including the chroot")
 	cmd.Flags().StringSliceVar(&a.bootstrap, "bootstrap", nil, "brokers as host:port, if the registered listeners cannot be reached from here")
-	pathVar(cmd.Flags(), &a.login, "login", "", "credentials file: a client.properties, or YAML with tls, sasl and digest")
+	pathVar(cmd.Flags(), &a.login, "command-config", "", "credentials file: a client.properties, or YAML with tls, sasl and digest")
 	cmd.Flags().StringVar(&a.ssh, config.OverSSH, "", "also inspect the brokers' hosts, as this `user` (default: from the SSH configuration)")
 	cmd.Flags().Lookup(config.OverSSH).NoOptDefVal = ownUser
 	pathVar(cmd.Flags(), &a.key, "key", "", "private key `file` for --ssh (default: from the SSH configuration)")
@@ -155,7 +158,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	case err != nil:
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	_, err := fmt.Fprintf(stdout, "%s: %d brokers of cluster %s; %d places to fill in, %d proposals to check (grep -E 'FILL IN|CHECK' %s)\n%s",
+	_, err := fmt.Fprintf(stdout, "%s: %d brokers of cluster %s; %d values to fill in, %d suggestions to review (grep -E 'FILL IN|CHECK' %s)\n%s",
 		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
 	if err == nil && len(c.Absent) > 0 {
 		_, err = fmt.Fprintln(stdout, "WARNING: "+c.Missing())
@@ -166,7 +169,7 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	if err := writeUnit(stdout, filepath.Dir(out), c); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(stdout, "then: migrator preflight %s --config %s\n", c.Name, out)
+	_, err = fmt.Fprintf(stdout, "Next, run: migrator preflight %s --config %s\n", c.Name, out)
 	return err
 }
 
@@ -182,7 +185,7 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 		_, err := fmt.Fprintf(stdout, "%s exists and is not overwritten: check that it matches\n", file)
 		return err
 	case err != nil:
-		return fmt.Errorf("write the controllers' unit: %w", err)
+		return fmt.Errorf("write the controller unit: %w", err)
 	}
 	_, err := fmt.Fprintf(stdout, "%s: a systemd unit for the controllers. Copy it to /etc/systemd/system on their hosts, then run systemctl daemon-reload there\n", file)
 	return err

@@ -18,9 +18,9 @@ func newJournalCommand() *cobra.Command {
 	var asJSON bool
 	var after uint64
 	cmd := &cobra.Command{
-		Use:     "journal [NAME]",
+		Use:     "history [NAME]",
 		Short:   "print the journal of a migration, oldest entry first",
-		Example: "  migrator journal payments\n  migrator journal payments --after 120 --json",
+		Example: "  migrator history payments\n  migrator history payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			entries, err := c.Journal(cmd.Context(), name, after)
@@ -59,12 +59,12 @@ func printJournal(w io.Writer, entries []journal.Entry) error {
 func summary(b record.Body) string {
 	switch {
 	case b.Bound != nil:
-		return "cluster id " + b.Bound.ClusterID
+		return "cluster ID " + b.Bound.ClusterID
 	case b.Moved != nil:
 		return fmt.Sprintf("to %s: %s", b.Moved.To, b.Moved.Why)
 	case b.Approved != nil:
 		if p := b.Approved.Plan; p.Revert {
-			return fmt.Sprintf("way back to %s, digest %s", p.Goal(), p.Digest)
+			return fmt.Sprintf("revert to %s, digest %s", p.Goal(), p.Digest)
 		}
 		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Goal(), b.Approved.Plan.Digest)
 	case b.Agreed != nil:
@@ -72,14 +72,14 @@ func summary(b record.Body) string {
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():
 		return fmt.Sprintf("the first approval of digest %s was withdrawn", b.Lapsed.Digest)
 	case b.Lapsed != nil:
-		return fmt.Sprintf("the first approval of digest %s: the plan has %s now", b.Lapsed.Digest, b.Lapsed.Now)
+		return fmt.Sprintf("the first approval of digest %s is no longer valid: the plan now has digest %s", b.Lapsed.Digest, b.Lapsed.Now)
 	case b.Opened != nil:
 		if b.Opened.Why != "" {
 			return fmt.Sprintf("step %s: %s", b.Opened.Step, b.Opened.Why)
 		}
 		return "step " + b.Opened.Step
 	case b.Intent != nil:
-		return fmt.Sprintf("step %s, %s, try %d", b.Intent.Step, b.Intent.Action, b.Intent.Try)
+		return fmt.Sprintf("step %s, %s, attempt %d", b.Intent.Step, b.Intent.Action, b.Intent.Try)
 	case b.Outcome != nil:
 		return fmt.Sprintf("step %s, %s: %s %s", b.Outcome.Step, b.Outcome.Action, okWord(b.Outcome.OK), b.Outcome.Detail)
 	case b.StepDone != nil:
@@ -93,7 +93,7 @@ func summary(b record.Body) string {
 	case b.Soak != nil:
 		return fmt.Sprintf("%s of %s", b.Soak.Elapsed, b.Soak.Required)
 	case b.SoakClock != nil:
-		return strings.TrimSpace(fmt.Sprintf("%s counted %s", b.SoakClock.Elapsed, b.SoakClock.PausedBecause))
+		return strings.TrimSpace(fmt.Sprintf("%s elapsed %s", b.SoakClock.Elapsed, b.SoakClock.PausedBecause))
 	case b.Drill != nil:
 		return drillText(*b.Drill)
 	case b.Canary != nil:

@@ -14,6 +14,9 @@ func junitSuite(doc preflight.Report) junit.Suite {
 	var cases []junit.Case
 	for _, f := range doc.Findings {
 		c := junit.Case{Class: "preflight." + f.Severity, Name: f.Code + " " + f.Title}
+		if f.Gate == nil { // its title states the fault, and a passing case must not
+			c.Name = f.Code + " Rule out: " + f.Title
+		}
 		text := &junit.Text{Message: f.Evidence, Text: findingText(f)}
 		switch {
 		case f.Blocks && f.Verdict == "fail":

@@ -16,7 +16,7 @@ import (
 func newLabCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:    "lab",
-		Short:  "own and drive the processes of a cluster on this machine",
+		Short:  "manage the processes of a local test cluster",
 		Hidden: true,
 		Args:   cobra.NoArgs,
 	}
@@ -28,7 +28,7 @@ func newLabSuperviseCommand() *cobra.Command {
 	var dir string
 	cmd := &cobra.Command{
 		Use:   "supervise --dir DIR",
-		Short: "own a cluster's processes until standard input ends",
+		Short: "supervise a cluster's processes until standard input is closed",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return lab.Supervise(cmd.Context(), dir, cmd.InOrStdin())
@@ -70,7 +70,7 @@ func labControl(ctx context.Context, cmd *cobra.Command, dir, verb, node string,
 }
 
 func requireDir(cmd *cobra.Command, dir *string) {
-	pathVar(cmd.Flags(), dir, "dir", "", "the cluster's folder")
+	pathVar(cmd.Flags(), dir, "dir", "", "the cluster's directory")
 	// Only an unknown flag's name makes this fail.
 	_ = cmd.MarkFlagRequired("dir")
 }

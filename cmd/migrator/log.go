@@ -13,9 +13,9 @@ func newLogCommand() *cobra.Command {
 	var node int32
 	var most int
 	cmd := &cobra.Command{
-		Use:     "log [NAME] --node ID",
+		Use:     "logs [NAME] --node ID",
 		Short:   "show the last lines of a node's server logs",
-		Example: "  migrator log payments --node 2\n  migrator log payments --node 2 --lines 500",
+		Example: "  migrator logs payments --node 2\n  migrator logs payments --node 2 --lines 500",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			if !cmd.Flags().Changed("node") || most < 1 {

@@ -66,7 +66,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gat
 		newFileCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand())
 	add("kraft", "Maintain any KRaft cluster:", newQuorumCommand())
 	add("try", "Try and rehearse:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
-	add("besides", "Besides:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
+	add("besides", "Reference and administration:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
 	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())
 	configureHelp(root)
 	addAliases(root)

@@ -16,7 +16,7 @@ func newNotifyCommand() *cobra.Command {
 		Short: "test notifications",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return usageWithExample(cmd.Commands()[0], "a subcommand is missing")
+			return usagef("notify needs a subcommand, such as: migrator notify test NAME")
 		},
 	}
 	cmd.AddCommand(newNotifyTestCommand())
@@ -64,7 +64,7 @@ func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error
 		said := t.Answer
 		if t.Error != "" {
 			lost++
-			said = "did not arrive: " + t.Error
+			said = "not delivered: " + t.Error
 		}
 		if !asJSON && broken == nil {
 			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-16s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(said))
@@ -76,5 +76,5 @@ func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error
 	if broken != nil || lost == 0 {
 		return broken
 	}
-	return &answered{code: exitFailed, text: fmt.Sprintf("%d of %d messages did not arrive", lost, len(all))}
+	return &answered{code: exitFailed, text: fmt.Sprintf("%d of %d notifications were not delivered", lost, len(all))}
 }

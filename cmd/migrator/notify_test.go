@@ -36,13 +36,13 @@ func TestATestMessageOfEachKindIsSentAndEachAnswerShown(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, out, errs := say(t, "notify", "test", "small", "--config", path)
-	if code != exitFailed || !strings.Contains(errs, "1 of 10 messages did not arrive") || strings.Contains(out+errs, "hunter2") {
+	if code != exitFailed || !strings.Contains(errs, "1 of 10 notifications were not delivered") || strings.Contains(out+errs, "hunter2") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 	for _, kind := range notify.Kinds() {
 		want := "HTTP 200 heard [redacted]"
 		if kind == refuse {
-			want = "did not arrive: HTTP 403"
+			want = "not delivered: HTTP 403"
 		}
 		if !strings.Contains(out, string(kind)+" ") || !strings.Contains(out, want) {
 			t.Errorf("nothing of %s: %s in\n%s", kind, want, out)

@@ -35,7 +35,7 @@ func pathVar(flags *pflag.FlagSet, to *string, name, value, usage string) {
 // firstPath is the path before the names, and says so to whom took it the other way round.
 func firstPath(cmd *cobra.Command, args []string) (string, error) {
 	if len(args) > 1 && !exists(args[0]) && exists(args[1]) {
-		return "", usageWithExample(cmd, "the file comes first, then the name")
+		return "", usageWithExample(cmd, "specify the file first, then the name")
 	}
 	return pathArgument(args[0])
 }

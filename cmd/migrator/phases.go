@@ -29,7 +29,7 @@ func phaseRows() []phaseRow {
 		p, _ := catalog.To(at.Phase)
 		approval := "as configured"
 		if p.Confirm {
-			approval = "always, with the cluster's name typed"
+			approval = "always, confirmed with the migration's name"
 		}
 		rows = append(rows, phaseRow{Phase: at.Phase, Where: at.Where, Enter: p.Enter, Work: p.Work, Done: at.Done, WayBack: at.WayBack, Approval: approval, Rest: at.Rest})
 	}
@@ -62,8 +62,8 @@ func printPhases(w io.Writer, rows []phaseRow) error {
 			b.WriteString("\n")
 		}
 		fmt.Fprintf(&b, "%s\n", r.Phase)
-		for _, line := range [][2]string{{"where", r.Where}, {"plan", r.Work}, {"begins when", strings.Join(r.Enter, ", ")},
-			{"complete when", strings.Join(r.Done, ", ")}, {"way back", r.WayBack}, {"approval", r.Approval}, {"rest here", r.Rest}} {
+		for _, line := range [][2]string{{"where", r.Where}, {"plan", r.Work}, {"entry gates", strings.Join(r.Enter, ", ")},
+			{"exit gates", strings.Join(r.Done, ", ")}, {"revert", r.WayBack}, {"approval", r.Approval}, {"safe to stay", r.Rest}} {
 			fmt.Fprintf(&b, "  %-14s %s\n", line[0]+":", line[1])
 		}
 	}

@@ -3,19 +3,23 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/preflight"
 )
 
 func newPlanCommand() *cobra.Command {
 	var path, phase string
-	var asJSON bool
+	var asJSON, everyStep bool
 	var b book
 	var j upgradeFlags
 	cmd := &cobra.Command{
@@ -24,6 +28,9 @@ func newPlanCommand() *cobra.Command {
 		Long: `plan reads the cluster and prints the next plan. It changes nothing. For the same cluster
 state and configuration, the digest equals that of the service. The service can still offer
 a different plan, because only it knows which soaks and drills have passed.
+
+Identical steps and diffs are printed once, and a node whose diff differs from the majority
+is marked as an outlier. plan exits 3 if a gate or a preflight finding blocks the next plan.
 
 --journey prints all plans up to Kafka 4.x, with their restarts and estimated times, for
 both upgrade routes. It requires the software key in migrations.yaml.
@@ -56,7 +63,9 @@ does not.`,
 			if err != nil {
 				return err
 			}
+			reading := startActivity(cmd.ErrOrStderr(), "Reading the cluster")
 			s, err := dryrun.Look(cmd.Context(), m, want, b.kept(m), newLog(cmd, p.LogLevel))
+			reading.stop()
 			if err != nil {
 				return err
 			}
@@ -71,19 +80,49 @@ does not.`,
 				return b.print(cmd.OutOrStdout(), built, s, m)
 			}
 			if phase == "" && built.Plan.Phase == cluster.DualWrite {
-				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether soak and drills have passed: --phase finalize shows the plan after them")
+				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether the soak and the drills have passed; --phase finalize shows the plan that follows them")
 			}
 			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
 			if asJSON {
-				return printJSON(cmd.OutOrStdout(), planDoc{shown})
+				err = printJSON(cmd.OutOrStdout(), planDoc{shown})
+			} else {
+				err = printPlan(cmd.OutOrStdout(), m.Name, shown, everyStep)
 			}
-			return printPlan(cmd.OutOrStdout(), m.Name, shown)
+			if err != nil || phase != "" || built.Plan.Revert {
+				return err // a preview of a later plan, or a revert, which no finding blocks
+			}
+			return checkCanStart(cmd, s, m, path)
 		},
 	}
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
 	cmd.Flags().StringVar(&phase, "phase", "", "show the plan of this phase instead of the next plan; during an upgrade, also a plan name")
+	cmd.Flags().BoolVar(&everyStep, "all", false, "print every step and diff, instead of grouping identical ones")
 	b.flags(cmd)
 	j.flags(cmd)
 	return cmd
+}
+
+// checkCanStart applies what the service would before it offers the plan: the gates, and
+// the findings if the plan is gated on them.
+func checkCanStart(cmd *cobra.Command, s dryrun.Seen, m config.Migration, configPath string) error {
+	report := preflight.Of(s, m)
+	if slices.Contains(s.Next.Enter, gates.Preflight) {
+		checking := startActivity(cmd.ErrOrStderr(), "Running preflight")
+		var err error
+		report, err = preflight.Check(cmd.Context(), s, m, checking.counter("znodes found so far"))
+		checking.stop()
+		if err != nil {
+			return err
+		}
+	}
+	if report.Passed {
+		return nil
+	}
+	text := "this plan cannot start yet:"
+	for _, f := range grouped(report)[groupBlocking] {
+		text += "\n  " + f.Code + " " + f.Headline()
+	}
+	details := status.Status{Name: m.Name, ConfigPath: configPath}.PreflightCommand()
+	return &answered{code: exitRefused, text: text + "\nFor the remedies, run: " + details}
 }

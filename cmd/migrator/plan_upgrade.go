@@ -53,24 +53,24 @@ type upgradeDoc struct {
 
 func (j *upgradeFlags) print(w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
 	if !s.Located.OK {
-		return &answered{code: exitRefused, text: fmt.Sprintf("no journey for %s: %s", m.Name, s.Located.Why)}
+		return &answered{code: exitRefused, text: fmt.Sprintf("cannot list the plans for %s: %s", m.Name, s.Located.Why)}
 	}
 	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
 	if asJSON {
 		return printJSON(w, doc)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "journey of %s: from Kafka %s with ZooKeeper to %s without; now in phase %s\n", doc.Name, doc.From, doc.To, s.Located.Phase)
+	fmt.Fprintf(&b, "Plans for %s: from Kafka %s with ZooKeeper to Kafka %s with KRaft. The cluster is in phase %s.\n", doc.Name, doc.From, doc.To, s.Located.Phase)
 	for i, r := range doc.Routes {
 		writeRoute(&b, r, i == 0)
 	}
 	if len(doc.Routes[0].Legs) > 0 {
-		fmt.Fprintf(&b, "\nTimes count %s for a broker's restart; say yours with --restart. One plan in full: --phase NAME.\n", j.restart)
+		fmt.Fprintf(&b, "\nTimes assume %s for each broker restart; set yours with --restart. Use --phase NAME to see one plan in full.\n", j.restart)
 	}
 	if m.Installs(cluster.Series4) == "" {
-		b.WriteString("For the plans from an older Kafka to 3.9 and on to 4.x, give the nodes `software` in migrations.yaml.\n")
+		b.WriteString("To include the upgrades to Kafka 3.9 and 4.x, add `software` to the nodes in migrations.yaml.\n")
 	}
-	b.WriteString("\nLeft to change elsewhere:\n")
+	b.WriteString("\nChanges outside Kafka:\n")
 	for _, text := range doc.Elsewhere {
 		b.WriteString("  - " + text + "\n")
 	}
@@ -84,15 +84,15 @@ func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {
 	}
 	switch {
 	case r.Closed != "":
-		fmt.Fprintf(b, "\nroute %s (%s) is closed: %s\n", r.Name, how, r.Closed)
+		fmt.Fprintf(b, "\nRoute %s (%s) is not available: %s\n", r.Name, how, r.Closed)
 		return
 	case len(r.Legs) == 0:
-		b.WriteString("\nNo plan is left.\n")
+		b.WriteString("\nNo plans remain.\n")
 		return
 	}
-	fmt.Fprintf(b, "\nroute %s (%s): about %s of work; restarts of each broker: %d, %d of them until ZooKeeper is left\n\n", r.Name, how, status.Lasting(r.Seconds), r.BrokerRestarts, r.RestartsToKRaft)
+	fmt.Fprintf(b, "\nRoute %s (%s): about %s of work; %d restarts of each broker, %d of them before the migration is finalized\n\n", r.Name, how, status.Lasting(r.Seconds), r.BrokerRestarts, r.RestartsToKRaft)
 	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "  plan\twhat\trestarts\ttime\trest after\tway back")
+	fmt.Fprintln(t, "  plan\tdescription\trestarts\ttime\tcan pause after\trevert")
 	for _, l := range r.Legs {
 		name, took, rest := l.Plan, status.Lasting(l.Seconds), "no"
 		if l.Optional {

@@ -25,7 +25,7 @@ func TestNothingUnknownOrFailingPassesPreflight(t *testing.T) {
 		"a gate without an answer":           {dryrun.Seen{Judgement: verdict(gates.Unknown)}, "MIG145"},
 		"a phase that cannot be told":        {dryrun.Seen{Judgement: verdict(gates.Pass), Located: phases.Located{Why: "broker 1: timeout"}}, "MIG001"},
 		"a state that nobody may touch":      {dryrun.Seen{Located: phases.Located{Emergency: "finalized too early"}}, "MIG001"},
-		"a cluster that can only go back":    {dryrun.Seen{Located: phases.Located{OK: true, Phase: cluster.Load, Refused: "only the way back is open"}}, "MIG001"},
+		"a cluster that can only go back":    {dryrun.Seen{Located: phases.Located{OK: true, Phase: cluster.Load, Refused: "only safe action is a revert"}}, "MIG001"},
 		"a plan that cannot be made of this": {dryrun.Seen{Located: phases.Located{OK: true, Phase: cluster.Initial}, ClusterID: "A43R"}, "MIG002"},
 	} {
 		t.Run(name, func(t *testing.T) {

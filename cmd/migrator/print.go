@@ -21,28 +21,28 @@ func printStatuses(w io.Writer, all []status.Status) error {
 		writeStatus(&b, s)
 	}
 	if len(all) == 0 {
-		b.WriteString("this service has no migration\n")
+		b.WriteString("this service has no migrations\n")
 	}
 	return printText(w, b.String())
 }
 
 func writeStatus(b *strings.Builder, s status.Status) {
 	complete := ""
-	if s.PhaseComplete {
+	if s.PhaseComplete && s.Position() == "phase "+phaseName(s) {
 		complete = " (complete)"
 	}
-	fmt.Fprintf(b, "%s: phase %s%s, %s\n  %s\n  next: %s\n", s.Name, phaseName(s), complete, s.RunStatus, s.Headline, s.Next)
+	fmt.Fprintf(b, "%s: %s%s, %s\n  %s\n  next: %s\n", s.Name, s.Position(), complete, s.State(), s.Headline, s.Next)
 	if s.ETASeconds != nil {
 		fmt.Fprintf(b, "  time left: about %s\n", seconds(*s.ETASeconds))
 	}
 	if s.ObservedAt != nil {
-		fmt.Fprintf(b, "  seen: %s\n", utc(*s.ObservedAt))
+		fmt.Fprintf(b, "  last poll: %s\n", utc(*s.ObservedAt))
 	}
 	if s.Blocked != nil {
 		fmt.Fprintf(b, "  blocked since %s: %s\n    what to do: %s\n", utc(s.Blocked.At), s.Blocked.What, s.Blocked.ToDo)
 	}
 	if s.Window != nil {
-		fmt.Fprintf(b, "  controllerless window since %s: %s\n", utc(s.Window.Begun), s.Window.Text)
+		fmt.Fprintf(b, "  controller outage since %s: %s\n", utc(s.Window.Begun), s.Window.Text)
 	}
 	if s.Approvals != nil {
 		fmt.Fprintf(b, "  approvals: %s\n", s.Approvals.Text())
@@ -52,8 +52,8 @@ func writeStatus(b *strings.Builder, s status.Status) {
 	writeNodes(b, s.Nodes)
 	if s.Soak != nil {
 		fmt.Fprintf(b, "  soak: %s of %s in %s", seconds(s.Soak.ElapsedSeconds), seconds(s.Soak.RequiredSeconds), s.Soak.Phase)
-		writeReason(b, "; stands: ", s.Soak.PausedBecause)
-		writeReason(b, "; began anew: ", s.Soak.RestartedBecause)
+		writeReason(b, "; paused: ", s.Soak.PausedBecause)
+		writeReason(b, "; reset: ", s.Soak.RestartedBecause)
 		b.WriteString("\n")
 	}
 	if s.Drill != nil {
@@ -63,15 +63,15 @@ func writeStatus(b *strings.Builder, s status.Status) {
 		}
 	}
 	if s.Canary != nil {
-		fmt.Fprintf(b, "  our own client: %d sent, %d acknowledged, %d lost%s, longest stall %.0f ms\n", s.Canary.Sent, s.Canary.Acked, s.Canary.Lost, unchecked(*s.Canary), s.Canary.LongestStallMS)
+		fmt.Fprintf(b, "  canary: %d sent, %d acknowledged, %d lost%s, longest stall %.0f ms\n", s.Canary.Sent, s.Canary.Acked, s.Canary.Lost, unchecked(*s.Canary), s.Canary.LongestStallMS)
 	}
 	if s.Epochs != nil && s.Epochs.Margin != nil {
 		fmt.Fprintf(b, "  epoch margin: %d\n", *s.Epochs.Margin)
 		if *s.Epochs.Margin < 0 {
-			b.WriteString("    a way back raises /controller_epoch before a broker takes over\n")
+			b.WriteString("    a revert raises /controller_epoch before a broker becomes the controller\n")
 		}
 	}
-	fmt.Fprintf(b, "  way back: %s\n", wayBack(s.Revert))
+	fmt.Fprintf(b, "  revert: %s\n", wayBack(s.Revert))
 	if s.Plan != nil {
 		running := "offered"
 		if s.Plan.Running {
@@ -85,7 +85,7 @@ func unchecked(c facts.Felt) string {
 	if c.Unchecked == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", %d no longer checked", c.Unchecked)
+	return fmt.Sprintf(", %d not verifiable", c.Unchecked)
 }
 
 func writeReason(b *strings.Builder, lead string, why *string) {
@@ -96,30 +96,32 @@ func writeReason(b *strings.Builder, lead string, why *string) {
 
 func wayBack(r status.Revert) string {
 	switch {
+	case r.Software != "" && !r.Possible:
+		return "possible, to Kafka " + r.Software
 	case r.Unknown:
-		return "not known at this moment; " + r.Why
+		return "currently unknown; " + r.Why
 	case !r.Possible:
-		return "none; " + r.Why
+		return "not possible; " + r.Why
 	}
 	var ends []string
 	for _, route := range r.Routes {
 		_, end, _ := strings.Cut(route, " (")
 		ends = append(ends, strings.TrimSuffix(end, ")"))
 	}
-	return "open, " + strings.Join(ends, " or ") + "; " + r.Why
+	return "possible, " + strings.Join(ends, " or ") + "; " + r.Why
 }
 
 // drillText tells what a failover cost. ZooKeeper's own is measured as a broker restarts.
 func drillText(d facts.Drill) string {
-	what := d.Kind + " at controller " + fmt.Sprint(d.Node)
+	what := d.Kind + " drill on controller " + fmt.Sprint(d.Node)
 	if d.Baseline || d.Kind == "baseline" {
-		what = "for comparison, ZooKeeper's own failover"
+		what = "baseline failover in ZooKeeper mode"
 	}
 	var parts []string
 	for _, part := range []struct {
 		name string
 		ms   *int64
-	}{{"another led", d.LeaderMS}, {"metadata changes accepted", d.UnavailableMS}, {"both stores moved together", d.DualWriteMS}} {
+	}{{"new leader", d.LeaderMS}, {"metadata writes resumed", d.UnavailableMS}, {"dual write resumed", d.DualWriteMS}} {
 		if part.ms != nil {
 			parts = append(parts, part.name+" after "+seconds(float64(*part.ms)/1000))
 		}
@@ -164,16 +166,16 @@ func writeNodes(b *strings.Builder, nodes []status.Node) {
 			mode = string(*n.Mode)
 		}
 		if n.WantedMode != nil && (n.Mode == nil || *n.WantedMode != *n.Mode) {
-			mode += ", wanted " + string(*n.WantedMode)
+			mode += ", planned: " + string(*n.WantedMode)
 		}
 		if n.Lost {
 			mode += ", accepted as lost"
 		}
 		leads := ""
 		if n.Leader {
-			leads = ", leads"
+			leads = ", active controller"
 		}
-		fmt.Fprintf(b, "  %s %d at %s: %s%s\n", n.Role, n.ID, n.Host, mode, leads)
+		fmt.Fprintf(b, "  %s %d on %s: %s%s\n", n.Role, n.ID, n.Host, mode, leads)
 	}
 }
 

@@ -3,10 +3,13 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
 )
 
 // planDoc is what `plan --json` and `advance --json` print.
@@ -15,61 +18,133 @@ type planDoc struct {
 }
 
 // printPlan prints the plan as a person reads it; the digest stands below the diffs.
-func printPlan(w io.Writer, name string, p *status.Plan) error {
-	var b strings.Builder
+// Unless everyStep is set, what repeats an earlier step is only referred to.
+func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
+	pp := planPrinter{screen: newScreen(w), diffs: groupDiffs(p.Steps), everyStep: everyStep, reasons: map[string]bool{}}
+	title := "Plan " + p.Goal()
 	if p.Revert {
-		fmt.Fprintf(&b, "way back to %s of %s\n", p.Goal(), name)
-	} else {
-		fmt.Fprintf(&b, "plan %s of %s\n", p.Goal(), name)
+		title = "Revert to " + p.Goal()
 	}
-	given := map[string]bool{}
-	for i, s := range p.Steps {
-		fmt.Fprintf(&b, "\n%d. %s%s\n", i+1, s.Sentence, expectedTime(s.Expected))
-		for _, text := range s.Warnings {
-			fmt.Fprintf(&b, "   WARNING: %s\n", text)
-		}
-		if s.State != "planned" {
-			fmt.Fprintf(&b, "   %s\n", s.State)
-		}
-		for _, a := range s.Actions {
-			if a.State == "failed" {
-				fmt.Fprintf(&b, "   %s failed: %s\n", a.ID, a.Error)
-			}
-		}
-		if len(s.Before) > 0 {
-			fmt.Fprintf(&b, "   before: %s\n", strings.Join(s.Before, ", "))
-		}
-		if len(s.Done) > 0 {
-			fmt.Fprintf(&b, "   done when: %s\n", strings.Join(s.Done, ", "))
-		}
-		if len(s.Impact) > 0 {
-			fmt.Fprintf(&b, "   unavailable while it restarts: %s\n", strings.Join(s.Impact, ", "))
-		}
-		fmt.Fprintf(&b, "   undo: %s\n", s.Undo)
-		for _, a := range s.Step.Actions {
-			if len(a.Argv) > 0 {
-				fmt.Fprintf(&b, "   %s: %s\n", a.ID, shellquote.Join(a.Argv))
-			}
-		}
+	pp.styled(bold, "%s for %s: %s\n", title, name, humanize.Count(len(p.Steps), "step", "steps"))
+	pp.printOutliers(p.Steps)
+	for i := 0; i < len(p.Steps); {
+		i = pp.printFrom(p.Steps, i)
+	}
+	pp.printf("\n")
+	pp.printOutliers(p.Steps)
+	pp.printf("expected: %s\ndigest: %s\n", planTime(p), p.Digest)
+	return pp.flush()
+}
+
+type planPrinter struct {
+	*screen
+	diffs     diffGroups
+	everyStep bool
+	printed   []int           // the steps that were printed in full
+	reasons   map[string]bool // see newReasons
+}
+
+func (pp *planPrinter) printOutliers(steps []status.StepView) {
+	var nodes []string
+	for _, s := range steps {
 		for _, d := range s.Diffs {
-			if d.Unified == "" && len(d.Notes) == 0 {
-				continue
-			}
-			fmt.Fprintf(&b, "\n   node %d%s\n%s", d.Node, onHost(d.Host), indent(newReasons(d.Unified, given)))
-			for _, text := range d.Notes {
-				fmt.Fprintf(&b, "   look at node %d: %s\n", d.Node, text)
+			if node := fmt.Sprint(d.Node); pp.diffs.of(s, d).outlier() && !slices.Contains(nodes, node) {
+				nodes = append(nodes, node)
 			}
 		}
 	}
-	fmt.Fprintf(&b, "\nexpected: %s\ndigest: %s\n", planTime(p), p.Digest)
-	return printText(w, b.String())
+	if len(nodes) > 0 {
+		pp.styled(notice, "OUTLIERS: review the diffs of %s %s, which differ from those of most nodes\n", humanize.Plural(len(nodes), "node", "nodes"), strings.Join(nodes, ", "))
+	}
+}
+
+// printFrom prints one step, or a run of steps that repeat an earlier one, and returns
+// the index of the next step.
+func (pp *planPrinter) printFrom(steps []status.StepView, first int) int {
+	at := slices.IndexFunc(pp.printed, func(i int) bool { return pp.diffs.repeats(steps[i], steps[first]) })
+	if at < 0 || pp.everyStep {
+		pp.printed = append(pp.printed, first)
+		pp.printStep(first+1, steps[first])
+		return first + 1
+	}
+	model, next := pp.printed[at], first
+	var batches []string
+	for ; next < len(steps) && pp.diffs.repeats(steps[model], steps[next]); next++ {
+		batches = append(batches, strings.ReplaceAll(humanize.Numbers(steps[next].Batch), ", ", "+"))
+	}
+	numbers := fmt.Sprint(first + 1)
+	if next-first > 1 {
+		numbers += fmt.Sprintf("-%d", next)
+	}
+	pp.printf("\n")
+	pp.styled(bold, "%s. same as step %d, in this order, for %s %s\n", numbers, model+1, humanize.Plural(len(batches)*len(steps[first].Batch), "node", "nodes"), strings.Join(batches, ", "))
+	if state := steps[first].State; state != "planned" {
+		pp.printf("   %s\n", state)
+	}
+	return next
+}
+
+func (pp *planPrinter) printStep(number int, s status.StepView) {
+	pp.printf("\n")
+	pp.styled(bold, "%d. %s%s\n", number, s.Sentence, expectedTime(s.Expected))
+	for _, text := range s.Warnings {
+		pp.styled(notice, "   WARNING: %s\n", text)
+	}
+	if s.State != "planned" {
+		pp.printf("   %s\n", s.State)
+	}
+	for _, a := range s.Actions {
+		if a.State == "failed" {
+			pp.styled(red, "   %s failed: %s\n", a.ID, a.Error)
+		}
+	}
+	if len(s.Impact) > 0 {
+		pp.styled(yellow, "   unavailable during the restart: %s\n", strings.Join(s.Impact, ", "))
+	}
+	if len(s.Before) > 0 {
+		pp.styled(faint, "   gates before: %s\n", strings.Join(s.Before, ", "))
+	}
+	if len(s.Done) > 0 {
+		pp.styled(faint, "   gates after: %s\n", strings.Join(s.Done, ", "))
+	}
+	pp.printf("   undo: %s\n", s.Undo)
+	for _, a := range s.Step.Actions {
+		if len(a.Argv) > 0 {
+			pp.printf("   %s: %s\n", a.ID, shellquote.Join(a.Argv))
+		}
+	}
+	for _, d := range s.Diffs {
+		if d.Unified != "" || len(d.Notes) > 0 {
+			pp.printDiff(d, pp.diffs.of(s, d))
+		}
+	}
+}
+
+func (pp *planPrinter) printDiff(d plan.Diff, g *diffGroup) {
+	if g.first.Node != d.Node && !pp.everyStep {
+		pp.printf("   node %d%s: same change as node %d\n", d.Node, onHost(d.Host), g.first.Node)
+		return
+	}
+	pp.printf("\n   node %d%s\n", d.Node, onHost(d.Host))
+	if g.outlier() {
+		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", g.majority.size, g.majority.first.Node)
+		for _, line := range g.differences() {
+			pp.styled(yellow, "     %s\n", line)
+		}
+	}
+	for line := range strings.Lines(newReasons(d.Unified, pp.reasons)) {
+		pp.styled(map[byte]style{'+': green, '-': red}[line[0]], "   %s", line)
+	}
+	for _, text := range d.Notes {
+		pp.styled(yellow, "   note: %s\n", text)
+	}
 }
 
 func onHost(host string) string {
 	if host == "" { // planned by an earlier release
 		return ""
 	}
-	return " at " + host
+	return " on " + host
 }
 
 // newReasons is a diff without the reasons that a node before it had for the same key:
@@ -112,16 +187,8 @@ func planTime(p *status.Plan) string {
 	case !open:
 		return "about " + seconds(total)
 	case p.Revert:
-		return "about " + seconds(total) + ", and the time that dual write needs to catch up"
+		return "about " + seconds(total) + ", plus the time for dual write to catch up"
 	default:
-		return "about " + seconds(total) + ", and the soak on top"
+		return "about " + seconds(total) + ", plus the soak"
 	}
-}
-
-func indent(text string) string {
-	var b strings.Builder
-	for line := range strings.Lines(text) {
-		b.WriteString("   " + line)
-	}
-	return b.String()
 }

@@ -68,7 +68,7 @@ func (f *quorumFlags) byNameOrAddress(cmd *cobra.Command) {
 	f.byName(cmd)
 	cmd.Flags().StringSliceVar(&f.controllers, "controllers", nil, "all controllers, as host:port or id@host:port, instead of a migrations.yaml")
 	cmd.Flags().StringSliceVar(&f.brokers, "brokers", nil, "with --controllers: one or two brokers as host:port, to detect a working quorum that this host cannot reach")
-	pathVar(cmd.Flags(), &f.login, "login", "", "with --controllers: a client.properties file with TLS and SASL properties")
+	pathVar(cmd.Flags(), &f.login, "command-config", "", "with --controllers: a client.properties file with TLS and SASL properties")
 	pathVar(cmd.Flags(), &f.brokerLogin, "broker-login", "", "client.properties file for --brokers (default: the same as for the controllers)")
 }
 
@@ -88,7 +88,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	case byAddress:
 		return f.targetFromAddresses()
 	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
-		return quorumTarget{}, usagef("--login and --brokers require --controllers: otherwise migrations.yaml provides both")
+		return quorumTarget{}, usagef("--command-config and --brokers require --controllers: otherwise migrations.yaml provides both")
 	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
 		return quorumTarget{}, usagef("pass addresses with a flag: %s --controllers %s", cmd.CommandPath(), args[0])
 	case f.config == "" && !isConfig(strings.Join(args, "")) && !slices.ContainsFunc(defaultConfigPaths(), exists):

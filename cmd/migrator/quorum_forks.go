@@ -17,7 +17,7 @@ func (t quorumTarget) addForks(ctx context.Context, doc *healthDoc) {
 		doc.ToDo = append(doc.ToDo, "This quorum was recovered, and its brokers could not be checked for a forked history: "+err.Error()+".")
 		return
 	}
-	command := "`migrator quorum return " + t.which + "`"
+	command := "`migrator quorum rejoin " + t.which + "`"
 	var todo []string
 	var running []int32
 	for _, f := range forks.Found {

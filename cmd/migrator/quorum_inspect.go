@@ -103,10 +103,10 @@ func (d inspectDoc) text() string {
 		if f.Cut != nil {
 			say(true, "Kafka will truncate %s at byte %d, and drop everything after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)
 		}
-		say(i > 0 && f.Relation == kraftlog.Equal, "the same as the newest")
-		say(f.Relation == kraftlog.Behind, "%d records behind", d.Folders[0].End-f.End)
-		say(f.Relation == kraftlog.Forked, "FORK at offset %d: the newest log does not have its last %d records", f.Shared, f.End-f.Shared)
-		say(f.Relation == kraftlog.Conflict, "FORK within one epoch at offset %d: two leaders wrote these logs, or one is damaged", f.Shared)
+		say(i > 0 && f.Relation == kraftlog.Equal, "identical to the newest log")
+		say(f.Relation == kraftlog.Behind, "%d metadata records behind", d.Folders[0].End-f.End)
+		say(f.Relation == kraftlog.Forked, "FORK at offset %d: the newest log does not have its last %d metadata records", f.Shared, f.End-f.Shared)
+		say(f.Relation == kraftlog.Conflict, "FORK within one epoch at offset %d: two leaders wrote these logs, or one is corrupt", f.Shared)
 		say(f.Relation == kraftlog.Apart, "it ends before the first segment of the newest log, so a fork cannot be detected")
 		writeList(&b, fmt.Sprintf("%s (node %s)", f.Dir, cmp.Or(f.NodeID, "unknown")), slices.Concat(lines, prefixed("lacks: ", f.Lacks), prefixed("only here: ", f.Only)))
 	}
@@ -121,7 +121,7 @@ func prefixed(prefix string, entries []string) []string {
 		out = append(out, prefix+e)
 	}
 	if len(entries) > most {
-		out = append(out, fmt.Sprintf("%sand %d more, which --json lists", prefix, len(entries)-most))
+		out = append(out, fmt.Sprintf("%sand %d more (--json lists all)", prefix, len(entries)-most))
 	}
 	return out
 }

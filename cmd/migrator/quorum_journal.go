@@ -47,7 +47,7 @@ func newQuorumJournalCommand() *cobra.Command {
 func writeRun(b *strings.Builder, run *recoveryrun.Run) {
 	fmt.Fprintf(b, "\n%s %s, plan %s, approved by %s\n", run.At.UTC().Format(time.RFC3339), run.Plan.Title(), run.Plan.Digest, run.By)
 	for _, sentence := range run.Plan.Sentences {
-		fmt.Fprintf(b, "typed: %s\n", sentence)
+		fmt.Fprintf(b, "confirmed: %s\n", sentence)
 	}
 	if o := run.Emergency; o != nil {
 		fmt.Fprintf(b, "EMERGENCY OVERRIDE by %s at %s, from step %d\n", o.By, o.At.UTC().Format(time.RFC3339), o.Step+1)

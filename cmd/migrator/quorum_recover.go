@@ -50,14 +50,14 @@ backups, so that you can plan again.` + approvalHelp,
 func newQuorumReturnCommand() *cobra.Command {
 	return repairCommand(recovery.VerbReturn, recovery.Return, &cobra.Command{
 		Short: "add lost, repaired or new controllers to a working quorum",
-		Long: `return makes the controllers in migrations.yaml the voters of the quorum. The old metadata
+		Long: `rejoin makes the controllers in migrations.yaml the voters of the quorum. The old metadata
 log of a lost controller is moved aside. Changes that only this log contains are listed,
 so that you can repeat them. Failed voters that are no longer in the file are removed.
 
 Brokers whose voter list is incomplete restart one at a time. On a dynamic quorum, they
 restart only if their bootstrap list has too few live voters. To replace a single failed
 controller, use "migrator quorum replace".` + approvalHelp,
-		Example: "  migrator quorum return payments\n  migrator quorum return payments --dynamic",
+		Example: "  migrator quorum rejoin payments\n  migrator quorum rejoin payments --dynamic",
 	})
 }
 
@@ -102,7 +102,7 @@ type repairDoc struct {
 func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
 	var f quorumFlags
 	r := repair{cmd: cmd, verb: verb, build: build}
-	cmd.Use, cmd.Args = verb+" [NAME]", cobra.MaximumNArgs(1)
+	cmd.Use, cmd.Args = commandOf(verb)+" [NAME]", cobra.MaximumNArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if r.target, err = f.target(cmd, args); err != nil {
 			return err
@@ -135,7 +135,7 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 	}
 	cmd.Flags().StringVar(&r.digest, "digest", "", "approve the plan with this digest")
 	cmd.Flags().StringArrayVar(&r.confirmed, "confirm", nil, "a confirmation sentence that the plan requires; repeat the flag for each")
-	cmd.Flags().BoolVar(&r.anew, "anew", false, "discard an unfinished plan, and plan again from the current state")
+	cmd.Flags().BoolVar(&r.anew, "replan", false, "discard an unfinished plan, and plan again from the current state")
 	cmd.Flags().BoolVar(&r.emergency, "emergency", false, "skip gates.command, ignore failing hooks and a running service; recorded in the journal")
 	if verb == recovery.VerbRecover {
 		cmd.Flags().BoolVar(&r.abort, "abort", false, "undo an unfinished recovery whose quorum has committed nothing")
@@ -166,7 +166,7 @@ func (r *repair) run(j *recoveryrun.Journal) error {
 		}
 	case last.Open() && !r.anew:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
-			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, last.Plan.Verb, r.target.which)
+			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, commandOf(last.Plan.Verb), r.target.which)
 		}
 		r.tell(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
@@ -263,10 +263,18 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 	}
 	for _, sentence := range p.Sentences {
 		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {
-			return p, &answered{code: exitWaiting, text: fmt.Sprintf("not started. If it is true, add --confirm %q", sentence)}
+			return p, &answered{code: exitWaiting, text: fmt.Sprintf("not started. If this statement is true, add --confirm %q", sentence)}
 		}
 	}
 	return p, nil
+}
+
+// commandOf is the command for a plan's verb. Journals and JSON keep the verb "return".
+func commandOf(verb string) string {
+	if verb == recovery.VerbReturn {
+		return "rejoin"
+	}
+	return verb
 }
 
 // finalVerb is the verb that an operator types last.
@@ -274,7 +282,7 @@ func (r *repair) finalVerb() string {
 	if r.abort {
 		return "abort"
 	}
-	return r.verb
+	return commandOf(r.verb)
 }
 
 // approval is the command that starts a plan.
@@ -308,7 +316,7 @@ func (r *repair) approval(p recovery.Plan) string {
 	for _, sentence := range p.Sentences {
 		flags = append(flags, "--confirm", sentence)
 	}
-	return fmt.Sprintf("migrator quorum %s %s %s", r.verb, r.target.which, shellquote.Join(flags))
+	return fmt.Sprintf("migrator quorum %s %s %s", commandOf(r.verb), r.target.which, shellquote.Join(flags))
 }
 
 func (r *repair) tell(line string) {
@@ -366,7 +374,7 @@ func (r *repair) show(p recovery.Plan) error {
 	for _, held := range p.Held {
 		writeList(&b, fmt.Sprintf("Node %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
 	}
-	writeList(&b, "Price", p.Price)
+	writeList(&b, "Consequences", p.Price)
 	writeList(&b, "Remaining manual steps", p.Left)
 	return printText(r.cmd.OutOrStdout(), b.String())
 }

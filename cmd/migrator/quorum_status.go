@@ -143,7 +143,7 @@ func (t quorumTarget) applyJournal(doc *healthDoc) {
 	case err != nil:
 		doc.ToDo = append(doc.ToDo, "Could not check for an unfinished recovery: "+err.Error())
 	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), run.Plan.Verb, t.which)}
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), commandOf(run.Plan.Verb), t.which)}
 		if run.Failure != "" {
 			doc.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, doc.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {
@@ -202,9 +202,9 @@ func (d healthDoc) text() string {
 	}
 	_ = table.Flush() // into memory
 	if d.Verdict.Commits() {
-		writeList(&b, "Thin", d.Weak)
+		writeList(&b, "Risks", d.Weak)
 	}
-	writeList(&b, "Do", d.ToDo)
+	writeList(&b, "Action", d.ToDo)
 	return b.String()
 }
 

@@ -21,7 +21,7 @@ import (
 func newRehearsalCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "rehearsal",
-		Short: "register a green rehearsal, for require_rehearsal, and list those registered",
+		Short: "register and list successful rehearsals, for require_rehearsal",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
@@ -32,13 +32,14 @@ func newRehearsalCommand() *cobra.Command {
 func newRehearsalAddCommand() *cobra.Command {
 	return withServer(&cobra.Command{
 		Use:   "add PACK [NAME...]",
-		Short: "register the evidence pack of a green rehearsal with a migration",
-		Long: `add checks the pack (the folder "evidence" that migrator rehearse --config left) against
-its checksums, judges it anew, and registers it with the named migrations, without a
-name with all of the service. What was altered, is not green, is too old or of another
-shape is refused (exit 3) with the reason. Of the same shape is what has the Kafka
-version, what is restarted at once, roles, their changes of mode, and the keys that
-are set for them; ids, hosts, numbers of nodes and values may differ.`,
+		Short: "register the evidence of a successful rehearsal with a migration",
+		Long: `add verifies the checksums of an evidence pack (the "evidence" directory that
+"migrator rehearse --config" writes), evaluates it again, and registers it with the named
+migrations, or with all migrations if you name none.
+
+A pack is rejected (exit 3) if it was altered, shows a failed rehearsal, is too old, or does
+not match the migration. It matches if the Kafka version, the batch type, the mode changes
+and the property keys are the same. IDs, hosts, node counts and values may differ.`,
 		Example: "  migrator rehearsal add rehearsal/evidence payments",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -78,7 +79,7 @@ func register(cmd *cobra.Command, c *client.Client, r gates.Rehearsal, names []s
 	for _, name := range names {
 		err := c.Rehearsal(cmd.Context(), name, client.Command{Actor: whoAmI(), Rehearsal: &r})
 		if err == nil {
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: registered the rehearsal on %s (pack %.12s)\n", name, r.Name, r.Pack)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: registered the rehearsal on %s (evidence %.12s)\n", name, r.Name, r.Pack)
 		}
 		errs = append(errs, err)
 	}
@@ -95,7 +96,7 @@ func newRehearsalListCommand() *cobra.Command {
 	var asJSON bool
 	cmd := withServer(&cobra.Command{
 		Use:     "list [NAME]",
-		Short:   "list the registered rehearsals; whether one counts says the gate `rehearsed`",
+		Short:   "list the registered rehearsals; the gate `rehearsed` decides whether one is valid",
 		Example: "  migrator rehearsal list payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -154,7 +155,7 @@ func printRehearsals(w io.Writer, list []rehearsedFor) error {
 	}
 	var b strings.Builder
 	for _, r := range list {
-		fmt.Fprintf(&b, "%s: rehearsed on %s (cluster %s, Kafka %s), ended %s; pack %.12s, registered %s by %s\n", r.Migration, r.Name, r.ClusterID, r.Shape.KafkaVersion,
+		fmt.Fprintf(&b, "%s: rehearsed on %s (cluster %s, Kafka %s), finished %s; evidence %.12s, registered %s by %s\n", r.Migration, r.Name, r.ClusterID, r.Shape.KafkaVersion,
 			r.Ended.UTC().Format(time.RFC3339), r.Pack, r.At.UTC().Format(time.RFC3339), r.By)
 	}
 	return printText(w, b.String())

@@ -87,7 +87,7 @@ type existing struct {
 // Flags that make sense for one kind of rehearsal only.
 var (
 	throwawayFlags = []string{"keep", "brokers", "soak", "roll", "kafka", "from", "route", "revert-from", "from-backup", "identity"}
-	existingFlags  = []string{"name", "data", "junit", "then-revert", "patience", "json"}
+	existingFlags  = []string{"name", "data", "junit", "then-revert", "gate-timeout", "json"}
 )
 
 func (e *existing) flags(cmd *cobra.Command) {
@@ -98,7 +98,7 @@ func (e *existing) flags(cmd *cobra.Command) {
 	pathVar(f, &e.junit, "junit", "", "JUnit XML with a case for each gate and step (default <out>/junit.xml)")
 	f.StringVar(&e.to, "to", "", "target Kafka version of an upgrade (default 4.1); with --config: the last phase to complete, initial, load or dual-write (default finalize)")
 	f.BoolVar(&e.revert, "then-revert", false, "after the dual-write soak and drills, revert to ZooKeeper instead of finalizing")
-	f.DurationVar(&e.patience, "patience", 0, "how long gates may block while no plan is running (default: the migration's step_timeout)")
+	f.DurationVar(&e.patience, "gate-timeout", 0, "how long gates may block while no plan is running (default: the migration's step_timeout)")
 	jsonFlag(cmd, &e.json)
 }
 

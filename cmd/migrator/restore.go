@@ -194,9 +194,10 @@ func doRestore(ctx context.Context, cmd *cobra.Command, m config.Migration, doc 
 		}
 		return err
 	}
-	meter := newMeter(cmd.ErrOrStderr(), "steps")
-	defer meter.end()
-	return z.Restore(ctx, epoch.ZnodeVersion, doc.Steps, func(n int) { meter.tell(n, len(doc.Steps)) })
+	meter := startActivity(cmd.ErrOrStderr(), "Restoring")
+	defer meter.stop()
+	count := meter.counter("steps")
+	return z.Restore(ctx, epoch.ZnodeVersion, doc.Steps, func(n int) { count(n, len(doc.Steps)) })
 }
 
 func printRestore(cmd *cobra.Command, doc restoreDoc, asJSON bool) error {
@@ -226,6 +227,6 @@ func describeRestore(doc restoreDoc) string {
 	if doc.Done {
 		verb = ""
 	}
-	fmt.Fprintf(&b, "%d %screated, %d %schanged, %d left; digest %s\n", counts[znodebackup.Create], verb, counts[znodebackup.Change], verb, counts[znodebackup.Leave], doc.Digest)
+	fmt.Fprintf(&b, "%d %screated, %d %schanged, %d unchanged; digest %s\n", counts[znodebackup.Create], verb, counts[znodebackup.Change], verb, counts[znodebackup.Leave], doc.Digest)
 	return b.String()
 }

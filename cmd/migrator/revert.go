@@ -73,7 +73,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	if f.json {
 		return f.order, errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
 	}
-	if err := printPlan(cmd.OutOrStdout(), name, r.Plan); err != nil {
+	if err := printPlan(cmd.OutOrStdout(), name, r.Plan, false); err != nil {
 		return f.order, err
 	}
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {

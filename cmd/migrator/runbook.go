@@ -93,7 +93,7 @@ func writeFiles(folder string, built planner.Built) error {
 	for _, f := range runbook.Files(built.Plan) {
 		data, ok := built.Contents[f.SHA]
 		if !ok {
-			return fmt.Errorf("the content %s of %s is not known", f.SHA, f.Name)
+			return fmt.Errorf("the content %s of %s is unknown", f.SHA, f.Name)
 		}
 		if err := writeNew(filepath.Join(folder, f.Name), data); err != nil {
 			return err

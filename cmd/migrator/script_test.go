@@ -89,7 +89,7 @@ func await(ts *testscript.TestScript, _ bool, _ []string) {
 			ts.Check(answer.Body.Close())
 			return
 		case <-limit.C:
-			ts.Fatalf("the service does not answer")
+			ts.Fatalf("the service is unreachable")
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -48,6 +49,13 @@ configuration errors. The systemd unit sets it to 78.`,
 			if err != nil {
 				return err
 			}
+			source, err := filepath.Abs(file.Path)
+			if err != nil {
+				return err
+			}
+			for i := range file.Migrations {
+				file.Migrations[i].Source = source
+			}
 			log := newLog(cmd, p.LogLevel)
 			svc, err := service.Open(service.Options{File: file, DataDir: p.DataDir, Log: log})
 			if err != nil {
@@ -79,12 +87,11 @@ func runService(cmd *cobra.Command, svc *service.Service, o serving.Options) err
 // greet tells who started the service by hand where to go on.
 func greet(w io.Writer, url string) {
 	fmt.Fprintf(w, `
-  page          %s
-  what happens  migrator status%s      (in a second terminal)
-  the end       Ctrl-C; the cluster runs on, and the next start goes on from here
+  Dashboard:  %s
+  Status:     migrator status%s
+  To stop:    press Ctrl-C. Kafka keeps running, and the service resumes at its next start.
 
-Nothing is changed before you approve a plan.
-
+No node is changed until you approve a plan.
 `, url, serverArgument(url))
 }
 

@@ -29,6 +29,9 @@ With --exit-code it exits 3 when the severity is critical or the migration is bl
 			if err != nil {
 				return err
 			}
+			if len(all) > 0 {
+				warnOfOtherConfig(cmd.ErrOrStderr(), defaultConfigPaths()[0], all[0].ConfigPath)
+			}
 			return errors.Join(showStatuses(cmd, all, asJSON, whole), endOfStories(all, coded))
 		},
 	}
@@ -69,9 +72,9 @@ func showStatuses(cmd *cobra.Command, all []status.Status, asJSON, whole bool) e
 		if err := printStories(out, all, time.Now()); err != nil {
 			return err
 		}
-		return printStatuses(out, all)
+		return errors.Join(printText(out, "\n"), printStatuses(out, all))
 	case whole || len(all) == 0:
-		if err := printStatuses(out, all); err != nil {
+		if err := errors.Join(printStatuses(out, all), printText(out, "\n")); err != nil {
 			return err
 		}
 	}

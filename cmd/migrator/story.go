@@ -3,69 +3,94 @@ package main
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 )
 
-// printStories is what a person at a terminal reads: the story of each migration, last,
-// since a terminal shows the end.
+// printStories prints the summary of each migration.
 func printStories(w io.Writer, all []status.Status, now time.Time) error {
-	var b strings.Builder
-	for _, s := range all {
-		writeStory(&b, s, now)
+	out := newScreen(w)
+	for i, s := range all {
+		if i > 0 {
+			out.printf("\n")
+		}
+		writeStory(out, s, now)
 	}
-	return printText(w, b.String())
+	return out.flush()
 }
 
-func writeStory(b *strings.Builder, s status.Status, now time.Time) {
+func writeStory(out *screen, s status.Status, now time.Time) {
 	t := s.Story
-	state, since := s.Label()
+	label, since := s.Label()
+	out.styled(bold, "%s", s.Name)
+	out.printf("  ")
+	out.styled(stateStyle(label), "%s", label)
 	if since != nil {
-		state += " for " + status.Lasting(now.Sub(*since).Seconds())
+		out.printf(" for %s", status.Lasting(now.Sub(*since).Seconds()))
 	}
 	if s.Critical() {
-		state += " (migrator: " + t.State.Words() + ")"
+		out.printf(" (migration state: %s)", s.State())
 	}
-	fmt.Fprintf(b, "%s  %s\n  %s\n", s.Name, state, t.Headline)
-	line := func(word, text string) {
+	out.printf("\n  %s\n", t.Headline)
+	line := func(label, text string) {
 		if text != "" {
-			fmt.Fprintf(b, "  %-6s %s\n", word, text)
+			out.styled(faint, "  %-9s ", label+":")
+			out.printf("%s\n", text)
 		}
 	}
-	line("why", t.Why)
+	line("Reason", t.Why)
 	if t.More > 0 {
-		line("", fmt.Sprintf("and %d more: migrator status %s --all", t.More, s.Name))
+		line("Also", fmt.Sprintf("%s; see `migrator status %s --all`", humanize.Count(t.More, "more cause", "more causes"), s.Name))
 	}
-	todo := t.ToDo
-	if t.Act != nil && todo != "" && todo != "nothing" { // beside that word a command to pause confuses
-		todo += " " + t.Act.CLI
-	}
-	line("do", todo)
 	for _, c := range s.OtherConditions() {
-		line("also", string(c.Severity)+": "+c.Headline)
+		line("Also", string(c.Severity)+": "+c.Headline)
 	}
-	line("where", where(s))
+	if t.ToDo == "nothing" { // a command to pause would confuse here
+		line("Action", "none")
+	} else {
+		line("Action", t.ToDo)
+		// Each command has a line of its own, so that it can be pasted.
+		if t.Act != nil {
+			line("Command", t.Act.CLI)
+		}
+		if t.Skip != nil {
+			line("To skip", t.Skip.CLI)
+		}
+	}
+	line("Progress", where(s))
+	line("Revert", revertSummary(s))
 }
 
-// where is how far the migration is, and whether it can still go back.
+// where is how far the migration is.
 func where(s status.Status) string {
-	out := "phase " + phaseName(s)
+	out := s.Position()
 	if p := s.Story.Progress; p != nil {
 		out += fmt.Sprintf(", %d of %d %s done", p.Done, p.Of, p.Unit)
 	}
 	if s.Story.SecondsLeft != nil {
 		out += ", about " + status.Lasting(*s.Story.SecondsLeft) + " left"
 	}
+	return out
+}
+
+// revertSummary is empty while there is nothing to revert.
+func revertSummary(s status.Status) string {
 	switch {
 	case s.Revert.Software != "":
-		out += "; way back open to Kafka " + s.Revert.Software + " (revert --to software)"
-	case s.Revert.Possible && s.Phase != nil:
-		out += "; way back open"
-	case s.RunStatus == status.Finished || s.Revert.Unknown:
-	case s.Phase != nil && s.Phase.Index() > 0:
-		out += "; way back: " + s.Revert.Why
+		return "possible, to Kafka " + s.Revert.Software + " (`migrator revert " + s.Name + " --to software`)"
+	case s.Phase == nil || s.RunStatus == status.Finished:
+		return ""
+	case s.Revert.Unknown:
+		return "currently unknown"
+	case s.Revert.Possible && s.Revert.Safe != nil && !*s.Revert.Safe:
+		return "not safe: " + s.Revert.Why
+	case s.Revert.Possible:
+		return "possible"
+	case s.Phase.Index() > 0:
+		return "not possible: " + s.Revert.Why
+	default:
+		return ""
 	}
-	return out
 }

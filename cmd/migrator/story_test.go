@@ -14,18 +14,20 @@ func TestAStoryFitsAFewLines(t *testing.T) {
 	now := time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 	since, phase := now.Add(-4*time.Minute), cluster.Hybrid
 	s := status.Status{Name: "payments", Phase: &phase, Revert: status.Revert{Possible: true}, Story: status.Story{State: status.StoryStopped, Since: &since,
-		Headline: "Broker 2 started and died again.", Why: "No space left on device\x1b[2J", ToDo: "Free the disk of broker 2, then:",
+		Headline: "Broker 2 exited after it was started.", Why: "No space left on device\x1b[2J", ToDo: "Free the disk of broker 2, then:",
 		Act: &status.Act{CLI: "migrator retry payments"}, Progress: &status.Progress{Done: 1, Of: 3, Unit: "brokers"}, More: 2}}
 	var out strings.Builder
 	if err := printStories(&out, []status.Status{s}, now); err != nil {
 		t.Fatal(err)
 	}
-	want := `payments  STOPPED for 4 min
-  Broker 2 started and died again.
-  why    No space left on device\x1b[2J
-         and 2 more: migrator status payments --all
-  do     Free the disk of broker 2, then: migrator retry payments
-  where  phase hybrid, 1 of 3 brokers done; way back open
+	want := `payments  Blocked for 4 min
+  Broker 2 exited after it was started.
+  Reason:   No space left on device\x1b[2J
+  Also:     2 more causes; see ` + "`migrator status payments --all`" + `
+  Action:   Free the disk of broker 2, then:
+  Command:  migrator retry payments
+  Progress: phase hybrid, 1 of 3 brokers done
+  Revert:   possible
 `
 	if out.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", &out, want)
@@ -54,6 +56,22 @@ func TestTheExitCodeIsThatOfTheWorstMigration(t *testing.T) {
 		}
 		if err := endOfStories(tt.all, false); err != nil {
 			t.Errorf("without --exit-code: %v", err)
+		}
+	}
+}
+
+func TestAnUpgradeThatCanBeRevertedDoesNotReadAsFinalize(t *testing.T) {
+	phase := cluster.Finalize
+	s := status.Status{Name: "payments", Phase: &phase, PhaseComplete: true, RunStatus: status.Executing, Story: status.Story{State: status.StoryWorking, ToDo: "nothing"},
+		Journey: []status.Leg{{Plan: "finalize", State: "done"}, {Plan: "upgrade", State: "here"}}, Plan: &status.Plan{Name: "upgrade", Running: true},
+		Revert: status.Revert{Software: "3.9.2", Why: "past the point of no return"}}
+	var out strings.Builder
+	if err := errors.Join(printStories(&out, []status.Status{s}, time.Now()), printStatuses(&out, []status.Status{s})); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]int{"phase finalize": 0, "no return": 0, "plan upgrade": 2, "possible, to Kafka 3.9.2": 2} {
+		if n := strings.Count(out.String(), text); n != want {
+			t.Errorf("%q occurs %d times, want %d:\n%s", text, n, want, &out)
 		}
 	}
 }

@@ -42,6 +42,9 @@ func chooseConfig(cmd *cobra.Command, named string, usual []string) (string, err
 	if there[0] != usual[0] || len(there) > 1 {
 		fmt.Fprintf(cmd.ErrOrStderr(), "reading %s (use --config for another file)\n", there[0])
 	}
+	if len(there) > 1 {
+		warnOfOtherConfig(cmd.ErrOrStderr(), there[0], there[1])
+	}
 	return there[0], nil
 }
 
@@ -167,7 +170,7 @@ func pick(cmd *cobra.Command, names []string, where, said string) (string, error
 	case cluster.Phase(said).Index() >= 0 && cmd.Flags().Lookup("phase") != nil:
 		return "", usagef("no migration %q in %s; to show the plan of that phase, run: %s %s --phase %s", said, where, cmd.CommandPath(), names[0], said)
 	default:
-		return "", usagef("no migration %q in %s: it has %s", said, where, humanize.List(names, maxListed))
+		return "", usagef("migration %q is not in %s, which has: %s", said, where, humanize.List(names, maxListed))
 	}
 }
 

@@ -80,7 +80,7 @@ func missingFlags(cmd *cobra.Command) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return usageWithExample(cmd, "it needs "+strings.Join(missing, " and "))
+	return usageWithExample(cmd, "missing "+strings.Join(missing, " and "))
 }
 
 // usageWithExample ends a complaint with how the command is written, and an example.

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os/signal"
-	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -21,20 +20,21 @@ func newWaitCommand() *cobra.Command {
 	var limit time.Duration
 	var ignoreCritical bool
 	cmd := &cobra.Command{
-		Use:   "wait [NAME] [--for your-turn,stopped,done] [--timeout D]",
-		Short: "wait until a migration needs an operator, is blocked, is critical or is done",
+		Use:   "wait [NAME] [--for STATE,...] [--timeout D]",
+		Short: "wait until a migration needs an operator, is blocked, is critical or is finished",
 		Long: `wait returns as soon as the migration is in one of the named states, prints its status
-and exits 0. The states are looking, your-turn, approval-pending (a first approval needs
-its second), working, waiting (it continues automatically), paused, stopped (it is blocked)
-and done.
+and exits 0. The states are observing, needs-approval, approval-pending (a first approval
+needs its second), action-required, running, waiting, paused, blocked and finished. The
+values of story.state in the JSON status are also accepted: looking, your-turn, working,
+stopped and done.
 
 It exits 3 as soon as the severity is critical, whatever it was waiting for, and 1 when
 the timeout expires.`,
-		Example: "  migrator wait payments\n  migrator wait payments --for done --timeout 2h",
+		Example: "  migrator wait payments\n  migrator wait payments --for finished --timeout 2h",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			for _, s := range states {
-				if !slices.Contains(status.WaitStates(), s) {
+				if !status.IsWaitState(s) {
 					return usagef("--for %q: specify one or more of %v", s, status.WaitStates())
 				}
 			}
@@ -71,7 +71,7 @@ the timeout expires.`,
 		}),
 	}
 	serverFlag(cmd)
-	cmd.Flags().StringSliceVar(&states, "for", []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, "states to wait for")
+	cmd.Flags().StringSliceVar(&states, "for", []string{"needs-approval", "action-required", "blocked", "finished"}, "states to wait for")
 	cmd.Flags().BoolVar(&ignoreCritical, "ignore-critical", false, "keep waiting while the severity is critical")
 	cmd.Flags().DurationVar(&limit, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
 	return cmd

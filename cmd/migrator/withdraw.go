@@ -9,7 +9,7 @@ import (
 func newWithdrawCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "withdraw [NAME]",
-		Short: "cancel a first approval that waits for its second",
+		Short: "cancel a first approval that is waiting for a second one",
 		Long: `With approvals: 2, withdraw cancels the first approval of a revert or of an irreversible
 plan. A migration that a pending revert was holding then continues. It requires the
 approver role.`,

@@ -2,7 +2,7 @@
 # go.sh GO: whether that is a Go which can build migrator, and where to get one.
 # From 1.21 on Go fetches the release that go.mod asks for by itself.
 command -v "$1" >/dev/null 2>&1 || {
-	echo "Go is missing. Install 1.26 or newer from https://go.dev/dl/ and put its bin folder on PATH.${SUDO_USER:+ If $SUDO_USER has it, hand on the PATH: sudo env \"PATH=\$PATH\" make install}" >&2
+	echo "Go is missing. Install 1.26 or newer from https://go.dev/dl/ and put its bin directory on PATH.${SUDO_USER:+ If $SUDO_USER has it, pass the PATH to sudo: sudo env \"PATH=\$PATH\" make install}" >&2
 	exit 1
 }
 minor=$(GOTOOLCHAIN=local "$1" version | sed -n 's/^go version go1\.\([0-9]*\).*/\1/p')

@@ -4,7 +4,7 @@
 set -eu
 out=$1 share=$2/share
 mkdir -p "$2" 2>/dev/null && [ -w "$2" ] || {
-	echo "install: $2 cannot be written: install below your home with \`make install PREFIX=\$HOME/.local\`, or as root" >&2
+	echo "install: $2 is not writable: install under your home directory with \`make install PREFIX=\$HOME/.local\`, or as root" >&2
 	exit 1
 }
 install -D -m 0755 "$out/migrator" "$2/bin/migrator"

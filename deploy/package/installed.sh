@@ -20,19 +20,19 @@ fi
 if [ -z "$root" ] && [ -d /run/systemd/system ]; then
 	systemctl daemon-reload
 	if systemctl is-active --quiet migrator; then
-		echo "migrator: restarting the service. A node that is down by its hand comes back first; then the migration goes on where it was."
+		echo "migrator: restarting the service. It first starts any node that it has stopped, and then resumes the migration."
 		systemctl restart migrator ||
-			echo "migrator: the service did not start again; nothing is lost. Why: journalctl -u migrator -n 20" >&2
+			echo "migrator: the service failed to restart. No data is lost. For the cause, run: journalctl -u migrator -n 20" >&2
 		exit 0
 	fi
 fi
 if [ -z "$first" ]; then
-	echo "migrator: installed; the service does not run. systemctl enable --now migrator starts it."
+	echo "migrator: installed; the service is not running. To start it, run: systemctl enable --now migrator"
 	exit 0
 fi
 cat <<'EOF'
-migrator: installed; the service does not run yet. Look at your cluster, changing nothing:
+migrator: installed; the service is not running yet. These commands check your cluster without changing it:
   migrator init --zookeeper ZOOKEEPER.CONNECT --ssh USER
   migrator preflight
-What comes then: /usr/share/doc/migrator/docs/first-hour.md. A look without a cluster: migrator demo
+Quick start: /usr/share/doc/migrator/docs/first-hour.md. To try it without a cluster, run: migrator demo
 EOF

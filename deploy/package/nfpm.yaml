@@ -8,9 +8,9 @@ section: admin
 maintainer: migrator
 license: Apache-2.0
 description: |-
-  take Apache Kafka clusters from ZooKeeper to KRaft
-  A service, a command line and a page that run the migration of an Apache Kafka 3.9
-  cluster step by step, with a proof before each and a way back until the last.
+  migrate Apache Kafka clusters from ZooKeeper to KRaft
+  A service, CLI and dashboard that migrate a cluster with gated rolling restarts,
+  and can roll back until the migration is finalized.
 
 # Folders that other packages own too are not listed: an rpm would change their modes.
 contents:

@@ -5,15 +5,17 @@ root=${DPKG_ROOT:-}
 [ -n "$root" ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload
 case "$1" in
 remove | 0)
-	echo "migrator: kept /etc/migrator and /var/lib/migrator: journals, saved znodes and files of nodes, the service's ssh keys."
+	# A purge runs this case first, so the message must hold for both.
+	echo "migrator: removed the program. Only a purge deletes the configuration in /etc/migrator and the data in /var/lib/migrator."
 	;;
 purge)
+	echo "migrator: purged /etc/migrator/migrations.yaml and /etc/migrator/environment."
 	if [ -d "$root/var/lib/migrator" ]; then
-		echo "migrator: removing /var/lib/migrator: journals, saved znodes and files of nodes, the service's ssh keys."
+		echo "migrator: deleting /var/lib/migrator: journals, backups of znodes and properties files, and the service's SSH keys."
 		rm -rf "$root/var/lib/migrator"
 	fi
 	if [ -n "$(ls -A "$root/etc/migrator" 2>/dev/null)" ]; then
-		echo "migrator: kept what you put into /etc/migrator, and the user migrator."
+		echo "migrator: kept the other files in /etc/migrator, and the user migrator."
 	else
 		echo "migrator: kept the user migrator."
 	fi

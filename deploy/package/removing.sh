@@ -6,6 +6,6 @@ remove | 0) ;;
 *) exit 0 ;;
 esac
 if [ -z "${DPKG_ROOT:-}" ] && [ -d /run/systemd/system ]; then
-	echo "migrator: stopping the service. A node that is down by its hand comes back first."
+	echo "migrator: stopping the service. It first starts any node that it has stopped."
 	systemctl disable --now migrator
 fi

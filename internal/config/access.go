@@ -83,7 +83,7 @@ func (c *checker) access(s source, n *Node) {
 	r := accessReader{c: c, ownAt: s.nodeAt + ".access", commonAt: s.defaultsAt + ".access", in: filler{c: c, node: n, nodeAt: s.nodeAt}}
 	switch {
 	case own == nil && common == nil:
-		c.add(r.ownAt, "missing: the way to the node, such as {kind: %s}", Local)
+		c.add(r.ownAt, "missing: specify how to access the node, such as {kind: %s}", Local)
 		return
 	case own == nil:
 		r.raw = *common
@@ -97,7 +97,7 @@ func (c *checker) access(s source, n *Node) {
 		kindAt = r.ownAt + ".kind"
 	}
 	if argv := intoContainer[folded(r.raw.Kind.value)]; argv != "" {
-		c.add(kindAt, "%q is a command's: write {kind: wrapper, argv: %s}", r.raw.Kind.value, argv)
+		c.add(kindAt, "%q is a program, not an access kind: write {kind: wrapper, argv: %s}", r.raw.Kind.value, argv)
 		return
 	}
 	if _, ok := c.required(kindAt, r.raw.Kind, AccessKindList()); !ok || !c.word(kindAt, r.raw.Kind, Kinds(), &n.Access.Kind) {
@@ -106,7 +106,7 @@ func (c *checker) access(s source, n *Node) {
 	w := n.Access.way()
 	for key, given := range r.raw.given() {
 		if given && !slices.Contains(w.keys, key) {
-			c.add(r.at(key), "%s access has no such key", w.kind)
+			c.add(r.at(key), "this key is not valid for %s access", w.kind)
 		}
 	}
 	if w.read != nil {
@@ -149,7 +149,7 @@ func (r accessReader) wrapper(to *Access) {
 
 func (r accessReader) manual(to *Access) {
 	at := r.at("files")
-	v, ok := r.c.required(at, r.raw.Files, "the folder on this machine into which a person puts the node's files")
+	v, ok := r.c.required(at, r.raw.Files, "the directory on this host into which an operator copies the node's files")
 	if !ok {
 		return
 	}
@@ -172,7 +172,7 @@ func (r accessReader) ssh(to *Access) {
 		return
 	}
 	if r.raw.Port.set && r.own["port"] == r.own["address"] {
-		r.c.add(r.at("address"), "%q has a port, and so has the key port beside it: say one of them", v)
+		r.c.add(r.at("address"), "%q includes a port, and `port` is also set: specify only one", v)
 	}
 	if !r.own["port"] { // a node's own port counts before the one in the defaults' address
 		to.SSH.Port = port
@@ -190,9 +190,9 @@ func (r accessReader) address(v string) (host string, port int) {
 		return host, port
 	}
 	if user, rest, ok := strings.Cut(v, "@"); ok {
-		r.c.add(r.at("address"), "%q names a user: write user: %s, and %s here", v, user, rest)
+		r.c.add(r.at("address"), "%q includes a user: write user: %s, and %s here", v, user, rest)
 	} else {
-		r.c.add(r.at("address"), "%q is not an address for ssh: write a host, or host:port", v)
+		r.c.add(r.at("address"), "%q is not a valid SSH address: write host or host:port", v)
 	}
 	return v, 0
 }
@@ -203,7 +203,7 @@ func (r accessReader) login() SSH {
 	out := SSH{MaxConnections: 2}
 	if v, ok := c.scalar(r.at("user"), raw.User); ok {
 		if v == "" || strings.HasPrefix(v, "-") || strings.Trim(v, "@") != v || strings.ContainsAny(v, " :/\x00\r\n") {
-			c.add(r.at("user"), "%q is not a user name", v)
+			c.add(r.at("user"), "%q is not a valid user name", v)
 		}
 		out.User = v
 	}

@@ -67,14 +67,14 @@ func TestANodesAccessOverridesTheDefaultsKeyByKey(t *testing.T) {
 func TestAFaultOfAnAccessStandsWhereItsKeyIs(t *testing.T) {
 	const common = `{kind: ssh, user: kafka}`
 	for own, want := range map[string]string{
-		`{address: "root@b1"}`:               `31:27: migrations[0].brokers[0].access.address: "root@b1" names a user: write user: root, and b1 here`,
-		`{address: "b 1"}`:                   `access.address: "b 1" is not an address for ssh: write a host, or host:port`,
-		`{address: "b1:22", port: 23}`:       `access.address: "b1:22" has a port, and so has the key port beside it: say one of them`,
-		`{files: /x}`:                        `migrations[0].brokers[0].access.files: ssh access has no such key`,
+		`{address: "root@b1"}`:               `31:27: migrations[0].brokers[0].access.address: "root@b1" includes a user: write user: root, and b1 here`,
+		`{address: "b 1"}`:                   `access.address: "b 1" is not a valid SSH address: write host or host:port`,
+		`{address: "b1:22", port: 23}`:       `access.address: "b1:22" includes a port, and ` + "`" + `port` + "`" + ` is also set: specify only one`,
+		`{files: /x}`:                        `migrations[0].brokers[0].access.files: this key is not valid for ssh access`,
 		`{kind: wrapper}`:                    `migrations[0].brokers[0].access.argv: missing: the prefix of every command`,
-		`{kind: local, address: "b1"}`:       `migrations[0].brokers[0].access.address: local access has no such key`,
-		`{address: "b[1:3]"}`:                `access.address: "b[1:3]" is not an address for ssh`,
-		`{kind: ssh, max_connections: many}`: `migrations[0].brokers[0].access.max_connections: "many" is not`,
+		`{kind: local, address: "b1"}`:       `migrations[0].brokers[0].access.address: this key is not valid for local access`,
+		`{address: "b[1:3]"}`:                `access.address: "b[1:3]" is not a valid SSH address`,
+		`{kind: ssh, max_connections: many}`: `migrations[0].brokers[0].access.max_connections: "many" must be`,
 	} {
 		_, err := config.Parse("f.yaml", []byte(withAccess(t, common, own)))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") {
@@ -102,7 +102,7 @@ func TestNodesBehindOneGatewayAreTwoPlaces(t *testing.T) {
 	if _, err := config.Parse("f.yaml", []byte(withNodes(t, strings.Replace(two, "%s", "2202", 1), ""))); err != nil {
 		t.Error(err)
 	}
-	if _, err := config.Parse("f.yaml", []byte(withNodes(t, strings.Replace(two, "%s", "2201", 1), ""))); err == nil || !strings.Contains(err.Error(), "two nodes in one place") {
+	if _, err := config.Parse("f.yaml", []byte(withNodes(t, strings.Replace(two, "%s", "2201", 1), ""))); err == nil || !strings.Contains(err.Error(), "two nodes cannot share it") {
 		t.Errorf("the same address twice: %v", err)
 	}
 }

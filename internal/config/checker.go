@@ -79,7 +79,7 @@ func (c *checker) once(list *[]Problem, p Problem) {
 // scalar gives the text, or false when the key is absent or has another shape.
 func (c *checker) scalar(path string, t text) (string, bool) {
 	if t.not != "" {
-		c.add(path, "%s stands where one value is expected", t.not)
+		c.add(path, "found %s, expected a single value", t.not)
 		return "", false
 	}
 	if !slices.Contains([]string{"hash", "reason", "value"}, lastKey(path)) { // texts that may hold any sign
@@ -119,11 +119,11 @@ func (c *checker) duration(path string, t text, to *time.Duration) bool {
 	}
 	d, known := parseSpan(v)
 	if _, err := strconv.ParseFloat(v, 64); err == nil && !known {
-		c.add(path, "%q has no unit: say %ss, %sm or %sh", v, v, v, v)
+		c.add(path, "%q has no unit: write %ss, %sm or %sh", v, v, v, v)
 		return false
 	}
 	if !known {
-		c.add(path, "%q is not a duration: say a number with a unit, such as 500ms, 15s, 10m, 72h or 3d", v)
+		c.add(path, "%q is not a duration: write a number with a unit, such as 500ms, 15s, 10m, 72h or 3d", v)
 		return false
 	}
 	*to = d
@@ -132,7 +132,7 @@ func (c *checker) duration(path string, t text, to *time.Duration) bool {
 
 func (c *checker) positive(path string, t text, to *time.Duration) {
 	if c.duration(path, t, to) && *to <= 0 {
-		c.add(path, "%q is not more than 0", t.value)
+		c.add(path, "%q must be greater than 0", t.value)
 	}
 }
 
@@ -144,9 +144,9 @@ func (c *checker) number(path string, t text, least, most int, to *int) {
 	n, err := strconv.Atoi(strings.TrimSpace(v))
 	if err != nil || n < least || n > most || strings.HasPrefix(v, "+") {
 		if most == noLimit {
-			c.add(path, "%q is not a whole number of at least %d", v, least)
+			c.add(path, "%q must be an integer of at least %d", v, least)
 		} else {
-			c.add(path, "%q is not a whole number from %d to %d", v, least, most)
+			c.add(path, "%q must be an integer from %d to %d", v, least, most)
 		}
 		return
 	}
@@ -163,7 +163,7 @@ func (c *checker) word(path string, t text, allowed []string, to *string) bool {
 	}
 	i := slices.IndexFunc(allowed, func(word string) bool { return folded(word) == folded(v) })
 	if i < 0 {
-		c.add(path, "%q is unknown: say %s", v, oneOf(allowed))
+		c.add(path, "%q is not valid: use %s", v, oneOf(allowed))
 		return false
 	}
 	*to = allowed[i]
@@ -180,7 +180,7 @@ func (c *checker) boolean(path string, t text, to *bool) {
 	case yes(v), no(v):
 		*to = yes(v)
 	default:
-		c.add(path, "%q is unknown: say true or false", v)
+		c.add(path, "%q is not valid: use true or false", v)
 	}
 }
 
@@ -212,7 +212,7 @@ func (c *checker) items(path string, t texts, say string) ([]string, bool) {
 		return nil, false
 	}
 	if t.one != nil {
-		c.add(path, "not a list: say %s", say)
+		c.add(path, "not a list: write %s", say)
 		return nil, false
 	}
 	out, whole := make([]string, 0, len(t.items)), true
@@ -220,7 +220,7 @@ func (c *checker) items(path string, t texts, say string) ([]string, bool) {
 		at := fmt.Sprintf("%s[%d]", path, i)
 		switch {
 		case item.not != "":
-			c.add(at, "%s stands where one value is expected", item.not)
+			c.add(at, "found %s, expected a single value", item.not)
 		case !item.set:
 			c.add(at, "empty entry")
 		}

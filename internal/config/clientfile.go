@@ -23,13 +23,13 @@ type clientFile struct {
 
 // Beyond these a client of another kind would be needed, or code of somebody's own.
 var refusedClientKeys = map[string]string{
-	"sasl.login.class":                   "a login of its own needs its Java class",
-	"sasl.login.callback.handler.class":  "a login of its own needs its Java class",
-	"sasl.client.callback.handler.class": "a login of its own needs its Java class",
-	"ssl.engine.factory.class":           "TLS of its own needs its Java class",
-	"config.providers":                   "values from a config provider need its Java class",
-	"ssl.truststore.certificates":        "certificates within the file: write them into a file of their own, and here ssl.truststore.type=PEM and ssl.truststore.location=FILE",
-	"ssl.keystore.certificate.chain":     "a certificate within the file: write it with its key into a file of their own, and here ssl.keystore.type=PEM and ssl.keystore.location=FILE",
+	"sasl.login.class":                   "a custom login requires a Java class",
+	"sasl.login.callback.handler.class":  "a custom login requires a Java class",
+	"sasl.client.callback.handler.class": "a custom login requires a Java class",
+	"ssl.engine.factory.class":           "a custom SSL engine requires a Java class",
+	"config.providers":                   "a config provider requires a Java class",
+	"ssl.truststore.certificates":        "inline certificates: move them to a separate file, and set ssl.truststore.type=PEM and ssl.truststore.location=FILE",
+	"ssl.keystore.certificate.chain":     "an inline certificate: move it and its key to a separate file, and set ssl.keystore.type=PEM and ssl.keystore.location=FILE",
 }
 
 // openClientFile reads the file; one that is not there is the system's error.
@@ -78,7 +78,7 @@ func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	protocol := f.protocol()
 	for _, key := range f.doc.Keys() {
 		if why, refused := refusedClientKeys[strings.TrimPrefix(key, f.prefix)]; refused && strings.HasPrefix(key, f.prefix) {
-			f.fault(strings.TrimPrefix(key, f.prefix), "migrator cannot do this: %s", why)
+			f.fault(strings.TrimPrefix(key, f.prefix), "not supported by migrator: %s", why)
 		}
 	}
 	tls, sasl := own.TLS, own.SASL
@@ -98,14 +98,14 @@ func (f *clientFile) protocol() string {
 	protocol := strings.ToUpper(said.value)
 	switch secured := f.says("ssl.") || f.says("sasl."); {
 	case f.prefix != "" && !secured:
-		f.fault("ssl.client.enable", "missing, and so is every other key that begins with zookeeper.ssl: the file says nothing of ZooKeeper")
+		f.fault("ssl.client.enable", "missing, like every other zookeeper.ssl key: this file has no ZooKeeper configuration")
 	case f.prefix != "" && strings.EqualFold(f.value("ssl.client.enable").value, "false"):
 	case f.prefix != "":
 		return "SSL"
 	case !said.set && secured:
-		f.fault("security.protocol", "missing, so Kafka's tools take PLAINTEXT and leave the keys of ssl and sasl aside: say %s", oneOf(protocols()))
+		f.fault("security.protocol", "missing, so Kafka's tools use PLAINTEXT and ignore the ssl and sasl keys: set it to %s", oneOf(protocols()))
 	case said.set && !slices.Contains(protocols(), protocol):
-		f.fault("security.protocol", "%q is unknown: say %s", said.value, oneOf(protocols()))
+		f.fault("security.protocol", "%q is not valid: use %s", said.value, oneOf(protocols()))
 	case said.set:
 		return protocol
 	}
@@ -148,7 +148,7 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 func (f *clientFile) store(name string) (pem, java text) {
 	at := f.value(name + ".location")
 	if at.set && !filepath.IsAbs(at.value) {
-		f.fault(name+".location", "%q depends on where a tool is started: write the whole path", at.value)
+		f.fault(name+".location", "%q is relative to the working directory: write an absolute path", at.value)
 		return text{}, text{}
 	}
 	if kind := f.value(name + ".type").value; strings.EqualFold(kind, "PEM") || f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem") {
@@ -165,7 +165,7 @@ func (f *clientFile) sasl(own *rawSASL) *rawSASL {
 	if !out.Mechanism.set {
 		out.Mechanism = f.value("sasl.mechanism")
 		if mechanism := cmp.Or(out.Mechanism.value, "GSSAPI"); !slices.Contains(kafkaMechanisms(), mechanism) {
-			f.fault("sasl.mechanism", "migrator cannot log in with %s, only with %s: give it a user of that kind, or a client certificate", mechanism, oneOf(kafkaMechanisms()))
+			f.fault("sasl.mechanism", "migrator does not support %s, only %s: create a user with one of these mechanisms, or use a client certificate", mechanism, oneOf(kafkaMechanisms()))
 			return nil
 		}
 	}
@@ -174,10 +174,10 @@ func (f *clientFile) sasl(own *rawSASL) *rawSASL {
 	switch {
 	case out.User.set && out.Password.set:
 	case !said:
-		f.fault(key, "missing, so the user is in a JAAS file of Kafka's tools: write it here, or say sasl: {user: ..., password: ...} in place of it")
+		f.fault(key, "missing, so the credentials are in a JAAS file: add them here, or set sasl: {user: ..., password: ...} in migrations.yaml")
 		return nil
 	case strings.EqualFold(configgen.LoginOption(jaas, "tokenauth"), "true"):
-		f.fault(key, "migrator cannot log in with a delegation token: give it a user with a password")
+		f.fault(key, "migrator cannot authenticate with a delegation token: use a user with a password")
 		return nil
 	}
 	if user := configgen.LoginOption(jaas, "username"); !out.User.set {
@@ -231,7 +231,7 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 	raw.Client.value = v
 	f, err := openClientFile(v, prefix)
 	if err != nil {
-		c.add(at, "%v: migrator reads it on this machine, as the user who starts it", err)
+		c.add(at, "%v: migrator reads this file on its own host, as the user that starts it", err)
 		return nil
 	}
 	if raw.TLS != nil || raw.SASL != nil {

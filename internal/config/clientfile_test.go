@@ -97,16 +97,16 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 	const user = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
 	for text, want := range map[string]string{
-		"security.protocol=SASL_SSL\n" + scramLogin:                       ":1:1: sasl.mechanism: migrator cannot log in with GSSAPI, only with PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512",
-		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":        ":2:1: sasl.mechanism: migrator cannot log in with OAUTHBEARER",
-		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n": ":6:1: sasl.login.callback.handler.class: migrator cannot do this: a login of its own needs its Java class",
-		user: "sasl.jaas.config: missing, so the user is in a JAAS file of Kafka's tools: write it here, or say sasl: {user: ..., password: ...}",
-		user + "sasl.jaas.config=x required tokenauth=true username=\"a\" password=b;\n": "migrator cannot log in with a delegation token",
+		"security.protocol=SASL_SSL\n" + scramLogin:                       ":1:1: sasl.mechanism: migrator does not support GSSAPI, only PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512",
+		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":        ":2:1: sasl.mechanism: migrator does not support OAUTHBEARER",
+		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n": ":6:1: sasl.login.callback.handler.class: not supported by migrator: a custom login requires a Java class",
+		user: "sasl.jaas.config: missing, so the credentials are in a JAAS file: add them here, or set sasl: {user: ..., password: ...}",
+		user + "sasl.jaas.config=x required tokenauth=true username=\"a\" password=b;\n": "migrator cannot authenticate with a delegation token",
 		user + "sasl.jaas.config=x required password=\"hunter2\";\n":                     `:3:1: sasl.jaas.config: it has no username="..."`,
-		"ssl.truststore.location=/t.jks\n":                                               "security.protocol: missing, so Kafka's tools take PLAINTEXT",
-		"security.protocol=TLS\n":                                                        `security.protocol: "TLS" is unknown: say PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
-		"security.protocol=SSL\nssl.truststore.location=t.jks\n":                         `:2:1: ssl.truststore.location: "t.jks" depends on where a tool is started: write the whole path`,
-		"security.protocol=SSL\nssl.truststore.certificates=-----BEGIN\n":                "ssl.truststore.certificates: migrator cannot do this: certificates within the file",
+		"ssl.truststore.location=/t.jks\n":                                               "security.protocol: missing, so Kafka's tools use PLAINTEXT",
+		"security.protocol=TLS\n":                                                        `security.protocol: "TLS" is not valid: use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
+		"security.protocol=SSL\nssl.truststore.location=t.jks\n":                         `:2:1: ssl.truststore.location: "t.jks" is relative to the working directory: write an absolute path`,
+		"security.protocol=SSL\nssl.truststore.certificates=-----BEGIN\n":                "ssl.truststore.certificates: not supported by migrator: inline certificates: move them to a separate file",
 		"security.protocol=\\u00zz\n":                                                    "client.properties: line 1: ",
 	} {
 		path := clientFile(t, text)
@@ -119,7 +119,7 @@ func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 		}
 	}
 	_, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: /absent/client.properties`)))
-	if err == nil || !strings.Contains(err.Error(), "/absent/client.properties: no such file or directory: migrator reads it on this machine") {
+	if err == nil || !strings.Contains(err.Error(), "/absent/client.properties: no such file or directory: migrator reads this file on its own host") {
 		t.Errorf("an absent file: %v", err)
 	}
 }

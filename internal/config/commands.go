@@ -23,18 +23,18 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 		needed bool
 		why    string
 	}{
-		{"format", func(r rawCommands) texts { return r.Format }, &n.Commands.Format, migrates, "prepares a controller's folders with the cluster's id"},
+		{"format", func(r rawCommands) texts { return r.Format }, &n.Commands.Format, migrates, "formats a controller's log directories with the cluster ID"},
 		{"start", func(r rawCommands) texts { return r.Start }, &n.Commands.Start, true, "starts the node"},
 		{"stop", func(r rawCommands) texts { return r.Stop }, &n.Commands.Stop, true, "stops the node cleanly"},
-		{"running", func(r rawCommands) texts { return r.Running }, &n.Commands.Running, true, "exits 0 while the process exists, 1 to 4 when not"},
-		{"kill", func(r rawCommands) texts { return r.Kill }, &n.Commands.Kill, migrates && crash, "crashes a controller, since drill.kinds has crash"},
+		{"running", func(r rawCommands) texts { return r.Running }, &n.Commands.Running, true, "exits with code 0 while the process exists, and with 1 to 4 otherwise"},
+		{"kill", func(r rawCommands) texts { return r.Kill }, &n.Commands.Kill, migrates && crash, "kills a controller, because drill.kinds includes crash"},
 		{"enable", func(r rawCommands) texts { return r.Enable }, &n.Commands.Enable, false, ""},
 		{"disable", func(r rawCommands) texts { return r.Disable }, &n.Commands.Disable, false, ""},
 	} {
 		at, raw := s.texts("commands."+cmd.key, func(r rawSettings) texts { return cmd.of(r.Commands) })
 		if !raw.set {
 			if cmd.needed && !n.Access.IsManual() { // a person knows how
-				c.add(at, "missing: the argv that %s", cmd.why)
+				c.add(at, "missing: the command (argument list) that %s", cmd.why)
 			}
 			continue
 		}
@@ -64,22 +64,22 @@ func (c *checker) initialControllers(at string, argv []string, mode string) {
 	switch {
 	case len(argv) == 0:
 	case mode == "dynamic" && !named:
-		c.add(at, "quorum.mode is dynamic, whose folders are formatted with the first voters: add \"--initial-controllers={initial_controllers}\"")
+		c.add(at, "quorum.mode is dynamic, which requires the initial voters at format time: add \"--initial-controllers={initial_controllers}\"")
 	case mode == "static" && named:
-		c.add(at, "quorum.mode is static, whose folders are formatted without {initial_controllers}")
+		c.add(at, "quorum.mode is static, which must be formatted without {initial_controllers}")
 	}
 }
 
 func (c *checker) argv(at string, raw texts, in filler) []string {
-	argv, ok := c.argvList(at, raw, "an argv list such as [systemctl, start, kafka]; a shell string is never run")
+	argv, ok := c.argvList(at, raw, "an argument list such as [systemctl, start, kafka]; commands do not run in a shell")
 	switch {
 	case !ok:
 		return nil
 	case len(argv) == 0:
-		c.add(at, "empty: an argv needs a program")
+		c.add(at, "empty: a command needs a program")
 		return nil
 	case argv[0] == "":
-		c.add(at+"[0]", "empty: the first entry is the program")
+		c.add(at+"[0]", "empty: the first element must be the program")
 	}
 	c.arguments(at, argv)
 	out, words := make([]string, 0, len(argv)), shellWords{argv, in.node.Access.Argv, nodeNames}
@@ -107,12 +107,12 @@ func (c *checker) argvList(at string, raw texts, say string) ([]string, bool) {
 	line := strings.TrimSpace(raw.one.value)
 	switch {
 	case yes(line), no(line), folded(line) == "none":
-		c.add(at, "%q is no command: leave the key out where there is none, else write %s", line, say)
+		c.add(at, "%q is not a command: omit the key if there is none, or write %s", line, say)
 		return nil, false
 	case len(strings.Fields(line)) == 1:
 		return []string{line}, true
 	}
-	c.add(at, "a command line, and no shell splits it: write %s", shellWords{argv: []string{line}}.split(0))
+	c.add(at, "a command must be an argument list, because it does not run in a shell: write %s", shellWords{argv: []string{line}}.split(0))
 	return nil, false
 }
 
@@ -126,10 +126,10 @@ func (c *checker) arguments(at string, argv []string) {
 	for i, a := range argv {
 		here := fmt.Sprintf("%s[%d]", at, i)
 		if strings.ContainsRune(a, 0) {
-			c.add(here, "has a zero byte, which no argument can have")
+			c.add(here, "contains a NUL byte, which is not allowed in an argument")
 		}
 		if configgen.LooksSecret(a) {
-			c.add(here, "looks as if it held a secret, which plans and every list of processes would show: let the program read it from a file or from its environment")
+			c.add(here, "appears to contain a secret, which would be visible in plans and process lists: have the program read it from a file or an environment variable")
 		}
 	}
 }
@@ -187,17 +187,17 @@ func (f filler) fill(at, s string) string {
 			return f.node.Rack
 		case "{port}":
 			if f.node.Role != cluster.Controller {
-				f.c.add(at, "{port} is a controller's listener: brokers have no port here")
+				f.c.add(at, "{port} is the controller listener port and is not available for brokers")
 			}
 			return strconv.Itoa(f.node.Port)
 		case "{properties}":
 			if !f.propertiesKnown {
-				f.c.add(at, "{properties} cannot be a part of itself")
+				f.c.add(at, "{properties} cannot be used in `properties` itself")
 			}
 			return f.node.Properties
 		case "{cluster_id}", "{metadata_version}", "{initial_controllers}":
 			if !f.format {
-				f.c.add(at, "%s is known only in commands.format", p)
+				f.c.add(at, "%s is available only in commands.format", p)
 			}
 			return p
 		}

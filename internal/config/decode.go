@@ -30,7 +30,7 @@ func (c *checker) read(raw any) {
 	r.follow(c.doc)
 	r.value("", c.doc, reflect.ValueOf(raw).Elem())
 	if r.left <= 0 {
-		c.add("", "aliases repeat so much of the file that it has no end: write these parts out")
+		c.add("", "YAML aliases expand this file beyond the size limit: write the repeated parts out")
 	}
 }
 
@@ -85,7 +85,7 @@ func (r *reader) markUnreadable(at, format string, args ...any) {
 func (r *reader) list(at string, node ast.Node, to reflect.Value) {
 	list, ok := node.(*ast.SequenceNode)
 	if !ok {
-		r.markUnreadable(at, "%s stands where a list belongs: write %s", shapeOf(node), shapes[lastKey(at)].form)
+		r.markUnreadable(at, "found %s, expected a list: write %s", shapeOf(node), shapes[lastKey(at)].form)
 		return
 	}
 	list.Values = r.expandShorthand(at, list.Values, to.Type().Elem())
@@ -100,12 +100,12 @@ func (r *reader) list(at string, node ast.Node, to reflect.Value) {
 
 func (r *reader) mapping(at string, node ast.Node, to reflect.Value) {
 	if at == "" && len(entries(node)) == 0 && r.root == reflect.TypeFor[*rawFile]() {
-		r.markUnreadable("", "this is no migrations.yaml, which begins with a line `migrations:` and has `- name: ...` below it: migrator init makes one")
+		r.markUnreadable("", "this is not a migrations.yaml file, which starts with `migrations:` followed by `- name: ...`; `migrator init` generates one")
 		return
 	}
 	if len(entries(node)) == 0 {
 		if m, ok := node.(*ast.MappingNode); !ok || len(m.Values) > 0 {
-			r.markUnreadable(at, "%s stands where a mapping belongs: write %s", shapeOf(node), formOf(at, to.Type()))
+			r.markUnreadable(at, "found %s, expected a mapping: write %s", shapeOf(node), formOf(at, to.Type()))
 		}
 		return
 	}
@@ -139,7 +139,7 @@ func (r *reader) merged(at string, node ast.Node, keys []field) []*ast.MappingVa
 		name := keyOf(entry)
 		if first := seen[name]; first != nil {
 			p := start(entry.Key)
-			r.c.addAt(p, strings.TrimPrefix(at+"."+name, "."), "stands twice, first in line %d: keep one of the two", start(first.Key).line)
+			r.c.addAt(p, strings.TrimPrefix(at+"."+name, "."), "duplicate key, first defined on line %d: keep only one", start(first.Key).line)
 			continue
 		}
 		seen[name], out = entry, append(out, entry)
@@ -170,7 +170,7 @@ func (r *reader) resolve(at string, node ast.Node) ast.Node {
 	}
 	if r.left--; r.meant[alias] == nil {
 		// Not quoted: an unquoted password may begin with a star.
-		r.markUnreadable(at, "a text that begins with * stands for a part marked with &, and there is none of that name before it: put the text into quotes")
+		r.markUnreadable(at, "a value that starts with * is a YAML alias, but no earlier anchor (&) has this name: put the value in quotes")
 		return nil
 	}
 	return r.resolve(at, r.meant[alias])

@@ -57,20 +57,20 @@ func TestAllUnknownKeysAreNamedWithWhatIsMeant(t *testing.T) {
 		hostKey, hostKey+"        key_file: /k\n        broker_id: 0\n",
 		approve, "    gates: {good_polls: 0, timeout: 3, poll-interval: 1s}\n    hook: {freeze: [x]}\n    max_unavailable: 3s\n"),
 		"7:7: migrations[0].broker_defaults.propertys: unknown key: did you mean properties?",
-		"8:7: migrations[0].broker_defaults.heap: unknown key: known here are access, properties, logs, log_dirs, user, settings, commands, software",
-		"31:9: migrations[0].brokers[0].key_file: unknown key here: it belongs below access",
+		"8:7: migrations[0].broker_defaults.heap: unknown key: the valid keys here are access, properties, logs, log_dirs, user, settings, commands, software",
+		"31:9: migrations[0].brokers[0].key_file: unknown key here: it belongs under access",
 		"32:9: migrations[0].brokers[0].broker_id: unknown key: did you mean id?",
-		`39:25: migrations[0].gates.good_polls: "0" is not a whole number of at least 1`,
+		`39:25: migrations[0].gates.good_polls: "0" must be an integer of at least 1`,
 		"39:28: migrations[0].gates.timeout: unknown key: did you mean step_timeout?",
-		`39:37: migrations[0].gates.step_timeout: "3" has no unit: say 3s, 3m or 3h`,
+		`39:37: migrations[0].gates.step_timeout: "3" has no unit: write 3s, 3m or 3h`,
 		"40:5: migrations[0].hook: unknown key: did you mean hooks?",
-		"40:5: migrations[0].hooks.thaw: missing: what freeze stops must go on afterwards",
-		"41:5: migrations[0].max_unavailable: unknown key here: it belongs below drill")
+		"40:5: migrations[0].hooks.thaw: missing: `freeze` requires a `thaw` command that resumes what it pauses",
+		"41:5: migrations[0].max_unavailable: unknown key here: it belongs under drill")
 }
 
 func TestAKeyThatStandsTwiceIsNamed(t *testing.T) {
 	refused(t, changed(t, approve, approve+"    soak: []\n"),
-		"37:5: migrations[0].soak: stands twice, first in line 35: keep one of the two")
+		"37:5: migrations[0].soak: duplicate key, first defined on line 35: keep only one")
 }
 
 // What a comma cuts off may be the rest of a password, so it is not shown.
@@ -78,19 +78,19 @@ func TestTextThatEndsAtACommaIsNamedWithoutTheRest(t *testing.T) {
 	refused(t, changed(t,
 		kafkaLine, `    kafka: {version: 3.9.2, bootstrap: ["127.0.0.1:9092"], sasl: {mechanism: PLAIN, user: me, password: {file: /run/hunter,2secret}}}`,
 		approve, "    waivers: [{code: MIG283, reason: old topics, unused}]\n"),
-		"4:95: migrations[0].kafka.sasl.password: not one source: say where it is kept: {env: NAME}, {file: /path} or {command: [argv]}",
-		"36:50: migrations[0].waivers[0].reason: its text ends at the comma: put the whole text into quotes")
+		"4:95: migrations[0].kafka.sasl.password: exactly one source is required: specify where it is stored: {env: NAME}, {file: /path} or {command: [argv]}",
+		"36:50: migrations[0].waivers[0].reason: the value ends at the comma: put the whole value in quotes")
 }
 
 func TestAPartOfTheWrongKindIsShownTheRightForm(t *testing.T) {
 	refused(t, changed(t, brokerList, "    brokers: [b1, b2]\n",
 		approve, "    waivers: [MIG283]\n    gates: 3\n    hooks: [puppet]\n    notify: {receivers: pager}\n"),
-		"27:15: migrations[0].brokers[0]: a single value stands where a mapping belongs: write {id: 1, host: b1}",
-		"27:19: migrations[0].brokers[1]: a single value stands where a mapping belongs: write {id: 1, host: b1}",
-		"33:15: migrations[0].waivers[0]: a single value stands where a mapping belongs: write {code: MIG283, reason: scratch topics with one replica}",
-		"34:12: migrations[0].gates: a single value stands where a mapping belongs: write {good_polls: 3, poll_interval: 2s}",
-		`35:5: migrations[0].hooks: a list stands where a mapping belongs: write {before_node: [silence-alerts, "{host}"]}`,
-		`36:25: migrations[0].notify.receivers: a single value stands where a list belongs: write - {name: pager, kind: webhook, url: "https://pager.example.org/in"}`)
+		"27:15: migrations[0].brokers[0]: found a single value, expected a mapping: write {id: 1, host: b1}",
+		"27:19: migrations[0].brokers[1]: found a single value, expected a mapping: write {id: 1, host: b1}",
+		"33:15: migrations[0].waivers[0]: found a single value, expected a mapping: write {code: MIG283, reason: scratch topics with one replica}",
+		"34:12: migrations[0].gates: found a single value, expected a mapping: write {good_polls: 3, poll_interval: 2s}",
+		`35:5: migrations[0].hooks: found a list, expected a mapping: write {before_node: [silence-alerts, "{host}"]}`,
+		`36:25: migrations[0].notify.receivers: found a single value, expected a list: write - {name: pager, kind: webhook, url: "https://pager.example.org/in"}`)
 }
 
 // Each pair is another way to write the same file.
@@ -146,7 +146,7 @@ func TestACanaryCanBeSwitchedOffInAWord(t *testing.T) {
 
 func TestAnotherFileIsNamedAsOne(t *testing.T) {
 	for _, text := range []string{"hello world\n", "broker.id=1\nlog.dirs=/x\n", "- a\n- b\n"} {
-		refused(t, text, "1:1: this is no migrations.yaml, which begins with a line `migrations:` and has `- name: ...` below it: migrator init makes one")
+		refused(t, text, "1:1: this is not a migrations.yaml file, which starts with `migrations:` followed by `- name: ...`; `migrator init` generates one")
 	}
 }
 
@@ -156,7 +156,7 @@ func TestAliasesWithoutEndAreRefused(t *testing.T) {
 		text += "x-" + string(c) + ": &" + string(c) + " [" + strings.Repeat("*"+string(c-1)+", ", 8) + "x]\n"
 	}
 	_, err := config.Parse("f", []byte(text+"migrations: [{name: *j}]\n"))
-	if err == nil || !strings.Contains(err.Error(), "aliases repeat so much") {
+	if err == nil || !strings.Contains(err.Error(), "aliases expand this file beyond") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -167,18 +167,18 @@ func TestAFaultOfManyNodesIsSaidOnce(t *testing.T) {
 		brokers += fmt.Sprintf("      - {id: %d, host: b%d}\n", i, i)
 	}
 	refused(t, changed(t, brokerList, brokers, "      logs: none\n", "", "/lab/broker-{id}.properties", "config/{id}.properties", `"/lab/data-{id}"`, `"data-{id}"`),
-		`5:5: migrations[0].broker_defaults.logs: missing: a list of absolute paths, one argv such as [journalctl, -u, kafka, -o, cat, -f, -n, "0"], or none (60 brokers)`,
-		`7:19: migrations[0].broker_defaults.properties: "config/0.properties" is not an absolute path: write it from / on, such as /etc/kafka/0.properties`,
-		`16:18: migrations[0].controller_defaults.log_dirs[0]: "data-3001" is not an absolute path: write it from / on, such as /etc/kafka/data-3001`)
+		`5:5: migrations[0].broker_defaults.logs: missing: a list of absolute paths, one command such as [journalctl, -u, kafka, -o, cat, -f, -n, "0"], or none (60 brokers)`,
+		`7:19: migrations[0].broker_defaults.properties: "config/0.properties" is not an absolute path: start it with /, such as /etc/kafka/0.properties`,
+		`16:18: migrations[0].controller_defaults.log_dirs[0]: "data-3001" is not an absolute path: start it with /, such as /etc/kafka/data-3001`)
 }
 
 func TestEachPlaceThatInitLeftOpenIsNamedOnce(t *testing.T) {
-	refused(t, changed(t, "properties: /lab/broker-{id}.properties", "properties: # FILL IN: the file that each broker is started with; such as /x",
+	refused(t, changed(t, "properties: /lab/broker-{id}.properties", "properties: # FILL IN: the properties file that each broker starts with; such as /x",
 		"access: {kind: local}", "access:\n        kind: # FILL IN: how this program reaches them; such as local",
-		"kill: [lab, kill, \"{id}\"]", "kill: # FILL IN: only the crash drill uses it; such as [x]",
+		"kill: [lab, kill, \"{id}\"]", "kill: # FILL IN: used only by the crash drill; such as [x]",
 		"- {id: 3001, host: 127.0.0.1, port: 19093}", "- id: 3001\n        host: # FILL IN: the machine; such as c1"),
-		"7:9: migrations[0].broker_defaults.access.kind: still to fill in",
-		"8:7: migrations[0].broker_defaults.properties: still to fill in",
-		"27:9: migrations[0].controller_defaults.commands.kill: still to fill in",
-		"34:9: migrations[0].controllers[0].host: still to fill in")
+		"7:9: migrations[0].broker_defaults.access.kind: not filled in yet",
+		"8:7: migrations[0].broker_defaults.properties: not filled in yet",
+		"27:9: migrations[0].controller_defaults.commands.kill: not filled in yet",
+		"34:9: migrations[0].controllers[0].host: not filled in yet")
 }

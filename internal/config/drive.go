@@ -64,7 +64,7 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 // logs takes a list of absolute paths, one argv that follows the log, or none.
 func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("logs", func(r rawSettings) texts { return r.Logs })
-	const say = "a list of absolute paths, one argv such as [journalctl, -u, kafka, -o, cat, -f, -n, \"0\"], or none"
+	const say = "a list of absolute paths, one command such as [journalctl, -u, kafka, -o, cat, -f, -n, \"0\"], or none"
 	switch {
 	case !raw.set && m.QuorumOnly:
 		n.Logs.None = true
@@ -91,19 +91,19 @@ func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 	}
 	switch {
 	case len(entries) == 0 || entries[0] == "":
-		c.add(at, "empty: say %s", say)
+		c.add(at, "empty: write %s", say)
 	case absolute == len(entries):
 		for i, e := range entries {
 			here := fmt.Sprintf("%s[%d]", at, i)
 			if c.filled(here, e); strings.ContainsAny(e, "*?") || strings.HasSuffix(e, "/") {
-				c.warn(here, "%s is taken for the name of one file: name each file, such as server.log", e)
+				c.warn(here, "%s is treated as a single file name, without wildcards: list each file, such as server.log", e)
 			}
 		}
 		n.Logs.Files = entries
 	case len(entries) == 1 || strings.HasSuffix(entries[0], ".log"):
-		c.add(at, "neither absolute paths nor an argv with arguments: say %s", say)
+		c.add(at, "neither absolute paths nor a command with arguments: write %s", say)
 	case n.Access.IsManual():
-		c.add(at, "a command, and nothing is run on the node of %s, which a person drives: name log files whose copies are put into its folder, or none", s.nodeAt)
+		c.add(at, "a log command cannot run on %s, which has manual access: list log files whose copies you provide, or write none", s.nodeAt)
 	default:
 		n.Logs.Argv = entries
 	}
@@ -113,13 +113,13 @@ func (c *checker) logDirs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("log_dirs", func(r rawSettings) texts { return r.LogDirs })
 	dirs, ok := c.list(at, raw.listed(), "[/var/lib/kafka/metadata]")
 	if n.Role == cluster.Controller && !m.QuorumOnly && (!raw.set || ok && len(dirs) == 0) {
-		c.add(at, "missing: the folders that format writes to, which a way back archives")
+		c.add(at, "missing: the directories that `format` writes to and a revert archives")
 	}
 	for i, d := range in.fillAll(at, dirs) {
 		here := fmt.Sprintf("%s[%d]", at, i)
 		d = c.absolute(here, d)
 		if slices.Contains(n.LogDirs, d) {
-			c.add(here, "%s is named twice", d)
+			c.add(here, "%s is listed twice", d)
 		}
 		n.LogDirs = append(n.LogDirs, d)
 	}
@@ -135,14 +135,14 @@ func (c *checker) user(s source, in filler, n *Node) {
 		return
 	}
 	if n.User = in.fill(at, v); !accountPattern.MatchString(n.User) {
-		c.add(at, "%q is no user: write the name or number as which the node runs, such as kafka, or kafka:kafka with its group", n.User)
+		c.add(at, "%q is not a valid user: write the name or numeric ID that the node runs as, such as kafka, or kafka:kafka to include the group", n.User)
 	}
 }
 
 // absolute notes a relative path on a node; it would depend on where the service started.
 func (c *checker) absolute(at, file string) string {
 	if strings.HasPrefix(file, "~") {
-		c.add(at, "%q: whose home ~ is depends on who asks on the node: write the whole path, such as /home/kafka%s", file, strings.TrimLeft(file, "~"))
+		c.add(at, "%q: the meaning of ~ depends on the user on the node: write an absolute path, such as /home/kafka%s", file, strings.TrimLeft(file, "~"))
 		return file
 	}
 	return c.whole(at, file, "/etc/kafka/")
@@ -162,7 +162,7 @@ func (c *checker) here(at, file string) string {
 
 func (c *checker) whole(at, file, folder string) string {
 	if !strings.HasPrefix(file, "/") || strings.ContainsRune(file, 0) {
-		c.add(at, "%q is not an absolute path: write it from / on, such as %s%s", file, folder, path.Base(strings.ReplaceAll(file, `\`, "/")))
+		c.add(at, "%q is not an absolute path: start it with /, such as %s%s", file, folder, path.Base(strings.ReplaceAll(file, `\`, "/")))
 	}
 	return file
 }

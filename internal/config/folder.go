@@ -30,7 +30,7 @@ func loadFolder(folder string) (File, error) {
 		return err == nil && users[whole]
 	})
 	if len(parts) == 0 {
-		return File{}, &Problems{Path: folder, List: []Problem{{Line: 1, Column: 1, Message: "no file in this folder ends with .yaml: put one there for each cluster"}}}
+		return File{}, &Problems{Path: folder, List: []Problem{{Line: 1, Column: 1, Message: "this directory contains no .yaml file: add one for each cluster"}}}
 	}
 	return judge(folder, parts)
 }

@@ -101,18 +101,18 @@ func TestTimesAsPeopleWriteThem(t *testing.T) {
 
 func TestTextThatNothingFillsInIsNamed(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{`connect: "127.0.0.1:2181"`, "connect: ${ZK_CONNECT}", "3:26: migrations[0].zookeeper.connect: ${ZK_CONNECT} stays as it is, since no shell or template reads it: write the value itself"},
-		{`connect: "127.0.0.1:2181"`, "connect: <zk1>:2181", "3:26: migrations[0].zookeeper.connect: <zk1> stays as it is, since no shell or template reads it: write the value itself"},
-		{`connect: "127.0.0.1:2181"`, "connect: zk1;zk2", "3:26: migrations[0].zookeeper.connect: servers are separated by commas: say host:port,host:port"},
-		{"/lab/broker-{id}.properties", "/lab/broker-{{ id }}.properties", "7:19: migrations[0].broker_defaults.properties: {{ id }} stays as it is, since no shell or template reads it: write {id}"},
-		{"/lab/broker-{id}.properties", "/lab/broker-%i.properties", "7:19: migrations[0].broker_defaults.properties: %i stays as it is, since no shell or template reads it: write {id}"},
+		{`connect: "127.0.0.1:2181"`, "connect: ${ZK_CONNECT}", "3:26: migrations[0].zookeeper.connect: ${ZK_CONNECT} is not expanded, because no shell or template engine reads this file: write the value itself"},
+		{`connect: "127.0.0.1:2181"`, "connect: <zk1>:2181", "3:26: migrations[0].zookeeper.connect: <zk1> is not expanded, because no shell or template engine reads this file: write the value itself"},
+		{`connect: "127.0.0.1:2181"`, "connect: zk1;zk2", "3:26: migrations[0].zookeeper.connect: servers must be separated by commas: write host:port,host:port"},
+		{"/lab/broker-{id}.properties", "/lab/broker-{{ id }}.properties", "7:19: migrations[0].broker_defaults.properties: {{ id }} is not expanded, because no shell or template engine reads this file: write {id}"},
+		{"/lab/broker-{id}.properties", "/lab/broker-%i.properties", "7:19: migrations[0].broker_defaults.properties: %i is not expanded, because no shell or template engine reads this file: write {id}"},
 		{"/lab/broker-{id}.properties", "/lab/broker-{id.properties", "7:19: migrations[0].broker_defaults.properties: a } is missing after {id"},
-		{`["/lab/data-{id}"]`, "[\"/lab/$NAME-{id}\"]", "17:18: migrations[0].controller_defaults.log_dirs[0]: $NAME stays as it is, since no shell or template reads it: write the value itself"},
-		{"access: {kind: local}", "access: {kind: ssh, user: $USER}", "6:33: migrations[0].broker_defaults.access.user: $USER stays as it is, since no shell or template reads it: write the value itself"},
-		{`value: "/lab/data-{id}"`, `value: "${DATA}"`, "19:34: migrations[0].controller_defaults.settings[0].value: ${DATA} stays as it is, since Kafka knows no variables: write the value itself"},
-		{`"{cluster_id}"`, `"$(kafka-storage.sh random-uuid)"`, "22:39: migrations[0].controller_defaults.commands.format[3]: $(kafka-storage.sh random-uuid) stays as it is, since no shell or template reads it: write {cluster_id}"},
-		{`start: [lab, start, "{id}"]`, "start: systemctl start kafka", "10:16: migrations[0].broker_defaults.commands.start: a command line, and no shell splits it: write [systemctl, start, kafka]"},
-		{`start: [lab, start, "{id}"]`, "start: tool --password hunter2", "10:16: migrations[0].broker_defaults.commands.start: a command line, and no shell splits it: write [tool, --password, ...]"},
+		{`["/lab/data-{id}"]`, "[\"/lab/$NAME-{id}\"]", "17:18: migrations[0].controller_defaults.log_dirs[0]: $NAME is not expanded, because no shell or template engine reads this file: write the value itself"},
+		{"access: {kind: local}", "access: {kind: ssh, user: $USER}", "6:33: migrations[0].broker_defaults.access.user: $USER is not expanded, because no shell or template engine reads this file: write the value itself"},
+		{`value: "/lab/data-{id}"`, `value: "${DATA}"`, "19:34: migrations[0].controller_defaults.settings[0].value: ${DATA} is not expanded, because Kafka does not substitute variables: write the value itself"},
+		{`"{cluster_id}"`, `"$(kafka-storage.sh random-uuid)"`, "22:39: migrations[0].controller_defaults.commands.format[3]: $(kafka-storage.sh random-uuid) is not expanded, because no shell or template engine reads this file: write {cluster_id}"},
+		{`start: [lab, start, "{id}"]`, "start: systemctl start kafka", "10:16: migrations[0].broker_defaults.commands.start: a command must be an argument list, because it does not run in a shell: write [systemctl, start, kafka]"},
+		{`start: [lab, start, "{id}"]`, "start: tool --password hunter2", "10:16: migrations[0].broker_defaults.commands.start: a command must be an argument list, because it does not run in a shell: write [tool, --password, ...]"},
 	} {
 		t.Run(c.new, func(t *testing.T) { refused(t, changed(t, c.old, c.new), c.want) })
 	}
@@ -133,11 +133,11 @@ func TestHomeOfTheServicesUserIsKnown(t *testing.T) {
 		t.Errorf("got %s, want %s", m.Kafka.ClientProperties, file)
 	}
 	refused(t, changed(t, "/lab/broker-{id}.properties", "~/kafka/server.properties"),
-		`7:19: migrations[0].broker_defaults.properties: "~/kafka/server.properties": whose home ~ is depends on who asks on the node: write the whole path, such as /home/kafka/kafka/server.properties`)
+		`7:19: migrations[0].broker_defaults.properties: "~/kafka/server.properties": the meaning of ~ depends on the user on the node: write an absolute path, such as /home/kafka/kafka/server.properties`)
 }
 
 func TestVersionsThatCannotBeMigratedAreWarnedOf(t *testing.T) {
-	for version, want := range map[string]string{"3.9.1": "", "3.9.2-vendor": "", "3.7.0": "upgrade the brokers to 3.9 first", "4.0.0": "knows no ZooKeeper", "7.9.0": "Confluent 7.9 is Kafka 3.9"} {
+	for version, want := range map[string]string{"3.9.1": "", "3.9.2-vendor": "", "3.7.0": "upgrade the brokers to 3.9 first", "4.0.0": "does not support ZooKeeper", "7.9.0": "Confluent 7.9 is Kafka 3.9"} {
 		f, err := config.Parse("f", []byte(changed(t, "version: 3.9.2", "version: "+version)))
 		if err != nil {
 			t.Fatal(err)
@@ -167,7 +167,7 @@ func TestTwoAnswersForTheControllersFoldersAreWarnedOf(t *testing.T) {
 	text = strings.Replace(text, "- {id: 3001", "- {id: 3001, log_dirs: [/lab/data-3001]", 1)
 	text = strings.Replace(text, "- {id: 3002", "- {id: 3002, log_dirs: [/lab/data-3002]", 1)
 	f, err := config.Parse("f", []byte(text))
-	if err != nil || len(f.Warnings) != 1 || !strings.Contains(f.Warnings[0].In("f"), "controller_defaults.log_dirs: /new/data here, and log.dirs in settings is /lab/data-3003") {
+	if err != nil || len(f.Warnings) != 1 || !strings.Contains(f.Warnings[0].In("f"), "controller_defaults.log_dirs: /new/data here, but log.dirs in `settings` is /lab/data-3003") {
 		t.Errorf("%v, %v", f.Warnings, err)
 	}
 }

@@ -35,7 +35,7 @@ func (c *checker) groupedProblems() []Problem {
 	for _, key := range order {
 		for _, p := range c.common(groups[key]) {
 			if c.open[p.Line] {
-				p.Message = "still to fill in"
+				p.Message = "not filled in yet"
 			}
 			if !slices.Contains(out, p) {
 				out = append(out, p)

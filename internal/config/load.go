@@ -52,7 +52,7 @@ func LoadLogin(path string) (ZooKeeper, Kafka, error) {
 	c := &checker{}
 	raw, ok := loadClientLogin(path, data)
 	if !ok {
-		c = decode(data, &raw, "nothing in the file: it needs `zookeeper` or `kafka` with what the login takes")
+		c = decode(data, &raw, "the file is empty: it needs a `zookeeper` or `kafka` section with the connection settings")
 		if c.doc == nil {
 			return ZooKeeper{}, Kafka{}, c.verdict(path)
 		}
@@ -92,7 +92,7 @@ func decode(data []byte, raw any, empty string) *checker {
 	c := &checker{open: placeholderLines(data), sizes: map[string]int{}, owners: map[string]string{}}
 	if at := bytes.IndexFunc(data, unreadable); at >= 0 {
 		line := 1 + bytes.Count(data[:at], []byte("\n"))
-		c.addAt(place{line, at - bytes.LastIndexByte(data[:at], '\n')}, "", "a control character")
+		c.addAt(place{line, at - bytes.LastIndexByte(data[:at], '\n')}, "", "contains a control character")
 		return c
 	}
 	tree := c.parse(data, reflect.TypeOf(raw))
@@ -103,7 +103,7 @@ func decode(data []byte, raw any, empty string) *checker {
 		switch {
 		case d.Body == nil || d.Body.Type() == ast.CommentType || d.Body.Type() == ast.DirectiveType || d.Body.Type() == ast.NullType:
 		case c.doc != nil:
-			c.addAt(start(d.Body), "", "a second YAML document: one file holds one, with all migrations in its list")
+			c.addAt(start(d.Body), "", "a second YAML document is not allowed: put all migrations in one list")
 			c.doc = nil
 			return c
 		default:

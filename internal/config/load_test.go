@@ -82,7 +82,7 @@ func TestASecretInASettingIsWarnedOfOnceAndAccepted(t *testing.T) {
 		t.Fatalf("warnings %v, %v", f.Warnings, err)
 	}
 	got := f.Warnings[0].In("f.yaml")
-	if !strings.Contains(got, ".settings[0].value: a secret stands in this file") || !strings.Contains(got, "{env: NAME}") || strings.Contains(got, "hunter2") {
+	if !strings.Contains(got, ".settings[0].value: this secret is visible to everyone who can read this file") || !strings.Contains(got, "{env: NAME}") || strings.Contains(got, "hunter2") {
 		t.Errorf("got %s", got)
 	}
 }
@@ -170,7 +170,7 @@ func TestAnAddressWithinBracesIsOneValue(t *testing.T) {
 		text := regexp.MustCompile(`(?m)^    kafka:.*\n(      .*\n)*`).ReplaceAll(base, []byte("    "+bootstrap+"\n"))
 		file, err := config.Parse("migrations.yaml", text)
 		if want == nil {
-			if err == nil || !strings.Contains(err.Error(), "a mapping stands where one value is expected") {
+			if err == nil || !strings.Contains(err.Error(), "a mapping, expected a single value") {
 				t.Errorf("%s: %v", bootstrap, err)
 			}
 			continue

@@ -39,7 +39,7 @@ type rawLoginPage struct {
 func (c *checker) login(at string, raw rawLoginPage) *Login {
 	l := &Login{Name: "email", Claim: "groups"}
 	l.Issuer = c.secureURL(at+".issuer", raw.Issuer, "the provider's issuer, such as https://sso.example.com/realms/ops")
-	l.ClientID, _ = c.required(at+".client_id", raw.ClientID, "the name that the provider knows this service by")
+	l.ClientID, _ = c.required(at+".client_id", raw.ClientID, "the client ID of this service at the provider")
 	l.Secret = c.secret(at+".client_secret", raw.Secret)
 	if v, ok := c.scalar(at+".name", raw.Name); ok {
 		l.Name = v
@@ -47,9 +47,9 @@ func (c *checker) login(at string, raw rawLoginPage) *Login {
 	if v, ok := c.scalar(at+".claim", raw.Claim); ok {
 		l.Claim = v
 	}
-	l.Scopes, _ = c.list(at+".scopes", raw.Scopes.listed(), "[groups], where the provider tells groups only when it is asked")
+	l.Scopes, _ = c.list(at+".scopes", raw.Scopes.listed(), "[groups], if the provider returns groups only on request")
 	if len(raw.Roles) == 0 {
-		c.add(at+".roles", "missing: a list such as [{value: kafka-admins, role: approver}]; who has none of them stays outside")
+		c.add(at+".roles", "missing: a list such as [{value: kafka-admins, role: approver}]; users with none of the values are denied access")
 	}
 	for i, r := range raw.Roles {
 		here := fmt.Sprintf("%s.roles[%d]", at, i)
@@ -72,9 +72,9 @@ func (c *checker) secureURL(at string, t text, say string) string {
 	u, err := url.Parse(v)
 	switch {
 	case err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "":
-		c.add(at, "not a URL such as https://host/path, without user, password or query")
+		c.add(at, "must be a URL such as https://host/path, without a user, password or query")
 	case u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())):
-		c.add(at, "%q is not https: logins could be read on the way", v)
+		c.add(at, "%q does not use https, so credentials could be intercepted", v)
 	}
 	return v
 }

@@ -21,7 +21,7 @@ func readConfigFile(file string, data []byte) configFile {
 		p.c = &checker{}
 		p.c.addAt(place{1, 1}, "", "larger than %d bytes", maxFileBytes)
 	} else {
-		p.c = decode(data, &p.raw, "nothing in the file: it needs a list `migrations`")
+		p.c = decode(data, &p.raw, "the file is empty: it needs a `migrations` list")
 	}
 	p.c.file = file
 	return p
@@ -90,7 +90,7 @@ func (f *File) read(parts []configFile) []described {
 			continue
 		}
 		if node, _ := child(p.c.doc, "service"); node != nil && service != nil {
-			p.c.add("service", "%s describes the service already: one of the files does", service.file)
+			p.c.add("service", "%s already has a `service` section, and only one file may have it", service.file)
 		} else if node != nil {
 			service, f.Service = p.c, p.c.service("service", p.raw.Service)
 		}
@@ -104,7 +104,7 @@ func (f *File) read(parts []configFile) []described {
 	}
 	for _, d := range all {
 		if whole && d.Approvals > 1 && !f.Service.IdentifiesUsers() {
-			d.c.add(d.at+".approvals", "two people can only be told apart by tokens or logins of their own: say service.users or service.login")
+			d.c.add(d.at+".approvals", "two approvals require individual tokens or logins: set service.users or service.login")
 		}
 	}
 	return all
@@ -116,12 +116,12 @@ func between(all []described) {
 		for _, other := range all[:i] {
 			first := other.seenFrom(m, other.at)
 			if m.Name != "" && m.Name == other.Name {
-				m.c.add(m.at+".name", "%q is the name of %s already", m.Name, first)
+				m.c.add(m.at+".name", "%q is already the name of %s", m.Name, first)
 			}
 			a, errA := zkconnect.Parse(m.ZooKeeper.Connect)
 			b, errB := zkconnect.Parse(other.ZooKeeper.Connect)
 			if errA == nil && errB == nil && a.Overlaps(b) {
-				m.c.add(m.at+".zookeeper.connect", "the same ZooKeeper tree as %s: one cluster has one migration", first)
+				m.c.add(m.at+".zookeeper.connect", "the same ZooKeeper ensemble and chroot as %s: a cluster can have only one migration", first)
 			}
 		}
 	}
@@ -155,9 +155,9 @@ func places(all []described) {
 				}
 				hint := ""
 				if p.key != "port" && n.Access.IsLocal() && n.Host != first.node.Host {
-					hint = ", since access: {kind: local} means this machine: write {kind: ssh} if they are on others"
+					hint = ", because access: {kind: local} means this host: write {kind: ssh} if they are on other hosts"
 				}
-				m.c.add(m.c.nearest(at, p.key), "%s belongs to %s already: two nodes in one place%s", p.name, first.of.seenFrom(m, name), hint)
+				m.c.add(m.c.nearest(at, p.key), "%s is already used by %s, and two nodes cannot share it%s", p.name, first.of.seenFrom(m, name), hint)
 			}
 		}
 	}
@@ -184,7 +184,7 @@ func placesOf(n Node) []nodeLocation {
 	}
 	for i, dir := range n.LogDirs {
 		if !slices.Contains(n.LogDirs[:i], dir) {
-			out = append(out, nodeLocation{"log_dirs", "the folder " + machine + dir})
+			out = append(out, nodeLocation{"log_dirs", "the directory " + machine + dir})
 		}
 	}
 	return out

@@ -26,9 +26,9 @@ func ValidName(name string) bool { return namePattern.MatchString(name) }
 
 func (c *checker) migration(at string, raw rawMigration) Migration {
 	m := defaults()
-	if v, ok := c.required(at+".name", raw.Name, "a name for this cluster, which a person types to confirm"); ok {
+	if v, ok := c.required(at+".name", raw.Name, "a name for this cluster, which operators type to confirm irreversible plans"); ok {
 		if !ValidName(v) {
-			c.add(at+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, beginning with a letter or digit", v)
+			c.add(at+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", v)
 		}
 		m.Name = v
 	}
@@ -61,7 +61,7 @@ func (c *checker) zookeeper(at string, raw rawMigration, m *Migration) {
 		return
 	}
 	if found := span.FindString(v); found != "" {
-		c.add(at, "%s counts only in the ids and hosts of nodes: name each server", found)
+		c.add(at, "the range %s is supported only in node IDs and hosts: list each server", found)
 	} else if _, err := zkconnect.Parse(v); err != nil {
 		c.add(at, "%v", err)
 	}
@@ -72,7 +72,7 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 	if v, ok := c.required(at+".version", raw.Kafka.Version, "the version that the nodes run, such as 3.9.2"); ok {
 		v = beforeVersion.ReplaceAllString(v, "")
 		if !versionPattern.MatchString(v) {
-			c.add(at+".version", "%q is malformed: say all three numbers, such as 3.9.2", v)
+			c.add(at+".version", "%q is malformed: write major.minor.patch, such as 3.9.2", v)
 		} else if why := notMigrated(v); why != "" && !raw.hasSoftware() && !m.QuorumOnly {
 			c.warn(at+".version", "%s %s", v, why)
 		}
@@ -103,11 +103,11 @@ func notMigrated(version string) string {
 	case major == 3 && minor == 9:
 		return ""
 	case major == 4:
-		return "knows no ZooKeeper, so there is nothing to migrate from: write what the brokers run now, such as 3.9.2"
+		return "does not support ZooKeeper, so there is nothing to migrate: write the version that the brokers run now, such as 3.9.2"
 	case major > 4:
-		return fmt.Sprintf("is a vendor's number: write the version of Apache Kafka that it is made from, such as 3.9.2 (Confluent 7.%d is Kafka 3.%d)", minor, minor)
+		return fmt.Sprintf("is a vendor version: write the Apache Kafka version that it is based on, such as 3.9.2 (Confluent 7.%d is Kafka 3.%d)", minor, minor)
 	}
-	return "has faults in the migration itself: upgrade the brokers to 3.9 first, or give them `software`. migrator preflight says how"
+	return "has known migration bugs: upgrade the brokers to 3.9 first, or configure `software`. `migrator preflight` lists the steps"
 }
 
 func (c *checker) quorum(at string, raw rawMigration, m *Migration) {
@@ -116,7 +116,7 @@ func (c *checker) quorum(at string, raw rawMigration, m *Migration) {
 	l := &m.Quorum.Listener
 	if v, ok := c.scalar(at+".listener.name", q.Listener.Name); ok {
 		if !listenerPattern.MatchString(v) {
-			c.add(at+".listener.name", "%q is not a listener name", v)
+			c.add(at+".listener.name", "%q is not a valid listener name", v)
 		}
 		l.Name = strings.ToUpper(v) // Kafka folds names in listeners, and nowhere else
 	}
@@ -132,25 +132,25 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 	c.positive(at+".gates.step_timeout", g.StepTimeout, &m.Gates.StepTimeout)
 	c.positive(at+".gates.max_fact_age", g.MaxFactAge, &m.Gates.MaxFactAge)
 	if g.Command.set {
-		m.Gates.Command = c.command(at+".gates.command", g.Command, []string{"{ids}"}, "gates.command knows {ids}")
+		m.Gates.Command = c.command(at+".gates.command", g.Command, []string{"{ids}"}, "gates.command supports only {ids}")
 	}
 	var seen []cluster.Phase
 	for i, s := range raw.Soak {
 		here := fmt.Sprintf("%s.soak[%d]", at, i)
 		c.required(here+".phase", s.Phase, "load or dual-write")
-		c.required(here+".duration", s.Duration, "a time such as 72h")
+		c.required(here+".duration", s.Duration, "a duration such as 72h")
 		var soak Soak
 		if !c.phase(here+".phase", s.Phase, &soak.Phase) {
 			continue
 		}
 		if slices.Contains(seen, soak.Phase) {
-			c.add(here+".phase", "%s has a soak already", soak.Phase)
+			c.add(here+".phase", "%s already has a soak", soak.Phase)
 			continue
 		}
 		seen = append(seen, soak.Phase)
 		known := slices.IndexFunc(m.Soaks, func(d Soak) bool { return d.Phase == soak.Phase })
 		if known < 0 {
-			c.add(here+".phase", "no soak in %s: a cluster rests in load and in dual-write", soak.Phase)
+			c.add(here+".phase", "%s cannot have a soak: only load and dual-write can", soak.Phase)
 			continue
 		}
 		if !c.duration(here+".duration", s.Duration, &soak.Duration) {
@@ -160,7 +160,7 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 		case soak.Duration < 0:
 			c.add(here+".duration", "%q is negative", s.Duration.value)
 		case soak.Duration == 0 && soak.Phase == cluster.DualWrite:
-			c.add(here+".duration", "the dual-write soak is mandatory before finalize: say how long, more than 0")
+			c.add(here+".duration", "the dual-write soak is mandatory before finalize: set a duration greater than 0")
 		}
 		m.Soaks[known] = soak
 	}
@@ -168,7 +168,7 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 
 func (c *checker) drill(at string, raw rawMigration, m *Migration) {
 	if c.phase(at+".phase", raw.Drill.Phase, &m.Drill.Phase) && m.Drill.Phase != cluster.DualWrite {
-		c.add(at+".phase", "the drill belongs to dual-write, inside its soak; %s has none", m.Drill.Phase)
+		c.add(at+".phase", "drills run only during the dual-write soak, not in %s", m.Drill.Phase)
 	}
 	c.positive(at+".max_unavailable", raw.Drill.MaxUnavailable, &m.Drill.MaxUnavailable)
 	if !raw.Drill.Kinds.set {
@@ -177,12 +177,12 @@ func (c *checker) drill(at string, raw rawMigration, m *Migration) {
 	list := raw.Drill.Kinds.listed()
 	kinds, ok := c.list(at+".kinds", list, "[clean, crash]")
 	if ok && len(kinds) == 0 {
-		c.add(at+".kinds", "empty: finalize needs a passed drill, so name clean, crash or both")
+		c.add(at+".kinds", "empty: finalize requires a successful drill, so list clean, crash or both")
 	}
 	for i := range kinds {
 		here := fmt.Sprintf("%s.kinds[%d]", at, i)
 		if c.word(here, list.items[i], []string{"clean", "crash"}, &kinds[i]) && slices.Contains(kinds[:i], kinds[i]) {
-			c.add(here, "%s is named twice", kinds[i])
+			c.add(here, "%s is listed twice", kinds[i])
 		}
 	}
 	m.Drill.Kinds = kinds
@@ -197,7 +197,7 @@ func (c *checker) roll(at string, raw rawMigration, m *Migration) {
 func (c *checker) canary(at string, raw rawMigration, m *Migration) {
 	if v, ok := c.scalar(at+".topic", raw.Canary.Topic); ok {
 		if !topicPattern.MatchString(v) || v == "." || v == ".." {
-			c.add(at+".topic", "%q is not a topic name", v)
+			c.add(at+".topic", "%q is not a valid topic name", v)
 		}
 		m.Canary.Topic = v
 	}
@@ -217,7 +217,7 @@ func (c *checker) approve(at string, raw texts, m *Migration) {
 		raw = texts{set: true}
 	}
 	raw = raw.listed()
-	names, _ := c.list(at, raw, "[initial, finalize], or [] to be asked before finalize only")
+	names, _ := c.list(at, raw, "[initial, finalize], or [] to require approval only for finalize")
 	m.Approve = []cluster.Phase{}
 	for i := range names {
 		here := fmt.Sprintf("%s[%d]", at, i)
@@ -226,7 +226,7 @@ func (c *checker) approve(at string, raw texts, m *Migration) {
 			continue
 		}
 		if slices.Contains(m.Approve, p) {
-			c.add(here, "%s is named twice", p)
+			c.add(here, "%s is listed twice", p)
 			continue
 		}
 		m.Approve = append(m.Approve, p)
@@ -237,13 +237,13 @@ func (c *checker) approve(at string, raw texts, m *Migration) {
 func (c *checker) waivers(at string, raw rawMigration, m *Migration) {
 	for i, w := range raw.Waivers {
 		here := fmt.Sprintf("%s[%d]", at, i)
-		code, ok := c.required(here+".code", w.Code, "a warning's code, such as MIG283: migrator findings lists them")
-		reason, told := c.required(here+".reason", w.Reason, "why the warning is accepted; it stands in the evidence")
+		code, ok := c.required(here+".code", w.Code, "a warning code, such as MIG283; `migrator findings` lists the codes")
+		reason, told := c.required(here+".reason", w.Reason, "why the warning is accepted; the reason is recorded in the evidence")
 		if !ok || !told {
 			continue
 		}
 		if slices.ContainsFunc(m.Waivers, func(other Waiver) bool { return other.Code == code }) {
-			c.add(here+".code", "%s is waived already", code)
+			c.add(here+".code", "%s is already waived", code)
 			continue
 		}
 		line, column := position(c.doc, here+".code")
@@ -268,18 +268,18 @@ func (c *checker) hooks(at string, raw rawMigration, m *Migration) {
 		if !h.raw.set {
 			continue
 		}
-		*h.to = c.command(at+"."+h.key, h.raw, h.known, "before_node and after_node know {id}, {host} and {rack}, freeze and thaw none")
+		*h.to = c.command(at+"."+h.key, h.raw, h.known, "before_node and after_node support {id}, {host} and {rack}; freeze and thaw have no placeholders")
 	}
 	if len(m.Hooks.Freeze) > 0 && len(m.Hooks.Thaw) == 0 {
-		c.add(at+".thaw", "missing: what freeze stops must go on afterwards")
+		c.add(at+".thaw", "missing: `freeze` requires a `thaw` command that resumes what it pauses")
 	}
 }
 
 // command is an argv list for this machine, with placeholders that are filled when it runs.
 func (c *checker) command(at string, raw texts, known []string, which string) []string {
-	argv, ok := c.argvList(at, raw, "an argv list such as [systemctl, stop, puppet]; a shell string is never run")
+	argv, ok := c.argvList(at, raw, "an argument list such as [systemctl, stop, puppet]; commands do not run in a shell")
 	if ok && (len(argv) == 0 || argv[0] == "") {
-		c.add(at, "empty: an argv needs a program")
+		c.add(at, "empty: a command needs a program")
 	}
 	c.arguments(at, argv)
 	words := shellWords{argv: argv, fills: known}
@@ -306,18 +306,18 @@ func (c *checker) rehearsal(at string, raw rawMigration, m *Migration) {
 		return
 	}
 	here = at + ".require_rehearsal"
-	if _, ok := c.required(here+".within", raw.RequireRehearsal.Within, "how old the rehearsal may be, such as 720h"); ok {
+	if _, ok := c.required(here+".within", raw.RequireRehearsal.Within, "the maximum age of the rehearsal, such as 720h"); ok {
 		c.positive(here+".within", raw.RequireRehearsal.Within, &m.RequireRehearsal)
 	}
 	if m.Rehearsal {
-		c.add(here, "beside rehearsal: true: a rehearsal needs no rehearsal")
+		c.add(here, "cannot be combined with rehearsal: true")
 	}
 }
 
 // withPort shows an address as it is meant, where that is plain.
 func withPort(s string) string {
 	if found := span.FindString(s); found != "" {
-		return ": " + found + " counts only in the ids and hosts of nodes: name two or three brokers"
+		return ": " + found + " is a range, which is supported only in node IDs and hosts: list two or three brokers"
 	}
 	if _, rest, ok := strings.Cut(s, "://"); ok { // as in advertised.listeners
 		return ": write " + rest

@@ -25,15 +25,15 @@ func hostFault(v string) string {
 		return ""
 	}
 	if host, port, err := net.SplitHostPort(v); err == nil && ValidHost(host) && validPort(port) {
-		return fmt.Sprintf("%q has a port, which does not belong here: write %s", v, host)
+		return fmt.Sprintf("%q must not include a port: write %s", v, host)
 	}
 	if inside := strings.Trim(v, "[]"); ValidHost(inside) {
 		return fmt.Sprintf("%q is in brackets: write %q", v, inside)
 	}
 	if strings.ContainsAny(v, "[]{}*") {
-		return fmt.Sprintf("%q is not a host name or address: hosts that count are written \"kafka[01:60].example.com\"", v)
+		return fmt.Sprintf("%q is not a hostname or address: write a range of hosts as \"kafka[01:60].example.com\"", v)
 	}
-	return fmt.Sprintf("%q is not a host name or address", v)
+	return fmt.Sprintf("%q is not a hostname or address", v)
 }
 
 func (c *checker) nodes(at string, raw rawMigration, m *Migration) {
@@ -48,9 +48,9 @@ func (c *checker) nodes(at string, raw rawMigration, m *Migration) {
 		c.add(at+".controllers", "missing: an odd number of controllers, three or five")
 	case m.QuorumOnly: // it is as it is
 	case n == 1:
-		c.add(at+".controllers", "a single controller cannot fail over: name three or five")
+		c.add(at+".controllers", "a single controller cannot fail over: list three or five")
 	case n%2 == 0:
-		c.add(at+".controllers", "%d controllers are an even number, which survives no more failures than %d: name %d", n, n-1, n+1)
+		c.add(at+".controllers", "%d controllers tolerate no more failures than %d: use an odd number, such as %d", n, n-1, n+1)
 	}
 	for _, r := range brokers {
 		c.keep(at, r.at, c.node(at+".broker_defaults", cluster.Broker, r, raw.BrokerDefaults, *m), m)
@@ -70,9 +70,9 @@ func (c *checker) keep(migration, at string, n Node, m *Migration) {
 	// A bad id is -1 here and a problem already, so it never leaves this package.
 	if other, ok := m.Node(n.ID); ok && n.ID >= 0 {
 		if other.Role == n.Role {
-			c.add(at+".id", "%d is the id of another %s: ids are unique", n.ID, n.Role)
+			c.add(at+".id", "%d is already the ID of another %s: IDs must be unique", n.ID, n.Role)
 		} else {
-			c.add(at+".id", "%d is the id of a %s: brokers and controllers share one space of ids", n.ID, other.Role)
+			c.add(at+".id", "%d is already the ID of a %s: brokers and controllers share one ID space", n.ID, other.Role)
 		}
 	}
 	m.Nodes = append(m.Nodes, n)
@@ -85,7 +85,7 @@ func (c *checker) keep(migration, at string, n Node, m *Migration) {
 func (c *checker) node(defaultsAt string, role cluster.Role, raw expandedNode, common rawSettings, m Migration) Node {
 	at := raw.at
 	n := Node{Node: cluster.Node{ID: c.id(at+".id", raw.id), Role: role}}
-	if v, ok := c.required(at+".host", raw.host, "the name under which the other nodes reach this one"); ok {
+	if v, ok := c.required(at+".host", raw.host, "the hostname at which the other nodes reach this node"); ok {
 		n.Host = strings.ReplaceAll(v, "{id}", fmt.Sprint(n.ID))
 		if wrong := hostFault(n.Host); wrong != "" {
 			c.add(at+".host", "%s", wrong)
@@ -96,7 +96,7 @@ func (c *checker) node(defaultsAt string, role cluster.Role, raw expandedNode, c
 		n.Port = m.Quorum.Listener.Port
 		c.number(at+".port", raw.port, 1, 65535, &n.Port)
 	} else if raw.port.set {
-		c.add(at+".port", "brokers have no port here: their listeners come from their registration")
+		c.add(at+".port", "`port` is not valid for brokers: their listeners are read from their registration")
 	}
 	c.drive(source{c: c, nodeAt: at, defaultsAt: defaultsAt, own: raw.own, common: common}, &n, m)
 	return n
@@ -104,13 +104,13 @@ func (c *checker) node(defaultsAt string, role cluster.Role, raw expandedNode, c
 
 // id is -1 for an id that is no id, which is a problem noted already.
 func (c *checker) id(at string, raw text) int32 {
-	v, ok := c.required(at, raw, "a number, node.id or broker.id of this node")
+	v, ok := c.required(at, raw, "the node.id or broker.id of this node")
 	if !ok {
 		return -1
 	}
 	n, err := strconv.ParseInt(v, 10, 32)
 	if err != nil || n < 0 || strings.HasPrefix(v, "+") {
-		c.add(at, "%q is not a node id: a whole number from 0 to 2147483647, or a range of them such as 1-60", v)
+		c.add(at, "%q is not a node ID: write an integer from 0 to 2147483647, or a range such as 1-60", v)
 		return -1
 	}
 	return int32(n)
@@ -119,7 +119,7 @@ func (c *checker) id(at string, raw text) int32 {
 func (c *checker) racks(at string, nodes []Node) {
 	for i, n := range nodes {
 		if n.Role == cluster.Broker && n.Rack == "" {
-			c.add(c.nodesAt[at][i]+".rack", "missing: roll.batch is rack, so every broker needs its rack")
+			c.add(c.nodesAt[at][i]+".rack", "missing: roll.batch is rack, so every broker needs a rack")
 		}
 	}
 }

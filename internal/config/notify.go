@@ -110,12 +110,12 @@ func (c *checker) notify(at string, raw rawNotify, m *Migration) {
 	for i, r := range raw.Receivers {
 		here := fmt.Sprintf("%s.receivers[%d]", at, i)
 		out := Receiver{TLS: c.tls(here+".tls", r.TLS)}
-		out.Name, _ = c.required(here+".name", r.Name, "a name for this receiver, which logs and metrics show")
+		out.Name, _ = c.required(here+".name", r.Name, "a name for this receiver, shown in logs and metrics")
 		if out.Name != "" && !ValidName(out.Name) {
-			c.add(here+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, beginning with a letter or digit", out.Name)
+			c.add(here+".name", "%q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", out.Name)
 		}
 		if slices.ContainsFunc(m.Notify.Receivers, func(o Receiver) bool { return o.Name != "" && o.Name == out.Name }) {
-			c.add(here+".name", "%q is the name of another receiver already", out.Name)
+			c.add(here+".name", "%q is already the name of another receiver", out.Name)
 		}
 		kinds := []string{Webhook, Slack, Mail, PagerDuty}
 		if _, ok := c.required(here+".kind", r.Kind, oneOf(kinds)); !ok || !c.word(here+".kind", r.Kind, kinds, &out.Kind) {
@@ -123,7 +123,7 @@ func (c *checker) notify(at string, raw rawNotify, m *Migration) {
 		}
 		for _, key := range r.given() {
 			if !slices.Contains(keysOf(out.Kind), key) {
-				c.add(here+"."+key, "%s has no such key", out.Kind)
+				c.add(here+"."+key, "this key is not valid for kind %s", out.Kind)
 			}
 		}
 		switch out.Kind {
@@ -145,9 +145,9 @@ func (c *checker) hook(at string, raw rawReceiver, out *Receiver) {
 	case raw.URL.secret.set:
 		out.Hidden = c.secret(at+".url", raw.URL.secret)
 	case !raw.URL.text.set:
-		c.add(at+".url", "missing: where messages go, or where that is kept: %s", sources)
+		c.add(at+".url", "missing: the URL to post to, or where it is stored: %s", sources)
 	case out.Kind == Slack:
-		c.add(at+".url", "Slack's address is a secret, which does not stand in this file: say where it is kept: %s", sources)
+		c.add(at+".url", "a Slack URL is a secret and must not be written in this file: specify where it is stored: %s", sources)
 	default:
 		out.URL, _ = c.scalar(at+".url", raw.URL.text)
 		c.address(at+".url", out.URL)
@@ -172,9 +172,9 @@ func (c *checker) address(at, v string) {
 	u, err := url.Parse(v)
 	switch {
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		c.add(at, "not an address such as https://migrator.example.org/")
+		c.add(at, "must be a URL such as https://migrator.example.org/")
 	case u.User != nil:
-		c.add(at, "a user or password does not stand in this file")
+		c.add(at, "the URL must not contain a user or password")
 	}
 }
 
@@ -201,16 +201,16 @@ func (c *checker) mail(at string, raw rawReceiver, out *Receiver) {
 	out.Password = c.secret(at+".password", raw.Password)
 	switch {
 	case (out.User == "") != !raw.Password.set:
-		c.add(at, "user and password belong together: say both, or neither")
+		c.add(at, "user and password must be set together")
 	case out.User != "" && out.Security == "none":
-		c.add(at+".security", "a password is not sent without encryption: say starttls or tls")
+		c.add(at+".security", "a password cannot be sent without encryption: use starttls or tls")
 	}
 }
 
 // mailbox takes one address, with a name before it or without.
 func (c *checker) mailbox(at, v string) string {
 	if _, err := mail.ParseAddress(v); err != nil || strings.ContainsAny(v, "\r\n") {
-		c.add(at, "%q is not a mail address", v)
+		c.add(at, "%q is not a valid email address", v)
 	}
 	return v
 }

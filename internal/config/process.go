@@ -79,7 +79,7 @@ func LoadProcess(flags *pflag.FlagSet) (Process, error) {
 
 func (p *Process) judge(level string) error {
 	if _, port, err := net.SplitHostPort(p.Listen); err != nil {
-		return fmt.Errorf("listen address %q: say host:port: %w", p.Listen, err)
+		return fmt.Errorf("listen address %q: write host:port: %w", p.Listen, err)
 	} else if !validPort(port) && port != "0" {
 		return fmt.Errorf("listen address %q: port is not a number from 0 to 65535", p.Listen)
 	}
@@ -91,5 +91,5 @@ func (p *Process) judge(level string) error {
 	case "debug", "info", "warn", "error":
 		return p.LogLevel.UnmarshalText([]byte(level))
 	}
-	return fmt.Errorf("log level %q: say debug, info, warn or error", level)
+	return fmt.Errorf("log level %q: use debug, info, warn or error", level)
 }

@@ -14,7 +14,7 @@ var pathPrefixPattern = regexp.MustCompile(`^(/[A-Za-z0-9._~@+-]+)+$`)
 
 // serviceURL validates service.url and returns it without a trailing slash.
 func (c *checker) serviceURL(at string, t text) string {
-	v := strings.TrimRight(c.secureURL(at, t, "under which people reach the page, such as https://migrator.example.com: the login ends there"), "/")
+	v := strings.TrimRight(c.secureURL(at, t, "the URL at which users reach the dashboard, such as https://migrator.example.com; the login redirects there"), "/")
 	if u, err := url.Parse(v); err == nil && u.Host != "" && u.Path != "" {
 		if prefix := u.EscapedPath(); !pathPrefixPattern.MatchString(prefix) || path.Clean(prefix) != prefix {
 			c.add(at, "the path %q cannot be used as a prefix: use letters, digits and . _ ~ @ + - between single slashes, such as /tools/migrator", prefix)

@@ -51,7 +51,7 @@ func (c *checker) expandRange(at string, raw rawNode) []expandedNode {
 		return []expandedNode{one}
 	}
 	c.ranges = append(c.ranges, at)
-	ids, ok := c.counted(at+".id", raw.ID, "the nodes' ids, such as 1-60")
+	ids, ok := c.counted(at+".id", raw.ID, "the node IDs, such as 1-60")
 	hosts, fine := c.counted(at+".host", raw.Host, `the nodes' hosts, such as "kafka[01:60].example.com" or "kafka-{id}.example.com"`)
 	if !ok || !fine || !c.paired(at+".host", "host", ids, hosts) {
 		return nil
@@ -65,7 +65,7 @@ func (c *checker) expandRange(at string, raw rawNode) []expandedNode {
 	}
 	racks := raw.Rack.all()
 	if len(racks) > len(ids) {
-		c.add(at+".rack", "%d racks for %d nodes: each rack is taken in turn", len(racks), len(ids))
+		c.add(at+".rack", "%d racks for %d nodes: racks are assigned in round-robin order, so list at most one per node", len(racks), len(ids))
 	}
 	out := make([]expandedNode, 0, len(ids))
 	for i, id := range ids {
@@ -89,9 +89,9 @@ func (c *checker) paired(at, what string, ids, others []text) bool {
 		return true
 	}
 	if len(others) == 1 {
-		c.add(at, "the same %s for %d ids (%s): let it count too, such as %q, or put {id} into it", what, len(ids), ends(ids), counting(others[0].value, len(ids)))
+		c.add(at, "the same %s for %d IDs (%s): make it a range too, such as %q, or put {id} in it", what, len(ids), ends(ids), counting(others[0].value, len(ids)))
 	} else {
-		c.add(at, "%s (%s) for %s (%s): they are paired one by one, so write as many of each", some(len(others), what), ends(others), some(len(ids), "id"), ends(ids))
+		c.add(at, "%s (%s) for %s (%s): they are paired in order, so both ranges must have the same length", some(len(others), what), ends(others), some(len(ids), "ID"), ends(ids))
 	}
 	return false
 }
@@ -167,11 +167,11 @@ func count(s string, room int) (out []string, wrong string) {
 	first, last, write := limits(from, to)
 	switch {
 	case write == nil:
-		return nil, fmt.Sprintf("%s counts from %s to %s: say two numbers, or two letters of one case", part(0), from, to)
+		return nil, fmt.Sprintf("%s is a range from %s to %s: use two numbers, or two letters of the same case", part(0), from, to)
 	case last < first:
-		return nil, fmt.Sprintf("%s counts down: say the smaller one first", part(0))
+		return nil, fmt.Sprintf("%s is a descending range: write the smaller value first", part(0))
 	case step < 1:
-		return nil, fmt.Sprintf("%s counts in steps of 0", part(0))
+		return nil, fmt.Sprintf("%s has a step of 0", part(0))
 	}
 	for i := first; i <= last; i += step {
 		rest, wrong := count(s[at[1]:], room-len(out))

@@ -89,22 +89,22 @@ func TestAnOverrideHoldsForEachNodeOfItsEntry(t *testing.T) {
 
 func TestAFaultOfAnEntryForManyIsNamedOnce(t *testing.T) {
 	for name, c := range map[string]struct{ brokers, want string }{
-		"fewer hosts than ids":   {`{id: 1-60, host: "b[01:59]"}`, `brokers[0].host: 59 hosts (b01 to b59) for 60 ids (1 to 60): they are paired one by one, so write as many of each`},
-		"one host for all":       {`{id: 1-60, host: b1}`, `brokers[0].host: the same host for 60 ids (1 to 60): let it count too, such as "b[1:60]", or put {id} into it`},
-		"several hosts, one id":  {`{id: 1, host: "b[1:3]"}`, `brokers[0].host: 3 hosts (b1 to b3) for 1 id (1): they are paired one by one, so write as many of each`},
-		"fewer addresses":        {`{id: 1-3, host: "b{id}", access: {kind: ssh, address: "a[1:2]"}}`, `brokers[0].access.address: 2 addresses (a1 to a2) for 3 ids (1 to 3): they are paired one by one, so write as many of each`},
-		"one address for all":    {`{id: 1-3, host: "b{id}", access: {kind: ssh, address: admin-09.x.org}}`, `brokers[0].access.address: the same address for 3 ids (1 to 3): let it count too, such as "admin-[09:11].x.org", or put {id} into it`},
-		"a set as pdsh has it":   {`{id: 1, host: "b[1.3]"}`, `brokers[0].host: "b[1.3]" is not a host name or address: hosts that count are written "kafka[01:60].example.com"`},
-		"ids that are taken":     {"{id: 3, host: x}\n{id: 1-9, host: \"b{id}\"}", `brokers[1].id: 3 is the id of another broker: ids are unique`},
-		"more racks than nodes":  {`{id: 1-2, host: "b{id}", rack: [a, b, c]}`, `brokers[0].rack: 3 racks for 2 nodes: each rack is taken in turn`},
-		"downwards":              {`{id: 60-1, host: "b{id}"}`, `brokers[0].id: [60:1] counts down: say the smaller one first`},
+		"fewer hosts than ids":   {`{id: 1-60, host: "b[01:59]"}`, `brokers[0].host: 59 hosts (b01 to b59) for 60 IDs (1 to 60): they are paired in order, so both ranges must have the same length`},
+		"one host for all":       {`{id: 1-60, host: b1}`, `brokers[0].host: the same host for 60 IDs (1 to 60): make it a range too, such as "b[1:60]", or put {id} in it`},
+		"several hosts, one id":  {`{id: 1, host: "b[1:3]"}`, `brokers[0].host: 3 hosts (b1 to b3) for 1 ID (1): they are paired in order, so both ranges must have the same length`},
+		"fewer addresses":        {`{id: 1-3, host: "b{id}", access: {kind: ssh, address: "a[1:2]"}}`, `brokers[0].access.address: 2 addresses (a1 to a2) for 3 IDs (1 to 3): they are paired in order, so both ranges must have the same length`},
+		"one address for all":    {`{id: 1-3, host: "b{id}", access: {kind: ssh, address: admin-09.x.org}}`, `brokers[0].access.address: the same address for 3 IDs (1 to 3): make it a range too, such as "admin-[09:11].x.org", or put {id} in it`},
+		"a set as pdsh has it":   {`{id: 1, host: "b[1.3]"}`, `brokers[0].host: "b[1.3]" is not a hostname or address: write a range of hosts as "kafka[01:60].example.com"`},
+		"ids that are taken":     {"{id: 3, host: x}\n{id: 1-9, host: \"b{id}\"}", `brokers[1].id: 3 is already the ID of another broker: IDs must be unique`},
+		"more racks than nodes":  {`{id: 1-2, host: "b{id}", rack: [a, b, c]}`, `brokers[0].rack: 3 racks for 2 nodes: racks are assigned in round-robin order, so list at most one per node`},
+		"downwards":              {`{id: 60-1, host: "b{id}"}`, `brokers[0].id: [60:1] is a descending range: write the smaller value first`},
 		"without end":            {`{id: 1-4000000000, host: "b{id}"}`, `brokers[0].id: more than 10000 nodes in one entry`},
-		"a letter and a number":  {`{id: 1-2, host: "b[a:2]"}`, `brokers[0].host: [a:2] counts from a to 2: say two numbers, or two letters of one case`},
+		"a letter and a number":  {`{id: 1-2, host: "b[a:2]"}`, `brokers[0].host: [a:2] is a range from a to 2: use two numbers, or two letters of the same case`},
 		"no host":                {`{id: 1-2}`, `brokers[0].host: missing: the nodes' hosts, such as "kafka[01:60].example.com" or "kafka-{id}.example.com"`},
-		"hosts that are none":    {`{id: 1-3, host: "b {id}"}`, `brokers[0].host: "b 1" is not a host name or address`},
-		"one file for all":       {`{id: 1-3, host: "b{id}", properties: /etc/server.properties}`, `brokers[0].properties: the file /etc/server.properties belongs to migrations[0].brokers[0] (broker 1) already: two nodes in one place, since access: {kind: local} means this machine: write {kind: ssh} if they are on others`},
-		"a port in the host":     {`{id: 1, host: "b1:9092"}`, `brokers[0].host: "b1:9092" has a port, which does not belong here: write b1`},
-		"a port for all brokers": {`{id: 1-3, host: "b{id}", port: 9092}`, `brokers[0].port: brokers have no port here: their listeners come from their registration`},
+		"hosts that are none":    {`{id: 1-3, host: "b {id}"}`, `brokers[0].host: "b 1" is not a hostname or address`},
+		"one file for all":       {`{id: 1-3, host: "b{id}", properties: /etc/server.properties}`, `brokers[0].properties: the file /etc/server.properties is already used by migrations[0].brokers[0] (broker 1), and two nodes cannot share it, because access: {kind: local} means this host: write {kind: ssh} if they are on other hosts`},
+		"a port in the host":     {`{id: 1, host: "b1:9092"}`, `brokers[0].host: "b1:9092" must not include a port: write b1`},
+		"a port for all brokers": {`{id: 1-3, host: "b{id}", port: 9092}`, `brokers[0].port: ` + "`" + `port` + "`" + ` is not valid for brokers: their listeners are read from their registration`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := config.Parse("f.yaml", []byte(withNodes(t, c.brokers, "")))

@@ -83,7 +83,7 @@ type PlacedSecret struct {
 
 // secret judges a source; nil where none is given or it is at fault.
 func (c *checker) secret(at string, raw rawSecret) *SecretSource {
-	const say = "say where it is kept: " + sources
+	const say = "specify where it is stored: " + sources
 	if !raw.set {
 		return nil
 	}
@@ -95,10 +95,10 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 	}
 	switch {
 	case raw.plain:
-		c.add(at, "a secret does not stand in this file: %s", say)
+		c.add(at, "a secret must not be written in this file: %s", say)
 		return nil
 	case raw.unknown || given != 1 || raw.key.set && !raw.file.set:
-		c.add(at, "not one source: %s", say)
+		c.add(at, "exactly one source is required: %s", say)
 		return nil
 	}
 	out := &SecretSource{}
@@ -106,10 +106,10 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 	case raw.env.set:
 		out.Env, _ = c.required(at+".env", raw.env, "the name of an environment variable")
 		if strings.ContainsAny(out.Env, "= \x00") {
-			c.add(at+".env", "not the name of an environment variable")
+			c.add(at+".env", "not a valid environment variable name")
 		}
 	case raw.file.set:
-		if v, ok := c.required(at+".file", raw.file, "the path of a file that holds the secret"); ok {
+		if v, ok := c.required(at+".file", raw.file, "the path of a file that contains the secret"); ok {
 			if !strings.HasPrefix(v, "/") && !strings.HasPrefix(v, "~/") { // not quoted: it could be the secret itself
 				c.add(at+".file", "not an absolute path")
 				return nil
@@ -118,9 +118,9 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 		}
 		out.Key, _ = c.scalar(at+".key", raw.key)
 	case raw.command.set:
-		argv, ok := c.argvList(at+".command", raw.command, "an argv list such as [pass, show, kafka]")
+		argv, ok := c.argvList(at+".command", raw.command, "an argument list such as [pass, show, kafka]")
 		if ok && (len(argv) == 0 || argv[0] == "") {
-			c.add(at+".command", "empty: an argv needs a program")
+			c.add(at+".command", "empty: a command needs a program")
 		}
 		c.arguments(at+".command", argv)
 		out.Command = argv

@@ -106,15 +106,15 @@ func (c *checker) tls(at string, raw *rawTLS) *TLS {
 	out.NoHostCheck = !check
 	switch {
 	case (out.Cert == "") != (out.Key == ""):
-		c.add(at, "cert and key belong together: say both, or neither")
+		c.add(at, "cert and key must be set together")
 	case out.Keystore != "" && out.Cert != "":
-		c.add(at+".keystore", "beside cert: say one of the two")
+		c.add(at+".keystore", "cannot be combined with cert: set only one")
 	case out.Truststore != "" && out.CA != "":
-		c.add(at+".truststore", "beside ca: say one of the two")
+		c.add(at+".truststore", "cannot be combined with ca: set only one")
 	case out.KeystorePassword != nil && out.Keystore == "":
-		c.add(at+".keystore_password", "without keystore")
+		c.add(at+".keystore_password", "requires keystore")
 	case out.TruststorePassword != nil && out.Truststore == "":
-		c.add(at+".truststore_password", "without truststore")
+		c.add(at+".truststore_password", "requires truststore")
 	}
 	return out
 }
@@ -131,9 +131,9 @@ func (c *checker) sasl(at string, raw *rawSASL, mechanisms ...string) *SASL {
 	} else if _, ok := c.required(at+".mechanism", raw.Mechanism, oneOf(mechanisms)); ok {
 		c.word(at+".mechanism", raw.Mechanism, mechanisms, &out.Mechanism)
 	}
-	out.User, _ = c.required(at+".user", raw.User, "the user to log in as")
+	out.User, _ = c.required(at+".user", raw.User, "the user to authenticate as")
 	if !raw.Password.set {
-		c.add(at+".password", "missing: say where it is kept, such as {env: KAFKA_PASSWORD}")
+		c.add(at+".password", "missing: specify where it is stored, such as {env: KAFKA_PASSWORD}")
 	}
 	return out
 }
@@ -145,7 +145,7 @@ func (c *checker) digest(at string, raw *rawDigest) *Digest {
 	out := &Digest{Password: c.secret(at+".password", raw.Password)}
 	out.User, _ = c.required(at+".user", raw.User, "the user of ZooKeeper's digest scheme")
 	if !raw.Password.set {
-		c.add(at+".password", "missing: say where it is kept, such as {env: ZK_PASSWORD}")
+		c.add(at+".password", "missing: specify where it is stored, such as {env: ZK_PASSWORD}")
 	}
 	return out
 }
@@ -183,17 +183,17 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	case secure && m.Quorum.TLS == nil && m.Kafka.TLS != nil:
 		m.Quorum.TLS = m.Kafka.TLS
 	case secure && m.Quorum.TLS == nil:
-		c.add(at+".quorum.tls", "missing: the controllers' listener is %s, so this program needs to know whom to trust, such as {ca: /path/ca.pem}", protocol)
+		c.add(at+".quorum.tls", "missing: the controller listener uses %s, so migrator needs the CA to trust, such as {ca: /path/ca.pem}", protocol)
 	case !secure && m.Quorum.TLS != nil:
-		c.add(at+".quorum.tls", "the controllers' listener is %s, which knows no TLS", protocol)
+		c.add(at+".quorum.tls", "the controller listener is %s, which does not use TLS", protocol)
 	}
 	switch {
 	case named && m.Quorum.SASL == nil && raw.Quorum.Login.SASL == nil:
-		c.add(at+".quorum.sasl", "missing: the controllers' listener is %s, so this program needs a user there, such as {mechanism: PLAIN, user: migrator, password: {env: KAFKA_PASSWORD}}", protocol)
+		c.add(at+".quorum.sasl", "missing: the controller listener uses %s, so migrator needs credentials, such as {mechanism: PLAIN, user: migrator, password: {env: KAFKA_PASSWORD}}", protocol)
 	case !named && raw.Quorum.Login.SASL != nil:
-		c.add(at+".quorum.sasl", "the controllers' listener is %s, which knows no SASL", protocol)
+		c.add(at+".quorum.sasl", "the controller listener is %s, which does not use SASL", protocol)
 	}
 	if s := m.Quorum.SASL; s != nil && s.Mechanism != "PLAIN" && s.Mechanism != "" {
-		c.add(at+".quorum.sasl.mechanism", "%s on the controllers' listener: its credentials are in the metadata log, which nobody can read before a quorum stands (KAFKA-15513): use PLAIN over SASL_SSL, or SSL with client certificates", s.Mechanism)
+		c.add(at+".quorum.sasl.mechanism", "%s cannot be used on the controller listener, because its credentials are stored in the metadata log, which needs a quorum (KAFKA-15513): use PLAIN over SASL_SSL, or SSL with client certificates", s.Mechanism)
 	}
 }

@@ -39,32 +39,32 @@ func (c *checker) properties(at string, raw []rawSetting, except map[string]bool
 		secret := c.secret(here+".value", r.Value.secret)
 		value, _ := c.scalar(here+".value", r.Value.text.joined())
 		if !r.Value.text.set && !r.Value.secret.set {
-			c.add(here+".value", "missing: write \"\" for a property that is to be empty")
+			c.add(here+".value", "missing: write \"\" for an empty value")
 		}
 		if !ok {
 			continue
 		}
 		if strings.ContainsAny(key, "\r\n\x00 =:") {
 			name, _, _ := strings.Cut(key, "=") // what follows could be a secret
-			c.add(here+".key", "%q is not a property name", name)
+			c.add(here+".key", "%q is not a valid property name", name)
 			continue
 		}
 		if strings.ContainsAny(value, "\r\n\x00") {
-			c.add(here+".value", "more than one line")
+			c.add(here+".value", "the value must be a single line")
 		}
 		if seen[key] {
 			c.add(here+".key", "%s is set twice", key)
 		}
 		seen[key] = true
 		if secret != nil && !configgen.Secret(key) {
-			c.add(here+".value", "%s is shown in plans and pages, so no secret can stand there: write the value itself if it is none, or leave it to one of Kafka's config providers", key)
+			c.add(here+".value", "the value of %s is shown in plans and on the dashboard, so it cannot be a secret: write the value itself, or use a Kafka config provider", key)
 		}
 		if configgen.Redact(key, value) != value && !strings.Contains(value, "${") {
-			c.warn(here+".value", "a secret stands in this file, for everybody who may read it: say where it is kept instead, %s", sources)
+			c.warn(here+".value", "this secret is visible to everyone who can read this file: specify where it is stored instead, %s", sources)
 		}
 		in.hushed = configgen.Secret(key)
 		if found := ofEnvironment.FindString(value); found != "" && !in.hushed {
-			c.add(here+".value", "%s stays as it is, since Kafka knows no variables: write the value itself", found)
+			c.add(here+".value", "%s is not expanded, because Kafka does not substitute variables: write the value itself", found)
 		}
 		one := Setting{Key: key, Value: in.fill(here+".value", value)}
 		if secret != nil {
@@ -90,7 +90,7 @@ func (c *checker) folders(s source, n *Node) {
 		}
 	}
 	if len(said) > 0 && !slices.ContainsFunc(said, func(dir string) bool { return slices.Contains(n.LogDirs, dir) }) {
-		c.warn(at, "%s here, and log.dirs in settings is %s: format prepares the first, and the controller looks into the second. Write one folder into both",
+		c.warn(at, "%s here, but log.dirs in `settings` is %s, so the controller would not use the formatted directory. Write the same directory in both places",
 			strings.Join(n.LogDirs, ", "), strings.Join(said, ", "))
 	}
 }

@@ -31,11 +31,11 @@ var shapes = map[string]shape{
 	"canary":            {form: "{topic: __migrator_canary}, or {off: true}"},
 	"hooks":             {form: "{before_node: [silence-alerts, \"{host}\"]}"},
 	"require_rehearsal": {word: "within", form: "{within: 720h}"},
-	"tls":               {form: "{ca: /etc/migrator/ca.pem}, or {} to trust the system's authorities"},
+	"tls":               {form: "{ca: /etc/migrator/ca.pem}, or {} to trust the system CAs"},
 	"sasl":              {form: "{mechanism: SCRAM-SHA-512, user: migrator, password: {env: KAFKA_PASSWORD}}"},
 	"digest":            {form: "{user: migrator, password: {env: ZK_PASSWORD}}"},
 
-	"migrations":  {key: "name", form: "- name: payments, with its other keys below name"},
+	"migrations":  {key: "name", form: "- name: payments, with its other keys indented under name"},
 	"brokers":     {key: "id", value: "host", form: "- {id: 1, host: b1}"},
 	"controllers": {key: "id", value: "host", form: "- {id: 3001, host: c1}"},
 	"settings":    {key: "key", value: "value", form: "- {key: log.dirs, value: /var/lib/kafka}"},

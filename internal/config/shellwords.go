@@ -33,10 +33,10 @@ func (w shellWords) in(i int) string {
 		return ""
 	}
 	if w.program(i) && commandLine(a) {
-		return "one argument with blanks, which is taken for the name of a program: write " + w.split(i)
+		return "a single argument with spaces is treated as the program name: write " + w.split(i)
 	}
 	if slices.Contains(operators, a) && !slices.Contains(w.argv, "-exec") {
-		return strconv.Quote(a) + " is for a shell, and none reads it: write " + flow([]string{"sh", "-c", strings.Join(w.argv, " ")})
+		return strconv.Quote(a) + " is shell syntax, but commands do not run in a shell: write " + flow([]string{"sh", "-c", strings.Join(w.argv, " ")})
 	}
 	if strings.HasSuffix(a, "@%i") || strings.HasSuffix(a, "@%I") {
 		return w.unfilled(a[len(a)-2:], "id")
@@ -96,10 +96,10 @@ func (w shellWords) unfilled(text, name string) string {
 	for meant, names := range map[string]string{"{id}": "id node_id broker_id node.id broker.id", "{host}": "host hostname inventory_hostname ansible_host",
 		"{rack}": "rack", "{cluster_id}": "cluster_id kafka_cluster_id", "{port}": "port", "{properties}": "properties"} {
 		if slices.Contains(strings.Fields(names), name) && slices.Contains(w.fills, meant) {
-			return text + " stays as it is, since no shell or template reads it: write " + meant
+			return text + " is not expanded, because no shell or template engine reads this file: write " + meant
 		}
 	}
-	return text + " stays as it is, since no shell or template reads it: write the value itself"
+	return text + " is not expanded, because no shell or template engine reads this file: write the value itself"
 }
 
 // program is the first argument, or the one that sudo is given.

@@ -24,27 +24,27 @@ func withStart(t *testing.T, start, access string) error {
 
 func TestTextForAShellIsNamedWithWhatToWrite(t *testing.T) {
 	for start, want := range map[string]string{
-		`["systemctl start kafka"]`:                               "start[0]: one argument with blanks, which is taken for the name of a program: write [systemctl, start, kafka]",
+		`["systemctl start kafka"]`:                               "start[0]: a single argument with spaces is treated as the program name: write [systemctl, start, kafka]",
 		`[sudo systemctl start kafka]`:                            "write [sudo, systemctl, start, kafka]",
 		`[docker compose, start, x]`:                              "write [docker, compose, start, x]",
-		`[sudo, -n, systemctl start kafka]`:                       "start[2]: one argument with blanks, which is taken for the name of a program: write [sudo, -n, systemctl, start, kafka]",
+		`[sudo, -n, systemctl start kafka]`:                       "start[2]: a single argument with spaces is treated as the program name: write [sudo, -n, systemctl, start, kafka]",
 		`["/opt/kafka/bin/kafka-server-start.sh -daemon /etc/x"]`: "write [/opt/kafka/bin/kafka-server-start.sh, -daemon, /etc/x]",
 		`["cd /opt && ./start"]`:                                  `write [sh, -c, "cd /opt && ./start"]`,
 		`["/opt/kafka/bin/kafka-server-start.sh; sleep 10"]`:      `write [sh, -c, "/opt/kafka/bin/kafka-server-start.sh; sleep 10"]`,
 		`["/opt/kafka/bin/start && /opt/told"]`:                   `write [sh, -c, "/opt/kafka/bin/start && /opt/told"]`,
 		"|\n          lab start\n          sleep 5":               `write [sh, -c, "lab start\nsleep 5"]`,
-		`none`: `"none" is no command: leave the key out where there is none`,
-		`[systemctl, start, kafka, "&&", sleep, "5"]`:        `start[3]: "&&" is for a shell, and none reads it: write [sh, -c, "systemctl start kafka && sleep 5"]`,
-		`["$KAFKA_HOME/bin/start"]`:                          "$KAFKA_HOME stays as it is",
-		`[systemctl, start, "${UNIT:-kafka}"]`:               "${UNIT:-kafka} stays as it is",
+		`none`: `"none" is not a command: omit the key if there is none`,
+		`[systemctl, start, kafka, "&&", sleep, "5"]`:        `start[3]: "&&" is shell syntax, but commands do not run in a shell: write [sh, -c, "systemctl start kafka && sleep 5"]`,
+		`["$KAFKA_HOME/bin/start"]`:                          "$KAFKA_HOME is not expanded",
+		`[systemctl, start, "${UNIT:-kafka}"]`:               "${UNIT:-kafka} is not expanded",
 		`[systemctl, start, "kafka@${ID}"]`:                  "write {id}",
-		"[systemctl, start, \"kafka@`hostname`\"]":           "`hostname` stays as it is",
-		`[systemctl, start, "kafka@$(hostname)"]`:            "$(hostname) stays as it is",
-		`[systemctl, start, "kafka@{{ id }}"]`:               "{{ id }} stays as it is, since no shell or template reads it: write {id}",
+		"[systemctl, start, \"kafka@`hostname`\"]":           "`hostname` is not expanded",
+		`[systemctl, start, "kafka@$(hostname)"]`:            "$(hostname) is not expanded",
+		`[systemctl, start, "kafka@{{ id }}"]`:               "{{ id }} is not expanded, because no shell or template engine reads this file: write {id}",
 		`[systemctl, start, "kafka@{{inventory_hostname}}"]`: "write {host}",
 		`[sh, -c, "systemctl start kafka@{{ id }}"]`:         "write {id}",
-		`[systemctl, start, "kafka@<id>"]`:                   "<id> stays as it is, since no shell or template reads it: write {id}",
-		`[systemctl, start, kafka@%i]`:                       "%i stays as it is, since no shell or template reads it: write {id}",
+		`[systemctl, start, "kafka@<id>"]`:                   "<id> is not expanded, because no shell or template engine reads this file: write {id}",
+		`[systemctl, start, kafka@%i]`:                       "%i is not expanded, because no shell or template engine reads this file: write {id}",
 	} {
 		err := withStart(t, start, "{kind: local}")
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.HasPrefix(err.Error(), "f.yaml:10:") || strings.Contains(err.Error(), "\n") {

@@ -86,21 +86,21 @@ func (c *checker) software(s source, in filler, n *Node, m Migration) {
 				return c.argv(here+"."+key, raw, in)
 			}
 			if needed && version != m.Kafka.Version && !n.Access.IsManual() { // a person knows how
-				c.add(here+"."+key, "missing: the argv that %s", why)
+				c.add(here+"."+key, "missing: the command (argument list) that %s", why)
 			}
 			return nil
 		}
 		first := n.Role == cluster.Controller && cluster.Series(version) == cluster.Bridge // it never ran another one
 		n.Software = append(n.Software, Software{Version: version,
-			Install: command("install", raw.Install, true, "puts Kafka "+version+" in place while the node is stopped"),
-			Back:    command("back", raw.Back, !first, "puts the version before "+version+" in place again"),
+			Install: command("install", raw.Install, true, "installs Kafka "+version+" while the node is stopped"),
+			Back:    command("back", raw.Back, !first, "reinstalls the version before "+version+" for a revert"),
 			Present: command("present", raw.Present, false, "")})
 	}
 	slices.SortFunc(n.Software, func(a, b Software) int { return cmp.Compare(a.Version, b.Version) })
 }
 
 func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
-	v, ok := c.required(at, raw, "the version that install brings, such as 3.9.2 or 4.1.1")
+	v, ok := c.required(at, raw, "the version that `install` installs, such as 3.9.2 or 4.1.1")
 	if !ok {
 		return "", false
 	}
@@ -109,11 +109,11 @@ func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
 	other, twice := n.SoftwareOf(series)
 	switch {
 	case !versionPattern.MatchString(v):
-		c.add(at, "%q is malformed: say all three numbers, such as 3.9.2 or 4.1.1", v)
+		c.add(at, "%q is malformed: write major.minor.patch, such as 3.9.2 or 4.1.1", v)
 	case series != cluster.Bridge && series != cluster.Series4:
-		c.add(at, "%s is no stop of the journey: it leads to Apache Kafka 3.9.x, and from there to 4.1 or a later 4.x", v)
+		c.add(at, "%s is not a supported upgrade target: the path leads to Apache Kafka 3.9.x, and then to 4.1 or a later 4.x", v)
 	case twice:
-		c.add(at, "%s stands beside %s: keep one, a single roll leads there", v, other.Version)
+		c.add(at, "%s and %s are in the same series: keep only one, because one rolling restart reaches it", v, other.Version)
 	default:
 		return v, true
 	}
@@ -129,7 +129,7 @@ func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 	}
 	if !slices.ContainsFunc(m.Nodes, func(n Node) bool { return len(n.Software) > 0 }) {
 		if m.Route == Express {
-			c.warn(at+".route", "has no effect: no node has software")
+			c.warn(at+".route", "has no effect, because no node has `software`")
 		}
 		return
 	}
@@ -140,11 +140,11 @@ func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 	switch {
 	case !versionPattern.MatchString(m.Kafka.Version) || from == cluster.Bridge:
 	case !slices.Contains([]string{"3.6", "3.7", "3.8"}, from):
-		c.add(at+".kafka.version", "%s: a journey begins at Apache Kafka 3.6 to 3.9. Write what the brokers ran at the beginning; bring older ones to 3.6 or later first", m.Kafka.Version)
+		c.add(at+".kafka.version", "%s: upgrades start from Apache Kafka 3.6 to 3.9. Write the version that the brokers ran at the start, and upgrade older brokers to 3.6 or later first", m.Kafka.Version)
 	case m.Installs(cluster.Bridge) == "":
-		c.add(at+".broker_defaults.software", "no way leads from %s past 3.9, where the migration happens: add {version: 3.9.2, install: [...], back: [...]}", m.Kafka.Version)
+		c.add(at+".broker_defaults.software", "the upgrade from %s must go through 3.9, where the migration runs: add {version: 3.9.2, install: [...], back: [...]}", m.Kafka.Version)
 	case m.Route == Express && m.Quorum.Mode == "dynamic":
-		c.add(at+".route", "express formats the controllers at %s, which knows no dynamic quorum: say quorum.mode: static (the change is offered on 4.x), or route: documented", from)
+		c.add(at+".route", "express formats the controllers at %s, which does not support a dynamic quorum: set quorum.mode: static (the conversion is offered on 4.x), or route: documented", from)
 	}
 }
 
@@ -161,11 +161,11 @@ func (c *checker) sameSoftware(at string, m Migration, series string) {
 		case have.Version == want.Version:
 			continue
 		case ok:
-			c.add(c.nodesAt[at][i]+".software", "%s gets %s and %s gets %s: name one version for all", n.Name(), have.Version, m.Nodes[first].Name(), want.Version)
+			c.add(c.nodesAt[at][i]+".software", "%s gets %s, but %s gets %s: use the same version for all nodes", n.Name(), have.Version, m.Nodes[first].Name(), want.Version)
 		case series == cluster.Bridge && (n.Role == cluster.Controller || want.Version == m.Kafka.Version):
 			continue
 		default:
-			c.add(c.nodesAt[at][i]+".software", "%s gets %s and %s does not: add it here, or for all in %s_defaults.software", m.Nodes[first].Name(), want.Version, n.Name(), n.Role)
+			c.add(c.nodesAt[at][i]+".software", "%s gets %s, but %s does not: add it here, or for all nodes in %s_defaults.software", m.Nodes[first].Name(), want.Version, n.Name(), n.Role)
 		}
 		return
 	}

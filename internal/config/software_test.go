@@ -20,15 +20,15 @@ func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
 	for _, tt := range []struct{ key, value, says string }{
 		{"route", "Express", ""},
 		{"broker_defaults.software", "[" + four + "," + bridge + "]", ""},
-		{"broker_defaults.software", "[" + four + "]", "no way leads from 3.7.2 past 3.9"},
-		{"controller_defaults.software", "null", "for all in controller_defaults.software"},
-		{"controller_defaults.software[0].version", "4.1.0", "name one version for all"},
-		{"broker_defaults.software[1].version", "4.0.0", "no stop of the journey"},
-		{"broker_defaults.software[1].version", "4.1", "all three numbers"},
-		{"broker_defaults.software[1].version", "3.9.1", "keep one"},
+		{"broker_defaults.software", "[" + four + "]", "the upgrade from 3.7.2 must go through 3.9"},
+		{"controller_defaults.software", "null", "for all nodes in controller_defaults.software"},
+		{"controller_defaults.software[0].version", "4.1.0", "use the same version for all"},
+		{"broker_defaults.software[1].version", "4.0.0", "not a supported upgrade target: the path"},
+		{"broker_defaults.software[1].version", "4.1", "write major.minor.patch, such"},
+		{"broker_defaults.software[1].version", "3.9.1", "keep only one"},
 		{"broker_defaults.software[0].back", "null", "back: missing"},
-		{"broker_defaults.software[0].install", "ln -sfn /a /b", "no shell splits it"},
-		{"kafka.version", "3.4.1", "begins at Apache Kafka 3.6"},
+		{"broker_defaults.software[0].install", "ln -sfn /a /b", "because it does not run in a shell"},
+		{"kafka.version", "3.4.1", "upgrades start from Apache Kafka 3.6"},
 		{"zookeeper.retire.stop", "[halt]", "retire.access: missing"},
 	} {
 		t.Run(tt.key+" "+tt.says, func(t *testing.T) {

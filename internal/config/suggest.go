@@ -89,7 +89,7 @@ func (r *reader) known(at string, before []*ast.MappingValueNode, entry *ast.Map
 			return false // the same text, with more commas
 		}
 		// Neither quoted nor in the path: it may be the rest of a password.
-		r.c.addAt(place, strings.TrimPrefix(at+"."+keyOf(before[len(before)-1]), "."), "its text ends at the comma: put the whole text into quotes")
+		r.c.addAt(place, strings.TrimPrefix(at+"."+keyOf(before[len(before)-1]), "."), "the value ends at the comma: put the whole value in quotes")
 		return false
 	}
 	meant := nearest(name, keys)
@@ -98,9 +98,9 @@ func (r *reader) known(at string, before []*ast.MappingValueNode, entry *ast.Map
 		r.c.addAt(place, path, "unknown key here: it belongs %s", elsewhere)
 		r.c.spoilt = append(r.c.spoilt, target)
 	case meant == "" && at == "service" && processKeyHint(name) != "":
-		r.c.addAt(place, path, "unknown key: the service takes this when it starts, as %s", processKeyHint(name))
+		r.c.addAt(place, path, "unknown key: this is a startup option of the service, set as %s", processKeyHint(name))
 	case meant == "":
-		r.c.addAt(place, path, "unknown key: known here are %s", listed(keys))
+		r.c.addAt(place, path, "unknown key: the valid keys here are %s", listed(keys))
 	default:
 		r.c.addAt(place, path, "unknown key: did you mean %s?", meant)
 		if !slices.ContainsFunc(before, func(e *ast.MappingValueNode) bool { return keyOf(e) == meant }) {
@@ -209,9 +209,9 @@ func (r *reader) suggestParent(key, path string, before []*ast.MappingValueNode)
 	case most < 0, !inside && len(parents) > 1 && !strings.HasPrefix(at, best): // such as user and password
 		return "", ""
 	case inside:
-		return "below " + below, path + "." + below + "." + key
+		return "under " + below, path + "." + below + "." + key
 	case best == "migrations":
-		return "to the migration itself, beside name", target
+		return "at the level of the migration, next to `name`", target
 	default:
 		return "below " + strings.TrimPrefix(best, "migrations."), target
 	}
@@ -244,7 +244,7 @@ func (r *reader) joined(at string, entry *ast.MappingValueNode, keys []field) bo
 	}
 	value := strings.TrimLeftFunc(m[3], unicode.IsSpace)
 	if m[2] != ":" || value == m[3] { // a blank of a web page is one all the same
-		r.c.addAt(start(entry.Key), strings.TrimPrefix(at+"."+m[1], "."), "a colon and a blank belong between a key and its value: write %s: ...", m[1])
+		r.c.addAt(start(entry.Key), strings.TrimPrefix(at+"."+m[1], "."), "separate a key from its value with a colon and a space: write %s: ...", m[1])
 	}
 	place := entry.Key.GetToken().Position
 	rename(entry, m[1])

@@ -53,7 +53,7 @@ func (c *checker) parse(data []byte, raw reflect.Type) *ast.File {
 func parse(lines []string) (tree *ast.File, problem Problem) {
 	defer func() {
 		if caught := recover(); caught != nil {
-			problem = Problem{Line: 1, Column: 1, Message: "not YAML that can be understood: look for stray ! tags and unclosed quotes"}
+			problem = Problem{Line: 1, Column: 1, Message: "invalid YAML: check for stray ! tags and unclosed quotes"}
 		}
 	}()
 	tree, err := parser.ParseBytes([]byte(strings.Join(lines, "\n")), 0, parser.AllowDuplicateMapKey())

@@ -49,6 +49,8 @@ type Migration struct {
 	// RequireRehearsal is the greatest age of the green rehearsal without which
 	// the plan hybrid does not start; 0 = none is asked for.
 	RequireRehearsal time.Duration
+	// Source is the absolute path that a service loaded this migration from.
+	Source string `json:"-"`
 	// Lost are the brokers that Without left out; the file never says any.
 	Lost []cluster.Node
 }

@@ -67,7 +67,7 @@ var (
 var reserved = []string{"migrator", "configuration", "rehearsal", "MIGRATOR_TOKEN"}
 
 // UserNameRule describes a valid user name for error messages.
-const UserNameRule = "use up to 120 bytes of letters, digits, single spaces and . _ @ + - ' #, beginning with a letter or digit, and none of the service's own names"
+const UserNameRule = "use up to 120 bytes of letters, digits, single spaces and . _ @ + - ' #, starting with a letter or digit; the service's own names are reserved"
 
 const maxUserName = 120
 
@@ -88,7 +88,7 @@ func NormalizeUser(name string) string {
 func (c *checker) service(at string, raw rawService) Service {
 	var s Service
 	if raw.Users.not != "" {
-		c.add(at+".users", "people stand in a file of their own: write its path here, such as /etc/migrator/users.yaml")
+		c.add(at+".users", "users are listed in a separate file: write its path here, such as /etc/migrator/users.yaml")
 	} else if v, ok := c.scalar(at+".users", raw.Users); ok {
 		s.Users = c.here(at+".users", v)
 	}
@@ -110,7 +110,7 @@ func LoadUsers(path string) ([]User, error) {
 		return nil, err
 	}
 	var raw []rawUser
-	c := decode(data, &raw, "nothing in the file: it needs a list of {name, role, hash}; `migrator token NAME --role ROLE` makes an entry")
+	c := decode(data, &raw, "the file is empty: it needs a list of {name, role, hash}; `migrator token NAME --role ROLE` generates an entry")
 	if c.doc == nil {
 		return nil, c.verdict(path)
 	}
@@ -118,20 +118,20 @@ func LoadUsers(path string) ([]User, error) {
 	for i, r := range raw {
 		at := fmt.Sprintf("[%d]", i)
 		var u User
-		u.Name, _ = c.required(at+".name", r.Name, "the name that the journal gives this person")
+		u.Name, _ = c.required(at+".name", r.Name, "the user's name in the journal")
 		u.Name = NormalizeUser(u.Name)
 		if u.Name != "" && !ValidUser(u.Name) {
 			c.add(at+".name", "%q: %s", u.Name, UserNameRule)
 		}
 		if slices.ContainsFunc(out, func(other User) bool { return strings.EqualFold(other.Name, u.Name) }) {
-			c.add(at+".name", "%s is named twice", u.Name)
+			c.add(at+".name", "%s is listed twice", u.Name)
 		}
 		if _, ok := c.required(at+".role", r.Role, "viewer, operator or approver"); ok {
 			u.Role = c.role(at+".role", r.Role)
 		}
-		u.Hash, _ = c.required(at+".hash", r.Hash, "the hash of this person's token, from `migrator token`")
+		u.Hash, _ = c.required(at+".hash", r.Hash, "the hash of the user's token, from `migrator token`")
 		if u.Hash != "" && !hashPattern.MatchString(u.Hash) {
-			c.add(at+".hash", "not a hash by bcrypt: `migrator token` makes one")
+			c.add(at+".hash", "not a bcrypt hash: `migrator token` generates one")
 		}
 		out = append(out, u)
 	}
@@ -166,7 +166,7 @@ func (f File) ByWhom(users []User) (File, error) {
 		}
 		m.Approvers = names
 		if m.Approvals > len(names) && m.Approvals > 1 {
-			return f, fmt.Errorf("migration %s wants two people (approvals: 2), and %s names %d with the role approver", m.Name, f.Service.Users, len(names))
+			return f, fmt.Errorf("migration %s requires two approvers (approvals: 2), but %s lists %d with the role approver", m.Name, f.Service.Users, len(names))
 		}
 	}
 	return f, nil

@@ -34,11 +34,11 @@ func TestAFaultyUsersFileIsRefusedWithItsPlaces(t *testing.T) {
 	const rest = `, hash: "` + aHash + `"}` + "\n"
 	for name, row := range map[string]struct{ text, want string }{
 		"nobody":                     {"# nobody yet\n", "migrator token"},
-		"a role that does not exist": {"- {name: ann, role: admin" + rest, `1:21: [0].role: "admin" is unknown`},
+		"a role that does not exist": {"- {name: ann, role: admin" + rest, `1:21: [0].role: "admin" is not valid`},
 		"no role":                    {"- {name: ann" + rest, "[0].role: missing"},
-		"a token in place of a hash": {"- {name: ann, role: viewer, hash: ann.hunter2}", "[0].hash: not a hash"},
-		"a hash that takes an hour":  {"- {name: ann, role: viewer, hash: \"" + strings.Replace(aHash, "$10$", "$31$", 1) + "\"}", "[0].hash: not a hash"},
-		"one name twice":             {"- {name: ann, role: viewer" + rest + "- {name: Ann, role: approver" + rest, "[1].name: Ann is named twice"},
+		"a token in place of a hash": {"- {name: ann, role: viewer, hash: ann.hunter2}", "[0].hash: not a bcrypt hash"},
+		"a hash that takes an hour":  {"- {name: ann, role: viewer, hash: \"" + strings.Replace(aHash, "$10$", "$31$", 1) + "\"}", "[0].hash: not a bcrypt hash"},
+		"one name twice":             {"- {name: ann, role: viewer" + rest + "- {name: Ann, role: approver" + rest, "[1].name: Ann is listed twice"},
 		"the service's own name":     {"- {name: migrator, role: viewer" + rest, "[0].name"},
 		"an unknown key":             {"- {name: ann, role: viewer, admin: yes" + rest, "unknown key"},
 	} {
@@ -56,7 +56,7 @@ func TestTwoApprovalsNeedPeopleWhoCanBeToldApart(t *testing.T) {
 		t.Fatal(err)
 	}
 	text := strings.TrimRight(string(data), "\n") + "\n    approvals: 2\n"
-	if _, err := config.Parse("f.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), "migrations[0].approvals: two people can only be told apart") {
+	if _, err := config.Parse("f.yaml", []byte(text)); err == nil || !strings.Contains(err.Error(), "migrations[0].approvals: two approvals require individual") {
 		t.Errorf("without users: %v", err)
 	}
 	f, err := config.Parse("f.yaml", []byte("service: {users: /etc/users.yaml}\n"+text))
@@ -64,7 +64,7 @@ func TestTwoApprovalsNeedPeopleWhoCanBeToldApart(t *testing.T) {
 		t.Fatal(err)
 	}
 	people := []config.User{{Name: "ann", Role: config.Approver}, {Name: "otto", Role: config.Operator}, {Name: "bob", Role: config.Approver}}
-	if _, err := f.ByWhom(people[:2]); err == nil || !strings.Contains(err.Error(), "names 1 with the role approver") {
+	if _, err := f.ByWhom(people[:2]); err == nil || !strings.Contains(err.Error(), "lists 1 with the role approver") {
 		t.Errorf("with one approver: %v", err)
 	}
 	known, err := f.ByWhom(people)

@@ -102,7 +102,7 @@ func isWildcard(address string) bool {
 func advertisedRow() row {
 	value := func(in input) (string, error) { return advertisedListeners(in.doc, in.node) }
 	return row{op: opSet, key: advertisedKey, value: value, source: "KIP-853",
-		reason: "a dynamic quorum stores this address for the other nodes; Kafka's default is the host's own name",
+		reason: "a dynamic quorum stores this address for the other nodes; Kafka's default is the local hostname",
 		when: func(in input) bool {
 			text, err := value(in)
 			return in.node.Role == cluster.Controller && (text != "" || err != nil)

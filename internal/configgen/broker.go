@@ -79,7 +79,7 @@ func interBrokerListener(doc *Document) (string, string, error) {
 	}
 	name, protocol = strings.TrimSpace(name), strings.TrimSpace(protocol)
 	if name != "" && hasProtocol {
-		return "", "", fmt.Errorf("inter.broker.listener.name and security.inter.broker.protocol are both set: Kafka takes only one, remove the second")
+		return "", "", fmt.Errorf("inter.broker.listener.name and security.inter.broker.protocol are both set, but Kafka accepts only one: remove the second")
 	}
 	if name == "" {
 		if protocol == "" {

@@ -36,30 +36,30 @@ func (f family) why(key string) (reason, source string) {
 func families(listener, protocol string) []family {
 	all := append(sharedFamilies(), evaluatedFamilies()...)
 	all = append(all, family{keys: []string{"security.providers"}, own: true, later: true,
-		reason: "without the brokers' providers Java may not open the same key stores", source: "KAFKA-8669"},
-		family{keys: []string{linkTopic}, later: true, reason: "Confluent Server wants it on every node while it migrates", source: "Confluent Server"})
+		reason: "without the brokers' security providers, Java may be unable to open the same keystores", source: "KAFKA-8669"},
+		family{keys: []string{linkTopic}, later: true, reason: "Confluent Server requires it on every node during the migration", source: "Confluent Server"})
 	if strings.HasPrefix(strings.ToUpper(protocol), "SASL_") {
 		all = append(all, family{keys: []string{"sasl.mechanism.inter.broker.protocol", "sasl.enabled.mechanisms", "sasl.kerberos.service.name",
 			"sasl.kerberos.kinit.cmd", "sasl.kerberos.min.time.before.relogin", "sasl.kerberos.ticket.renew.jitter", "sasl.kerberos.ticket.renew.window.factor",
 			"sasl.client.callback.handler.class", "sasl.login.", "sasl.oauthbearer."},
-			own: true, reason: "in hybrid mode the controller logs in to the brokers", source: "KAFKA-15670"})
+			own: true, reason: "in hybrid mode, the controller authenticates to the brokers", source: "KAFKA-15670"})
 	}
 	if strings.HasSuffix(strings.ToUpper(protocol), "SSL") {
-		all = append(all, family{keys: []string{"ssl."}, own: true, reason: "in hybrid mode the controller calls the brokers over TLS", source: "KAFKA-15670"})
+		all = append(all, family{keys: []string{"ssl."}, own: true, reason: "in hybrid mode, the controller connects to the brokers over TLS", source: "KAFKA-15670"})
 	}
 	return append(all, family{keys: []string{"listener.name." + strings.ToLower(listener) + "."},
-		own: true, reason: "in hybrid mode the controller calls the brokers on this listener", source: "KAFKA-15670"})
+		own: true, reason: "in hybrid mode, the controller connects to the brokers on this listener", source: "KAFKA-15670"})
 }
 
 // sharedFamilies must be the same on brokers and controllers.
 func sharedFamilies() []family {
 	return []family{
 		{keys: zooKeeperClientKeys(), reason: "the controller reads and writes ZooKeeper until the migration is finalized", source: "KIP-866"},
-		{keys: []string{"config.providers", "config.providers."}, reason: "placeholders in carried values need their providers", source: "KIP-421"},
+		{keys: []string{"config.providers", "config.providers."}, reason: "placeholders in the copied values need their config providers", source: "KIP-421"},
 		{keys: []string{"super.users", "allow.everyone.if.no.acl.found", "principal.builder.class", "ssl.principal.mapping.rules", "sasl.kerberos.principal.to.local.rules"},
-			reason: "the controller authorizes forwarded requests and the brokers themselves", source: "KIP-801"},
-		{keys: []string{"delegation.token."}, reason: "tokens are verified with the brokers' key on the controller", source: "KAFKA-15219"},
-		{keys: []string{"password.encoder."}, reason: "the copy decodes encrypted settings of ZooKeeper with the brokers' secret", source: "Kafka 3.9 manual, migration"},
+			reason: "the controller authorizes forwarded requests and the brokers' own requests", source: "KIP-801"},
+		{keys: []string{"delegation.token."}, reason: "the controller verifies delegation tokens with the brokers' key", source: "KAFKA-15219"},
+		{keys: []string{"password.encoder."}, reason: "the metadata migration decrypts dynamic configs with the brokers' secret", source: "Kafka 3.9 documentation, migration"},
 	}
 }
 
@@ -73,12 +73,12 @@ func evaluatedFamilies() []family {
 			"create.topic.policy.class.name", "alter.config.policy.class.name", "alter.config.policy.kraft.compatibility.enable",
 			"controller.quota.window.num", "controller.quota.window.size.seconds"},
 			unread: []string{"leader.imbalance.per.broker.percentage"},
-			reason: "KRaft evaluates this on the controller", source: "Kafka 3.9 ControllerServer"},
-		{keys: []string{"delete.topic.enable"}, reason: "in KRaft mode the controller decides whether topics may be deleted, and its default is yes", source: "Kafka 3.9 ControllerApis"},
+			reason: "in KRaft mode, the controller applies this config", source: "Kafka 3.9 ControllerServer"},
+		{keys: []string{"delete.topic.enable"}, reason: "in KRaft mode, the controller decides whether topics can be deleted, and its default is true", source: "Kafka 3.9 ControllerApis"},
 		{keys: []string{"remote.log.storage.system.enable"},
-			reason: "without it the controller refuses topics with tiered storage", source: "Kafka 3.9 ControllerConfigurationValidator"},
+			reason: "without it, the controller rejects topics with tiered storage", source: "Kafka 3.9 ControllerConfigurationValidator"},
 		{keys: []string{"log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.retention.bytes", "log.local.retention.ms", "log.local.retention.bytes"},
-			when: tieredStorage, reason: "the controller compares a tiered topic's settings with these defaults", source: "Kafka 3.9 ControllerConfigurationValidator"},
+			when: tieredStorage, reason: "the controller validates a tiered topic's configs against these defaults", source: "Kafka 3.9 ControllerConfigurationValidator"},
 	}
 }
 

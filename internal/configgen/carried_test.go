@@ -82,7 +82,7 @@ func TestOnlyKafkasOwnZooKeeperKeysGo(t *testing.T) {
 			t.Errorf("%s is there: %v, want %v", key, is, want)
 		}
 	}
-	if notes := strings.Join(out.Notes, "\n"); !strings.Contains(notes, "Kafka has no setting zookeeper.acme.dashboard, zookeeper.metadata.migration.enabled: left alone") {
+	if notes := strings.Join(out.Notes, "\n"); !strings.Contains(notes, "not a Kafka config, left unchanged: zookeeper.acme.dashboard, zookeeper.metadata.migration.enabled") {
 		t.Errorf("notes: %s", notes)
 	}
 }
@@ -96,7 +96,7 @@ create.topic.policy.class.name=com.acme.Names
 zookeeper.set.acl=true
 `)
 	notes := strings.Join(out.Notes, "\n")
-	for _, want := range []string{"com.acme.Names: the controller needs its jar", "must exist on the controller", "its JAAS file needs one", "needs the Client section"} {
+	for _, want := range []string{"com.acme.Names: the controller needs its JAR", "must exist on the controller", "its JAAS file", "needs the same Client section"} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("notes lack %q:\n%s", want, notes)
 		}
@@ -110,14 +110,14 @@ zookeeper.set.acl=true
 // certificate alone were somebody else than the brokers.
 func TestTheClientSectionIsNamedAlsoWhereZooKeeperIsCalledWithTLS(t *testing.T) {
 	out := carriedFrom(t, plainBroker+"zookeeper.set.acl=true\nzookeeper.ssl.client.enable=true\n")
-	if notes := strings.Join(out.Notes, "\n"); !strings.Contains(notes, "needs the Client section of the brokers, unless they log in to ZooKeeper by certificate alone") {
+	if notes := strings.Join(out.Notes, "\n"); !strings.Contains(notes, "needs the same Client section as the brokers, unless they authenticate to ZooKeeper with a certificate only") {
 		t.Errorf("notes: %s", notes)
 	}
 }
 
 func TestAListenerThatAsksForCertificatesNeedsATrustStoreInTheFile(t *testing.T) {
 	tls := "broker.id=1\nzookeeper.connect=z:1\nlisteners=A://b1:1,B://b1:2\nlistener.security.protocol.map=A:PLAINTEXT,B:SASL_SSL\nssl.keystore.location=/k\nlistener.name.b.ssl.client.auth=required\n"
-	const note = "listener B asks clients for certificates"
+	const note = "listener B requests client certificates"
 	if notes := strings.Join(render1(t, broker1(), cluster.ZKMigrating, tls).Notes, "\n"); !strings.Contains(notes, note) {
 		t.Errorf("notes: %s", notes)
 	}
@@ -143,7 +143,7 @@ func TestTLSBetweenControllersAsksForItsStores(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(whole.Notes, "\n"); strings.Contains(notes, "the controllers' listener has TLS") {
+	if notes := strings.Join(whole.Notes, "\n"); strings.Contains(notes, "the controller listener uses TLS") {
 		t.Errorf("notes: %s", notes)
 	}
 }
@@ -166,7 +166,7 @@ func TestAControllersOwnProvidersStay(t *testing.T) {
 			if got := settingsOf(t, out.File)["security.providers"]; got != want {
 				t.Errorf("%q, earlier %v: providers %q, want %q", file, earlier, got, want)
 			}
-			if jar := strings.Contains(strings.Join(out.Notes, "\n"), "needs its jar"); jar != (want != "") {
+			if jar := strings.Contains(strings.Join(out.Notes, "\n"), "needs its JAR"); jar != (want != "") {
 				t.Errorf("%q, earlier %v: a note on the jar: %v", file, earlier, jar)
 			}
 		}

@@ -47,7 +47,7 @@ func checkMode(role cluster.Role, wanted cluster.Mode, doc *Document) error {
 		return err
 	}
 	if role == cluster.Broker && now == cluster.KRaft && wanted != cluster.KRaft {
-		return errors.New("the file is a KRaft broker's and its ZooKeeper settings are gone: restore the saved original of the wanted mode")
+		return errors.New("this is a KRaft broker's file without its ZooKeeper configs: restore the saved original for the target mode")
 	}
 	return nil
 }
@@ -70,14 +70,14 @@ func checkID(node cluster.Node, doc *Document) error {
 	}
 	switch {
 	case hasBroker && hasNode && broker != id:
-		return fmt.Errorf("broker.id is %d and node.id is %d: Kafka wants them equal, keep the one in meta.properties", broker, id)
+		return fmt.Errorf("broker.id is %d and node.id is %d, but they must be equal: keep the one in meta.properties", broker, id)
 	case hasBroker && broker != -1:
 		id = broker
 	case !hasNode || id == -1:
 		return nil // generated, or not yet written: the mode's table writes it
 	}
 	if id != node.ID {
-		return fmt.Errorf("the file has id %d, the configuration says %d: correct the one that differs from meta.properties", id, node.ID)
+		return fmt.Errorf("the file has ID %d, but migrations.yaml has %d: correct the one that differs from meta.properties", id, node.ID)
 	}
 	return nil
 }
@@ -91,14 +91,14 @@ func checkSettings(node cluster.Node, mode cluster.Mode, s Settings) error {
 		return errors.New("the quorum has no controllers")
 	case q.ListenerName == "" || q.ListenerName != strings.ToUpper(q.ListenerName) || strings.ContainsAny(q.ListenerName, ",: "):
 		// Kafka folds names in listeners but not in controller.listener.names.
-		return fmt.Errorf("the controllers' listener name %q must be one word in upper case", bounded(q.ListenerName))
+		return fmt.Errorf("the controller listener name %q must be one uppercase word", bounded(q.ListenerName))
 	case !slices.Contains([]string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}, q.ListenerProtocol):
-		return fmt.Errorf("the controllers' listener protocol %q is not one of Kafka's", bounded(q.ListenerProtocol))
+		return fmt.Errorf("the controller listener protocol %q is not a Kafka security protocol", bounded(q.ListenerProtocol))
 	}
 	voter := slices.ContainsFunc(q.Voters, func(n cluster.Node) bool { return n.ID == node.ID })
 	if node.Role == cluster.Broker && voter {
 		// A ZooKeeper broker does not reject this; it would act as a voter.
-		return errors.New("its id is also a controller's: give the controller another id")
+		return errors.New("a controller has the same ID: give the controller a different ID")
 	}
 	if node.Role == cluster.Broker {
 		return checkVersions(mode, s)
@@ -107,11 +107,11 @@ func checkSettings(node cluster.Node, mode cluster.Mode, s Settings) error {
 	case !voter:
 		return errors.New("it is not among the quorum's controllers")
 	case s.ZooKeeperConnect == "":
-		return errors.New("zookeeper.connect is not known")
+		return errors.New("zookeeper.connect is unknown")
 	case s.InterBroker.Listener == "" || s.InterBroker.Protocol == "":
-		return errors.New("the brokers' inter-broker listener is not known")
+		return errors.New("the inter-broker listener is unknown")
 	case strings.EqualFold(s.InterBroker.Listener, q.ListenerName):
-		return fmt.Errorf("%s is the brokers' own listener: choose another name for the controllers'", q.ListenerName)
+		return fmt.Errorf("%s is the inter-broker listener: choose a different name for the controller listener", q.ListenerName)
 	}
 	return nil
 }
@@ -124,7 +124,7 @@ func checkVersions(mode cluster.Mode, s Settings) error {
 		return fmt.Errorf("metadata version: %w", err)
 	}
 	if _, err := NormalVersion(s.KafkaVersion); err != nil {
-		return fmt.Errorf("kafka version: %w", err)
+		return fmt.Errorf("Kafka version: %w", err)
 	}
 	return nil
 }
@@ -134,7 +134,7 @@ func checkExtra(extra []Setting) error {
 	fixed := []string{"process.roles", "node.id", "broker.id", migrationFlag, "controller.quorum.voters", "controller.quorum.bootstrap.servers", "controller.listener.names"}
 	for _, e := range extra {
 		if e.Key == "" || slices.Contains(fixed, e.Key) {
-			return fmt.Errorf("an extra setting must not set %q: it follows from the mode and the inventory", bounded(e.Key))
+			return fmt.Errorf("`settings` must not set %q, which migrator derives from the mode and the node list", bounded(e.Key))
 		}
 	}
 	return nil
@@ -162,7 +162,7 @@ func checkAfter(node cluster.Node, mode cluster.Mode, doc *Document, s Settings)
 			return err
 		}
 		if slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, s.Quorum.ListenerName) }) {
-			return fmt.Errorf("%s has a listener %s, the name meant for the controllers: choose another name in quorum.listener", key, s.Quorum.ListenerName)
+			return fmt.Errorf("%s already has a listener %s, which is the controller listener's name: choose a different name in quorum.listener", key, s.Quorum.ListenerName)
 		}
 	}
 	if err := checkStores(doc); err != nil {
@@ -202,8 +202,8 @@ func checkStores(doc *Document) error {
 		if !slices.ContainsFunc([]string{"ssl.keystore.location", "ssl.keystore.key", "ssl.engine.factory.class"}, func(key string) bool {
 			return filled(doc, key) || filled(doc, prefix+key)
 		}) {
-			return fmt.Errorf("listener %s has TLS and the file no key store for it: one that is only a dynamic setting is lost in KRaft mode, and clients of this listener with it. "+
-				"Write its ssl.keystore settings into the file, or remove the listener", bounded(name))
+			return fmt.Errorf("listener %s uses TLS, but the file has no keystore for it. A keystore that is set only dynamically is lost in KRaft mode, and clients of this listener could not connect. "+
+				"Add its ssl.keystore configs to the file, or remove the listener", bounded(name))
 		}
 	}
 	return nil
@@ -221,12 +221,12 @@ func checkController(mode cluster.Mode, doc *Document) error {
 	_, dirs := doc.Value("log.dirs")
 	_, dir := doc.Value("log.dir")
 	if !dirs && !dir {
-		return errors.New("neither log.dirs nor log.dir is set, so Kafka would use /tmp/kafka-logs: add log.dirs to the controller's settings")
+		return errors.New("neither log.dirs nor log.dir is set, so Kafka would use /tmp/kafka-logs: add log.dirs to the controller's `settings`")
 	}
 	mechanism, _ := doc.Value("sasl.mechanism.controller.protocol")
 	if strings.HasPrefix(strings.ToUpper(mechanism), "SCRAM") {
 		// KAFKA-15513: the credentials lie in the log that the quorum must first read.
-		return errors.New("sasl.mechanism.controller.protocol is SCRAM, with which a stopped quorum never forms again: use TLS, PLAIN or GSSAPI between controllers")
+		return errors.New("sasl.mechanism.controller.protocol is SCRAM, so the quorum could never form again after a full shutdown: use mTLS, PLAIN or GSSAPI between controllers")
 	}
 	return nil
 }

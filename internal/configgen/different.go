@@ -88,7 +88,7 @@ func (r Difference) of(key, value, from string) Different {
 	r.Do = strings.NewReplacer("KEY", key, "VALUE", shown).Replace(r.Do)
 	now := key + "=" + shown
 	if from != "" {
-		now += " of " + from
+		now += " from " + from
 	}
 	return Different{Difference: r, Key: key, Now: now}
 }
@@ -124,5 +124,5 @@ func ofOneBroker(d Dynamic) bool { return d.From != dynamicRoot+allBrokers }
 
 // toControllers is what to write where controllers need a setting.
 func toControllers(key, value string) string {
-	return fmt.Sprintf("write {key: %s, value: %s} into controller_defaults.settings of migrations.yaml", key, value)
+	return fmt.Sprintf("add {key: %s, value: %s} to controller_defaults.settings in migrations.yaml", key, value)
 }

@@ -19,26 +19,26 @@ func onControllers() []Difference {
 	const session, rebalance, socket = "broker.session.timeout.ms", "auto.leader.rebalance.enable", "controller.socket.timeout.ms"
 	return []Difference{
 		{Keys: []string{"zookeeper.session.timeout.ms"}, Mode: cluster.ZKMigrating, Lost: true, Answers: []string{session}, when: above(18_000),
-			Says:   "the controllers go by " + session + " instead, 9 s by default, and a broker that is silent for longer, as in a collection of garbage or a snapshot of its machine, loses its leaders",
-			Do:     "if brokers do pause that long, " + toControllers(session, "VALUE"),
+			Says:   "the controllers use " + session + " instead (default 9 s), and a broker that pauses for longer, for example during garbage collection or a VM snapshot, loses its partition leadership",
+			Do:     "if your brokers can pause that long, " + toControllers(session, "VALUE"),
 			Source: "Kafka 3.9 ControllerServer"},
 		{Keys: []string{"leader.imbalance.per.broker.percentage"}, Mode: cluster.ZKMigrating, Answers: []string{rebalance}, when: rebalances,
-			Says:   unreadPercentage + ", and give each partition back to its preferred leader at the next check",
+			Says:   unreadPercentage + ", and move each partition back to its preferred leader at the next check",
 			Do:     "to keep leaders where they are, " + toControllers(rebalance, `"false"`),
 			Source: sourcePercentage},
 		{Keys: []string{socket}, Mode: cluster.ZKMigrating, Answers: []string{socket}, when: above(30_000),
-			Says:   "until the last broker is in KRaft mode the controllers call brokers with a limit of their own, 30 s by default",
-			Do:     "if brokers do take that long to answer, " + toControllers(socket, "VALUE"),
+			Says:   "until the last broker is in KRaft mode, the controllers use their own timeout for requests to brokers (default 30 s)",
+			Do:     "if your brokers can take that long to respond, " + toControllers(socket, "VALUE"),
 			Source: "Kafka 3.9 MigrationPropagator, ControllerChannelManager"},
 		{Keys: []string{session}, Mode: cluster.ZKMigrating, Answers: []string{session},
-			Says: "controllers alone read it, and theirs do not get it from here", Do: toControllers(session, "VALUE"), Source: "Kafka 3.9 ControllerServer"},
+			Says: "only controllers use it, and it is not copied to them", Do: toControllers(session, "VALUE"), Source: "Kafka 3.9 ControllerServer"},
 		{Keys: []string{"controlled.shutdown.max.retries", "controlled.shutdown.retry.backoff.ms"}, Mode: cluster.ZKMigrating,
-			Says:   "nobody reads it once KRaft controllers lead: a broker that stops waits until they have moved its leaders, for five minutes at most",
-			Do:     "let whatever stops brokers wait longer than that",
+			Says:   "it is ignored once a KRaft controller is active: a stopping broker waits up to five minutes for its leadership to move",
+			Do:     "make the brokers' stop timeout longer than that",
 			Source: "Kafka 3.9 KafkaServer, BrokerServer"},
 		{Keys: []string{"password.encoder.secret"}, Mode: cluster.ZKMigrating,
-			Says:   "KRaft mode encodes no password: those of dynamic settings are copied into the metadata log, on every node, as plain text",
-			Do:     "see that nobody else reads the folders of that log or their backups, or keep passwords in files",
+			Says:   "KRaft does not encrypt passwords: dynamic password configs are stored in plain text in the metadata log on every node",
+			Do:     "restrict access to the metadata log directories and their backups, or keep the passwords in files",
 			Source: "Kafka 3.9 ZkConfigMigrationClient, DynamicBrokerConfig"},
 	}
 }
@@ -48,8 +48,8 @@ func ofReporters() []Difference {
 	var out []Difference
 	for _, key := range []string{"kafka.metrics.reporters", "metric.reporters"} {
 		out = append(out, Difference{Keys: []string{key}, Mode: cluster.ZKMigrating, Answers: []string{key}, when: isForeignKey,
-			Says:   "the active controller no longer runs on a broker, and the new controllers do not get this reporter",
-			Do:     toControllers(key, "VALUE") + " with the settings that it has of its own, and put its jar there",
+			Says:   "the active controller no longer runs on a broker, and this reporter is not copied to the new controllers",
+			Do:     toControllers(key, "VALUE") + " together with the reporter's own configs, and install its JAR on the controllers",
 			Source: "Kafka 3.9 ControllerServer, KafkaRaftServer"})
 	}
 	return out
@@ -58,7 +58,7 @@ func ofReporters() []Difference {
 // The controllers' files have this key all the same: an earlier release wrote it,
 // and a file that a plan was approved with must come out the same.
 const (
-	unreadPercentage = "KRaft controllers do not read it"
+	unreadPercentage = "KRaft controllers ignore it"
 	sourcePercentage = "Kafka 3.9 ReplicationControlManager"
 )
 
@@ -71,12 +71,12 @@ func rebalances(doc *Document, value string) bool {
 func onBrokers() []Difference {
 	return []Difference{
 		{Keys: []string{"client.quota.callback.class"}, Mode: cluster.KRaft,
-			Says:   "a KRaft broker never tells the class where leaders are (updateClusterMetadata), so quotas that it divides by them stay as they began",
-			Do:     "find out from its maker whether it works in KRaft mode",
+			Says:   "a KRaft broker never calls updateClusterMetadata on this class, so quotas that depend on leader placement are never updated",
+			Do:     "ask its vendor whether it supports KRaft mode",
 			Source: "Kafka 3.9 KafkaApis, BrokerMetadataPublisher"},
 		{Keys: []string{"group.coordinator.new.enable"}, Mode: cluster.KRaft, Lost: true,
-			Says:   "without effect in ZooKeeper mode; a KRaft broker hands all consumer groups to a new coordinator with it, which Kafka 3.9 leaves off by default",
-			Do:     "take the line out",
+			Says:   "it has no effect in ZooKeeper mode, but a KRaft broker would move all consumer groups to the new group coordinator, which is disabled by default in Kafka 3.9",
+			Do:     "remove the line",
 			Source: "Kafka 3.9 BrokerServer, KIP-848"},
 	}
 }
@@ -86,8 +86,8 @@ func onBrokers() []Difference {
 // ZooKeeper mode has its dynamic ones before it builds what they are for, so
 // nothing is a change, and that goes on with the file's value.
 func besideFiles() []Difference {
-	const forgotten = "ZooKeeper mode forgets this dynamic value at a restart: the broker still reports it, and goes by its file"
-	const intoFile = "write {key: KEY, value: VALUE} into the broker's settings in migrations.yaml"
+	const forgotten = "in ZooKeeper mode, this dynamic value is lost at a restart: the broker still reports it but uses the value from its file"
+	const intoFile = "add {key: KEY, value: VALUE} to the broker's `settings` in migrations.yaml"
 	return []Difference{
 		{Keys: []string{"max.connections.per.ip", "max.connections.per.ip.overrides"}, Mode: cluster.ZKMigrating, Lost: true, Dynamic: true,
 			Says: forgotten, Do: intoFile, Source: "Kafka 3.9 SocketServer, KafkaConfig"},
@@ -95,8 +95,8 @@ func besideFiles() []Difference {
 			"log.cleaner.io.max.bytes.per.second", "log.cleaner.backoff.ms"}, Mode: cluster.ZKMigrating, Dynamic: true,
 			Says: forgotten, Do: intoFile, Source: "Kafka 3.9 LogCleaner, KafkaConfig"},
 		{Keys: []string{"unclean.leader.election.enable"}, Mode: cluster.ZKMigrating, Lost: true, Dynamic: true, from: ofOneBroker,
-			Says:   "the controllers decide it, and go by their own file and the default of all brokers",
-			Do:     "set what you want for all with kafka-configs.sh --entity-type brokers --entity-default, or for each topic",
+			Says:   "the controllers apply it, using their own file and the cluster-wide default",
+			Do:     "set the value for all brokers with kafka-configs.sh --entity-type brokers --entity-default, or set it per topic",
 			Source: "Kafka 3.9 ConfigurationControlManager"},
 	}
 }

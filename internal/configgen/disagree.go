@@ -56,14 +56,14 @@ func Disagreements(files []BrokerFile) ([]Disagreement, error) {
 	for _, f := range files {
 		doc, err := Parse(f.Content)
 		if err != nil {
-			return nil, fmt.Errorf("the file of broker %d: %w", f.ID, err)
+			return nil, fmt.Errorf("properties file of broker %d: %w", f.ID, err)
 		}
 		docs = append(docs, doc)
 	}
 	var out []Disagreement
 	compared := []family{
-		{keys: []string{"authorizer.class.name"}, reason: "the controller authorizes what brokers forward, by one authorizer", source: "KIP-801"},
-		{keys: []string{"sasl.mechanism.inter.broker.protocol"}, reason: "in hybrid mode the controller logs in to all brokers alike", source: "KAFKA-15670"},
+		{keys: []string{"authorizer.class.name"}, reason: "the controller authorizes all forwarded requests with one authorizer", source: "KIP-801"},
+		{keys: []string{"sasl.mechanism.inter.broker.protocol"}, reason: "in hybrid mode, the controller authenticates to all brokers in the same way", source: "KAFKA-15670"},
 	}
 	for _, f := range slices.Concat(compared, sharedFamilies(), evaluatedFamilies()) {
 		for _, key := range f.present(docs) {
@@ -122,12 +122,12 @@ func compare(key string, files []BrokerFile, docs []*Document) Disagreement {
 // compareListeners: a controller knows one inter-broker listener. A broker on
 // another one hears nothing in hybrid mode.
 func compareListeners(files []BrokerFile) (Disagreement, error) {
-	d := Disagreement{Key: "inter.broker.listener.name", Reason: "in hybrid mode the controller calls all brokers on one listener", Source: "KAFKA-15670"}
+	d := Disagreement{Key: "inter.broker.listener.name", Reason: "in hybrid mode, the controller connects to all brokers on the same listener", Source: "KAFKA-15670"}
 	var seen []string
 	for _, f := range files {
 		ib, err := FromBroker(f.Content)
 		if err != nil {
-			return d, fmt.Errorf("the file of broker %d: %w", f.ID, err)
+			return d, fmt.Errorf("properties file of broker %d: %w", f.ID, err)
 		}
 		is := ib.Listener + " (" + ib.Protocol + ")"
 		d.hold(&seen, strings.ToUpper(is), Held{Value: is}, f.ID)

@@ -45,7 +45,7 @@ const noBackslash = -1
 // the line; it never quotes values, which may be secrets.
 func Parse(file []byte) (*Document, error) {
 	if len(file) > maxFile {
-		return nil, fmt.Errorf("properties file has %d bytes, more than the %d this program reads", len(file), maxFile)
+		return nil, fmt.Errorf("the properties file has %d bytes, which exceeds the limit of %d", len(file), maxFile)
 	}
 	d := &Document{raw: bytes.Clone(file), last: map[string]int{}}
 	r := lineReader{raw: d.raw}

@@ -24,7 +24,7 @@ type Dynamic struct {
 }
 
 // ReasonDynamic explains a line that says what was in force already.
-const ReasonDynamic = "in force as a dynamic setting; a KRaft broker starts from its file alone"
+const ReasonDynamic = "this is the effective dynamic config; a KRaft broker starts with only its file"
 
 const dynamicRoot, allBrokers = "/config/brokers/", "<default>"
 
@@ -250,7 +250,7 @@ func dynamicNotes(mode cluster.Mode, in input) []string {
 	var out []string
 	for _, d := range in.settings.Dynamic {
 		if base, _ := listenerKey(d.Key); d.Secret && (has(in, d.Key) || has(in, base)) {
-			out = append(out, fmt.Sprintf("%s is also set in %s, as a secret that cannot be compared: the broker starts with the file's value, and where Kafka refuses the other one as a change it drops all dynamic settings. Make them the same", bounded(d.Key), d.From))
+			out = append(out, fmt.Sprintf("%s is also set in %s, as a secret that cannot be compared. The broker starts with the value from the file, and if Kafka rejects the change to the other value, it discards all dynamic configs. Make both values the same", bounded(d.Key), d.From))
 		}
 	}
 	return out

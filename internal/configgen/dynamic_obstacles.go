@@ -24,15 +24,15 @@ func Obstacles(doc *Document, dynamic []Dynamic, q Quorum) []Obstacle {
 		o, found := Obstacle{Key: d.Key, From: d.From}, true
 		switch {
 		case d.Secret && !Opens(doc, d.Key):
-			o.Why = fmt.Sprintf("stands in %s alone, as a secret that cannot be copied from there, and a KRaft broker opens its listeners with its file alone", d.From)
-			o.Fix = "Write it into the broker's file, with whatever else belongs to it (location and type of a store). Of a broker in migration mode, put it into the node's settings in migrations.yaml instead"
+			o.Why = fmt.Sprintf("is set only in %s, as a secret that cannot be copied, but a KRaft broker opens its listeners with only its file", d.From)
+			o.Fix = "Add it to the broker's properties file, together with related configs such as the store's location and type. If the broker is already in migration mode, add it to the node's `settings` in migrations.yaml instead"
 		case d.Key == "listener.security.protocol.map" && !namesControllers(d.Value, q):
-			o.Why = fmt.Sprintf("is set in %s without %s:%s, the controllers' listener: the broker dies at its start in migration mode", d.From, q.ListenerName, q.ListenerProtocol)
-			o.Fix = "Write the value into the broker's file, where migrator adds that listener; restart the broker if the file said something else; then delete the dynamic setting"
+			o.Why = fmt.Sprintf("is set in %s without the controller listener %s:%s, so the broker fails to start in migration mode", d.From, q.ListenerName, q.ListenerProtocol)
+			o.Fix = "Add the value to the broker's properties file, where migrator adds that listener. Restart the broker if the file had a different value, and then delete the dynamic config"
 			o.Delete, o.Migrating = true, true
 		case d.Below != nil && threads(d.Key) && !reaches(*d.Below, d.Value):
-			o.Why = fmt.Sprintf("is %s in %s and %s in %s%s: a KRaft broker takes one after the other, and refuses a step to more than double or less than half", d.Value, d.From, *d.Below, dynamicRoot, allBrokers)
-			o.Fix = "Bring the two closer together, or delete one of them"
+			o.Why = fmt.Sprintf("is %s in %s and %s in %s%s. A KRaft broker applies them in turn and rejects a change to more than double or less than half", d.Value, d.From, *d.Below, dynamicRoot, allBrokers)
+			o.Fix = "Bring the two values closer together, or delete one of them"
 		default:
 			found = false
 		}
@@ -110,15 +110,15 @@ func Losses(file []byte, dynamic []Dynamic) ([]string, error) {
 }
 
 func loss(d Dynamic, has string) string {
-	const dropped = "Kafka refuses that change at the broker's start, and every other dynamic setting with it"
+	const dropped = "Kafka rejects that change at broker startup and discards all other dynamic configs with it"
 	base, ofListener := listenerKey(d.Key)
 	switch {
 	case d.Key == "log.retention.ms" || d.Key == "log.retention.bytes":
 		if endless(has) < endless(d.Value) {
-			return "records could be deleted that are to be kept"
+			return "records could be deleted too early"
 		}
 	case d.Key == "log.cleanup.policy" && slices.Contains(list(has), "delete") && !slices.Contains(list(d.Value), "delete"):
-		return "records could be deleted that are to be kept"
+		return "records could be deleted too early"
 	case d.Key == "min.insync.replicas" && endless(has) < endless(d.Value):
 		return "writes would be acknowledged with fewer replicas"
 	case threads(d.Key) && !reaches(has, d.Value), d.Key == "advertised.listeners",

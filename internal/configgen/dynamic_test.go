@@ -112,17 +112,17 @@ func TestWhatNoFileCanMendIsRefused(t *testing.T) {
 		in         []string
 		want       []string // in the error; none: it is rendered
 	}{
-		{"a password that the file lacks", secure, []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, []string{"listener.name.secure.ssl.keystore.password", "/config/brokers/1", "Write it into the broker's file"}},
+		{"a password that the file lacks", secure, []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, []string{"listener.name.secure.ssl.keystore.password", "/config/brokers/1", "Add it to the broker's properties file"}},
 		{"a password that the file has", secure + "listener.name.secure.ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
 		{"a password that the file has for all listeners", secure + "ssl.keystore.password=x\n", []string{"1 listener.name.secure.ssl.keystore.password=hunter2"}, nil},
 		{"a password of a listener without TLS", "", []string{"1 listener.name.plaintext.ssl.key.password=hunter2"}, nil},
 		{"a login of a listener without SASL", "", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, nil},
-		{"a login that the file lacks", login, []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config", "Write it"}},
+		{"a login that the file lacks", login, []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config", "Add it"}},
 		{"a login under another name", login + "sasl.jaas.config=x\n", []string{"1 listener.name.plaintext.plain.sasl.jaas.config=hunter2"}, []string{"sasl.jaas.config"}},
-		{"a map without the controllers", "", []string{"1 listener.security.protocol.map=" + own}, []string{"listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "delete the dynamic setting"}},
+		{"a map without the controllers", "", []string{"1 listener.security.protocol.map=" + own}, []string{"listener.security.protocol.map", "CONTROLLER:PLAINTEXT", "delete the dynamic config"}},
 		{"a map with other controllers", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:SSL"}, []string{"listener.security.protocol.map"}},
 		{"a map with the controllers", "", []string{"1 listener.security.protocol.map=" + own + ",CONTROLLER:PLAINTEXT"}, nil},
-		{"threads too far apart", "", []string{"<default> num.io.threads=32", "1 num.io.threads=8"}, []string{"num.io.threads", "32", "8", "Bring the two closer"}},
+		{"threads too far apart", "", []string{"<default> num.io.threads=32", "1 num.io.threads=8"}, []string{"num.io.threads", "32", "8", "Bring the two values closer"}},
 		{"threads a step apart", "", []string{"<default> num.io.threads=16", "1 num.io.threads=8"}, nil},
 	}
 	for _, tt := range tests {
@@ -158,10 +158,10 @@ func TestAFileThatLosesWhatIsInForceIsKnown(t *testing.T) {
 		{"compacted", "", "log.cleanup.policy=compact", "records could be deleted"},
 		{"more replicas", "", "min.insync.replicas=2", "acknowledged with fewer replicas"},
 		{"fewer replicas", "min.insync.replicas=2\n", "min.insync.replicas=1", ""},
-		{"a step too large", "num.replica.fetchers=1\n", "num.replica.fetchers=4", "every other dynamic setting"},
-		{"a listener's step too large", "num.network.threads=3\n", "listener.name.plaintext.num.network.threads=12", "every other dynamic setting"},
+		{"a step too large", "num.replica.fetchers=1\n", "num.replica.fetchers=4", "discards all other dynamic configs"},
+		{"a listener's step too large", "num.network.threads=3\n", "listener.name.plaintext.num.network.threads=12", "discards all other dynamic configs"},
 		{"a step that Kafka takes", "num.replica.fetchers=2\n", "num.replica.fetchers=4", ""},
-		{"another address", "advertised.listeners=PLAINTEXT://a:1\n", "advertised.listeners=PLAINTEXT://b:1", "every other dynamic setting"},
+		{"another address", "advertised.listeners=PLAINTEXT://a:1\n", "advertised.listeners=PLAINTEXT://b:1", "discards all other dynamic configs"},
 		{"nothing that matters", "message.max.bytes=1\n", "message.max.bytes=5", ""},
 	}
 	for _, tt := range tests {

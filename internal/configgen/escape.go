@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-var errUnicodeEscape = errors.New(`malformed \u escape: Java refuses the whole file`)
+var errUnicodeEscape = errors.New(`malformed \u escape: Java rejects the whole file`)
 
 // unescape decodes Latin-1 text with backslash escapes. \u escapes are UTF-16
 // units: two of them may make one character, and one alone may make none.

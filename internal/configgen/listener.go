@@ -86,7 +86,7 @@ func listenerNames(doc *Document, key string) ([]string, error) {
 	for _, item := range list(text) {
 		name, _, _ := strings.Cut(item, "://")
 		if strings.Contains(name, "${") {
-			return nil, &PlaceholderError{key, "for a listener's name", "name"}
+			return nil, &PlaceholderError{key, "in a listener name", "name"}
 		}
 		names = append(names, name)
 	}

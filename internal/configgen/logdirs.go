@@ -37,7 +37,7 @@ func folders(file []byte, metadata bool) ([]string, error) {
 	for _, dir := range list {
 		dir = strings.TrimSpace(dir)
 		if strings.Contains(dir, "${") {
-			return nil, &PlaceholderError{bounded(dir), "that something else replaces", "folder"}
+			return nil, &PlaceholderError{bounded(dir), "that another tool replaces", "directory"}
 		}
 		if dir != "" && !slices.Contains(out, dir) {
 			out = append(out, dir)

@@ -49,13 +49,13 @@ func brokerMode(roles string, flag bool) (cluster.Mode, error) {
 	case roles == "broker":
 		return cluster.KRaft, nil
 	}
-	return "", fmt.Errorf("process.roles=%s is not a broker's: a migration takes dedicated controllers only", bounded(roles))
+	return "", fmt.Errorf("process.roles=%s is not valid for a broker: a migration requires dedicated controllers", bounded(roles))
 }
 
 func controllerMode(roles string, flag bool) (cluster.Mode, error) {
 	switch {
 	case roles != "controller":
-		return "", fmt.Errorf("process.roles=%s is not a controller's: it must be controller", bounded(roles))
+		return "", fmt.Errorf("process.roles=%s is not valid for a controller: it must be controller", bounded(roles))
 	case flag:
 		return cluster.KRaftMigrating, nil
 	}
@@ -67,7 +67,7 @@ func controllerMode(roles string, flag bool) (cluster.Mode, error) {
 type PlaceholderError struct{ Key, Of, Write string }
 
 func (e *PlaceholderError) Error() string {
-	return fmt.Sprintf("%s has a placeholder %s: write the %s itself into the file", e.Key, e.Of, e.Write)
+	return fmt.Sprintf("%s has a placeholder %s: write the actual %s in the file", e.Key, e.Of, e.Write)
 }
 
 // plain reads a key this program reasons about. A placeholder is an error: who
@@ -75,7 +75,7 @@ func (e *PlaceholderError) Error() string {
 func plain(doc *Document, key string) (string, bool, error) {
 	value, ok := doc.Value(key)
 	if strings.Contains(value, "${") {
-		return "", false, &PlaceholderError{key, "that something else replaces", "value"}
+		return "", false, &PlaceholderError{key, "that another tool replaces", "value"}
 	}
 	return value, ok, nil
 }
@@ -106,7 +106,7 @@ func boolean(doc *Document, key string) (bool, error) {
 	case "false":
 		return false, nil
 	}
-	return false, fmt.Errorf("%s is neither true nor false", key)
+	return false, fmt.Errorf("%s must be true or false", key)
 }
 
 // number reads an id. Kafka trims it.

@@ -24,29 +24,29 @@ func notes(before *Document, in input) []string {
 		out = append(out, g.String())
 	}
 	if before.HasBOM() {
-		out = append(out, "the file begins with a byte order mark, which Java takes as part of the first key")
+		out = append(out, "the file starts with a byte order mark, which Java treats as part of the first key")
 	}
 	for _, key := range after.Keys() {
 		if lines := after.Lines(key); len(lines) > 1 {
-			out = append(out, fmt.Sprintf("%s is set on lines %s; the last one counts", bounded(key), joinLines(lines)))
+			out = append(out, fmt.Sprintf("%s is set on lines %s; the last one applies", bounded(key), joinLines(lines)))
 		}
 	}
 	class, _ := after.Value("authorizer.class.name")
 	switch trimmed := strings.TrimSpace(class); {
 	case trimmed != "" && trimmed != aclAuthorizer && trimmed != standardAuthorizer:
-		out = append(out, fmt.Sprintf("authorizer.class.name %s is not Kafka's own: it must support KRaft itself, and its rules are not copied", bounded(trimmed)))
+		out = append(out, fmt.Sprintf("authorizer.class.name %s is a third-party authorizer: it must support KRaft, and its ACLs are not migrated", bounded(trimmed)))
 	case trimmed == standardAuthorizer:
 		if users, ok := after.Value("super.users"); !ok || strings.TrimSpace(users) == "" {
-			out = append(out, fmt.Sprintf("StandardAuthorizer without super.users: %ss cannot register before the ACLs are read", role))
+			out = append(out, fmt.Sprintf("StandardAuthorizer without super.users: %ss cannot register before the ACLs are loaded", role))
 		}
 	}
 	for _, key := range after.Keys() {
 		value, _ := after.Value(key)
 		if strings.HasPrefix(key, "ssl.") && strings.HasSuffix(key, ".location") && role == cluster.Controller {
-			out = append(out, fmt.Sprintf("%s names a file that must exist on the controller", key))
+			out = append(out, fmt.Sprintf("%s refers to a file that must exist on the controller", key))
 		}
 		if strings.HasPrefix(key, "super.users") && strings.Contains(value, ",User:") {
-			out = append(out, "super.users has commas between users: Kafka separates them by semicolons")
+			out = append(out, "super.users separates users with commas, but Kafka requires semicolons")
 		}
 	}
 	return out
@@ -61,11 +61,11 @@ func saslNotes(in input) []string {
 	}
 	var out []string
 	if !has(in, "sasl.mechanism.controller.protocol") {
-		out = append(out, "sasl.mechanism.controller.protocol is not set, so nodes log in to the controllers with GSSAPI")
+		out = append(out, "sasl.mechanism.controller.protocol is not set, so nodes authenticate to the controllers with GSSAPI")
 	}
 	key := "listener.name." + strings.ToLower(name) + ".sasl.enabled.mechanisms"
 	if in.node.Role == cluster.Controller && !has(in, key) {
-		out = append(out, key+" is not set, so the controllers' listener also wants every mechanism of sasl.enabled.mechanisms")
+		out = append(out, key+" is not set, so the controller listener also enables every mechanism in sasl.enabled.mechanisms")
 	}
 	return out
 }
@@ -84,10 +84,10 @@ func tlsNotes(in input) []string {
 	}
 	var out []string
 	if in.node.Role == cluster.Controller && !set("ssl.keystore.location", "ssl.keystore.key") {
-		out = append(out, "the controllers' listener has TLS, and this controller no ssl.keystore: nobody can connect to it")
+		out = append(out, "the controller listener uses TLS, but this controller has no ssl.keystore, so no node can connect to it")
 	}
 	if !set("ssl.truststore.location", "ssl.truststore.certificates") {
-		out = append(out, "the controllers' listener has TLS, and the file no ssl.truststore: only what Java itself trusts is trusted")
+		out = append(out, "the controller listener uses TLS, but the file has no ssl.truststore, so only Java's default CAs are trusted")
 	}
 	return out
 }
@@ -119,7 +119,7 @@ func clientStoreNote(in input) string {
 		protocol, _ := m.protocol(name)
 		asks := strings.HasSuffix(strings.ToUpper(protocol), "SSL") && (of("ssl.client.auth") == "required" || of("ssl.client.auth") == "requested")
 		if asks && of("ssl.truststore.location") == "" && of("ssl.truststore.certificates") == "" && of("ssl.engine.factory.class") == "" {
-			return fmt.Sprintf("listener %s asks clients for certificates, and the file has no ssl.truststore for it: one that is only a dynamic setting is lost in KRaft mode", bounded(name))
+			return fmt.Sprintf("listener %s requests client certificates, but the file has no ssl.truststore for it; a truststore that is set only dynamically is lost in KRaft mode", bounded(name))
 		}
 	}
 	return ""
@@ -134,24 +134,24 @@ func elsewhereNotes(in input) []string {
 		class := strings.TrimSpace(value)
 		ours := strings.HasPrefix(class, "org.apache.kafka.") || strings.HasPrefix(class, "kafka.")
 		if (strings.Contains(key, ".class") || key == "security.providers") && class != "" && !ours && key != "authorizer.class.name" {
-			out = append(out, fmt.Sprintf("%s names %s: the controller needs its jar, and in its settings whatever keys it has of its own", bounded(key), bounded(Redact(key, class))))
+			out = append(out, fmt.Sprintf("%s refers to %s: the controller needs its JAR, and its own configs must be in the controller's `settings`", bounded(key), bounded(Redact(key, class))))
 		}
 		providers = providers || strings.Contains(value, "${")
 	}
 	if providers && has(in, "config.providers") {
-		out = append(out, "values come from config.providers: the files and variables that these read must exist on the controller")
+		out = append(out, "some values come from config.providers: their files and variables must exist on the controller")
 	}
 	ib := in.settings.InterBroker
 	login := func(key string) bool {
 		return strings.HasPrefix(key, "listener.name."+strings.ToLower(ib.Listener)+".") && strings.HasSuffix(key, ".sasl.jaas.config")
 	}
 	if strings.HasPrefix(strings.ToUpper(ib.Protocol), "SASL_") && !slices.ContainsFunc(in.doc.Keys(), login) {
-		out = append(out, fmt.Sprintf("the controller logs in to the brokers on listener %s: the file has no login for that, so its JAAS file needs one", bounded(ib.Listener)))
+		out = append(out, fmt.Sprintf("the controller authenticates to the brokers on listener %s, but the file has no credentials for it, so they must be in its JAAS file", bounded(ib.Listener)))
 	}
 	if acl, err := boolean(in.doc, "zookeeper.set.acl"); err == nil && acl {
-		note := "zookeeper.set.acl is true: the controller's JAAS file needs the Client section of the brokers"
+		note := "zookeeper.set.acl is true: the controller's JAAS file needs the same Client section as the brokers"
 		if tls, err := boolean(in.doc, "zookeeper.ssl.client.enable"); err != nil || tls {
-			note += ", unless they log in to ZooKeeper by certificate alone" // both at once are two names
+			note += ", unless they authenticate to ZooKeeper with a certificate only" // both at once are two names
 		}
 		out = append(out, note)
 	}
@@ -176,7 +176,7 @@ func foreignNote(doc *Document) string {
 		more = fmt.Sprintf(" and %d more", len(foreign)-shown)
 		foreign = foreign[:shown]
 	}
-	return fmt.Sprintf("Kafka has no setting %s%s: left alone", strings.Join(foreign, ", "), more)
+	return fmt.Sprintf("not a Kafka config, left unchanged: %s%s", strings.Join(foreign, ", "), more)
 }
 
 func joinLines(lines []int) string {

@@ -197,7 +197,7 @@ func (r *renderer) applyExtra(rows []row) error {
 		if removed || later {
 			continue
 		}
-		if err := r.set(row{key: e.Key, value: text(e.Value), reason: "an extra setting of this node", source: "migrations.yaml"}); err != nil {
+		if err := r.set(row{key: e.Key, value: text(e.Value), reason: "from this node's `settings`", source: "migrations.yaml"}); err != nil {
 			return err
 		}
 	}

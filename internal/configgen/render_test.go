@@ -28,13 +28,13 @@ func TestARefusalNamesTheNodeAndWhatToDo(t *testing.T) {
 		extra  []Setting
 		want   string
 	}{
-		{name: "another id than the inventory's", file: "broker.id=7\n", want: "the file has id 7, the configuration says 1"},
+		{name: "another id than the inventory's", file: "broker.id=7\n", want: "the file has ID 7, but migrations.yaml has 1"},
 		{name: "two different ids", file: "broker.id=1\nnode.id=2\n", want: "broker.id is 1 and node.id is 2"},
 		{name: "an id that is no number", file: "broker.id=one\n", want: "broker.id is not a number"},
 		{name: "an id that something else fills in", file: "broker.id=${BROKER_ID}\n", want: "placeholder"},
-		{name: "a listener whose name something else fills in", file: plainBroker + "listeners=${NAME}://b1:9092\n", want: "placeholder for a listener's name"},
-		{name: "the controllers' listener among a broker's", file: "broker.id=1\nlisteners=A://:1,CONTROLLER://:9093\nzookeeper.connect=z:1\n", want: "choose another name"},
-		{name: "the same in lower case and advertised only", file: "broker.id=1\nadvertised.listeners=A://h:1,controller://h:9093\nzookeeper.connect=z:1\n", want: "choose another name"},
+		{name: "a listener whose name something else fills in", file: plainBroker + "listeners=${NAME}://b1:9092\n", want: "placeholder in a listener name"},
+		{name: "the controllers' listener among a broker's", file: "broker.id=1\nlisteners=A://:1,CONTROLLER://:9093\nzookeeper.connect=z:1\n", want: "choose a different name"},
+		{name: "the same in lower case and advertised only", file: "broker.id=1\nadvertised.listeners=A://h:1,controller://h:9093\nzookeeper.connect=z:1\n", want: "choose a different name"},
 		{name: "a broker without ZooKeeper", file: "broker.id=1\n", want: "zookeeper.connect is not set"},
 		{name: "a KRaft broker on the way back", file: "node.id=1\nprocess.roles=broker\n", want: "restore the saved original"},
 		{name: "a KRaft broker straight to ZooKeeper mode", mode: cluster.ZK, file: "node.id=1\nprocess.roles=broker\n", want: "restore the saved original"},
@@ -43,28 +43,28 @@ func TestARefusalNamesTheNodeAndWhatToDo(t *testing.T) {
 		{name: "a mode a controller cannot have", node: controller1(), mode: cluster.ZK, want: `a controller has no mode "zk"`},
 		{name: "an unknown mode", mode: "combined", file: plainBroker, want: `no mode "combined"`},
 		{name: "an unknown role", node: cluster.Node{ID: 1, Role: "observer"}, file: plainBroker, want: `a observer has no mode`},
-		{name: "a broker id that is a voter's", file: "broker.id=3001\nbroker.id.generation.enable=false\nzookeeper.connect=z:1\n", node: cluster.Node{ID: 3001, Role: cluster.Broker}, want: "also a controller's"},
+		{name: "a broker id that is a voter's", file: "broker.id=3001\nbroker.id.generation.enable=false\nzookeeper.connect=z:1\n", node: cluster.Node{ID: 3001, Role: cluster.Broker}, want: "a controller has the same ID"},
 		{name: "a broken protocol map", file: plainBroker + "listener.security.protocol.map=SSL\n", want: "not NAME:PROTOCOL"},
-		{name: "a flag that is no flag", file: plainBroker + "zookeeper.metadata.migration.enable=yes\n", want: "neither true nor false"},
+		{name: "a flag that is no flag", file: plainBroker + "zookeeper.metadata.migration.enable=yes\n", want: "must be true or false"},
 		{name: "a broken escape", file: plainBroker + "a=\\u12\n", want: "line 4"},
 		{name: "a quorum that is neither kind", file: plainBroker, adjust: func(s *Settings) { s.Quorum.Mode = "" }, want: "neither static nor dynamic"},
 		{name: "a quorum without controllers", file: plainBroker, adjust: func(s *Settings) { s.Quorum.Voters = nil }, want: "no controllers"},
-		{name: "a listener name in lower case", file: plainBroker, adjust: func(s *Settings) { s.Quorum.ListenerName = "controller" }, want: "upper case"},
-		{name: "an unknown protocol", file: plainBroker, adjust: func(s *Settings) { s.Quorum.ListenerProtocol = "TLS" }, want: "not one of Kafka's"},
+		{name: "a listener name in lower case", file: plainBroker, adjust: func(s *Settings) { s.Quorum.ListenerName = "controller" }, want: "uppercase word"},
+		{name: "an unknown protocol", file: plainBroker, adjust: func(s *Settings) { s.Quorum.ListenerProtocol = "TLS" }, want: "not a Kafka security protocol"},
 		{name: "a metadata version nobody has", file: plainBroker, adjust: func(s *Settings) { s.MetadataVersion = "4.0" }, want: "metadata version"},
 		{name: "an extra setting that changes the role", file: plainBroker, extra: []Setting{{"process.roles", "broker"}}, want: "must not set"},
 		{name: "a controller without log directories", node: controller1(), mode: cluster.KRaftMigrating, want: "add log.dirs"},
 		{name: "a controller outside the quorum", node: cluster.Node{ID: 9, Role: cluster.Controller}, mode: cluster.KRaftMigrating, want: "not among the quorum's"},
 		{name: "a controller listener named like the brokers'", node: controller1(), mode: cluster.KRaftMigrating,
-			adjust: func(s *Settings) { s.InterBroker.Listener = "CONTROLLER" }, want: "choose another name"},
+			adjust: func(s *Settings) { s.InterBroker.Listener = "CONTROLLER" }, want: "choose a different name"},
 		{name: "SCRAM between controllers", node: controller1(), mode: cluster.KRaftMigrating,
-			extra: []Setting{{"log.dirs", "/m"}, {"sasl.mechanism.controller.protocol", "SCRAM-SHA-512"}}, want: "never forms again"},
+			extra: []Setting{{"log.dirs", "/m"}, {"sasl.mechanism.controller.protocol", "SCRAM-SHA-512"}}, want: "full shutdown: use"},
 		{name: "a controller with ZooKeeper's authorizer", node: controller1(), mode: cluster.KRaftMigrating,
 			extra: []Setting{{"log.dirs", "/m"}, {"authorizer.class.name", aclAuthorizer}}, want: "needs org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
-		{name: "a controller file of a broker", node: controller1(), mode: cluster.KRaftMigrating, file: "process.roles=broker\nnode.id=3001\n", want: "not a controller's"},
+		{name: "a controller file of a broker", node: controller1(), mode: cluster.KRaftMigrating, file: "process.roles=broker\nnode.id=3001\n", want: "not valid for a controller"},
 		{name: "a key store that is only a dynamic setting", file: plainBroker + "listeners=A://b1:1,tls://b1:2\nlistener.security.protocol.map=A:PLAINTEXT,TLS:SASL_SSL\nlistener.name.a.ssl.keystore.location=/k\n",
-			want: "listener tls has TLS and the file no key store"},
-		{name: "the same with the default map and an empty value", mode: cluster.KRaft, file: plainBroker + "listeners=SSL://b1:1\nssl.keystore.location= \n", want: "listener SSL has TLS"},
+			want: "listener tls uses TLS, but the file has no keystore"},
+		{name: "the same with the default map and an empty value", mode: cluster.KRaft, file: plainBroker + "listeners=SSL://b1:1\nssl.keystore.location= \n", want: "listener SSL uses TLS"},
 		{name: "nothing to finalize", node: controller1(), mode: cluster.KRaft, want: "no properties file to finalize"},
 		{name: "no broker file", want: "no properties file to start from"},
 	}
@@ -271,7 +271,7 @@ func TestEveryRowOfEveryTableSaysWhy(t *testing.T) {
 func TestNotesPointAtLikelyMistakes(t *testing.T) {
 	file := "\xef\xbb\xbf# mark\n" + plainBroker + "num.partitions=1\nnum.partitions=2\nauthorizer.class.name=com.acme.Ranger\nsuper.users=User:a,User:b\n"
 	notes := strings.Join(render1(t, broker1(), cluster.ZKMigrating, file).Notes, "\n")
-	for _, want := range []string{"byte order mark", "num.partitions is set on lines 5, 6", "com.acme.Ranger is not Kafka's own", "semicolons"} {
+	for _, want := range []string{"byte order mark", "num.partitions is set on lines 5, 6", "com.acme.Ranger is a third-party authorizer", "semicolons"} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("notes lack %q:\n%s", want, notes)
 		}

@@ -29,12 +29,12 @@ const ProtocolKey = "inter.broker.protocol.version"
 func Edited(node cluster.Node, edit Edit, current []byte, s Settings, extra []Setting) (Rendered, error) {
 	before, err := Parse(current)
 	if err != nil {
-		return Rendered{}, fmt.Errorf("the file of %s: %w", node.Name(), err)
+		return Rendered{}, fmt.Errorf("properties file of %s: %w", node.Name(), err)
 	}
 	r := renderer{in: input{node: node, doc: before.clone(), settings: s}, before: before}
 	for _, row := range editRows(edit, r.in, extra) {
 		if err := r.apply(row); err != nil {
-			return Rendered{}, fmt.Errorf("the file of %s: %w", node.Name(), err)
+			return Rendered{}, fmt.Errorf("properties file of %s: %w", node.Name(), err)
 		}
 	}
 	r.number()
@@ -42,11 +42,11 @@ func Edited(node cluster.Node, edit Edit, current []byte, s Settings, extra []Se
 }
 
 func editRows(edit Edit, in input, extra []Setting) []row {
-	const upgrading = "Kafka 3.9 manual, upgrading"
+	const upgrading = "Kafka 3.9 documentation, upgrading"
 	switch edit {
 	case PinProtocol:
 		return []row{{op: opSet, key: ProtocolKey, own: true, value: text(cluster.Series(in.settings.KafkaVersion)),
-			reason: "new software would speak its own version, which closes the way back", source: upgrading}}
+			reason: "otherwise the new Kafka version would use its own protocol version, which prevents a revert", source: upgrading}}
 	case RaiseProtocol:
 		return []row{{op: opSet, key: ProtocolKey, when: func(in input) bool { return !usesBridgeProtocol(in.doc, in.settings.KafkaVersion) }, value: text(cluster.Bridge),
 			reason: "every broker runs 3.9, and the controllers are formatted with this version", source: upgrading}}
@@ -56,8 +56,8 @@ func editRows(edit Edit, in input, extra []Setting) []row {
 	case FindQuorum:
 		return []row{
 			advertisedRow(),
-			{op: opSet, key: "controller.quorum.bootstrap.servers", value: text(bootstrapServers(in.settings.Quorum.Voters)), reason: "where to find the controllers", source: "KIP-853"},
-			{op: opRemove, key: "controller.quorum.voters", reason: "the voters stand in the metadata log now", source: "KIP-853"}}
+			{op: opSet, key: "controller.quorum.bootstrap.servers", value: text(bootstrapServers(in.settings.Quorum.Voters)), reason: "the addresses for discovering the controllers", source: "KIP-853"},
+			{op: opRemove, key: "controller.quorum.voters", reason: "the voters are now stored in the metadata log", source: "KIP-853"}}
 	case DropZooKeeper:
 		keys := slices.DeleteFunc(in.doc.Keys(), func(key string) bool { return !strings.HasPrefix(key, "zookeeper.") })
 		return removeEach(keys, row{reason: "ZooKeeper is stopped next", source: manual})
@@ -75,15 +75,15 @@ func kafka4Rows(extra []Setting) []row {
 	for _, e := range extra {
 		_, was := configdef.Find(configdef.Broker, e.Key)
 		if _, is := configdef.Find4(configdef.Broker, e.Key); is || !was && !strings.Contains(e.Key, "zookeeper.") {
-			rows = append(rows, row{op: opSet, key: e.Key, value: text(e.Value), reason: "an extra setting of this node", source: "migrations.yaml"})
+			rows = append(rows, row{op: opSet, key: e.Key, value: text(e.Value), reason: "from this node's `settings`", source: "migrations.yaml"})
 		}
 	}
 	for _, key := range []string{"delegation.token.master.key", "metrics.jmx.whitelist", "metrics.jmx.blacklist"} {
 		to := configdef.Successor(key)
-		rows = append(rows, row{op: opRename, key: key, to: to, when: func(in input) bool { return !has(in, to) }, reason: "4.x reads it under this name only", source: notes})
+		rows = append(rows, row{op: opRename, key: key, to: to, when: func(in input) bool { return !has(in, to) }, reason: "Kafka 4.x uses only this name", source: notes})
 	}
 	const reporters = "metric.reporters"
-	return append(rows, row{op: opSet, key: reporters, reason: "4.x no longer adds it by itself, and metrics over JMX would go silent", source: "KIP-830",
+	return append(rows, row{op: opSet, key: reporters, reason: "Kafka 4.x no longer adds it automatically, so JMX metrics would stop", source: "KIP-830",
 		when: func(in input) bool {
 			return has(in, reporters) && !strings.Contains(in.value(reporters), configdef.JMXReporter) && !strings.EqualFold(in.value("auto.include.jmx.reporter"), "false")
 		},

@@ -76,7 +76,7 @@ func effectiveIBP(doc *Document, kafkaVersion string) (string, error) {
 	if !ok {
 		name, err := NormalVersion(kafkaVersion)
 		if err != nil {
-			return "", fmt.Errorf("default inter.broker.protocol.version of kafka: %w", err)
+			return "", fmt.Errorf("default inter.broker.protocol.version of Kafka: %w", err)
 		}
 		return name, nil
 	}

@@ -35,7 +35,7 @@ func StaticVoters(doc *Document) ([]cluster.Node, error) {
 		}
 		id, err := strconv.ParseInt(m[1], 10, 32)
 		if err != nil {
-			return nil, fmt.Errorf("%s has %s, which is no node id", votersKey, m[1])
+			return nil, fmt.Errorf("%s has %s, which is not a node ID", votersKey, m[1])
 		}
 		port, _ := strconv.Atoi(m[3]) // digits, by voterPattern
 		out = append(out, cluster.Node{ID: int32(id), Role: cluster.Controller, Host: m[2], Port: port})
@@ -94,7 +94,7 @@ func Sibling(file []byte, n cluster.Node, dirs []string, extra []Setting) ([]byt
 	}
 	listeners := doc.List("listeners")
 	if len(listeners) != 1 {
-		return nil, errors.New("the other controllers have several listeners, whose addresses cannot be guessed")
+		return nil, errors.New("the other controllers have multiple listeners, so their addresses cannot be derived")
 	}
 	name, address, _ := strings.Cut(listeners[0], "://")
 	bound := HostPort(n)

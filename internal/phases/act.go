@@ -14,7 +14,7 @@ import (
 // before everything else, since nodes may be down by our hand.
 func actions(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
 	if len(in.Busy) > 0 {
-		return Decision{Verb: Wait, Step: step, Why: "performing " + strings.Join(in.Busy, ", ")}, true
+		return Decision{Verb: Wait, Step: step, Why: "running " + strings.Join(in.Busy, ", ")}, true
 	}
 	var doubt, undone, asked []plan.Action
 	failed := false
@@ -37,7 +37,7 @@ func actions(s record.State, step plan.Step, in Situation, now time.Time) (Decis
 	}
 	switch {
 	case len(doubt) > 0:
-		return Decision{Verb: Act, Step: step, Actions: doubt, Why: "in doubt after a restart: looking first"}, true
+		return Decision{Verb: Act, Step: step, Actions: doubt, Why: "checking the outcome of an action that a service restart interrupted"}, true
 	case failed:
 		return afterFailure(s, step, in, now)
 	case len(todo) == 0:
@@ -120,7 +120,7 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 		starts = stoppedLate(s, step, in, now)
 	}
 	if len(starts) > 0 {
-		return Decision{Verb: Act, Step: step, Actions: starts, Restore: true, Why: "an action failed: starting what was stopped"}, true
+		return Decision{Verb: Act, Step: step, Actions: starts, Restore: true, Why: "an action failed; starting the nodes that were stopped"}, true
 	}
 	if s.Blocked != nil {
 		return Decision{}, false
@@ -140,7 +140,7 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 		}
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: strings.Join(what, "; "),
-		ToDo: "remove the cause, then `migrator retry`: it goes on at the first action not done"}, headline, why)}, true
+		ToDo: "fix the cause, then run `migrator retry`; the step continues with the first unfinished action"}, headline, why)}, true
 }
 
 // mostSpared is how often one step is tried again by itself.
@@ -156,7 +156,7 @@ func spared(s record.State, step plan.Step) string {
 		case st.Unclean, st.Failed && !st.Spared:
 			return ""
 		case st.Failed:
-			out = append(out, a.ID+" is tried again once its gates pass: "+st.Detail)
+			out = append(out, a.ID+" is retried when its gates pass: "+st.Detail)
 		}
 	}
 	return strings.Join(out, "; ")

@@ -47,8 +47,8 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 		why    string
 	}{
 		{"the plan's order while the gates of the first pass", node, apart(), nil, restartorder.Ahead{}, ""},
-		{"another one when they do not", node, apart("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 goes first"},
-		{"never the one that comes last", node, apart("one", "three"), nil, restartorder.Ahead{}, "no other batch can go meanwhile"},
+		{"another one when they do not", node, apart("one"), nil, restartorder.Ahead{Step: "roll-broker-3"}, "broker 1 waits: isr-full fail: one-0: ISR 1 of replicas 1, 4; broker 3 is restarted first"},
+		{"never the one that comes last", node, apart("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
 		{"nobody where the gate is not about the batch", node, func() facts.Snapshot {
 			s := apart("one")
 			s.Reassigning = known([]string{"one-0"})
@@ -86,7 +86,7 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 			if diff := cmp.Diff(tt.want, got); diff != "" {
 				t.Errorf("ahead (-want +got):\n%s", diff)
 			}
-			if up := restartorder.NextStep(b.s, tt.snap, inventory(), got); got.Step != "" && (up.Step.ID != got.Step || !strings.HasSuffix(up.Why, "goes first")) {
+			if up := restartorder.NextStep(b.s, tt.snap, inventory(), got); got.Step != "" && (up.Step.ID != got.Step || !strings.HasSuffix(up.Why, "is restarted first")) {
 				t.Errorf("next is %s (%s)", up.Step.ID, up.Why)
 			}
 		})

@@ -129,16 +129,16 @@ func TestApplyRefusesAnEntryThatDoesNotFit(t *testing.T) {
 		want string
 	}{
 		{"a kind of a newer version", nil, "rewound", record.Body{}, "unknown kind"},
-		{"an approval without its plan", nil, record.KindApproved, record.Body{}, "body is missing"},
-		{"a step while no plan runs", nil, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-1"}}, "no plan is under way"},
-		{"an outcome while no plan runs", nil, record.KindOutcome, record.Body{Outcome: &record.Outcome{}}, "no plan is under way"},
+		{"an approval without its plan", nil, record.KindApproved, record.Body{}, "has no body"},
+		{"a step while no plan runs", nil, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-1"}}, "no plan is running"},
+		{"an outcome while no plan runs", nil, record.KindOutcome, record.Body{Outcome: &record.Outcome{}}, "no plan is running"},
 		{"a step that the plan does not have", func(b *story) *story { return b.approved(load) }, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-9"}}, "roll-broker-9"},
-		{"a second step while one is open", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-3"}}, "open already"},
-		{"an intent of another step than the open one", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindIntent, record.Body{Intent: &record.Intent{Step: "roll-broker-3", Action: "stop-3"}}, "not the open one"},
+		{"a second step while one is open", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-3"}}, "already open"},
+		{"an intent of another step than the open one", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindIntent, record.Body{Intent: &record.Intent{Step: "roll-broker-3", Action: "stop-3"}}, "not the open step"},
 		{"an intent of an action that the step does not have", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindIntent, record.Body{Intent: &record.Intent{Step: "roll-broker-1", Action: "stop-3"}}, "stop-3"},
-		{"an outcome of another step than the open one", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "roll-broker-3", Action: "stop-3"}}, "not the open one"},
+		{"an outcome of another step than the open one", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "roll-broker-3", Action: "stop-3"}}, "not the open step"},
 		{"an outcome of an action that the step does not have", func(b *story) *story { return b.approved(load).opened("roll-broker-1") }, record.KindOutcome, record.Body{Outcome: &record.Outcome{Step: "roll-broker-1", Action: "stop-3", OK: true}}, "stop-3"},
-		{"the end of a step that is not open", func(b *story) *story { return b.approved(load) }, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-broker-1"}}, "not the open one"},
+		{"the end of a step that is not open", func(b *story) *story { return b.approved(load) }, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-broker-1"}}, "not the open step"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -274,12 +274,12 @@ func TestBuildRefusesWhatItCannotKnow(t *testing.T) {
 			file := []byte(strings.Replace(string(brokerFile(2)), "version=3.9", "version=3.8", 1))
 			s.Files[2] = known(facts.File{Exists: true, SHA256: sum(file), Content: file})
 			return s
-		}, nil, "broker 2 runs at inter.broker.protocol.version 3.8"},
+		}, nil, "broker 2 uses inter.broker.protocol.version 3.8"},
 		{"a broker's file that cannot be read", cluster.Load, func() facts.Snapshot {
 			s := provisioned()
 			s.Files[3] = unknown[facts.File]("permission denied")
 			return s
-		}, nil, "broker 3 cannot be read: permission denied"},
+		}, nil, "properties file of broker 3: permission denied"},
 		{"a controller's file that cannot be read", cluster.Initial, func() facts.Snapshot {
 			s := atRest()
 			s.Files[3002] = unknown[facts.File]("host unreachable")
@@ -288,12 +288,12 @@ func TestBuildRefusesWhatItCannotKnow(t *testing.T) {
 		{"a broker's file that is not there", cluster.Load, func() facts.Snapshot { s := provisioned(); s.Files[3] = known(facts.File{}); return s }, nil, "broker 3"},
 		{"partitions that are unknown", cluster.Load, func() facts.Snapshot {
 			s := provisioned()
-			s.Metadata = unknown[facts.Metadata]("no broker answers")
+			s.Metadata = unknown[facts.Metadata]("no broker is reachable")
 			return s
-		}, nil, "partitions are unknown: no broker answers"},
+		}, nil, "the partition state is unknown: no broker is reachable"},
 		{"a topic whose min.insync.replicas is unknown", cluster.Load, func() facts.Snapshot { s := provisioned(); s.MinISR = known(map[string]int{}); return s }, nil, "min.insync.replicas of topic orders"},
 		{"a soak without any drill", cluster.DualWrite, dualWriting, func(in *planner.Inputs) { in.Migration.Drill.Kinds = nil }, "no drill kinds"},
-		{"a phase that does not exist", "later", dualWriting, nil, "no such plan"},
+		{"a phase that does not exist", "later", dualWriting, nil, "unknown plan"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -356,7 +356,7 @@ func TestConflictsNameWhatAnApprovedPlanNoLongerFits(t *testing.T) {
 		{"nothing changed", nil, func(*config.Migration) {}, ""},
 		{"another stop command", nil, func(m *config.Migration) { m.Nodes[0].Commands.Stop = []string{"kill", "1"} }, "the stop command of node 1 was approved as"},
 		{"another start command", nil, func(m *config.Migration) { m.Nodes[1].Commands.Start = []string{"go"} }, "the start command of node 2"},
-		{"another file", nil, func(m *config.Migration) { m.Nodes[2].Properties = "/other" }, "the file of node 3 was approved as"},
+		{"another file", nil, func(m *config.Migration) { m.Nodes[2].Properties = "/other" }, "the properties file of node 3 was approved as"},
 		{"a node that is gone", nil, func(m *config.Migration) { m.Nodes = m.Nodes[1:] }, "node 1 is no longer in migrations.yaml"},
 		{"a command of a step that is done", func(b *story) *story { return b.closed("roll-broker-1") }, func(m *config.Migration) { m.Nodes[0].Commands.Stop = []string{"kill", "1"} }, ""},
 		{"a command that the open step has behind it", func(b *story) *story { return b.opened("roll-broker-1").done("stop-1") },

@@ -84,19 +84,19 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 	}
 	if ofStartRace(s, step, in, dead) {
 		return Decision{Verb: Again, Step: step, Actions: dead,
-			Why: named(in, dead) + " died of Kafka's start-up race, in which a controller leads twice before its first records are committed; started again once"}, true
+			Why: named(in, dead) + " exited because of a Kafka startup race, in which a controller is elected twice before its first metadata records are committed; starting it once more"}, true
 	}
 	if ofOldSession(s, in, dead) {
 		return Decision{Verb: Again, Step: step, Actions: dead,
-			Why: named(in, dead) + " died since ZooKeeper still had the session of its earlier life, which ends by itself; started again once it has"}, true
+			Why: named(in, dead) + " exited because ZooKeeper still held the session of its previous process; starting it once more after that session expires"}, true
 	}
-	what := fmt.Sprintf("%s ran after its start and does not run any more: %s. ", named(in, dead), lastWords(in, dead))
+	what := fmt.Sprintf("%s was started but has exited: %s. ", named(in, dead), lastWords(in, dead))
 	if len(dead) > 1 {
-		what = fmt.Sprintf("%s ran after their start and do not run any more: %s. ", named(in, dead), lastWords(in, dead))
+		what = fmt.Sprintf("%s were started but have exited: %s. ", named(in, dead), lastWords(in, dead))
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: what + harm(in, dead),
-		ToDo: "read its log and remove the cause, then `migrator retry`: it starts what does not run again, and restarts nothing that runs"},
-		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" started and died again.", lastWords(in, dead[:1]))}, true
+		ToDo: "check the server log and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
+		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" exited after it was started.", lastWords(in, dead[:1]))}, true
 }
 
 // ofStartRace: controllers that were just provisioned and died of the race
@@ -136,13 +136,13 @@ func lastWords(in Situation, dead []plan.Action) string {
 		lines, known := in.Snapshot.Lines[*a.Node].Get()
 		switch {
 		case known && len(lines.Fatal) > 0:
-			out = append(out, fmt.Sprintf("the last fatal line of %s is %.300q", n.Name(), lines.Fatal[len(lines.Fatal)-1]))
+			out = append(out, fmt.Sprintf("the last fatal log line of %s is %.300q", n.Name(), lines.Fatal[len(lines.Fatal)-1]))
 		case known && lines.Why != "":
-			out = append(out, fmt.Sprintf("lines of %s are missing (%.300s)", n.Name(), lines.Why))
+			out = append(out, fmt.Sprintf("part of the server log of %s is missing (%.300s)", n.Name(), lines.Why))
 		case !known || lines.Unsupported:
-			out = append(out, fmt.Sprintf("the log of %s cannot be read", n.Name()))
+			out = append(out, fmt.Sprintf("the server log of %s cannot be read", n.Name()))
 		default:
-			out = append(out, fmt.Sprintf("the log of %s has no known fatal line", n.Name()))
+			out = append(out, fmt.Sprintf("the server log of %s contains no known fatal error", n.Name()))
 		}
 	}
 	return strings.Join(out, "; ")
@@ -150,7 +150,7 @@ func lastWords(in Situation, dead []plan.Action) string {
 
 func harm(in Situation, dead []plan.Action) string {
 	if n, ok := in.Inventory.Node(*dead[0].Node); ok && n.Role == cluster.Broker {
-		return "Its partitions lack a replica until it is back, so no other broker is restarted"
+		return "Its partitions are under-replicated until it is back, so no other broker is restarted"
 	}
-	return "The quorum lacks a voter until it is back, so nothing else is restarted"
+	return "The quorum is missing a voter until it is back, so no other node is restarted"
 }

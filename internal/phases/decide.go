@@ -107,8 +107,8 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 		return d
 	}
 	if in.Located.Emergency != "" {
-		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "nothing is done by itself; look at the named nodes, then `migrator retry`"},
-			"The nodes stand as no program may touch them.", in.Located.Emergency)}
+		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "no action runs automatically; check the named nodes, then run `migrator retry`"},
+			"The cluster is in a state that migrator cannot handle.", in.Located.Emergency)}
 	}
 	if d, ok := move(s, in); ok {
 		return d
@@ -116,7 +116,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	step, ok := s.OpenStep()
 	switch {
 	case !ok && s.HeldForRevert():
-		return Decision{Verb: Wait, Why: "a revert needs its second approval"}
+		return Decision{Verb: Wait, Why: "a revert needs a second approval"}
 	case s.Run == nil:
 		return rest(s, in)
 	case !ok:
@@ -124,11 +124,11 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	case !unfinished(s, step):
 		return await(s, step, in, now)
 	case in.Draining:
-		return Decision{Verb: Wait, Step: step, Why: "stopping: no further action is begun"}
+		return Decision{Verb: Wait, Step: step, Why: "the service is stopping and starts no further action"}
 	case asking(s, step) != "":
 		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
 	default:
-		return Decision{Verb: Wait, Step: step, Why: notPassing(in, gates.StepKey(step.ID, "before"))}
+		return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "before"))}
 	}
 }
 
@@ -159,7 +159,7 @@ func rest(s record.State, in Situation) Decision {
 		return Decision{Verb: Wait, Why: notPassing(in, EnterKey(offered.Name))}
 	}
 	if s.Paused {
-		return Decision{Verb: Wait, Why: "paused: `migrator resume` goes on"}
+		return Decision{Verb: Wait, Why: "paused; run `migrator resume` to continue"}
 	}
 	if in.Offer == nil {
 		return Decision{Verb: Wait, Why: in.OfferWhy}
@@ -217,9 +217,9 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if done.Passed() && ready(s, step) {
 		if id := unclean(s, step); id != "" {
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
-				What: fmt.Sprintf("%s is not known to have ended with a clean shutdown (%s)", id, s.Run.Actions[id].Detail),
-				ToDo: "its ISR is full again; look why the stop was not clean (a container may need a longer limit); `migrator retry` goes on, and lets others of this plan pass that stop so"},
-				"A node did not shut down cleanly, and is back.", id+": "+s.Run.Actions[id].Detail)}
+				What: fmt.Sprintf("a clean shutdown of %s could not be confirmed (%s)", id, s.Run.Actions[id].Detail),
+				ToDo: "the broker is back in the ISR. Find out why the shutdown was not clean (a container may need a longer stop timeout). `migrator retry` continues, and tolerates the same condition on the other nodes of this plan"},
+				"A node did not shut down cleanly. It is running again.", id+": "+s.Run.Actions[id].Detail)}
 		}
 		return closing(s, step, in)
 	}
@@ -232,7 +232,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("no progress for %s: %s", in.StepTimeout, why), ToDo: cure(in, step)}, standstill(in, step), fmt.Sprintf("no progress for %s", in.StepTimeout))}
 	}
-	return Decision{Verb: Wait, Step: step, Why: notPassing(in, gates.StepKey(step.ID, "done"))}
+	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done"))}
 }
 
 // standstill is the headline of a step that stands still.
@@ -245,15 +245,15 @@ func standstill(in Situation, step plan.Step) string {
 			return fault(v.Gate)
 		}
 	}
-	return "The step stands still: too little can be seen."
+	return "The step is stalled because the cluster state cannot be observed."
 }
 
 // cure is what to do about a step that stands still.
 func cure(in Situation, step plan.Step) string {
 	if cause, ok := in.Judgement.Cause(gates.StepKey(step.ID, "done")); ok {
-		return cause.ToDo + " The step goes on after `migrator retry`"
+		return cause.ToDo + " Then run `migrator retry` to continue the step"
 	}
-	return "remove the cause; the step goes on after `migrator retry`"
+	return "fix the cause, then run `migrator retry` to continue the step"
 }
 
 // closing ends a step, its after_node hooks first.
@@ -263,9 +263,9 @@ func closing(s record.State, step plan.Step, in Situation) Decision {
 	case len(owed) == 0:
 		return Decision{Verb: CloseStep, Step: step}
 	case in.Draining:
-		return Decision{Verb: Wait, Step: step, Why: "stopping: no further action is begun"}
+		return Decision{Verb: Wait, Step: step, Why: "the service is stopping and starts no further action"}
 	default:
-		return Decision{Verb: Act, Step: step, Actions: owed, Why: "the node's gates pass: its hook after_node"}
+		return Decision{Verb: Act, Step: step, Actions: owed, Why: "the node's gates pass; running its after_node hook"}
 	}
 }
 
@@ -297,17 +297,17 @@ func diedOfSoftware(s record.State, step plan.Step, stop plan.Action) bool {
 // between decides when the plan runs but no step is open.
 func between(s record.State, in Situation) Decision {
 	if in.Draining {
-		return Decision{Verb: Wait, Why: "stopping: no further step is begun"}
+		return Decision{Verb: Wait, Why: "the service is stopping and starts no further step"}
 	}
 	next := restartorder.NextStep(s, in.Snapshot, in.Inventory, in.Ahead)
 	if next.Step == nil && next.Why == "" {
 		if p := s.Run.Plan; p.Revert && (!in.Located.OK || in.Located.Phase != p.Phase) {
-			return Decision{Verb: Wait, Why: fmt.Sprintf("every step is done, but the facts do not show %s: %s", p.Phase, in.Located.Why)}
+			return Decision{Verb: Wait, Why: fmt.Sprintf("all steps are done, but the cluster is not in phase %s yet: %s", p.Phase, in.Located.Why)}
 		}
 		return Decision{Verb: ClosePlan}
 	}
 	if s.Paused {
-		return Decision{Verb: Wait, Why: "paused: `migrator resume` goes on"}
+		return Decision{Verb: Wait, Why: "paused; run `migrator resume` to continue"}
 	}
 	if next.Step == nil {
 		return Decision{Verb: Wait, Why: next.Why}
@@ -316,7 +316,7 @@ func between(s record.State, in Situation) Decision {
 		return Decision{Verb: Wait, Step: *next.Step, Why: notPassing(in, WatchSet)}
 	}
 	if !in.Judgement.Set(gates.StepKey(next.Step.ID, "before")).Passed() {
-		why := notPassing(in, gates.StepKey(next.Step.ID, "before"))
+		why := waitingFor(in, gates.StepKey(next.Step.ID, "before"))
 		if next.Why != "" {
 			why += "; " + next.Why
 		}
@@ -341,7 +341,7 @@ func notPassing(in Situation, key string) string {
 		if v.Result == gates.Fail {
 			most = shortFailure
 		}
-		return sanitize.Truncate(v.Evidence, most)
+		return sanitize.Brief(v.Evidence, most)
 	})
 }
 
@@ -369,9 +369,9 @@ func whyNot(in Situation, key string, evidence func(gates.Judged) string) string
 	case len(out) > 0:
 		return strings.Join(out, "; ")
 	case judged && set.Passing:
-		return fmt.Sprintf("all gates pass, seen %d of %d times", set.Good, max(set.Need, 1))
+		return fmt.Sprintf("all gates pass, in %d of %d required polls", set.Good, max(set.Need, 1))
 	default:
-		return "not judged yet"
+		return "not evaluated yet"
 	}
 }
 

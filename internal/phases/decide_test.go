@@ -52,7 +52,7 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 		want told
 		why  string // part of the reason
 	}{
-		{"nothing seen yet is waited for", func(t *testing.T) *story { return begin(t) }, Situation{Located: Located{Why: "no snapshot yet"}}, told{Verb: Wait}, "no snapshot"},
+		{"nothing seen yet is waited for", func(t *testing.T) *story { return begin(t) }, Situation{Located: Located{Why: "the cluster has not been polled yet"}}, told{Verb: Wait}, "not been polled"},
 		{"the first located phase is recorded", func(t *testing.T) *story { return begin(t) }, look(cluster.Load), told{Verb: Advance, To: cluster.Load}, ""},
 		{"gates before the plan hold the offer back and are named", func(t *testing.T) *story { return begin(t).at(cluster.Initial) },
 			func() Situation {
@@ -93,9 +93,9 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 		{"where only the way back is open nothing is offered", func(t *testing.T) *story { return begin(t).at(cluster.Initial).at(cluster.Load) },
 			func() Situation {
 				in := look(cluster.Load, EnterKey("load"))
-				in.Offer, in.Located.Refused = offered, "only the way back is open"
+				in.Offer, in.Located.Refused = offered, "only safe action is a revert"
 				return in
-			}(), told{Verb: Wait}, "only the way back"},
+			}(), told{Verb: Wait}, "only safe action"},
 		{"an emergency blocks", func(t *testing.T) *story { return begin(t).at(cluster.Initial) },
 			Situation{Located: Located{Emergency: "broker 9 is registered"}, Judgement: passing(WatchSet)}, told{Verb: Block}, ""},
 
@@ -128,9 +128,9 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 			return rolling(t).opened("roll-broker-1-2").done("stop-1", "stop-2", "write-2")
 		}, look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"write-1"}}, ""},
 		{"what is being performed is waited for", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2").done("stop-1").intent("stop-2") },
-			func() Situation { in := look(cluster.Initial); in.Busy = []string{"stop-2"}; return in }(), told{Verb: Wait, Step: "roll-broker-1-2"}, "performing stop-2"},
+			func() Situation { in := look(cluster.Initial); in.Busy = []string{"stop-2"}; return in }(), told{Verb: Wait, Step: "roll-broker-1-2"}, "running stop-2"},
 		{"an action in doubt comes first", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2").done("stop-1").intent("stop-2") },
-			look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-2"}}, "in doubt"},
+			look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-2"}}, "checking the outcome of an action that"},
 		{"nodes that are down come back even while paused", func(t *testing.T) *story {
 			return rolling(t).opened("roll-broker-3").done("stop-3").add(record.KindPaused, record.Body{})
 		}, look(cluster.Initial), told{Verb: Act, Step: "roll-broker-3", Actions: []string{"write-3"}}, ""},
@@ -168,10 +168,10 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 			return rolling(t).opened("roll-broker-3").done("stop-3", "write-3", "start-3")
 		},
 			look(cluster.Load), told{Verb: Advance, To: cluster.Load}, ""},
-		{"a phase behind the recorded one is drift", func(t *testing.T) *story { return begin(t).at(cluster.Initial).at(cluster.Load) }, look(cluster.Initial), told{Verb: Drift}, "the facts show initial"},
-		{"a phase nobody approved is drift", func(t *testing.T) *story { return begin(t).at(cluster.Initial) }, look(cluster.Load), told{Verb: Drift}, "the facts show load"},
+		{"a phase behind the recorded one is drift", func(t *testing.T) *story { return begin(t).at(cluster.Initial).at(cluster.Load) }, look(cluster.Initial), told{Verb: Drift}, "the cluster is in initial"},
+		{"a phase nobody approved is drift", func(t *testing.T) *story { return begin(t).at(cluster.Initial) }, look(cluster.Load), told{Verb: Drift}, "the cluster is in load"},
 		{"a phase beyond the running plan is followed only as far as the plan goes", rolling, look(cluster.Finalize), told{Verb: Advance, To: cluster.Load}, ""},
-		{"and is drift from there", func(t *testing.T) *story { return rolling(t).at(cluster.Load) }, look(cluster.Finalize), told{Verb: Drift}, "the facts show finalize"},
+		{"and is drift from there", func(t *testing.T) *story { return rolling(t).at(cluster.Load) }, look(cluster.Finalize), told{Verb: Drift}, "the cluster is in finalize"},
 		{"the end of the migration finishes", func(t *testing.T) *story { return begin(t).at(cluster.Finalize) },
 			look(cluster.Finalize, DoneKey(cluster.Finalize)), told{Verb: Finish}, ""},
 		{"after the end nothing is decided any more", func(t *testing.T) *story {
@@ -196,7 +196,7 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 // node an hour later on gates it judged before the kill.
 func TestAnOpenedStepIsJudgedAgainBeforeItsFirstStop(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(rackPlan(t)).opened("roll-broker-3")
-	if d := Decide(b.s, Situation{Located: Located{Why: "no snapshot yet"}}, moment); d.Verb != Wait {
+	if d := Decide(b.s, Situation{Located: Located{Why: "the cluster has not been polled yet"}}, moment); d.Verb != Wait {
 		t.Errorf("without a snapshot decided %s %v, want wait", d.Verb, ids(d.Actions))
 	}
 	in := look(cluster.Initial)

@@ -36,13 +36,13 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 			if s.Blocked != nil {
 				continue
 			}
-			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d dropped all its dynamic settings: %.300q", *start.Node, lines.Dropped),
-				ToDo: "stop it now: 30 s after its start it deletes records by the retention of its file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then `migrator retry`"},
-				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), "it dropped all its dynamic settings")}, true
+			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),
+				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run `migrator retry`"},
+				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), "it discarded all its dynamic configs")}, true
 		}
 		stops, line = append(stops, stop), lines.Dropped
 	}
-	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Why: fmt.Sprintf("stopping a broker that dropped all its dynamic settings: %.300q", line)}, len(stops) > 0
+	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Why: fmt.Sprintf("stopping a broker that discarded all its dynamic configs: %.300q", line)}, len(stops) > 0
 }
 
 // dynamicConfigRemedy says how to correct what Kafka refused. A broker's own settings are
@@ -57,7 +57,7 @@ func dynamicConfigRemedy(in Situation, id int32, line string) string {
 		}
 		how = fmt.Sprintf("with kafka-configs.sh %s --entity-type brokers --entity-name %d", through, id)
 	}
-	return "The lines after it in the broker's log name the setting that Kafka refused: correct or delete it " + how
+	return "The following lines of the broker's server log name the config that Kafka rejected: correct or delete it " + how
 }
 
 func stopOf(step plan.Step, node int32) (plan.Action, bool) {
@@ -82,9 +82,9 @@ func halted(s record.State, step plan.Step, in Situation) (Decision, bool) {
 			said = fmt.Sprintf(" (%.300q)", lines.Dropped)
 		}
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
-			What: fmt.Sprintf("broker %d dropped all its dynamic settings as it started%s, and was stopped before it could delete records by the retention of its file", *start.Node, said),
-			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then `migrator retry` starts this one"},
-			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), "it dropped all its dynamic settings")}, true
+			What: fmt.Sprintf("broker %d discarded all its dynamic configs at startup%s, and was stopped before it could delete records according to the retention in its properties file", *start.Node, said),
+			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then run `migrator retry` to start this broker"},
+			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), "it discarded all its dynamic configs")}, true
 	}
 	return Decision{}, false
 }

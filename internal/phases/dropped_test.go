@@ -60,7 +60,7 @@ func TestWhoeverDropsDynamicSettingsIsStopped(t *testing.T) {
 	}
 
 	byHand := rollTo(t, cluster.Hybrid, "roll-broker-1", true)
-	if d := decided(byHand, 1, droppedLine, byHand.later()); d.Verb != Block || !strings.Contains(d.Blocked.ToDo, "stop it now") {
+	if d := decided(byHand, 1, droppedLine, byHand.later()); d.Verb != Block || !strings.Contains(d.Blocked.ToDo, "stop the broker now") {
 		t.Errorf("a broker that a person drives: %+v", d)
 	}
 	controller := rollTo(t, cluster.Finalize, "roll-controller-3001", false)

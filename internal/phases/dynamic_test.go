@@ -41,7 +41,7 @@ func TestThePlanHybridCarriesDynamicSettingsIntoFiles(t *testing.T) {
 	if file := written(b, 2); !strings.Contains(file, "log.retention.ms=-1\n") || !strings.Contains(file, "num.replica.fetchers=4\n") {
 		t.Errorf("broker 2 would delete records and drop its dynamic settings:\n%s", file)
 	}
-	if d := b.Plan.Steps[0].Diffs[0]; !strings.Contains(d.Unified, "+log.retention.ms=-1") || !strings.Contains(d.Unified, "in force as a dynamic setting") {
+	if d := b.Plan.Steps[0].Diffs[0]; !strings.Contains(d.Unified, "+log.retention.ms=-1") || !strings.Contains(d.Unified, "this is the effective dynamic config") {
 		t.Errorf("the change is not explained:\n%s", d.Unified)
 	}
 	if b := built(t, cluster.Load, withDynamic(provisioned(), "log.retention.ms", "-1")); strings.Contains(written(b, 2), "log.retention.ms") {
@@ -59,13 +59,13 @@ func TestThePlanHybridCarriesDynamicSettingsIntoFiles(t *testing.T) {
 func TestWithoutTheDynamicSettingsNoBrokerIsPlannedFor(t *testing.T) {
 	for phase, snap := range map[cluster.Phase]facts.Snapshot{cluster.Load: provisioned(), cluster.Hybrid: loaded()} {
 		snap.Dynamic = unknown[map[string]map[string]*string]("not allowed")
-		if _, err := planner.Build(inputs(phase, snap)); err == nil || !strings.Contains(err.Error(), "dynamic settings are unknown: not allowed") {
+		if _, err := planner.Build(inputs(phase, snap)); err == nil || !strings.Contains(err.Error(), "dynamic configs are unknown: not allowed") {
 			t.Errorf("%s: %v", phase, err)
 		}
 	}
 	snap := provisioned()
 	snap.Dynamic = known(map[string]map[string]*string{"1": {"ssl.x.password": nil}})
-	if _, err := planner.Build(inputs(cluster.Load, snap)); err == nil || !strings.Contains(err.Error(), "ssl.x.password") || !strings.Contains(err.Error(), "Write it into the broker's file") {
+	if _, err := planner.Build(inputs(cluster.Load, snap)); err == nil || !strings.Contains(err.Error(), "ssl.x.password") || !strings.Contains(err.Error(), "Add it to the broker's properties file") {
 		t.Errorf("a secret that no file has: %v", err)
 	}
 	if _, err := tryBack(t, migrated(t).s, func() facts.Snapshot {
@@ -106,7 +106,7 @@ func TestAPlanThatRunsGoesOnUnlessItsFilesLoseSomething(t *testing.T) {
 		{"an earlier release's, shorter retention", early, "log.retention.ms", "5", ""},
 		{"an earlier release's, endless retention", early, "log.retention.ms", "-1", "records could be deleted"},
 		{"an earlier release's, protection", early, "min.insync.replicas", "2", "fewer replicas"},
-		{"an earlier release's, a set that is dropped", early, "num.replica.fetchers", "4", "every other dynamic setting"},
+		{"an earlier release's, a set that is dropped", early, "num.replica.fetchers", "4", "discards all other dynamic configs"},
 		{"the same settings", late, "log.retention.ms", "5000000000", ""},
 		{"changed since", late, "log.retention.ms", "6000000000", "records could be deleted"},
 		{"changed since, nothing to lose", late, "log.retention.ms", "4000000000", ""},
@@ -172,12 +172,12 @@ func TestAPlanThatRunsIsVoidWhereABrokerWouldNotStart(t *testing.T) {
 		{"a login that no file has", cluster.Hybrid, hybrid, withOwn(loaded(), login, ""), "as a secret that cannot be copied"},
 		{"a store's password that no file has", cluster.Hybrid, hybrid, withOwn(loaded(), storeKey, ""), "as a secret that cannot be copied"},
 		{"in migration mode the broker reads secrets first", cluster.Load, load, withOwn(provisioned(), login, ""), ""},
-		{"in migration mode it dies without the controllers' listener", cluster.Load, load, withOwn(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "dies at its start in migration mode"},
+		{"in migration mode it dies without the controllers' listener", cluster.Load, load, withOwn(provisioned(), protocols, "PLAINTEXT:PLAINTEXT"), "fails to start in migration mode"},
 		{"a broker in KRaft mode has started beside it", cluster.Finalize, finalize, withOwn(dualWriting(), login, ""), ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := planner.Lossy(begin(t).at(tt.phase).approved(tt.plan.Plan).s, migration(), tt.snap, kept(tt.plan))
-			if tt.why == "" && len(got) > 0 || tt.why != "" && (len(got) != 1 || !strings.Contains(got[0], "roll-broker-2: the file approved for broker 2 ") || !strings.Contains(got[0], tt.why)) {
+			if tt.why == "" && len(got) > 0 || tt.why != "" && (len(got) != 1 || !strings.Contains(got[0], "roll-broker-2: the approved properties file of broker 2 ") || !strings.Contains(got[0], tt.why)) {
 				t.Errorf("%q, want %q", got, tt.why)
 			}
 		})

@@ -72,9 +72,9 @@ func lostJournal() []keptCase {
 			want: func(zk, migrating []byte) []string { return []string{string(migrating), string(zk)} }},
 		{name: "two that may both be it are a question", mode: cluster.ZKMigrating,
 			copies: func(zk, _ []byte) []string { return []string{string(zk) + "a=1\n", string(zk) + "a=2\n"} },
-			says:   "broker 1 had in zk mode, and 2 copies on its node could be it (/etc/kafka/1.properties.migrator-"},
+			says:   "broker 1 had in zk mode, and 2 backups on the node could be that file (/etc/kafka/1.properties.migrator-"},
 		{name: "a KRaft file without any copy is refused", mode: cluster.KRaft, copies: func(_, _ []byte) []string { return nil },
-			says: "broker 1 had in zk-migrating mode, and no copy of it lies beside /etc/kafka/1.properties"},
+			says: "broker 1 had in zk-migrating mode, and there is no backup next to /etc/kafka/1.properties"},
 		{name: "an original that nobody kept is the present file without the lines that ZooKeeper mode refuses", mode: cluster.ZKMigrating, copies: func(_, _ []byte) []string { return nil },
 			want: func(zk, _ []byte) []string {
 				return []string{string(zk) + "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT\n"}
@@ -83,7 +83,7 @@ func lostJournal() []keptCase {
 			change: func(s *facts.Snapshot, _, _ map[int32][]byte) {
 				s.Kept[1] = unknown[[]facts.KeptFile]("connection refused")
 			},
-			says: "broker 1 had in zk mode, and whether a copy lies beside /etc/kafka/1.properties is unknown: connection refused"},
+			says: "broker 1 had in zk mode, and it is unknown whether there is a backup next to /etc/kafka/1.properties: connection refused"},
 		{name: "a broker back in ZooKeeper mode keeps what its operator gave it, whatever lies beside", mode: cluster.ZKMigrating, copies: both,
 			change: func(s *facts.Snapshot, zk, _ map[int32][]byte) {
 				*s = holding(inMode(*s, cluster.ZK, 1), map[int32][]byte{1: append(zk[1], "num.io.threads=9\n"...)})

@@ -25,23 +25,23 @@ func warnings(p plan.Plan) []string {
 // A person edited a file that we had written. The alarm about it must not keep
 // the way back from being offered; what is lost stands beside the step.
 func TestAWayBackShowsWhatOfSomebodysEditIsLost(t *testing.T) {
-	const step = "back-to-zookeeper-broker-2: broker 2's file /etc/kafka/2.properties was changed by somebody since migrator wrote it, and this plan replaces it. "
-	const copied = " The file as found stays on the node as a copy beside it."
+	const step = "back-to-zookeeper-broker-2: broker 2's file /etc/kafka/2.properties was modified after migrator wrote it, and this plan replaces it. "
+	const copied = " The modified file is kept on the node as a backup."
 	tests := []struct {
 		name string
 		edit func(ours string) string
 		want []string // of all the plan's warnings
 	}{
 		{"nobody edited", func(ours string) string { return ours }, nil},
-		{"a setting of their own", func(ours string) string { return ours + "num.io.threads=9\n" }, []string{step + `Lost with it: "num.io.threads=9".` + copied}},
+		{"a setting of their own", func(ours string) string { return ours + "num.io.threads=9\n" }, []string{step + `These lines are lost: "num.io.threads=9".` + copied}},
 		{"a setting of the original", func(ours string) string { return strings.Replace(ours, "log.dirs=/data", "log.dirs=/data,/more", 1) },
-			[]string{step + `Lost with it: "log.dirs=/data,/more"; back again: "log.dirs=/data".` + copied}},
+			[]string{step + `These lines are lost: "log.dirs=/data,/more"; these lines are restored: "log.dirs=/data".` + copied}},
 		{"the order only", func(ours string) string {
 			lines := strings.SplitAfter(strings.TrimSuffix(ours, "\n"), "\n")
 			lines[0], lines[1] = lines[1], lines[0]
 			return strings.Join(lines, "") + "\n"
-		}, []string{step + "No setting of that change is lost with it." + copied}},
-		{"a password", func(ours string) string { return ours + "ssl.key.password=hunter2\n" }, []string{step + `Lost with it: "ssl.key.password=[redacted]".` + copied}},
+		}, []string{step + "No config from that modification is lost." + copied}},
+		{"a password", func(ours string) string { return ours + "ssl.key.password=hunter2\n" }, []string{step + `These lines are lost: "ssl.key.password=[redacted]".` + copied}},
 		{"what no properties file can hold", func(ours string) string { return ours + "a=\\u00zz\n" }, nil},
 	}
 	s := migrated(t).s
@@ -54,7 +54,7 @@ func TestAWayBackShowsWhatOfSomebodysEditIsLost(t *testing.T) {
 			b := back(t, s, snap, cluster.Initial)
 			got := warnings(b.Plan)
 			if strings.Contains(string(found), `\u00zz`) {
-				if len(got) != 1 || !strings.Contains(got[0], "all of that change is lost") {
+				if len(got) != 1 || !strings.Contains(got[0], "the whole modification is lost") {
 					t.Errorf("warnings %q", got)
 				}
 			} else if !slices.Equal(got, tt.want) {
@@ -117,8 +117,8 @@ func TestAnEditedFileThatThePlanDoesNotWriteIsLeftAsItIs(t *testing.T) {
 		snap.API[id] = facts.Known(api, "test", b.now())
 	}
 	shown := back(t, b.s, snap, cluster.Initial)
-	want := []string{"stop-controllers: broker 3's file /etc/kafka/3.properties was changed by somebody since the plan under way was approved; this plan leaves it as it is.",
-		"stop-controllers: controller 3002's file /etc/kafka/3002.properties was changed by somebody since the plan under way was approved; this plan leaves it as it is."}
+	want := []string{"stop-controllers: broker 3's file /etc/kafka/3.properties was modified after the running plan was approved; this plan does not change it.",
+		"stop-controllers: controller 3002's file /etc/kafka/3002.properties was modified after the running plan was approved; this plan does not change it."}
 	if got := warnings(shown.Plan); !slices.Equal(got, want) {
 		t.Errorf("warnings\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

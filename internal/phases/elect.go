@@ -26,7 +26,7 @@ func electsAgain(s record.State, step plan.Step, in Situation, now time.Time) (D
 	}
 	for _, a := range step.Actions {
 		if a.Kind == plan.ElectPreferred && s.Run.Actions[a.ID].Tries < mostElections {
-			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Why: "electing again: " + v.Evidence}, true
+			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Why: "repeating the election: " + v.Evidence}, true
 		}
 	}
 	return Decision{}, false

@@ -32,37 +32,37 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 	}
 	switch a.Kind {
 	case plan.Stop:
-		return humanize.Capitalize(node) + " does not stop."
+		return humanize.Capitalize(node) + " did not stop."
 	case plan.Start:
-		return humanize.Capitalize(node) + " does not start."
+		return humanize.Capitalize(node) + " did not start."
 	case plan.Write:
-		return "The file of " + node + " could not be written."
+		return "The properties file of " + node + " could not be written."
 	case plan.FindSoftware:
-		return "Kafka " + a.Version + " is not there on every node."
+		return "Kafka " + a.Version + " is not available on every node."
 	case plan.Install:
 		return "Kafka " + a.Version + " could not be installed on " + node + "."
 	case plan.RaiseFeature:
-		return "Kafka does not raise " + a.Feature + "."
+		return "Kafka did not raise " + a.Feature + "."
 	case plan.StopZooKeeper:
-		return "A ZooKeeper server does not stop."
+		return "A ZooKeeper server did not stop."
 	case plan.FormatDirs:
-		return "The folders of " + node + " could not be formatted."
+		return "The log directories of " + node + " could not be formatted."
 	case plan.Archive:
-		return "The folders of " + node + " could not be moved aside."
+		return "The log directories of " + node + " could not be archived."
 	case plan.Enable, plan.Disable:
-		return "The service manager of " + node + " refused a command."
+		return "The service manager of " + node + " rejected a command."
 	case plan.RunDrill:
-		return "The failover drill did not pass."
+		return "The failover drill failed."
 	case plan.VerifyCanary:
-		return "Not every record of our own client was read back."
+		return "Some canary records could not be read back."
 	case plan.CreateTopic, plan.DeleteTopic:
-		return "Our own client's topic could not be changed."
+		return "The canary topic could not be changed."
 	case plan.SaveZnodes, plan.SaveImage, plan.LastBackup:
 		return "The backup before this step failed."
 	case plan.RevertZnodes:
-		return "/controller could not be given back to the brokers."
+		return "The controller role could not be returned to the brokers."
 	case plan.MetadataWrite:
-		return "No controller accepts changes yet."
+		return "No controller accepts metadata changes yet."
 	case plan.ElectPreferred:
 		return "Preferred leaders could not be elected."
 	default:

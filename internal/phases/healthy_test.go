@@ -80,7 +80,7 @@ func inventory() cluster.Inventory { return migration().Inventory() }
 // atRest is a cluster in ZooKeeper mode before anything was done; broker 2 holds /controller.
 func atRest() facts.Snapshot {
 	s := facts.Snapshot{Begun: moment, ClusterID: known(testCluster), Holder: known(facts.Holder{Present: true, ID: 2, Ephemeral: true}),
-		Dynamic: known(map[string]map[string]*string{}), Migration: known(facts.MigrationZnode{}), MinISR: known(map[string]int{"orders": 2}), Log: unknown[facts.Log]("no controller runs"),
+		Dynamic: known(map[string]map[string]*string{}), Migration: known(facts.MigrationZnode{}), MinISR: known(map[string]int{"orders": 2}), Log: unknown[facts.Log]("no controller is running"),
 		Quorum: map[int32]facts.Fact[facts.Quorum]{}, API: map[int32]facts.Fact[facts.API]{}, Files: map[int32]facts.Fact[facts.File]{}}
 	var regs []facts.Registration
 	var md facts.Metadata

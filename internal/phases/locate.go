@@ -28,7 +28,7 @@ func Locate(s facts.Snapshot, inv cluster.Inventory) Located {
 		return Located{Why: out, Emergency: out}
 	}
 	if doubt != "" {
-		return Located{Why: "cannot tell the phase: " + doubt}
+		return Located{Why: "cannot determine the phase: " + doubt}
 	}
 	count := map[cluster.Mode]int{}
 	var unknown []string
@@ -42,10 +42,10 @@ func Locate(s facts.Snapshot, inv cluster.Inventory) Located {
 		count[m]++
 	}
 	if len(unknown) > 0 {
-		return Located{Why: "cannot tell the phase: " + strings.Join(unknown, "; ")}
+		return Located{Why: "cannot determine the phase: " + strings.Join(unknown, "; ")}
 	}
 	if len(inv.Brokers) == 0 {
-		return Located{Why: "cannot tell the phase: no brokers in migrations.yaml"}
+		return Located{Why: "cannot determine the phase: migrations.yaml lists no brokers"}
 	}
 	return byModes(s, inv, count)
 }
@@ -58,7 +58,7 @@ func byModes(s facts.Snapshot, inv cluster.Inventory, count map[cluster.Mode]int
 		why += ", ZkMigrationState " + string(state)
 	}
 	if zk+migrating > 0 && stateKnown && state == cluster.StatePostMigration {
-		msg := why + ": the migration was finalized while brokers still run on ZooKeeper"
+		msg := why + ": the migration was finalized while some brokers still use ZooKeeper"
 		return Located{Why: msg, Emergency: msg}
 	}
 	switch {
@@ -69,13 +69,13 @@ func byModes(s facts.Snapshot, inv cluster.Inventory, count map[cluster.Mode]int
 	case zk+migrating > 0:
 		return Located{Phase: cluster.Hybrid, OK: true, Why: why}
 	case !stateKnown:
-		return Located{Why: "cannot tell the phase: all brokers in KRaft mode, but the migration state is unknown: " + s.Log.Cause()}
+		return Located{Why: "cannot determine the phase: all brokers are in KRaft mode, but the migration state is unknown: " + s.Log.Cause()}
 	case state == cluster.StatePostMigration:
 		return Located{Phase: cluster.Finalize, OK: true, Why: why}
 	case state == cluster.StateMigration:
 		return Located{Phase: cluster.DualWrite, OK: true, Why: why}
 	default:
-		msg := why + ": no phase of a migration looks like this"
+		msg := why + ": this does not match any migration phase"
 		return Located{Why: msg, Emergency: msg}
 	}
 }
@@ -85,14 +85,14 @@ func byModes(s facts.Snapshot, inv cluster.Inventory, count map[cluster.Mode]int
 // going forward would push a stale image over ZooKeeper (kafka-facts 1.9).
 func onlyBack(s facts.Snapshot, inv cluster.Inventory) string {
 	if quorumSilent(s, inv) {
-		return "brokers run in migration mode and no controller answers: start the controllers, or go back"
+		return "brokers are in migration mode, but no controller is reachable: start the controllers, or revert"
 	}
 	h, ok := s.Holder.Get()
 	m, ok2 := s.Migration.Get()
 	if !ok || !ok2 || !h.Present || h.KRaft() || !m.Present || m.Offset == nil {
 		return ""
 	}
-	return fmt.Sprintf("/controller is held by broker %d while /migration has offset %d: only the way back is open", h.ID, *m.Offset)
+	return fmt.Sprintf("broker %d holds /controller while /migration has offset %d: the only safe action is a revert", h.ID, *m.Offset)
 }
 
 // quorumSilent: every controller was asked, and none gave any answer.
@@ -132,7 +132,7 @@ func strangers(s facts.Snapshot, inv cluster.Inventory) (out, doubt string) {
 			switch {
 			case has(inv.Controllers, id):
 			case !answered:
-				doubt = fmt.Sprintf("controller %d, not in migrations.yaml, once registered, and nobody says whether it still follows", id)
+				doubt = fmt.Sprintf("controller %d is registered but not in migrations.yaml, and it is unknown whether it still follows the quorum", id)
 			case gates.InQuorum(leader, id):
 				found = append(found, fmt.Sprintf("controller %d is registered in the quorum", id))
 			}
@@ -147,7 +147,7 @@ func strangers(s facts.Snapshot, inv cluster.Inventory) (out, doubt string) {
 		return "", doubt
 	}
 	slices.Sort(found)
-	return strings.Join(slices.Compact(found), "; ") + ": not in migrations.yaml; add it there or stop it", ""
+	return strings.Join(slices.Compact(found), "; ") + ", but not in migrations.yaml; add it to the file or stop it", ""
 }
 
 func has(nodes []cluster.Node, id int32) bool {

@@ -23,7 +23,7 @@ func TestLocateReadsThePhaseFromFactsAlone(t *testing.T) {
 		{"all in migration mode after the copy is load", loaded, cluster.Load, "MIGRATION"},
 		{"migration mode with an unreadable log is load", func() facts.Snapshot {
 			s := loaded()
-			s.Log = unknown[facts.Log]("no controller leads")
+			s.Log = unknown[facts.Log]("no active controller")
 			return s
 		}, cluster.Load, ""},
 		{"the first broker in KRaft mode is hybrid", func() facts.Snapshot { return inMode(loaded(), cluster.KRaft, 1) }, cluster.Hybrid, "1 in KRaft mode"},
@@ -57,24 +57,24 @@ func TestLocateCannotTellOrRaisesAnAlarm(t *testing.T) {
 			s := loaded()
 			s.API[2] = unknown[facts.API]("connection refused")
 			return s
-		}, false, "cannot tell the phase: broker 2: connection refused", "", ""},
-		{"a broker that was never read hides the phase", func() facts.Snapshot { s := atRest(); delete(s.API, 3); return s }, false, "broker 3: never read", "", ""},
-		{"an answer that fits no mode hides the phase", func() facts.Snapshot { s := atRest(); s.API[1] = known(facts.API{}); return s }, false, "fits no mode", "", ""},
+		}, false, "cannot determine the phase: broker 2: connection refused", "", ""},
+		{"a broker that was not polled yet hides the phase", func() facts.Snapshot { s := atRest(); delete(s.API, 3); return s }, false, "broker 3: not polled yet", "", ""},
+		{"an answer that matches no known mode hides the phase", func() facts.Snapshot { s := atRest(); s.API[1] = known(facts.API{}); return s }, false, "matches no known mode", "", ""},
 		{"KRaft mode with an unreadable log hides the phase", func() facts.Snapshot {
 			s := dualWriting()
 			s.Log = unknown[facts.Log]("not authorized")
 			return s
 		}, false, "the migration state is unknown: not authorized", "", ""},
-		{"KRaft mode in a state of no migration is an emergency", func() facts.Snapshot { return inState(dualWriting(), cluster.StateNone) }, false, "no phase", "", "no phase of a migration looks like this"},
-		{"KRaft mode before the copy is an emergency", func() facts.Snapshot { return inState(dualWriting(), cluster.StatePreMigration) }, false, "no phase", "", "PRE_MIGRATION"},
+		{"KRaft mode in a state of no migration is an emergency", func() facts.Snapshot { return inState(dualWriting(), cluster.StateNone) }, false, "this does not match any migration phase", "", "this does not match any migration phase"},
+		{"KRaft mode before the copy is an emergency", func() facts.Snapshot { return inState(dualWriting(), cluster.StatePreMigration) }, false, "this does not match any migration phase", "", "PRE_MIGRATION"},
 		{"a finalized migration with a broker in migration mode is an emergency", func() facts.Snapshot {
 			return inState(inMode(dualWriting(), cluster.ZKMigrating, 3), cluster.StatePostMigration)
-		}, false, "finalized", "", "while brokers still run on ZooKeeper"},
+		}, false, "finalized", "", "while some brokers still use ZooKeeper"},
 		{"a broker outside migrations.yaml in ZooKeeper is an emergency", func() facts.Snapshot {
 			s := atRest()
 			edit(&s.Registered, func(r *[]facts.Registration) { *r = append(*r, facts.Registration{ID: 9, Host: "b9", Port: 9092}) })
 			return s
-		}, false, "broker 9", "", "broker 9 at b9:9092 is registered in ZooKeeper: not in migrations.yaml"},
+		}, false, "broker 9", "", "broker 9 at b9:9092 is registered in ZooKeeper, but not in migrations.yaml"},
 		{"a broker outside migrations.yaml in the quorum is an emergency", func() facts.Snapshot {
 			s := dualWriting()
 			edit(&s.Log, func(l *facts.Log) { l.Image.Brokers[9] = kraftlog.Broker{ID: 9} })
@@ -91,7 +91,7 @@ func TestLocateCannotTellOrRaisesAnAlarm(t *testing.T) {
 			edit(&s.Log, func(l *facts.Log) { l.Image.Controllers[3009] = kraftlog.Controller{ID: 3009} })
 			s.Quorum[3002] = unknown[facts.Quorum]("connection refused")
 			return s
-		}, false, "controller 3009, not in migrations.yaml", "", ""},
+		}, false, "controller 3009 is registered but not in migrations.yaml", "", ""},
 		{"a controller outside migrations.yaml that follows no more is none", func() facts.Snapshot {
 			s := provisioned()
 			edit(&s.Log, func(l *facts.Log) { l.Image.Controllers[3009] = kraftlog.Controller{ID: 3009} })
@@ -101,7 +101,7 @@ func TestLocateCannotTellOrRaisesAnAlarm(t *testing.T) {
 			s := loaded()
 			s.Holder = known(facts.Holder{Present: true, ID: 2})
 			return s
-		}, true, "", "/controller is held by broker 2 while /migration has offset 498", ""},
+		}, true, "", "broker 2 holds /controller while /migration has offset 498", ""},
 		{"a broker that holds /controller before the copy is as it should be", func() facts.Snapshot {
 			return inMode(provisioned(), cluster.ZKMigrating, 1)
 		}, true, "", "", ""},
@@ -136,7 +136,7 @@ func TestMigrationModeWithASilentQuorumOnlyGoesBack(t *testing.T) {
 	for _, id := range controllers() {
 		snap.Quorum[id], snap.API[id] = unknown[facts.Quorum]("connection refused"), unknown[facts.API]("connection refused")
 	}
-	if l := Locate(snap, inventory()); !l.OK || l.Phase != cluster.Load || !strings.Contains(l.Refused, "no controller answers") {
+	if l := Locate(snap, inventory()); !l.OK || l.Phase != cluster.Load || !strings.Contains(l.Refused, "no controller is reachable") {
 		t.Errorf("located %+v", l)
 	}
 }

@@ -41,7 +41,7 @@ func alarm(s record.State, in Situation) (Decision, bool) {
 	return Decision{Verb: Block, Blocked: blocking(record.Blocked{What: v.Gate + ": " + v.Evidence, ToDo: v.ToDo, Gate: v.Gate}, fault(v.Gate), v.Evidence)}, true
 }
 
-const outside = "Somebody changed nodes outside this migration."
+const outside = "Nodes were changed outside this migration."
 
 // move follows the facts with the recorded phase, or reports drift.
 func move(s record.State, in Situation) (Decision, bool) {
@@ -73,9 +73,9 @@ func move(s record.State, in Situation) (Decision, bool) {
 	case at > s.Phase.Index() && s.Run != nil && at <= limit+1:
 		return Decision{}, false // the last batch of the plan is through; its gates come first
 	default:
-		what := fmt.Sprintf("the journal says %s, the facts show %s (%s)", s.Phase, l.Phase, l.Why)
+		what := fmt.Sprintf("the journal records phase %s, but the cluster is in %s (%s)", s.Phase, l.Phase, l.Why)
 		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what,
-			ToDo: "somebody changed nodes outside this migration: put them back, or take the cluster over as it is with `migrator retry`"}, outside, what)}, true
+			ToDo: "nodes were changed outside this migration: undo those changes, or run `migrator retry` to adopt the cluster in its current state"}, outside, what)}, true
 	}
 }
 
@@ -90,8 +90,8 @@ func moveBack(s record.State, l Located) (Decision, bool) {
 	case late, at < s.Phase.Index() && at >= s.Run.Plan.Phase.Index():
 		return Decision{Verb: Advance, To: l.Phase, Why: l.Why}, true
 	case at > s.Phase.Index():
-		what := fmt.Sprintf("a revert runs, and the facts show %s, beyond the recorded %s (%s)", l.Phase, s.Phase, l.Why)
-		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, ToDo: "somebody changed nodes outside this migration: put them back, then `migrator retry`"}, outside, what)}, true
+		what := fmt.Sprintf("a revert is running, but the cluster is in phase %s, which is past the recorded phase %s (%s)", l.Phase, s.Phase, l.Why)
+		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, ToDo: "nodes were changed outside this migration: undo those changes, then run `migrator retry`"}, outside, what)}, true
 	default:
 		return Decision{}, false
 	}

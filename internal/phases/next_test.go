@@ -60,15 +60,15 @@ func TestTheHolderOfTheRoleNowComesLast(t *testing.T) {
 		why  string
 	}{
 		{"the first batch is not the holder", load, heldBy(1), "roll-broker-3", ""},
-		{"a broker that lost its way to the controller goes first", load, cutOff(heldBy(2), 3), "roll-broker-3", ""},
+		{"a broker that lost its way to the controller is restarted first", load, cutOff(heldBy(2), 3), "roll-broker-3", ""},
 		{"but not before the rest when it holds /controller", load, cutOff(heldBy(2), 2), "roll-broker-1", ""},
 		{"unless a replica waits for it", load, short(cutOff(heldBy(2), 2), 2), "roll-broker-2", ""},
-		{"of two that lost their way the one goes first that a replica waits for", load, short(cutOff(heldBy(2), 1, 3), 3), "roll-broker-3", ""},
+		{"of two that lost their way the one is restarted first that a replica waits for", load, short(cutOff(heldBy(2), 1, 3), 3), "roll-broker-3", ""},
 		{"the holder as planned waits", load, heldBy(2), "roll-broker-1", ""},
 		{"a holder that moved between batches waits in its stead", func(t *testing.T) *story { return load(t).closed("roll-broker-1") }, heldBy(3), "roll-broker-2", ""},
 		{"a holder that was rolled already holds nothing back", func(t *testing.T) *story { return load(t).closed("roll-broker-1") }, heldBy(1), "roll-broker-3", ""},
 		{"an unknown holder is waited for", load, unknownHolder, "", "session expired"},
-		{"an absent holder is waited for", load, noHolder, "", "nobody holds /controller"},
+		{"an absent holder is waited for", load, noHolder, "", "no node holds /controller"},
 		{"the only batch left needs no holder to be known", func(t *testing.T) *story { return load(t).closed("roll-broker-1", "roll-broker-3") }, unknownHolder, "roll-broker-2", ""},
 		{"the active controller is last", finalize, ledBy(3001), "roll-controller-3003", ""},
 		{"an active controller that moved is last", func(t *testing.T) *story { return finalize(t).closed("roll-controller-3001") }, ledBy(3003), "roll-controller-3002", ""},

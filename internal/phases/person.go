@@ -69,7 +69,7 @@ func asking(s record.State, step plan.Step) string {
 	if len(ids) == 0 {
 		return ""
 	}
-	return "a person is to do " + strings.Join(ids, ", ") + "; `migrator status` says how"
+	return "waiting for the manual action " + strings.Join(ids, ", ") + "; see `migrator status` for instructions"
 }
 
 // asks judges what a person was asked for: seen done, or done wrongly. ok is
@@ -82,7 +82,7 @@ func asks(s record.State, step plan.Step, in Situation, asked []plan.Action) (De
 			return Decision{Verb: Witness, Step: step, Actions: []plan.Action{a}, Why: w.saw}, true
 		case w.wrong && s.Blocked == nil:
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: w.saw,
-				ToDo: "put the planned file on the node and into its folder, restart the node with it, then `migrator retry`"},
+				ToDo: "install the planned file on the node and in its `access.files` directory, restart the node, then run `migrator retry`"},
 				humanize.Capitalize(called(in.Inventory, *a.Node))+" was not restarted with the planned file.", w.saw)}, true
 		}
 	}
@@ -128,11 +128,11 @@ func (w watcher) look() watched {
 	case plan.Archive:
 		return w.archived()
 	case plan.Enable:
-		return w.up("nothing shows whether it comes back after a reboot; it runs")
+		return w.up("it is running; migrator cannot verify that it starts at boot")
 	case plan.Disable:
-		return w.down("nothing shows whether it can start again; it does not run")
+		return w.down("it is stopped; migrator cannot verify that it is disabled")
 	default:
-		return watched{saw: fmt.Sprintf("nothing is known of how a person does %q", w.a.Kind)}
+		return watched{saw: fmt.Sprintf("the action %q cannot be performed manually", w.a.Kind)}
 	}
 }
 
@@ -146,9 +146,9 @@ func (w watcher) down(saw string) watched {
 	running, known := since(w, w.snap.Running[*w.a.Node])
 	switch {
 	case !known:
-		return watched{saw: "whether it runs is not known: " + w.snap.Running[*w.a.Node].Cause()}
+		return watched{saw: "its process state is unknown: " + w.snap.Running[*w.a.Node].Cause()}
 	case running:
-		return watched{saw: "it still answers"}
+		return watched{saw: "it still responds"}
 	default:
 		return watched{done: true, saw: saw}
 	}
@@ -158,7 +158,7 @@ func (w watcher) up(saw string) watched {
 	if running, known := since(w, w.snap.Running[*w.a.Node]); known && running {
 		return watched{done: true, saw: saw}
 	}
-	return watched{saw: "it does not run yet"}
+	return watched{saw: "it is not running yet"}
 }
 
 // stopped: its port is closed. Whoever is quick has started it again before
@@ -169,7 +169,7 @@ func (w watcher) stopped() watched {
 	if mode, known := w.mode(); how != "" && known && mode == w.step.Mode && w.planDone() {
 		return watched{done: true, saw: how}
 	}
-	return w.down("nothing listens on its port any more")
+	return w.down("its port is closed")
 }
 
 // mode is how the node runs, seen after the person was asked.
@@ -200,7 +200,7 @@ func registeredAnew(b gates.Baseline, snap facts.Snapshot, id int32) string {
 	if regs, ok := snap.Registered.Get(); ok {
 		before, was := b.Czxid[id]
 		if i := slices.IndexFunc(regs, func(r facts.Registration) bool { return r.ID == id }); was && i >= 0 && regs[i].Czxid > before {
-			return fmt.Sprintf("it has registered anew in /brokers/ids (czxid %d, %d before)", regs[i].Czxid, before)
+			return fmt.Sprintf("it has registered again in /brokers/ids (czxid %d, previously %d)", regs[i].Czxid, before)
 		}
 	}
 	l, ok := snap.Log.Get()
@@ -213,7 +213,7 @@ func registeredAnew(b gates.Baseline, snap facts.Snapshot, id int32) string {
 		now = c.Incarnation
 	}
 	if was && now != "" && now != before {
-		return "it has registered anew in the metadata log"
+		return "it has registered again in the metadata log"
 	}
 	return ""
 }
@@ -223,11 +223,11 @@ func registeredAnew(b gates.Baseline, snap facts.Snapshot, id int32) string {
 func (w watcher) written() watched {
 	file, ok := since(w, w.snap.Files[*w.a.Node])
 	if ok && file.Exists && file.SHA256 == w.a.After {
-		return watched{done: true, saw: "the copy in its folder is the planned file"}
+		return watched{done: true, saw: "the copy in its `access.files` directory matches the planned file"}
 	}
 	saw := w.differs(file, ok)
 	if running, known := since(w, w.snap.Running[*w.a.Node]); known && running && w.startsAfter() {
-		return watched{wrong: true, saw: fmt.Sprintf("node %d runs again, and %s", *w.a.Node, saw)}
+		return watched{wrong: true, saw: fmt.Sprintf("node %d is running again, but %s", *w.a.Node, saw)}
 	}
 	return watched{saw: saw}
 }
@@ -252,17 +252,17 @@ func (w watcher) startsAfter() bool {
 func (w watcher) differs(file facts.File, known bool) string {
 	switch {
 	case !known:
-		return "the copy of its file cannot be read: " + w.snap.Files[*w.a.Node].Cause()
+		return "the copy of its properties file cannot be read: " + w.snap.Files[*w.a.Node].Cause()
 	case !file.Exists:
-		return "there is no copy of " + w.a.Path + " in its folder"
+		return "there is no copy of " + w.a.Path + " in its `access.files` directory"
 	case file.SHA256 == w.a.Before:
-		return "the copy of its file is still the one from before"
+		return "the copy of its properties file is unchanged"
 	}
 	planned := w.planned[w.a.After]
 	if keys := differentKeys(planned, textfile.Normalize(file.Content)); len(keys) > 0 {
-		return "the copy of its file is not the planned one: " + strings.Join(keys, "; ")
+		return "the copy of its properties file differs from the planned file: " + strings.Join(keys, "; ")
 	}
-	return "the copy of its file has the planned settings, but " + otherBytes(planned, file.Content) + ": copy the file that `migrator file` fetches, not its text"
+	return "the copy of its properties file has the planned configs, but " + otherBytes(planned, file.Content) + ": copy the file that `migrator file` downloads instead of pasting its text"
 }
 
 // otherBytes says what an editor or a copy made of the planned file. Every later plan
@@ -273,11 +273,11 @@ func otherBytes(planned, found []byte) string {
 	case saved != "" && saved != textfile.DescribeEncoding(planned):
 		return "it was saved " + saved
 	case saved == "" && textfile.DescribeEncoding(planned) != "":
-		return "it lost its Windows line ends"
+		return "its Windows line endings were removed"
 	case bytes.Equal(bytes.TrimSpace(planned), bytes.TrimSpace(found)):
-		return "blank lines or line ends at its end differ"
+		return "its trailing blank lines or line endings differ"
 	default:
-		return "comments, blanks or the order of its lines differ"
+		return "its comments, whitespace or line order differ"
 	}
 }
 
@@ -292,7 +292,7 @@ func differentKeys(planned, found []byte) []string {
 	}
 	have, err := configgen.Parse(found)
 	if err != nil {
-		return []string{"it cannot be read as properties"}
+		return []string{"it is not a valid properties file"}
 	}
 	var out []string
 	for _, key := range want.Keys() {
@@ -300,9 +300,9 @@ func differentKeys(planned, found []byte) []string {
 		value, there := have.Value(key)
 		switch {
 		case !there:
-			out = append(out, fmt.Sprintf("%s is missing, planned is %q", key, configgen.Redact(key, wanted)))
+			out = append(out, fmt.Sprintf("%s is missing (planned: %q)", key, configgen.Redact(key, wanted)))
 		case value != wanted:
-			out = append(out, fmt.Sprintf("%s is %q, planned is %q", key, configgen.Redact(key, value), configgen.Redact(key, wanted)))
+			out = append(out, fmt.Sprintf("%s is %q (planned: %q)", key, configgen.Redact(key, value), configgen.Redact(key, wanted)))
 		}
 	}
 	for _, key := range have.Keys() {
@@ -324,16 +324,16 @@ func (w watcher) formatted() watched {
 	whole := known && len(metas) > 0 && !slices.ContainsFunc(metas, func(m facts.MetaProperties) bool { return !m.Exists })
 	for _, m := range metas {
 		if known && m.Exists && (m.ClusterID != w.s.ClusterID || m.NodeID != fmt.Sprint(*w.a.Node)) {
-			return watched{saw: fmt.Sprintf("%s is formatted for cluster %s and node %s, this is cluster %s and node %d", m.Dir, m.ClusterID, m.NodeID, w.s.ClusterID, *w.a.Node)}
+			return watched{saw: fmt.Sprintf("%s is formatted for cluster %s and node %s, but this is cluster %s and node %d", m.Dir, m.ClusterID, m.NodeID, w.s.ClusterID, *w.a.Node)}
 		}
 	}
 	if running, ok := since(w, w.snap.Running[*w.a.Node]); !whole && ok && running {
-		return watched{done: true, saw: "it runs"}
+		return watched{done: true, saw: "it is running"}
 	}
 	if whole {
-		return watched{done: true, saw: "its meta.properties are those of this cluster and node"}
+		return watched{done: true, saw: "its meta.properties matches this cluster and node"}
 	}
-	return watched{saw: "there is no copy of its meta.properties, and it does not run yet"}
+	return watched{saw: "there is no copy of its meta.properties, and it is not running yet"}
 }
 
 // started: it answers, and not in another mode than the planned one. One that
@@ -345,21 +345,21 @@ func (w watcher) started() watched {
 	mode, modeKnown := w.mode()
 	switch {
 	case !known:
-		return watched{saw: "whether it runs is not known: " + w.snap.Running[*w.a.Node].Cause()}
+		return watched{saw: "its process state is unknown: " + w.snap.Running[*w.a.Node].Cause()}
 	case !running:
-		return watched{saw: "nothing listens on its port"}
+		return watched{saw: "its port is closed"}
 	case st.Restore:
-		return watched{done: true, saw: "it answers"}
+		return watched{done: true, saw: "it responds"}
 	case st.Ran && !registered(w.snap, *w.a.Node):
-		return watched{saw: "its port is open; it has not registered yet"}
+		return watched{saw: "its port is open, but it has not registered yet"}
 	case st.Ran && registeredAnew(w.s.Run.Baseline, w.snap, *w.a.Node) == "":
-		return watched{wrong: true, saw: fmt.Sprintf("node %d runs since before its planned file was seen: stop it, and start it with that file", *w.a.Node)}
+		return watched{wrong: true, saw: fmt.Sprintf("node %d was started before its planned file was in place: stop it, then start it with that file", *w.a.Node)}
 	case modeKnown && w.step.Mode != "" && mode != w.step.Mode:
-		return watched{wrong: true, saw: fmt.Sprintf("node %d was started in %s mode, planned is %s: the file on the node is not the one in its folder", *w.a.Node, mode, w.step.Mode)}
+		return watched{wrong: true, saw: fmt.Sprintf("node %d was started in %s mode instead of %s mode: the file on the node differs from the copy in its `access.files` directory", *w.a.Node, mode, w.step.Mode)}
 	case !modeKnown:
-		return watched{saw: "its port is open; it does not answer yet"}
+		return watched{saw: "its port is open, but it does not respond yet"}
 	default:
-		return watched{done: true, saw: fmt.Sprintf("it answers in %s mode", mode)}
+		return watched{done: true, saw: fmt.Sprintf("it responds in %s mode", mode)}
 	}
 }
 
@@ -368,11 +368,11 @@ func (w watcher) installed() watched {
 	api, answers := since(w, w.snap.API[*w.a.Node])
 	switch {
 	case !answers:
-		return watched{saw: "it shows once the node is started"}
+		return watched{saw: "this can be verified after the node has started"}
 	case api.Series != cluster.Series(w.a.Version):
-		return watched{saw: fmt.Sprintf("it runs Kafka %s: stop it, install %s, and start it", api.Series, w.a.Version)}
+		return watched{saw: fmt.Sprintf("it runs Kafka %s: stop it, install %s, and start it again", api.Series, w.a.Version)}
 	default:
-		return watched{done: true, saw: "it serves the requests of Kafka " + api.Series}
+		return watched{done: true, saw: "it serves the API versions of Kafka " + api.Series}
 	}
 }
 
@@ -381,8 +381,8 @@ func (w watcher) archived() watched {
 	metas, known := since(w, w.snap.Meta[*w.a.Node])
 	for _, m := range metas {
 		if known && m.Dir == w.a.Path && m.Exists {
-			return watched{saw: "the copy of " + m.Dir + "/meta.properties is still there: move it aside with the folder"}
+			return watched{saw: "the copy of " + m.Dir + "/meta.properties still exists: move it aside with the directory"}
 		}
 	}
-	return w.down("no meta.properties is there any more, and it does not run")
+	return w.down("its meta.properties is gone, and it is not running")
 }

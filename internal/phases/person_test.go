@@ -54,14 +54,14 @@ func TestWhatAToolDidToThePlannedFileIsNamed(t *testing.T) {
 	for found, want := range map[string]string{
 		"# broker 2\r\nnode.id=2\r\nlog.dirs=/data\r\n": "saved with Windows line ends",
 		"\ufeff" + planned:                      "saved with a byte order mark",
-		"# broker 2\nnode.id=2\nlog.dirs=/data": "at its end",
+		"# broker 2\nnode.id=2\nlog.dirs=/data": "line endings differ",
 		"node.id=2\nlog.dirs=/data\n":           "comments",
 	} {
 		if got := otherBytes([]byte(planned), []byte(found)); !strings.Contains(got, want) {
 			t.Errorf("%q: %q, want %q", found, got, want)
 		}
 	}
-	if got := otherBytes([]byte(strings.ReplaceAll(planned, "\n", "\r\n")), []byte(planned)); !strings.Contains(got, "lost its Windows line ends") {
+	if got := otherBytes([]byte(strings.ReplaceAll(planned, "\n", "\r\n")), []byte(planned)); !strings.Contains(got, "its Windows line endings were removed") {
 		t.Error(got)
 	}
 }

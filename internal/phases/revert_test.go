@@ -167,7 +167,7 @@ func TestALeaderWithoutTheFlagIsNeverTouched(t *testing.T) {
 	snap := dualWriting()
 	snap.API[3002] = known(facts.API{DescribeQuorum: true})
 	_, _, err := revert.Build(revert.Inputs{Inputs: inputsBack(cluster.Load, snap), State: migrated(t).s})
-	if err == nil || !strings.Contains(err.Error(), "touch nothing") {
+	if err == nil || !strings.Contains(err.Error(), "do not restart any node") {
 		t.Errorf("error %v", err)
 	}
 }
@@ -271,7 +271,7 @@ func TestARevertIsNotOverBeforeTheFactsShowIt(t *testing.T) {
 		b.closed(st.ID)
 	}
 	d := Decide(b.s, Situation{Snapshot: loaded(), Located: Locate(loaded(), inventory()), Inventory: inventory()}, moment)
-	if d.Verb != Wait || !strings.Contains(d.Why, "do not show initial") {
+	if d.Verb != Wait || !strings.Contains(d.Why, "cluster is not in phase initial") {
 		t.Errorf("%s: %s", d.Verb, d.Why)
 	}
 }

@@ -20,7 +20,7 @@ func TestASecretThatCannotBeReadHoldsNewPlansAndNotTheRunningOne(t *testing.T) {
 	with := func(in *planner.Inputs) { in.Migration = m }
 
 	secret.Read(config.Secret{}, errors.New("the vault is sealed"))
-	if _, err := planner.Build(inputs(cluster.Load, snap, with)); err == nil || !strings.Contains(err.Error(), "setting ssl.key.password of broker 1: the vault is sealed") {
+	if _, err := planner.Build(inputs(cluster.Load, snap, with)); err == nil || !strings.Contains(err.Error(), "config ssl.key.password of broker 1: the vault is sealed") {
 		t.Errorf("a plan without its secret: %v", err)
 	}
 	secret.Read(config.NewSecret("hush"), nil)

@@ -32,7 +32,7 @@ func EnterKey(name string) string { return "enter/" + name }
 func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead restartorder.Ahead, needGood int) []gates.Set {
 	sets := []gates.Set{{Key: WatchSet, Blocks: "everything", Need: 1, Gates: watchGates(s)}}
 	if s.Phase.Index() >= cluster.Load.Index() && s.Phase != cluster.Finalize {
-		sets = append(sets, gates.Set{Key: RevertSet, Blocks: "a safe way back", Gates: []string{gates.WayBack}, Need: 1})
+		sets = append(sets, gates.Set{Key: RevertSet, Blocks: "a safe revert", Gates: []string{gates.WayBack}, Need: 1})
 	}
 	if s.Run == nil {
 		return append(sets, offerSets(s, needGood)...)

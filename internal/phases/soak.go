@@ -186,7 +186,7 @@ func why(j gates.Judgement) (reset, hold, by string) {
 		}
 	}
 	if len(resets) == 0 && len(holds) == 0 {
-		holds = append(holds, "the soak gates were not judged")
+		holds = append(holds, "the soak gates were not evaluated")
 	}
 	return strings.Join(resets, "; "), strings.Join(holds, "; "), strings.Join(names, ",")
 }

@@ -32,8 +32,8 @@ func (r Registered) Weight() string {
 func Registry() []Registered {
 	block := string(findings.Block)
 	out := []Registered{
-		{Code: codePhase, Severity: block, Kind: kindOf(gates.Safety), Title: titlePhase, Remedy: "Make every broker of migrations.yaml answer: the phase is told by their modes."},
-		{Code: codePlan, Severity: block, Kind: kindOf(gates.Safety), Title: titlePlan, Remedy: "Correct what the plan cannot be made of, in migrations.yaml or in a node's file."},
+		{Code: codePhase, Severity: block, Kind: kindOf(gates.Safety), Title: titlePhase, Remedy: "Make sure that every broker in migrations.yaml is reachable. The phase is determined from their modes."},
+		{Code: codePlan, Severity: block, Kind: kindOf(gates.Safety), Title: titlePlan, Remedy: "Correct the reported problem in migrations.yaml or in the node's properties file."},
 	}
 	for _, g := range gates.All() {
 		out = append(out, Registered{Code: g.Code, Gate: &g.Name, Severity: block, Kind: kindOf(g.Kind), Title: g.Title, Remedy: gates.Remedy(g.Name)})

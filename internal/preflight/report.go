@@ -21,8 +21,8 @@ const (
 
 // Titles of these two.
 const (
-	titlePhase = "The phase can be told by the facts."
-	titlePlan  = "The plan can be made from the files and facts."
+	titlePhase = "The migration phase cannot be determined."
+	titlePlan  = "The next plan cannot be built."
 )
 
 // Finding is a gate's verdict or a judged row of the registry of findings.
@@ -42,7 +42,9 @@ type Finding struct {
 	Blocks    bool    `json:"blocks"`
 	Waived    *string `json:"waived"` // the reason in migrations.yaml
 
-	Behind bool `json:"-"` // another Finding, which Evidence names, keeps it from being judged
+	Behind string `json:"behind,omitempty"` // the code of the finding that prevents this check
+
+	root bool // see findings.Row
 
 	machines []int32 // on which all rests that a gate does not know
 }
@@ -114,6 +116,11 @@ func (d *Report) Add(list []findings.Finding) {
 	for _, f := range list {
 		d.put(judgedRow(f))
 	}
+	for i, f := range d.Findings {
+		if f.Verdict == "unknown" && !f.root {
+			d.Findings[i].Behind = findings.RootCause(list)
+		}
+	}
 }
 
 // restOn leaves out gates that know nothing of machines out of reach alone, which
@@ -129,18 +136,18 @@ func (d *Report) restOn(outOfReach []int32) {
 
 // hideBehind: another Finding keeps this one from being judged.
 func (f *Finding) hideBehind(code string) {
-	f.Verdict, f.Evidence, f.Behind = "skipped", "not judged here: see "+code, true
+	f.Verdict, f.Evidence, f.Behind = "skipped", "not checked: see "+code, code
 }
 
 // judgedRow is a judged row as preflight shows it. Titles of rows are true when
 // the finding is there, those of gates when it is not.
 func judgedRow(f findings.Finding) Finding {
-	out := Finding{Code: f.Code, Severity: string(f.Severity), Kind: kindOf(f.Kind), Title: f.Title, Why: f.Why, Reference: f.Reference, Items: []Item{}, Blocks: f.Blocks()}
+	out := Finding{Code: f.Code, Severity: string(f.Severity), Kind: kindOf(f.Kind), Title: f.Title, Why: f.Why, Reference: f.Reference, Items: []Item{}, Blocks: f.Blocks(), root: f.Root}
 	switch f.Verdict {
 	case findings.Clear:
-		out.Verdict, out.Evidence = "pass", "not seen"
+		out.Verdict, out.Evidence = "pass", "not found"
 	case findings.Skipped:
-		out.Verdict, out.Evidence = "skipped", "says nothing of a cluster in this phase"
+		out.Verdict, out.Evidence = "skipped", "does not apply in this phase"
 		if f.Behind != "" {
 			out.hideBehind(f.Behind)
 		}
@@ -158,10 +165,10 @@ func judgedRow(f findings.Finding) Finding {
 	}
 	for n, g := range f.Missing {
 		if n == 0 && out.Verdict == "unknown" {
-			out.Evidence, out.ToDo = "not known: "+g.Cause, g.How
+			out.Evidence, out.ToDo = "cannot determine: "+g.Cause, g.How
 			continue
 		}
-		out.Evidence += "; not known: " + g.Cause
+		out.Evidence += "; cannot determine: " + g.Cause
 	}
 	if f.Waived != "" {
 		out.Waived = &f.Waived
@@ -188,13 +195,13 @@ func whereabouts(s dryrun.Seen) Finding {
 	switch {
 	case s.Located.Emergency != "":
 		f.Verdict, f.Evidence, f.Blocks = "fail", s.Located.Emergency, true
-		f.ToDo = "Nothing may be done to this cluster by a program. Look at the named nodes."
+		f.ToDo = "migrator cannot act safely on a cluster in this state. Check the named nodes."
 	case !s.Located.OK:
 		f.Verdict, f.Blocks = "unknown", true
-		f.ToDo = "Make every broker of migrations.yaml answer; the phase is told by their modes."
+		f.ToDo = "Make sure that every broker in migrations.yaml is reachable. The phase is determined from their modes."
 	case s.Located.Refused != "":
 		f.Verdict, f.Evidence, f.Blocks = "fail", s.Located.Refused, true
-		f.ToDo = "Go back to ZooKeeper mode first; going on would push an old copy over ZooKeeper."
+		f.ToDo = "Revert to ZooKeeper mode first. Continuing would overwrite ZooKeeper with outdated metadata."
 	}
 	return f
 }
@@ -214,3 +221,19 @@ func plannable(s dryrun.Seen, m config.Migration) Finding {
 
 // IsWaived says whether a person has accepted the warning.
 func (f Finding) IsWaived() bool { return f.Waived != nil && f.Severity == string(findings.Warn) }
+
+// Found says that the problem is there, as opposed to one that cannot be ruled out.
+func (f Finding) Found() bool { return f.Verdict == "fail" || f.Verdict == "unknown" && f.root }
+
+// Headline states the result. Title alone can mislead: a gate's title is true when it
+// passes, and a finding's title when it does not.
+func (f Finding) Headline() string {
+	if f.Gate != nil {
+		info, _ := gates.Describe(*f.Gate)
+		return map[string]string{"pass": f.Title, "fail": info.Fault, "unknown": "Cannot verify: " + f.Title, "skipped": "Not checked: " + f.Title}[f.Verdict]
+	}
+	if f.Found() {
+		return f.Title
+	}
+	return map[string]string{"pass": "Ruled out: ", "unknown": "Cannot rule out: ", "skipped": "Not checked: "}[f.Verdict] + f.Title
+}

@@ -14,7 +14,7 @@ import (
 // Twenty gates said again that one key was refused.
 func TestGatesThatMissOnlyMachinesOutOfReachLeaveItToTheirFinding(t *testing.T) {
 	now := time.Unix(1000, 0)
-	unread := facts.Unknown[facts.File]("the host does not let ops in", "file", now)
+	unread := facts.Unknown[facts.File]("authentication as ops in", "file", now)
 	view := gates.View{Snapshot: facts.Snapshot{Files: map[int32]facts.Fact[facts.File]{1: unread, 2: unread}}, Phase: cluster.Initial, Expected: map[int32]string{1: "a", 2: "b"}, Now: now,
 		Settings: gates.Settings{Inventory: cluster.Inventory{Brokers: []cluster.Node{{ID: 1, Role: cluster.Broker}, {ID: 2, Role: cluster.Broker}}}}}
 	judged, _ := gates.Judge(gates.Memory{}, view, []gates.Set{{Key: "test", Gates: []string{gates.FilesOurs}}})

@@ -20,6 +20,11 @@ func Run(ctx context.Context, m config.Migration, log *slog.Logger, progress fun
 	if err != nil {
 		return Report{}, err
 	}
+	return Check(ctx, s, m, progress)
+}
+
+// Check is Run for a cluster that has already been polled.
+func Check(ctx context.Context, s dryrun.Seen, m config.Migration, progress func(done, seen int)) (Report, error) {
 	report := Of(s, m)
 	read, err := survey.Read(ctx, m, s.Snapshot, progress)
 	if err != nil {

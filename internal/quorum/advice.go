@@ -29,7 +29,7 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 	switch h.Verdict {
 	case Healthy:
 		if h.CanBeDynamic && len(h.Blockers) == 0 {
-			return []string{"No action is needed. To replace controllers without restarts in the future, run " + a.command("return", "--dynamic") + "."}
+			return []string{"No action is needed. To replace controllers without restarts in the future, run " + a.command("rejoin", "--dynamic") + "."}
 		}
 		return []string{}
 	case Degraded:
@@ -37,14 +37,14 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 	case Wedged:
 		return a.wedged()
 	case TwoLeaders:
-		return []string{"Do not change topics or configs now.", "If controllers came back after a recovery, " + a.command("return") + " stops them and lists the changes that only they hold.",
+		return []string{"Do not change topics or configs now.", "If controllers came back after a recovery, " + a.command("rejoin") + " stops them and lists the changes that only they hold.",
 			"Otherwise check that all addresses belong to one cluster, and compare the metadata logs with `migrator quorum inspect`."}
 	case HistoryCut:
 		return []string{"Do not start or restart any controller or broker: it would truncate its " + kraftlog.Folder + ", which may be the last copy of the topics. `migrator quorum inspect` shows what each copy holds.",
 			"To get the topics back, stop all controllers. Then run " + a.command("status") + " for the next step.",
 			"Only if the cluster was rebuilt on purpose: move that directory aside on the nodes that have the old one."}
 	case Unknown:
-		return slices.Concat(a.findings(h.voters(anyone)), []string{"Check the addresses and the credentials (--login, or `quorum` in migrations.yaml). Without a leader, controllers answer only principals in super.users.",
+		return slices.Concat(a.findings(h.voters(anyone)), []string{"Check the addresses and the credentials (--command-config, or `quorum` in migrations.yaml). Without a leader, controllers answer only principals in super.users.",
 			"Try again from a broker's host. With --controllers, add --brokers to check whether brokers still receive metadata. Do not start a recovery on this evidence alone."})
 	case Stopped:
 		return slices.Concat([]string{holdStill}, a.perController(h.voters(gone)),
@@ -106,7 +106,7 @@ func (a adviser) degraded() []string {
 	case len(missing) == 1 && len(outside) == 0:
 		todo = append(todo, a.plan(a.replaceOne(missing[0]))...)
 	case len(missing) > 0 || len(outside) > 0 || a.Headroom == 0:
-		todo = append(todo, a.plan("To add controllers that are new, have lost their disks or cannot vote, run "+a.command("return")+" once their hosts are up."+newMachines)...)
+		todo = append(todo, a.plan("To add controllers that are new, have lost their disks or cannot vote, run "+a.command("rejoin")+" once their hosts are up."+newMachines)...)
 	}
 	return todo
 }

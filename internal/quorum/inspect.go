@@ -97,7 +97,7 @@ func inspected(f, newest Folder) Inspected {
 		in.Only, _, err = f.Log.Beyond(newest.Log)
 	}
 	if err != nil {
-		in.Problem = "its metadata records cannot be decoded: " + sanitize.Line(err.Error())
+		in.Problem = "its metadata records cannot be decoded: " + sanitize.Cause(err.Error())
 	}
 	return in
 }

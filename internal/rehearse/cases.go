@@ -56,7 +56,7 @@ func (r *Report) planCases(i int, last bool) []junit.Case {
 		c := junit.Case{Class: class, Name: "step " + planned.ID + ": " + planned.Sentence}
 		switch {
 		case st == nil && p.Void != "":
-			c.Skipped = &junit.Text{Message: "the plan ended before: " + p.Void}
+			c.Skipped = &junit.Text{Message: "the plan was canceled earlier: " + p.Void}
 		case st == nil:
 			c.Skipped = &junit.Text{Message: "not reached"}
 		case st.Done != nil:
@@ -95,7 +95,7 @@ func stepOf(pack evidence.Pack, p evidence.Plan, id string) *evidence.Step {
 func gateCases(class, when string, verdicts []evidence.Verdict) []junit.Case {
 	var out []junit.Case
 	for _, v := range verdicts {
-		c := junit.Case{Class: class, Name: "gate " + v.Gate + " " + when, Out: fmt.Sprintf("%s (seen by %s at %s)", v.Evidence, orText(v.Source, "nobody"), v.ObservedAt.UTC().Format(time.RFC3339))}
+		c := junit.Case{Class: class, Name: "gate " + v.Gate + " " + when, Out: fmt.Sprintf("%s (source: %s, at %s)", v.Evidence, orText(v.Source, "none"), v.ObservedAt.UTC().Format(time.RFC3339))}
 		if v.Verdict != "pass" { // a person accepted it
 			c.Skipped = &junit.Text{Message: v.Verdict + ": " + v.Evidence}
 		}
@@ -111,8 +111,8 @@ func (r *Report) holding() []junit.Case {
 	}
 	var out []junit.Case
 	for _, g := range standsStill(r.Status) {
-		c := junit.Case{Class: "rehearsal.held", Name: "gate " + g.Name + ": holds " + strings.Join(g.Blocks, ", ")}
-		text := &junit.Text{Message: g.Evidence, Text: fmt.Sprintf("%s (seen by %s)\n%s\n", g.Evidence, orText(g.Source, "nobody"), g.ToDo)}
+		c := junit.Case{Class: "rehearsal.held", Name: "gate " + g.Name + ": blocks " + strings.Join(g.Blocks, ", ")}
+		text := &junit.Text{Message: g.Evidence, Text: fmt.Sprintf("%s (source: %s)\n%s\n", g.Evidence, orText(g.Source, "nobody"), g.ToDo)}
 		if g.Verdict == "fail" {
 			c.Failure = text
 		} else {
@@ -125,7 +125,7 @@ func (r *Report) holding() []junit.Case {
 
 // end is the case that fails whenever the command does.
 func (r *Report) end() junit.Case {
-	c := junit.Case{Class: "rehearsal", Name: "came to its end", Seconds: fmt.Sprintf("%.3f", r.Ended.Sub(r.Began).Seconds())}
+	c := junit.Case{Class: "rehearsal", Name: "completed", Seconds: fmt.Sprintf("%.3f", r.Ended.Sub(r.Began).Seconds())}
 	text := &junit.Text{Message: r.Why, Text: strings.TrimSpace(r.Why + "\n" + r.ToDo)}
 	switch r.Result {
 	case Green, Unkept: // a broken promise has a case of its own

@@ -32,7 +32,7 @@ func (o *Existing) complete() error {
 	}
 	o.cfg = o.File.Migrations[i]
 	if at := o.cfg.RehearsalAt; !o.cfg.Rehearsal {
-		return usage("%s:%d: %s: %s is not a cluster to rehearse on: this command approves every plan by itself, finalize too. If it may be migrated and rebuilt at will, write `rehearsal: true` into its entry", cmp.Or(at.File, o.File.Path), at.Line, at.Path, o.Name)
+		return usage("%s:%d: %s: %s is not marked for rehearsal, and this command approves every plan automatically, including finalize. If the cluster can be migrated and rebuilt at will, add `rehearsal: true` to its entry", cmp.Or(at.File, o.File.Path), at.Line, at.Path, o.Name)
 	}
 	if o.To == "" {
 		o.To = cluster.Finalize
@@ -42,11 +42,11 @@ func (o *Existing) complete() error {
 	}
 	switch {
 	case !slices.Contains([]cluster.Phase{cluster.Initial, cluster.Load, cluster.DualWrite, cluster.Finalize}, o.To):
-		return usage("--to %q: want initial, load, dual-write or finalize: a cluster does not rest elsewhere", o.To)
+		return usage("--to %q: use initial, load, dual-write or finalize", o.To)
 	case o.Revert && o.To == cluster.Finalize:
-		return usage("--then-revert: there is no way back from finalize; leave --to away, or name an earlier phase")
+		return usage("--then-revert: finalize cannot be reverted; omit --to, or specify an earlier phase")
 	case o.Patience < 0:
-		return usage("--patience %s is negative", o.Patience)
+		return usage("--gate-timeout %s is negative", o.Patience)
 	}
 	o.Patience = cmp.Or(o.Patience, o.cfg.Gates.StepTimeout)
 	if o.Open == nil {
@@ -85,9 +85,9 @@ func (o *Existing) folders() error {
 	case err != nil:
 		return usage("--out %s: %v", out, err)
 	case before.Name != o.Name:
-		return usage("--out %s is the folder of a rehearsal of %s", out, before.Name)
+		return usage("--out %s belongs to a rehearsal of %s", out, before.Name)
 	case before.Result == Green || before.Result == Unkept:
-		return usage("--out %s holds a rehearsal that came to its end (%s): name another folder for a new one", out, before.Result)
+		return usage("--out %s contains a completed rehearsal (%s): specify a different directory", out, before.Result)
 	default:
 		return nil
 	}
@@ -103,7 +103,7 @@ func (o *Existing) onlyOurs() error {
 	for _, e := range entries {
 		interrupted := atomicfile.IsTemp(e.Name(), reportFile) || atomicfile.IsTemp(e.Name(), o.JUnit)
 		if !slices.Contains(ours, e.Name()) && !interrupted && !strings.HasPrefix(e.Name(), filepath.Base(o.JUnit)) {
-			return usage("--out %s: the folder is not empty", o.Out)
+			return usage("--out %s: the directory is not empty", o.Out)
 		}
 	}
 	return nil

@@ -42,7 +42,7 @@ func newDetour(from cluster.Phase, ids []int32, path func(int32) string) (*detou
 func (d *detour) remember() (err error) {
 	for id, path := range d.paths {
 		if d.before[id], err = os.ReadFile(path); err != nil {
-			return fmt.Errorf("read the file of broker %d: %w", id, err)
+			return fmt.Errorf("read the properties file of broker %d: %w", id, err)
 		}
 	}
 	return nil
@@ -101,26 +101,26 @@ func (d *detour) goingBack(f *follower, now status.Status) (busy bool, err error
 	for id, path := range d.paths {
 		raw, err := os.ReadFile(path)
 		if err != nil {
-			return true, fmt.Errorf("read the file of broker %d: %w", id, err)
+			return true, fmt.Errorf("read the properties file of broker %d: %w", id, err)
 		}
 		if !bytes.Equal(raw, d.before[id]) {
 			d.changed = append(d.changed, path)
 		}
 	}
 	d.ended = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "back in plain ZooKeeper mode; migrating again"))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to ZooKeeper mode; migrating again"))
 	return false, nil
 }
 
 // promise is kept when the way back was taken and left every file as it was.
 func (d *detour) promise() Promise {
-	p := Promise{Text: fmt.Sprintf("the way back from %s ended in ZooKeeper mode with every broker's file byte for byte", d.from)}
+	p := Promise{Text: fmt.Sprintf("the revert from %s ended in ZooKeeper mode and restored every broker's file byte for byte", d.from)}
 	if d.to() == plan.FormerSoftware {
-		return Promise{Text: fmt.Sprintf("the way back from the middle of %s ended on the former software", d.from), Kept: d.ended, Seen: "the plan was offered again"}
+		return Promise{Text: fmt.Sprintf("the revert from the middle of %s ended on the previous Kafka version", d.from), Kept: d.ended, Seen: "the plan was offered again"}
 	}
 	switch {
 	case !d.ended:
-		p.Seen = "the way back was not taken"
+		p.Seen = "the revert did not run"
 	case len(d.changed) > 0:
 		p.Seen = "changed: " + strings.Join(d.changed, ", ")
 	default:

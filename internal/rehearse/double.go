@@ -48,7 +48,7 @@ func readDouble(ctx context.Context, o Options) (*double.Double, error) {
 	if err != nil {
 		return nil, err
 	}
-	fmt.Fprintf(o.Stderr, "the backup is of cluster %s, %s\n%s", sum.ClusterID, sum.Begun.UTC().Format("2006-01-02 15:04 UTC"), doubled(d))
+	fmt.Fprintf(o.Stderr, "the backup is from cluster %s, %s\n%s", sum.ClusterID, sum.Begun.UTC().Format("2006-01-02 15:04 UTC"), doubled(d))
 	return &d, nil
 }
 
@@ -61,7 +61,7 @@ func random(n int) []byte {
 // doubled says what was folded, and what was changed or left out for it.
 func doubled(d double.Double) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "Double: %d topics with %d partitions of %d brokers, in %d znodes, without records\n", d.Topics, d.Partitions, d.Brokers, len(d.Znodes))
+	fmt.Fprintf(&b, "Clone: %d topics with %d partitions on %d brokers, in %d znodes, without records\n", d.Topics, d.Partitions, d.Brokers, len(d.Znodes))
 	for _, n := range d.Notes {
 		fmt.Fprintf(&b, "  %s\n", n)
 	}

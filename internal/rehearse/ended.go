@@ -28,12 +28,12 @@ func (o *Existing) goOn() error {
 	case err != nil:
 		return usage("--data: %v", err)
 	case before.over():
-		fmt.Fprintf(o.Stderr, "the rehearsal in %s came to its end (%s): this one begins anew\n", o.Data, before.Result)
+		fmt.Fprintf(o.Stderr, "the rehearsal in %s has completed (%s); starting a new one\n", o.Data, before.Result)
 		if err := o.forget(); err != nil {
-			return usage("--data %s holds a rehearsal that came to its end, and cannot be emptied for a new one: %v", o.Data, err)
+			return usage("--data %s contains a completed rehearsal and cannot be emptied: %v", o.Data, err)
 		}
 	case !o.Revert && o.To.Index() <= before.To.Index():
-		return usage("the rehearsal in --data %s came to its end in %s (%s), and %s still stands there: nothing is left to rehearse up to %s. Take it back with --then-revert, or name a later phase",
+		return usage("the rehearsal in --data %s completed in %s (%s), and %s is still in that phase, so there is nothing to rehearse up to %s. Revert it with --then-revert, or specify a later phase",
 			o.Data, before.To, before.Result, o.Name, o.To)
 	}
 	return nil
@@ -52,7 +52,7 @@ func (o *Existing) settle(r Report) error {
 		return nil
 	}
 	if err := o.forget(); err != nil { // no fault of the rehearsal, and no hindrance for the next one
-		fmt.Fprintf(o.Stderr, "%s could not be emptied, and can hold secrets: delete it: %v\n", o.Data, err)
+		fmt.Fprintf(o.Stderr, "%s could not be emptied and may contain secrets: delete it manually: %v\n", o.Data, err)
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ type BlockedError struct {
 func (e *BlockedError) Error() string {
 	text := "the migration is blocked: " + e.What
 	if e.ToDo != "" {
-		text += "; what to do: " + e.ToDo
+		text += "; action: " + e.ToDo
 	}
 	for _, g := range e.Gates {
 		text += "\n  " + g
@@ -46,7 +46,7 @@ func (e *BrokenError) Error() string {
 	for _, p := range e.Promises {
 		list = append(list, p.Text+" ("+p.Seen+")")
 	}
-	return "not every promise held: " + strings.Join(list, "; ")
+	return "some checks failed: " + strings.Join(list, "; ")
 }
 
 // ExitCode is that of a failure.
@@ -59,7 +59,7 @@ type interruptedError struct {
 }
 
 func (e *interruptedError) Error() string {
-	text := "interrupted: " + orText(e.text, "the open step was brought to a safe end, and every process was ended")
+	text := "interrupted: " + orText(e.text, "the current step was completed safely, and all processes were stopped")
 	if e.cause != nil && !errors.Is(e.cause, context.Canceled) {
 		text += ": " + e.cause.Error()
 	}

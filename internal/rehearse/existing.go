@@ -81,7 +81,7 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 	if err != nil {
 		return Report{}, err
 	}
-	fmt.Fprintf(o.Stderr, "rehearsing %s up to %s%s; the page: %s\n", o.Name, o.To, andBack(o.Revert), h.server.URL())
+	fmt.Fprintf(o.Stderr, "rehearsing %s up to %s%s; dashboard: %s\n", o.Name, o.To, andBack(o.Revert), h.server.URL())
 	f := follower{client: h.client, name: o.Name, out: o.Stderr, timeline: newTimeline(begun, o.Verbose), course: course, patience: o.Patience, began: begun}
 	cause := f.follow(ctx, 0)
 	r := Report{Began: begun.UTC(), Status: f.last}
@@ -92,13 +92,13 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 // unended is the report until there is another one: of a run that was killed,
 // and a sign hours before that reports can be written.
 func (o Existing) unended(begun time.Time) *Report {
-	return &Report{Name: o.Name, Result: Interrupted, Why: "it was killed before it could say how far it came", ToDo: "the same command goes on",
+	return &Report{Name: o.Name, Result: Interrupted, Why: "it was killed before it could report its progress", ToDo: "repeat the command to continue",
 		To: o.To, Reverted: o.Revert, Began: begun.UTC(), Ended: begun.UTC(), Again: o.Again, Promises: []Promise{}, Gates: []status.Gate{}}
 }
 
 func andBack(revert bool) string {
 	if revert {
-		return " and back"
+		return " and then reverting"
 	}
 	return ""
 }
@@ -148,7 +148,7 @@ func (o Existing) rebuilt(cause error, last status.Status) {
 	var block *BlockedError
 	other := slices.ContainsFunc(last.Gates, func(g status.Gate) bool { return g.Name == gates.ClusterID && g.Verdict == "fail" })
 	if other && errors.As(cause, &block) {
-		block.ToDo = fmt.Sprintf("if %s was rebuilt, delete %s, which is about the cluster before, and give the command again; else correct zookeeper.connect in its entry", o.Name, o.Data)
+		block.ToDo = fmt.Sprintf("if %s was rebuilt, delete %s, which belongs to the previous cluster, and repeat the command; otherwise, correct zookeeper.connect in its entry", o.Name, o.Data)
 	}
 }
 
@@ -156,7 +156,7 @@ func (o Existing) rebuilt(cause error, last status.Status) {
 func openLog(out string, verbose bool, stderr io.Writer) (*slog.Logger, func() error, error) {
 	f, err := os.OpenFile(filepath.Join(out, "service.log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
-		return nil, nil, fmt.Errorf("write the service's log: %w", err)
+		return nil, nil, fmt.Errorf("write the service log: %w", err)
 	}
 	var to io.Writer = f
 	if verbose {

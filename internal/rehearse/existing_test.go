@@ -102,7 +102,7 @@ func TestAStagingClusterIsMigratedToTheEnd(t *testing.T) {
 		}
 		seen[c.Class+c.Name] = true
 	}
-	if _, err := o.Rehearse(t.Context()); exitOf(err) != 2 || !strings.Contains(err.Error(), "another folder") {
+	if _, err := o.Rehearse(t.Context()); exitOf(err) != 2 || !strings.Contains(err.Error(), "specify a different directory") {
 		t.Errorf("once more into the same folder: %v", err)
 	}
 }
@@ -167,9 +167,9 @@ func TestNothingBeyondItsEndIsApproved(t *testing.T) {
 	next("", 0)
 	next("--then-revert", 2) // nothing is left to rehearse: the old result is not told again
 	o.To, o.Revert = cluster.Initial, true
-	next("stands in load already", 3)
+	next("is already in load", 3)
 	o.Data = t.TempDir()
-	next("knows nothing of that", 3)
+	next("directory has no record of", 3)
 }
 
 // Killed by Ctrl-C at any moment, the same command comes to the same end.
@@ -252,10 +252,10 @@ func TestABlockedStepIsTriedAgainByTheSameCommand(t *testing.T) {
 
 func TestOnlyAnEntryThatSaysSoIsRehearsedOn(t *testing.T) {
 	for name, change := range map[string]func(*Existing){
-		"staging.yaml:2: migrations[0].rehearsal": func(o *Existing) { o.File.Migrations[0].Rehearsal = false },
-		"no migration \"prod\"":                   func(o *Existing) { o.Name = "prod" },
-		"no way back from finalize":               func(o *Existing) { o.To, o.Revert = cluster.Finalize, true },
-		"does not rest":                           func(o *Existing) { o.To = cluster.Hybrid },
+		"staging.yaml:2: migrations[0].rehearsal":   func(o *Existing) { o.File.Migrations[0].Rehearsal = false },
+		"no migration \"prod\"":                     func(o *Existing) { o.Name = "prod" },
+		"finalize cannot be reverted":               func(o *Existing) { o.To, o.Revert = cluster.Finalize, true },
+		"use initial, load, dual-write or finalize": func(o *Existing) { o.To = cluster.Hybrid },
 		"not empty": func(o *Existing) {
 			if err := errors.Join(os.MkdirAll(o.Out, 0o755), os.WriteFile(filepath.Join(o.Out, "thesis.txt"), nil, 0o644)); err != nil {
 				t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 const runLimit = 15 * time.Minute
 
 // errTooLong ends following a migration that neither finished nor blocked.
-var errTooLong = errors.New("the migration neither finished nor blocked in its time")
+var errTooLong = errors.New("the migration neither finished nor blocked within the time limit")
 
 // follower prints the timeline and approves each offered plan by its digest.
 type follower struct {
@@ -71,7 +71,7 @@ func (f *follower) follow(ctx context.Context, limit time.Duration) error {
 	})
 	switch cause := context.Cause(limited); {
 	case errors.Is(cause, errTooLong):
-		return fmt.Errorf("%w (%s); last it was: %s", errTooLong, limit, f.last.Headline)
+		return fmt.Errorf("%w (%s); last status: %s", errTooLong, limit, f.last.Headline)
 	case errors.Is(cause, errHeld):
 		return held(f.last, f.patience)
 	default:
@@ -140,7 +140,7 @@ func (f *follower) blocked(ctx context.Context, now status.Status) error {
 		return nil // the stream may still hold statuses from before
 	}
 	f.retried = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "trying again what an earlier run was blocked at: "+now.Blocked.What))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "retrying the step that blocked an earlier run: "+now.Blocked.What))
 	if err := f.client.Retry(ctx, f.name, client.Command{Actor: actor}); err != nil {
 		return fmt.Errorf("retry: %w", err)
 	}
@@ -188,23 +188,23 @@ func (f *follower) goBack(ctx context.Context, now status.Status, to cluster.Pha
 	if errors.As(err, &refusal) {
 		if refusal.Message != f.refused {
 			f.refused = refusal.Message
-			fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "not going back yet: "+refusal.Message))
+			fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "the revert cannot start yet: "+refusal.Message))
 		}
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("go back to %s: %w", to, err)
+		return false, fmt.Errorf("revert to %s: %w", to, err)
 	}
 	f.refused = ""
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("going back to %s, digest %.12s", inWords(to), order.Digest)))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, fmt.Sprintf("reverting to %s, digest %.12s", inWords(to), order.Digest)))
 	return true, nil
 }
 
 func inWords(to cluster.Phase) string {
 	if to == plan.FormerSoftware {
-		return "the former software"
+		return "the previous Kafka version"
 	}
-	return "plain ZooKeeper"
+	return "ZooKeeper mode"
 }
 
 // blocked is the block with every gate that holds something up.
@@ -215,7 +215,7 @@ func blocked(now status.Status) *BlockedError {
 	}
 	for _, g := range now.Gates {
 		if g.Verdict != "pass" && len(g.Blocks) > 0 {
-			e.Gates = append(e.Gates, fmt.Sprintf("gate %s: %s: %s (seen by %s)", g.Name, g.Verdict, g.Evidence, orText(g.Source, "nobody")))
+			e.Gates = append(e.Gates, fmt.Sprintf("gate %s: %s: %s (source: %s)", g.Name, g.Verdict, g.Evidence, orText(g.Source, "nobody")))
 		}
 	}
 	return e
@@ -224,7 +224,7 @@ func blocked(now status.Status) *BlockedError {
 // held is a migration that stood for longer than the patience.
 func held(now status.Status, patience time.Duration) error {
 	e := blocked(now)
-	e.What = fmt.Sprintf("held for %s: %s", patience, now.Headline)
+	e.What = fmt.Sprintf("waited for %s: %s", patience, now.Headline)
 	return e
 }
 

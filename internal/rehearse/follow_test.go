@@ -106,7 +106,7 @@ func TestEachPlanIsApprovedOnceByItsDigest(t *testing.T) {
 func TestABlockEndsTheRehearsalWithItsGates(t *testing.T) {
 	f := &fakeService{statuses: []status.Status{{RunStatus: status.Blocked, Blocked: &status.Reason{What: "no progress", ToDo: "look at broker 2"}, Gates: []status.Gate{
 		{Name: "running", Verdict: "pass", Blocks: []string{"the end of step roll-2"}},
-		{Name: "restarted", Verdict: "fail", Evidence: "broker 2 is not registered", Source: "the metadata log", Blocks: []string{"the end of step roll-2"}},
+		{Name: "restarted", Verdict: "fail", Evidence: "broker 2 is not registered", Source: "metadata log", Blocks: []string{"the end of step roll-2"}},
 		{Name: "parity", Verdict: "unknown", Evidence: "never read"},
 	}}}}
 	_, err := follow(t, f)
@@ -114,7 +114,7 @@ func TestABlockEndsTheRehearsalWithItsGates(t *testing.T) {
 	if !errors.As(err, &end) || end.ExitCode() != 3 {
 		t.Fatalf("got %v, want a block", err)
 	}
-	want := &BlockedError{What: "no progress", ToDo: "look at broker 2", Gates: []string{"gate restarted: fail: broker 2 is not registered (seen by the metadata log)"}}
+	want := &BlockedError{What: "no progress", ToDo: "look at broker 2", Gates: []string{"gate restarted: fail: broker 2 is not registered (source: metadata log)"}}
 	if diff := cmp.Diff(want, end); diff != "" {
 		t.Error(diff)
 	}

@@ -40,7 +40,7 @@ func unblocked(ctx context.Context, out io.Writer, limit time.Duration, look fun
 			return nil, err
 		}
 		codes := ""
-		block := &BlockedError{What: "preflight finds what would stop the migration", ToDo: "mend it in the cluster that was backed up, and take another backup; `migrator findings` says more"}
+		block := &BlockedError{What: "preflight has blocking findings", ToDo: "fix them in the source cluster, and take a new backup; `migrator explain CODE` describes each finding"}
 		for _, f := range found {
 			codes += f.Code
 			if f.Blocks() {
@@ -68,9 +68,9 @@ func unblocked(ctx context.Context, out io.Writer, limit time.Duration, look fun
 // foretold is a line for each finding, with the first place where it was seen.
 func foretold(list []findings.Finding) string {
 	var b strings.Builder
-	b.WriteString("Preflight said\n")
+	b.WriteString("Preflight\n")
 	if len(list) == 0 {
-		b.WriteString("  nothing: all is clear\n")
+		b.WriteString("  no findings\n")
 	}
 	for _, f := range list {
 		b.WriteString("  " + line(f) + "\n")
@@ -89,11 +89,11 @@ func line(f findings.Finding) string {
 func where(f findings.Finding) string {
 	switch {
 	case len(f.Items) > 1:
-		return fmt.Sprintf("(%d places, such as %s: %s)", len(f.Items), f.Items[0].Where, f.Items[0].Seen)
+		return fmt.Sprintf("(%d locations, such as %s: %s)", len(f.Items), f.Items[0].Where, f.Items[0].Seen)
 	case len(f.Items) == 1:
 		return fmt.Sprintf("(%s: %s)", f.Items[0].Where, f.Items[0].Seen)
 	case len(f.Missing) > 0:
-		return "(cannot be seen: " + f.Missing[0].Cause + ")"
+		return "(cannot determine: " + f.Missing[0].Cause + ")"
 	default:
 		return ""
 	}

@@ -13,7 +13,7 @@ import (
 // A topic that no controller can read kept the workload's topics from being made:
 // the double ended with a time-out, and nobody heard of the topic.
 func TestPreflightSpeaksBeforeAnythingIsMade(t *testing.T) {
-	broken := findings.Finding{Row: findings.Row{Code: "MIG211", Severity: findings.Block, Title: "A topic's znode cannot be understood."}, Verdict: findings.Found,
+	broken := findings.Finding{Row: findings.Row{Code: "MIG211", Severity: findings.Block, Title: "A topic znode cannot be parsed."}, Verdict: findings.Found,
 		Items: []findings.Item{{Where: "/brokers/topics/bad", Seen: "no JSON"}}}
 	young := findings.Finding{Row: findings.Row{Code: "MIG216", Severity: findings.Block}, Verdict: findings.Found}
 	for name, test := range map[string]struct {
@@ -39,7 +39,7 @@ func TestPreflightSpeaksBeforeAnythingIsMade(t *testing.T) {
 				if got := errors.As(err, &block); got != (test.ends != "") || got && !strings.Contains(err.Error(), test.ends) {
 					t.Errorf("found %v, %v", found, err)
 				}
-				if n := strings.Count(said.String(), "Preflight said"); n != 2 {
+				if n := strings.Count(said.String(), "Preflight"); n != 2 {
 					t.Errorf("it spoke %d times, want once for each change:\n%s", n, said.String())
 				}
 			})

@@ -47,7 +47,7 @@ func newGoal(to cluster.Phase, revert bool, entries []journal.Entry) (*goal, err
 func (g *goal) see(ctx context.Context, f *follower, now status.Status) (busy, done bool, err error) {
 	switch {
 	case g.returning && g.back(now):
-		fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "back in plain ZooKeeper mode"))
+		fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to ZooKeeper mode"))
 		return true, true, nil
 	case g.returning && (g.asked || !resting(now)):
 		return true, false, nil
@@ -70,10 +70,10 @@ func (g *goal) see(ctx context.Context, f *follower, now status.Status) (busy, d
 // beyond ends a rehearsal on a cluster that stands further than it was to go:
 // the only plans there lead still further, to the point of no return and past it.
 func (g *goal) beyond(name string, at cluster.Phase) error {
-	e := &BlockedError{What: fmt.Sprintf("%s stands in %s already, and this rehearsal was to end in %s", name, at, g.to),
-		ToDo: "give the command with --then-revert and without --to: it goes to the end of dual-write and back to plain ZooKeeper"}
+	e := &BlockedError{What: fmt.Sprintf("%s is already in %s, but this rehearsal was to end in %s", name, at, g.to),
+		ToDo: "repeat the command with --then-revert and without --to: it continues to the end of dual-write and then reverts to ZooKeeper mode"}
 	if at == cluster.Finalize {
-		e.ToDo = "from there no way leads back: rebuild the cluster, and begin with a new data folder"
+		e.ToDo = "this phase cannot be reverted: rebuild the cluster, and use a new data directory"
 	}
 	return e
 }
@@ -86,10 +86,10 @@ func underWay(now status.Status) bool {
 // foreign ends a rehearsal whose journal does not know how the cluster came to
 // where it stands: hours later its evidence would lack that part.
 func foreign(name string, at cluster.Phase) error {
-	e := &BlockedError{What: fmt.Sprintf("the migration of %s has begun already (phase %s), and the journal in the data folder knows nothing of that: it would be no rehearsal of the whole", name, at),
-		ToDo: fmt.Sprintf("name the data folder of the rehearsal that began it (--data); or take the cluster back to plain ZooKeeper first, with `migrator serve` and `migrator revert %s --to initial`; or rebuild it", name)}
+	e := &BlockedError{What: fmt.Sprintf("the migration of %s has already started (phase %s), but the journal in the data directory has no record of it, so this would not be a complete rehearsal", name, at),
+		ToDo: fmt.Sprintf("specify the data directory of the rehearsal that started it (--data), or first revert the cluster with `migrator serve` and `migrator revert %s --to initial`, or rebuild it", name)}
 	if at == cluster.Finalize {
-		e.ToDo = "name the data folder of the rehearsal that began it (--data), or rebuild the cluster: from there no way leads back"
+		e.ToDo = "specify the data directory of the rehearsal that started it (--data), or rebuild the cluster, because this phase cannot be reverted"
 	}
 	return e
 }

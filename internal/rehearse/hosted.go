@@ -61,7 +61,7 @@ func (h *hosted) end(ctx context.Context, stderr io.Writer, limit time.Duration,
 		late = timer.C
 	}
 	if ctx.Err() != nil {
-		fmt.Fprintln(stderr, "ending: what is open is brought to a safe end (Ctrl-C again ends at once)")
+		fmt.Fprintln(stderr, "stopping after the current step (press Ctrl-C again to exit immediately)")
 	}
 	var errs []error
 	select {
@@ -69,7 +69,7 @@ func (h *hosted) end(ctx context.Context, stderr io.Writer, limit time.Duration,
 		errs = append(errs, err)
 	case <-late:
 		h.endRunning()
-		errs = append(errs, fmt.Errorf("the service did not come to a safe end within %s", limit), <-h.running)
+		errs = append(errs, fmt.Errorf("the service did not stop cleanly within %s", limit), <-h.running)
 	}
 	h.endRunning()
 	errs = append(errs, last())

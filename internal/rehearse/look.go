@@ -130,7 +130,7 @@ func (s *stage) watchAlone(ctx context.Context) Alone {
 		select {
 		case <-tick.C:
 		case <-limit.C:
-			a.Why = fmt.Sprintf("no more than that within %s; last error: %s", aloneLimit, orText(now.LastError, "none"))
+			a.Why = fmt.Sprintf("no further progress within %s; last error: %s", aloneLimit, orText(now.LastError, "none"))
 			return a
 		case <-ctx.Done():
 			a.Why = ctx.Err().Error()
@@ -182,7 +182,7 @@ func (n *Node) see(line []byte) {
 func readLog(path string, see func([]byte)) (err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return fmt.Errorf("read a node's log: %w", err)
+		return fmt.Errorf("read a node's server log: %w", err)
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	lines := bufio.NewReaderSize(f, 64<<10)

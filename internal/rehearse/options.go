@@ -36,15 +36,15 @@ func (o *Options) complete(now time.Time) error {
 	}
 	switch {
 	case o.Brokers < fewest || o.Brokers > mostBrokers:
-		return usage("--brokers %d: want %d to %d", o.Brokers, fewest, mostBrokers)
+		return usage("--brokers %d: use %d to %d", o.Brokers, fewest, mostBrokers)
 	case o.Soak < time.Second || o.Soak > 24*time.Hour:
-		return usage("--soak %s: want 1s to 24h", o.Soak)
+		return usage("--soak %s: use 1s to 24h", o.Soak)
 	case o.Roll != "node" && o.Roll != "rack":
-		return usage("--roll %q: want node or rack", o.Roll)
+		return usage("--roll %q: use node or rack", o.Roll)
 	case o.RevertFrom != "" && o.RevertFrom != cluster.Load && o.RevertFrom != cluster.Hybrid && o.RevertFrom != cluster.DualWrite && !o.installs(o.RevertFrom):
-		return usage("--revert-from %q: want load, hybrid or dual-write; on a journey also none, and software or upgrade where it has that plan", o.RevertFrom)
+		return usage("--revert-from %q: use load, hybrid or dual-write; with --from, you can also use none, software or upgrade", o.RevertFrom)
 	case !version39.MatchString(o.Kafka):
-		return usage("--kafka %q: only 3.9.x can be taken through the whole migration; an older one is for --from", o.Kafka)
+		return usage("--kafka %q: only 3.9.x can run the whole migration; use --from for an older version", o.Kafka)
 	}
 	if o.Out == "" {
 		o.Out = "rehearsal-" + now.UTC().Format("20060102-150405")
@@ -65,10 +65,10 @@ func emptyFolder(dir string) error {
 	case err != nil:
 		return usage("--out: %v", err)
 	case len(entries) > 0:
-		return usage("--out %s: the folder is not empty", dir)
+		return usage("--out %s: the directory is not empty", dir)
 	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return fmt.Errorf("make the folder of the evidence: %w", err)
+		return fmt.Errorf("create the evidence directory: %w", err)
 	}
 	return nil
 }

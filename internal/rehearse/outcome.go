@@ -43,15 +43,15 @@ func Whole(p evidence.Pack) []Promise {
 }
 
 func entry(p evidence.Pack) Promise {
-	out := Promise{Text: "the cluster is one to rehearse on", Kept: p.Rehearsal, Seen: "rehearsal: true stands in migrations.yaml"}
+	out := Promise{Text: "the cluster is marked for rehearsal", Kept: p.Rehearsal, Seen: "rehearsal: true is set in migrations.yaml"}
 	if !p.Rehearsal {
-		out.Seen = "the entry of " + p.Name + " in migrations.yaml does not say rehearsal: true"
+		out.Seen = "the entry of " + p.Name + " in migrations.yaml does not set rehearsal: true"
 	}
 	return out
 }
 
 func plansDone(p evidence.Pack, to cluster.Phase) Promise {
-	out := Promise{Text: "every plan up to " + string(to) + " was done"}
+	out := Promise{Text: "every plan up to " + string(to) + " was completed"}
 	var done, missing []string
 	for _, phase := range cluster.Phases() {
 		if phase.Index() > to.Index() {
@@ -67,13 +67,13 @@ func plansDone(p evidence.Pack, to cluster.Phase) Promise {
 	}
 	out.Kept, out.Seen = len(missing) == 0, strings.Join(done, ", ")
 	if !out.Kept {
-		out.Seen = "not done: " + strings.Join(missing, ", ")
+		out.Seen = "not completed: " + strings.Join(missing, ", ")
 	}
 	return out
 }
 
 func soaked(p evidence.Pack) Promise {
-	out := Promise{Text: "the soak in dual-write was whole", Seen: "its end is not in the journal"}
+	out := Promise{Text: "the dual-write soak was completed", Seen: "its end is not in the journal"}
 	for _, st := range p.Steps {
 		if st.Kind == plan.SoakEnd && st.Plan == cluster.DualWrite && st.Done != nil {
 			out.Kept, out.Seen = true, st.Sentence
@@ -112,7 +112,7 @@ func drilled(p evidence.Pack) Promise {
 }
 
 func finished(p evidence.Pack) Promise {
-	out := Promise{Text: "the migration is finalized", Kept: p.Finished != nil, Seen: "the journal does not say so"}
+	out := Promise{Text: "the migration is finalized", Kept: p.Finished != nil, Seen: "the journal has no record of it"}
 	if p.Finished != nil {
 		out.Seen = "at " + p.Finished.UTC().Format("2006-01-02 15:04:05") + " UTC"
 	}
@@ -132,7 +132,7 @@ func nothingLost(p evidence.Pack) Promise {
 // wentBack: each broker's file is as it was. A controller's is ours, also where
 // an earlier attempt left it.
 func wentBack(p evidence.Pack) Promise {
-	out := Promise{Text: "the way back ended in ZooKeeper mode with every broker's file byte for byte", Seen: "the way back was not done"}
+	out := Promise{Text: "the revert ended in ZooKeeper mode and restored every broker's file byte for byte", Seen: "the revert did not run"}
 	if n := len(p.Plans); n == 0 || !p.Plans[n-1].Revert || p.Plans[n-1].Phase != cluster.Initial || p.Plans[n-1].Ended == nil || p.Plans[n-1].Void != "" {
 		return out
 	}

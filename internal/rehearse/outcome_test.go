@@ -33,10 +33,10 @@ func TestAPackIsGreenOnlyIfAllOfItIs(t *testing.T) {
 		want   string // within what is broken; empty: nothing is
 	}{
 		{"all went well", func(*evidence.Pack) {}, ""},
-		{"a migration that was no rehearsal", func(p *evidence.Pack) { p.Rehearsal = false }, "does not say rehearsal: true"},
-		{"hybrid was voided", func(p *evidence.Pack) { p.Plans[2].Void = "edited" }, "not done: hybrid"},
-		{"load is under way", func(p *evidence.Pack) { p.Plans[1].Ended = nil }, "not done: load"},
-		{"it began by adoption", func(p *evidence.Pack) { p.Plans = p.Plans[1:] }, "not done: initial"},
+		{"a migration that was no rehearsal", func(p *evidence.Pack) { p.Rehearsal = false }, "does not set rehearsal: true"},
+		{"hybrid was voided", func(p *evidence.Pack) { p.Plans[2].Void = "edited" }, "not completed: hybrid"},
+		{"load is under way", func(p *evidence.Pack) { p.Plans[1].Ended = nil }, "not completed: load"},
+		{"it began by adoption", func(p *evidence.Pack) { p.Plans = p.Plans[1:] }, "not completed: initial"},
 		{"the soak did not end", func(p *evidence.Pack) { p.Steps[2].Done = nil }, "its end is not in the journal"},
 		{"a soak of load only", func(p *evidence.Pack) { p.Steps[2].Plan = cluster.Load }, "its end is not in the journal"},
 		{"a drill failed", func(p *evidence.Pack) { p.Drill.Runs[0] = facts.Drill{Kind: "clean", Why: "too long"} }, "clean: too long"},
@@ -50,8 +50,8 @@ func TestAPackIsGreenOnlyIfAllOfItIs(t *testing.T) {
 			p.Files[1].Before = "x"
 			p.Steps = append(p.Steps, evidence.Step{Kind: plan.Provision, Batch: []int32{3001}})
 		}, ""},
-		{"the way back did not end", func(p *evidence.Pack) { p.Plans[4].Ended = nil }, "was not done"},
-		{"it went back to load only", func(p *evidence.Pack) { p.Plans[4].Phase = cluster.Load }, "was not done"},
+		{"the way back did not end", func(p *evidence.Pack) { p.Plans[4].Ended = nil }, "the revert did not run"},
+		{"it went back to load only", func(p *evidence.Pack) { p.Plans[4].Phase = cluster.Load }, "the revert did not run"},
 		{"it neither went back nor to the end", func(p *evidence.Pack) { p.Plans = p.Plans[:4] }, "finalize"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

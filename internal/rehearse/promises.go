@@ -64,9 +64,9 @@ func everyStart(s Seen) Promise {
 		if n.Starts == want[n.ID] {
 			return ""
 		}
-		return fmt.Sprintf("%d starts, the journal has %d", n.Starts, want[n.ID])
+		return fmt.Sprintf("%d starts, but the journal has %d", n.Starts, want[n.ID])
 	}
-	p := Promise{Text: "no node was started but by a step or a drill"}
+	p := Promise{Text: "nodes were started only by steps and drills"}
 	b, c := everyNode(s, cluster.Broker, p.Text, wrong), everyNode(s, cluster.Controller, p.Text, wrong)
 	p.Kept, p.Seen = b.Kept && c.Kept, b.Seen+"; "+c.Seen
 	return p
@@ -76,9 +76,9 @@ func kraft(s Seen) Promise {
 	return everyNode(s, cluster.Broker, "every broker runs in KRaft mode", func(n Node) string {
 		switch {
 		case !n.Running:
-			return "does not run"
+			return "not running"
 		case !n.KRaft:
-			return "its last start was not one in KRaft mode"
+			return "its last start was not in KRaft mode"
 		default:
 			return ""
 		}
@@ -89,9 +89,9 @@ func postMigration(s Seen) Promise {
 	return everyNode(s, cluster.Controller, "every controller is at POST_MIGRATION", func(n Node) string {
 		switch {
 		case !n.Running:
-			return "does not run"
+			return "not running"
 		case n.State != cluster.StatePostMigration:
-			return "the last state in its log is " + orText(string(n.State), "none at all")
+			return "the last state in its server log is " + orText(string(n.State), "none")
 		default:
 			return ""
 		}
@@ -99,8 +99,8 @@ func postMigration(s Seen) Promise {
 }
 
 func alone(s Seen) Promise {
-	p := Promise{Text: "the cluster serves without ZooKeeper", Kept: s.Alone.Records >= aloneRecords && s.Alone.Writes >= aloneWrites,
-		Seen: fmt.Sprintf("after it was stopped %d records and %d metadata writes were accepted", s.Alone.Records, s.Alone.Writes)}
+	p := Promise{Text: "the cluster works without ZooKeeper", Kept: s.Alone.Records >= aloneRecords && s.Alone.Writes >= aloneWrites,
+		Seen: fmt.Sprintf("%d records and %d metadata writes were accepted after ZooKeeper was stopped", s.Alone.Records, s.Alone.Writes)}
 	if s.Alone.Why != "" {
 		p.Seen += ", " + s.Alone.Why
 	}
@@ -112,7 +112,7 @@ func witness(s Seen) Promise {
 	p := Promise{Text: "every acknowledged record of the workload was read back", Kept: v.Acked > 0 && v.ReadBack == v.Acked && v.Lost == 0 && v.Expired == 0,
 		Seen: record.Records{Acked: v.Acked, ReadBack: v.ReadBack, Lost: v.Lost}.String()}
 	if v.Expired > 0 {
-		p.Seen += fmt.Sprintf(", %d deleted by retention before that", v.Expired)
+		p.Seen += fmt.Sprintf(", %d already deleted by retention", v.Expired)
 	}
 	if len(v.Missing) > 0 {
 		p.Seen += fmt.Sprintf(", such as %v", v.Missing[0])
@@ -124,7 +124,7 @@ func verified(s Seen) Promise {
 	p := Promise{Text: "every acknowledged record of the canary was read back"}
 	read := verification(s.Pack)
 	if read == nil {
-		p.Seen = "the journal has no whole verification"
+		p.Seen = "the journal has no complete verification"
 		return p
 	}
 	p.Kept = read.Acked > 0 && read.ReadBack == read.Acked && read.Lost == 0
@@ -174,7 +174,7 @@ func controllerStarts(s Seen) Promise {
 			taken[d.Node]++
 		}
 	}
-	return everyNode(s, cluster.Controller, "each controller was restarted once, and once for each drill on it", func(n Node) string {
+	return everyNode(s, cluster.Controller, "each controller was restarted once, plus once for each of its drills", func(n Node) string {
 		if n.Starts == 2+taken[n.ID] {
 			return ""
 		}
@@ -196,7 +196,7 @@ func drills(s Seen) Promise {
 		passed[d.Kind] = d.Passed
 		word := "passed"
 		if !d.Passed {
-			word = "did not pass: " + d.Why
+			word = "failed: " + d.Why
 		}
 		said = append(said, fmt.Sprintf("%s drill of controller %d %s", d.Kind, d.Node, word))
 	}
@@ -207,24 +207,24 @@ func drills(s Seen) Promise {
 
 // order: nothing of finalize before the soak was whole, and only with the name.
 func order(s Seen) Promise {
-	p := Promise{Text: "finalize began only after a whole soak, and with the name typed"}
+	p := Promise{Text: "finalize started only after a complete soak and a confirmation by name"}
 	soak := s.Pack.Soak
 	if soak == nil || soak.ElapsedSeconds < soak.RequiredSeconds {
-		p.Seen = "no whole soak is in the journal"
+		p.Seen = "the journal has no complete soak"
 		return p
 	}
 	i := slices.IndexFunc(s.Pack.Plans, func(pl evidence.Plan) bool { return pl.Phase == cluster.Finalize })
 	j := slices.IndexFunc(s.Pack.Steps, func(st evidence.Step) bool { return st.Kind == plan.SoakEnd && st.Plan == cluster.DualWrite })
 	switch {
 	case i < 0:
-		p.Seen = "no approval of finalize is in the journal"
+		p.Seen = "the journal has no approval of finalize"
 	case j < 0 || s.Pack.Steps[j].Done == nil || s.Pack.Steps[j].Done.After(s.Pack.Plans[i].ApprovedAt):
-		p.Seen = "the soak was not done when finalize was approved"
+		p.Seen = "the soak was not complete when finalize was approved"
 	case s.Pack.Plans[i].Confirmed != s.Pack.Name || s.Pack.Name == "":
-		p.Seen = fmt.Sprintf("the name typed was %q", s.Pack.Plans[i].Confirmed)
+		p.Seen = fmt.Sprintf("the confirmation was %q", s.Pack.Plans[i].Confirmed)
 	default:
 		p.Kept = true
-		p.Seen = fmt.Sprintf("soaked %.0fs of %.0fs, then %q was typed", soak.ElapsedSeconds, soak.RequiredSeconds, s.Pack.Plans[i].Confirmed)
+		p.Seen = fmt.Sprintf("soaked %.0fs of %.0fs, then confirmed with %q", soak.ElapsedSeconds, soak.RequiredSeconds, s.Pack.Plans[i].Confirmed)
 	}
 	return p
 }
@@ -244,7 +244,7 @@ func everyNode(s Seen, role cluster.Role, text string, wrong func(Node) string) 
 		good = append(good, fmt.Sprint(n.ID))
 	}
 	if len(bad) > 0 || len(good) == 0 {
-		return Promise{Text: text, Seen: orText(strings.Join(bad, "; "), "there is none")}
+		return Promise{Text: text, Seen: orText(strings.Join(bad, "; "), "no such node")}
 	}
 	return Promise{Text: text, Kept: true, Seen: strings.Join(good, ", ")}
 }

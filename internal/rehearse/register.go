@@ -29,7 +29,7 @@ func Registration(dir string) (gates.Rehearsal, error) {
 		return r, usage("%v", err)
 	}
 	if broken := Broken(Whole(pack)); len(broken) > 0 {
-		return r, &RefusedError{"the pack shows no green rehearsal of the whole procedure:\n" + strings.TrimSuffix(Promises(broken), "\n")}
+		return r, &RefusedError{"the evidence does not show a successful rehearsal of the whole procedure:\n" + strings.TrimSuffix(Promises(broken), "\n")}
 	}
 	sum, err := evidence.Checksum(dir)
 	if err != nil {
@@ -37,7 +37,7 @@ func Registration(dir string) (gates.Rehearsal, error) {
 	}
 	ended := pack.Plans[len(pack.Plans)-1].Ended
 	if ended == nil {
-		return r, &RefusedError{"the last plan of the pack did not end"}
+		return r, &RefusedError{"the last plan in the evidence did not finish"}
 	}
 	return gates.Rehearsal{Pack: sum, Name: pack.Name, ClusterID: pack.ClusterID, Ended: *ended, Shape: pack.Shape}, nil
 }

@@ -90,10 +90,10 @@ func run(ctx context.Context, o Options) (err error) {
 		return interrupted(ctx, err)
 	}
 	defer func() { err = s.takeDown(ctx, o, err) }()
-	fmt.Fprintf(o.Stdout, "The page of this migration: %s\n\n", s.server.URL())
+	fmt.Fprintf(o.Stdout, "Dashboard: %s\n\n", s.server.URL())
 	err = s.migrate(ctx, o, begun)
 	if o.Keep && ctx.Err() == nil {
-		fmt.Fprintf(o.Stdout, "\nThe cluster (%s) and the page (%s) stay up until Ctrl-C.\n", s.cluster.Dir(), s.server.URL())
+		fmt.Fprintf(o.Stdout, "\nThe cluster (%s) and the dashboard (%s) keep running until you press Ctrl-C.\n", s.cluster.Dir(), s.server.URL())
 		<-ctx.Done()
 		return err
 	}
@@ -116,10 +116,10 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if err := f.follow(ctx, s.limit()+2*o.Soak); err != nil {
 		return s.withEvidence(ctx, o, err)
 	}
-	fmt.Fprintln(o.Stdout, "\nStopping ZooKeeper where it still runs, and reading every record of the workload back ...")
+	fmt.Fprintln(o.Stdout, "\nStopping ZooKeeper if it is still running, and reading back every record of the workload ...")
 	seen, err := s.look(ctx, o.Keep && !s.cfg.Journey())
 	if err != nil {
-		return s.withEvidence(ctx, o, fmt.Errorf("look at the result: %w", err))
+		return s.withEvidence(ctx, o, fmt.Errorf("verify the result: %w", err))
 	}
 	seen.Took, seen.Detour, seen.Double, seen.Found = time.Since(begun), back, s.double, s.found
 	if err := s.client.Evidence(ctx, Name, o.Out); err != nil {
@@ -146,7 +146,7 @@ func (s *stage) writeSoFar(ctx context.Context, o Options) error {
 	if err := s.client.Evidence(writing, Name, o.Out); err != nil {
 		return fmt.Errorf("write the evidence: %w", err)
 	}
-	fmt.Fprintf(o.Stdout, "\nEvidence of what was done so far: %s\n", o.Out)
+	fmt.Fprintf(o.Stdout, "\nEvidence so far: %s\n", o.Out)
 	return nil
 }
 

@@ -22,7 +22,7 @@ func TestWithoutJavaTheFolderStaysFreeForTheNextTry(t *testing.T) {
 	o := Defaults()
 	o.Out, o.Stdout, o.Stderr = t.TempDir(), logTo{t}, logTo{t}
 	for range 2 {
-		if err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "java 17 or later is missing") {
+		if err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "Java 17 or later, which") {
 			t.Fatalf("got %v", err)
 		}
 	}

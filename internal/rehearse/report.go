@@ -61,12 +61,12 @@ func (r *Report) judge(ctx context.Context, cause, ended error) error {
 	var block *BlockedError
 	switch broken := Broken(r.Promises); {
 	case cause != nil && ctx.Err() != nil:
-		r.Result, r.Why = Interrupted, "ended before its end; what was open was brought to a safe end"
-		r.ToDo = "the same command goes on"
-		return errors.Join(&interruptedError{cause: cause, text: r.Why + "; go on with: " + r.Again}, ended)
+		r.Result, r.Why = Interrupted, "interrupted; the current step was completed safely"
+		r.ToDo = "repeat the command to continue"
+		return errors.Join(&interruptedError{cause: cause, text: r.Why + "; continue with: " + r.Again}, ended)
 	case errors.As(cause, &block):
 		r.Result, r.Why, r.ToDo, r.Gates = Held, block.What, block.ToDo, standsStill(r.Status)
-		return errors.Join(fmt.Errorf("%w\nonce its cause is gone, go on with: %s", cause, r.Again), ended)
+		return errors.Join(fmt.Errorf("%w\nfix the cause, then continue with: %s", cause, r.Again), ended)
 	case cause != nil || ended != nil:
 		r.Result, r.Why = Failed, errors.Join(cause, ended).Error()
 		return errors.Join(cause, ended)

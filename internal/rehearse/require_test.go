@@ -94,10 +94,10 @@ func TestProductionWaitsForARehearsalOfTheSameShape(t *testing.T) {
 		t.Fatalf("it stands in %v (complete: %t), want load, complete: %v", s.Phase, s.PhaseComplete, err)
 	}
 	for says, change := range map[string]func(*gates.Rehearsal){
-		"migrations.yaml allows":             func(r *gates.Rehearsal) { r.Ended = r.Ended.Add(-2 * time.Hour) },
-		"which is not yet":                   func(r *gates.Rehearsal) { r.Ended = r.Ended.Add(2 * time.Hour) },
-		"Kafka 3.9.2 here, 3.9.1":            func(r *gates.Rehearsal) { r.Shape.KafkaVersion = "3.9.1" },
-		"brokers into mode kraft: not rehea": func(r *gates.Rehearsal) { r.Shape.Turns = r.Shape.Turns[:2] },
+		"migrations.yaml allows":                        func(r *gates.Rehearsal) { r.Ended = r.Ended.Add(-2 * time.Hour) },
+		"is in the future":                              func(r *gates.Rehearsal) { r.Ended = r.Ended.Add(2 * time.Hour) },
+		"runs Kafka 3.9.2, but the rehearsal ran 3.9.1": func(r *gates.Rehearsal) { r.Shape.KafkaVersion = "3.9.1" },
+		"brokers to mode kraft: not rehearsed":          func(r *gates.Rehearsal) { r.Shape.Turns = r.Shape.Turns[:2] },
 	} {
 		bad := good
 		change(&bad)
@@ -125,7 +125,7 @@ func TestAPackThatIsNotGreenIsNotRegistered(t *testing.T) {
 		t.Fatalf("%s: %v", r.Result, err)
 	}
 	var refused *RefusedError
-	if _, err := Registration(r.Folder); !errors.As(err, &refused) || !strings.Contains(err.Error(), "not done: load, hybrid, dual-write, finalize") {
+	if _, err := Registration(r.Folder); !errors.As(err, &refused) || !strings.Contains(err.Error(), "not completed: load, hybrid, dual-write, finalize") {
 		t.Errorf("a rehearsal of initial alone: %v", err)
 	}
 	path := filepath.Join(r.Folder, "evidence.json")

@@ -36,7 +36,7 @@ func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (
 	fmt.Fprintf(o.Stderr, "starting ZooKeeper and %d brokers of Kafka %s\n", o.Brokers, cmp.Or(o.From, o.Kafka))
 	dir, err := os.MkdirTemp("", "rehearsal-")
 	if err != nil {
-		return nil, fmt.Errorf("make the cluster's folder: %w", err)
+		return nil, fmt.Errorf("create the cluster directory: %w", err)
 	}
 	s := &stage{double: d}
 	s.cluster, err = lab.Start(ctx, s.labOptions(o, dir))
@@ -51,7 +51,7 @@ func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (
 			err = s.takeDown(ctx, o, interrupted(ctx, err))
 		}
 	}()
-	fmt.Fprintf(o.Stderr, "the cluster is up in %s\n", s.cluster.Dir())
+	fmt.Fprintf(o.Stderr, "the cluster is running in %s\n", s.cluster.Dir())
 	svc, err := s.openService(o, log)
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func build(ctx context.Context, o Options, d *double.Double, log *slog.Logger) (
 		s.route, err = outline(ctx, s.cfg, log)
 	}
 	if err == nil {
-		fmt.Fprintln(o.Stderr, "making the workload's topics")
+		fmt.Fprintln(o.Stderr, "creating the workload topics")
 		err = s.startWitness(ctx, o)
 	}
 	if err != nil {
@@ -103,7 +103,7 @@ func (s *stage) createTopic(ctx context.Context, o Options, topic string) error 
 		}
 		if time.Since(told) > 10*time.Second {
 			told = time.Now()
-			fmt.Fprintf(o.Stderr, "the brokers still make folders for their replicas; topic %s waits for %s: %v\n", topic, time.Since(begun).Round(time.Second), err)
+			fmt.Fprintf(o.Stderr, "the brokers are still creating replica directories; topic %s has waited for %s: %v\n", topic, time.Since(begun).Round(time.Second), err)
 		}
 		select {
 		case <-again.C:
@@ -170,7 +170,7 @@ func (s *stage) takeDown(ctx context.Context, o Options, cause error) error {
 	}
 	if cause != nil && !early {
 		s.cluster.MarkFailed()
-		fmt.Fprintf(o.Stderr, "the cluster's folder is kept: %s\n", s.cluster.Dir())
+		fmt.Fprintf(o.Stderr, "the cluster directory is kept: %s\n", s.cluster.Dir())
 	}
 	return errors.Join(append(errs, s.cluster.Close())...)
 }

@@ -46,12 +46,12 @@ func Promises(list []Promise) string {
 
 func verdict(broken []Promise) string {
 	if len(broken) == 0 {
-		return "All promises held"
+		return "All checks passed"
 	}
 	if len(broken) == 1 {
-		return "One promise did NOT hold"
+		return "1 check FAILED"
 	}
-	return fmt.Sprintf("%d promises did NOT hold", len(broken))
+	return fmt.Sprintf("%d checks FAILED", len(broken))
 }
 
 // times is a line for each plan and one for each step that takes time.
@@ -95,7 +95,7 @@ func (s Seen) stepName(st evidence.Step) string {
 	case plan.Backup:
 		return "backup"
 	case plan.Copy:
-		return "copy of the metadata"
+		return "metadata migration"
 	case plan.Elect:
 		return "preferred leaders"
 	case plan.SoakBegin:
@@ -164,7 +164,7 @@ func failovers(b *strings.Builder, p evidence.Pack) {
 	for _, d := range p.Drill.Runs {
 		name, dual := d.Kind+" drill of controller "+fmt.Sprint(d.Node), millis(d.DualWriteMS)
 		if d.Kind == baselineKind {
-			name, dual, baseline = fmt.Sprintf("before: ZooKeeper controller, broker %d", d.Node), "-", true
+			name, dual, baseline = fmt.Sprintf("baseline: ZooKeeper-mode controller, broker %d", d.Node), "-", true
 		}
 		result := "passed"
 		if d.Kind == baselineKind {
@@ -176,7 +176,7 @@ func failovers(b *strings.Builder, p evidence.Pack) {
 		fmt.Fprintf(w, "  %s\t%s\t%s\t%s\t%s\n", name, millis(d.LeaderMS), millis(d.UnavailableMS), dual, result)
 	}
 	if !baseline {
-		fmt.Fprintln(w, "  before: ZooKeeper controller\tnot measured\t\t\t")
+		fmt.Fprintln(w, "  baseline: ZooKeeper-mode controller\tnot measured\t\t\t")
 	}
 	_ = w.Flush() // a strings.Builder takes everything
 	b.WriteString("\n")
@@ -184,7 +184,7 @@ func failovers(b *strings.Builder, p evidence.Pack) {
 
 func millis(ms *int64) string {
 	if ms == nil {
-		return "not seen"
+		return "not observed"
 	}
 	return fmt.Sprintf("%.2fs", float64(*ms)/1000)
 }
@@ -198,10 +198,10 @@ func records(b *strings.Builder, s Seen) {
 	}
 	fmt.Fprintf(b, "Records: %s", all)
 	if verified == nil {
-		b.WriteString(" (the canary's not counted: they were not verified)")
+		b.WriteString(" (excluding the canary's, which were not verified)")
 	}
 	c := s.Pack.Canary
 	produce := max(s.Stats.LongestStall, time.Duration(c.LongestStallMS*float64(time.Millisecond)))
 	metadata := max(s.Stats.LongestMetadataStall, time.Duration(c.LongestMetadataStallMS*float64(time.Millisecond)))
-	fmt.Fprintf(b, "; %d failed to be sent\nLongest stall a client felt: produce %s, metadata write %s\n\n", s.Stats.Failed, seconds(produce), seconds(metadata))
+	fmt.Fprintf(b, "; %d failed to send\nLongest client stall: produce %s, metadata write %s\n\n", s.Stats.Failed, seconds(produce), seconds(metadata))
 }

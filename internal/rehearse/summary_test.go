@@ -115,23 +115,23 @@ func TestEveryPromiseIsBrokenByWhatBreaksIt(t *testing.T) {
 		{"all went well", func(*Seen) {}, ""},
 		{"a broker runs in migration mode", func(s *Seen) { s.Nodes[0].KRaft = false }, "every broker runs in KRaft mode"},
 		{"a broker is down", func(s *Seen) { s.Nodes[0].Running = false }, "every broker runs in KRaft mode"},
-		{"nothing is known of brokers", func(s *Seen) { s.Nodes[0].Role = "" }, "there is none"},
+		{"nothing is known of brokers", func(s *Seen) { s.Nodes[0].Role = "" }, "no such node"},
 		{"a controller is still at MIGRATION", func(s *Seen) { s.Nodes[1].State = cluster.StateMigration }, "every controller is at POST_MIGRATION"},
-		{"a controller logged no state", func(s *Seen) { s.Nodes[1].State = "" }, "none at all"},
-		{"nothing is accepted without ZooKeeper", func(s *Seen) { s.Alone = Alone{Why: "no answer"} }, "serves without ZooKeeper"},
-		{"records flow without ZooKeeper, metadata writes do not", func(s *Seen) { s.Alone.Writes = 0 }, "serves without ZooKeeper"},
+		{"a controller logged no state", func(s *Seen) { s.Nodes[1].State = "" }, "none"},
+		{"nothing is accepted without ZooKeeper", func(s *Seen) { s.Alone = Alone{Why: "no answer"} }, "works without ZooKeeper"},
+		{"records flow without ZooKeeper, metadata writes do not", func(s *Seen) { s.Alone.Writes = 0 }, "works without ZooKeeper"},
 		{"one record is lost", func(s *Seen) { s.Witness.ReadBack, s.Witness.Lost = 7999, 1 }, "8000 acknowledged, 7999 read back, 1 lost"},
 		{"no record was acknowledged", func(s *Seen) { s.Witness = canary.Verification{} }, "record of the workload"},
-		{"records went by retention before they could be read", func(s *Seen) { s.Witness.Expired = 4 }, "4 deleted by retention"},
-		{"the canary was never verified", func(s *Seen) { s.Pack.Steps = s.Pack.Steps[:len(s.Pack.Steps)-1] }, "no whole verification"},
+		{"records went by retention before they could be read", func(s *Seen) { s.Witness.Expired = 4 }, "4 already deleted by retention"},
+		{"the canary was never verified", func(s *Seen) { s.Pack.Steps = s.Pack.Steps[:len(s.Pack.Steps)-1] }, "no complete verification"},
 		{"a broker was restarted a third time", func(s *Seen) { s.Nodes[0].Starts = 4 }, "broker 1: 3 restarts"},
 		{"a broker was restarted once", func(s *Seen) { s.Nodes[0].Starts = 2 }, "broker 1: 1 restarts"},
 		{"a drilled controller was started once more than needed", func(s *Seen) { s.Nodes[1].Starts = 5 }, "controller 3001: 4 restarts with 2 drills"},
-		{"the crash drill did not pass", func(s *Seen) { s.Pack.Drill.Runs[2].Passed = false; s.Pack.Drill.Runs[2].Why = "too long" }, "did not pass: too long"},
+		{"the crash drill did not pass", func(s *Seen) { s.Pack.Drill.Runs[2].Passed = false; s.Pack.Drill.Runs[2].Why = "too long" }, "failed: too long"},
 		{"the crash drill did not run", func(s *Seen) { s.Pack.Drill.Runs = s.Pack.Drill.Runs[:2]; s.Nodes[1].Starts = 3 }, "crash failover drill"},
-		{"the soak was not whole", func(s *Seen) { s.Pack.Soak.ElapsedSeconds = 19.5 }, "no whole soak"},
-		{"finalize was approved without the name", func(s *Seen) { ref(s).Confirmed = "" }, `the name typed was ""`},
-		{"finalize was approved before the soak ended", func(s *Seen) { ref(s).ApprovedAt = start }, "the soak was not done"},
+		{"the soak was not whole", func(s *Seen) { s.Pack.Soak.ElapsedSeconds = 19.5 }, "the journal has"},
+		{"finalize was approved without the name", func(s *Seen) { ref(s).Confirmed = "" }, `the confirmation was ""`},
+		{"finalize was approved before the soak ended", func(s *Seen) { ref(s).ApprovedAt = start }, "the soak was not complete"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := whole(t)
@@ -147,7 +147,7 @@ func TestEveryPromiseIsBrokenByWhatBreaksIt(t *testing.T) {
 				t.Errorf("broken: %+v, want one with %q", broken, c.want)
 			}
 			text := Summary(s, Judge(s), "/out")
-			if strings.Contains(text, "All promises held") || !strings.Contains(text, "BROKEN  "+broken[0].Text) {
+			if strings.Contains(text, "All checks passed") || !strings.Contains(text, "BROKEN  "+broken[0].Text) {
 				t.Errorf("the summary hides it:\n%s", text)
 			}
 		})
@@ -156,13 +156,13 @@ func TestEveryPromiseIsBrokenByWhatBreaksIt(t *testing.T) {
 
 func TestTheSummarySaysWhatWasMeasured(t *testing.T) {
 	s := whole(t)
-	want := `All promises held: Kafka 3.9.2, cluster abc, in 02:30
+	want := `All checks passed: Kafka 3.9.2, cluster abc, in 02:30
 
 Time                                               took   stop  start  gates
   load, enter migration mode                       6.0s
     broker 1                                       4.0s   1.0s   1.0s   2.0s
-    copy of the metadata                           2.0s
-  dual-write, soak and drill                       8.0s
+    metadata migration                             2.0s
+  dual-write, soak and drills                      8.0s
     soak gates pass                                2.0s
     clean drill                                    2.0s
     crash drill                                    2.0s
@@ -171,13 +171,13 @@ Time                                               took   stop  start  gates
     controller 3001                                4.0s   1.0s   1.0s   2.0s
     records read back, canary topic deleted        3.0s
 
-Controller failover                       new leader  metadata writes  dual write  result
-  before: ZooKeeper controller, broker 1  0.04s       0.31s            -           measured
-  clean drill of controller 3001          0.24s       0.70s            1.02s       passed
-  crash drill of controller 3001          3.40s       3.90s            3.60s       passed
+Controller failover                              new leader  metadata writes  dual write  result
+  baseline: ZooKeeper-mode controller, broker 1  0.04s       0.31s            -           measured
+  clean drill of controller 3001                 0.24s       0.70s            1.02s       passed
+  crash drill of controller 3001                 3.40s       3.90s            3.60s       passed
 
-Records: 8900 acknowledged, 8900 read back, 0 lost; 0 failed to be sent
-Longest stall a client felt: produce 5.4s, metadata write 2.0s
+Records: 8900 acknowledged, 8900 read back, 0 lost; 0 failed to send
+Longest client stall: produce 5.4s, metadata write 2.0s
 `
 	got, _, _ := strings.Cut(Summary(s, Judge(s), "/out"), "\nPromises\n")
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -63,7 +63,7 @@ func (t *timeline) drilled(now time.Time, s status.Status) []string {
 		d := s.Drill.Runs[t.drills]
 		name := fmt.Sprintf("%s drill of controller %d", d.Kind, d.Node)
 		if d.Kind == baselineKind {
-			name = fmt.Sprintf("failover of the ZooKeeper controller, broker %d", d.Node)
+			name = fmt.Sprintf("failover of the ZooKeeper-mode controller, broker %d", d.Node)
 		}
 		text := fmt.Sprintf("%s: new leader after %s, metadata writes after %s", name, millis(d.LeaderMS), millis(d.UnavailableMS))
 		if d.DualWriteMS != nil {
@@ -145,7 +145,7 @@ func left(s status.Status) string {
 	if s.RunStatus != status.Executing || s.ETASeconds == nil || *s.ETASeconds < 1 {
 		return ""
 	}
-	return fmt.Sprintf("  (about %s left of this plan)", clock(time.Duration(*s.ETASeconds*float64(time.Second))))
+	return fmt.Sprintf("  (about %s left in this plan)", clock(time.Duration(*s.ETASeconds*float64(time.Second))))
 }
 
 // clock is minutes and seconds.

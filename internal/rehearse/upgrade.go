@@ -33,7 +33,7 @@ var (
 func (o *Options) journey() error {
 	if o.From == "" && o.To == "" {
 		if o.Route != "" {
-			return usage("--route belongs to --from")
+			return usage("--route requires --from")
 		}
 		return nil
 	}
@@ -41,11 +41,11 @@ func (o *Options) journey() error {
 	o.Route = cmp.Or(o.Route, config.Documented)
 	switch {
 	case !journeyFrom.MatchString(o.From):
-		return usage("--from %q: want a version of Kafka from 3.6 to 3.9, such as 3.7.2", o.From)
+		return usage("--from %q: use a Kafka version from 3.6 to 3.9, such as 3.7.2", o.From)
 	case !journeyTo.MatchString(o.To):
-		return usage("--to %q: want 3.9, 4.1, or a later 4.x with all three numbers; a phase belongs to --config", o.To)
+		return usage("--to %q: use 3.9, 4.1, or a later 4.x as major.minor.patch; a phase is valid only with --config", o.To)
 	case o.Route != config.Documented && o.Route != config.Express:
-		return usage("--route %q: want documented or express", o.Route)
+		return usage("--route %q: use documented or express", o.Route)
 	case cluster.Series(o.To) == cluster.Bridge:
 		o.Kafka = o.To
 	}
@@ -121,15 +121,15 @@ func (j *Journey) promises(s Seen) []Promise {
 		}
 		return ""
 	}
-	asPlanned := fmt.Sprintf("each broker was restarted %d times, as the plan of the route %s said", j.Route.BrokerRestarts, j.Route.Name)
+	asPlanned := fmt.Sprintf("each broker was restarted %d times, as planned for the route %s", j.Route.BrokerRestarts, j.Route.Name)
 	if len(extra) > 0 {
-		asPlanned += ", and twice more for each restart that was taken back"
+		asPlanned += ", plus twice for each reverted restart"
 	}
 	return []Promise{
 		everyNode(s, cluster.Broker, "every broker runs Kafka "+j.To, version),
 		everyNode(s, cluster.Controller, "every controller runs Kafka "+j.To, version),
 		everyNode(s, cluster.Broker, asPlanned, restarts),
-		{Text: "the journey stopped ZooKeeper", Kept: len(j.ZooKeeper) == 0, Seen: "still running: " + orText(strings.Join(j.ZooKeeper, ", "), "none")},
+		{Text: "ZooKeeper was decommissioned", Kept: len(j.ZooKeeper) == 0, Seen: "still running: " + orText(strings.Join(j.ZooKeeper, ", "), "none")},
 	}
 }
 
@@ -167,6 +167,6 @@ func (d *detour) downgrade(f *follower, now status.Status) (busy bool) {
 		return true
 	}
 	d.ended = true
-	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "back on the former software; forward again"))
+	fmt.Fprintln(f.out, f.timeline.say(time.Now(), now, "reverted to the previous Kafka version; upgrading again"))
 	return false
 }

@@ -22,7 +22,7 @@ func (a argvFiles) whyUnwritten(ctx context.Context, at string, need int, compla
 	case err != nil:
 		return fmt.Errorf("%w: %w", complaint, err)
 	case !folder.exists:
-		return fmt.Errorf("folder %s: %w", dir, fs.ErrNotExist)
+		return fmt.Errorf("directory %s: %w", dir, fs.ErrNotExist)
 	case !folder.mode.IsDir():
 		return fmt.Errorf("%s: %w", dir, syscall.ENOTDIR)
 	case a.readOnly(ctx, dir):
@@ -92,12 +92,12 @@ func (a argvFiles) may(ctx context.Context, what, at string) bool {
 func failure(name string, r execResult) error {
 	text := plain(r.stderr)
 	if r.exit == Killed {
-		return fmt.Errorf("%s was killed, as all in a container that ends: %w", name, ErrLost)
+		return fmt.Errorf("%s was killed because its container exited: %w", name, ErrLost)
 	}
 	if text == "" {
-		return fmt.Errorf("%s exited %d and said nothing", name, r.exit)
+		return fmt.Errorf("%s exited with code %d and no output", name, r.exit)
 	}
-	return fmt.Errorf("%s exited %d: %s", name, r.exit, text)
+	return fmt.Errorf("%s exited with code %d: %s", name, r.exit, text)
 }
 
 // plain makes a complaint fit for a message: its last lines, as one.

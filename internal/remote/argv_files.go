@@ -47,7 +47,7 @@ func (a argvFiles) resolve(ctx context.Context, at string) (string, error) {
 		}
 	}
 	if r.exit != 0 || !whole || !path.IsAbs(target) || strings.ContainsRune(target, '\n') {
-		return "", fmt.Errorf("its links cannot be followed: %w", failure("readlink", r))
+		return "", fmt.Errorf("cannot resolve its symlinks: %w", failure("readlink", r))
 	}
 	return target, nil
 }
@@ -115,7 +115,7 @@ func (a argvFiles) private(ctx context.Context, prefix string) (string, error) {
 	}
 	at, whole := strings.CutSuffix(string(r.stdout), "\n")
 	if !whole || len(at) != len(prefix)+len(random) || !strings.HasPrefix(at, prefix) {
-		return "", fmt.Errorf("mktemp answers %q", plain(string(r.stdout)))
+		return "", fmt.Errorf("mktemp printed %q", plain(string(r.stdout)))
 	}
 	return at, nil
 }
@@ -125,7 +125,7 @@ func (a argvFiles) own(ctx context.Context, at string, as model) error {
 	owner := strconv.Itoa(as.uid) + ":" + strconv.Itoa(as.gid)
 	if as.keep { // a change to the same owner is allowed to everybody
 		if err := a.do(ctx, at, nil, "chown", owner, at); err != nil {
-			return fmt.Errorf("keep its owner %s: %w", owner, err)
+			return fmt.Errorf("preserve its owner %s: %w", owner, err)
 		}
 	} else if _, err := a.run(ctx, nil, maxPath, "chown", owner, at); err != nil {
 		return err // an exit code only says that it stays with us
@@ -144,13 +144,13 @@ func (a argvFiles) write(ctx context.Context, at string, data []byte) error {
 		return fmt.Errorf("read back: %w", err)
 	}
 	if !bytes.Equal(got, data) {
-		return fmt.Errorf("%d bytes were sent and %d are there: %w", len(data), len(got), errNotPassed)
+		return fmt.Errorf("%d bytes were sent, but %d arrived: %w", len(data), len(got), errNotPassed)
 	}
 	return nil
 }
 
 // errNotPassed is content that did not arrive as it was sent.
-var errNotPassed = errors.New("the way to the node does not pass standard input on whole (docker and kubectl need exec -i, without -t)")
+var errNotPassed = errors.New("the access command does not pass standard input through (docker and kubectl need exec -i, without -t)")
 
 // rename believes no exit code but 0: a connection that breaks after the rename
 // ends kubectl and docker with an error too. It was done if the first name is
@@ -238,7 +238,7 @@ func (a argvFiles) whyUnread(ctx context.Context, at string, offset int64, r exe
 	case !e.exists:
 		return fs.ErrNotExist
 	case offset > e.size:
-		return fmt.Errorf("it was cut to %d bytes while it was read", e.size)
+		return fmt.Errorf("it was truncated to %d bytes while it was being read", e.size)
 	}
 	if a.may(ctx, "-r", at) {
 		return failure("reading", r)

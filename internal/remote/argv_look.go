@@ -58,7 +58,7 @@ func entered(dir string) string { return strings.TrimSuffix(dir, "/") + "/." }
 func (a argvFiles) stat(ctx context.Context, paths []string) (map[string]entry, error) {
 	for _, p := range paths {
 		if !path.IsAbs(p) || strings.ContainsAny(p, "\n\x00") || len(p) >= maxPath {
-			return nil, fmt.Errorf("%q is no absolute path in one line", plain(p))
+			return nil, fmt.Errorf("%q is not a single-line absolute path", plain(p))
 		}
 	}
 	argv := append([]string{"stat", "-L", "-c", statFormat}, paths...)
@@ -104,10 +104,10 @@ func (a argvFiles) unseen(ctx context.Context, at string) (entry, error) {
 		case !e.mode.IsDir():
 			return entry{err: fmt.Errorf("%s: %w", dir, syscall.ENOTDIR)}, nil
 		default:
-			return entry{err: fmt.Errorf("%s may not be entered: %w", dir, fs.ErrPermission)}, nil
+			return entry{err: fmt.Errorf("cannot traverse %s: %w", dir, fs.ErrPermission)}, nil
 		}
 	}
-	return entry{}, errors.New("its folder came or became open this moment")
+	return entry{}, errors.New("its directory was created or became accessible during the read")
 }
 
 // ancestors are the folders on the way to a path, the root first.
@@ -125,20 +125,20 @@ func parseStat(line string) (name string, e entry, err error) {
 	line, whole := strings.CutSuffix(line, "\n")
 	fields := strings.SplitN(line, " ", 8)
 	if strings.HasSuffix(line, "\r") {
-		return "", e, errors.New("the way to the node gives its commands a terminal, which changes what they say: leave -t out")
+		return "", e, errors.New("the access command allocates a terminal, which alters the output of commands: remove -t")
 	}
 	if !whole || len(fields) != 8 {
-		return "", e, fmt.Errorf("stat answers %q", plain(line))
+		return "", e, fmt.Errorf("stat printed %q", plain(line))
 	}
 	mode, err := strconv.ParseUint(fields[0], 16, 32)
 	if err != nil {
-		return "", e, fmt.Errorf("stat answers %q", plain(line))
+		return "", e, fmt.Errorf("stat printed %q", plain(line))
 	}
 	var n [6]int64
 	for i := range n {
 		v, err := strconv.ParseUint(fields[i+1], 10, 64)
 		if err != nil {
-			return "", e, fmt.Errorf("stat answers %q", plain(line))
+			return "", e, fmt.Errorf("stat printed %q", plain(line))
 		}
 		n[i] = int64(v)
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // ErrTooLarge is a file above the bound of a whole read.
-var ErrTooLarge = errors.New("file is larger than may be read whole")
+var ErrTooLarge = errors.New("the file exceeds the size limit")
 
 // ErrNotRegular is a path that is no regular file.
 var ErrNotRegular = errors.New("not a regular file")
@@ -18,7 +18,7 @@ var ErrInDoubt = errors.New("the write may or may not have happened")
 
 // ErrNoAnswer is a way to a node that runs, but does not lead there just now, as
 // to a container that is gone.
-var ErrNoAnswer = errors.New("the node does not answer")
+var ErrNoAnswer = errors.New("the node is unreachable")
 
 // NotStartedError is a command that certainly had no effect.
 type NotStartedError struct {
@@ -52,7 +52,7 @@ type StillRunningError struct {
 
 func (e *StillRunningError) Error() string {
 	if e.PID == 0 {
-		return fmt.Sprintf("run %s: it may still run: %v", strings.Join(e.Argv, " "), e.Err)
+		return fmt.Sprintf("run %s: it may still be running: %v", strings.Join(e.Argv, " "), e.Err)
 	}
 	return fmt.Sprintf("run %s: still running as process %d: %v", strings.Join(e.Argv, " "), e.PID, e.Err)
 }
@@ -69,7 +69,7 @@ type ChangedError struct {
 }
 
 func (e *ChangedError) Error() string {
-	return fmt.Sprintf("write %s: expected %s, found %s; somebody else changed it", e.Path, named(e.Want), named(e.Got))
+	return fmt.Sprintf("write %s: expected %s, found %s; the file was modified outside migrator", e.Path, named(e.Want), named(e.Got))
 }
 
 func named(hash string) string {

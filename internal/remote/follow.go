@@ -215,7 +215,7 @@ func (f *followed) started(ctx context.Context) (io.ReadCloser, error) {
 		}
 		return nil, f.err
 	case <-ctx.Done():
-		err := &NotStartedError{Argv: f.argv, Err: fmt.Errorf("the node did not begin it in time: %w", ctx.Err())}
+		err := &NotStartedError{Argv: f.argv, Err: fmt.Errorf("the node did not start it in time: %w", ctx.Err())}
 		return nil, errors.Join(err, f.Close())
 	}
 }
@@ -231,7 +231,7 @@ func (f *followed) finish(err error) {
 	case err != nil:
 		f.err = fmt.Errorf("%s: %w", f.argv[0], err)
 	case f.closed:
-		f.err = fmt.Errorf("%s ended because its standard input was closed: a way such as docker exec or kubectl exec needs -i", f.argv[0])
+		f.err = fmt.Errorf("%s exited because its standard input was closed: docker exec and kubectl exec need -i", f.argv[0])
 	case f.exit != nil:
 		complaint := f.complaint.text()
 		if f.redact != nil {
@@ -239,7 +239,7 @@ func (f *followed) finish(err error) {
 		}
 		f.err = failure(f.argv[0], execResult{exit: *f.exit, stderr: complaint})
 	default:
-		f.err = fmt.Errorf("%s: the way to the node ended", f.argv[0])
+		f.err = fmt.Errorf("%s: the connection to the node was closed", f.argv[0])
 	}
 	_ = f.out.CloseWithError(f.err) // never fails
 	close(f.over)
@@ -256,7 +256,7 @@ func (f *followed) Close() error {
 	case <-f.over:
 		return nil
 	case <-time.After(endLimit):
-		return fmt.Errorf("end %s: it does not end", strings.Join(f.argv, " "))
+		return fmt.Errorf("stop %s: it does not exit", strings.Join(f.argv, " "))
 	}
 }
 

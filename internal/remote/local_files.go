@@ -39,7 +39,7 @@ func (osFiles) look(ctx context.Context, paths ...string) ([]entry, error) {
 func entryOf(info fs.FileInfo) entry {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
-		return entry{err: errors.New("the file has no identity")}
+		return entry{err: errors.New("the file has no inode number")}
 	}
 	return entry{exists: true, mode: info.Mode(), size: info.Size(), mtime: info.ModTime(),
 		device: uint64(stat.Dev), inode: stat.Ino, uid: int(stat.Uid), gid: int(stat.Gid)}
@@ -111,7 +111,7 @@ func allNames(dir *os.File) ([]string, error) {
 			return nil, err
 		}
 	}
-	return nil, fmt.Errorf("folder %s has too many files: %w", dir.Name(), ErrTooLarge)
+	return nil, fmt.Errorf("directory %s has too many files: %w", dir.Name(), ErrTooLarge)
 }
 
 func (osFiles) create(ctx context.Context, prefix string, data []byte, as model) (string, error) {
@@ -127,7 +127,7 @@ func (osFiles) create(ctx context.Context, prefix string, data []byte, as model)
 
 func fill(f *os.File, data []byte, as model) error {
 	if err := f.Chown(as.uid, as.gid); err != nil && as.keep {
-		return fmt.Errorf("keep its owner %d:%d: %w", as.uid, as.gid, bare(err))
+		return fmt.Errorf("preserve its owner %d:%d: %w", as.uid, as.gid, bare(err))
 	}
 	if err := f.Chmod(as.mode.Perm()); err != nil {
 		return err
@@ -199,4 +199,4 @@ func done(ctx context.Context, work func() error) error {
 }
 
 // errLeft marks work that was left behind while it ran.
-var errLeft = errors.New("no answer in time")
+var errLeft = errors.New("timed out")

@@ -53,7 +53,7 @@ func (l *Local) Run(ctx context.Context, argv []string) (Result, error) {
 
 func startable(ctx context.Context, argv []string) error {
 	if len(argv) == 0 || argv[0] == "" {
-		return errors.New("empty argv")
+		return errors.New("empty command")
 	}
 	return ctx.Err()
 }

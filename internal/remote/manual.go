@@ -11,7 +11,7 @@ import (
 
 // ErrByHand is an effect on a node that only a person may have: nothing is run
 // or written there.
-var ErrByHand = errors.New("a person does this by hand")
+var ErrByHand = errors.New("this action must be performed manually")
 
 // Manual is a node that a person drives. What can be read of it are the copies
 // that this person puts into a folder on this machine, each below its path on
@@ -68,11 +68,11 @@ func (m *Manual) Stat(ctx context.Context, path string) (Info, error) {
 // mistyped one must not look like a node without files.
 func (m *Manual) at(ctx context.Context, path string) (string, error) {
 	if !filepath.IsAbs(path) || strings.Contains(path, "..") {
-		return "", fmt.Errorf("%s: not a plain absolute path", path)
+		return "", fmt.Errorf("%s: not a clean absolute path", path)
 	}
 	folder, err := m.local.Stat(ctx, m.dir)
 	if err == nil && !folder.Dir {
-		err = fmt.Errorf("the folder for the copies of the node's files: %w", fs.ErrInvalid)
+		err = fmt.Errorf("the `access.files` directory: %w", fs.ErrInvalid)
 		if !folder.Exists {
 			err = errNoFolder
 		}
@@ -90,4 +90,4 @@ func (m *Manual) at(ctx context.Context, path string) (string, error) {
 	return below, nil
 }
 
-var errNoFolder = errors.New("does not exist: create it and put the copies of the node's files into it")
+var errNoFolder = errors.New("does not exist: create it and copy the node's files into it")

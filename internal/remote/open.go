@@ -11,7 +11,7 @@ import (
 func Open(access config.Access) (Node, error) {
 	open, ok := openers[access.Kind]
 	if !ok {
-		return nil, fmt.Errorf("access kind %q is unknown: want %s", access.Kind, config.AccessKindList())
+		return nil, fmt.Errorf("unknown access kind %q: use %s", access.Kind, config.AccessKindList())
 	}
 	return open(access)
 }

@@ -73,13 +73,13 @@ func newStream(dir string) (*stream, error) {
 	fresh, path := filepath.Join(dir, "new-"+name), filepath.Join(dir, "output-"+name)
 	f, err := os.OpenFile(fresh, os.O_RDWR|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("make an output file: %w", err)
+		return nil, fmt.Errorf("create an output file: %w", err)
 	}
 	if err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
 		err = os.Rename(fresh, path)
 	}
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("make an output file: %w", err), f.Close(), os.Remove(fresh))
+		return nil, errors.Join(fmt.Errorf("create an output file: %w", err), f.Close(), os.Remove(fresh))
 	}
 	return &stream{file: f, path: path}, nil
 }
@@ -195,7 +195,7 @@ func sweep(dir string) error {
 			continue
 		}
 		if err := sweepFile(filepath.Join(dir, e.Name())); err != nil && !errors.Is(err, os.ErrNotExist) {
-			return fmt.Errorf("sweep output file %s: %w", e.Name(), err)
+			return fmt.Errorf("remove output file %s: %w", e.Name(), err)
 		}
 	}
 	return nil
@@ -228,15 +228,15 @@ func outputDir(dir string) (string, error) {
 		dir = filepath.Join(os.TempDir(), "migrator-output-"+strconv.Itoa(os.Getuid()))
 	}
 	if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, os.ErrExist) {
-		return "", fmt.Errorf("make the folder of outputs: %w", err)
+		return "", fmt.Errorf("create the output directory: %w", err)
 	}
 	info, err := os.Lstat(dir)
 	if err != nil {
-		return "", fmt.Errorf("make the folder of outputs: %w", err)
+		return "", fmt.Errorf("create the output directory: %w", err)
 	}
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok || !info.IsDir() || int(stat.Uid) != os.Getuid() || info.Mode().Perm()&0o077 != 0 {
-		return "", fmt.Errorf("folder of outputs %s: must be a folder of this user with mode 0700", dir)
+		return "", fmt.Errorf("output directory %s: must be a directory owned by this user with mode 0700", dir)
 	}
 	return dir, nil
 }

@@ -12,7 +12,7 @@ type Process struct {
 }
 
 // errNoProcess is a node whose process does not show.
-var errNoProcess = errors.New("no single Java process runs Kafka with this properties file")
+var errNoProcess = errors.New("did not find exactly one Kafka process with this properties file")
 
 // Find looks for the one process that runs Kafka with a properties file.
 func (w *Watched) Find(ctx context.Context, properties string) (Process, error) {

@@ -56,11 +56,11 @@ func sendable(ctx context.Context, argv []string) error {
 		return err
 	}
 	if strings.HasPrefix(argv[0], "-") {
-		return fmt.Errorf("%q is no program", argv[0])
+		return fmt.Errorf("%q is not a program", argv[0])
 	}
 	for _, a := range argv {
 		if strings.ContainsRune(a, 0) {
-			return errors.New("an argument holds a NUL byte")
+			return errors.New("an argument contains a NUL byte")
 		}
 	}
 	return nil
@@ -74,18 +74,18 @@ func (o overSSH) refusal(program string, ended sshlink.Ended, stderr *markedStre
 	case said == "" && ended.Exit == 127:
 		return fmt.Errorf("%s %s: %w", program, where, exec.ErrNotFound)
 	case len(o.become) > 0 && said != "" && !strings.Contains(said, path.Base(o.become[0])):
-		return fmt.Errorf("neither the login shell nor %s %s ran anything, exit %d: %q", o.become[0], where, ended.Exit, said)
+		return fmt.Errorf("neither the login shell nor %s %s ran the command (exit code %d): %q", o.become[0], where, ended.Exit, said)
 	case len(o.become) > 0 && ended.Exit != 127:
 		user := o.way.User
 		if user == "" {
 			user = "the login user"
 		}
-		return &BecomeError{fmt.Errorf("%s %s refuses: %q. Let %s use it without a password and without a terminal, in a file of /etc/sudoers.d there: %s ALL=(ALL) NOPASSWD: ALL",
+		return &BecomeError{fmt.Errorf("%s %s denied the command: %q. Allow %s to use it without a password or a terminal, in a file under /etc/sudoers.d on that host: %s ALL=(ALL) NOPASSWD: ALL",
 			o.become[0], where, said, user, strings.ReplaceAll(user, "the login user", "USER"))}
 	case said == "":
-		return fmt.Errorf("the login shell %s ran nothing and exited %d", where, ended.Exit)
+		return fmt.Errorf("the login shell %s did not run the command and exited with code %d", where, ended.Exit)
 	}
-	return fmt.Errorf("the login shell %s ran nothing and exited %d: %q", where, ended.Exit, said)
+	return fmt.Errorf("the login shell %s did not run the command and exited with code %d: %q", where, ended.Exit, said)
 }
 
 // Run starts argv on the host. It outlives the connection; see relayScript. A
@@ -113,7 +113,7 @@ func (s *SSH) Run(ctx context.Context, argv []string) (Result, error) {
 	case !c.stderr.began:
 		return Result{}, &NotStartedError{Argv: s.redacted(argv), Err: s.way.refusal(argv[0], ended, c.stderr)}
 	}
-	return result, fmt.Errorf("run %s: the shell on %s ended (exit %d) before it told how the command did", strings.Join(s.redacted(argv), " "), s.way.way.Host, ended.Exit)
+	return result, fmt.Errorf("run %s: the shell on %s exited (code %d) before it reported the command's result", strings.Join(s.redacted(argv), " "), s.way.way.Host, ended.Exit)
 }
 
 func (s *SSH) redacted(argv []string) []string { return redactedArgv(argv, s.Redact) }

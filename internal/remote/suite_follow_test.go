@@ -131,7 +131,7 @@ func testFollow(t *testing.T, node Node) {
 				t.Errorf("line %q", got)
 			}
 			_, err := lines.ReadString('\n')
-			if err == nil || errors.Is(err, io.EOF) || !strings.Contains(err.Error(), "exited 7") || !strings.Contains(err.Error(), "No journal files were opened") {
+			if err == nil || errors.Is(err, io.EOF) || !strings.Contains(err.Error(), "exited with code 7") || !strings.Contains(err.Error(), "No journal files were opened") {
 				t.Errorf("end %v", err)
 			}
 		}
@@ -164,7 +164,7 @@ func testFollow(t *testing.T, node Node) {
 func TestAFollowBehindAWrapperWithoutStandardInput(t *testing.T) {
 	t.Parallel()
 	lines, _ := follow(t, NewWrapper([]string{"sh", "-c", `exec "$@" </dev/null`, "-"}, nil), []string{"sleep", "300"})
-	if _, err := lines.ReadString('\n'); err == nil || !strings.Contains(err.Error(), "needs -i") {
+	if _, err := lines.ReadString('\n'); err == nil || !strings.Contains(err.Error(), "need -i") {
 		t.Errorf("error %v", err)
 	}
 }

@@ -147,10 +147,10 @@ func (t *tailing) around(ctx context.Context, where sibling) (before, chunk []by
 }
 
 // errShort is an answer whose end was lost on the way.
-var errShort = errors.New("less of the file came than it has")
+var errShort = errors.New("received fewer bytes than the file contains")
 
 // errMoved is a file that another one took the path of while it was read.
-var errMoved = errors.New("the file was renamed while it was read")
+var errMoved = errors.New("the file was renamed while it was being read")
 
 // take appends whole lines from the cursor to Data. In a renamed file the last
 // line is whole even without its newline: nobody writes there any more.

@@ -110,7 +110,7 @@ func (w *watcher) ask(ctx context.Context, format string, args ...any) reply {
 	return r
 }
 
-var errUnwatched = errors.New("nobody watches the node")
+var errUnwatched = errors.New("no watcher is running on the node")
 
 func exchange(to io.Writer, from *bufio.Reader, question string) reply {
 	if _, err := io.WriteString(to, question+"\n"); err != nil {
@@ -139,7 +139,7 @@ func (w *watcher) close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), answerLimit+beginLimit)
 	defer cancel()
 	if err := w.take(ctx); err != nil {
-		return fmt.Errorf("end the watcher: %w", err)
+		return fmt.Errorf("stop the watcher: %w", err)
 	}
 	defer w.giveBack()
 	w.over = true

@@ -52,7 +52,7 @@ func (w *Wrapper) Run(ctx context.Context, argv []string) (Result, error) {
 		return r, err
 	}
 	if err := w.answers(ctx); err != nil {
-		return r, fmt.Errorf("run %s: exit %d, which may be the way's own: %w: %w", strings.Join(w.local.redacted(argv), " "), r.Exit, ErrLost, err)
+		return r, fmt.Errorf("run %s: exit code %d, which may come from the access command itself: %w: %w", strings.Join(w.local.redacted(argv), " "), r.Exit, ErrLost, err)
 	}
 	if absent(ctx, w.on, argv[0], r.Exit) {
 		return Result{}, &NotStartedError{Argv: w.local.redacted(argv), Err: fmt.Errorf("no such program on the node: %w: %s", fs.ErrNotExist, plain(r.Stderr))}
@@ -85,9 +85,9 @@ func (w *Wrapper) answers(ctx context.Context) error {
 	case err != nil:
 		return err
 	case r.exit != 0:
-		return fmt.Errorf("no command comes through: %w", failure("echo", r))
+		return fmt.Errorf("the access command cannot run commands: %w", failure("echo", r))
 	case string(r.stdout) != token+"\n":
-		return fmt.Errorf("no command comes through as it is: echo of %q answers %q", token, w.on.shown(plain(string(r.stdout))))
+		return fmt.Errorf("the access command alters commands: echo %q printed %q", token, w.on.shown(plain(string(r.stdout))))
 	}
 	return nil
 }
@@ -107,4 +107,4 @@ func behind(prefix, argv []string) []string {
 }
 
 // errNoPrefix is a wrapper without argv.
-var errNoPrefix = errors.New("the access of kind wrapper names no argv")
+var errNoPrefix = errors.New("access kind wrapper requires argv")

@@ -106,7 +106,7 @@ func TestAShellOnTheWayIsNoticed(t *testing.T) {
 	node := NewWrapper([]string{"sh", "-c", `eval "$*"`, "-"}, nil) // as ssh does with its arguments
 	r, err := node.Run(t.Context(), []string{"true"})
 	var notStarted *NotStartedError
-	if !errors.As(err, &notStarted) || !strings.Contains(err.Error(), "as it is") {
+	if !errors.As(err, &notStarted) || !strings.Contains(err.Error(), "alters commands: echo") {
 		t.Errorf("%+v, %v; want not started", r, err)
 	}
 }
@@ -205,7 +205,7 @@ func TestWhoMayNotReadOrWriteIsTold(t *testing.T) {
 	if err := os.Chmod(dir, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if err := node.WriteFile(t.Context(), readable, []byte("a=2\n"), expected); err == nil || !strings.Contains(err.Error(), "keep its owner 0:0") {
+	if err := node.WriteFile(t.Context(), readable, []byte("a=2\n"), expected); err == nil || !strings.Contains(err.Error(), "preserve its owner 0:0") {
 		t.Errorf("error %v, want that the owner cannot be kept", err)
 	}
 	wantsWhole(t, readable, "a=1\n")

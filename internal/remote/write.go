@@ -27,7 +27,7 @@ type writing struct {
 
 func writeFile(ctx context.Context, on files, path string, data []byte, options WriteOptions) error {
 	if options.Expect.Absent == (options.Expect.SHA256 != "") {
-		return fmt.Errorf("write %s: say either that it must be absent or which content it must have", path)
+		return fmt.Errorf("write %s: either the expected content or its absence must be specified", path)
 	}
 	if len(data) > MaxFile {
 		return fmt.Errorf("write %s: %d bytes: %w", path, len(data), ErrTooLarge)
@@ -139,7 +139,7 @@ func (w *writing) keep(ctx context.Context, present []byte, as model) error {
 	if old.exists {
 		kept, err := readWhole(ctx, w.on, backup, old)
 		if err == nil && Sum(kept) != Sum(present) {
-			err = fmt.Errorf("%s holds other content: move it away", backup)
+			err = fmt.Errorf("%s exists with different content: move it away", backup)
 		}
 		return err
 	}

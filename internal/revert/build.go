@@ -99,7 +99,7 @@ func (b *backBuilder) step(s catalog.Step) error {
 // first, keeps what the log held, and sees to it that none starts again.
 func (b *backBuilder) stopControllers(step plan.Step) {
 	controllers := b.in.Migration.Inventory().Controllers
-	step.Sentence = fmt.Sprintf("stop controllers %s for good, the active one last; move their folders aside", humanize.Numbers(cluster.IDs(controllers)))
+	step.Sentence = fmt.Sprintf("stop controllers %s permanently, the active controller last, and archive their log directories", humanize.Numbers(cluster.IDs(controllers)))
 	if slices.Contains(b.choice.Steps, catalog.Compare) && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
 		step.Actions = append(step.Actions, plan.Action{ID: "save-image", Kind: plan.SaveImage, Stage: 0})
 	}
@@ -180,10 +180,10 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 		step.ID, step.Batch, step.Diffs = fmt.Sprintf("%s-%d", of.ID, n.ID), []int32{n.ID}, []plan.Diff{diff}
 		write := plan.Action{ID: fmt.Sprintf("write-%d", n.ID), Kind: plan.Write, Stage: 1, Node: &n.ID, Path: n.Properties, Before: before, After: after}
 		if lack == LacksInFile {
-			step.Sentence = fmt.Sprintf("put the migration flag back into the file of controller %d, which is not restarted", n.ID)
+			step.Sentence = fmt.Sprintf("enable migration again in the properties file of controller %d, without a restart", n.ID)
 			step.Actions, step.Before, step.Done = []plan.Action{write}, []string{gates.StateMigration}, []string{gates.StateMigration}
 		} else {
-			step.Sentence = fmt.Sprintf("give controller %d the migration flag back: stop, write, start", n.ID)
+			step.Sentence = fmt.Sprintf("restart controller %d with migration enabled again", n.ID)
 			step.Actions = []plan.Action{{ID: fmt.Sprintf("stop-%d", n.ID), Kind: plan.Stop, Stage: 0, Node: &n.ID, Argv: n.Commands.Stop}, write,
 				{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start}}
 			step.Done = catalog.AfterRestart(cluster.Controller, cluster.KRaftMigrating)
@@ -201,9 +201,9 @@ func (b *backBuilder) mayRestart(n config.Node, lack Lack) error {
 	leader, ok := b.in.Snapshot.Leader(b.in.Migration.Inventory().Controllers).Get()
 	switch {
 	case !ok:
-		return fmt.Errorf("controller %d runs without the flag and who leads is unknown: the leader must not be touched", n.ID)
+		return fmt.Errorf("controller %d runs with migration disabled, and the active controller is unknown; the active controller must not be restarted", n.ID)
 	case n.ID == leader.ID:
-		return fmt.Errorf("the leader %d itself runs without the flag while the state is MIGRATION: touch nothing and look at its log", n.ID)
+		return fmt.Errorf("the active controller %d runs with migration disabled while ZkMigrationState is MIGRATION: do not restart any node, and check its server log", n.ID)
 	}
 	return nil
 }
@@ -225,9 +225,9 @@ func (b *backBuilder) saved(n config.Node, mode cluster.Mode) (before, after str
 	if !known {
 		return b.reduced(n, mode, before, now)
 	}
-	reason := "the file as it was, byte for byte"
+	reason := "the previous file, byte for byte"
 	if relisted, changed := b.relisted(e, mode, now); changed {
-		e, reason = relisted, "the file as it was, with the controllers that have replaced lost ones"
+		e, reason = relisted, "the previous file, updated with the controllers that replaced lost ones"
 	}
 	b.Contents[before], b.Contents[e.sha] = now, e.data
 	b.written[n.ID] = e.sha
@@ -247,8 +247,8 @@ func (b *backBuilder) unrecorded(n config.Node, mode cluster.Mode, before string
 	}
 	e, known, err := b.copied(n, mode, now)
 	if err == nil && !known && is == cluster.KRaft {
-		err = fmt.Errorf("the journal does not know the file that broker %d had in %s mode, and no copy of it lies beside %s; what its KRaft file has lost is nowhere else: "+
-			"get that file from your configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and give the command again", n.ID, mode, n.Properties, n.Properties)
+		err = fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and there is no backup next to %s. The configs that were removed for KRaft mode are stored nowhere else: "+
+			"get that file from configuration management or a backup, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`, and repeat the command", n.ID, mode, n.Properties, n.Properties)
 	}
 	return e, known, err
 }
@@ -264,7 +264,7 @@ func (b *backBuilder) present(n config.Node) (sha string, content []byte, err er
 	case !ok:
 		return "", nil, fmt.Errorf("%s of broker %d cannot be read: %s", n.Properties, n.ID, f.Cause())
 	case !file.Exists:
-		return "", nil, fmt.Errorf("%s of broker %d does not exist: put the one that it runs with back first", n.Properties, n.ID)
+		return "", nil, fmt.Errorf("%s of broker %d does not exist: first restore the file that the broker is running with", n.Properties, n.ID)
 	default:
 		return file.SHA256, file.Content, nil
 	}
@@ -279,7 +279,7 @@ func (b *backBuilder) reduced(n config.Node, mode cluster.Mode, before string, n
 	}
 	b.Contents[before], b.Contents[out.After] = now, out.File
 	b.written[n.ID] = out.After
-	b.reducedTo[n.ID] = fmt.Sprintf("The original file of broker %d is unknown: the journal does not have it, and no copy lies beside %s. It gets its present file without the lines that %s mode refuses, which need not be the original byte for byte. "+
-		"An original that you put on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak` would be taken instead.", n.ID, n.Properties, mode, n.Properties)
+	b.reducedTo[n.ID] = fmt.Sprintf("The original properties file of broker %d is unknown: it is not in the journal, and there is no backup next to %s. The broker gets its current file without the lines that %s mode rejects, which may differ from the original. "+
+		"To restore the original instead, put it on the node as `%s.migrator-<first 12 digits of its SHA-256>.bak`.", n.ID, n.Properties, mode, n.Properties)
 	return before, out.After, out.Diff, nil
 }

@@ -36,15 +36,15 @@ func (b *backBuilder) recorded(n config.Node, mode cluster.Mode) (earlier, bool,
 		all, _ := b.in.Snapshot.Kept[n.ID].Get()
 		for _, c := range all {
 			if c.SHA256 == sha && c.Mode == mode {
-				return earlier{sha, c.Content, "kept on the node as " + c.Path}, true, nil
+				return earlier{sha, c.Content, "backed up on the node as " + c.Path}, true, nil
 			}
 		}
-		return earlier{}, false, fmt.Errorf("the kept file of broker %d: %w", n.ID, err)
+		return earlier{}, false, fmt.Errorf("saved properties file of broker %d: %w", n.ID, err)
 	}
 	if is, err := configgen.Mode(data, n.Role); err != nil || is != mode {
 		return earlier{}, false, nil
 	}
-	return earlier{sha, data, "kept when the plan forward was approved"}, true, nil
+	return earlier{sha, data, "saved when the forward plan was approved"}, true, nil
 }
 
 // copied is the file among the copies beside the present one. Of several that
@@ -53,7 +53,7 @@ func (b *backBuilder) copied(n config.Node, mode cluster.Mode, now []byte) (earl
 	f := b.in.Snapshot.Kept[n.ID]
 	all, ok := f.Get()
 	if !ok {
-		return earlier{}, false, fmt.Errorf("the journal does not know the file that broker %d had in %s mode, and whether a copy lies beside %s is unknown: %s", n.ID, mode, n.Properties, f.Cause())
+		return earlier{}, false, fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and it is unknown whether there is a backup next to %s: %s", n.ID, mode, n.Properties, f.Cause())
 	}
 	meant := inFileMode(all, mode)
 	if became := b.became(n, meant, now); len(meant) > 1 && len(became) == 1 {
@@ -63,9 +63,9 @@ func (b *backBuilder) copied(n config.Node, mode cluster.Mode, now []byte) (earl
 	case 0:
 		return earlier{}, false, nil
 	case 1:
-		return earlier{meant[0].SHA256, meant[0].Content, "kept on the node as " + meant[0].Path}, true, nil
+		return earlier{meant[0].SHA256, meant[0].Content, "backed up on the node as " + meant[0].Path}, true, nil
 	default:
-		return earlier{}, false, fmt.Errorf("the journal does not know the file that broker %d had in %s mode, and %d copies on its node could be it (%s): leave only the right one under its name, rename the others, and give the command again",
+		return earlier{}, false, fmt.Errorf("the journal does not contain the properties file that broker %d had in %s mode, and %d backups on the node could be that file (%s): rename all but the correct one, and repeat the command",
 			n.ID, mode, len(meant), paths(meant))
 	}
 }

@@ -54,9 +54,9 @@ func (b *backBuilder) edited(id int32, name, want string, found []byte) {
 			after = sha
 		}
 	}
-	text := name + " was changed by somebody since " + b.knownBy(id) + "; this plan leaves it as it is."
+	text := name + " was modified after " + b.knownBy(id) + "; this plan does not change it."
 	if first >= 0 {
-		text = name + " was changed by somebody since " + b.knownBy(id) + ", and this plan replaces it. " + b.lost(want, found, after) + " The file as found stays on the node as a copy beside it."
+		text = name + " was modified after " + b.knownBy(id) + ", and this plan replaces it. " + b.lost(want, found, after) + " The modified file is kept on the node as a backup."
 	}
 	b.Steps[max(first, 0)].Warnings = append(b.Steps[max(first, 0)].Warnings, text)
 }
@@ -65,26 +65,26 @@ func (b *backBuilder) knownBy(id int32) string {
 	if b.in.State.Wrote[id] {
 		return "migrator wrote it"
 	}
-	return "the plan under way was approved"
+	return "the running plan was approved"
 }
 
 func (b *backBuilder) lost(want string, found []byte, after string) string {
 	was, err := b.in.Content(want)
 	if err != nil {
-		return "What it was before is not in the store: everything marked - in the change below goes with it."
+		return "Its previous content was not saved: every line marked - in the diff below is removed."
 	}
 	added, back, err := configgen.LostEdit(was, found, b.Contents[after])
 	switch {
 	case err != nil:
-		return "Its lines cannot be read (" + err.Error() + "): all of that change is lost."
+		return "The file cannot be parsed (" + err.Error() + "): the whole modification is lost."
 	case len(added)+len(back) == 0:
-		return "No setting of that change is lost with it."
+		return "No config from that modification is lost."
 	case len(back) == 0:
-		return "Lost with it: " + quotedLines(added) + "."
+		return "These lines are lost: " + quotedLines(added) + "."
 	case len(added) == 0:
-		return "Taken out by that change, back with this plan: " + quotedLines(back) + "."
+		return "These lines were removed by that modification and are restored: " + quotedLines(back) + "."
 	default:
-		return "Lost with it: " + quotedLines(added) + "; back again: " + quotedLines(back) + "."
+		return "These lines are lost: " + quotedLines(added) + "; these lines are restored: " + quotedLines(back) + "."
 	}
 }
 
@@ -94,7 +94,7 @@ func quotedLines(lines []string) string {
 		out = append(out, fmt.Sprintf("%q", l))
 	}
 	if more := len(lines) - maxLines; more > 0 {
-		out = append(out, fmt.Sprintf("and %d more lines, see the change below", more))
+		out = append(out, fmt.Sprintf("and %d more lines; see the diff below", more))
 	}
 	return strings.Join(out, ", ")
 }

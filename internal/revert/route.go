@@ -49,15 +49,15 @@ type Choice struct {
 func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controllersDown []int32) Choice {
 	c := Choice{To: to}
 	if to != cluster.Load && to != cluster.Initial {
-		c.Refused = fmt.Sprintf("a revert goes to load or to initial, not to %q", to)
+		c.Refused = fmt.Sprintf("the revert target must be load or initial, not %q", to)
 		return c
 	}
 	v, unknown := look(s, inv)
 	switch {
 	case v.post:
-		c.Refused = "the state is POST_MIGRATION: the point of no return is passed"
+		c.Refused = "ZkMigrationState is POST_MIGRATION: the migration is past the point of no return"
 	case unknown != "":
-		c.Refused, c.Unknown = "the way back depends on what is not known: "+unknown, true
+		c.Refused, c.Unknown = "the revert route depends on unknown facts: "+unknown, true
 	case to == cluster.Load:
 		c.toLoad(v)
 	default:

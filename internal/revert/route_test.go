@@ -223,7 +223,7 @@ func TestAControllerThatRunsWithTheFlagLacksItInItsFileAlone(t *testing.T) {
 
 func TestARefusalForWantOfFactsSaysSo(t *testing.T) {
 	s := world(true, true, kraft, kraft, kraft)
-	s.Holder = facts.Unknown[facts.Holder]("ZooKeeper does not answer", "test", moment)
+	s.Holder = facts.Unknown[facts.Holder]("ZooKeeper is unreachable", "test", moment)
 	if c := Choose(s, inventory(), cluster.Initial, nil); c.Refused == "" || !c.Unknown {
 		t.Errorf("refused %q, unknown %t; want a refusal that the next look may lift", c.Refused, c.Unknown)
 	}

@@ -20,7 +20,7 @@ func ChooseSoftware(c upgrade.Cluster) Choice {
 	// The facts may not show yet what such a plan has just done.
 	if run := c.State.Run; run != nil && choice.Refused == "" && !run.Plan.Revert {
 		if row, _ := catalog.Named(run.Plan.Called()); row.Confirm || !row.Journey {
-			choice.Refused = "the plan " + row.Name + " has begun"
+			choice.Refused = "the plan " + row.Name + " has started"
 		}
 	}
 	return choice
@@ -31,13 +31,13 @@ func software(in Inputs) (planner.Built, Choice, error) {
 	c := upgrade.Cluster{Migration: in.Migration, State: in.State, Snapshot: in.Snapshot}
 	choice := ChooseSoftware(c)
 	if choice.Refused != "" {
-		return planner.Built{}, choice, fmt.Errorf("revert to the former software: %s", choice.Refused)
+		return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: %s", choice.Refused)
 	}
 	for _, n := range c.Rolled(in.Plan.Installs) {
 		running, known := in.Snapshot.Running[n.ID].Get()
 		if _, ours := in.State.Software[n.ID]; !ours && !in.Snapshot.API[n.ID].Known() && (running || !known) {
 			choice.Unknown = true
-			return planner.Built{}, choice, fmt.Errorf("revert to the former software: what %s runs is not known: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
+			return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: the version of %s is unknown: %s", n.Name(), in.Snapshot.API[n.ID].Cause())
 		}
 	}
 	b := backBuilder{Builder: &planner.Builder{In: in.Inputs, Contents: map[string][]byte{}, Back: true}, in: in}
@@ -47,7 +47,7 @@ func software(in Inputs) (planner.Built, Choice, error) {
 			step = func(s catalog.Step) error { return b.Roll(s, b.unpinned) }
 		}
 		if err := step(s); err != nil {
-			return planner.Built{}, choice, fmt.Errorf("revert to the former software: %w", err)
+			return planner.Built{}, choice, fmt.Errorf("revert to the previous Kafka version: %w", err)
 		}
 	}
 	b.Freeze()
@@ -64,9 +64,9 @@ func (b *backBuilder) unpinned(n config.Node, _ cluster.Mode) (before, after str
 		return before, after, diff, err
 	}
 	if b.Contents[original], err = b.in.Content(original); err != nil {
-		return "", "", plan.Diff{}, fmt.Errorf("the kept file of %s: %w", n.Name(), err)
+		return "", "", plan.Diff{}, fmt.Errorf("saved properties file of %s: %w", n.Name(), err)
 	}
 	diff.Unified = configgen.Diff(n.Properties, b.Contents[before], b.Contents[original])
-	diff.Reasons = []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: "the file as it was, byte for byte", Source: "kept when the plan forward was approved"}}
+	diff.Reasons = []plan.Reason{{Key: "(whole file)", Op: "restore", Reason: "the previous file, byte for byte", Source: "saved when the forward plan was approved"}}
 	return before, original, diff, nil
 }

@@ -51,7 +51,7 @@ func (r *Reader) Registered(ctx context.Context, id int32) (bool, error) {
 func decodeBroker(path string, n node) (BrokerRegistration, *NodeError) {
 	id, ok := number(path[len("/brokers/ids/"):])
 	if !ok {
-		return BrokerRegistration{}, &NodeError{Path: sanitize.Line(path), Reason: "its name is no broker id"}
+		return BrokerRegistration{}, &NodeError{Path: sanitize.Line(path), Reason: "its name is not a broker ID"}
 	}
 	var v struct {
 		Host        *string           `json:"host"`

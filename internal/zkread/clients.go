@@ -33,7 +33,7 @@ func Clients(ctx context.Context, connect string, login Login) ([]Client, error)
 	for _, member := range addr.Servers {
 		list, err := clientsAt(ctx, login, member)
 		if err != nil {
-			return nil, fmt.Errorf("ask zookeeper member %s for cons: %w", member, err)
+			return nil, fmt.Errorf("send cons to ZooKeeper server %s: %w", member, err)
 		}
 		out = append(out, list...)
 	}
@@ -47,7 +47,7 @@ func (r *Reader) Others(ctx context.Context) ([]string, error) {
 	for _, member := range r.addr.Servers {
 		list, err := clientsAt(ctx, r.login, member)
 		if err != nil && !errors.Is(err, syscall.ECONNREFUSED) {
-			return nil, fmt.Errorf("ask zookeeper member %s for cons: %w", member, err)
+			return nil, fmt.Errorf("send cons to ZooKeeper server %s: %w", member, err)
 		}
 		for _, c := range list {
 			if !zkwire.Ours(c.Session) {
@@ -71,7 +71,7 @@ func clientsAt(ctx context.Context, login Login, addr string) ([]Client, error) 
 	case strings.Contains(text, noMajority):
 		return nil, nil // nobody has a session there
 	case !strings.HasSuffix(strings.ReplaceAll(text, "\r", ""), "\n\n"): // the list ends in an empty line, in every version
-		return nil, fmt.Errorf("its list of clients was cut off after %d bytes", len(text))
+		return nil, fmt.Errorf("its list of clients was truncated after %d bytes", len(text))
 	}
 	return parseCons(addr, text), nil
 }

@@ -32,8 +32,8 @@ func TestEveryClientOfABusyMemberIsSeenOrNone(t *testing.T) {
 		wantErr    string
 	}{
 		{"a thousand clients", list.String() + "\n", 1000, ""},
-		{"a connection that broke", list.String()[:100_000], 0, "cut off after 100000 bytes"},
-		{"more than anybody has", strings.Repeat(list.String(), longAnswer/list.Len()+1) + "\n", 0, "more than"},
+		{"a connection that broke", list.String()[:100_000], 0, "was truncated after 100000 bytes"},
+		{"more than anybody has", strings.Repeat(list.String(), longAnswer/list.Len()+1) + "\n", 0, "response exceeds"},
 		{"a member without a majority", "This ZooKeeper instance is not currently serving requests\n", 0, ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {

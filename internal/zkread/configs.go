@@ -86,7 +86,7 @@ func decodeConfig(path string, data []byte) (map[string]string, *NodeError) {
 		Config map[string]*string `json:"config"`
 	}
 	if len(data) > maxJSON || json.Unmarshal(data, &v) != nil {
-		return nil, &NodeError{Path: path, Reason: fmt.Sprintf("%d bytes that are no json of the form {\"version\":1,\"config\":{\"key\":\"value\"}}", len(data))}
+		return nil, &NodeError{Path: path, Reason: fmt.Sprintf("%d bytes that are not JSON of the form {\"version\":1,\"config\":{\"key\":\"value\"}}", len(data))}
 	}
 	out := make(map[string]string, len(v.Config))
 	for key, value := range v.Config {

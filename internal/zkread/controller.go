@@ -32,7 +32,7 @@ func (r *Reader) ClusterID(ctx context.Context) (string, error) {
 		return "", missing(path, "id")
 	}
 	if len(*v.ID) > 100 || sanitize.Line(*v.ID) != *v.ID || strings.ContainsAny(*v.ID, "\"\\") {
-		return "", &NodeError{Path: path, Reason: "the id is no cluster id: " + sanitize.Line(*v.ID)}
+		return "", &NodeError{Path: path, Reason: "invalid cluster ID: " + sanitize.Line(*v.ID)}
 	}
 	return *v.ID, nil
 }
@@ -61,11 +61,11 @@ func (r *Reader) elsewhere(ctx context.Context) string {
 	}
 	switch {
 	case len(at) > 0:
-		return "a cluster is at " + strings.Join(at, ", ") + ": end zookeeper.connect in that chroot, as the brokers' zookeeper.connect does"
+		return "a cluster was found at " + strings.Join(at, ", ") + ": append that chroot to zookeeper.connect, as on the brokers"
 	case r.addr.Chroot != "":
 		return "compare the chroot " + r.addr.Chroot + " with the brokers' zookeeper.connect"
 	}
-	return "no cluster found one level below either: copy zookeeper.connect from a broker's properties, chroot included"
+	return "no cluster was found one level below either: copy zookeeper.connect from a broker's properties file, including the chroot"
 }
 
 // Controller is /controller: who claims to act.

@@ -23,12 +23,12 @@ func decode(path string, data []byte, into any) *NodeError {
 	case len(data) == 0:
 		return &NodeError{Path: path, Reason: "exists with empty data"}
 	case len(data) > maxJSON:
-		return &NodeError{Path: path, Reason: fmt.Sprintf("%d bytes, more than %d", len(data), maxJSON)}
+		return &NodeError{Path: path, Reason: fmt.Sprintf("%d bytes, which exceeds the limit of %d", len(data), maxJSON)}
 	case !utf8.Valid(data):
-		return &NodeError{Path: path, Reason: "not utf-8; " + head(data)}
+		return &NodeError{Path: path, Reason: "not UTF-8; " + head(data)}
 	}
 	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
-		return &NodeError{Path: path, Reason: "not a json object; " + head(data)}
+		return &NodeError{Path: path, Reason: "not a JSON object; " + head(data)}
 	}
 	if err := json.Unmarshal(data, into); err != nil {
 		return &NodeError{Path: path, Reason: fmt.Sprintf("%s; %s", sanitize.Line(err.Error()), head(data))}
@@ -37,7 +37,7 @@ func decode(path string, data []byte, into any) *NodeError {
 }
 
 func head(data []byte) string {
-	return fmt.Sprintf("%d bytes that begin with % x", len(data), data[:min(len(data), 16)])
+	return fmt.Sprintf("%d bytes, starting with % x", len(data), data[:min(len(data), 16)])
 }
 
 func missing(path, field string) *NodeError {

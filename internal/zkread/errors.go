@@ -9,10 +9,10 @@ import (
 
 // ErrUnreachable is the kind of every error that says nothing about the tree:
 // no member answered in time, or the connection went away under the question.
-var ErrUnreachable = errors.New("zookeeper does not answer")
+var ErrUnreachable = errors.New("ZooKeeper is unreachable")
 
 // ErrNoClusterID is the kind of error for a tree without a Kafka cluster.
-var ErrNoClusterID = errors.New("no kafka cluster id")
+var ErrNoClusterID = errors.New("no Kafka cluster ID")
 
 // NoClusterIDError says where the id was expected and what to do.
 type NoClusterIDError struct {
@@ -48,7 +48,7 @@ type PartialError struct {
 // Error shows the first few.
 func (e *PartialError) Error() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d znodes cannot be used", e.Total)
+	fmt.Fprintf(&b, "%d znodes are invalid", e.Total)
 	for i, n := range e.Nodes {
 		if i == 3 {
 			fmt.Fprintf(&b, "; and %d more", e.Total-i)

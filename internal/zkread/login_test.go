@@ -44,7 +44,7 @@ func TestSingleReadsAndScansLogIn(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
 	_, err = openReader(t, s, refused).ClusterID(ctx)
-	if err == nil || strings.Contains(err.Error(), "wrong-secret") || !strings.Contains(err.Error(), "refuses our credentials") {
+	if err == nil || strings.Contains(err.Error(), "wrong-secret") || !strings.Contains(err.Error(), "ZooKeeper rejected migrator's credentials") {
 		t.Errorf("a refused login answers %v", err)
 	}
 	if n := dials.Load(); n > 6 {

@@ -61,7 +61,7 @@ func TestAMissingClusterIDSaysWhereAClusterIs(t *testing.T) {
 	for name, chroot := range map[string]string{"no chroot": "", "a misspelt chroot": "/kafak"} {
 		t.Run(name, func(t *testing.T) {
 			_, err := open(t, s.Addr()+chroot).ClusterID(t.Context())
-			if !errors.Is(err, zkread.ErrNoClusterID) || !strings.Contains(err.Error(), chroot+"/cluster/id") || !strings.Contains(err.Error(), "a cluster is at /kafka") {
+			if !errors.Is(err, zkread.ErrNoClusterID) || !strings.Contains(err.Error(), chroot+"/cluster/id") || !strings.Contains(err.Error(), "a cluster was found at /kafka") {
 				t.Errorf("got %v", err)
 			}
 		})

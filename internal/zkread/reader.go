@@ -42,7 +42,7 @@ type Login = zkwire.Login
 func Open(connect string, sessionTimeout time.Duration, login Login) (*Reader, error) {
 	addr, err := zkconnect.Parse(connect)
 	if err != nil {
-		return nil, fmt.Errorf("connect to zookeeper: %w", err)
+		return nil, fmt.Errorf("connect to ZooKeeper: %w", err)
 	}
 	return openAt(addr, sessionTimeout, login)
 }
@@ -55,7 +55,7 @@ func openAt(addr zkconnect.Address, sessionTimeout time.Duration, login Login) (
 		zk.WithLogger(r.words), zk.WithLogInfo(false), zk.WithMaxBufferSize(maxAnswer),
 		zk.WithDialer(login.Dialer(r.words.Heard)))
 	if err != nil {
-		return nil, fmt.Errorf("connect to zookeeper: %w", err)
+		return nil, fmt.Errorf("connect to ZooKeeper: %w", err)
 	}
 	return r, nil
 }
@@ -113,13 +113,13 @@ func (r *Reader) ask(ctx context.Context, path string, call func() (node, error)
 
 func notAllowed(path string) *NodeError {
 	return &NodeError{Path: path, NotAllowed: true,
-		Reason: "exists, but its acl does not let us read it: give the migrator the brokers' zookeeper credentials or read access"}
+		Reason: "exists, but its ACL denies read access: give migrator the brokers' ZooKeeper credentials, or grant it read permission"}
 }
 
 func (r *Reader) unreachable(path string, cause error) error {
-	err := fmt.Errorf("read %s of zookeeper %v: %w: %w", r.full(path), r.addr.Servers, ErrUnreachable, cause)
+	err := fmt.Errorf("read %s from ZooKeeper %v: %w: %w", r.full(path), r.addr.Servers, ErrUnreachable, cause)
 	if words := r.words.String(); words != "" {
-		err = fmt.Errorf("%w (the client's last complaint: %s)", err, words)
+		err = fmt.Errorf("%w (last client error: %s)", err, words)
 	}
 	return err
 }

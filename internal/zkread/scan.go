@@ -59,7 +59,7 @@ func hidden(path string, o zkwire.Outcome) *NodeError {
 	case zkwire.NotAllowed:
 		return notAllowed(path)
 	case zkwire.TooLarge:
-		return &NodeError{Path: path, Reason: fmt.Sprintf("exists, but its answer is over %d bytes", maxAnswer)}
+		return &NodeError{Path: path, Reason: fmt.Sprintf("exists, but the response exceeds %d bytes", maxAnswer)}
 	default:
 		return &NodeError{Path: path, Reason: fmt.Sprintf("exists, and was read as %q", o)}
 	}

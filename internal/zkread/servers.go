@@ -72,25 +72,25 @@ func askServer(ctx context.Context, login Login, addr string) Server {
 	var opErr *net.OpError
 	switch {
 	case errors.As(err, &opErr) && opErr.Op == "dial":
-		s.State, s.Err = Down, fmt.Errorf("connect to zookeeper member %s: %w", addr, err)
+		s.State, s.Err = Down, fmt.Errorf("connect to ZooKeeper server %s: %w", addr, err)
 		return s
 	case err != nil:
-		s.State, s.Err = Unanswered, fmt.Errorf("ask zookeeper member %s for srvr: %w", addr, err)
+		s.State, s.Err = Unanswered, fmt.Errorf("send srvr to ZooKeeper server %s: %w", addr, err)
 		return s
 	case strings.Contains(text, noMajority):
-		s.State, s.Err = NotServing, fmt.Errorf("zookeeper member %s runs but serves nobody: it has no majority", addr)
+		s.State, s.Err = NotServing, fmt.Errorf("ZooKeeper server %s is running but not serving requests, because it has no quorum", addr)
 		return s
 	}
 	s.Mode, s.Version = parseSrvr(text)
 	if s.Mode == "" {
 		s.State = Unanswered
-		s.Err = fmt.Errorf("zookeeper member %s accepts connections but does not answer srvr: put srvr into its 4lw.commands.whitelist", addr)
+		s.Err = fmt.Errorf("ZooKeeper server %s accepts connections but does not respond to srvr: add srvr to its 4lw.commands.whitelist", addr)
 		return s
 	}
 	s.State = Serving
 	s.ReadOnly = readOnly(ctx, login, addr, s.Mode)
 	if s.ReadOnly != nil && *s.ReadOnly {
-		s.State, s.Err = NotServing, fmt.Errorf("zookeeper member %s is in read-only mode: it has lost the majority and takes no writes", addr)
+		s.State, s.Err = NotServing, fmt.Errorf("ZooKeeper server %s is in read-only mode: it has lost its quorum and rejects writes", addr)
 	}
 	return s
 }

@@ -58,7 +58,7 @@ func decodeTopic(path string, data []byte) (Topic, *NodeError) {
 		return Topic{}, fault
 	}
 	if v.ID != nil && !isUUID(*v.ID) {
-		return Topic{}, &NodeError{Path: path, Reason: "topic_id " + sanitize.Line(*v.ID) + " is no id of 22 base64 characters"}
+		return Topic{}, &NodeError{Path: path, Reason: "topic_id " + sanitize.Line(*v.ID) + " is not an ID of 22 base64 characters"}
 	}
 	t := Topic{ID: v.ID}
 	for _, part := range []struct {
@@ -70,7 +70,7 @@ func decodeTopic(path string, data []byte) (Topic, *NodeError) {
 		for key, replicas := range part.in {
 			id, ok := number(key)
 			if !ok {
-				return Topic{}, &NodeError{Path: path, Reason: part.field + " has the key " + sanitize.Line(key) + ", which is no partition number"}
+				return Topic{}, &NodeError{Path: path, Reason: part.field + " has the key " + sanitize.Line(key) + ", which is not a partition number"}
 			}
 			(*part.to)[id] = replicas
 		}
@@ -87,7 +87,7 @@ func judgePartitions(path string, t Topic) *NodeError {
 	for id := range int32(len(t.Partitions)) {
 		replicas, ok := t.Partitions[id]
 		if !ok {
-			return &NodeError{Path: path, Reason: fmt.Sprintf("%d partitions, but number %d is not among them", len(t.Partitions), id)}
+			return &NodeError{Path: path, Reason: fmt.Sprintf("%d partitions, but partition %d is missing", len(t.Partitions), id)}
 		}
 		if len(replicas) == 0 {
 			return &NodeError{Path: path, Reason: fmt.Sprintf("partition %d has no replicas", id)}

@@ -29,7 +29,7 @@ func fourLetters(ctx context.Context, login Login, addr, word string, most int64
 	text, err := io.ReadAll(io.LimitReader(conn, most+1))
 	switch {
 	case int64(len(text)) > most:
-		return "", fmt.Errorf("its answer has more than %d bytes", most)
+		return "", fmt.Errorf("its response exceeds %d bytes", most)
 	case len(text) > 0:
 		return string(text), nil // a member may reset the connection right after its answer
 	case err == nil:

@@ -136,7 +136,7 @@ func TestOIDC_SessionsAtRealProvider(t *testing.T) {
 		return v.get(n.url + apiPath).status
 	}
 
-	for account, reason := range map[string]string{"unverified": "not verified", "guest": "has none of the values"} {
+	for account, reason := range map[string]string{"unverified": "not verified", "guest": "none of the values"} {
 		v := n.visit(t, "127.0.0.2")
 		if r := v.logIn(v.get(n.url+"/"), account); r.status != http.StatusForbidden || !strings.Contains(r.body, reason) || apiStatus(v) != http.StatusUnauthorized {
 			t.Errorf("%s: HTTP %d\n%s", account, r.status, r.body)
@@ -191,13 +191,13 @@ func TestChromium_LogsInAndApprovesBehindNginx(t *testing.T) {
 	do(t, tab, chromedp.Navigate(n.url), chromedp.SendKeys(`input[name=login]`, "admin"), chromedp.SendKeys(`input[name=password]`, "any"))
 	submit(t, tab, `button[type=submit]`)
 	submit(t, tab, `button[type=submit]`) // consent
-	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to prepare")`)
+	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to provision")`)
 	if !seen[bool](t, tab, `document.styleSheets[0].cssRules.length > 0`) {
 		t.Error("the stylesheet was not loaded")
 	}
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the next plan is offered", headline+`.startsWith("Ready to copy")`)
+	until(t, tab, "the next plan is offered", headline+`.startsWith("Ready to migrate the metadata")`)
 	s.sim.Crash(2, true)
 	until(t, tab, "a live event arrives", headline+`.includes("roker 2")`)
 
@@ -226,7 +226,7 @@ func TestChromium_SubmitsFormOverPlainHTTP(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20}, func(s *served) { s.pages.URL = "https://" + publicHost })
 	tab := browse(t, 1200, 900, onlyPublicHost)
 	do(t, tab, chromedp.Navigate(strings.Replace(s.url("/"), "127.0.0.1", publicHost, 1)))
-	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to prepare")`)
+	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to provision")`)
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
 	if path := seen[string](t, tab, `location.pathname`); path != "/" {

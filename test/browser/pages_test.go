@@ -25,7 +25,7 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	seen[bool](t, tab, `document.querySelector("a.button").click(), true`)
 	do(t, tab, chromedp.WaitVisible(`form.approve`))
 	do(t, tab, chromedp.Click(`form.approve button`))
-	until(t, tab, "the controllers are prepared", first("Ready to copy"))
+	until(t, tab, "the controllers are prepared", first("Ready to migrate the metadata"))
 
 	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/all"} {
 		do(t, tab, chromedp.Navigate(s.url(path)))
@@ -35,11 +35,11 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	}
 
 	do(t, tab, chromedp.Navigate(s.url("/back")), chromedp.SendKeys(`input[name=confirm]`, "paymets"), chromedp.Click(`form.approve button`))
-	until(t, tab, "a wrong name comes back on the page", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("h1").textContent === "Back to plain ZooKeeper"`)
+	until(t, tab, "a wrong name comes back on the page", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("h1").textContent === "Revert to ZooKeeper mode"`)
 	do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name), chromedp.Click(`form.approve button`))
-	until(t, tab, "the cluster is back", first("Back on ZooKeeper")+" || "+first("Ready to prepare"))
+	until(t, tab, "the cluster is back", first("Back on ZooKeeper")+" || "+first("Ready to provision"))
 	do(t, tab, chromedp.Navigate(s.url("/journal?show=people")))
-	if said := seen[string](t, tab, `document.body.innerText`); !strings.Contains(said, `approved "Prepare"`) || !strings.Contains(said, `approved "Back to ZooKeeper"`) {
+	if said := seen[string](t, tab, `document.body.innerText`); !strings.Contains(said, `approved "Prepare"`) || !strings.Contains(said, `approved "revert to initial"`) {
 		t.Errorf("the journal says:\n%s", said)
 	}
 }

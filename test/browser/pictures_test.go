@@ -36,7 +36,7 @@ func TestPictures(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/?name="+name)))
 	until(t, tab, "the first plan is offered", headline+`.startsWith("Ready")`)
 	approve()
-	until(t, tab, "the second plan is offered", headline+`.startsWith("Ready to copy")`)
+	until(t, tab, "the second plan is offered", headline+`.startsWith("Ready to migrate the metadata")`)
 	take("your-turn.png")
 	approve()
 	until(t, tab, "a few brokers are done", headline+`.startsWith("Restarting broker") && document.querySelectorAll(".square.todo").length < 7`)

@@ -119,7 +119,7 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 			if r := v.submit(plan, url.Values{}); r.status != http.StatusOK || r.url.String() != n.url+"/?name="+name {
 				t.Fatalf("the approval: HTTP %d at %s\n%s", r.status, r.url, r.body)
 			}
-			awaitEvent(t, events, "Ready to copy")
+			awaitEvent(t, events, "Ready to migrate the metadata")
 
 			paths := v.crawl(n.url)
 			for _, want := range []string{"/", "/checks", "/nodes", "/node", "/plan", "/journal", "/proof", "/back", "/report",

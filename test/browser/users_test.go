@@ -46,7 +46,7 @@ func TestRightsOnThePage(t *testing.T) {
 	viewer := enter(t, s, tokens["vera"])
 	until(t, viewer, "a plan is offered", headline+`.startsWith("Ready")`)
 	do(t, viewer, chromedp.Navigate(s.url("/plan?name="+name)))
-	if said := seen[string](t, viewer, `document.body.innerText`); seen[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(said, "vera is a viewer") {
+	if said := seen[string](t, viewer, `document.body.innerText`); seen[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(said, "vera has the read-only role viewer") {
 		t.Errorf("a viewer's page of the plan:\n%s", said)
 	}
 
@@ -65,11 +65,11 @@ func TestAPlanThatChangedWhileItWasReadIsNotStarted(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the first plan is offered", headline+`.startsWith("Ready to prepare")`)
+	until(t, tab, "the first plan is offered", headline+`.startsWith("Ready to provision")`)
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	submit(t, tab, `form.approve button`)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the second plan is offered", headline+`.startsWith("Ready to copy")`)
+	until(t, tab, "the second plan is offered", headline+`.startsWith("Ready to migrate the metadata")`)
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	s.sim.EditLine(2, "num.io.threads=9")
 	submit(t, tab, `form.approve button`)

@@ -33,7 +33,7 @@ func TestControllersBesideBrokers(t *testing.T) {
 	}
 	for _, f := range found {
 		t.Log(f)
-		_, typed, ok := strings.Cut(f.Fix, "On its machine: ")
+		_, typed, ok := strings.Cut(f.Fix, "On its host: ")
 		if f.code != "MIG394" || !ok {
 			t.Fatalf("%+v, want only stops that end others, with what to type", f)
 		}

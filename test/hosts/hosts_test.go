@@ -51,7 +51,7 @@ func TestMachinesGoForwardAndBack(t *testing.T) {
 	m.until("a topic can be made after every machine was rebooted", 3*time.Minute, func() bool { return m.makesTopic("after-the-reboots") == nil })
 }
 
-// goesBack to plain ZooKeeper by the digest that is shown.
+// goesRevert to ZooKeeper mode by the digest that is shown.
 func (m *machines) goesBack() {
 	m.t.Helper()
 	shown := m.migrator(4, "revert", "payments", "--to", "initial", "--json")

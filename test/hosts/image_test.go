@@ -37,7 +37,7 @@ func TestImage_Serves(t *testing.T) {
 		e.do("rmi", "migrator", goBase)
 		e.do("image", "prune", "-f")
 	})
-	if _, err := e.try("run", "--rm", "--network", "none", "migrator"); err == nil || !strings.Contains(err.Error(), "nothing in the file") {
+	if _, err := e.try("run", "--rm", "--network", "none", "migrator"); err == nil || !strings.Contains(err.Error(), "the file is empty") {
 		t.Errorf("without a configuration: %v", err)
 	}
 

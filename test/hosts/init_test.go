@@ -16,7 +16,7 @@ func TestInitFillsInWhatMachinesTell(t *testing.T) {
 		m.on(host, "rm /etc/systemd/system/kafka-controller.service", "systemctl daemon-reload")
 	}
 	said := m.migrator(0, "init", "--zookeeper", "z1:2181,z2:2181,z3:2181/kafka", "--name", "payments", "--ssh", "deploy", "--key", "/root/key", "--out", config)
-	if !strings.Contains(said, " 0 places to fill in") || !strings.Contains(said, "kafka-controller.service") {
+	if !strings.Contains(said, " 0 values to fill in") || !strings.Contains(said, "kafka-controller.service") {
 		t.Errorf("init says %s", said)
 	}
 	m.migrator(0, "validate", "--config", config)

@@ -69,7 +69,7 @@ func TestAPackageServesAMachine(t *testing.T) {
 	m.on("ops", "systemctl start migrator")
 	m.until("a service without a cluster gives up and says what is missing", time.Minute, func() bool {
 		return strings.Contains(m.on("ops", "systemctl is-failed migrator || true"), "failed") &&
-			strings.Contains(m.on("ops", "journalctl -u migrator"), "nothing in the file")
+			strings.Contains(m.on("ops", "journalctl -u migrator"), "the file is empty")
 	})
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere)
 	m.on("ops", "systemctl enable --now migrator")

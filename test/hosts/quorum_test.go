@@ -62,7 +62,7 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 	m.do("start", "z2") // its unit starts the controller with the old log and the old list
 	m.boots("z2")
 	m.quorumBecomes("DEGRADED")
-	m.approves("return")
+	m.approves("rejoin")
 	m.quorumBecomes("HEALTHY")
 	m.on("k1", "systemctl is-enabled kafka-controller")
 	m.do("kill", "z1")

@@ -123,7 +123,7 @@ func (op *operator) alarmsAtOldControllers(conn *zk.Conn, migration []byte, orig
 		there, _, err := conn.Exists("/migration")
 		return err == nil && there
 	})
-	op.showsGate("controllers-not-running", "fail", "3001 runs although a revert stopped it for good")
+	op.showsGate("controllers-not-running", "fail", "3001 is running although a revert stopped it permanently")
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
 		op.t.Errorf("a plan is offered beside old controllers: %s", s.Headline)
 	}
@@ -132,7 +132,7 @@ func (op *operator) alarmsAtOldControllers(conn *zk.Conn, migration []byte, orig
 		op.t.Fatal(err)
 	}
 	op.startsAll(old)
-	op.blocksFor("controller-free", "is held by KRaft controller", "Somebody started an old controller.")
+	op.blocksFor("controller-free", "but KRaft controller", "An old controller was started.")
 	op.stopsAll(old)
 	op.goesBack(cluster.Initial, originals)
 }

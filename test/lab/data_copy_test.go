@@ -57,7 +57,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	t.Log("the holder's host hangs, and a current copy takes over after the session expires")
 	standby := live.copy("")
 	standby.start()
-	standby.showsGate("one-driver", "fail", "driven by")
+	standby.showsGate("one-driver", "fail", "managed by")
 	live.signal(syscall.SIGSTOP)
 	begun := time.Now()
 	standby.showsGate("one-driver", "pass", "")

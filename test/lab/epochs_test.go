@@ -278,7 +278,7 @@ func (op *operator) showsTheEdge(p partition) int {
 	for _, tt := range []struct {
 		margin int
 		says   string
-	}{{0, "the epoch margin is 0"}, {-1, "with one more step: the epoch margin is -1, so /controller_epoch is raised"}} {
+	}{{0, "the epoch margin is 0"}, {-1, "needs one extra step: the epoch margin is -1, so /controller_epoch is raised"}} {
 		setStateEpoch(op.t, conn, p, int32(before.ZooKeeper+1-tt.margin))
 		var s status.Status
 		op.until(fmt.Sprintf("the margin reads %d", tt.margin), time.Minute, func() bool {

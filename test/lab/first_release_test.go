@@ -44,7 +44,7 @@ func TestRollsBegunByTheFirstRelease(t *testing.T) {
 			if c.keep {
 				op.until("the rest is void", time.Minute, func() bool {
 					s := op.status()
-					return s.Blocked != nil && strings.Contains(s.Blocked.What, "would lose what is in force")
+					return s.Blocked != nil && strings.Contains(s.Blocked.What, "would lose an effective config")
 				})
 				op.run("retry", "payments")
 			}

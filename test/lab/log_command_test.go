@@ -95,10 +95,10 @@ func TestLogsByCommand(t *testing.T) {
 	if !strings.Contains(journal, last[0]) && !strings.Contains(journal, last[1]) {
 		t.Errorf("the last line of broker %d was not heard:\n%s", whole, strings.Join(regexp.MustCompile(`"stopped;[^"]*"`).FindAllString(journal, -1), "\n"))
 	}
-	if strings.Contains(journal, fmt.Sprintf("broker %d has no whole log", whole)) {
+	if strings.Contains(journal, fmt.Sprintf("broker %d has an incomplete server log", whole)) {
 		t.Errorf("broker %d lost lines", whole)
 	}
-	if !strings.Contains(journal, fmt.Sprintf("broker %d has no whole log", cut)) {
+	if !strings.Contains(journal, fmt.Sprintf("broker %d has an incomplete server log", cut)) {
 		t.Errorf("broker %d passed as if its log were whole", cut)
 	}
 

@@ -177,7 +177,7 @@ func checkNoQuorum(t *testing.T, c *lab.Cluster, s facts.Snapshot) {
 			}
 		}
 	}
-	if s.Log.Known() || !strings.Contains(s.Log.Cause(), "no controller says it leads") {
+	if s.Log.Known() || !strings.Contains(s.Log.Cause(), "no controller reports that it is the leader") {
 		t.Errorf("metadata log known %t, cause %q", s.Log.Known(), s.Log.Cause())
 	}
 }

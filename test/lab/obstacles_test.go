@@ -42,7 +42,7 @@ func TestDynamicSettingsThatStopABroker(t *testing.T) {
 			t.Fatalf("blocked by %v, and not for %s with %q alone:\n%s", blocks, key, remedy, said)
 		}
 	}
-	refusedFor(clientLogin, "Write it into the broker's file")
+	refusedFor(clientLogin, "Add it to the broker's properties file")
 	for _, id := range c.BrokerIDs() {
 		file, err := os.ReadFile(c.PropertiesPath(id))
 		if err != nil {

@@ -165,7 +165,7 @@ func (m *metadataLab) checkParity(ctx context.Context, t *testing.T, _ *kafkarea
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.awaitDifferences(ctx, t, o, "after a change by hand", "config of topic orders-3: retention.ms is 1000 in ZooKeeper and 86400000 in the log", lost)
+	m.awaitDifferences(ctx, t, o, "after a change by hand", "config of topic orders-3: retention.ms is 1000 in ZooKeeper and 86400000 in the metadata log", lost)
 }
 
 // checkMended: what operators are told to do about a difference does help.

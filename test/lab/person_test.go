@@ -223,7 +223,7 @@ func TestAPersonMigratesByHand(t *testing.T) {
 	op.drive(3*time.Minute, complete(cluster.Initial))
 	op.advance(op.status())
 	op.until("node 2 runs with a wrong file, which blocks", 3*time.Minute, func() bool { return op.status().RunStatus == status.Blocked })
-	if what := op.status().Blocked.What; !strings.Contains(what, `node 2 runs again`) || !strings.Contains(what, `controller.quorum.voters is "9@127.0.0.1:1,`) {
+	if what := op.status().Blocked.What; !strings.Contains(what, `node 2 is running again`) || !strings.Contains(what, `controller.quorum.voters is "9@127.0.0.1:1,`) {
 		t.Errorf("the mistake is not named: %s", what)
 	}
 	started := op.starts(c.BrokerIDs())

@@ -173,7 +173,7 @@ func (k *kraft) newestSnapshot(id int32) kraftlog.Position {
 }
 
 // Site B is cut off, site A goes on and is then lost, and the quorum is recovered at B.
-// Broker 1 comes back by `quorum return`, and broker 4 starts with its host.
+// Broker 1 comes back by `quorum rejoin`, and broker 4 starts with its host.
 func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 	nightly(t)
 	t.Parallel()
@@ -222,7 +222,7 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			}
 			s.each(s.Ready, 4)
 			said := s.says(s.args("status"), 10, want...)
-			s.says(s.approval(s.commandIn(said, "return"), "topic ghost", "/1-0 is set aside"), 0, "HEALTHY", "Start broker 1")
+			s.says(s.approval(s.commandIn(said, "rejoin"), "topic ghost", "/1-0 is set aside"), 0, "HEALTHY", "Start broker 1")
 			s.each(s.Start, 1)
 			s.awaitShared(2, "every replica is in sync", func(p kmsg.MetadataResponseTopicPartition) bool { return len(p.ISR) == len(p.Replicas) })
 			acked := stop()

@@ -23,7 +23,7 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.says([]string{"quorum", "status", "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost")}, 0, "3 alive")
 	k.says([]string{"quorum", "status", "--controllers", k.Bootstrap()[0]}, 30, "a broker's listener")
 	k.says(k.args("recover"), 3, "nothing to recover")
-	k.says(k.args("return"), 0, "no controller to add")
+	k.says(k.args("rejoin"), 0, "no controller to add")
 	// From here no controller answers, and the brokers know better.
 	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum is committing")
 	metrics := k.watched()
@@ -50,11 +50,11 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	// A minority: one gets a new disk, and then one is replaced.
 	k.burn(voters[0])
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
 	k.burn(voters[1])
 	k.describe(voters[0], voters[2], k.ids[3])
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("return"), "is off and stays off"), 0, "3 alive / 2 needed / 3 configured")
+	k.says(k.approval(k.args("rejoin"), "is off and stays off"), 0, "3 alive / 2 needed / 3 configured")
 	k.holdsAll()
 }
 

@@ -51,7 +51,7 @@ func TestQuorumWithLargeMetadata(t *testing.T) {
 	k.measured([]string{"quorum", "inspect", k.DataDir(3001), k.DataDir(3002) + ".burnt", k.DataDir(1)})
 	k.measured(k.approval(k.args("recover"), "the metadata log of broker"))
 	k.unearth(3002, 3003)
-	k.measured(k.approval(k.args("return")))
+	k.measured(k.approval(k.args("rejoin")))
 	k.each(k.Kill, 3001)
 	k.holdsAll()
 	found, err := k.admin.DescribeACLs(k.ctx, kadm.NewACLs().Topics().ResourcePatternType(kadm.ACLPatternAny).Allow().AllowHosts().Operations())

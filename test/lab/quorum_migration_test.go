@@ -43,7 +43,7 @@ func TestQuorumLostInAMigration(t *testing.T) {
 			}
 			k.says(k.approval(k.args("recover"), "the service is stopped"), 0)
 			if name == "repaired" {
-				k.says(k.approval(k.args("return")), 0)
+				k.says(k.approval(k.args("rejoin")), 0)
 			}
 			k.holdsAll()
 			op.start()

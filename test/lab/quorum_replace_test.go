@@ -28,7 +28,7 @@ func TestQuorumReplace_StaticThenDynamic(t *testing.T) {
 	k.becomes(quorum.Degraded)
 	k.says(k.approval(k.args("replace", "--node", "3003")), 0, "HEALTHY")
 
-	k.says(k.approval(k.args("return", "--dynamic"), "advertised.listeners=CONTROLLER://"+k.address(3001)), 0, "; dynamic")
+	k.says(k.approval(k.args("rejoin", "--dynamic"), "advertised.listeners=CONTROLLER://"+k.address(3001)), 0, "; dynamic")
 	for _, id := range k.ids[:3] {
 		k.each(k.Stop, id)
 		k.each(k.Start, id)
@@ -106,7 +106,7 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 	k.becomes(quorum.Lost)
 	broken := k.properties(3001) + "authorizer.class.name=no.such.Authorizer\n"
 	k.must(os.WriteFile(k.PropertiesPath(3001), []byte(broken), 0o600))
-	k.says(k.approval(k.args("recover")), 3, "ended after its start", "--abort")
+	k.says(k.approval(k.args("recover")), 3, "exited after it was started", "--abort")
 	k.says(k.args("recover", "--anew"), 3, "--abort")
 	k.says(k.approval(k.args("recover", "--abort")), 0, "Plan again")
 	if got, err := os.ReadFile(k.PropertiesPath(3001)); string(got) != broken {

@@ -36,12 +36,12 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 			k.each(k.Start, 3002, 3003)
 			k.each(k.Ready, 3002, 3003)
 			k.says(k.args("status"), 23, "HISTORY CUT")
-			k.says(k.args("return"), 3, "has the metadata log of a later recovery")
+			k.says(k.args("rejoin"), 3, "has the metadata log of a later recovery")
 			k.each(k.Resume, 1, 2, 3001)
 			if !shape.dynamic {
-				k.says(k.args("status"), 23, "TWO LEADERS", "migrator quorum return")
+				k.says(k.args("status"), 23, "TWO LEADERS", "migrator quorum rejoin")
 			}
-			k.says(k.approval(k.args("return")), 0, "HEALTHY")
+			k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
 			k.holdsAll()
 		})
 	}
@@ -70,11 +70,11 @@ func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
 			k.says(k.args("status"), 23, "seen.json")
 			k.data = t.TempDir() // from here on without the notes of watch
 			k.says(k.args("status"), 23, "Do not start or restart any controller", "stop all controllers")
-			k.says(k.args("return"), 3, "started again from empty")
+			k.says(k.args("rejoin"), 3, "started again from empty")
 
 			k.each(k.Kill, k.ids...)
 			said := k.says(k.approval(k.commandIn(k.says(k.args("status"), 22, "MAJORITY LOST"), "recover"), "topics: 40,", "records since the wipe"), 0)
-			k.says(k.approval(k.commandIn(said, "return")), 0, "HEALTHY")
+			k.says(k.approval(k.commandIn(said, "rejoin")), 0, "HEALTHY")
 			metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
 			k.each(k.Start, k.BrokerIDs()...)
 			k.holdsAll()

@@ -133,7 +133,7 @@ func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
 			if shape.spares > 0 {
 				k.describe(k.ids...)
 			}
-			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "return"), "has no topic or config that the cluster lacks"))
+			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "rejoin"), "has no topic or config that the cluster lacks"))
 			k.each(k.Kill, k.leaderFirst()[0])
 			k.holdsAll()
 			if starts, _ := k.Starts(1); starts != 1+min(1, shape.spares) {
@@ -198,7 +198,7 @@ func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
 	k.says([]string{"quorum", "inspect", k.DataDir(voters[0]) + ".burnt", k.DataDir(voters[2])}, 0, "FORK at offset", "only here: topic missed-1")
 
 	k.unearth(voters[:2]...)
-	said := k.says(k.approval(k.args("return", "--dynamic"), "topic missed-0 (", "config of topic missed-1: retention.ms"), 0, "topic missed-1 (", "; dynamic")
+	said := k.says(k.approval(k.args("rejoin", "--dynamic"), "topic missed-0 (", "config of topic missed-1: retention.ms"), 0, "topic missed-1 (", "; dynamic")
 	if strings.Contains(said, "orders-") || strings.Contains(said, "proof") {
 		t.Error("topics that were not lost are listed")
 	}
@@ -219,7 +219,7 @@ func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
 	k.holdsAll()
 	k.burn(k.ids...)
 	k.says(k.approval(k.args("recover"), "the metadata log of broker"), 0)
-	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
 	k.holdsAll()
 
 	voters := k.leaderFirst()
@@ -244,7 +244,7 @@ func TestQuorumOfNodesThatAreBrokersToo(t *testing.T) {
 	k.burn(voters[:2]...)
 	k.says(k.approval(k.args("recover"), "is also a broker"), 0)
 	k.unearth(voters[0])
-	k.says(k.approval(k.args("return")), 0, "HEALTHY")
+	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
 	k.holdsAll()
 	end()
 }
@@ -313,7 +313,7 @@ func TestQuorumKeepsItsIDsOnNewMachines(t *testing.T) {
 			k.ids = []int32{3001, 3004, 3005, 3002, 3003} // which gives them the spares' ports
 			k.describe(3001, 3002, 3003)
 			k.becomes(quorum.Lost)
-			k.says(k.approval(k.commandIn(k.says(k.approval(k.args("recover")), 0), "return")), 0, "HEALTHY")
+			k.says(k.approval(k.commandIn(k.says(k.approval(k.args("recover")), 0), "rejoin")), 0, "HEALTHY")
 			k.each(k.Kill, 3001)
 			k.holdsAll()
 		})

@@ -60,7 +60,7 @@ func TestRevertFromACopyThatFailed(t *testing.T) {
 	op.advance(op.status())
 	op.until("the copy that stands still is an alarm", 4*time.Minute, func() bool {
 		s := op.status()
-		return s.RunStatus == status.Blocked && strings.Contains(s.Blocked.What, "no controller acts")
+		return s.RunStatus == status.Blocked && strings.Contains(s.Blocked.What, "no active controller")
 	})
 	t.Log(op.status().Blocked.What)
 	op.goesBack(cluster.Initial, originals)

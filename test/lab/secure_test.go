@@ -91,7 +91,7 @@ func (op *operator) losesARight(s secured) {
 	}
 	op.until("a gate says which right is missing", time.Minute, func() bool {
 		return slices.ContainsFunc(op.status().Gates, func(g status.Gate) bool {
-			return g.Verdict == "unknown" && strings.Contains(g.Evidence, "we may not Describe every topic")
+			return g.Verdict == "unknown" && strings.Contains(g.Evidence, "not authorized to describe every topic")
 		})
 	})
 	batch := op.status().Step.Batch
@@ -244,7 +244,7 @@ func TestARightLostUntilTheStepBlocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	op.until("the step blocks", 2*time.Minute, func() bool { return op.status().RunStatus == status.Blocked })
-	if what := op.status().Blocked.What; !strings.Contains(what, "we may not Describe every topic") {
+	if what := op.status().Blocked.What; !strings.Contains(what, "not authorized to describe every topic") {
 		t.Errorf("the missing right is not named: %s", what)
 	}
 	before := op.starts(op.c.BrokerIDs())

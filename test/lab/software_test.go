@@ -157,7 +157,7 @@ func TestExpressToKafka4(t *testing.T) {
 	const effect = orchestrate.AfterEffect
 	tr.dies(death{effect, plan.Install}, death{effect, plan.RaiseFeature}, death{effect, plan.LastBackup}, death{effect, plan.StopZooKeeper})
 
-	tr.isHeldBy("segment.bytes of topic tiny is refused")
+	tr.isHeldBy("segment.bytes of topic tiny is rejected")
 	tr.startedSince(before, said.RestartsToKRaft)
 	if _, err := adminOf(t, tr.c).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: "segment.bytes"}}, "tiny"); err != nil {
 		t.Fatal(err)

@@ -77,7 +77,7 @@
 
   if (!name) return;
   hold.hidden = false;
-  hold.addEventListener("click", () => { held = !held; hold.textContent = held ? "Go on with updates" : "Hold updates"; });
+  hold.addEventListener("click", () => { held = !held; hold.textContent = held ? "Resume updates" : "Pause updates"; });
   document.addEventListener("visibilitychange", () => { if (document.hidden) stream.close(); else { connect(); wanted = true; } });
   setInterval(() => { if (wanted && !held) refresh(); tick(); }, 500);
   connect();

@@ -30,17 +30,17 @@ func Dir() (string, error) {
 func Path(said string) (string, error) {
 	switch {
 	case strings.HasPrefix(said, "$"):
-		return "", fmt.Errorf("%q begins with a variable that nothing has filled in: write the whole path, from / on, or ./%s if the name is meant", said, said)
+		return "", fmt.Errorf("%q starts with a variable that was not expanded: write an absolute path, or ./%s for a file with that literal name", said, said)
 	case !strings.HasPrefix(said, "~"):
 		return said, nil
 	}
 	rest, below := strings.CutPrefix(said, "~/")
 	if !below && said != "~" {
-		return "", fmt.Errorf("%q begins with ~ and another name: write the whole path, from / on, or ./%s if the name is meant", said, said)
+		return "", fmt.Errorf("%q starts with ~ followed by a user name: write an absolute path, or ./%s for a file with that literal name", said, said)
 	}
 	dir, err := Dir()
 	if err != nil || !filepath.IsAbs(dir) {
-		return "", errors.New("~ stands for a home folder, and this user has none: write the whole path, from / on")
+		return "", errors.New("~ refers to the home directory, but this user has none: write an absolute path")
 	}
 	if !below {
 		return dir, nil

@@ -15,10 +15,28 @@ const MaxLineBytes = 300
 
 // MaxCauseBytes bounds an error that is shown whole: ours end with what to do, and the longest
 // is that of a changed host key.
-const MaxCauseBytes = 800
+const MaxCauseBytes = 1000
 
 // Line is a text for a sentence of ours.
 func Line(text string) string { return Truncate(text, MaxLineBytes) }
+
+// Cause is Line for an error, which may end with its remedy.
+func Cause(text string) string { return Truncate(text, MaxCauseBytes) }
+
+// Brief is Truncate for a summary of a text that is available in full elsewhere. It cuts
+// after a sentence or clause if it can, so that it does not show half of a command.
+func Brief(text string, most int) string {
+	if len(text) <= most {
+		return Truncate(text, most)
+	}
+	head := text[:most]
+	for _, boundary := range []string{". ", "; ", ": ", " "} {
+		if i := strings.LastIndex(head, boundary); i >= most/4 {
+			return Truncate(head[:i], most) + " ..."
+		}
+	}
+	return Truncate(text, most)
+}
 
 // Truncate is a text on one line, cut at a character behind at most so many bytes;
 // three dots then say that more follows. Line ends, and whatever else a terminal

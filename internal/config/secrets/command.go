@@ -69,7 +69,7 @@ func fromCommand(ctx context.Context, argv []string) (string, error) {
 		if a.before != "" {
 			return a.before, nil
 		}
-		return "", fmt.Errorf("it has not ended yet and may take %s; the next try uses what it says: %w", commandLimit, ctx.Err())
+		return "", fmt.Errorf("the command is still running and may take up to %s; the next attempt uses its output: %w", commandLimit, ctx.Err())
 	}
 }
 
@@ -126,9 +126,9 @@ func runCommand(argv []string) (string, error) {
 	var exit *exec.ExitError
 	switch {
 	case ctx.Err() != nil:
-		return "", fmt.Errorf("no end within %s", commandLimit)
+		return "", fmt.Errorf("timed out after %s", commandLimit)
 	case errors.As(err, &exit):
-		return "", fmt.Errorf("it ended with exit code %d; run it by hand to see why", exit.ExitCode())
+		return "", fmt.Errorf("the command exited with code %d; run it manually to see why", exit.ExitCode())
 	case err != nil:
 		return "", err
 	}

@@ -26,7 +26,7 @@ func TestACommandThatIsSlowerThanAConnectionServesTheNextOne(t *testing.T) {
 	source := &config.SecretSource{Command: []string{"sh", "-c", "echo run >> " + runs + "; cat " + vault}}
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := secrets.Read(over, source); err == nil || !strings.Contains(err.Error(), "it has not ended yet") {
+	if _, err := secrets.Read(over, source); err == nil || !strings.Contains(err.Error(), "the command is still running") {
 		t.Errorf("a connection without time: %v", err)
 	}
 	var wg sync.WaitGroup

@@ -22,7 +22,7 @@ func Fill(ctx context.Context, m config.Migration) error {
 			value, err := oneLine(ctx, s.Secret.From)
 			s.Secret.Read(value, err)
 			if err != nil {
-				errs = append(errs, fmt.Errorf("setting %s of %s: %w", s.Key, n.Name(), err))
+				errs = append(errs, fmt.Errorf("config %s of %s: %w", s.Key, n.Name(), err))
 			}
 		}
 	}
@@ -32,7 +32,7 @@ func Fill(ctx context.Context, m config.Migration) error {
 func oneLine(ctx context.Context, from *config.SecretSource) (config.Secret, error) {
 	value, err := Read(ctx, from)
 	if err == nil && strings.ContainsAny(value.Reveal(), "\r\n\x00") {
-		return config.Secret{}, fmt.Errorf("read a secret from %s: more than one line, which no property can hold", from)
+		return config.Secret{}, fmt.Errorf("read a secret from %s: it has multiple lines, which a Kafka property cannot hold", from)
 	}
 	return value, err
 }

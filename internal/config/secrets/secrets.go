@@ -75,7 +75,7 @@ func contents(path string) (string, error) {
 func bounded(from io.Reader) (string, error) {
 	data, err := io.ReadAll(io.LimitReader(from, maxBytes+1))
 	if err == nil && len(data) > maxBytes {
-		err = fmt.Errorf("more than %d bytes", maxBytes)
+		err = fmt.Errorf("larger than %d bytes", maxBytes)
 	}
 	return string(data), err
 }

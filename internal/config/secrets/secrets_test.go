@@ -48,17 +48,17 @@ func TestAnErrorNamesTheSourceAndNeverWhatItSaid(t *testing.T) {
 		t.Fatal(err)
 	}
 	for says, source := range map[string]*config.SecretSource{
-		"variable NOWHERE: it is not set": {Env: "NOWHERE"},
-		"variable EMPTY: it is empty":     {Env: "EMPTY"},
-		"absent: no such file":            {File: filepath.Join(dir, "absent")},
-		"not a regular file":              {File: dir},
-		"it has no key ssl.key.password":  {File: hushed, Key: "ssl.key.password"},
-		"sasl.jaas.config in the file":    {File: hushed, Key: "sasl.jaas.config"},
-		"more than 65536 bytes":           {File: big},
-		"command sh: it ended with exit":  {Command: []string{"sh", "-c", "echo hush; echo hush >&2; exit 3"}},
-		"command no-such-program":         {Command: []string{"no-such-program", "hush"}},
-		"command true: it is empty":       {Command: []string{"true"}},
-		"command head: more than 65536":   {Command: []string{"head", "-c", "100000", "/dev/zero"}},
+		"variable NOWHERE: it is not set":          {Env: "NOWHERE"},
+		"variable EMPTY: it is empty":              {Env: "EMPTY"},
+		"absent: no such file":                     {File: filepath.Join(dir, "absent")},
+		"not a regular file":                       {File: dir},
+		"it has no key ssl.key.password":           {File: hushed, Key: "ssl.key.password"},
+		"sasl.jaas.config in the file":             {File: hushed, Key: "sasl.jaas.config"},
+		"larger than 65536 bytes":                  {File: big},
+		"command sh: the command exited with code": {Command: []string{"sh", "-c", "echo hush; echo hush >&2; exit 3"}},
+		"command no-such-program":                  {Command: []string{"no-such-program", "hush"}},
+		"command true: it is empty":                {Command: []string{"true"}},
+		"command head: larger than 65536":          {Command: []string{"head", "-c", "100000", "/dev/zero"}},
 	} {
 		_, err := secrets.Read(t.Context(), source)
 		if err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "hush") {
@@ -76,7 +76,7 @@ func TestSettingsAreFilledAndThoseThatFailAreNamed(t *testing.T) {
 	m := config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, Settings: []config.Setting{{Key: "a", Value: "1"},
 		setting("ssl.key.password", "TWO"), setting("sasl.jaas.config", "JAAS"), setting("ssl.keystore.password", "LATER")}}}}
 	err := secrets.Fill(t.Context(), m)
-	for _, want := range []string{"setting ssl.key.password of controller 3001: ", "more than one line", "setting ssl.keystore.password of controller 3001: "} {
+	for _, want := range []string{"config ssl.key.password of controller 3001: ", "it has multiple lines", "config ssl.keystore.password of controller 3001: "} {
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "two") {
 			t.Errorf("got %v, want %q in it", err, want)
 		}

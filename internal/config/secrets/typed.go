@@ -25,7 +25,7 @@ func typed(text string) (string, error) {
 	case !utf8.ValidString(plain):
 		return filled(withoutEnd(text)) // a key of random bytes
 	case strings.HasPrefix(plain, "$ANSIBLE_VAULT;"):
-		return "", errors.New("it is encrypted by Ansible Vault: let Ansible write the secret itself there")
+		return "", errors.New("it is encrypted with Ansible Vault: have Ansible write the decrypted secret instead")
 	}
 	return filled(plain)
 }
@@ -44,7 +44,7 @@ func Warnings(f config.File) []config.Problem {
 		}
 		if beside := around(text); beside != "" {
 			doubt := s.At
-			doubt.Message = fmt.Sprintf("the secret in %s: %s, and counts as a part of it. Unless that is meant, leave the secret alone there", s.From, beside)
+			doubt.Message = fmt.Sprintf("the secret in %s: %s, which is treated as part of the secret. If that is unintended, store only the secret there", s.From, beside)
 			out = append(out, doubt)
 		}
 	}
@@ -59,17 +59,17 @@ func around(text string) string {
 	case !utf8.ValidString(text):
 		return ""
 	case strings.Contains(text, "\n"):
-		return "it has several lines"
+		return "it has multiple lines"
 	case strings.HasSuffix(strings.TrimSpace(text), ";"):
 		return "" // a JAAS entry, which blanks do not change
 	case unseen(first):
-		return "a blank or an invisible character stands before it"
+		return "it starts with a space or an invisible character"
 	case unseen(last):
-		return "a blank or an invisible character stands behind it"
+		return "it ends with a space or an invisible character"
 	case len(text) > 2 && first == last && (first == '"' || first == '\''):
-		return "it stands in quotes"
+		return "it is enclosed in quotes"
 	case assignment.MatchString(text):
-		return "it begins with a name, as NAME=value does"
+		return "it starts with a name, like NAME=value"
 	default:
 		return ""
 	}

@@ -50,16 +50,16 @@ func TestWhatAnEditorAddsIsNoPartOfASecret(t *testing.T) {
 // be one: who has had it for years must not be locked out.
 func TestWhatStandsBesideASecretIsNamedWithoutIt(t *testing.T) {
 	for text, says := range map[string]string{
-		"hush \n":                  "stands behind it",
-		"hush\u00a0":               "stands behind it",
-		"hush\u200b":               "stands behind it",
-		"\thush":                   "stands before it",
-		"KAFKA_ADMIN=hush":         "begins with a name",
-		"export password=hush":     "begins with a name",
-		"ssl.key.password = hush":  "begins with a name",
-		"password: hush":           "begins with a name",
+		"hush \n":                  "an invisible character",
+		"hush\u00a0":               "an invisible character",
+		"hush\u200b":               "an invisible character",
+		"\thush":                   "an invisible character",
+		"KAFKA_ADMIN=hush":         "starts with a name",
+		"export password=hush":     "starts with a name",
+		"ssl.key.password = hush":  "starts with a name",
+		"password: hush":           "starts with a name",
 		"'hush'":                   "in quotes",
-		"hush\r\n\r\n# of staging": "several lines",
+		"hush\r\n\r\n# of staging": "multiple lines",
 		"hush":                     "",
 		"two words":                "",
 	} {
@@ -93,7 +93,7 @@ func TestNoPropertyHoldsSeveralLines(t *testing.T) {
 	source := &config.SecretSource{Command: []string{"printf", `hush\nprocess.roles=broker`}}
 	m := config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 3001, Role: cluster.Controller},
 		Settings: []config.Setting{{Key: "ssl.key.password", Secret: &config.LateSecret{From: source}}}}}}
-	if err := secrets.Fill(t.Context(), m); err == nil || !strings.Contains(err.Error(), "more than one line") || strings.Contains(err.Error(), "hush") {
+	if err := secrets.Fill(t.Context(), m); err == nil || !strings.Contains(err.Error(), "it has multiple lines") || strings.Contains(err.Error(), "hush") {
 		t.Errorf("got %v", err)
 	}
 }

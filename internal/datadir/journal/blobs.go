@@ -14,7 +14,7 @@ import (
 )
 
 // ErrBlobDamaged is a content that no longer has its hash.
-var ErrBlobDamaged = errors.New("the stored content does not have its hash any more")
+var ErrBlobDamaged = errors.New("the stored content no longer matches its hash")
 
 // Blobs keeps contents by their SHA-256 in DATA/blobs, readable by the owner
 // only: they hold what the journal must not, such as passwords in properties.
@@ -47,7 +47,7 @@ func (b Blobs) Put(data []byte) (string, error) {
 // Get returns the content with that hash. Errors: fs.ErrNotExist, ErrBlobDamaged.
 func (b Blobs) Get(sum string) ([]byte, error) {
 	if !isSum(sum) {
-		return nil, fmt.Errorf("fetch content: %q is no SHA-256", sum)
+		return nil, fmt.Errorf("fetch content: %q is not a SHA-256 hash", sum)
 	}
 	data, err := os.ReadFile(filepath.Join(b.dir, sum))
 	if errors.Is(err, fs.ErrNotExist) {

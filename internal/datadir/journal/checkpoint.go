@@ -24,7 +24,7 @@ const headBytes = sumBytes + 8 + sha256.Size
 func (s *Store) SaveCheckpoint(migration string, seq uint64, state []byte) error {
 	program, err := s.program()
 	if err != nil {
-		return fmt.Errorf("keep the state of %s: which program this is: %w", migration, err)
+		return fmt.Errorf("save the state of %s: identify this build: %w", migration, err)
 	}
 	value := make([]byte, sumBytes, headBytes+len(state))
 	value = append(binary.BigEndian.AppendUint64(value, seq), program...)
@@ -40,7 +40,7 @@ func (s *Store) SaveCheckpoint(migration string, seq uint64, state []byte) error
 		})
 	})
 	if err != nil {
-		return fmt.Errorf("keep the state of %s: %w", migration, err)
+		return fmt.Errorf("save the state of %s: %w", migration, err)
 	}
 	return nil
 }

@@ -7,11 +7,11 @@ import (
 
 var (
 	// ErrLocked is a store that another process has open.
-	ErrLocked = errors.New("another migrator service has this store open: stop it, or use another data folder")
+	ErrLocked = errors.New("another migrator service has this journal open: stop it, or use a different data directory")
 	// ErrDamaged is a store that cannot be trusted any more.
-	ErrDamaged = errors.New("the journal is damaged: restore journal.db from a backup, or move it away and adopt the cluster anew")
+	ErrDamaged = errors.New("the journal is corrupt: restore journal.db from a backup, or move it away and adopt the cluster again")
 	// ErrNewer is a store that a newer program wrote.
-	ErrNewer = errors.New("the journal was written by a newer version of this program")
+	ErrNewer = errors.New("the journal was written by a newer version of migrator")
 	// ErrUnknownKind is an entry whose meaning this program does not know.
 	ErrUnknownKind = errors.New("unknown kind of journal entry")
 	// ErrRejected is an entry that does not apply to the current state.

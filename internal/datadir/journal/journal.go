@@ -172,13 +172,13 @@ func (s *Store) decode(k, v []byte) (Entry, error) {
 	}
 	var e Entry
 	if err := json.Unmarshal(v[sumBytes:], &e); err != nil {
-		return Entry{}, errors.Join(fmt.Errorf("%w: an entry is no JSON", ErrDamaged), err)
+		return Entry{}, errors.Join(fmt.Errorf("%w: an entry is not valid JSON", ErrDamaged), err)
 	}
 	if seq := binary.BigEndian.Uint64(k); e.Seq != seq {
-		return Entry{}, fmt.Errorf("%w: entry %d lies at place %d", ErrDamaged, e.Seq, seq)
+		return Entry{}, fmt.Errorf("%w: entry %d is stored at position %d", ErrDamaged, e.Seq, seq)
 	}
 	if e.V > versionAside || e.V < 1 {
-		return Entry{}, fmt.Errorf("%w: entry %d has version %d, this program knows %d", ErrNewer, e.Seq, e.V, versionAside)
+		return Entry{}, fmt.Errorf("%w: entry %d has version %d, but this release supports up to %d", ErrNewer, e.Seq, e.V, versionAside)
 	}
 	if !s.known(e.Kind) {
 		return Entry{}, fmt.Errorf("%w %q in entry %d", ErrUnknownKind, e.Kind, e.Seq)

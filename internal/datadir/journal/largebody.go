@@ -37,7 +37,7 @@ func (s *Store) whole(e Entry) (Entry, error) {
 	}
 	body, err := s.blobs.Get(at.Blob)
 	if err != nil {
-		return Entry{}, fmt.Errorf("%w; the body of entry %d lies in the folder blobs beside it, which belongs to the backup: %w", ErrDamaged, e.Seq, err)
+		return Entry{}, fmt.Errorf("%w; the body of entry %d is stored in the blobs directory next to the journal, which must be restored with it: %w", ErrDamaged, e.Seq, err)
 	}
 	e.V, e.Body = version, body
 	return e, nil

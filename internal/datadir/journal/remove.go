@@ -25,7 +25,7 @@ func Remove(dir, migration string, known func(kind string) bool) error {
 		return err
 	}
 	if others := slices.DeleteFunc(names, func(n string) bool { return n == migration }); len(others) > 0 {
-		return fmt.Errorf("the journal in %s is also that of %v: it stays", dir, others)
+		return fmt.Errorf("the journal in %s is shared with %v and was not removed", dir, others)
 	}
 	// The journal last: without it nothing would say what the rest is.
 	return errors.Join(os.RemoveAll(s.blobs.dir), os.RemoveAll(filepath.Join(dir, seriesDir)), os.Remove(path))

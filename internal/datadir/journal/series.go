@@ -27,7 +27,7 @@ func (s *Store) SaveSeries(migration string, data []byte) error {
 		err = atomicfile.Write(path, data, secretMode)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the series of %s: %w", migration, err)
+		return fmt.Errorf("save the chart history of %s: %w", migration, err)
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (s *Store) LoadSeries(migration string) ([]byte, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("fetch the series of %s: %w", migration, err)
+		return nil, fmt.Errorf("load the chart history of %s: %w", migration, err)
 	}
 	return data, nil
 }

@@ -159,7 +159,7 @@ func checkWhole(path string) error {
 		err = db.View(func(tx *bbolt.Tx) error {
 			info, err := os.Stat(path)
 			if err == nil && info.Size() < tx.Size() {
-				err = fmt.Errorf("%w: %d bytes of %d are left", ErrDamaged, info.Size(), tx.Size())
+				err = fmt.Errorf("%w: only %d of %d bytes remain", ErrDamaged, info.Size(), tx.Size())
 			}
 			return err
 		})
@@ -195,14 +195,14 @@ func (s *Store) load(path string) error {
 	return s.db.View(func(tx *bbolt.Tx) error {
 		meta, migrations := tx.Bucket(bucketMeta), tx.Bucket(bucketMigrations)
 		if meta == nil || migrations == nil {
-			return fmt.Errorf("%w: it is no journal", ErrDamaged)
+			return fmt.Errorf("%w: the file is not a journal", ErrDamaged)
 		}
 		format := meta.Get(keyFormat)
 		if len(format) != 4 || len(meta.Get(keyStoreID)) == 0 {
-			return fmt.Errorf("%w: it is no journal", ErrDamaged)
+			return fmt.Errorf("%w: the file is not a journal", ErrDamaged)
 		}
 		if v := binary.BigEndian.Uint32(format); v > formatOne {
-			return fmt.Errorf("%w: its format is %d, this program knows %d", ErrNewer, v, formatOne)
+			return fmt.Errorf("%w: its format is %d, but this release supports %d", ErrNewer, v, formatOne)
 		}
 		s.id = string(meta.Get(keyStoreID))
 		return migrations.ForEachBucket(func(name []byte) error {

@@ -30,7 +30,7 @@ func WatchFailover(ctx context.Context, p Probes, old int32, from time.Time) (Ba
 	for seen.writeAt.IsZero() {
 		select {
 		case <-ctx.Done():
-			return seen.baseline(), fmt.Errorf("watch the failover of broker %d (last answer: %s): %w", old, seen.last.LastError, ctx.Err())
+			return seen.baseline(), fmt.Errorf("measure the failover of broker %d (last response: %s): %w", old, seen.last.LastError, ctx.Err())
 		case o := <-s.seen:
 			s.fold(&seen, o)
 		}

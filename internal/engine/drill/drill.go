@@ -77,7 +77,7 @@ type Result struct {
 }
 
 // ErrNotTaken is wrapped when the drill was refused before it touched the node.
-var ErrNotTaken = errors.New("the drill did not begin")
+var ErrNotTaken = errors.New("the drill did not start")
 
 // Run takes node, the active controller, away and brings it back. A drill that
 // did not pass is a Result with Why and no error. An error means: refused
@@ -127,11 +127,11 @@ func before(ctx context.Context, r *Result, p Probes, l Limits) error {
 		return fmt.Errorf("read the quorum: %w", err)
 	}
 	if !full {
-		return fmt.Errorf("the quorum is not full: %s", sanitize.Truncate(lacks, maxText))
+		return fmt.Errorf("the quorum is not healthy: %s", sanitize.Truncate(lacks, maxText))
 	}
 	id, epoch, err := p.Leader(ctx, AskAll)
 	if err != nil {
-		return fmt.Errorf("ask the controllers who leads: %w", err)
+		return fmt.Errorf("query the controllers for the leader: %w", err)
 	}
 	if id != r.Node {
 		return fmt.Errorf("the active controller is %d", id)

@@ -263,12 +263,12 @@ func TestDrillOutcomes(t *testing.T) {
 	}{
 		{name: "no metadata write by the limit: started at once", q: &quorum{elects: 0, hangWrites: true}, why: "no metadata write was accepted within 15s", starts: 1, startsBy: 15200 * time.Millisecond},
 		{name: "the old leader's last writes during a clean stop do not count", q: &quorum{stopTook: 3 * time.Second, elects: 20 * time.Second}, why: "no metadata write was accepted", starts: 1, startsBy: 15200 * time.Millisecond},
-		{name: "dual write never moves: claimed is not moving", q: &quorum{elects: time.Second}, why: "dual write did not move within 10s of the new leader 3002", starts: 1, startsBy: 11300 * time.Millisecond},
+		{name: "dual write never moves: claimed is not moving", q: &quorum{elects: time.Second}, why: "dual write did not resume within 10s after controller 3002", starts: 1, startsBy: 11300 * time.Millisecond},
 		{name: "a second election: dual write must move under the last leader", q: &quorum{elects: time.Second, elected2: 1500 * time.Millisecond, dualWrite: 3 * time.Second}, passed: true, starts: 1, startsBy: 4 * time.Second},
 		{name: "the stop command fails: the node is started all the same", q: &quorum{takeErr: errors.New("exit 5"), elects: time.Second, dualWrite: 2 * time.Second}, why: "exit 5", starts: 1, startsBy: time.Second},
 		{name: "the start command fails twice", q: &quorum{elects: time.Second, dualWrite: 2 * time.Second, startFails: 2}, passed: true, starts: 3, startsBy: 3 * time.Second},
 		{name: "a stop that hangs past the limit: started again once it has ended", q: &quorum{takeHangs: 30 * time.Second}, why: "no metadata write", starts: 2, startsBy: 17200 * time.Millisecond},
-		{name: "the quorum stays short", q: &quorum{elects: time.Second, dualWrite: 2 * time.Second, returns: time.Hour}, why: "the quorum was not full 1m5s after the start: voter 3001 is not there", starts: 7, startsBy: 3 * time.Second},
+		{name: "the quorum stays short", q: &quorum{elects: time.Second, dualWrite: 2 * time.Second, returns: time.Hour}, why: "the quorum was not healthy 1m5s after the controller was started: voter 3001 is not there", starts: 7, startsBy: 3 * time.Second},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

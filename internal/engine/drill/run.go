@@ -66,7 +66,7 @@ func (d *run) away(ctx context.Context) (why string, err error) {
 				return "", ctx.Err()
 			}
 			if err != nil {
-				return "the command to take the node away failed: " + sanitize.Truncate(err.Error(), maxText), nil
+				return "the command that stops the node failed: " + sanitize.Truncate(err.Error(), maxText), nil
 			}
 		case o := <-d.sampler.seen:
 			d.sampler.fold(&d.seen, o)
@@ -85,17 +85,17 @@ func (d *run) overLimit(now time.Time) string {
 	f := &d.seen
 	last := ""
 	if f.last.LastError != "" {
-		last = " (last answer: " + f.last.LastError + ")"
+		last = " (last response: " + f.last.LastError + ")"
 	}
 	switch {
 	case f.writeAt.IsZero() && now.Sub(f.begun) >= d.l.MaxUnavailable:
 		return fmt.Sprintf("no metadata write was accepted within %v of the command%s", d.l.MaxUnavailable, last)
 	case !f.writeAt.IsZero() && f.writeAt.Sub(f.begun) >= d.l.MaxUnavailable:
-		return fmt.Sprintf("metadata writes were out for %v, the limit is %v", f.writeAt.Sub(f.begun), d.l.MaxUnavailable)
+		return fmt.Sprintf("metadata writes were unavailable for %v; the limit is %v", f.writeAt.Sub(f.begun), d.l.MaxUnavailable)
 	case !f.leaderAt.IsZero() && f.dualAt.IsZero() && now.Sub(f.leaderAt) >= d.l.DualWrite:
-		return fmt.Sprintf("dual write did not move within %v of the new leader %d%s", d.l.DualWrite, f.leader, last)
+		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader%s", d.l.DualWrite, f.leader, last)
 	case !d.takeDone && f.done() && now.Sub(f.begun) >= d.l.Return:
-		return fmt.Sprintf("the command to take the node away has not ended after %v", d.l.Return)
+		return fmt.Sprintf("the command that stops the node has not finished after %v", d.l.Return)
 	}
 	return ""
 }
@@ -116,7 +116,7 @@ func (d *run) bringBack(ctx context.Context) (why string, err error) {
 		return why, nil
 	}
 	if d.awaitTake(d.l.Return); !d.takeDone {
-		return why, fmt.Errorf("start controller %d: the command that took it away never ended, so it may stop the node again", d.seen.from)
+		return why, fmt.Errorf("start controller %d: the command that stopped it never finished and may stop the node again", d.seen.from)
 	}
 	if err := d.giveStart(ctx); err != nil {
 		return why, err
@@ -141,9 +141,9 @@ func (d *run) awaitQuorum(ctx context.Context) (why string) {
 		if sleep.For(ctx, sampleEvery) == nil {
 			continue
 		}
-		why = fmt.Sprintf("the quorum was not full %v after the start: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
+		why = fmt.Sprintf("the quorum was not healthy %v after the controller was started: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
 		if startErr != nil {
-			why = joinWhy(why, "start again: "+sanitize.Truncate(startErr.Error(), maxText))
+			why = joinWhy(why, "restart: "+sanitize.Truncate(startErr.Error(), maxText))
 		}
 		return why
 	}
@@ -171,7 +171,7 @@ func (d *run) giveStart(ctx context.Context) error {
 			return nil
 		}
 		if sleep.For(ctx, returnRetry) != nil {
-			return fmt.Errorf("start controller %d again, tried for %v: the node is down, start it by hand: %w", d.seen.from, d.l.Return, err)
+			return fmt.Errorf("restart controller %d (retried for %v): the node is down; start it manually: %w", d.seen.from, d.l.Return, err)
 		}
 	}
 }
@@ -189,7 +189,7 @@ func (d *run) settle(ctx context.Context) (why string) {
 		}
 		d.progress(d.seen.sample(time.Now()))
 		if sleep.For(ctx, sampleEvery) != nil {
-			return fmt.Sprintf("dual write did not move %v after the quorum was full: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
+			return fmt.Sprintf("dual write had not resumed %v after the quorum recovered: %s", d.l.Return, sanitize.Truncate(lacks, maxText))
 		}
 	}
 }
@@ -226,5 +226,5 @@ func (d *run) dualWriteLacks(ctx context.Context, first *MigrationView) (*Migrat
 	case writeErr != nil:
 		return first, "write metadata: " + writeErr.Error()
 	}
-	return first, fmt.Sprintf("/migration stands at offset %d", now.Offset)
+	return first, fmt.Sprintf("/migration is stalled at offset %d", now.Offset)
 }

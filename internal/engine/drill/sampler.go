@@ -94,7 +94,7 @@ func askLeader(p Probes, excluding int32) probe {
 	return func(ctx context.Context) observation {
 		id, epoch, err := p.Leader(ctx, excluding)
 		if err != nil {
-			return observation{err: fmt.Errorf("ask the other controllers who leads: %w", err)}
+			return observation{err: fmt.Errorf("query the other controllers for the leader: %w", err)}
 		}
 		return observation{leader: &leaderView{id, epoch}}
 	}

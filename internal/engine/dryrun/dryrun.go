@@ -48,7 +48,7 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 	}
 	defer func() {
 		if closed := o.Close(); closed != nil {
-			log.Warn("a reader did not end", "error", closed.Error())
+			log.Warn("a reader did not stop", "error", closed.Error())
 		}
 	}()
 	var memory gates.Memory
@@ -80,7 +80,7 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 // an answer is as much as can be known of a majority without a write.
 func assumeWritable(s *facts.Snapshot) {
 	if s.ClusterID.Known() && !s.Writable.Known() {
-		s.Writable = facts.Known(true, "an ordinary ZooKeeper session (no write was tried)", s.ClusterID.Begun())
+		s.Writable = facts.Known(true, "a regular ZooKeeper session (no write was attempted)", s.ClusterID.Begun())
 	}
 }
 
@@ -153,7 +153,7 @@ func (s *Seen) Build(m config.Migration) (planner.Built, error) {
 	}
 	next := s.Next
 	if next.Journey && next.To != s.Located.Phase {
-		return planner.Built{}, fmt.Errorf("the plan %s is made in phase %s, and the cluster is in %s", next.Name, next.To, s.Located.Phase)
+		return planner.Built{}, fmt.Errorf("the plan %s is built in phase %s, but the cluster is in %s", next.Name, next.To, s.Located.Phase)
 	}
 	return planner.Build(planner.Inputs{Migration: m, Snapshot: s.Snapshot, ClusterID: s.ClusterID, Attempt: 1, Plan: next, Located: s.Located.Phase})
 }

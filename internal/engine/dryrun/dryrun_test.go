@@ -17,7 +17,7 @@ func TestZooKeeperIsTakenAsWritableOnlyWhenItAnswers(t *testing.T) {
 	}
 	answering := facts.Snapshot{ClusterID: facts.Known("A43R", "znode", begun)}
 	assumeWritable(&answering)
-	if ok, known := answering.Writable.Get(); !ok || !known || !strings.Contains(answering.Writable.Source(), "no write was tried") {
+	if ok, known := answering.Writable.Get(); !ok || !known || !strings.Contains(answering.Writable.Source(), "no write was attempted") {
 		t.Errorf("writable %v, known %v, source %q", ok, known, answering.Writable.Source())
 	}
 }

@@ -53,7 +53,7 @@ func ofUnit(ctx context.Context, n config.Node, node remote.Node, m config.Manag
 	case has["LoadState"] != "loaded": // missing or masked: its start will say so
 		return account{}, nil
 	case has["DynamicUser"] == "yes":
-		return account{}, fmt.Errorf("%s runs as a user that exists only while its unit %s runs (DynamicUser=yes), so no file can belong to it before: give the unit a User= that exists, then `migrator retry`", label(n), m.Unit)
+		return account{}, fmt.Errorf("%s runs as a transient user (unit %s has DynamicUser=yes), which cannot own files before the unit starts: set User= to an existing user, then run `migrator retry`", label(n), m.Unit)
 	case has["User"] == "":
 		return account{uid: "0"}, nil
 	}
@@ -78,7 +78,7 @@ func accountOf(ctx context.Context, n config.Node, node remote.Node, says, user,
 		case ok:
 			q.to(strings.TrimSpace(text))
 		case !number(user):
-			return account{}, fmt.Errorf("%s runs as user %s, as %s says, and its machine knows no such user: create it there, or correct the name, then `migrator retry`", label(n), user, says)
+			return account{}, fmt.Errorf("%s runs as user %s according to %s, but that user does not exist on its host: create the user or correct the name, then run `migrator retry`", label(n), user, says)
 		}
 	}
 	if a.uid == "" { // a number needs no name
@@ -93,7 +93,7 @@ func accountOf(ctx context.Context, n config.Node, node remote.Node, says, user,
 	}
 	f := entry(text, group)
 	if !ok || len(f) < 3 {
-		return account{}, fmt.Errorf("%s runs with group %s, as %s says, and its machine knows no such group: create it there, or correct the name, then `migrator retry`", label(n), group, says)
+		return account{}, fmt.Errorf("%s runs with group %s according to %s, but that group does not exist on its host: create the group or correct the name, then run `migrator retry`", label(n), group, says)
 	}
 	return a.in(f[2]), nil
 }
@@ -132,7 +132,7 @@ func ofContainer(ctx context.Context, n config.Node, node remote.Node, m config.
 				a.gid = f[3]
 			}
 		case !number(user):
-			return account{}, fmt.Errorf("%s runs as user %s of its container %s, and no such user was found inside: say the number as `user:` of the node in migrations.yaml, then `migrator retry`", label(n), user, m.Unit)
+			return account{}, fmt.Errorf("%s runs as user %s in the container %s, but that user was not found in the container: set the node's `user:` to the numeric ID in migrations.yaml, then run `migrator retry`", label(n), user, m.Unit)
 		case group == "":
 			a.gid = "0"
 		}
@@ -141,7 +141,7 @@ func ofContainer(ctx context.Context, n config.Node, node remote.Node, m config.
 		groups, _, err := asked(ctx, n, node, m, "cp", m.Unit+":/etc/group", "-")
 		f := entry(groups, group)
 		if err != nil || len(f) < 3 {
-			return account{}, fmt.Errorf("%s runs with group %s of its container %s, and no such group was found inside: say the numbers as `user: \"UID:GID\"` of the node in migrations.yaml, then `migrator retry`", label(n), group, m.Unit)
+			return account{}, fmt.Errorf("%s runs with group %s in the container %s, but that group was not found in the container: set the node's `user: \"UID:GID\"` in migrations.yaml, then run `migrator retry`", label(n), group, m.Unit)
 		}
 		a.gid = f[2]
 	}
@@ -189,7 +189,7 @@ func answer(ctx context.Context, n config.Node, node remote.Node, argv []string)
 		return "", false, nil
 	}
 	if err != nil {
-		return "", false, fmt.Errorf("ask %s as whom it runs: %w", label(n), err)
+		return "", false, fmt.Errorf("determine the user of %s: %w", label(n), err)
 	}
 	return text, ok, nil
 }

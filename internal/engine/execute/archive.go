@@ -26,7 +26,7 @@ func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 		case err != nil:
 			return err
 		case running:
-			return fmt.Errorf("%s still runs: its folder %s is not moved", label(n), t.Action.Path)
+			return fmt.Errorf("%s is still running, so its directory %s was not moved", label(n), t.Action.Path)
 		}
 		info, err := node.Stat(ctx, t.Action.Path)
 		switch {
@@ -41,7 +41,7 @@ func (e *Executor) archive(ctx context.Context, t Task) (Result, error) {
 			res.Detail, err = emptied(ctx, node, n, t.Action, err)
 			return err
 		case !tried:
-			res.Detail = "there is no folder to move"
+			res.Detail = "there is no directory to move"
 		}
 		return nil
 	})
@@ -64,16 +64,16 @@ func emptied(ctx context.Context, node remote.Node, n config.Node, a plan.Action
 		}
 	}
 	if len(there) == 0 {
-		return "the folder stays, and holds nothing of the quorum", nil
+		return "the directory was left in place; it contains no quorum data", nil
 	}
 	err = command(ctx, node, n, "archive", []string{"mkdir", "-p", "--", a.Inside()})
 	if err == nil {
 		err = command(ctx, node, n, "archive", slices.Concat([]string{"mv", "--"}, there, []string{a.Inside()}))
 	}
 	if err != nil {
-		return "", fmt.Errorf("%w; and what it holds cannot be moved into a folder within it: %w", refused, err)
+		return "", fmt.Errorf("%w; its contents cannot be moved into a subdirectory either: %w", refused, err)
 	}
-	return fmt.Sprintf("the folder cannot be renamed (%v): what it held was moved to %s", refused, a.Inside()), nil
+	return fmt.Sprintf("the directory cannot be renamed (%v), so its contents were moved to %s", refused, a.Inside()), nil
 }
 
 // checkPermanentStop tries, before a controller is stopped for good, what has to be done once
@@ -87,7 +87,7 @@ func (e *Executor) checkPermanentStop(ctx context.Context, node remote.Node, n c
 		may, err := e.zk.MayDelete(limited, path)
 		cancel()
 		if err == nil && !may { // a ZooKeeper that is silent says nothing of rights
-			return fmt.Errorf("%s is not stopped: ZooKeeper refuses to let us delete %s afterwards: give migrator the brokers' ZooKeeper login, or its own the right to delete in the parent of that znode", label(n), path)
+			return fmt.Errorf("%s was not stopped, because ZooKeeper would not allow migrator to delete %s afterward: give migrator the brokers' ZooKeeper credentials, or grant it the delete permission on the parent znode", label(n), path)
 		}
 	}
 	return nil
@@ -114,7 +114,7 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("%s is not stopped: its folder %s could not be moved aside afterwards: %w", label(n), a.Path, err)
+			return fmt.Errorf("%s was not stopped, because its directory %s could not be archived afterward: %w", label(n), a.Path, err)
 		}
 	}
 	return nil
@@ -122,8 +122,8 @@ func checkArchivable(ctx context.Context, node remote.Node, n config.Node, step 
 
 // makes tries whether a folder can be made at a place, and leaves none behind.
 func makes(ctx context.Context, node remote.Node, n config.Node, folder string) error {
-	if err := command(ctx, node, n, "try to archive", []string{"mkdir", "-p", "--", folder}); err != nil {
+	if err := command(ctx, node, n, "test archiving on", []string{"mkdir", "-p", "--", folder}); err != nil {
 		return err
 	}
-	return command(ctx, node, n, "try to archive", []string{"rmdir", "--", folder})
+	return command(ctx, node, n, "test archiving on", []string{"rmdir", "--", folder})
 }

@@ -88,7 +88,7 @@ func TestAControllerWhoseFolderCannotBeMovedIsNotStopped(t *testing.T) {
 		t.Errorf("trying left %v, %v", entries, err)
 	}
 	v.full = true
-	if err := checkArchivable(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "is not stopped") {
+	if err := checkArchivable(t.Context(), v, n, do.Step); err == nil || !strings.Contains(err.Error(), "was not stopped") {
 		t.Errorf("a volume that cannot: %v", err)
 	}
 	h := &host{runs: true, breaks: map[string][]error{"mkdir": {remoteRefuses, remoteRefuses}}}

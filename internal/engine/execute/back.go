@@ -17,15 +17,15 @@ import (
 func (e *Executor) saveImage(t Task) (Result, error) {
 	l, ok := t.Snapshot.Log.Get()
 	if !ok {
-		return Result{}, fmt.Errorf("keep what the metadata log holds: %s", t.Snapshot.Log.Cause())
+		return Result{}, fmt.Errorf("save the metadata image: %s", t.Snapshot.Log.Cause())
 	}
 	raw, err := json.Marshal(l.Image)
 	if err != nil {
-		return Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
+		return Result{}, fmt.Errorf("save the metadata image: %w", err)
 	}
 	sha, err := e.blobs.Put(raw)
 	if err != nil {
-		return Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
+		return Result{}, fmt.Errorf("save the metadata image: %w", err)
 	}
 	return Result{Blob: sha, Detail: fmt.Sprintf("%d topics at offset %d", len(l.Image.Topics), l.Image.Offset)}, nil
 }
@@ -58,7 +58,7 @@ func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Resu
 	}
 	sha, err := e.blobs.Put(saved)
 	if err != nil {
-		return Result{}, fmt.Errorf("save the znodes: %w", err)
+		return Result{}, fmt.Errorf("back up the znodes: %w", err)
 	}
 	change := ZnodesBack{EpochVersion: w.epoch.ZnodeVersion}
 	detail := fmt.Sprintf("/controller_epoch %d (largest epoch in use %d)", w.epoch.Value, w.largest)
@@ -83,7 +83,7 @@ func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Resu
 		return Result{}, err
 	}
 	if len(behind) > 0 {
-		detail += fmt.Sprintf("; %d partition states brought up to the partition epoch that brokers know", len(behind))
+		detail += fmt.Sprintf("; %d partition states raised to the partition epoch that the brokers know", len(behind))
 	}
 	if err := z.Back(ctx, change); err != nil {
 		return Result{}, err
@@ -105,7 +105,7 @@ func (e *Executor) noneRuns(ctx context.Context) error {
 			}
 			running, err := look(ctx, n)
 			if err == nil && running {
-				err = fmt.Errorf("%s runs: nothing is deleted while a controller could claim /controller again", label(n))
+				err = fmt.Errorf("%s is running: no znode is deleted while a controller could claim /controller again", label(n))
 			}
 			return err
 		})
@@ -123,7 +123,7 @@ func (e *Executor) readWay(ctx context.Context) (way, error) {
 		return w, err
 	}
 	if !w.epoch.Present {
-		return w, errors.New("/controller_epoch does not exist: a new ZooKeeper controller would begin at an epoch that brokers refuse")
+		return w, errors.New("/controller_epoch does not exist: a new ZooKeeper-mode controller would start at an epoch that the brokers reject")
 	}
 	if w.controller, err = e.zk.Controller(ctx); err != nil {
 		return w, err
@@ -161,5 +161,5 @@ func (e *Executor) probeZnodes(ctx context.Context) (Probed, string, error) {
 	if !w.migration.Present && !(w.controller.Present && w.controller.HeldByKRaft()) {
 		return ProbedDone, "/migration is gone and no KRaft controller holds /controller", nil
 	}
-	return ProbedNotDone, "/migration or a KRaft controller's /controller is still there", nil
+	return ProbedNotDone, "/migration still exists, or a KRaft controller still holds /controller", nil
 }

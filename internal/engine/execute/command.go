@@ -20,9 +20,9 @@ func command(ctx context.Context, node remote.Node, n config.Node, what string, 
 	case err != nil:
 		return fmt.Errorf("%s %s: %w", what, label(n), err)
 	case res.Exit == remote.Killed:
-		return fmt.Errorf("%s %s: %s was killed, as all in a container that ends: %w", what, label(n), argv[0], remote.ErrLost)
+		return fmt.Errorf("%s %s: %s was killed because its container exited: %w", what, label(n), argv[0], remote.ErrLost)
 	case res.Exit != 0:
-		return fmt.Errorf("%s %s: %s exited %d: %s", what, label(n), argv[0], res.Exit, said(res))
+		return fmt.Errorf("%s %s: %s exited with code %d: %s", what, label(n), argv[0], res.Exit, said(res))
 	}
 	return nil
 }
@@ -63,7 +63,7 @@ func lastLines(text string, n int) string {
 }
 
 // errUnmoved: `running` went on saying the opposite of what is awaited.
-var errUnmoved = errors.New("nothing came of it")
+var errUnmoved = errors.New("the command had no effect")
 
 // await waits until the process exists, or not, and gives up some time after
 // `running` first said the opposite. While it says nothing nobody knows.
@@ -83,9 +83,9 @@ func await(ctx context.Context, n config.Node, node remote.Node, want bool, limi
 		case running == want:
 			return nil
 		case since.IsZero():
-			why, since = fmt.Sprintf("`running` says %v", running), time.Now()
+			why, since = fmt.Sprintf("the `running` command reports %v", running), time.Now()
 		case time.Since(since) >= limit:
-			return fmt.Errorf("%w: `running` says %v", errUnmoved, running)
+			return fmt.Errorf("%w: the `running` command reports %v", errUnmoved, running)
 		}
 		select {
 		case <-ctx.Done():
@@ -124,11 +124,11 @@ func looked(ctx context.Context, n config.Node, node remote.Node) (running bool,
 	defer cancel()
 	res, err := node.Run(limited, n.Commands.Running)
 	if err != nil {
-		return false, "", fmt.Errorf("running command of %s: %w", label(n), err)
+		return false, "", fmt.Errorf("`running` command of %s: %w", label(n), err)
 	}
 	running, known := res.Running()
 	if !known {
-		return false, "", fmt.Errorf("running command of %s exited %d, which means neither yes nor no: %w", label(n), res.Exit, remote.ErrNoAnswer)
+		return false, "", fmt.Errorf("the `running` command of %s exited with code %d, which means neither running nor stopped: %w", label(n), res.Exit, remote.ErrNoAnswer)
 	}
 	at := slices.Index(n.Commands.Running, "is-active")
 	if running || at < 0 || !slices.ContainsFunc(n.Commands.Running[:at], func(a string) bool { return config.ManagerKind(a) == "systemd" }) {
@@ -136,7 +136,7 @@ func looked(ctx context.Context, n config.Node, node remote.Node) (running bool,
 	}
 	argv := slices.DeleteFunc(slices.Clone(n.Commands.Running), func(a string) bool { return a == "--quiet" || a == "-q" })
 	if res, err = node.Run(limited, argv); err != nil {
-		return false, "", fmt.Errorf("state of the unit of %s: %w", label(n), err)
+		return false, "", fmt.Errorf("unit state of %s: %w", label(n), err)
 	}
 	return false, strings.TrimSpace(res.Output()), nil
 }

@@ -31,7 +31,7 @@ func commandedLines(ctx context.Context, t Task, n config.Node, node remote.Node
 // service cannot be asked of it.
 func commanded(ctx context.Context, t Task, n config.Node, node remote.Node) (*noderead.Commanded, error) {
 	if _, doubt := t.Cursors[n.ID]; doubt {
-		return nil, fmt.Errorf("%s does not tell again what it said as the step began", n.Logs.Argv[0])
+		return nil, fmt.Errorf("%s no longer prints the log lines that it printed when the step started", n.Logs.Argv[0])
 	}
 	f, err := noderead.NewCommanded(node, n.Logs.Argv)
 	if err != nil {

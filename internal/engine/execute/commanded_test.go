@@ -29,12 +29,12 @@ func TestACleanStopOfWhichACommandTells(t *testing.T) {
 	}{
 		{name: "its line is heard", stop: `echo "$1" >> log`, how: "clean: [KafkaServer id=7] shut down completed"},
 		{name: "its line comes late", stop: `(sleep 0.7; echo "$1" >> log) >/dev/null 2>&1 &`, how: "clean: [KafkaServer id=7] shut down completed"},
-		{name: "only an old line is there", stop: `:`, unclean: true, how: "no shutdown line"},
-		{name: "the command may begin with old lines", stop: `echo "$1" >> log`, logs: []string{"tail", "-f", "log"}, unclean: true, how: "let it begin at the end"},
-		{name: "the command ends", stop: `kill $(cat pid); sleep 0.3`, unclean: true, how: "its log cannot be read"},
-		{name: "the command does not begin", stop: `:`, logs: []string{"/no/such/journalctl", "-f", "-n", "0"}, unclean: true, how: "its log cannot be read"},
-		{name: "the step began in an earlier life of the service", stop: `echo "$1" >> log`, cursors: map[int32]string{7: noderead.MarkedByCommand}, unclean: true, how: "its log cannot be read"},
-		{name: "migrations.yaml named a command when the step began", stop: `echo "$1" >> log`, files: true, cursors: map[int32]string{7: noderead.MarkedByCommand}, unclean: true, how: "named a log command when the step began"},
+		{name: "only an old line is there", stop: `:`, unclean: true, how: "its server log has no shutdown message"},
+		{name: "the command may begin with old lines", stop: `echo "$1" >> log`, logs: []string{"tail", "-f", "log"}, unclean: true, how: "make it start at the end"},
+		{name: "the command ends", stop: `kill $(cat pid); sleep 0.3`, unclean: true, how: "its server log cannot be read"},
+		{name: "the command does not begin", stop: `:`, logs: []string{"/no/such/journalctl", "-f", "-n", "0"}, unclean: true, how: "its server log cannot be read"},
+		{name: "the step began in an earlier life of the service", stop: `echo "$1" >> log`, cursors: map[int32]string{7: noderead.MarkedByCommand}, unclean: true, how: "its server log cannot be read"},
+		{name: "migrations.yaml named a command when the step began", stop: `echo "$1" >> log`, files: true, cursors: map[int32]string{7: noderead.MarkedByCommand}, unclean: true, how: "specified a log command when the step started"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()

@@ -130,7 +130,7 @@ func TestALinkCutAsTheEndOfALogIsRead(t *testing.T) {
 			if err != nil || res.Unclean != tt.unclean || way.left >= 0 {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
-			if tt.unclean && !strings.Contains(res.Detail, "no shutdown line, and no .kafka_cleanshutdown") {
+			if tt.unclean && !strings.Contains(res.Detail, "its server log has no shutdown message, and .kafka_cleanshutdown does not exist") {
 				t.Errorf("detail %q", res.Detail)
 			}
 		})

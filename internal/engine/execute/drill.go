@@ -35,7 +35,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	}
 	leader, _, err := e.leader(ctx, drill.AskAll)
 	if err != nil {
-		return Result{}, fmt.Errorf("%s drill: who leads is unknown: %w", t.Action.Drill, err)
+		return Result{}, fmt.Errorf("%s drill: the active controller is unknown: %w", t.Action.Drill, err)
 	}
 	n, ok := e.m.Node(leader)
 	if !ok {
@@ -61,14 +61,14 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	limits.DualWrite = drill.DualWriteLimit(partitions)
 	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
 	if err == nil && !r.Passed && missed.Load() {
-		return Result{}, fmt.Errorf("%w: the way to %s broke as it was to be taken away, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
+		return Result{}, fmt.Errorf("%w: the connection to %s was lost as it was about to be stopped, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
 	}
 	run := &r.Drill
 	if err != nil {
 		return Result{Drill: run}, err
 	}
 	if !r.Passed {
-		return Result{Drill: run}, fmt.Errorf("the %s drill did not pass: %s", t.Action.Drill, r.Why)
+		return Result{Drill: run}, fmt.Errorf("the %s drill failed: %s", t.Action.Drill, r.Why)
 	}
 	return Result{Drill: run, Detail: "passed"}, nil
 }
@@ -125,7 +125,7 @@ func (e *Executor) startUntil(ctx context.Context, t Task, full func(context.Con
 		}
 		select {
 		case <-limited.Done():
-			return fmt.Errorf("the quorum is not full after an interrupted drill: %s: %w", lacks, errors.Join(unstarted, err, limited.Err()))
+			return fmt.Errorf("the quorum is not healthy after an interrupted drill: %s: %w", lacks, errors.Join(unstarted, err, limited.Err()))
 		case <-tick.C:
 		}
 	}
@@ -227,7 +227,7 @@ func (e *Executor) leader(ctx context.Context, excluding int32) (id, epoch int32
 			return 0, 0, ctx.Err()
 		}
 	}
-	return 0, 0, errors.Join(append(errs, errors.New("no controller says it leads"))...)
+	return 0, 0, errors.Join(append(errs, errors.New("no controller reports that it is the leader"))...)
 }
 
 // quorumFull: every controller of the inventory is a voter that keeps up.
@@ -243,13 +243,13 @@ func (e *Executor) quorumFull(ctx context.Context) (bool, string, error) {
 	for _, c := range e.m.Inventory().Controllers {
 		i := slices.IndexFunc(q.Voters, func(r facts.Replica) bool { return r.ID == c.ID })
 		if i < 0 {
-			return false, fmt.Sprintf("controller %d is no voter", c.ID), nil
+			return false, fmt.Sprintf("controller %d is not a voter", c.ID), nil
 		}
 		if behind := q.HighWatermark - q.Voters[i].LogEndOffset; behind > voterLag {
-			return false, fmt.Sprintf("controller %d is %d records behind", c.ID, behind), nil
+			return false, fmt.Sprintf("controller %d is %d metadata records behind", c.ID, behind), nil
 		}
 		if _, err := e.controllers.Quorum(ctx, c.ID); err != nil {
-			return false, fmt.Sprintf("controller %d does not answer", c.ID), nil
+			return false, fmt.Sprintf("controller %d is unreachable", c.ID), nil
 		}
 	}
 	return true, "", nil
@@ -279,7 +279,7 @@ func (e *Executor) watchFailover(ctx context.Context, t Task, n config.Node) fun
 		run := &facts.Drill{Kind: "clean", Baseline: true, Node: n.ID, NewLeader: b.NewHolder, LeaderMS: b.HolderMS, MetadataMS: b.MetadataWriteMS,
 			UnavailableMS: b.MetadataWriteMS, Passed: b.MetadataWriteMS != nil}
 		if !run.Passed {
-			run.Why = "not measured: no other holder of /controller accepted a write within " + baselineTime.String()
+			run.Why = "not measured: no new controller accepted a metadata write within " + baselineTime.String()
 		}
 		return run
 	}

@@ -31,11 +31,11 @@ func TestAControllerStillStoppingAfterAnInterruptedDrillIsStartedOnceItIsDown(t 
 	full := func(context.Context) (bool, string, error) {
 		looks++
 		if looks == 1 { // the stop given by the killed service ends only now
-			return false, "controller 3001 does not answer", os.Remove(alive)
+			return false, "controller 3001 is unreachable", os.Remove(alive)
 		}
 		_, err := os.Stat(again)
 		if errors.Is(err, fs.ErrNotExist) {
-			return false, "controller 3001 does not answer", nil
+			return false, "controller 3001 is unreachable", nil
 		}
 		return err == nil, "", err
 	}

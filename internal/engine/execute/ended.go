@@ -19,7 +19,7 @@ import (
 func (e *Executor) since(ctx context.Context, t Task, n config.Node, node remote.Node) ([]noderead.FileCursor, error) {
 	if text, ok := t.Cursors[n.ID]; ok {
 		if text == noderead.MarkedByCommand {
-			return nil, fmt.Errorf("%w: migrations.yaml named a log command when the step began", noderead.ErrNoLogs)
+			return nil, fmt.Errorf("%w: migrations.yaml specified a log command when the step started", noderead.ErrNoLogs)
 		}
 		var cursors []noderead.FileCursor
 		if err := json.Unmarshal([]byte(text), &cursors); err != nil {
@@ -46,12 +46,12 @@ func (e *Executor) howItEnded(ctx context.Context, n config.Node, node remote.No
 			return nil
 		}
 		if errors.Is(err, noderead.ErrNoLogs) && n.Role == cluster.Controller {
-			clean, how = true, "it was told to stop and is gone; its logs cannot be read"
+			clean, how = true, "it exited after the stop command; its server log cannot be read"
 			return nil
 		}
-		how = "no shutdown line"
+		how = "its server log has no shutdown message"
 		if err != nil {
-			how = "its log cannot be read: " + err.Error()
+			how = "its server log cannot be read: " + err.Error()
 		}
 		marked, markErr := cleanFile(ctx, n, node)
 		switch {
@@ -59,9 +59,9 @@ func (e *Executor) howItEnded(ctx context.Context, n config.Node, node remote.No
 			clean, how = true, "clean: .kafka_cleanshutdown"
 			return nil
 		case markErr != nil:
-			how += ", and whether .kafka_cleanshutdown exists is unknown: " + markErr.Error()
+			how += ", and it is unknown whether .kafka_cleanshutdown exists: " + markErr.Error()
 		default:
-			how += ", and no .kafka_cleanshutdown"
+			how += ", and .kafka_cleanshutdown does not exist"
 		}
 		return errors.Join(err, markErr)
 	})
@@ -87,7 +87,7 @@ func (e *Executor) listen(ctx context.Context, t Task, n config.Node, node remot
 		return err
 	})
 	if err = notBegun(t, err); errors.Is(err, ErrNotBegun) {
-		return nil, func() {}, fmt.Errorf("mark the log of %s: %w", label(n), err)
+		return nil, func() {}, fmt.Errorf("record the server log position of %s: %w", label(n), err)
 	}
 	return fileLines(n, node, cursors, err, noderead.ShutDown), func() {}, nil
 }

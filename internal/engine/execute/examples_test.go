@@ -58,8 +58,8 @@ func TestThawExample_EnablesOnlyAfterLastPlan(t *testing.T) {
 		m    config.Migration
 		last []string
 	}{
-		"migrations.yaml": {config.Migration{}, append([]string{"finalize", "metadata-version"}, always...)},
-		"docs/prepare.md": {upgrading, always},
+		"migrations.yaml":                  {config.Migration{}, append([]string{"finalize", "metadata-version"}, always...)},
+		"docs/configuration-management.md": {upgrading, always},
 	} {
 		argv := thawExample(t, file, "0")
 		for _, row := range catalog.All() {

@@ -187,7 +187,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	case plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return e.hook(ctx, t)
 	default:
-		return Result{}, fmt.Errorf("no such action %q", t.Action.Kind)
+		return Result{}, fmt.Errorf("unknown action %q", t.Action.Kind)
 	}
 }
 
@@ -206,21 +206,21 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	case plan.RevertZnodes:
 		return e.probeZnodes(ctx)
 	case plan.RunDrill:
-		return ProbedNotDone, "the service ended while the drill ran: the node is brought back, the drill is measured anew", nil
+		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated", nil
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
 		plan.SaveImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil
 	default:
-		return ProbedUnknown, "", fmt.Errorf("no such action %q", t.Action.Kind)
+		return ProbedUnknown, "", fmt.Errorf("unknown action %q", t.Action.Kind)
 	}
 }
 
 // node finds the configuration of the action's node and the way to it.
 func (e *Executor) node(t Task) (config.Node, remote.Node, error) {
 	if t.Action.Node == nil {
-		return config.Node{}, nil, fmt.Errorf("action %s names no node", t.Action.ID)
+		return config.Node{}, nil, fmt.Errorf("action %s does not specify a node", t.Action.ID)
 	}
 	n, ok := e.m.Node(*t.Action.Node)
 	if !ok {

@@ -21,11 +21,11 @@ func (e *Executor) hook(ctx context.Context, t Task) (Result, error) {
 	var running *remote.StillRunningError
 	switch {
 	case errors.As(err, &running):
-		return Result{}, fmt.Errorf("the hook %s has not ended within %s and is left alone; `migrator retry` runs it again: %w", t.Action.ID, e.m.Gates.StepTimeout, err)
+		return Result{}, fmt.Errorf("the hook %s did not finish within %s and was left running; `migrator retry` runs it again: %w", t.Action.ID, e.m.Gates.StepTimeout, err)
 	case err != nil:
 		return Result{}, fmt.Errorf("the hook %s: %w", t.Action.ID, err)
 	case res.Exit != 0:
-		return Result{}, fmt.Errorf("the hook %s: %s exited %d: %s", t.Action.ID, t.Action.Argv[0], res.Exit, said(res))
+		return Result{}, fmt.Errorf("the hook %s: %s exited with code %d: %s", t.Action.ID, t.Action.Argv[0], res.Exit, said(res))
 	default:
 		return Result{Detail: "exited 0: " + said(res)}, nil
 	}
@@ -38,5 +38,5 @@ func said(res remote.Result) string {
 			return lastLines(text, 5)
 		}
 	}
-	return "it printed nothing"
+	return "no output"
 }

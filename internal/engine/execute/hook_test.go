@@ -16,9 +16,9 @@ func TestAHookIsJudgedByItsEnd(t *testing.T) {
 		says string // of the error; empty: it succeeds
 	}{
 		{"exit 0", []string{"sh", "-c", "echo puppet is off"}, ""},
-		{"another exit, with what it said last", []string{"sh", "-c", "echo nobody there >&2; exit 3"}, "the hook freeze: sh exited 3: nobody there"},
+		{"another exit, with what it said last", []string{"sh", "-c", "echo nobody there >&2; exit 3"}, "the hook freeze: sh exited with code 3: nobody there"},
 		{"a program that is not there", []string{"/nowhere/puppet"}, "the hook freeze: start /nowhere/puppet"},
-		{"one that does not end is left alone", []string{"sleep", "3"}, "the hook freeze has not ended within 300ms and is left alone; `migrator retry` runs it again"},
+		{"one that does not end is left alone", []string{"sleep", "3"}, "the hook freeze did not finish within 300ms and was left running; `migrator retry` runs it again"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			m := config.Migration{}

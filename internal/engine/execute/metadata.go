@@ -45,7 +45,7 @@ func (e *Executor) writeMetadata(ctx context.Context) (Result, error) {
 	every := time.NewTicker(writeEvery)
 	defer every.Stop()
 	tries.Go(try)
-	last := errors.New("no answer")
+	last := errors.New("no response")
 	for {
 		select {
 		case m := <-accepted:

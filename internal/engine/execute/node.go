@@ -35,7 +35,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
 	if downAlready(limited, n, node) {
-		return Result{Detail: "did not run: nothing was stopped"}, nil
+		return Result{Detail: "the node was not running, so nothing was stopped"}, nil
 	}
 	if t.Step.Kind == plan.StopControllers {
 		if err := e.checkPermanentStop(limited, node, n, t.Step); err != nil {
@@ -57,7 +57,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	}
 	again, err := obeyed(limited, node, n, t.Action, lost, e.m.Gates.StepTimeout)
 	if err != nil {
-		return Result{}, fmt.Errorf("%s does not stop within %s (it is not killed): %w", label(n), e.m.Gates.StepTimeout, err)
+		return Result{}, fmt.Errorf("%s did not stop within %s (migrator does not kill it): %w", label(n), e.m.Gates.StepTimeout, err)
 	}
 	res := Result{Drill: baseline()}
 	if again {
@@ -68,7 +68,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 		return res, nil
 	}
 	if endsUnheard(n, t) {
-		res.Detail = "stopped; it was told to stop and is gone"
+		res.Detail = "stopped; the process exited after the stop command"
 		return res, nil
 	}
 	clean, how := e.howItEnded(ctx, n, node, logs)
@@ -112,11 +112,11 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	case errors.As(err, &changed) && changed.Got == t.Action.After:
 		return Result{Detail: "already in place"}, nil // perhaps by a try of ours whose end was not seen
 	case changed != nil:
-		return Result{}, fmt.Errorf("%s on %s changed since the plan was made; put the approved content back, or revert: %w", t.Action.Path, label(n), err)
+		return Result{}, fmt.Errorf("%s on %s has changed since the plan was built; restore the approved content, or revert: %w", t.Action.Path, label(n), err)
 	case err != nil:
 		return Result{}, fmt.Errorf("write %s on %s: %w", t.Action.Path, label(n), err)
 	}
-	return Result{Detail: "written, read back and compared"}, nil
+	return Result{Detail: "written and verified"}, nil
 }
 
 // format gives a controller's folders the cluster's id and the brokers'
@@ -156,11 +156,11 @@ func (e *Executor) formatted(ctx context.Context, t Task, n config.Node, node re
 		return Result{}, errors.Join(failed, err)
 	case found == ProbedDone && failed != nil:
 		// An earlier command of ours, cut off from a killed service, was faster.
-		return Result{Detail: "formatted for this cluster and node, although this command failed: " + failed.Error()}, nil
+		return Result{Detail: "formatted for this cluster and node, although the command failed: " + failed.Error()}, nil
 	case failed != nil:
 		return Result{}, failed
 	case found != ProbedDone:
-		return Result{}, fmt.Errorf("%s: the format command was given, but %s", label(n), how)
+		return Result{}, fmt.Errorf("%s: the format command ran, but %s", label(n), how)
 	}
 	return Result{Detail: "formatted"}, nil
 }
@@ -209,7 +209,7 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, unseenLimit)
 	defer cancel()
 	if _, err := obeyed(limited, node, n, t.Action, lost, startLimit); err != nil {
-		return Result{}, fmt.Errorf("%s does not run %s after its start command: %w", label(n), startLimit, err)
+		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", label(n), startLimit, err)
 	}
 	return Result{Detail: "started"}, nil
 }
@@ -223,7 +223,7 @@ func (e *Executor) probeRunning(ctx context.Context, t Task, want bool) (Probed,
 	if err != nil {
 		return ProbedUnknown, "", err
 	}
-	how := fmt.Sprintf("`running` says %v", running)
+	how := fmt.Sprintf("the `running` command reports %v", running)
 	if running == want {
 		return ProbedDone, how, nil
 	}
@@ -236,9 +236,9 @@ func (e *Executor) probeStop(ctx context.Context, t Task) (Probed, string, error
 	found, how, err := e.probeRunning(ctx, t, false)
 	switch {
 	case err == nil && found == ProbedDone:
-		return ProbedNotDone, how + "; whether it ended cleanly is looked up with the stop", nil
+		return ProbedNotDone, how + "; the stop action checks whether the shutdown was clean", nil
 	case err == nil && e.untold(ctx, t):
-		return ProbedUntold, how + ", and its log names no shutdown since the step began", nil
+		return ProbedUntold, how + ", and its server log shows no shutdown since the step started", nil
 	}
 	return found, how, err
 }
@@ -266,7 +266,7 @@ func (e *Executor) probeStart(ctx context.Context, t Task) (Probed, string, erro
 	limited, cancel := context.WithTimeout(ctx, doubtLimit)
 	defer cancel()
 	if err := await(limited, n, node, true, doubtLimit); err == nil {
-		return ProbedDone, "the process exists", nil
+		return ProbedDone, "the process is running", nil
 	}
 	if ctx.Err() != nil {
 		return ProbedUnknown, "", ctx.Err()
@@ -293,9 +293,9 @@ func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, erro
 		return ProbedUnknown, "", fmt.Errorf("%s on %s: %w", t.Action.Path, label(n), err)
 	}
 	if remote.Sum(data) == t.Action.After {
-		return ProbedDone, "the file has the wanted content", nil
+		return ProbedDone, "the file has the planned content", nil
 	}
-	return ProbedNotDone, "the file has other content", nil
+	return ProbedNotDone, "the file has different content", nil
 }
 
 func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, error) {
@@ -320,21 +320,21 @@ func (e *Executor) probeFormat(ctx context.Context, t Task) (Probed, string, err
 			continue
 		}
 		if err := sameCluster(m, t.ClusterID, n.ID); err != nil {
-			return ProbedUnknown, "", fmt.Errorf("%s: %s %w: never formatted over; move the folder away if it is not needed", label(n), m.Dir, err)
+			return ProbedUnknown, "", fmt.Errorf("%s: %s %w. migrator never reformats a directory; move it away if it is not needed", label(n), m.Dir, err)
 		}
 	}
 	if missing > 0 || len(metas) == 0 {
-		return ProbedNotDone, fmt.Sprintf("%d of %d folders have no meta.properties", missing, len(metas)), nil
+		return ProbedNotDone, fmt.Sprintf("%d of %d log directories have no meta.properties", missing, len(metas)), nil
 	}
-	return ProbedDone, "its folders are already formatted for this cluster", nil
+	return ProbedDone, "its log directories are already formatted for this cluster", nil
 }
 
 func sameCluster(m noderead.Meta, clusterID string, id int32) error {
 	if m.ClusterID == nil || *m.ClusterID != clusterID {
-		return fmt.Errorf("holds the meta.properties of cluster %s, this is %s", optional(m.ClusterID), clusterID)
+		return fmt.Errorf("contains the meta.properties of cluster %s, but this is cluster %s", optional(m.ClusterID), clusterID)
 	}
 	if m.NodeID == nil || *m.NodeID != id {
-		return fmt.Errorf("belongs to node %s, this is %d", optional(m.NodeID), id)
+		return fmt.Errorf("belongs to node %s, but this is node %d", optional(m.NodeID), id)
 	}
 	return nil
 }

@@ -70,7 +70,7 @@ func (e *Executor) checkOwnership(ctx context.Context, t Task, n config.Node, no
 	if fits {
 		return nil
 	}
-	return fmt.Errorf("%s runs as user %s, and user %s, who writes there, may not give files away: nothing was written; let migrator in as root (`become: [sudo, -n]`) or as the node's own user, then `migrator retry`", label(n), h.uid, h.me)
+	return fmt.Errorf("%s runs as user %s, but migrator connects as user %s, which cannot change file ownership. Nothing was written. Connect as root (`become: [sudo, -n]`) or as the node's user, then run `migrator retry`", label(n), h.uid, h.me)
 }
 
 // shares: a new file gets a group that is one of the node's user.
@@ -116,9 +116,9 @@ func (e *Executor) setOwnership(ctx context.Context, t Task, n config.Node, node
 }
 
 func chownPath(ctx context.Context, n config.Node, node remote.Node, argv ...string) error {
-	err := persist(ctx, func() error { return command(ctx, node, n, "give its files to the user of", argv) })
+	err := persist(ctx, func() error { return command(ctx, node, n, "change the owner of the files of", argv) })
 	if err != nil {
-		return fmt.Errorf("%w; without them it cannot run: give the command `%s` there as root, then `migrator retry`", err, strings.Join(argv, " "))
+		return fmt.Errorf("%w; the node cannot run without them: run `%s` as root on its host, then run `migrator retry`", err, strings.Join(argv, " "))
 	}
 	return nil
 }

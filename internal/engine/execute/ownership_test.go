@@ -172,9 +172,9 @@ func TestNothingIsWrittenThatItsNodeCouldNotOpen(t *testing.T) {
 	}{
 		{"root gives it away", "0", "0 0 755", shows("kafka"), ""},
 		{"the node's own user", "990", "990 991 755", shows("kafka"), ""},
-		{"somebody else", "1007", "1007 1007 755", shows("kafka"), "may not give files away"},
+		{"somebody else", "1007", "1007 1007 755", shows("kafka"), "which cannot change file ownership. Nothing"},
 		{"somebody else, in a folder whose group it shares", "1007", "0 500 2775", shows("kafka"), ""},
-		{"a user that does not exist", "0", "0 0 755", shows("kafak"), "knows no such user"},
+		{"a user that does not exist", "0", "0 0 755", shows("kafak"), "host: create the"},
 		{"a user that exists only while the unit runs", "0", "0 0 755", map[string]string{"systemctl show": "LoadState=loaded\nUser=k\nDynamicUser=yes"}, "DynamicUser=yes"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

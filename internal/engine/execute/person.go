@@ -72,7 +72,7 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 		case err == nil && !up:
 			return gone, nil
 		case !gone.IsZero() && time.Since(gone) > goesWithin:
-			return gone, fmt.Errorf("%s no longer leads and was not stopped: nothing was measured; `migrator retry` begins anew with the one that leads now", label(n))
+			return gone, fmt.Errorf("%s is no longer the active controller and was not stopped, so nothing was measured; `migrator retry` repeats the drill with the current active controller", label(n))
 		}
 		if gone.IsZero() && time.Since(asked) >= leaderEvery {
 			asked = time.Now()
@@ -84,7 +84,7 @@ func (e *Executor) untilGone(ctx context.Context, n config.Node) (gone time.Time
 		}
 		select {
 		case <-ctx.Done():
-			return gone, fmt.Errorf("wait for a person at %s: %w", label(n), ctx.Err())
+			return gone, fmt.Errorf("wait for the manual action on %s: %w", label(n), ctx.Err())
 		case <-tick.C:
 		}
 	}
@@ -99,7 +99,7 @@ func (e *Executor) untilUp(ctx context.Context, n config.Node, want bool) error 
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("wait for a person at %s: %w", label(n), ctx.Err())
+			return fmt.Errorf("wait for the manual action on %s: %w", label(n), ctx.Err())
 		case <-tick.C:
 		}
 	}

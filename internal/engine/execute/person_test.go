@@ -25,7 +25,7 @@ func TestAControllerThatAPersonDrivesIsAskedByItsPort(t *testing.T) {
 		t.Fatal(err)
 	}
 	e := &Executor{m: config.Migration{Nodes: []config.Node{n}}, nodes: map[int32]remote.Node{n.ID: node}}
-	if _, err := e.Do(t.Context(), Task{Action: plan.Action{ID: "revert-znodes", Kind: plan.RevertZnodes}}); err == nil || !strings.Contains(err.Error(), "controller 3001 on 127.0.0.1 runs: nothing is deleted") {
+	if _, err := e.Do(t.Context(), Task{Action: plan.Action{ID: "revert-znodes", Kind: plan.RevertZnodes}}); err == nil || !strings.Contains(err.Error(), "controller 3001 on 127.0.0.1 is running: no znode is deleted") {
 		t.Errorf("with its port open: %v, want that it runs", err)
 	}
 	if err := l.Close(); err != nil {

@@ -63,7 +63,7 @@ func (q *Quorum) member(id int32) (member, error) {
 	n, known := q.Cluster.Node(id)
 	place := q.Plan.Places[id]
 	if !known || recovery.Bound(n) != place.Bound {
-		return member{}, recovery.Refuse("migrations.yaml no longer has node %d where the plan has it: restore its entry, or plan again with --replan", id)
+		return member{}, recovery.Refuse("migrations.yaml no longer lists node %d at the address in the plan: restore its entry, or plan again with --replan", id)
 	}
 	disk, err := remote.OpenDisk(n.Access)
 	return member{n, place, disk}, err
@@ -72,7 +72,7 @@ func (q *Quorum) member(id int32) (member, error) {
 // Do performs a step, and tells what a person should know of it.
 func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err error) {
 	limit := q.Cluster.Gates.StepTimeout
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("not within %s (gates.step_timeout)", limit))
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("timed out after %s (gates.step_timeout)", limit))
 	defer cancel()
 	if step.Kind == recovery.Freeze || step.Kind == recovery.Thaw {
 		return q.runPlanHook(ctx, step.Kind)
@@ -137,7 +137,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	case recovery.RestoreFile:
 		return "", q.restoreFile(ctx, m, step)
 	}
-	return "", fmt.Errorf("step %q is of a later release: go on with that one", step.Kind)
+	return "", fmt.Errorf("step %q was planned by a later release of migrator: continue with that release", step.Kind)
 }
 
 func (m member) stop(ctx context.Context) error {
@@ -183,7 +183,7 @@ func (q *Quorum) checkLostNodesDown(ctx context.Context) error {
 	for _, address := range q.Plan.Off {
 		group.Go(func() error {
 			if reach, _ := quorumread.Dial(ctx, address); !reach.Gone() {
-				return recovery.Refuse("%s answers at the address of a lost controller: stop it permanently. If no controller has been made the only voter yet, you can instead keep it and discard this plan with `migrator quorum return --replan`", address)
+				return recovery.Refuse("%s responds at the address of a lost controller: stop it permanently. If no controller has been made the only voter yet, you can instead keep it and discard this plan with `migrator quorum rejoin --replan`", address)
 			}
 			return ctx.Err()
 		})
@@ -208,7 +208,7 @@ func (m member) checkRunning(ctx context.Context) error {
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || running {
 		return err
 	}
-	return recovery.Refuse("%s ended after its start: read its log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
+	return recovery.Refuse("%s exited after it was started: check its server log on %s %s", m.Name(), m.Host, strings.Join(m.Logs.Files, " "))
 }
 
 // retryUntil tries until it works or is refused, and says now and then why not.
@@ -244,7 +244,7 @@ func (q *Quorum) findLeader(ctx context.Context) (quorum.Observation, quorum.Con
 		for _, c := range o.Controllers {
 			states = append(states, c.Name()+": "+c.State())
 		}
-		return o, quorum.Controller{}, cmp.Or(err, fmt.Errorf("no leader commits yet (%s)", strings.Join(states, "; ")))
+		return o, quorum.Controller{}, cmp.Or(err, fmt.Errorf("no leader is committing metadata records yet (%s)", strings.Join(states, "; ")))
 	}
 	return o, o.Leaders()[0], nil
 }
@@ -335,7 +335,7 @@ func (q *Quorum) verify(ctx context.Context) (string, error) {
 		return "", err
 	}
 	if !log.Contains(q.Plan.Position) {
-		return "", recovery.Refuse("the leader's log does not go through %s. Stop all controllers now and restart no broker; the steps above name the backups", q.Plan.Position)
+		return "", recovery.Refuse("the leader's metadata log does not include %s. Stop all controllers now and do not restart any broker; the steps above list the backups", q.Plan.Position)
 	}
-	return "it does" + recovery.Content(log), nil
+	return "verified" + recovery.Content(log), nil
 }

@@ -51,7 +51,7 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 		}
 		metadata, alive, err := peersOf(ctx, brokers, m.ID)
 		if err != nil || !alive[m.ID] {
-			return cmp.Or(err, fmt.Errorf("%s does not serve yet", m.Name()))
+			return cmp.Or(err, fmt.Errorf("%s is not serving requests yet", m.Name()))
 		}
 		return recovery.CheckInSync(m.ID, metadata.Partitions)
 	})
@@ -94,11 +94,11 @@ func (q *Quorum) checkTopicsVisible(ctx context.Context, brokers *kafkaread.Brok
 	}
 	image, err := log.ImageWithoutACLs()
 	if err != nil {
-		return recovery.Refuse("the topics cannot be read from the leader's log (%v): give the brokers the list of the plan yourself, one at a time", err)
+		return recovery.Refuse("the topics cannot be read from the leader's metadata log (%v): apply the controller list from the plan to the brokers manually, one at a time", err)
 	}
 	hidden, _, err := brokers.Hidden(ctx, slices.Sorted(maps.Keys(image.Topics)))
 	if len(hidden) > 0 {
-		return recovery.Refuse("%d topics are hidden from our login, such as %s, so no restart is known to be safe: give it Describe and DescribeConfigs on all topics", len(hidden), sanitize.Line(hidden[0]))
+		return recovery.Refuse("migrator is not authorized to see %d topics, such as %s, so it cannot verify that a restart is safe: grant it Describe and DescribeConfigs on all topics", len(hidden), sanitize.Line(hidden[0]))
 	}
 	q.topicsSeen = err == nil
 	return err

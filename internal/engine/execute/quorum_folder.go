@@ -24,7 +24,7 @@ import (
 func (m member) readLogDir(ctx context.Context, dir string) (quorum.Folder, error) {
 	f, err := quorumread.Folder(ctx, m.disk, dir)
 	if err == nil && !f.HasLog() {
-		err = fmt.Errorf("%s of %s: %s", dir, m.Name(), cmp.Or(f.Damage, "no metadata log is there"))
+		err = fmt.Errorf("%s of %s: %s", dir, m.Name(), cmp.Or(f.Damage, "it contains no metadata log"))
 	}
 	return f, err
 }
@@ -37,7 +37,7 @@ func (q *Quorum) unchanged(ctx context.Context, id int32, want kraftlog.Position
 	}
 	f, err := m.readLogDir(ctx, m.dir())
 	if err == nil && f.Position() != want {
-		err = recovery.Refuse("the log of %s has %s, and the plan was made for %s: the quorum may have worked since. Plan again with --replan", m.Name(), f.Position(), want)
+		err = recovery.Refuse("the metadata log of %s has %s, but the plan was built for %s: the quorum may have committed since then. Plan again with --replan", m.Name(), f.Position(), want)
 	}
 	return f, err
 }
@@ -67,7 +67,7 @@ func (m member) flush(ctx context.Context, paths ...string) error {
 	if m.run(ctx, "sync", argv...) == nil {
 		return nil
 	}
-	return m.run(ctx, "write back the disks of", "sync") // older tools know no -f
+	return m.run(ctx, "flush the disks of", "sync") // older tools know no -f
 }
 
 // shelf makes a new folder for a copy, so that no try ever writes over an earlier one.
@@ -77,7 +77,7 @@ func (q *Quorum) shelf(ctx context.Context, m member, what string) (string, erro
 		if taken, err := m.has(ctx, dir); err != nil {
 			return "", err
 		} else if !taken {
-			return dir, m.run(ctx, "make a folder on", "mkdir", "-p", "-m", "700", "--", dir) // a log holds secrets
+			return dir, m.run(ctx, "create a directory on", "mkdir", "-p", "-m", "700", "--", dir) // a log holds secrets
 		}
 	}
 }
@@ -103,14 +103,14 @@ func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
 		}
 	}
 	if err := m.run(ctx, "back up", append(argv, to)...); err != nil {
-		return "", fmt.Errorf("%w; %s is no whole copy", err, to)
+		return "", fmt.Errorf("%w; %s is an incomplete copy", err, to)
 	}
 	copied, err := m.readLogDir(ctx, to)
 	if err != nil {
 		return "", err
 	}
 	if relation, _ := copied.Log.CompareLogs(own.Log); relation != kraftlog.Equal {
-		return "", fmt.Errorf("the copy in %s has %s, and the log itself %s: check the disk", to, copied.Position(), own.Position())
+		return "", fmt.Errorf("the copy in %s has %s, but the original metadata log has %s: check the disk", to, copied.Position(), own.Position())
 	}
 	return to, m.flush(ctx, to)
 }
@@ -154,7 +154,7 @@ func (q *Quorum) onlyIn(ctx context.Context, m member) ([]string, error) {
 
 // makeDir makes a missing folder for the user that the node runs as, or else for the owner of the one above.
 func (m member) makeDir(ctx context.Context, dir string) error {
-	if err := m.run(ctx, "make a folder on", "mkdir", "-p", "--", dir); err != nil {
+	if err := m.run(ctx, "create a directory on", "mkdir", "-p", "--", dir); err != nil {
 		return err
 	}
 	return m.chownToNode(ctx, dir)
@@ -176,7 +176,7 @@ func (m member) chownToNode(ctx context.Context, file string) error {
 	if err != nil || to.free() {
 		return err
 	}
-	return m.run(ctx, "give a file to the user of", "chown", to.uid+":"+to.gid, file)
+	return m.run(ctx, "change the owner of a file of", "chown", to.uid+":"+to.gid, file)
 }
 
 func (q *Quorum) copyLog(ctx context.Context, m member) error {
@@ -225,7 +225,7 @@ func (q *Quorum) format(ctx context.Context, m member) (string, error) {
 	}
 	if len(m.Commands.Enable) > 0 {
 		if err := m.run(ctx, "enable", m.Commands.Enable...); err != nil { // no reason to leave a cluster without a leader
-			return "it may stay off after a reboot: " + err.Error(), nil
+			return "it may not start at boot: " + err.Error(), nil
 		}
 	}
 	return "", nil
@@ -278,12 +278,12 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 	log := path.Join(m.dir(), kraftlog.Folder)
 	// Kafka would drop these at its start, and our segment with them.
 	for _, name := range slices.Backward(f.Log.Dropped) {
-		if err := m.run(ctx, "cut the log of", "rm", "-f", "--", path.Join(log, name)); err != nil {
+		if err := m.run(ctx, "truncate the metadata log of", "rm", "-f", "--", path.Join(log, name)); err != nil {
 			return err
 		}
 	}
 	if cut := f.Log.Cut; cut != nil && !slices.Contains(f.Log.Dropped, cut.File) {
-		if err := m.run(ctx, "cut the log of", "dd", "if=/dev/null", "of="+path.Join(log, cut.File), "bs=1", fmt.Sprint("seek=", cut.At), "conv=fsync"); err != nil {
+		if err := m.run(ctx, "truncate the metadata log of", "dd", "if=/dev/null", "of="+path.Join(log, cut.File), "bs=1", fmt.Sprint("seek=", cut.At), "conv=fsync"); err != nil {
 			return err
 		}
 	}
@@ -291,7 +291,7 @@ func (q *Quorum) appendSegment(ctx context.Context, m member, f quorum.Folder, b
 		return err
 	}
 	if f, err = m.readLogDir(ctx, m.dir()); err == nil && (f.Log.Epoch != q.Plan.Epoch || q.Plan.Dynamic && len(f.Log.Voters()) != 1) {
-		return fmt.Errorf("read back, the log of %s has %s and %d voters: check the disk", m.Name(), f.Position(), len(f.Log.Voters()))
+		return fmt.Errorf("verification failed: the metadata log of %s has %s and %d voters: check the disk", m.Name(), f.Position(), len(f.Log.Voters()))
 	}
 	return err
 }
@@ -316,7 +316,7 @@ func (m member) written(ctx context.Context, step recovery.Step) (bool, error) {
 		return false, err
 	}
 	if now != step.Before && now != step.After {
-		return false, recovery.Refuse("%s of %s has changed since the plan was made: restore it, or plan again with --replan", m.Properties, m.Name())
+		return false, recovery.Refuse("%s of %s has changed since the plan was built: restore it, or plan again with --replan", m.Properties, m.Name())
 	}
 	return now == step.After, nil
 }

@@ -39,7 +39,7 @@ func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
 	var id [16]byte
 	_, _ = rand.Read(id[:]) // it never fails
 	suffix := fmt.Sprintf(".%x-stray", id)
-	lines := []string{"directories that are set aside end in " + suffix}
+	lines := []string{"archived directories have the suffix " + suffix}
 	for _, r := range replicas {
 		if lines = append(lines, r.Text()); r.Keep != "" {
 			continue

@@ -106,7 +106,7 @@ func runLocal(ctx context.Context, limit time.Duration, argv, env []string) erro
 	defer cancel()
 	res, err := (&remote.Local{Redact: secrets.Redact, Env: env}).Run(ctx, argv)
 	if err == nil && res.Exit != 0 {
-		err = fmt.Errorf("%s exited %d: %s", argv[0], res.Exit, sanitize.Line(said(res)))
+		err = fmt.Errorf("%s exited with code %d: %s", argv[0], res.Exit, sanitize.Line(said(res)))
 	}
 	return err
 }

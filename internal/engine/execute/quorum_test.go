@@ -92,10 +92,10 @@ func TestARecoveryStopsWhenItsGroundsChange(t *testing.T) {
 	}
 	defer back.Close()
 	for want, change := range map[string]func(*Quorum){
-		"at the address of a lost controller": func(q *Quorum) { q.Plan.Off = []string{back.Addr().String()} },
-		"may have worked since":               func(q *Quorum) { log.Topic("more").Write(t, q.Plan.Places[1].Dirs[0], 1, 17) },
-		"has changed since the plan was made": func(q *Quorum) { n, _ := q.Cluster.Node(1); _ = os.WriteFile(n.Properties, nil, 0o600) },
-		"no longer has node 1":                func(q *Quorum) { q.Cluster.Nodes[0].Host, q.Cluster.Nodes[1].Host = "other", "other" },
+		"at the address of a lost controller":  func(q *Quorum) { q.Plan.Off = []string{back.Addr().String()} },
+		"may have committed since":             func(q *Quorum) { log.Topic("more").Write(t, q.Plan.Places[1].Dirs[0], 1, 17) },
+		"has changed since the plan was built": func(q *Quorum) { n, _ := q.Cluster.Node(1); _ = os.WriteFile(n.Properties, nil, 0o600) },
+		"no longer lists node 1":               func(q *Quorum) { q.Cluster.Nodes[0].Host, q.Cluster.Nodes[1].Host = "other", "other" },
 	} {
 		q := stoppedSurvivors(t, log, log)
 		change(q)

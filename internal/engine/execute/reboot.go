@@ -27,10 +27,10 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	unchanged := fmt.Sprintf("the unit %s is %s, which systemctl cannot enable: see to it that something starts it after a reboot", m.Unit, state)
+	unchanged := fmt.Sprintf("the unit %s is %s, so systemctl cannot enable it: make sure that it is started at boot", m.Unit, state)
 	switch state {
 	case "enabled", "always", "unless-stopped":
-		return Result{Detail: "it comes back after a reboot already: " + state}, nil
+		return Result{Detail: "already starts at boot: " + state}, nil
 	case "static", "indirect", "generated", "transient", "alias":
 		return Result{Detail: unchanged}, nil
 	}
@@ -41,7 +41,7 @@ func (e *Executor) enable(ctx context.Context, t Task) (Result, error) {
 	case strings.HasPrefix(state, "linked") && !wayBroke(err):
 		return Result{Detail: unchanged}, nil
 	default:
-		return Result{}, fmt.Errorf("%w; after a reboot it would stay off: give the command `%s` there by hand, then `migrator retry`", err, strings.Join(t.Action.Argv, " "))
+		return Result{}, fmt.Errorf("%w; the node would not start at boot: run `%s` on its host, then run `migrator retry`", err, strings.Join(t.Action.Argv, " "))
 	}
 }
 
@@ -65,7 +65,7 @@ func (e *Executor) disable(ctx context.Context, t Task) (Result, error) {
 	}
 	err = persist(ctx, func() error { return command(ctx, node, n, "disable", t.Action.Argv) })
 	if m, ok := n.Manager(); err != nil && ok && slices.Equal(t.Action.Argv, m.Disable()) && !errors.Is(err, context.Canceled) {
-		return Result{Detail: "not disabled: its manager may try to start it after a reboot, which fails without its folder: " + err.Error()}, nil
+		return Result{Detail: "not disabled: its service manager may try to start it at boot, which fails without its log directory: " + err.Error()}, nil
 	}
 	return Result{Detail: "disabled"}, err
 }

@@ -41,7 +41,7 @@ func (e *Executor) awaitSessionExpiry(ctx context.Context, t Task, n config.Node
 		return
 	}
 	limit := sessionOf(ctx, n, node) + sessionMargin
-	t.report(Progress{Text: fmt.Sprintf("broker %d is started once ZooKeeper has ended the session of its earlier life, which was not closed: within %s", n.ID, limit)})
+	t.report(Progress{Text: fmt.Sprintf("broker %d will be started when ZooKeeper has expired the session of its previous process, within %s", n.ID, limit)})
 	defer t.report(Progress{})
 	tick, over := time.NewTicker(sessionLook), time.After(limit)
 	defer tick.Stop()

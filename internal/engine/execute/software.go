@@ -47,7 +47,7 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 			defer mu.Unlock()
 			switch {
 			case err != nil:
-				return fmt.Errorf("ask %s for Kafka %s: %w", label(n), s.Version, err)
+				return fmt.Errorf("check %s for Kafka %s: %w", label(n), s.Version, err)
 			case p.Missing != "":
 				lacking = append(lacking, label(n)+": "+p.Missing)
 			case p.Asked:
@@ -63,9 +63,9 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 	}
 	if len(lacking) > 0 {
 		slices.Sort(lacking)
-		return Result{}, fmt.Errorf("%s; %d in all, and nothing was stopped", strings.Join(lacking[:min(len(lacking), 5)], "; "), len(lacking))
+		return Result{}, fmt.Errorf("%s; %d nodes in total. No node was stopped", strings.Join(lacking[:min(len(lacking), 5)], "; "), len(lacking))
 	}
-	return Result{Detail: fmt.Sprintf("there on %d nodes; on %d nothing tells", there, untold)}, nil
+	return Result{Detail: fmt.Sprintf("available on %d nodes; not verifiable on %d", there, untold)}, nil
 }
 
 // install puts a version in place. The node's file may go with the old one: packages
@@ -86,9 +86,9 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	ending, end := context.WithTimeout(ctx, unseenLimit)
 	defer end()
 	replaced, err := e.keepFile(ending, n, node, t.Action, was)
-	res := Result{Detail: "Kafka " + t.Action.Version + " is in place"}
+	res := Result{Detail: "Kafka " + t.Action.Version + " is installed"}
 	if replaced {
-		res.Detail += "; it replaced " + t.Action.Path + ", which was put back"
+		res.Detail += "; the installation replaced " + t.Action.Path + ", which was restored"
 	}
 	return res, errors.Join(failed, err)
 }
@@ -119,7 +119,7 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 		return false, err
 	}
 	if a.After == "" {
-		return false, command(ctx, node, n, "move the file that came with the software aside on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
+		return false, command(ctx, node, n, "move aside the properties file that the installation created on", []string{"mv", "--", a.Path, remote.BackupPath(a.Path, expect.SHA256)})
 	}
 	data, err := e.blobs.Get(a.After)
 	if err == nil && len(was) > 0 && !expect.Absent { // first: what came with the software is readable for all
@@ -136,7 +136,7 @@ func (e *Executor) keepFile(ctx context.Context, n config.Node, node remote.Node
 		err = chownPath(ctx, n, node, "chown", was[0].uid+":"+was[0].gid, a.Path)
 	}
 	if err != nil {
-		return true, fmt.Errorf("the software replaced %s on %s, and it cannot be put back: %w", a.Path, label(n), err)
+		return true, fmt.Errorf("the installation replaced %s on %s, and it cannot be restored: %w", a.Path, label(n), err)
 	}
 	return true, nil
 }
@@ -153,7 +153,7 @@ func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node
 	if err != nil || !slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Write && *a.Node == n.ID && (a.Before == sum || a.After == sum)
 	}) {
-		return errors.Join(fmt.Errorf("%s is not started: %s is no longer its own file", label(n), n.Properties), err)
+		return errors.Join(fmt.Errorf("%s was not started, because %s no longer has the planned content", label(n), n.Properties), err)
 	}
 	return nil
 }

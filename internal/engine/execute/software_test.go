@@ -59,14 +59,14 @@ func TestANodeWhoseFileIsGoneIsNotBroughtBack(t *testing.T) {
 	}
 	task.Restore, task.Action = true, plan.Action{Kind: plan.Start, Node: task.Action.Node, Argv: []string{"touch", dir + "/started"}}
 	_, err := e.Do(t.Context(), task)
-	if _, absent := os.Stat(dir + "/started"); absent == nil || !strings.Contains(fmt.Sprint(err), "no longer its own file") {
+	if _, absent := os.Stat(dir + "/started"); absent == nil || !strings.Contains(fmt.Sprint(err), "no longer has the planned content") {
 		t.Errorf("%v, %v", err, absent)
 	}
 }
 
 func TestBothTheNewVersionAndTheFormerOneMustBeThere(t *testing.T) {
 	e, _, dir := unpacked(t, "")
-	for _, tt := range []struct{ install, back, says string }{{"new", "old", "<nil>"}, {"newer", "old", "/newer` exits 1"}, {"new", "older", "/older` exits 1"}} {
+	for _, tt := range []struct{ install, back, says string }{{"new", "old", "<nil>"}, {"newer", "old", "/newer` exits with code 1"}, {"new", "older", "/older` exits with code 1"}} {
 		e.m.Nodes[0].Software = []config.Software{{Version: "4.1.1", Install: []string{"ln", "-sfn", tt.install, dir + "/kafka"}, Back: []string{"ln", "-sfn", tt.back, dir + "/kafka"}}}
 		if _, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}}); !strings.Contains(fmt.Sprint(err), tt.says) {
 			t.Errorf("%v, want %s", err, tt.says)

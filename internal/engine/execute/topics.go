@@ -38,11 +38,11 @@ func (e *Executor) deleteTopic(ctx context.Context, t Task) (Result, error) {
 // verifyCanary ends our client; a lost record is a failure that a person must see.
 func (e *Executor) verifyCanary(ctx context.Context) (Result, error) {
 	if e.deps.Client == nil {
-		return Result{Detail: "no client runs"}, nil
+		return Result{Detail: "the canary is not running"}, nil
 	}
 	v, err := e.deps.Client.Finish(ctx)
 	if err != nil {
-		return Result{}, fmt.Errorf("read the canary's records back: %w", err)
+		return Result{}, fmt.Errorf("read back the canary records: %w", err)
 	}
 	if v.Lost > 0 {
 		return Result{}, fmt.Errorf("%d of %d acknowledged records cannot be read back: %v", v.Lost, v.Acked, v.Missing)
@@ -50,7 +50,7 @@ func (e *Executor) verifyCanary(ctx context.Context) (Result, error) {
 	records := record.Records{Acked: v.Acked, ReadBack: v.ReadBack}
 	detail := records.String()
 	if v.Unchecked > 0 {
-		detail += fmt.Sprintf("; %d more were acknowledged and can no longer be checked", v.Unchecked)
+		detail += fmt.Sprintf("; %d more were acknowledged but can no longer be verified", v.Unchecked)
 	}
 	return Result{Detail: detail, Records: &records}, nil
 }
@@ -62,9 +62,9 @@ func (e *Executor) elect(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	detail := fmt.Sprintf("%d partitions got their preferred leader; %d were not led by it before and are left alone", done.Elected, len(t.NotPreferred))
+	detail := fmt.Sprintf("%d partitions returned to their preferred leader; %d had another leader before and were not changed", done.Elected, len(t.NotPreferred))
 	if done.Away > 0 {
-		detail += fmt.Sprintf("; %d keep another leader, their preferred one is not in sync", done.Away)
+		detail += fmt.Sprintf("; %d keep their current leader, because the preferred replica is not in the ISR", done.Away)
 	}
 	return Result{Detail: detail}, nil
 }
@@ -73,20 +73,22 @@ func (e *Executor) elect(ctx context.Context, t Task) (Result, error) {
 // It may hold secrets (SCRAM credentials), so it goes nowhere else.
 func (e *Executor) saveZnodes(ctx context.Context, t Task) (Result, error) {
 	var buf bytes.Buffer
-	saved, err := znodebackup.Take(ctx, &buf, e.zk, znodebackup.NewHead(t.ClusterID), func(done, seen int) { t.report(Progress{Text: fmt.Sprintf("saved %d of %d znodes seen", done, seen)}) })
+	saved, err := znodebackup.Take(ctx, &buf, e.zk, znodebackup.NewHead(t.ClusterID), func(done, seen int) {
+		t.report(Progress{Text: fmt.Sprintf("backed up %d of %d znodes found so far", done, seen)})
+	})
 	if err != nil {
-		return Result{}, fmt.Errorf("save znodes: %w", err)
+		return Result{}, fmt.Errorf("back up the znodes: %w", err)
 	}
 	sha, err := e.blobs.Put(buf.Bytes())
 	if err != nil {
-		return Result{}, fmt.Errorf("save znodes: %w", err)
+		return Result{}, fmt.Errorf("back up the znodes: %w", err)
 	}
 	detail := fmt.Sprintf("%d znodes in blob %s", saved.Znodes, sha)
 	if saved.Unreadable > 0 {
-		detail += fmt.Sprintf("; %d exist but are not readable with our rights", saved.Unreadable)
+		detail += fmt.Sprintf("; %d more cannot be read with migrator's permissions", saved.Unreadable)
 	}
 	if saved.Moved > 0 {
-		detail += fmt.Sprintf("; %d changed while they were read", saved.Moved)
+		detail += fmt.Sprintf("; %d changed during the backup", saved.Moved)
 	}
 	return Result{Detail: detail, Blob: sha}, nil
 }

@@ -49,7 +49,7 @@ func (e *Executor) stopZooKeeper(ctx context.Context, a plan.Action) (Result, er
 		err = persist(ctx, func() (err error) { res, err = machine.Run(ctx, a.Argv); return err })
 	}
 	if err == nil && res.Exit != 0 {
-		err = fmt.Errorf("%s exited %d: %s", a.Argv[0], res.Exit, said(res))
+		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, said(res))
 	}
 	if err != nil && !e.zooKeeperDown(ctx, a.Server) { // Kafka's own script fails where nothing is left to stop
 		return Result{}, fmt.Errorf("stop ZooKeeper at %s: %w", a.Server, err)

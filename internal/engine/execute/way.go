@@ -20,7 +20,7 @@ const (
 
 // ErrNotBegun: the way to the node broke before anything was begun there. The
 // step may be tried again, once its gates have been judged again.
-var ErrNotBegun = errors.New("nothing was begun")
+var ErrNotBegun = errors.New("no action was started")
 
 // canWait: gates said a moment ago that the node may go. They are judged again
 // before the next try, since other nodes may fall while the way to this one is

@@ -186,7 +186,7 @@ func TestALinkCutAsADrillTakesTheController(t *testing.T) {
 	for name, tt := range map[string]struct {
 		breaks error
 		missed bool
-	}{"it went all the same": {lostAfter, false}, "it was never told": {lostBefore, true}, "nothing reached it": {notStarted, true}} {
+	}{"it went all the same": {lostAfter, false}, "the node never received the": {lostBefore, true}, "nothing reached it": {notStarted, true}} {
 		synctest.Test(t, func(t *testing.T) {
 			h := &host{runs: true, breaks: map[string][]error{"kill": {tt.breaks}}}
 			e := h.on()
@@ -204,7 +204,7 @@ func TestALinkCutAsADrillTakesTheController(t *testing.T) {
 func TestALinkThatBreaksAsControllersAreBroughtBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &host{breaks: map[string][]error{"running": {lostBefore}, "start": {notStarted}}}
-		full := func(context.Context) (bool, string, error) { return h.runs, "controller 7 does not answer", nil }
+		full := func(context.Context) (bool, string, error) { return h.runs, "controller 7 is unreachable", nil }
 		if err := h.on().startUntil(t.Context(), Task{}, full); err != nil {
 			t.Error(err)
 		}

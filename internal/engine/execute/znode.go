@@ -30,7 +30,7 @@ type HeldError struct {
 
 // Error names the holder and what to do.
 func (e *HeldError) Error() string {
-	return fmt.Sprintf("another migrator drives this cluster: %s holds %s since %s; stop that service, or wait until its session has ended",
+	return fmt.Sprintf("another migrator instance manages this cluster: %s has held %s since %s; stop that service, or wait for its session to expire",
 		e.Owner, lockPath, e.Since.UTC().Format(time.RFC3339))
 }
 
@@ -75,7 +75,7 @@ type lockState struct {
 func OpenZNodes(connect string, sessionTimeout time.Duration, login zkread.Login, instance string) (*ZNodes, error) {
 	addr, err := zkconnect.Parse(connect)
 	if err != nil {
-		return nil, fmt.Errorf("connect to zookeeper: %w", err)
+		return nil, fmt.Errorf("connect to ZooKeeper: %w", err)
 	}
 	z := &ZNodes{chroot: addr.Chroot, instance: instance, timeout: sessionTimeout, words: &zkconnect.LastWords{},
 		keeps:   login.Digest != nil || login.SASL != nil,
@@ -84,7 +84,7 @@ func OpenZNodes(connect string, sessionTimeout time.Duration, login zkread.Login
 		zk.WithLogger(z.words), zk.WithLogInfo(false), zk.WithEventCallback(z.event),
 		zk.WithDialer(login.Dialer(z.words.Heard)))
 	if err != nil {
-		return nil, fmt.Errorf("connect to zookeeper: %w", err)
+		return nil, fmt.Errorf("connect to ZooKeeper: %w", err)
 	}
 	z.stopped, z.stop = context.WithCancel(context.Background())
 	z.keeper.Go(z.keep)
@@ -103,7 +103,7 @@ func (z *ZNodes) Close() {
 func (z *ZNodes) Acquire(ctx context.Context, owner string) error {
 	select {
 	case <-z.lost:
-		return fmt.Errorf("take the driver lock: %w: it was lost to another service; open it anew", ErrNotHeld)
+		return fmt.Errorf("acquire the driver lock: %w: another service has taken it", ErrNotHeld)
 	default:
 	}
 	if err := z.acquire(ctx, owner); err != nil {
@@ -155,7 +155,7 @@ func (z *ZNodes) Writable(ctx context.Context) error {
 			return err
 		}
 	}
-	return fmt.Errorf("write %s: its version does not stand still", lockPath)
+	return fmt.Errorf("write %s: its version keeps changing", lockPath)
 }
 
 func (z *ZNodes) acquire(ctx context.Context, owner string) error {
@@ -199,7 +199,7 @@ func (z *ZNodes) acquire(ctx context.Context, owner string) error {
 			}
 		}
 	}
-	return fmt.Errorf("take %s: it comes and goes; is another service starting and stopping?", lockPath)
+	return fmt.Errorf("acquire %s: the znode keeps appearing and disappearing; check whether another service is in a restart loop", lockPath)
 }
 
 // takeOver replaces the lock of a process that had our own journal file open, and so is dead:
@@ -237,7 +237,7 @@ func (z *ZNodes) makeParent(ctx context.Context) error {
 		case err == nil || errors.Is(err, zk.ErrNodeExists):
 			return nil
 		case errors.Is(err, zk.ErrNoNode):
-			return fmt.Errorf("create %s: the chroot %s does not exist: compare zookeeper.connect with the brokers'", z.full(lockParent), z.chroot)
+			return fmt.Errorf("create %s: the chroot %s does not exist: check that zookeeper.connect matches the brokers' value", z.full(lockParent), z.chroot)
 		case !again(err):
 			return z.failed("create "+lockParent, err)
 		}
@@ -301,9 +301,9 @@ func (s seenLock) withContent(data []byte) seenLock {
 func (z *ZNodes) full(path string) string { return z.chroot + path }
 
 func (z *ZNodes) failed(what string, cause error) error {
-	err := fmt.Errorf("%s in zookeeper: %w", what, cause)
+	err := fmt.Errorf("%s in ZooKeeper: %w", what, cause)
 	if words := z.words.String(); words != "" {
-		err = fmt.Errorf("%w (the client's last complaint: %s)", err, words)
+		err = fmt.Errorf("%w (last client error: %s)", err, words)
 	}
 	return err
 }
@@ -362,7 +362,7 @@ func (z *ZNodes) Back(ctx context.Context, b ZnodesBack) error {
 	}
 	_, err := call(ctx, func() ([]zk.MultiResponse, error) { return z.conn.Multi(ops...) })
 	if err != nil {
-		return z.failed("give /controller back (nothing was changed)", err)
+		return z.failed("release /controller (nothing was changed)", err)
 	}
 	return nil
 }

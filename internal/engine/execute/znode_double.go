@@ -22,10 +22,10 @@ const (
 func (z *ZNodes) Load(ctx context.Context, tree []double.Znode, done func(n int)) error {
 	there, err := call(ctx, func() (bool, error) { ok, _, err := z.conn.Exists(z.full("/brokers")); return ok, err })
 	if err != nil {
-		return fmt.Errorf("load a double: %w", err)
+		return fmt.Errorf("load a clone: %w", err)
 	}
 	if there {
-		return errors.New("load a double: ZooKeeper has a cluster already")
+		return errors.New("load a clone: ZooKeeper already contains a cluster")
 	}
 	var ops []any
 	size := 0
@@ -36,7 +36,7 @@ func (z *ZNodes) Load(ctx context.Context, tree []double.Znode, done func(n int)
 			continue
 		}
 		if _, err := call(ctx, func() ([]zk.MultiResponse, error) { return z.conn.Multi(ops...) }); err != nil {
-			return fmt.Errorf("load a double, up to %s: %w", n.Path, err)
+			return fmt.Errorf("load a clone, at %s: %w", n.Path, err)
 		}
 		ops, size = nil, 0
 		done(i + 1)

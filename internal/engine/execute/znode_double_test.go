@@ -26,7 +26,7 @@ func TestADoubleIsLoadedInManyTransactionsIntoAnEmptyZooKeeperOnly(t *testing.T)
 		t.Errorf("the last topic has %d bytes", len(data))
 	}
 	err := z.Load(t.Context(), []double.Znode{{Path: "/config"}}, func(int) { t.Error("done") })
-	if err == nil || !strings.Contains(err.Error(), "has a cluster already") {
+	if err == nil || !strings.Contains(err.Error(), "already contains a cluster") {
 		t.Errorf("into a cluster: %v", err)
 	}
 	if _, there := s.Data("/config"); there {

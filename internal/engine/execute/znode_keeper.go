@@ -84,7 +84,7 @@ func (z *ZNodes) look(ctx context.Context) (lockState, error) {
 		// Our session lives and its znode is gone: a person or service removed it.
 		z.lose()
 	}
-	return lockState{}, fmt.Errorf("write %s: %w: the znode is not ours any more", lockPath, ErrNotHeld)
+	return lockState{}, fmt.Errorf("write %s: %w: another session owns the znode", lockPath, ErrNotHeld)
 }
 
 // lose needs the mutex.

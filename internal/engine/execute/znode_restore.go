@@ -27,7 +27,7 @@ func (z *ZNodes) Restore(ctx context.Context, epochVersion int32, steps []znodeb
 			return fmt.Errorf("restore %s: %w", step.Path, ErrNotHeld)
 		}
 		if _, ok := znodebackup.PartOf(step.Path); !ok {
-			return fmt.Errorf("restore %s: a restore never writes it", step.Path)
+			return fmt.Errorf("restore %s: this znode is never restored", step.Path)
 		}
 		if parent := noticeParent(step); parent != "" && !made[parent] {
 			if err := z.create(ctx, parent); err != nil {
@@ -79,9 +79,9 @@ func (z *ZNodes) restoreOne(ctx context.Context, epochVersion int32, step znodeb
 	case err == nil:
 		return nil
 	case again(err) || ctx.Err() != nil:
-		return z.failed(fmt.Sprintf("restore %s (whether it was written is not known: make a new plan)", step.Path), err)
+		return z.failed(fmt.Sprintf("restore %s (it is unknown whether the write succeeded: build a new plan)", step.Path), err)
 	}
-	return z.failed(fmt.Sprintf("restore %s (it is as it was; what the plan listed before it is restored)", step.Path), err)
+	return z.failed(fmt.Sprintf("restore %s (this znode is unchanged; the znodes listed before it in the plan were restored)", step.Path), err)
 }
 
 func (z *ZNodes) create(ctx context.Context, path string) error {

@@ -119,7 +119,7 @@ func (o *Observer) namedReads(r *round) []read {
 	named := func(s *facts.Snapshot) *map[int32]facts.Fact[[]int32] { return &s.Named }
 	var reads []read
 	for _, n := range o.m.Inventory().Brokers {
-		name := fmt.Sprintf("controller as broker %d names it", n.ID)
+		name := fmt.Sprintf("controller according to broker %d", n.ID)
 		reads = append(reads, o.atBroker(r, n, question(o, name, byID(named, n.ID), func(ctx context.Context) ([]int32, error) {
 			address, err := o.brokerAddress(n)
 			if err != nil {
@@ -157,7 +157,7 @@ func (o *Observer) brokerAddress(n cluster.Node) (string, error) {
 	if address, ok := o.book.address(n.ID); ok {
 		return address, nil
 	}
-	return "", errors.New("its address is not known: neither Metadata nor /brokers/ids has named it yet")
+	return "", errors.New("its address is unknown: it has not appeared in a Metadata response or in /brokers/ids yet")
 }
 
 // addressBook remembers where brokers listen, so that one that is down is

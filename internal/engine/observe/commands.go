@@ -83,20 +83,20 @@ func (o *Observer) admit(ctx context.Context, l *nodeLog) {
 		return
 	}
 	if surplus := o.streams.admit(l, o.deps.Now()); surplus != nil {
-		o.letGo(ctx, surplus, fmt.Sprintf("no more than %d log commands run at once", maxStreams))
+		o.letGo(ctx, surplus, fmt.Sprintf("at most %d log commands run at the same time", maxStreams))
 	}
 }
 
 // endUnheard lets go of commands whose lines nobody asks for any more.
 func (o *Observer) endUnheard(ctx context.Context, want Want) {
 	for _, l := range o.streams.unheard(want.Lines, o.deps.Now()) {
-		o.letGo(ctx, l, "nobody asked for its lines for a while")
+		o.letGo(ctx, l, "its log lines have not been needed recently")
 	}
 }
 
 // letGo ends a command beside the rounds, unless it was marked again meanwhile.
 func (o *Observer) letGo(ctx context.Context, l *nodeLog, why string) {
-	name := fmt.Sprintf("end of the log command of %s %d", l.node.Role, l.node.ID)
+	name := fmt.Sprintf("termination of the log command of %s %d", l.node.Role, l.node.ID)
 	o.running.start(ctx, name, o.deps.Now(), commandLimit, func(ctx context.Context) func() {
 		if err := l.lock(ctx); err == nil {
 			if !o.streams.has(l) {
@@ -110,7 +110,7 @@ func (o *Observer) letGo(ctx context.Context, l *nodeLog, why string) {
 
 func (o *Observer) noteEnd(l *nodeLog, err error) {
 	if err != nil {
-		o.deps.Log.Warn("a log command did not end", "cluster", o.m.Name, "node", l.node.ID, "error", err.Error())
+		o.deps.Log.Warn("a log command did not exit", "cluster", o.m.Name, "node", l.node.ID, "error", err.Error())
 	}
 }
 
@@ -136,7 +136,7 @@ func (o *Observer) endStreams() error {
 			defer panics.Contain(ctx)
 			err := l.lock(ctx)
 			if err == nil {
-				err = l.end("the service ends")
+				err = l.end("the service is stopping")
 				l.unlock()
 			}
 			if err != nil {
@@ -160,7 +160,7 @@ func (o *Observer) markCommand(ctx context.Context, l *nodeLog) (string, error) 
 	case o.marking <- struct{}{}:
 		defer func() { <-o.marking }()
 	case <-ctx.Done():
-		return o.markUnheard(l, "too many log commands were to begin at once")
+		return o.markUnheard(l, "too many log commands were started at the same time")
 	}
 	if err := l.lock(ctx); err != nil {
 		return "", err
@@ -187,7 +187,7 @@ func (o *Observer) markUnheard(l *nodeLog, why string) (string, error) {
 	case l.busy <- struct{}{}:
 		defer l.unlock()
 	default:
-		return "", errors.New(why + ", and an earlier read of its log has not ended")
+		return "", errors.New(why + ", and an earlier read of its server log has not finished")
 	}
 	o.noteEnd(l, l.end(why))
 	l.marked, l.left, l.heard = true, true, heard{lost: why}
@@ -214,9 +214,9 @@ type restored struct {
 func restore(l *nodeLog, text string) (restored, error) {
 	switch {
 	case text == noderead.MarkedByCommand:
-		return restored{lost: "the service was started again since the step began"}, nil
+		return restored{lost: "the service was restarted after the step started"}, nil
 	case l.byCommand():
-		return restored{lost: "migrations.yaml named log files when the step began"}, nil
+		return restored{lost: "migrations.yaml specified log files when the step started"}, nil
 	default:
 		from, err := parseCursors(text, l.node.Logs.Files)
 		return restored{from: from}, err

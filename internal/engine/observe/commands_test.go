@@ -147,7 +147,7 @@ func TestMarksOfCommandsAfterARestart(t *testing.T) {
 		}
 		for range 2 {
 			s := o.Round(t.Context(), Want{Lines: []int32{1, 2, 3}})
-			for id, why := range map[int32]string{1: "started again", 2: "named log files", 3: "started again"} {
+			for id, why := range map[int32]string{1: "restarted after", 2: "specified log files", 3: "restarted after"} {
 				if got, ok := s.Lines[id].Get(); !ok || !got.Unsupported || !strings.Contains(got.Why, why) {
 					t.Errorf("broker %d: known %t (%s), %+v", id, ok, s.Lines[id].Cause(), got)
 				}

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	ownSource = "gates.command of migrations.yaml"
+	ownSource = "gates.command in migrations.yaml"
 	ownEvery  = 5 * time.Second
 	ownLimit  = time.Minute
 )
@@ -35,7 +35,7 @@ func (o *Observer) gateCommandReads(ctx context.Context, want Want) []read {
 func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own, error) {
 	argv := slices.Clone(o.m.Gates.Command)
 	if len(argv) == 0 {
-		return facts.Own{Batch: batch, Said: "migrations.yaml names no command any more"}, nil
+		return facts.Own{Batch: batch, Said: "migrations.yaml no longer specifies a command"}, nil
 	}
 	ids := make([]string, len(batch))
 	for i, id := range batch {
@@ -53,7 +53,7 @@ func (o *Observer) runGateCommand(ctx context.Context, batch []int32) (facts.Own
 		said = strings.TrimSpace(res.Stdout)
 	}
 	if said == "" {
-		said = "it printed nothing"
+		said = "no output"
 	}
 	return facts.Own{Batch: batch, Exit: res.Exit, Said: sanitize.Line(said)}, nil
 }

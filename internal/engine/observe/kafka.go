@@ -119,7 +119,7 @@ func apiFact(api kafkaread.API) facts.API {
 
 // errNewLeader is a leader that has just won: it does not know yet what is
 // committed, and a high watermark of 0 would claim that nothing is.
-var errNewLeader = errors.New("it has just been elected and knows no high watermark yet")
+var errNewLeader = errors.New("it has just been elected and has no high watermark yet")
 
 // judgeable is an answer that gates can rest on.
 func judgeable(q facts.Quorum, err error) (facts.Quorum, error) {

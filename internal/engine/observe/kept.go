@@ -72,7 +72,7 @@ func (k *kept[T]) answer(source string, now time.Time) facts.Fact[T] {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.last.Begun().IsZero() {
-		return facts.Unknown[T]("the first reading has not ended", source, now)
+		return facts.Unknown[T]("the first read has not finished", source, now)
 	}
 	return k.last
 }
@@ -98,13 +98,13 @@ const (
 	topicsSource = "scan of /brokers/topics"
 	minISRSource = "min.insync.replicas through brokers"
 
-	dynamicSource = "znodes below /config/brokers"
+	dynamicSource = "znodes under /config/brokers"
 
 	wayBackEvery  = time.Minute // each question about rights is a write for the ensemble
-	noticesSource = "number of znodes below /config/changes"
-	refusedSource = "writes of no effect to ZooKeeper"
+	noticesSource = "number of znodes under /config/changes"
+	refusedSource = "no-op writes to ZooKeeper"
 
-	preflightSource = "survey of znodes, brokers and machines"
+	preflightSource = "preflight survey of znodes, brokers and hosts"
 )
 
 // restful is how long topics at rest are taken as they were last seen.
@@ -205,7 +205,7 @@ func (o *Observer) preflight(ctx context.Context, s *facts.Snapshot, want Want) 
 		return
 	}
 	if o.deps.Preflight == nil {
-		s.Preflight = facts.Unknown[facts.Preflight]("this service does not ask", preflightSource, o.deps.Now())
+		s.Preflight = facts.Unknown[facts.Preflight]("this service does not run preflight", preflightSource, o.deps.Now())
 		return
 	}
 	seen, every := *s, preflightEvery

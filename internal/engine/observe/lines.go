@@ -44,7 +44,7 @@ func (h *heard) lines() facts.Lines {
 	l := h.summary.Lines()
 	l.Started, l.ShutDown = h.started, h.shutDown
 	for _, path := range h.gaps {
-		l.Notes = append(l.Notes, "lines of "+path+" may be missing: it was rotated away, cut or replaced before it was read")
+		l.Notes = append(l.Notes, "lines of "+path+" may be missing: the file was rotated, truncated or replaced before it was read")
 	}
 	if h.lost != "" {
 		return missing(l, h.lost)
@@ -58,11 +58,11 @@ func (h *heard) lines() facts.Lines {
 func parseCursors(text string, files []string) ([]noderead.FileCursor, error) {
 	var cursors []noderead.FileCursor
 	if err := json.Unmarshal([]byte(text), &cursors); err != nil {
-		return nil, fmt.Errorf("read its cursor: %w", err)
+		return nil, fmt.Errorf("read the saved log position: %w", err)
 	}
 	for _, file := range files {
 		if !slices.ContainsFunc(cursors, func(c noderead.FileCursor) bool { return c.Path == file }) {
-			return nil, fmt.Errorf("its cursor names no place in %s", file)
+			return nil, fmt.Errorf("no log position is saved for %s", file)
 		}
 	}
 	return cursors, nil

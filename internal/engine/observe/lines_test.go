@@ -68,7 +68,7 @@ func TestLinesBeginAtTheMark(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := []noderead.Event{{Kind: noderead.StartedZK, Text: "before the mark"}}
 		o := logged(&log)
-		wantCause(t, linesOf(t, o, 1).Cause(), "no step has marked")
+		wantCause(t, linesOf(t, o, 1).Cause(), "no step has recorded a position in")
 
 		cursors, err := o.MarkLogs(t.Context(), []int32{1})
 		if err != nil {
@@ -191,7 +191,7 @@ func TestLogsThatCannotBeRead(t *testing.T) {
 		wantCause(t, linesOf(t, o, 1).Cause(), "still reading")
 		f.more = false
 		got, _ := linesOf(t, o, 1).Get()
-		want := []string{"lines of " + logFile + " may be missing: it was rotated away, cut or replaced before it was read"}
+		want := []string{"lines of " + logFile + " may be missing: the file was rotated, truncated or replaced before it was read"}
 		if diff := cmp.Diff(want, got.Notes); diff != "" {
 			t.Errorf("notes (-want +got):\n%s", diff)
 		}

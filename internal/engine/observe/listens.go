@@ -21,7 +21,7 @@ func (o *Observer) listens(ctx context.Context, n config.Node) (bool, error) {
 	}
 	open, err := connect.Listens(ctx, address)
 	if err != nil {
-		return false, fmt.Errorf("its port %s: %w", address, err)
+		return false, fmt.Errorf("port %s: %w", address, err)
 	}
 	return open, nil
 }
@@ -41,11 +41,11 @@ func (o *Observer) portOf(ctx context.Context, n config.Node) (string, error) {
 	}
 	content, err := machine.ReadFile(ctx, n.Properties)
 	if err != nil {
-		return "", fmt.Errorf("where it listens is not known: %w", err)
+		return "", fmt.Errorf("its listener address is unknown: %w", err)
 	}
 	doc, err := configgen.Parse(content)
 	if err != nil {
-		return "", fmt.Errorf("where it listens is not known: %w", err)
+		return "", fmt.Errorf("its listener address is unknown: %w", err)
 	}
 	listeners, _ := doc.Value("listeners")
 	first, _, _ := strings.Cut(listeners, ",")
@@ -53,7 +53,7 @@ func (o *Observer) portOf(ctx context.Context, n config.Node) (string, error) {
 	host, port, err := net.SplitHostPort(strings.TrimSpace(at))
 	switch {
 	case err != nil:
-		return "", fmt.Errorf("where it listens is not known: listeners=%s in %s", sanitize.Truncate(listeners, maxCause/4), n.Properties)
+		return "", fmt.Errorf("its listener address is unknown: listeners=%s in %s", sanitize.Truncate(listeners, maxCause/4), n.Properties)
 	case host == "" || host == "0.0.0.0" || host == "::":
 		host = n.Host
 	}

@@ -49,7 +49,7 @@ func (l *nodeLog) lock(ctx context.Context) error {
 	case l.busy <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("wait for an earlier read of the logs: %w", ctx.Err())
+		return fmt.Errorf("wait for an earlier read of the server logs: %w", ctx.Err())
 	}
 }
 
@@ -64,7 +64,7 @@ func (o *Observer) lineReads(want Want) []read {
 		if !ok {
 			continue
 		}
-		source := fmt.Sprintf("log lines of %s %d", l.node.Role, id)
+		source := fmt.Sprintf("server log of %s %d", l.node.Role, id)
 		reads = append(reads, o.onNode(l.node, question(o, source, byID(lines, id), func(ctx context.Context) (facts.Lines, error) {
 			return o.pollLines(ctx, l)
 		})))
@@ -100,11 +100,11 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, erro
 	}
 	polled, err := l.follow.Poll(ctx)
 	if polled.Lost != "" && l.heard.lost == "" {
-		o.deps.Log.Warn("log lines of a node are missing until a step marks them again", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Truncate(polled.Lost, maxCause))
+		o.deps.Log.Warn("a node's server log is not followed until the next step records its position", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Truncate(polled.Lost, maxCause))
 	}
 	l.heard.add(polled)
 	if err == nil && polled.More {
-		err = errors.New("more lines than one poll takes; still reading")
+		err = errors.New("the log has more new lines than one poll can read; still reading")
 	}
 	if err != nil {
 		return facts.Lines{}, err
@@ -112,7 +112,7 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, erro
 	return l.heard.lines(), nil
 }
 
-var errUnmarked = errors.New("no step has marked where its logs begin")
+var errUnmarked = errors.New("no step has recorded a position in its server log")
 
 func (o *Observer) openLogs(n config.Node, from []noderead.FileCursor) (follower, error) {
 	machine, err := o.machine(n)
@@ -158,7 +158,7 @@ func (o *Observer) MarkLogs(ctx context.Context, ids []int32) (map[int32]string,
 func (o *Observer) markLog(ctx context.Context, id int32) (string, error) {
 	l, ok := o.logs[id]
 	if !ok {
-		return "", fmt.Errorf("mark logs of node %d: not in the inventory", id)
+		return "", fmt.Errorf("record the server log position of node %d: the node is not in migrations.yaml", id)
 	}
 	if !l.readable() {
 		return "", nil
@@ -169,7 +169,7 @@ func (o *Observer) markLog(ctx context.Context, id int32) (string, error) {
 	}
 	text, err := mark(ctx, l)
 	if err != nil {
-		return "", fmt.Errorf("mark logs of %s %d: %w", l.node.Role, id, err)
+		return "", fmt.Errorf("record the server log position of %s %d: %w", l.node.Role, id, err)
 	}
 	return text, nil
 }
@@ -203,11 +203,11 @@ func (o *Observer) RestoreLogs(marks map[int32]string) error {
 	for id, text := range marks {
 		l, ok := o.logs[id]
 		if !ok {
-			return fmt.Errorf("restore logs of node %d: not in the inventory", id)
+			return fmt.Errorf("restore the server log position of node %d: the node is not in migrations.yaml", id)
 		}
 		r, err := restore(l, text)
 		if err != nil {
-			return fmt.Errorf("restore logs of %s %d: %w", l.node.Role, id, err)
+			return fmt.Errorf("restore the server log position of %s %d: %w", l.node.Role, id, err)
 		}
 		parsed[id] = r
 	}
@@ -216,7 +216,7 @@ func (o *Observer) RestoreLogs(marks map[int32]string) error {
 		select {
 		case l.busy <- struct{}{}:
 		default:
-			return fmt.Errorf("restore logs of %s %d: they are being read; restore before the first round", l.node.Role, id)
+			return fmt.Errorf("restore the server log position of %s %d: polling has already started", l.node.Role, id)
 		}
 		l.marked, l.from, l.follow, l.heard = true, r.from, nil, heard{lost: r.lost}
 		l.left = r.lost != "" && !l.byCommand() // its files would be read from their beginning

@@ -152,7 +152,7 @@ func (o *Observer) metaProperties(ctx context.Context, n config.Node) ([]facts.M
 			return nil, err
 		}
 		if dirs, err = o.sources.nodes.dirs(content); err != nil {
-			return nil, fmt.Errorf("log folders in %s: %w", n.Properties, err)
+			return nil, fmt.Errorf("log directories in %s: %w", n.Properties, err)
 		}
 	}
 	return o.sources.nodes.meta(ctx, machine, dirs)

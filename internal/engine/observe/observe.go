@@ -105,7 +105,7 @@ type Observer struct {
 // is down is unknown facts. It fails only for addresses that make no sense.
 func New(m config.Migration, deps Deps) (*Observer, error) {
 	if m.ZooKeeper.Connect == "" || len(m.Kafka.Bootstrap) == 0 {
-		return nil, fmt.Errorf("observe %s: zookeeper.connect and kafka.bootstrap are needed", m.Name)
+		return nil, fmt.Errorf("observe %s: zookeeper.connect and kafka.bootstrap are required", m.Name)
 	}
 	s, err := open(m)
 	if err != nil {
@@ -189,13 +189,13 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 func (o *Observer) canary(s *facts.Snapshot) {
 	const source = "canary"
 	if o.deps.Canary == nil {
-		s.CanaryStats = facts.Unknown[facts.Canary]("no canary runs", source, s.Begun)
+		s.CanaryStats = facts.Unknown[facts.Canary]("the canary is not running", source, s.Begun)
 		return
 	}
 	begun := o.deps.Now()
 	stats, ok := o.deps.Canary()
 	if !ok {
-		s.CanaryStats = facts.Unknown[facts.Canary]("the canary does not run yet", source, begun)
+		s.CanaryStats = facts.Unknown[facts.Canary]("the canary has not started yet", source, begun)
 		return
 	}
 	s.CanaryStats = facts.Known(canaryFact(stats), source, begun)

@@ -66,13 +66,13 @@ func (r *round) leader(ctx context.Context, controllers int, limit time.Duration
 				last = c.err
 			}
 		case <-ctx.Done():
-			return leaderClaim{}, fmt.Errorf("wait for a controller that says it leads: %w", ctx.Err())
+			return leaderClaim{}, fmt.Errorf("wait for a controller to report that it is the leader: %w", ctx.Err())
 		}
 	}
 	if last != nil {
-		return leaderClaim{}, fmt.Errorf("no controller says it leads; last failure: %w", last)
+		return leaderClaim{}, fmt.Errorf("no controller reports that it is the leader; last error: %w", last)
 	}
-	return leaderClaim{}, fmt.Errorf("no controller says it leads")
+	return leaderClaim{}, fmt.Errorf("no controller reports that it is the leader")
 }
 
 // logOfLeader drops the log when the round as a whole does not know one leader,
@@ -89,7 +89,7 @@ func logOfLeader(s facts.Snapshot, controllers []cluster.Node) facts.Fact[facts.
 	case !ok:
 		return facts.Unknown[facts.Log](f.Cause(), s.Log.Source(), s.Log.Begun())
 	case leader.ID != l.Leader:
-		return facts.Unknown[facts.Log](fmt.Sprintf("read from controller %d, but controller %d leads", l.Leader, leader.ID), s.Log.Source(), s.Log.Begun())
+		return facts.Unknown[facts.Log](fmt.Sprintf("read from controller %d, but controller %d is the leader", l.Leader, leader.ID), s.Log.Source(), s.Log.Begun())
 	default:
 		return s.Log
 	}

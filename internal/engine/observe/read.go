@@ -67,7 +67,7 @@ const maxCause = sanitize.MaxCauseBytes
 func cause(err error) string {
 	text := err.Error()
 	if errors.Is(err, context.DeadlineExceeded) {
-		text = "no answer in time: " + text
+		text = "timed out: " + text
 	}
 	return sanitize.Truncate(text, maxCause)
 }
@@ -112,7 +112,7 @@ func (o *Observer) answer(ctx context.Context, r read) put {
 		case r.turns <- struct{}{}:
 			defer func() { <-r.turns }()
 		case <-ctx.Done():
-			return r.missing("the round ended before its turn", o.deps.Now())
+			return r.missing("the poll ended before this read started", o.deps.Now())
 		}
 	}
 	begun := o.deps.Now()
@@ -122,7 +122,7 @@ func (o *Observer) answer(ctx context.Context, r read) put {
 		return func() { done <- p }
 	})
 	if !started {
-		return r.missing("the read begun at "+since.UTC().Format(time.RFC3339)+" has not come back", begun)
+		return r.missing("the read that started at "+since.UTC().Format(time.RFC3339)+" has not returned", begun)
 	}
 	timer := time.NewTimer(r.wait + grace)
 	defer timer.Stop()
@@ -130,10 +130,10 @@ func (o *Observer) answer(ctx context.Context, r read) put {
 	case p := <-done:
 		return p
 	case <-ctx.Done():
-		return r.missing("the round was cut short: "+context.Cause(ctx).Error(), begun)
+		return r.missing("the poll was canceled: "+context.Cause(ctx).Error(), begun)
 	case <-timer.C:
-		o.deps.Log.Warn("a read does not end in its time", "cluster", o.m.Name, "read", r.name, "limit", r.wait)
-		return r.missing(fmt.Sprintf("no answer in %s", r.wait), begun)
+		o.deps.Log.Warn("a read exceeded its timeout", "cluster", o.m.Name, "read", r.name, "limit", r.wait)
+		return r.missing(fmt.Sprintf("no response within %s", r.wait), begun)
 	}
 }
 

@@ -65,7 +65,7 @@ func TestAReaderThatHangsCostsItsOwnFactOnly(t *testing.T) {
 		if d := time.Since(began); d < readLimit || d > readLimit+time.Second {
 			t.Errorf("the round took %s, want about %s", d, readLimit)
 		}
-		wantCause(t, snapshot.Holder.Cause(), "no answer in 2s")
+		wantCause(t, snapshot.Holder.Cause(), "no response within 2s")
 		wantCause(t, snapshot.ZKEpoch.Cause(), "session expired")
 		if snapshot.Holder.Source() != "znode /controller" || !snapshot.Holder.Begun().Equal(began) {
 			t.Errorf("unknown fact says %q at %s, want its source and the time of the question", snapshot.Holder.Source(), snapshot.Holder.Begun())
@@ -80,7 +80,7 @@ func TestAReaderThatHangsCostsItsOwnFactOnly(t *testing.T) {
 		if d := time.Since(began); d != 0 {
 			t.Errorf("the second round waited %s for a read known to hang", d)
 		}
-		wantCause(t, snapshot.Holder.Cause(), "has not come back")
+		wantCause(t, snapshot.Holder.Cause(), "has not returned")
 
 		close(end)
 		synctest.Wait()
@@ -103,7 +103,7 @@ func TestACancelledRoundEndsAtOnce(t *testing.T) {
 		if d := time.Since(began); d != 100*time.Millisecond {
 			t.Errorf("the round went on for %s", d)
 		}
-		wantCause(t, snapshot.Metadata.Cause(), "cut short")
+		wantCause(t, snapshot.Metadata.Cause(), "was canceled:")
 		close(end)
 		closed(t, o)
 	})
@@ -213,7 +213,7 @@ func TestABrokerNobodyEverNamedIsUnknownWithTheReason(t *testing.T) {
 		s.zk.registered = fails[[]facts.Registration]("no session")
 		o := newObserver(threeAndThree(), Deps{}, s)
 		snapshot := o.Round(t.Context(), Want{})
-		wantCause(t, snapshot.API[1].Cause(), "address is not known")
+		wantCause(t, snapshot.API[1].Cause(), "address is unknown: it has not appeared in a")
 		closed(t, o)
 	})
 }
@@ -236,7 +236,7 @@ func TestTheLogNeedsExactlyOneLeader(t *testing.T) {
 		cause  string // empty: the log is known
 	}{
 		{"one leads", leads(3001), ""},
-		{"nobody leads", leads(), "no controller says it leads"},
+		{"nobody leads", leads(), "no controller reports that it is the leader"},
 		{"two lead, one of them deposed without knowing", leads(3001, 3002), "more than one controller"},
 		{"all are down", func(context.Context, int32) (facts.Quorum, error) {
 			return facts.Quorum{}, errors.New("connection refused")
@@ -284,7 +284,7 @@ func TestAScanOutlivesItsRoundAndIsReused(t *testing.T) {
 			}
 			return f
 		}
-		wantCause(t, topics(0, Want{Topics: true}).Cause(), "first reading has not ended")
+		wantCause(t, topics(0, Want{Topics: true}).Cause(), "first read has not finished")
 		for _, step := range []struct {
 			at    time.Duration
 			want  Want
@@ -447,9 +447,9 @@ func TestTheRunningCommandIsReadByItsExitCode(t *testing.T) {
 		{"1 is not running", remote.Result{Exit: 1}, false, ""},
 		{"3 is what systemctl says of a stopped unit", remote.Result{Exit: 3}, false, ""},
 		{"4 is no such unit", remote.Result{Exit: 4}, false, ""},
-		{"5 is no answer", remote.Result{Exit: 5, Stderr: "no bus\n"}, false, "is-running exited 5: no bus"},
-		{"a signal is no answer", remote.Result{Exit: 137, Signal: "killed"}, false, "ended by killed"},
-		{"127 is a command that does not exist", remote.Result{Exit: 127}, false, "exited 127"},
+		{"5 is no answer", remote.Result{Exit: 5, Stderr: "no bus\n"}, false, "is-running exited with code 5: no bus"},
+		{"a signal is no answer", remote.Result{Exit: 137, Signal: "killed"}, false, "terminated by killed"},
+		{"127 is a command that does not exist", remote.Result{Exit: 127}, false, "exited with code 127"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			s := healthy()

@@ -13,7 +13,7 @@ import (
 
 // runningRead asks whether a node's process exists.
 func (o *Observer) runningRead(n config.Node, rest bool, set func(*facts.Snapshot, facts.Fact[bool])) read {
-	source := fmt.Sprintf("running command of %s %d", n.Role, n.ID)
+	source := fmt.Sprintf("`running` command of %s %d", n.Role, n.ID)
 	r := question(o, source, set, func(ctx context.Context) (bool, error) { return o.isRunning(ctx, n) })
 	r.ask = func(ctx context.Context, begun time.Time) put {
 		f := o.runningFact(ctx, n, rest, source, begun)
@@ -71,7 +71,7 @@ func (o *Observer) isRunning(ctx context.Context, n config.Node) (bool, error) {
 		return o.listens(ctx, n)
 	}
 	if len(n.Commands.Running) == 0 {
-		return false, errors.New("no running command is configured")
+		return false, errors.New("no `running` command is configured")
 	}
 	machine, err := o.machine(n)
 	if err != nil {
@@ -85,8 +85,8 @@ func (o *Observer) isRunning(ctx context.Context, n config.Node) (bool, error) {
 	case known:
 		return running, nil
 	case result.Signal != "":
-		return false, fmt.Errorf("%s was ended by %s", n.Commands.Running[0], result.Signal)
+		return false, fmt.Errorf("%s was terminated by %s", n.Commands.Running[0], result.Signal)
 	default:
-		return false, fmt.Errorf("%s exited %d: %s", n.Commands.Running[0], result.Exit, sanitize.Truncate(result.Stderr, maxCause/2))
+		return false, fmt.Errorf("%s exited with code %d: %s", n.Commands.Running[0], result.Exit, sanitize.Truncate(result.Stderr, maxCause/2))
 	}
 }

@@ -54,7 +54,7 @@ func (m *managed) Lives(_ context.Context, p remote.Process) bool {
 
 func (m *managed) Java(context.Context) (remote.Java, error) {
 	if m.blind {
-		return remote.Java{}, errors.New("no answer")
+		return remote.Java{}, errors.New("no response within")
 	}
 	return m.java, nil
 }

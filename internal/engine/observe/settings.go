@@ -76,7 +76,7 @@ func takeConfig(out kraftlog.Settings, kind, name string, config map[string]stri
 			user, ok := zkread.EntityName(name)
 			credential, fault := credentialOf(value)
 			if !ok || fault != nil {
-				return fmt.Errorf("%s is no credential that Kafka can read", key) // never its content
+				return fmt.Errorf("%s is not a valid SCRAM credential", key) // never its content
 			}
 			add(out, kraftlog.Entity{Kind: kraftlog.Scram, Name: user}, key, credential)
 		default:
@@ -86,7 +86,7 @@ func takeConfig(out kraftlog.Settings, kind, name string, config map[string]stri
 			}
 			number, err := strconv.ParseFloat(value, 64)
 			if err != nil {
-				return fmt.Errorf("quota %.80q is no number", key)
+				return fmt.Errorf("quota %.80q is not a number", key)
 			}
 			add(out, of, key, kraftlog.QuotaValue(number))
 		}
@@ -106,7 +106,7 @@ func quotaOf(kind, name string) (kraftlog.Entity, error) {
 		name, ok := zkread.EntityName(znode)
 		switch {
 		case !ok:
-			return kraftlog.Entity{}, fmt.Errorf("the name %.80q has an encoding that Kafka cannot read", znode)
+			return kraftlog.Entity{}, fmt.Errorf("Kafka cannot decode the name %.80q", znode)
 		case znode == zkread.DefaultEntity:
 			out[kind] = nil
 		default:

@@ -35,7 +35,7 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 	exist, where := topicsThatExist(*s, r)
 	names, ok := exist.Get()
 	if !ok {
-		unknown("whether brokers tell us of every topic: %s: %s", where, exist.Cause())
+		unknown("cannot verify that the brokers report every topic: %s: %s", where, exist.Cause())
 		return
 	}
 	missing := missingIn(md, names)
@@ -45,7 +45,7 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 	}
 	type answer struct{ hidden, absent []string }
 	var second facts.Fact[answer]
-	o.collect(ctx, s, []read{question(o, "Metadata of topics that are missing in it", func(_ *facts.Snapshot, f facts.Fact[answer]) { second = f },
+	o.collect(ctx, s, []read{question(o, "Metadata for the missing topics", func(_ *facts.Snapshot, f facts.Fact[answer]) { second = f },
 		func(ctx context.Context) (answer, error) {
 			hidden, absent, err := o.sources.brokers.hidden(ctx, missing)
 			return answer{hidden, absent}, err
@@ -54,11 +54,11 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 	old := o.keepAbsent(a.absent, s.Begun)
 	switch {
 	case !ok:
-		unknown("%d topics are missing in the answer, and why is not known: %s", len(missing), second.Cause())
+		unknown("%d topics are missing from the response for an unknown reason: %s", len(missing), second.Cause())
 	case len(a.hidden) > 0:
-		unknown("%s left out of the answer, since we may not Describe every topic: %s. Give the migrator's user Describe on topic '*' (MIG337 has the command)", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5))
+		unknown("%s missing from the response, because migrator is not authorized to describe every topic: %s. Grant its user Describe on topic '*' (see MIG337 for the command)", humanize.Count(len(a.hidden), "topic is", "topics are"), humanize.List(a.hidden, 5))
 	case len(old) > 0:
-		unknown("%s in %s and unknown to the brokers for over %s: %s. What they say is old, or the topic is broken", humanize.Count(len(old), "topic is", "topics are"), where, absentLimit, humanize.List(old, 5))
+		unknown("%s in %s but unknown to the brokers for more than %s: %s. The brokers' metadata is outdated, or the topic is corrupt", humanize.Count(len(old), "topic is", "topics are"), where, absentLimit, humanize.List(old, 5))
 	}
 }
 

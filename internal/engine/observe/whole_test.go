@@ -41,7 +41,7 @@ func withTopics(told, inZooKeeper, hidden []string) sources {
 func TestATopicThatBrokersHideMakesPartitionsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := newObserver(threeAndThree(), Deps{}, withTopics([]string{"free"}, []string{"free", "orders"}, []string{"orders"}))
-		wantCause(t, o.Round(t.Context(), Want{}).Metadata.Cause(), "1 topic is left out of the answer, since we may not Describe every topic: orders")
+		wantCause(t, o.Round(t.Context(), Want{}).Metadata.Cause(), "1 topic is missing from the response, because migrator is not authorized to describe every topic: orders")
 		closed(t, o)
 	})
 }
@@ -66,7 +66,7 @@ func TestATopicBeingMadeIsNoAlarmUntilItStaysAway(t *testing.T) {
 			time.Sleep(absentLimit)
 		}
 		time.Sleep(time.Second)
-		wantCause(t, o.Round(t.Context(), Want{}).Metadata.Cause(), "1 topic is in /brokers/topics and unknown to the brokers")
+		wantCause(t, o.Round(t.Context(), Want{}).Metadata.Cause(), "1 topic is in /brokers/topics but unknown to the brokers")
 		missing = false
 		if md := o.Round(t.Context(), Want{}).Metadata; !md.Known() {
 			t.Errorf("all topics are told, and still: %s", md.Cause())

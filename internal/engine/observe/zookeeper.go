@@ -43,7 +43,7 @@ func (o *Observer) marker() read {
 	topic := o.m.Canary.Topic
 	set := func(s *facts.Snapshot, f facts.Fact[map[string]string]) { s.ZKMarker = f }
 	if o.m.Canary.Off || topic == "" {
-		return unasked(o, "znode of the canary topic's configuration", "the canary is off", set)
+		return unasked(o, "config znode of the canary topic", "the canary is disabled", set)
 	}
 	return question(o, "znode /config/topics/"+topic, set, func(ctx context.Context) (map[string]string, error) {
 		return o.sources.zk.topic(ctx, topic)

@@ -129,7 +129,7 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 		var cursors map[int32]string
 		if died && found == execute.ProbedNotDone {
 			if cursors, err = markLogs(acting, x.deps.Observer, []int32{*a.Node}); err != nil {
-				found, detail = execute.ProbedUnknown, "its log cannot be read before it is started again: "+err.Error()
+				found, detail = execute.ProbedUnknown, "cannot read the node's server log before starting it again: "+err.Error()
 			}
 		}
 		x.deliver(ctx, performed{action: a, step: step.ID, restore: t.Restore, looked: true, probe: found, detail: detail, cursors: cursors})
@@ -161,10 +161,10 @@ func (x *runner) record(ctx context.Context, p performed) {
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: p.err == nil, Detail: detailOf(p), Unclean: p.result.Unclean, Blob: p.result.Blob,
 			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun)})
 	case p.probe == execute.ProbedDone:
-		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: true, Detail: "found done: " + p.detail, Probed: true})
+		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: true, Detail: "already done: " + p.detail, Probed: true})
 	case p.probe == execute.ProbedUntold && phases.JudgedAnew(x.rec.state, step):
 		// Its gates were judged before the restart; other nodes may have fallen since.
-		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "it was never told to stop: " + p.detail, NotBegun: true})
+		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "the node never received the stop command: " + p.detail, NotBegun: true})
 	case p.probe == execute.ProbedNotDone, p.probe == execute.ProbedUntold:
 		x.notDone(ctx, step, p)
 	default:
@@ -192,7 +192,7 @@ func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
 func (x *runner) unknownProbe(ctx context.Context, step plan.Step, p performed) {
 	begun := x.rec.state.Run.Actions[p.action.ID].Begun
 	if x.deps.Now().Sub(phases.Latest(begun, x.rec.state.Run.ResumedAt, x.eval.progress.at)) > x.cfg.Gates.StepTimeout {
-		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "in doubt after a restart, and looking gives no answer: " + p.detail})
+		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "the outcome is unknown after a service restart, and checking the node was inconclusive: " + p.detail})
 		return
 	}
 	x.spawnProbe(ctx, step, p.action, time.Second)
@@ -226,7 +226,7 @@ func (x *runner) busyNames() []string { return slices.Sorted(maps.Keys(x.busy)) 
 // endBusy lets go of actions when the loop ends; nodes live on without us.
 func (x *runner) endBusy() {
 	for id, running := range x.busy {
-		x.deps.Log.Warn("stopped while an action was under way; it is in doubt and looked at first next time", "cluster", x.cfg.Name, "action", id)
+		x.deps.Log.Warn("stopped during an action; its outcome will be checked at the next start", "cluster", x.cfg.Name, "action", id)
 		running.cancel()
 	}
 }

@@ -33,7 +33,7 @@ func (c *commander) early(r request) (error, bool) {
 		return refuse("finished", 3, "the migration is finished"), true
 	}
 	if r.Confirm != "" && r.Confirm != c.cfg.Name {
-		return refuse("wrong-name", 3, "the typed name %q is not %q: nothing was started", r.Confirm, c.cfg.Name), true
+		return refuse("wrong-name", 3, "the confirmation %q does not match the migration name %q; nothing was started", r.Confirm, c.cfg.Name), true
 	}
 	if err := c.refuseForward(r); err != nil {
 		return err, true
@@ -42,7 +42,7 @@ func (c *commander) early(r request) (error, bool) {
 		return c.skip(r), true
 	}
 	if r.Verb == Advance && r.Accept == "" && r.Digest == "" {
-		return refuse("no-digest", 4, "an approval names the digest of the plan it has seen: %s", c.offered()), true
+		return refuse("no-digest", 4, "an approval must include the digest of the reviewed plan: %s", c.offered()), true
 	}
 	run := c.rec.state.Run
 	if run == nil {
@@ -55,7 +55,7 @@ func (c *commander) early(r request) (error, bool) {
 		return nil, false
 	}
 	if r.Verb == Drill {
-		return refuse("plan-runs", 3, "the plan %s runs; its drills come by themselves", run.Plan.Goal()), true
+		return refuse("plan-runs", 3, "the plan %s is running and performs its own drills", run.Plan.Goal()), true
 	}
 	if r.Digest == run.Plan.Digest {
 		return c.liftHolds(r), true
@@ -68,7 +68,7 @@ func (c *commander) early(r request) (error, bool) {
 
 func (c *commander) offered() string {
 	if c.eval.offer.built == nil || c.run.decision.Verb != phases.Ask {
-		return "no plan is offered now: " + c.run.decision.Why
+		return "no plan is ready for approval: " + c.run.decision.Why
 	}
 	return fmt.Sprintf("plan %s has digest %s", c.eval.offer.built.Plan.Called(), c.eval.offer.built.Plan.Digest)
 }
@@ -129,7 +129,7 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	if w.Verb == Revert {
 		if !c.eval.keptRead() {
-			return refuse("no-way-back", 3, "refused: the copies beside the brokers' files were not read in time"), true
+			return refuse("no-way-back", 3, "rejected: timed out while reading the backups of the brokers' properties files"), true
 		}
 		return c.startRevert(w.request)
 	}
@@ -141,7 +141,7 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	if d := c.unheld(); d.Verb != phases.Ask {
 		settling := d.Verb == phases.Wait && c.eval.settling()
-		return refuse("gates", 3, "refused: %s", cmp.Or(d.Why, "no plan is offered at this moment; look at the status and try again")), settling
+		return refuse("gates", 3, "rejected: %s", cmp.Or(d.Why, "no plan is ready for approval; check the status and try again")), settling
 	}
 	p := c.eval.offer.built.Plan
 	row, _ := catalog.Named(p.Called())
@@ -150,9 +150,9 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	switch {
 	case w.Digest != p.Digest:
-		return refuse("stale-digest", 4, "digest %s is not the current one: plan %s now has %s; read it again", short(w.Digest), p.Goal(), p.Digest), false
+		return refuse("stale-digest", 4, "digest %s is outdated: plan %s now has digest %s; review the plan again", short(w.Digest), p.Goal(), p.Digest), false
 	case row.Confirm && w.Confirm != c.cfg.Name:
-		return refuse("confirm", 3, p.Called()+" cannot be taken back: type the migration's name (--confirm %s)", c.cfg.Name), false
+		return refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
 	}
 	if row.Confirm {
 		if half, err := c.recordFirstApproval(w.request, p); half || err != nil {
@@ -193,15 +193,15 @@ func (c *commander) accept(r request) error {
 	v, ok := c.eval.Judgement.Verdict(r.Accept)
 	switch {
 	case !ok:
-		return refuse("no-gate", 3, "gate %q is not judged now", r.Accept)
+		return refuse("no-gate", 3, "gate %q is not being evaluated now", r.Accept)
 	case v.Kind != gates.Availability:
-		return refuse("safety-gate", 3, "gate %s is about safety and cannot be accepted: %s", r.Accept, v.Evidence)
+		return refuse("safety-gate", 3, "gate %s is a safety gate and cannot be overridden: %s", r.Accept, v.Evidence)
 	case v.Result != gates.Fail:
-		return refuse("not-failing", 3, "gate %s does not fail: %s", r.Accept, v.Evidence)
+		return refuse("not-failing", 3, "gate %s is not failing: %s", r.Accept, v.Evidence)
 	case len(v.Subjects) == 0:
-		return refuse("safety-gate", 3, "what gate %s names cannot be accepted: %s", r.Accept, v.Evidence)
+		return refuse("safety-gate", 3, "this failure of gate %s cannot be overridden: %s", r.Accept, v.Evidence)
 	case strings.TrimSpace(r.Reason) == "":
-		return refuse("no-reason", 2, "accepting a gate needs --reason")
+		return refuse("no-reason", 2, "overriding a gate requires --reason")
 	}
 	return c.note(r, record.KindAccepted, record.Body{Accepted: &record.Accepted{Gate: r.Accept, Subjects: v.Subjects, Reason: r.Reason, Lost: c.eval.goneOf(v.Subjects)}})
 }
@@ -209,10 +209,10 @@ func (c *commander) accept(r request) error {
 // startDrill runs one more drill while the cluster rests in dual-write.
 func (c *commander) startDrill(r request) error {
 	if c.rec.state.Phase != cluster.DualWrite || c.rec.state.Run != nil || c.rec.state.Blocked != nil {
-		return refuse("not-now", 3, "a drill runs only while the cluster rests in dual-write: %s", c.run.decision.Why)
+		return refuse("not-now", 3, "a drill can run only in phase dual-write while no plan is running: %s", c.run.decision.Why)
 	}
 	if !slices.Contains([]string{"clean", "crash"}, r.Kind) {
-		return refuse("usage", 2, "drill kind %q is neither clean nor crash", r.Kind)
+		return refuse("usage", 2, "drill kind %q must be clean or crash", r.Kind)
 	}
 	p, err := planner.BuildDrill(c.cfg, c.rec.state.ClusterID, r.Kind)
 	if err != nil {

@@ -25,8 +25,10 @@ func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
 		r.forth(turn{offered: cluster.Load})
 		c.Lag(3, true)
 		told := false
-		ok, last := r.attend(30*time.Minute, func(st status.Status) bool { return strings.Contains(st.Headline, "no other batch can go meanwhile") }, func(st status.Status) deed {
-			told = told || strings.Contains(st.Headline, "restart broker 5") && strings.Contains(st.Headline, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Headline, "; broker 5 goes first")
+		ok, last := r.attend(30*time.Minute, func(st status.Status) bool {
+			return strings.Contains(st.Headline, "no other batch can be restarted in the meantime")
+		}, func(st status.Status) deed {
+			told = told || strings.Contains(st.Headline, "restart broker 5") && strings.Contains(st.Headline, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Headline, "; broker 5 is restarted first")
 			return r.onward(st)
 		})
 		if !ok || !told {

@@ -14,11 +14,11 @@ func (c *commander) requireApprover(r request, grave bool) error {
 	case !grave:
 		return nil
 	case r.Role == "" && c.cfg.Approvals > 1:
-		return refuse("role", 3, "%s wants two people (approvals: 2): approve with tokens of your own, this one is nobody's", c.cfg.Name)
+		return refuse("role", 3, "%s requires two approvers (approvals: 2), and this token does not identify a user: approve with your personal token", c.cfg.Name)
 	case r.Role == "" || r.Role == config.Approver:
 		return nil
 	}
-	return refuse("role", 3, "%s has the role %s: only an approver approves finalize, what else cannot be taken back, or a way back", r.Actor, r.Role)
+	return refuse("role", 3, "%s has the role %s, but only an approver can approve an irreversible plan or a revert", r.Actor, r.Role)
 }
 
 // recordFirstApproval journals the first of two approvals. The plan may start when it answers

@@ -111,7 +111,7 @@ func TestAWayBackWaitsForTwoDifferentPeople(t *testing.T) {
 		if err := says(t, r, "ann", back); err != nil {
 			t.Fatal(err)
 		}
-		if now := r.m.Status(); now.RunStatus != status.NeedsApproval || now.Approvals.Text() != "ann approved the revert to load; it waits for bob or carol" {
+		if now := r.m.Status(); now.RunStatus != status.NeedsApproval || now.Approvals.Text() != "ann approved the revert to load; it still needs approval by bob or carol" {
 			t.Fatalf("after ann: %s, %+v", now.RunStatus, now.Approvals)
 		}
 		if err := says(t, r, "bob", back); err != nil {

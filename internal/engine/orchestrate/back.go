@@ -29,9 +29,9 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 	built, choice, err := c.eval.buildRevert(r.To)
 	switch {
 	case len(c.run.busy) > 0 || len(c.rec.state.StoppedByUs()) > 0 && c.rec.state.Blocked == nil:
-		return refuse("in-the-middle", 3, "nodes of the open step are being restarted (%s): give the command again when they are back", c.run.decision.Why), choice.Unknown
+		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): repeat the command when they are back", c.run.decision.Why), choice.Unknown
 	case err != nil:
-		return refuse("no-way-back", 3, "refused: %v", err), choice.Unknown
+		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
 	default:
 		return c.turnBack(r, built, choice), false
 	}
@@ -40,20 +40,20 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 // turnBack answers with the plan to read, or starts it when its digest was named.
 func (c *commander) turnBack(r request, built planner.Built, choice revert.Choice) error {
 	if len(built.Plan.Steps) == 0 {
-		return refuse("nothing-to-do", 3, "the cluster already is where a revert to %s would take it: %s", r.To, choice.Why)
+		return refuse("nothing-to-do", 3, "a revert to %s has nothing to do: %s", r.To, choice.Why)
 	}
 	p := built.Plan
 	c.rec.expireApproval(p)
 	shown := status.Planned(p, true)
 	switch {
 	case r.Digest == "":
-		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the way back to %s by route %s has digest %s: an approval names it", r.To, choice.Route, p.Digest)}
+		return &Refusal{Code: "no-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("the revert to %s (route %s) has digest %s: include it in the approval", r.To, choice.Route, p.Digest)}
 	case r.Digest != p.Digest:
-		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is not the current one: the way back to %s now has %s; read it again", short(r.Digest), r.To, p.Digest)}
+		return &Refusal{Code: "stale-digest", Exit: 4, Plan: shown, Message: fmt.Sprintf("digest %s is outdated: the revert to %s now has digest %s; review it again", short(r.Digest), r.To, p.Digest)}
 	case c.requireApprover(r, true) != nil:
 		return c.requireApprover(r, true)
 	case r.Confirm != c.cfg.Name:
-		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: type the migration's name (--confirm %s)", c.cfg.Name)
+		return refuse("confirm", 3, "a revert restarts nodes and may delete znodes: confirm it with the name of the migration (--confirm %s)", c.cfg.Name)
 	}
 	if half, err := c.recordFirstApproval(r, p); half || err != nil {
 		return err
@@ -61,7 +61,7 @@ func (c *commander) turnBack(r request, built planner.Built, choice revert.Choic
 	// The way back begins where the cluster is, which may be further than what
 	// the forward plan, whose gates had not passed yet, had recorded.
 	if l := c.eval.Located; l.OK && l.Phase.Index() > c.rec.state.Phase.Index() {
-		moved := record.Moved{From: c.rec.state.Phase, To: l.Phase, Why: "as the revert begins: " + l.Why}
+		moved := record.Moved{From: c.rec.state.Phase, To: l.Phase, Why: "at the start of the revert: " + l.Why}
 		if err := c.note(r, record.KindMoved, record.Body{Moved: &moved}); err != nil {
 			return err
 		}

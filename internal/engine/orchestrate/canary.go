@@ -64,7 +64,7 @@ func (c *canaryRunner) finish(err error) {
 		c.running, c.startError = true, ""
 	case c.starting:
 		c.startError = err.Error()
-		c.deps.Log.Warn("the canary cannot start; it is tried again", "cluster", c.cfg.Name, "error", err.Error())
+		c.deps.Log.Warn("the canary cannot start; retrying", "cluster", c.cfg.Name, "error", err.Error())
 	default:
 		if err != nil {
 			c.deps.Log.Warn("the canary did not stop cleanly", "cluster", c.cfg.Name, "error", err.Error())

@@ -116,7 +116,7 @@ func (c *commander) giveAnswers() {
 
 func (c *commander) command(r request) {
 	if c.rec.broken != nil {
-		c.answer(r, refuse("journal", 3, "blocked: journal: %v; restart the service when its data folder can be written again", c.rec.broken))
+		c.answer(r, refuse("journal", 3, "blocked: journal: %v; restart the service when its data directory is writable again", c.rec.broken))
 		return
 	}
 	if err := c.refuseWithoutLock(r.Verb); err != nil {
@@ -137,7 +137,7 @@ func (c *commander) command(r request) {
 	case Rehearsal:
 		c.answer(r, c.register(r))
 	default:
-		c.answer(r, refuse("usage", 2, "no such command %q", r.Verb))
+		c.answer(r, refuse("usage", 2, "unknown command %q", r.Verb))
 	}
 }
 

@@ -21,11 +21,11 @@ func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
 		d.c.FailLeaders(unreadable)
 		d.says("; waiting: no-controller-fault fail: controller 300")
 		st := d.r.m.Status()
-		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, "caught-up") || !strings.Contains(st.Next, "a number that Kafka cannot read") {
+		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, "caught-up") || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
 			t.Errorf("headline %q\nnext %q", st.Headline, st.Next)
 		}
 		st = d.blocked(30 * time.Minute)
-		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot read") {
+		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot parse") {
 			t.Errorf("blocked by %q\nto do %q", st.Blocked.What, st.Blocked.ToDo)
 		}
 		d.c.FailLeaders("")

@@ -158,7 +158,7 @@ func TestAControllerThatLosesTheStartUpRaceIsStartedAgainOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := dies(t, func(c *simcluster.Cluster) { c.Race(3002, 1) })
 		defer d.r.end()
-		d.says("controller 3002 died of Kafka's start-up race")
+		d.says("controller 3002 exited because of a Kafka startup race")
 		d.goesOn(cluster.Load, 3002, 1)
 		if got := d.retries(); !slices.Equal(got, []string{"migrator"}) {
 			t.Errorf("gone on by %v, want once by the service itself", got)
@@ -198,7 +198,7 @@ func TestAControllerThatDiesTwiceBlocksAndRetryStartsIt(t *testing.T) {
 		d := dies(t, func(c *simcluster.Cluster) { c.Race(3002, 2) })
 		defer d.r.end()
 		st := d.blocked(3 * time.Minute)
-		wantWords(t, st.Blocked.What, "controller 3002", "3.0-IV1", "lacks a voter")
+		wantWords(t, st.Blocked.What, "controller 3002", "3.0-IV1", "is missing a voter")
 		wantWords(t, st.Blocked.ToDo, "migrator retry")
 		d.retry()
 		d.goesOn(cluster.Load, 3002, 2)

@@ -24,7 +24,7 @@ func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
 		d := dies(t, func(c *simcluster.Cluster) { c.DropDynamic(2, mode, 1) })
 		defer d.r.end()
 		st := d.blocked(15 * time.Minute)
-		if !strings.Contains(st.Headline, "broker 2 dropped all its dynamic settings") || !strings.Contains(st.Headline, "Cluster default configs could not be applied") {
+		if !strings.Contains(st.Headline, "broker 2 discarded all its dynamic configs at startup") || !strings.Contains(st.Headline, "Cluster default configs could not be applied") {
 			t.Errorf("headline %q", st.Headline)
 		}
 		if n := d.performed("stop-2"); n != stops {

@@ -29,7 +29,7 @@ func TestSomebodysEditDoesNotBarTheWayBack(t *testing.T) {
 		r := begin(t, c, s, afterEntry, nil)
 		defer r.end()
 		c.EditLine(2, "num.io.threads=9")
-		blocked(t, r, "broker 2's file")
+		blocked(t, r, "the properties file of broker 2")
 
 		back := orchestrate.Command{Verb: orchestrate.Revert, Actor: "alice", To: cluster.Initial}
 		var shown *orchestrate.Refusal

@@ -37,7 +37,7 @@ func TestARollStopsAtTheFirstBrokerThatLostASetting(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := keeps(t, func(c *simcluster.Cluster) { c.LoseSetting(1, "log.retention.ms") })
 		defer d.r.end()
-		g := d.stands(gates.SettingsInForce, `log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> says otherwise`)
+		g := d.stands(gates.SettingsInForce, `log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`)
 		if !strings.Contains(g.ToDo, "--entity-name 1 --alter --add-config log.retention.ms=-1") {
 			t.Errorf("to do: %s", g.ToDo)
 		}
@@ -57,7 +57,7 @@ func TestBrokersThatDoNotTellHoldTheRollUntilAPersonAcceptsIt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := keeps(t, func(c *simcluster.Cluster) { c.TellNoSettings(true) })
 		defer d.r.end()
-		d.stands(gates.SettingsKnown, "does not say what it runs with: not authorized")
+		d.stands(gates.SettingsKnown, "does not return its configs: not authorized")
 		if n := d.performed("stop-1") + d.performed("stop-2") + d.performed("stop-3"); n != 0 {
 			t.Errorf("%d brokers were stopped", n)
 		}

@@ -39,7 +39,7 @@ type evaluator struct {
 func newEvaluator(shared *env, rec *recorder) *evaluator {
 	limits := shared.cfg.Gates
 	return &evaluator{env: shared, rec: rec,
-		Situation: phases.Situation{Located: phases.Located{Why: "no snapshot yet"}, StepTimeout: limits.StepTimeout,
+		Situation: phases.Situation{Located: phases.Located{Why: "the cluster has not been polled yet"}, StepTimeout: limits.StepTimeout,
 			PollInterval: limits.PollInterval, MaxFactAge: limits.MaxFactAge, SoakOfLoad: shared.cfg.Soak(cluster.Load)},
 		progress: progress{at: shared.deps.Now()}} // the time in which no service ran is not time without progress
 }
@@ -105,13 +105,13 @@ func (e *evaluator) loadKept() error {
 	}
 	raw, err := e.deps.Blobs.Get(e.rec.state.Image)
 	if err != nil {
-		return fmt.Errorf("what the metadata log of %s held: %w", e.cfg.Name, err)
+		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
 	if err := json.Unmarshal(raw, &e.kept); err != nil {
-		return fmt.Errorf("what the metadata log of %s held: %w", e.cfg.Name, err)
+		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
 	if !e.kept.HasOffset { // it held topics alone: settings would look lost, with no controller anywhere
-		return fmt.Errorf("%s is on its way back, begun by an earlier release of migrator: end it with that release", e.cfg.Name)
+		return fmt.Errorf("%s has a revert in progress that an earlier release of migrator started: complete it with that release", e.cfg.Name)
 	}
 	return nil
 }

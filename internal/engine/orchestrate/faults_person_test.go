@@ -33,7 +33,7 @@ func (tr *trial) person() {
 			tr.kill() // the disk is freed and the service restarted
 			return
 		}
-		if strings.Contains(tr.last.Blocked.What, "have had no election") {
+		if strings.Contains(tr.last.Blocked.What, "have had no leader election") {
 			tr.restartOne()
 		}
 		tr.command(orchestrate.Command{Verb: orchestrate.Retry})
@@ -82,7 +82,7 @@ func (tr *trial) repair() {
 	end := tr.c.End()
 	for _, id := range slices.Concat(brokers, controllers) {
 		if want := state.Files[id]; want != "" && end.Files[id] != want && !writing(state, id) {
-			tr.note("a person puts the file of node %d back: %t", id, tr.c.PutBack(id, want))
+			tr.note("a person puts the properties file of node %d back: %t", id, tr.c.PutBack(id, want))
 		}
 		if !slices.Contains(state.Stopped(), id) {
 			tr.c.Repair(id)

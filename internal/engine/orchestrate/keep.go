@@ -41,9 +41,9 @@ func (x *runner) keepZnodes(ctx context.Context) bool {
 		defer cancel()
 		file, err := x.deps.KeepZnodes(taking, label)
 		if err != nil {
-			x.deps.Log.Warn("no backup of the znodes before this plan; it goes on", "cluster", x.cfg.Name, "plan", label, "error", err.Error())
+			x.deps.Log.Warn("the znode backup before this plan failed; continuing", "cluster", x.cfg.Name, "plan", label, "error", err.Error())
 		} else {
-			x.deps.Log.Info("znodes kept", "cluster", x.cfg.Name, "plan", label, "file", file)
+			x.deps.Log.Info("znodes backed up", "cluster", x.cfg.Name, "plan", label, "file", file)
 		}
 		x.deliver(ctx, performed{action: plan.Action{ID: keepAction}})
 	}()

@@ -44,5 +44,5 @@ func (c *commander) refuseWithoutLock(v Verb) error {
 	if !c.eval.lock.Denied() || v == Pause || v == Resume || v == Rehearsal {
 		return nil
 	}
-	return refuse("gates", 3, "refused: %s fail: %s. %s", gates.OneDriver, c.eval.lock.Why(), gates.LockAction(c.eval.lock.Last))
+	return refuse("gates", 3, "rejected: %s fail: %s. %s", gates.OneDriver, c.eval.lock.Why(), gates.LockAction(c.eval.lock.Last))
 }

@@ -71,7 +71,7 @@ func TestFence_OpenStepWaitsForLock(t *testing.T) {
 		want   status.RunStatus
 	}{
 		"another holder":           {&facts.Driver{Owner: "ops-1 pid 7"}, status.Executing},
-		"stale journal":            {&facts.Driver{Stale: "ops-1 pid 7 drove the cluster"}, status.Blocked},
+		"stale journal":            {&facts.Driver{Stale: "ops-1 pid 7 managed the cluster"}, status.Blocked},
 		"ZooKeeper never answered": {lockUnreachable, status.Executing},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -58,7 +58,7 @@ func (l *logMarker) get(ctx context.Context, log *slog.Logger, key string, requi
 		if marks.took = time.Since(begun); marks.err == nil && len(optional) > 0 {
 			cursors, err := markLogs(ctx, l.observer, optional)
 			if err != nil {
-				log.Warn("not every node's log is followed", "error", err.Error())
+				log.Warn("cannot follow the server logs of all nodes", "error", err.Error())
 			}
 			if cursors != nil {
 				maps.Copy(cursors, marks.cursors)
@@ -131,12 +131,12 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 	}
 	if ready {
 		// Nothing was done yet, and a broken connection is often back in a moment.
-		why := "the logs of the batch cannot be read before it starts: " + marks.err.Error()
+		why := "cannot read the server logs of the next batch before it starts: " + marks.err.Error()
 		x.markRetry = markRetry{step: step.ID, since: cmp.Or(x.markRetry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
 		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout {
 			x.markRetry = markRetry{}
 			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{Step: step.ID, What: why,
-				ToDo: "make them readable, then `migrator retry`", Headline: "The logs of the next nodes cannot be read.", Why: why}})
+				ToDo: "make the server logs readable, then run `migrator retry`", Headline: "The server logs of the next nodes cannot be read.", Why: why}})
 		}
 	}
 	if x.markRetry.why != "" {

@@ -19,13 +19,13 @@ func (c *commander) acceptLost(r request, n cluster.Node) error {
 	case c.rec.state.Lost[n.ID]:
 		return nil
 	case n.Role != cluster.Broker:
-		return refuse("not-a-broker", 3, "controller %d cannot be accepted as lost: bring it back, the quorum needs it", n.ID)
+		return refuse("not-a-broker", 3, "controller %d cannot be accepted as lost, because the quorum needs it: bring it back or replace it", n.ID)
 	case strings.TrimSpace(r.Reason) == "":
-		return refuse("no-reason", 2, "accepting a broker as lost needs --reason")
+		return refuse("no-reason", 2, "accepting a broker as lost requires --reason")
 	case len(c.run.busy) > 0:
-		return refuse("in-the-middle", 3, "nodes are being restarted (%s): give the command again when that has ended", strings.Join(c.run.busyNames(), ", "))
+		return refuse("in-the-middle", 3, "nodes are restarting (%s): repeat the command when they are back", strings.Join(c.run.busyNames(), ", "))
 	case !gone:
-		return refuse("not-lost", 3, "refused: %s", why)
+		return refuse("not-lost", 3, "rejected: %s", why)
 	}
 	md, _ := c.eval.Snapshot.Metadata.Get()
 	subjects := append([]string{n.Name()}, gates.OnBroker(md, n.ID)...)

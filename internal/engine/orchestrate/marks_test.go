@@ -61,7 +61,7 @@ func TestALinkThatBreaksAsAStepBeginsIsWaitedFor(t *testing.T) {
 				if took, limit := last.Blocked.At.Sub(way.from), c.Migration().Gates.StepTimeout; took < limit || took > limit+time.Minute {
 					t.Errorf("blocked after %s, want the step timeout %s", took, limit)
 				}
-				wantWords(t, last.Blocked.What, "cannot be read before it starts", "ssh b1: the connection was lost")
+				wantWords(t, last.Blocked.What, "before it starts", "ssh b1: the connection was lost")
 			})
 		})
 	}

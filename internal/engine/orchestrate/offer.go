@@ -23,14 +23,14 @@ type offer struct {
 // itself when the facts no longer allow it.
 func (e *evaluator) makeOffer() offer {
 	if e.rec.state.Run != nil || !e.Located.OK {
-		return offer{why: "no plan is offered while one runs"}
+		return offer{why: "no plan is offered while another plan is running"}
 	}
 	if e.rec.state.HeldForRevert() {
-		return offer{why: "a revert needs its second approval"}
+		return offer{why: "a revert needs a second approval"}
 	}
 	next, ok := phases.Offered(e.Course.Plans(), e.rec.state, e.Judgement, e.cfg.Soak(cluster.Load))
 	if !ok {
-		return offer{why: "the gates for leaving the phase do not pass"}
+		return offer{why: "the exit gates of the current phase do not pass"}
 	}
 	built, err := planner.Build(planner.Inputs{Migration: e.rec.live, Snapshot: e.Snapshot, ClusterID: e.rec.state.ClusterID, Attempt: e.rec.state.Attempt, Plan: next,
 		Located: e.Located.Phase, Adopt: e.rec.state.Adopt, DrillsPassed: e.rec.state.PassedDrills(), Hooked: e.rec.state.HookedNodes(), Took: took(e.rec.state), Software: e.rec.state.Software, Memo: &e.memo})
@@ -63,7 +63,7 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 	for _, sha := range slices.Sorted(maps.Keys(built.Contents)) {
 		got, err := x.deps.Blobs.Put(built.Contents[sha])
 		if err != nil || got != sha {
-			x.rec.fail(fmt.Errorf("keep file content %s: got %q: %w", sha, got, err))
+			x.rec.fail(fmt.Errorf("store file content %s: got %q: %w", sha, got, err))
 			return false
 		}
 	}

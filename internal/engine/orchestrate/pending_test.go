@@ -30,7 +30,7 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 		defer r.end()
 		revert := requestRevert(t, r, cluster.Load)
 		s := r.m.Status()
-		if label, _ := s.Label(); label != "APPROVAL PENDING" || s.Story.State != status.StoryYourTurn || s.Plan != nil {
+		if label, _ := s.Label(); label != status.StateNeedsApproval || s.Story.State != status.StoryYourTurn || s.Plan != nil {
 			t.Errorf("label %q, state %s, plan %v", label, s.Story.State, s.Plan)
 		}
 		if want := "migrator revert simulated --to load"; s.Story.Act.CLI != want || !strings.Contains(s.Next, want) {

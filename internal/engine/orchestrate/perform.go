@@ -33,7 +33,7 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 	case phases.Act:
 		return x.act(ctx, d)
 	case phases.Witness:
-		return x.outcome(performed{action: d.Actions[0]}, record.Outcome{Step: d.Step.ID, Action: d.Actions[0].ID, OK: true, Detail: "done by a person: " + d.Why})
+		return x.outcome(performed{action: d.Actions[0]}, record.Outcome{Step: d.Step.ID, Action: d.Actions[0].ID, OK: true, Detail: "performed manually: " + d.Why})
 	case phases.Again:
 		again := record.Retried{Why: d.Why}
 		for _, a := range d.Actions {
@@ -108,5 +108,5 @@ func (x *runner) void() bool {
 	}
 	x.eval.conflicts, x.eval.lost.why = nil, nil
 	return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{What: why,
-		ToDo: "the rest is offered as a new plan with a new digest after `migrator retry`", Headline: "The plan no longer fits the configuration.", Why: why}})
+		ToDo: "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest", Headline: "The approved plan no longer matches the configuration.", Why: why}})
 }

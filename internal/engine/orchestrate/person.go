@@ -33,7 +33,7 @@ func (x *runner) askFor(ctx context.Context, a plan.Action, i record.Intent) boo
 			return false
 		}
 		if err := marks.err; err != nil {
-			x.deps.Log.Warn("the log of a node that is to be started by hand cannot be marked", "cluster", x.cfg.Name, "node", *a.Node, "error", err.Error())
+			x.deps.Log.Warn("cannot record the server log position of a node that is started manually", "cluster", x.cfg.Name, "node", *a.Node, "error", err.Error())
 		}
 		now := x.eval.baseline(node)
 		i.Again = &gates.Baseline{Czxid: now.Czxid, Incarnation: now.Incarnation, Cursors: marks.cursors}

@@ -96,10 +96,10 @@ func TestAPersonsMistakeIsNamedAndHoldsEverything(t *testing.T) {
 		file func(planned []byte) []byte // what is put in its place; nil: nothing
 		says string
 	}{
-		{"the file was forgotten", nil, "node 2 runs again, and the copy of its file is still the one from before"},
-		{"one value is mistyped", wrong, `node 2 runs again, and the copy of its file is not the planned one: controller.quorum.voters is "3001@controller1:9093,3002@controller2:9099,3003@controller3:9093", planned is "3001@controller1:9093,3002@controller2:9093,3003@controller3:9093"`},
+		{"the file was forgotten", nil, "node 2 is running again, but the copy of its properties file is unchanged"},
+		{"one value is mistyped", wrong, `node 2 is running again, but the copy of its properties file differs from the planned file: controller.quorum.voters is "3001@controller1:9093,3002@controller2:9099,3003@controller3:9093" (planned: "3001@controller1:9093,3002@controller2:9093,3003@controller3:9093"`},
 		{"it went through a Windows tool", func(planned []byte) []byte { return bytes.ReplaceAll(planned, []byte("\n"), []byte("\r\n")) },
-			"node 2 runs again, and the copy of its file has the planned settings, but it was saved with Windows line ends: copy the file that `migrator file` fetches, not its text"},
+			"node 2 is running again, but the copy of its properties file has the planned configs, but it was saved with Windows line ends: copy the file that `migrator file` downloads instead of pasting its text"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -151,7 +151,7 @@ func TestWaitingForAPersonHoldsNeitherTheServiceNorAWayBack(t *testing.T) {
 			t.Fatalf("never waits for a person: %s %q", last.RunStatus, last.Headline)
 		}
 		time.Sleep(2 * time.Hour) // many times what a step may take otherwise
-		if st := r.m.Status(); st.RunStatus != status.Executing || st.Manual[0].Seen != "it still answers" {
+		if st := r.m.Status(); st.RunStatus != status.Executing || st.Manual[0].Seen != "it still responds" {
 			t.Errorf("after hours: %s, seen %q; want executing, and what is seen", st.RunStatus, st.Manual[0].Seen)
 		}
 		r.m.Drain()

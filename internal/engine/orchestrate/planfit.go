@@ -40,9 +40,9 @@ func (e *evaluator) checkPlanFit(s facts.Snapshot) {
 func (e *evaluator) planConflict() string {
 	switch {
 	case len(e.conflicts) > 0:
-		return "migrations.yaml or the program changed since the approval: " + e.conflicts[0]
+		return "migrations.yaml or migrator has changed since the approval: " + e.conflicts[0]
 	case e.rec.state.Run != nil && e.rec.state.Run.Relisted:
-		return "the quorum has other controllers than at the approval"
+		return "the set of controllers has changed since the approval"
 	case len(e.lost.why) > 0:
 		return e.lost.why[0]
 	}
@@ -55,6 +55,6 @@ func (x *runner) awaitsDynamicConfigs(step plan.Step) bool {
 	if step.Kind != plan.Roll || step.Mode != cluster.KRaft || x.eval.lost.at.Known() || x.rec.state.Run.Plan.Phase != cluster.Hybrid || len(x.rec.state.StoppedByUs()) > 0 {
 		return false
 	}
-	x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: fmt.Sprintf("the brokers' dynamic settings are unknown: %s", x.eval.Snapshot.Dynamic.Cause())}
+	x.decision = phases.Decision{Verb: phases.Wait, Step: step, Why: fmt.Sprintf("the brokers' dynamic configs are unknown: %s", x.eval.Snapshot.Dynamic.Cause())}
 	return true
 }

@@ -46,7 +46,7 @@ func TestOnlyTheNewListOfControllersIsTakenOver(t *testing.T) {
 		c.EditLine(2, "num.io.threads=9")
 		r := beginWith(t, cfg, c, s, afterEntry, nil)
 		defer r.end()
-		blocked(t, r, "broker 2's file")
+		blocked(t, r, "the properties file of broker 2")
 		if got := fold(t, s).Files; !maps.Equal(got, want) {
 			t.Errorf("the journal knows the files %v, want %v", got, want)
 		}

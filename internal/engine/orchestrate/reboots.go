@@ -78,7 +78,7 @@ func (r *rebootCheck) finishCheck(answer map[int32]string) {
 	r.next = r.deps.Now().Add(recheckAfterFailure)
 	for id, text := range answer {
 		if text != "" && text != r.found[id] {
-			r.deps.Log.Warn("a node stays off after a reboot", "cluster", r.cfg.Name, "node", id, "what", text)
+			r.deps.Log.Warn("a node is not configured to start at boot", "cluster", r.cfg.Name, "node", id, "what", text)
 		}
 		r.found[id] = text
 	}

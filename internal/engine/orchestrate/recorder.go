@@ -62,9 +62,9 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 	case b.Approved != nil:
 		log.Info("plan approved", "plan", b.Approved.Plan.Goal(), "digest", b.Approved.Plan.Digest)
 	case b.Opened != nil && b.Opened.Why != "":
-		log.Info("step begun", "step", b.Opened.Step, "why", b.Opened.Why)
+		log.Info("step started", "step", b.Opened.Step, "why", b.Opened.Why)
 	case b.Opened != nil:
-		log.Info("step begun", "step", b.Opened.Step)
+		log.Info("step started", "step", b.Opened.Step)
 	case b.StepDone != nil:
 		log.Info("step done", "step", b.StepDone.Step)
 	case b.Outcome != nil && !b.Outcome.OK:
@@ -72,11 +72,11 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 	case b.Blocked != nil:
 		log.Warn("blocked", "what", b.Blocked.What)
 	case b.Retried != nil && b.Retried.Why != "":
-		log.Warn("the service tries again by itself", "why", b.Retried.Why)
+		log.Warn("retrying automatically", "why", b.Retried.Why)
 	case b.Drill != nil:
 		log.Info("drill measured", "kind", b.Drill.Kind, "node", b.Drill.Node, "passed", b.Drill.Passed)
 	case kind == record.KindPlanDone || kind == record.KindPlanVoid || kind == record.KindFinished || kind == record.KindLifted:
-		log.Info("migration moved on", "event", string(kind))
+		log.Info("migration event", "event", string(kind))
 	default:
 		log.Debug("journalled", "event", string(kind))
 	}
@@ -84,7 +84,7 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 
 func (j *recorder) fail(err error) {
 	j.broken, j.brokenAt = errors.Join(j.broken, err), j.deps.Now()
-	j.deps.Log.Error("the journal cannot be used: nothing more is executed", "cluster", j.cfg.Name, "error", err.Error())
+	j.deps.Log.Error("the journal is unusable; no further action runs", "cluster", j.cfg.Name, "error", err.Error())
 }
 
 // service is the actor of what the service does by itself.

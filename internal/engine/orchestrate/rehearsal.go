@@ -31,15 +31,15 @@ func (e *evaluator) shape() (s plan.Shape, known bool) {
 func (c *commander) register(r request) error {
 	re := r.Rehearsal
 	if re == nil || re.Pack == "" || re.Ended.IsZero() {
-		return refuse("usage", 2, "a rehearsal is registered with its pack's checksum and the time of its end")
+		return refuse("usage", 2, "registering a rehearsal requires the checksum of its evidence and its end time")
 	}
 	now := c.deps.Now()
 	if re.Ended.After(now.Add(clockError)) {
-		return refuse("rehearsal", 3, "refused: the rehearsal ended at %s, which is not yet: look at the clocks", re.Ended.UTC().Format(time.RFC3339))
+		return refuse("rehearsal", 3, "rejected: the rehearsal's end time %s is in the future: check the clocks of both hosts", re.Ended.UTC().Format(time.RFC3339))
 	}
 	here, _ := c.eval.shape()
 	if why := re.Speaks(here, c.cfg.RequireRehearsal, now); len(why) > 0 {
-		return refuse("rehearsal", 3, "refused: the rehearsal on %s does not count for %s: %s", re.Name, c.cfg.Name, strings.Join(why, "; "))
+		return refuse("rehearsal", 3, "rejected: the rehearsal on %s is not valid for %s: %s", re.Name, c.cfg.Name, strings.Join(why, "; "))
 	}
 	for _, known := range c.rec.state.Rehearsals {
 		if known.Pack == re.Pack {

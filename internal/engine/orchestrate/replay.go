@@ -68,6 +68,6 @@ func (j *recorder) checkpoint() {
 		err = j.deps.Journal.SaveCheckpoint(j.state.Seq, data)
 	}
 	if err != nil {
-		j.deps.Log.Warn("the state was not stored beside the journal: the next start takes longer", "cluster", j.cfg.Name, "error", err.Error())
+		j.deps.Log.Warn("cannot save the state snapshot; the next start will take longer", "cluster", j.cfg.Name, "error", err.Error())
 	}
 }

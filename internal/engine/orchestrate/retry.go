@@ -9,7 +9,7 @@ import (
 // person has seen the difference and says so.
 func (c *commander) retry(r request) error {
 	if c.rec.state.Blocked == nil {
-		return refuse("not-blocked", 3, "nothing is blocked")
+		return refuse("not-blocked", 3, "the migration is not blocked")
 	}
 	drifted := c.rec.state.Run == nil && c.eval.Located.OK && c.rec.state.Phase != "" && c.eval.Located.Phase != c.rec.state.Phase
 	if drifted {
@@ -17,7 +17,7 @@ func (c *commander) retry(r request) error {
 		if err := c.note(r, record.KindAdopted, record.Body{}); err != nil {
 			return err
 		}
-		if err := c.note(r, record.KindMoved, record.Body{Moved: &record.Moved{From: from, To: c.eval.Located.Phase, Why: "taken over as found: " + c.eval.Located.Why}}); err != nil {
+		if err := c.note(r, record.KindMoved, record.Body{Moved: &record.Moved{From: from, To: c.eval.Located.Phase, Why: "adopted in its current state: " + c.eval.Located.Why}}); err != nil {
 			return err
 		}
 	}

@@ -45,7 +45,7 @@ func (m *Machine) loadSeries() {
 			c.recorder, err = series.Load(data)
 		}
 		if err != nil {
-			m.deps.Log.Warn("the series begin anew", "cluster", m.cfg.Name, "error", err.Error())
+			m.deps.Log.Warn("cannot load the chart history; starting with an empty one", "cluster", m.cfg.Name, "error", err.Error())
 		}
 	}
 	now := m.deps.Now()
@@ -86,7 +86,7 @@ func (m *Machine) saveSeries() {
 		err = m.deps.Series.Save(data)
 	}
 	if err != nil && !m.chart.failed {
-		m.deps.Log.Warn("the series were not kept: after a restart they lack what came since", "cluster", m.cfg.Name, "error", err.Error())
+		m.deps.Log.Warn("cannot save the chart history; recent samples will be missing after a restart", "cluster", m.cfg.Name, "error", err.Error())
 	}
 	m.chart.failed = err != nil
 }

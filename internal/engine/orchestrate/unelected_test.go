@@ -37,11 +37,11 @@ func TestABrokerThatWasBackBeforeAnybodyElectedIsRestartedOnceMore(t *testing.T)
 			}
 		}
 		ok, last := r.attend(10*time.Minute, turn{blocked: true}.here, r.onward)
-		if !ok || !strings.Contains(last.Headline, "have had no election") {
+		if !ok || !strings.Contains(last.Headline, "have had no leader election") {
 			t.Fatalf("%s %q, want blocked by elections that nobody held", last.RunStatus, last.Headline)
 		}
 		for _, g := range last.Gates {
-			if g.Name == "elections" && !strings.Contains(g.ToDo, "restart the batch's brokers once more") {
+			if g.Name == "elections" && !strings.Contains(g.ToDo, "restart the brokers of the batch again") {
 				t.Errorf("gate elections says to do: %q", g.ToDo)
 			}
 		}

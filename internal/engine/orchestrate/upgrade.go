@@ -16,13 +16,13 @@ func (c *commander) skip(r request) error {
 	next, _ := c.eval.Course.First(c.rec.state.Phase)
 	switch {
 	case !row.Optional:
-		return refuse("usage", 2, "%q cannot be skipped: only %s, %s and %s can", r.Skip, catalog.Features, catalog.DynamicQuorum, catalog.Retire)
+		return refuse("usage", 2, "%q cannot be skipped: only %s, %s and %s are optional", r.Skip, catalog.Features, catalog.DynamicQuorum, catalog.Retire)
 	case c.rec.state.Completed[row.Name].Skipped:
 		return nil
 	case c.rec.state.Run != nil:
 		return refuse("plan-runs", 3, "the plan %s is running", c.rec.state.Run.Plan.Goal())
 	case !c.rec.state.Onward || next.Name != row.Name:
-		return refuse("not-now", 3, "the plan %s is not the next one: %s", row.Name, c.run.decision.Why)
+		return refuse("not-now", 3, "the plan %s is not the next plan: %s", row.Name, c.run.decision.Why)
 	}
 	if err := c.requireApprover(r, true); err != nil {
 		return err
@@ -38,7 +38,7 @@ func (j *recorder) revertPlan(to cluster.Phase) (catalog.Plan, error) {
 	case to == plan.FormerSoftware, to == cluster.Initial && run != nil && run.Plan.Of != "" && run.Plan.Phase == cluster.Initial:
 		return catalog.Downgrade(j.state.Phase), nil
 	case j.state.Onward:
-		return catalog.Plan{}, errors.New("the point of no return is passed: no way leads back to ZooKeeper. `--to software` leads from 4.x back to 3.9")
+		return catalog.Plan{}, errors.New("the migration is past the point of no return and cannot be reverted to ZooKeeper. `--to software` reverts Kafka 4.x to 3.9")
 	default:
 		return catalog.RevertTo(to), nil
 	}

@@ -92,20 +92,20 @@ func TestWhatCannotBeTakenBackAsksForTheNameAndEndsTheWayBack(t *testing.T) {
 		back := func(to cluster.Phase) error { return turnBack(tr.t.Context(), tr.m, "simulated", to) }
 		asks := func(name, openTo string) {
 			s := tr.to(offers(name))
-			tr.refused(tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "type the migration's name")
+			tr.refused(tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Digest: s.Plan.Digest}), "confirm it with the name")
 			if s.Revert.Software != openTo || !s.Plan.Approval {
 				tr.t.Errorf("before %s the way back is open to %q, want %q; it asks: %t", name, s.Revert.Software, openTo, s.Plan.Approval)
 			}
 		}
 		asks("protocol", "3.7.2")
 		tr.halfWay("protocol")
-		tr.refused(back(plan.FormerSoftware), "protocol version is raised")
-		tr.refused(back(cluster.Initial), "protocol version is raised")
+		tr.refused(back(plan.FormerSoftware), "inter.broker.protocol.version has been raised")
+		tr.refused(back(cluster.Initial), "inter.broker.protocol.version has been raised")
 		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
 		asks("features", "3.9.2")
 		tr.refused(back(cluster.Initial), "point of no return")
 		asks("dynamic-quorum", "")
-		tr.refused(back(plan.FormerSoftware), "is raised")
+		tr.refused(back(plan.FormerSoftware), "has been raised")
 		asks("retire", "")
 	})
 }
@@ -146,7 +146,7 @@ func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
 func TestSoftwareThatIsNotThereStopsNoNode(t *testing.T) {
 	travel(t, simcluster.Options{}, nil, func(tr *trip) {
 		tr.c.BreakInstall(3, simcluster.NotThere)
-		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "Kafka 3.9.2 is not there on every node." {
+		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "Kafka 3.9.2 is not available on every node." {
 			tr.t.Error(s.Story.Headline)
 		}
 		tr.restartedEach(0)
@@ -179,11 +179,11 @@ func TestSoftwareThatDoesNotWorkIsNoticedAndTakenBack(t *testing.T) {
 		how        simcluster.InstallFault
 		says       string
 	}{
-		{"3.7.2", "software", 2, simcluster.DoesNothing, "serves the requests of Kafka 3.7"},
-		{"3.7.2", "software", 1, simcluster.StartsNot, "does not run any more"},
-		{"3.7.2", "software", 3, simcluster.StartsNot, "does not run any more"},
-		{"3.9.2", "upgrade", 3002, simcluster.StartsNot, "does not run any more"},
-		{"3.9.2", "upgrade", 2, simcluster.StartsNot, "does not run any more"},
+		{"3.7.2", "software", 2, simcluster.DoesNothing, "serves the API versions of Kafka 3.7"},
+		{"3.7.2", "software", 1, simcluster.StartsNot, "was started but has exited"},
+		{"3.7.2", "software", 3, simcluster.StartsNot, "was started but has exited"},
+		{"3.9.2", "upgrade", 3002, simcluster.StartsNot, "was started but has exited"},
+		{"3.9.2", "upgrade", 2, simcluster.StartsNot, "was started but has exited"},
 	} {
 		t.Run(fmt.Sprint(tt.plan, " ", tt.node), func(t *testing.T) {
 			travel(t, simcluster.Options{From: tt.from}, nil, func(tr *trip) {
@@ -217,7 +217,7 @@ func TestZooKeeperStaysWhileSomebodySpeaksToIt(t *testing.T) {
 
 func TestWithoutACommandAPersonStopsZooKeeperInTheirOwnTime(t *testing.T) {
 	travel(t, simcluster.Options{From: "3.9.2"}, func(m *config.Migration) { m.ZooKeeper.Retire.Servers = nil }, func(tr *trip) {
-		tr.to(func(s status.Status) bool { return s.Story.Headline == "Your turn: stop ZooKeeper for good." })
+		tr.to(func(s status.Status) bool { return s.Story.Headline == "Stop ZooKeeper permanently." })
 		tr.c.ZooKeeper(1)
 		if ended, s := tr.until(status.Finished, 10*time.Minute); ended || s.Story.State != status.StoryYourTurn {
 			tr.t.Fatalf("with one server left: %s", s.Headline)

@@ -252,7 +252,7 @@ func (r *run) routeTo(t *testing.T, to cluster.Phase) string {
 	if !errors.As(err, &shown) || shown.Code != "no-digest" {
 		t.Fatalf("asked for the way back to %s: %v", to, err)
 	}
-	_, rest, _ := strings.Cut(shown.Message, "by route ")
+	_, rest, _ := strings.Cut(shown.Message, "(route ")
 	route, _, _ := strings.Cut(rest, " ")
 	return route
 }

@@ -134,7 +134,7 @@ func (j *Journal) runAfter(e journal.Entry) (Run, error) {
 		return Run{}, err
 	}
 	if !j.Last().Open() || body.Step != len(j.Last().Details) {
-		return Run{}, fmt.Errorf("entry %d of the journal is about no step that is due", e.Seq)
+		return Run{}, fmt.Errorf("journal entry %d does not refer to the next step", e.Seq)
 	}
 	run := *j.Last()
 	switch e.Kind {

@@ -40,7 +40,7 @@ func LastSeen(dir string) (*recovery.Seen, error) {
 		err = json.Unmarshal(text, &seen)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s, the notes of `quorum watch`: %w: remove that file to go on without them", file, err)
+		return nil, fmt.Errorf("%s, the state file of `quorum watch`: %w: delete that file to continue without it", file, err)
 	}
 	return &seen, nil
 }

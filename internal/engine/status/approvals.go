@@ -58,9 +58,9 @@ func (a *Approvals) Text() string {
 		what = "the revert to " + plan.Goal(a.Plan, a.Phase)
 	}
 	if len(a.Given) == 0 {
-		return fmt.Sprintf("%s waits for two people: %s", what, a.Awaited)
+		return fmt.Sprintf("%s needs two approvals: %s", what, a.Awaited)
 	}
-	return fmt.Sprintf("%s approved %s; it waits for %s", a.Given[0].By, what, a.Awaited)
+	return fmt.Sprintf("%s approved %s; it still needs approval by %s", a.Given[0].By, what, a.Awaited)
 }
 
 // approvalsOf: a first approval stands first, else a plan without a way back as it is offered.
@@ -90,7 +90,7 @@ func awaited(approvers []string, but string) string {
 	case len(names) == 0 && but == "":
 		return "two approvers"
 	case len(names) == 0:
-		return "another approver than " + but
+		return "an approver other than " + but
 	case but == "":
 		return "two of " + strings.Join(names, ", ")
 	}

@@ -54,7 +54,7 @@ func (in *Input) prepare() {
 func Build(in Input) Status {
 	in.prepare()
 	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, Attempt: in.State.Attempt, Seq: in.State.Seq,
+	s := Status{Name: in.Name, ConfigPath: in.Config.Source, Attempt: in.State.Attempt, Seq: in.State.Seq,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
 		s.ClusterID = &in.State.ClusterID
@@ -99,7 +99,7 @@ func Build(in Input) Status {
 		s.Blocked = &Reason{What: in.State.Blocked.What, ToDo: in.State.Blocked.ToDo, At: in.State.Blocked.At}
 	}
 	if in.Broken != "" {
-		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "nothing more is executed; free the data folder's disk and restart the service", At: in.Now, Journal: true}
+		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}
 	}
 	s.Story = tell(in, s)
 	s.Approvals = approvalsOf(in)
@@ -138,21 +138,21 @@ func words(in Input, rs RunStatus) (headline, next string) {
 	case Finished:
 		return afterFinish(in)
 	case Blocked:
-		return "blocked: " + blockedWhat(in), "nothing is done by itself: remove the cause, then `migrator retry " + in.Name + "`"
+		return "blocked: " + blockedWhat(in), "no action runs while blocked: fix the cause, then run `migrator retry " + in.Name + "`"
 	case NeedsApproval:
 		if in.State.RevertPending() {
 			return "", "" // tellApprovals has the words
 		}
-		return fmt.Sprintf("phase %s: the plan %s is ready and waits for a person", in.State.Phase, in.Decision.Offer.Goal()),
-			fmt.Sprintf("`migrator advance %s` shows the plan and asks", in.Name)
+		return fmt.Sprintf("the plan %s is ready and needs approval", in.Decision.Offer.Goal()),
+			fmt.Sprintf("`migrator advance %s` shows the plan and prompts for approval", in.Name)
 	case Paused:
-		return "paused" + pausedFor(in), "`migrator resume " + in.Name + "` goes on"
+		return "paused" + pausedFor(in), "`migrator resume " + in.Name + "` continues the migration"
 	case Executing, Reverting:
 		return executing(in)
 	case Observing:
-		return "observing: " + cmp.Or(in.Decision.Why, in.Located.Why), "the first complete snapshot decides what comes next"
+		return "observing: " + cmp.Or(in.Decision.Why, in.Located.Why), "the next step is chosen after the first complete poll"
 	default:
-		return "waiting: " + in.Decision.Why, "goes on by itself when the named gates pass"
+		return "waiting: " + in.Decision.Why, "the migration continues automatically when the named gates pass"
 	}
 }
 
@@ -164,7 +164,7 @@ func afterAReboot(in Input) string {
 	text := ""
 	for i, what := range in.StayOff {
 		if i == namedAtOnce {
-			return text + fmt.Sprintf("; and %d more stay off (`migrator preflight %s` names them)", len(in.StayOff)-i, in.Name)
+			return text + fmt.Sprintf("; %d more nodes do not start at boot (`migrator preflight %s` lists them)", len(in.StayOff)-i, in.Name)
 		}
 		text += "; " + what
 	}
@@ -194,7 +194,7 @@ func executing(in Input) (headline, next string) {
 	if len(left) > 0 {
 		return headline, "then: " + left[0].Sentence
 	}
-	return headline, "then the plan is done"
+	return headline, "the plan is then complete"
 }
 
 // doing goes on from the open step's sentence: what happens or is waited for now.
@@ -229,7 +229,7 @@ func openDetail(in Input, step plan.Step) string {
 	switch {
 	case in.Asked != nil:
 		n, _ := in.Config.Node(*in.Asked.Node)
-		return "; a person is asked to " + errandInWords(*in.Asked, n)
+		return "; manual action required: " + errandInWords(*in.Asked, n)
 	case len(in.Busy) > 0 && in.Doing != "":
 		return " (" + strings.Join(in.Busy, ", ") + ": " + in.Doing + ")"
 	case len(in.Busy) > 0:
@@ -266,7 +266,7 @@ func blockedWhat(in Input) string {
 func pausedFor(in Input) string {
 	age := in.Now.Sub(in.State.PausedAt).Round(time.Second)
 	if in.State.Phase == cluster.Hybrid {
-		return fmt.Sprintf(" for %s in hybrid: do not rest here, half the brokers run in another mode", age)
+		return fmt.Sprintf(" for %s in hybrid: do not stay in this phase, because the brokers run in two different modes", age)
 	}
 	return fmt.Sprintf(" for %s", age)
 }

@@ -64,11 +64,11 @@ func TestRunStatusIsTheFirstThatMatters(t *testing.T) {
 		{"gates that do not pass are waited for", func(in *Input) { in.Decision = phases.Decision{Verb: phases.Wait, Why: "isr-full fail: short"} }, Waiting, "isr-full fail: short"},
 		{"nothing seen yet", func(in *Input) {
 			in.Seen = false
-			in.Decision = phases.Decision{Verb: phases.Wait, Why: "no snapshot yet"}
-		}, Observing, "no snapshot yet"},
+			in.Decision = phases.Decision{Verb: phases.Wait, Why: "the cluster has not been polled yet"}
+		}, Observing, "the cluster has not been polled yet"},
 		{"a phase that nobody knows yet", func(in *Input) { in.State.Phase = "" }, Observing, "observing"},
 		{"a pause", func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused for 1m0s"},
-		{"a pause in hybrid warns", func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.Phase = true, moment, cluster.Hybrid }, Paused, "do not rest here"},
+		{"a pause in hybrid warns", func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.Phase = true, moment, cluster.Hybrid }, Paused, "do not stay in this phase"},
 		{"a plan that runs", func(in *Input) { executingPlan(in, "roll-broker-1") }, Executing, "restart broker 1; waiting: caught-up"},
 		{"a pause while a step is open still executes", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Paused = true }, Executing, "restart broker 1"},
 		{"a pause between steps", func(in *Input) { executingPlan(in, ""); in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused"},
@@ -187,7 +187,7 @@ func TestADrillByHandSaysWhomItWaitsFor(t *testing.T) {
 	executingPlan(&in, "roll-broker-1")
 	in.Busy, in.Asked = []string{"drill-clean"}, &plan.Action{ID: "kill", Kind: plan.Kill, Node: ptr(int32(3001))}
 	s := Build(in)
-	if !strings.Contains(s.Headline, "a person is asked to kill controller 3001") {
+	if !strings.Contains(s.Headline, "manual action required: kill controller 3001") {
 		t.Errorf("headline %q", s.Headline)
 	}
 	if len(s.Manual) != 1 || !s.Manual[0].Now || s.Manual[0].Node != 3001 || s.Manual[0].Since == nil {
@@ -266,7 +266,7 @@ func TestTheEpochMarginCountsEveryPartition(t *testing.T) {
 	if e := Build(in).Epochs; *e.Margin != -2 {
 		t.Errorf("margin %d, want 9+1-12: a partition was last written at a higher epoch", *e.Margin)
 	}
-	in.Snapshot.Log = facts.Unknown[facts.Log]("no leader", "test", moment)
+	in.Snapshot.Log = facts.Unknown[facts.Log]("leader elections", "test", moment)
 	if e := Build(in).Epochs; e == nil || e.Margin != nil {
 		t.Errorf("epochs %+v: without the quorum's epoch there is no margin", e)
 	}

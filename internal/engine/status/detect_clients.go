@@ -122,7 +122,7 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Con
 	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
 	if len(c.Nodes) > 0 {
-		c.Headline = fmt.Sprintf("%s %s, without %s.", count, state, nodeList(*in, c.Nodes))
+		c.Headline = fmt.Sprintf("%s %s; missing from the ISR: %s.", count, state, nodeList(*in, c.Nodes))
 		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodeList(*in, c.Nodes))
 	}
 	return c

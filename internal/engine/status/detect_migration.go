@@ -58,7 +58,7 @@ func describeDualWriteStall(in *Input, _ []subject) Condition {
 	log, _ := in.Snapshot.Log.Get()
 	return Condition{Nodes: []int32{log.Leader}, Headline: fmt.Sprintf("Dual write has stopped on controller %d.", log.Leader),
 		Cause:  "metadata changes no longer reach ZooKeeper, so a revert would lose them",
-		Action: fmt.Sprintf("Check ZooKeeper, and the active controller's server log: `migrator log %s --node %d`.", in.Name, log.Leader)}
+		Action: fmt.Sprintf("Check ZooKeeper and the active controller's server log: `migrator logs %s --node %d`.", in.Name, log.Leader)}
 }
 
 func findDivergence(in *Input) ([]subject, bool) {
@@ -76,7 +76,7 @@ func findDivergence(in *Input) ([]subject, bool) {
 
 func describeDivergence(in *Input, subjects []subject) Condition {
 	return Condition{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
-		Action: "Do not revert or finalize. List the differences with `migrator audit " + in.Name + "`."}
+		Action: "Do not revert or finalize. List the differences with `migrator compare " + in.Name + "`."}
 }
 
 // Subjects of a safety alarm that are not gates.
@@ -144,11 +144,11 @@ func findSlowStep(in *Input) ([]subject, bool) {
 func describeSlowStep(in *Input, _ []subject) Condition {
 	step, _ := in.State.OpenStep()
 	spent, usual, _ := tooLong(*in, step)
-	c := Condition{Nodes: step.Batch, Headline: "The step " + step.ID + " takes longer than usual.",
+	c := Condition{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.",
 		Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual)), Action: "Check what it waits for: `migrator status " + in.Name + " --all`."}
 	if step.Kind == plan.Roll && len(step.Batch) > 0 {
-		c.Headline = "The restart of " + nodeList(*in, step.Batch) + " takes longer than usual."
-		c.Action = fmt.Sprintf("Check the server log: `migrator log %s --node %d`.", in.Name, step.Batch[0])
+		c.Headline = "The restart of " + nodeList(*in, step.Batch) + " is taking longer than usual."
+		c.Action = fmt.Sprintf("Check the server log: `migrator logs %s --node %d`.", in.Name, step.Batch[0])
 	}
 	return c
 }

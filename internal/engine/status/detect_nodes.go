@@ -85,7 +85,7 @@ func idlesSilently(in *Input) bool {
 
 func describeQuorumOutage(in *Input, _ []subject) Condition {
 	controllers := in.Inventory.Controllers
-	c := Condition{Nodes: unreachable(in, controllers), Headline: "The controller quorum makes no progress.",
+	c := Condition{Nodes: unreachable(in, controllers), Headline: "The controller quorum is not making progress.",
 		Action: "Do not restart brokers. Run `migrator quorum status " + in.Name + "` and follow its advice."}
 	up := len(controllers) - len(c.Nodes)
 	effect := "leader elections and metadata changes have stopped"
@@ -159,7 +159,7 @@ func describeDownNodes(in *Input, subjects []subject) Condition {
 func describeNodes(in *Input, ids []int32) Condition {
 	names := nodeList(*in, ids)
 	c := Condition{Nodes: ids, Headline: humanize.Capitalize(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
-		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator log %s --node %d`.", names, in.Name, ids[0])}
+		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator logs %s --node %d`.", names, in.Name, ids[0])}
 	exited := !slices.ContainsFunc(ids, func(id int32) bool {
 		running, known := in.Snapshot.Running[id].Get()
 		return running || !known

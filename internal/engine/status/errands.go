@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
@@ -86,15 +87,15 @@ func (e Errand) short(in Input) string {
 	who := fmt.Sprintf("%s %d on %s", n.Role, e.Node, n.Host)
 	switch e.Action {
 	case plan.Write:
-		return "Your turn: replace the file of " + who + "."
+		return "Replace the properties file of " + who + "."
 	case plan.FormatDirs:
-		return "Your turn: format the folders of " + who + "."
+		return "Format the log directories of " + who + "."
 	case plan.Install:
-		return "Your turn: install Kafka for " + who + ", then start it."
+		return "Install Kafka for " + who + ", then start it."
 	case plan.Archive:
-		return "Your turn: move the folder of " + who + " aside."
+		return "Move the log directory of " + who + " aside."
 	default:
-		return fmt.Sprintf("Your turn: %s %s.", e.Action, who)
+		return fmt.Sprintf("Manual action: %s %s.", e.Action, who)
 	}
 }
 
@@ -103,33 +104,33 @@ func command(e Errand) *Act {
 	if len(e.Argv) == 0 {
 		return nil
 	}
-	return act("copy", "Copy the command", strings.Join(e.Argv, " "))
+	return act("copy", "Copy the command", shellquote.Join(e.Argv))
 }
 
 func errandInWords(a plan.Action, n config.Node) string {
 	who := fmt.Sprintf("%s %d on %s", n.Role, n.ID, n.Host)
 	switch a.Kind {
 	case plan.Stop:
-		return "stop " + who + " cleanly, and wait until its process is gone; never kill it"
+		return "stop " + who + " cleanly and wait until its process has exited; do not kill it"
 	case plan.Write:
 		if a.Before == "" {
-			return fmt.Sprintf("put the planned file at %s on %s, readable for the user that the node runs as and for nobody else, and a copy of it into the node's folder", a.Path, n.Host)
+			return fmt.Sprintf("install the planned file as %s on %s, readable only by the node's user, and put a copy into the node's `access.files` directory", a.Path, n.Host)
 		}
-		return fmt.Sprintf("put the planned file in place of %s on %s, with the owner and mode of the old one, and a copy of it into the node's folder", a.Path, n.Host)
+		return fmt.Sprintf("replace %s on %s with the planned file, keep its owner and mode, and put a copy into the node's `access.files` directory", a.Path, n.Host)
 	case plan.FormatDirs:
-		return "format the folders of " + who + ", give them to the user that it runs as, and copy its meta.properties into the node's folder; a folder that is formatted already stays as it is"
+		return "format the log directories of " + who + ", make the node's user their owner, and copy meta.properties into the node's `access.files` directory; do not format a directory that is already formatted"
 	case plan.Start:
 		return "start " + who
 	case plan.Archive:
-		return fmt.Sprintf("move the folder %s of %s aside, and the copy of its meta.properties with it; where a volume is mounted there, move its %s into a new folder %s instead", a.Path, who, strings.Join(plan.QuorumFiles(), ", "), a.Inside())
+		return fmt.Sprintf("move the directory %s of %s aside, together with the copy of its meta.properties; if it is a mount point, move its %s into a new directory %s instead", a.Path, who, strings.Join(plan.QuorumFiles(), ", "), a.Inside())
 	case plan.Install:
-		return fmt.Sprintf("put Kafka %s in place for %s before you start it, and see that %s is still the planned file", a.Version, who, a.Path)
+		return fmt.Sprintf("install Kafka %s for %s before you start it, and check that %s is still the planned file", a.Version, who, a.Path)
 	case plan.Kill:
-		return "kill " + who + " now, as a crash would: the drill measures from the moment it is seen gone"
+		return "kill " + who + " now to simulate a crash; the drill measures from the moment that migrator sees the process exit"
 	case plan.Enable:
-		return "see to it that " + who + " starts by itself after a reboot"
+		return "configure " + who + " to start at boot"
 	case plan.Disable:
-		return "keep " + who + " from starting again"
+		return "prevent " + who + " from starting again"
 	default:
 		return string(a.Kind) + " " + who
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 )
@@ -11,9 +12,9 @@ import (
 // afterFinish says what is wrong now before it says that the migration is finished:
 // nobody else may be looking, and a quorum without majority lets clients go on.
 func afterFinish(in Input) (headline, next string) {
-	headline, next = "finished: the cluster runs without ZooKeeper", "ZooKeeper can be stopped; keep the evidence"
+	headline, next = "finished: the cluster runs without ZooKeeper", "you can stop ZooKeeper; keep the evidence report"
 	if retired(in) {
-		next = "ZooKeeper is off; keep the evidence"
+		next = "ZooKeeper is stopped; keep the evidence report"
 	}
 	if !in.Seen {
 		return headline, next
@@ -34,13 +35,13 @@ func afterFinish(in Input) (headline, next string) {
 	case led && len(leader.Voters) > 0 && len(leader.Voters) < controllers:
 		wrong = append([]string{fmt.Sprintf("only %d of %d controllers are voters", len(leader.Voters), controllers)}, wrong...)
 		// After a recovery, a lost controller that is simply started may form a second quorum.
-		todo = []string{"start no controller yourself: `migrator quorum status " + in.Name + "`"}
+		todo = []string{"do not start a controller manually; run `migrator quorum status " + in.Name + "`"}
 	case controllers > 0 && 2*answering <= controllers:
-		wrong = append([]string{fmt.Sprintf("the metadata quorum has no majority (%d of %d controllers answer): no topic can be created and no leader elected", answering, controllers)}, wrong...)
-		todo = append([]string{"first ask `migrator quorum status " + in.Name + "`"}, todo...)
+		wrong = append([]string{fmt.Sprintf("the controller quorum has no majority (%d of %d controllers are reachable): topic creation and leader elections have stopped", answering, controllers)}, wrong...)
+		todo = append([]string{"first run `migrator quorum status " + in.Name + "`"}, todo...)
 	case answering == controllers && !led:
-		wrong = append([]string{"no controller leads: no topic can be created and no leader elected"}, wrong...)
-		todo = append(todo, "read the controllers' logs")
+		wrong = append([]string{"there is no active controller: topic creation and leader elections have stopped"}, wrong...)
+		todo = append(todo, "check the controllers' server logs")
 	}
 	if len(wrong) == 0 {
 		return headline, next
@@ -61,9 +62,9 @@ func trouble(in Input, n config.Node) string {
 	case known && !running:
 		return "is down"
 	case known:
-		return "runs and does not answer"
+		return "is running but does not respond"
 	default:
-		return "does not answer"
+		return "is unreachable"
 	}
 }
 
@@ -71,14 +72,14 @@ func trouble(in Input, n config.Node) string {
 func remedy(n config.Node) string {
 	text := "start " + n.Name()
 	if len(n.Commands.Start) > 0 {
-		text += fmt.Sprintf(" (`%s` on %s)", strings.Join(n.Commands.Start, " "), n.Host)
+		text += fmt.Sprintf(" (`%s` on %s)", shellquote.Join(n.Commands.Start), n.Host)
 	}
 	enable := n.Commands.Enable
 	if m, ok := n.Manager(); ok && len(enable) == 0 {
 		enable = m.Enable()
 	}
 	if len(enable) > 0 {
-		text += fmt.Sprintf(" and let it come back after a reboot (`%s`)", strings.Join(enable, " "))
+		text += fmt.Sprintf(" and enable it at boot (`%s`)", shellquote.Join(enable))
 	}
 	return text
 }

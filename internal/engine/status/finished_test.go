@@ -25,12 +25,12 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 		want   string // what the headline begins with
 		next   string
 	}{
-		{"nothing", nil, "finished: ", "ZooKeeper can be stopped"},
+		{"nothing", nil, "finished: ", "ZooKeeper; keep the"},
 		{"one controller", []func(*facts.Snapshot){refused(3002)}, "controller 3002 on c is down. ", "`systemctl start kafka` on c"},
-		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "the metadata quorum has no majority (1 of 3 controllers answer)", "`systemctl enable kafka`"},
+		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "the controller quorum has no majority (1 of 3 controllers are reachable)", "`systemctl enable kafka`"},
 		{"a broker", []func(*facts.Snapshot){refused(1)}, "broker 1 on c is down. ", "start broker 1"},
-		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { delete(s.Running, 1) }}, "broker 1 on c does not answer. ", "start broker 1"},
-		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "no controller leads", "logs"},
+		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { delete(s.Running, 1) }}, "broker 1 on c is unreachable. ", "start broker 1"},
+		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "there is no active controller", "logs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			in := resting()

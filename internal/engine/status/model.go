@@ -29,6 +29,7 @@ const (
 // Status is one migration as people and scripts see it. Absent is null.
 type Status struct {
 	Name          string          `json:"name"`
+	ConfigPath    string          `json:"config_path,omitempty"` // the file or directory that the service loaded
 	ClusterID     *string         `json:"cluster_id"`
 	Phase         *cluster.Phase  `json:"phase"`
 	PhaseComplete bool            `json:"phase_complete"`

@@ -180,7 +180,7 @@ func revertOf(in Input) Revert {
 		no := false
 		r.Possible, r.Routes, r.Safe, r.Unknown = false, []string{}, &no, unknown && !in.State.Finished
 		// After the end the facts may still show a route, when the quorum cannot be read.
-		if r.Why = "the point of no return is passed"; len(why) > 0 && !in.State.Finished {
+		if r.Why = "the migration is past the point of no return"; len(why) > 0 && !in.State.Finished {
 			r.Why = why[len(why)-1]
 		}
 		return r
@@ -200,7 +200,7 @@ func safe(in Input) (*bool, string) {
 	case e == nil || e.Margin == nil:
 		return nil, "the epoch margin is not known yet"
 	case *e.Margin < 0:
-		return &yes, fmt.Sprintf("with one more step: the epoch margin is %d, so /controller_epoch is raised before /controller is deleted (KAFKA-20488)", *e.Margin)
+		return &yes, fmt.Sprintf("needs one extra step: the epoch margin is %d, so /controller_epoch is raised before /controller is deleted (KAFKA-20488)", *e.Margin)
 	default:
 		return &yes, fmt.Sprintf("the epoch margin is %d", *e.Margin)
 	}

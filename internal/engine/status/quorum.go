@@ -21,11 +21,11 @@ func quorumTrouble(in Input, q *quorum.Summary) Cause {
 		return Cause{}
 	}
 	c := Cause{ID: "quorum", urgent: true, Why: q.Counts(), Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed},
-		ToDo: "Restart no broker, and ask `migrator quorum status " + in.Name + "`."}
+		ToDo: "Do not restart brokers. Run `migrator quorum status " + in.Name + "`."}
 	switch {
 	case q.Recovery != "":
-		if c.Headline = "The controllers have no majority."; in.State.Phase != cluster.Finalize {
-			c.ToDo += " After the copy, going back needs the quorum too."
+		if c.Headline = "The controller quorum has lost its majority."; in.State.Phase != cluster.Finalize {
+			c.ToDo += " After the metadata migration, a revert also needs the quorum."
 		}
 	case q.Verdict.Commits() && q.Configured < len(in.Inventory.Controllers):
 		c.Headline, c.Gates = "Not every controller is a voter.", append(c.Gates, gates.FilesOurs)

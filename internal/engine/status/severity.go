@@ -72,19 +72,6 @@ func (s Status) OtherConditions() []Condition {
 	return slices.DeleteFunc(slices.Clone(s.Conditions), func(c Condition) bool { return c.Headline == s.Story.Headline })
 }
 
-// Label is the state as people read it, and since when it has been so. A critical
-// severity takes the place of the state: an outage must not read as "waiting".
-func (s Status) Label() (label string, since *time.Time) {
-	switch {
-	case s.Critical() && len(s.Conditions) > 0:
-		return "CRITICAL", stamp(s.Conditions[0].Since)
-	case s.Approvals.Pending():
-		return "APPROVAL PENDING", stamp(s.Approvals.Given[0].At)
-	default:
-		return s.Story.State.Words(), s.Story.Since
-	}
-}
-
 // assess sets the severity, and lets a critical condition lead the story.
 func (s *Status) assess(in Input) {
 	s.Severity, s.Conditions = SeverityNone, in.Monitor.conditions()

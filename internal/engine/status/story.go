@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -32,20 +33,16 @@ func StoryStates() []StoryState {
 	return []StoryState{StoryLooking, StoryYourTurn, StoryWorking, StoryWaiting, StoryPaused, StoryStopped, StoryDone}
 }
 
-// Words are the state as people read it.
-func (s StoryState) Words() string {
-	return strings.ToUpper(strings.ReplaceAll(string(s), "-", " "))
-}
-
 // Story is the status as one reads it once: what happens, why, and what to do. CLI,
 // page and messages show it as it is.
 type Story struct {
 	State    StoryState `json:"state"`
-	Back     bool       `json:"back"`     // the cluster goes back to ZooKeeper
-	Headline string     `json:"headline"` // at most a dozen words
+	Back     bool       `json:"back"` // the cluster goes back to ZooKeeper
+	Headline string     `json:"headline"`
 	Why      string     `json:"why"`
 	ToDo     string     `json:"todo"`
 	Act      *Act       `json:"act"`
+	Skip     *Act       `json:"skip,omitempty"` // the alternative to Act if the plan is optional
 	// Progress counts what the plan does to nodes; null where it does nothing to them.
 	Progress    *Progress  `json:"progress"`
 	Since       *time.Time `json:"since"`
@@ -74,12 +71,16 @@ const nothing = "nothing"
 func tell(in Input, s Status) Story {
 	causes := causesOf(in, s.Quorum)
 	out := firstCause(in, s, causes)
-	out.Causes, out.Since, out.SecondsLeft, out.Progress = causes, s.Since, s.ETASeconds, progressOf(in)
+	out.Causes, out.SecondsLeft, out.Progress = causes, s.ETASeconds, progressOf(in)
+	// After finalize, the time in the phase says nothing about the age of a problem.
+	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
+		out.Since = s.Since
+	}
 	if len(causes) > 0 {
 		out.More = len(causes) - 1
 	}
 	if run := in.State.Run; run != nil && run.Plan.Revert {
-		out.Back, out.Headline = true, "Going back: "+within(out.Headline)
+		out.Back, out.Headline = true, "Reverting: "+within(out.Headline)
 	}
 	return out
 }
@@ -99,19 +100,19 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 			retry = nil // it does not update a stale journal
 		}
 		if c, ok := behind(causes, b.Gate); ok {
-			return Story{State: StoryStopped, Headline: c.Headline, Why: clip(c.Why), ToDo: c.ToDo, Act: retry}
+			return Story{State: StoryStopped, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Act: retry}
 		}
-		return Story{State: StoryStopped, Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step stopped and needs you."), Why: cmp.Or(b.Why, b.What), ToDo: b.ToDo, Act: retry}
+		return Story{State: StoryStopped, Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Why: cmp.Or(b.Why, b.What), ToDo: b.ToDo, Act: retry}
 	case !in.Seen && in.State.Seq > 1:
-		return Story{State: StoryLooking, Headline: "migrator has just started and looks before it goes on.", ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "migrator has just started and is checking the cluster.", ToDo: nothing}
 	case !in.Seen:
-		return Story{State: StoryLooking, Headline: "Checking the cluster. A plan follows in seconds.", ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "Checking the cluster before the next plan is offered.", ToDo: nothing}
 	}
 	if len(causes) > 0 && causes[0].urgent {
 		return causes[0].story(in)
 	}
 	if e, ok := errandNow(s.Manual); ok {
-		return Story{State: StoryYourTurn, Headline: e.short(in), Why: "this node is run by hand", ToDo: "Do it; it will be noticed.", Act: command(e)}
+		return Story{State: StoryYourTurn, Headline: e.short(in), Why: "this node is operated manually", ToDo: "Perform the action. migrator detects when it is done.", Act: command(e)}
 	}
 	open, isOpen := in.State.OpenStep()
 	switch {
@@ -124,13 +125,13 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	case isOpen:
 		return working(in, open)
 	case in.State.Run != nil:
-		return Story{State: StoryWorking, Headline: "Getting ready for the next step.", ToDo: nothing}
+		return Story{State: StoryWorking, Headline: "Preparing the next step.", ToDo: nothing}
 	case in.Config.Journey() && unplannable(in):
-		return Story{State: StoryWaiting, Headline: "The next plan cannot be made.", Why: in.OfferFault, ToDo: "Remove the cause; the plan is then offered."}
+		return Story{State: StoryWaiting, Headline: "The next plan cannot be built.", Why: in.OfferFault, ToDo: "Fix the cause. The plan is then offered automatically."}
 	case in.State.Phase == cluster.Finalize && !in.State.Onward:
-		return Story{State: StoryLooking, Headline: "Checking that all runs without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "Verifying that all nodes run without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
 	default:
-		return Story{State: StoryLooking, Headline: "Checking the cluster. A plan follows in seconds.", Why: clip(in.Decision.Why), ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "Checking the cluster before the next plan is offered.", Why: clip(in.Decision.Why), ToDo: nothing}
 	}
 }
 
@@ -147,21 +148,21 @@ func behind(causes []Cause, gate string) (Cause, bool) {
 func atTheLast(in Input, causes []Cause) Story {
 	if len(causes) > 0 {
 		out := causes[0].story(in)
-		out.State, out.Why = StoryYourTurn, strings.TrimSuffix("the migration is done; "+out.Why, "; ")
+		out.State, out.Why = StoryYourTurn, strings.TrimSuffix("the migration is finished; "+out.Why, "; ")
 		return out
 	}
 	if retired(in) {
-		return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper, which is off.", Why: "`migrator plan --journey` lists what is left to change elsewhere", ToDo: "Keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+		return Story{State: StoryDone, Headline: "The cluster runs on KRaft, and ZooKeeper is stopped.", Why: "`migrator plan --journey` lists the changes that remain outside Kafka", ToDo: "Keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 	}
-	return Story{State: StoryDone, Headline: "Done. The cluster runs without ZooKeeper.", ToDo: "Stop ZooKeeper, and keep the report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+	return Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 }
 
 func paused(in Input) Story {
 	resume := act("resume", "Resume", "migrator resume "+in.Name)
 	if in.State.Phase == cluster.Hybrid {
-		return Story{State: StoryPaused, Headline: "Paused half way: brokers run in two modes.", Why: "this is no place to rest", ToDo: "Resume, or go back.", Act: resume}
+		return Story{State: StoryPaused, Headline: "Paused in hybrid: the brokers run in two different modes.", Why: "the cluster should not stay in this phase", ToDo: "Resume or revert the migration.", Act: resume}
 	}
-	return Story{State: StoryPaused, Headline: fmt.Sprintf("Paused by %s since %s.", cmp.Or(clip(in.State.PausedBy), "a person"), clock(in.State.PausedAt)), ToDo: "Resume when you are ready.", Act: resume}
+	return Story{State: StoryPaused, Headline: fmt.Sprintf("Paused by %s since %s.", cmp.Or(clip(in.State.PausedBy), "an operator"), clock(in.State.PausedAt)), ToDo: "Resume when you are ready.", Act: resume}
 }
 
 // progressOf counts the nodes that the running plan restarts, or its steps on a way back.
@@ -219,11 +220,6 @@ func within(headline string) string {
 func clock(t time.Time) string { return t.UTC().Format("15:04 UTC") }
 
 // maxWhyBytes bounds a reason; the gates and the journal have the whole of it.
-const maxWhyBytes = 160
+const maxWhyBytes = 240
 
-func clip(text string) string {
-	if len(text) <= maxWhyBytes {
-		return text
-	}
-	return strings.ToValidUTF8(text[:maxWhyBytes], "") + "..."
-}
+func clip(text string) string { return sanitize.Brief(text, maxWhyBytes) }

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
@@ -30,11 +30,36 @@ type Cause struct {
 }
 
 func (c Cause) story(in Input) Story {
-	out := Story{State: StoryWaiting, Headline: c.Headline, Why: clip(c.Why), ToDo: c.ToDo}
+	out := Story{State: StoryWaiting, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Since: c.onset(in)}
 	if c.ID == "preflight" {
-		out.State, out.Act = StoryYourTurn, act("preflight", "Open the list", "migrator preflight "+in.Name+" --config migrations.yaml")
+		out.State, out.Act = StoryYourTurn, act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
 	}
 	return out
+}
+
+// reason has room for an error that ends with its remedy, and for the place it names.
+func (c Cause) reason() string {
+	return sanitize.Brief(c.Why, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
+}
+
+// onset is when the cause began, which can be long after the step or phase did. It is nil
+// if no condition or gate records that.
+func (c Cause) onset(in Input) *time.Time {
+	var times []time.Time
+	for _, condition := range in.Monitor.conditions() {
+		if slices.ContainsFunc(condition.Nodes, func(id int32) bool { return slices.Contains(c.Nodes, id) }) {
+			times = append(times, condition.Since)
+		}
+	}
+	for _, v := range in.Judgement.Verdicts {
+		if v.Result != gates.Pass && !v.Since.IsZero() && slices.Contains(c.Gates, v.Gate) {
+			times = append(times, v.Since)
+		}
+	}
+	if len(times) == 0 {
+		return nil
+	}
+	return stamp(slices.MinFunc(times, time.Time.Compare))
 }
 
 // clientsWait is how long clients may stand before it is the news.
@@ -86,11 +111,11 @@ func clientImpact(in Input, lagging Cause) Cause {
 	if !ok || c.Stall < clientsWait || c.LastAck.IsZero() {
 		return Cause{}
 	}
-	why := "our own client gets no answer"
+	why := "the canary's produce requests are not acknowledged"
 	if lagging.Headline != "" {
 		why = lagging.Headline
 	}
-	return Cause{ID: "clients", urgent: true, Headline: "Clients have not been able to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the brokers back that are missing."}
+	return Cause{ID: "clients", urgent: true, Headline: "Producers have been unable to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the missing brokers back."}
 }
 
 // unreachableZooKeeper: none of its small reads was answered.
@@ -101,9 +126,9 @@ func unreachableZooKeeper(in Input) Cause {
 	}
 	why := s.ClusterID.Cause()
 	if members, ok := s.Ensemble.Get(); ok && len(members) > 0 {
-		why = fmt.Sprintf("%d of %d servers answer", serving(members), len(members))
+		why = fmt.Sprintf("%d of %d servers are serving requests", serving(members), len(members))
 	}
-	return Cause{ID: "zookeeper", urgent: true, Headline: "ZooKeeper does not answer. Nothing is changed meanwhile.", Why: why, ToDo: "Look at ZooKeeper."}
+	return Cause{ID: "zookeeper", urgent: true, Headline: "ZooKeeper is unreachable. No changes are made until it is back.", Why: why, ToDo: "Check the ZooKeeper ensemble."}
 }
 
 // serving counts the ZooKeeper servers that say they serve requests.
@@ -158,7 +183,7 @@ func deadNodes(in Input) Cause {
 	}
 	c.Headline = humanize.Capitalize(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
-		c.ToDo = fmt.Sprintf("Start it at %s with the file that it has: %s", n.Host, sanitize.Line(strings.Join(n.Commands.Start, " ")))
+		c.ToDo = fmt.Sprintf("Start it on %s with its current properties file: %s", n.Host, sanitize.Cause(shellquote.Join(n.Commands.Start)))
 	}
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Why = lines.Fatal[len(lines.Fatal)-1]
@@ -181,8 +206,8 @@ func unreachableNodes(in Input) Cause {
 	if len(ids) == 0 {
 		return Cause{}
 	}
-	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Look at " + nodeList(in, ids) + ".",
-		Headline: fmt.Sprintf("%s %s not answer. Nothing goes on until then.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
+	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Check " + nodeList(in, ids) + ".",
+		Headline: fmt.Sprintf("%s %s not respond. The migration is waiting.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
 }
 
 // notReady counts what preflight wants to have mended first.
@@ -191,11 +216,8 @@ func notReady(in Input) Cause {
 	if !ok || in.State.Run != nil || in.State.Phase != cluster.Initial || len(p.Blocks) == 0 || in.State.Did(string(cluster.Initial)) {
 		return Cause{}
 	}
-	things := fmt.Sprintf("%d things", len(p.Blocks))
-	if len(p.Blocks) == 1 {
-		things = "1 thing"
-	}
-	return Cause{ID: "preflight", Headline: "Not ready: " + things + " to fix first.", Why: p.Blocks[0].Text, ToDo: "Open the list; each has its remedy.", Gates: []string{gates.Preflight, gates.PreflightUse}}
+	blocks := p.Causes()
+	return Cause{ID: "preflight", Headline: "Not ready to migrate: " + humanize.Count(len(blocks), "blocking finding", "blocking findings") + ".", Why: blocks[0].Text, ToDo: "Run preflight. Each finding includes its remedy.", Gates: []string{gates.Preflight, gates.PreflightUse}}
 }
 
 // laggingBrokers counts partitions and names brokers.
@@ -227,14 +249,10 @@ func laggingBrokers(in Input) Cause {
 		return Cause{}
 	}
 	ids := slices.Sorted(maps.Keys(behind))
-	lags := "lag"
-	if len(ids) == 1 {
-		lags = "lags"
-	}
-	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: fmt.Sprintf("%d partitions lack a replica", short), ToDo: "Nothing yet: replicas catch up by themselves."}
-	c.Headline = fmt.Sprintf("%s %s behind.", humanize.Capitalize(nodeList(in, ids)), lags)
+	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), ToDo: "No action is needed yet. Replicas catch up automatically."}
+	c.Headline = "Waiting for " + nodeList(in, ids) + " to rejoin the ISR."
 	if slices.Contains(held, gates.ISRWithout) {
-		c.Headline = fmt.Sprintf("%s %s. Another restart now would stop writes.", humanize.Capitalize(nodeList(in, ids)), lags)
+		c.Headline += " Another restart now would stop writes."
 	}
 	return c
 }
@@ -247,7 +265,7 @@ func failingGates(in Input) []Cause {
 		if v.Result != gates.Fail || !matters(in, v) || later(&in, v) || v.Accepted || underWay(in, v) || starting {
 			continue
 		}
-		c := Cause{ID: v.Gate, Headline: faultOf(v.Gate), Why: v.Evidence, ToDo: firstSentence(v.ToDo), Gates: []string{v.Gate}}
+		c := Cause{ID: v.Gate, Headline: faultOf(v.Gate), Why: v.Evidence, ToDo: v.ToDo, Gates: []string{v.Gate}}
 		for _, other := range in.Judgement.Verdicts {
 			if other.WaitsFor == v.Gate {
 				c.Hides = append(c.Hides, other.Gate)
@@ -281,11 +299,4 @@ func underWay(in Input, v gates.Judged) bool {
 func faultOf(gate string) string {
 	info, _ := gates.Describe(gate)
 	return info.Fault
-}
-
-func firstSentence(text string) string {
-	if first, _, more := strings.Cut(text, ". "); more {
-		return first + "."
-	}
-	return text
 }

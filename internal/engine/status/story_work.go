@@ -14,32 +14,32 @@ import (
 
 // offered says what the plan that waits for a person would do.
 func offered(in Input, p plan.Plan, causes []Cause) Story {
-	out := Story{State: StoryYourTurn, Why: "all checks pass", ToDo: "Read the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
+	out := Story{State: StoryYourTurn, Why: "all gates pass", ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
 	if !phases.NeedsApproval(in.Config, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
 	restarts, took := restartsOf(in, p), about(p)
 	switch p.Called() {
 	case "initial":
-		out.Headline = "Ready to prepare the controllers. No broker restarts."
+		out.Headline = "Ready to provision the KRaft controllers. No broker is restarted."
 	case "load":
-		out.Headline = fmt.Sprintf("Ready to copy the metadata: %s%s.", restarts, took)
+		out.Headline = fmt.Sprintf("Ready to migrate the metadata to KRaft: %s%s.", restarts, took)
 	case "hybrid":
-		out.Headline = fmt.Sprintf("Ready to move the brokers to KRaft: %s%s.", restarts, took)
+		out.Headline = fmt.Sprintf("Ready to move the brokers to KRaft mode: %s%s.", restarts, took)
 	case "dual-write":
-		out.Headline = fmt.Sprintf("Ready to prove it: %s of soaking, with failover drills.", long(p.Limits.Soak))
+		out.Headline = fmt.Sprintf("Ready to start the dual-write soak (%s, with controller failover drills).", long(p.Limits.Soak))
 	case "finalize":
-		out.Headline, out.Why, out.ToDo = "Ready to leave ZooKeeper. There is no way back after this.", "soak and drills passed", "Read the plan, then type the migration's name."
-		out.Act = act("advance", "Leave ZooKeeper", "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.Headline, out.Why, out.ToDo = "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed", "Review the plan, then confirm it with the name of the migration."
+		out.Act = act("advance", "Finalize", "migrator advance "+in.Name+" --confirm "+in.Name)
 	default:
-		out.Headline = "Ready for the plan " + p.Called() + "."
+		out.Headline = "Ready to run the plan " + p.Called() + "."
 	}
 	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = upgradeOffer(in, row, restarts+took, out)
 	}
 	if len(causes) > 0 && restarts != "" {
-		out.Headline, out.Why = "Ready, but the first restart would wait.", causes[0].Headline
-		out.ToDo = "Wait, then approve; or approve now."
+		out.Headline, out.Why = "The plan is ready, but its first restart would have to wait.", causes[0].Headline
+		out.ToDo = "Approve the plan now, or after the cluster has recovered."
 	}
 	return out
 }
@@ -97,45 +97,45 @@ func working(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
 	pause := act("pause", "Pause", "migrator pause "+in.Name)
 	if w := windowOf(in); w != nil && w.Open {
-		out.Headline, out.Why = fmt.Sprintf("no controller for %s.", long(in.Now.Sub(w.Begun))), "no topic can be created meanwhile"
+		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", long(in.Now.Sub(w.Begun))), "topic creation and leader elections are stopped until there is one"
 		return out
 	}
 	switch step.Kind {
 	case plan.Roll, plan.FlagBack:
 		out.Headline, out.Act = restarting(in, step), pause
 		if spent, usual, slow := tooLong(in, step); slow {
-			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s takes longer than usual: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
-			out.Why, out.ToDo = clip(in.Decision.Why), "Look at its log."
-			out.Act = act("log", "Log", fmt.Sprintf("migrator log %s --node %d", in.Name, step.Batch[0]))
+			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s is taking longer than usual to restart: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
+			out.Why, out.ToDo = clip(in.Decision.Why), "Check the node's server log."
+			out.Act = act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, step.Batch[0]))
 		}
 	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
 		return upgradeProgress(in, step)
 	case plan.Provision:
-		out.Headline = "Preparing the controllers."
+		out.Headline = "Provisioning the KRaft controllers."
 	case plan.Backup:
-		out.Headline = "Saving every znode and every file."
+		out.Headline = "Backing up all znodes and properties files."
 	case plan.Copy:
-		out.Headline = "Kafka copies the metadata."
+		out.Headline = "Kafka is migrating the metadata from ZooKeeper to KRaft."
 	case plan.Elect:
-		out.Headline = "Giving partitions back to their preferred leaders."
+		out.Headline = "Electing the preferred partition leaders."
 	case plan.SoakBegin, plan.SoakEnd:
 		return soaking(in)
 	case plan.DrillStep:
-		out.Headline = "Failover drill: the active controller is stopped on purpose."
+		out.Headline = "Failover drill: migrator is stopping the active controller on purpose."
 	case plan.Drain:
-		out.Headline = "Waiting until both stores agree."
+		out.Headline = "Waiting for ZooKeeper to catch up with the KRaft metadata log."
 	case plan.StopControllers:
 		out.Headline = "Stopping the controllers."
 	case plan.Compare:
-		out.Headline = "Comparing both stores."
+		out.Headline = "Comparing ZooKeeper with the KRaft metadata log."
 	case plan.Znodes, plan.Follow:
-		out.Headline = "Giving the lead back to the brokers."
+		out.Headline = "Returning the controller role to a ZooKeeper broker."
 	case plan.CanaryRemove:
-		out.Headline = "Reading back every record of our own client."
+		out.Headline = "Verifying that no canary record was lost."
 	case plan.Freeze, plan.Thaw:
-		out.Headline = "Running your own hook " + step.ID + "."
+		out.Headline = "Running the hook " + step.ID + "."
 	default:
-		out.Headline = "Preparing: our own client and its topic."
+		out.Headline = "Setting up the canary and its topic."
 	}
 	return out
 }
@@ -154,7 +154,7 @@ func restarting(in Input, step plan.Step) string {
 		at = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), of)
 	}
 	if p := in.State.Run.Plan; p.Called() == string(cluster.Finalize) {
-		return "Leaving ZooKeeper: controller " + at + "."
+		return "Finalizing: restarting controller " + at + "."
 	}
 	if version := step.Installs()[step.Batch[0]]; version != "" {
 		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodeList(in, step.Batch), version, at)
@@ -177,14 +177,14 @@ func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 
 func soaking(in Input) Story {
 	required := in.State.Run.Plan.Limits.Soak
-	out := Story{State: StoryWorking, ToDo: nothing, Headline: fmt.Sprintf("Soaking: %s of %s, all well.", long(in.Clock.Elapsed), long(required))}
+	out := Story{State: StoryWorking, ToDo: nothing, Headline: fmt.Sprintf("Soak in progress: %s of %s. All gates pass.", long(in.Clock.Elapsed), long(required))}
 	switch c := in.Clock; {
 	case c.PausedBecause != "" && !c.Held.IsZero():
-		out.State, out.Headline, out.Why = StoryWaiting, "The soak clock has been stopped since "+clock(c.Held)+".", clip(c.PausedBecause)
-		out.ToDo = "Remove the cause; the clock then goes on by itself."
+		out.State, out.Headline, out.Why = StoryWaiting, "The soak clock has been paused since "+clock(c.Held)+".", clip(c.PausedBecause)
+		out.ToDo = "Fix the cause. The clock then resumes automatically."
 	case c.RestartedBecause != "" && c.Elapsed < required/10 && !c.Begun.IsZero():
-		out.Headline, out.Why, out.ToDo = "The soak started over at "+clock(c.Begun)+".", clip(c.RestartedBecause), "Find out why."
-		out.Act = act("journal", "Journal", "migrator journal "+in.Name)
+		out.Headline, out.Why, out.ToDo = "The soak was reset at "+clock(c.Begun)+".", clip(c.RestartedBecause), "Check the history for the cause."
+		out.Act = act("journal", "History", "migrator history "+in.Name)
 	}
 	return out
 }

@@ -68,8 +68,10 @@ func upgradeRevert(in Input, r Revert) Revert {
 		r.Software = in.Config.Before(catalog.Downgrade(in.State.Phase).Installs)
 	}
 	switch run := in.State.Run; {
+	case in.State.Onward && r.Software != "":
+		return Revert{Routes: []string{}, Safe: new(false), Why: "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft", Software: r.Software}
 	case in.State.Onward:
-		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration has ended: the point of no return is passed", Software: r.Software}
+		return Revert{Routes: []string{}, Safe: new(false), Why: "the migration is finalized and past the point of no return", Software: r.Software}
 	case run != nil && run.Plan.Of != "" && c.Refused != "":
 		return Revert{Routes: []string{}, Unknown: c.Unknown, Why: c.Refused}
 	case run != nil && run.Plan.Of != "":
@@ -83,24 +85,24 @@ func upgradeRevert(in Input, r Revert) Revert {
 func upgradeOffer(in Input, row catalog.Plan, cost string, out Story) Story {
 	switch row.Name {
 	case catalog.Software, catalog.Upgrade:
-		out.Headline = fmt.Sprintf("Ready for Kafka %s: %s.", in.Config.Installs(row.Installs), cost)
+		out.Headline = fmt.Sprintf("Ready to upgrade to Kafka %s: %s.", in.Config.Installs(row.Installs), cost)
 	case catalog.Protocol:
-		out.Headline, out.Why = "Ready to raise the protocol version: "+cost+".", "older software cannot run after this"
+		out.Headline, out.Why = "Ready to raise inter.broker.protocol.version: "+cost+".", "the previous Kafka version cannot run after this"
 	case catalog.MetadataVersion:
-		out.Headline, out.Why = "Ready to raise the metadata version to 3.9. No restarts.", "it cannot be lowered again"
+		out.Headline, out.Why = "Ready to raise metadata.version to 3.9. No node is restarted.", "it cannot be lowered again"
 	case catalog.Features:
-		out.Headline, out.Why = "Ready to raise the features of Kafka 4. No restarts.", "there is no way back to Kafka "+in.Config.Bridge()+" after this"
+		out.Headline, out.Why = "Ready to raise the Kafka 4 feature levels. No node is restarted.", "you cannot revert to Kafka "+in.Config.Bridge()+" after this"
 	case catalog.DynamicQuorum:
-		out.Headline, out.Why = "Ready to make the quorum dynamic, if you want that.", "controllers could then be added and replaced without restarts; it cannot be made static again"
+		out.Headline, out.Why = "Ready to convert the quorum from static to dynamic (optional).", "you can then add and replace controllers without restarts; the conversion cannot be reverted"
 	case catalog.Retire:
-		out.Headline, out.Why = "Ready to stop ZooKeeper.", "the plan lists what is left to change elsewhere"
+		out.Headline, out.Why = "Ready to decommission ZooKeeper.", "the plan lists the changes that remain outside Kafka"
 	}
 	if row.Confirm {
-		out.ToDo = "Read the plan, then type the migration's name."
-		out.Act = act("advance", catalog.Title(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.ToDo = "Review the plan, then confirm it with the name of the migration."
+		out.Act = act("advance", catalog.Summary(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
 	}
 	if row.Optional {
-		out.ToDo += " To do without it, add --skip " + row.Name + "."
+		out.Skip = act("skip", "Skip this plan", "migrator advance "+in.Name+" --skip "+row.Name)
 	}
 	return out
 }
@@ -110,17 +112,17 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
 	switch {
 	case step.AwaitsPerson():
-		return Story{State: StoryYourTurn, Headline: "Your turn: stop ZooKeeper for good.", Why: "zookeeper.retire.stop names no command", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + "; it will be noticed."}
+		return Story{State: StoryYourTurn, Headline: "Stop ZooKeeper permanently.", Why: "zookeeper.retire.stop is not set", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + ". migrator detects when they are stopped."}
 	case step.Kind == plan.Retire:
 		out.Headline = "Stopping ZooKeeper."
 	case step.Kind == plan.Raise:
-		out.Headline, out.Why = "Raising features.", step.Sentence
+		out.Headline, out.Why = "Raising feature levels.", step.Sentence
 	case step.Kind == plan.Edit:
-		out.Headline = "Writing files. No node restarts."
+		out.Headline = "Updating properties files. No node is restarted."
 	case step.ID == catalog.FindSoftware:
-		out.Headline = "Asking every node whether the new Kafka is there."
+		out.Headline = "Checking that the new Kafka version is available on every node."
 	default:
-		out.Headline = "Checking the cluster before the next roll."
+		out.Headline = "Checking the cluster before the next rolling restart."
 	}
 	return out
 }

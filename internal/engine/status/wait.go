@@ -1,6 +1,9 @@
 package status
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // approvalPending is a state of its own to wait for. The story's state remains your-turn
 // or stopped, which scripts already handle.
@@ -9,13 +12,22 @@ const approvalPending = "approval-pending"
 // WaitStates are the states that `migrator wait` and the API can wait for.
 func WaitStates() []string {
 	var out []string
-	for _, s := range StoryStates() {
-		out = append(out, string(s))
+	for _, s := range []string{StateObserving, StateNeedsApproval, StateActionRequired, StateRunning, StateWaiting, StatePaused, StateBlocked, StateFinished} {
+		out = append(out, WaitName(s))
 	}
 	return append(out, approvalPending)
 }
 
-// InState says whether the migration is in one of these WaitStates.
+// WaitName is a displayed state as a command-line argument.
+func WaitName(state string) string { return strings.ReplaceAll(strings.ToLower(state), " ", "-") }
+
+// IsWaitState also accepts the JSON values of the story's state, which scripts use.
+func IsWaitState(name string) bool {
+	return slices.Contains(WaitStates(), name) || slices.Contains(StoryStates(), StoryState(name))
+}
+
+// InState says whether the migration is in one of these states.
 func (s Status) InState(states []string) bool {
-	return slices.Contains(states, string(s.Story.State)) || s.Approvals.Pending() && slices.Contains(states, approvalPending)
+	return slices.Contains(states, WaitName(s.Story.Name())) || slices.Contains(states, string(s.Story.State)) ||
+		s.Approvals.Pending() && slices.Contains(states, approvalPending)
 }

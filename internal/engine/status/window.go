@@ -27,13 +27,13 @@ func windowOf(in Input) *Window {
 	switch {
 	case out.Ended != nil:
 		out.take(w.Ended.Sub(w.Begun))
-		out.Text = fmt.Sprintf("there was no controller for %s; %s", round(w.Ended.Sub(w.Begun)), endedBy(w.Written))
+		out.Text = fmt.Sprintf("there was no active controller for %s; %s", round(w.Ended.Sub(w.Begun)), endedBy(w.Written))
 	case leads:
-		out.Text = "a controller leads the quorum again; when it began to act was not seen"
+		out.Text = "the quorum has an active controller again; the time at which it took over is unknown"
 	default:
 		out.Open = true
 		out.take(in.Now.Sub(w.Begun))
-		out.Text = fmt.Sprintf("no controller for %s: no topic can be created, no partition gets a new leader; it ends when a metadata write is accepted, after the steps znodes and follow",
+		out.Text = fmt.Sprintf("no active controller for %s: topic creation and leader elections are stopped until a metadata write is accepted, after the steps znodes and follow",
 			round(in.Now.Sub(w.Begun)))
 	}
 	return out
@@ -46,9 +46,9 @@ func (w *Window) take(d time.Duration) {
 
 func endedBy(written bool) string {
 	if written {
-		return "a metadata write was accepted then"
+		return "it ended when a metadata write was accepted"
 	}
-	return "every broker followed the new one then, no metadata write was tried"
+	return "it ended when every broker followed the new controller (no metadata write was attempted)"
 }
 
 func round(d time.Duration) time.Duration { return d.Round(100 * time.Millisecond) }

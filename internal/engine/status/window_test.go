@@ -19,11 +19,11 @@ func TestHowLongThereWasNoController(t *testing.T) {
 		says    string
 	}{
 		{name: "none", window: nil},
-		{name: "open", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "no controller for 1m0s"},
-		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "ends when a metadata write is accepted"},
+		{name: "open", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "no active controller for 1m0s"},
+		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "elections are stopped until a metadata write is accepted"},
 		{name: "over by a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second), Written: true}, seconds: ptr(9.0), says: "a metadata write was accepted"},
-		{name: "over without a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second)}, seconds: ptr(9.0), says: "no metadata write was tried"},
-		{name: "a person started a controller: no time is made up", window: &record.Window{Begun: moment}, leads: true, says: "was not seen"},
+		{name: "over without a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second)}, seconds: ptr(9.0), says: "no metadata write was attempted)"},
+		{name: "a person started a controller: no time is made up", window: &record.Window{Begun: moment}, leads: true, says: "took over is unknown"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -76,7 +76,7 @@ func (b *builder) take(before record.State, e record.Event) {
 			by = a.First.By + " and " + by
 		}
 		if n := len(b.pack.Plans); n > 0 && b.pack.Plans[n-1].Ended == nil {
-			b.pack.Plans[n-1].Ended, b.pack.Plans[n-1].Void = &e.Time, "the plan "+a.Plan.Called()+" took its place"
+			b.pack.Plans[n-1].Ended, b.pack.Plans[n-1].Void = &e.Time, "the plan "+a.Plan.Called()+" replaced it"
 		}
 		b.pack.Plans = append(b.pack.Plans, Plan{Name: a.Plan.Called(), Phase: a.Plan.Phase, Revert: a.Plan.Revert, Digest: a.Plan.Digest, ApprovedBy: by, ApprovedAt: e.Time,
 			Confirmed: a.Confirmed, Verdicts: verdicts(a.Verdicts), Attempt: e.Attempt, Planned: planned(a.Plan)})

@@ -20,7 +20,7 @@ func Checksum(dir string) (string, error) {
 func fileSum(path string) (string, error) {
 	data, err := os.ReadFile(path)
 	if err != nil {
-		return "", fmt.Errorf("read the pack: %w", err)
+		return "", fmt.Errorf("read the evidence pack: %w", err)
 	}
 	sum := sha256.Sum256(data)
 	return hex.EncodeToString(sum[:]), nil
@@ -33,7 +33,7 @@ type AlteredError struct {
 }
 
 func (e *AlteredError) Error() string {
-	return fmt.Sprintf("the pack %s was altered: %s", e.Dir, e.What)
+	return fmt.Sprintf("the evidence pack %s was altered: %s", e.Dir, e.What)
 }
 
 // Read reads a pack from its folder. One that lacks a listed file or
@@ -49,10 +49,10 @@ func Read(dir string) (Pack, error) {
 	}
 	data, err := os.ReadFile(filepath.Join(dir, packFile))
 	if err != nil {
-		return p, fmt.Errorf("read the pack: %w", err)
+		return p, fmt.Errorf("read the evidence pack: %w", err)
 	}
 	if err := json.Unmarshal(data, &p); err != nil {
-		return p, fmt.Errorf("read %s of the pack %s: %w", packFile, dir, err)
+		return p, fmt.Errorf("read %s of the evidence pack %s: %w", packFile, dir, err)
 	}
 	return p, nil
 }
@@ -61,13 +61,13 @@ func Read(dir string) (Pack, error) {
 func compare(dir string) (listed map[string]bool, err error) {
 	sums, err := os.ReadFile(filepath.Join(dir, sumsFile))
 	if err != nil {
-		return nil, fmt.Errorf("read the pack: %w", err)
+		return nil, fmt.Errorf("read the evidence pack: %w", err)
 	}
 	listed = map[string]bool{}
 	for line := range strings.Lines(string(sums)) {
 		want, name, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "  ")
 		if !ok || !filepath.IsLocal(filepath.FromSlash(name)) {
-			return nil, &AlteredError{dir, fmt.Sprintf("%q is no line of %s", line, sumsFile)}
+			return nil, &AlteredError{dir, fmt.Sprintf("%q is not a valid line of %s", line, sumsFile)}
 		}
 		got, err := fileSum(filepath.Join(dir, filepath.FromSlash(name)))
 		if errors.Is(err, fs.ErrNotExist) {
@@ -77,7 +77,7 @@ func compare(dir string) (listed map[string]bool, err error) {
 			return nil, err
 		}
 		if got != want {
-			return nil, &AlteredError{dir, fmt.Sprintf("%s has SHA-256 %s, %s says %s", name, got, sumsFile, want)}
+			return nil, &AlteredError{dir, fmt.Sprintf("%s has SHA-256 %s, but %s lists %s", name, got, sumsFile, want)}
 		}
 		listed[name] = true
 	}

@@ -260,7 +260,7 @@ func TestAStreamCannotLeaveItsFolder(t *testing.T) {
 		if err := WriteTar(&stream, []File{{name, []byte("x")}}); err != nil {
 			t.Fatal(err)
 		}
-		if err := ReadTar(&stream, filepath.Join(t.TempDir(), "out")); err == nil || !strings.Contains(err.Error(), "not a file of a pack") {
+		if err := ReadTar(&stream, filepath.Join(t.TempDir(), "out")); err == nil || !strings.Contains(err.Error(), "not part of an evidence pack") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -30,13 +30,13 @@ const packFile = "evidence.json"
 
 const readme = `Evidence of one migration from ZooKeeper to KRaft.
 
-evidence.json   what was done, when, on whose word, and what was seen
-report.html     the same for reading and printing
-journal.jsonl   every journal entry, one JSON document a line
+evidence.json   the steps, their times, their approvals, and the gate results
+report.html     the same information for reading and printing
+journal.jsonl   every journal entry, one JSON document per line
 files/          each node's properties file before and after. Values that may be
-                secret are replaced by [redacted]; the originals stay in the
-                service's data folder, readable by its owner only.
-SHA256SUMS      for sha256sum --check
+                secret are replaced by [redacted]. The originals are in the
+                service's data directory, which only its owner can read.
+SHA256SUMS      checksums for sha256sum --check
 `
 
 // Files makes every file of the pack. fetch gives a properties file by its

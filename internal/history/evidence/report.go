@@ -35,7 +35,7 @@ func when(t *time.Time) string {
 
 func took(from time.Time, to *time.Time) string {
 	if to == nil {
-		return "not ended"
+		return "not finished"
 	}
 	return to.Sub(from).Round(100 * time.Millisecond).String()
 }
@@ -57,7 +57,7 @@ func epochs(before, after *int32) string {
 func result(ok *bool) string {
 	switch {
 	case ok == nil:
-		return "in doubt"
+		return "outcome unknown"
 	case *ok:
 		return "done"
 	default:

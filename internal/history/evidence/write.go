@@ -55,7 +55,7 @@ func ReadTar(r io.Reader, dir string) error {
 			return fmt.Errorf("read the evidence stream: %w", err)
 		}
 		if h.Typeflag != tar.TypeReg || !filepath.IsLocal(filepath.FromSlash(h.Name)) || h.Size > maxFile {
-			return fmt.Errorf("read the evidence stream: %q is not a file of a pack", h.Name)
+			return fmt.Errorf("read the evidence stream: %q is not part of an evidence pack", h.Name)
 		}
 		if err := writeOne(dir, h.Name, func(w io.Writer) error { _, err := io.Copy(w, in); return err }); err != nil {
 			return err

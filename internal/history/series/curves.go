@@ -75,11 +75,11 @@ func pointer[K comparable, V any](m map[K]V, key K) *V {
 func Load(kept []byte) (Recorder, error) {
 	var c Curves
 	if err := json.Unmarshal(kept, &c); err != nil {
-		return Recorder{}, fmt.Errorf("read kept series: %w", err)
+		return Recorder{}, fmt.Errorf("read the saved chart history: %w", err)
 	}
 	sized := len(c.Times) > 0 && len(c.Times) <= Most && len(c.Marks) <= Most && c.StepSeconds >= finest.Seconds() && c.StepSeconds < 1e9
 	if !sized || c.Until == nil || !slices.IsSortedFunc(c.Times, time.Time.Compare) {
-		return Recorder{}, errors.New("read kept series: they do not fit together")
+		return Recorder{}, errors.New("read the saved chart history: it is inconsistent")
 	}
 	r := Recorder{step: time.Duration(c.StepSeconds * float64(time.Second)), until: *c.Until, worst: map[Name]Moment{}, marks: marks{all: c.Marks}}
 	for _, at := range c.Times {
@@ -88,7 +88,7 @@ func Load(kept []byte) (Recorder, error) {
 	for _, name := range Names() {
 		s := c.Of(name)
 		if len(s.Values) != len(c.Times) {
-			return Recorder{}, fmt.Errorf("read kept series: %s has %d values for %d times", name, len(s.Values), len(c.Times))
+			return Recorder{}, fmt.Errorf("read the saved chart history: %s has %d values for %d timestamps", name, len(s.Values), len(c.Times))
 		}
 		if s.Worst != nil {
 			r.worst[name] = *s.Worst

@@ -91,7 +91,7 @@ func (t *builder) tell(done time.Time) {
 		}
 	}
 	if len(parts) > 0 && !done.IsZero() {
-		parts = append(parts, "settled after "+took(done.Sub(s.last)))
+		parts = append(parts, "healthy after "+took(done.Sub(s.last)))
 	}
 	t.acts[s.act].Detail = strings.Join(parts, ", ")
 }

@@ -77,9 +77,9 @@ func (t *builder) take(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindBound:
-		t.say(e, Said, "", "began to watch the cluster %s", b.Bound.ClusterID)
+		t.say(e, Said, "", "started to observe the cluster %s", b.Bound.ClusterID)
 	case record.KindAdopted:
-		t.say(e, Said, "", "took the cluster over as it was found")
+		t.say(e, Said, "", "adopted the cluster in its current state")
 	case record.KindMoved:
 		t.say(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
 	case record.KindApproved:
@@ -91,7 +91,7 @@ func (t *builder) take(e record.Event) {
 		t.say(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
 	case record.KindPlanVoid:
 		t.stop("")
-		t.say(e, Failed, b.Plan.Why, "%q ended before its time", catalog.Title(t.plan.Called()))
+		t.say(e, Failed, b.Plan.Why, "%q was canceled", catalog.Title(t.plan.Called()))
 	case record.KindBlocked:
 		t.blocked(e)
 	case record.KindDrill:
@@ -110,9 +110,9 @@ func (t *builder) word(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindLifted:
-		t.say(e, Said, "", "what stopped it is gone: it goes on")
+		t.say(e, Said, "", "the blocking condition has cleared; continuing")
 	case record.KindRetried:
-		t.say(e, Said, b.Retried.Why, "tried again")
+		t.say(e, Said, b.Retried.Why, "retried the step")
 	case record.KindPaused:
 		t.say(e, Said, "", "paused")
 	case record.KindResumed:
@@ -120,25 +120,25 @@ func (t *builder) word(e record.Event) {
 	case record.KindAccepted:
 		t.say(e, Said, b.Accepted.Reason, "%s", accepted(*b.Accepted))
 	case record.KindRelisted:
-		t.say(e, Said, "", "the file of node %d names the new controllers", b.Relisted.Node)
+		t.say(e, Said, "", "the properties file of node %d lists the new controllers", b.Relisted.Node)
 	case record.KindReturned:
-		t.say(e, Said, "", "broker %d, given up as lost, runs again", b.Returned.Node)
+		t.say(e, Said, "", "broker %d, which was accepted as lost, is running again", b.Returned.Node)
 	case record.KindOnward:
-		t.say(e, Done, "", "the cluster has left ZooKeeper; the journey goes on")
+		t.say(e, Done, "", "the migration is finalized; the upgrade plans follow")
 	case record.KindSkipped:
 		t.say(e, Said, "", "skipped %q", catalog.Title(b.Plan.Of))
 	case record.KindFinished:
-		t.say(e, Done, "", "the migration is done")
+		t.say(e, Done, "", "the migration is finished")
 	case record.KindAgreed:
-		t.say(e, Said, "", "was the first of two to approve %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
+		t.say(e, Said, "", "gave the first of two approvals for %q (digest %.8s)", catalog.Title(b.Agreed.Plan), b.Agreed.Digest)
 	case record.KindLapsed:
 		if b.Lapsed.Withdrawn() {
 			t.say(e, Said, "", "withdrew the first approval")
 			return
 		}
-		t.say(e, Said, "its plan has changed since", "the first approval counts no more")
+		t.say(e, Said, "the plan has changed", "the first approval is no longer valid")
 	case record.KindRehearsed:
-		t.say(e, Said, "", "registered a green rehearsal")
+		t.say(e, Said, "", "registered a successful rehearsal")
 	default: // figures of our own client stand on the page of the proof
 	}
 }
@@ -162,11 +162,11 @@ func (t *builder) soak(e record.Event) {
 	s := e.Body.Soak
 	switch {
 	case s.Elapsed >= s.Required:
-		t.say(e, Done, "", "soaked for %s", took(s.Elapsed))
+		t.say(e, Done, "", "completed a soak of %s", took(s.Elapsed))
 	case s.RestartedBecause != "":
-		t.say(e, Said, s.RestartedBecause, "the soak began anew")
+		t.say(e, Said, s.RestartedBecause, "the soak was reset")
 	case s.Elapsed == 0:
-		t.say(e, Said, "", "the soak began: %s", took(s.Required))
+		t.say(e, Said, "", "the soak started: %s required", took(s.Required))
 	}
 	t.pause = s.PausedBecause
 }
@@ -177,17 +177,17 @@ func (t *builder) clock(e record.Event) {
 	switch {
 	case c.PausedBecause == t.pause:
 	case c.PausedBecause != "" && t.pause == "":
-		t.say(e, Said, c.PausedBecause, "the soak clock stands")
+		t.say(e, Said, c.PausedBecause, "the soak clock is paused")
 	case c.PausedBecause == "":
-		t.say(e, Said, "", "the soak clock goes on")
+		t.say(e, Said, "", "the soak clock has resumed")
 	}
 	t.pause = c.PausedBecause
 }
 
 func drill(d facts.Drill) string {
-	text := fmt.Sprintf("failover drill (%s) at controller %d", d.Kind, d.Node)
+	text := fmt.Sprintf("failover drill (%s) on controller %d", d.Kind, d.Node)
 	if d.Baseline {
-		text = "ZooKeeper's own failover, for comparison"
+		text = "baseline failover of the ZooKeeper-mode controller"
 	}
 	if d.UnavailableMS != nil {
 		text += ", no metadata writes for " + took(time.Duration(*d.UnavailableMS)*time.Millisecond)
@@ -208,10 +208,10 @@ func accepted(a record.Accepted) string {
 		for _, id := range a.Lost {
 			names = append(names, fmt.Sprintf("broker %d", id))
 		}
-		return "gave up as lost: " + humanize.List(names, named)
+		return "accepted as lost: " + humanize.List(names, named)
 	}
 	info, _ := gates.Describe(a.Gate)
-	return fmt.Sprintf("accepted, for %s: %s", humanize.List(a.Subjects, named), cmp.Or(info.Fault, a.Gate))
+	return fmt.Sprintf("overrode a gate for %s: %s", humanize.List(a.Subjects, named), cmp.Or(info.Fault, a.Gate))
 }
 
 // named is how many subjects stand in a line.

@@ -61,14 +61,14 @@ func TestAStepIsOneLineWithItsTimes(t *testing.T) {
 	}{
 		"while it is under way": {nil, []string{"2  restart broker 2 [running] stopped in 2.1 s |"}},
 		"done": {[]record.Event{outcome(8, "start-2", true), at(9.2, record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-2"}})},
-			[]string{"2  restart broker 2 [done] stopped in 2.1 s, started in 4.9 s, settled after 1.2 s |"}},
+			[]string{"2  restart broker 2 [done] stopped in 2.1 s, started in 4.9 s, healthy after 1.2 s |"}},
 		"failed, and goes on in a line of its own after a retry": {[]record.Event{outcome(4, "start-2", false),
 			at(5, record.KindBlocked, record.Body{Blocked: &record.Blocked{Step: "roll-2", What: "start-2: exit 1", Why: "No space left\x1b[2J on device"}}),
 			at(60, record.KindRetried, record.Body{}), intent(60, "start-2")},
-			[]string{"2  restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  tried again []  |", "9  restart broker 2 [running]  |"}},
+			[]string{"2  restart broker 2 [failed] stopped in 2.1 s | No space left [2J on device", "8  retried the step []  |", "9  restart broker 2 [running]  |"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			want := append([]string{`1 anna approved "Copy" (digest 44d40b06) []  |`}, row.want...)
+			want := append([]string{`1 anna approved "load" (digest 44d40b06) []  |`}, row.want...)
 			if diff := cmp.Diff(want, told(append(stopped, row.then...)...)); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -83,9 +83,9 @@ func TestTheSoakIsToldByItsTurns(t *testing.T) {
 	}
 	day := 24 * time.Hour
 	got := told(at(0, record.KindSoak, record.Body{Soak: &record.Soak{Required: day}}), clock(time.Hour, ""), clock(2*time.Hour, ""),
-		clock(3*time.Hour, "ZooKeeper does not answer"), clock(3*time.Hour, "ZooKeeper does not answer"), clock(4*time.Hour, ""),
+		clock(3*time.Hour, "ZooKeeper is unreachable"), clock(3*time.Hour, "ZooKeeper is unreachable"), clock(4*time.Hour, ""),
 		at(day.Seconds(), record.KindSoak, record.Body{Soak: &record.Soak{Required: day, Elapsed: day}}))
-	want := []string{"1  the soak began: 24 h []  |", "4  the soak clock stands []  | ZooKeeper does not answer", "6  the soak clock goes on []  |", "7  soaked for 24 h [done]  |"}
+	want := []string{"1  the soak started: 24 h required []  |", "4  the soak clock is paused []  | ZooKeeper is unreachable", "6  the soak clock has resumed []  |", "7  completed a soak of 24 h [done]  |"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -94,8 +94,8 @@ func TestTheSoakIsToldByItsTurns(t *testing.T) {
 func TestARiskIsNamedInWords(t *testing.T) {
 	partitions := []string{"a-0", "a-1", "a-2", "a-3", "a-4", "a-5"}
 	for want, a := range map[string]record.Accepted{
-		"accepted, for a-0, a-1, a-2, a-3 and 2 more: Replicas are still catching up.": {Gate: gates.ISRFull, Subjects: partitions, Reason: "old data"},
-		"gave up as lost: broker 2": {Gate: gates.NoOtherDown, Subjects: append([]string{"broker 2"}, partitions...), Lost: []int32{2}, Reason: "old data"},
+		"overrode a gate for a-0, a-1, a-2, a-3 and 2 more: Some partitions are still under-replicated.": {Gate: gates.ISRFull, Subjects: partitions, Reason: "old data"},
+		"accepted as lost: broker 2": {Gate: gates.NoOtherDown, Subjects: append([]string{"broker 2"}, partitions...), Lost: []int32{2}, Reason: "old data"},
 	} {
 		if got := told(at(0, record.KindAccepted, record.Body{Accepted: &a})); got[0] != "1  "+want+" []  | old data" {
 			t.Errorf("%q, want %q", got[0], want)

@@ -109,11 +109,11 @@ func Start(ctx context.Context, opts Options) (*Canary, error) {
 		pace: pace{records: opts.Interval, metadata: opts.MetadataInterval}, paced: make(chan struct{})}
 	c.book = newBook(ends, time.Now())
 	if c.producer, err = newProducer(opts); err != nil {
-		return nil, fmt.Errorf("canary: make producer: %w", err)
+		return nil, fmt.Errorf("canary: create a producer: %w", err)
 	}
 	if c.consumer, err = newConsumer(opts.Cluster, ends); err != nil {
 		c.producer.Close()
-		return nil, fmt.Errorf("canary: make consumer: %w", err)
+		return nil, fmt.Errorf("canary: create a consumer: %w", err)
 	}
 	running, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	c.cancel = cancel

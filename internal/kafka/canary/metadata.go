@@ -88,7 +88,7 @@ func (w *MetadataWriter) take() (*kgo.Client, int64, error) {
 	}
 	client, err := kgo.NewClient(w.cluster.ClientOptions()...)
 	if err != nil {
-		return nil, 0, fmt.Errorf("make client for metadata writes: %w", err)
+		return nil, 0, fmt.Errorf("create a client for metadata writes: %w", err)
 	}
 	return client, w.last, nil
 }

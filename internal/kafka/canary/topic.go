@@ -28,10 +28,10 @@ const topicPoll = 200 * time.Millisecond
 
 // ErrForeignTopic is wrapped when a topic of the wanted name is not ours. It
 // is never written to and never deleted.
-var ErrForeignTopic = errors.New("the topic was not made by this program")
+var ErrForeignTopic = errors.New("the topic was not created by migrator")
 
 func foreign(topic string) error {
-	return fmt.Errorf("topic %q: %w (its retention.ms and segment.ms lack our mark): choose another canary topic", topic, ErrForeignTopic)
+	return fmt.Errorf("topic %q: %w (its retention.ms and segment.ms do not have migrator's marker values): choose a different canary topic", topic, ErrForeignTopic)
 }
 
 type admin struct {
@@ -91,7 +91,7 @@ func awaitTopic(ctx context.Context, admin admin, topic string) error {
 				return nil
 			}
 		case err == nil:
-			err = errors.New("brokers do not know it yet")
+			err = errors.New("the brokers do not report it yet")
 		}
 		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
 			return fmt.Errorf("wait for topic %q: %w", topic, errors.Join(waitErr, err))
@@ -126,14 +126,14 @@ func TopicExists(ctx context.Context, cluster Cluster, topic string) (exists, ou
 func lookTopic(ctx context.Context, admin admin, topic string) (exists, ours bool, err error) {
 	topics, err := admin.ListTopics(ctx, topic)
 	if err != nil {
-		return false, false, fmt.Errorf("look for topic %q: %w", topic, err)
+		return false, false, fmt.Errorf("check for topic %q: %w", topic, err)
 	}
 	found, ok := topics[topic]
 	switch {
 	case !ok || errors.Is(found.Err, kerr.UnknownTopicOrPartition):
 		return false, false, nil
 	case found.Err != nil:
-		return false, false, fmt.Errorf("look for topic %q: %w", topic, found.Err)
+		return false, false, fmt.Errorf("check for topic %q: %w", topic, found.Err)
 	}
 	answers, err := admin.DescribeTopicConfigs(ctx, topic)
 	if err != nil {
@@ -184,7 +184,7 @@ func DeleteTopic(ctx context.Context, cluster Cluster, topic string) error {
 			return nil
 		}
 		if waitErr := sleep.For(ctx, topicPoll); waitErr != nil {
-			return fmt.Errorf("wait for topic %q to be gone: %w", topic, errors.Join(waitErr, err))
+			return fmt.Errorf("wait for the deletion of topic %q: %w", topic, errors.Join(waitErr, err))
 		}
 	}
 	return nil

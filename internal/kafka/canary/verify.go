@@ -171,7 +171,7 @@ func (c *Canary) readAll(ctx context.Context, checks map[topicPartition]*check) 
 	}
 	reader, err := newConsumer(c.opts.Cluster, from)
 	if err != nil {
-		return fmt.Errorf("make consumer: %w", err)
+		return fmt.Errorf("create a consumer: %w", err)
 	}
 	defer reader.Close()
 	for left > 0 {
@@ -179,7 +179,7 @@ func (c *Canary) readAll(ctx context.Context, checks map[topicPartition]*check) 
 		fetches := reader.PollFetches(poll)
 		cancel()
 		if err := fetches.Err0(); err != nil {
-			return fmt.Errorf("read on, with %d partitions not read to their end: %w", left, err)
+			return fmt.Errorf("%d partitions were not read to their end: %w", left, err)
 		}
 		fetches.EachPartition(func(f kgo.FetchTopicPartition) {
 			if !checks[topicPartition{f.Topic, f.Partition}].take(f, c.run) {

@@ -90,7 +90,7 @@ func (s Setting) Validate(value string) string {
 	switch s.Type {
 	case "BOOLEAN":
 		if !strings.EqualFold(trimmed, "true") && !strings.EqualFold(trimmed, "false") {
-			return "neither true nor false"
+			return "not true or false"
 		}
 	case "SHORT", "INT", "LONG":
 		n, err := strconv.ParseInt(trimmed, 10, map[string]int{"SHORT": 16, "INT": 32, "LONG": 64}[s.Type])
@@ -102,7 +102,7 @@ func (s Setting) Validate(value string) string {
 		// Java takes a suffix that Go does not.
 		n, err := strconv.ParseFloat(strings.TrimRight(trimmed, "dDfF"), 64)
 		if err != nil {
-			return "no number"
+			return "not a number"
 		}
 		return s.outside(n)
 	case "STRING":
@@ -124,7 +124,7 @@ func notANumber(kind string, err error) string {
 	if errors.Is(err, strconv.ErrRange) {
 		return "too large for Kafka's type " + strings.ToLower(kind)
 	}
-	return "no whole number"
+	return "not an integer"
 }
 
 func (s Setting) outside(n float64) string {
@@ -133,7 +133,7 @@ func (s Setting) outside(n float64) string {
 	case n < least:
 		return fmt.Sprintf("less than %s", s.Least)
 	case n > most:
-		return fmt.Sprintf("more than %s", s.Most)
+		return fmt.Sprintf("greater than %s", s.Most)
 	}
 	return ""
 }

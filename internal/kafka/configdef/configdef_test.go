@@ -9,19 +9,19 @@ func TestWhatKafkaRefuses(t *testing.T) {
 	}{
 		{Topic, "max.message.bytes", "1048588", ""},
 		{Topic, "max.message.bytes", " 1048588\t", ""},
-		{Topic, "max.message.bytes", "1 MB", "no whole number"},
+		{Topic, "max.message.bytes", "1 MB", "not an integer"},
 		{Topic, "max.message.bytes", "3000000000", "too large for Kafka's type int"},
 		{Topic, "max.message.bytes", "-1", "less than 0"},
 		{Topic, "retention.ms", "-2", "less than -1"},
 		{Topic, "retention.ms", "3000000000", ""},
-		{Topic, "min.cleanable.dirty.ratio", "1.5", "more than 1"},
+		{Topic, "min.cleanable.dirty.ratio", "1.5", "greater than 1"},
 		{Topic, "min.cleanable.dirty.ratio", "0.5f", ""},
 		{Topic, "cleanup.policy", "compact, delete", ""},
 		{Topic, "cleanup.policy", "compacted", "not one of compact, delete"},
 		{Topic, "preallocate", "TRUE", ""},
-		{Topic, "preallocate", "yes", "neither true nor false"},
+		{Topic, "preallocate", "yes", "not true or false"},
 		{Broker, "num.io.threads", "0", "less than 1"},
-		{Broker, "listener.name.external.num.network.threads", "x", "no whole number"},
+		{Broker, "listener.name.external.num.network.threads", "x", "not an integer"},
 		{Broker, "listener.name.external.plain.sasl.jaas.config", "any", ""},
 	} {
 		s, ok := Find(c.scope, c.key)

@@ -34,15 +34,15 @@ func On4(scope Scope, key, value string) (d Difference, ok bool) {
 	is, kept := Find4(scope, key)
 	switch {
 	case successors[key] != "":
-		return Difference{What: "is no longer read: set " + successors[key]}, true
+		return Difference{What: "is no longer used: set " + successors[key]}, true
 	case !known:
 		return Difference{}, false // a plug-in's
 	case !kept:
-		return Difference{What: "is no longer read"}, true
+		return Difference{What: "is no longer used"}, true
 	case was.Validate(value) == "" && is.Validate(value) != "":
-		return Difference{Refused: true, What: "is refused: " + is.Validate(value)}, true
+		return Difference{Refused: true, What: "is rejected: " + is.Validate(value)}, true
 	case key == "metric.reporters" && !strings.Contains(value, JMXReporter):
-		return Difference{What: "switches metrics over JMX off unless it names " + JMXReporter}, true
+		return Difference{What: "disables JMX metrics unless it includes " + JMXReporter}, true
 	default:
 		return Difference{}, false
 	}

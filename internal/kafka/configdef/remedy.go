@@ -19,7 +19,7 @@ const maxName = 249
 func (s Setting) Unreadable(value string) string {
 	why := s.Validate(value)
 	if why == "" && s.Number() && strings.TrimSpace(value) != value {
-		return "a blank before or behind the number"
+		return "whitespace before or after the number"
 	}
 	return why
 }
@@ -31,7 +31,7 @@ func (s Setting) Mend(bootstrap, kind, name, value string) string {
 	if trimmed := strings.TrimSpace(value); s.Number() && s.Validate(trimmed) == "" {
 		return command + " --add-config " + s.Key + "=" + trimmed
 	}
-	return command + " --delete-config " + s.Key + " (or --add-config with the value that was meant)"
+	return command + " --delete-config " + s.Key + " (or --add-config with the intended value)"
 }
 
 // Alter begins a command that changes settings of one entity, or of all by default.

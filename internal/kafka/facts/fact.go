@@ -41,7 +41,7 @@ func (f Fact[T]) Cause() string {
 	case f.known:
 		return ""
 	case f.cause == "":
-		return "never read"
+		return "not polled yet"
 	default:
 		return f.cause
 	}

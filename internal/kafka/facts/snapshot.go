@@ -109,6 +109,12 @@ type Blocking struct {
 	Unknown bool // it could not be ruled out
 	Text    string
 	Fix     string
+	Derived bool // unknown only until another finding is fixed
+}
+
+// Causes are the blocks that an operator has to fix.
+func (p Preflight) Causes() []Blocking {
+	return slices.DeleteFunc(slices.Clone(p.Blocks), func(b Blocking) bool { return b.Derived })
 }
 
 // Holder is /controller. KRaftEpoch is nil when the field is absent (older
@@ -374,7 +380,7 @@ func (s *Snapshot) Mode(n cluster.Node) Fact[cluster.Mode] {
 	case n.Role == cluster.Broker && v.UpdateMetadata && !v.DescribeQuorum:
 		return Known(cluster.ZK, api.Source(), api.Begun())
 	default:
-		return Unknown[cluster.Mode]("its ApiVersions answer fits no mode", api.Source(), api.Begun())
+		return Unknown[cluster.Mode]("its ApiVersions response matches no known mode", api.Source(), api.Begun())
 	}
 }
 
@@ -403,11 +409,11 @@ func (s *Snapshot) Leader(controllers []cluster.Node) Fact[LeaderView] {
 	case len(found) == 1:
 		return Known(found[0], source, begun)
 	case len(found) > 1:
-		return Unknown[LeaderView]("more than one controller says it leads", source, begun)
+		return Unknown[LeaderView]("more than one controller reports that it is the leader", source, begun)
 	case len(causes) > 0:
-		return Unknown[LeaderView]("no controller says it leads; no answer from some: "+strings.Join(causes, "; "), "DescribeQuorum", begun)
+		return Unknown[LeaderView]("no controller reports that it is the leader, and some are unreachable: "+strings.Join(causes, "; "), "DescribeQuorum", begun)
 	default:
-		return Unknown[LeaderView]("no controller says it leads", "DescribeQuorum", begun)
+		return Unknown[LeaderView]("no controller reports that it is the leader", "DescribeQuorum", begun)
 	}
 }
 

@@ -40,11 +40,11 @@ func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Elec
 	}
 	for part := range slices.Chunk(wanted, maxPartitionsPerElection) {
 		if err := e.elect(ctx, client, part); err != nil {
-			return e, fmt.Errorf("elect preferred leaders of %d partitions, %d elected before: %w", len(part), e.Elected, err)
+			return e, fmt.Errorf("elect preferred leaders of %d partitions, after %d were elected: %w", len(part), e.Elected, err)
 		}
 	}
 	if e.refused > 0 {
-		return e, fmt.Errorf("elect preferred leaders: %d of %d partitions refused, such as %w", e.refused, e.refused+e.Elected, e.first)
+		return e, fmt.Errorf("elect preferred leaders: %d of %d partitions failed, such as %w", e.refused, e.refused+e.Elected, e.first)
 	}
 	return e, nil
 }

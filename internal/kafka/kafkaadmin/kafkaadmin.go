@@ -33,7 +33,7 @@ func (c Cluster) ClientOptions() []kgo.Opt {
 func (c Cluster) NewClient() (*kgo.Client, error) {
 	client, err := kgo.NewClient(c.ClientOptions()...)
 	if err != nil {
-		return nil, fmt.Errorf("make admin client for %v: %w", c.Bootstrap, err)
+		return nil, fmt.Errorf("create an admin client for %v: %w", c.Bootstrap, err)
 	}
 	return client, nil
 }

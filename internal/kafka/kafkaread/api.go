@@ -90,7 +90,7 @@ func (n *node) api(ctx context.Context) (API, error) {
 	}
 	// Below version 3 the answer has no room for flags and features.
 	if resp.Version < 3 || len(resp.ApiKeys) == 0 {
-		return API{}, fmt.Errorf("ApiVersions at %s: version %d with %d keys tells no features", n.addr, resp.Version, len(resp.ApiKeys))
+		return API{}, fmt.Errorf("ApiVersions at %s: the version %d response with %d keys has no feature information", n.addr, resp.Version, len(resp.ApiKeys))
 	}
 	return apiOf(resp), nil
 }

@@ -60,7 +60,7 @@ func (b *Brokers) node(addr string) (*node, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
-		return nil, fmt.Errorf("ask %s: closed", addr)
+		return nil, fmt.Errorf("request to %s: the client is closed", addr)
 	}
 	if n, ok := b.nodes[addr]; ok {
 		return n, nil

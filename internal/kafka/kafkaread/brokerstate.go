@@ -29,7 +29,7 @@ func (b *Brokers) Settings(ctx context.Context, host string, port int, id int32)
 		return nil, err
 	}
 	if len(resp.Resources) != 1 {
-		return nil, fmt.Errorf("DescribeConfigs at %s: %d answers to one question", n.addr, len(resp.Resources))
+		return nil, fmt.Errorf("DescribeConfigs at %s: %d results for one resource", n.addr, len(resp.Resources))
 	}
 	answer := resp.Resources[0]
 	if err := codeErr(answer.ErrorCode); err != nil {
@@ -83,7 +83,7 @@ func (b *Brokers) LogDirs(ctx context.Context, host string, port int) ([]LogDir,
 	}
 	if len(resp.Dirs) == 0 {
 		// Before version 3 a refusal is an empty answer.
-		return nil, fmt.Errorf("DescribeLogDirs at %s names no directory", n.addr)
+		return nil, fmt.Errorf("DescribeLogDirs at %s returned no directory", n.addr)
 	}
 	out := make([]LogDir, 0, len(resp.Dirs))
 	for _, d := range resp.Dirs {

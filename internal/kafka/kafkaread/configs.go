@@ -72,7 +72,7 @@ func minISROf(resource kmsg.DescribeConfigsResponseResource) (int, error) {
 		}
 		return value, nil
 	}
-	return 0, errors.New("answer has no min.insync.replicas")
+	return 0, errors.New("the response has no min.insync.replicas")
 }
 
 // Reassignment is one partition whose replicas are being moved.

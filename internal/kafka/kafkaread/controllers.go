@@ -51,7 +51,7 @@ func (c *Controllers) Close() {
 func (c *Controllers) node(id int32) (*node, error) {
 	n, ok := c.nodes[id]
 	if !ok {
-		return nil, fmt.Errorf("controller %d: no address known", id)
+		return nil, fmt.Errorf("controller %d: its address is unknown", id)
 	}
 	return n, nil
 }
@@ -98,7 +98,7 @@ type IdentityError struct {
 
 // Error names both ids and what to correct.
 func (e *IdentityError) Error() string {
-	return fmt.Sprintf("at %s, the address of controller %d in migrations.yaml, controller %d answers: correct host and port of both there, or the DNS entry or port forwarding that leads to the wrong machine",
+	return fmt.Sprintf("%s is the address of controller %d in migrations.yaml, but controller %d responds there: correct the host and port of both controllers, or the DNS entry or port forwarding",
 		e.Addr, e.Want, e.Got)
 }
 
@@ -116,7 +116,7 @@ func quorumOf(resp *kmsg.DescribeQuorumResponse) (facts.Quorum, error) {
 		return facts.Quorum{}, err
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return facts.Quorum{}, errors.New("answer is not about one partition")
+		return facts.Quorum{}, errors.New("the response does not contain exactly one partition")
 	}
 	p := resp.Topics[0].Partitions[0]
 	err := codeErr(p.ErrorCode)

@@ -76,7 +76,7 @@ func first[T any](ctx context.Context, b *Brokers, question func(context.Context
 		case <-ctx.Done():
 			b.unanswered(waiting)
 			for _, addr := range waiting {
-				problems = append(problems, fmt.Errorf("%s has not answered: %w", addr, ctx.Err()))
+				problems = append(problems, fmt.Errorf("%s has not responded: %w", addr, ctx.Err()))
 			}
 			return zero, errors.Join(problems...)
 		}

@@ -79,7 +79,7 @@ func metadataOf(resp *kmsg.MetadataResponse) (facts.Metadata, error) {
 		return facts.Metadata{}, err
 	}
 	if resp.ClusterID == nil {
-		return facts.Metadata{}, errors.New("no cluster id")
+		return facts.Metadata{}, errors.New("no cluster ID")
 	}
 	md := facts.Metadata{ClusterID: *resp.ClusterID}
 	for _, broker := range resp.Brokers {

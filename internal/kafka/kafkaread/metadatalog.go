@@ -38,13 +38,13 @@ type source struct {
 
 // errRestart means that what was read is no longer part of the log, or the
 // snapshot asked for is gone: start with an empty fold.
-var errRestart = errors.New("log changed under the reader")
+var errRestart = errors.New("the metadata log changed during the read")
 
 // moved says that another leader or epoch is current.
 type moved struct{ to source }
 
 func (m *moved) Error() string {
-	return fmt.Sprintf("controller %d leads in epoch %d", m.to.leader, m.to.epoch)
+	return fmt.Sprintf("controller %d is the leader in epoch %d", m.to.leader, m.to.epoch)
 }
 
 // Poll reads on up to the high watermark that the leader named first and
@@ -64,7 +64,7 @@ func (l *Log) Poll(ctx context.Context, leader, epoch int32) (kraftlog.Image, in
 		var other *moved
 		switch {
 		case detour >= detours:
-			return kraftlog.Image{}, 0, fmt.Errorf("metadata log of controller %d: gave up after %d detours: %w", at.leader, detour, err)
+			return kraftlog.Image{}, 0, fmt.Errorf("metadata log of controller %d: gave up after %d redirects: %w", at.leader, detour, err)
 		case errors.As(err, &other):
 			at = other.to
 		case errors.Is(err, errRestart):
@@ -158,14 +158,14 @@ func (n *node) fetch(ctx context.Context, at source, offset int64, lastEpoch int
 		return none, fmt.Errorf("Fetch at %s: %w", n.addr, err)
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return none, fmt.Errorf("Fetch at %s: answer is not about one partition", n.addr)
+		return none, fmt.Errorf("Fetch at %s: the response does not contain exactly one partition", n.addr)
 	}
 	answer := resp.Topics[0].Partitions[0]
 	if err := leaderErr(answer.ErrorCode, at, answer.CurrentLeader.LeaderID, answer.CurrentLeader.LeaderEpoch); err != nil {
 		return none, fmt.Errorf("Fetch at %s: %w", n.addr, err)
 	}
 	if answer.HighWatermark < 0 {
-		return none, fmt.Errorf("Fetch at %s: the leader knows no high watermark yet", n.addr)
+		return none, fmt.Errorf("Fetch at %s: the leader has no high watermark yet", n.addr)
 	}
 	return answer, nil
 }
@@ -182,7 +182,7 @@ func leaderErr(code int16, at source, leader, epoch int32) error {
 		if leader >= 0 && epoch >= at.epoch && to != at {
 			return &moved{to: to}
 		}
-		return fmt.Errorf("%w, and no other leader is named", err)
+		return fmt.Errorf("%w, and the response names no other leader", err)
 	default:
 		return err
 	}

@@ -98,7 +98,7 @@ func TestPollFollowsTheLeader(t *testing.T) {
 		{"a follower names the leader", hint(6, 3002, 9), ""},
 		{"the leader names its own newer epoch", hint(74, 3001, 9), ""},
 		{"an old leader names the new one", hint(74, 3002, 9), ""},
-		{"nobody leads", hint(6, -1, 9), "no other leader is named"},
+		{"nobody leads", hint(6, -1, 9), "no other leader"},
 		{"the leader named has no address", hint(6, 3009, 9), "controller 3009"},
 	}
 	for _, test := range tests {

@@ -102,7 +102,7 @@ func ask[R kmsg.Response](ctx context.Context, n *node, req kmsg.Request) (R, er
 	}
 	typed, ok := resp.(R)
 	if !ok {
-		return zero, fmt.Errorf("%s at %s: answer of type %T", kmsg.NameForKey(req.Key()), n.addr, resp)
+		return zero, fmt.Errorf("%s at %s: unexpected response type %T", kmsg.NameForKey(req.Key()), n.addr, resp)
 	}
 	return typed, nil
 }

@@ -27,7 +27,7 @@ func (n *node) fetchSnapshot(ctx context.Context, at source, endOffset int64, ep
 		content = append(content, piece.Bytes...)
 		switch done := int64(len(content)); {
 		case piece.Size > maxSnapshot:
-			return nil, fmt.Errorf("FetchSnapshot %d-%d at %s: %d bytes are more than %d", endOffset, epoch, n.addr, piece.Size, maxSnapshot)
+			return nil, fmt.Errorf("FetchSnapshot %d-%d at %s: %d bytes exceed the limit of %d", endOffset, epoch, n.addr, piece.Size, maxSnapshot)
 		case done == piece.Size:
 			return content, nil
 		case done > piece.Size, len(piece.Bytes) == 0:
@@ -56,14 +56,14 @@ func (n *node) snapshotPiece(ctx context.Context, at source, endOffset int64, ep
 		return none, err
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return none, errors.New("answer is not about one partition")
+		return none, errors.New("the response does not contain exactly one partition")
 	}
 	piece := resp.Topics[0].Partitions[0]
 	if err := leaderErr(piece.ErrorCode, at, piece.CurrentLeader.LeaderID, piece.CurrentLeader.LeaderEpoch); err != nil {
 		return none, err
 	}
 	if piece.Position != position {
-		return none, fmt.Errorf("asked from byte %d, got from byte %d", position, piece.Position)
+		return none, fmt.Errorf("requested position %d, received position %d", position, piece.Position)
 	}
 	return piece, nil
 }

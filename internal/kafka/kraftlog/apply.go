@@ -94,7 +94,7 @@ func (s *state) brokerConfig(rec record, name, key string, value *string) error 
 	}
 	id, err := strconv.ParseInt(name, 10, 32)
 	if err != nil {
-		return fmt.Errorf("record at offset %d: config of broker %.40q, which is no number", rec.offset, name)
+		return fmt.Errorf("metadata record at offset %d: config of broker %.40q, which is not a number", rec.offset, name)
 	}
 	s.configs.setBroker(int32(id), key, value)
 	return nil
@@ -142,7 +142,7 @@ func (s *state) migrationState(rec record) error {
 	}
 	name, ok := stateName(number)
 	if !ok {
-		return fmt.Errorf("record at offset %d: migration state %d has no name", rec.offset, number)
+		return fmt.Errorf("metadata record at offset %d: unknown migration state %d", rec.offset, number)
 	}
 	s.migration, s.hasMigration = name, true
 	return nil

@@ -88,14 +88,14 @@ func (s *state) changeBroker(rec record) error {
 	case 1:
 		b.Fenced = true
 	default:
-		return fmt.Errorf("record at offset %d: fencing change %d of broker %d has no meaning", rec.offset, fenced, id)
+		return fmt.Errorf("metadata record at offset %d: unknown fencing change %d of broker %d", rec.offset, fenced, id)
 	}
 	switch shutdown {
 	case 0:
 	case 1:
 		b.InControlledShutdown = true
 	default:
-		return fmt.Errorf("record at offset %d: shutdown change %d of broker %d has no meaning", rec.offset, shutdown, id)
+		return fmt.Errorf("metadata record at offset %d: unknown shutdown change %d of broker %d", rec.offset, shutdown, id)
 	}
 	s.brokers[id] = b
 	return nil

@@ -15,7 +15,7 @@ func (s *state) topic(rec record) error {
 		return fmt.Errorf("record at offset %d: topic id %s belongs to another topic", rec.offset, uuidText(id))
 	}
 	if old, ok := s.topics[name]; ok && old.ID != uuidText(id) {
-		return fmt.Errorf("record at offset %d: topic %.80q has the id %s already", rec.offset, name, old.ID)
+		return fmt.Errorf("record at offset %d: topic %.80q already has the ID %s", rec.offset, name, old.ID)
 	}
 	s.names[id] = name
 	s.topics[name] = Topic{ID: uuidText(id), Partitions: map[int32]Partition{}}

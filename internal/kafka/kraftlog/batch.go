@@ -21,7 +21,7 @@ const (
 
 // errTorn means that the bytes end within a batch, which is normal at the end
 // of a Fetch answer and wrong at the end of a snapshot.
-var errTorn = errors.New("bytes end within a batch")
+var errTorn = errors.New("the data ends in the middle of a batch")
 
 // batch is one record batch, checked, its records still encoded.
 type batch struct {
@@ -50,21 +50,21 @@ func nextBatch(b []byte) (batch, []byte, error) {
 	base := int64(binary.BigEndian.Uint64(b))
 	length := int32(binary.BigEndian.Uint32(b[8:]))
 	if base < 0 || length < headerEnd-lengthEnd {
-		return batch{}, nil, fmt.Errorf("batch at offset %d: length %d is impossible", base, length)
+		return batch{}, nil, fmt.Errorf("batch at offset %d: invalid length %d", base, length)
 	}
 	if len(b)-lengthEnd < int(length) {
 		return batch{}, nil, errTorn
 	}
 	raw, rest := b[:lengthEnd+int(length)], b[lengthEnd+int(length):]
 	if magic := raw[16]; magic != 2 {
-		return batch{}, nil, fmt.Errorf("batch at offset %d: format version %d, want 2", base, magic)
+		return batch{}, nil, fmt.Errorf("batch at offset %d: format version %d, expected 2", base, magic)
 	}
 	if want, got := binary.BigEndian.Uint32(raw[17:]), crc32.Checksum(raw[crcStart:], crc32.MakeTable(crc32.Castagnoli)); want != got {
-		return batch{}, nil, fmt.Errorf("batch at offset %d: checksum %08x, header says %08x", base, got, want)
+		return batch{}, nil, fmt.Errorf("batch at offset %d: checksum %08x, but the header has %08x", base, got, want)
 	}
 	attributes := binary.BigEndian.Uint16(raw[21:])
 	if codec := attributes & compressedMask; codec != 0 {
-		return batch{}, nil, fmt.Errorf("batch at offset %d: compressed with codec %d; metadata logs are expected to be plain", base, codec)
+		return batch{}, nil, fmt.Errorf("batch at offset %d: compressed with codec %d, but metadata logs must be uncompressed", base, codec)
 	}
 	return batch{
 		base:    base,
@@ -83,7 +83,7 @@ func (b batch) entries() ([]entry, error) { return b.entriesInto(nil) }
 // entriesInto is entries, reusing the memory of an earlier result.
 func (b batch) entriesInto(buffer []entry) ([]entry, error) {
 	if b.count < 0 || int(b.count) > len(b.records) {
-		return nil, fmt.Errorf("batch at offset %d: says %d records in %d bytes", b.base, b.count, len(b.records))
+		return nil, fmt.Errorf("batch at offset %d: the header claims %d records in %d bytes", b.base, b.count, len(b.records))
 	}
 	r := kbin.Reader{Src: b.records}
 	out := slices.Grow(buffer[:0], int(b.count))
@@ -94,10 +94,10 @@ func (b batch) entriesInto(buffer []entry) ([]entry, error) {
 		delta := body.Varint()
 		e := entry{offset: b.base + int64(i), epoch: b.epoch, control: b.control, key: body.VarintBytes(), value: body.VarintBytes()}
 		if !r.Ok() || !body.Ok() {
-			return nil, fmt.Errorf("record at offset %d: cut off", e.offset)
+			return nil, fmt.Errorf("record at offset %d: truncated", e.offset)
 		}
 		if delta != i {
-			return nil, fmt.Errorf("record at offset %d: says it is number %d of its batch, is number %d", e.offset, delta, i)
+			return nil, fmt.Errorf("record at offset %d: offset delta %d, expected %d", e.offset, delta, i)
 		}
 		out = append(out, e)
 	}

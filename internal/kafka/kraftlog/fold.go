@@ -113,7 +113,7 @@ func (s *state) applySnapshotRecord(e entry, covers int64) error {
 	}
 	switch rec.kind {
 	case typeBeginTransaction, typeEndTransaction, typeAbortTransaction:
-		return fmt.Errorf("record %d: %s has no place in a snapshot", e.offset, typeName(rec.kind))
+		return fmt.Errorf("record %d: %s is not valid in a snapshot", e.offset, typeName(rec.kind))
 	}
 	rec.offset = covers
 	return s.apply(rec)
@@ -184,7 +184,7 @@ func (f *Fold) read(e entry) error {
 	switch rec.kind {
 	case typeBeginTransaction:
 		if f.open {
-			return fmt.Errorf("record at offset %d: transaction begins within another", e.offset)
+			return fmt.Errorf("record at offset %d: nested transaction", e.offset)
 		}
 		f.open = true
 		return nil

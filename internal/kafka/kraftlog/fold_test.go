@@ -273,8 +273,8 @@ func TestFaultsNameTheOffset(t *testing.T) {
 		{"jump in the log", batchOf(5, 4, topic("a", 1)), "jumps from offset 3 to 5"},
 		{"frame version", one(rec{value: []byte{2, 20, 0, 0}}), "frame version 2"},
 		{"record version of a newer Kafka", one(rec{value: noTags(frame(0, 5))}), "RegisterBroker version 5"},
-		{"cut off record", one(rec{value: frame(2, 0)}), "Topic is cut off"},
-		{"bytes too many", one(rec{value: append(noTags(kbin.AppendInt8(frame(21, 0), 1)), 9)}), "ZkMigrationState is cut off or malformed"},
+		{"cut off record", one(rec{value: frame(2, 0)}), "Topic is truncated or"},
+		{"bytes too many", one(rec{value: append(noTags(kbin.AppendInt8(frame(21, 0), 1)), 9)}), "ZkMigrationState is truncated or malformed"},
 		{"state without a name", one(migrationState(9)), "migration state 9"},
 		{"no value", one(rec{}), "no value"},
 		{"fence of an unknown broker", one(nodeRecord(7, 5, 1)), "broker 5, which is not registered"},
@@ -282,8 +282,8 @@ func TestFaultsNameTheOffset(t *testing.T) {
 		{"partition of an unknown topic", one(partition(8, 0, 1, 1, nil, nil)), "does not exist"},
 		{"change of an unknown partition", batchOf(3, 4, topic("a", 1), changePartition(1, 7)), "does not exist"},
 		{"end without a transaction", one(empty(24)), "EndTransaction without"},
-		{"transaction within a transaction", batchOf(3, 4, beginTransaction("x"), beginTransaction("y")), "within another"},
-		{"array longer than the record", one(rec{value: append(frame(3, 0), bytes.Repeat([]byte{0xff}, 24)...)}), "Partition is cut off"},
+		{"transaction within a transaction", batchOf(3, 4, beginTransaction("x"), beginTransaction("y")), "nested transaction"},
+		{"array longer than the record", one(rec{value: append(frame(3, 0), bytes.Repeat([]byte{0xff}, 24)...)}), "Partition is truncated or"},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {

@@ -93,10 +93,10 @@ func decodeFrame(e entry) (record, error) {
 	frame := r.Uvarint()
 	out := record{offset: e.offset, epoch: e.epoch, kind: r.Uvarint(), version: r.Uvarint()}
 	if !r.Ok() {
-		return record{}, fmt.Errorf("record at offset %d: cut off within its frame", e.offset)
+		return record{}, fmt.Errorf("record at offset %d: truncated within its frame", e.offset)
 	}
 	if frame != 1 {
-		return record{}, fmt.Errorf("record at offset %d: frame version %d, want 1", e.offset, frame)
+		return record{}, fmt.Errorf("record at offset %d: frame version %d, expected 1", e.offset, frame)
 	}
 	if newest, known := newestVersion(out.kind); known && out.version > newest {
 		return record{}, fmt.Errorf("record at offset %d: %s version %d, newest known is %d: %w", e.offset, typeName(out.kind), out.version, newest, ErrNewerVersion)
@@ -106,7 +106,7 @@ func decodeFrame(e entry) (record, error) {
 }
 
 func (rec record) cutOff() error {
-	return fmt.Errorf("record at offset %d: %s is cut off or malformed", rec.offset, typeName(rec.kind))
+	return fmt.Errorf("record at offset %d: %s is truncated or malformed", rec.offset, typeName(rec.kind))
 }
 
 // fields reads the flexible fields (KIP-482) of one record. After the first

@@ -135,7 +135,7 @@ func TestStored_RejectsInvalidACLRecordsWithoutBuildingThem(t *testing.T) {
 	cut.value = cut.value[:len(cut.value)-3]
 	for want, records := range map[string][]rec{
 		"offset 3: removal of an ACL that does not exist": {acl(1, 2, "orders", 3, "User:x"), removeACL(1), removeACL(1)},
-		"offset 1: AccessControlEntry is cut off":         {cut},
+		"offset 1: AccessControlEntry is truncated":       {cut},
 	} {
 		log := folder{SegmentName(0): append(elected(0, 1), batchOf(1, 1, records...)...)}.stored(t)
 		for range 2 { // the second answer is cached

@@ -46,7 +46,7 @@ func (e *Entity) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("entity %.80q has no kind that is known", text)
+	return fmt.Errorf("entity %.80q has an unknown type", text)
 }
 
 // Default is the name of the entity that speaks for all without settings of

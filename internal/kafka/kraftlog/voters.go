@@ -32,7 +32,7 @@ type VoterSet struct {
 func ParseDirectoryID(text string) ([16]byte, error) {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || len(raw) != 16 {
-		return [16]byte{}, fmt.Errorf("directory.id %.40q is not an id of Kafka's", text)
+		return [16]byte{}, fmt.Errorf("directory.id %.40q is not a valid Kafka UUID", text)
 	}
 	return [16]byte(raw), nil
 }

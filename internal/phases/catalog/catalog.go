@@ -19,83 +19,83 @@ func All() []Plan { return slices.Clone(plans) }
 // plans is built once, because every decision and status reads it.
 var plans = []Plan{{
 	Name: Software, From: cluster.Initial, To: cluster.Initial, Back: BackFromSoftware, Journey: true, Installs: cluster.Bridge,
-	Work:  "software to 3.9: roll every broker, its protocol version held where it is",
+	Work:  "upgrade to Kafka 3.9: restart every broker and keep its current inter.broker.protocol.version",
 	Enter: beforeMigration,
 	Steps: []Step{findSoftware, canaryTopic, ontoBridge, elect},
 }, {
 	Name: Protocol, From: cluster.Initial, To: cluster.Initial, Confirm: true, Journey: true,
-	Work:  "protocol version to 3.9: roll every broker; the former software cannot run after it",
+	Work:  "raise inter.broker.protocol.version to 3.9: restart every broker; the previous Kafka version cannot run afterward",
 	Enter: and(beforeMigration, gates.OnBridge),
 	Steps: []Step{canaryTopic, raiseProtocol, elect},
 }, {
 	Name: "initial", From: cluster.Initial, To: cluster.Initial, Back: "back-to-initial", Installs: cluster.Bridge,
-	Work:  "provision controllers: save znodes and files; write, format and start all controllers with the migration flag",
+	Work:  "provision the controllers: back up znodes and properties files, then configure, format and start all controllers with migration enabled",
 	Enter: and(healthy, gates.BrokersZK, gates.HolderBroker, gates.Preflight, gates.PreflightUse, gates.NoMigration, gates.SameIBP, gates.FoldersFree, gates.ControllersOff, gates.NothingDeleting),
 	Steps: []Step{findSoftware, canaryTopic, backup, provision},
 }, {
 	Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial", Installs: cluster.Bridge,
-	Work:  "enter migration mode: roll every broker, the holder of /controller last; then Kafka copies the metadata",
+	Work:  "enter migration mode: restart every broker, the ZooKeeper-mode controller last; Kafka then migrates the metadata",
 	Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed),
 	Steps: []Step{findSoftware, intoMigration, copied, elect, soakBegin, drill, soakEnd},
 }, {
 	Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",
-	Work:  "migrate brokers: roll every broker to KRaft",
+	Work:  "migrate the brokers: restart every broker in KRaft mode",
 	Enter: and(healthy, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity, gates.Rehearsed, gates.ClientsServed),
 	Steps: []Step{intoKRaft, elect},
 }, {
 	Name: "dual-write", From: cluster.Hybrid, To: cluster.DualWrite, Back: "back-to-load",
-	Work:  "soak and drill: a required healthy time with deliberate controller failovers inside",
+	Work:  "soak and drills: the cluster must stay healthy for the required time and survive deliberate controller failovers",
 	Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.ClientsServed),
 	Steps: []Step{soakBegin, drill, soakEnd},
 }, {
 	Name: "finalize", From: cluster.DualWrite, To: cluster.Finalize, Confirm: true,
-	Work:  "finalize: roll the controllers without the flag, the active one last",
+	Work:  "finalize: restart the controllers with migration disabled, the active controller last",
 	Enter: and(healthy, gates.AllKRaft, gates.IDsEmpty, gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.Parity, gates.CanaryHealthy, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered),
 	Steps: []Step{withoutFlag, canaryRemove},
 }, {
 	Name: MetadataVersion, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true,
-	Work:  "metadata version to 3.9: no restart",
+	Work:  "raise metadata.version to 3.9, without restarts",
 	Enter: afterMigration,
 	Steps: []Step{raise},
 }, {
 	Name: Upgrade, From: cluster.Finalize, To: cluster.Finalize, Back: BackFromUpgrade, Journey: true, Installs: cluster.Series4,
-	Work:  "software to 4.x: roll the controllers, the active one last, then every broker",
+	Work:  "upgrade to Kafka 4.x: restart the controllers, the active controller last, and then every broker",
 	Enter: and(afterMigration, gates.TakenBy4),
 	Steps: []Step{findSoftware, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
 }, {
 	Name: Features, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-	Work:  "metadata version and features of 4.x: no restart; 3.9 cannot run after it",
+	Work:  "raise metadata.version and the feature levels to 4.x, without restarts; Kafka 3.9 cannot run afterward",
 	Enter: afterMigration,
 	Steps: []Step{raise},
 }, {
 	Name: DynamicQuorum, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-	Work:  "static to dynamic quorum: roll the controllers; brokers get their file and no restart",
+	Work:  "convert the quorum from static to dynamic: restart the controllers, and update the brokers' properties files without a restart",
 	Enter: afterMigration,
 	Steps: []Step{canaryTopic, raise, controllersFindQuorum, brokersFindQuorum, canaryRemove},
 }, {
 	Name: Retire, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
-	Work:  "retire ZooKeeper once nobody speaks to it: a last backup, zookeeper.* out of every file, its servers stopped",
+	Work:  "decommission ZooKeeper when it has no more clients: take a final backup, remove zookeeper.* from every properties file, and stop the servers",
 	Enter: and(afterMigration, gates.ZooKeeperUnused),
 	Steps: []Step{lastBackup, dropZooKeeper, stopZooKeeper},
 }, {
 	Name: BackFromSoftware, From: cluster.Initial, To: cluster.Initial, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Bridge,
-	Work:  "back to the software of the beginning: roll the brokers that have 3.9",
+	Work:  "revert to the original Kafka version: restart the brokers that run 3.9",
 	Steps: []Step{offBridge},
 }, {
 	Name: BackFromUpgrade, From: cluster.Finalize, To: cluster.Finalize, OnDemand: true, Confirm: true, Journey: true, Installs: cluster.Series4,
-	Work:  "back to 3.9: roll the brokers that have 4.x, then such controllers",
+	Work:  "revert to Kafka 3.9: restart the brokers that run 4.x, and then the controllers that run 4.x",
 	Steps: []Step{brokersOff4, settle, controllersOff4},
 }, {
 	Name: "back-to-load", From: cluster.DualWrite, To: cluster.Load, OnDemand: true, Confirm: true,
-	Work:  "back to load: roll the KRaft brokers back into migration mode",
+	Work:  "revert to load: restart the KRaft brokers in migration mode",
 	Steps: []Step{flagBack, backToMigration},
 }, {
 	Name: "back-to-initial", From: cluster.DualWrite, To: cluster.Initial, OnDemand: true, Confirm: true, Installs: cluster.Bridge,
-	Work:  "back to ZooKeeper: stop the controllers for good, give /controller back, roll the brokers to their original files",
+	Work:  "revert to ZooKeeper: stop the controllers permanently, release /controller, and restart the brokers with their original properties files",
 	Steps: []Step{flagBack, backToMigration, drain, stopControllers, compare, znodes, follow, backToZooKeeper},
 }, {
 	Name: "drill", From: cluster.DualWrite, To: cluster.DualWrite, OnDemand: true,
-	Work:  "drill: one more controller failover, for a person who wants to see it",
+	Work:  "drill: one additional controller failover, on request",
 	Steps: []Step{drill},
 }}
 

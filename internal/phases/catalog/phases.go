@@ -20,34 +20,34 @@ type Phase struct {
 func Phases() []Phase {
 	return []Phase{{
 		Phase:   cluster.Initial,
-		Where:   "all brokers in ZooKeeper mode, controllers up or not",
+		Where:   "all brokers are in ZooKeeper mode; the controllers may or may not be running",
 		Done:    []string{gates.ClusterID, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh},
-		WayBack: "stop the controllers, delete /migration",
-		Rest:    "yes, with the controllers up",
+		WayBack: "stop the controllers and delete /migration",
+		Rest:    "yes, with the controllers running",
 	}, {
 		Phase:   cluster.Load,
-		Where:   "some or all brokers in migration mode, none in KRaft mode; copy done or not",
+		Where:   "some or all brokers are in migration mode and none is in KRaft mode; the metadata migration may or may not be complete",
 		Done:    []string{gates.ClusterID, gates.QuorumFormed, gates.BrokersRegistered, gates.StateMigration, gates.HolderKRaft, gates.FlagOn, gates.DualWrite, gates.MetadataWrite, gates.Parity},
-		WayBack: "stop the controllers, delete /controller and /migration, roll the brokers once",
-		Rest:    "yes, when complete",
+		WayBack: "stop the controllers, delete /controller and /migration, and restart the brokers once",
+		Rest:    "yes, after the plan is complete",
 	}, {
 		Phase:   cluster.Hybrid,
-		Where:   "some brokers in KRaft mode, some not",
+		Where:   "some, but not all, brokers are in KRaft mode",
 		Done:    []string{gates.AllKRaft, gates.IDsEmpty, gates.StateMigration, gates.DualWrite, gates.NoOffline},
-		WayBack: "roll the KRaft brokers back into migration mode, then as from load",
-		Rest:    "no: only while the roll takes; pause works and warns",
+		WayBack: "restart the KRaft brokers in migration mode, then continue as from load",
+		Rest:    "no, only for the duration of the rolling restart; pausing is possible and shows a warning",
 	}, {
 		Phase:   cluster.DualWrite,
-		Where:   "all brokers in KRaft mode, state MIGRATION",
+		Where:   "all brokers are in KRaft mode, and ZkMigrationState is MIGRATION",
 		Done:    []string{gates.AllKRaft, gates.IDsEmpty, gates.StateMigration, gates.FlagOn, gates.SoakWhole, gates.DrillPassed, gates.WayBack, gates.LostUnregistered},
-		WayBack: "two rolls: back into migration mode, then as from load",
+		WayBack: "two rolling restarts: first into migration mode, then continue as from load",
 		Rest:    "yes",
 	}, {
 		Phase:   cluster.Finalize,
 		Where:   "POST_MIGRATION",
 		Done:    []string{gates.ClusterID, gates.PostMigration, gates.FlagOff, gates.QuorumFormed, gates.AllKRaft, gates.MigrationStill},
 		WayBack: "none: POST_MIGRATION is the point of no return",
-		Rest:    "the end",
+		Rest:    "yes, this is the final phase",
 	}}
 }
 

@@ -25,56 +25,56 @@ const nothingToUndo = "nothing to undo"
 // The steps forward.
 var (
 	canaryTopic = Step{Step: plan.Step{ID: "canary-topic", Kind: plan.CanaryTopic, Undo: "delete the topic"}}
-	backup      = Step{Step: plan.Step{ID: "backup", Kind: plan.Backup, Sentence: "save every znode and every properties file",
-		Actions: []plan.Action{{ID: "save-znodes", Kind: plan.SaveZnodes}}, Undo: "nothing to undo: only reads"}}
+	backup      = Step{Step: plan.Step{ID: "backup", Kind: plan.Backup, Sentence: "back up all znodes and properties files",
+		Actions: []plan.Action{{ID: "save-znodes", Kind: plan.SaveZnodes}}, Undo: "nothing to undo: this step only reads"}}
 	provision = Step{Step: plan.Step{ID: "provision", Kind: plan.Provision, Mode: cluster.KRaftMigrating,
 		Before: []string{gates.BrokersZK, gates.HolderBroker, gates.NoMigration, gates.FoldersFree, gates.ControllersOff},
 		Done:   []string{gates.Running, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.NoFatal},
-		Undo:   "stop the controllers, archive their folders, delete /migration"}}
+		Undo:   "stop the controllers, archive their log directories, and delete /migration"}}
 
 	intoMigration = roll("roll", cluster.Broker, cluster.ZKMigrating, plan.ZooKeeperCtlLast,
 		and(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.QuorumFormed, gates.FlagOn),
-		"stop, write the saved file back, start; the broker never followed KRaft before the copy")
-	copied = Step{Step: plan.Step{ID: "copy", Kind: plan.Copy, Sentence: "wait until Kafka has copied the metadata and writes both stores",
+		"stop the broker, restore its saved properties file, and start it; before the metadata migration it has never followed a KRaft controller")
+	copied = Step{Step: plan.Step{ID: "copy", Kind: plan.Copy, Sentence: "wait until Kafka has migrated the metadata and dual write has started",
 		Done: []string{gates.BrokersRegistered, gates.StateMigration, gates.HolderKRaft, gates.DualWrite, gates.MetadataWrite, gates.Parity},
-		Undo: "drain, stop the controllers, delete /controller and /migration, roll once"}}
+		Undo: "wait for dual write to catch up, stop the controllers, delete /controller and /migration, and restart the brokers once"}}
 	intoKRaft = roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, and(and(beforeBroker, gates.ClientsServed), dualWriting...),
-		"stop, write the migration-mode file back, start (keep the flag on this first roll back)")
-	elect = Step{Step: plan.Step{ID: "elect", Kind: plan.Elect, Sentence: "elect the preferred leaders again where the cluster had them",
+		"stop the broker, restore its migration-mode properties file, and start it (migration stays enabled during this first rolling restart)")
+	elect = Step{Step: plan.Step{ID: "elect", Kind: plan.Elect, Sentence: "elect the preferred leader for each partition that had it before",
 		Actions: []plan.Action{{ID: "elect-preferred", Kind: plan.ElectPreferred}}, Done: []string{gates.NoOffline, gates.PreferredLed},
-		Undo: "nothing to undo: leaders move by themselves"}}
+		Undo: "nothing to undo: leadership moves automatically"}}
 
-	soakBegin = Step{Step: plan.Step{ID: "soak-begin", Kind: plan.SoakBegin, Sentence: "begin the soak: all soak gates hold", Done: Soak(), Undo: nothingToUndo}}
+	soakBegin = Step{Step: plan.Step{ID: "soak-begin", Kind: plan.SoakBegin, Sentence: "start the soak when all soak gates pass", Done: Soak(), Undo: nothingToUndo}}
 	drill     = Step{Step: plan.Step{ID: "drill", Kind: plan.DrillStep,
 		Before: and(dualWriting, gates.QuorumFormed, gates.Ensemble, gates.NoOffline),
 		Done:   []string{gates.QuorumFormed, gates.StateMigration, gates.HolderKRaft, gates.DualWrite, gates.FlagOn},
-		Undo:   "the stopped controller is started again in any case"}}
+		Undo:   "the stopped controller is always started again"}}
 	soakEnd = Step{Step: plan.Step{ID: "soak-end", Kind: plan.SoakEnd, Done: Soak(), Undo: nothingToUndo}}
 
 	withoutFlag = roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast,
 		and(beforeRestart, gates.ClientsServed, gates.QuorumFormed, gates.QuorumHeadroom, gates.AllKRaft, gates.IDsEmpty, gates.LostUnregistered),
-		"only while the state is MIGRATION: stop, put the flag back, start; never touch the leader")
+		"only while ZkMigrationState is MIGRATION: stop the controller, enable migration again, and start it; never restart the active controller")
 	canaryRemove = Step{Step: plan.Step{ID: "canary-remove", Kind: plan.CanaryRemove, Before: []string{gates.PostMigration, gates.FlagOff}, Undo: nothingToUndo}}
 )
 
 // The steps of the ways back.
 var (
 	flagBack = Step{Step: plan.Step{ID: FlagBack, Kind: plan.FlagBack, Mode: cluster.KRaftMigrating,
-		Before: []string{gates.QuorumFormed, gates.QuorumHeadroom, gates.StateMigration}, Undo: "the plan finalize"}, Role: cluster.Controller}
-	backToMigration = roll(BackToMigration, cluster.Broker, cluster.ZKMigrating, plan.NoRule, and(beforeBroker, dualWriting...), "forward again: the plan hybrid")
-	drain           = Step{Step: plan.Step{ID: Drain, Kind: plan.Drain, Sentence: "wait until both stores agree and dual write has caught up with the last change that matters",
+		Before: []string{gates.QuorumFormed, gates.QuorumHeadroom, gates.StateMigration}, Undo: "run the plan finalize"}, Role: cluster.Controller}
+	backToMigration = roll(BackToMigration, cluster.Broker, cluster.ZKMigrating, plan.NoRule, and(beforeBroker, dualWriting...), "run the plan hybrid again")
+	drain           = Step{Step: plan.Step{ID: Drain, Kind: plan.Drain, Sentence: "wait until dual write has caught up with the last metadata change and ZooKeeper matches the KRaft metadata log",
 		Done: []string{gates.QuorumFormed, gates.StateMigration, gates.Parity, gates.Drained, gates.DualWrite}, Undo: nothingToUndo}}
-	stopControllers = Step{Step: plan.Step{ID: StopControllers, Kind: plan.StopControllers, Undo: "start the controllers again: their folders are kept aside", Done: []string{gates.ControllersDown}}}
-	compare         = Step{Step: plan.Step{ID: Compare, Kind: plan.Compare, Sentence: "compare what the metadata log held with ZooKeeper, all controllers down",
-		Done: []string{gates.ControllersDown, gates.StoresAgree}, Undo: "start the controllers, wait for dual write, and repeat"}}
+	stopControllers = Step{Step: plan.Step{ID: StopControllers, Kind: plan.StopControllers, Undo: "move the archived log directories back and start the controllers", Done: []string{gates.ControllersDown}}}
+	compare         = Step{Step: plan.Step{ID: Compare, Kind: plan.Compare, Sentence: "with all controllers stopped, compare ZooKeeper with the last state of the KRaft metadata log",
+		Done: []string{gates.ControllersDown, gates.StoresAgree}, Undo: "start the controllers, wait for dual write to resume, and repeat the revert"}}
 	znodes = Step{Step: plan.Step{ID: Znodes, Kind: plan.Znodes,
-		Sentence: "in one transaction: /controller_epoch checked, or raised where an election would be refused; /controller (if a KRaft id holds it) and /migration deleted, their contents saved first",
+		Sentence: "in one ZooKeeper transaction: check /controller_epoch and raise it if an election would be rejected, and delete /controller (if a KRaft controller holds it) and /migration; their contents are backed up first",
 		Before:   []string{gates.ControllersDown}, Actions: []plan.Action{{ID: "revert-znodes", Kind: plan.RevertZnodes}},
-		Done: []string{gates.NoMigration, gates.HolderBroker}, Undo: "none: from here the way leads back to ZooKeeper"}}
-	follow = Step{Step: plan.Step{ID: Follow, Kind: plan.Follow, Sentence: "wait until a broker holds /controller and every broker follows it; the controllerless window ends here",
+		Done: []string{gates.NoMigration, gates.HolderBroker}, Undo: "none: from this step on, the revert must continue to ZooKeeper mode"}}
+	follow = Step{Step: plan.Step{ID: Follow, Kind: plan.Follow, Sentence: "wait until a broker is the controller and every broker follows it; this ends the period without a controller",
 		Done: []string{gates.HolderBroker, gates.Follows, gates.NoOffline}, Undo: "nothing to undo: a broker is the controller"}}
 	backToZooKeeper = roll(BackToZooKeeper, cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast,
-		and(beforeBroker, gates.ControllersDown, gates.HolderBroker, gates.NoMigration), "forward again: the plan load")
+		and(beforeBroker, gates.ControllersDown, gates.HolderBroker, gates.NoMigration), "run the plan load again")
 )
 
 // Soak are the gates that hold while a soak counts.

@@ -1,41 +1,34 @@
 package catalog
 
-// Title names the work of a plan for people. Its own name stays in commands and the API.
+// Title is the heading of a plan. A plan that leads to a phase has that phase's name, so
+// that a phase has one name everywhere.
 func Title(name string) string {
 	switch name {
-	case "initial":
-		return "Prepare"
-	case "load":
-		return "Copy"
-	case "hybrid":
-		return "Move brokers"
-	case "dual-write":
-		return "Prove"
-	case "finalize":
-		return "Leave ZooKeeper"
 	case "back-to-load":
-		return "Back to copying"
+		return "revert to load"
 	case "back-to-initial":
-		return "Back to ZooKeeper"
-	case Software:
-		return "Kafka 3.9"
-	case Protocol:
-		return "Raise the protocol"
-	case MetadataVersion:
-		return "Raise the metadata version"
-	case Upgrade:
-		return "Kafka 4"
-	case Features:
-		return "Raise features"
-	case DynamicQuorum:
-		return "Dynamic quorum"
-	case Retire:
-		return "Stop ZooKeeper"
+		return "revert to initial"
 	case BackFromSoftware, BackFromUpgrade:
-		return "Back to the former software"
-	case "drill":
-		return "Drill"
+		return "revert to the previous Kafka version"
 	default:
 		return name
 	}
+}
+
+// Summary describes a plan in a few words, to be shown next to its name.
+func Summary(name string) string {
+	return map[string]string{
+		"initial":       "Provision the controllers",
+		"load":          "Migrate the metadata",
+		"hybrid":        "Move the brokers to KRaft",
+		"dual-write":    "Soak and run drills",
+		"finalize":      "Stop writing to ZooKeeper",
+		Software:        "Upgrade to Kafka 3.9",
+		Protocol:        "Raise the protocol version",
+		MetadataVersion: "Raise the metadata version",
+		Upgrade:         "Upgrade to Kafka 4",
+		Features:        "Raise the feature levels",
+		DynamicQuorum:   "Make the quorum dynamic",
+		Retire:          "Decommission ZooKeeper",
+	}[name]
 }

@@ -28,38 +28,38 @@ var (
 	beforeVoter     = and(beforeRestart, gates.ClientsServed, gates.QuorumFormed, gates.QuorumHeadroom)
 )
 
-const undoSoftware = "`migrator revert --to software`: stop, put the former software back, start"
+const undoSoftware = "`migrator revert --to software` stops the node, reinstalls the previous Kafka version, and starts it"
 
 // Their steps.
 var (
-	findSoftware = Step{Step: plan.Step{ID: FindSoftware, Kind: plan.Check, Undo: "nothing to undo: only looks"}}
+	findSoftware = Step{Step: plan.Step{ID: FindSoftware, Kind: plan.Check, Undo: "nothing to undo: this step only checks"}}
 
 	ontoBridge    = editing(configgen.PinProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, and(onZooKeeper, gates.ClientsServed), undoSoftware))
-	offBridge     = roll("back", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, onZooKeeper, "forward again: the plan software")
+	offBridge     = roll("back", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, onZooKeeper, "run the plan software again")
 	raiseProtocol = editing(configgen.RaiseProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, and(onZooKeeper, gates.ClientsServed),
-		"none: Kafka knows no way down from a protocol version"))
+		"none: Kafka cannot lower inter.broker.protocol.version"))
 
 	controllersOnto4 = editing(configgen.ForKafka4, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeVoter, gates.TakenBy4), undoSoftware))
 	brokersOnto4     = editing(configgen.ForKafka4, roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.TakenBy4), undoSoftware))
 	// settle parts two rolls: batches that stand side by side may overtake each other.
-	settle = Step{Step: plan.Step{ID: "settle", Kind: plan.Check, Sentence: "see that every partition has a leader before the other role restarts",
+	settle = Step{Step: plan.Step{ID: "settle", Kind: plan.Check, Sentence: "check that every partition has a leader before the nodes of the other role restart",
 		Done: []string{gates.NoOffline}, Undo: nothingToUndo}}
-	brokersOff4 = roll("back", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.QuorumHeadroom), "forward again: the plan upgrade")
+	brokersOff4 = roll("back", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.QuorumHeadroom), "run the plan upgrade again")
 	// The quorum need not be whole: the controller that died of its new software goes first.
-	controllersOff4 = roll("back", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeRestart, gates.QuorumHeadroom), "forward again: the plan upgrade")
+	controllersOff4 = roll("back", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeRestart, gates.QuorumHeadroom), "run the plan upgrade again")
 
 	raise = Step{Step: plan.Step{ID: "raise", Kind: plan.Raise, Before: []string{gates.QuorumFormed, gates.NoOtherDown},
-		Done: []string{gates.FeaturesRaised, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "none: Kafka does not lower it"}}
-	controllersFindQuorum = editing(configgen.FindQuorum, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, beforeVoter, "stop, write the saved file back, start; the quorum stays dynamic"))
+		Done: []string{gates.FeaturesRaised, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "none: Kafka cannot lower a feature level"}}
+	controllersFindQuorum = editing(configgen.FindQuorum, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, beforeVoter, "stop the controller, restore its saved properties file, and start it; the quorum stays dynamic"))
 	brokersFindQuorum     = Step{Role: cluster.Broker, Edit: configgen.FindQuorum, Step: plan.Step{ID: "broker-files", Kind: plan.Edit,
-		Sentence: "tell the brokers' files where to find the quorum; it counts from each one's next start", Done: []string{gates.BatchFile}, Undo: "write the saved files back"}}
+		Sentence: "write the quorum's bootstrap servers to the brokers' properties files; the change takes effect at each broker's next restart", Done: []string{gates.BatchFile}, Undo: "restore the saved properties files"}}
 
-	lastBackup = Step{Step: plan.Step{ID: LastBackup, Kind: plan.Backup, Sentence: "save every znode a last time, into the service's data folder",
-		Actions: []plan.Action{{ID: LastBackup, Kind: plan.LastBackup}}, Undo: "nothing to undo: only reads"}}
+	lastBackup = Step{Step: plan.Step{ID: LastBackup, Kind: plan.Backup, Sentence: "take a final backup of all znodes, in the service's data directory",
+		Actions: []plan.Action{{ID: LastBackup, Kind: plan.LastBackup}}, Undo: "nothing to undo: this step only reads"}}
 	dropZooKeeper = Step{Edit: configgen.DropZooKeeper, Step: plan.Step{ID: "files", Kind: plan.Edit,
-		Sentence: "take zookeeper.* out of the files that still have it; no restart", Done: []string{gates.BatchFile}, Undo: "write the saved files back"}}
+		Sentence: "remove zookeeper.* from the properties files that still contain it, without restarts", Done: []string{gates.BatchFile}, Undo: "restore the saved properties files"}}
 	stopZooKeeper = Step{Step: plan.Step{ID: "stop-zookeeper", Kind: plan.Retire, Before: []string{gates.ZooKeeperUnused},
-		Done: []string{gates.ZooKeeperOff, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "start its servers by hand: their data stays"}}
+		Done: []string{gates.ZooKeeperOff, gates.QuorumFormed, gates.AllKRaft, gates.NoOffline}, Undo: "start the ZooKeeper servers manually; their data is kept"}}
 )
 
 // Steps that a cluster may not need, by their ids.
@@ -86,12 +86,12 @@ func Downgrade(at cluster.Phase) Plan {
 // Elsewhere is what people still have to change when ZooKeeper is gone.
 func Elsewhere() []string {
 	return []string{
-		"Tools that read znodes (Cruise Control, Burrow, CMAK, lag exporters) need the brokers' addresses instead.",
-		"Tools that ask a broker for the controller get a random broker. `kafka-metadata-quorum.sh describe --status` names the real one.",
-		"Scripts with `--zookeeper` or `zookeeper-shell.sh` need `--bootstrap-server`.",
-		"Units with `Requires=` or `After=` ZooKeeper, the `Client` section of JAAS files, and the templates of configuration management still name it.",
-		"`ActiveControllerCount`, `OfflinePartitionsCount` and the rest of `kafka.controller:type=KafkaController` come from the controllers, no longer from brokers.",
-		"`SessionExpireListener` and `ZooKeeperRequestLatencyMs` are gone. Watch `FencedBrokerCount`, `TimedOutBrokerHeartbeatCount` and `MetadataErrorCount` on controllers, " +
+		"Tools that read znodes (Cruise Control, Burrow, CMAK, lag exporters) must be configured with broker addresses instead.",
+		"Tools that query a broker for the controller now get a random broker. `kafka-metadata-quorum.sh describe --status` shows the active controller.",
+		"Scripts that use `--zookeeper` or `zookeeper-shell.sh` must use `--bootstrap-server`.",
+		"Remove ZooKeeper from `Requires=` and `After=` in systemd units, from the `Client` section of JAAS files, and from configuration management templates.",
+		"`ActiveControllerCount`, `OfflinePartitionsCount` and the other `kafka.controller:type=KafkaController` metrics now come from the controllers instead of the brokers.",
+		"The `SessionExpireListener` and `ZooKeeperRequestLatencyMs` metrics no longer exist. Monitor `FencedBrokerCount`, `TimedOutBrokerHeartbeatCount` and `MetadataErrorCount` on the controllers, " +
 			"`current-leader` and `commit-latency-avg` of `kafka.server:type=raft-metrics`, and `last-applied-record-lag-ms` of `kafka.server:type=broker-metadata-metrics`.",
 	}
 }

@@ -39,12 +39,12 @@ func aged[T any](v *View, f facts.Fact[T], rule ageRule) facts.Fact[T] {
 	age := v.Now.Sub(f.Begun())
 	switch {
 	case age > rule.limit:
-		return facts.Unknown[T](fmt.Sprintf("read %s ago, and counts for %s only", humanize.Duration(age), humanize.Duration(rule.limit)), f.Source(), f.Begun())
+		return facts.Unknown[T](fmt.Sprintf("read %s ago, but valid for only %s", humanize.Duration(age), humanize.Duration(rule.limit)), f.Source(), f.Begun())
 	case -age > rule.limit:
 		// The clock was set back; such a fact would count for ever.
 		return facts.Unknown[T](fmt.Sprintf("read %s in the future", humanize.Duration(-age)), f.Source(), f.Begun())
 	case rule.afterEffect && v.Step != nil && f.Begun().Before(v.Step.NotBefore):
-		return facts.Unknown[T](fmt.Sprintf("read %s before the step's last action ended", humanize.Duration(v.Step.NotBefore.Sub(f.Begun()))), f.Source(), f.Begun())
+		return facts.Unknown[T](fmt.Sprintf("read %s before the step's last action finished", humanize.Duration(v.Step.NotBefore.Sub(f.Begun()))), f.Source(), f.Begun())
 	default:
 		return f
 	}

@@ -50,9 +50,9 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	begun := s.ZKTopics.Begun()
 	if !ok || begun.Before(since) || !begun.After(a.scan) {
 		if a.scan.IsZero() {
-			a.Reason, a.ToDo = "the scan of ZooKeeper has not ended", "Ask again; if it stays so, look whether ZooKeeper answers."
+			a.Reason, a.ToDo = "the ZooKeeper scan has not finished", "Repeat the command. If this persists, check that ZooKeeper is reachable."
 			if !ok {
-				a.Reason += ": " + sanitize.Line(s.ZKTopics.Cause())
+				a.Reason += ": " + sanitize.Cause(s.ZKTopics.Cause())
 			}
 		}
 		return a, false
@@ -62,8 +62,8 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	found := Compare(scan, lg.Image, deleting, canary, a.last)
 	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found}
 	if !scan.Settings.Known() {
-		next.Reason = "configs, quotas and ACLs in ZooKeeper could not be read: " + sanitize.Line(scan.Settings.Cause())
-		next.ToDo = "Make them readable: gate parity does not pass without them."
+		next.Reason = "the configs, quotas and ACLs in ZooKeeper could not be read: " + sanitize.Cause(scan.Settings.Cause())
+		next.ToDo = "Make them readable. The parity gate cannot pass without them."
 	}
 	if len(next.Differences) == 0 {
 		next.Agree = next.Reason == ""
@@ -77,8 +77,8 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	if !a.scan.IsZero() && begun.Sub(a.scan) < parityLook {
 		return a, false // too close to the last one to confirm anything
 	}
-	next.Reason = "the stores differ in something else at each look: changes are under way"
-	next.ToDo = "Ask again when fewer things change."
+	next.Reason = "every scan finds different differences, so the metadata is changing"
+	next.ToDo = "Repeat the command when there are fewer metadata changes."
 	return next, false
 }
 
@@ -86,20 +86,20 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 func incomparable(s facts.Snapshot) (why, todo string) {
 	m, ok := s.Migration.Get()
 	if !ok {
-		return "ZooKeeper could not be read: " + sanitize.Line(s.Migration.Cause()), "Make it answer, and ask again."
+		return "ZooKeeper could not be read: " + sanitize.Cause(s.Migration.Cause()), "Make sure that ZooKeeper is reachable, then repeat the command."
 	}
 	lg, okLog := s.Log.Get()
 	if okLog && lg.Image.State == cluster.StatePostMigration {
-		return "there is nothing to compare any more: the migration is finalized, and Kafka writes to the metadata log only", "Nothing."
+		return "there is nothing to compare: the migration is finalized, and Kafka writes only to the metadata log", "Nothing."
 	}
 	if !m.Present || m.Offset == nil || okLog && lg.Image.State != cluster.StateMigration {
-		return "there is nothing to compare yet: the metadata was not copied to the metadata log", "Ask again when phase load is complete."
+		return "there is nothing to compare yet: the metadata has not been migrated to the metadata log", "Repeat the command when phase load is complete."
 	}
 	if !okLog {
-		return "the metadata log could not be read: " + sanitize.Line(s.Log.Cause()), "Look at the controllers, and ask again when one leads."
+		return "the metadata log could not be read: " + sanitize.Cause(s.Log.Cause()), "Check the controllers, and repeat the command when there is an active controller."
 	}
 	if !s.Deleting.Known() {
-		return "/admin/delete_topics could not be read: " + sanitize.Line(s.Deleting.Cause()), "Make it readable, and ask again."
+		return "/admin/delete_topics could not be read: " + sanitize.Cause(s.Deleting.Cause()), "Make the znode readable, then repeat the command."
 	}
 	return "", ""
 }

@@ -24,14 +24,14 @@ func TestAnAuditConfirmsDifferencesWithASecondScan(t *testing.T) {
 		says  string // in the reason or a difference
 	}{
 		{"both agree", []facts.Snapshot{at(0).Snapshot}, true, true, ""},
-		{"a scan from before the question does not count", []facts.Snapshot{at(-time.Second).Snapshot}, false, false, "has not ended"},
+		{"a scan from before the question does not count", []facts.Snapshot{at(-time.Second).Snapshot}, false, false, "has not finished"},
 		{"one look confirms nothing", []facts.Snapshot{ghost(at(0), "a")}, false, false, "topic a"},
 		{"the same at a second look", []facts.Snapshot{ghost(at(0), "a"), ghost(at(2*time.Second), "a")}, true, false, "topic a is only in ZooKeeper"},
 		{"it had only been under way", []facts.Snapshot{ghost(at(0), "a"), at(2 * time.Second).Snapshot}, true, true, ""},
-		{"another one each time", []facts.Snapshot{ghost(at(0), "a"), ghost(at(2*time.Second), "b")}, false, false, "changes are under way"},
-		{"two looks too close together", []facts.Snapshot{ghost(at(0), "a"), ghost(at(200*time.Millisecond), "a")}, false, false, "changes are under way"},
+		{"another one each time", []facts.Snapshot{ghost(at(0), "a"), ghost(at(2*time.Second), "b")}, false, false, "metadata is changing"},
+		{"two looks too close together", []facts.Snapshot{ghost(at(0), "a"), ghost(at(200*time.Millisecond), "a")}, false, false, "metadata is changing"},
 		{"before the copy", []facts.Snapshot{provisioned(moment).Snapshot}, true, false, "nothing to compare yet"},
-		{"after finalize", []facts.Snapshot{finalized(moment).Snapshot}, true, false, "nothing to compare any more"},
+		{"after finalize", []facts.Snapshot{finalized(moment).Snapshot}, true, false, "nothing to compare"},
 		{"nobody leads", []facts.Snapshot{func() facts.Snapshot { s := at(0).Snapshot; s.Log = unknown[facts.Log](); return s }()}, true, false, "metadata log could not be read"},
 		{"users may not be read", []facts.Snapshot{func() facts.Snapshot {
 			v := at(0)

@@ -12,10 +12,10 @@ import (
 )
 
 // ParityToDo is what to do about differences between the two stores.
-const ParityToDo = "While the two stores differ, the way back would lose what only one of them has. Look at what is named in both. " +
-	"The metadata log rules: a change made by hand in ZooKeeper is lost, so make it with Kafka's own tools. " +
-	"If dual write lives, restarting the active controller makes it compare everything again (KAFKA-15010) and write to ZooKeeper what it lacks. " +
-	"A setting, credential or ACL that may stay different can be accepted: `migrator advance NAME --accept parity --reason TEXT`."
+const ParityToDo = "While ZooKeeper and the KRaft metadata log differ, a revert would lose the changes that are missing in ZooKeeper. Compare the named entities on both sides. " +
+	"The metadata log is authoritative: manual changes in ZooKeeper are lost, so make changes with Kafka's tools. " +
+	"If dual write is working, restart the active controller: its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
+	"To tolerate a difference in a config, credential or ACL, override the gate: `migrator advance NAME --accept parity --reason TEXT`."
 
 // Comparison is what both stores say about everything that the copy carries
 // and dual write keeps.
@@ -103,9 +103,9 @@ func (c Comparison) underWay(of kraftlog.Entity, key string, before Comparison) 
 func counted(kind kraftlog.Kind) string {
 	switch kind {
 	case kraftlog.TopicConfig:
-		return "settings of topics"
+		return "topic configs"
 	case kraftlog.BrokerConfig:
-		return "settings of brokers"
+		return "broker configs"
 	case kraftlog.Quota:
 		return "quotas"
 	case kraftlog.Scram:
@@ -148,7 +148,7 @@ func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []
 		if inZK == inLog || c.underWay(of, key, before) {
 			continue
 		}
-		says := fmt.Sprintf(" is %s in ZooKeeper and %s in the log", sanitize.Line(inZK.value), sanitize.Line(inLog.value))
+		says := fmt.Sprintf(" is %s in ZooKeeper and %s in the metadata log", sanitize.Line(inZK.value), sanitize.Line(inLog.value))
 		switch {
 		case !inLog.ok:
 			says = valued(inZK.value) + " is only in ZooKeeper"

@@ -50,7 +50,7 @@ func (l *look) state() (cluster.MigrationState, bool) {
 		return "", false
 	}
 	if !lg.Image.HasState {
-		l.bad("", "the metadata log holds no migration state")
+		l.bad("", "the metadata log contains no migration state")
 		return "", false
 	}
 	return lg.Image.State, true
@@ -77,7 +77,7 @@ func (l *look) partitions() ([]facts.Partition, bool) {
 	if lg, ok := peek(l, l.v.Snapshot.Log); ok && lg.Rules() {
 		return l.v.Snapshot.Partitions().Get()
 	}
-	md, ok := use(l, "partitions as brokers describe them", l.v.Snapshot.Metadata)
+	md, ok := use(l, "partition metadata from the brokers", l.v.Snapshot.Metadata)
 	return md.Partitions, ok
 }
 
@@ -118,7 +118,7 @@ func (l *look) controllers() []cluster.Node {
 
 func (l *look) some(what string, nodes []cluster.Node) []cluster.Node {
 	if len(nodes) == 0 {
-		l.unsure("migrations.yaml names no %s", what)
+		l.unsure("migrations.yaml lists no %s", what)
 	}
 	return nodes
 }
@@ -144,11 +144,11 @@ func (l *look) inBatch(id int32) bool {
 func (l *look) needStep() bool {
 	switch {
 	case l.v.Step == nil:
-		l.unsure("no step is open or next")
+		l.unsure("there is no current or next step")
 	case len(l.v.Step.Batch) == 0:
-		l.unsure("step %s names no nodes", l.v.Step.ID)
+		l.unsure("step %s has no nodes", l.v.Step.ID)
 	case len(l.batch()) != len(l.v.Step.Batch):
-		l.unsure("the batch %s holds nodes that migrations.yaml does not have", idList(l.v.Step.Batch))
+		l.unsure("the batch %s contains nodes that are not in migrations.yaml", idList(l.v.Step.Batch))
 	default:
 		return true
 	}

@@ -52,20 +52,20 @@ func TestWhatARestartChangedSilentlyIsNamed(t *testing.T) {
 		want Result
 		says string
 	}{
-		{"nothing changed", compared(forever, forever), Pass, "with the settings of before"},
+		{"nothing changed", compared(forever, forever), Pass, "with the same configs as before"},
 		{"a dynamic setting is lost", stored(compared(forever, byFile), "log.retention.ms", "-1"), Fail,
-			`log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> says otherwise`},
+			`log.retention.ms was "-1" and is "604800000" on broker 1, although /config/brokers/<default> specifies a different value`},
 		{"it is lost although the plan wrote it into the file", stored(compared(forever, byFile, "log.retention.ms"), "log.retention.ms", "-1"), Fail, "on broker 1"},
 		{"the file's line counts now instead of the dynamic setting", stored(compared(forever, tells(retention("-1", "static"))), "log.retention.ms", "-1"), Pass, ""},
-		{"a person deleted the dynamic setting meanwhile", compared(forever, byFile), Pass, "changed meanwhile as dynamic settings: log.retention.ms"},
-		{"a person set one meanwhile", stored(compared(byFile, forever), "log.retention.ms", "-1"), Pass, "changed meanwhile"},
-		{"the same time in another unit", compared(tells(retention("604800000", "static")), byFile), Pass, "with the settings of before"},
-		{"the plan's file changes it", compared(tells(), tells(set("process.roles", "broker")), "process.roles"), Pass, "with the settings of before"},
+		{"a person deleted the dynamic setting meanwhile", compared(forever, byFile), Pass, "dynamic configs that were changed in the meantime: log.retention.ms"},
+		{"a person set one meanwhile", stored(compared(byFile, forever), "log.retention.ms", "-1"), Pass, "changed in the meantime"},
+		{"the same time in another unit", compared(tells(retention("604800000", "static")), byFile), Pass, "with the same configs as before"},
+		{"the plan's file changes it", compared(tells(), tells(set("process.roles", "broker")), "process.roles"), Pass, "with the same configs as before"},
 		{"a setting of the file is lost", compared(tells(set("min.insync.replicas", "2")), tells(set("min.insync.replicas", "1"))), Fail, `min.insync.replicas was "2" and is "1"`},
 		{"a setting that nobody had", compared(tells(), tells(set("unclean.leader.election.enable", "true"))), Fail, `unclean.leader.election.enable was "false" and is "true"`},
 		{"another spelling", compared(tells(), tells(set("log.dirs", "/d1, /d2"))), Pass, ""},
-		{"nothing was told before", compared(nil, forever), Pass, "nothing was recorded of broker 1 before its restart"},
-		{"it tells nothing now", compared(forever, nil), Unknown, "broker 1 names no setting"},
+		{"nothing was told before", compared(nil, forever), Pass, "were not recorded before its restart"},
+		{"it tells nothing now", compared(forever, nil), Unknown, "broker 1 returned no configs"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			got := judged(t, SettingsInForce, tt.view)
@@ -113,13 +113,13 @@ func TestWhatBrokersRunWithIsKnownBeforeTheirRestart(t *testing.T) {
 		want Result
 		says string
 	}{
-		{"it tells", func(*facts.Snapshot) {}, Pass, "is known"},
-		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not say what it runs with: connection refused"},
-		{"it was not asked yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "never read"},
+		{"it tells", func(*facts.Snapshot) {}, Pass, "with known configs"},
+		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not return its configs: connection refused"},
+		{"it was not asked yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "not polled yet"},
 		{"it is down already", func(s *facts.Snapshot) {
 			delete(s.Settings, 1)
 			s.API[1], s.Running[1] = unknown[facts.API](), known(false, moment)
-		}, Pass, "nothing of it can be compared"},
+		}, Pass, "is unreachable, so its configs cannot be compared"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			v := compared(tells(), tells())

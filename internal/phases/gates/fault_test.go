@@ -10,7 +10,7 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-const gaveUp = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException at epoch 12. Renouncing leadership. java.lang.NumberFormatException: For input string: "many"`
+const gaveUp = `Encountered quorum controller fault: alterPartition: event failed with NumberFormatException holds it again at epoch 12. Renouncing leadership. java.lang.NumberFormatException: For input string: "many"`
 
 // faulty is a roll in which controllers told of faults some time before the moment.
 func faulty(ago time.Duration, text string, ids ...int32) func(time.Time) View {
@@ -49,14 +49,14 @@ func stores(topic, key, value string) func(*View) {
 
 func TestAFaultOfControllersIsTheCauseAsLongAsItGoesOn(t *testing.T) {
 	run(t, []row{
-		{name: "just now", from: faulty(0, gaveUp, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart no node"},
+		{name: "just now", from: faulty(0, gaveUp, 3002), gate: NoControllerFault, want: Fail, says: `controller 3002 logged "Encountered quorum controller fault`, doing: "restart any node"},
 		{name: "the setting that the line quotes is named with its command", from: faulty(0, gaveUp, 3002), edit: stores("orders", "min.insync.replicas", "many"), gate: NoControllerFault, want: Fail,
 			doing: `min.insync.replicas="many": kafka-configs.sh --bootstrap-server HOST:PORT --entity-type topics --entity-name orders --alter --delete-config min.insync.replicas`},
-		{name: "another fault", from: faulty(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's log"},
-		{name: "a minute ago, and a controller leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002), gate: NoControllerFault, want: Pass, says: "none told of a fault since 11:58:59 UTC; controller 3002 had logged"},
+		{name: "another fault", from: faulty(0, "Encountered fatal fault: Unable to apply TopicRecord", 3001), gate: NoControllerFault, want: Fail, says: "Unable to apply TopicRecord", doing: "Read that controller's server log"},
+		{name: "a minute ago, and a controller leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002), gate: NoControllerFault, want: Pass, says: "no fault has been logged since 11:58:59 UTC; controller 3002 previously logged"},
 		{name: "a minute ago, and nobody leads", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: both(since(3002), leaderless), gate: NoControllerFault, want: Fail, says: "the last at 11:58:59 UTC"},
 		{name: "one more since", before: faulty(61*time.Second, gaveUp, 3002), from: rolling, edit: since(3002, 3003), gate: NoControllerFault, want: Fail, says: "controller 3003 logged"},
-		{name: "a new mark in the log begins anew", before: faulty(time.Second, gaveUp, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller told of a fault"},
+		{name: "a new mark in the log begins anew", before: faulty(time.Second, gaveUp, 3002), from: rolling, gate: NoControllerFault, want: Pass, says: "no controller has logged a fault"},
 		{name: "logs that nobody can read know of none", from: rolling, gate: NoControllerFault, want: Pass, edit: func(v *View) {
 			for _, id := range controllerIDs() {
 				v.Snapshot.Lines[id] = unknown[facts.Lines]()

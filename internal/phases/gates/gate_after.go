@@ -11,17 +11,17 @@ import (
 
 const Running = "running"
 
-var runningGate = safety(Running, "MIG151", "The batch's processes run.",
-	"A restarted node does not run.", judgeRunning)
+var runningGate = safety(Running, "MIG151", "The processes of the batch are running.",
+	"A restarted node is not running.", judgeRunning)
 
 func judgeRunning(l *look) {
-	l.todo = "The node was started and its process is gone. Its log says why; the old file is kept beside the new one. Correct the cause, then `migrator retry` starts it again. Or revert."
+	l.todo = "The node was started, but its process has exited. Check its server log; the previous properties file is kept next to the new one. Fix the cause and run `migrator retry` to start the node again, or revert."
 	if !l.needStep() {
 		return
 	}
 	for _, n := range l.batch() {
-		if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && !running {
-			l.bad("", "%s does not run", n.Name())
+		if running, ok := on(l, n, "whether "+n.Name()+" is running", l.v.Snapshot.Running); ok && !running {
+			l.bad("", "%s is not running", n.Name())
 		}
 	}
 	l.pass("%s", running(l.v.Step.Batch))
@@ -29,20 +29,20 @@ func judgeRunning(l *look) {
 
 func running(ids []int32) string {
 	if len(ids) == 1 {
-		return fmt.Sprintf("node %d runs", ids[0])
+		return fmt.Sprintf("node %d is running", ids[0])
 	}
-	return "nodes " + idList(ids) + " run"
+	return "nodes " + idList(ids) + " are running"
 }
 
 const Restarted = "restarted"
 
-var restartedGate = safety(Restarted, "MIG152", "The batch's processes are new ones and have registered.",
+var restartedGate = safety(Restarted, "MIG152", "The nodes of the batch have restarted and registered.",
 	"A restarted node has not registered yet.", judgeRestarted, Running, NoControllerFault)
 
 // judgeRestarted takes nobody's word: a new registration and the node's own
 // start line say that the process is a new one.
 func judgeRestarted(l *look) {
-	l.todo = "The command ended, but nothing shows a new process that joined the cluster. Wait for its registration; if it does not come, look at the node's log."
+	l.todo = "The start command finished, but no new process has joined the cluster. Wait for the node to register. If it does not, check its server log."
 	if !l.needStep() {
 		return
 	}
@@ -55,7 +55,7 @@ func judgeRestarted(l *look) {
 		case l.v.Step.Mode == cluster.ZK || l.v.Step.Mode == cluster.ZKMigrating:
 			l.newZKBroker(n)
 		default:
-			l.unsure("the mode %s should come up in", n.Name())
+			l.unsure("the expected mode of %s", n.Name())
 		}
 		l.startLine(n)
 	}
@@ -68,21 +68,21 @@ func judgeRestarted(l *look) {
 // restarted to gain or to lose the migration flag, and each process says by itself
 // which it has: with the wanted one it is not the earlier process.
 func (l *look) startLine(n cluster.Node) {
-	lines, ok := on(l, n, n.Name()+"'s log", l.v.Snapshot.Lines)
+	lines, ok := on(l, n, n.Name()+"'s server log", l.v.Snapshot.Lines)
 	switch {
 	case !ok || lines.Started:
 	case !lines.Unsupported:
-		l.bad("", "%s has not logged its start since it was stopped", n.Name())
+		l.bad("", "%s has not logged a startup since it was stopped", n.Name())
 	case n.Role == cluster.Controller:
 		if mode, ok := l.mode(n); ok && mode == l.v.Step.Mode {
-			l.note("%s %s: it answers in mode %s", n.Name(), logless(lines), mode)
+			l.note("%s %s, but it responds in mode %s", n.Name(), logless(lines), mode)
 		}
 	default:
 		_, _ = use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID])
 		_, hadCzxid := l.v.Step.Baseline.Czxid[n.ID]
 		_, hadIncarnation := l.v.Step.Baseline.Incarnation[n.ID]
 		if !hadCzxid && !hadIncarnation {
-			l.unsure("%s %s and no earlier registration to compare with", n.Name(), logless(lines))
+			l.unsure("%s %s, and there is no earlier registration to compare with", n.Name(), logless(lines))
 		}
 	}
 }
@@ -90,9 +90,9 @@ func (l *look) startLine(n cluster.Node) {
 // logless says why a node's silence proves nothing.
 func logless(lines facts.Lines) string {
 	if lines.Why == "" {
-		return "has no readable log"
+		return "has no readable server log"
 	}
-	return "has no whole log (" + sanitize.Line(lines.Why) + ")"
+	return "has an incomplete server log (" + sanitize.Line(lines.Why) + ")"
 }
 
 func (l *look) newZKBroker(n cluster.Node) {
@@ -104,14 +104,14 @@ func (l *look) newZKBroker(n cluster.Node) {
 		case !present:
 			l.bad("", "%s is not in /brokers/ids", n.Name())
 		case was && reg.Czxid <= before:
-			l.bad("", "%s's entry in /brokers/ids is the old one (czxid %d)", n.Name(), reg.Czxid)
+			l.bad("", "%s's entry in /brokers/ids is from its previous process (czxid %d)", n.Name(), reg.Czxid)
 		}
 	}
 	if l.v.Step.Mode != cluster.ZKMigrating || !l.quorumInUse() {
 		return
 	}
 	if reg, ok := l.newBrokerRecord(n); ok && !reg.migrating {
-		l.bad("", "%s is registered as KRaft broker", n.Name())
+		l.bad("", "%s is registered as a KRaft broker", n.Name())
 	}
 }
 
@@ -122,7 +122,7 @@ func (l *look) newKRaftBroker(n cluster.Node) {
 		}
 	}
 	if reg, ok := l.newBrokerRecord(n); ok && reg.migrating {
-		l.bad("", "%s is registered as ZooKeeper broker", n.Name())
+		l.bad("", "%s is registered as a ZooKeeper broker", n.Name())
 	}
 }
 
@@ -140,7 +140,7 @@ func (l *look) newBrokerRecord(n cluster.Node) (brokerRecord, bool) {
 	case !present:
 		l.bad("", "%s is not registered in the metadata log%s", n.Name(), l.refused(n))
 	case was && reg.Incarnation == before:
-		l.bad("", "%s's registration in the metadata log is the old one%s", n.Name(), l.refused(n))
+		l.bad("", "%s's registration in the metadata log is from its previous process%s", n.Name(), l.refused(n))
 	case reg.Fenced:
 		l.bad("", "%s is registered but fenced", n.Name())
 	default:
@@ -159,42 +159,42 @@ func (l *look) newController(n cluster.Node) {
 	wantFlag := l.v.Step.Mode == cluster.KRaftMigrating
 	switch {
 	case l.v.Step.Mode != cluster.KRaft && !wantFlag:
-		l.unsure("the mode %s should come up in", n.Name())
+		l.unsure("the expected mode of %s", n.Name())
 	case !registersControllers(lg):
 		l.unregisteredController(n)
 	case !present:
 		l.bad("", "%s is not registered in the metadata log", n.Name())
 	case was && reg.Incarnation == before:
-		l.bad("", "%s's registration in the metadata log is the old one", n.Name())
+		l.bad("", "%s's registration in the metadata log is from its previous process", n.Name())
 	case reg.ZkMigrationReady != wantFlag:
-		l.bad("", "%s registered with migration flag %t, wanted is %t", n.Name(), reg.ZkMigrationReady, wantFlag)
+		l.bad("", "%s registered with zkMigrationReady=%t, expected %t", n.Name(), reg.ZkMigrationReady, wantFlag)
 	}
 }
 
 // unregisteredController: at an old metadata.version what it says itself must do.
 func (l *look) unregisteredController(n cluster.Node) {
 	if mode, ok := l.mode(n); ok && mode != l.v.Step.Mode {
-		l.bad("", "%s runs in mode %s, wanted is %s", n.Name(), mode, l.v.Step.Mode)
+		l.bad("", "%s is running in mode %s, expected %s", n.Name(), mode, l.v.Step.Mode)
 	}
 }
 
 const ModeReached = "mode-reached"
 
-var modeReachedGate = safety(ModeReached, "MIG153", "The batch runs in the wanted mode.",
-	"A restarted node runs in the wrong mode.", judgeModeReached, Running)
+var modeReachedGate = safety(ModeReached, "MIG153", "The batch is running in the planned mode.",
+	"A restarted node is running in the wrong mode.", judgeModeReached, Running)
 
 func judgeModeReached(l *look) {
-	l.todo = "The node runs with another configuration than the one written: its start command reads another file, or something wrote it again before the start."
+	l.todo = "The node did not start with the properties file that migrator wrote. Check whether its start command reads a different file, or whether another tool rewrote the file before the start."
 	if !l.needStep() {
 		return
 	}
 	if l.v.Step.Mode == "" {
-		l.unsure("the mode the batch should come up in")
+		l.unsure("the expected mode of the batch")
 		return
 	}
 	for _, n := range l.batch() {
 		if mode, ok := l.mode(n); ok && mode != l.v.Step.Mode {
-			l.bad("", "%s runs in mode %s, wanted is %s", n.Name(), mode, l.v.Step.Mode)
+			l.bad("", "%s is running in mode %s, expected %s", n.Name(), mode, l.v.Step.Mode)
 		}
 	}
 	l.pass("%s in mode %s", running(l.v.Step.Batch), l.v.Step.Mode)
@@ -203,20 +203,20 @@ func judgeModeReached(l *look) {
 const CaughtUp = "caught-up"
 
 var caughtUpGate = safety(CaughtUp, "MIG154", "The batch has caught up with the metadata log.",
-	"A restarted node is behind the metadata.", judgeCaughtUp, Running, NoControllerFault, Restarted)
+	"A restarted node has not caught up with the metadata log.", judgeCaughtUp, Running, NoControllerFault, Restarted)
 
 func judgeCaughtUp(l *look) {
-	l.todo = "The node does not follow the metadata log and acts on old metadata. Wait; if it stands still, look at its way to the active controller."
+	l.todo = "The node is behind the metadata log and uses outdated metadata. Wait for it to catch up. If it makes no progress, check its connection to the active controller."
 	if !l.needStep() {
 		return
 	}
 	mark := l.v.Step.Baseline.HighWatermark
 	switch {
 	case mark == nil:
-		l.pass("no metadata log was in use when the step began: nothing to catch up with")
+		l.pass("no metadata log was in use when the step started, so there is nothing to catch up with")
 		return
 	case l.v.Step.Mode == cluster.ZK:
-		l.pass("brokers in plain ZooKeeper mode follow no metadata log")
+		l.pass("brokers in ZooKeeper mode do not follow a metadata log")
 		return
 	}
 	leader, ok := l.leader()
@@ -238,23 +238,23 @@ func (l *look) reached(n cluster.Node, followers map[int32]facts.Replica, leader
 	r, ok := followers[n.ID]
 	switch {
 	case !ok:
-		l.bad("", "%s does not follow the quorum", n.Name())
+		l.bad("", "%s is not fetching from the quorum", n.Name())
 	case silent(leader, r) > fetchSilence:
 		l.bad("", "%s last fetched the metadata log %s ago", n.Name(), humanize.Duration(silent(leader, r)))
 	case r.LogEndOffset < mark:
-		l.bad("", "%s is at offset %d of the metadata log, %d was committed when the step began", n.Name(), r.LogEndOffset, mark)
+		l.bad("", "%s is at offset %d of the metadata log; offset %d was committed when the step started", n.Name(), r.LogEndOffset, mark)
 	}
 }
 
 const Elections = "elections"
 
-var electionsGate = safety(Elections, "MIG156", "Partitions that the batch led have had an election.",
-	"Leaders have not moved yet.", judgeElections, Running, NoControllerFault, Restarted)
+var electionsGate = safety(Elections, "MIG156", "The partitions that the batch led have elected new leaders.",
+	"Partition leaders have not moved yet.", judgeElections, Running, NoControllerFault, Restarted)
 
 // judgeElections proves that leaders can still be elected: with a bad epoch
 // metadata showed full ISRs while no election succeeded (KAFKA-20488).
 func judgeElections(l *look) {
-	l.todo = "Partitions that the batch led have had no election since. If they keep their epoch, the controller's elections are refused: stop here, restart nothing more, and look for 'Aborted leader election' in the controller's log (KAFKA-20488). If it has no such line and /controller changed hands while the batch restarted, nobody was there to elect: restart the batch's brokers once more with their own commands, one after the other, and the step goes on."
+	l.todo = "The partitions that the batch led have had no leader election since the restart. If their leader epoch does not change, the controller's elections are being rejected: do not restart more nodes, and search the controller's log for 'Aborted leader election' (KAFKA-20488). If there is no such line and the controller changed during the restart, no controller was available to run the elections: restart the brokers of the batch again, one at a time, and the step continues."
 	if !l.needStep() {
 		return
 	}
@@ -265,7 +265,7 @@ func judgeElections(l *look) {
 		}
 	}
 	if led == 0 {
-		l.pass("the batch led no partition when the step began: nothing to prove")
+		l.pass("the batch led no partitions when the step started")
 		return
 	}
 	partitions, ok := l.partitions()
@@ -300,13 +300,13 @@ func (l *look) compareEpochs(partitions []facts.Partition, led int) {
 		found++
 	}
 	if len(behind) > 0 {
-		l.bad("", "%d of %d sampled partitions have had no election: %s", len(behind), led, listed(behind[:min(maxNamed, len(behind))], ", "))
+		l.bad("", "%d of %d sampled partitions have had no leader election: %s", len(behind), led, listed(behind[:min(maxNamed, len(behind))], ", "))
 	}
 	if found == 0 {
-		l.pass("none of the %d sampled partitions exists any more: nothing to prove", led)
+		l.pass("none of the %d sampled partitions exists anymore", led)
 		return
 	}
-	l.pass("%s that the batch led have had an election", humanize.Count(found, "sampled partition", "sampled partitions"))
+	l.pass("%s that the batch led had a leader election", humanize.Count(found, "sampled partition", "sampled partitions"))
 	if found < led {
 		l.note("%d no longer exist", led-found)
 	}
@@ -314,33 +314,33 @@ func (l *look) compareEpochs(partitions []facts.Partition, led int) {
 
 const NoFatal = "no-fatal-line"
 
-var noFatalGate = safety(NoFatal, "MIG157", "The batch logged no fatal line.",
+var noFatalGate = safety(NoFatal, "MIG157", "The batch has logged no fatal error.",
 	"A restarted node logged a fatal error.", judgeNoFatal)
 
 func judgeNoFatal(l *look) {
-	l.todo = "The line is one of those after which a node does not recover by itself. Read the log around it before anything else is restarted."
+	l.todo = "A node does not recover from this error automatically. Read the server log around this line before you restart another node."
 	if !l.needStep() {
 		return
 	}
 	for _, n := range l.batch() {
-		lines, ok := on(l, n, n.Name()+"'s log", l.v.Snapshot.Lines)
+		lines, ok := on(l, n, n.Name()+"'s server log", l.v.Snapshot.Lines)
 		switch {
 		case !ok:
 		case n.Role == cluster.Broker && lines.Dropped != "":
-			l.bad("", "%s dropped its dynamic settings: %q", n.Name(), sanitize.Line(lines.Dropped))
+			l.bad("", "%s discarded its dynamic configs: %q", n.Name(), sanitize.Line(lines.Dropped))
 		case n.Role == cluster.Broker && lines.Unapplied != "":
-			l.todo = "The broker goes on with the settings that it had, and nothing is lost while it runs; at its next start it would drop all of them, retention among them. The lines after this one name the setting that Kafka refused: correct or delete it with kafka-configs.sh, then restart this broker with its own command, and the step goes on."
-			l.bad("", "%s refused a change of its dynamic settings: %q", n.Name(), sanitize.Line(lines.Unapplied))
+			l.todo = "The broker keeps its previous configs while it runs, but at its next start it would discard all dynamic configs, including retention. The next lines of its server log name the config that Kafka rejected. Correct or delete it with kafka-configs.sh, then restart this broker manually, and the step continues."
+			l.bad("", "%s rejected a dynamic config change: %q", n.Name(), sanitize.Line(lines.Unapplied))
 		case len(lines.Fatal) > 0: // also when other lines are missing
-			l.bad("", "%s logged %q (%s in all)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), humanize.Count(len(lines.Fatal), "line", "lines"))
+			l.bad("", "%s logged %q (%s in total)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), humanize.Count(len(lines.Fatal), "line", "lines"))
 		case lines.Unsupported:
 			// Without logs, that it runs and answers must do.
 			if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && !running {
-				l.bad("", "%s %s and does not run", n.Name(), logless(lines))
+				l.bad("", "%s %s and is not running", n.Name(), logless(lines))
 			}
 			_, _ = use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID])
-			l.note("%s %s: it runs and answers", n.Name(), logless(lines))
+			l.note("%s %s, but it is running and responds", n.Name(), logless(lines))
 		}
 	}
-	l.pass("no fatal line since the step began")
+	l.pass("no fatal error since the step started")
 }

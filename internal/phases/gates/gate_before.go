@@ -15,7 +15,7 @@ var noOtherDownGate = availability(NoOtherDown, "MIG141", "No node outside the b
 	"Another node is down.", judgeNoOtherDown)
 
 func judgeNoOtherDown(l *look) {
-	l.todo = "With one node down already, the batch would be the second. Bring the named nodes back first, or accept them as down."
+	l.todo = "A node is already down, so restarting the batch would take down a second one. Bring the named nodes back first, or override this gate."
 	brokers := l.brokers()
 	if md, ok := use(l, "live brokers", l.v.Snapshot.Metadata); ok {
 		live := map[int32]bool{}
@@ -27,7 +27,7 @@ func judgeNoOtherDown(l *look) {
 				continue // said below
 			}
 			if l.mustBeUp(n) && !live[n.ID] {
-				l.bad(n.Name(), "%s is no live broker of the cluster%s", n.Name(), l.copiesOn(n))
+				l.bad(n.Name(), "%s is not a live broker%s", n.Name(), l.copiesOn(n))
 			}
 		}
 	}
@@ -42,12 +42,12 @@ func judgeNoOtherDown(l *look) {
 		}
 		others++
 		if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && !running {
-			l.bad(n.Name(), "%s does not run%s", n.Name(), l.copiesOn(n))
+			l.bad(n.Name(), "%s is not running%s", n.Name(), l.copiesOn(n))
 		}
 	}
 	l.pass("%s up", humanize.Count(others, "other node is", "other nodes are"))
 	for _, n := range l.v.Settings.Inventory.Lost {
-		l.note("%s is left out: accepted as lost", n.Name())
+		l.note("%s is excluded: accepted as lost", n.Name())
 	}
 }
 
@@ -69,38 +69,38 @@ func (l *look) mustBeUp(n cluster.Node) bool {
 
 const NoReassign = "no-reassignment"
 
-var noReassignGate = availability(NoReassign, "MIG145", "No reassignment runs.",
-	"Partitions are being moved.", judgeNoReassign)
+var noReassignGate = availability(NoReassign, "MIG145", "No partition reassignment is in progress.",
+	"A partition reassignment is in progress.", judgeNoReassign)
 
 func judgeNoReassign(l *look) {
-	l.todo = "A reassignment in hybrid mode has left stray replicas or hung (KAFKA-16120), and it keeps ISRs short. Let it end or cancel it, and stop the rebalancer."
-	running, ok := use(l, "running reassignments", l.v.Snapshot.Reassigning)
+	l.todo = "In hybrid mode, a reassignment can hang or leave stray replicas (KAFKA-16120), and it keeps partitions under-replicated. Wait for it to finish or cancel it, and pause any automatic rebalancer."
+	running, ok := use(l, "reassignments in progress", l.v.Snapshot.Reassigning)
 	if !ok {
 		return
 	}
 	for _, name := range slices.Sorted(slices.Values(running)) {
 		l.bad(sanitize.Line(name), "%s is being reassigned", sanitize.Line(name))
 	}
-	l.pass("no reassignment runs")
+	l.pass("no reassignment is in progress")
 }
 
 const BatchFile = "batch-file" // the files have the content the plan was made from
 
-var batchFileGate = safety(BatchFile, "MIG146", "The batch's files are those the plan was made from.",
-	"Somebody changed the file of the next node.", judgeBatchFile)
+var batchFileGate = safety(BatchFile, "MIG146", "The properties files of the batch have not changed since the plan was built.",
+	"The properties file of the next node has been modified.", judgeBatchFile)
 
 func judgeBatchFile(l *look) {
-	l.todo = "The plan was made from another content; what was reviewed is not what would be written. Put the content back, or let the plan be made again."
+	l.todo = "The plan was built from different content, so the reviewed diff no longer applies. Restore the previous content, or review a new plan."
 	if !l.needStep() {
 		return
 	}
 	for _, n := range l.batch() {
 		want, ok := l.v.Expected[n.ID]
 		if !ok {
-			l.unsure("the content %s's file should have", n.Name())
+			l.unsure("the expected content of %s's properties file", n.Name())
 			continue
 		}
 		l.sameFile(n, want)
 	}
-	l.pass("the files of %s are those the plan was made from", idList(l.v.Step.Batch))
+	l.pass("the properties files of %s are unchanged since the plan was built", idList(l.v.Step.Batch))
 }

@@ -27,15 +27,15 @@ const (
 
 const DualWrite = "dual-write"
 
-var dualWriteGate = safety(DualWrite, "MIG135", "Metadata is written to ZooKeeper as well, and keeps up.",
-	"ZooKeeper is not kept up to date.", judgeDualWrite, StateMigration, NoControllerFault)
+var dualWriteGate = safety(DualWrite, "MIG135", "Dual write to ZooKeeper is active and up to date.",
+	"Dual write to ZooKeeper has stopped or is lagging.", judgeDualWrite, StateMigration, NoControllerFault)
 
 func judgeDualWrite(l *look) {
-	l.todo = "What is written now exists in KRaft only; going back would lose it. Look at the active controller's log for a migration fault and at ZooKeeper; if its driver hangs, restarting the active controller makes the next one compare everything again."
+	l.todo = "New metadata changes exist only in KRaft, so a revert would lose them. Check ZooKeeper, and search the active controller's server log for a migration fault. If its migration driver hangs, restart the active controller; its successor compares everything again."
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
 	leader, okLeader := l.leader()
-	if writable, ok := use(l, "whether ZooKeeper takes writes", l.v.Snapshot.Writable); ok && !writable {
-		l.bad("", "ZooKeeper takes no writes")
+	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {
+		l.bad("", "ZooKeeper does not accept writes")
 	}
 	if !okM {
 		return
@@ -45,7 +45,7 @@ func judgeDualWrite(l *look) {
 		l.bad("", "/migration is absent or empty")
 		return
 	case m.Offset == nil || *m.Offset <= 0:
-		l.bad("", "/migration has no offset: the copy is not done")
+		l.bad("", "/migration has no offset, so the metadata migration is not complete")
 		return
 	case m.ControllerID == nil || m.ControllerEpoch == nil:
 		l.bad("", "/migration names no controller")
@@ -55,14 +55,14 @@ func judgeDualWrite(l *look) {
 		return
 	}
 	if *m.ControllerID != leader.ID || *m.ControllerEpoch != leader.Epoch {
-		l.bad("", "/migration names controller %d at epoch %d, the active controller is %d at epoch %d", *m.ControllerID, *m.ControllerEpoch, leader.ID, leader.Epoch)
+		l.bad("", "/migration names controller %d at epoch %d, but the active controller is %d at epoch %d", *m.ControllerID, *m.ControllerEpoch, leader.ID, leader.Epoch)
 	}
 	lag, _ := m.Behind(leader.HighWatermark)
 	if lag > DualWriteLagLimit {
-		l.bad("", "/migration is at offset %d, %d records behind the high watermark %d (limit %d)", *m.Offset, lag, leader.HighWatermark, DualWriteLagLimit)
+		l.bad("", "/migration is at offset %d, %d metadata records behind the high watermark %d (limit %d)", *m.Offset, lag, leader.HighWatermark, DualWriteLagLimit)
 	}
 	moved := l.moving(leader)
-	l.pass("/migration names controller %d at epoch %d, offset %d, %d records behind, %s", leader.ID, leader.Epoch, *m.Offset, lag, moved)
+	l.pass("/migration names controller %d at epoch %d, offset %d, %d metadata records behind, %s", leader.ID, leader.Epoch, *m.Offset, lag, moved)
 }
 
 // moving judges by memory: one reading cannot show movement.
@@ -73,74 +73,74 @@ func (l *look) moving(leader facts.LeaderView) string {
 	still := z.last.Sub(z.since)
 	switch {
 	case !z.seen || (!z.changed && still <= limit):
-		l.unsure("not yet seen moving, watched for %s", humanize.Duration(still))
+		l.unsure("/migration has not advanced in the %s that it has been observed", humanize.Duration(still))
 	case still <= limit:
-		return "moved " + humanize.Duration(still) + " ago at the latest"
+		return "last advanced at most " + humanize.Duration(still) + " ago"
 	case z.highWatermark == nil:
-		l.unsure("/migration stands still for %s; what the high watermark was then is not known", humanize.Duration(still))
+		l.unsure("/migration has not advanced for %s, and the high watermark at that time is unknown", humanize.Duration(still))
 	case leader.HighWatermark > *z.highWatermark:
-		l.bad("", "/migration stands still at version %d for %s while the high watermark rose from %d to %d", z.version, humanize.Duration(still), *z.highWatermark, leader.HighWatermark)
+		l.bad("", "/migration has been stalled at version %d for %s while the high watermark rose from %d to %d", z.version, humanize.Duration(still), *z.highWatermark, leader.HighWatermark)
 	}
-	return "still for " + humanize.Duration(still) + " as there is nothing to write"
+	return "unchanged for " + humanize.Duration(still) + " because there is nothing to write"
 }
 
 const MigrationStill = "migration-znode-still"
 
-var migrationStillGate = safety(MigrationStill, "MIG175", "/migration stands still.",
-	"Something still writes to ZooKeeper.", judgeMigrationStill)
+var migrationStillGate = safety(MigrationStill, "MIG175", "/migration is no longer updated.",
+	"A controller is still writing to ZooKeeper.", judgeMigrationStill)
 
 func judgeMigrationStill(l *look) {
-	l.todo = "Something still writes to ZooKeeper as if the migration went on: a controller with the old configuration. Find the controller that /migration names and look at its file and its log."
+	l.todo = "A controller with the old configuration is still writing to ZooKeeper. Find the controller that /migration names, and check its properties file and server log."
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	if !ok {
 		return
 	}
 	if !m.Present {
-		l.pass("/migration is absent: nothing moves")
+		l.pass("/migration is absent")
 		return
 	}
 	z := l.v.Memory.znode
 	still := z.last.Sub(z.since)
 	switch {
 	case m.Null:
-		l.pass("/migration is empty: nothing moves")
+		l.pass("/migration is empty")
 	case still >= migrationStill:
-		l.pass("/migration stands still at version %d for %s", z.version, humanize.Duration(still))
+		l.pass("/migration has been unchanged at version %d for %s", z.version, humanize.Duration(still))
 	case z.changed:
-		l.bad("", "/migration moved to version %d %s ago", z.version, humanize.Duration(still))
+		l.bad("", "/migration changed to version %d %s ago", z.version, humanize.Duration(still))
 	default:
-		l.unsure("not yet watched long enough: /migration stands still for %s of %s", humanize.Duration(still), humanize.Duration(migrationStill))
+		l.unsure("/migration has been unchanged for %s of the required %s", humanize.Duration(still), humanize.Duration(migrationStill))
 	}
 }
 
 const MetadataWrite = "metadata-write" // the canary's newest metadata write is in both stores
 
-var metadataWriteGate = served(safety(MetadataWrite, "MIG136", "The canary's metadata writes reach every store in use.",
-	"A metadata write did not reach every store.", judgeMetadataWrite, NoControllerFault))
+var metadataWriteGate = served(safety(MetadataWrite, "MIG136", "The canary's metadata writes reach every metadata store in use.",
+	"A metadata write did not reach every metadata store.", judgeMetadataWrite, NoControllerFault))
 
 // judgeMetadataWrite looks for the canary's newest metadata write in both
 // stores; before the copy ZooKeeper is the only one, after finalize the log is.
 func judgeMetadataWrite(l *look) {
-	l.todo = "Metadata writes are accepted but do not reach the named store: clients and the way back would see different topics. Look at the active controller's log and at gate dual-write."
+	l.todo = "Metadata writes are accepted but do not reach the named store, so a revert would not restore the metadata that clients see. Check the active controller's server log and the dual-write gate."
 	c, ok := l.client()
 	if !ok {
 		return
 	}
 	if c.MarkerKey == "" || c.MarkerAt.IsZero() {
-		l.unsure("no metadata write of the canary was accepted yet")
+		l.unsure("no metadata write of the canary has been accepted yet")
 		return
 	}
 	newest := marker{key: c.MarkerKey, value: c.MarkerValue, at: c.MarkerAt}
 	if age := l.v.Snapshot.CanaryStats.Begun().Sub(c.MarkerAt); age > markerMaxAge+c.MarkerEvery {
-		l.todo = "Metadata writes fail: no topic can be created or changed. Look at who holds /controller and at the active controller's log."
-		l.bad("", "the newest accepted metadata write is %s old", humanize.Duration(age))
+		l.todo = "Metadata writes are failing, so topics cannot be created or changed. Check which node holds /controller, and check the active controller's server log."
+		l.bad("", "the last accepted metadata write was %s ago", humanize.Duration(age))
 	}
 	inZK, inLog, ok := l.storesInUse()
 	if !ok {
 		return
 	}
 	if inZK {
-		if config, ok := use(l, "the canary topic's settings in ZooKeeper", l.v.Snapshot.ZKMarker); ok {
+		if config, ok := use(l, "the canary topic's configs in ZooKeeper", l.v.Snapshot.ZKMarker); ok {
 			l.findMarker("ZooKeeper", config[newest.key], newest, l.v.Snapshot.ZKMarker.Begun())
 		}
 	}
@@ -150,7 +150,7 @@ func judgeMetadataWrite(l *look) {
 			l.findMarker("the metadata log", value, newest, l.v.Snapshot.Log.Begun())
 		}
 	}
-	l.pass("the canary's metadata writes reach %s; newest accepted at %s", storeNames(inZK, inLog), c.MarkerAt.UTC().Format(time.TimeOnly))
+	l.pass("the canary's metadata writes reach %s; the last one was accepted at %s", storeNames(inZK, inLog), c.MarkerAt.UTC().Format(time.TimeOnly))
 }
 
 func (l *look) storesInUse() (zk, log, ok bool) {
@@ -182,7 +182,7 @@ func storeNames(zk, log bool) string {
 	case zk && log:
 		return "ZooKeeper and the metadata log"
 	case zk:
-		return "ZooKeeper, the only store before the copy"
+		return "ZooKeeper, the only store before the metadata migration"
 	default:
 		return "the metadata log, the only store after finalize"
 	}
@@ -202,11 +202,11 @@ func (l *look) findMarker(store, value string, newest marker, read time.Time) {
 			continue
 		}
 		if age := read.Sub(w.at); age > markerGrace {
-			l.bad("", "%s lacks a metadata write accepted %s before it was read", store, humanize.Duration(age))
+			l.bad("", "%s is missing a metadata write that was accepted %s before the read", store, humanize.Duration(age))
 			return
 		}
 	}
 	if !reached {
-		l.unsure("the newest metadata write is not in %s yet, looking again", store)
+		l.unsure("the last metadata write is not in %s yet; checking again", store)
 	}
 }

@@ -21,14 +21,14 @@ const unread = "settings that are not told"
 
 const SettingsKnown = "settings-known"
 
-var settingsKnownGate = availability(SettingsKnown, "MIG147", "What the brokers of the batch run with is known before their restart.",
-	"What the next broker runs with is not known.", judgeSettingsKnown)
+var settingsKnownGate = availability(SettingsKnown, "MIG147", "The effective configs of the batch are known before its restart.",
+	"The effective configs of the next broker are unknown.", judgeSettingsKnown)
 
 // judgeSettingsKnown wants to see before a restart what the next gate compares
 // after it. A broker that answers nothing has nothing to be compared with, and its
 // restart may be what it needs.
 func judgeSettingsKnown(l *look) {
-	l.todo = "After the restart nobody could tell whether a setting was lost. Let migrator ask the brokers (DescribeConfigs on the cluster for its user). Where that cannot be, accept this gate: the roll goes on without that comparison."
+	l.todo = "Without them, migrator cannot verify that the restart loses no config. Grant its user DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."
 	if !l.needStep() {
 		return
 	}
@@ -40,28 +40,28 @@ func judgeSettingsKnown(l *look) {
 		case told && len(list) > 0:
 		case !answers:
 			if _, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok {
-				l.note("%s does not answer: nothing of it can be compared after its restart", n.Name())
+				l.note("%s is unreachable, so its configs cannot be compared after the restart", n.Name())
 			}
 		case told:
-			l.bad(unread, "%s names no setting", n.Name())
+			l.bad(unread, "%s returned no configs", n.Name())
 		case f.Known() || f.Begun().IsZero():
-			_, _ = use(l, n.Name()+"'s settings", f) // not asked yet, or too long ago
+			_, _ = use(l, n.Name()+"'s configs", f) // not asked yet, or too long ago
 		default:
-			l.bad(unread, "%s answers and does not say what it runs with: %s", n.Name(), sanitize.Line(f.Cause()))
+			l.bad(unread, "%s is reachable but does not return its configs: %s", n.Name(), sanitize.Cause(f.Cause()))
 		}
 	}
-	l.pass("what %s with is known", running(l.v.Step.Batch))
+	l.pass("%s with known configs", running(l.v.Step.Batch))
 }
 
 const SettingsInForce = "settings-in-force" // what brokers run with is as before, but for what the plan or people changed
 
-var settingsInForceGate = availability(SettingsInForce, "MIG159", "The brokers of the batch run with the settings that they had before their restart.",
-	"A restarted broker lost settings.", judgeSettingsInForce, ModeReached)
+var settingsInForceGate = availability(SettingsInForce, "MIG159", "The restarted brokers have the same effective configs as before.",
+	"A restarted broker has lost configs.", judgeSettingsInForce, ModeReached)
 
 // judgeSettingsInForce finds what a restart changed silently: a broker in another
 // mode can drop dynamic settings, or read what its earlier process did not.
 func judgeSettingsInForce(l *look) {
-	l.todo = "Bring the old value back with the command that this gate names. It takes effect without a restart, and the roll goes on by itself. If the new value is right, accept the gate."
+	l.todo = "Restore the previous value with the command that this gate shows. It takes effect without a restart, and the rolling restart continues automatically. If the new value is correct, override the gate."
 	if !l.needStep() {
 		return
 	}
@@ -70,14 +70,14 @@ func judgeSettingsInForce(l *look) {
 	for _, n := range l.batch() {
 		if before == nil || !slices.Contains(before.Brokers, n.ID) {
 			_, _ = on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running)
-			l.note("nothing was recorded of %s before its restart: there is nothing to compare with", n.Name())
+			l.note("the configs of %s were not recorded before its restart, so there is nothing to compare", n.Name())
 			continue
 		}
-		list, ok := use(l, n.Name()+"'s settings", l.v.Snapshot.Settings[n.ID])
+		list, ok := use(l, n.Name()+"'s configs", l.v.Snapshot.Settings[n.ID])
 		switch {
 		case !ok:
 		case len(list) == 0:
-			l.unsure("%s names no setting", n.Name())
+			l.unsure("%s returned no configs", n.Name())
 		default:
 			// What the step's file changes and nobody had set dynamically is right as it is.
 			all := slices.DeleteFunc(before.changed(n.ID, list), func(c changed) bool { return c.rewritten && !c.dynamic })
@@ -92,7 +92,7 @@ func judgeSettingsInForce(l *look) {
 	if len(found) > 0 {
 		l.weigh(found)
 	}
-	l.pass("%s with the settings of before", running(l.v.Step.Batch))
+	l.pass("%s with the same configs as before", running(l.v.Step.Batch))
 }
 
 // loss is a change that nobody asked for. Many brokers can have the same one.
@@ -103,10 +103,10 @@ type loss struct {
 
 // weigh leaves out what the plan's files and people changed, and names the rest.
 func (l *look) weigh(found map[int32][]changed) {
-	all, ok := useAged(l, "whether somebody changed dynamic settings", l.v.Snapshot.Dynamic, ageRule{limit: max(l.v.Settings.MaxFactAge, dynamicMaxAge), afterEffect: true})
+	all, ok := useAged(l, "recent changes to dynamic configs", l.v.Snapshot.Dynamic, ageRule{limit: max(l.v.Settings.MaxFactAge, dynamicMaxAge), afterEffect: true})
 	if !ok {
 		for _, id := range slices.Sorted(maps.Keys(found)) {
-			l.unsure("why %s of broker %d", found[id][0], id)
+			l.unsure("the cause of this change: %s on broker %d", found[id][0], id)
 		}
 		return
 	}
@@ -131,7 +131,7 @@ func (l *look) weigh(found map[int32][]changed) {
 	}
 	if len(byPeople) > 0 {
 		slices.Sort(byPeople)
-		l.note("changed meanwhile as dynamic settings: %s", listed(slices.Compact(byPeople), ", "))
+		l.note("dynamic configs that were changed in the meantime: %s", listed(slices.Compact(byPeople), ", "))
 	}
 	l.blame(lost)
 }
@@ -142,7 +142,7 @@ func (l *look) blame(lost map[loss][]int32) {
 	for i, c := range order {
 		still := ""
 		if c.from != "" {
-			still = ", although " + c.from + " says otherwise"
+			still = ", although " + c.from + " specifies a different value"
 		}
 		l.bad(c.String(), "%s on %s%s", c, brokers(lost[c]), still)
 		if i == 0 {
@@ -168,13 +168,13 @@ var typed = regexp.MustCompile(`^[A-Za-z0-9_.:/@+,-]+$`)
 
 // remedy is what brings the old value back.
 func (l loss) remedy(ids []int32) string {
-	const harmless = " If the new value is right, accept this gate: that covers the same change on other brokers."
+	const harmless = " If the new value is correct, override this gate; the override also covers the same change on other brokers."
 	if !configgen.Changeable(l.key) || !typed.MatchString(l.before) || !typed.MatchString(l.key) {
-		return "If the old value must stay: write it into the node's settings in migrations.yaml and restart the service, which offers the rest as a new plan." + harmless
+		return "To keep the previous value, add it to the node's `settings` in migrations.yaml and restart the service, which offers the remaining steps as a new plan." + harmless
 	}
 	value := l.before
 	if strings.Contains(value, ",") {
 		value = "'[" + value + "]'"
 	}
-	return fmt.Sprintf("Bring the old value back now, on each named broker: `kafka-configs.sh --bootstrap-server ... --entity-type brokers --entity-name %d --alter --add-config %s=%s`. The roll goes on once it is in force; after a block, `migrator retry`.", ids[0], l.key, value) + harmless
+	return fmt.Sprintf("Restore the previous value now on each named broker: `kafka-configs.sh --bootstrap-server ... --entity-type brokers --entity-name %d --alter --add-config %s=%s`. The rolling restart continues when the value is effective; if the migration is blocked, also run `migrator retry`.", ids[0], l.key, value) + harmless
 }

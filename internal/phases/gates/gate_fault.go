@@ -46,8 +46,8 @@ func observeFaults(old map[int32]faultMemory, v *View) map[int32]faultMemory {
 // NoControllerFault: no controller goes on failing, for which every broker waits.
 const NoControllerFault = "no-controller-fault"
 
-var noControllerFaultGate = safety(NoControllerFault, "MIG195", "No controller goes on failing.",
-	"The controllers fail again and again.", judgeNoControllerFault)
+var noControllerFaultGate = safety(NoControllerFault, "MIG195", "No controller is failing repeatedly.",
+	"The controllers are failing repeatedly.", judgeNoControllerFault)
 
 // judgeNoControllerFault: while controllers fail one after the other nobody
 // elects leaders or takes registrations, and each broker that waits for that
@@ -60,10 +60,10 @@ func judgeNoControllerFault(l *look) {
 	seen := l.v.Memory.faults[newest.ID]
 	switch {
 	case !failing || lines.Fault == "":
-		l.pass("no controller told of a fault since the step began")
+		l.pass("no controller has logged a fault since the step started")
 	case leads && l.v.Now.Sub(seen.last) > faultHealed:
-		l.pass("a controller leads, and none told of a fault since %s", clock(seen.last))
-		l.note("%s had logged %s", newest.Name(), quoted(lines.Fault))
+		l.pass("there is an active controller, and no fault has been logged since %s", clock(seen.last))
+		l.note("%s previously logged %s", newest.Name(), quoted(lines.Fault))
 	default:
 		l.todo = l.afterFault(lines.Fault)
 		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), humanize.Count(seen.count, "fault", "faults"), clock(seen.last))
@@ -96,14 +96,14 @@ func quoted(text string) string {
 func (l *look) afterFault(line string) string {
 	if strings.Contains(line, "NumberFormatException") {
 		if found := l.unreadable(line); len(found) > 0 {
-			return "Controllers give up the lead at a setting that Kafka cannot read: " + listed(found, "; ") + ". While no controller leads the command fails: repeat it until it is taken. Restart no node meanwhile."
+			return "Controllers resign because of a config that Kafka cannot parse: " + listed(found, "; ") + ". The command fails while there is no active controller, so repeat it until it succeeds. Do not restart any node in the meantime."
 		}
-		return "Controllers give up the lead at a number that Kafka cannot read. The lines under this one in that controller's log say where it was read; `migrator preflight` names such settings as long as they stand in ZooKeeper. Correct it with kafka-configs.sh, and restart no node meanwhile."
+		return "Controllers resign because of a number that Kafka cannot parse. The next lines of that controller's server log show where it was read, and `migrator preflight` lists such configs while they are still in ZooKeeper. Correct the config with kafka-configs.sh, and do not restart any node in the meantime."
 	}
 	return faultAdvice
 }
 
-const faultAdvice = "Read that controller's log from this line on: the exception and the lines under it say what failed. Restart no node meanwhile: the next controller to lead may fail at the same."
+const faultAdvice = "Read that controller's server log from this line on; the exception shows what failed. Do not restart any node in the meantime, because the next active controller may fail in the same way."
 
 // maxRemedies commands stand in one text; the next fault names the next.
 const maxRemedies = 3

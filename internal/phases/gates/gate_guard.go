@@ -37,29 +37,29 @@ func stoppedForGood(v *View) bool {
 
 const ControllerFree = "controller-free" // no KRaft id at /controller after a revert
 
-var controllerFreeGate = safety(ControllerFree, "MIG191", "No old controller holds /controller after a revert.",
-	"An old controller still holds the lead in ZooKeeper.", judgeControllerFree)
+var controllerFreeGate = safety(ControllerFree, "MIG191", "No old KRaft controller holds /controller after a revert.",
+	"An old KRaft controller holds /controller in ZooKeeper.", judgeControllerFree)
 
 // judgeControllerFree: a revert deleted /controller with every controller
 // stopped; a KRaft id there afterwards is an old controller come back.
 func judgeControllerFree(l *look) {
-	l.todo = "Somebody started an old controller. Brokers in ZooKeeper mode have no controller while it holds /controller. Stop it, keep it from starting again, then `migrator revert NAME --to initial` frees /controller once more."
+	l.todo = "An old controller was started. While it holds /controller, the ZooKeeper-mode brokers have no controller. Stop and disable it, then run `migrator revert NAME --to initial` to release /controller again."
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !okHolder || !okMigration:
 	case !stoppedForGood(l.v):
-		l.pass("no revert has stopped the controllers for good")
+		l.pass("no revert has stopped the controllers")
 	case !h.KRaft():
-		l.pass("/controller is held by no KRaft controller")
+		l.pass("no KRaft controller holds /controller")
 	case l.beforeZnodes():
-		l.pass("/controller is still held by KRaft controller %d: the plan under way deletes it", h.ID)
+		l.pass("KRaft controller %d still holds /controller; the running plan deletes it", h.ID)
 	case l.afterZnodes() || l.v.Memory.guard.freed || !m.Present:
-		l.bad("", "/controller was freed with all controllers stopped and is held by KRaft controller %d at epoch %d again%s", h.ID, *h.KRaftEpoch, l.awake())
+		l.bad("", "/controller was released after all controllers had stopped, but KRaft controller %d holds it again at epoch %d%s", h.ID, *h.KRaftEpoch, l.awake())
 	case m.Offset == nil:
-		l.unsure("whether the revert had freed /controller before KRaft controller %d held it", h.ID)
+		l.unsure("whether the revert released /controller before KRaft controller %d claimed it", h.ID)
 	default:
-		l.pass("/controller is still held by KRaft controller %d: the revert was interrupted before it deleted it", h.ID)
+		l.pass("KRaft controller %d still holds /controller, because the revert was interrupted before it deleted the znode", h.ID)
 	}
 }
 
@@ -88,36 +88,36 @@ func (l *look) awake() string {
 		}
 	}
 	if len(ids) == 0 {
-		return "; none of migrations.yaml's runs or answers"
+		return "; none of the controllers in migrations.yaml is running or reachable"
 	}
-	return "; running or answering: " + idList(ids)
+	return "; running or reachable: " + idList(ids)
 }
 
 const SomeoneActs = "someone-acts" // the copy does not stand still with nobody as controller
 
-var someoneActsGate = safety(SomeoneActs, "MIG192", "A controller acts, or the copy moves.",
-	"No controller acts.", judgeSomeoneActs, ControllerFree)
+var someoneActsGate = safety(SomeoneActs, "MIG192", "There is an active controller, or the metadata migration is making progress.",
+	"The cluster has no active controller.", judgeSomeoneActs, ControllerFree)
 
 // judgeSomeoneActs: from its claim of /controller until the copy is done the
 // KRaft controller refuses every write and no broker is controller. A copy that
 // failed or stands still leaves it so for ever.
 func judgeSomeoneActs(l *look) {
-	l.todo = "No topic is created, no partition gets a new leader: stop no broker. Read the active controller's log for a migration fault. Unless it is cured in minutes, `migrator revert NAME --to initial` gives /controller back to a broker."
+	l.todo = "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run `migrator revert NAME --to initial` to return the controller role to a broker."
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	down := stoppedForGood(l.v)
 	switch {
 	case !okHolder || !okMigration:
 	case l.v.Plan == cluster.Initial:
-		l.pass("the plan initial is under way: it hands /controller to a broker or never takes it")
+		l.pass("the running plan to initial leaves /controller with a broker")
 	case !h.KRaft():
-		l.pass("/controller is held by no KRaft controller")
+		l.pass("no KRaft controller holds /controller")
 	case down:
-		l.idle("/controller is held by KRaft controller %d and every controller is stopped for good", h.ID)
+		l.idle("KRaft controller %d holds /controller, but all controllers are permanently stopped", h.ID)
 	case !beforeHybrid(l.v.Phase):
-		l.pass("the copy lies behind: KRaft controller %d acts for brokers in KRaft mode", h.ID)
+		l.pass("the metadata migration is complete, and KRaft controller %d serves the KRaft-mode brokers", h.ID)
 	case copied(m):
-		l.pass("KRaft controller %d holds /controller and the copy is done", h.ID)
+		l.pass("KRaft controller %d holds /controller, and the metadata migration is complete", h.ID)
 	default:
 		l.copying(h)
 	}
@@ -134,9 +134,9 @@ func copied(m facts.MigrationZnode) bool {
 func (l *look) idle(format string, id int32) {
 	g := l.v.Memory.guard.idle
 	if total := g.last.Sub(g.since); total > copyStill {
-		l.bad("", "no controller acts since %s (%s): "+format, clock(g.since), humanize.Duration(total), id)
+		l.bad("", "no active controller since %s (%s): "+format, clock(g.since), humanize.Duration(total), id)
 	}
-	l.pass("seen for %s: "+format, humanize.Duration(g.last.Sub(g.since)), id)
+	l.pass("observed for %s: "+format, humanize.Duration(g.last.Sub(g.since)), id)
 }
 
 // copying judges by progress, as far as the metadata log shows any: a large
@@ -147,13 +147,13 @@ func (l *look) copying(h facts.Holder) {
 	_, known := peek(l, l.v.Snapshot.Log)
 	switch {
 	case limit > 0 && total > limit, known && still > copyStill, still > copyStill && l.noMajority():
-		l.bad("", "no controller acts since %s (%s): KRaft controller %d holds /controller at epoch %d, /migration has no offset, the copy has not moved for %s%s",
+		l.bad("", "no active controller since %s (%s): KRaft controller %d holds /controller at epoch %d, /migration has no offset, and the metadata migration has been stalled for %s%s",
 			clock(g.since), humanize.Duration(total), h.ID, *h.KRaftEpoch, humanize.Duration(still), l.fatalLine())
 	case !known && still > copyStill:
 		_, _ = use(l, "metadata log", l.v.Snapshot.Log)
-		l.unsure("whether the copy moves; nobody acts since %s (%s)", clock(g.since), humanize.Duration(total))
+		l.unsure("whether the metadata migration is making progress; no active controller since %s (%s)", clock(g.since), humanize.Duration(total))
 	default:
-		l.pass("KRaft controller %d copies since %s (%s); nobody acts meanwhile", h.ID, clock(g.since), humanize.Duration(total))
+		l.pass("KRaft controller %d has been migrating the metadata since %s (%s); metadata changes are paused until it finishes", h.ID, clock(g.since), humanize.Duration(total))
 	}
 }
 
@@ -186,25 +186,25 @@ func (l *look) fatalLine() string {
 const MigrationOurs = "migration-is-ours" // /migration is no leftover of another quorum
 
 var migrationOursGate = safety(MigrationOurs, "MIG193", "/migration is not left over from another quorum.",
-	"Another quorum has left traces in ZooKeeper.", judgeMigrationOurs)
+	"ZooKeeper contains the /migration znode of another quorum.", judgeMigrationOurs)
 
 // judgeMigrationOurs looks for a /migration of another quorum. This quorum
 // skips the copy then, and deletes from ZooKeeper what its own log lacks, every
 // topic, as soon as its log's offset has passed the stored one.
 func judgeMigrationOurs(l *look) {
-	l.todo = "Stop all controllers now. Until this quorum's log passes the offset in /migration that loses nothing; after it every topic is deleted. Then `migrator revert NAME --to initial`, which deletes /migration with the controllers down."
+	l.todo = "Stop all controllers now. Nothing is lost until this quorum's metadata log passes the offset in /migration; after that, every topic is deleted. Then run `migrator revert NAME --to initial`, which deletes /migration while the controllers are stopped."
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:
 		return
 	case stoppedForGood(l.v):
-		l.pass("every controller is stopped for good")
+		l.pass("all controllers are permanently stopped")
 		return
 	case l.v.Plan == cluster.Initial:
-		l.pass("the plan initial is under way: it stops the controllers or has yet to start them")
+		l.pass("the running plan to initial stops the controllers or has not started them yet")
 		return
 	case !copied(m):
-		l.pass("/migration holds no offset: no copy was done")
+		l.pass("/migration has no offset, so no metadata has been migrated")
 		return
 	case !l.quorumInUse():
 		l.pass("no quorum is in use yet")
@@ -219,26 +219,26 @@ func (l *look) whose(m facts.MigrationZnode, lg facts.Log) {
 	state, offset := lg.Image.State, *m.Offset
 	switch {
 	case !lg.Image.HasState:
-		l.unsure("the migration state: the metadata log holds none")
+		l.unsure("the migration state, which is missing from the metadata log")
 		return
 	case state == cluster.StatePostMigration:
-		l.pass("state is POST_MIGRATION: nothing is written by /migration any more")
+		l.pass("the state is POST_MIGRATION, so /migration has no effect")
 		return
 	case state != cluster.StateMigration && l.v.Snapshot.Log.Begun().After(l.v.Memory.guard.offset):
 		// The state is written before the offset: a log read later cannot lag behind it.
-		l.bad("", "/migration has offset %d while this quorum's state is %s with %s in its log at high watermark %d",
+		l.bad("", "/migration has offset %d, but this quorum's state is %s with %s in its metadata log at high watermark %d",
 			offset, state, humanize.Count(len(lg.Image.Topics), "topic", "topics"), lg.HighWatermark)
 		return
 	case state != cluster.StateMigration:
-		l.unsure("state %s beside offset %d in /migration seen once, looking again", state, offset)
+		l.unsure("state %s with offset %d in /migration was observed once; checking again", state, offset)
 		return
 	}
 	l.ahead(m)
 	if s := l.v.Memory.guard.sparse; !s.first.IsZero() && s.scan.Sub(s.first) >= parityLook {
-		l.bad("", "the metadata log holds %s, ZooKeeper %d, seen in two scans", humanize.Count(s.inLog, "topic", "topics"), s.inZK)
+		l.bad("", "the metadata log contains %s, but ZooKeeper contains %d, in two scans", humanize.Count(s.inLog, "topic", "topics"), s.inZK)
 	}
 	l.standsBehind()
-	l.pass("/migration at offset %d is of this quorum: state is MIGRATION, high watermark %d", offset, lg.HighWatermark)
+	l.pass("/migration at offset %d belongs to this quorum: the state is MIGRATION, and the high watermark is %d", offset, lg.HighWatermark)
 }
 
 // ahead: nothing that this quorum wrote lies beyond its own high watermark and
@@ -261,7 +261,7 @@ func (l *look) ahead(m facts.MigrationZnode) {
 		l.bad("", "/migration has offset %d, beyond this quorum's high watermark %d", *m.Offset, lead.HighWatermark)
 	}
 	if m.ControllerEpoch != nil && *m.ControllerEpoch > lead.Epoch {
-		l.bad("", "/migration names controller epoch %d, this quorum is at epoch %d", *m.ControllerEpoch, lead.Epoch)
+		l.bad("", "/migration names controller epoch %d, but this quorum is at epoch %d", *m.ControllerEpoch, lead.Epoch)
 	}
 }
 
@@ -277,9 +277,9 @@ func (l *look) standsBehind() {
 		still := z.last.Sub(z.since)
 		switch {
 		case still > dualWriteStill:
-			l.bad("", "%s logs that its image lacks what ZooKeeper has, and /migration stands still for %s", n.Name(), humanize.Duration(still))
+			l.bad("", "%s logs that its metadata image is behind ZooKeeper, and /migration has been stalled for %s", n.Name(), humanize.Duration(still))
 		case !z.changed:
-			l.unsure("whether /migration moves although %s logged that its image lacks what ZooKeeper has", n.Name())
+			l.unsure("whether /migration is advancing, although %s logged that its metadata image is behind ZooKeeper", n.Name())
 		}
 	}
 }

@@ -18,15 +18,15 @@ const oldestForMigration = "3.6-IV1"
 
 const BrokersZK = "brokers-zookeeper-mode"
 
-var brokersZKGate = safety(BrokersZK, "MIG111", "Every broker runs in plain ZooKeeper mode and is registered.",
-	"Not every broker runs in plain ZooKeeper mode.", judgeBrokersZK)
+var brokersZKGate = safety(BrokersZK, "MIG111", "Every broker is registered and running in ZooKeeper mode.",
+	"Not every broker is running in ZooKeeper mode.", judgeBrokersZK)
 
 func judgeBrokersZK(l *look) {
-	l.todo = "Controllers are provisioned only beside a cluster that is wholly in ZooKeeper mode. Bring the named brokers up in plain ZooKeeper mode, or let migrator find the phase the cluster is really in."
+	l.todo = "Controllers can be provisioned only while all brokers are in ZooKeeper mode with migration disabled. Start the named brokers in that mode, or let migrator adopt the cluster in its actual phase."
 	ids, okIDs := l.registered()
 	for _, n := range l.brokers() {
 		if mode, ok := l.mode(n); ok && mode != cluster.ZK {
-			l.bad("", "%s runs in mode %s", n.Name(), mode)
+			l.bad("", "%s is running in mode %s", n.Name(), mode)
 		}
 		if _, ok := ids[n.ID]; okIDs && !ok {
 			l.bad("", "%s is not in /brokers/ids", n.Name())
@@ -39,10 +39,10 @@ func judgeBrokersZK(l *look) {
 const HolderBroker = "controller-is-broker" // /controller held by a broker
 
 var holderBrokerGate = safety(HolderBroker, "MIG112", "A broker holds /controller.",
-	"No broker acts as the controller.", judgeHolderBroker)
+	"No broker is the controller.", judgeHolderBroker)
 
 func judgeHolderBroker(l *look) {
-	l.todo = "The quorum takes /controller over from a working ZooKeeper controller; a stale entry of a KRaft controller makes that fail (ControllerMovedException). Find out who holds it, and wait until a broker does."
+	l.todo = "The quorum must take over /controller from a working ZooKeeper-mode controller. A stale entry of a KRaft controller makes the takeover fail (ControllerMovedException). Check which node holds /controller, and wait until a broker does."
 	h, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	switch {
 	case !ok:
@@ -51,9 +51,9 @@ func judgeHolderBroker(l *look) {
 	case h.KRaft():
 		l.bad("", "/controller is held by KRaft controller %d at epoch %d", h.ID, *h.KRaftEpoch)
 	case !h.Ephemeral:
-		l.bad("", "/controller names %d but is persistent: nobody's session holds it", h.ID)
+		l.bad("", "/controller names %d but is persistent, so no live session holds it", h.ID)
 	case !slices.Contains(cluster.IDs(l.v.Settings.Inventory.Brokers), h.ID):
-		l.bad("", "/controller is held by %d, which is no broker of migrations.yaml", h.ID)
+		l.bad("", "/controller is held by %d, which is not a broker in migrations.yaml", h.ID)
 	default:
 		l.pass("broker %d holds /controller", h.ID)
 	}
@@ -61,24 +61,24 @@ func judgeHolderBroker(l *look) {
 
 const NoMigration = "migration-absent" // no /migration left over
 
-var noMigrationGate = safety(NoMigration, "MIG113", "No /migration is left over from an earlier migration.",
-	"An earlier migration left traces in ZooKeeper.", judgeNoMigration)
+var noMigrationGate = safety(NoMigration, "MIG113", "No /migration znode is left over from an earlier migration.",
+	"ZooKeeper contains the /migration znode of an earlier migration.", judgeNoMigration)
 
 func judgeNoMigration(l *look) {
-	l.todo = "Make sure that no controller runs, save the content of /migration, and delete it before one starts."
+	l.todo = "Make sure that no controller is running, save the content of /migration, and delete the znode before a controller starts."
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:
 	case !m.Present:
 		l.pass("/migration is absent")
 	case m.Null:
-		l.todo = "A controller hangs when it reads such a znode (KAFKA-19480; zookeeper-security-migration.sh makes it, fixed in 3.9.2). Delete /migration before any controller starts."
+		l.todo = "A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2). zookeeper-security-migration.sh creates such a znode. Delete /migration before any controller starts."
 		l.bad("", "/migration exists without data")
 	case m.Offset != nil && *m.Offset > 0:
-		l.todo = "A new quorum would take the copy for done, skip it, and write its own empty image over ZooKeeper: every topic is deleted. No controller may start. Make sure that none of the old quorum runs, save the znode's content, and delete /migration."
+		l.todo = "A new quorum would skip the metadata migration and overwrite ZooKeeper with its empty metadata, which deletes every topic. Do not start any controller. Make sure that no controller of the old quorum is running, save the content of /migration, and delete the znode."
 		l.bad("", "/migration is left over from an earlier migration, at offset %d of controller %s", *m.Offset, optional(m.ControllerID))
 	default:
-		l.pass("/migration exists and no copy was done: harmless")
+		l.pass("/migration exists but has no offset, which is harmless")
 	}
 }
 
@@ -91,17 +91,17 @@ func optional[T any](p *T) string {
 
 const SameIBP = "same-protocol-version" // all brokers agree on inter.broker.protocol.version and it is 3.9 capable
 
-var sameIBPGate = safety(SameIBP, "MIG114", "All brokers have one inter.broker.protocol.version, and it can migrate.",
-	"Brokers differ in their protocol version.", judgeSameIBP)
+var sameIBPGate = safety(SameIBP, "MIG114", "All brokers use the same inter.broker.protocol.version, and that version supports migration.",
+	"The brokers use different values of inter.broker.protocol.version.", judgeSameIBP)
 
 // judgeSameIBP asks for one protocol version: brokers in migration mode
 // register with exactly their own, and a quorum finalized at another refuses
 // them for ever (UNSUPPORTED_VERSION).
 func judgeSameIBP(l *look) {
-	l.todo = "The controllers are formatted with the brokers' inter.broker.protocol.version; a broker with another one could never register. Bring all brokers to one version, 3.6-IV1 or newer, before the migration."
+	l.todo = "The controllers are formatted with the brokers' inter.broker.protocol.version, and a broker with a different version can never register. Set the same version, 3.6-IV1 or newer, on all brokers before the migration."
 	oldest, err := configgen.FeatureLevel(oldestForMigration)
 	if err != nil {
-		l.unsure("the oldest version that can migrate: %v", err)
+		l.unsure("the oldest version that supports migration: %v", err)
 		return
 	}
 	seen := map[int16][]int32{}
@@ -109,10 +109,10 @@ func judgeSameIBP(l *look) {
 		if level, name, ok := l.ibp(n); ok {
 			seen[level] = append(seen[level], n.ID)
 			if level < oldest {
-				l.bad("", "%s is at %s, older than %s", n.Name(), name, oldestForMigration)
+				l.bad("", "%s is at %s, which is older than %s", n.Name(), name, oldestForMigration)
 			}
 			if want := l.v.Settings.MetadataVersion; want != nil && level != *want {
-				l.bad("", "%s is at %s (level %d), agreed is level %d", n.Name(), name, level, *want)
+				l.bad("", "%s is at %s (level %d), expected level %d", n.Name(), name, level, *want)
 			}
 		}
 	}
@@ -127,7 +127,7 @@ func judgeSameIBP(l *look) {
 }
 
 func (l *look) ibp(n cluster.Node) (level int16, name string, ok bool) {
-	f, ok := on(l, n, n.Name()+"'s file", l.v.Snapshot.Files)
+	f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 	if !ok {
 		return 0, "", false
 	}
@@ -140,7 +140,7 @@ func (l *look) ibp(n cluster.Node) (level int16, name string, ok bool) {
 		level, err = configgen.FeatureLevel(name)
 	}
 	if err != nil {
-		l.unsure("%s's inter.broker.protocol.version: %s", n.Name(), sanitize.Line(err.Error()))
+		l.unsure("%s's inter.broker.protocol.version: %s", n.Name(), sanitize.Cause(err.Error()))
 		return 0, "", false
 	}
 	return level, name, true
@@ -148,11 +148,11 @@ func (l *look) ibp(n cluster.Node) (level int16, name string, ok bool) {
 
 const FoldersFree = "controller-folders" // absent, empty or already formatted for this cluster and node
 
-var foldersFreeGate = safety(FoldersFree, "MIG115", "The controllers' folders are free or formatted for them.",
-	"A controller's folder is in use.", judgeFoldersFree)
+var foldersFreeGate = safety(FoldersFree, "MIG115", "The controllers' log directories are empty or already formatted for them.",
+	"A controller's log directory is already in use.", judgeFoldersFree)
 
 func judgeFoldersFree(l *look) {
-	l.todo = "A folder of another cluster or node would be refused at start or, worse, formatted over. A controller that ever joined a quorum is never formatted again under the same folder: its vote and its log would be forgotten. Name another folder, or move the old one away."
+	l.todo = "Kafka refuses to start with a directory of another cluster or node, and formatting it would destroy its data. A controller that has joined a quorum must not be reformatted, because it would forget its vote and its log. Configure a different directory, or move the old one away."
 	id, ok := l.clusterID()
 	if !ok {
 		return
@@ -161,12 +161,12 @@ func judgeFoldersFree(l *look) {
 		dirs, ok := l.folders(n)
 		for _, d := range dirs {
 			if ok && d.Exists && !formattedFor(d, id, n) {
-				l.bad("", "%s: folder %s belongs to cluster %s, node %s; wanted are cluster %s, node %d",
+				l.bad("", "%s: directory %s belongs to cluster %s, node %s; expected cluster %s, node %d",
 					n.Name(), sanitize.Line(d.Dir), orNone(d.ClusterID), orNone(d.NodeID), id, n.ID)
 			}
 		}
 	}
-	l.pass("the folders of %s are free or already formatted for them", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller", "controllers"))
+	l.pass("the log directories of %s are empty or already formatted for them", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller", "controllers"))
 }
 
 func orNone(s string) string {
@@ -189,7 +189,7 @@ func (l *look) clusterID() (string, bool) {
 func (l *look) folders(n cluster.Node) ([]facts.MetaProperties, bool) {
 	dirs, ok := on(l, n, n.Name()+"'s meta.properties", l.v.Snapshot.Meta)
 	if ok && len(dirs) == 0 {
-		l.unsure("%s: no folder is known", n.Name())
+		l.unsure("%s: no log directory is known", n.Name())
 		return nil, false
 	}
 	return dirs, ok
@@ -201,11 +201,11 @@ func formattedFor(d facts.MetaProperties, clusterID string, n cluster.Node) bool
 
 const ControllersOff = "controllers-not-running"
 
-var controllersOffGate = safety(ControllersOff, "MIG116", "No controller runs that is not ours.",
-	"A controller runs that should not.", judgeControllersOff)
+var controllersOffGate = safety(ControllersOff, "MIG116", "No unexpected controller is running.",
+	"An unexpected controller is running.", judgeControllersOff)
 
 func judgeControllersOff(l *look) {
-	l.todo = "Provisioning writes files and formats folders; below a running process that is of no effect or destroys it. A controller first started without the migration flag can never take part (KIP-866). Stop it, and use an empty folder."
+	l.todo = "Provisioning writes files and formats directories, which is ineffective or destructive while the process runs. A controller that first started with migration disabled can never take part in a migration (KIP-866). Stop it, and use an empty log directory."
 	off := 0
 	for _, n := range l.controllers() {
 		running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running)
@@ -215,19 +215,19 @@ func judgeControllersOff(l *look) {
 			off++
 		case slices.Contains(l.v.Stopped, n.ID) && (l.v.Step == nil || !l.v.Step.Opened):
 			// Its folder may be back in place too, with the end of a copy in its log.
-			l.bad("", "%s runs although a revert stopped it for good", n.Name())
+			l.bad("", "%s is running although a revert stopped it permanently", n.Name())
 		default:
 			l.mustBeOurs(n)
 		}
 	}
-	l.pass("%d of %d controllers do not run, the others are already ours", off, len(l.v.Settings.Inventory.Controllers))
+	l.pass("%d of %d controllers are stopped, and any others were provisioned by migrator", off, len(l.v.Settings.Inventory.Controllers))
 }
 
 // mustBeOurs accepts a running controller that an earlier try of ours provisioned.
 func (l *look) mustBeOurs(n cluster.Node) {
 	want, known := l.v.Expected[n.ID]
 	if !known || want == "" {
-		l.bad("", "%s runs and was not provisioned by us", n.Name())
+		l.bad("", "%s is running but was not provisioned by migrator", n.Name())
 		return
 	}
 	l.sameFile(n, want)
@@ -238,7 +238,7 @@ func (l *look) mustBeOurs(n cluster.Node) {
 	dirs, _ := l.folders(n)
 	for _, d := range dirs {
 		if !formattedFor(d, id, n) {
-			l.bad("", "%s runs, but folder %s is not formatted for cluster %s and node %d", n.Name(), sanitize.Line(d.Dir), id, n.ID)
+			l.bad("", "%s is running, but directory %s is not formatted for cluster %s and node %d", n.Name(), sanitize.Line(d.Dir), id, n.ID)
 		}
 	}
 }
@@ -249,7 +249,7 @@ var nothingDeletingGate = safety(NothingDeleting, "MIG117", "No topic is pending
 	"A topic is still being deleted.", judgeNothingDeleting)
 
 func judgeNothingDeleting(l *look) {
-	l.todo = "Topics pending deletion during the copy have come back or stayed in caches (KAFKA-15605, KAFKA-15799). Wait until the deletion is done; if it hangs, bring back the broker that holds a replica."
+	l.todo = "A topic that is pending deletion during the metadata migration can reappear or stay in broker caches (KAFKA-15605, KAFKA-15799). Wait for the deletion to finish. If it hangs, bring back the broker that holds a replica."
 	topics, ok := use(l, "/admin/delete_topics", l.v.Snapshot.Deleting)
 	if !ok {
 		return

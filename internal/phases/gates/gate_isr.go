@@ -16,13 +16,13 @@ const isrGapLimit = time.Minute
 
 const ISRWithout = "isr-without-batch"
 
-var isrWithoutGate = availability(ISRWithout, "MIG143", "Partitions stay available without the batch.",
+var isrWithoutGate = availability(ISRWithout, "MIG143", "All partitions stay available while the batch is down.",
 	"Another restart now would stop writes.", judgeISRWithout)
 
 // judgeISRWithout asks what clients with acks=all need while the batch is
 // down: as many in sync replicas as min.insync.replicas wants.
 func judgeISRWithout(l *look) {
-	l.todo = "While the batch is down these partitions would refuse writes. Wait for the ISR, add replicas, or accept the named partitions; a batch that takes too many replicas at once must be made smaller (roll.batch: node)."
+	l.todo = "These partitions would reject writes while the batch is down. Wait for the ISR to recover, add replicas, or override the gate for the named partitions. If a batch holds too many replicas of one partition, use smaller batches (roll.batch: node)."
 	hosted, ok := l.hosted()
 	if !ok {
 		return
@@ -50,9 +50,9 @@ func judgeISRWithout(l *look) {
 		}
 		l.tooFew(p, need)
 	}
-	l.pass("%s on the batch keep enough in sync replicas without it", humanize.Count(len(hosted)-announced, "partition", "partitions"))
+	l.pass("%s on the batch keep enough in-sync replicas without it", humanize.Count(len(hosted)-announced, "partition", "partitions"))
 	if announced > 0 {
-		l.note("%s unavailable meanwhile, as the plan says", humanize.Count(announced, "partition is", "partitions are"))
+		l.note("%s unavailable during the restart, as stated in the plan", humanize.Count(announced, "partition is", "partitions are"))
 	}
 }
 
@@ -69,7 +69,7 @@ func (l *look) availableWithout(p facts.Partition, need int) bool {
 
 func (l *look) tooFew(p facts.Partition, need int) {
 	name := partitionName(p.Topic, p.Partition)
-	text := fmt.Sprintf("%s: ISR %s leaves %d without the batch, min.insync.replicas is %d", name, idList(p.ISR), len(p.ISRWithout(l.inBatch)), need)
+	text := fmt.Sprintf("%s: ISR %s would shrink to %d without the batch, but min.insync.replicas is %d", name, idList(p.ISR), len(p.ISRWithout(l.inBatch)), need)
 	if p.SurvivesRestart(need) && len(l.without(p.Replicas)) < need {
 		// One node at a time would be possible: no reason to accept this.
 		l.bad("", "%s, and the batch holds too many of its %d replicas", text, len(p.Replicas))
@@ -77,8 +77,8 @@ func (l *look) tooFew(p facts.Partition, need int) {
 	}
 	l.bad(name, "%s", text)
 	if _, frozen := l.frozen(p); frozen {
-		l.todo = fmt.Sprintf("Broker %d leads these partitions and takes no replica back before its own restart (a fault of Kafka as it changed to another controller), so waiting does not help. "+
-			"Accept them by name: they refuse writes with acks=all until the plan has restarted the brokers that hold them.", p.Leader)
+		l.todo = fmt.Sprintf("Broker %d leads these partitions and cannot expand their ISR until it is restarted (a Kafka bug that is triggered by a controller change), so waiting does not help. "+
+			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers.", p.Leader)
 	}
 }
 
@@ -127,21 +127,21 @@ func (l *look) hostedOf(all []facts.Partition) []*facts.Partition {
 
 const ISRFull = "isr-full"
 
-var isrFullGate = availability(ISRFull, "MIG144", "The ISR is full for the partitions the batch hosts.",
-	"Replicas are still catching up.", judgeISRFull)
+var isrFullGate = availability(ISRFull, "MIG144", "No partition on the batch is under-replicated.",
+	"Some partitions are still under-replicated.", judgeISRFull)
 
 func judgeISRFull(l *look) {
-	l.todo = "One replica is already behind; restarting the batch takes a second one. Wait until it caught up, or bring back the broker that holds it."
+	l.todo = "One replica is already out of the ISR, and restarting the batch would remove a second one. Wait for it to catch up, or bring back its broker."
 	l.wholeISR()
 }
 
 const ISRAsBefore = "isr-as-before"
 
-var isrAsBeforeGate = availability(ISRAsBefore, "MIG155", "The ISR of the batch's partitions is as before.",
-	"Replicas of the restarted broker are catching up.", judgeISRAsBefore, Running, NoControllerFault, Restarted)
+var isrAsBeforeGate = availability(ISRAsBefore, "MIG155", "The ISR of the batch's partitions has recovered.",
+	"The restarted broker has not rejoined the ISR yet.", judgeISRAsBefore, Running, NoControllerFault, Restarted)
 
 func judgeISRAsBefore(l *look) {
-	l.todo = "The batch runs but its replicas have not caught up; the next batch would take a second copy away. Wait; if nothing moves, look at the broker's log for its fetchers."
+	l.todo = "The batch is running, but its replicas have not caught up, so the next batch would remove a second replica. Wait. If there is no progress, check the broker's server log for replica fetcher errors."
 	l.wholeISR()
 }
 
@@ -167,12 +167,12 @@ func (l *look) wholeISR() {
 			l.sayFrozen(p)
 		}
 	}
-	l.pass("ISR is full for the %s the batch hosts", humanize.Count(len(hosted), "partition", "partitions"))
+	l.pass("the ISR is complete for the %s on the batch", humanize.Count(len(hosted), "partition", "partitions"))
 	if short > 0 {
-		l.note("%s short before the plan, and no shorter now", humanize.Count(short, "was", "were"))
+		l.note("%s already under-replicated before the plan, and no worse now", humanize.Count(short, "was", "were"))
 	}
 	if frozen > 0 {
-		l.note("%s short until the restart of a leader that can change no ISR any more; this plan restarts it", humanize.Count(frozen, "stays", "stay"))
+		l.note("%s under-replicated until this plan restarts a leader that can no longer change its ISRs", humanize.Count(frozen, "stays", "stay"))
 	}
 }
 
@@ -220,17 +220,17 @@ func (l *look) sayFrozen(p facts.Partition) {
 	if !frozen {
 		return
 	}
-	l.todo = fmt.Sprintf("Broker %d leads these partitions and its thread to the controller has ended (%s: a fault of Kafka as it changed to another controller): it changes no ISR until it is restarted. "+
-		"Restart broker %d as it is, and the step goes on; without its restart nothing moves.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
+	l.todo = fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted. "+
+		"Restart broker %d with its current configuration, and the step continues. Waiting does not help.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
 }
 
 const ISRWhole = "isr-whole"
 
-var isrWholeGate = availability(ISRWhole, "MIG169", "No partition was short for a minute.",
-	"A partition has lacked a replica for a minute.", judgeISRWhole)
+var isrWholeGate = availability(ISRWhole, "MIG169", "No partition has been under-replicated for a minute or more.",
+	"A partition has been under-replicated for a minute or more.", judgeISRWhole)
 
 func judgeISRWhole(l *look) {
-	l.todo = "The soak's clock stands still while replicas are missing: a failover now would meet a weaker cluster than the one being proven. Bring the brokers of these replicas back."
+	l.todo = "The soak clock is paused while partitions are under-replicated, because the soak must test a healthy cluster. Bring back the brokers of the missing replicas."
 	partitions, ok := l.partitions()
 	if !ok {
 		return
@@ -249,19 +249,19 @@ func judgeISRWhole(l *look) {
 			l.bad(name, "%s: ISR %s of replicas %s for %s", name, idList(p.ISR), idList(p.Replicas), humanize.Duration(l.oldest.Sub(since)))
 		}
 	}
-	l.pass("%d of %d partitions have a full ISR", len(partitions)-brief, len(partitions))
+	l.pass("%d of %d partitions have a complete ISR", len(partitions)-brief, len(partitions))
 	if brief > 0 {
-		l.note("%s short for less than %s", humanize.Count(brief, "is", "are"), humanize.Duration(isrGapLimit))
+		l.note("%s under-replicated for less than %s", humanize.Count(brief, "is", "are"), humanize.Duration(isrGapLimit))
 	}
 }
 
 const NoOffline = "no-offline-partition"
 
 var noOfflineGate = availability(NoOffline, "MIG165", "Every partition has a leader.",
-	"A partition has no leader.", judgeNoOffline)
+	"A partition is offline.", judgeNoOffline)
 
 func judgeNoOffline(l *look) {
-	l.todo = "Clients can neither read nor write these partitions. Bring back a broker of their ISR; do not restart others meanwhile."
+	l.todo = "Clients can neither read nor write these partitions. Bring back a broker from their ISR, and do not restart other brokers in the meantime."
 	partitions, ok := l.partitions()
 	if !ok {
 		return
@@ -282,6 +282,6 @@ func judgeNoOffline(l *look) {
 	}
 	l.pass("%s, none offline", humanize.Count(len(partitions), "partition", "partitions"))
 	if excused > 0 {
-		l.note("%s offline before the plan or by its announcement", humanize.Count(excused, "is", "are"))
+		l.note("%s offline since before the plan, or as stated in the plan", humanize.Count(excused, "is", "are"))
 	}
 }

@@ -10,26 +10,26 @@ import (
 
 const OldKinds = "zookeeper-kinds" // the metadata log has no setting of a kind that ZooKeeper does not know
 
-var oldKindsGate = safety(OldKinds, "MIG194", "The metadata log has only settings that ZooKeeper can hold.",
-	"Settings exist that ZooKeeper cannot hold.", judgeOldKinds)
+var oldKindsGate = safety(OldKinds, "MIG194", "The metadata log contains only config types that ZooKeeper can store.",
+	"The metadata log contains configs that ZooKeeper cannot store.", judgeOldKinds)
 
 // judgeOldKinds: a controller that becomes active writes its whole image to
 // ZooKeeper first. It gives up at settings of a kind that ZooKeeper never had
 // (`Unknown config resource type`), and dual write ends with the next failover.
 func judgeOldKinds(l *look) {
-	l.todo = "At the next failover dual write stops, and with it the way back: restart no controller before this is gone. Delete it; it can be made again after the migration."
+	l.todo = "At the next controller failover, dual write would stop and a revert would become impossible. Delete the config before you restart any controller. You can create it again after the migration."
 	lg, ok := peek(l, l.v.Snapshot.Log)
 	if !ok && !l.v.Revert && l.quorumInUse() {
 		lg, ok = use(l, "metadata log", l.v.Snapshot.Log)
 	}
 	if !ok {
-		l.pass("no metadata log to look at")
+		l.pass("there is no metadata log to check")
 		return
 	}
 	for _, f := range lg.Image.Foreign {
-		l.bad("", "%s %s has settings, which ZooKeeper cannot hold%s", sanitize.Line(f.Type), sanitize.Line(f.Name), deleteLine(f))
+		l.bad("", "%s %s has configs that ZooKeeper cannot store%s", sanitize.Line(f.Type), sanitize.Line(f.Name), deleteLine(f))
 	}
-	l.pass("topics, brokers, users and clients only")
+	l.pass("only topic, broker, user and client configs exist")
 }
 
 func deleteLine(f kraftlog.Foreign) string {

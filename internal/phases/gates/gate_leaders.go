@@ -8,15 +8,15 @@ import (
 
 const PreferredLed = "preferred-leaders" // after the election that follows a roll
 
-var preferredLedGate = availability(PreferredLed, "MIG196", "Preferred leaders lead again where the cluster had them.",
-	"Some partitions are not led by their preferred broker.", judgePreferredLed)
+var preferredLedGate = availability(PreferredLed, "MIG196", "Partitions that had their preferred leader before the plan have it again.",
+	"Some partitions do not have their preferred leader.", judgePreferredLed)
 
 // judgePreferredLed looks at what the election has done: a request that Kafka
 // refuses, or half of it, leaves brokers with more leaders than they had.
 func judgePreferredLed(l *look) {
-	l.todo = "The service elects again, up to ten times. If the leaders stay where they are, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and read what it says, or accept the partitions by name: their brokers carry more load, and nothing else is wrong."
+	l.todo = "The service repeats the election up to ten times. If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and check its output. You can also override the gate for these partitions; the only effect is uneven load."
 	if l.v.Step == nil { // an election has no batch, so needStep would want too much
-		l.unsure("no step is open or next")
+		l.unsure("there is no current or next step")
 		return
 	}
 	partitions, ok := l.partitions()
@@ -35,11 +35,11 @@ func judgePreferredLed(l *look) {
 		case !slices.Contains(p.ISR, p.Replicas[0]):
 			away++
 		default:
-			l.bad(name, "%s is led by broker %d, although its preferred leader %d is in sync", name, p.Leader, p.Replicas[0])
+			l.bad(name, "%s is led by broker %d, although its preferred leader %d is in the ISR", name, p.Leader, p.Replicas[0])
 		}
 	}
 	l.pass("every partition that had its preferred leader before the plan has it again")
 	if away > 0 {
-		l.note("%s another leader, since the preferred one is not in sync", humanize.Count(away, "partition has", "partitions have"))
+		l.note("%s another leader, because the preferred leader is not in the ISR", humanize.Count(away, "partition has", "partitions have"))
 	}
 }

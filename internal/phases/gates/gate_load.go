@@ -11,12 +11,12 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-const brokersToDo = "Kafka copies nothing until every broker that an assignment names has registered. Look at the named brokers: the migration flag and quorum settings in their files, inter.broker.protocol.version equal to the finalized metadata.version, and the way to the controllers."
+const brokersToDo = "Kafka does not start the metadata migration until every broker in a replica assignment has registered. On the named brokers, check zookeeper.metadata.migration.enable and the quorum configs, check that inter.broker.protocol.version equals the finalized metadata.version, and check the connection to the controllers."
 
 const BrokersRegistered = "brokers-registered" // every broker, in migration mode, in both registries
 
-var brokersRegisteredGate = availability(BrokersRegistered, "MIG131", "Every broker is in migration mode and in both registries.",
-	"Not every broker has registered for the copy.", judgeBrokersRegistered, NoControllerFault)
+var brokersRegisteredGate = availability(BrokersRegistered, "MIG131", "Every broker is in migration mode and registered in both ZooKeeper and KRaft.",
+	"Not every broker has registered for the metadata migration.", judgeBrokersRegistered, NoControllerFault)
 
 func judgeBrokersRegistered(l *look) {
 	l.todo = brokersToDo
@@ -25,8 +25,8 @@ func judgeBrokersRegistered(l *look) {
 
 const OthersReady = "other-brokers-ready" // before the last batch of load
 
-var othersReadyGate = availability(OthersReady, "MIG132", "Every broker outside the batch is in migration mode and in both registries.",
-	"Another broker is not ready for the copy.", judgeOthersReady)
+var othersReadyGate = availability(OthersReady, "MIG132", "Every broker outside the batch is in migration mode and registered in both ZooKeeper and KRaft.",
+	"Another broker is not ready for the metadata migration.", judgeOthersReady)
 
 func judgeOthersReady(l *look) {
 	l.todo = brokersToDo
@@ -58,7 +58,7 @@ func (l *look) brokersReady(brokers []cluster.Node) {
 	}
 	for _, n := range brokers {
 		if l.deadFor(n, r) {
-			l.bad(n.Name(), "%s does not run and is registered nowhere", n.Name())
+			l.bad(n.Name(), "%s is not running and not registered", n.Name())
 			continue
 		}
 		if why := l.unready(n, r); len(why) > 0 {
@@ -86,20 +86,20 @@ func (l *look) unready(n cluster.Node, r registries) []string {
 	observer, observes := r.observers[n.ID]
 	switch {
 	case !inLog && observes:
-		why = append(why, "fetches the metadata log but never registered: its inter.broker.protocol.version must equal metadata.version, or it is an old entry of a dead process")
+		why = append(why, "fetches the metadata log but has never registered: either its inter.broker.protocol.version differs from metadata.version, or the entry belongs to a dead process")
 	case !inLog:
 		why = append(why, "is not registered in the metadata log")
 	case !reg.MigratingZK:
-		why = append(why, "is registered as KRaft broker")
+		why = append(why, "is registered as a KRaft broker")
 	case reg.Fenced:
 		why = append(why, "is registered but fenced")
 	}
 	if mode, ok := l.mode(n); ok && mode != cluster.ZKMigrating {
-		why = append(why, fmt.Sprintf("runs in mode %s", mode))
+		why = append(why, fmt.Sprintf("is running in mode %s", mode))
 	}
 	switch {
 	case !observes:
-		why = append(why, "is no observer of the quorum")
+		why = append(why, "is not an observer of the quorum")
 	case silent(r.leader, observer) > fetchSilence:
 		why = append(why, "last fetched the metadata log "+humanize.Duration(silent(r.leader, observer))+" ago")
 	}
@@ -128,18 +128,18 @@ func (l *look) refused(n cluster.Node) string {
 
 const StateMigration = "state-migration"
 
-var stateMigrationGate = safety(StateMigration, "MIG133", "The copy is done and the migration state is MIGRATION.",
-	"The copy is not done.", judgeStateMigration)
+var stateMigrationGate = safety(StateMigration, "MIG133", "The metadata migration is complete, and ZkMigrationState is MIGRATION.",
+	"The metadata migration is not complete.", judgeStateMigration)
 
 // judgeStateMigration wants two signals: the record in the log and the offset
 // that the copy leaves in ZooKeeper.
 func judgeStateMigration(l *look) {
-	l.todo = "The copy begins by itself when the last broker has registered in migration mode. If it does not, the active controller's log says what it waits for; an active controller whose driver stays INACTIVE is cured by restarting it (KAFKA-17506)."
+	l.todo = "The metadata migration starts automatically when the last broker has registered in migration mode. If it does not start, the active controller's server log shows what it is waiting for. If its migration driver stays INACTIVE, restart that controller (KAFKA-17506)."
 	if state, ok := l.state(); ok && state != cluster.StateMigration {
 		if state == cluster.StatePostMigration {
-			l.todo = "The migration was finalized; there is no way back and nothing writes to ZooKeeper any more."
+			l.todo = "The migration has been finalized. It cannot be reverted, and Kafka no longer writes to ZooKeeper."
 		}
-		l.bad("", "state is %s in the metadata log", state)
+		l.bad("", "the state in the metadata log is %s", state)
 		if state == cluster.StatePreMigration {
 			l.heldBack()
 		}
@@ -150,9 +150,9 @@ func judgeStateMigration(l *look) {
 	case !m.Present || m.Null:
 		l.bad("", "/migration is absent or empty")
 	case m.Offset == nil || *m.Offset <= 0:
-		l.bad("", "/migration has no offset: the copy is not done")
+		l.bad("", "/migration has no offset, so the metadata migration is not complete")
 	default:
-		l.pass("state is MIGRATION in the metadata log, /migration is at offset %d", *m.Offset)
+		l.pass("the state in the metadata log is MIGRATION, and /migration is at offset %d", *m.Offset)
 	}
 	// A controller that restarts prints earlier states until it caught up; only
 	// the end of the migration contradicts.
@@ -163,10 +163,10 @@ func judgeStateMigration(l *look) {
 const HolderKRaft = "controller-is-kraft"
 
 var holderKRaftGate = safety(HolderKRaft, "MIG134", "The active controller holds /controller.",
-	"The active controller does not hold the lead in ZooKeeper.", judgeHolderKRaft, StateMigration, NoControllerFault)
+	"The active controller does not hold /controller in ZooKeeper.", judgeHolderKRaft, StateMigration, NoControllerFault)
 
 func judgeHolderKRaft(l *look) {
-	l.todo = "From the copy on the active controller must hold /controller, or two controllers act at once. Look at the active controller's log for its claim; if a broker took it, only the way back is open."
+	l.todo = "After the metadata migration, the active controller must hold /controller; otherwise two controllers could be active at once. Check its server log for the attempt to claim the znode. If a broker has claimed it, the only safe action is a revert."
 	leader, okLeader := l.leader()
 	h, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	switch {
@@ -179,12 +179,12 @@ func judgeHolderKRaft(l *look) {
 		l.bad("", "/controller is held by broker %d, not by a KRaft controller", h.ID)
 		return
 	case h.Ephemeral:
-		l.bad("", "/controller names %d but is ephemeral: a KRaft controller makes it persistent", h.ID)
+		l.bad("", "/controller names %d but is ephemeral, and a KRaft controller would make it persistent", h.ID)
 		return
 	case okLeader && h.ID != leader.ID:
-		l.bad("", "/controller names %d, the active controller is %d", h.ID, leader.ID)
+		l.bad("", "/controller names %d, but the active controller is %d", h.ID, leader.ID)
 	case okLeader && *h.KRaftEpoch != leader.Epoch:
-		l.bad("", "/controller names epoch %d, the active controller is at epoch %d", *h.KRaftEpoch, leader.Epoch)
+		l.bad("", "/controller names epoch %d, but the active controller is at epoch %d", *h.KRaftEpoch, leader.Epoch)
 	}
 	l.pass("/controller is held by KRaft controller %d at epoch %d", h.ID, *h.KRaftEpoch)
 }

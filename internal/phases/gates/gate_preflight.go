@@ -8,22 +8,22 @@ import (
 
 const Preflight = "preflight" // no finding about safety
 
-var preflightGate = served(safety(Preflight, "MIG118", "Preflight found nothing that makes the migration stall, fail or lose data.",
-	"Preflight found something to fix first.", judgePreflight))
+var preflightGate = served(safety(Preflight, "MIG118", "Preflight found nothing that would stall the migration, make it fail, or lose data.",
+	"Preflight has blocking findings.", judgePreflight))
 
 func judgePreflight(l *look) { l.preflight(true) }
 
 const PreflightUse = "preflight-availability" // no finding about availability
 
-var preflightUseGate = served(availability(PreflightUse, "MIG119", "Preflight found nothing that costs availability.",
-	"Preflight found something that costs availability.", judgePreflightUse))
+var preflightUseGate = served(availability(PreflightUse, "MIG119", "Preflight found no risk to availability.",
+	"Preflight found a risk to availability.", judgePreflightUse))
 
 func judgePreflightUse(l *look) { l.preflight(false) }
 
 // preflight weighs the findings of one kind. What could not be ruled out is
 // unknown; a finding about availability may be accepted by its code.
 func (l *look) preflight(safety bool) {
-	l.todo = "migrator preflight shows each finding whole, with every place and what to do there."
+	l.todo = "Run `migrator preflight` to see each finding with its locations and remedies."
 	p, ok := useAged(l, "findings", l.v.Snapshot.Preflight, ageRule{limit: max(l.v.Settings.MaxFactAge, preflightMaxAge), afterEffect: true})
 	if !ok {
 		return
@@ -41,9 +41,9 @@ func (l *look) preflight(safety bool) {
 			l.bad(subject, "%s: %s", b.Code, b.Text)
 		}
 	}
-	kept := "no finding blocks"
+	kept := "no blocking findings"
 	if p.Warnings > 0 {
-		kept = fmt.Sprintf("no finding blocks; %s", humanize.Count(p.Warnings, "warning: see migrator preflight", "warnings: see migrator preflight"))
+		kept = fmt.Sprintf("no blocking findings; %s", humanize.Count(p.Warnings, "warning: see migrator preflight", "warnings: see migrator preflight"))
 	}
 	l.pass("%s", kept)
 }

@@ -23,19 +23,19 @@ const (
 
 const QuorumFormed = "quorum-formed"
 
-var quorumFormedGate = safety(QuorumFormed, "MIG121", "One controller leads and every controller is a voter that caught up.",
-	"The controllers have no full quorum.", judgeQuorumFormed, NoControllerFault)
+var quorumFormedGate = safety(QuorumFormed, "MIG121", "The quorum has a leader, and every controller is a voter and has caught up.",
+	"The controller quorum is degraded.", judgeQuorumFormed, NoControllerFault)
 
 func judgeQuorumFormed(l *look) {
-	l.todo = "Without a whole quorum the next lost controller can stop all metadata writes. Look at the named controllers' logs: unreachable, wrong voters, or another cluster's folder."
+	l.todo = "While the quorum is degraded, the loss of another controller can stop all metadata writes. Check the server logs of the named controllers for connection errors, a wrong voter list, or a log directory from another cluster."
 	controllers := l.controllers()
 	leaders, highest := l.askControllers(controllers)
 	if len(leaders) > 1 {
-		l.bad("", "controllers %s all say they lead", idList(leaders)) // KAFKA-15489
+		l.bad("", "controllers %s all report that they are the leader", idList(leaders)) // KAFKA-15489
 		return
 	}
 	if len(leaders) == 0 && len(l.missing) == 0 {
-		l.bad("", "no controller leads")
+		l.bad("", "the quorum has no leader")
 		return
 	}
 	leader, ok := l.leader()
@@ -43,10 +43,10 @@ func judgeQuorumFormed(l *look) {
 		return
 	}
 	if highest > leader.Epoch {
-		l.unsure("controller %d says it leads at epoch %d, another one has seen epoch %d", leader.ID, leader.Epoch, highest)
+		l.unsure("controller %d reports that it is the leader at epoch %d, but another controller has seen epoch %d", leader.ID, leader.Epoch, highest)
 	}
 	l.judgeVoters(leader, controllers)
-	l.pass("controller %d leads at epoch %d, high watermark %d, voters %s all caught up", leader.ID, leader.Epoch, leader.HighWatermark, idList(cluster.IDs(controllers)))
+	l.pass("controller %d is the leader at epoch %d, high watermark %d, and voters %s have all caught up", leader.ID, leader.Epoch, leader.HighWatermark, idList(cluster.IDs(controllers)))
 }
 
 // askControllers wants an answer of each; a process that does not run explains
@@ -55,7 +55,7 @@ func (l *look) askControllers(controllers []cluster.Node) (leaders []int32, high
 	for _, n := range controllers {
 		if _, answers := peek(l, l.v.Snapshot.Quorum[n.ID]); !answers {
 			if running, ok := peek(l, l.v.Snapshot.Running[n.ID]); ok && !running {
-				l.bad("", "%s does not run", n.Name())
+				l.bad("", "%s is not running", n.Name())
 				continue
 			}
 		}
@@ -75,10 +75,10 @@ func (l *look) judgeVoters(leader facts.LeaderView, controllers []cluster.Node) 
 	voters := byID(leader.Voters)
 	extra, missing := compareIDs(keys(voters), cluster.IDs(controllers))
 	if len(extra) > 0 {
-		l.bad("", "voters that migrations.yaml does not have: %s", idList(extra))
+		l.bad("", "voters that are not in migrations.yaml: %s", idList(extra))
 	}
 	if len(missing) > 0 {
-		l.bad("", "no voters: %s", idList(missing))
+		l.bad("", "not voters: %s", idList(missing))
 	}
 	for _, n := range controllers {
 		r, ok := voters[n.ID]
@@ -133,11 +133,11 @@ func silence(leader facts.LeaderView, r facts.Replica) string {
 
 const ControllersReg = "controllers-registered"
 
-var controllersRegGate = safety(ControllersReg, "MIG122", "Every controller registered as ready to migrate.",
+var controllersRegGate = safety(ControllersReg, "MIG122", "Every controller has registered as ready to migrate.",
 	"Not every controller is ready to migrate.", judgeControllersReg)
 
 func judgeControllersReg(l *look) {
-	l.todo = "The quorum waits for every controller to register as ready to migrate before it does anything (KIP-919). Check that the named ones run, reach the active controller and have zookeeper.metadata.migration.enable=true."
+	l.todo = "The quorum does not start the migration until every controller has registered as ready (KIP-919). Check that the named controllers are running, can reach the active controller, and have zookeeper.metadata.migration.enable=true."
 	controllers := l.controllers()
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	if okLog {
@@ -155,11 +155,11 @@ func judgeControllersReg(l *look) {
 			l.bad("", "%s registered as not ready to migrate", n.Name())
 		}
 		if mode, ok := l.mode(n); ok && mode != cluster.KRaftMigrating {
-			l.bad("", "%s itself says that it has no migration flag", n.Name())
+			l.bad("", "%s reports that migration is disabled", n.Name())
 		}
 	}
 	if okLog && !registersControllers(lg) {
-		l.pass("%s by its own word: at this metadata.version none registers in the log (KIP-919)", humanize.Count(len(controllers), "controller is ready to migrate", "controllers are ready to migrate"))
+		l.pass("%s, according to ApiVersions; controllers do not register in the metadata log at this metadata.version (KIP-919)", humanize.Count(len(controllers), "controller is ready to migrate", "controllers are ready to migrate"))
 		return
 	}
 	l.pass("%s registered as ready to migrate", humanize.Count(len(controllers), "controller", "controllers"))
@@ -167,23 +167,23 @@ func judgeControllersReg(l *look) {
 
 const MetadataVersion = "metadata-version"
 
-var metadataVersionGate = safety(MetadataVersion, "MIG123", "The finalized metadata.version is the brokers' own.",
-	"Controllers run at another metadata version than brokers.", judgeMetadataVersion)
+var metadataVersionGate = safety(MetadataVersion, "MIG123", "The finalized metadata.version matches the brokers' inter.broker.protocol.version.",
+	"The controllers' metadata.version does not match the brokers.", judgeMetadataVersion)
 
 func judgeMetadataVersion(l *look) {
-	l.todo = "Brokers register with exactly their inter.broker.protocol.version; any other finalized metadata.version refuses them for ever. Nothing has been copied yet: stop the controllers, move their folders away, delete /migration, and provision again with the right version."
+	l.todo = "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: stop the controllers, move their log directories away, delete /migration, and provision them again with the correct version."
 	want := l.v.Settings.MetadataVersion
 	if want == nil {
-		l.unsure("the brokers' inter.broker.protocol.version is not known yet")
+		l.unsure("the brokers' inter.broker.protocol.version")
 		return
 	}
 	if lg, ok := use(l, "metadata log", l.v.Snapshot.Log); ok {
 		have, found := lg.Image.Features["metadata.version"]
 		switch {
 		case !found:
-			l.bad("", "the metadata log finalizes no metadata.version")
+			l.bad("", "the metadata log has no finalized metadata.version")
 		case have != *want:
-			l.bad("", "metadata.version is finalized at level %d, the brokers are at %d", have, *want)
+			l.bad("", "metadata.version is finalized at level %d, but the brokers are at level %d", have, *want)
 		}
 	}
 	for _, n := range l.controllers() {
@@ -193,24 +193,24 @@ func judgeMetadataVersion(l *look) {
 		case api.MetadataVersion == nil:
 			l.bad("", "%s reports no finalized metadata.version", n.Name())
 		case *api.MetadataVersion != *want:
-			l.bad("", "%s reports metadata.version level %d, the brokers are at %d", n.Name(), *api.MetadataVersion, *want)
+			l.bad("", "%s reports metadata.version level %d, but the brokers are at level %d", n.Name(), *api.MetadataVersion, *want)
 		}
 	}
-	l.pass("metadata.version is finalized at level %d, the brokers' own", *want)
+	l.pass("metadata.version is finalized at level %d, which matches the brokers", *want)
 }
 
 const PreMigration = "state-pre-migration"
 
-var preMigrationGate = safety(PreMigration, "MIG124", "The migration state is PRE_MIGRATION.",
-	"The controllers are not ready to copy.", judgePreMigration)
+var preMigrationGate = safety(PreMigration, "MIG124", "ZkMigrationState is PRE_MIGRATION.",
+	"The controllers are not ready to migrate the metadata.", judgePreMigration)
 
 func judgePreMigration(l *look) {
-	l.todo = "The copy begins only from PRE_MIGRATION. NONE means that a controller first started without the flag: stop the controllers, move their folders away, delete /migration, and provision again."
+	l.todo = "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: stop the controllers, move their log directories away, delete /migration, and provision them again."
 	if state, ok := l.state(); ok && state != cluster.StatePreMigration {
-		l.bad("", "state is %s in the metadata log", state)
+		l.bad("", "the state in the metadata log is %s", state)
 	}
 	l.lastLines(func(s cluster.MigrationState) bool { return s == cluster.StatePreMigration })
-	l.pass("state is PRE_MIGRATION in the metadata log")
+	l.pass("the state in the metadata log is PRE_MIGRATION")
 }
 
 // lastLines lets a controller's last logged state contradict the metadata log.
@@ -221,7 +221,7 @@ func (l *look) lastLines(agrees func(cluster.MigrationState) bool) {
 		switch {
 		case !ok || lines.State == "":
 		case agrees(lines.State):
-			l.note("%s logged it", n.Name())
+			l.note("%s logged this state", n.Name())
 		default:
 			l.bad("", "%s logged state %s", n.Name(), sanitize.Line(string(lines.State)))
 		}
@@ -230,37 +230,37 @@ func (l *look) lastLines(agrees func(cluster.MigrationState) bool) {
 
 const MigrationFresh = "migration-znode-fresh" // all -1
 
-var migrationFreshGate = safety(MigrationFresh, "MIG125", "/migration exists and no copy was done.",
-	"ZooKeeper lacks a fresh migration mark.", judgeMigrationFresh)
+var migrationFreshGate = safety(MigrationFresh, "MIG125", "/migration exists, and no metadata has been migrated yet.",
+	"The /migration znode is missing or not in its initial state.", judgeMigrationFresh)
 
 func judgeMigrationFresh(l *look) {
-	l.todo = "With an offset in /migration a new quorum takes the copy for done and writes its empty image over ZooKeeper: every topic is deleted. Stop all controllers now, before their log passes that offset (about three minutes), then save and delete /migration."
+	l.todo = "If /migration has an offset, a new quorum skips the metadata migration and overwrites ZooKeeper with its empty metadata, which deletes every topic. Stop all controllers now, before their metadata log passes that offset (about three minutes). Then save and delete /migration."
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:
 	case !m.Present:
-		l.todo = "The first controller in migration mode creates it; without it none has reached ZooKeeper. Check zookeeper.connect and the migration flag in the controllers' files."
+		l.todo = "The first controller with migration enabled creates /migration, so no controller has reached ZooKeeper. Check zookeeper.connect and zookeeper.metadata.migration.enable in the controllers' properties files."
 		l.bad("", "/migration is absent")
 	case m.Null:
-		l.todo = "A controller hangs when it reads such a znode (KAFKA-19480, fixed in 3.9.2). Stop the controllers, delete /migration, start them again."
+		l.todo = "A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2). Stop the controllers, delete /migration, and start them again."
 		l.bad("", "/migration exists without data")
 	case m.Offset != nil && *m.Offset > 0:
-		l.bad("", "/migration is at offset %d although this quorum copied nothing", *m.Offset)
+		l.bad("", "/migration is at offset %d, although this quorum has not migrated any metadata", *m.Offset)
 	default:
-		l.pass("/migration exists and no copy was done")
+		l.pass("/migration exists and has no offset yet")
 	}
 }
 
 const QuorumHeadroom = "quorum-headroom"
 
-var quorumHeadroomGate = availability(QuorumHeadroom, "MIG142", "The quorum can lose one more controller.",
-	"The quorum cannot lose one more controller.", judgeQuorumHeadroom)
+var quorumHeadroomGate = availability(QuorumHeadroom, "MIG142", "The quorum can tolerate the loss of another controller.",
+	"The quorum cannot tolerate the loss of another controller.", judgeQuorumHeadroom)
 
 // judgeQuorumHeadroom keeps the majority from being broken by our hand: after
 // a batch of controllers a majority must be left, and while brokers restart
 // one more controller may fail.
 func judgeQuorumHeadroom(l *look) {
-	l.todo = "Another controller lost now would stop all metadata writes. Bring the named controllers back and let them catch up."
+	l.todo = "Losing another controller now would stop all metadata writes. Bring the named controllers back and wait for them to catch up."
 	if !l.quorumInUse() {
 		l.pass("the quorum is not in use yet")
 		return
@@ -289,16 +289,16 @@ func judgeQuorumHeadroom(l *look) {
 		need = 0 // the batch itself was the spare one
 	}
 	if spare < need {
-		l.bad(headroomSubject(behind, spare), "%d of %d voters are up and caught up%s, a majority is %d; behind or down: %s", len(healthy), len(voters), withoutBatch(batchVoters), majority, idList(behind))
+		l.bad(headroomSubject(behind, spare), "%d of %d voters are running and caught up%s, and the majority is %d; behind or down: %s", len(healthy), len(voters), withoutBatch(batchVoters), majority, idList(behind))
 	}
-	l.pass("%d of %d voters are up and caught up%s, a majority is %d", len(healthy), len(voters), withoutBatch(batchVoters), majority)
+	l.pass("%d of %d voters are running and caught up%s, and the majority is %d", len(healthy), len(voters), withoutBatch(batchVoters), majority)
 }
 
 func withoutBatch(batchVoters int) string {
 	if batchVoters == 0 {
 		return ""
 	}
-	return " without the batch"
+	return " outside the batch"
 }
 
 // headroomSubject is what a person may accept: that there is no spare

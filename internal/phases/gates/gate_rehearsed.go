@@ -25,32 +25,32 @@ type Rehearsal struct {
 func (r Rehearsal) Speaks(for_ plan.Shape, within time.Duration, now time.Time) []string {
 	var why []string
 	if age := now.Sub(r.Ended); within > 0 && age > within {
-		why = append(why, fmt.Sprintf("it ended %s ago, at %s; migrations.yaml allows %s", humanize.Duration(age), r.Ended.UTC().Format("2006-01-02 15:04 UTC"), humanize.Duration(within)))
+		why = append(why, fmt.Sprintf("it finished %s ago, at %s, but migrations.yaml allows at most %s", humanize.Duration(age), r.Ended.UTC().Format("2006-01-02 15:04 UTC"), humanize.Duration(within)))
 	}
 	return append(why, r.Shape.Differences(for_)...)
 }
 
 const Rehearsed = "rehearsed" // a green rehearsal of the same shape is registered, where one is asked for
 
-var rehearsedGate = served(safety(Rehearsed, "MIG178", "The migration was rehearsed as migrations.yaml asks.",
-	"No rehearsal is registered.", judgeRehearsed))
+var rehearsedGate = served(safety(Rehearsed, "MIG178", "The migration was rehearsed as migrations.yaml requires.",
+	"No valid rehearsal is registered.", judgeRehearsed))
 
 // judgeRehearsed asks for a rehearsal of what this plan is going to do. Once
 // brokers are in KRaft mode nothing is held: hybrid is no place to wait.
 func judgeRehearsed(l *look) {
-	l.todo = "Rehearse on a staging cluster (`migrator rehearse --config FILE --name STAGING`), then `migrator rehearsal add PACK NAME`. Or take require_rehearsal out of migrations.yaml and restart the service."
+	l.todo = "Rehearse on a staging cluster (`migrator rehearse --config FILE --name STAGING`), then register the evidence with `migrator rehearsal add PACK NAME`. Alternatively, remove require_rehearsal from migrations.yaml and restart the service."
 	within := l.v.Settings.RehearsedWithin
 	switch {
 	case l.v.Settings.NoRehearsal:
-		l.pass("migrations.yaml asks for no rehearsal")
+		l.pass("migrations.yaml does not require a rehearsal")
 	case within <= 0:
-		l.unsure("how old a rehearsal may be")
+		l.unsure("the maximum age of a rehearsal")
 	case l.v.Phase == cluster.Hybrid:
-		l.pass("the plan hybrid was begun already")
+		l.pass("the plan hybrid has already started")
 	case len(l.v.Rehearsals) == 0:
-		l.bad("", "no rehearsal is registered, and migrations.yaml asks for one within %s", humanize.Duration(within))
+		l.bad("", "no rehearsal is registered, but migrations.yaml requires one from the last %s", humanize.Duration(within))
 	case !l.v.ShapeKnown:
-		l.unsure("what the plan hybrid is going to change: it is not made yet")
+		l.unsure("the changes of the plan hybrid, which has not been built yet")
 	default:
 		l.speaks(within)
 	}
@@ -63,11 +63,11 @@ func (l *look) speaks(within time.Duration) {
 		r := l.v.Rehearsals[i]
 		why := r.Speaks(l.v.Shape, within, l.v.Now)
 		if len(why) == 0 {
-			l.pass("rehearsed on %s (cluster %s), %s ago, pack %.12s", r.Name, r.ClusterID, humanize.Duration(l.v.Now.Sub(r.Ended)), r.Pack)
+			l.pass("rehearsed on %s (cluster %s) %s ago, evidence %.12s", r.Name, r.ClusterID, humanize.Duration(l.v.Now.Sub(r.Ended)), r.Pack)
 			return
 		}
 		if newest == "" {
-			newest = fmt.Sprintf("the rehearsal on %s (pack %.12s) does not count here: %s", r.Name, r.Pack, strings.Join(why, "; "))
+			newest = fmt.Sprintf("the rehearsal on %s (evidence %.12s) is not valid for this cluster: %s", r.Name, r.Pack, strings.Join(why, "; "))
 		}
 	}
 	l.bad("", "%s", newest)

@@ -49,19 +49,19 @@ func (m sessionMemory) observe(v *View) sessionMemory {
 // ZooKeeperUnused is the proof that nobody speaks to ZooKeeper any more.
 const ZooKeeperUnused = "zookeeper-unused"
 
-var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "Nobody else has had a session at ZooKeeper for the set time.",
-	"ZooKeeper is not proven unused yet.", judgeZooKeeperUnused))
+var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKeeper has had no other clients for the configured time.",
+	"ZooKeeper may still have clients.", judgeZooKeeperUnused))
 
 func judgeZooKeeperUnused(l *look) {
-	l.todo = "Move the programs at the named addresses off ZooKeeper, or accept them. `migrator plan` and `preflight` count too. Where others share the ensemble, leave it running: `migrator advance --skip retire`."
+	l.todo = "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator advance --skip retire`."
 	if l.zooKeeperEnded() {
 		l.provenOff()
 		return
 	}
 	f, seen, quiet := l.v.Snapshot.Sessions, l.v.Memory.sessions, l.v.Settings.Quiet
 	if _, answers := peek(l, l.v.Snapshot.Ensemble); answers && !f.Known() && !f.Begun().IsZero() {
-		l.todo = "Let every ZooKeeper server answer, with cons in its 4lw.commands.whitelist. Or look for yourself who is connected, and accept this gate."
-		l.bad("clients that are not listed", "%s", sanitize.Line(f.Cause()))
+		l.todo = "Make sure that every ZooKeeper server is reachable and has cons in 4lw.commands.whitelist. Alternatively, check the connections yourself and override this gate."
+		l.bad("clients that are not listed", "%s", sanitize.Cause(f.Cause()))
 		return
 	}
 	if _, ok := use(l, "ZooKeeper's clients", f); !ok {
@@ -73,23 +73,23 @@ func judgeZooKeeperUnused(l *look) {
 	}
 	if seen.watched < quiet {
 		if len(l.problems) == 0 {
-			l.todo = "Nothing: it goes on when zookeeper.retire.quiet has passed without a client."
+			l.todo = "No action is needed. The gate passes when ZooKeeper has had no clients for zookeeper.retire.quiet."
 		}
-		l.bad("", "its clients were counted for %s of %s", humanize.Duration(seen.watched), humanize.Duration(quiet))
+		l.bad("", "ZooKeeper's clients have been observed for %s of the required %s", humanize.Duration(seen.watched), humanize.Duration(quiet))
 	}
-	l.pass("no session but this service's in the last %s", humanize.Duration(quiet))
+	l.pass("no session other than this service's in the last %s", humanize.Duration(quiet))
 }
 
 // provenOff wants a person's word for each server whose machine does not even refuse.
 func (l *look) provenOff() {
-	l.todo = "Mend the way to the named servers. If their machines are off for good, accept this gate."
+	l.todo = "Restore connectivity to the named servers. If their hosts are permanently shut down, override this gate."
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if m.Silent {
-			l.bad(m.Address, "%s cannot be reached, and may still serve others", sanitize.Line(m.Address))
+			l.bad(m.Address, "%s is unreachable and may still serve other clients", sanitize.Line(m.Address))
 		}
 	}
-	l.pass("ZooKeeper serves nobody any more")
+	l.pass("ZooKeeper is no longer serving")
 }
 
 // zooKeeperEnded says that servers are down, and that none is left to serve.
@@ -102,11 +102,11 @@ func (l *look) zooKeeperEnded() bool {
 // ZooKeeperOff ends a journey.
 const ZooKeeperOff = "zookeeper-off"
 
-var zooKeeperOffGate = safety(ZooKeeperOff, "MIG139", "No ZooKeeper server accepts a connection.",
-	"A ZooKeeper server still runs.", judgeZooKeeperOff)
+var zooKeeperOffGate = safety(ZooKeeperOff, "MIG139", "No ZooKeeper server accepts connections.",
+	"A ZooKeeper server is still running.", judgeZooKeeperOff)
 
 func judgeZooKeeperOff(l *look) {
-	l.todo = "Stop the named servers, and keep them from starting again with their machines."
+	l.todo = "Stop the named servers, and disable them so that they do not start at boot."
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if !m.Down {
@@ -114,6 +114,6 @@ func judgeZooKeeperOff(l *look) {
 		}
 	}
 	if ok && len(members) > 0 {
-		l.pass("%s off", humanize.Count(len(members), "server is", "servers are"))
+		l.pass("%s stopped", humanize.Count(len(members), "server is", "servers are"))
 	}
 }

@@ -21,16 +21,16 @@ func WriteLimit(maxUnavailable time.Duration) time.Duration {
 
 const AllKRaft = "all-brokers-kraft"
 
-var allKRaftGate = availability(AllKRaft, "MIG161", "Every broker runs in KRaft mode.",
-	"Not every broker runs in KRaft mode.", judgeAllKRaft)
+var allKRaftGate = availability(AllKRaft, "MIG161", "Every broker is running in KRaft mode.",
+	"Not every broker is running in KRaft mode.", judgeAllKRaft)
 
 func judgeAllKRaft(l *look) {
-	l.todo = "A broker that still depends on ZooKeeper is cut off when the migration ends; Kafka itself does not check (KAFKA-20960). Roll it to KRaft; one that died for good must be unregistered first."
+	l.todo = "A broker that still depends on ZooKeeper is cut off when the migration is finalized, and Kafka does not check this (KAFKA-20960). Restart it in KRaft mode. If it is permanently lost, unregister it first."
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	for _, n := range l.brokers() {
 		reg, present := lg.Image.Brokers[n.ID]
 		if okLog && l.deadAndGone(n, present && reg.MigratingZK) {
-			l.bad(n.Name(), "%s does not run", n.Name())
+			l.bad(n.Name(), "%s is not running", n.Name())
 			continue
 		}
 		switch {
@@ -38,12 +38,12 @@ func judgeAllKRaft(l *look) {
 		case !present:
 			l.bad("", "%s is not registered in the metadata log", n.Name())
 		case reg.MigratingZK:
-			l.bad("", "%s is registered as ZooKeeper broker", n.Name())
+			l.bad("", "%s is registered as a ZooKeeper broker", n.Name())
 		case reg.Fenced:
 			l.bad("", "%s is registered but fenced", n.Name())
 		}
 		if mode, ok := l.mode(n); ok && mode != cluster.KRaft {
-			l.bad("", "%s runs in mode %s", n.Name(), mode)
+			l.bad("", "%s is running in mode %s", n.Name(), mode)
 		}
 	}
 	l.pass("%s in KRaft mode, registered and unfenced", humanize.Count(len(l.v.Settings.Inventory.Brokers), "broker is", "brokers are"))
@@ -71,7 +71,7 @@ var idsEmptyGate = safety(IDsEmpty, "MIG162", "No broker is registered in ZooKee
 	"A broker is still registered in ZooKeeper.", judgeIDsEmpty)
 
 func judgeIDsEmpty(l *look) {
-	l.todo = "These brokers still run on ZooKeeper and would be cut off when the migration ends. Roll them to KRaft."
+	l.todo = "These brokers still use ZooKeeper and would be cut off when the migration is finalized. Restart them in KRaft mode."
 	if ids, ok := l.registered(); ok {
 		if len(ids) > 0 {
 			l.bad("", "still in /brokers/ids: %s", idList(keys(ids)))
@@ -82,54 +82,54 @@ func judgeIDsEmpty(l *look) {
 
 const FlagOn = "flag-on"
 
-var flagOnGate = safety(FlagOn, "MIG163", "Every controller has the migration flag.",
-	"A controller lacks the migration flag.", judgeFlagOn)
+var flagOnGate = safety(FlagOn, "MIG163", "Every controller has migration enabled.",
+	"A controller has migration disabled.", judgeFlagOn)
 
 func judgeFlagOn(l *look) {
-	l.todo = "A controller without the migration flag that becomes active ends the migration for good. Put the flag back in its file first, then restart it if it is not the active one; until then cause no failover."
+	l.todo = "If a controller without zookeeper.metadata.migration.enable=true becomes active, it finalizes the migration permanently. First restore the property in its file, then restart it unless it is the active controller. Do not cause a failover until then."
 	l.flags(cluster.KRaftMigrating)
-	l.pass("%s the migration flag, running and in the file", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
+	l.pass("%s migration enabled, both at runtime and in the properties file", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
 }
 
 const FlagOff = "flag-off"
 
-var flagOffGate = safety(FlagOff, "MIG176", "No controller has the migration flag.",
-	"A controller still has the migration flag.", judgeFlagOff)
+var flagOffGate = safety(FlagOff, "MIG176", "No controller has migration enabled.",
+	"A controller still has migration enabled.", judgeFlagOff)
 
 func judgeFlagOff(l *look) {
-	l.todo = "After the end of the migration the flag only makes noise and keeps the ZooKeeper client alive; 4.x refuses it. Restart the named controllers with the finalized file."
+	l.todo = "After finalization, zookeeper.metadata.migration.enable only causes log noise and keeps a ZooKeeper client open, and Kafka 4.x rejects it. Restart the named controllers with their finalized properties file."
 	l.flags(cluster.KRaft)
-	l.pass("no controller has the migration flag, running or in the file")
+	l.pass("no controller has migration enabled, at runtime or in its properties file")
 }
 
 // flags wants each controller's own answer and its file in one mode.
 func (l *look) flags(want cluster.Mode) {
 	for _, n := range l.controllers() {
 		if mode, ok := l.mode(n); ok && mode != want {
-			l.bad("", "%s runs in mode %s", n.Name(), mode)
+			l.bad("", "%s is running in mode %s", n.Name(), mode)
 		}
-		f, ok := on(l, n, n.Name()+"'s file", l.v.Snapshot.Files)
+		f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 		switch {
 		case !ok:
 		case !f.Exists:
-			l.bad("", "%s has no file", n.Name())
+			l.bad("", "%s has no properties file", n.Name())
 		case f.Mode == "":
-			l.bad("", "%s's file does not say a mode", n.Name())
+			l.bad("", "the mode of %s cannot be determined from its properties file", n.Name())
 		case f.Mode != want:
-			l.bad("", "%s's file says mode %s", n.Name(), f.Mode)
+			l.bad("", "the properties file of %s specifies mode %s", n.Name(), f.Mode)
 		}
 	}
 }
 
 const Ensemble = "zookeeper-ensemble" // majority and writable
 
-var ensembleGate = safety(Ensemble, "MIG164", "A majority of ZooKeeper serves and takes writes.",
-	"ZooKeeper has no majority.", judgeEnsemble)
+var ensembleGate = safety(Ensemble, "MIG164", "ZooKeeper has a quorum and accepts writes.",
+	"ZooKeeper has lost its quorum.", judgeEnsemble)
 
 func judgeEnsemble(l *look) {
-	l.todo = "Until the migration is finalized ZooKeeper must take writes: dual write and every way back depend on it. Bring the named servers back."
-	if writable, ok := use(l, "whether ZooKeeper takes writes", l.v.Snapshot.Writable); ok && !writable {
-		l.bad("", "ZooKeeper takes no writes")
+	l.todo = "ZooKeeper must accept writes until the migration is finalized, because dual write and every revert depend on it. Bring the named servers back."
+	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {
+		l.bad("", "ZooKeeper does not accept writes")
 	}
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	if !ok {
@@ -145,22 +145,22 @@ func judgeEnsemble(l *look) {
 		switch {
 		case m.Serving == nil:
 			unclear++
-			not = append(not, sanitize.Line(m.Address)+" gives no answer that can be read "+sanitize.Line(m.Why))
+			not = append(not, sanitize.Line(m.Address)+" returned an unrecognized response "+sanitize.Line(m.Why))
 		case *m.Serving:
 			serving++
 		default:
-			not = append(not, sanitize.Line(m.Address)+" does not serve "+sanitize.Line(m.Why))
+			not = append(not, sanitize.Line(m.Address)+" is not serving requests "+sanitize.Line(m.Why))
 		}
 	}
 	majority := len(members)/2 + 1
 	switch {
 	case serving >= majority:
 	case serving+unclear >= majority:
-		l.unsure("%d of %d servers are known to serve, a majority is %d: %s", serving, len(members), majority, listed(not, "; "))
+		l.unsure("%d of %d servers are known to be serving, and the majority is %d: %s", serving, len(members), majority, listed(not, "; "))
 	default:
-		l.bad("", "%d of %d servers serve, a majority is %d: %s", serving, len(members), majority, listed(not, "; "))
+		l.bad("", "%d of %d servers are serving, but the majority is %d: %s", serving, len(members), majority, listed(not, "; "))
 	}
-	l.pass("%d of %d servers serve and ZooKeeper takes writes", serving, len(members))
+	l.pass("%d of %d servers are serving, and ZooKeeper accepts writes", serving, len(members))
 	if len(not) > 0 {
 		l.note("%s", listed(not, "; "))
 	}
@@ -168,13 +168,13 @@ func judgeEnsemble(l *look) {
 
 const EnsembleWhole = "zookeeper-whole" // every configured server serves
 
-var ensembleWholeGate = availability(EnsembleWhole, "MIG187", "Every configured ZooKeeper server serves.",
+var ensembleWholeGate = availability(EnsembleWhole, "MIG187", "Every configured ZooKeeper server is serving requests.",
 	"A ZooKeeper server is down.", judgeEnsembleWhole, Ensemble)
 
 // judgeEnsembleWhole holds the soak while ZooKeeper has only a majority: one
 // more lost server would stop dual write and every way back.
 func judgeEnsembleWhole(l *look) {
-	l.todo = "ZooKeeper still serves, but the next lost server would end that. The soak's clock waits; bring the named servers back."
+	l.todo = "ZooKeeper is still available, but another failure could cost it its quorum. The soak clock is paused. Bring the named servers back."
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	if !ok {
 		return
@@ -186,18 +186,18 @@ func judgeEnsembleWhole(l *look) {
 	for _, m := range members {
 		switch {
 		case m.Serving == nil:
-			l.note("%s gives no answer that can be read: it is not counted", sanitize.Line(m.Address))
+			l.note("%s returned an unrecognized response and is not counted", sanitize.Line(m.Address))
 		case !*m.Serving:
-			l.bad(sanitize.Line(m.Address), "%s does not serve %s", sanitize.Line(m.Address), sanitize.Line(m.Why))
+			l.bad(sanitize.Line(m.Address), "%s is not serving requests %s", sanitize.Line(m.Address), sanitize.Line(m.Why))
 		}
 	}
-	l.pass("%s configured, none is known to be away", humanize.Count(len(members), "server is", "servers are"))
+	l.pass("%s configured, and none is known to be down", humanize.Count(len(members), "server is", "servers are"))
 }
 
 // client is what the canary measured; not ok: the verdict is given already.
 func (l *look) client() (c facts.Canary, ok bool) {
 	if l.v.Settings.CanaryOff {
-		l.pass("the canary is switched off in migrations.yaml: not measured")
+		l.pass("not measured: the canary is disabled in migrations.yaml")
 		return facts.Canary{}, false
 	}
 	return use(l, "the canary", l.v.Snapshot.CanaryStats)
@@ -205,11 +205,11 @@ func (l *look) client() (c facts.Canary, ok bool) {
 
 const CanaryHealthy = "canary"
 
-var canaryHealthyGate = served(safety(CanaryHealthy, "MIG166", "Our own client loses nothing and is served.",
-	"Our own client is not served well.", judgeCanaryHealthy))
+var canaryHealthyGate = served(safety(CanaryHealthy, "MIG166", "The canary can produce and has lost no records.",
+	"The canary is stalled or has lost records.", judgeCanaryHealthy))
 
 func judgeCanaryHealthy(l *look) {
-	l.todo = "Clients feel this. Look for partitions without a leader and brokers that do not answer before the next step."
+	l.todo = "Other clients are probably affected too. Check for offline partitions and unreachable brokers before the next step."
 	c, ok := l.client()
 	if !ok {
 		return
@@ -219,48 +219,48 @@ func judgeCanaryHealthy(l *look) {
 		l.bad("", "%s acknowledged and then lost", humanize.Count(int(c.Lost), "record was", "records were"))
 	}
 	if c.LastAck.IsZero() {
-		l.unsure("no record of the canary was acknowledged yet")
+		l.unsure("no canary record has been acknowledged yet")
 		return
 	}
 	age := max(0, l.v.Snapshot.CanaryStats.Begun().Sub(c.LastAck))
 	if age > limit {
-		l.bad("", "the last acknowledged record is %s old, the limit is %s", humanize.Duration(age), humanize.Duration(limit))
+		l.bad("", "the last record was acknowledged %s ago; the limit is %s", humanize.Duration(age), humanize.Duration(limit))
 	}
 	l.pass("%d records acknowledged, 0 lost, the last one %s ago", c.Acked, humanize.Duration(age))
 }
 
 const ClientsServed = "clients-served" // our own client can write now
 
-var clientsServedGate = served(availability(ClientsServed, "MIG149", "Clients can write.",
-	"Clients cannot write.", judgeClientsServed))
+var clientsServedGate = served(availability(ClientsServed, "MIG149", "Producers can write.",
+	"Producers cannot write.", judgeClientsServed))
 
 // judgeClientsServed holds what only goes forward: a way back or a start may be the cure.
 func judgeClientsServed(l *look) {
-	l.todo = "Clients wait already, and a restart more makes it worse. Look for partitions without a leader or with fewer replicas in sync than they need, and for brokers that do not answer."
+	l.todo = "Clients are already affected, and another restart would make it worse. Check for offline partitions, partitions below min.insync.replicas, and unreachable brokers."
 	c, ok := l.client()
 	if !ok {
 		return
 	}
 	limit := WriteLimit(l.v.Settings.MaxUnavailable)
 	if c.Stall > limit {
-		l.bad("", "our own client has not been able to write for %s, the limit is %s", humanize.Duration(c.Stall), humanize.Duration(limit))
+		l.bad("", "the canary has been unable to write for %s; the limit is %s", humanize.Duration(c.Stall), humanize.Duration(limit))
 	}
 	if c.LastAck.IsZero() {
-		l.unsure("no record of the canary was acknowledged yet")
+		l.unsure("no canary record has been acknowledged yet")
 		return
 	}
-	l.pass("our own client writes")
+	l.pass("the canary can write")
 }
 
 const SameLeader = "no-unplanned-election"
 
-var sameLeaderGate = safety(SameLeader, "MIG167", "The active controller is the one of the soak's begin.",
-	"The active controller changed by itself.", judgeSameLeader)
+var sameLeaderGate = safety(SameLeader, "MIG167", "The active controller has not changed since the soak started.",
+	"The active controller changed unexpectedly.", judgeSameLeader)
 
 func judgeSameLeader(l *look) {
-	l.todo = "An election that nobody asked for: a controller crashed, paused or lost its network. The soak begins again; find the cause in the old leader's log."
+	l.todo = "An unplanned election means that a controller crashed, paused or lost its network connection. The soak is reset. Check the server log of the previous active controller for the cause."
 	if !l.v.Soak.HasLeader {
-		l.unsure("the active controller as the soak began")
+		l.unsure("the active controller at the start of the soak")
 		return
 	}
 	leader, ok := l.leader()
@@ -268,9 +268,9 @@ func judgeSameLeader(l *look) {
 		return
 	}
 	if leader.ID != l.v.Soak.Leader || leader.Epoch != l.v.Soak.LeaderEpoch {
-		l.bad("", "controller %d leads at epoch %d; it was %d at epoch %d", leader.ID, leader.Epoch, l.v.Soak.Leader, l.v.Soak.LeaderEpoch)
+		l.bad("", "controller %d is the leader at epoch %d; the soak started with controller %d at epoch %d", leader.ID, leader.Epoch, l.v.Soak.Leader, l.v.Soak.LeaderEpoch)
 	}
-	l.pass("controller %d still leads at epoch %d", leader.ID, leader.Epoch)
+	l.pass("controller %d is still the leader at epoch %d", leader.ID, leader.Epoch)
 }
 
 // BrokersSteady: no broker restarted since the soak's present span began: Soak.Incarnations
@@ -279,12 +279,12 @@ func judgeSameLeader(l *look) {
 const BrokersSteady = "no-broker-restart"
 
 var brokersSteadyGate = safety(BrokersSteady, "MIG168", "No broker restarted during the soak.",
-	"A broker restarted by itself.", judgeBrokersSteady)
+	"A broker restarted unexpectedly.", judgeBrokersSteady)
 
 func judgeBrokersSteady(l *look) {
-	l.todo = "A broker restarted that no plan of ours touched. The soak begins again; find the cause in its log."
+	l.todo = "A broker restarted outside any plan. The soak is reset. Check the broker's server log for the cause."
 	if l.v.Soak.Incarnations == nil {
-		l.unsure("the brokers' registrations as the soak began")
+		l.unsure("the broker registrations at the start of the soak")
 		return
 	}
 	lg, ok := use(l, "metadata log", l.v.Snapshot.Log)
@@ -297,42 +297,42 @@ func judgeBrokersSteady(l *look) {
 		case !present:
 			l.bad("", "broker %d is no longer registered", id)
 		case reg.Incarnation != l.v.Soak.Incarnations[id]:
-			l.bad("", "broker %d has registered again: it restarted", id)
+			l.bad("", "broker %d has restarted and registered again", id)
 		}
 	}
-	l.pass("%s since the soak began", humanize.Count(len(l.v.Soak.Incarnations), "broker runs unchanged", "brokers run unchanged"))
+	l.pass("%s since the soak started", humanize.Count(len(l.v.Soak.Incarnations), "broker has not restarted", "brokers have not restarted"))
 }
 
 const SoakWhole = "soak-whole"
 
-var soakWholeGate = safety(SoakWhole, "MIG171", "The soak is whole.",
-	"The soak is not over.", judgeSoakWhole)
+var soakWholeGate = safety(SoakWhole, "MIG171", "The soak is complete.",
+	"The soak is not complete.", judgeSoakWhole)
 
 func judgeSoakWhole(l *look) {
-	l.todo = "The required healthy time is what shows that dual write lasts. Wait; the page says what stops the clock."
+	l.todo = "The soak shows that dual write is stable over time. Wait for it to complete. `migrator status` shows anything that pauses the clock."
 	s := l.v.Soak
 	switch {
 	case s.Required <= 0 && l.v.Phase == cluster.Load:
-		l.pass("migrations.yaml asks for no soak in load")
+		l.pass("migrations.yaml requires no soak in phase load")
 	case s.Required <= 0:
-		l.unsure("how long the soak must be")
+		l.unsure("the required soak time")
 	case s.Elapsed < s.Required:
-		l.bad("", "%s of %s healthy", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
+		l.bad("", "healthy for %s of the required %s", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
 	default:
-		l.pass("%s healthy, %s required", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
+		l.pass("healthy for %s; %s required", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
 	}
 }
 
 const DrillPassed = "drill-passed"
 
-var drillPassedGate = safety(DrillPassed, "MIG172", "Every wanted drill passed.",
+var drillPassedGate = safety(DrillPassed, "MIG172", "Every configured drill has passed.",
 	"A drill has not passed.", judgeDrillPassed)
 
 func judgeDrillPassed(l *look) {
-	l.todo = "A controller failover must have been proven before there is no way back. Let the drill run, or start it with migrator drill."
+	l.todo = "A controller failover must succeed before the migration becomes irreversible. Wait for the planned drill, or start one with `migrator drill`."
 	wanted := l.v.DrillsWanted
 	if len(wanted) == 0 {
-		l.unsure("which drills are wanted; at least one must be")
+		l.unsure("the configured drills; at least one is required")
 		return
 	}
 	for _, kind := range slices.Sorted(slices.Values(wanted)) {
@@ -345,30 +345,30 @@ func judgeDrillPassed(l *look) {
 
 const WayBack = "way-back"
 
-var wayBackGate = safety(WayBack, "MIG173", "A way back exists.",
-	"The way back is closed.", judgeWayBack)
+var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
+	"A revert is not safe.", judgeWayBack)
 
 // judgeWayBack looks for what would make a revert crash: a broker's folder
 // formatted during the migration (KAFKA-20762), or no epoch to build on.
 func judgeWayBack(l *look) {
-	l.todo = "A broker whose folder was formatted during the migration has meta.properties version 1 and dies in plain ZooKeeper mode (KAFKA-20762). Rewrite the file as version 0 with broker.id, cluster.id and directory.id while the broker is down, one broker at a time."
+	l.todo = "A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762). One broker at a time, stop it and rewrite the file as version 0 with broker.id, cluster.id and directory.id."
 	for _, n := range l.brokers() {
 		dirs, ok := l.folders(n)
 		for _, d := range dirs {
 			switch {
 			case !ok:
 			case !d.Exists:
-				l.bad("", "revert unsafe on %s: folder %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
+				l.bad("", "revert unsafe on %s: directory %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
 			case d.Version != 0:
-				l.bad("", "revert unsafe on %s: folder %s has meta.properties version %d", n.Name(), sanitize.Line(d.Dir), d.Version)
+				l.bad("", "revert unsafe on %s: directory %s has meta.properties version %d", n.Name(), sanitize.Line(d.Dir), d.Version)
 			}
 		}
 	}
 	if e, ok := use(l, "/controller_epoch", l.v.Snapshot.ZKEpoch); ok {
 		if !e.Present {
-			l.bad("", "/controller_epoch is absent: a ZooKeeper controller would begin again at an epoch that brokers refuse")
+			l.bad("", "/controller_epoch is absent: a ZooKeeper-mode controller would start at an epoch that the brokers reject")
 		}
-		l.pass("every broker's meta.properties is version 0, /controller_epoch is %d", e.Value)
+		l.pass("every broker's meta.properties is version 0, and /controller_epoch is %d", e.Value)
 	}
 	l.mayGoBack()
 	l.listsNotices()
@@ -388,11 +388,11 @@ func (l *look) listsNotices() {
 	switch {
 	case ok && n > tooManyNotices:
 		if len(l.problems) == 0 {
-			l.todo = "Somebody changes settings again and again: find that client and stop it. Then delete the notices that are older than a quarter of an hour, one by one, with zookeeper-shell.sh: nobody reads them any more."
+			l.todo = "A client is changing configs continuously: find it and stop it. Then use zookeeper-shell.sh to delete the change notifications that are older than 15 minutes, one at a time; they are no longer read."
 		}
-		l.bad("", "/config/changes has %d notices: from 150,000 on no broker can start in ZooKeeper mode", n)
+		l.bad("", "/config/changes has %d change notifications; at 150,000 or more, no broker can start in ZooKeeper mode", n)
 	case ok && n > manyNotices:
-		l.note("/config/changes has %d notices that others left, and from 150,000 on no broker can start in ZooKeeper mode: find who changes settings so often", n)
+		l.note("/config/changes has %d change notifications from other clients; at 150,000 or more, no broker can start in ZooKeeper mode. Find the client that changes configs so often", n)
 	}
 }
 
@@ -403,26 +403,26 @@ const refusedMaxAge = 5 * time.Minute
 // mayGoBack wants the right to write Kafka's own znodes. Whoever changes ACLs or our
 // login in the middle of a migration would learn it with all controllers stopped.
 func (l *look) mayGoBack() {
-	writes, ok := useAged(l, "whether ZooKeeper lets a way back write", l.v.Snapshot.Refused, ageRule{limit: refusedMaxAge})
+	writes, ok := useAged(l, "whether ZooKeeper permits the writes of a revert", l.v.Snapshot.Refused, ageRule{limit: refusedMaxAge})
 	if !ok || len(writes) == 0 {
 		return
 	}
 	if len(l.problems) == 0 {
-		l.todo = "A way back would find it out with all controllers stopped. Give migrator the brokers' ZooKeeper login, or its own the rights with setAcl: to write what is set, and to delete in the parent of what is deleted."
+		l.todo = "A revert would fail after all controllers have been stopped. Give migrator the brokers' ZooKeeper credentials, or use setAcl to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted."
 	}
-	l.bad("", "ZooKeeper refuses what a way back writes: %s", sanitize.Line(listed(writes, ", ")))
+	l.bad("", "ZooKeeper rejects the writes that a revert needs: %s", sanitize.Line(listed(writes, ", ")))
 }
 
 const PostMigration = "state-post-migration"
 
-var postMigrationGate = safety(PostMigration, "MIG174", "The migration state is POST_MIGRATION.",
-	"The migration has not ended.", judgePostMigration)
+var postMigrationGate = safety(PostMigration, "MIG174", "ZkMigrationState is POST_MIGRATION.",
+	"The migration is not finalized.", judgePostMigration)
 
 func judgePostMigration(l *look) {
-	l.todo = "The first controller without the flag that becomes active ends the migration. If all are restarted and the state is still MIGRATION, the active one still has the flag: look at its file."
+	l.todo = "The migration is finalized when a controller with migration disabled becomes active. If all controllers have restarted and the state is still MIGRATION, the active controller still has migration enabled: check its properties file."
 	if state, ok := l.state(); ok && state != cluster.StatePostMigration {
-		l.bad("", "state is %s in the metadata log", state)
+		l.bad("", "the state in the metadata log is %s", state)
 	}
 	l.lastLines(func(s cluster.MigrationState) bool { return s == cluster.StatePostMigration })
-	l.pass("state is POST_MIGRATION in the metadata log")
+	l.pass("the state in the metadata log is POST_MIGRATION")
 }

@@ -13,11 +13,11 @@ import (
 
 const ClusterID = "cluster-id" // /cluster/id is the one this migration is bound to
 
-var clusterIDGate = safety(ClusterID, "MIG101", "The znodes are those of the cluster this migration is bound to.",
-	"ZooKeeper holds another cluster than before.", judgeClusterID)
+var clusterIDGate = safety(ClusterID, "MIG101", "ZooKeeper contains the cluster that this migration is bound to.",
+	"ZooKeeper contains a different cluster than before.", judgeClusterID)
 
 func judgeClusterID(l *look) {
-	l.todo = "These are not the znodes of the cluster this migration began with; every step from here would be aimed at another cluster. Correct zookeeper.connect (host, port, chroot) in migrations.yaml."
+	l.todo = "These znodes do not belong to the cluster that this migration started with, so further steps would affect the wrong cluster. Correct zookeeper.connect (host, port and chroot) in migrations.yaml."
 	id, ok := use(l, "/cluster/id", l.v.Snapshot.ClusterID)
 	want := l.v.Settings.ClusterID
 	switch {
@@ -27,7 +27,7 @@ func judgeClusterID(l *look) {
 	case want == "":
 		l.pass("cluster %s, to which this migration will be bound", sanitize.Line(id))
 	case id != want:
-		l.bad("", "/cluster/id is %s, this migration is bound to %s", sanitize.Line(id), want)
+		l.bad("", "/cluster/id is %s, but this migration is bound to %s", sanitize.Line(id), want)
 	default:
 		l.pass("cluster %s", sanitize.Line(id))
 	}
@@ -35,27 +35,27 @@ func judgeClusterID(l *look) {
 
 const OneDriver = "one-driver" // this service alone drives the cluster
 
-var oneDriverGate = served(safety(OneDriver, "MIG102", "This service alone drives the cluster.",
-	"Another migrator drives this cluster.", judgeOneDriver))
+var oneDriverGate = served(safety(OneDriver, "MIG102", "No other migrator service manages the cluster.",
+	"Another migrator service manages this cluster.", judgeOneDriver))
 
 func judgeOneDriver(l *look) {
 	l.todo = otherDriverAction
 	if l.v.Onward && l.zooKeeperEnded() {
-		l.pass("ZooKeeper serves no more, and the lock went with it")
+		l.pass("ZooKeeper is stopped, so the lock no longer exists")
 		return
 	}
-	d, ok := use(l, "the driver znode", l.v.Snapshot.Driver)
+	d, ok := use(l, "the driver lock", l.v.Snapshot.Driver)
 	switch {
 	case !ok:
 	case d.Held:
-		l.pass("this service holds the driver znode")
+		l.pass("this service holds the driver lock")
 	default:
 		l.todo = LockAction(d)
 		l.bad("", "%s", WithoutLock(d))
 	}
 }
 
-const otherDriverAction = "Two services that drive one cluster restart nodes at the same time. Stop the other one if this service should take over. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."
+const otherDriverAction = "Two services that manage one cluster could restart nodes at the same time. Stop the other one if this service should take over. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."
 
 // StaleJournalAction tells the operator what to do about an out-of-date data directory.
 const StaleJournalAction = "Stop this service and use the newest data directory. If that directory is lost, start the service with an empty data directory to adopt the cluster."
@@ -64,13 +64,13 @@ const StaleJournalAction = "Stop this service and use the newest data directory.
 func WithoutLock(d facts.Driver) string {
 	switch {
 	case d.Stale != "" && d.Owner != "":
-		return "the cluster is driven by " + sanitize.Line(d.Owner) + ", and this data directory is out of date: " + d.Stale
+		return "the cluster is managed by " + sanitize.Line(d.Owner) + ", and this data directory is out of date: " + d.Stale
 	case d.Stale != "":
 		return "this data directory is out of date: " + d.Stale
 	case d.Owner != "":
-		return "the cluster is driven by " + sanitize.Line(d.Owner)
+		return "the cluster is managed by " + sanitize.Line(d.Owner)
 	default:
-		return "this service does not hold the driver znode"
+		return "this service does not hold the driver lock"
 	}
 }
 
@@ -84,11 +84,11 @@ func LockAction(d facts.Driver) string {
 
 const Inventory = "inventory" // registered nodes are those of migrations.yaml
 
-var inventoryGate = safety(Inventory, "MIG103", "The registered nodes are those of migrations.yaml.",
-	"The registered nodes are not those of migrations.yaml.", judgeInventory)
+var inventoryGate = safety(Inventory, "MIG103", "The registered nodes match migrations.yaml.",
+	"The registered nodes do not match migrations.yaml.", judgeInventory)
 
 func judgeInventory(l *look) {
-	l.todo = "A node that migrations.yaml does not have would never be rolled, and one that is missing would be waited for in vain: Kafka waits for every broker that an assignment names. Correct migrations.yaml, or start or unregister the node."
+	l.todo = "A node that is missing from migrations.yaml would never be restarted, and Kafka waits indefinitely for an absent broker that has replicas assigned. Correct migrations.yaml, or start or unregister the node."
 	inv := l.v.Settings.Inventory
 	brokers, controllers := cluster.IDs(slices.Concat(l.brokers(), inv.Lost)), cluster.IDs(inv.Controllers)
 	if ids, ok := l.registered(); ok {
@@ -127,7 +127,7 @@ func (l *look) strangeBrokers(registered map[int32]kraftlog.Broker, known []int3
 			alive = append(alive, id)
 			continue
 		}
-		l.note("broker %[1]d is still registered and does not run; once it is gone for good: kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id %[1]d", id)
+		l.note("broker %[1]d is still registered but not running; if it is permanently gone, run: kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id %[1]d", id)
 	}
 	if len(alive) > 0 {
 		l.bad("", "brokers registered in the metadata log but not in migrations.yaml: %s", idList(alive))
@@ -149,7 +149,7 @@ func (l *look) strangeControllers(registered, known []int32) {
 	var following []int32
 	for _, id := range extra {
 		if !InQuorum(leader, id) {
-			l.note("controller %d is registered and follows the quorum no more", id)
+			l.note("controller %d is registered but no longer follows the quorum", id)
 			continue
 		}
 		following = append(following, id)
@@ -161,11 +161,11 @@ func (l *look) strangeControllers(registered, known []int32) {
 
 const FilesOurs = "files" // every file has the content we know
 
-var filesOursGate = safety(FilesOurs, "MIG104", "Every node's file has the content we know.",
-	"Somebody changed a node's file.", judgeFilesOurs)
+var filesOursGate = safety(FilesOurs, "MIG104", "Every node's properties file has the expected content.",
+	"A node's properties file was modified outside migrator.", judgeFilesOurs)
 
 func judgeFilesOurs(l *look) {
-	l.todo = "Somebody else wrote the file, configuration management for one; at its next start the node could come up in the wrong mode. Freeze that tool, and put the content back (`migrator file --node ID` gives it), or take it over by planning again: a way back (`migrator revert`) shows what of the change it would undo."
+	l.todo = "Another tool, such as configuration management, changed the file, so the node could restart in the wrong mode. Disable that tool and restore the content (`migrator file --node ID` prints it). Alternatively, accept the change by planning again; `migrator revert` shows which parts of it a revert would undo."
 	count := 0
 	for _, n := range l.v.Settings.Inventory.Nodes() {
 		want, ok := l.v.Expected[n.ID]
@@ -176,15 +176,15 @@ func judgeFilesOurs(l *look) {
 		l.sameFile(n, want)
 	}
 	if count == 0 {
-		l.pass("no file is known by its content yet")
+		l.pass("no file content has been recorded yet")
 		return
 	}
-	l.pass("%s as we know them", humanize.Count(count, "file is", "files are"))
+	l.pass("%s unchanged", humanize.Count(count, "file is", "files are"))
 }
 
 // sameFile compares a node's file with a hash; an empty one means that there is no file.
 func (l *look) sameFile(n cluster.Node, want string) {
-	f, ok := on(l, n, n.Name()+"'s file", l.v.Snapshot.Files)
+	f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 	if !ok {
 		return
 	}
@@ -193,46 +193,46 @@ func (l *look) sameFile(n cluster.Node, want string) {
 		have = ""
 	}
 	if have != want {
-		l.bad("", "%s's file is %s, wanted is %s", n.Name(), short(have), short(want))
+		l.bad("", "the properties file of %s has hash %s, expected %s", n.Name(), short(have), short(want))
 	}
 }
 
 const FlagGuard = "flag-guard" // no controller without the migration flag while it must have it
 
-var flagGuardGate = safety(FlagGuard, "MIG105", "No controller can end the migration by accident.",
-	"A controller lacks the migration flag.", judgeFlagGuard)
+var flagGuardGate = safety(FlagGuard, "MIG105", "No controller can finalize the migration by accident.",
+	"A controller has migration disabled.", judgeFlagGuard)
 
 // judgeFlagGuard watches the one thing that can end a migration by accident:
 // the first controller without the flag that becomes active writes
 // POST_MIGRATION, with brokers still on ZooKeeper or not (KIP-866, KAFKA-20960).
 func judgeFlagGuard(l *look) {
-	l.todo = "Do not restart or fail over any controller now. If a controller without zookeeper.metadata.migration.enable becomes active, it ends the migration for good: brokers still on ZooKeeper are cut off and there is no way back. First put the flag back in the file of each named controller; then restart a named one that runs without it, never the active controller."
+	l.todo = "Do not restart or fail over any controller now. If a controller without zookeeper.metadata.migration.enable becomes active, it finalizes the migration permanently: brokers that still use ZooKeeper are cut off, and no revert is possible. First restore the property in the file of each named controller. Then restart each one that is running without it, but never the active controller."
 	state, known := migrationState(l.v)
 	switch {
 	case l.v.Plan == cluster.Finalize:
-		l.pass("the finalize plan takes the flag away on purpose")
+		l.pass("the plan finalize disables migration on purpose")
 		return
 	case l.v.Step != nil && l.v.Step.Kind == plan.FlagBack:
-		l.pass("the plan gives the flag back to the controllers without it")
+		l.pass("the running plan enables migration again on the affected controllers")
 		return
 	case known && state == cluster.StatePostMigration:
 		_, _ = peek(l, l.v.Snapshot.Log)
-		l.pass("state is POST_MIGRATION: the flag means nothing any more")
+		l.pass("the state is POST_MIGRATION, so the property has no effect")
 		return
 	case l.noQuorumYet():
-		l.pass("no quorum yet: no controller runs")
+		l.pass("no controller is running yet")
 		return
 	}
 	guarded := 0
 	for _, n := range l.controllers() {
 		if slices.Contains(l.v.Stopped, n.ID) {
-			l.note("%s is held down by the plan", n.Name())
+			l.note("%s is stopped by the plan", n.Name())
 			continue
 		}
 		guarded++
 		l.guardFlag(n)
 	}
-	l.pass("%s the migration flag, running and in the file", humanize.Count(guarded, "controller has", "controllers have"))
+	l.pass("%s migration enabled, both at runtime and in the properties file", humanize.Count(guarded, "controller has", "controllers have"))
 }
 
 // noQuorumYet holds in initial while every controller is known not to run.
@@ -251,16 +251,16 @@ func (l *look) noQuorumYet() bool {
 func (l *look) guardFlag(n cluster.Node) {
 	mode, answers := peek(l, l.v.Snapshot.Mode(n))
 	if answers && mode != cluster.KRaftMigrating {
-		l.bad("", "%s runs without the migration flag", n.Name())
+		l.bad("", "%s is running with migration disabled", n.Name())
 	}
-	f, ok := on(l, n, n.Name()+"'s file", l.v.Snapshot.Files)
+	f, ok := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
 	switch {
 	case !ok && !answers:
-		l.unsure("%s does not answer: %s", n.Name(), sanitize.Line(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
+		l.unsure("%s is unreachable: %s", n.Name(), sanitize.Cause(fresh(l.v, l.v.Snapshot.Mode(n)).Cause()))
 	case !ok:
 	case !f.Exists || f.Mode != cluster.KRaftMigrating:
-		l.bad("", "%s's file has no migration flag: its next start is without it", n.Name())
+		l.bad("", "the properties file of %s has migration disabled, which takes effect at its next start", n.Name())
 	case !answers:
-		l.note("%s does not answer, judged by its file only", n.Name())
+		l.note("%s is unreachable, so only its properties file was checked", n.Name())
 	}
 }

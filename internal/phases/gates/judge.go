@@ -105,8 +105,8 @@ func sayOnce(v *View, names []string, own, out []Verdict) {
 func judgeOne(v *View, name string, shared *round) Verdict {
 	g, ok := find(name)
 	if !ok {
-		return Verdict{Gate: name, Kind: Safety, Evidence: "no such gate",
-			ToDo: "This version of migrator does not know the gate and can never pass it. Use the version that made the plan."}
+		return Verdict{Gate: name, Kind: Safety, Evidence: "unknown gate",
+			ToDo: "This version of migrator does not have this gate and can never pass it. Use the version that built the plan."}
 	}
 	l := &look{v: v, round: shared}
 	g.judge(l)
@@ -115,7 +115,7 @@ func judgeOne(v *View, name string, shared *round) Verdict {
 
 func waitsFor(v, cause Verdict) Verdict {
 	v.Result, v.Accepted, v.Subjects = Unknown, false, nil
-	v.Evidence = fmt.Sprintf("waits for gate %s, which fails: %s", cause.Gate, cause.Evidence)
+	v.Evidence = fmt.Sprintf("depends on gate %s, which is failing: %s", cause.Gate, cause.Evidence)
 	v.ToDo, v.WaitsFor = "See gate "+cause.Gate+".", cause.Gate
 	return v
 }

@@ -91,7 +91,7 @@ func TestWhatDoesNotPassComesFirstAndSaysWhatItHoldsBack(t *testing.T) {
 	v.Snapshot.Deleting = unknown[[]string]()
 	out, _ := Judge(Memory{}, v, []Set{
 		{Key: "watch", Blocks: "everything", Gates: []string{ClusterID, OneDriver}},
-		{Key: "enter/initial", Blocks: "the plan initial", Gates: []string{OneDriver, NothingDeleting, ClusterID}},
+		{Key: "enter/initial", Blocks: "the running plan to initial", Gates: []string{OneDriver, NothingDeleting, ClusterID}},
 	})
 	type short struct {
 		Gate   string
@@ -103,8 +103,8 @@ func TestWhatDoesNotPassComesFirstAndSaysWhatItHoldsBack(t *testing.T) {
 		got = append(got, short{j.Gate, j.Result, j.Blocks})
 	}
 	want := []short{
-		{NothingDeleting, Unknown, []string{"the plan initial"}},
-		{OneDriver, Fail, []string{"everything", "the plan initial"}},
+		{NothingDeleting, Unknown, []string{"the running plan to initial"}},
+		{OneDriver, Fail, []string{"everything", "the running plan to initial"}},
 		{ClusterID, Pass, nil},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -120,7 +120,7 @@ func TestAGateNobodyKnowsNeverPasses(t *testing.T) {
 	v.Accepted = []Acceptance{{Gate: "wishful-thinking", Subjects: []string{"x"}}}
 	out, _ := Judge(Memory{}, v, []Set{{Key: "s", Gates: []string{"wishful-thinking", ClusterID}}})
 	got, ok := out.Verdict("wishful-thinking")
-	if !ok || got.Result != Unknown || got.Evidence != "no such gate" || out.Set("s").Passing {
+	if !ok || got.Result != Unknown || got.Evidence != "unknown gate" || out.Set("s").Passing {
 		t.Errorf("%+v, set passing: %t", got, out.Set("s").Passing)
 	}
 }
@@ -135,7 +135,7 @@ func TestOneCauseLightsOneLamp(t *testing.T) {
 	for _, j := range out.Verdicts {
 		if j.Result == Fail {
 			failing = append(failing, j.Gate)
-		} else if j.Result != Unknown || !strings.Contains(j.Evidence, "waits for gate "+Running) {
+		} else if j.Result != Unknown || !strings.Contains(j.Evidence, "depends on gate "+Running) {
 			t.Errorf("%s: %s: %s", j.Gate, j.Result, j.Evidence)
 		}
 	}
@@ -169,7 +169,7 @@ func TestAnAcceptedFailureKeepsItsText(t *testing.T) {
 	accept(ISRFull, "orders-1", "orders-7")(&v)
 	got := judged(t, ISRFull, v)
 	want := Verdict{Gate: ISRFull, Kind: Availability, Result: Pass, Accepted: true, Subjects: []string{"orders-1"},
-		Evidence: "accepted by a person: orders-1: ISR 1, 2 of replicas 1, 2, 3"}
+		Evidence: "overridden by an operator: orders-1: ISR 1, 2 of replicas 1, 2, 3"}
 	if diff := cmp.Diff(want, got.Verdict, cmpopts.IgnoreFields(Verdict{}, "ToDo", "Source", "ObservedAt")); diff != "" {
 		t.Error(diff)
 	}

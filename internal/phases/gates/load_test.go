@@ -46,24 +46,24 @@ func TestBrokersInBothRegistries(t *testing.T) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { delete(l.Image.Brokers, 2) })
 				v.Snapshot.Lines[2] = known(facts.Lines{Refused: "the controller returned error UNSUPPORTED_VERSION"}, moment)
 			}},
-		{name: "an observer alone is no registration", from: loaded, gate: BrokersRegistered, want: Fail, says: "broker 2 fetches the metadata log but never registered",
+		{name: "an observer alone is no registration", from: loaded, gate: BrokersRegistered, want: Fail, says: "broker 2 fetches the metadata log but has never registered",
 			edit: func(v *View) { change(&v.Snapshot.Log, func(l *facts.Log) { delete(l.Image.Brokers, 2) }) }},
 		{name: "a broker that left ZooKeeper's registry", from: loaded, gate: BrokersRegistered, want: Fail, says: "broker 2 is not in /brokers/ids",
 			edit: func(v *View) { unregister(v, 2) }},
 		{name: "a fenced broker", from: loaded, gate: BrokersRegistered, want: Fail, says: "fenced",
 			edit: func(v *View) { broker(v, 2, func(b *kraftlog.Broker) { b.Fenced = true }) }},
-		{name: "a broker registered as KRaft broker", from: loaded, gate: BrokersRegistered, want: Fail, says: "as KRaft broker",
+		{name: "a broker registered as KRaft broker", from: loaded, gate: BrokersRegistered, want: Fail, says: "as a KRaft broker",
 			edit: func(v *View) { broker(v, 2, func(b *kraftlog.Broker) { b.MigratingZK = false }) }},
-		{name: "a broker without the flag", from: loaded, gate: BrokersRegistered, want: Fail, says: "runs in mode zk",
+		{name: "a broker without the flag", from: loaded, gate: BrokersRegistered, want: Fail, says: "is running in mode zk",
 			edit: func(v *View) { setAt(v.Snapshot.API, 2, func(a *facts.API) { a.ZkMigrationReady = false }) }},
 		{name: "a ghost that fetches no more", from: loaded, gate: BrokersRegistered, want: Fail, says: "last fetched the metadata log 1m0s ago",
 			edit: func(v *View) {
 				observers(v, func(o []facts.Replica) []facts.Replica { o[1].LastFetch = moment.Add(-time.Minute); return o })
 			}},
-		{name: "a broker that does not fetch at all", from: loaded, gate: BrokersRegistered, want: Fail, says: "is no observer",
+		{name: "a broker that does not fetch at all", from: loaded, gate: BrokersRegistered, want: Fail, says: "is not an observer",
 			edit: func(v *View) { observers(v, func(o []facts.Replica) []facts.Replica { return o[:2] }) }},
-		{name: "a broker that died is named", from: loaded, gate: BrokersRegistered, want: Fail, says: "broker 3 does not run", edit: dead},
-		{name: "a person may leave a dead broker behind", from: loaded, gate: BrokersRegistered, want: Pass, says: "accepted by a person: broker 3",
+		{name: "a broker that died is named", from: loaded, gate: BrokersRegistered, want: Fail, says: "broker 3 is not running", edit: dead},
+		{name: "a person may leave a dead broker behind", from: loaded, gate: BrokersRegistered, want: Pass, says: "overridden by an operator: broker 3",
 			edit: func(v *View) {
 				dead(v)
 				v.Accepted = []Acceptance{{Gate: BrokersRegistered, Subjects: []string{"broker 3"}}}
@@ -83,7 +83,7 @@ func TestBrokersInBothRegistries(t *testing.T) {
 
 func TestTheCopyNeedsTwoSignals(t *testing.T) {
 	run(t, []row{
-		{name: "the log still says PRE_MIGRATION", from: loaded, gate: StateMigration, want: Fail, says: "state is PRE_MIGRATION",
+		{name: "the log still says PRE_MIGRATION", from: loaded, gate: StateMigration, want: Fail, says: "metadata log is PRE_MIGRATION",
 			edit: func(v *View) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State = cluster.StatePreMigration })
 			}},
@@ -95,7 +95,7 @@ func TestTheCopyNeedsTwoSignals(t *testing.T) {
 			}},
 		{name: "/migration is gone", from: loaded, gate: StateMigration, want: Fail, says: "absent",
 			edit: func(v *View) { v.Snapshot.Migration = known(facts.MigrationZnode{}, moment) }},
-		{name: "somebody finalized", from: loaded, gate: StateMigration, want: Fail, says: "POST_MIGRATION", doing: "no way back",
+		{name: "somebody finalized", from: loaded, gate: StateMigration, want: Fail, says: "POST_MIGRATION", doing: "cannot be reverted",
 			edit: func(v *View) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State = cluster.StatePostMigration })
 			}},
@@ -116,7 +116,7 @@ func TestTheCopyNeedsTwoSignals(t *testing.T) {
 			edit: func(v *View) {
 				v.Snapshot.Holder = known(facts.Holder{Present: true, ID: 2, Ephemeral: true}, moment)
 			}},
-		{name: "/controller names an older leader", from: loaded, gate: HolderKRaft, want: Fail, says: "names 3001, the active controller is 3002",
+		{name: "/controller names an older leader", from: loaded, gate: HolderKRaft, want: Fail, says: "names 3001, but the active controller is 3002",
 			edit: func(v *View) { change(&v.Snapshot.Holder, func(h *facts.Holder) { h.ID = 3001 }) }},
 		{name: "/controller names an older epoch", from: loaded, gate: HolderKRaft, want: Fail, says: "epoch 6",
 			edit: func(v *View) {
@@ -135,12 +135,12 @@ func TestDualWriteMustBeSeenMoving(t *testing.T) {
 	}
 	stood := seen(20*time.Second, 40, 498)
 	run(t, []row{
-		{name: "one reading shows no movement", from: loaded, gate: DualWrite, want: Unknown, says: "not yet seen moving"},
-		{name: "a version that rose", from: loaded, gate: DualWrite, want: Pass, says: "2 records behind, moved", before: seen(2*time.Second, 39, 490)},
+		{name: "one reading shows no movement", from: loaded, gate: DualWrite, want: Unknown, says: "not advanced in the"},
+		{name: "a version that rose", from: loaded, gate: DualWrite, want: Pass, says: "2 metadata records behind, last advanced", before: seen(2*time.Second, 39, 490)},
 		{name: "still while nothing is written is no fault", from: loaded, gate: DualWrite, want: Pass, says: "nothing to write", before: stood},
-		{name: "still while the metadata log grows", from: loaded, gate: DualWrite, want: Fail, says: "stands still at version 40 for 20s while the high watermark rose from 500 to 560", before: stood,
+		{name: "still while the metadata log grows", from: loaded, gate: DualWrite, want: Fail, says: "has been stalled at version 40 for 20s while the high watermark rose from 500 to 560", before: stood,
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3002, func(q *facts.Quorum) { q.HighWatermark = 560 }) }},
-		{name: "a failover that /migration has not followed", from: loaded, gate: DualWrite, want: Fail, says: "names controller 3001 at epoch 7, the active controller is 3002", before: seen(2*time.Second, 39, 490),
+		{name: "a failover that /migration has not followed", from: loaded, gate: DualWrite, want: Fail, says: "names controller 3001 at epoch 7, but the active controller is 3002", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) {
 				change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.ControllerID = ptr(int32(3001)) })
 			}},
@@ -150,24 +150,24 @@ func TestDualWriteMustBeSeenMoving(t *testing.T) {
 			}},
 		{name: "/migration deleted under a living quorum", from: loaded, gate: DualWrite, want: Fail, says: "absent", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) { v.Snapshot.Migration = known(facts.MigrationZnode{}, moment) }},
-		{name: "a backlog beyond the limit", from: loaded, gate: DualWrite, want: Fail, says: "1002 records behind", before: seen(2*time.Second, 39, 490),
+		{name: "a backlog beyond the limit", from: loaded, gate: DualWrite, want: Fail, says: "1002 metadata records behind", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3002, func(q *facts.Quorum) { q.HighWatermark = 1500 }) }},
-		{name: "ZooKeeper takes no writes", from: loaded, gate: DualWrite, want: Fail, says: "takes no writes", before: seen(2*time.Second, 39, 490),
+		{name: "ZooKeeper takes no writes", from: loaded, gate: DualWrite, want: Fail, says: "does not accept writes", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) { v.Snapshot.Writable = known(false, moment) }},
-		{name: "whether ZooKeeper takes writes is not known", from: loaded, gate: DualWrite, want: Unknown, says: "takes writes", before: seen(2*time.Second, 39, 490),
+		{name: "whether ZooKeeper takes writes is not known", from: loaded, gate: DualWrite, want: Unknown, says: "accepts writes", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) { v.Snapshot.Writable = unknown[bool]() }},
-		{name: "the copy is not done", from: loaded, gate: DualWrite, want: Fail, says: "the copy is not done",
+		{name: "the copy is not done", from: loaded, gate: DualWrite, want: Fail, says: "the metadata migration is not complete",
 			edit: func(v *View) { change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.Offset = nil }) }},
 		{name: "/migration without a controller", from: loaded, gate: DualWrite, want: Fail, says: "names no controller",
 			edit: func(v *View) { change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.ControllerID = nil }) }},
 		{name: "no leader to compare with", from: loaded, gate: DualWrite, want: Unknown, says: "active controller", before: seen(2*time.Second, 39, 490),
 			edit: func(v *View) { v.Snapshot.Quorum = nil }},
-		{name: "a znode deleted and made anew has not moved", from: loaded, gate: DualWrite, want: Unknown, says: "not yet seen moving", before: seen(2*time.Second, 90, 9000)},
+		{name: "a znode deleted and made anew has not moved", from: loaded, gate: DualWrite, want: Unknown, says: "not advanced in the", before: seen(2*time.Second, 90, 9000)},
 
-		{name: "after the end one look is not enough", from: finalized, gate: MigrationStill, want: Unknown, says: "not yet watched"},
+		{name: "after the end one look is not enough", from: finalized, gate: MigrationStill, want: Unknown, says: "/migration has been unchanged"},
 		{name: "after the end /migration may be deleted", from: finalized, gate: MigrationStill, want: Pass, says: "absent",
 			edit: func(v *View) { v.Snapshot.Migration = known(facts.MigrationZnode{}, moment) }},
-		{name: "after the end it still moves", from: finalized, gate: MigrationStill, want: Fail, says: "moved to version 40",
+		{name: "after the end it still moves", from: finalized, gate: MigrationStill, want: Fail, says: "changed to version 40",
 			before: func(time.Time) View { return earlier(finalized, 5*time.Second, 39, 497) }},
 		{name: "two looks too close together", from: finalized, gate: MigrationStill, want: Unknown,
 			before: func(time.Time) View { return finalized(moment.Add(-time.Second)) }},
@@ -186,12 +186,12 @@ func TestAMetadataWriteReachesEveryStore(t *testing.T) {
 		})
 	}
 	run(t, []row{
-		{name: "before the copy ZooKeeper is the only store", from: provisioned, gate: MetadataWrite, want: Pass, says: "only store before the copy"},
-		{name: "ZooKeeper lacks a write accepted long ago", from: loaded, gate: MetadataWrite, want: Fail, says: "ZooKeeper lacks a metadata write accepted 30s",
+		{name: "before the copy ZooKeeper is the only store", from: provisioned, gate: MetadataWrite, want: Pass, says: "only store before the metadata migration"},
+		{name: "ZooKeeper lacks a write accepted long ago", from: loaded, gate: MetadataWrite, want: Fail, says: "ZooKeeper is missing a metadata write that was accepted 30s",
 			edit: func(v *View) { written(30*time.Second, "1900")(v); inLog(v, "1900") }},
-		{name: "the metadata log lacks it", from: loaded, gate: MetadataWrite, want: Fail, says: "the metadata log lacks",
+		{name: "the metadata log lacks it", from: loaded, gate: MetadataWrite, want: Fail, says: "the metadata log is missing",
 			edit: func(v *View) { written(30*time.Second, "1700")(v); inLog(v, "1500") }},
-		{name: "a write of a moment ago may still be under way", from: loaded, gate: MetadataWrite, want: Unknown, says: "looking again",
+		{name: "a write of a moment ago may still be under way", from: loaded, gate: MetadataWrite, want: Unknown, says: "; checking again",
 			edit: written(200*time.Millisecond, "1900")},
 		{name: "a store that has a later write has this one too", from: loaded, gate: MetadataWrite, want: Pass,
 			edit: func(v *View) {
@@ -201,7 +201,7 @@ func TestAMetadataWriteReachesEveryStore(t *testing.T) {
 		{name: "the newest is under way and the one before arrived", from: loaded, gate: MetadataWrite, want: Pass,
 			before: func(time.Time) View { return loaded(moment.Add(-3 * time.Second)) },
 			edit:   written(200*time.Millisecond, "1900")},
-		{name: "no metadata write succeeded for minutes", from: loaded, gate: MetadataWrite, want: Fail, says: "3m0s old", doing: "Metadata writes fail",
+		{name: "no metadata write succeeded for minutes", from: loaded, gate: MetadataWrite, want: Fail, says: "3m0s ago", doing: "Metadata writes are failing, so topics cannot",
 			edit: written(3*time.Minute, "1700")},
 		{name: "no write yet is unknown", from: loaded, gate: MetadataWrite, want: Unknown,
 			edit: func(v *View) {

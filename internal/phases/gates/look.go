@@ -84,7 +84,7 @@ func useAged[T any](l *look, what string, f facts.Fact[T], rule ageRule) (T, boo
 	value, ok := f.Get()
 	l.saw(f.Source(), f.Begun())
 	if !ok {
-		l.unsure("%s: %s", what, sanitize.Line(f.Cause()))
+		l.unsure("%s: %s", what, sanitize.Cause(f.Cause()))
 	}
 	return value, ok
 }
@@ -106,13 +106,13 @@ func (l *look) verdict(info Info) Verdict {
 	case len(l.problems) > 0:
 		l.fail(&out)
 	case len(l.missing) > 0:
-		out.Evidence = "not known: " + listed(l.missing, "; ")
+		out.Evidence = "cannot determine: " + listed(l.missing, "; ")
 		if len(l.machines) == len(l.missing) {
 			out.Machines = l.machines
 		}
-		out.ToDo = "Nothing goes on while this is unknown. Make the named source readable; it is read again in every round."
+		out.ToDo = "The migration waits while this is unknown. Make sure that the named source is reachable and readable; migrator polls it continuously."
 	case l.passed == "":
-		out.Evidence = "the gate came to no answer"
+		out.Evidence = "the gate returned no result"
 	default:
 		out.Result, out.Evidence = Pass, strings.Join(append([]string{l.passed}, l.notes...), "; ")
 	}
@@ -135,14 +135,14 @@ func (l *look) fail(out *Verdict) {
 	}
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
 	if len(l.missing) > 0 {
-		out.Evidence += "; not known: " + listed(l.missing, "; ")
+		out.Evidence += "; cannot determine: " + listed(l.missing, "; ")
 	}
 	if !acceptable {
 		out.Subjects = nil
 		return
 	}
 	if len(l.missing) == 0 && accepted(l.v.Accepted, *out) {
-		out.Result, out.Accepted, out.Evidence = Pass, true, "accepted by a person: "+out.Evidence
+		out.Result, out.Accepted, out.Evidence = Pass, true, "overridden by an operator: "+out.Evidence
 	}
 }
 

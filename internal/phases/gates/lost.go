@@ -22,11 +22,11 @@ func Gone(s facts.Snapshot, n cluster.Node) (gone bool, why string) {
 	up, known := running.Get()
 	switch {
 	case known && up:
-		return false, fmt.Sprintf("%s is registered nowhere as alive, but its process runs: stop it first", n.Name())
+		return false, fmt.Sprintf("%s is not registered as live, but its process is running: stop it first", n.Name())
 	case known:
-		return true, fmt.Sprintf("%s does not run and is registered nowhere as alive", n.Name())
+		return true, fmt.Sprintf("%s is not running and not registered as live", n.Name())
 	default:
-		return true, fmt.Sprintf("%s is registered nowhere as alive, and whether it runs cannot be seen: %s", n.Name(), sanitize.Line(running.Cause()))
+		return true, fmt.Sprintf("%s is not registered as live, and its process state is unknown: %s", n.Name(), sanitize.Cause(running.Cause()))
 	}
 }
 
@@ -39,9 +39,9 @@ func aliveBy(s facts.Snapshot, n cluster.Node) (why string) {
 	regs, ok := s.Registered.Get()
 	switch {
 	case !ok:
-		return "whether " + n.Name() + " is in /brokers/ids is not known: " + sanitize.Line(s.Registered.Cause())
+		return "whether " + n.Name() + " is in /brokers/ids is unknown: " + sanitize.Cause(s.Registered.Cause())
 	case slices.ContainsFunc(regs, func(r facts.Registration) bool { return r.ID == n.ID }):
-		return n.Name() + " is in /brokers/ids: its session lives"
+		return n.Name() + " is in /brokers/ids, so its session is alive"
 	}
 	if lg, ok := s.Log.Get(); ok {
 		if reg, there := lg.Image.Brokers[n.ID]; there && !reg.Fenced {
@@ -52,9 +52,9 @@ func aliveBy(s facts.Snapshot, n cluster.Node) (why string) {
 	md, ok := s.Metadata.Get()
 	switch {
 	case !ok:
-		return "whether the cluster counts " + n.Name() + " as live is not known: " + sanitize.Line(s.Metadata.Cause())
+		return "whether the cluster counts " + n.Name() + " as live is unknown: " + sanitize.Cause(s.Metadata.Cause())
 	case slices.ContainsFunc(md.Brokers, func(b facts.MetadataBroker) bool { return b.ID == n.ID }):
-		return n.Name() + " is a live broker of the cluster"
+		return n.Name() + " is a live broker"
 	}
 	return ""
 }
@@ -83,7 +83,7 @@ func (l *look) stillAssigned() {
 	}
 	for _, n := range l.v.Settings.Inventory.Lost {
 		if on := OnBroker(md, n.ID); len(on) > 0 {
-			l.bad("", "%s is lost and %s still on it (%s): the copy would wait for it for ever; reassign them to live brokers first", n.Name(), humanize.Count(len(on), "partition is", "partitions are"), listed(on, ", "))
+			l.bad("", "%s is lost, but %s still assigned to it (%s), so the metadata migration would wait for it indefinitely; reassign them to live brokers first", n.Name(), humanize.Count(len(on), "partition is", "partitions are"), listed(on, ", "))
 		}
 	}
 }
@@ -91,19 +91,19 @@ func (l *look) stillAssigned() {
 // LostUnregistered holds finalize back while a lost broker is registered as ZooKeeper broker.
 const LostUnregistered = "lost-unregistered"
 
-var lostUnregisteredGate = safety(LostUnregistered, "MIG177", "No lost broker is registered as ZooKeeper broker.",
+var lostUnregisteredGate = safety(LostUnregistered, "MIG177", "No lost broker is registered as a ZooKeeper broker.",
 	"A lost broker is still registered.", judgeLostUnregistered)
 
 func judgeLostUnregistered(l *look) {
-	l.todo = "Finalizing with a broker registered as ZooKeeper broker cuts it off for good, and Kafka itself does not check (KAFKA-20960). Unregister it (bin/kafka-cluster.sh unregister --id N), or bring it back and roll it to KRaft."
+	l.todo = "Finalizing permanently cuts off any broker that is registered as a ZooKeeper broker, and Kafka does not check this (KAFKA-20960). Unregister it (bin/kafka-cluster.sh unregister --id N), or bring it back and restart it in KRaft mode."
 	lg, ok := use(l, "metadata log", l.v.Snapshot.Log)
 	if !ok {
 		return
 	}
 	for _, n := range l.v.Settings.Inventory.Lost {
 		if reg, there := lg.Image.Brokers[n.ID]; there && reg.MigratingZK {
-			l.bad("", "lost %s is still registered as ZooKeeper broker", n.Name())
+			l.bad("", "the lost %s is still registered as a ZooKeeper broker", n.Name())
 		}
 	}
-	l.pass("no lost broker is registered as ZooKeeper broker; %s accepted as lost", humanize.Count(len(l.v.Settings.Inventory.Lost), "is", "are"))
+	l.pass("no lost broker is registered as a ZooKeeper broker; %s accepted as lost", humanize.Count(len(l.v.Settings.Inventory.Lost), "is", "are"))
 }

@@ -17,7 +17,7 @@ func TestABrokerIsGoneOnlyWhenRegistriesAndItsProcessSaySo(t *testing.T) {
 	fenced, alive, unread := image(map[int32]kraftlog.Broker{3: {Fenced: true}}), image(map[int32]kraftlog.Broker{3: {}}), unknown[facts.Log]()
 	names := known(facts.Metadata{Brokers: []facts.MetadataBroker{{ID: 1}, {ID: 3}}}, moment)
 	forgets := known(facts.Metadata{Brokers: []facts.MetadataBroker{{ID: 1}}}, moment)
-	down, up, silent := known(false, moment), known(true, moment), facts.Unknown[bool]("its machine does not answer", "running", moment)
+	down, up, silent := known(false, moment), known(true, moment), facts.Unknown[bool]("its machine is unreachable, so", "running", moment)
 	for _, tc := range []struct {
 		name    string
 		ids     facts.Fact[[]facts.Registration]

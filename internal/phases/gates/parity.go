@@ -52,8 +52,8 @@ func (m Memory) Differing() int { return len(m.parity.last.Topics) + len(m.parit
 
 const Parity = "parity"
 
-var parityGate = availability(Parity, "MIG137", "ZooKeeper and the metadata log hold the same topics, configs, quotas, SCRAM credentials and ACLs.",
-	"ZooKeeper and the controllers hold different metadata.", judgeParity, StateMigration)
+var parityGate = availability(Parity, "MIG137", "ZooKeeper and the KRaft metadata log contain the same topics, configs, quotas, SCRAM credentials and ACLs.",
+	"ZooKeeper and the KRaft metadata log differ.", judgeParity, StateMigration)
 
 // judgeParity: a topic that only one store has can cost its records, and nobody
 // may accept that. A config, quota, credential or ACL may be one that Kafka never
@@ -83,10 +83,10 @@ func judgeParity(l *look) {
 		}
 	}
 	if len(confirmed) > 0 {
-		l.bad("", "%s, seen in two scans: %s", humanize.Count(len(confirmed), "difference", "differences"), listed(confirmed, "; "))
+		l.bad("", "%s, confirmed by two scans: %s", humanize.Count(len(confirmed), "difference", "differences"), listed(confirmed, "; "))
 	}
 	if len(once) > 0 {
-		l.unsure("%s seen once, looking again: %s", humanize.Count(len(once), "difference", "differences"), listed(once, "; "))
+		l.unsure("%s found in one scan; checking again: %s", humanize.Count(len(once), "difference", "differences"), listed(once, "; "))
 	}
 	l.pass("ZooKeeper and the metadata log agree on %s", p.last.Counted())
 }
@@ -94,7 +94,7 @@ func judgeParity(l *look) {
 // knowsSettings: without them only topics were compared.
 func (l *look) knowsSettings(zk facts.ZKTopics) {
 	if !zk.Settings.Known() {
-		l.unsure("configs, quotas and ACLs in ZooKeeper: %s", sanitize.Line(zk.Settings.Cause()))
+		l.unsure("configs, quotas and ACLs in ZooKeeper: %s", sanitize.Cause(zk.Settings.Cause()))
 	}
 }
 
@@ -125,13 +125,13 @@ func differences(zk facts.ZKTopics, log map[string]kraftlog.Topic, deleting []st
 func topicDifferences(name string, zk facts.ZKTopic, log kraftlog.Topic) []string {
 	switch {
 	case !zk.HasID:
-		return []string{fmt.Sprintf("topic %s has no id in ZooKeeper", sanitize.Line(name))}
+		return []string{fmt.Sprintf("topic %s has no ID in ZooKeeper", sanitize.Line(name))}
 	case zk.ID != log.ID:
-		return []string{fmt.Sprintf("topic %s has id %s in ZooKeeper and %s in the log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)}
+		return []string{fmt.Sprintf("topic %s has ID %s in ZooKeeper and %s in the metadata log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)}
 	}
 	var out []string
 	if len(zk.Partitions) != len(log.Partitions) {
-		out = append(out, fmt.Sprintf("topic %s has %d partitions in ZooKeeper and %d in the log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions)))
+		out = append(out, fmt.Sprintf("topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions)))
 	}
 	for _, number := range keys(zk.Partitions) {
 		p, ok := log.Partitions[number]
@@ -153,16 +153,16 @@ func topicDifferences(name string, zk facts.ZKTopic, log kraftlog.Topic) []strin
 func partitionDifference(zk facts.ZKPartition, log kraftlog.Partition) string {
 	var out []string
 	if !slices.Equal(zk.Replicas, log.Replicas) {
-		out = append(out, fmt.Sprintf("replicas %v in ZooKeeper, %v in the log", zk.Replicas, log.Replicas))
+		out = append(out, fmt.Sprintf("replicas %v in ZooKeeper, %v in the metadata log", zk.Replicas, log.Replicas))
 	}
 	if !zk.HasState {
 		return strings.Join(append(out, "no state in ZooKeeper"), ", ")
 	}
 	if !slices.Equal(zk.ISR, log.ISR) && !slices.Equal(sorted(zk.ISR), sorted(log.ISR)) {
-		out = append(out, fmt.Sprintf("ISR %v in ZooKeeper, %v in the log", sorted(zk.ISR), sorted(log.ISR)))
+		out = append(out, fmt.Sprintf("ISR %v in ZooKeeper, %v in the metadata log", sorted(zk.ISR), sorted(log.ISR)))
 	}
 	if zk.LeaderEpoch != log.LeaderEpoch {
-		out = append(out, fmt.Sprintf("leader epoch %d in ZooKeeper, %d in the log", zk.LeaderEpoch, log.LeaderEpoch))
+		out = append(out, fmt.Sprintf("leader epoch %d in ZooKeeper, %d in the metadata log", zk.LeaderEpoch, log.LeaderEpoch))
 	}
 	return strings.Join(out, ", ")
 }

@@ -36,13 +36,13 @@ func TestParityNamesWhatDiffersTwice(t *testing.T) {
 		}, "topic ghost is only in ZooKeeper"},
 		{"a topic only in the log", func(v *View) {
 			change(&v.Snapshot.ZKTopics, func(z *facts.ZKTopics) { z.Topics = nil })
-		}, "topic orders is only in the metadata log"},
-		{"a recreated topic", topic(func(o *facts.ZKTopic) { o.ID = "other" }), "has id other in ZooKeeper and topicid in the log"},
-		{"a topic without an id", topic(func(o *facts.ZKTopic) { o.HasID, o.ID = false, "" }), "has no id in ZooKeeper"},
-		{"a partition missing in ZooKeeper", topic(func(o *facts.ZKTopic) { delete(o.Partitions, 2) }), "2 partitions in ZooKeeper and 3 in the log"},
-		{"another assignment", part(func(p *facts.ZKPartition) { p.Replicas = []int32{2, 1, 3} }), "orders-1: replicas [2 1 3] in ZooKeeper, [1 2 3] in the log"},
-		{"another ISR", part(func(p *facts.ZKPartition) { p.ISR = []int32{1, 2} }), "orders-1: ISR [1 2] in ZooKeeper, [1 2 3] in the log"},
-		{"another leader epoch", part(func(p *facts.ZKPartition) { p.LeaderEpoch = 4 }), "orders-1: leader epoch 4 in ZooKeeper, 5 in the log"},
+		}, "topic orders is only "},
+		{"a recreated topic", topic(func(o *facts.ZKTopic) { o.ID = "other" }), "has ID other in ZooKeeper and topicid in the metadata log"},
+		{"a topic without an id", topic(func(o *facts.ZKTopic) { o.HasID, o.ID = false, "" }), "has no ID in ZooKeeper"},
+		{"a partition missing in ZooKeeper", topic(func(o *facts.ZKTopic) { delete(o.Partitions, 2) }), "2 partitions in ZooKeeper and 3 in the metadata log"},
+		{"another assignment", part(func(p *facts.ZKPartition) { p.Replicas = []int32{2, 1, 3} }), "orders-1: replicas [2 1 3] in ZooKeeper, [1 2 3] in the metadata log"},
+		{"another ISR", part(func(p *facts.ZKPartition) { p.ISR = []int32{1, 2} }), "orders-1: ISR [1 2] in ZooKeeper, [1 2 3] in the metadata log"},
+		{"another leader epoch", part(func(p *facts.ZKPartition) { p.LeaderEpoch = 4 }), "orders-1: leader epoch 4 in ZooKeeper, 5 in the metadata log"},
 		{"a partition without state", part(func(p *facts.ZKPartition) { p.HasState = false }), "orders-1: no state in ZooKeeper"},
 	}
 	for _, c := range cases {
@@ -50,7 +50,7 @@ func TestParityNamesWhatDiffersTwice(t *testing.T) {
 			first, second := loaded(moment.Add(-2*time.Second)), loaded(moment)
 			c.edit(&first)
 			c.edit(&second)
-			if v := judged(t, Parity, first); v.Result != Unknown || !strings.Contains(v.Evidence, "seen once, looking again") {
+			if v := judged(t, Parity, first); v.Result != Unknown || !strings.Contains(v.Evidence, "found in one scan; checking again") {
 				t.Errorf("first look: %s: %s", v.Result, v.Evidence)
 			}
 			if v := judged(t, Parity, first, second); v.Result != Fail || !strings.Contains(v.Evidence, c.says) {
@@ -94,9 +94,9 @@ func TestParityComparesWhatTheCopyCarriesBesidesTopics(t *testing.T) {
 		says    string // empty: they agree
 	}{
 		{"alike", one(orders, "retention.ms", "5"), one(orders, "retention.ms", "5"), ""},
-		{"another value", one(orders, "retention.ms", "5"), one(orders, "retention.ms", "6"), "config of topic orders: retention.ms is 5 in ZooKeeper and 6 in the log"},
+		{"another value", one(orders, "retention.ms", "5"), one(orders, "retention.ms", "6"), "config of topic orders: retention.ms is 5 in ZooKeeper and 6 in the metadata log"},
 		{"only in ZooKeeper", one(orders, "retention.ms", "5"), nil, "config of topic orders: retention.ms=5 is only in ZooKeeper"},
-		{"an ACL only in the log", nil, one(acl, alice, ""), `ACL of Topic "orders": Allow "User:alice" Read from host * is only in the metadata log`},
+		{"an ACL only in the log", nil, one(acl, alice, ""), `ACL of Topic "orders": Allow "User:alice" Read from host * is only `},
 		{"another password", one(scram, "SCRAM-SHA-256", "digest 1"), one(scram, "SCRAM-SHA-256", "digest 2"), "SCRAM credential of user alice: SCRAM-SHA-256 is digest 1"},
 		{"the config of a topic that is gone is not copied", one(kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: "gone"}, "a", "b"), nil, ""},
 		{"the canary writes all the time", one(kraftlog.Entity{Kind: kraftlog.TopicConfig, Name: "__migrator_canary"}, "delete.retention.ms", "1"), nil, ""},

@@ -24,21 +24,21 @@ func voter(v *View, id int32, edit func(*facts.Replica)) {
 
 func TestTheQuorumAfterProvisioning(t *testing.T) {
 	run(t, []row{
-		{name: "two controllers that both claim to lead", from: provisioned, gate: QuorumFormed, want: Fail, says: "3001, 3002 all say they lead",
+		{name: "two controllers that both claim to lead", from: provisioned, gate: QuorumFormed, want: Fail, says: "3001, 3002 all report that they are the leader",
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3001, func(q *facts.Quorum) { q.IsLeader = true }) }},
-		{name: "all answered and none leads", from: provisioned, gate: QuorumFormed, want: Fail, says: "no controller leads",
+		{name: "all answered and none leads", from: provisioned, gate: QuorumFormed, want: Fail, says: "the quorum has no leader",
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3002, func(q *facts.Quorum) { q.IsLeader = false }) }},
 		{name: "a silent controller is unknown", from: provisioned, gate: QuorumFormed, want: Unknown, says: "controller 3003's view",
 			edit: func(v *View) { v.Snapshot.Quorum[3003] = unknown[facts.Quorum]() }},
-		{name: "a silent controller whose process is gone", from: provisioned, gate: QuorumFormed, want: Fail, says: "controller 3003 does not run",
+		{name: "a silent controller whose process is gone", from: provisioned, gate: QuorumFormed, want: Fail, says: "controller 3003 is not running",
 			edit: func(v *View) {
 				v.Snapshot.Quorum[3003], v.Snapshot.Running[3003] = unknown[facts.Quorum](), known(false, moment)
 			}},
-		{name: "a leader cut off from the others", from: provisioned, gate: QuorumFormed, want: Unknown, says: "another one has seen epoch 8",
+		{name: "a leader cut off from the others", from: provisioned, gate: QuorumFormed, want: Unknown, says: "another controller has seen epoch 8",
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3001, func(q *facts.Quorum) { q.Epoch = 8 }) }},
-		{name: "a voter missing", from: provisioned, gate: QuorumFormed, want: Fail, says: "no voters: 3003",
+		{name: "a voter missing", from: provisioned, gate: QuorumFormed, want: Fail, says: "not voters: 3003",
 			edit: func(v *View) { setAt(v.Snapshot.Quorum, 3002, func(q *facts.Quorum) { q.Voters = q.Voters[:2] }) }},
-		{name: "a voter that migrations.yaml does not have", from: provisioned, gate: QuorumFormed, want: Fail, says: "does not have: 3009",
+		{name: "a voter that migrations.yaml does not have", from: provisioned, gate: QuorumFormed, want: Fail, says: "not in migrations.yaml: 3009",
 			edit: func(v *View) {
 				setAt(v.Snapshot.Quorum, 3002, func(q *facts.Quorum) { q.Voters = append(q.Voters, facts.Replica{ID: 3009, LogEndOffset: 500}) })
 			}},
@@ -68,14 +68,14 @@ func TestTheQuorumAfterProvisioning(t *testing.T) {
 			edit: func(v *View) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.Controllers[3001] = kraftlog.Controller{ID: 3001} })
 			}},
-		{name: "the log says ready, the controller itself does not", from: provisioned, gate: ControllersReg, want: Fail, says: "itself says",
+		{name: "the log says ready, the controller itself does not", from: provisioned, gate: ControllersReg, want: Fail, says: "reports that",
 			edit: func(v *View) { setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.ZkMigrationReady = false }) }},
 		{name: "one signal of the two is missing", from: provisioned, gate: ControllersReg, want: Unknown,
 			edit: func(v *View) { v.Snapshot.API[3001] = unknown[facts.API]() }},
 
 		// Seen on 3.9.2 at 3.6-IV2: the wait for a registration never ended.
-		{name: "at 3.6 no controller registers", from: provisioned, gate: ControllersReg, want: Pass, says: "by its own word", edit: atOldVersion},
-		{name: "at 3.6 one has no flag", from: provisioned, gate: ControllersReg, want: Fail, says: "itself says",
+		{name: "at 3.6 no controller registers", from: provisioned, gate: ControllersReg, want: Pass, says: ", according to ApiVersions; controllers do not register in the metadata log", edit: atOldVersion},
+		{name: "at 3.6 one has no flag", from: provisioned, gate: ControllersReg, want: Fail, says: "reports that",
 			edit: func(v *View) {
 				atOldVersion(v)
 				setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.ZkMigrationReady = false })
@@ -83,7 +83,7 @@ func TestTheQuorumAfterProvisioning(t *testing.T) {
 		{name: "at 3.6 one says nothing", from: provisioned, gate: ControllersReg, want: Unknown,
 			edit: func(v *View) { atOldVersion(v); v.Snapshot.API[3001] = unknown[facts.API]() }},
 
-		{name: "a quorum formatted at another version", from: provisioned, gate: MetadataVersion, want: Fail, says: "level 21, the brokers are at 20", doing: "Nothing has been copied yet",
+		{name: "a quorum formatted at another version", from: provisioned, gate: MetadataVersion, want: Fail, says: "level 21, but the brokers are at level 20", doing: "No metadata has been migrated yet",
 			edit: func(v *View) { v.Settings.MetadataVersion = ptr(int16(20)) }},
 		{name: "the brokers' version is not known", from: provisioned, gate: MetadataVersion, want: Unknown,
 			edit: func(v *View) { v.Settings.MetadataVersion = nil }},
@@ -91,12 +91,12 @@ func TestTheQuorumAfterProvisioning(t *testing.T) {
 			edit: func(v *View) { setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.MetadataVersion = nil }) }},
 		{name: "a controller that reports another", from: provisioned, gate: MetadataVersion, want: Fail, says: "controller 3001 reports metadata.version level 20",
 			edit: func(v *View) { setAt(v.Snapshot.API, 3001, func(a *facts.API) { a.MetadataVersion = ptr(int16(20)) }) }},
-		{name: "a log without a metadata.version", from: provisioned, gate: MetadataVersion, want: Fail, says: "finalizes no",
+		{name: "a log without a metadata.version", from: provisioned, gate: MetadataVersion, want: Fail, says: "has no",
 			edit: func(v *View) { change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.Features = nil }) }},
 
-		{name: "a controller first started without the flag", from: provisioned, gate: PreMigration, want: Fail, says: "state is NONE", doing: "NONE means",
+		{name: "a controller first started without the flag", from: provisioned, gate: PreMigration, want: Fail, says: "metadata log is NONE", doing: "NONE means",
 			edit: func(v *View) { change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State = cluster.StateNone }) }},
-		{name: "a log without any state is no state", from: provisioned, gate: PreMigration, want: Fail, says: "holds no migration state",
+		{name: "a log without any state is no state", from: provisioned, gate: PreMigration, want: Fail, says: "contains no migration state",
 			edit: func(v *View) {
 				change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.HasState, l.Image.State = false, "" })
 			}},
@@ -126,12 +126,12 @@ func TestTheMajorityIsNeverBrokenByOurHand(t *testing.T) {
 	run(t, []row{
 		{name: "before a broker one controller may be lost still", from: rolling, gate: QuorumHeadroom, want: Pass, says: "3 of 3"},
 		{name: "before a broker with a controller down already", from: rolling, gate: QuorumHeadroom, want: Fail, says: "2 of 3 voters", edit: lost},
-		{name: "a controller when the two others are up", from: rolling, gate: QuorumHeadroom, want: Pass, says: "2 of 3 voters are up and caught up without the batch", edit: batch(3003)},
+		{name: "a controller when the two others are up", from: rolling, gate: QuorumHeadroom, want: Pass, says: "2 of 3 voters are running and caught up outside the batch", edit: batch(3003)},
 		{name: "a controller when another one is down", from: rolling, gate: QuorumHeadroom, want: Fail, says: "behind or down: 3001",
 			edit: func(v *View) { batch(3003)(v); lost(v) }},
 		{name: "the one that is down may be restarted", from: rolling, gate: QuorumHeadroom, want: Pass,
 			edit: func(v *View) { batch(3001)(v); lost(v) }},
-		{name: "a lost spare can be accepted for a broker", from: rolling, gate: QuorumHeadroom, want: Pass, says: "accepted by a person",
+		{name: "a lost spare can be accepted for a broker", from: rolling, gate: QuorumHeadroom, want: Pass, says: "overridden by an operator",
 			edit: func(v *View) {
 				lost(v)
 				v.Accepted = []Acceptance{{Gate: QuorumHeadroom, Subjects: []string{"controllers 3001"}}}

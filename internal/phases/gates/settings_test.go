@@ -15,8 +15,8 @@ func TestABrokerThatRunsWithAnotherFileIsNamedByItsKeys(t *testing.T) {
 		says string
 	}{
 		{"as planned", func(*facts.Setting) {}, Pass, ""},
-		{"another value", func(s *facts.Setting) { s.Value = "16" }, Fail, `broker 1: num.io.threads is "16" in force, planned is "8"`},
-		{"the line is missing on the node", func(s *facts.Setting) { s.Value, s.Source = "9", "default" }, Fail, `num.io.threads is "9" in force`},
+		{"another value", func(s *facts.Setting) { s.Value = "16" }, Fail, `broker 1: the effective num.io.threads is "16" (planned: "8"`},
+		{"the line is missing on the node", func(s *facts.Setting) { s.Value, s.Source = "9", "default" }, Fail, `num.io.threads is "9" (planned:`},
 		{"a dynamic value wins on purpose", func(s *facts.Setting) { s.Value, s.Source = "32", "dynamic-broker" }, Pass, ""},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

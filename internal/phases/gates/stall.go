@@ -18,7 +18,7 @@ import (
 func (l *look) heldBack() {
 	m, ok := peek(l, l.v.Snapshot.Migration)
 	if ok && m.Present && m.Null {
-		l.bad("", "/migration has no data: the controllers read it for ever (KAFKA-19480, healed in 3.9.2); delete it")
+		l.bad("", "/migration has no data, so the controllers hang while reading it (KAFKA-19480, fixed in 3.9.2); delete it")
 	}
 	for _, n := range l.controllers() {
 		l.unwillingController(n)
@@ -33,7 +33,7 @@ func (l *look) heldBack() {
 	}
 	l.ghosts(regs, lg)
 	if len(l.problems) == 1 { // the state alone
-		l.bad("", "every controller is ready and every broker registered: it begins within seconds, or the active controller's driver stays INACTIVE (KAFKA-17506): restart that controller")
+		l.bad("", "all controllers are ready and all brokers are registered, so the metadata migration should start within seconds; if the active controller's migration driver stays INACTIVE (KAFKA-17506), restart that controller")
 	}
 }
 
@@ -44,12 +44,12 @@ func (l *look) unwillingController(n cluster.Node) {
 	file, okFile := peek(l, l.v.Snapshot.Files[n.ID])
 	switch {
 	case okFile && file.Exists && file.Mode == cluster.KRaft:
-		l.bad("", "%s has no zookeeper.metadata.migration.enable=true in its file", n.Name())
+		l.bad("", "the properties file of %s does not have zookeeper.metadata.migration.enable=true", n.Name())
 	case okLog && !registersControllers(lg):
 	case okLog && !registered:
 		l.bad("", "%s has not registered", n.Name())
 	case okLog && !reg.ZkMigrationReady:
-		l.bad("", "%s registered as not ready: it was started without the migration flag", n.Name())
+		l.bad("", "%s registered as not ready, because it was started with migration disabled", n.Name())
 	}
 }
 
@@ -62,15 +62,15 @@ func (l *look) unregistered(id int32, lg facts.Log) {
 	name := fmt.Sprintf("broker %d", id)
 	i := slices.IndexFunc(l.brokers(), func(n cluster.Node) bool { return n.ID == id })
 	if i < 0 {
-		l.bad("", "%s is in /brokers/ids and not in migrations.yaml, and has not registered", name)
+		l.bad("", "%s is in /brokers/ids but not in migrations.yaml, and has not registered with the controllers", name)
 		return
 	}
 	n := l.brokers()[i]
 	switch mode, known := l.v.Snapshot.Mode(n).Get(); {
 	case known && mode == cluster.ZK:
-		l.bad("", "%s still runs in plain ZooKeeper mode", name)
+		l.bad("", "%s is still running in ZooKeeper mode with migration disabled", name)
 	default:
-		l.bad("", "%s runs in migration mode and is not registered%s%s", name, l.versions(n, lg), l.refused(n))
+		l.bad("", "%s is running in migration mode but is not registered%s%s", name, l.versions(n, lg), l.refused(n))
 	}
 }
 
@@ -90,7 +90,7 @@ func (l *look) versions(n cluster.Node, lg facts.Log) string {
 	if err != nil || level == finalized {
 		return ""
 	}
-	return fmt.Sprintf(": UNSUPPORTED_VERSION, its inter.broker.protocol.version %s is level %d and the controllers finalized level %d", name, level, finalized)
+	return fmt.Sprintf(": UNSUPPORTED_VERSION, because its inter.broker.protocol.version %s is level %d and the controllers finalized level %d", name, level, finalized)
 }
 
 // ghosts are ids that only assignments name: brokers retired without a
@@ -110,6 +110,6 @@ func (l *look) ghosts(regs []facts.Registration, lg facts.Log) {
 		}
 	}
 	for _, id := range keys(on) {
-		l.bad("", "broker %d is in no registry and %s: reassign them or delete the topics", id, humanize.Count(len(on[id]), "partition names it ("+on[id][0]+")", "partitions name it (first "+on[id][0]+")"))
+		l.bad("", "broker %d is not registered, but %s: reassign the partitions or delete the topics", id, humanize.Count(len(on[id]), "partition is assigned to it ("+on[id][0]+")", "partitions are assigned to it (first "+on[id][0]+")"))
 	}
 }

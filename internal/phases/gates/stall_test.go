@@ -44,18 +44,18 @@ func TestWhoHoldsTheCopyBackIsNamedWithTheReason(t *testing.T) {
 			v.Snapshot.Files[2] = known(facts.File{Exists: true, Mode: cluster.ZKMigrating, Content: []byte("broker.id=2\ninter.broker.protocol.version=3.6-IV2\n")}, v.Now)
 			v.Snapshot.Lines[2] = known(facts.Lines{Refused: "UNSUPPORTED_VERSION"}, v.Now)
 		}), []string{"broker 2", "UNSUPPORTED_VERSION", "3.6-IV2 is level 14", "finalized level 21"}},
-		{"a broker still in plain ZooKeeper mode", both(without(3), func(v *View) { v.Snapshot.API[3] = known(facts.API{UpdateMetadata: true}, v.Now) }), []string{"broker 3 still runs in plain ZooKeeper mode"}},
+		{"a broker still in plain ZooKeeper mode", both(without(3), func(v *View) { v.Snapshot.API[3] = known(facts.API{UpdateMetadata: true}, v.Now) }), []string{"broker 3 is still running in ZooKeeper mode with migration disabled"}},
 		{"a broker that nobody knows", func(v *View) {
 			change(&v.Snapshot.Registered, func(r *[]facts.Registration) { *r = append(slices.Clone(*r), facts.Registration{ID: 8}) })
-		}, []string{"broker 8 is in /brokers/ids and not in migrations.yaml"}},
+		}, []string{"broker 8 is in /brokers/ids but not in migrations.yaml"}},
 		{"a retired broker that assignments still name (FR-004)", func(v *View) {
 			partition(v, 0, func(p *facts.Partition) { p.Replicas = []int32{9, 1} })
-		}, []string{"broker 9 is in no registry", "orders-0"}},
+		}, []string{"broker 9 is not registered, but", "orders-0"}},
 		{"a controller without the flag in its file (FR-003)", func(v *View) {
 			v.Snapshot.Files[3001] = known(facts.File{Exists: true, Mode: cluster.KRaft}, v.Now)
-		}, []string{"controller 3001 has no zookeeper.metadata.migration.enable=true"}},
+		}, []string{"controller 3001 does not have zookeeper.metadata.migration.enable=true"}},
 		{"a /migration without data (FR-001)", func(v *View) { v.Snapshot.Migration = known(facts.MigrationZnode{Present: true, Null: true}, v.Now) }, []string{"/migration has no data", "KAFKA-19480"}},
-		{"nobody", func(*View) {}, []string{"every controller is ready and every broker registered", "KAFKA-17506"}},
+		{"nobody", func(*View) {}, []string{"all controllers are ready and all brokers are registered", "KAFKA-17506"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := waiting(c.edit)
@@ -74,7 +74,7 @@ func TestWhoHoldsTheCopyBackIsNamedWithTheReason(t *testing.T) {
 
 func TestAnUnknownLogInventsNoReasonForTheStall(t *testing.T) {
 	v := waiting(func(v *View) { v.Snapshot.Registered = unknown[[]facts.Registration]() })
-	if got := judgeOne(&v, StateMigration, &round{}); strings.Contains(got.Evidence, "every broker registered") || strings.Contains(got.Evidence, "is not registered") {
+	if got := judgeOne(&v, StateMigration, &round{}); strings.Contains(got.Evidence, "all brokers are registered") || strings.Contains(got.Evidence, "is not registered") {
 		t.Errorf("without /brokers/ids it says: %s", got.Evidence)
 	}
 }

@@ -66,18 +66,18 @@ func TestGuardsOfEveryRound(t *testing.T) {
 		{name: "once the quorum is in use its registrations must be known", from: loaded, gate: Inventory, want: Unknown, says: "metadata log",
 			edit: func(v *View) { v.Snapshot.Log = unknown[facts.Log]() }},
 
-		{name: "a file that somebody else wrote is named with both hashes", from: provisioned, gate: FilesOurs, want: Fail, says: "controller 3002's file is puppet, wanted is controller-f", doing: "configuration management",
+		{name: "a file that somebody else wrote is named with both hashes", from: provisioned, gate: FilesOurs, want: Fail, says: "controller 3002 has hash puppet, expected controller-f", doing: "configuration management",
 			edit: func(v *View) { setAt(v.Snapshot.Files, 3002, func(f *facts.File) { f.SHA256 = "puppet" }) }},
 		{name: "a file that vanished is not ours either", from: provisioned, gate: FilesOurs, want: Fail, says: "no file",
 			edit: func(v *View) { v.Snapshot.Files[3002] = known(facts.File{}, moment) }},
 		{name: "the open batch's file is being written", from: rolling, gate: FilesOurs, want: Pass,
 			edit: func(v *View) { setAt(v.Snapshot.Files, 1, func(f *facts.File) { f.SHA256 = "half" }) }},
-		{name: "a batch that is only next is still watched", from: rolling, gate: FilesOurs, want: Fail, says: "broker 1's file",
+		{name: "a batch that is only next is still watched", from: rolling, gate: FilesOurs, want: Fail, says: "properties file of broker 1",
 			edit: func(v *View) {
 				v.Step.Opened = false
 				setAt(v.Snapshot.Files, 1, func(f *facts.File) { f.SHA256 = "half" })
 			}},
-		{name: "a file that cannot be read is unknown", from: provisioned, gate: FilesOurs, want: Unknown, says: "controller 3001's file: connection refused",
+		{name: "a file that cannot be read is unknown", from: provisioned, gate: FilesOurs, want: Unknown, says: "controller 3001's properties file: connection refused",
 			edit: func(v *View) { v.Snapshot.Files[3001] = unknown[facts.File]() }},
 	})
 }
@@ -88,17 +88,17 @@ func TestGuardsOfEveryRound(t *testing.T) {
 func TestNoControllerMayEndTheMigrationByAccident(t *testing.T) {
 	const wait = "Do not restart or fail over any controller"
 	run(t, []row{
-		{name: "a controller that runs without the flag", from: loaded, gate: FlagGuard, want: Fail, says: "controller 3003 runs without the migration flag", doing: wait,
+		{name: "a controller that runs without the flag", from: loaded, gate: FlagGuard, want: Fail, says: "controller 3003 is running with migration disabled", doing: wait,
 			edit: func(v *View) { setAt(v.Snapshot.API, 3003, func(a *facts.API) { a.ZkMigrationReady = false }) }},
-		{name: "a controller whose next start would be without it", from: loaded, gate: FlagGuard, want: Fail, says: "controller 3003's file has no migration flag", doing: wait,
+		{name: "a controller whose next start would be without it", from: loaded, gate: FlagGuard, want: Fail, says: "controller 3003 has migration disabled", doing: wait,
 			edit: func(v *View) { setAt(v.Snapshot.Files, 3003, func(f *facts.File) { f.Mode = cluster.KRaft }) }},
-		{name: "a controller that is down is judged by its file, and that is said", from: loaded, gate: FlagGuard, want: Pass, says: "controller 3003 does not answer, judged by its file only",
+		{name: "a controller that is down is judged by its file, and that is said", from: loaded, gate: FlagGuard, want: Pass, says: "controller 3003 is unreachable, so only its properties file was checked",
 			edit: func(v *View) { v.Snapshot.API[3003] = unknown[facts.API]() }},
 		{name: "neither answer nor file", from: loaded, gate: FlagGuard, want: Unknown, says: "3003",
 			edit: func(v *View) {
 				v.Snapshot.API[3003], v.Snapshot.Files[3003] = unknown[facts.API](), unknown[facts.File]()
 			}},
-		{name: "an ApiVersions answer without keys is no answer", from: loaded, gate: FlagGuard, want: Pass, says: "judged by its file only",
+		{name: "an ApiVersions answer without keys is no answer", from: loaded, gate: FlagGuard, want: Pass, says: "so only its properties file was checked",
 			edit: func(v *View) { v.Snapshot.API[3003] = known(facts.API{}, moment) }},
 		{name: "unread state does not lift the guard", from: loaded, gate: FlagGuard, want: Fail,
 			edit: func(v *View) {
@@ -108,7 +108,7 @@ func TestNoControllerMayEndTheMigrationByAccident(t *testing.T) {
 		{name: "in the finalize plan the flag goes on purpose", from: finalized, gate: FlagGuard, want: Pass, says: "finalize"},
 		{name: "after the end it means nothing", from: finalized, gate: FlagGuard, want: Pass, says: "POST_MIGRATION",
 			edit: func(v *View) { v.Plan = "" }},
-		{name: "before provisioning there is nothing to guard", from: atRest, gate: FlagGuard, want: Pass, says: "no quorum yet"},
+		{name: "before provisioning there is nothing to guard", from: atRest, gate: FlagGuard, want: Pass, says: "no controller is"},
 		{name: "before provisioning a controller that cannot be asked is unknown", from: atRest, gate: FlagGuard, want: Unknown,
 			edit: func(v *View) {
 				v.Snapshot.Running[3001], v.Snapshot.Files[3001] = unknown[bool](), unknown[facts.File]()
@@ -116,7 +116,7 @@ func TestNoControllerMayEndTheMigrationByAccident(t *testing.T) {
 					v.Snapshot.Files[id] = known(facts.File{Exists: true, Mode: cluster.KRaftMigrating}, moment)
 				}
 			}},
-		{name: "a controller that a revert holds down is left out", from: loaded, gate: FlagGuard, want: Pass, says: "held down by the plan",
+		{name: "a controller that a revert holds down is left out", from: loaded, gate: FlagGuard, want: Pass, says: "stopped by the plan",
 			edit: func(v *View) {
 				v.Stopped = []int32{3003}
 				v.Snapshot.API[3003], v.Snapshot.Files[3003] = unknown[facts.API](), unknown[facts.File]()

@@ -248,7 +248,7 @@ func (p Plan) Goal() string { return Goal(p.Called(), p.Phase) }
 func Goal(name string, phase cluster.Phase) string {
 	switch {
 	case strings.HasPrefix(name, "back-from-"):
-		return "the former software"
+		return "the previous Kafka version"
 	case name == "" || name == "drill" || strings.HasPrefix(name, "back-to-"):
 		return string(phase)
 	default:

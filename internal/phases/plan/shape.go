@@ -82,13 +82,13 @@ func (t Turn) same(other Turn) bool {
 func (s Shape) Differences(of Shape) []string {
 	var out []string
 	if s.KafkaVersion != of.KafkaVersion {
-		out = append(out, fmt.Sprintf("Kafka %s here, %s in the rehearsal", of.KafkaVersion, s.KafkaVersion))
+		out = append(out, fmt.Sprintf("this cluster runs Kafka %s, but the rehearsal ran %s", of.KafkaVersion, s.KafkaVersion))
 	}
 	if s.Batch != of.Batch {
-		out = append(out, fmt.Sprintf("brokers are restarted by %s here, by %s in the rehearsal", of.Batch, s.Batch))
+		out = append(out, fmt.Sprintf("brokers are restarted by %s here, but by %s in the rehearsal", of.Batch, s.Batch))
 	}
 	for _, want := range of.Turns {
-		what := fmt.Sprintf("plan %s, %ss into mode %s", want.Plan, want.Role, want.Mode)
+		what := fmt.Sprintf("plan %s, %ss to mode %s", want.Plan, want.Role, want.Mode)
 		i := slices.IndexFunc(s.Turns, want.same)
 		if i < 0 {
 			out = append(out, what+": not rehearsed")
@@ -96,7 +96,7 @@ func (s Shape) Differences(of Shape) []string {
 		}
 		here, there := written(want.Keys), written(s.Turns[i].Keys)
 		if only := missing(here, there); only != "" {
-			out = append(out, what+": only here: "+only)
+			out = append(out, what+": only in this cluster: "+only)
 		}
 		if only := missing(there, here); only != "" {
 			out = append(out, what+": only in the rehearsal: "+only)

@@ -53,14 +53,14 @@ func TestWhatARehearsalDoesNotSpeakFor(t *testing.T) {
 		want []string
 	}{
 		"the same, and not all of it yet": {Shape{KafkaVersion: "3.9.2", Batch: "node", Turns: []Turn{turn(cluster.Broker, "set a", "set b")}}, nil},
-		"another version":                 {Shape{KafkaVersion: "3.9.1", Batch: "node"}, []string{"Kafka 3.9.1 here, 3.9.2 in the rehearsal"}},
-		"by racks":                        {Shape{KafkaVersion: "3.9.2", Batch: "rack"}, []string{"brokers are restarted by rack here, by node in the rehearsal"}},
+		"another version":                 {Shape{KafkaVersion: "3.9.1", Batch: "node"}, []string{"this cluster runs Kafka 3.9.1, but the rehearsal ran 3.9.2"}},
+		"by racks":                        {Shape{KafkaVersion: "3.9.2", Batch: "rack"}, []string{"brokers are restarted by rack here, but by node in the rehearsal"}},
 		"other keys": {Shape{KafkaVersion: "3.9.2", Batch: "node", Turns: []Turn{turn(cluster.Broker, "set a", "set c")}},
-			[]string{"plan load, brokers into mode zk-migrating: only here: set c", "plan load, brokers into mode zk-migrating: only in the rehearsal: set b"}},
+			[]string{"plan load, brokers to mode zk-migrating: only in this cluster: set c", "plan load, brokers to mode zk-migrating: only in the rehearsal: set b"}},
 		"a key that the file had with another value": {Shape{KafkaVersion: "3.9.2", Batch: "node", Turns: []Turn{turn(cluster.Broker, "add a", "set b")}}, nil},
 		"what goes, and a default that is written out": {Shape{KafkaVersion: "3.9.2", Batch: "node",
 			Turns: []Turn{turn(cluster.Broker, "set a", "set b", "remove zookeeper.connect", "set num.partitions")}}, nil},
-		"another role": {Shape{KafkaVersion: "3.9.2", Batch: "node", Turns: []Turn{turn(cluster.Controller)}}, []string{"plan load, controllers into mode zk-migrating: not rehearsed"}},
+		"another role": {Shape{KafkaVersion: "3.9.2", Batch: "node", Turns: []Turn{turn(cluster.Controller)}}, []string{"plan load, controllers to mode zk-migrating: not rehearsed"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(test.want, rehearsed.Differences(test.here)); diff != "" {

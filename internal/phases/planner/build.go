@@ -48,12 +48,12 @@ type Built struct {
 // the same facts and configuration always give the same digest.
 func Build(in Inputs) (Built, error) {
 	if len(in.Plan.Steps) == 0 {
-		return Built{}, fmt.Errorf("no such plan %q", in.Plan.Name)
+		return Built{}, fmt.Errorf("unknown plan %q", in.Plan.Name)
 	}
 	b := Builder{In: in, Contents: map[string][]byte{}}
 	if in.Adopt && in.Located != cluster.Initial {
 		adopt := catalog.Adopt()
-		adopt.Sentence = "take over the cluster as it stands in " + string(in.Located) + "; changes nothing"
+		adopt.Sentence = "adopt the cluster in its current phase, " + string(in.Located) + "; this changes nothing"
 		b.Add(adopt.Step)
 		b.canaryTopic(catalog.CanaryTopic())
 	}
@@ -165,7 +165,7 @@ func (b *Builder) canaryTopic(s catalog.Step) {
 	if c.Off {
 		return
 	}
-	s.Sentence = "create the topic " + c.Topic + " for our own client"
+	s.Sentence = "create the topic " + c.Topic + " for the canary"
 	s.Actions = []plan.Action{{ID: "create-topic", Kind: plan.CreateTopic, Topic: c.Topic}}
 	b.Add(s.Step)
 }
@@ -175,14 +175,14 @@ func (b *Builder) canaryRemove(s catalog.Step) {
 	if c.Off {
 		return
 	}
-	s.Sentence = "read every acknowledged record of our client back, then delete its topic " + c.Topic
+	s.Sentence = "verify that every acknowledged canary record can be read back, then delete the topic " + c.Topic
 	s.Actions = []plan.Action{{ID: "verify-canary", Kind: plan.VerifyCanary, Topic: c.Topic}, {ID: "delete-topic", Kind: plan.DeleteTopic, Stage: 1, Topic: c.Topic}}
 	b.Add(s.Step)
 }
 
 func (b *Builder) provision(step plan.Step) error {
 	m := b.In.Migration
-	step.Sentence = fmt.Sprintf("write, format and start controllers %s with the migration flag", humanize.Numbers(cluster.IDs(m.Inventory().Controllers)))
+	step.Sentence = fmt.Sprintf("configure, format and start controllers %s with migration enabled", humanize.Numbers(cluster.IDs(m.Inventory().Controllers)))
 	ibp, err := b.agreedIBP()
 	if err != nil {
 		return err
@@ -246,7 +246,7 @@ func (b *Builder) disagreements() ([]string, error) {
 		f := b.In.Snapshot.Files[n.ID]
 		file, ok := f.Get()
 		if !ok {
-			return nil, fmt.Errorf("the file of broker %d cannot be read: %s", n.ID, f.Cause())
+			return nil, fmt.Errorf("cannot read the properties file of broker %d: %s", n.ID, f.Cause())
 		}
 		files = append(files, configgen.BrokerFile{ID: n.ID, Content: file.Content})
 		fmt.Fprintf(&hashes, "%d %s\n", n.ID, file.SHA256)
@@ -265,7 +265,7 @@ func (b *Builder) soak(s catalog.Step) error {
 	case s.Kind == plan.DrillStep && at != drill.Phase:
 		return nil
 	case s.Kind == plan.DrillStep && len(drill.Kinds) == 0:
-		return fmt.Errorf("no drill kinds are configured: finalize needs a passed controller failover")
+		return fmt.Errorf("no drill kinds are configured, but finalize requires a successful controller failover")
 	case s.Kind == plan.DrillStep:
 		for _, kind := range drill.Kinds {
 			if !slices.Contains(b.In.DrillsPassed, kind) {
@@ -274,7 +274,7 @@ func (b *Builder) soak(s catalog.Step) error {
 		}
 		return nil
 	case s.Kind == plan.SoakEnd:
-		s.Sentence = fmt.Sprintf("soak for %s in all, counted only while every soak gate holds", d)
+		s.Sentence = fmt.Sprintf("soak for a total of %s; time counts only while all soak gates pass", d)
 	}
 	b.Add(s.Step)
 	return nil
@@ -282,9 +282,9 @@ func (b *Builder) soak(s catalog.Step) error {
 
 func (b *Builder) drill(s catalog.Step, kind string) {
 	s.ID += "-" + kind
-	s.Sentence = "stop the active controller cleanly and time the failover; start it again"
+	s.Sentence = "stop the active controller cleanly, measure the failover, and start the controller again"
 	if kind == "crash" {
-		s.Sentence = "kill the active controller and time the failover; start it again"
+		s.Sentence = "kill the active controller, measure the failover, and start the controller again"
 	}
 	s.Actions = []plan.Action{{ID: s.ID, Kind: plan.RunDrill, Drill: kind}}
 	b.Add(s.Step)

@@ -35,7 +35,7 @@ func formatOf(n config.Node, quorumMode string) []string {
 
 func doer(manual bool) string {
 	if manual {
-		return "a person"
+		return "an operator"
 	}
 	return "the service"
 }

@@ -51,7 +51,7 @@ func conflict(a plan.Action, m config.Migration) string {
 		return ""
 	}
 	if byHand := n.Access.IsManual(); a.Manual != byHand {
-		return fmt.Sprintf("how node %d is reached changed: %s was approved to be done by %s and is now done by %s", *a.Node, a.ID, doer(a.Manual), doer(byHand))
+		return fmt.Sprintf("the access kind of node %d has changed: %s was approved to be run by %s and would now be run by %s", *a.Node, a.ID, doer(a.Manual), doer(byHand))
 	}
 	switch a.Kind {
 	case plan.Stop:
@@ -62,15 +62,15 @@ func conflict(a plan.Action, m config.Migration) string {
 		if !slices.ContainsFunc(n.Software, func(s config.Software) bool {
 			return s.Version == a.Version && slices.Equal(s.Install, a.Argv) || m.Before(cluster.Series(s.Version)) == a.Version && slices.Equal(s.Back, a.Argv)
 		}) {
-			return fmt.Sprintf("Kafka %s was approved to come to node %d by %q, which its software no longer says", a.Version, *a.Node, a.Argv)
+			return fmt.Sprintf("Kafka %s was approved to be installed on node %d with %q, but its `software` entry has changed", a.Version, *a.Node, a.Argv)
 		}
 	case plan.StopZooKeeper:
 		if !slices.ContainsFunc(m.ZooKeeper.Retire.Servers, func(s config.Node) bool { return s.Address() == a.Server && slices.Equal(s.Commands.Stop, a.Argv) }) {
-			return fmt.Sprintf("ZooKeeper at %s was approved to be stopped by %q, which zookeeper.retire no longer says", a.Server, a.Argv)
+			return fmt.Sprintf("ZooKeeper at %s was approved to be stopped with %q, but zookeeper.retire has changed", a.Server, a.Argv)
 		}
 	case plan.Write:
 		if a.Path != n.Properties {
-			return fmt.Sprintf("the file of node %d was approved as %s and is now %s", *a.Node, a.Path, n.Properties)
+			return fmt.Sprintf("the properties file of node %d was approved as %s and is now %s", *a.Node, a.Path, n.Properties)
 		}
 	}
 	return ""
@@ -113,7 +113,7 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 			}
 			if row, _ := catalog.Named(s.Run.Plan.Of); row.Journey {
 				if _, after, _, err := b.Edited(n, editOf(row, step)); err != nil || after != a.After {
-					out = append(out, fmt.Sprintf("%s: %s of node %d would now be written differently than approved", step.ID, a.Path, n.ID))
+					out = append(out, fmt.Sprintf("%s: %s of node %d would now get content that differs from the approved plan", step.ID, a.Path, n.ID))
 				}
 				continue
 			}
@@ -129,7 +129,7 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 			case err != nil:
 				out = append(out, fmt.Sprintf("%s: %v", step.ID, err))
 			case now.After != a.After:
-				out = append(out, fmt.Sprintf("%s: %s of node %d would now be written differently than approved", step.ID, a.Path, n.ID))
+				out = append(out, fmt.Sprintf("%s: %s of node %d would now get content that differs from the approved plan", step.ID, a.Path, n.ID))
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func (b *Builder) dynamic(n config.Node, mode cluster.Mode, current []byte) ([]c
 	}
 	all, ok := b.In.Snapshot.Dynamic.Get()
 	if !ok {
-		return nil, fmt.Errorf("the brokers' dynamic settings are unknown: %s", b.In.Snapshot.Dynamic.Cause())
+		return nil, fmt.Errorf("the brokers' dynamic configs are unknown: %s", b.In.Snapshot.Dynamic.Cause())
 	}
 	found := configgen.EffectiveDynamic(n.ID, all)
 	if file, _ := b.In.Snapshot.Files[n.ID].Get(); file.Mode != cluster.KRaft {
@@ -88,7 +88,7 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 			}
 			now, _ := snap.Files[*a.Node].Get()
 			if why := unfit(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), quorumOf(m)); why != "" {
-				out = append(out, fmt.Sprintf("%s: the file approved for broker %d %s", step.ID, *a.Node, why))
+				out = append(out, fmt.Sprintf("%s: the approved properties file of broker %d %s", step.ID, *a.Node, why))
 			}
 		}
 	}
@@ -109,7 +109,7 @@ func unfit(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q c
 	if now == cluster.ZK || now == cluster.ZKMigrating {
 		for _, o := range configgen.Obstacles(doc, dynamic, q) {
 			if next == cluster.KRaft || o.Migrating {
-				return fmt.Sprintf("does not do beside its dynamic settings: %.200q %s. %s", o.Key, o.Why, o.Fix)
+				return fmt.Sprintf("conflicts with its dynamic configs: %.200q %s. %s", o.Key, o.Why, o.Fix)
 			}
 		}
 	}
@@ -117,7 +117,7 @@ func unfit(file []byte, now, next cluster.Mode, dynamic []configgen.Dynamic, q c
 		return "" // it reads them before its file counts
 	}
 	if lost, err := configgen.Losses(file, dynamic); err == nil && len(lost) > 0 {
-		return "would lose what is in force: " + lost[0]
+		return "would lose an effective config: " + lost[0]
 	}
 	return ""
 }

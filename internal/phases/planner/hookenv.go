@@ -46,7 +46,7 @@ func isLastPlan(m config.Migration, name string) bool {
 // thawSentence shows the approver what the hook will be told.
 func thawSentence(m config.Migration, name string) string {
 	if isLastPlan(m, name) {
-		return "run the hook thaw with MIGRATOR_LAST_PLAN=true: configuration management may resume once its templates match the nodes' files"
+		return "run the thaw hook with MIGRATOR_LAST_PLAN=true: configuration management may resume once its templates match the nodes' files"
 	}
-	return "run the hook thaw with MIGRATOR_LAST_PLAN=false: configuration management must stay disabled"
+	return "run the thaw hook with MIGRATOR_LAST_PLAN=false: configuration management must stay disabled"
 }

@@ -21,11 +21,11 @@ func (b *Builder) Freeze() {
 	}
 	hooks := b.In.Migration.Hooks
 	if len(hooks.Freeze) > 0 {
-		b.Steps = append([]plan.Step{b.whole(plan.Step{ID: "freeze", Kind: plan.Freeze, Sentence: "run the hook freeze; nothing else begins before it has succeeded",
-			Actions: []plan.Action{{ID: "freeze", Kind: plan.FreezeHook, Argv: hooks.Freeze}}, Undo: "the hook thaw, at the end of this plan or of the one that takes its place"})}, b.Steps...)
+		b.Steps = append([]plan.Step{b.whole(plan.Step{ID: "freeze", Kind: plan.Freeze, Sentence: "run the freeze hook; no other step starts until it succeeds",
+			Actions: []plan.Action{{ID: "freeze", Kind: plan.FreezeHook, Argv: hooks.Freeze}}, Undo: "the thaw hook runs at the end of this plan, or of the plan that replaces it"})}, b.Steps...)
 	}
 	if owed := b.owed(); len(owed) > 0 {
-		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "after-nodes", Kind: plan.Thaw, Sentence: "run the hook after_node of nodes whose own step did not", Actions: owed, Undo: "nothing to undo"}))
+		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "after-nodes", Kind: plan.Thaw, Sentence: "run the after_node hook for nodes whose step did not run it", Actions: owed, Undo: "nothing to undo"}))
 	}
 	if len(hooks.Thaw) > 0 {
 		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "thaw", Kind: plan.Thaw, Sentence: thawSentence(b.In.Migration, b.In.Plan.Name),

@@ -120,7 +120,7 @@ func extraOf(n config.Node) ([]configgen.Setting, error) {
 	for _, s := range n.Settings {
 		value, err := s.Text()
 		if err != nil {
-			return nil, fmt.Errorf("setting %s of %s: %w", s.Key, n.Name(), err)
+			return nil, fmt.Errorf("config %s of %s: %w", s.Key, n.Name(), err)
 		}
 		extra = append(extra, configgen.Setting{Key: s.Key, Value: value})
 	}

@@ -57,7 +57,7 @@ func Outline(m config.Migration, snap facts.Snapshot, rows []catalog.Plan, resta
 
 func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 	m := b.In.Migration
-	l := Leg{Plan: row.Name, What: catalog.Title(row.Name), Rest: row.To != cluster.Hybrid, Final: row.Confirm, Optional: row.Optional, WayBack: wayBack(m, row)}
+	l := Leg{Plan: row.Name, What: catalog.Summary(row.Name), Rest: row.To != cluster.Hybrid, Final: row.Confirm, Optional: row.Optional, WayBack: wayBack(m, row)}
 	if version := m.Installs(row.Installs); row.Journey && version != "" {
 		l.What = "Kafka " + version
 	} else if version != "" && row.To == cluster.Load && m.Route == config.Express {
@@ -97,13 +97,13 @@ func wayBack(m config.Migration, row catalog.Plan) string {
 	case row.Back != "":
 		return "to ZooKeeper"
 	case row.Name == catalog.Protocol:
-		return "ENDS: no return to older software"
+		return "ENDS: no revert to the previous Kafka version"
 	case row.Name == catalog.Features:
-		return "ENDS: no return to Kafka " + m.Bridge()
+		return "ENDS: no revert to Kafka " + m.Bridge()
 	case row.Journey:
 		return "none"
 	default:
-		return "ENDS: no return to ZooKeeper"
+		return "ENDS: no revert to ZooKeeper"
 	}
 }
 
@@ -127,11 +127,11 @@ func (b *Builder) closed() string {
 		return have < need
 	}
 	if before("3.6-IV1") {
-		return "protocol version " + ibp + " cannot migrate (MIG272)"
+		return "inter.broker.protocol.version " + ibp + " does not support migration (MIG272)"
 	}
 	for _, n := range m.Inventory().Brokers {
 		if dirs, _ := b.In.Snapshot.Meta[n.ID].Get(); len(dirs) > 1 && before("3.7-IV2") {
-			return fmt.Sprintf("%s has %d log folders, which cannot migrate at protocol version %s (MIG273)", n.Name(), len(dirs), ibp)
+			return fmt.Sprintf("%s has %d log directories, which inter.broker.protocol.version %s cannot migrate (MIG273)", n.Name(), len(dirs), ibp)
 		}
 	}
 	return ""

@@ -81,11 +81,11 @@ func (b *Builder) shared() (common, error) {
 	f := b.In.Snapshot.Files[brokers[0].ID]
 	file, ok := f.Get()
 	if !ok || !file.Exists {
-		return common{}, fmt.Errorf("the file of broker %d cannot be read: %s", brokers[0].ID, f.Cause())
+		return common{}, fmt.Errorf("cannot read the properties file of broker %d: %s", brokers[0].ID, f.Cause())
 	}
 	ib, err := configgen.FromBroker(file.Content)
 	if err != nil {
-		return common{}, fmt.Errorf("the file of broker %d: %w", brokers[0].ID, err)
+		return common{}, fmt.Errorf("properties file of broker %d: %w", brokers[0].ID, err)
 	}
 	b.common = &common{firstBroker: file.SHA256, settings: configgen.Settings{
 		Quorum:           quorumOf(m),
@@ -115,17 +115,17 @@ func (b *Builder) agreedIBP() (string, error) {
 		f := b.In.Snapshot.Files[n.ID]
 		file, ok := f.Get()
 		if !ok || !file.Exists {
-			return "", fmt.Errorf("the file of broker %d cannot be read: %s", n.ID, f.Cause())
+			return "", fmt.Errorf("cannot read the properties file of broker %d: %s", n.ID, f.Cause())
 		}
 		if file.Mode == cluster.KRaft {
 			continue // it has none any more
 		}
 		v, err := b.In.Memo.IBP(file, b.In.Migration.Kafka.Version)
 		if err != nil {
-			return "", fmt.Errorf("the file of broker %d: %w", n.ID, err)
+			return "", fmt.Errorf("properties file of broker %d: %w", n.ID, err)
 		}
 		if agreed != "" && v != agreed {
-			return "", fmt.Errorf("broker %d runs at inter.broker.protocol.version %s, an earlier one at %s: make them equal first", n.ID, v, agreed)
+			return "", fmt.Errorf("broker %d uses inter.broker.protocol.version %s, but another broker uses %s: set the same version on all brokers first", n.ID, v, agreed)
 		}
 		agreed = v
 	}

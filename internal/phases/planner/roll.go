@@ -149,7 +149,7 @@ type exposed struct {
 func exposures(snap facts.Snapshot) (*exposed, error) {
 	partitions, ok := snap.Partitions().Get()
 	if !ok {
-		return nil, fmt.Errorf("partitions are unknown: %s", snap.Partitions().Cause())
+		return nil, fmt.Errorf("the partition state is unknown: %s", snap.Partitions().Cause())
 	}
 	minISR, ok := snap.MinISR.Get()
 	if !ok {

@@ -77,9 +77,9 @@ func (b *Builder) into(step plan.Step) string {
 	case !b.In.Plan.Journey:
 		return fmt.Sprintf("%s in %s mode", text, step.Mode)
 	case b.In.Plan.Name == catalog.Protocol:
-		return " at protocol version " + cluster.Bridge
+		return " with inter.broker.protocol.version " + cluster.Bridge
 	default:
-		return cmp.Or(text, " with its new file")
+		return cmp.Or(text, " with its new properties file")
 	}
 }
 
@@ -93,7 +93,7 @@ func (b *Builder) check(s catalog.Step) {
 	}
 	for _, n := range b.In.Migration.Nodes {
 		if a, ok := b.install(n, ""); ok {
-			s.Sentence = "ask every node whether Kafka " + a.Version + " is there, before any is stopped"
+			s.Sentence = "check that Kafka " + a.Version + " is available on every node, before any node is stopped"
 			s.Actions = []plan.Action{{ID: s.ID, Kind: plan.FindSoftware, Version: a.Version}}
 			b.Add(s.Step)
 			return

@@ -97,7 +97,7 @@ func (b *Builder) raise(s catalog.Step) error {
 	}
 	s.Sentence = "raise " + strings.Join(said, ", ")
 	if b.In.Plan.Name == catalog.Features {
-		s.Warnings = []string{"Other features stay off; kafka-features.sh turns them on. Read up on eligible.leader.replicas.version first: it deletes min.insync.replicas of single brokers and sets one for all."}
+		s.Warnings = []string{"Other features stay disabled; you can enable them with kafka-features.sh. Before you enable eligible.leader.replicas.version, note that it removes per-broker min.insync.replicas values and sets one cluster-wide value."}
 	}
 	b.Add(s.Step)
 	return nil
@@ -113,9 +113,9 @@ func (b *Builder) retire(s catalog.Step) {
 	s.Warnings = catalog.Elsewhere()
 	switch {
 	case b.zooKeeperOff():
-		s.Sentence = "see that ZooKeeper stays off; it is too late for a last backup"
+		s.Sentence = "check that ZooKeeper stays stopped; a final backup is no longer possible"
 	case len(zk.Retire.Servers) == 0:
-		s.Sentence = "wait until a person has stopped every server of " + zk.Connect + "; zookeeper.retire.stop would name the command"
+		s.Sentence = "wait until an operator has stopped every server of " + zk.Connect + "; set zookeeper.retire.stop to automate this"
 	default:
 		s.Sentence = "stop every server of " + zk.Connect
 		for _, server := range zk.Retire.Servers {

@@ -51,7 +51,7 @@ func (b *Builder) formatValues(metadataVersion string) (*strings.Replacer, error
 			return nil, err
 		}
 		if have < need {
-			return nil, fmt.Errorf("a dynamic quorum needs metadata version %s, and the brokers' inter.broker.protocol.version is %s: raise it to 3.9 first, or say quorum.mode: static", dynamicLevel, metadataVersion)
+			return nil, fmt.Errorf("a dynamic quorum requires metadata.version %s, but the brokers' inter.broker.protocol.version is %s: raise it to 3.9 first, or set quorum.mode: static", dynamicLevel, metadataVersion)
 		}
 		values = append(values, "{initial_controllers}", initialControllers(b.In.ClusterID, b.In.Attempt, m.Inventory().Controllers))
 	}

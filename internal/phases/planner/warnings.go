@@ -59,22 +59,22 @@ func (b *Builder) on4() ([]string, error) {
 		}
 	}
 	if len(refused) > 0 {
-		return nil, fmt.Errorf("on Kafka 4.x %s: give it another value in the node's settings in migrations.yaml, and restart the service", strings.Join(refused.said(), "; "))
+		return nil, fmt.Errorf("on Kafka 4.x, %s: set a different value under the node's `settings` in migrations.yaml, and restart the service", strings.Join(refused.said(), "; "))
 	}
 	l, _ := b.In.Snapshot.Log.Get()
 	for _, d := range gates.DifferentOn4(l.Image) {
 		differs.add(d.Key+" "+d.What, d.Of)
 	}
-	out := append([]string{"Kafka 4.x needs Java 17, takes its logging from a file for Log4j 2, and serves no client older than 2.1."}, differs.said()...)
+	out := append([]string{"Kafka 4.x requires Java 17, uses a Log4j 2 configuration file, and does not support clients older than 2.1."}, differs.said()...)
 	brokers := len(b.In.Migration.Inventory().Brokers)
 	for _, d := range configdef.NewDefaults() {
 		unused := strings.HasPrefix(d.Key, "remote.log.") && set["remote.log.storage.system.enable"] == 0
 		if _, dynamic := l.Image.BrokerDefaults[d.Key]; dynamic || unused || set[d.Key] == brokers {
 			continue
 		}
-		text := fmt.Sprintf("%s is not set, and its default goes from %s to %s", d.Key, d.Was, d.Is)
+		text := fmt.Sprintf("%s is not set, and its default changes from %s to %s", d.Key, d.Was, d.Is)
 		if d.Key == "log.message.timestamp.after.max.ms" {
-			text += ": records dated more than an hour ahead are refused"
+			text += ": records with a timestamp more than one hour in the future are rejected"
 		}
 		out = append(out, text)
 	}

@@ -108,7 +108,7 @@ func (s *State) apply(e Event) error {
 
 func (s *State) applyToRun(e Event) error {
 	if s.Run == nil {
-		return fmt.Errorf("no plan is under way")
+		return fmt.Errorf("no plan is running")
 	}
 	switch e.Kind {
 	case KindOpened:
@@ -126,7 +126,7 @@ func (s *State) applyToRun(e Event) error {
 		s.Run = nil
 		return nil
 	default:
-		return fmt.Errorf("not an entry of a plan")
+		return fmt.Errorf("the entry does not belong to a plan")
 	}
 }
 
@@ -159,7 +159,7 @@ func (s *State) planDone(e Event) {
 
 func (s *State) soakWentOn(k SoakClock) error {
 	if s.Soak == nil {
-		return fmt.Errorf("no soak has begun")
+		return fmt.Errorf("no soak has started")
 	}
 	soak := *s.Soak
 	soak.Elapsed, soak.PausedBecause = k.Elapsed, k.PausedBecause
@@ -196,7 +196,7 @@ func (s *State) approve(a Approved, e Event) {
 
 func (s *State) open(o Opened, e Event) error {
 	if s.Run.Open != "" {
-		return fmt.Errorf("step %s is open already", s.Run.Open)
+		return fmt.Errorf("step %s is already open", s.Run.Open)
 	}
 	if _, ok := s.Run.Plan.Step(o.Step); !ok {
 		return fmt.Errorf("no step %q in the plan", o.Step)
@@ -210,7 +210,7 @@ func (s *State) open(o Opened, e Event) error {
 
 func (s *State) intend(i Intent, e Event) error {
 	if s.Run.Open != i.Step {
-		return fmt.Errorf("step %q is not the open one (%q)", i.Step, s.Run.Open)
+		return fmt.Errorf("step %q is not the open step (%q)", i.Step, s.Run.Open)
 	}
 	step, _ := s.OpenStep()
 	at := slices.IndexFunc(step.Actions, func(a plan.Action) bool { return a.ID == i.Action })
@@ -240,7 +240,7 @@ func (s *State) intend(i Intent, e Event) error {
 func (s *State) end(o Outcome, e Event) error {
 	step, ok := s.OpenStep()
 	if !ok || step.ID != o.Step {
-		return fmt.Errorf("step %q is not the open one (%q)", o.Step, s.Run.Open)
+		return fmt.Errorf("step %q is not the open step (%q)", o.Step, s.Run.Open)
 	}
 	if !hasAction(step, o.Action) {
 		return fmt.Errorf("step %s has no action %q", o.Step, o.Action)
@@ -325,7 +325,7 @@ func (s *State) wrote(step plan.Step, a plan.Action) {
 func (s *State) stepDone(d StepDone, e Event) error {
 	step, ok := s.OpenStep()
 	if !ok || step.ID != d.Step {
-		return fmt.Errorf("step %q is not the open one (%q)", d.Step, s.Run.Open)
+		return fmt.Errorf("step %q is not the open step (%q)", d.Step, s.Run.Open)
 	}
 	s.Run.Done[d.Step] = e.Time
 	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
@@ -340,7 +340,7 @@ func (s *State) stepDone(d StepDone, e Event) error {
 // with applies f to a body that must be there.
 func with[T any](body *T, f func(T) error) error {
 	if body == nil {
-		return fmt.Errorf("its body is missing")
+		return fmt.Errorf("the entry has no body")
 	}
 	return f(*body)
 }

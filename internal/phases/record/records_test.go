@@ -10,7 +10,7 @@ func TestRecordsOfEveryJournalAreRead(t *testing.T) {
 	want := Records{Acked: 900, ReadBack: 899, Lost: 1}
 	for name, entry := range map[string]string{
 		"of now":                `{"ok":true,"detail":"checked","records":{"acknowledged":900,"read_back":899,"lost":1}}`,
-		"of an earlier release": `{"ok":true,"detail":"900 acknowledged, 899 read back, 1 lost; 4 more were acknowledged and can no longer be checked"}`,
+		"of an earlier release": `{"ok":true,"detail":"900 acknowledged, 899 read back, 1 lost; 4 more were acknowledged but can no longer be verified"}`,
 	} {
 		var o Outcome
 		if err := json.Unmarshal([]byte(entry), &o); err != nil {
@@ -20,7 +20,7 @@ func TestRecordsOfEveryJournalAreRead(t *testing.T) {
 			t.Errorf("%s: %v, want %v", name, got, want)
 		}
 	}
-	if got := (Outcome{OK: true, Detail: "no client runs"}).ReadBack(); got != nil {
+	if got := (Outcome{OK: true, Detail: "the canary is not running"}).ReadBack(); got != nil {
 		t.Errorf("without a client: %v", got)
 	}
 }

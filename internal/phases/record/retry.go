@@ -30,7 +30,7 @@ func (s *State) retried(e Event) error {
 	for _, id := range r.Starts {
 		i := slices.IndexFunc(step.Actions, func(a plan.Action) bool { return a.ID == id })
 		if !open || i < 0 || step.Actions[i].Kind != plan.Start || step.Actions[i].Node == nil || !s.Run.Actions[id].OK {
-			return fmt.Errorf("%q is no start of the open step that succeeded", id)
+			return fmt.Errorf("%q is not a successful start action of the open step", id)
 		}
 		again = append(again, step.Actions[i])
 	}

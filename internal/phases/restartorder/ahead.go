@@ -49,7 +49,7 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 		step.ID, step.Batch, step.Mode, step.Impact = other.ID, s.Left(other.Batch), other.Mode, other.Impact
 		switch missed := tryout.FirstUnmet(step, other.Before); {
 		case missed == "":
-			return Ahead{Step: other.ID, Why: describeBatch(inv, s.Left(next.Step.Batch), "waits", "wait") + ": " + firstFailure(j, set) + "; " + describeBatch(inv, step.Batch, "goes first", "go first")}
+			return Ahead{Step: other.ID, Why: describeBatch(inv, s.Left(next.Step.Batch), "waits", "wait") + ": " + firstFailure(j, set) + "; " + describeBatch(inv, step.Batch, "is restarted first", "are restarted first")}
 		case missed == gates.OwnCommand:
 			out.Own = step.Batch
 			return out
@@ -63,7 +63,7 @@ func GoesAhead(s record.State, inv cluster.Inventory, v gates.View, j gates.Judg
 		}
 	}
 	if asked == 0 {
-		out.Why = "no other batch can go meanwhile"
+		out.Why = "no other batch can be restarted in the meantime"
 	}
 	return out
 }

@@ -114,10 +114,10 @@ func RoleHolder(rule plan.Rule, snap facts.Snapshot, inv cluster.Inventory) (*in
 	case plan.ZooKeeperCtlLast:
 		h, ok := snap.Holder.Get()
 		if !ok {
-			return nil, "who holds /controller is unknown: " + snap.Holder.Cause()
+			return nil, "the holder of /controller is unknown: " + snap.Holder.Cause()
 		}
 		if !h.Present {
-			return nil, "nobody holds /controller"
+			return nil, "no node holds /controller"
 		}
 		return &h.ID, ""
 	case plan.ActiveCtlLast:

@@ -16,27 +16,27 @@ func (w *writer) lookBatch(gate string, s plan.Step) ([]look, bool) {
 	nodes := w.batch(s)
 	switch gate {
 	case gates.NoOtherDown:
-		return []look{{want: "every node but " + batchInWords(s) + " runs (commands under *Nodes*), those stopped for good apart"}}, true
+		return []look{{want: "every node except " + batchInWords(s) + " is running (see the commands under *Nodes*), apart from permanently stopped nodes"}}, true
 	case gates.BatchFile:
 		return w.hashes(s), true
 	case gates.Running:
-		return []look{{running(nodes), "each exits 0"}}, true
+		return []look{{running(nodes), "each command exits with code 0"}}, true
 	case gates.Restarted:
 		return w.restarted(nodes, s.Mode), true
 	case gates.ModeReached:
 		return w.modeReached(nodes, s.Mode), true
 	case gates.CaughtUp:
-		return []look{{t.quorum("--replication"), "Lag of " + batchInWords(s) + " is small and does not grow"}}, true
+		return []look{{t.quorum("--replication"), "Lag of " + batchInWords(s) + " is small and not growing"}}, true
 	case gates.SettingsKnown:
-		return w.eachBroker(nodes, " > settings-%d.txt", "keeps what broker %d runs with: nothing else could show later that its restart lost a setting"), true
+		return w.eachBroker(nodes, " > settings-%d.txt", "saves the effective configs of broker %d, so that you can check that the restart loses none"), true
 	case gates.SettingsInForce:
-		return w.eachBroker(nodes, " | diff settings-%d.txt -", "broker %d has no other value than before, but for what its file's changes say. Above all look for retention and min.insync.replicas: records may be going already"), true
+		return w.eachBroker(nodes, " | diff settings-%d.txt -", "broker %d has the same values as before, apart from the planned changes. Check retention and min.insync.replicas first, because the broker may already be deleting records"), true
 	case gates.SettingsPlanned:
 		return w.settings(nodes), true
 	case gates.NoFatal:
-		return w.lines(nodes, "fatal|halting|aborting the|unable to register", "no such line that is newer than the start"), true
+		return w.lines(nodes, "fatal|halting|aborting the|unable to register", "no matching line since the node was started"), true
 	case gates.BrokersSteady:
-		return w.lines(w.of(cluster.Broker), startLine(cluster.KRaft), "no line that is newer than the soak's begin"), true
+		return w.lines(w.of(cluster.Broker), startLine(cluster.KRaft), "no matching line since the soak started"), true
 	default:
 		return nil, false
 	}
@@ -75,7 +75,7 @@ func (w *writer) hashes(s plan.Step) []look {
 		do := w.on(a.Node, []string{"sha256sum", a.Path})
 		switch before {
 		case "":
-			out = append(out, look{do, "`No such file`: it is new"})
+			out = append(out, look{do, "`No such file`, because the file is new"})
 		default:
 			out = append(out, look{do, "prints " + before})
 		}
@@ -93,10 +93,10 @@ func startLine(mode cluster.Mode) string {
 }
 
 func (w *writer) restarted(nodes []config.Node, mode cluster.Mode) []look {
-	out := w.lines(nodes, startLine(mode), "the last line is newer than the start command")
+	out := w.lines(nodes, startLine(mode), "the last line was logged after the start command")
 	for _, n := range nodes {
 		if n.Role == cluster.Broker && mode != cluster.KRaft {
-			out = append(out, look{w.tools.zkGet(fmt.Sprintf("/brokers/ids/%d", n.ID)), "ctime is newer than the start command"})
+			out = append(out, look{w.tools.zkGet(fmt.Sprintf("/brokers/ids/%d", n.ID)), "ctime is later than the start command"})
 		}
 	}
 	return out
@@ -109,14 +109,14 @@ func (w *writer) modeReached(nodes []config.Node, mode cluster.Mode) []look {
 		one := []config.Node{n}
 		switch {
 		case n.Role == cluster.Controller && mode == cluster.KRaftMigrating:
-			out = append(out, w.lines(one, "ZK migration mode is enabled", "a line newer than the start command")...)
+			out = append(out, w.lines(one, "ZK migration mode is enabled", "a line that was logged after the start command")...)
 		case n.Role == cluster.Controller:
-			out = append(out, w.lines(one, "Creating new QuorumController", "the newest line does not say that ZK migration mode is enabled")...)
+			out = append(out, w.lines(one, "Creating new QuorumController", "the latest line does not say that ZK migration mode is enabled")...)
 		case mode == cluster.ZKMigrating:
-			out = append(out, w.lines(one, "additional components for ZooKeeper migration", "a line newer than the start command")...)
-			out = append(out, look{w.tools.zk("ls", "/brokers/ids"), "names " + id})
+			out = append(out, w.lines(one, "additional components for ZooKeeper migration", "a line that was logged after the start command")...)
+			out = append(out, look{w.tools.zk("ls", "/brokers/ids"), "lists " + id})
 		case mode == cluster.KRaft:
-			out = append(out, look{w.tools.zk("ls", "/brokers/ids"), "no longer names " + id}, look{w.tools.quorum("--replication"), id + " is an Observer"})
+			out = append(out, look{w.tools.zk("ls", "/brokers/ids"), "no longer lists " + id}, look{w.tools.quorum("--replication"), id + " is an Observer"})
 		default:
 			out = append(out, look{w.tools.zk("ls", "/brokers/ids"), "names " + id})
 		}
@@ -129,7 +129,7 @@ func (w *writer) settings(nodes []config.Node) []look {
 	var out []look
 	for _, n := range nodes {
 		do := w.tools.settings(n.ID)
-		out = append(out, look{do, "each line of the planned file of node " + fmt.Sprint(n.ID) + " has its value there, secrets and dynamic values apart"})
+		out = append(out, look{do, "the output has every value from the planned file of node " + fmt.Sprint(n.ID) + ", except for secrets and dynamic configs"})
 	}
 	return out
 }

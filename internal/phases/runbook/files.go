@@ -17,13 +17,13 @@ func (w *writer) write(i int, s plan.Step, a plan.Action) {
 	}
 	w.replaced[*a.Node] = replaced{i, a.After}
 	if before == a.After {
-		w.para("%s of node %s is already as it has to be: leave it.", a.Path, node(a))
+		w.para("%s of node %s already has the planned content: do not change it.", a.Path, node(a))
 		return
 	}
-	w.para("Replace `%s` of node %s. The change:", a.Path, node(a))
+	w.para("Replace `%s` of node %s. The diff is:", a.Path, node(a))
 	w.change(s, a)
 	if again {
-		w.para("(Shown against the file as it was when this page was made. Step %d has replaced it since: do not edit by this change, put the whole file in place.)", earlier.step+1)
+		w.para("(This diff is against the file as it was when the runbook was generated. Step %d has replaced the file since then: install the whole file instead of applying the diff.)", earlier.step+1)
 	}
 	source := w.whole(i, a)
 	var lines []string
@@ -47,12 +47,12 @@ func (w *writer) change(s plan.Step, a plan.Action) {
 			continue
 		}
 		if d.Unified == "" {
-			w.para("(no line differs)")
+			w.para("(no differences)")
 			continue
 		}
 		w.code(strings.Split(strings.TrimSuffix(d.Unified, "\n"), "\n")...)
 		for _, text := range d.Notes {
-			w.code("# look at: " + text)
+			w.code("# note: " + text)
 		}
 	}
 }
@@ -60,11 +60,11 @@ func (w *writer) change(s plan.Step, a plan.Action) {
 // whole says where the new file is; the answer is its path, when it is known.
 func (w *writer) whole(i int, a plan.Action) string {
 	if w.in.Folder == "" {
-		w.para("Secrets are not shown. The whole file is not on this page: make the page again with `--out FOLDER`, or take it from the service's data folder, `blobs/%s`, if this plan was approved. By hand, edit a copy by the change above; the last hash says whether it came out right.", a.After)
+		w.para("Secrets are redacted, and this runbook does not contain the whole file. To get the file, generate the runbook again with `--out DIRECTORY`, or, if this plan was approved, take `blobs/%s` from the service's data directory. You can also apply the diff above to a copy and verify the result with the last hash.", a.After)
 		return ""
 	}
 	name := path.Join(w.in.Folder, fileName(i, *a.Node))
-	w.para("The whole new file is `%s` (it may hold secrets).", name)
+	w.para("The complete new file is `%s`. It may contain secrets.", name)
 	return name
 }
 
@@ -77,11 +77,11 @@ func (w *writer) owner(a plan.Action) {
 	var lines []string
 	user := n.User
 	if m, ok := n.Manager(); ok && user == "" && m.Kind == "systemd" {
-		lines = append(lines, on(n, m.Command("show", "-p", "User", "-p", "Group", m.Unit))+"     # no User: it is root, leave the rest out")
+		lines = append(lines, on(n, m.Command("show", "-p", "User", "-p", "Group", m.Unit))+"     # if User is empty, the node runs as root: skip the remaining commands")
 	}
 	if user == "" {
 		user = "USER:GROUP"
 	}
-	w.para("Its file and folders have to belong to the user that it runs as:")
+	w.para("The properties file and log directories must be owned by the node's user:")
 	w.code(append(lines, on(n, []string{"chown", user, n.Properties}), on(n, append([]string{"chown", "-h", "-R", user}, n.LogDirs...)))...)
 }

@@ -23,7 +23,7 @@ func TestHooksStandWhereAPersonRunsThem(t *testing.T) {
 	in := s.input(t, "")
 	in.Plan, in.Migration = built.Plan, m
 	text, at := Render(in), 0
-	for _, want := range []string{"puppet off", "lb drain 1", "systemctl stop kafka@1", "systemctl start kafka@1", "**Afterwards**", "lb add 1", "lb drain 3", "lb add 3", "MIGRATOR_PLAN=load MIGRATOR_REVERT=false MIGRATOR_LAST_PLAN=false puppet on"} {
+	for _, want := range []string{"puppet off", "lb drain 1", "systemctl stop kafka@1", "systemctl start kafka@1", "**Afterward**", "lb add 1", "lb drain 3", "lb add 3", "MIGRATOR_PLAN=load MIGRATOR_REVERT=false MIGRATOR_LAST_PLAN=false puppet on"} {
 		i := strings.Index(text[at:], want)
 		if i < 0 {
 			t.Fatalf("%q does not stand behind what comes before it:\n%s", want, text)

@@ -58,27 +58,27 @@ func (w *writer) lookCluster(gate string, _ plan.Step) ([]look, bool) {
 	t, m := w.tools, w.in.Migration
 	switch gate {
 	case gates.ClusterID:
-		return []look{{t.zkGet("/cluster/id"), "names the id " + w.in.Plan.ClusterID}}, true
+		return []look{{t.zkGet("/cluster/id"), "shows the cluster ID " + w.in.Plan.ClusterID}}, true
 	case gates.OneDriver:
-		return []look{{t.zkGet("/migrator/driver"), "`Node does not exist`: no service drives the cluster"}}, true
+		return []look{{t.zkGet("/migrator/driver"), "`Node does not exist`, so no migrator service manages the cluster"}}, true
 	case gates.Inventory:
-		return []look{{t.zk("ls", "/brokers/ids"), "names no broker but " + ids(m, cluster.Broker)}, {t.quorum("--replication"), "names no other node than those above, once controllers run"}}, true
+		return []look{{t.zk("ls", "/brokers/ids"), "lists no brokers other than " + ids(m, cluster.Broker)}, {t.quorum("--replication"), "lists only the nodes above, once the controllers are running"}}, true
 	case gates.Preflight, gates.PreflightUse:
-		return []look{{shellquote.Join([]string{"migrator", "preflight", m.Name, "--config", "migrations.yaml"}), "exits 0: nothing blocks; it needs no service and changes nothing"}}, true
+		return []look{{shellquote.Join([]string{"migrator", "preflight", m.Name, "--config", "migrations.yaml"}), "exits with code 0 (no blocking findings); it needs no service and changes nothing"}}, true
 	case gates.Ensemble:
-		return []look{{w.members(), "more than half of the servers answer with a `Mode:`"}}, true
+		return []look{{w.members(), "a majority of the servers respond with a `Mode:`"}}, true
 	case gates.EnsembleWhole:
-		return []look{{w.members(), "every server answers with a `Mode:`; while one is away the clock of the soak stands still"}}, true
+		return []look{{w.members(), "every server responds with a `Mode:`; the soak clock is paused while one is down"}}, true
 	case gates.BrokersZK:
-		return []look{{t.zk("ls", "/brokers/ids"), "names every broker: " + ids(m, cluster.Broker)}, {w.inFiles(cluster.Broker, "^(process.roles|zookeeper.metadata.migration.enable)"), "prints nothing: no broker is on its way"}}, true
+		return []look{{t.zk("ls", "/brokers/ids"), "lists every broker: " + ids(m, cluster.Broker)}, {w.inFiles(cluster.Broker, "^(process.roles|zookeeper.metadata.migration.enable)"), "no output, so no broker has started to migrate"}}, true
 	case gates.SameIBP:
-		return []look{{w.inFiles(cluster.Broker, "^inter.broker.protocol.version"), "the same version for every broker, or for none"}}, true
+		return []look{{w.inFiles(cluster.Broker, "^inter.broker.protocol.version"), "the same version on every broker, or no version on any"}}, true
 	case gates.FoldersFree:
-		return []look{{onAll(w.of(cluster.Controller), []string{"ls", "-A"}, func(n config.Node) []string { return n.LogDirs }), "every folder is absent or empty, or its meta.properties has this cluster's id and the controller's own id"}}, true
+		return []look{{onAll(w.of(cluster.Controller), []string{"ls", "-A"}, func(n config.Node) []string { return n.LogDirs }), "every directory is absent or empty, or its meta.properties has this cluster's ID and the controller's own ID"}}, true
 	case gates.NothingDeleting:
-		return []look{{t.zk("ls", "/admin/delete_topics"), "`[]`: no topic waits for its deletion"}}, true
+		return []look{{t.zk("ls", "/admin/delete_topics"), "`[]`, so no topic deletion is pending"}}, true
 	case gates.ControllersOff, gates.ControllersDown:
-		return []look{{w.runs(cluster.Controller), "each exits 1 to 4: no controller runs; nothing listens at " + t.controllers}}, true
+		return []look{{w.runs(cluster.Controller), "each command exits with a code from 1 to 4, so no controller is running; nothing listens on " + t.controllers}}, true
 	default:
 		return nil, false
 	}
@@ -89,27 +89,27 @@ func (w *writer) lookQuorum(gate string, _ plan.Step) ([]look, bool) {
 	controllers := ids(m, cluster.Controller)
 	switch gate {
 	case gates.QuorumFormed:
-		return []look{{t.quorum("--status"), "one LeaderId; CurrentVoters are " + controllers}, {t.quorum("--replication"), "every controller has a small Lag, and a LastCaughtUpTimestamp of now"}}, true
+		return []look{{t.quorum("--status"), "one LeaderId; CurrentVoters are " + controllers}, {t.quorum("--replication"), "every controller has a small Lag and a current LastCaughtUpTimestamp"}}, true
 	case gates.QuorumHeadroom:
-		return []look{{t.quorum("--replication"), "one controller more may go: all of " + controllers + " fetch now"}}, true
+		return []look{{t.quorum("--replication"), "the quorum can lose one controller, because all of " + controllers + " are fetching"}}, true
 	case gates.ControllersReg:
-		return append(w.lines(w.of(cluster.Controller), "RegisterControllerRecord", "the newest of "+controllers+" says zkMigrationReady=true"), look{w.inFiles(cluster.Controller, flagLine), "one line for each controller"}), true
+		return append(w.lines(w.of(cluster.Controller), "RegisterControllerRecord", "the latest record of each of "+controllers+" has zkMigrationReady=true"), look{w.inFiles(cluster.Controller, flagLine), "one line for each controller"}), true
 	case gates.FlagOn, gates.FlagGuard:
-		return []look{{w.inFiles(cluster.Controller, flagLine), "one line for each of " + controllers + ", and each was started after it was written"}}, true
+		return []look{{w.inFiles(cluster.Controller, flagLine), "one line for each of " + controllers + ", and each controller was started after its file was written"}}, true
 	case gates.FlagOff:
-		return []look{{w.inFiles(cluster.Controller, flagLine), "prints nothing: no controller has the flag"}}, true
+		return []look{{w.inFiles(cluster.Controller, flagLine), "no output, so no controller has migration enabled"}}, true
 	case gates.MetadataVersion:
-		return []look{{t.features(), "metadata.version: FinalizedVersionLevel is the version of the format command, which is the brokers' inter.broker.protocol.version"}}, true
+		return []look{{t.features(), "FinalizedVersionLevel of metadata.version is the version in the format command, which is the brokers' inter.broker.protocol.version"}}, true
 	case gates.SameLeader:
-		return []look{{t.quorum("--status"), "LeaderId and LeaderEpoch do not change, drills apart"}}, true
+		return []look{{t.quorum("--status"), "LeaderId and LeaderEpoch do not change, except during drills"}}, true
 	case gates.LostUnregistered:
-		return []look{{t.quorum("--replication"), "no broker that is gone for good is an Observer; one that was still in ZooKeeper mode as it died has been unregistered: `bin/kafka-cluster.sh unregister --bootstrap-server ... --id N`"}}, true
+		return []look{{t.quorum("--replication"), "no permanently lost broker is an Observer, and any broker that was lost while in ZooKeeper mode has been unregistered: `bin/kafka-cluster.sh unregister --bootstrap-server ... --id N`"}}, true
 	case gates.AllKRaft:
 		return []look{{t.quorum("--replication"), "every broker is an Observer: " + ids(m, cluster.Broker)}, {w.tools.zk("ls", "/brokers/ids"), "`[]`"}}, true
 	case gates.BrokersRegistered:
-		return []look{{t.quorum("--replication"), "every broker is an Observer: " + ids(m, cluster.Broker)}, {t.zk("ls", "/brokers/ids"), "names every broker"}}, true
+		return []look{{t.quorum("--replication"), "every broker is an Observer: " + ids(m, cluster.Broker)}, {t.zk("ls", "/brokers/ids"), "lists every broker"}}, true
 	case gates.OthersReady:
-		return []look{{t.quorum("--replication"), "every broker outside the step is an Observer"}}, true
+		return []look{{t.quorum("--replication"), "every broker outside this step is an Observer"}}, true
 	default:
 		return nil, false
 	}
@@ -120,7 +120,7 @@ const flagLine = "^ *zookeeper.metadata.migration.enable *[=:] *true"
 func (w *writer) lookState(gate string, _ plan.Step) ([]look, bool) {
 	t := w.tools
 	state := func(name string) []look {
-		return w.lines(w.of(cluster.Controller), "ZkMigrationStateRecord changing", "the last line of each controller ends with `to "+name+"` (they print older ones again as they start)")
+		return w.lines(w.of(cluster.Controller), "ZkMigrationStateRecord changing", "the last line on each controller ends with `to "+name+"` (controllers repeat older lines at startup)")
 	}
 	switch gate {
 	case gates.PreMigration:
@@ -130,30 +130,30 @@ func (w *writer) lookState(gate string, _ plan.Step) ([]look, bool) {
 	case gates.PostMigration:
 		return state("POST_MIGRATION"), true
 	case gates.MigrationFresh:
-		return []look{{t.zkGet("/migration"), "kraft_metadata_offset is -1: no copy was done"}}, true
+		return []look{{t.zkGet("/migration"), "kraft_metadata_offset is -1, so the metadata has not been migrated"}}, true
 	case gates.NoMigration:
-		return []look{{t.zkGet("/migration"), "`Node does not exist`: nothing is left of an earlier migration, with which a fresh quorum would delete every topic"}}, true
+		return []look{{t.zkGet("/migration"), "`Node does not exist`; a /migration left by an earlier migration would make a new quorum delete every topic"}}, true
 	case gates.MigrationStill:
-		return []look{{t.zkGet("/migration"), "twice, half a minute apart: dataVersion is the same"}}, true
+		return []look{{t.zkGet("/migration"), "run it twice, 30 s apart: dataVersion is unchanged"}}, true
 	case gates.DualWrite:
-		return []look{{t.zkGet("/migration"), "twice, 10 s apart: dataVersion and kraft_metadata_offset have risen, kraft_controller_id is LeaderId"}}, true
+		return []look{{t.zkGet("/migration"), "run it twice, 10 s apart: dataVersion and kraft_metadata_offset have increased, and kraft_controller_id is LeaderId"}}, true
 	case gates.HolderBroker:
-		return []look{{t.zkGet("/controller"), "brokerid is a broker, kraftControllerEpoch is -1, ephemeralOwner is not 0x0"}}, true
+		return []look{{t.zkGet("/controller"), "brokerid is a broker, kraftControllerEpoch is -1, and ephemeralOwner is not 0x0"}}, true
 	case gates.HolderKRaft:
-		return []look{{t.zkGet("/controller"), "brokerid and kraftControllerEpoch are LeaderId and LeaderEpoch of the quorum, ephemeralOwner is 0x0"}, {t.quorum("--status"), "LeaderId and LeaderEpoch, to compare"}}, true
+		return []look{{t.zkGet("/controller"), "brokerid and kraftControllerEpoch match the quorum's LeaderId and LeaderEpoch, and ephemeralOwner is 0x0"}, {t.quorum("--status"), "LeaderId and LeaderEpoch, for comparison"}}, true
 	case gates.IDsEmpty:
-		return []look{{t.zk("ls", "/brokers/ids"), "`[]`: no broker is registered in ZooKeeper"}}, true
+		return []look{{t.zk("ls", "/brokers/ids"), "`[]`, so no broker is registered in ZooKeeper"}}, true
 	case gates.MetadataWrite:
 		topic := w.topic()
-		return []look{{t.writeMetadata(topic), "`Completed updating config`"}, {t.zkGet("/config/topics/" + topic), "shows the number just written"}}, true
+		return []look{{t.writeMetadata(topic), "`Completed updating config`"}, {t.zkGet("/config/topics/" + topic), "shows the value that you just wrote"}}, true
 	case gates.Parity:
 		return w.sameTopics(), true
 	case gates.ControllerFree:
-		return []look{{t.zkGet("/controller"), "kraftControllerEpoch is -1: no old controller was started after a way back"}}, true
+		return []look{{t.zkGet("/controller"), "kraftControllerEpoch is -1, so no old controller was started after a revert"}}, true
 	case gates.SomeoneActs:
-		return []look{{t.zkGet("/controller"), "names a node that runs: a broker, or LeaderId of the quorum"}, {t.quorum("--status"), "LeaderId, to compare"}}, true
+		return []look{{t.zkGet("/controller"), "names a running node: a broker, or the quorum's LeaderId"}, {t.quorum("--status"), "LeaderId, for comparison"}}, true
 	case gates.MigrationOurs:
-		return []look{{t.zkGet("/migration"), "does not exist, or kraft_metadata_offset is -1, or kraft_controller_epoch and the offset are not beyond LeaderEpoch and HighWatermark: beyond them it is another quorum's, and topics would be deleted"}, {t.quorum("--status"), "LeaderEpoch and HighWatermark, to compare"}}, true
+		return []look{{t.zkGet("/migration"), "the znode does not exist, or kraft_metadata_offset is -1, or kraft_controller_epoch and the offset do not exceed LeaderEpoch and HighWatermark. Higher values come from another quorum and would cause topics to be deleted"}, {t.quorum("--status"), "LeaderEpoch and HighWatermark, for comparison"}}, true
 	case gates.OldKinds:
 		return []look{{shellquote.Join([]string{"kafka-client-metrics.sh", "--bootstrap-server", t.bootstrap, "--list"}), "nothing"}}, true
 	default:
@@ -165,27 +165,27 @@ func (w *writer) lookPartitions(gate string, s plan.Step) ([]look, bool) {
 	t, batch := w.tools, batchInWords(s)
 	switch gate {
 	case gates.NoOffline:
-		return []look{{t.topics("--describe", "--unavailable-partitions"), "prints nothing: every partition has a leader"}}, true
+		return []look{{t.topics("--describe", "--unavailable-partitions"), "no output, so every partition has a leader"}}, true
 	case gates.NoReassign:
 		return []look{{t.reassignments(), "`No partition reassignments found.`"}}, true
 	case gates.ISRFull, gates.ISRAsBefore:
-		return []look{{t.topics("--describe", "--under-replicated-partitions"), "prints no partition with a replica on " + batch + "; what was short before you began stays apart"}}, true
+		return []look{{t.topics("--describe", "--under-replicated-partitions"), "lists no partition with a replica on " + batch + ", except partitions that were under-replicated before you started"}}, true
 	case gates.ISRWhole:
-		return []look{{t.topics("--describe", "--under-replicated-partitions"), "prints nothing, or nothing for longer than a minute"}}, true
+		return []look{{t.topics("--describe", "--under-replicated-partitions"), "no output, or no partition that stays listed for more than a minute"}}, true
 	case gates.ISRWithout:
 		except := ""
 		if len(s.Impact) > 0 {
-			except = ", but those named above as unavailable"
+			except = ", except those listed above as unavailable"
 		}
-		return []look{{t.topics("--describe", "--at-min-isr-partitions"), "prints no partition with a replica on " + batch + except + ": the others stay writable without it"}}, true
+		return []look{{t.topics("--describe", "--at-min-isr-partitions"), "lists no partition with a replica on " + batch + except + ", so the other partitions stay writable during the restart"}}, true
 	case gates.Elections:
-		return []look{{t.elect(), "no error"}, {t.topics("--describe"), "some partitions have their Leader on " + batch + " again. A full ISR alone proves nothing: it was seen full while no election could succeed"}}, true
+		return []look{{t.elect(), "no error"}, {t.topics("--describe"), "some partitions have their Leader on " + batch + " again. A full ISR is not enough, because the ISR can be full while leader elections fail"}}, true
 	case gates.PreferredLed:
-		return []look{{t.topics("--describe"), "Leader is the first of Replicas, but for partitions that had another leader before you began"}}, true
+		return []look{{t.topics("--describe"), "Leader is the first entry of Replicas, except for partitions that had another leader before you started"}}, true
 	case gates.ClientsServed:
-		return []look{{t.topics("--describe", "--under-min-isr-partitions"), "prints nothing: every partition takes writes of clients that ask for all replicas"}}, true
+		return []look{{t.topics("--describe", "--under-min-isr-partitions"), "no output, so every partition accepts writes with acks=all"}}, true
 	case gates.CanaryHealthy:
-		return []look{{t.produce(w.topic()), "`sent` and `acked` are equal. Only the service knew of its own client's records"}}, true
+		return []look{{t.produce(w.topic()), "`sent` and `acked` are equal. Only the service can verify the canary's earlier records"}}, true
 	default:
 		return nil, false
 	}
@@ -249,7 +249,7 @@ func (w *writer) lines(nodes []config.Node, text, want string) []look {
 	for _, n := range nodes {
 		do, ok := grep(text, n)
 		if !ok {
-			want := fmt.Sprintf("in the log of %s, wherever it is, for lines like /%s/: %s", n.Name(), text, want)
+			want := fmt.Sprintf("search the server log of %s for /%s/: %s", n.Name(), text, want)
 			out = append(out, look{want: want})
 			continue
 		}

@@ -105,24 +105,24 @@ func (w *writer) title() {
 	p := w.in.Plan
 	what := "the plan " + p.Goal()
 	if p.Revert {
-		what = "the way back to " + p.Goal()
+		what = "the revert to " + p.Goal()
 	}
 	w.para("# Runbook: %s of %s", what, p.Name)
-	w.line("- cluster id: %s", p.ClusterID)
+	w.line("- cluster ID: %s", p.ClusterID)
 	w.line("- digest: %s", p.Digest)
-	w.line("- made: %s, from what the cluster showed then", w.in.Made.UTC().Format("2006-01-02 15:04:05 UTC"))
+	w.line("- generated: %s, from the cluster state at that time", w.in.Made.UTC().Format("2006-01-02 15:04:05 UTC"))
 	w.para("- steps: %d", len(p.Steps))
 	if len(p.Steps) == 0 {
 		w.para("There is nothing to do.")
 	}
 	if w.afterControllers() {
-		w.para("When this page was made no controller ran, which was taken for the work of a way back begun before. If they died instead, start them, wait for dual write, and make this page anew: what they had not yet written to ZooKeeper would be lost.")
+		w.para("No controller was running when this runbook was generated, so it assumes that an earlier revert stopped them. If they crashed instead, start them, wait for dual write, and generate the runbook again. Otherwise, changes that have not reached ZooKeeper are lost.")
 	}
 	if row, _ := catalog.Named(p.Of); row.Confirm && !p.Revert {
-		w.para("**This cannot be taken back.**")
+		w.para("**This plan cannot be reverted.**")
 	}
 	if p.Called() == string(cluster.Finalize) {
-		w.para("**After this there is no way back.** The first controller without the flag that becomes active ends the migration for good, whether you are ready or not.")
+		w.para("**This plan cannot be reverted.** The migration is finalized permanently as soon as a controller with migration disabled becomes the active controller.")
 	}
 }
 
@@ -134,22 +134,22 @@ func (w *writer) afterControllers() bool {
 }
 
 func (w *writer) howTo() {
-	w.para("## How to use it")
-	w.para("1. **Make sure that the service does not run: it would act too.** Look on its machine, then in ZooKeeper, where its lock is gone when its session has ended:")
+	w.para("## How to use this runbook")
+	w.para("1. **Make sure that the migrator service is not running, because it would act at the same time.** Check its host, and then ZooKeeper, where its lock disappears when its session expires:")
 	w.code("pgrep -af 'migrator serve'", w.tools.zkGet("/migrator/driver"))
-	w.para("The first must print nothing, the second `Node does not exist`. Keep its service manager from starting it again until you are done.")
-	w.para("2. Nodes may be down in the middle of a step. Ask each with its command under *Nodes*. Start what is down, with the file that is in place, before you go on. Then find the first step whose checks afterwards do not hold, and begin there. " +
-		"If `migrator` itself still runs, make this page anew: it leaves out what is done.")
-	w.para("3. One step after the other. A check that cannot be answered counts as failed. Never more nodes down than a step says. If a node does not stop, wait; never kill it.")
-	w.para("4. Tools are those of Kafka's `bin` folder. Where listeners ask for TLS or SASL, add `--command-config client.properties`; where ZooKeeper does, `-zk-tls-config-file zk.properties` right after the servers of `zookeeper-shell.sh`. " +
-		"Commands and paths of nodes are those of migrations.yaml, with the way to the node before them: type them where migrator runs. Those of nodes that a person drives are for the node itself.")
-	w.para("5. Stop configuration management before you replace a file: it would put the old one back. Keep it stopped between plans, and until its templates match the files on the nodes.")
-	w.para("6. Write down when each command was given and what it printed.")
+	w.para("The first command must print nothing, and the second must print `Node does not exist`. Prevent the service manager from restarting migrator until you are done.")
+	w.para("2. Nodes may be down if a step was interrupted. Check each node with its command under *Nodes*, and start any stopped node with its current properties file. Then start at the first step whose \"Afterward\" checks fail. " +
+		"If you can still run `migrator`, generate this runbook again; completed steps are then omitted.")
+	w.para("3. Run one step at a time. Treat a check that you cannot evaluate as failed. Never stop more nodes than a step lists. If a node does not stop, wait; do not kill it.")
+	w.para("4. The tools are in Kafka's `bin` directory. If the listeners require TLS or SASL, add `--command-config client.properties`. If ZooKeeper requires TLS, add `-zk-tls-config-file zk.properties` directly after the server list of `zookeeper-shell.sh`. " +
+		"Node commands and paths come from migrations.yaml and include the access method, such as ssh: run them on the host where migrator runs. For manually operated nodes, run them on the node itself.")
+	w.para("5. Disable configuration management before you replace a file, because it would restore the old one. Keep it disabled between plans, and until its templates match the files on the nodes.")
+	w.para("6. Record the time and output of each command.")
 }
 
 func (w *writer) nodes() {
 	w.para("## Nodes")
-	w.para("Each command exits 0 while its process runs, and 1 to 4 when it does not; anything else says nothing.")
+	w.para("Each command exits with code 0 while the process is running, and with a code from 1 to 4 when it is stopped. Any other code means that the state is unknown.")
 	for _, n := range w.in.Migration.Nodes {
 		at := n.Host
 		if n.Port > 0 {
@@ -159,7 +159,7 @@ func (w *writer) nodes() {
 		w.line("")
 		lines := []string{on(n, n.Commands.Running) + "; echo $?"}
 		if n.Access.Blurred() {
-			lines = append(lines, on(n, []string{"echo", "here"})+"     # what is not 0 above counts only if this prints: here")
+			lines = append(lines, on(n, []string{"echo", "here"})+"     # a nonzero exit code above is valid only if this prints: here")
 		}
 		w.code(lines...)
 	}
@@ -176,12 +176,12 @@ func (w *writer) enter() {
 }
 
 func (w *writer) end() {
-	w.para("## At the end")
+	w.para("## When you are done")
 	if row, ok := catalog.At(w.in.Plan.Phase); ok && !w.in.Plan.Revert && !w.in.Plan.AdHoc && w.in.Plan.Of == "" {
 		w.checks(row.Done, plan.Step{})
-		w.para("The way back from here: %s.", row.WayBack)
+		w.para("To revert from here: %s.", row.WayBack)
 	}
-	w.para("The service can take the cluster over again at any rest: start it with an empty data folder. It finds the phase by what the cluster shows, and its next plan begins with the step `adopt`. Soak and drills count anew.")
+	w.para("The service can take over again between any two plans: start it with an empty data directory. It detects the phase from the cluster, and its next plan starts with the step `adopt`. The soak and the drills must be repeated.")
 }
 
 func logsInWords(l config.Logs) string {
@@ -191,6 +191,6 @@ func logsInWords(l config.Logs) string {
 	case len(l.Argv) > 0:
 		return "`" + shellquote.Join(l.Argv) + "`"
 	default:
-		return "not named in migrations.yaml"
+		return "not specified in migrations.yaml"
 	}
 }

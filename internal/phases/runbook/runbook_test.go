@@ -71,7 +71,7 @@ func TestEveryActionOfAPlanStandsInItsRunbook(t *testing.T) {
 		t.Run(s.name, func(t *testing.T) {
 			in := s.input(t, "/root/files")
 			text := Render(in)
-			if strings.Contains(text, "no words for this action") {
+			if strings.Contains(text, "no instructions for this action") {
 				t.Error("an action has no words")
 			}
 			for _, step := range in.Plan.Steps {
@@ -113,11 +113,11 @@ func TestTheEpochIsRaisedOnlyUnderItsRuleAndBeforeControllerIsDeleted(t *testing
 		t.Errorf("rule at %d, raise at %d, /controller at %d, /migration at %d", rule, raise, controller, migration)
 	}
 	// Epoch 4 against 7: elections of a new controller at epoch 5 would be refused.
-	if !strings.Contains(text, "/controller_epoch 4, largest 7, it would have had to be raised") {
+	if !strings.Contains(text, "/controller_epoch was 4 and the largest epoch was 7, so it would have had to be raised") {
 		t.Error("the epochs seen when it was made are not there")
 	}
 	s.snap.ZKEpoch = known(facts.ZKEpoch{Present: true, Value: 6})
-	if text := Render(s.input(t, "")); !strings.Contains(text, "/controller_epoch 6, largest 7, nothing to raise then") {
+	if text := Render(s.input(t, "")); !strings.Contains(text, "/controller_epoch was 6 and the largest epoch was 7, so no change was needed") {
 		t.Error("6 + 1 is not less than 7: nothing has to be raised")
 	}
 }
@@ -138,7 +138,7 @@ func TestAFileThatAnEarlierStepReplacedIsExpectedAsThatStepLeftIt(t *testing.T) 
 	}
 	text := Render(in)
 	second := text[strings.LastIndex(text, "restart broker 1 in zk mode"):]
-	if !strings.Contains(second, "sha256sum /etc/kafka/broker-1.properties     # "+hashes[0]) || !strings.Contains(second, "do not edit by this change") {
+	if !strings.Contains(second, "sha256sum /etc/kafka/broker-1.properties     # "+hashes[0]) || !strings.Contains(second, "install the whole") {
 		t.Error("the second roll expects another file than the first one wrote")
 	}
 }
@@ -172,7 +172,7 @@ func TestLogsThatNobodyNamedAreSaidInWords(t *testing.T) {
 	}
 	in.Migration.Nodes[0].Logs.Argv = []string{"journalctl", "-u", "kafka@1", "-f"}
 	text := Render(in)
-	if !strings.Contains(text, "in the log of broker 2, wherever it is") || !strings.Contains(text, "journalctl -u kafka@1 -f | grep -iE ") {
+	if !strings.Contains(text, "search the server log of broker 2 for /") || !strings.Contains(text, "journalctl -u kafka@1 -f | grep -iE ") {
 		t.Error("a person is not told where to look")
 	}
 }
@@ -213,7 +213,7 @@ func TestStagesComeInTheirOrderWhateverOrderThePlanListsNodesIn(t *testing.T) {
 
 func TestControllersThatAlreadyStandAreNotTakenForStoppedUnsaid(t *testing.T) {
 	in := scenes()[slices.IndexFunc(scenes(), func(s scene) bool { return s.name == "revert-c" })].input(t, "")
-	const says = "If they died instead, start them"
+	const says = "If they crashed instead, start them"
 	if strings.Contains(Render(in), says) {
 		t.Error("a plan that stops the controllers says that none runs")
 	}
@@ -238,7 +238,7 @@ func TestFilesOfTwoMachinesAreNotTakenForOneByTheirPath(t *testing.T) {
 			s.Actions[i].Path = "/etc/kafka/server.properties"
 		}
 	}
-	if strings.Contains(Render(in), "has replaced it since") {
+	if strings.Contains(Render(in), "has replaced the file since") {
 		t.Error("a broker's file is said to be replaced by the step of another broker")
 	}
 }

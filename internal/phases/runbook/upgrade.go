@@ -15,13 +15,13 @@ func (w *writer) upgradeAction(a plan.Action) {
 	m := w.in.Migration
 	switch a.Kind {
 	case plan.FindSoftware:
-		w.para("See that Kafka %s is on every node's machine. This names those that lack it (MIG441):", a.Version)
+		w.para("Check that Kafka %s is available on every host. This command lists the hosts where it is missing (MIG441):", a.Version)
 		w.code(shellquote.Join([]string{"migrator", "preflight", m.Name}))
 	case plan.Install:
-		w.para("Put Kafka %s in place for node %s:", a.Version, node(a))
+		w.para("Install Kafka %s for node %s:", a.Version, node(a))
 		w.code(w.on(a.Node, a.Argv))
 		if a.After != "" {
-			w.para("That may have replaced its file. Put it back unless this prints %s:", a.After)
+			w.para("The installation may have replaced the properties file. Restore the file unless this command prints %s:", a.After)
 			w.code(w.on(a.Node, []string{"sha256sum", a.Path}))
 		}
 	case plan.RaiseFeature:
@@ -44,19 +44,19 @@ func (w *writer) upgradeChecks(gate string, s plan.Step) ([]look, bool) {
 	const versionLine = "Kafka version: "
 	switch gate {
 	case gates.VersionReached:
-		return w.lines(w.batch(s), versionLine, "the last line names the version that was installed"), true
+		return w.lines(w.batch(s), versionLine, "the last line shows the installed version"), true
 	case gates.OnBridge:
 		nodes := w.batch(s)
 		if len(nodes) == 0 {
 			nodes = w.of(cluster.Broker)
 		}
-		return w.lines(nodes, versionLine, "the last line names 3.9"), true
+		return w.lines(nodes, versionLine, "the last line shows 3.9"), true
 	case gates.TakenBy4:
-		return []look{{w.tools.topics("--describe", "--topics-with-overrides"), "no segment.bytes is below 1048576, nor a broker's dynamic log.segment.bytes"}}, true
+		return []look{{w.tools.topics("--describe", "--topics-with-overrides"), "no topic's segment.bytes and no broker's dynamic log.segment.bytes is below 1048576"}}, true
 	case gates.FeaturesRaised:
-		return []look{{w.tools.features(), "FinalizedVersionLevel is the new one"}}, true
+		return []look{{w.tools.features(), "FinalizedVersionLevel shows the new level"}}, true
 	case gates.ZooKeeperUnused:
-		return []look{{strings.ReplaceAll(w.members(), "echo srvr", "echo cons"), "no line has `sid=`, whenever you look within " + w.in.Migration.ZooKeeper.Retire.Quiet.String()}}, true
+		return []look{{strings.ReplaceAll(w.members(), "echo srvr", "echo cons"), "no line contains `sid=` at any check during " + w.in.Migration.ZooKeeper.Retire.Quiet.String()}}, true
 	case gates.ZooKeeperOff:
 		return []look{{w.members(), "no server accepts the connection"}}, true
 	default:

@@ -11,12 +11,12 @@ import (
 func (w *writer) aroundWait(s plan.Step) {
 	switch s.Kind {
 	case plan.Copy:
-		w.para("Kafka begins by itself once the last broker has registered. At the active controller this line ends it; an ERROR there, or a controller that halts, means that it failed:")
+		w.para("Kafka starts the metadata migration automatically when the last broker has registered. The active controller logs the following line when it is complete. An ERROR in that log, or a controller that exits, means that the migration failed:")
 		w.printLooks(w.lines(w.of(cluster.Controller), "Completed migration of metadata from ZooKeeper|Aborting the|Still waiting for", "`Completed migration of metadata`"))
 	case plan.SoakBegin:
-		w.para("The clock begins when all of this holds.")
+		w.para("The soak clock starts when all of these checks pass.")
 	case plan.SoakEnd:
-		w.para("Required: %s of healthy time. Look at all of it every few minutes, at least. A time without a look does not count. A change of the leader, a restarted broker, a lost record or topics that differ begin it anew; anything else only stops the clock until it is well again.", w.in.Plan.Limits.Soak)
+		w.para("The cluster must be healthy for a total of %s. Repeat all checks at least every few minutes; unmonitored time does not count. A change of the active controller, a broker restart, a lost record or a difference in topics resets the clock. Any other failure pauses the clock until it is fixed.", w.in.Plan.Limits.Soak)
 	}
 }
 
@@ -32,15 +32,15 @@ func (w *writer) printLooks(list []look) {
 
 // drill is one failover by hand, with what to time.
 func (w *writer) drill(a plan.Action) {
-	w.para("LeaderId is the node to take away; note LeaderEpoch and the time:")
+	w.para("LeaderId is the controller to stop. Note LeaderEpoch and the time:")
 	w.code(w.tools.quorum("--status"))
-	w.para("In a second terminal let metadata writes go on, each with the time at which it was accepted:")
+	w.para("In a second terminal, write metadata continuously and print the time of each accepted write:")
 	w.code(fmt.Sprintf("while sleep 0.2; do %s && date +%%T.%%3N; done", w.tools.writeMetadata(w.topic())))
 	verb := "Stop it cleanly"
 	if a.Drill == "crash" {
-		verb = "Kill it (the only place where a node is killed)"
+		verb = "Kill it (this is the only step that kills a node)"
 	}
-	w.para("%s. Only the one that is LeaderId:", verb)
+	w.para("%s. Run only the command for the controller that is LeaderId:", verb)
 	for _, n := range w.of(cluster.Controller) {
 		argv := n.Commands.Stop
 		if a.Drill == "crash" {
@@ -50,11 +50,11 @@ func (w *writer) drill(a plan.Action) {
 		w.para("If LeaderId is %d:", n.ID)
 		w.code(on(n, argv))
 	}
-	w.para("Time, from just before that command:")
-	w.line("- until `%s` names another LeaderId;", w.tools.quorum("--status"))
-	w.line("- until a metadata write is accepted again: **at most %s**, the only time that is judged. At that limit start the node at once; the drill has failed;", w.in.Plan.Limits.MaxUnavailable)
-	w.para("- until /controller and /migration name the new leader and /migration moves. It takes longer on clusters with many partitions.")
-	w.para("A tool takes about a second to start, so times by hand are that coarse. Then start the node again, in any case:")
+	w.para("Measure these times from just before that command:")
+	w.line("- until `%s` shows a different LeaderId;", w.tools.quorum("--status"))
+	w.line("- until a metadata write is accepted again: **at most %s**. This is the only time that decides the result. If it reaches the limit, the drill has failed: start the node immediately;", w.in.Plan.Limits.MaxUnavailable)
+	w.para("- until /controller and /migration show the new leader and the offset in /migration increases. This takes longer on clusters with many partitions.")
+	w.para("Kafka's tools take about a second to start, which limits the precision. Afterward, always start the node again:")
 	for _, n := range w.of(cluster.Controller) {
 		w.para("If it was %d:", n.ID)
 		w.code(on(n, n.Commands.Start))

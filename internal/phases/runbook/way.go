@@ -14,7 +14,7 @@ import (
 // machine where migrator runs. What a person drives is typed at the node itself.
 func on(n config.Node, argv []string) string {
 	if n.Access.IsManual() && len(argv) == 0 {
-		return "# at " + n.Host + ", as this node is driven: migrations.yaml names no command"
+		return "# on " + n.Host + ", use your usual procedure: migrations.yaml specifies no command"
 	}
 	return n.Access.Typed(argv, shellquote.Join)
 }
@@ -54,9 +54,9 @@ func place(n config.Node, source, target, hash string, isNew bool) []string {
 	case n.Access.IsRemote():
 		return sendAside(n, source, target, hash, isNew)
 	case isNew:
-		return []string{shellquote.Join([]string{"install", "-m", "0640", source, target}) + "     # then chown it to the user that the node runs as"}
+		return []string{shellquote.Join([]string{"install", "-m", "0640", source, target}) + "     # then chown it to the node's user"}
 	default:
-		return []string{shellquote.Join([]string{"cp", source, target}) + "     # owner and mode stay"}
+		return []string{shellquote.Join([]string{"cp", source, target}) + "     # keeps the owner and mode"}
 	}
 }
 
@@ -64,23 +64,23 @@ func place(n config.Node, source, target, hash string, isNew bool) []string {
 // node may start at any moment, and half a properties file is one too.
 func sendAside(n config.Node, source, target, hash string, isNew bool) []string {
 	aside := target + ".new"
-	lines := []string{on(n, []string{"cp", "-p", target, aside}) + "     # owner and mode stay"}
+	lines := []string{on(n, []string{"cp", "-p", target, aside}) + "     # keeps the owner and mode"}
 	if isNew {
-		lines = []string{on(n, []string{"dd", "if=/dev/null", "of=" + aside}), on(n, []string{"chmod", "0640", aside}) + "     # then chown it to the user that the node runs as"}
+		lines = []string{on(n, []string{"dd", "if=/dev/null", "of=" + aside}), on(n, []string{"chmod", "0640", aside}) + "     # then chown it to the node's user"}
 	}
 	return append(lines,
-		on(n, []string{"dd", "of=" + aside, "conv=fsync"})+" < "+shellquote.Join([]string{source})+"     # denied though the file is yours? chmod u+w it before, u-w after",
-		on(n, []string{"sha256sum", aside})+"     # "+hash+", else send it again",
+		on(n, []string{"dd", "of=" + aside, "conv=fsync"})+" < "+shellquote.Join([]string{source})+"     # if this is denied although you own the file, run chmod u+w before and chmod u-w after",
+		on(n, []string{"sha256sum", aside})+"     # "+hash+"; otherwise copy it again",
 		on(n, []string{"mv", "-f", aside, target}))
 }
 
 // copyAll keeps every properties file.
 func (w *writer) copyAll() string {
-	here := []string{"cp", "-p", "-t", "FOLDER"}
+	here := []string{"cp", "-p", "-t", "DIRECTORY"}
 	var lines []string
 	for _, n := range w.in.Migration.Nodes {
 		if n.Access.IsRemote() {
-			lines = append(lines, on(n, []string{"cat", n.Properties})+" > "+shellquote.Join([]string{path.Join("FOLDER", fmt.Sprintf("%s-%d.properties", n.Role, n.ID))}))
+			lines = append(lines, on(n, []string{"cat", n.Properties})+" > "+shellquote.Join([]string{path.Join("DIRECTORY", fmt.Sprintf("%s-%d.properties", n.Role, n.ID))}))
 			continue
 		}
 		here = append(here, n.Properties)

@@ -35,7 +35,7 @@ func (c Cluster) Raises(name string) ([]Level, error) {
 		case !ok:
 			return nil, fmt.Errorf("the features of %s are unknown: %s", n.Name(), c.Snapshot.API[n.ID].Cause())
 		case name != catalog.MetadataVersion && api.Series != cluster.Series4:
-			return nil, fmt.Errorf("%s does not run Kafka %s: that comes first", n.Name(), c.Migration.Installs(cluster.Series4))
+			return nil, fmt.Errorf("%s does not run Kafka %s: upgrade it first", n.Name(), c.Migration.Installs(cluster.Series4))
 		}
 		for i, l := range wanted {
 			wanted[i].From = max(l.From, api.Finalized[l.Feature])
@@ -54,17 +54,17 @@ func (c Cluster) DowngradeBlocker(series string) (why string, unknown bool) {
 	left := func(n cluster.Node) bool { has, known := c.Has(n.ID, former, version); return known && !has }
 	switch {
 	case version == "" || !slices.ContainsFunc(c.Rolled(series), left):
-		return "no node has got new software since Kafka " + former, false
+		return "no node has been upgraded from Kafka " + former, false
 	case series == cluster.Series4:
 		return c.featuresBlocker(former)
 	case c.Begun():
-		return "the migration has begun: go back to initial first", false
+		return "the migration has started: revert to initial first", false
 	}
 	switch c.inFiles(c.Rolled(series), func(file []byte) bool { return configgen.Outgrew(file, former) }) {
 	case Due:
-		return "the protocol version is raised: Kafka " + former + " cannot run with it", false
+		return "inter.broker.protocol.version has been raised, and Kafka " + former + " does not support it", false
 	case Unknown:
-		return "the protocol version is not known: a broker's file cannot be read", true
+		return "inter.broker.protocol.version is unknown, because a broker's properties file cannot be read", true
 	default:
 		return "", false
 	}
@@ -74,15 +74,15 @@ func (c Cluster) DowngradeBlocker(series string) (why string, unknown bool) {
 func (c Cluster) featuresBlocker(former string) (why string, unknown bool) {
 	l, ok := c.Snapshot.Log.Get()
 	if !ok {
-		return "the features in force are not known: " + c.Snapshot.Log.Cause(), true
+		return "the finalized feature levels are unknown: " + c.Snapshot.Log.Cause(), true
 	}
 	levels := l.Image.Features
 	if leader, _ := c.Snapshot.API[l.Leader].Get(); leader.Finalized[cluster.KRaftVersion] > 0 && c.Migration.Quorum.Mode != configgen.DynamicQuorum {
-		return "the quorum was made dynamic, and Kafka knows no way back from that", false
+		return "the quorum is now dynamic, and Kafka cannot make it static again", false
 	}
 	for _, feature := range slices.Sorted(maps.Keys(levels)) {
 		if feature != cluster.KRaftVersion && (feature != cluster.MetadataVersion || levels[feature] > BridgeLevel) {
-			return fmt.Sprintf("%s is raised: Kafka %s cannot run with it", sanitize.Line(feature), former), false
+			return fmt.Sprintf("%s has been raised to a level that Kafka %s does not support", sanitize.Line(feature), former), false
 		}
 	}
 	return "", false

@@ -11,14 +11,14 @@ import (
 )
 
 var brokerKeys = []asked{
-	{"access", "how this program reaches the brokers' machines", config.Local},
-	{"properties", "the file that each broker is started with", "/etc/kafka/broker-{id}.properties"},
+	{"access", "how migrator accesses the brokers' hosts", config.Local},
+	{"properties", "the properties file that each broker starts with", "/etc/kafka/broker-{id}.properties"},
 	{"user", "", ""},
 	{"log_dirs", "", ""},
-	{"logs", "its log files, or one command that follows the log, or none", `["/var/log/kafka/broker-{id}/server.log", "/var/log/kafka/broker-{id}/controller.log"]`},
-	{commands + "start", "may return early, harmless when it runs already", `[systemctl, start, "kafka@{id}"]`},
-	{commands + "stop", "a clean stop, which may take five minutes", `[systemctl, stop, "kafka@{id}"]`},
-	{commands + "running", "exits 0 while the process exists, 1 to 4 when not", `[systemctl, is-active, --quiet, "kafka@{id}"]`},
+	{"logs", "its server logs, or one command that follows the log, or none", `["/var/log/kafka/broker-{id}/server.log", "/var/log/kafka/broker-{id}/controller.log"]`},
+	{commands + "start", "may return early; must be harmless if the broker is running", `[systemctl, start, "kafka@{id}"]`},
+	{commands + "stop", "a clean shutdown, which may take five minutes", `[systemctl, stop, "kafka@{id}"]`},
+	{commands + "running", "exit code 0 while the process exists, 1 to 4 otherwise", `[systemctl, is-active, --quiet, "kafka@{id}"]`},
 }
 
 // common are the entries that stand in broker_defaults. A machine of which nobody
@@ -39,7 +39,7 @@ func (c Cluster) reached() bool {
 }
 
 func brokerDefaults(line func(string, ...any), common []entry) {
-	line("    broker_defaults:             # each key may be overridden at a single broker")
+	line("    broker_defaults:             # each broker can override any key")
 	write(line, "      ", brokerKeys, common)
 }
 
@@ -53,7 +53,7 @@ func brokers(line func(string, ...any), list []Broker, common []entry) {
 		if config.ValidHost(b.Host) {
 			line("        host: %s", quote(b.Host))
 		} else {
-			line("        host: %s it is registered as %s, which is no host name; such as b%d", Mark, quote(b.Host), b.ID)
+			line("        host: %s it is registered as %s, which is not a valid hostname; such as b%d", Mark, quote(b.Host), b.ID)
 		}
 		if b.Rack != "" {
 			line("        rack: %s", quote(b.Rack))
@@ -62,7 +62,7 @@ func brokers(line func(string, ...any), list []Broker, common []entry) {
 		case b.Node != nil:
 			write(line, "        ", its(), b.differing(common))
 		case len(common) > 0:
-			line("        # %s nobody saw it run (%s): what the others have is assumed", Check, sanitize.Line(b.Unseen))
+			line("        # %s this broker could not be inspected (%s), so the other brokers' values are assumed", Check, sanitize.Line(b.Unseen))
 		}
 	}
 }
@@ -91,13 +91,13 @@ func (c Cluster) release(line func(string, ...any)) {
 	seen := versions(c.Brokers)
 	switch {
 	case len(seen) == 1 && threeNumbers.MatchString(seen[0]) && (c.Release == "" || strings.HasPrefix(seen[0], c.Release+".")):
-		line("      version: %s  # by the name of the brokers' jar", seen[0])
+		line("      version: %s  # from the name of the brokers' JAR", seen[0])
 	case len(seen) > 0:
-		line("      version: %s the brokers run %s; write the one release of Apache Kafka that this is; such as %s", Mark, sanitize.Line(strings.Join(seen, ", ")), patch(c.Release))
+		line("      version: %s the brokers run %s; write the corresponding Apache Kafka version; such as %s", Mark, sanitize.Line(strings.Join(seen, ", ")), patch(c.Release))
 	case c.Release == "":
-		line("      version: %s the release that every broker runs, all three numbers; such as 3.9.2", Mark)
+		line("      version: %s the version that every broker runs, as major.minor.patch; such as 3.9.2", Mark)
 	default:
-		line("      version: %s all three numbers; the brokers answer as %s; such as %s", Mark, sanitize.Line(c.Release), patch(c.Release))
+		line("      version: %s major.minor.patch; the brokers report %s; such as %s", Mark, sanitize.Line(c.Release), patch(c.Release))
 	}
 }
 

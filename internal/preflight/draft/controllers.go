@@ -11,19 +11,19 @@ import (
 )
 
 var controllerKeys = []asked{
-	{"access", "how this program reaches the controllers' machines", config.Local},
-	{"properties", "the file that will be written for each controller", "/etc/kafka/controller-{id}.properties"},
+	{"access", "how migrator accesses the controllers' hosts", config.Local},
+	{"properties", "the properties file that migrator creates for each controller", "/etc/kafka/controller-{id}.properties"},
 	{"user", "", ""},
-	{"logs", "as above", `["/var/log/kafka/controller-{id}/server.log", "/var/log/kafka/controller-{id}/controller.log"]`},
-	{"log_dirs", "an empty folder for the metadata log", `["/var/lib/kafka/metadata-{id}"]`},
+	{"logs", "same format as for brokers", `["/var/log/kafka/controller-{id}/server.log", "/var/log/kafka/controller-{id}/controller.log"]`},
+	{"log_dirs", "an empty directory for the metadata log", `["/var/lib/kafka/metadata-{id}"]`},
 }
 
 var controllerCommands = []asked{
 	{commands + "format", "", ""},
-	{commands + "start", "as above", `[systemctl, start, "kafka-controller@{id}"]`},
-	{commands + "stop", "as above", `[systemctl, stop, "kafka-controller@{id}"]`},
-	{commands + "running", "as above", `[systemctl, is-active, --quiet, "kafka-controller@{id}"]`},
-	{commands + "kill", "only the crash drill uses it", `[systemctl, kill, --signal=KILL, "kafka-controller@{id}"]`},
+	{commands + "start", "same format as for brokers", `[systemctl, start, "kafka-controller@{id}"]`},
+	{commands + "stop", "same format as for brokers", `[systemctl, stop, "kafka-controller@{id}"]`},
+	{commands + "running", "same format as for brokers", `[systemctl, is-active, --quiet, "kafka-controller@{id}"]`},
+	{commands + "kill", "used only by the crash drill", `[systemctl, kill, --signal=KILL, "kafka-controller@{id}"]`},
 }
 
 // placement is where a controller may stand.
@@ -52,15 +52,15 @@ func (c Cluster) placements() []placement {
 	switch {
 	case len(servers) >= 3:
 		for _, s := range servers[:3+2*min(1, len(servers)/5)] {
-			why := "ZooKeeper runs there: a usual place"
+			why := "a ZooKeeper host, which is a common choice"
 			if unseen := c.Places[s].Why; unseen != "" {
-				why = "ZooKeeper runs there, a usual place, but nobody could look: " + sanitize.Line(unseen)
+				why = "a ZooKeeper host, which is a common choice, but it could not be inspected: " + sanitize.Line(unseen)
 			}
 			out = append(out, placement{s, port, why})
 		}
 	case len(hosts) == 1 && len(servers) == 1 && c.Brokers[0].Node != nil && config.ValidHost(hosts[0]):
 		for i := range 3 {
-			out = append(out, placement{hosts[0], port, "all on one machine, as everything here"})
+			out = append(out, placement{hosts[0], port, "the same host as all other nodes"})
 			for port++; i < 2 && c.taken(port); port++ {
 			}
 		}
@@ -92,7 +92,7 @@ var propertiesIn = regexp.MustCompile(`(?m)^ExecStart=.*?[ "'](/[^ "'\n]+\.prope
 // logsIn is the folder that a unit has a node write its logs to.
 var logsIn = regexp.MustCompile(`(?:\bLOG_DIR=|-Dkafka\.logs\.dir=)(/[^ "'\n]+)`)
 
-const byExample = Check + " beside the brokers' own"
+const byExample = Check + " derived from the brokers' value"
 
 // controllerLike is a controller laid out as the brokers are.
 func (c Cluster) controllerLike(seats []placement) (n Node, unit Unit) {
@@ -222,13 +222,13 @@ func (c Cluster) controllerEntries(seats []placement) (out []entry, folder strin
 	n, standing := c.controllerLike(seats)
 	note := byExample
 	if standing.Name != "" {
-		note = "the unit " + standing.Name + " that stands on the controllers' machines"
+		note = "the unit " + standing.Name + " that exists on the controllers' hosts"
 	}
 	out = n.entries()
 	for i, e := range out {
 		switch {
 		case e.key == "access":
-			out[i].note = "as to the brokers"
+			out[i].note = "same as for the brokers"
 		case e.key == "properties", e.key == "logs", e.key == commands+"start":
 			out[i].note = note
 		default:
@@ -239,7 +239,7 @@ func (c Cluster) controllerEntries(seats []placement) (out []entry, folder strin
 		return e.key == "log_dirs" || e.key == "access" && !c.reached() && !together(seats)
 	})
 	if len(n.LogDirs) > 0 {
-		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: byExample + ": an empty folder"})
+		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: byExample + ": an empty directory"})
 	}
 	return append(out, n.format()...), n.folder()
 }
@@ -254,7 +254,7 @@ func (n Node) format() []entry {
 	if n.Storage == "" && n.Container.Storage == "" {
 		return nil
 	}
-	return []entry{{key: commands + "format", words: argv, list: true, note: "of the brokers' software"}}
+	return []entry{{key: commands + "format", words: argv, list: true, note: "from the brokers' Kafka installation"}}
 }
 
 // longCommand is how much is shown of one that a person copies, in bytes.
@@ -281,10 +281,10 @@ func controllerDefaults(line func(string, ...any), c Cluster, seats []placement)
 	}
 	line("    controller_defaults:")
 	write(line, "      ", controllerKeys, found)
-	line("      settings:                  # further lines of the controllers' files")
+	line("      settings:                  # additional properties for the controllers")
 	line("        - key: log.dirs")
 	if folder == "" {
-		line("          value: %s the same folder; such as \"/var/lib/kafka/metadata-{id}\"", Mark)
+		line("          value: %s the same directory; such as \"/var/lib/kafka/metadata-{id}\"", Mark)
 	} else {
 		line("          value: %s", word(folder))
 	}
@@ -300,16 +300,16 @@ func controllers(line func(string, ...any), c Cluster, seats []placement) {
 			base += 1000
 		}
 	}
-	line("    controllers:                 # three or five, in different racks where there are any")
+	line("    controllers:                 # three or five, in different racks if possible")
 	like, _ := c.controllerLike(seats)
 	for i, s := range seats {
 		if like.Container.Name != "" {
-			line("      # %s its container must be there before, made like a broker's:", Check)
+			line("      # %s create its container first, like a broker's:", Check)
 			line("      #   %s", sanitize.Truncate(like.create(base+int32(i)+1, s.host), longCommand))
 		}
 		line("      - id: %d", base+int32(i)+1)
 		if s.host == "" {
-			line("        host: %s the machine of this controller; such as controller-%d.example.com", Mark, i+1)
+			line("        host: %s the host of this controller; such as controller-%d.example.com", Mark, i+1)
 		} else {
 			line("        host: %s  # %s %s", quote(s.host), Check, s.why)
 		}

@@ -13,7 +13,7 @@ import (
 )
 
 func payments() Cluster {
-	return Cluster{Name: "payments", Connect: "zk1:2181,zk2:2181/kafka", ID: "MkU3OEVBNTcwNTJENDM2Qg", Holder: "broker 2 is the controller now", Release: "3.9",
+	return Cluster{Name: "payments", Connect: "zk1:2181,zk2:2181/kafka", ID: "MkU3OEVBNTcwNTJENDM2Qg", Holder: "broker 2 is currently the controller", Release: "3.9",
 		Bootstrap: []string{"b1:9092", "b2:9092"},
 		Brokers: []Broker{
 			{ID: 1, Host: "b1", Rack: "a", Listeners: []Listener{{"PLAINTEXT", "PLAINTEXT", "b1:9092"}}},

@@ -28,7 +28,7 @@ func write(line func(string, ...any), indent string, keys []asked, found []entry
 		if command {
 			at += "  "
 			if !inCommands {
-				line("%scommands:                  # lists of arguments; no shell reads them", indent)
+				line("%scommands:                  # argument lists; they do not run in a shell", indent)
 			}
 			inCommands = true
 		}

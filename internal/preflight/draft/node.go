@@ -62,16 +62,16 @@ type entry struct {
 const commands = "commands."
 
 func (n Node) entries() []entry {
-	out := []entry{{key: "access", words: []string{accessText(n.Access)}, flow: true, note: "how init looked there"}}
+	out := []entry{{key: "access", words: []string{accessText(n.Access)}, flow: true, note: "the access that init used"}}
 	if n.Properties != "" {
-		out = append(out, entry{key: "properties", words: []string{n.Properties}, note: "in the command line of the running broker"})
+		out = append(out, entry{key: "properties", words: []string{n.Properties}, note: "from the running broker's command line"})
 	}
 	if n.User != "" && n.User != "root" && n.Unit.Name == "" && n.Container.Name == "" {
-		out = append(out, entry{key: "user", words: []string{n.User}, note: "as whom the running broker runs"})
+		out = append(out, entry{key: "user", words: []string{n.User}, note: "the user of the running broker"})
 	}
 	out = append(out, n.logs()...)
 	if n.Container.Name != "" {
-		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: "the container's log.dirs, as its mounts show them here"})
+		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: "the host paths of the container's log.dirs"})
 	}
 	return append(out, n.commands()...)
 }
@@ -81,11 +81,11 @@ func (n Node) logs() []entry {
 	e := entry{key: "logs", list: true}
 	switch {
 	case len(n.Logs) > 0:
-		e.words, e.note = n.Logs, "the running broker writes them"
+		e.words, e.note = n.Logs, "the log files that the running broker has open"
 	case n.Unit.Name != "":
-		e.words, e.note = []string{"journalctl", "-u", n.Unit.Name, "-o", "cat", "-f", "-n", "0"}, "no log file was seen: the unit's journal"
+		e.words, e.note = []string{"journalctl", "-u", n.Unit.Name, "-o", "cat", "-f", "-n", "0"}, "no log file was found, so this follows the unit's journal"
 	case n.Container.Name != "":
-		e.words, e.note = []string{n.Container.Program, "logs", "-f", "--tail=0", n.Container.Name}, "no log file was seen: what the container prints"
+		e.words, e.note = []string{n.Container.Program, "logs", "-f", "--tail=0", n.Container.Name}, "no log file was found, so this follows the container's output"
 	default:
 		return nil
 	}
@@ -117,7 +117,7 @@ func (n Node) commands() []entry {
 		const isUp = `up=$(` + `"$1" ps -q --filter "name=^$0$") || exit 9; test -n "$up"`
 		return []entry{
 			argv("start", "the container of the running broker", program, "start", name),
-			argv("stop", "five minutes: it is killed after ten seconds otherwise", program, "stop", "--time=300", name),
+			argv("stop", "waits five minutes instead of the default ten seconds", program, "stop", "--time=300", name),
 			argv("running", "", "sh", "-c", isUp, name, program),
 			argv("kill", "", program, "kill", name),
 		}
@@ -135,7 +135,7 @@ func (n Node) processCommands(argv func(key, note string, words ...string) entry
 		its = "[.]Kafka (" + n.Typed + "|{properties})" // as it runs now, and after a start
 	}
 	out := []entry{
-		argv("stop", "nothing manages the process: a signal to it alone", through("pkill", "-TERM", "-f", its)...),
+		argv("stop", "no service manager was found, so this signals the process directly", through("pkill", "-TERM", "-f", its)...),
 		argv("running", "", "pgrep", "-f", its),
 		argv("kill", "", through("pkill", "-KILL", "-f", its)...),
 	}
@@ -149,7 +149,7 @@ func (n Node) processCommands(argv func(key, note string, words ...string) entry
 	if n.User != "" && n.User != "root" {
 		start = slices.Concat([]string{"runuser", "-u", n.User, "--"}, start)
 	}
-	return append([]entry{argv("start", Check+" nothing manages the process: Kafka's own script, with the variables that were seen", through(start[0], start[1:]...)...)}, out...)
+	return append([]entry{argv("start", Check+" no service manager was found, so this uses Kafka's script with the observed variables", through(start[0], start[1:]...)...)}, out...)
 }
 
 // Check begins the note of what was guessed.

@@ -33,7 +33,7 @@ func TestWhatAControllersUnitTakesFromABrokers(t *testing.T) {
 		}
 	}
 	text := beside.make("[Service]\nEnvironment=KAFKA_OPTS=-Djavax.net.ssl.keyStorePassword=hunter2\nEnvironmentFile=/etc/default/kafka\n")
-	if strings.Contains(text, "hunter2") || !strings.Contains(text, "FILL IN") || !strings.Contains(text, "wins over this unit") {
+	if strings.Contains(text, "hunter2") || !strings.Contains(text, "FILL IN") || !strings.Contains(text, "override this unit") {
 		t.Errorf("a secret, or no word on it:\n%s", text)
 	}
 }

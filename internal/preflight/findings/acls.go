@@ -29,15 +29,15 @@ func (l *look) rules(visit func(z Znode)) {
 	}
 }
 
-var brokenRules = row{Row{Code: "MIG261", Severity: Block, Kind: gates.Safety, Copy: true, Title: "An ACL cannot be understood.",
-	Why:       "The copy is aborted and the active controller halts.",
+var brokenRules = row{Row{Code: "MIG261", Severity: Block, Kind: gates.Safety, Copy: true, Title: "An ACL in ZooKeeper cannot be parsed.",
+	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 AclEntry"}, checkBrokenRules}
 
 // checkBrokenRules stop the copy: AclEntry.fromBytes throws.
 func checkBrokenRules(l *look) {
 	l.rules(func(z Znode) {
 		if fault := ruleFault(z.Data); fault != "" {
-			l.found(z.Path, fault, "Remove the rule with zookeeper-shell.sh and add what was meant again with kafka-acls.sh.")
+			l.found(z.Path, fault, "Remove the ACL with zookeeper-shell.sh, and add it again with kafka-acls.sh.")
 		}
 	})
 }
@@ -54,7 +54,7 @@ func ruleFault(data []byte) string {
 	}
 	var list []map[string]any
 	if json.Unmarshal(fields["acls"], &list) != nil || list == nil {
-		return `it has no list "acls"`
+		return `it has no "acls" list`
 	}
 	for _, rule := range list {
 		text := func(key string) string { s, _ := rule[key].(string); return s }
@@ -69,19 +69,19 @@ func ruleFault(data []byte) string {
 		case !slices.Contains(aclOperations(), text("operation")):
 			return fmt.Sprintf("operation %q is unknown", text("operation"))
 		case text("host") == "":
-			return "a rule has no host"
+			return "an ACL has no host"
 		}
 	}
 	return ""
 }
 
-var ignoredRules = row{Row{Code: "MIG262", Severity: Warn, Copy: true, Title: "An ACL is in a place that Kafka passes over.",
-	Why:       "It is not enforced today and is not copied (Ignoring unknown ResourceType).",
+var ignoredRules = row{Row{Code: "MIG262", Severity: Warn, Copy: true, Title: "An ACL is stored under a path that Kafka ignores.",
+	Why:       "It is not enforced now and is not migrated (Ignoring unknown ResourceType).",
 	Reference: "Kafka 3.9 AclAuthorizer.loadAllAcls"}, checkIgnoredRules}
 
 // checkIgnoredRules are passed over by the copy, as the authorizer passes over them now.
 func checkIgnoredRules(l *look) {
-	const fix = "Nothing enforces it today. Add what was meant with kafka-acls.sh, and delete the znode."
+	const fix = "This ACL is not enforced. Add the intended ACL with kafka-acls.sh, and delete the znode."
 	t, ok := l.tree()
 	if !ok {
 		return
@@ -89,13 +89,13 @@ func checkIgnoredRules(l *look) {
 	for _, store := range aclStores() {
 		for _, kind := range t.Children(store) {
 			if !slices.Contains(aclTypes(), kind) {
-				l.found(store+"/"+kind, "a type of resource that Kafka does not know", fix)
+				l.found(store+"/"+kind, "unknown resource type", fix)
 			}
 		}
 	}
 	for _, pattern := range t.Children("/kafka-acl-extended") {
 		if pattern != "prefixed" {
-			l.found("/kafka-acl-extended/"+pattern, "a type of pattern that Kafka does not know", fix)
+			l.found("/kafka-acl-extended/"+pattern, "unknown pattern type", fix)
 		}
 	}
 	l.rules(func(z Znode) {
@@ -112,8 +112,8 @@ func (l *look) rulesCount() int {
 	return n
 }
 
-var rulesWithoutAuthorizer = row{Row{Code: "MIG263", Severity: Warn, Copy: true, Title: "ACLs are stored and no broker has an authorizer.",
-	Why:       "They are copied; who sets an authorizer later is surprised by them.",
+var rulesWithoutAuthorizer = row{Row{Code: "MIG263", Severity: Warn, Copy: true, Title: "ZooKeeper contains ACLs, but no broker has an authorizer.",
+	Why:       "The ACLs are migrated and take effect if an authorizer is enabled later.",
 	Reference: "KIP-801"}, checkRulesWithoutAuthorizer}
 
 // checkRulesWithoutAuthorizer are stored and enforced by nobody.
@@ -123,12 +123,12 @@ func checkRulesWithoutAuthorizer(l *look) {
 	if n == 0 || len(files) == 0 || slices.ContainsFunc(files, func(f propertiesFile) bool { return f.value("authorizer.class.name") != "" }) {
 		return
 	}
-	l.found("/kafka-acl", fmt.Sprintf("%d resources with rules, and no broker's file has authorizer.class.name", n),
-		"Decide: if the cluster should be protected, set the authorizer before the migration; if not, remove the rules with kafka-acls.sh.")
+	l.found("/kafka-acl", fmt.Sprintf("%d resources have ACLs, but no broker sets authorizer.class.name", n),
+		"If the cluster needs authorization, enable the authorizer before the migration. Otherwise, remove the ACLs with kafka-acls.sh.")
 }
 
-var authorizerWithoutStore = row{Row{Code: "MIG264", Severity: Warn, Copy: true, Title: "Brokers have AclAuthorizer and there is no /kafka-acl.",
-	Why:       "Only rules in this tree are copied: after the roll to KRaft there would be none.",
+var authorizerWithoutStore = row{Row{Code: "MIG264", Severity: Warn, Copy: true, Title: "The brokers use AclAuthorizer, but /kafka-acl does not exist.",
+	Why:       "Only ACLs under this chroot are migrated, so the cluster would have no ACLs in KRaft mode.",
 	Reference: "Kafka 3.9 AclAuthorizer"}, checkAuthorizerWithoutStore}
 
 // checkAuthorizerWithoutStore: the rules are somewhere else, from where nothing is copied.
@@ -138,7 +138,7 @@ func checkAuthorizerWithoutStore(l *look) {
 	}
 	for _, f := range l.brokerFiles() {
 		if class := f.value("authorizer.class.name"); strings.HasSuffix(class, ".AclAuthorizer") && f.value("authorizer.zookeeper.url") == "" {
-			l.found(f.at("authorizer.class.name"), class+", and there is no /kafka-acl", "The authorizer makes it at its start: find out where its rules are (another chroot?). Only what is here is copied.")
+			l.found(f.at("authorizer.class.name"), class+", but /kafka-acl does not exist", "The authorizer creates /kafka-acl at startup, so its ACLs may be under another chroot. Find them; only ACLs under this chroot are migrated.")
 		}
 	}
 }
@@ -150,18 +150,18 @@ func (l *look) tokens() int {
 	return n
 }
 
-var delegationTokens = row{Row{Code: "MIG265", Severity: Info, Copy: true, Title: "There are delegation tokens.",
-	Why:       "Controllers verify them with the brokers' key.",
+var delegationTokens = row{Row{Code: "MIG265", Severity: Info, Copy: true, Title: "The cluster has delegation tokens.",
+	Why:       "The controllers need the brokers' secret key to verify them.",
 	Reference: "KAFKA-15219"}, checkDelegationTokens}
 
 func checkDelegationTokens(l *look) {
 	if n := l.tokens(); n > 0 {
-		l.found("/delegation_token/tokens", fmt.Sprintf("%d tokens", n), "The copy carries them over. Controllers are given the brokers' delegation.token.secret.key.")
+		l.found("/delegation_token/tokens", fmt.Sprintf("%d tokens", n), "No action is needed. The tokens are migrated, and the controllers get the brokers' delegation.token.secret.key.")
 	}
 }
 
-var tokensWithoutKey = row{Row{Code: "MIG266", Severity: Block, Kind: gates.Safety, Copy: true, Title: "There are delegation tokens and a broker's file has no key for them.",
-	Why:       "The controllers are given the brokers' key; without it tokens can be neither verified nor renewed.",
+var tokensWithoutKey = row{Row{Code: "MIG266", Severity: Block, Kind: gates.Safety, Copy: true, Title: "The cluster has delegation tokens, but a broker has no delegation token key.",
+	Why:       "The controllers get the brokers' key. Without it, tokens cannot be verified or renewed.",
 	Reference: "KAFKA-15219"}, checkTokensWithoutKey}
 
 // checkTokensWithoutKey: nobody could verify or renew them on the controllers.
@@ -172,8 +172,8 @@ func checkTokensWithoutKey(l *look) {
 	}
 	for _, f := range l.brokerFiles() {
 		if f.value("delegation.token.secret.key") == "" && f.value("delegation.token.master.key") == "" {
-			l.found(f.at("delegation.token.secret.key"), fmt.Sprintf("no delegation.token.secret.key, and there are %d tokens", n),
-				"Give every broker the one key, or let the tokens expire and remove them.")
+			l.found(f.at("delegation.token.secret.key"), fmt.Sprintf("delegation.token.secret.key is not set, but there are %d tokens", n),
+				"Set the same key on every broker, or let the tokens expire and remove them.")
 		}
 	}
 }

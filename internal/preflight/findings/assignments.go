@@ -10,10 +10,10 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-const deleteOrRepair = "Delete the topic with Kafka's own tool, or repair the znode from a backup; then run preflight again."
+const deleteOrRepair = "Delete the topic with kafka-topics.sh, or restore the znode from a backup. Then run preflight again."
 
-var brokenTopics = row{Row{Code: "MIG211", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic's znode cannot be understood.",
-	Why:       "The copy is aborted at it and the active controller halts, or the topic is lost.",
+var brokenTopics = row{Row{Code: "MIG211", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic znode cannot be parsed.",
+	Why:       "The metadata migration aborts and the active controller exits, or the topic is lost.",
 	Reference: "Kafka 3.9 TopicZNode"}, checkBrokenTopics}
 
 // checkBrokenTopics: Kafka reads such a znode as a topic without partitions or
@@ -26,13 +26,13 @@ func checkBrokenTopics(l *look) {
 	}
 }
 
-var topicsWithoutID = row{Row{Code: "MIG212", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic has no topic id.",
-	Why:       "The copy is aborted with NoSuchElementException: None.get and the active controller halts; the next one does the same.",
+var topicsWithoutID = row{Row{Code: "MIG212", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic has no topic ID.",
+	Why:       "The metadata migration aborts with NoSuchElementException: None.get, and each active controller exits in turn.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient, KIP-516"}, checkTopicsWithoutID}
 
 // checkTopicsWithoutID: the copy takes the id without looking whether there is one.
 func checkTopicsWithoutID(l *look) {
-	const fix = "A ZooKeeper controller at inter.broker.protocol.version 2.8 or newer gives every topic an id when it is elected: let the controller role move once (restart the broker that holds it) and run preflight again."
+	const fix = "With inter.broker.protocol.version 2.8 or newer, a newly elected ZooKeeper-mode controller assigns the missing IDs. Restart the broker that is the controller, then run preflight again."
 	for _, t := range l.topics() {
 		raw, err := base64.RawURLEncoding.DecodeString(t.id)
 		switch {
@@ -40,15 +40,15 @@ func checkTopicsWithoutID(l *look) {
 		case !t.hasID || t.id == "":
 			l.found(t.path, "no topic_id", fix)
 		case err != nil || len(raw) != 16:
-			l.found(t.path, "topic_id "+t.id+" is no id", deleteOrRepair)
+			l.found(t.path, "topic_id "+t.id+" is not a valid ID", deleteOrRepair)
 		case string(raw) == string(make([]byte, 16)):
-			l.found(t.path, "topic_id is the reserved one of all zeros", deleteOrRepair)
+			l.found(t.path, "topic_id is the reserved all-zero ID", deleteOrRepair)
 		}
 	}
 }
 
-var sharedTopicIDs = row{Row{Code: "MIG213", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Two topics have the same topic id.",
-	Why:       "In KRaft the id is the topic: one of them takes the other's place.",
+var sharedTopicIDs = row{Row{Code: "MIG213", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Two topics have the same topic ID.",
+	Why:       "KRaft identifies topics by ID, so one topic replaces the other.",
 	Reference: "KIP-516"}, checkSharedTopicIDs}
 
 func checkSharedTopicIDs(l *look) {
@@ -60,13 +60,13 @@ func checkSharedTopicIDs(l *look) {
 	}
 	for _, id := range sortedKeys(byID) {
 		if names := byID[id]; len(names) > 1 {
-			l.found("topic_id "+id, "topics "+some(names), "One of the znodes was copied by hand. Compare with partition.metadata in the brokers' log directories, and delete the topic that has no data under this id.")
+			l.found("topic_id "+id, "topics "+some(names), "One of the znodes was probably copied manually. Compare the ID with partition.metadata in the brokers' log directories, and delete the topic that has no data under this ID.")
 		}
 	}
 }
 
-var brokenAssignments = row{Row{Code: "MIG214", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic's assignment has gaps, empty or doubled replicas.",
-	Why:       "The copy is aborted, or partitions come out that nobody can serve.",
+var brokenAssignments = row{Row{Code: "MIG214", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A replica assignment has missing partitions, or empty or duplicate replicas.",
+	Why:       "The metadata migration aborts, or it creates partitions that no broker can serve.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkBrokenAssignments}
 
 // checkBrokenAssignments: partitions that nobody could serve after the copy.
@@ -76,10 +76,10 @@ func checkBrokenAssignments(l *look) {
 			continue
 		}
 		if len(t.partitions) == 0 && len(t.oddKeys) == 0 {
-			l.found(t.path, "no partition at all", deleteOrRepair)
+			l.found(t.path, "the topic has no partitions", deleteOrRepair)
 		}
 		if len(t.oddKeys) > 0 {
-			l.found(t.path, "partition keys that are no numbers: "+some(t.oddKeys), deleteOrRepair)
+			l.found(t.path, "partition keys that are not numbers: "+some(t.oddKeys), deleteOrRepair)
 		}
 		gap := false
 		for i, p := range t.partitions {
@@ -90,7 +90,7 @@ func checkBrokenAssignments(l *look) {
 			case len(p.replicas) == 0:
 				l.found(t.path, fmt.Sprintf("partition %d has no replicas", p.number), deleteOrRepair)
 			case duplicate(p.replicas) || slices.Min(p.replicas) < 0:
-				l.found(t.path, fmt.Sprintf("partition %d has the replicas %v: a broker twice, or no broker's id", p.number, p.replicas), deleteOrRepair)
+				l.found(t.path, fmt.Sprintf("partition %d has the replicas %v, which include a duplicate or an invalid broker ID", p.number, p.replicas), deleteOrRepair)
 			}
 		}
 	}
@@ -107,21 +107,21 @@ func duplicate(ids []int32) bool {
 
 var legalTopic = regexp.MustCompile(`^[a-zA-Z0-9._-]{1,249}$`)
 
-var illegalNames = row{Row{Code: "MIG218", Severity: Warn, Copy: true, Title: "A topic has a name that Kafka does not allow.",
-	Why:       "It is copied, and no client can use or delete it by name.",
+var illegalNames = row{Row{Code: "MIG218", Severity: Warn, Copy: true, Title: "A topic has an invalid name.",
+	Why:       "The topic is migrated, but clients cannot use or delete it by name.",
 	Reference: "Kafka 3.9 Topic.validate"}, checkIllegalNames}
 
 // checkIllegalNames: Kafka's Topic.validate; no client can use such a topic.
 func checkIllegalNames(l *look) {
 	for _, t := range l.topics() {
 		if !legalTopic.MatchString(t.name) {
-			l.found(t.path, "a name that Kafka's clients refuse", "Something else than Kafka made it. Delete it if nobody needs it.")
+			l.found(t.path, "Kafka clients reject this name", "The topic was not created by Kafka. Delete it if it is not needed.")
 		}
 	}
 }
 
 var collidingNames = row{Row{Code: "MIG219", Severity: Info, Copy: true, Title: "Topic names differ only in dots and underscores.",
-	Why:       "Their metrics are mixed, as before the migration.",
+	Why:       "Their metrics collide, as they did before the migration.",
 	Reference: "KAFKA-2337"}, checkCollidingNames}
 
 // checkCollidingNames: metrics spell a dot as an underscore.
@@ -133,19 +133,19 @@ func checkCollidingNames(l *look) {
 	}
 	for _, spelling := range sortedKeys(bySpelling) {
 		if names := bySpelling[spelling]; len(names) > 1 {
-			l.found("topics "+some(names), "they differ only in dots and underscores", "Nothing to do for the migration; a deleted one cannot be created again beside the other.")
+			l.found("topics "+some(names), "they differ only in dots and underscores", "No action is needed for the migration. If you delete one of them, you cannot create it again while the other exists.")
 		}
 	}
 }
 
-var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A partition's state is missing or cannot be understood.",
-	Why:       "Kafka then takes every replica for in sync at epoch 0: a stale replica may lead, and records are lost without a word.",
+var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A partition state znode is missing or cannot be parsed.",
+	Why:       "Kafka then treats every replica as in sync at epoch 0, so a stale replica can become the leader and records are silently lost.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkMissingStates}
 
 // checkMissingStates: where a state is missing Kafka makes one up, with every
 // replica in sync and epoch 0.
 func checkMissingStates(l *look) {
-	const fix = "Find out which replica has the data (the broker's log directory), and let the ZooKeeper controller write the state: restart the broker that holds /controller, or reassign the partition. Never migrate it so."
+	const fix = "Check the brokers' log directories to find the replica that has the data. Then make the ZooKeeper-mode controller write the state: restart the broker that holds /controller, or reassign the partition. Do not migrate until this is fixed."
 	for _, t := range l.topics() {
 		byFault := map[string][]partition{}
 		for _, p := range t.partitions {
@@ -157,7 +157,7 @@ func checkMissingStates(l *look) {
 				continue
 			}
 			if strangers := slices.DeleteFunc(slices.Clone(p.state.isr), func(id int32) bool { return slices.Contains(p.replicas, id) || slices.Contains(p.adding, id) }); len(strangers) > 0 {
-				l.found(t.path, fmt.Sprintf("partition %d: isr %v has brokers that are no replicas (%v)", p.number, p.state.isr, p.replicas), fix)
+				l.found(t.path, fmt.Sprintf("partition %d: ISR %v contains brokers that are not replicas (%v)", p.number, p.state.isr, p.replicas), fix)
 			}
 		}
 		for _, fault := range sortedKeys(byFault) {
@@ -166,9 +166,9 @@ func checkMissingStates(l *look) {
 	}
 }
 
-var offlinePartitions = row{Row{Code: "MIG216", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoOffline, Title: "A partition has no leader.",
-	Why:       "It is as unavailable after the migration, and each restart makes it harder to tell who has its data.",
-	Reference: "Kafka 3.9 manual, preparing for migration"}, checkOfflinePartitions}
+var offlinePartitions = row{Row{Code: "MIG216", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoOffline, Title: "A partition is offline.",
+	Why:       "It stays offline after the migration, and each restart makes it harder to find the replica that has its data.",
+	Reference: "Kafka 3.9 documentation, preparing for migration"}, checkOfflinePartitions}
 
 // checkOfflinePartitions have no leader, as ZooKeeper has it, though a broker that
 // could lead is alive; that none is has a code of its own (ghosts).
@@ -176,12 +176,12 @@ func checkOfflinePartitions(l *look) {
 	live, ok := l.liveIDs()
 	l.perTopic(func(p partition) bool {
 		return ok && p.state != nil && p.state.leader < 0 && slices.ContainsFunc(p.replicas, func(id int32) bool { return live[id] })
-	}, "no leader", "Bring back the broker that holds the last in-sync replica. Only a person can decide for an unclean election.")
+	}, "no leader", "Bring back the broker that holds the last in-sync replica. migrator never triggers an unclean leader election; that is your decision.")
 }
 
-var shortISR = row{Row{Code: "MIG217", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.ISRFull, Title: "A partition has fewer replicas in sync than assigned.",
-	Why:       "No broker that hosts it can be restarted safely, and the roll waits there.",
-	Reference: "Kafka 3.9 manual, preparing for migration"}, checkShortISR}
+var shortISR = row{Row{Code: "MIG217", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.ISRFull, Title: "A partition is under-replicated.",
+	Why:       "Its brokers cannot be restarted safely, so the rolling restart waits.",
+	Reference: "Kafka 3.9 documentation, preparing for migration"}, checkShortISR}
 
 // checkShortISR are partitions with a leader and a living replica that is not in sync.
 func checkShortISR(l *look) {
@@ -189,8 +189,8 @@ func checkShortISR(l *look) {
 	l.perTopic(func(p partition) bool {
 		return ok && p.state != nil && p.state.leader >= 0 && !duplicate(p.replicas) &&
 			slices.ContainsFunc(p.replicas, func(id int32) bool { return live[id] && !slices.Contains(p.state.isr, id) })
-	}, "a living replica is not in sync",
-		"Find out why the missing replica does not follow (a full or offline disk, a slow network), and wait until the ISR is whole.")
+	}, "a live replica is out of the ISR",
+		"Find out why the replica is not catching up (for example, a full or offline disk or a slow network), and wait until the ISR is complete.")
 }
 
 // perTopic notes one place for each topic with such partitions.
@@ -208,9 +208,9 @@ func (l *look) perTopic(is func(partition) bool, what, fix string) {
 	}
 }
 
-var unavailableInRoll = row{Row{Code: "MIG283", Severity: Warn, Title: "Partitions cannot stay available while a broker restarts.",
-	Why:       "With one replica, or as many in sync as there are, they refuse writes during their broker's restart, twice in a migration.",
-	Reference: "Kafka 3.9 manual, min.insync.replicas"}, checkUnavailableInRoll}
+var unavailableInRoll = row{Row{Code: "MIG283", Severity: Warn, Title: "Some partitions become unavailable while a broker restarts.",
+	Why:       "A partition with one replica, or with min.insync.replicas equal to its replication factor, rejects writes while one of its brokers restarts. Each broker restarts twice during a migration.",
+	Reference: "Kafka 3.9 documentation, min.insync.replicas"}, checkUnavailableInRoll}
 
 // checkUnavailableInRoll are topics that no order of restarts can spare.
 func checkUnavailableInRoll(l *look) {
@@ -226,12 +226,12 @@ func checkUnavailableInRoll(l *look) {
 				tight = append(tight, p)
 			}
 		}
-		const fix = "Add replicas, or lower min.insync.replicas, or tell those who write to it. The plan lists the partitions again."
+		const fix = "Add replicas, lower min.insync.replicas, or notify the topic's producers. The plan lists these partitions again."
 		if len(one) > 0 {
 			l.found("topic "+t.name, "partitions "+partitionsOf(one)+" have one replica", fix)
 		}
 		if len(tight) > 0 {
-			l.found("topic "+t.name, fmt.Sprintf("partitions %s: min.insync.replicas is %d, as many as there are replicas", partitionsOf(tight), want), fix)
+			l.found("topic "+t.name, fmt.Sprintf("partitions %s: min.insync.replicas is %d, which equals the replication factor", partitionsOf(tight), want), fix)
 		}
 	}
 }

@@ -19,30 +19,30 @@ const (
 
 const authorizerKey = "authorizer.class.name"
 
-var authorizersThatCannot = row{Row{Code: "MIG321", Severity: Block, Kind: gates.Safety, Title: "An authorizer does not fit the mode a broker runs in.",
-	Why: "The broker does not start, or denies or allows what it should not.", Reference: "KIP-801"}, checkAuthorizersThatCannot}
+var authorizersThatCannot = row{Row{Code: "MIG321", Severity: Block, Kind: gates.Safety, Title: "The authorizer does not support the broker's mode.",
+	Why: "The broker does not start, or it makes wrong authorization decisions.", Reference: "KIP-801"}, checkAuthorizersThatCannot}
 
 // checkAuthorizersThatCannot: each of the stock classes belongs to one mode.
 func checkAuthorizersThatCannot(l *look) {
 	for _, f := range l.zooKeeperBrokers() {
 		switch f.value(authorizerKey) {
 		case standardAuthorizer:
-			l.found(f.at(authorizerKey), standardAuthorizer+" on a broker in ZooKeeper mode, where it never sees an ACL", "Use "+aclAuthorizer+" until the broker is in KRaft mode; migrator swaps it then. Leaving the authorizer out opens the cluster to everyone.")
+			l.found(f.at(authorizerKey), standardAuthorizer+" is set on a ZooKeeper-mode broker, where it receives no ACLs", "Use "+aclAuthorizer+" until the broker is in KRaft mode; migrator then replaces it. Do not remove the authorizer, because that allows all access.")
 		case simpleAuthorizer:
-			l.found(f.at(authorizerKey), simpleAuthorizer+", which Kafka 3 does not have any more", "Use "+aclAuthorizer+", which reads the same ACLs.")
+			l.found(f.at(authorizerKey), simpleAuthorizer+", which was removed in Kafka 3.0", "Use "+aclAuthorizer+", which reads the same ACLs.")
 		}
 	}
 }
 
-var foreignAuthorizers = row{Row{Code: "MIG322", Severity: Warn, Title: "An authorizer is not Kafka's own.",
-	Why: "It must support KRaft itself; the migration copies the ACLs of AclAuthorizer and of nobody else.", Reference: "KIP-801"}, checkForeignAuthorizers}
+var foreignAuthorizers = row{Row{Code: "MIG322", Severity: Warn, Title: "The brokers use a third-party authorizer.",
+	Why: "It must support KRaft. The migration copies only the ACLs of AclAuthorizer.", Reference: "KIP-801"}, checkForeignAuthorizers}
 
 // checkForeignAuthorizers: only the stock authorizer's ACLs are copied.
 func checkForeignAuthorizers(l *look) {
 	for _, f := range l.brokerFiles() {
 		class := f.value(authorizerKey)
 		if class != "" && !slices.Contains([]string{aclAuthorizer, simpleAuthorizer, standardAuthorizer}, class) && !strings.Contains(class, "${") {
-			l.found(f.at(authorizerKey), class+f.zooKeeperRules(), "Find out from its maker whether it works in KRaft mode and where its rules lie; its jar and settings must be on the controllers too. Then waive this with what you found out.")
+			l.found(f.at(authorizerKey), class+f.zooKeeperRules(), "Ask its vendor whether it supports KRaft mode and where it stores its ACLs. Install its JAR and configs on the controllers too. Then waive this finding with the answer as the reason.")
 		}
 	}
 }
@@ -52,17 +52,17 @@ func checkForeignAuthorizers(l *look) {
 func (f propertiesFile) zooKeeperRules() string {
 	for _, key := range f.doc.Keys() {
 		if strings.HasSuffix(key, "access.rule.providers") && strings.Contains(f.value(key), "ZK_ACL") {
-			return ", whose " + key + " has ZK_ACL: KRaft nodes need KRAFT_ACL there"
+			return ", whose " + key + " includes ZK_ACL, but KRaft nodes need KRAFT_ACL"
 		}
 	}
 	return ""
 }
 
-var authorizersDisagree = row{Row{Code: "MIG323", Severity: Block, Kind: gates.Safety, Title: "Brokers disagree on the authorizer.",
-	Why: "The controllers take over one of them and then decide for all.", Reference: "KIP-801"}, checkAuthorizersDisagree}
+var authorizersDisagree = row{Row{Code: "MIG323", Severity: Block, Kind: gates.Safety, Title: "The brokers use different authorizers.",
+	Why: "The controllers get one of them and apply it to the whole cluster.", Reference: "KIP-801"}, checkAuthorizersDisagree}
 
 func checkAuthorizersDisagree(l *look) {
-	l.disagree(authorizerKey, "", "Give all brokers the same authorizer: the controllers take over one of them.")
+	l.disagree(authorizerKey, "", "Configure the same authorizer on all brokers, because the controllers get only one.")
 }
 
 // disagree notes brokers whose value of a key differs from the first broker's.
@@ -79,7 +79,7 @@ func (l *look) disagree(key, alias, fix string) {
 		if value(f) == value(files[0]) {
 			continue
 		}
-		l.found(f.at(key), fmt.Sprintf("%s is %s, and %s on %s", key, shown(key, value(f)), shown(key, value(files[0])), files[0].node.Name()), fix)
+		l.found(f.at(key), fmt.Sprintf("%s is %s here, but %s on %s", key, shown(key, value(f)), shown(key, value(files[0])), files[0].node.Name()), fix)
 	}
 }
 
@@ -90,18 +90,18 @@ func shown(key, value string) string {
 	return configgen.Redact(key, value)
 }
 
-var aclsElsewhere = row{Row{Code: "MIG324", Severity: Block, Kind: gates.Safety, Start: true, Title: "ACLs are kept in another ZooKeeper than the metadata.",
-	Why: "The copy does not see them: after it everything is denied, or everything is allowed.", Reference: "Kafka 3.9 AclAuthorizer, authorizer.zookeeper.url"}, checkAclsElsewhere}
+var aclsElsewhere = row{Row{Code: "MIG324", Severity: Block, Kind: gates.Safety, Start: true, Title: "ACLs are stored in a different ZooKeeper than the metadata.",
+	Why: "These ACLs are not migrated, so afterward all requests are denied or all are allowed.", Reference: "Kafka 3.9 AclAuthorizer, authorizer.zookeeper.url"}, checkAclsElsewhere}
 
 // checkAclsElsewhere: the copy takes ACLs from the controllers' zookeeper.connect only.
 func checkAclsElsewhere(l *look) {
 	for _, f := range l.zooKeeperBrokers() {
 		url := f.value("authorizer.zookeeper.url")
 		if f.value(authorizerKey) == aclAuthorizer && url != "" && compareConnect(url, l.s.Migration.ZooKeeper.Connect) == otherTree {
-			l.found(f.at("authorizer.zookeeper.url"), url, "Move the ACLs into the tree of zookeeper.connect first: list them with kafka-acls.sh, change the key on all brokers, add them again.")
+			l.found(f.at("authorizer.zookeeper.url"), url, "First move the ACLs to the ZooKeeper in zookeeper.connect: list them with kafka-acls.sh, change this config on all brokers, and add them again.")
 		}
 		if servers, _ := splitConnect(url); f.value(authorizerKey) == aclAuthorizer && len(servers) > 0 && !l.knowsAServer(servers) {
-			l.found(f.at("authorizer.zookeeper.url"), url, "If these are names of the same ensemble, write them as in zookeeper.connect; else move the ACLs there first.")
+			l.found(f.at("authorizer.zookeeper.url"), url, "If both values refer to the same ensemble, write this one exactly like zookeeper.connect. Otherwise, move the ACLs there first.")
 		}
 	}
 }
@@ -111,8 +111,8 @@ func (l *look) knowsAServer(servers []string) bool {
 	return slices.ContainsFunc(servers, func(s string) bool { return slices.Contains(ours, s) })
 }
 
-var noSuperUsers = row{Row{Code: "MIG325", Severity: Block, Kind: gates.Safety, Title: "Nodes are no super users although there is an authorizer.",
-	Why: "Registrations, votes and fetches of controllers and brokers are denied before ACLs can be read: the quorum does not form.", Reference: "KIP-801"}, checkNoSuperUsers}
+var noSuperUsers = row{Row{Code: "MIG325", Severity: Block, Kind: gates.Safety, Title: "An authorizer is enabled, but the nodes are not super users.",
+	Why: "Registration, vote and fetch requests are denied before the ACLs can be loaded, so the quorum does not form.", Reference: "KIP-801"}, checkNoSuperUsers}
 
 // checkNoSuperUsers: StandardAuthorizer cannot look ACLs up before the log is
 // readable, so whoever helps to make it readable must be a super user.
@@ -160,8 +160,8 @@ func (l *look) callersMustBeSuper() {
 				}
 				jaas, _ := s.Text() // without it there is no plan, which says why
 				if user := userOf(jaas); user != "" && !slices.Contains(principals(users), "User:"+user) {
-					l.found(controller.Name()+" settings in migrations.yaml", n.Name()+" logs in to the controllers as User:"+user+", which is not in super.users",
-						"Add it to super.users of every controller, and of every broker.")
+					l.found(controller.Name()+" settings in migrations.yaml", n.Name()+" authenticates to the controllers as User:"+user+", which is not in super.users",
+						"Add it to super.users on every controller and every broker.")
 				}
 			}
 		}
@@ -175,18 +175,18 @@ func (l *look) mustBeSuper(f propertiesFile, users, where string) {
 	list := principals(users)
 	const fix = "Add the principals of all brokers and all controllers to super.users on every node, separated by semicolons."
 	if len(list) == 0 {
-		l.found(where, "an authorizer and no super.users", fix)
+		l.found(where, "an authorizer is set, but super.users is not", fix)
 		return
 	}
 	_, protocol, _ := interBroker(f)
 	for _, listener := range []struct{ what, protocol string }{{"the controllers' listener", l.s.Migration.Quorum.Listener.Protocol}, {"the inter-broker listener", protocol}} {
 		if listener.protocol == "PLAINTEXT" && !slices.Contains(list, "User:ANONYMOUS") {
-			l.found(where, listener.what+" is PLAINTEXT, so nodes are User:ANONYMOUS there, which is no super user", "Give the listener SASL or TLS and make those names super users, or add User:ANONYMOUS knowingly: it makes everybody on a PLAINTEXT listener a super user.")
+			l.found(where, listener.what+" is PLAINTEXT, so nodes connect as User:ANONYMOUS, which is not a super user", "Enable SASL or TLS on the listener and make the nodes' principals super users. You can add User:ANONYMOUS instead, but that makes every client of a PLAINTEXT listener a super user.")
 		}
 	}
 	user := f.loginName()
 	if user != "" && !slices.Contains(list, "User:"+user) {
-		l.found(where, "brokers log in as User:"+user+", which is no super user", fix)
+		l.found(where, "the brokers authenticate as User:"+user+", which is not a super user", fix)
 	}
 }
 
@@ -222,8 +222,8 @@ func jaasValue(jaas, name string) string {
 	return value
 }
 
-var oddSuperUsers = row{Row{Code: "MIG326", Severity: Warn, Title: "super.users is not read the way it is written.",
-	Why: "A name that Kafka builds otherwise is no super user.", Reference: "KIP-801"}, checkOddSuperUsers}
+var oddSuperUsers = row{Row{Code: "MIG326", Severity: Warn, Title: "super.users has a formatting error.",
+	Why: "An entry that does not exactly match Kafka's principal name has no effect.", Reference: "KIP-801"}, checkOddSuperUsers}
 
 // checkOddSuperUsers: the list is separated by semicolons and compared letter by letter.
 func checkOddSuperUsers(l *look) {
@@ -240,13 +240,13 @@ func checkOddSuperUsers(l *look) {
 func (l *look) oddUsers(where, users string) {
 	switch {
 	case strings.Contains(users, ",User:"), strings.Contains(users, ", User:"):
-		l.found(where, "commas between users, which make one long name of them", "Separate users by semicolons.")
+		l.found(where, "users are separated by commas, so Kafka reads them as one name", "Separate users with semicolons.")
 	case strings.Contains(users, "user:"):
-		l.found(where, "user: in lower case, which is another type of principal", "Write User:.")
+		l.found(where, "user: is in lowercase, which Kafka treats as a different principal type", "Write the prefix as User: with a capital U.")
 	}
 	for _, p := range principals(users) {
 		if strings.HasPrefix(p, "User:CN=") && strings.Contains(p, ", ") {
-			l.found(where, p+" has blanks after its commas", "Write the name as Kafka builds it, without blanks: User:CN=b1,OU=X,O=Y. The authorizer's log shows it.")
+			l.found(where, p+" has spaces after its commas", "Write the name without spaces, as Kafka does: User:CN=b1,OU=X,O=Y. The authorizer log shows the exact name.")
 		}
 	}
 }

@@ -30,8 +30,8 @@ func BoundTo(s Survey, n config.Node) string {
 	return ""
 }
 
-var boundToLoopback = row{Row{Code: "MIG347", Severity: Warn, Start: true, Title: "A controller would listen on loopback alone.",
-	Why: "The other controllers do not reach it, and the quorum does not form.", Reference: "Kafka 3.9 manual, listeners"}, checkBoundToLoopback}
+var boundToLoopback = row{Row{Code: "MIG347", Severity: Warn, Start: true, Title: "A controller would listen only on a loopback address.",
+	Why: "The other controllers cannot reach it, so the quorum does not form.", Reference: "Kafka 3.9 documentation, listeners"}, checkBoundToLoopback}
 
 // checkBoundToLoopback: Debian and Ubuntu write 127.0.1.1 and the machine's own name
 // into /etc/hosts. Others resolve that name rightly, and reach nobody.
@@ -44,10 +44,10 @@ func checkBoundToLoopback(l *look) {
 		if name == "" || l.unreachable(n) {
 			continue
 		}
-		address, ok := need(l, "where "+name+" leads on the machine of "+n.Name(), l.s.Machines[n.ID].Leads, "Run getent ahosts "+name+" there: a loopback address must not come first.")
+		address, ok := need(l, "the address that "+name+" resolves to on the host of "+n.Name(), l.s.Machines[n.ID].Leads, "Run getent ahosts "+name+" on that host. The first address must not be a loopback address.")
 		if ok && configgen.Loopback(address) {
-			l.found(n.Name()+" "+n.Properties, "it listens on "+name+" alone, which leads to "+address+" on its own machine",
-				"Say listeners: "+l.s.Migration.Quorum.Listener.Name+"://:PORT in this node's settings in migrations.yaml, or take the line out of its file: the plan writes one. Or correct /etc/hosts there.")
+			l.found(n.Name()+" "+n.Properties, "it listens only on "+name+", which resolves to "+address+" on its own host",
+				"Set listeners: "+l.s.Migration.Quorum.Listener.Name+"://:PORT in this node's `settings` in migrations.yaml, or remove the line from its properties file so that the plan generates it. Alternatively, correct /etc/hosts on that host.")
 		}
 	}
 }

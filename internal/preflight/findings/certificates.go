@@ -38,8 +38,8 @@ func (h Handshake) at(n config.Node) string {
 	return fmt.Sprintf("%s listener %s at %s", n.Name(), h.Name, h.Address)
 }
 
-var endedCertificates = row{Row{Code: "MIG381", Severity: Block, Kind: gates.Availability, Title: "A node's certificate is not valid now.",
-	Why: "Nobody who checks it connects any more: after its next restart the node stays alone.", Reference: "RFC 5280, validity"}, checkEndedCertificates}
+var endedCertificates = row{Row{Code: "MIG381", Severity: Block, Kind: gates.Availability, Title: "A node's certificate has expired or is not valid yet.",
+	Why: "Peers that verify the certificate cannot connect, so the node is isolated after its next restart.", Reference: "RFC 5280, validity"}, checkEndedCertificates}
 
 // checkEndedCertificates judges by the time of the look.
 func checkEndedCertificates(l *look) {
@@ -47,28 +47,28 @@ func checkEndedCertificates(l *look) {
 		switch now := h.Shown.Begun(); {
 		case c.Failure != "":
 		case now.After(c.Until):
-			l.found(where, fmt.Sprintf("the certificate of %s ended on %s", c.Subject, day(c.Until)), "Renew it on that node; brokers take up a new key store without a restart when the listener's setting is altered.")
+			l.found(where, fmt.Sprintf("the certificate of %s expired on %s", c.Subject, day(c.Until)), "Renew the certificate on that node. A broker reloads its keystore without a restart when you alter the listener's config.")
 		case now.Before(c.From):
-			l.found(where, fmt.Sprintf("the certificate of %s begins on %s", c.Subject, day(c.From)), "Correct the clock, or make a certificate that is valid now.")
+			l.found(where, fmt.Sprintf("the certificate of %s is not valid before %s", c.Subject, day(c.From)), "Correct the clock, or issue a certificate that is valid now.")
 		}
 	})
 }
 
-var endingCertificates = row{Row{Code: "MIG382", Severity: Warn, Title: "A node's certificate ends soon.",
-	Why: "A migration with its soak takes days, and a way back some more: nodes that restart then are refused.", Reference: "RFC 5280, validity"}, checkEndingCertificates}
+var endingCertificates = row{Row{Code: "MIG382", Severity: Warn, Title: "A node's certificate expires soon.",
+	Why: "A migration with its soak takes days, and a revert takes longer. A node that restarts after the expiry cannot connect.", Reference: "RFC 5280, validity"}, checkEndingCertificates}
 
 func checkEndingCertificates(l *look) {
 	l.shown(func(_ config.Node, where string, h Handshake, c Shown) {
 		if left := c.Until.Sub(h.Shown.Begun()); c.Failure == "" && left >= 0 && left < soonEnds {
-			l.found(where, fmt.Sprintf("the certificate of %s ends on %s", c.Subject, day(c.Until)), "Renew it before the migration begins, or waive this when the migration is over long before.")
+			l.found(where, fmt.Sprintf("the certificate of %s expires on %s", c.Subject, day(c.Until)), "Renew it before the migration, or waive this finding if the migration will finish well before that date.")
 		}
 	})
 }
 
 func day(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 UTC") }
 
-var failedHandshakes = row{Row{Code: "MIG383", Severity: Warn, Title: "A TLS listener does not let migrator in.",
-	Why: "What keeps migrator out may keep other nodes out; where migrator has to call, no step can be proven.", Reference: "Kafka 3.9 manual, encryption with SSL"}, checkFailedHandshakes}
+var failedHandshakes = row{Row{Code: "MIG383", Severity: Warn, Title: "The TLS handshake with a listener fails.",
+	Why: "Other nodes may fail in the same way, and migrator cannot verify steps through this listener.", Reference: "Kafka 3.9 documentation, encryption with SSL"}, checkFailedHandshakes}
 
 // checkFailedHandshakes: where migrator itself must get in it says too what it does
 // not trust.
@@ -81,15 +81,15 @@ func checkFailedHandshakes(l *look) {
 		}
 		switch {
 		case c.Failure != "":
-			l.found(where, c.Failure, "Look into the node's log for the same moment, and compare its listener's protocol, key store, ssl.enabled.protocols and ssl.cipher.suites with the other nodes'.")
+			l.found(where, c.Failure, "Check the node's server log at the same time. Compare its listener's protocol, keystore, ssl.enabled.protocols and ssl.cipher.suites with the other nodes.")
 		case ours && c.Distrust != "":
-			l.found(where, c.Subject+": "+c.Distrust, "Put the authority that signed it into what tls of kafka or quorum in migrations.yaml names.")
+			l.found(where, c.Subject+": "+c.Distrust, "Add the issuing CA to the CA file under kafka.tls or quorum.tls in migrations.yaml.")
 		}
 	})
 }
 
-var otherNames = row{Row{Code: "MIG384", Severity: Block, Kind: gates.Availability, Title: "A certificate is not for the name that other nodes call.",
-	Why: "They refuse it: brokers never reach the controllers, or controllers not the brokers.", Reference: "KIP-294, ssl.endpoint.identification.algorithm"}, checkOtherNames}
+var otherNames = row{Row{Code: "MIG384", Severity: Block, Kind: gates.Availability, Title: "A certificate does not match the hostname that other nodes connect to.",
+	Why: "Hostname verification fails, so brokers and controllers cannot connect to each other.", Reference: "KIP-294, ssl.endpoint.identification.algorithm"}, checkOtherNames}
 
 // checkOtherNames is one item for each listener, with the nodes that will call it.
 func checkOtherNames(l *look) {
@@ -112,8 +112,8 @@ func checkOtherNames(l *look) {
 	for _, where := range order {
 		list := callers[where]
 		shown, _ := list[0].Shown.Get()
-		l.found(where, fmt.Sprintf("its certificate is for %s, and %s%s will call %s", someOf(shown.Names), list[0].From.Name(), more(len(list)-1), hostOf(list[0].Address)),
-			"Make a certificate with that name (or address), or let the nodes call it by a name that it has; an empty ssl.endpoint.identification.algorithm on those that call compares no names, knowingly.")
+		l.found(where, fmt.Sprintf("its certificate is valid for %s, but %s%s will connect to %s", someOf(shown.Names), list[0].From.Name(), more(len(list)-1), hostOf(list[0].Address)),
+			"Issue a certificate for that hostname or address, or configure the nodes to use a name from the certificate. An empty ssl.endpoint.identification.algorithm on the connecting nodes disables hostname verification.")
 	}
 }
 
@@ -130,8 +130,8 @@ func someOf(names []string) string {
 
 func hostOf(address string) string { return address[:max(strings.LastIndexByte(address, ':'), 0)] }
 
-var untrustedCertificates = row{Row{Code: "MIG385", Severity: Block, Kind: gates.Availability, Title: "A node does not trust a certificate that it will be shown.",
-	Why: "One of both refuses the connection: brokers never reach the controllers, or controllers not the brokers.", Reference: "Kafka 3.9 manual, encryption with SSL"}, checkUntrustedCertificates}
+var untrustedCertificates = row{Row{Code: "MIG385", Severity: Block, Kind: gates.Availability, Title: "A node does not trust a peer's certificate.",
+	Why: "The TLS handshake fails, so brokers and controllers cannot connect to each other.", Reference: "Kafka 3.9 documentation, encryption with SSL"}, checkUntrustedCertificates}
 
 func checkUntrustedCertificates(l *look) {
 	l.shown(func(config.Node, string, Handshake, Shown) {}) // whoever was not seen cannot be compared
@@ -142,8 +142,8 @@ func checkUntrustedCertificates(l *look) {
 		}
 		who, whom := l.node(t.Who), l.node(t.Whom)
 		if ok && why != "" {
-			l.found(who.Name()+" "+t.Store, fmt.Sprintf("%s at %s shows a certificate that nobody in it has signed: %s", whom.Name(), t.Address, why),
-				"Add the authority that signed it to this trust store. A node reads the store at its start.")
+			l.found(who.Name()+" "+t.Store, fmt.Sprintf("%s at %s presents a certificate that is not signed by a CA in this truststore: %s", whom.Name(), t.Address, why),
+				"Add the issuing CA to this truststore. A node loads its truststore at startup.")
 		}
 	}
 }
@@ -156,8 +156,8 @@ func (l *look) node(id int32) config.Node {
 	return l.s.Migration.Nodes[i]
 }
 
-var untoldCertificates = row{Row{Code: "MIG386", Severity: Warn, Title: "Whom nodes show themselves as, or whom they trust, cannot be told.",
-	Why: "Whether they are super users and let one another in shows only when they are refused.", Reference: "KIP-801; Kafka 3.9 manual, encryption with SSL"}, checkUntoldCertificates}
+var untoldCertificates = row{Row{Code: "MIG386", Severity: Warn, Title: "A node's certificate or truststore cannot be checked.",
+	Why: "A missing super user or an untrusted certificate would show only when a connection is rejected.", Reference: "KIP-801; Kafka 3.9 documentation, encryption with SSL"}, checkUntoldCertificates}
 
 func checkUntoldCertificates(l *look) {
 	l.unseenListeners()
@@ -166,7 +166,7 @@ func checkUntoldCertificates(l *look) {
 	}
 	for _, t := range l.s.Trusts {
 		if !t.Doubt.Known() && !l.unreachable(l.node(t.Who)) {
-			l.unsure(l.node(t.Who).Name()+" "+t.Store+": "+t.Doubt.Cause(), "Let migrator read the trust store, and say its right password in the node's settings; or compare it with the certificates by hand.")
+			l.unsure(l.node(t.Who).Name()+" "+t.Store+": "+t.Doubt.Cause(), "Give migrator read access to the truststore, and set the correct password in the node's `settings`. Alternatively, compare the truststore with the certificates manually.")
 		}
 	}
 }
@@ -185,6 +185,6 @@ func (l *look) unseenListeners() {
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
 		list := unseen[cause]
 		l.unsure(fmt.Sprintf("the certificate of %s%s: %s", list[0], more(len(list)-1), cause),
-			"Let migrator's host reach the listener, or look at the certificate from a node, its end, names and authority: openssl s_client -connect HOST:PORT -showcerts.")
+			"Make the listener reachable from migrator's host, or check the certificate's expiry, names and issuer from a node: openssl s_client -connect HOST:PORT -showcerts.")
 	}
 }

@@ -87,32 +87,32 @@ func TestNodesAreSuperUsersByTheirCertificates(t *testing.T) {
 	judgeAll(t, []seen{
 		{"everybody is", certified("", nil), "MIG325", Clear, ""},
 		{"everybody is known", certified("", nil), "MIG386", Clear, ""},
-		{"a broker that is none (FR-068)", certified("", shows(2, certificate("CN=b7,O=Lab", nil))), "MIG325", Found, "broker 2 is User:CN=b7,O=Lab to the controllers, and super.users does not have it"},
-		{"a controller that is none (FR-068)", certified("", shows(3002, certificate("CN=c7,O=Lab", nil))), "MIG325", Found, "controller 3002 is User:CN=c7,O=Lab to the controllers"},
+		{"a broker that is none (FR-068)", certified("", shows(2, certificate("CN=b7,O=Lab", nil))), "MIG325", Found, "broker 2 connects to the controllers as User:CN=b7,O=Lab, and it is not in super.users"},
+		{"a controller that is none (FR-068)", certified("", shows(3002, certificate("CN=c7,O=Lab", nil))), "MIG325", Found, "controller 3002 connects to the controllers as User:CN=c7,O=Lab"},
 		{"as openssl prints it (FR-068)", certified("", instead("CN=b2,O=Lab", "CN=b2, O=Lab")), "MIG325", Found, "super.users has User:CN=b2, O=Lab (blanks)"},
-		{"commas (FR-068)", certified("", users(strings.ReplaceAll(everybody, ";", ","))), "MIG325", Found, "a comma where a semicolon must be"},
-		{"lower case (FR-068)", certified("", instead("User:CN=b2", "user:CN=b2")), "MIG325", Found, "super.users has user:CN=b2,O=Lab (upper and lower case)"},
-		{"the other way round (FR-068)", certified("", instead("CN=b2,O=Lab", "O=Lab,CN=b2")), "MIG325", Found, "super.users has User:O=Lab,CN=b2 (another order of its parts)"},
-		{"User: forgotten", certified("", instead("User:CN=b2", "CN=b2")), "MIG325", Found, "without User:"},
+		{"commas (FR-068)", certified("", users(strings.ReplaceAll(everybody, ";", ","))), "MIG325", Found, "a comma is used instead of a semicolon"},
+		{"lower case (FR-068)", certified("", instead("User:CN=b2", "user:CN=b2")), "MIG325", Found, "super.users has user:CN=b2,O=Lab (the case differs)"},
+		{"the other way round (FR-068)", certified("", instead("CN=b2,O=Lab", "O=Lab,CN=b2")), "MIG325", Found, "super.users has User:O=Lab,CN=b2 (its attributes are in a different order)"},
+		{"User: forgotten", certified("", instead("User:CN=b2", "CN=b2")), "MIG325", Found, "the prefix User: is missing"},
 		{"blanks are named beside it too", certified("", instead("CN=b2,O=Lab", "CN=b2, O=Lab")), "MIG326", Found, "controller 3001 settings"},
 		{"the controllers' own list is the one that counts", certified(without("CN=b2,O=Lab"), users(everybody)), "MIG325", Clear, ""},
 
 		{"names by rules", certified(short, nil), "MIG325", Clear, ""},
-		{"rules that make other names", certified("ssl.principal.mapping.rules=RULE:^CN=(.*?),.*$/$1/\n", nil), "MIG325", Found, "broker 1 is User:b1 to the controllers"},
+		{"rules that make other names", certified("ssl.principal.mapping.rules=RULE:^CN=(.*?),.*$/$1/\n", nil), "MIG325", Found, "broker 1 connects to the controllers as User:b1"},
 		{"rules of the controllers' listener", certified(short, func(s *Survey) {
 			*s = controllerSetting(*s, "listener.name.controller.ssl.principal.mapping.rules", "DEFAULT")
-		}), "MIG325", Found, "broker 1 is User:CN=b1,O=Lab to the controllers"},
-		{"no rule applies", certified("ssl.principal.mapping.rules=RULE:^OU=(.*)$/$1/\n", nil), "MIG325", Found, "its calls are refused"},
-		{"rules that cannot be tried", certified("ssl.principal.mapping.rules=RULE:^CN=(?!x)(.*)$/$1/\n", nil), "MIG386", Unknown, "cannot be tried here"},
+		}), "MIG325", Found, "broker 1 connects to the controllers as User:CN=b1,O=Lab"},
+		{"no rule applies", certified("ssl.principal.mapping.rules=RULE:^OU=(.*)$/$1/\n", nil), "MIG325", Found, "its connections are rejected"},
+		{"rules that cannot be tried", certified("ssl.principal.mapping.rules=RULE:^CN=(?!x)(.*)$/$1/\n", nil), "MIG386", Unknown, "migrator cannot evaluate"},
 		{"a class that makes names as it likes", certified("principal.builder.class=com.acme.Names\n", nil), "MIG386", Unknown, "principal.builder.class is com.acme.Names"},
 		{"which finds nothing", certified("principal.builder.class=com.acme.Names\n", shows(2, certificate("CN=b7,O=Lab", nil))), "MIG325", Skipped, ""},
 
-		{"another key store towards the controllers", certified("", own("listener.name.controller.ssl.keystore.location", "/other")), "MIG386", Unknown, "broker 1 calls listener CONTROLLER with another key store"},
+		{"another key store towards the controllers", certified("", own("listener.name.controller.ssl.keystore.location", "/other")), "MIG386", Unknown, "broker 1 uses a different keystore to connect to listener CONTROLLER than it uses"},
 		{"which finds nothing either", certified("", func(s *Survey) {
 			own("listener.name.controller.ssl.keystore.location", "/other")(s)
 			shows(2, certificate("CN=b7,O=Lab", nil))(s)
 		}), "MIG325", Skipped, ""},
-		{"no key store towards the controllers", certified("", own("listener.name.controller.ssl.keystore.location", "")), "MIG325", Found, "no key store for its calls to listener CONTROLLER"},
+		{"no key store towards the controllers", certified("", own("listener.name.controller.ssl.keystore.location", "")), "MIG325", Found, "it has no keystore for connections to listener CONTROLLER"},
 		{"controllers that do not run yet", certified("", quiet), "MIG386", Clear, ""},
 		{"a broker that is not reached", certified("", shows(2, refused)), "MIG386", Unknown, "the certificate of broker 2 listener SSL at b2:9092: connection refused"},
 		{"which leaves its name open", certified("", shows(2, refused)), "MIG325", Skipped, ""},
@@ -123,7 +123,7 @@ func TestNodesAreSuperUsersByTheirCertificates(t *testing.T) {
 		}), "MIG325", Clear, ""},
 		{"somebody else's authorizer", certified("authorizer.class.name=com.acme.Rules\n", shows(2, certificate("CN=b7,O=Lab", nil))), "MIG325", Clear, ""},
 
-		{"a controller that brokers know as nobody (FR-072)", certified(without("CN=c1,O=Lab"), users(everybody)), "MIG325", Found, "controller 3001 is User:CN=c1,O=Lab to the brokers, has no ClusterAction"},
+		{"a controller that brokers know as nobody (FR-072)", certified(without("CN=c1,O=Lab"), users(everybody)), "MIG325", Found, "controller 3001 connects to the brokers as User:CN=c1,O=Lab, no ACL grants it ClusterAction"},
 		{"it has the right by an ACL", certified(without("CN=c1,O=Lab"), func(s *Survey) { users(everybody)(s); allow("User:CN=c1,O=Lab")(s) }), "MIG325", Clear, ""},
 	})
 }
@@ -134,10 +134,10 @@ func TestCertificatesThatEnd(t *testing.T) {
 	}
 	judgeAll(t, []seen{
 		{"a year left", certified("", nil), "MIG381", Clear, ""},
-		{"over (FR-073)", certified("", until(-time.Minute)), "MIG381", Found, "broker 2 listener SSL at b2:9092 Seen:the certificate of CN=b2,O=Lab ended on 2026-05-01 11:59 UTC"},
+		{"over (FR-073)", certified("", until(-time.Minute)), "MIG381", Found, "broker 2 listener SSL at b2:9092 Seen:the certificate of CN=b2,O=Lab expired on 2026-05-01 11:59 UTC"},
 		{"over is no warning beside", certified("", until(-time.Minute)), "MIG382", Clear, ""},
-		{"not yet", certified("", shows(2, certificate("CN=b2,O=Lab", func(c *Shown) { c.From = looked().Add(time.Hour) }))), "MIG381", Found, "begins on 2026-05-01 13:00 UTC"},
-		{"thirteen days left", certified("", until(13*24*time.Hour)), "MIG382", Found, "ends on 2026-05-14"},
+		{"not yet", certified("", shows(2, certificate("CN=b2,O=Lab", func(c *Shown) { c.From = looked().Add(time.Hour) }))), "MIG381", Found, "is not valid before 2026-05-01 13:00 UTC"},
+		{"thirteen days left", certified("", until(13*24*time.Hour)), "MIG382", Found, "expires on 2026-05-14"},
 		{"fifteen days left", certified("", until(15*24*time.Hour)), "MIG382", Clear, ""},
 		{"a minute left does not block", certified("", until(time.Minute)), "MIG381", Clear, ""},
 	})
@@ -147,7 +147,7 @@ func TestWhatKeepsNodesFromOneAnother(t *testing.T) {
 	misnamed := func(id int32) func(*Survey) {
 		return shows(id, certificate("CN=x,O=Lab", func(c *Shown) { c.Fits, c.Names = false, []string{"x.lab", "10.0.0.9"} }))
 	}
-	fails := func(s *Survey) { shows(2, showing(Shown{Failure: "what listens there speaks no TLS"}))(s) }
+	fails := func(s *Survey) { shows(2, showing(Shown{Failure: "the listener does not use TLS"}))(s) }
 	doubt := func(f facts.Fact[string]) func(*Survey) {
 		return func(s *Survey) {
 			s.Trusts = []Trusting{{Who: 1, Store: "/trust.p12", Whom: 3001, Address: "c1:9093", Doubt: f}}
@@ -155,17 +155,17 @@ func TestWhatKeepsNodesFromOneAnother(t *testing.T) {
 	}
 	judgeAll(t, []seen{
 		{"all is well", certified("", nil), "MIG383", Clear, ""},
-		{"no handshake (FR-073)", certified("", fails), "MIG383", Found, "broker 2 listener SSL at b2:9092 Seen:what listens there speaks no TLS"},
-		{"migrator does not trust a controller", certified("", shows(3001, certificate("CN=c1,O=Lab", func(c *Shown) { c.Distrust = "signed by nobody whom /ca.pem holds" }))), "MIG383", Found, "nobody whom /ca.pem holds"},
-		{"migrator does not call there", certified("", shows(2, certificate("CN=b2,O=Lab", func(c *Shown) { c.Distrust = "signed by nobody whom /ca.pem holds" }))), "MIG383", Clear, ""},
+		{"no handshake (FR-073)", certified("", fails), "MIG383", Found, "broker 2 listener SSL at b2:9092 Seen:the listener does not use TLS"},
+		{"migrator does not trust a controller", certified("", shows(3001, certificate("CN=c1,O=Lab", func(c *Shown) { c.Distrust = "not signed by a CA in /ca.pem" }))), "MIG383", Found, "not signed by a CA in /ca.pem"},
+		{"migrator does not call there", certified("", shows(2, certificate("CN=b2,O=Lab", func(c *Shown) { c.Distrust = "not signed by a CA in /ca.pem" }))), "MIG383", Clear, ""},
 
-		{"a controller under another name (FR-073)", certified("", misnamed(3001)), "MIG384", Found, "its certificate is for x.lab, 10.0.0.9, and broker 1 and 4 more will call c1"},
-		{"a broker under another name", certified("", misnamed(2)), "MIG384", Found, "and controller 3001 and 2 more will call b2"},
+		{"a controller under another name (FR-073)", certified("", misnamed(3001)), "MIG384", Found, "its certificate is valid for x.lab, 10.0.0.9, but broker 1 and 4 more will connect to c1"},
+		{"a broker under another name", certified("", misnamed(2)), "MIG384", Found, "but controller 3001 and 2 more will connect to b2"},
 		{"names are not compared", certified("ssl.endpoint.identification.algorithm=\n", misnamed(2)), "MIG384", Clear, ""},
 		{"names are compared by controllers alone", certified("ssl.endpoint.identification.algorithm=\n", func(s *Survey) {
 			misnamed(3001)(s)
 			*s = controllerSetting(*s, "ssl.endpoint.identification.algorithm", "https")
-		}), "MIG384", Found, "controller 3002 and 1 more will call c1"},
+		}), "MIG384", Found, "controller 3002 and 1 more will connect to c1"},
 		{"a broker in KRaft mode is not called by controllers", func() Survey {
 			s := certified("", misnamed(2))
 			before, _ := s.Snapshot.Files[2].Get()
@@ -173,7 +173,7 @@ func TestWhatKeepsNodesFromOneAnother(t *testing.T) {
 		}(), "MIG384", Clear, ""},
 
 		{"trusted", certified("", doubt(known(""))), "MIG385", Clear, ""},
-		{"not trusted (FR-073)", certified("", doubt(known("its issuer is CN=other"))), "MIG385", Found, "broker 1 /trust.p12 Seen:controller 3001 at c1:9093 shows a certificate that nobody in it has signed: its issuer is CN=other"},
+		{"not trusted (FR-073)", certified("", doubt(known("its issuer is CN=other"))), "MIG385", Found, "broker 1 /trust.p12 Seen:controller 3001 at c1:9093 presents a certificate that is not signed by a CA in this truststore: its issuer is CN=other"},
 		{"a store that cannot be read does not block", certified("", doubt(facts.Unknown[string]("permission denied", "test", looked()))), "MIG385", Skipped, ""},
 		{"and is named", certified("", doubt(facts.Unknown[string]("permission denied", "test", looked()))), "MIG386", Unknown, "broker 1 /trust.p12: permission denied"},
 	})

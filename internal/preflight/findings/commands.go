@@ -54,8 +54,8 @@ type Unusable struct {
 // unworkable is the finding of a unit that is not there, which then starts at no boot either.
 const unworkable = "MIG387"
 
-var commandsThatFail = row{Row{Code: unworkable, Severity: Block, Kind: gates.Availability, Title: "A command of migrations.yaml cannot work on its node.",
-	Why: "Nobody tries a start before the node is stopped: it would stay down.", Reference: "migrations.yaml, commands"}, checkCommandsThatFail}
+var commandsThatFail = row{Row{Code: unworkable, Severity: Block, Kind: gates.Availability, Title: "A command in migrations.yaml cannot run on its node.",
+	Why: "The start command first runs after the node has been stopped, so the node would stay down.", Reference: "migrations.yaml, commands"}, checkCommandsThatFail}
 
 // commandFault is one cause, which often is that of many nodes.
 type commandFault struct{ seen, fix string }
@@ -105,28 +105,28 @@ func checkCommandsThatFail(l *look) {
 		l.found(strings.Join(names[f], ", "), seen, f.fix)
 	}
 	for _, cause := range slices.Sorted(maps.Keys(untried)) {
-		l.unsure("the programs of "+strings.Join(untried[cause], ", ")+": "+cause, "Let migrator run sh on the node, which looks for them.")
+		l.unsure("the programs of "+strings.Join(untried[cause], ", ")+": "+cause, "Allow migrator to run sh on the node, which it uses to find them.")
 	}
 }
 
 func (u Unusable) fault(keys string) commandFault {
 	switch u.Why {
 	case Denied:
-		return commandFault{fmt.Sprintf("%s: %s is there, and migrator may not run it", keys, u.Program), "Make it executable for the user that access names (chmod +x), or name another program."}
+		return commandFault{fmt.Sprintf("%s: %s exists, but migrator has no permission to run it", keys, u.Program), "Make it executable for the user in `access` (chmod +x), or specify a different program."}
 	case Forbidden:
-		return commandFault{fmt.Sprintf("%s: sudo does not let migrator run it without a password (%s)", keys, u.Program), "Allow exactly this command in sudoers, with NOPASSWD."}
+		return commandFault{fmt.Sprintf("%s: sudo requires a password for this command (%s)", keys, u.Program), "Allow exactly this command in sudoers, with NOPASSWD."}
 	case Reserved:
-		return commandFault{fmt.Sprintf("%s: systemd takes this from root alone, and migrator is not root there", keys), throughSudo}
+		return commandFault{fmt.Sprintf("%s: systemd accepts this command only from root, and migrator is not root on that host", keys), throughSudo}
 	case Nameless:
-		return commandFault{fmt.Sprintf("%s: there is no %s", keys, u.Program), "Correct the name in migrations.yaml. These show what there is: systemctl list-units --all '*kafka*', docker ps --all, docker compose config --services."}
+		return commandFault{fmt.Sprintf("%s: %s does not exist", keys, u.Program), "Correct the name in migrations.yaml. To list the existing names, run systemctl list-units --all '*kafka*', docker ps --all, or docker compose config --services."}
 	}
-	return commandFault{fmt.Sprintf("%s: there is no program %s", keys, u.Program), "Write the program's whole path, as `command -v` shows it on the node, or install it there."}
+	return commandFault{fmt.Sprintf("%s: the program %s was not found", keys, u.Program), "Specify the program's absolute path, as shown by `command -v` on the node, or install it there."}
 }
 
-const throughSudo = "Write become: [sudo, -n] into access, or sudo, -n before systemctl in these commands (running needs none), and allow it in sudoers with NOPASSWD."
+const throughSudo = "Add become: [sudo, -n] to `access`, or put sudo, -n before systemctl in these commands (`running` does not need it). Allow the commands in sudoers with NOPASSWD."
 
-var unverifiedPermissions = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may refuse to start or stop a node for migrator.",
-	Why: "The refusal would come in the middle of a step, with the node down.", Reference: "systemctl(1); polkit(8)"}, checkUnverifiedPermissions}
+var unverifiedPermissions = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may not allow migrator to start or stop a node.",
+	Why: "The command would fail in the middle of a step, possibly while the node is down.", Reference: "systemctl(1); polkit(8)"}, checkUnverifiedPermissions}
 
 // checkUnverifiedPermissions: only root may ask polkit about a single unit, so that a rule for
 // it is seen by nobody else.
@@ -139,7 +139,7 @@ func checkUnverifiedPermissions(l *look) {
 		}
 	}
 	if len(names) > 0 {
-		l.found(strings.Join(names, ", "), "migrator is not root there, and polkit does not let its user manage all units", throughSudo+" Where a rule of polkit allows these units, waive this finding.")
+		l.found(strings.Join(names, ", "), "migrator is not root on that host, and polkit does not allow its user to manage all units", throughSudo+" If a polkit rule allows these units, waive this finding.")
 	}
 }
 
@@ -164,13 +164,13 @@ func (l *look) nothingToStart(n config.Node) (f commandFault, unit string) {
 	cause := strings.ToLower(managed.Cause())
 	switch {
 	case known && seen.Unit != nil && seen.Unit.Load == "not-found" && n.Role == cluster.Controller:
-		return commandFault{"systemd has no such unit", "Write one for the controllers, after the brokers' own: migrator init does so and puts it beside migrations.yaml (--out another.yaml where yours exists). Copy it to /etc/systemd/system on each controller's machine, then: systemctl daemon-reload. Or correct the name in migrations.yaml."}, m.Unit
+		return commandFault{"the systemd unit does not exist", "Create a controller unit based on the brokers' unit. `migrator init` generates one next to migrations.yaml (use --out another.yaml if your file exists). Copy it to /etc/systemd/system on each controller host and run systemctl daemon-reload. Alternatively, correct the unit name in migrations.yaml."}, m.Unit
 	case known && seen.Unit != nil && seen.Unit.Load == "not-found":
-		return commandFault{"systemd has no such unit", "Look for the unit's name (systemctl list-units --all '*kafka*'), and correct commands in migrations.yaml."}, m.Unit
+		return commandFault{"the systemd unit does not exist", "Find the unit's name (systemctl list-units --all '*kafka*'), and correct `commands` in migrations.yaml."}, m.Unit
 	case known && seen.Unit != nil && seen.Unit.Load == "masked":
-		return commandFault{"the unit is masked: it cannot be started", "Unmask it on its machine (systemctl unmask UNIT)."}, m.Unit
+		return commandFault{"the unit is masked and cannot be started", "Unmask it on its host (systemctl unmask UNIT)."}, m.Unit
 	case !known && (strings.Contains(cause, "no such object") || strings.Contains(cause, "no such container")):
-		return commandFault{"there is no such container", "Look for the container's name (docker ps --all), and correct commands in migrations.yaml, or make it with docker create: migrator init writes the line for each controller."}, m.Unit
+		return commandFault{"the container does not exist", "Find the container's name (docker ps --all) and correct `commands` in migrations.yaml, or create the container with docker create. `migrator init` generates that command for each controller."}, m.Unit
 	}
 	return commandFault{}, ""
 }
@@ -183,12 +183,12 @@ func (l *look) startedWithAnother(n config.Node) commandFault {
 	if !ok || seen.Unit == nil || seen.Unit.Reads == "" || seen.Unit.Reads == n.Properties {
 		return commandFault{}
 	}
-	return commandFault{fmt.Sprintf("the unit %s starts Kafka with %s, and properties in migrations.yaml is %s", m.Unit, seen.Unit.Reads, n.Properties),
-		"Write the same path in both places: properties in migrations.yaml, or ExecStart of the unit (then systemctl daemon-reload)."}
+	return commandFault{fmt.Sprintf("the unit %s starts Kafka with %s, but `properties` in migrations.yaml is %s", m.Unit, seen.Unit.Reads, n.Properties),
+		"Use the same path in both places: change `properties` in migrations.yaml, or change the unit's ExecStart and run systemctl daemon-reload."}
 }
 
-var wrongRunningCommand = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The running command does not tell whether a node runs.",
-	Why: "After its restart the node counts as stopped, or one that is down as running, and the roll stands still there.", Reference: "migrations.yaml, commands.running"}, checkWrongRunningCommand}
+var wrongRunningCommand = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The `running` command does not report the node's state correctly.",
+	Why: "A running node would count as stopped, or a stopped node as running, and the rolling restart would stall.", Reference: "migrations.yaml, commands.running"}, checkWrongRunningCommand}
 
 // checkWrongRunningCommand compares the command with what is known without it: a broker
 // that answered surely runs, and a controller without its file does not.
@@ -203,7 +203,7 @@ func checkWrongRunningCommand(l *look) {
 			nodes[seen] = append(nodes[seen], n.Name())
 		}
 	}
-	l.foundOnNodes(nodes, "Run the command on the node, as the user that access names: it must exit 0 while this node's process exists, and 1 to 4 when not.")
+	l.foundOnNodes(nodes, "Run the command on the node as the user in `access`. It must exit with code 0 while this node's process exists, and with a code from 1 to 4 otherwise.")
 }
 
 func (l *look) runningErrs(n config.Node, said facts.Fact[bool]) string {
@@ -211,12 +211,12 @@ func (l *look) runningErrs(n config.Node, said facts.Fact[bool]) string {
 	running, known := said.Get()
 	switch {
 	case !known && (serves || n.Role == cluster.Controller && l.s.Machines[n.ID].Way.Known()):
-		return "commands.running does not tell: " + said.Cause()
+		return "commands.running gives no result: " + said.Cause()
 	case known && !running && serves:
-		return "it answers requests, and commands.running says that it does not run"
+		return "the node responds to requests, but commands.running reports that it is stopped"
 	case running && n.Role == cluster.Controller:
 		if file, ok := l.s.Snapshot.Files[n.ID].Get(); ok && !file.Exists {
-			return "commands.running says that it runs, and it has no properties file yet: the command sees another process"
+			return "commands.running reports that the node is running, but it has no properties file yet, so the command matches another process"
 		}
 	}
 	return ""

@@ -30,20 +30,20 @@ func TestACommandThatCannotWorkIsFoundBeforeItIsNeeded(t *testing.T) {
 	unseen := machine(1, Machine{Way: known(true), Unusable: facts.Unknown[[]Unusable]("no sh", "programs", time.Unix(1, 0))})
 	judgeAll(t, []seen{
 		{"programs that nobody could look for", unseen, "MIG387", Unknown, "broker 1: no sh"},
-		{"one program that three nodes lack", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: there is no program kafka-ctl"},
-		{"a program without the right to run it", one(Denied), "MIG387", Found, "may not run it"},
+		{"one program that three nodes lack", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: the program kafka-ctl"},
+		{"a program without the right to run it", one(Denied), "MIG387", Found, "has no permission to run it"},
 		{"a program that sudo refuses", one(Forbidden), "MIG387", Found, "NOPASSWD"},
-		{"units that root alone may start", one(Reserved), "MIG387", Found, "systemd takes this from root alone"},
+		{"units that root alone may start", one(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
 		{"a rule that nobody can see", one(Doubtful), "MIG387", Clear, ""},
 		{"a rule that nobody can see, and that is said", one(Doubtful), "MIG369", Found, "broker 2"},
-		{"units that are not there", state("not-found"), "MIG387", Found, "{Where:broker 1, broker 2 Seen:systemd has no such unit: kafka@1, kafka@2"},
-		{"a controller's unit that nobody has written", newUnits, "MIG387", Found, "{Where:controller 3001, controller 3002 Seen:systemd has no such unit: kafka-controller Fix:Write one"},
-		{"a slip of the pen in one command", mistyped, "MIG387", Found, "commands.running: there is no unit kafk"},
+		{"units that are not there", state("not-found"), "MIG387", Found, "{Where:broker 1, broker 2 Seen:the systemd unit does not exist: kafka@1, kafka@2"},
+		{"a controller's unit that nobody has written", newUnits, "MIG387", Found, "{Where:controller 3001, controller 3002 Seen:the systemd unit does not exist: kafka-controller Fix:Create a controller unit based on"},
+		{"a slip of the pen in one command", mistyped, "MIG387", Found, "commands.running: unit kafk"},
 		{"a unit that reads another file", reads("/etc/kafka/kraft/controller.properties"), "MIG387", Found, "starts Kafka with /etc/kafka/kraft/controller.properties"},
 		{"a unit that reads the file", reads(healthy().Migration.Nodes[3].Properties), "MIG387", Clear, ""},
 		{"masked units", state("masked"), "MIG387", Found, "masked"},
 		{"units that are there", state("loaded"), "MIG387", Clear, ""},
-		{"a container that is not there", container, "MIG387", Found, "no such container: kafka-3001"},
+		{"a container that is not there", container, "MIG387", Found, "does not exist: kafka-3001"},
 	})
 }
 
@@ -64,11 +64,11 @@ func TestARunningCommandMustSeeABrokerThatServes(t *testing.T) {
 	}
 	refused := facts.Unknown[bool]("sudo: a password is required", "running", time.Unix(1, 0))
 	judgeAll(t, []seen{
-		{"it sees another process", controller(known(true), false), "MIG388", Found, "{Where:controller 3001 Seen:commands.running says that it runs"},
+		{"it sees another process", controller(known(true), false), "MIG388", Found, "{Where:controller 3001 Seen:commands.running reports that the node is running"},
 		{"a controller that runs", controller(known(true), true), "MIG388", Clear, ""},
 		{"a controller that is not there yet", controller(known(false), false), "MIG388", Clear, ""},
 		{"nobody may ask for a controller", controller(refused, false), "MIG388", Found, "a password is required"},
-		{"it says no", says(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:it answers requests"},
+		{"it says no", says(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:the node responds to requests"},
 		{"it fails", says(facts.Unknown[bool]("exited 127", "running", time.Unix(1, 0)), true), "MIG388", Found, "exited 127"},
 		{"it says yes", says(known(true), true), "MIG388", Clear, ""},
 		{"the broker is down indeed", says(known(false), false), "MIG388", Clear, ""},

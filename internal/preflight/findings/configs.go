@@ -64,8 +64,8 @@ func readEntity(kind, name string, z Znode) entity {
 
 func configKinds() []string { return []string{"brokers", "clients", "ips", "topics", "users"} }
 
-var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, Title: "A znode of settings cannot be understood.",
-	Why:       "Kafka takes it for no settings: what was meant is not in force, and is not copied.",
+var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, Title: "A config znode cannot be parsed.",
+	Why:       "Kafka treats it as empty, so its configs are not effective and are not migrated.",
 	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkUnreadConfigs}
 
 // checkUnreadConfigs are znodes that Kafka takes for no settings. A user without
@@ -74,28 +74,28 @@ func checkUnreadConfigs(l *look) {
 	for _, kind := range configKinds() {
 		for _, e := range l.entities(kind) {
 			if e.fault != "" && (kind != "users" || !e.null) {
-				l.found(e.path, e.fault, "Set what was meant again with kafka-configs.sh, or delete the znode.")
+				l.found(e.path, e.fault, "Set the intended configs again with kafka-configs.sh, or delete the znode.")
 			}
 		}
 	}
 }
 
-var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A setting has a value that is no text.",
-	Why:       "The copy is aborted and the active controller halts.",
+var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A config value in ZooKeeper is not a string.",
+	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkWrongConfigs}
 
 func checkWrongConfigs(l *look) {
 	for _, kind := range configKinds() {
 		for _, e := range l.entities(kind) {
 			if len(e.wrong) > 0 {
-				l.found(e.path, "values that are no text, of "+some(e.wrong), `Every value is a text: {"version":1,"config":{"key":"value"}}. Correct the znode, or delete it and set the values again with kafka-configs.sh.`)
+				l.found(e.path, "values that are not strings: "+some(e.wrong), `Every value must be a string: {"version":1,"config":{"key":"value"}}. Correct the znode, or delete it and set the values again with kafka-configs.sh.`)
 			}
 		}
 	}
 }
 
-var orphanedConfigs = row{Row{Code: "MIG243", Severity: Info, Copy: true, Title: "Settings belong to a topic that does not exist.",
-	Why:       "They are not copied.",
+var orphanedConfigs = row{Row{Code: "MIG243", Severity: Info, Copy: true, Title: "ZooKeeper contains configs for a topic that does not exist.",
+	Why:       "They are not migrated.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkOrphanedConfigs}
 
 // checkOrphanedConfigs belong to topics that are not there.
@@ -106,26 +106,26 @@ func checkOrphanedConfigs(l *look) {
 	}
 	for _, name := range t.Children("/config/topics") {
 		if _, there := t.Get("/brokers/topics/" + name); !there {
-			l.found("/config/topics/"+name, "no topic has this name", "Nothing to do: it is not copied, and deleted when ZooKeeper is first brought up to KRaft's state.")
+			l.found("/config/topics/"+name, "the topic does not exist", "No action is needed. The znode is not migrated, and it is deleted when dual write first synchronizes ZooKeeper.")
 		}
 	}
 }
 
-var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/config/brokers has a child that is no broker.",
-	Why:       "The copy reads its name as a number, is aborted, and the active controller halts.",
+var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/config/brokers has a child that is not a broker ID.",
+	Why:       "The metadata migration parses the name as a number and aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ZkMigrationClient.migrateBrokerConfigs"}, checkOddBrokerConfigs}
 
 // checkOddBrokerConfigs stop the copy: Kafka reads the name as a number.
 func checkOddBrokerConfigs(l *look) {
 	for _, e := range l.entities("brokers") {
 		if _, ok := plainID(e.name); !ok && e.name != defaultEntity {
-			l.found(e.path, "neither a broker's id nor "+defaultEntity, "Set its values again under the right id with kafka-configs.sh if they are wanted, and delete the znode.")
+			l.found(e.path, "the name is neither a broker ID nor "+defaultEntity, "If the values are needed, set them for the correct broker ID with kafka-configs.sh. Then delete the znode.")
 		}
 	}
 }
 
-var strangersConfigs = row{Row{Code: "MIG234", Severity: Info, Copy: true, Title: "A broker that does not exist has settings.",
-	Why:       "They are copied and lie in wait for a broker of this id.",
+var strangersConfigs = row{Row{Code: "MIG234", Severity: Info, Copy: true, Title: "ZooKeeper contains configs for a broker that does not exist.",
+	Why:       "They are migrated and apply to any future broker with this ID.",
 	Reference: "KIP-226"}, checkStrangersConfigs}
 
 // checkStrangersConfigs belong to brokers that are not there.
@@ -137,13 +137,13 @@ func checkStrangersConfigs(l *look) {
 	for _, e := range l.entities("brokers") {
 		id, ok := plainID(e.name)
 		if _, ours := l.s.Migration.Node(id); ok && !ours && !live[id] && len(e.values) > 0 {
-			l.found(e.path, "settings of a broker that does not exist: "+some(sortedKeys(e.values)), "Delete them with kafka-configs.sh unless the broker comes back; a new broker of this id would take them over.")
+			l.found(e.path, "configs of a broker that does not exist: "+some(sortedKeys(e.values)), "Delete them with kafka-configs.sh unless the broker will return. A new broker with this ID would inherit them.")
 		}
 	}
 }
 
-var dynamicPlaceholders = row{Row{Code: "MIG239", Severity: Warn, Copy: true, Title: "Dynamic settings have placeholders.",
-	Why:       "Where the config provider is missing the value is dropped without a word.",
+var dynamicPlaceholders = row{Row{Code: "MIG239", Severity: Warn, Copy: true, Title: "Dynamic configs contain config provider placeholders.",
+	Why:       "A node without the config provider silently drops the value.",
 	Reference: "KIP-421"}, checkDynamicPlaceholders}
 
 // checkDynamicPlaceholders are resolved on every node that reads them, controllers included.
@@ -157,7 +157,7 @@ func checkDynamicPlaceholders(l *look) {
 				}
 			}
 			if len(keys) > 0 {
-				l.found(e.path, "placeholders in "+some(keys), "Every node that reads them needs the config provider, its jars and its files; without them the value is dropped. Write the value itself.")
+				l.found(e.path, "placeholders in "+some(keys), "Every node that reads these values needs the config provider with its JARs and files. Install it everywhere, or replace the placeholders with the values.")
 			}
 		}
 	}
@@ -188,8 +188,8 @@ func (e entity) passwords() (encoded, clear []string) {
 
 const encoderSecret = "password.encoder.secret"
 
-var passwordsWithoutSecret = row{Row{Code: "MIG237", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Dynamic passwords are encoded with a secret that a broker's file does not have.",
-	Why:       "A controller without the secret copies the encoded text as the password; the listener fails at the next restart.",
+var passwordsWithoutSecret = row{Row{Code: "MIG237", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Dynamic passwords are encrypted, but a broker has no password.encoder.secret.",
+	Why:       "Without the secret, a controller migrates the encrypted text as the password, and the listener fails at the next restart.",
 	Reference: "KAFKA-14801"}, checkPasswordsWithoutSecret}
 
 // checkPasswordsWithoutSecret: a controller without the secret copies the encoded
@@ -203,16 +203,16 @@ func checkPasswordsWithoutSecret(l *look) {
 			}
 			for _, f := range l.brokerFiles() {
 				if f.value(encoderSecret) == "" {
-					l.found(e.path, fmt.Sprintf("encoded %s, and %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
-						"Put the secret that they were encoded with into every broker's file: controllers are given the brokers' own. Or delete the dynamic settings.")
+					l.found(e.path, fmt.Sprintf("%s encrypted, but %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
+						"Add the secret that was used to encrypt them to every broker's properties file; the controllers get it from there. Alternatively, delete the dynamic configs.")
 				}
 			}
 		}
 	}
 }
 
-var clearPasswords = row{Row{Code: "MIG238", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A dynamic password is not encoded.",
-	Why:       "A controller with the secret cannot decode it: the copy is aborted and the active controller halts.",
+var clearPasswords = row{Row{Code: "MIG238", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A dynamic password is not encrypted.",
+	Why:       "A controller with password.encoder.secret cannot decrypt it, so the metadata migration aborts and the active controller exits.",
 	Reference: "Kafka 3.9 ZkConfigMigrationClient"}, checkClearPasswords}
 
 // checkClearPasswords: a controller with the secret cannot decode what was never encoded.
@@ -224,7 +224,7 @@ func checkClearPasswords(l *look) {
 	for _, kind := range []string{"brokers", "topics"} {
 		for _, e := range l.entities(kind) {
 			if _, clear := e.passwords(); len(clear) > 0 {
-				l.found(e.path, "not encoded, though brokers have a "+encoderSecret+": "+some(clear), "Set it again with kafka-configs.sh, which encodes it, or delete it.")
+				l.found(e.path, "not encrypted, although the brokers set "+encoderSecret+": "+some(clear), "Set it again with kafka-configs.sh, which encrypts it, or delete it.")
 			}
 		}
 	}

@@ -14,20 +14,20 @@ func settings(pairs string) *string { return is(`{"version":1,"config":{` + pair
 
 func TestConfigsAreFoundUnderTheirCode(t *testing.T) {
 	exactly(t, []fault{
-		{"garbage", map[string]*string{"/config/topics/orders": is("min.insync.replicas=2")}, "MIG241", "/config/topics/orders", "no JSON"},
+		{"garbage", map[string]*string{"/config/topics/orders": is("min.insync.replicas=2")}, "MIG241", "/config/topics/orders", "not a JSON object"},
 		{"null", map[string]*string{"/config/brokers/1": nil}, "MIG241", "/config/brokers/1", "null"},
 		{"no config (FR-033)", map[string]*string{"/config/clients/c": is(`{"version":1}`)}, "MIG241", "/config/clients/c", `no "config"`},
 		{"a user without data is the parent of its clients", map[string]*string{"/config/users/u": nil, "/config/users/u/clients": nil, "/config/users/u/clients/c": settings(`"producer_byte_rate":"1"`)}, "", "", ""},
 		{"a number where a text belongs", map[string]*string{"/config/topics/orders": settings(`"retention.ms":5`)}, "MIG242", "/config/topics/orders", "retention.ms"},
 		{"null where a text belongs", map[string]*string{"/config/brokers/<default>": settings(`"retention.ms":null`)}, "MIG242", "/config/brokers/<default>", "retention.ms"},
-		{"a word for a number", map[string]*string{"/config/topics/orders": settings(`"max.message.bytes":"1 MB"`)}, "MIG244", "/config/topics/orders", `max.message.bytes="1 MB": no whole number`},
-		{"a blank", map[string]*string{"/config/topics/orders": settings(`"max.message.bytes":" 1048588"`)}, "MIG244", "/config/topics/orders", "a blank before or behind the number"},
+		{"a word for a number", map[string]*string{"/config/topics/orders": settings(`"max.message.bytes":"1 MB"`)}, "MIG244", "/config/topics/orders", `max.message.bytes="1 MB": not an integer`},
+		{"a blank", map[string]*string{"/config/topics/orders": settings(`"max.message.bytes":" 1048588"`)}, "MIG244", "/config/topics/orders", "whitespace before or after the number"},
 		{"a default out of range", map[string]*string{"/config/brokers/<default>": settings(`"num.io.threads":"0"`)}, "MIG244", "/config/brokers/<default>", "less than 1"},
 		{"values as Kafka writes them", map[string]*string{"/config/topics/orders": settings(`"retention.ms":"-1","cleanup.policy":"compact,delete","max.message.bytes":"1048588"`)}, "", "", ""},
-		{"settings of no topic", map[string]*string{"/config/topics/gone": settings(``)}, "MIG243", "gone", "no topic"},
+		{"settings of no topic", map[string]*string{"/config/topics/gone": settings(``)}, "MIG243", "gone", "topic does not exist"},
 		{"a broker that is no number", map[string]*string{"/config/brokers/b1": settings(``)}, "MIG233", "/config/brokers/b1", "neither"},
 		{"a broker that does not exist", map[string]*string{"/config/brokers/9": settings(`"background.threads":"4"`)}, "MIG234", "/config/brokers/9", "background.threads"},
-		{"a setting that wins over the file", map[string]*string{"/config/brokers/<default>": settings(`"log.retention.ms":"-1"`), "/config/brokers/1": settings(`"log.retention.ms":"604800000"`)}, "MIG235", "broker 2", "log.retention.ms=-1 of /config/brokers/<default>"},
+		{"a setting that wins over the file", map[string]*string{"/config/brokers/<default>": settings(`"log.retention.ms":"-1"`), "/config/brokers/1": settings(`"log.retention.ms":"604800000"`)}, "MIG235", "broker 2", "log.retention.ms=-1, from /config/brokers/<default>"},
 		{"a setting that cannot be dynamic", map[string]*string{"/config/brokers/2": settings(`"broker.rack":"x"`)}, "", "", ""},
 		{"a dynamic address (FR-062)", map[string]*string{"/config/brokers/2": settings(`"advertised.listeners":"PLAINTEXT://x:1"`)}, "MIG235", "broker 2", "advertised.listeners"},
 		{"threads that no file can mend", map[string]*string{"/config/brokers/<default>": settings(`"background.threads":"40"`), "/config/brokers/1": settings(`"background.threads":"10"`),
@@ -49,8 +49,8 @@ func TestDynamicSettingsThatStopABrokerAreNamed(t *testing.T) {
 	mended := with(`"`+login+`":"hunter2"`, "")
 	mended.Migration.Nodes[0].Settings = []config.Setting{{Key: login, Value: "x"}}
 	judgeAll(t, []seen{
-		{"a password in no file", with(`"`+store+`":"hunter2"`, ""), "MIG240", Found, store + " stands in /config/brokers/1 alone"},
-		{"a login in no file", with(`"`+login+`":"hunter2"`, ""), "MIG240", Found, "Write it into the broker's file"},
+		{"a password in no file", with(`"`+store+`":"hunter2"`, ""), "MIG240", Found, store + " is set only in /config/brokers/1"},
+		{"a login in no file", with(`"`+login+`":"hunter2"`, ""), "MIG240", Found, "Add it to the broker's properties file"},
 		{"a login in migrations.yaml", mended, "MIG240", Clear, ""},
 		{"a password in the file too", with(`"`+store+`":"hunter2"`, store+"=x\n"), "MIG240", Clear, ""},
 		{"a password in the file too", with(`"`+store+`":"hunter2"`, store+"=x\n"), "MIG236", Found, store},
@@ -100,18 +100,18 @@ func TestQuotasAndNamesAreFoundUnderTheirCode(t *testing.T) {
 	const scram = `"SCRAM-SHA-256":"salt=AAAA,stored_key=BBBB,server_key=CCCC,iterations=4096"`
 	exactly(t, []fault{
 		{"no number (FR-033)", map[string]*string{"/config/users/u": settings(`"producer_byte_rate":"1MB"`)}, "MIG251", "/config/users/u", "1MB"},
-		{"a fraction of a whole number", map[string]*string{"/config/users/u": settings(`"producer_byte_rate":"1.5"`)}, "MIG251", "/config/users/u", "whole"},
+		{"a fraction of a whole number", map[string]*string{"/config/users/u": settings(`"producer_byte_rate":"1.5"`)}, "MIG251", "/config/users/u", "not an integer"},
 		{"a number as Kafka writes it", map[string]*string{"/config/users/u": settings(`"producer_byte_rate":"1.0E7","request_percentage":"12.5"`)}, "", "", ""},
 		{"an unknown key (FR-033)", map[string]*string{"/config/clients/c": settings(`"produce_rate":"5"`)}, "MIG251", "/config/clients/c", "produce_rate"},
 		{"an unknown mechanism (FR-033)", map[string]*string{"/config/users/u": settings(`"SCRAM-SHA-1":"salt=AAAA"`)}, "MIG251", "/config/users/u", "SCRAM-SHA-1"},
 		{"an ip's quota", map[string]*string{"/config/ips/10.0.0.1": settings(`"connection_creation_rate":"5"`)}, "", "", ""},
-		{"a broken credential (FR-033)", map[string]*string{"/config/users/<default>": settings(`"SCRAM-SHA-256":"salt=..,iterations=abc"`)}, "MIG254", "/config/users/<default>", "no credential"},
+		{"a broken credential (FR-033)", map[string]*string{"/config/users/<default>": settings(`"SCRAM-SHA-256":"salt=..,iterations=abc"`)}, "MIG254", "/config/users/<default>", "does not have the form"},
 		{"an encoded name (FR-031)", map[string]*string{"/config/users/CN%3Dapp%2COU%3DX": settings(`"producer_byte_rate":"1000"`)}, "", "", ""},
 		{"a percent sign (FR-031)", map[string]*string{"/config/clients/100%25": settings(`"producer_byte_rate":"1000"`)}, "", "", ""},
-		{"no encoding (FR-031)", map[string]*string{"/config/users/%zz": settings(`"producer_byte_rate":"1000"`)}, "MIG252", "%zz", "form-encoded"},
+		{"no encoding (FR-031)", map[string]*string{"/config/users/%zz": settings(`"producer_byte_rate":"1000"`)}, "MIG252", "%zz", "URL-encoded"},
 		{"a raw plus (FR-031)", map[string]*string{"/config/users/a+b": settings(`"producer_byte_rate":"1000"`)}, "MIG253", "a+b", "a%20b"},
-		{"a blank at the end", map[string]*string{"/config/users/bob%20": settings(`"producer_byte_rate":"1000"`)}, "MIG253", "bob", "blanks"},
-		{"the default under another name", map[string]*string{"/config/users/%3Cdefault%3E": settings(`"producer_byte_rate":"1000"`)}, "MIG253", "default", "default of all"},
+		{"a blank at the end", map[string]*string{"/config/users/bob%20": settings(`"producer_byte_rate":"1000"`)}, "MIG253", "bob", "spaces"},
+		{"the default under another name", map[string]*string{"/config/users/%3Cdefault%3E": settings(`"producer_byte_rate":"1000"`)}, "MIG253", "default", "the default entity"},
 		{"something else below a user (FR-033)", map[string]*string{"/config/users/u": nil, "/config/users/u/foo": nil, "/config/users/u/foo/c": settings(`"producer_byte_rate":"1"`)}, "MIG256", "/config/users/u/foo", "clients"},
 	})
 	f := judged(t, withZnodes(map[string]*string{"/config/users/alice": settings(scram)}), "MIG255")
@@ -133,7 +133,7 @@ func TestRulesAndTokensAreFoundUnderTheirCode(t *testing.T) {
 		{"another version", with("/kafka-acl/Topic/orders", strings.Replace(rule, `"version":1`, `"version":2`, 1)), "MIG261", Found, "version"},
 		{"an unknown type of resource", with("/kafka-acl/Queue", rule), "MIG262", Found, "/kafka-acl/Queue"},
 		{"an unknown pattern", with("/kafka-acl-extended/PREFIXED", rule), "MIG262", Found, "PREFIXED"},
-		{"garbage", with("/kafka-acl/Topic/orders", "x"), "MIG262", Found, "no JSON"},
+		{"garbage", with("/kafka-acl/Topic/orders", "x"), "MIG262", Found, "not a JSON object"},
 		{"hidden (FR-036)", with("/kafka-acl/Topic/orders", "hidden"), "MIG261", Unknown, "ACL"},
 		{"rules and no authorizer", withZnodes(map[string]*string{"/kafka-acl/Topic/orders": is(rule), "/kafka-acl/Topic": nil, "/kafka-acl": nil}), "MIG263", Found, "1 resources"},
 		{"an authorizer and no rules anywhere", everyFile(withZnodes(nil), "authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n"), "MIG264", Found, "AclAuthorizer"},

@@ -43,8 +43,8 @@ func splitConnect(text string) (servers []string, chroot string) {
 	return slices.Compact(servers), strings.TrimSuffix(path, "/")
 }
 
-var otherTrees = row{Row{Code: "MIG314", Severity: Block, Kind: gates.Safety, Title: "A broker's zookeeper.connect leads to another tree.",
-	Why: "Its next start registers it in another cluster, and what it knows is not what is copied.", Reference: "Kafka 3.9 manual, zookeeper.connect"}, checkOtherTrees}
+var otherTrees = row{Row{Code: "MIG314", Severity: Block, Kind: gates.Safety, Title: "A broker's zookeeper.connect has a different chroot.",
+	Why: "At its next start, the broker registers in a different cluster than the one being migrated.", Reference: "Kafka 3.9 documentation, zookeeper.connect"}, checkOtherTrees}
 
 // checkOtherTrees: the broker would register elsewhere at its next start, and the
 // controllers copy the tree of migrations.yaml.
@@ -53,25 +53,25 @@ func checkOtherTrees(l *look) {
 		got := f.value("zookeeper.connect")
 		switch {
 		case got == "":
-			l.found(f.at("zookeeper.connect"), "zookeeper.connect is not set", "Set it as on the other brokers.")
+			l.found(f.at("zookeeper.connect"), "zookeeper.connect is not set", "Set the same value as on the other brokers.")
 		case strings.Contains(got, "${"): // MIG316
 		case compareConnect(got, l.s.Migration.ZooKeeper.Connect) == otherTree:
-			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, and migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect),
-				"Make the chroot the same everywhere, chroot once after the last host. Look first in which tree the broker is registered now.")
+			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, but migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect),
+				"First check under which chroot the broker is registered now. Then use the same chroot everywhere, written once after the last host.")
 		}
 	}
 }
 
-var otherServerNames = row{Row{Code: "MIG315", Severity: Warn, Title: "A broker names other ZooKeeper servers than migrations.yaml.",
-	Why: "They may be names of the same ensemble, or another one.", Reference: "Kafka 3.9 manual, zookeeper.connect"}, checkOtherServerNames}
+var otherServerNames = row{Row{Code: "MIG315", Severity: Warn, Title: "A broker lists different ZooKeeper servers than migrations.yaml.",
+	Why: "They may be aliases for the same ensemble, or they may be a different ensemble.", Reference: "Kafka 3.9 documentation, zookeeper.connect"}, checkOtherServerNames}
 
 // checkOtherServerNames is often harmless: names of the same hosts, or fewer of them.
 func checkOtherServerNames(l *look) {
 	for _, f := range l.zooKeeperBrokers() {
 		got := f.value("zookeeper.connect")
 		if got != "" && !strings.Contains(got, "${") && compareConnect(got, l.s.Migration.ZooKeeper.Connect) == otherServers {
-			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, and migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect),
-				"Make sure that all of them are members of one ensemble, then name all members everywhere.")
+			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, but migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect),
+				"Make sure that all of them belong to one ensemble, then list all members everywhere.")
 		}
 	}
 }

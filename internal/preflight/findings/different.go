@@ -9,24 +9,24 @@ import (
 // ownFinding are keys of configgen's table of differences that had a code before it.
 func ownFinding() []string { return []string{"zookeeper.session.timeout.ms"} }
 
-var shorterSessions = row{Row{Code: "MIG349", Severity: Warn, Copy: true, Title: "Brokers' sessions become shorter.",
-	Why: "A pause of a broker that ZooKeeper waited for fences it in KRaft mode: its partitions change their leaders.", Reference: "Kafka 3.9 manual, broker.session.timeout.ms"}, checkShorterSessions}
+var shorterSessions = row{Row{Code: "MIG349", Severity: Warn, Copy: true, Title: "The broker session timeout is shorter in KRaft mode.",
+	Why: "A broker pause that ZooKeeper tolerated gets the broker fenced in KRaft mode, and its partitions change leaders.", Reference: "Kafka 3.9 documentation, broker.session.timeout.ms"}, checkShorterSessions}
 
 // checkShorterSessions needs no znodes: the key is never dynamic.
 func checkShorterSessions(l *look) {
 	l.different(nil, func(d configgen.Different) bool { return slices.Contains(ownFinding(), d.Key) })
 }
 
-var changedSemantics = row{Row{Code: "MIG411", Severity: Info, Copy: true, Title: "A broker's setting counts otherwise after a restart of the migration.",
-	Why: "Another node reads it, or nobody, or it has another meaning.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkChangedSemantics}
+var changedSemantics = row{Row{Code: "MIG411", Severity: Info, Copy: true, Title: "A broker config behaves differently after the migration.",
+	Why: "A different node reads it, it is ignored, or its meaning changes.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkChangedSemantics}
 
 // checkChangedSemantics are settings that a restart or KRaft mode gives another meaning.
 func checkChangedSemantics(l *look) {
 	l.different(l.dynamicSettings(), func(d configgen.Different) bool { return !d.Lost && !slices.Contains(ownFinding(), d.Key) })
 }
 
-var losesEffect = row{Row{Code: "MIG412", Severity: Warn, Copy: true, Title: "A broker's setting loses its effect with a restart of the migration.",
-	Why: "What it keeps up now stops in the middle of the roll, without a line in a log.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkLosesEffect}
+var losesEffect = row{Row{Code: "MIG412", Severity: Warn, Copy: true, Title: "A broker config stops having an effect during the migration.",
+	Why: "The behavior that it enables stops during the rolling restart, without a log message.", Reference: "Kafka 3.9 KafkaConfig, ControllerServer, BrokerServer"}, checkLosesEffect}
 
 // checkLosesEffect are those with which something stops that works now.
 func checkLosesEffect(l *look) {

@@ -11,8 +11,8 @@ import (
 // by default twice socket.connection.setup.timeout.ms and a fifth.
 const twoTries = 25 * time.Second
 
-var vanishingControllers = row{Row{Code: "MIG389", Severity: Warn, Title: "The crash drill may take longer than is allowed.",
-	Why: "Brokers wait for a killed controller whose address is gone with it: the drill fails, and the soak does not end.", Reference: "Kafka 3.9 manual, socket.connection.setup.timeout.ms"}, checkVanishingControllers}
+var vanishingControllers = row{Row{Code: "MIG389", Severity: Warn, Title: "The crash drill may exceed its time limit.",
+	Why: "Brokers wait for a killed controller whose IP address has disappeared, so the drill fails and the soak cannot complete.", Reference: "Kafka 3.9 documentation, socket.connection.setup.timeout.ms"}, checkVanishingControllers}
 
 // checkVanishingControllers: a killed container takes its address along. Nobody refuses
 // the brokers' connections then, and each try ends by its time alone.
@@ -28,7 +28,7 @@ func checkVanishingControllers(l *look) {
 		}
 	}
 	if len(names) > 0 {
-		l.found(strings.Join(names, ", "), fmt.Sprintf("containers with addresses of their own, and drill.max_unavailable is %s", d.MaxUnavailable),
-			fmt.Sprintf("Write drill: {phase: %s, max_unavailable: 30s} into migrations.yaml, or set socket.connection.setup.timeout.ms=3000 in the brokers' files.", d.Phase))
+		l.found(strings.Join(names, ", "), fmt.Sprintf("these containers have their own IP addresses, and drill.max_unavailable is %s", d.MaxUnavailable),
+			fmt.Sprintf("Set drill: {phase: %s, max_unavailable: 30s} in migrations.yaml, or set socket.connection.setup.timeout.ms=3000 on the brokers.", d.Phase))
 	}
 }

@@ -22,8 +22,8 @@ func (l *look) dynamicSettings() map[string]map[string]*string {
 	return all
 }
 
-var dynamicOverrides = row{Row{Code: "MIG235", Severity: Info, Copy: true, Title: "Dynamic settings override brokers' files.",
-	Why:       "The file alone does not tell what a broker runs with, and a KRaft broker starts from it alone.",
+var dynamicOverrides = row{Row{Code: "MIG235", Severity: Info, Copy: true, Title: "Dynamic configs override values in the brokers' properties files.",
+	Why:       "The properties file does not show the effective configs, and a KRaft broker starts with the file alone.",
 	Reference: "KIP-226"}, checkDynamicOverrides}
 
 // checkDynamicOverrides are settings of brokers that win over their files.
@@ -36,14 +36,14 @@ func checkDynamicOverrides(l *look) {
 			if more || strings.Contains(d.Value, "${") {
 				continue // MIG411 and MIG412 say more of it, MIG239 speaks of placeholders
 			}
-			l.found(f.at(d.Key), fmt.Sprintf("in force is %s=%s of %s", d.Key, sanitize.Line(d.Value), d.From),
-				"Nothing to do: the file that the broker gets for KRaft mode says what is in force, and its plan shows the change.")
+			l.found(f.at(d.Key), fmt.Sprintf("the effective value is %s=%s, from %s", d.Key, sanitize.Line(d.Value), d.From),
+				"No action is needed. The broker's KRaft properties file gets the effective value, and the plan shows the change.")
 		}
 	}
 }
 
-var dynamicSecrets = row{Row{Code: "MIG236", Severity: Warn, Copy: true, Title: "Keys or logins of listeners are set dynamically.",
-	Why:       "A KRaft broker starts with the file's, then takes the others as a change. Where Kafka refuses it, as for a certificate of another name, it drops all dynamic settings, and migrator stops the broker.",
+var dynamicSecrets = row{Row{Code: "MIG236", Severity: Warn, Copy: true, Title: "Listener keystores or credentials are set dynamically.",
+	Why:       "A KRaft broker starts with the values from its file and then applies the dynamic values as a change. If Kafka rejects that change, for example for a certificate with a different name, the broker discards all dynamic configs, and migrator stops it.",
 	Reference: "KAFKA-17431, KAFKA-18403"}, checkDynamicSecrets}
 
 // checkDynamicSecrets are not written into the file. One that is known to be there
@@ -56,15 +56,15 @@ func checkDynamicSecrets(l *look) {
 	for _, f := range l.brokerFiles() {
 		for _, d := range configgen.EffectiveDynamic(f.node.ID, all) {
 			if d.Secret && configgen.Opens(f.doc, d.Key) && !configgen.SameSecret(f.doc, d.Key, stored[d.From][d.Key]) {
-				l.found(f.at(d.Key), d.Key+" is also set in "+d.From+", and the file's is another one, or cannot be compared",
-					"Write the value in force into the broker's file, with the place and type of a key or trust store. A KRaft broker opens its listeners with the file's and changes to the other only if Kafka allows that change.")
+				l.found(f.at(d.Key), d.Key+" is also set in "+d.From+", and the value in the file differs or cannot be compared",
+					"Write the effective value into the broker's properties file, including the location and type of any keystore or truststore. A KRaft broker opens its listeners with the values from the file, and switches only if Kafka allows the change.")
 			}
 		}
 	}
 }
 
-var dynamicObstacles = row{Row{Code: "MIG240", Severity: Block, Kind: gates.Safety, Title: "A broker cannot start with its dynamic settings in migration or KRaft mode.",
-	Why:       "It dies at its start, opens a listener without its key or login, or drops all dynamic settings, retention among them.",
+var dynamicObstacles = row{Row{Code: "MIG240", Severity: Block, Kind: gates.Safety, Title: "A broker cannot start in migration mode or KRaft mode with its dynamic configs.",
+	Why:       "It exits at startup, opens a listener without its keystore or credentials, or discards all dynamic configs, including retention.",
 	Reference: "KAFKA-17431, Kafka 3.9 DynamicBrokerConfig"}, checkDynamicObstacles}
 
 // checkDynamicObstacles stop brokers that start by what migrator can write.

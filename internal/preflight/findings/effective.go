@@ -18,27 +18,27 @@ func renderedKeys() []string {
 		"log.dirs", "log.dir", "metadata.log.dir", "authorizer.class.name", "broker.id.generation.enable"}
 }
 
-var otherThanFile = row{Row{Code: "MIG281", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker runs with something that its file does not say.",
-	Why:       "What is written into the file would have no effect, or another one than the plan shows.",
-	Reference: "Kafka 3.9 manual, kafka-server-start.sh --override"}, checkOtherThanFile}
+var otherThanFile = row{Row{Code: "MIG281", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker's effective config differs from its properties file.",
+	Why:       "Changes to the file would have no effect, or a different effect than the plan shows.",
+	Reference: "Kafka 3.9 documentation, kafka-server-start.sh --override"}, checkOtherThanFile}
 
 // checkOtherThanFile: the broker runs with something that its file does not say.
 func checkOtherThanFile(l *look) {
-	l.compare(true, "Look for --override in the start command, a drop-in of the unit, environment of an image, or an edit since the last start. Make the file the only source, restart the broker, and run preflight again.")
+	l.compare(true, "Check for --override in the start command, a systemd drop-in, container environment variables, or an edit since the last start. Make the file the only source, restart the broker, and run preflight again.")
 }
 
-var staleFile = row{Row{Code: "MIG282", Severity: Warn, Start: true, Title: "A broker's file was changed after its start.",
-	Why:       "The roll brings the change into force together with the migration's own, and stops there for a person's word (gate settings-in-force).",
-	Reference: "Kafka 3.9 manual, broker configs"}, checkStaleFile}
+var staleFile = row{Row{Code: "MIG282", Severity: Warn, Start: true, Title: "A broker's properties file was changed after the broker started.",
+	Why:       "The rolling restart applies this change together with the migration's changes, and then waits for an operator's decision (gate settings-in-force).",
+	Reference: "Kafka 3.9 documentation, broker configs"}, checkStaleFile}
 
 // checkStaleFile: the same of settings that the migration does not touch.
 func checkStaleFile(l *look) {
-	l.compare(false, "The next restart brings the file's value into force, in the middle of the migration. Restart the broker now, or correct the file.")
+	l.compare(false, "The value in the file takes effect at the next restart, in the middle of the migration. Restart the broker now, or correct the file.")
 }
 
 func (l *look) compare(rendered bool, fix string) {
 	for _, f := range l.brokerFiles() {
-		list, ok := need(l, f.node.Name()+"'s settings", l.s.Effective[f.node.ID], describable)
+		list, ok := need(l, f.node.Name()+"'s configs", l.s.Effective[f.node.ID], describable)
 		if !ok {
 			continue
 		}
@@ -63,11 +63,11 @@ func (f propertiesFile) otherwise(s facts.Setting, rendered bool) string {
 	case strings.HasPrefix(s.Source, "dynamic") || s.Source == "other" || strings.Contains(text, "${"):
 		return ""
 	case !inFile && rendered && s.Source == "static" && !s.Null && !derived(f, s.Name):
-		return fmt.Sprintf("%s=%s is in force and not in the file", s.Name, configgen.Redact(s.Name, s.Value))
+		return fmt.Sprintf("%s=%s is effective but not in the file", s.Name, configgen.Redact(s.Name, s.Value))
 	case inFile && s.Source == "default" && !s.Null && !configgen.Alike(text, s.Value) && strings.TrimSpace(text) != "":
-		return fmt.Sprintf("the file says %s=%s, in force is the default %s", s.Name, configgen.Redact(s.Name, text), configgen.Redact(s.Name, s.Value))
+		return fmt.Sprintf("the file has %s=%s, but the effective value is the default, %s", s.Name, configgen.Redact(s.Name, text), configgen.Redact(s.Name, s.Value))
 	case inFile && s.Source == "static" && !s.Null && !configgen.Alike(text, s.Value):
-		return fmt.Sprintf("the file says %s=%s, in force is %s", s.Name, configgen.Redact(s.Name, text), configgen.Redact(s.Name, s.Value))
+		return fmt.Sprintf("the file has %s=%s, but the effective value is %s", s.Name, configgen.Redact(s.Name, text), configgen.Redact(s.Name, s.Value))
 	}
 	return ""
 }

@@ -90,15 +90,15 @@ func readable(f facts.Fact[facts.File], role cluster.Role) (file facts.File, doc
 	return file, doc, ""
 }
 
-var openFiles = row{Row{Code: "MIG368", Severity: Warn, Title: "A properties file that gets passwords may be read by everybody on its machine.",
-	Why: "The settings of migrations.yaml are written into it, and it keeps the rights that it has.", Reference: "Kafka 3.9 manual, encryption with SSL: restrict access via file system permissions"}, checkOpenFiles}
+var openFiles = row{Row{Code: "MIG368", Severity: Warn, Title: "A properties file that will contain passwords is world-readable.",
+	Why: "migrator writes the `settings` from migrations.yaml into the file and keeps its permissions.", Reference: "Kafka 3.9 documentation, encryption with SSL: restrict access via file system permissions"}, checkOpenFiles}
 
 // checkOpenFiles: a file that is replaced keeps its mode; a new one is closed to others.
 func checkOpenFiles(l *look) {
 	for _, n := range l.s.Migration.Nodes {
 		i := slices.IndexFunc(n.Settings, func(s config.Setting) bool { return configgen.Secret(s.Key) })
 		if open, _ := l.s.Machines[n.ID].ReadByAll.Get(); open && i >= 0 {
-			l.found(n.Name()+" "+n.Properties, "everybody may read it, and it gets "+n.Settings[i].Key, "Take the right away on the node (chmod o-r), and see that Kafka's user may still read it.")
+			l.found(n.Name()+" "+n.Properties, "the file is world-readable and will contain "+n.Settings[i].Key, "Remove the permission on the node (chmod o-r), and make sure that the Kafka user can still read the file.")
 		}
 	}
 }
@@ -106,7 +106,7 @@ func checkOpenFiles(l *look) {
 const filesUnreadable = "MIG301"
 
 var unreadableFiles = row{Row{Code: filesUnreadable, Severity: Block, Kind: gates.Safety, Plan: true, Title: "A node's properties file cannot be read.",
-	Why: "Everything that is rendered, checked and put back rests on the file.", Reference: "java.util.Properties"}, checkUnreadableFiles}
+	Why: "Every plan, check and revert depends on this file.", Reference: "java.util.Properties"}, checkUnreadableFiles}
 
 // checkUnreadableFiles: everything else that is said of files rests on this.
 func checkUnreadableFiles(l *look) {
@@ -118,9 +118,9 @@ func checkUnreadableFiles(l *look) {
 		case err == "":
 		case !f.Known() && l.unreachable(n):
 		case !f.Known():
-			l.unsure(where+": "+err, "Let migrator read the file: correct properties and access in migrations.yaml, or the file's rights.")
+			l.unsure(where+": "+err, "Give migrator read access to the file: correct `properties` and `access` in migrations.yaml, or the file's permissions.")
 		default:
-			l.found(where, err, "Name the file that the node is started with in migrations.yaml, and make it one that Java can read.")
+			l.found(where, err, "In migrations.yaml, specify the file that the node starts with, and make sure that it is a valid Java properties file.")
 		}
 	}
 }

@@ -22,8 +22,8 @@ func TestWhoABrokerIs(t *testing.T) {
 		{"the file has another id (FR-005)", withFile(healthy(), 2, "broker.id=7\n"), "MIG302", Found, "server.properties:8"},
 		{"node.id differs (FR-005)", withFile(healthy(), 2, "node.id=9\n"), "MIG302", Found, "node.id is 9"},
 		{"a folder is another broker's (FR-005)", meta(func(d []facts.MetaProperties) []facts.MetaProperties { d[1].NodeID = "1001"; return d }), "MIG302", Found, "/d1/b/meta.properties"},
-		{"no broker.id (FR-005)", without(healthy(), 1, "broker.id"), "MIG303", Found, "no id is written"},
-		{"broker.id=-1 (FR-005)", withFile(healthy(), 1, "broker.id=-1\n"), "MIG303", Found, "no id is written"},
+		{"no broker.id (FR-005)", without(healthy(), 1, "broker.id"), "MIG303", Found, "broker.id is not set"},
+		{"broker.id=-1 (FR-005)", withFile(healthy(), 1, "broker.id=-1\n"), "MIG303", Found, "broker.id is not set"},
 		{"id 1001 with generation on (FR-005)", withFile(healthy(), 1, "broker.id=1001\n"), "MIG303", Found, "broker.id.generation.enable=false"},
 		{"id 1001 with generation off", withFile(healthy(), 1, "broker.id=1001\nbroker.id.generation.enable=false\n"), "MIG303", Clear, ""},
 		{"a KRaft broker has node.id alone", withFile(healthy(), 1, "=node.id=1\nprocess.roles=broker\n"), "MIG303", Clear, ""},
@@ -46,7 +46,7 @@ func TestWhatABrokersFoldersSay(t *testing.T) {
 		{"not readable", unread, "MIG304", Unknown, "version 2"},
 		{"not readable, said once", unread, "MIG306", Skipped, ""},
 		{"version 1 (FR-099)", second(func(d *facts.MetaProperties) { d.Version = 1 }), "MIG305", Found, "version 1"},
-		{"another cluster (FR-021)", second(func(d *facts.MetaProperties) { d.ClusterID = "BBB" }), "MIG306", Found, "right ensemble and chroot"},
+		{"another cluster (FR-021)", second(func(d *facts.MetaProperties) { d.ClusterID = "BBB" }), "MIG306", Found, "ensemble and chroot"},
 		{"no cluster.id (FR-021)", second(func(d *facts.MetaProperties) { d.ClusterID = "" }), "MIG306", Found, "no cluster.id"},
 		{"own cluster", healthy(), "MIG306", Clear, ""},
 		{"a copied disk", twice, "MIG307", Found, "/d1/a"},
@@ -92,8 +92,8 @@ func TestKeysThatAreNotWhatTheySeem(t *testing.T) {
 		{"a blank after a provider's class", withFile(healthy(), 1, "config.providers.env.class=a.B \n"), "MIG318", Found, "part of the class"},
 		{"an id that Kafka fills in", withFile(healthy(), 1, "broker.id=${env:ID}\nconfig.providers=env\nconfig.providers.env.class=a.B\n"), "MIG316", Clear, ""},
 		{"which is no other id", withFile(healthy(), 1, "broker.id=${env:ID}\nconfig.providers=env\nconfig.providers.env.class=a.B\n"), "MIG302", Clear, ""},
-		{"a map that Kafka fills in", withFile(healthy(), 1, "listener.security.protocol.map=${env:M}\nconfig.providers=env\nconfig.providers.env.class=a.B\n"), "MIG316", Found, "config provider fills in"},
-		{"a provider with a blank in its name", withFile(healthy(), 1, "broker.id=${env:ID}\nconfig.providers=file, env\nconfig.providers.env.class=a.B\n"), "MIG316", Found, "something else"},
+		{"a map that Kafka fills in", withFile(healthy(), 1, "listener.security.protocol.map=${env:M}\nconfig.providers=env\nconfig.providers.env.class=a.B\n"), "MIG316", Found, "a config provider"},
+		{"a provider with a blank in its name", withFile(healthy(), 1, "broker.id=${env:ID}\nconfig.providers=file, env\nconfig.providers.env.class=a.B\n"), "MIG316", Found, "another tool"},
 		{"a blank that Kafka trims (FR-050)", withFile(healthy(), 1, "num.partitions=1 \n"), "MIG318", Clear, ""},
 		{"an id from outside (FR-054)", withFile(healthy(), 1, "broker.id=${ID}\n"), "MIG316", Found, "broker.id"},
 		{"a host from outside (FR-054)", withFile(healthy(), 1, "advertised.listeners=PLAINTEXT://${HOST}:9092\n"), "MIG316", Clear, ""},
@@ -101,7 +101,7 @@ func TestKeysThatAreNotWhatTheySeem(t *testing.T) {
 		{"config providers (FR-055)", withFile(healthy(), 1, "config.providers=file\nssl.key.password=${file:/x:y}\n"), "MIG317", Found, "used in 1 values"},
 	})
 	for _, i := range judged(t, secret, "MIG309").Items {
-		if want := "ssl.key.password is set on lines 8, 9 with different values; the last one counts"; i.Seen != want {
+		if want := "ssl.key.password is set on lines 8, 9 with different values; the last one applies"; i.Seen != want {
 			t.Errorf("a secret set twice is shown as %q, want %q", i.Seen, want)
 		}
 	}

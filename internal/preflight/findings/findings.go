@@ -45,6 +45,9 @@ type Row struct {
 	Plan bool
 	// Copy: says something only until Kafka has copied the metadata.
 	Copy bool
+	// Root: a source that most checks need cannot be read. It is reported in place of
+	// every check that is unknown in the meantime.
+	Root bool
 }
 
 // Verdict is what became of looking for a finding.
@@ -110,7 +113,7 @@ func Judge(s Survey, phase *cluster.Phase) []Finding {
 		found.Waived = s.waiver(found)
 		out = append(out, found)
 	}
-	return explained(out)
+	return behindRoot(explained(out))
 }
 
 // copied says whether /migration tells that the copy is done. Unknown is not
@@ -148,11 +151,11 @@ func CheckWaivers(f config.File) []config.Problem {
 			p := w.At
 			switch severity, known := severities[w.Code]; {
 			case !known:
-				p.Message = fmt.Sprintf("%s is no code of a finding: migrator findings lists them", sanitize.Line(w.Code))
+				p.Message = fmt.Sprintf("%s is not a finding code; `migrator findings` lists the codes", sanitize.Line(w.Code))
 			case severity == Block:
-				p.Message = w.Code + " blocks and cannot be waived: remove its cause; one about availability can be accepted by name when its plan is offered"
+				p.Message = w.Code + " is a blocking finding and cannot be waived: fix its cause. An availability finding can be overridden with --accept when its plan is offered"
 			case severity == Info:
-				p.Message = w.Code + " is for information only: there is nothing to waive"
+				p.Message = w.Code + " is informational and does not need a waiver"
 			default:
 				continue
 			}

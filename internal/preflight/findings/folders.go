@@ -12,7 +12,7 @@ import (
 
 const metadataFolder = "__cluster_metadata-0"
 
-const readableFolders = "Let migrator run find in the broker's log folders."
+const readableFolders = "Allow migrator to run find in the broker's log directories."
 
 // eachBrokerFolder goes over what is odd in the folders of brokers, sorted.
 func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)) {
@@ -30,7 +30,7 @@ func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)
 		}
 		slices.Sort(dirs)
 		if say && (!looked || len(dirs) == 0) {
-			l.unsure("the log folders of "+n.Name()+" were not looked at", readableFolders)
+			l.unsure("the log directories of "+n.Name()+" were not inspected", readableFolders)
 		}
 		for _, dir := range dirs {
 			f := m.Folders[dir]
@@ -45,15 +45,15 @@ func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)
 	}
 }
 
-var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log folders could not be looked through.",
-	Why: "Old metadata logs and partitions without a topic id are noticed only when a broker does not start.", Reference: "KAFKA-16814, KAFKA-16463"}, checkUnseenFolders}
+var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log directories could not be inspected.",
+	Why: "Old metadata logs and partitions without a topic ID would show only when a broker fails to start.", Reference: "KAFKA-16814, KAFKA-16463"}, checkUnseenFolders}
 
 // checkUnseenFolders is a warning of its own, so that what is found in folders can
 // block without blocking where nobody can look.
 func checkUnseenFolders(l *look) {
 	l.eachBrokerFolder(true, func(n config.Node, dir string, f Folder) {
 		if !f.Whole {
-			l.unsure(n.Name()+" "+dir+": too many partitions to compare every topic id", "Compare topic_id in each partition.metadata with /brokers/topics by hand if the disks were ever restored or repaired.")
+			l.unsure(n.Name()+" "+dir+": too many partitions to compare every topic ID", "If the disks were ever restored or repaired, compare topic_id in each partition.metadata with /brokers/topics manually.")
 		}
 	})
 }
@@ -77,38 +77,38 @@ func (l *look) metadataDir(n config.Node) string {
 	return ""
 }
 
-var oldMetadataLogs = row{Row{Code: "MIG355", Severity: Block, Kind: gates.Safety, Start: true, Title: "A metadata log lies in a broker's folder where it must not be.",
-	Why: "The broker does not start in KRaft mode: unexpected metadata location.", Reference: "KAFKA-16463"}, checkOldMetadataLogs}
+var oldMetadataLogs = row{Row{Code: "MIG355", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker has a metadata log in an unexpected directory.",
+	Why: "The broker fails to start in KRaft mode with \"unexpected metadata location\".", Reference: "KAFKA-16463"}, checkOldMetadataLogs}
 
 // checkOldMetadataLogs: Kafka 3.9 deletes the one in the metadata folder itself
 // (KAFKA-16463); any other keeps a KRaft broker from starting.
 func checkOldMetadataLogs(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		if slices.Contains(f.Odd, metadataFolder) && dir != l.metadataDir(n) {
-			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata folder", "Look whose it is, then move it away while the broker is stopped.")
+			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata log directory", "Find out which node it belongs to, then move it away while the broker is stopped.")
 		}
 	})
 }
 
-var leftMetadataLogs = row{Row{Code: "MIG356", Severity: Info, Start: true, Title: "A metadata log of an earlier attempt is left on a broker.",
-	Why: "Kafka before 3.8 stumbled over it.", Reference: "KAFKA-16463"}, checkLeftMetadataLogs}
+var leftMetadataLogs = row{Row{Code: "MIG356", Severity: Info, Start: true, Title: "A broker has a metadata log from an earlier migration attempt.",
+	Why: "Kafka versions before 3.8 failed on such a log.", Reference: "KAFKA-16463"}, checkLeftMetadataLogs}
 
 func checkLeftMetadataLogs(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		if slices.Contains(f.Odd, metadataFolder) && dir == l.metadataDir(n) {
-			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log of an earlier attempt", "Nothing: the broker deletes it when it starts in migration mode.")
+			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log from an earlier attempt", "No action is needed. The broker deletes it when it starts in migration mode.")
 		}
 	})
 }
 
-var strayFolders = row{Row{Code: "MIG357", Severity: Warn, Title: "Partitions that Kafka set aside fill a log folder.",
-	Why: "Nobody removes them, and some may be data that is missed.", Reference: "KAFKA-15605"}, checkStrayFolders}
+var strayFolders = row{Row{Code: "MIG357", Severity: Warn, Title: "A log directory contains stray partitions.",
+	Why: "Kafka never removes them, and they may contain data that you need.", Reference: "KAFKA-15605"}, checkStrayFolders}
 
 func checkStrayFolders(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		for _, name := range f.Odd {
 			if strings.HasSuffix(name, "-stray") {
-				l.found(n.Name()+" "+dir+"/"+name, "a partition that Kafka set aside", "Look whether its topic exists and the data is wanted; Kafka does not remove it.")
+				l.found(n.Name()+" "+dir+"/"+name, "a partition that Kafka marked as stray", "Check whether its topic exists and whether you need the data. Kafka does not remove it.")
 			}
 		}
 	})
@@ -116,12 +116,12 @@ func checkStrayFolders(l *look) {
 
 const noTopicID = "AAAAAAAAAAAAAAAAAAAAAA"
 
-var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition's folder has no topic id, or another topic's.",
-	Why: "The broker does not start in KRaft mode, or dies at the first metadata that names the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
+var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition directory has no topic ID, or the wrong one.",
+	Why: "The broker fails to start in KRaft mode, or it exits when it receives metadata for the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
 
 // checkPartitionsWithoutID: in KRaft mode a partition is known by its topic's id.
 func checkPartitionsWithoutID(l *look) {
-	const fix = "Look whether the topic exists. If it does, move the folder away while the broker is stopped and let it replicate anew from a full ISR; if not, move it away."
+	const fix = "Move the directory away while the broker is stopped. If the topic exists, first make sure that the other replicas are in sync, so that the partition is replicated again."
 	ids := l.topicIDs()
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		for _, name := range f.Bare {
@@ -135,9 +135,9 @@ func checkPartitionsWithoutID(l *look) {
 			want, exists := ids[name[:at]]
 			switch {
 			case id == noTopicID || id == "":
-				l.found(n.Name()+" "+dir+"/"+name, "partition.metadata without a topic id", fix)
+				l.found(n.Name()+" "+dir+"/"+name, "partition.metadata has no topic ID", fix)
 			case exists && want != id:
-				l.found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic id %s, and /brokers/topics/%s has %s", id, name[:at], want), fix)
+				l.found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic ID %s, but /brokers/topics/%s has %s", id, name[:at], want), fix)
 			}
 		}
 	})

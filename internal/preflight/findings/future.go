@@ -113,11 +113,11 @@ func (f future) callsWith(n config.Node, list []Handshake, listener string) (h H
 		shown, ok := h.Shown.Get()
 		switch {
 		case listens != wanted:
-			why = fmt.Sprintf("%s calls listener %s with another key store than it listens with", n.Name(), listener)
+			why = fmt.Sprintf("%s uses a different keystore to connect to listener %s than it uses to listen", n.Name(), listener)
 		case !ok:
 			unseen = true
 		case shown.Failure != "":
-			why = fmt.Sprintf("%s at %s shows no certificate: %s", n.Name(), h.Address, shown.Failure)
+			why = fmt.Sprintf("%s at %s presents no certificate: %s", n.Name(), h.Address, shown.Failure)
 		default:
 			return h, ""
 		}
@@ -126,7 +126,7 @@ func (f future) callsWith(n config.Node, list []Handshake, listener string) (h H
 	case unseen:
 		return Handshake{}, ""
 	case why == "":
-		return Handshake{}, n.Name() + " has no TLS listener that shows its certificate"
+		return Handshake{}, n.Name() + " has no TLS listener that presents its certificate"
 	}
 	return Handshake{}, why
 }

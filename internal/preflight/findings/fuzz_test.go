@@ -55,7 +55,7 @@ func FuzzJudge(f *testing.F) {
 		phase := cluster.Initial
 		for _, found := range Judge(s, &phase) {
 			for _, i := range found.Items {
-				if len(i.Seen) > sanitize.MaxLineBytes+len("...") || strings.ContainsAny(i.Where+i.Seen, "\n\r") {
+				if len(i.Seen) > sanitize.MaxCauseBytes+len("...") || strings.ContainsAny(i.Where+i.Seen, "\n\r") {
 					t.Errorf("%s shows hostile text as it is: %q", found.Code, i)
 				}
 			}

@@ -14,30 +14,30 @@ import (
 
 const reservedID = 1000 // Kafka's default of reserved.broker.max.id
 
-var idsDiffer = row{Row{Code: "MIG302", Severity: Block, Kind: gates.Safety, Plan: true, Title: "A broker's id differs between its file, its folders and migrations.yaml.",
-	Why: "The broker refuses to start, or starts as another broker with nothing of its own.", Reference: "KAFKA-17042"}, checkIdsDiffer}
+var idsDiffer = row{Row{Code: "MIG302", Severity: Block, Kind: gates.Safety, Plan: true, Title: "A broker's ID differs between its properties file, its log directories and migrations.yaml.",
+	Why: "The broker refuses to start, or it starts as a different broker without its data.", Reference: "KAFKA-17042"}, checkIdsDiffer}
 
 // checkIdsDiffer: the id of migrations.yaml against the file and every folder. A
 // broker that starts under another id is another broker.
 func checkIdsDiffer(l *look) {
-	const fix = "Find out which id is right: the one in /brokers/ids while the broker runs. Correct the others, the folder last."
+	const fix = "The correct ID is the one in /brokers/ids while the broker is running. Correct the other places, and the log directory last."
 	for _, f := range l.brokerFiles() {
 		want := strconv.Itoa(int(f.node.ID))
 		for _, key := range []string{"broker.id", "node.id"} {
 			if v := f.value(key); v != "" && v != "-1" && v != want && !strings.Contains(v, "${") {
-				l.found(f.at(key), fmt.Sprintf("%s is %s, migrations.yaml says %s", key, v, want), fix)
+				l.found(f.at(key), fmt.Sprintf("%s is %s, but migrations.yaml has %s", key, v, want), fix)
 			}
 		}
 	}
 	l.eachFolder(cluster.Broker, func(n config.Node, d facts.MetaProperties) {
 		if want := strconv.Itoa(int(n.ID)); d.Exists && d.NodeID != "" && d.NodeID != want {
-			l.found(metaOf(n, d), fmt.Sprintf("the folder belongs to broker %s, migrations.yaml says %s", d.NodeID, want), fix)
+			l.found(metaOf(n, d), fmt.Sprintf("the directory belongs to broker %s, but migrations.yaml has %s", d.NodeID, want), fix)
 		}
 	})
 }
 
-var generatedIDs = row{Row{Code: "MIG303", Severity: Info, Title: "A broker's id is generated, or lies in the range of generated ids.",
-	Why: "A broker in migration mode takes no generated id, and none above reserved.broker.max.id while ids are generated, so its file changes.", Reference: "KAFKA-17543"}, checkGeneratedIDs}
+var generatedIDs = row{Row{Code: "MIG303", Severity: Info, Title: "A broker's ID is generated, or is in the range of generated IDs.",
+	Why: "In migration mode, a broker cannot use a generated ID, or an ID above reserved.broker.max.id while ID generation is enabled. The plan changes its properties file accordingly.", Reference: "KAFKA-17543"}, checkGeneratedIDs}
 
 // checkGeneratedIDs: KAFKA-17543. The plan writes the id of migrations.yaml into the
 // file; that it is the broker's own is for MIG302 to say.
@@ -54,15 +54,15 @@ func checkGeneratedIDs(l *look) {
 		n, err := strconv.Atoi(id)
 		switch {
 		case id == "" || id == "-1":
-			l.found(f.at("broker.id"), fmt.Sprintf("no id is written, so that of meta.properties counts; migrations.yaml says %d", f.node.ID), "Nothing: the plan writes broker.id into the file.")
+			l.found(f.at("broker.id"), fmt.Sprintf("broker.id is not set, so the ID in meta.properties applies; migrations.yaml has %d", f.node.ID), "No action is needed. The plan adds broker.id to the file.")
 		case err == nil && n > limit && !off:
-			l.found(f.at("broker.id"), fmt.Sprintf("broker.id %d is above reserved.broker.max.id %d while ids are generated", n, limit), "Nothing: the plan writes broker.id.generation.enable=false into the file.")
+			l.found(f.at("broker.id"), fmt.Sprintf("broker.id %d is above reserved.broker.max.id %d, and ID generation is enabled", n, limit), "No action is needed. The plan adds broker.id.generation.enable=false to the file.")
 		}
 	}
 }
 
-var foldersWithoutMeta = row{Row{Code: foldersUnknown, Severity: Block, Kind: gates.Availability, Title: "A log folder of a broker has no meta.properties.",
-	Why: "The folder is new or its disk is not mounted; a KRaft broker does not start, and in migration mode one failed folder stops the whole broker.", Reference: "KAFKA-16431"}, checkFoldersWithoutMeta}
+var foldersWithoutMeta = row{Row{Code: foldersUnknown, Severity: Block, Kind: gates.Availability, Title: "A broker's log directory has no meta.properties.",
+	Why: "The directory is new, or its disk is not mounted. A KRaft broker does not start without the file, and in migration mode one failed directory stops the whole broker.", Reference: "KAFKA-16431"}, checkFoldersWithoutMeta}
 
 // checkFoldersWithoutMeta: a running broker wrote the file into each folder it
 // has. Where it is missing the folder is new, or its disk is not mounted.
@@ -75,15 +75,15 @@ func checkFoldersWithoutMeta(l *look) {
 		if !l.s.Snapshot.Meta[n.ID].Known() && l.unreachable(n) {
 			continue
 		}
-		dirs, ok := need(l, n.Name()+"'s meta.properties", l.s.Snapshot.Meta[n.ID], "Let migrator read the broker's log folders, and mend a meta.properties that is named here.")
+		dirs, ok := need(l, n.Name()+"'s meta.properties", l.s.Snapshot.Meta[n.ID], "Give migrator read access to the broker's log directories, and repair any meta.properties that is named here.")
 		for _, d := range dirs {
 			if !ok || d.Exists || l.onlyMetadata(n, d.Dir) {
 				continue
 			}
 			if folders := l.mounted(n); folders != "" {
-				l.found(metaOf(n, d), "missing: the broker's container has the folder under another name", "Write into this broker's entry in migrations.yaml: "+folders)
+				l.found(metaOf(n, d), "missing, because the directory has a different path inside the broker's container", "Add this to the broker's entry in migrations.yaml: "+folders)
 			} else {
-				l.found(metaOf(n, d), "missing", "Look whether the disk is mounted. Restart the broker in ZooKeeper mode, which writes the file into a folder that was added; a KRaft broker does not start without it.")
+				l.found(metaOf(n, d), "missing", "Check that the disk is mounted. Restart the broker in ZooKeeper mode, which creates the file in a new directory; a KRaft broker does not start without it.")
 			}
 		}
 	}
@@ -105,21 +105,21 @@ func (l *look) onlyMetadata(n config.Node, dir string) bool {
 	return own != "" && f.outside(own) == dir && !slices.Contains(dirs, own)
 }
 
-var formattedFolders = row{Row{Code: "MIG305", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker's folder has a meta.properties that ZooKeeper mode refuses.",
-	Why: "The broker cannot start in plain ZooKeeper mode: the way back ends in a broker that stays down.", Reference: "KAFKA-20762"}, checkFormattedFolders}
+var formattedFolders = row{Row{Code: "MIG305", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker's meta.properties is incompatible with ZooKeeper mode.",
+	Why: "The broker cannot start in ZooKeeper mode, so it would stay down after a revert.", Reference: "KAFKA-20762"}, checkFormattedFolders}
 
 // checkFormattedFolders: KAFKA-20762. Only a broker in ZooKeeper mode minds.
 func checkFormattedFolders(l *look) {
 	l.eachFolder(cluster.Broker, func(n config.Node, d facts.MetaProperties) {
 		if d.Exists && d.Version != 0 {
 			l.found(metaOf(n, d), fmt.Sprintf("version %d", d.Version),
-				fmt.Sprintf("Stop the broker, keep a copy of the file, write version=0, broker.id=%d and the same cluster.id (no node.id) into it, and start the broker.", n.ID))
+				fmt.Sprintf("Stop the broker and back up the file. Rewrite it with version=0, broker.id=%d and the same cluster.id, and without node.id. Then start the broker.", n.ID))
 		}
 	})
 }
 
-var foreignFolders = row{Row{Code: "MIG306", Severity: Block, Kind: gates.Safety, Title: "A broker's folder belongs to another cluster.",
-	Why: "The broker dies at its next start with InconsistentClusterIdException, and controllers are formatted with the id of ZooKeeper.", Reference: "Kafka 3.9 manual, provisioning the controllers"}, checkForeignFolders}
+var foreignFolders = row{Row{Code: "MIG306", Severity: Block, Kind: gates.Safety, Title: "A broker's log directory belongs to a different cluster.",
+	Why: "The broker exits at its next start with InconsistentClusterIdException. The controllers are formatted with the cluster ID from ZooKeeper.", Reference: "Kafka 3.9 documentation, provisioning the controllers"}, checkForeignFolders}
 
 // checkForeignFolders compares every folder with /cluster/id.
 func checkForeignFolders(l *look) {
@@ -131,16 +131,16 @@ func checkForeignFolders(l *look) {
 		switch {
 		case !d.Exists || d.ClusterID == id:
 		case d.ClusterID == "":
-			l.found(metaOf(n, d), "no cluster.id", "Restart the broker, which writes it; look first whether the folder is this cluster's.")
+			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then restart the broker, which writes the ID.")
 		default:
-			l.found(metaOf(n, d), fmt.Sprintf("cluster.id %s, and /cluster/id is %s", d.ClusterID, id),
-				"Is zookeeper.connect the right ensemble and chroot? If it is, the folder comes from another cluster, or /cluster/id was made anew.")
+			l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s", d.ClusterID, id),
+				"Check that zookeeper.connect has the correct ensemble and chroot. If it does, the directory comes from another cluster, or /cluster/id was recreated.")
 		}
 	})
 }
 
-var sharedDirectoryIDs = row{Row{Code: "MIG307", Severity: Block, Kind: gates.Safety, Title: "Two log folders have the same directory.id.",
-	Why: "The second registration is refused for ever.", Reference: "KIP-858"}, checkSharedDirectoryIDs}
+var sharedDirectoryIDs = row{Row{Code: "MIG307", Severity: Block, Kind: gates.Safety, Title: "Two log directories have the same directory.id.",
+	Why: "The second broker registration with this ID is always rejected.", Reference: "KIP-858"}, checkSharedDirectoryIDs}
 
 // checkSharedDirectoryIDs: every folder of a cluster has an id of its own (KIP-858);
 // a copied disk brings its own along.
@@ -150,7 +150,7 @@ func checkSharedDirectoryIDs(l *look) {
 		switch where, taken := first[d.DirectoryID]; {
 		case d.DirectoryID == "":
 		case taken:
-			l.found(metaOf(n, d), "directory.id "+d.DirectoryID+" is also that of "+where, "Remove the line directory.id from the copy while its broker is stopped; the broker makes a new one.")
+			l.found(metaOf(n, d), "directory.id "+d.DirectoryID+" is also used by "+where, "Stop the broker and remove the directory.id line from the copied file. The broker generates a new ID.")
 		default:
 			first[d.DirectoryID] = metaOf(n, d)
 		}

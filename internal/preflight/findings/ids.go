@@ -7,8 +7,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var sharedIDs = row{Row{Code: "MIG231", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A controller has an id that a broker has or had.",
-	Why:       "Brokers and controllers share one range of ids: the broker dies at its roll to KRaft, and partitions of the id would be a controller's.",
+var sharedIDs = row{Row{Code: "MIG231", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A controller has the ID of a current or former broker.",
+	Why:       "Brokers and controllers share one ID space. The broker would exit when it restarts in KRaft mode, and its partitions would be assigned to a controller.",
 	Reference: "KIP-866, Kafka 3.9 KafkaConfig"}, checkSharedIDs}
 
 // checkSharedIDs: brokers and controllers have one range of ids.
@@ -38,15 +38,15 @@ func checkSharedIDs(l *look) {
 }
 
 func (l *look) sharedID(c cluster.Node, live map[int32]bool, assigned map[int32]string, configured map[string]bool) {
-	const fix = "Give the controller an id that no broker has or had, such as 3001, in migrations.yaml."
+	const fix = "In migrations.yaml, give the controller an ID that no broker has ever used, such as 3001."
 	if live[c.ID] {
-		l.found(c.Name(), fmt.Sprintf("broker %d is registered under its id", c.ID), fix)
+		l.found(c.Name(), fmt.Sprintf("broker %d is registered with this ID", c.ID), fix)
 	}
 	if where, ok := assigned[c.ID]; ok && !live[c.ID] {
-		l.found(c.Name(), "its id is a replica of "+where, fix)
+		l.found(c.Name(), "its ID is in the replica list of "+where, fix)
 	}
 	if configured[fmt.Sprint(c.ID)] {
-		l.found(c.Name(), fmt.Sprintf("/config/brokers/%d has settings of a broker", c.ID), fix)
+		l.found(c.Name(), fmt.Sprintf("/config/brokers/%d contains broker configs", c.ID), fix)
 	}
 }
 
@@ -54,9 +54,9 @@ func (l *look) sharedID(c cluster.Node, live map[int32]bool, assigned map[int32]
 // its own after 15 minutes.
 const pileLimit = 5000
 
-var piledUp = row{Row{Code: "MIG249", Severity: Warn, Copy: true, Title: "Change notices have piled up in ZooKeeper.",
-	Why:       "A long list does not fit into jute.maxbuffer: readers fail, controllers among them.",
-	Reference: "ZooKeeper manual, jute.maxbuffer"}, checkPiledUp}
+var piledUp = row{Row{Code: "MIG249", Severity: Warn, Copy: true, Title: "Change notifications have accumulated in ZooKeeper.",
+	Why:       "A long list of children exceeds jute.maxbuffer, so clients that read it fail, including the controllers.",
+	Reference: "ZooKeeper documentation, jute.maxbuffer"}, checkPiledUp}
 
 // checkPiledUp are notices that nobody deletes.
 func checkPiledUp(l *look) {
@@ -66,7 +66,7 @@ func checkPiledUp(l *look) {
 	}
 	for _, path := range []string{"/config/changes", "/kafka-acl-changes", "/kafka-acl-extended-changes", "/isr_change_notification", "/log_dir_event_notification", "/delegation_token/token_changes"} {
 		if n := len(t.Children(path)); n > pileLimit {
-			l.found(path, fmt.Sprintf("%d notices", n), "Every broker reads the list. Delete the oldest with zookeeper-shell.sh, and give controllers the same -Djute.maxbuffer as brokers.")
+			l.found(path, fmt.Sprintf("%d notifications", n), "Every broker reads this list. Delete the oldest notifications with zookeeper-shell.sh, and use the same -Djute.maxbuffer on the controllers as on the brokers.")
 		}
 	}
 }

@@ -15,31 +15,31 @@ import (
 
 const migrationFlag = "zookeeper.metadata.migration.enable"
 
-var byteOrderMarks = row{Row{Code: "MIG308", Severity: Warn, Title: "A properties file begins with a byte order mark.",
-	Why: "The first key is unknown to Kafka, and what it should set has its default.", Reference: "java.util.Properties"}, checkByteOrderMarks}
+var byteOrderMarks = row{Row{Code: "MIG308", Severity: Warn, Title: "A properties file starts with a byte order mark.",
+	Why: "Kafka does not recognize the first key, so that config has its default value.", Reference: "java.util.Properties"}, checkByteOrderMarks}
 
 // checkByteOrderMarks: Java takes the mark as part of the first key.
 func checkByteOrderMarks(l *look) {
 	for _, f := range slices.Concat(l.brokerFiles(), l.controllerFiles()) {
 		if f.doc.HasBOM() {
-			l.found(f.at(""), "begins with a UTF-8 byte order mark, so its first key is unknown to Kafka", "Save the file without the mark, after you looked what the first line was meant to set.")
+			l.found(f.at(""), "the file starts with a UTF-8 byte order mark, so Kafka does not recognize its first key", "Check what the first line sets, because it will take effect. Then save the file without the byte order mark.")
 		}
 	}
 }
 
-var windowsLines = row{Row{Code: "MIG320", Severity: Info, Title: "A properties file has line ends of Windows.",
-	Why: "Java and migrator read them; a value that is copied from such a file into another kind of file keeps the carriage return.", Reference: "java.util.Properties"}, checkWindowsLines}
+var windowsLines = row{Row{Code: "MIG320", Severity: Info, Title: "A properties file has Windows line endings.",
+	Why: "Java and migrator handle them, but a value that is copied into another kind of file keeps the carriage return.", Reference: "java.util.Properties"}, checkWindowsLines}
 
 func checkWindowsLines(l *look) {
 	for _, f := range slices.Concat(l.brokerFiles(), l.controllerFiles()) {
 		if strings.Contains(string(f.file.Content), "\r\n") {
-			l.found(f.at(""), "lines end in CR LF", "Nothing: what migrator changes keeps the style of the file.")
+			l.found(f.at(""), "lines end in CR LF", "No action is needed. migrator keeps the file's line endings.")
 		}
 	}
 }
 
 var contradictions = row{Row{Code: "MIG309", Severity: Warn, Title: "A key is set twice with different values.",
-	Why: "Kafka takes the last; whoever edits the first changes nothing.", Reference: "KAFKA-7795"}, checkContradictions}
+	Why: "Kafka uses the last value, so editing the first one has no effect.", Reference: "KAFKA-7795"}, checkContradictions}
 
 // checkContradictions: people edit the first line, Kafka takes the last.
 func checkContradictions(l *look) {
@@ -49,11 +49,11 @@ func checkContradictions(l *look) {
 			if len(lines) < 2 || !f.differ(key) {
 				continue
 			}
-			value := "the last one counts"
+			value := "the last one applies"
 			if shown := configgen.Redact(key, f.value(key)); shown == f.value(key) {
-				value = fmt.Sprintf("the last one, %q, counts", shown)
+				value = fmt.Sprintf("the last one, %q, applies", shown)
 			}
-			l.found(f.at(key), fmt.Sprintf("%s is set on lines %s with different values; %s", key, humanize.Numbers(lines), value), "Keep one of them.")
+			l.found(f.at(key), fmt.Sprintf("%s is set on lines %s with different values; %s", key, humanize.Numbers(lines), value), "Keep only one of the lines.")
 		}
 	}
 }
@@ -80,8 +80,8 @@ func misspelt() map[string]string {
 	}
 }
 
-var misspeltKeys = row{Row{Code: "MIG310", Severity: Warn, Title: "A key that the migration depends on is misspelt.",
-	Why: "Kafka ignores a key that it does not know without a word.", Reference: "Kafka 3.9 manual, ZooKeeper to KRaft migration"}, checkMisspeltKeys}
+var misspeltKeys = row{Row{Code: "MIG310", Severity: Warn, Title: "A key that the migration depends on is misspelled.",
+	Why: "Kafka silently ignores unknown keys.", Reference: "Kafka 3.9 documentation, ZooKeeper to KRaft migration"}, checkMisspeltKeys}
 
 func checkMisspeltKeys(l *look) {
 	known := misspelt()
@@ -92,7 +92,7 @@ func checkMisspeltKeys(l *look) {
 				meant, ok = low, true
 			}
 			if ok {
-				l.found(f.at(key), key+", which Kafka does not know; meant is probably "+meant, "Correct the key, or remove it.")
+				l.found(f.at(key), key+"is not a Kafka config; the intended key is probably "+meant, "Correct the key, or remove it.")
 			}
 		}
 	}
@@ -107,8 +107,8 @@ func namesOf(known map[string]string) []string {
 	return out
 }
 
-var flaglessControllers = row{Row{Code: "MIG311", Severity: Block, Kind: gates.Safety, Start: true, Title: "A controller's file is ready to start without the migration flag.",
-	Why: "The first controller that leads an empty log without the flag writes the state NONE, with which a quorum can never migrate.", Reference: "KIP-866"}, checkFlaglessControllers}
+var flaglessControllers = row{Row{Code: "MIG311", Severity: Block, Kind: gates.Safety, Start: true, Title: "A controller's properties file does not enable migration.",
+	Why: "If the first leader of an empty metadata log has migration disabled, it writes the state NONE, and the quorum can never migrate.", Reference: "KIP-866"}, checkFlaglessControllers}
 
 // checkFlaglessControllers: whoever starts such a file by hand makes a quorum that
 // can never migrate; its first record says NONE for ever.
@@ -117,33 +117,33 @@ func checkFlaglessControllers(l *look) {
 		if !slices.Contains(f.list("process.roles"), "controller") || strings.EqualFold(f.value(migrationFlag), "true") {
 			continue
 		}
-		l.found(f.at("process.roles"), "a controller's file without "+migrationFlag+"=true",
-			"Add the line before anybody starts this controller, or remove the file: provisioning writes it. If it was started already, it must be formatted anew.")
+		l.found(f.at("process.roles"), "the controller's file does not have "+migrationFlag+"=true",
+			"Add the line before the controller is started, or remove the file so that provisioning generates it. If the controller has already been started, it must be reformatted.")
 	}
 }
 
-var otherControllers = row{Row{Code: "MIG312", Severity: Warn, Title: "A file names other controllers or another ZooKeeper than migrations.yaml.",
-	Why: "Provisioning writes what migrations.yaml says; if the file was right, the quorum is another than was meant.", Reference: "KIP-866"}, checkOtherControllers}
+var otherControllers = row{Row{Code: "MIG312", Severity: Warn, Title: "A properties file lists different controllers or ZooKeeper servers than migrations.yaml.",
+	Why: "Provisioning writes the values from migrations.yaml. If the file is correct, you would get the wrong quorum.", Reference: "KIP-866"}, checkOtherControllers}
 
 // checkOtherControllers: provisioning writes these keys anew, so a difference means
 // that somebody had something else in mind.
 func checkOtherControllers(l *look) {
-	const fix = "Make them one: correct migrations.yaml or the file. Provisioning writes what migrations.yaml says."
+	const fix = "Correct migrations.yaml or the file so that they match. Provisioning writes the values from migrations.yaml."
 	want := voters(l.s.Migration.Inventory().Controllers)
 	for _, f := range slices.Concat(l.brokerFiles(), l.controllerFiles()) {
 		if got := f.list("controller.quorum.voters"); len(got) > 0 {
 			slices.Sort(got)
 			if !slices.Equal(got, want) {
-				l.found(f.at("controller.quorum.voters"), fmt.Sprintf("voters %s, and migrations.yaml has %s", strings.Join(got, ","), strings.Join(want, ",")), fix)
+				l.found(f.at("controller.quorum.voters"), fmt.Sprintf("the voters are %s, but migrations.yaml has %s", strings.Join(got, ","), strings.Join(want, ",")), fix)
 			}
 		}
 	}
 	for _, f := range l.controllerFiles() {
 		if got := f.value("zookeeper.connect"); got != "" && compareConnect(got, l.s.Migration.ZooKeeper.Connect) != sameEnsemble {
-			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, and migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect), fix)
+			l.found(f.at("zookeeper.connect"), fmt.Sprintf("%s, but migrations.yaml has %s", got, l.s.Migration.ZooKeeper.Connect), fix)
 		}
 		if got := f.value("node.id"); got != "" && got != strconv.Itoa(int(f.node.ID)) {
-			l.found(f.at("node.id"), fmt.Sprintf("node.id %s, and migrations.yaml has %d", got, f.node.ID), fix)
+			l.found(f.at("node.id"), fmt.Sprintf("node.id is %s, but migrations.yaml has %d", got, f.node.ID), fix)
 		}
 	}
 }
@@ -161,8 +161,8 @@ func voters(nodes []cluster.Node) []string {
 	return out
 }
 
-var earlyKRaft = row{Row{Code: "MIG313", Severity: Block, Kind: gates.Safety, Start: true, Plan: true, Title: "A broker's file has settings of KRaft before the migration has begun.",
-	Why: "Its next restart boots it in another mode, or not at all.", Reference: "KIP-866"}, checkEarlyKRaft}
+var earlyKRaft = row{Row{Code: "MIG313", Severity: Block, Kind: gates.Safety, Start: true, Plan: true, Title: "A broker's properties file has KRaft configs before the migration has started.",
+	Why: "At its next restart, the broker starts in the wrong mode or fails to start.", Reference: "KIP-866"}, checkEarlyKRaft}
 
 // checkEarlyKRaft: with these keys the next restart, planned or not, boots the broker
 // in another mode, or not at all.
@@ -171,11 +171,11 @@ func checkEarlyKRaft(l *look) {
 		flag := strings.EqualFold(f.value(migrationFlag), "true")
 		switch roles := f.value("process.roles"); {
 		case roles != "":
-			l.found(f.at("process.roles"), "process.roles="+roles, "Take the line out: the broker's next restart would boot it in KRaft mode, with no metadata.")
+			l.found(f.at("process.roles"), "process.roles="+roles, "Remove the line. Otherwise, the broker restarts in KRaft mode without any metadata.")
 		case flag:
-			l.found(f.at(migrationFlag), migrationFlag+"=true", "Take the line out; migrator adds it when the controllers are up.")
+			l.found(f.at(migrationFlag), migrationFlag+"=true", "Remove the line. migrator adds it when the controllers are running.")
 		case f.value("controller.listener.names") != "":
-			l.found(f.at("controller.listener.names"), "controller.listener.names without the migration flag", "Take the line out: a broker in ZooKeeper mode does not start with it.")
+			l.found(f.at("controller.listener.names"), "controller.listener.names is set, but migration is not enabled", "Remove the line. A ZooKeeper-mode broker does not start with it.")
 		}
 	}
 }
@@ -186,8 +186,8 @@ func reasoned() []string {
 		"log.dirs", "log.dir", "metadata.log.dir", "inter.broker.protocol.version", "authorizer.class.name", migrationFlag}
 }
 
-var placeholders = row{Row{Code: "MIG316", Severity: Block, Kind: gates.Safety, Plan: true, Title: "A placeholder stands where the value must be known.",
-	Why: "The plan goes by this value and cannot see it. Where no config provider fills it in, something else makes the file, and what is written into it is lost.", Reference: "KIP-421"}, checkPlaceholders}
+var placeholders = row{Row{Code: "MIG316", Severity: Block, Kind: gates.Safety, Plan: true, Title: "A config that the plan depends on contains a placeholder.",
+	Why: "The plan needs this value and cannot resolve it. If no config provider fills it in, another tool generates the file and would overwrite migrator's changes.", Reference: "KIP-421"}, checkPlaceholders}
 
 func checkPlaceholders(l *look) {
 	for _, f := range l.brokerFiles() {
@@ -199,16 +199,16 @@ func checkPlaceholders(l *look) {
 			switch provided := configgen.Provided(f.doc, v); {
 			case !strings.Contains(v, "${") || provided && strings.HasSuffix(key, ".id"):
 			case provided:
-				l.found(f.at(key), key+" has a value that a config provider fills in", "Write the value itself into the file: the plan goes by it. Other settings may keep their placeholders.")
+				l.found(f.at(key), key+" gets its value from a config provider", "Write the actual value into the file, because the plan depends on it. Other configs can keep their placeholders.")
 			default:
-				l.found(f.at(key), key+" has a placeholder that something else replaces", "Write the value itself into the file. If an image makes the file at each start, its environment is the source and not this file.")
+				l.found(f.at(key), key+" has a placeholder that another tool replaces", "Write the actual value into the file. If a container image generates the file at each start, its environment variables are the real source.")
 			}
 		}
 	}
 }
 
-var providers = row{Row{Code: "MIG317", Severity: Info, Title: "Values come from config providers.",
-	Why: "Controllers that cannot resolve them do not start.", Reference: "KIP-421"}, checkProviders}
+var providers = row{Row{Code: "MIG317", Severity: Info, Title: "Some values come from config providers.",
+	Why: "A controller that cannot resolve them does not start.", Reference: "KIP-421"}, checkProviders}
 
 // checkProviders: controllers resolve the same placeholders with the same files.
 func checkProviders(l *look) {
@@ -223,12 +223,12 @@ func checkProviders(l *look) {
 				n++
 			}
 		}
-		l.found(f.at("config.providers"), fmt.Sprintf("config.providers=%s, used in %d values", names, n), "Make the same files, variables and provider jars exist on every controller: the settings are carried there.")
+		l.found(f.at("config.providers"), fmt.Sprintf("config.providers=%s, used in %d values", names, n), "Make sure that the same files, variables and provider JARs exist on every controller, because these configs are copied to the controllers.")
 	}
 }
 
-var trailingBlanks = row{Row{Code: "MIG318", Severity: Warn, Title: "A value ends in a blank that counts.",
-	Why: "A config provider or a plug-in's class with a blank in its name is not found.", Reference: "Kafka 3.9 AbstractConfig"}, checkTrailingBlanks}
+var trailingBlanks = row{Row{Code: "MIG318", Severity: Warn, Title: "A value has significant trailing whitespace.",
+	Why: "Kafka cannot find a config provider or plugin class whose name contains a space.", Reference: "Kafka 3.9 AbstractConfig"}, checkTrailingBlanks}
 
 // checkTrailingBlanks: Kafka trims every value of its own settings, listeners' and
 // classes' too (ConfigDef). It reads config.providers before that, and hands
@@ -240,11 +240,11 @@ func checkTrailingBlanks(l *look) {
 			_, kafkas := configdef.Find(configdef.Broker, key)
 			switch ends := strings.TrimRight(v, " \t\r\f") != v; {
 			case key == "config.providers" && strings.ContainsAny(v, " \t\r\f"):
-				l.found(f.at(key), key+" has a blank, which Kafka takes as part of a provider's name: the placeholders of that provider stay as they are", "Remove the blank.")
+				l.found(f.at(key), key+" contains a space, which Kafka treats as part of a provider's name, so that provider's placeholders are not resolved", "Remove the space.")
 			case ends && strings.HasPrefix(key, "config.providers.") && strings.HasSuffix(key, ".class"):
-				l.found(f.at(key), key+" ends in a blank, which Kafka takes as part of the class", "Remove the blank.")
+				l.found(f.at(key), key+" ends with a space, which Kafka treats as part of the class name", "Remove the space.")
 			case ends && strings.Contains(key, ".class") && !kafkas:
-				l.found(f.at(key), key+" ends in a blank, which a plug-in may take as part of the class", "Remove the blank.")
+				l.found(f.at(key), key+" ends with a space, which a plugin may treat as part of the class name", "Remove the space.")
 			}
 		}
 	}

@@ -42,7 +42,7 @@ func TestListeners(t *testing.T) {
 		{"one port, IPv4 and IPv6", withFile(healthy(), 1, "listeners=PLAINTEXT://10.0.0.1:9092,SSL://[2001:db8::1]:9092\n"), "MIG341", Clear, ""},
 		{"an inter-broker listener that is not advertised", withFile(healthy(), 1, "listeners=PLAINTEXT://:9092,SSL://:9093\nadvertised.listeners=SSL://b1:9093\n"), "MIG341", Found, "PLAINTEXT is not in advertised.listeners"},
 		{"a word for a number", withFile(healthy(), 1, "num.io.threads=eight\n"), "MIG348", Found, `num.io.threads="eight"`},
-		{"a comment behind a value", withFile(healthy(), 1, "auto.create.topics.enable=false # since 2019\n"), "MIG348", Found, "neither true nor false"},
+		{"a comment behind a value", withFile(healthy(), 1, "auto.create.topics.enable=false # since 2019\n"), "MIG348", Found, "not true or false"},
 		{"one broker on TLS (FR-045)", withFile(healthy(), 2, "listeners=SSL://:9092\nsecurity.inter.broker.protocol=SSL\n"), "MIG342", Found, "broker 2"},
 		{"all on TLS", everyFile(healthy(), "listeners=SSL://:9092\nsecurity.inter.broker.protocol=SSL\n"), "MIG342", Clear, ""},
 		{"a broker's CONTROLLER listener (FR-047)", withFile(healthy(), 1, "listeners=PLAINTEXT://:9092,controller://:29093\nlistener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n"), "MIG343", Found, "CONTROLLER"},
@@ -56,7 +56,7 @@ func TestListeners(t *testing.T) {
 		{"a control plane that is no listener", withFile(healthy(), 1, "control.plane.listener.name=CONTROL\n"), "MIG341", Found, "CONTROL"},
 		{"a controller of no file yet", leads(healthy(), "127.0.1.1"), "MIG347", Clear, ""},
 		{"bound to its name by its file", leads(withFile(healthy(), 3001, "=listeners=CONTROLLER://c1:9093\n"), "127.0.1.1"), "MIG347", Found, "127.0.1.1"},
-		{"bound to its name by migrations.yaml", leads(listens(healthy(), "CONTROLLER://c1:9093"), "127.0.1.1"), "MIG347", Found, "c1 alone"},
+		{"bound to its name by migrations.yaml", leads(listens(healthy(), "CONTROLLER://c1:9093"), "127.0.1.1"), "MIG347", Found, "only on c1,"},
 		{"a name that leads out", leads(withFile(healthy(), 3001, "=listeners=CONTROLLER://c1:9093\n"), "10.0.0.1"), "MIG347", Clear, ""},
 		{"a name that nobody could ask for", withFile(healthy(), 3001, "=listeners=CONTROLLER://c1:9093\n"), "MIG347", Unknown, "getent"},
 		{"a line that the plan writes anew", leads(withFile(healthy(), 3001, "=listeners=CONTROLLER://c1:9094\n"), "127.0.1.1"), "MIG347", Clear, ""},
@@ -72,7 +72,7 @@ func TestSessionsThatBecomeShorter(t *testing.T) {
 		given.Migration.Nodes[i].Settings = []config.Setting{{Key: "broker.session.timeout.ms", Value: "60000"}}
 	}
 	judgeAll(t, []seen{
-		{"a minute", raised("60000"), "MIG349", Found, `zookeeper.session.timeout.ms="60000": the controllers go by broker.session.timeout.ms instead, 9 s by default`},
+		{"a minute", raised("60000"), "MIG349", Found, `zookeeper.session.timeout.ms="60000": the controllers use broker.session.timeout.ms instead (default 9 s)`},
 		{"a minute for the controllers too", given, "MIG349", Clear, ""},
 		{"the default", raised("18000"), "MIG349", Clear, ""},
 	})
@@ -102,7 +102,7 @@ func TestHowControllersAndFoldersAreSpread(t *testing.T) {
 		{"log.dir beside log.dirs (FR-009)", withFile(healthy(), 1, "log.dir=/old\n"), "MIG351", Found, "/old"},
 		{"a folder twice (FR-009)", withFile(healthy(), 1, "log.dirs=/d1/a, /d1/b , /d1/a/\n"), "MIG352", Found, "/d1/a"},
 		{"blanks around folders (FR-009)", withFile(healthy(), 1, "log.dirs=/d1/a, /d1/b \n"), "MIG352", Clear, ""},
-		{"several folders (FR-009)", healthy(), "MIG353", Found, "2 log folders"},
+		{"several folders (FR-009)", healthy(), "MIG353", Found, "2 log directories"},
 		{"controlled shutdown off", withFile(healthy(), 1, "controlled.shutdown.enable=false\n"), "MIG359", Found, "broker 1"},
 		{"controlled shutdown on", healthy(), "MIG359", Clear, ""},
 	})

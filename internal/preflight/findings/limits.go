@@ -8,8 +8,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var tlsLimits = row{Row{Code: "MIG339", Severity: Block, Kind: gates.Availability, Title: "Brokers and controllers have no TLS version or cipher in common.",
-	Why: "Controllers form a quorum, and brokers never appear.", Reference: "Kafka 3.9 manual, encryption with SSL"}, checkTlsLimits}
+var tlsLimits = row{Row{Code: "MIG339", Severity: Block, Kind: gates.Availability, Title: "Brokers and controllers have no TLS version or cipher suite in common.",
+	Why: "The controllers form a quorum, but the brokers cannot register.", Reference: "Kafka 3.9 documentation, encryption with SSL"}, checkTlsLimits}
 
 // checkTlsLimits: brokers call the controllers' listener over TLS with limits of
 // their own, and with none in common they never register.
@@ -39,8 +39,8 @@ func checkTlsLimits(l *look) {
 					there = f.onListener(q.Name, key)
 				}
 				if here != "" && there != "" && !common(here, there) {
-					l.found(n.Name()+" settings in migrations.yaml", fmt.Sprintf("%s is %s, and %s on %s", key, here, there, f.node.Name()),
-						"Give both sides one in common: brokers call this listener.")
+					l.found(n.Name()+" settings in migrations.yaml", fmt.Sprintf("%s is %s here, but %s on %s", key, here, there, f.node.Name()),
+						"Configure a common value on both sides, because the brokers connect to this listener.")
 				}
 			}
 		}

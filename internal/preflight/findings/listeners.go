@@ -44,12 +44,12 @@ func interBroker(f propertiesFile) (name, protocol string, ok bool) {
 	return ib.Listener, strings.ToUpper(ib.Protocol), err == nil
 }
 
-var contradictoryListeners = row{Row{Code: "MIG341", Severity: Block, Kind: gates.Safety, Title: "A broker's listener settings contradict each other.", Plan: true,
-	Why: "The broker does not start with them.", Reference: "Kafka 3.9 KafkaConfig"}, checkContradictoryListeners}
+var contradictoryListeners = row{Row{Code: "MIG341", Severity: Block, Kind: gates.Safety, Title: "A broker's listener configs are inconsistent.", Plan: true,
+	Why: "The broker does not start with these configs.", Reference: "Kafka 3.9 KafkaConfig"}, checkContradictoryListeners}
 
 // checkContradictoryListeners: what Kafka refuses at the next start (KafkaConfig).
 func checkContradictoryListeners(l *look) {
-	const fix = "Correct the file: the broker does not start with it."
+	const fix = "Correct the properties file. The broker does not start with it."
 	for _, f := range l.brokerFiles() {
 		if strings.Contains(f.value("listener.security.protocol.map")+f.value("inter.broker.listener.name"), "${") {
 			continue
@@ -70,7 +70,7 @@ func checkContradictoryListeners(l *look) {
 			}
 		}
 		if twice := samePort(listenersOf(f.value("listeners"))); twice != "" {
-			l.found(f.at("listeners"), "two listeners have port "+twice, fix)
+			l.found(f.at("listeners"), "two listeners use port "+twice, fix)
 		}
 		l.unadvertised(f, fix)
 		same := func(name string) bool { return strings.EqualFold(name, f.value("control.plane.listener.name")) }
@@ -127,8 +127,8 @@ func (f propertiesFile) protocols() map[string]string {
 	return out
 }
 
-var interBrokerDisagrees = row{Row{Code: "MIG342", Severity: Block, Kind: gates.Safety, Title: "Brokers disagree on the inter-broker listener.",
-	Why: "Controllers know one; a broker without it is refused, or gets no metadata in hybrid mode.", Reference: "KAFKA-15670, KAFKA-16468"}, checkInterBrokerDisagrees}
+var interBrokerDisagrees = row{Row{Code: "MIG342", Severity: Block, Kind: gates.Safety, Title: "The brokers use different inter-broker listeners.",
+	Why: "The controllers use only one. A broker without that listener is rejected, or it gets no metadata in hybrid mode.", Reference: "KAFKA-15670, KAFKA-16468"}, checkInterBrokerDisagrees}
 
 // checkInterBrokerDisagrees: the controllers know one name and one protocol.
 func checkInterBrokerDisagrees(l *look) {
@@ -140,13 +140,13 @@ func checkInterBrokerDisagrees(l *look) {
 	for _, f := range files[1:] {
 		n, p, okHere := interBroker(f)
 		if ok && okHere && (!strings.EqualFold(n, name) || p != protocol) {
-			l.found(f.at("inter.broker.listener.name"), fmt.Sprintf("%s with %s, and %s with %s on %s", n, p, name, protocol, files[0].node.Name()), "Make it the same on all brokers.")
+			l.found(f.at("inter.broker.listener.name"), fmt.Sprintf("%s with %s here, but %s with %s on %s", n, p, name, protocol, files[0].node.Name()), "Use the same inter-broker listener on all brokers.")
 		}
 	}
 }
 
-var takenListenerNames = row{Row{Code: "MIG343", Severity: Block, Kind: gates.Safety, Plan: true, Title: "The controllers' listener has a name that a broker uses.",
-	Why: "Kafka refuses it in KRaft mode, and some builds of 3.9 stop advertising the broker's listener before.", Reference: "KAFKA-17788"}, checkTakenListenerNames}
+var takenListenerNames = row{Row{Code: "MIG343", Severity: Block, Kind: gates.Safety, Plan: true, Title: "A broker already uses the name of the controller listener.",
+	Why: "Kafka rejects this in KRaft mode, and some 3.9 builds stop advertising the broker's listener even earlier.", Reference: "KAFKA-17788"}, checkTakenListenerNames}
 
 // checkTakenListenerNames: a name that is in a broker's listeners cannot be the controllers'.
 func checkTakenListenerNames(l *look) {
@@ -155,20 +155,20 @@ func checkTakenListenerNames(l *look) {
 		for _, key := range []string{"listeners", "advertised.listeners", "control.plane.listener.name"} {
 			names := append(listenerNames(f.value(key)), f.value(key))
 			if slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
-				l.found(f.at(key), name+" is a listener of the broker and of the controllers", "Give quorum.listener another name in migrations.yaml.")
+				l.found(f.at(key), name+" is both a broker listener and the controller listener", "Choose a different name for quorum.listener in migrations.yaml.")
 				break
 			}
 		}
 	}
 }
 
-var takenPorts = row{Row{Code: "MIG344", Severity: Block, Kind: gates.Safety, Start: true, Title: "A controller's port is taken on its host.",
-	Why: "The controller cannot bind and the quorum does not form.", Reference: "Kafka 3.9 manual, listeners"}, checkTakenPorts}
+var takenPorts = row{Row{Code: "MIG344", Severity: Block, Kind: gates.Safety, Start: true, Title: "A controller's port is already in use on its host.",
+	Why: "The controller cannot bind the port, so the quorum does not form.", Reference: "Kafka 3.9 documentation, listeners"}, checkTakenPorts}
 
 // checkTakenPorts compares the controllers' addresses with the listeners of brokers
 // on the same host, and with the ZooKeeper servers there.
 func checkTakenPorts(l *look) {
-	const fix = "Give the controller another port in migrations.yaml."
+	const fix = "Choose a different port for the controller in migrations.yaml."
 	servers, _ := splitConnect(l.s.Migration.ZooKeeper.Connect)
 	for _, c := range l.s.Migration.Inventory().Controllers {
 		if slices.Contains(servers, strings.ToLower(fmt.Sprintf("%s:%d", c.Host, c.Port))) {
@@ -180,15 +180,15 @@ func checkTakenPorts(l *look) {
 			}
 			for _, e := range listenersOf(f.value("listeners")) {
 				if e.port == fmt.Sprint(c.Port) {
-					l.found(f.at("listeners"), fmt.Sprintf("%s listens on port %s of %s, where %s is to be", e.name, e.port, c.Host, c.Name()), fix)
+					l.found(f.at("listeners"), fmt.Sprintf("%s listens on port %s of %s, which is configured for %s", e.name, e.port, c.Host, c.Name()), fix)
 				}
 			}
 		}
 	}
 }
 
-var advertisedLocalhost = row{Row{Code: "MIG345", Severity: Warn, Title: "A broker is advertised as localhost to other machines.",
-	Why: "Controllers on other hosts call themselves instead of the broker.", Reference: "Kafka 3.9 manual, advertised.listeners"}, checkAdvertisedLocalhost}
+var advertisedLocalhost = row{Row{Code: "MIG345", Severity: Warn, Title: "A broker advertises localhost to other hosts.",
+	Why: "Controllers on other hosts connect to themselves instead of the broker.", Reference: "Kafka 3.9 documentation, advertised.listeners"}, checkAdvertisedLocalhost}
 
 // checkAdvertisedLocalhost: right where everything is on one machine, wrong elsewhere.
 func checkAdvertisedLocalhost(l *look) {
@@ -202,7 +202,7 @@ func checkAdvertisedLocalhost(l *look) {
 		}
 		for _, e := range listenersOf(f.value(key)) {
 			if configgen.Loopback(e.host) {
-				l.found(f.at(key), e.name+" is advertised as "+e.host, "Advertise a name that the other nodes reach: in hybrid mode controllers call the brokers there.")
+				l.found(f.at(key), e.name+" is advertised as "+e.host, "Advertise a hostname that the other nodes can reach. In hybrid mode, the controllers connect to the brokers at that address.")
 			}
 		}
 	}
@@ -219,12 +219,12 @@ func (l *look) oneMachine() bool {
 }
 
 var controlPlanes = row{Row{Code: "MIG346", Severity: Info, Title: "A broker has a control plane listener.",
-	Why: "KRaft mode has none and refuses the key.", Reference: "KAFKA-17790"}, checkControlPlanes}
+	Why: "KRaft mode does not support one and rejects the config.", Reference: "KAFKA-17790"}, checkControlPlanes}
 
 func checkControlPlanes(l *look) {
 	for _, f := range l.zooKeeperBrokers() {
 		if v := f.value("control.plane.listener.name"); v != "" {
-			l.found(f.at("control.plane.listener.name"), v, "Nothing: the key goes when the broker enters KRaft mode, which refuses it, and comes back with a way back. Its listener stays and is of no use then.")
+			l.found(f.at("control.plane.listener.name"), v, "No action is needed. The config is removed when the broker enters KRaft mode, and a revert restores it. The listener remains but is unused.")
 		}
 	}
 }

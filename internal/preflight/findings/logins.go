@@ -11,7 +11,7 @@ import (
 func (s *superUsers) login(caller config.Node, listener string) (principal string, ok bool) {
 	user, why := s.loginOf(caller, listener)
 	if why != "" {
-		return s.unsure(fmt.Sprintf("as whom %s logs in to the brokers: %s", caller.Name(), why))
+		return s.unsure(fmt.Sprintf("the principal that %s uses to connect to the brokers: %s", caller.Name(), why))
 	}
 	return "User:" + user, true
 }
@@ -29,18 +29,18 @@ func (s *superUsers) loginOf(n config.Node, listener string) (user, why string) 
 	jaas, said := s.f.on(n, listener, strings.ToLower(mechanism)+".sasl.jaas.config")
 	switch {
 	case !said || strings.Contains(jaas, "${"):
-		return "", "its login is not in its properties file"
+		return "", "its credentials are not in its properties file"
 	case mechanism == "PLAIN" || strings.HasPrefix(mechanism, "SCRAM-"):
 		user = jaasValue(jaas, "username")
 	case mechanism == "GSSAPI":
 		if rules, own := s.f.value(n, "sasl.kerberos.principal.to.local.rules"); own && rules != "DEFAULT" {
-			return "", "sasl.kerberos.principal.to.local.rules makes the name"
+			return "", "sasl.kerberos.principal.to.local.rules determines the name"
 		}
 		user, _, _ = strings.Cut(jaasValue(jaas, "principal"), "@")
 		user, _, _ = strings.Cut(user, "/")
 	}
 	if user == "" {
-		return "", "its login with " + mechanism + " names nobody"
+		return "", "its JAAS config for " + mechanism + " has no username"
 	}
 	return user, ""
 }

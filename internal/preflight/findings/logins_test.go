@@ -21,9 +21,9 @@ func TestControllersLogInToBrokersAsSuperUsers(t *testing.T) {
 	allowed.Tree = withZnodes(map[string]*string{"/kafka-acl/Cluster/kafka-cluster": &rule}).Tree
 	judgeAll(t, []seen{
 		{"as the brokers do", brokers(""), "MIG325", Clear, ""},
-		{"as somebody else", controllerSetting(brokers(""), login, as("kraft")), "MIG325", Found, "controller 3001 logs in to the brokers as User:kraft"},
+		{"as somebody else", controllerSetting(brokers(""), login, as("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
 		{"who may by an ACL", allowed, "MIG325", Clear, ""},
 		{"by Kerberos", brokers(kerberos), "MIG325", Found, "as User:kraft"},
-		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[1:$1]\n"), "MIG386", Unknown, "as whom controller 3001 logs in to the brokers"},
+		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[1:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},
 	})
 }

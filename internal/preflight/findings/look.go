@@ -21,12 +21,12 @@ type look struct {
 
 // found notes one place. seen must hold no secret; fix says what to do there.
 func (l *look) found(where, seen, fix string) {
-	l.items = append(l.items, Item{Where: sanitize.Line(where), Seen: sanitize.Line(seen), Fix: fix})
+	l.items = append(l.items, Item{Where: sanitize.Line(where), Seen: sanitize.Cause(seen), Fix: fix})
 }
 
 // unsure notes, once, what could not be seen and how to make it visible.
 func (l *look) unsure(cause, how string) {
-	g := Gap{Cause: sanitize.Line(cause), How: how}
+	g := Gap{Cause: sanitize.Cause(cause), How: how}
 	if !slices.Contains(l.gaps, g) {
 		l.gaps = append(l.gaps, g)
 	}
@@ -44,7 +44,7 @@ func need[T any](l *look, what string, f facts.Fact[T], how string) (T, bool) {
 	return v, ok
 }
 
-const readableZooKeeper = "Make ZooKeeper answer and let migrator read the znode: with set.acl it needs the brokers' ZooKeeper credentials."
+const readableZooKeeper = "Make sure that ZooKeeper is reachable and that migrator can read the znode. With zookeeper.set.acl, it needs the brokers' ZooKeeper credentials."
 
 // treeUnreadable is the finding that says why no znode could be looked at.
 const treeUnreadable = "MIG200"
@@ -67,9 +67,9 @@ func (l *look) tree() (Tree, bool) {
 	return t, true
 }
 
-var unreadableTree = row{Row{Code: treeUnreadable, Severity: Block, Kind: gates.Safety, Title: "The znodes cannot be read.",
-	Why:       "Nothing that stands in ZooKeeper can be looked for.",
-	Reference: "ZooKeeper manual, ACLs and client connections"}, checkUnreadableTree}
+var unreadableTree = row{Row{Code: treeUnreadable, Severity: Block, Kind: gates.Safety, Root: true, Title: "The znodes cannot be read.",
+	Why:       "None of the ZooKeeper checks can run.",
+	Reference: "ZooKeeper documentation, ACLs and client connections"}, checkUnreadableTree}
 
 func checkUnreadableTree(l *look) {
 	need(l, "the znodes", l.s.Tree, readableZooKeeper)
@@ -84,7 +84,7 @@ func (l *look) znode(path string) (z Znode, present, ok bool) {
 	}
 	z, present = t.Get(path)
 	if present && !z.Readable {
-		l.unsure(path+" exists and is not readable: "+z.Why, readableZooKeeper)
+		l.unsure(path+" exists but is not readable: "+z.Why, readableZooKeeper)
 		return Znode{}, true, false
 	}
 	return z, present, true

@@ -39,7 +39,7 @@ func TestWhatLiesInLogFolders(t *testing.T) {
 		{"and that is said", folder("/d1/a", Folder{Odd: []string{metadataFolder}}), "MIG356", Found, "/d1/a"},
 		{"a stray partition (FR-113)", folder("/d1/a", Folder{Odd: []string{"orders-3.0f1c-stray", "x-1.2-delete"}}), "MIG357", Found, "orders-3.0f1c-stray"},
 		{"no partition.metadata (FR-016)", folder("/d1/a", Folder{Bare: []string{"orders-3"}}), "MIG358", Found, "orders-3"},
-		{"the zero id (FR-016)", ids("orders-3", noTopicID), "MIG358", Found, "without a topic id"},
+		{"the zero id (FR-016)", ids("orders-3", noTopicID), "MIG358", Found, "has no topic ID"},
 		{"another id than ZooKeeper's (FR-016)", ids("orders-3", "other"), "MIG358", Found, "/brokers/topics/orders"},
 		{"the right id, a topic with dashes, one that ZooKeeper does not have", ids("orders-3", "ordersAAAAAAAAAAAAAAAA", "a-b-0", "x", "gone-0", "y"), "MIG358", Clear, ""},
 		{"nobody looked", healthy(), "MIG360", Unknown, "broker 1"},
@@ -56,7 +56,7 @@ func TestHowProcessesAreStarted(t *testing.T) {
 		{"ordinary variables", process(Process{Environment: []string{"KAFKA_HEAP_OPTS", "KAFKA_OPTS", "KAFKA_LOG4J_OPTS"}}), "MIG363", Clear, ""},
 		{"90 seconds", limit(90000), "MIG361", Found, "90 s"},
 		{"five minutes", limit(300000), "MIG361", Unknown, "broker 2"},
-		{"not systemd", healthy(), "MIG361", Unknown, "never read"},
+		{"not systemd", healthy(), "MIG361", Unknown, "not polled yet"},
 	})
 }
 
@@ -138,7 +138,7 @@ func TestWhoElseSpeaksToZooKeeper(t *testing.T) {
 		{"a dashboard (FR-023)", registered(ZKClient{Address: "10.1.1.1:40000", Session: 8}), "MIG403", Found, "10.1.1.1:40000"},
 		{"another session of the service's host", registered(ZKClient{Address: "10.0.9.9:77", Session: 8}), "MIG403", Clear, ""},
 		{"a controller that runs", controller, "MIG403", Clear, ""},
-		{"cons is not allowed", healthy(), "MIG403", Unknown, "never read"},
+		{"cons is not allowed", healthy(), "MIG403", Unknown, "not polled yet"},
 		{"no znodes, which another finding says", noTree, "MIG403", Skipped, ""},
 		{"a tool's own tree (FR-023)", tool, "MIG404", Found, "/kafka-manager"},
 	})
@@ -198,7 +198,7 @@ func TestTheEnsemble(t *testing.T) {
 		{"two servers", even, "MIG406", Found, "2 servers"},
 		{"three servers", healthy(), "MIG406", Clear, ""},
 		{"a server that stands alone (FR-024)", with(good("leader"), good("standalone")), "MIG407", Found, "standalone"},
-		{"two leaders", with(good("leader"), good("leader")), "MIG407", Found, "each leads"},
+		{"two leaders", with(good("leader"), good("leader")), "MIG407", Found, "each of them is the leader of"},
 		{"nobody tells", with(facts.ZKMember{Address: "zk1", Why: "srvr is not allowed"}), "MIG408", Unknown, "srvr is not allowed"},
 		{"nobody tells, and nothing blocks", with(facts.ZKMember{Address: "zk1"}), "MIG407", Clear, ""},
 		{"one is down (FR-114)", with(facts.ZKMember{Address: "zk1", Serving: &no, Why: "connection refused"}), "MIG408", Found, "connection refused"},
@@ -208,7 +208,7 @@ func TestTheEnsemble(t *testing.T) {
 
 // One refused key was told ten times over, and the tools of the nodes blamed.
 func TestMachinesOutOfReachAreOneFinding(t *testing.T) {
-	refused := "ssh ops@b1:22: the host does not let ops in; offered: /etc/migrator/key SHA256:abc" + strings.Repeat(" or another", 40) + ". Type this"
+	refused := "ssh ops@b1:22: authentication as ops in; offered: /etc/migrator/key SHA256:abc" + strings.Repeat(" or ZooKeeper", 40) + ". Type this"
 	at := time.Unix(1, 0)
 	s := healthy()
 	s.Migration.Nodes[0].Access.Kind, s.Migration.Nodes[1].Access.Kind = "ssh", "ssh"
@@ -224,7 +224,7 @@ func TestMachinesOutOfReachAreOneFinding(t *testing.T) {
 	}
 	for _, other := range Judge(s, nil) {
 		for _, g := range other.Missing {
-			if strings.Contains(g.Cause, "does not let") {
+			if strings.Contains(g.Cause, "requires a password") {
 				t.Errorf("%s says it again: %s", other.Code, g.Cause)
 			}
 		}
@@ -232,7 +232,7 @@ func TestMachinesOutOfReachAreOneFinding(t *testing.T) {
 	judgeAll(t, []seen{
 		{"clocks", s, "MIG367", Skipped, ""}, {"files", s, "MIG301", Skipped, ""}, {"connections, while nobody tried the others'", s, "MIG402", Unknown, "broker 3"},
 		{"one's folders, while the third's were not looked at", s, "MIG360", Unknown, "broker 3"},
-		{"reached", machine(1, Machine{Way: known(true)}), Unreached, Clear, ""}, {"a person's", healthy(), Unreached, Clear, ""},
+		{"reached", machine(1, Machine{Way: known(true)}), Unreached, Clear, ""}, {"an operator's decision", healthy(), Unreached, Clear, ""},
 	})
 }
 
@@ -245,7 +245,7 @@ func TestPasswordsInFilesThatEverybodyReads(t *testing.T) {
 	}
 	const jaas = "listener.name.controller.plain.sasl.jaas.config"
 	judgeAll(t, []seen{
-		{"a login into an open file (FR-074)", getting(jaas, true), "MIG368", Found, "everybody may read it, and it gets " + jaas},
+		{"a login into an open file (FR-074)", getting(jaas, true), "MIG368", Found, "the file is world-readable and will contain " + jaas},
 		{"into a closed one", getting(jaas, false), "MIG368", Clear, ""},
 		{"nothing secret", getting("num.io.threads", true), "MIG368", Clear, ""},
 	})

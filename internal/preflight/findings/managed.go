@@ -84,7 +84,7 @@ func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.No
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.unsure("what manages "+strings.Join(unseen[cause], ", ")+": "+cause, how)
+		l.unsure("the service manager of "+strings.Join(unseen[cause], ", ")+": "+cause, how)
 	}
 }
 

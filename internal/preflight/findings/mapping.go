@@ -43,7 +43,7 @@ func mappingOf(text string) (mapping, error) {
 		out = append(out, rule)
 		after = strings.TrimLeft(after, " \t")
 		if after != "" && after[0] != ',' {
-			return nil, fmt.Errorf("ssl.principal.mapping.rules: %q stands after a rule", sanitize.Line(after))
+			return nil, fmt.Errorf("ssl.principal.mapping.rules: unexpected %q after a rule", sanitize.Line(after))
 		}
 		rest = strings.TrimLeft(after, ", \t")
 	}
@@ -110,11 +110,11 @@ func (r mappingRule) apply(subject string) (name string, applies bool, err error
 	whole, err := regexp.Compile(`\A(?:` + r.pattern + `)\z`)
 	switch {
 	case err != nil:
-		return "", false, errors.New("a regular expression of Java's own, which cannot be tried here")
+		return "", false, errors.New("it uses Java-specific regular expression syntax, which migrator cannot evaluate")
 	case !whole.MatchString(subject):
 		return "", false, nil
 	case utf8.RuneCountInString(subject) > longestSubject:
-		return "", false, errors.New("the subject is too long to be tried here")
+		return "", false, errors.New("the subject is too long to evaluate")
 	}
 	var b strings.Builder
 	for from, at := 0, 0; at <= len(subject); {
@@ -182,7 +182,7 @@ func (r mappingRule) expand(subject string, m []int) (string, error) {
 		case c != '$':
 			b.WriteByte(c)
 		case next < '0' || next > '9':
-			return "", errors.New("its replacement is one that Java refuses, or with a named group")
+			return "", errors.New("its replacement is invalid in Java or uses a named group")
 		default:
 			group, digits := int(next-'0'), 1
 			for d := i + 2; d < len(r.replacement) && r.replacement[d] >= '0' && r.replacement[d] <= '9' && group*10+int(r.replacement[d]-'0') <= groups; d++ {
@@ -190,7 +190,7 @@ func (r mappingRule) expand(subject string, m []int) (string, error) {
 			}
 			switch {
 			case group > groups && (groups == 0 || absent > 0):
-				return "", errors.New("its replacement names groups that the pattern does not have: Kafka refuses the connection")
+				return "", errors.New("its replacement refers to groups that are not in the pattern, so Kafka rejects the connection")
 			case group > groups:
 				b.WriteByte('$')
 				absent++ // Kafka takes one for text, and stumbles over a second

@@ -30,15 +30,15 @@ func TestNamesMadeByRules(t *testing.T) {
 		{"an empty rule is none", `DEFAULT,,RULE:a/b/`, `CN=a`, `CN=a`},
 
 		{"no rule applies", users, `CN=Ann,OU=Others,O=Lab`, `! no rule`},
-		{"no group in the pattern", `RULE:^CN=abc$/$1/`, `CN=abc`, `! Kafka refuses`},
-		{"two groups that are not there", `RULE:^CN=(.*)$/$1@$2@$3/`, `CN=A`, `! Kafka refuses`},
-		{"a letter that is no flag", `RULE:^CN=(.*?)$/$1/X`, `CN=abc`, `! stands after a rule`},
+		{"no group in the pattern", `RULE:^CN=abc$/$1/`, `CN=abc`, `! Kafka rejects`},
+		{"two groups that are not there", `RULE:^CN=(.*)$/$1@$2@$3/`, `CN=A`, `! Kafka rejects`},
+		{"a letter that is no flag", `RULE:^CN=(.*?)$/$1/X`, `CN=abc`, `! after a rule`},
 		{"no rule at all", `CN=(.*)`, `CN=abc`, `! neither RULE:`},
 		{"the last slash is missing", `RULE:^CN=(.*?)$/$1`, `CN=abc`, `! slash is missing`},
-		{"a longer word", `DEFAULTS`, `CN=a`, `! stands after a rule`},
-		{"a semicolon", `RULE:^CN=(.*)$/$1/L ; DEFAULT`, `CN=A`, `! stands after a rule`},
+		{"a longer word", `DEFAULTS`, `CN=a`, `! after a rule`},
+		{"a semicolon", `RULE:^CN=(.*)$/$1/L ; DEFAULT`, `CN=A`, `! after a rule`},
 		{"a group by name", `RULE:^CN=(.*)$/${1}/`, `CN=A`, `! named group`},
-		{"looking ahead, which only Java can", `RULE:^CN=(?!x)(.*)$/$1/`, `CN=B1`, `! Java's own`},
+		{"looking ahead, which only Java can", `RULE:^CN=(?!x)(.*)$/$1/`, `CN=B1`, `! Java-specific`},
 		{"a subject without end", users, `CN=` + strings.Repeat("x", 2000) + `,OU=Users`, `! too long`},
 	} {
 		got := ""

@@ -8,11 +8,11 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-const deleteMigration = "Make sure that no controller of an earlier attempt runs, then delete it: zookeeper-shell.sh CONNECT delete /migration"
+const deleteMigration = "Make sure that no controller from an earlier attempt is running, then delete the znode: zookeeper-shell.sh CONNECT delete /migration"
 
-var migrationNull = row{Row{Code: "MIG201", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.NoMigration, Title: "/migration exists without content.",
-	Why:       "The controllers try to read it for ever and the copy never begins.",
-	Reference: "KAFKA-19480, all of 3.4 to 3.9.1"}, checkMigrationNull}
+var migrationNull = row{Row{Code: "MIG201", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.NoMigration, Title: "/migration exists but is empty.",
+	Why:       "The controllers retry reading it indefinitely, so the metadata migration never starts.",
+	Reference: "KAFKA-19480, versions 3.4 to 3.9.1"}, checkMigrationNull}
 
 // checkMigrationNull: zookeeper-security-migration.sh creates every path of its list,
 // /migration among them, with null data.
@@ -26,11 +26,11 @@ func checkMigrationNull(l *look) {
 		what = "empty"
 	}
 	l.found("/migration", fmt.Sprintf("%s, created %s, changed %s", what, at(z.CreatedMs), at(z.ModifiedMs)),
-		deleteMigration+" (zookeeper-security-migration.sh without --enable.path.check makes it; Kafka 3.9.2 passes over it)")
+		deleteMigration+" (zookeeper-security-migration.sh creates it when run without --enable.path.check; Kafka 3.9.2 ignores it)")
 }
 
 var migrationLeftOver = row{Row{Code: "MIG202", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.NoMigration, Title: "/migration is left over from an earlier migration.",
-	Why:       "Fresh controllers take the copy for done and push their empty metadata over ZooKeeper: every topic is deleted.",
+	Why:       "New controllers skip the metadata migration and overwrite ZooKeeper with their empty metadata, which deletes every topic.",
 	Reference: "KAFKA-17146"}, checkMigrationLeftOver}
 
 // checkMigrationLeftOver: any state that says a copy was done, or that cannot be read.
@@ -45,11 +45,11 @@ func checkMigrationLeftOver(l *look) {
 	}
 	switch err := json.Unmarshal(z.Data, &state); {
 	case err != nil || state.Version == nil || state.Offset == nil:
-		l.found("/migration", fmt.Sprintf("%d bytes that are no migration state", len(z.Data)), deleteMigration)
+		l.found("/migration", fmt.Sprintf("%d bytes that are not a valid migration state", len(z.Data)), deleteMigration)
 	case *state.Version != 0:
 		l.found("/migration", fmt.Sprintf("version %d, which Kafka 3.9 cannot read", *state.Version), deleteMigration)
 	case *state.Offset > 0:
-		l.found("/migration", fmt.Sprintf("it says that a copy was done up to offset %d, changed %s", *state.Offset, at(z.ModifiedMs)), deleteMigration)
+		l.found("/migration", fmt.Sprintf("it records a completed metadata migration up to offset %d, last changed %s", *state.Offset, at(z.ModifiedMs)), deleteMigration)
 	}
 }
 

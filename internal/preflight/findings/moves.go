@@ -9,8 +9,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var ghosts = row{Row{Code: "MIG221", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A broker that is not alive is named in assignments.",
-	Why:       "The copy waits for its registration without end: Still waiting for ZK brokers found in metadata to register with KRaft.",
+var ghosts = row{Row{Code: "MIG221", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A replica assignment includes a broker that is not running.",
+	Why:       "The metadata migration waits indefinitely for it to register: Still waiting for ZK brokers found in metadata to register with KRaft.",
 	Reference: "Kafka 3.9 KRaftMigrationDriver"}, checkGhosts}
 
 // checkGhosts are brokers that assignments name and that are not there. The copy
@@ -32,42 +32,42 @@ func checkGhosts(l *look) {
 	}
 	for _, id := range sortedKeys(missing) {
 		where := fmt.Sprintf("broker %d", id)
-		seen := fmt.Sprintf("not alive, and a replica of %d partitions: %s", len(missing[id]), some(missing[id]))
+		seen := fmt.Sprintf("not running, but assigned to %d partitions: %s", len(missing[id]), some(missing[id]))
 		if _, ours := l.s.Migration.Node(id); ours {
-			l.found(where, seen, "Start it. If it is gone for good, move its partitions away with kafka-reassign-partitions.sh.")
+			l.found(where, seen, "Start the broker. If it is permanently gone, move its partitions away with kafka-reassign-partitions.sh.")
 			continue
 		}
-		l.found(where, seen, "Move these partitions away from it with kafka-reassign-partitions.sh, or delete the topics.")
+		l.found(where, seen, "Move these partitions to other brokers with kafka-reassign-partitions.sh, or delete the topics.")
 	}
 }
 
-var movesInFlight = row{Row{Code: "MIG222", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoReassign, Title: "A reassignment is running.",
-	Why:       "In hybrid mode it stalls or leaves replica folders behind.",
+var movesInFlight = row{Row{Code: "MIG222", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoReassign, Title: "A partition reassignment is in progress.",
+	Why:       "In hybrid mode, it can stall or leave stray replica directories.",
 	Reference: "KAFKA-16120, KAFKA-16121"}, checkMovesInFlight}
 
 // checkMovesInFlight are reassignments that have not ended.
 func checkMovesInFlight(l *look) {
 	l.perTopic(func(p partition) bool { return len(p.adding)+len(p.removing) > 0 }, "replicas are being added or removed",
-		"Let the reassignment end, or take it back (kafka-reassign-partitions.sh --cancel). Pause Cruise Control and the like for the whole migration.")
+		"Wait for the reassignment to finish, or cancel it (kafka-reassign-partitions.sh --cancel). Pause Cruise Control and similar tools for the whole migration.")
 }
 
-var oldMove = row{Row{Code: "MIG223", Severity: Block, Kind: gates.Availability, Copy: true, Title: "/admin/reassign_partitions is left over or in use.",
-	Why:       "The next broker that becomes controller, in the middle of the roll, begins to move these partitions; a KRaft controller never looks at it.",
+var oldMove = row{Row{Code: "MIG223", Severity: Block, Kind: gates.Availability, Copy: true, Title: "/admin/reassign_partitions exists.",
+	Why:       "The next broker that becomes the controller starts to move these partitions in the middle of the rolling restart. A KRaft controller ignores the znode.",
 	Reference: "KIP-455"}, checkOldMove}
 
 // checkOldMove is what tools of before 2.4 wrote; the next ZooKeeper controller acts
 // on it, and a KRaft controller never reads it.
 func checkOldMove(l *look) {
-	l.leftOver("/admin/reassign_partitions", "Look whether the named partitions are being moved (kafka-reassign-partitions.sh --list). If nothing runs, delete the znode: zookeeper-shell.sh CONNECT delete /admin/reassign_partitions")
+	l.leftOver("/admin/reassign_partitions", "Check whether the partitions are being moved (kafka-reassign-partitions.sh --list). If not, delete the znode: zookeeper-shell.sh CONNECT delete /admin/reassign_partitions")
 }
 
-var oldElection = row{Row{Code: "MIG224", Severity: Warn, Copy: true, Title: "A preferred leader election was asked for and not done.",
-	Why:       "The next ZooKeeper controller does it in the middle of the roll; a KRaft controller never looks at it.",
+var oldElection = row{Row{Code: "MIG224", Severity: Warn, Copy: true, Title: "A preferred leader election is pending.",
+	Why:       "The next ZooKeeper-mode controller runs it in the middle of the rolling restart. A KRaft controller ignores the znode.",
 	Reference: "KIP-460"}, checkOldElection}
 
 // checkOldElection is a preferred leader election that no controller has done.
 func checkOldElection(l *look) {
-	l.leftOver("/admin/preferred_replica_election", "The controller deletes it when the election is done. If it stays for minutes, delete it and run kafka-leader-election.sh --election-type preferred.")
+	l.leftOver("/admin/preferred_replica_election", "The controller deletes the znode after the election. If it remains for several minutes, delete it and run kafka-leader-election.sh --election-type preferred.")
 }
 
 // leftOver notes a znode of the old tools that is there.
@@ -85,13 +85,13 @@ func listedMoves(data []byte) string {
 	}
 	var list []json.RawMessage
 	if fields["partitions"] == nil || json.Unmarshal(fields["partitions"], &list) != nil {
-		return "it names no partitions"
+		return "it lists no partitions"
 	}
-	return fmt.Sprintf("it names %d partitions", len(list))
+	return fmt.Sprintf("it lists %d partitions", len(list))
 }
 
 var pendingDeletions = row{Row{Code: "MIG225", Severity: Block, Kind: gates.Safety, Copy: true, Gate: gates.NothingDeleting, Title: "A topic is pending deletion.",
-	Why:       "It is not copied: its data stays in the brokers' folders as stray directories, or the topic comes back.",
+	Why:       "It is not migrated, so its data remains on the brokers as stray directories, or the topic reappears.",
 	Reference: "KAFKA-15605, KAFKA-15799"}, checkPendingDeletions}
 
 // checkPendingDeletions are topics whose deletion has begun and not ended.
@@ -117,11 +117,11 @@ func checkPendingDeletions(l *look) {
 		slices.Sort(away)
 		switch {
 		case len(away) > 0:
-			l.found("topic "+name, "its deletion waits for brokers that are not alive: "+some(away), "Start them, and wait until the topic is gone. If they are gone for good, the topic cannot be deleted by Kafka alone: ask for help before you touch znodes.")
+			l.found("topic "+name, "its deletion is waiting for brokers that are not running: "+some(away), "Start them, and wait until the topic is deleted. If they are permanently gone, Kafka cannot complete the deletion; get expert help before you edit znodes.")
 		case l.deletionDisabled():
-			l.found("topic "+name, "its deletion waits: a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is gone; or take the mark back: zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+			l.found("topic "+name, "its deletion is waiting, because a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is deleted, or cancel the deletion: zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
 		default:
-			l.found("topic "+name, "its deletion has begun "+at(created(t, name)), "Wait until it is gone. If it stays, look into the controller's log (controller.log of the broker that holds /controller).")
+			l.found("topic "+name, "its deletion started "+at(created(t, name)), "Wait until the topic is deleted. If it remains, check controller.log on the broker that holds /controller.")
 		}
 	})
 }
@@ -145,14 +145,14 @@ func (l *look) deletionDisabled() bool {
 }
 
 var strayMarks = row{Row{Code: "MIG226", Severity: Warn, Copy: true, Title: "A topic that does not exist is marked for deletion.",
-	Why:       "The mark is a rest; it would delete a topic that is created under this name.",
+	Why:       "The leftover marker would delete a new topic with this name.",
 	Reference: "KAFKA-15605"}, checkStrayMarks}
 
 // checkStrayMarks are marks of topics that are not there.
 func checkStrayMarks(l *look) {
 	l.below("/admin/delete_topics", func(name string, z Znode) {
 		if _, present, ok := l.znode("/brokers/topics/" + name); ok && !present {
-			l.found("/admin/delete_topics/"+name, "no topic has this name; made "+at(z.CreatedMs), "zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+			l.found("/admin/delete_topics/"+name, "the topic does not exist; the marker was created "+at(z.CreatedMs), "zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
 		}
 	})
 }

@@ -36,7 +36,7 @@ func byCertificate(f propertiesFile, subject facts.Fact[string], rules string) (
 	dn, ok := subject.Get()
 	switch {
 	case !ok:
-		return "", "our certificate: " + subject.Cause()
+		return "", "migrator's certificate: " + subject.Cause()
 	case dn == "":
 		return "User:ANONYMOUS", builderOf(f)
 	}
@@ -46,7 +46,7 @@ func byCertificate(f propertiesFile, subject facts.Fact[string], rules string) (
 	}
 	name, err := by.name(dn)
 	if err != nil {
-		return "", "our certificate is " + dn + ": " + err.Error()
+		return "", "migrator's certificate is " + dn + ": " + err.Error()
 	}
 	return "User:" + name, builderOf(f)
 }
@@ -77,8 +77,8 @@ func (f propertiesFile) onListener(name, key string) string {
 	return f.value(key)
 }
 
-var noSuperUserOfControllers = row{Row{Code: "MIG336", Severity: Block, Kind: gates.Safety, Copy: true, Title: "migrator is no super user of the controllers.",
-	Why: "Until the copy the metadata log has no ACL: controllers answer super users alone, and without their answers no step can be proven.", Reference: "KIP-801"}, checkNoSuperUserOfControllers}
+var noSuperUserOfControllers = row{Row{Code: "MIG336", Severity: Block, Kind: gates.Safety, Copy: true, Title: "migrator is not a super user on the controllers.",
+	Why: "Before the metadata migration, the metadata log has no ACLs, so the controllers respond only to super users. migrator needs their responses to verify each step.", Reference: "KIP-801"}, checkNoSuperUserOfControllers}
 
 // checkNoSuperUserOfControllers: until the copy the metadata log has no ACL, so a
 // controller answers nobody who is no super user: neither DescribeQuorum nor a
@@ -101,7 +101,7 @@ func checkNoSuperUserOfControllers(l *look) {
 			users = f.value("super.users")
 		}
 		if !strings.Contains(users, "${") && !slices.Contains(principals(users), us) {
-			l.found(n.Name()+" settings in migrations.yaml", us+" is not in super.users", fmt.Sprintf("Add to the controllers' settings: {key: super.users, value: %q}. Brokers need not have it.", strings.Join(append(principals(users), us), ";")))
+			l.found(n.Name()+" settings in migrations.yaml", us+" is not in super.users", fmt.Sprintf("Add this to the controllers' `settings`: {key: super.users, value: %q}. The brokers do not need it.", strings.Join(append(principals(users), us), ";")))
 		}
 	}
 }
@@ -131,8 +131,8 @@ func (l *look) usOfControllers(f propertiesFile) (principal, why string) {
 	return byCertificate(f, l.s.Us.Controllers, own("ssl.principal.mapping.rules"))
 }
 
-var untoldPrincipal = row{Row{Code: "MIG338", Severity: Warn, Title: "By which name the cluster knows migrator cannot be told.",
-	Why: "Whether it has its rights shows only when it is refused.", Reference: "Kafka 3.9 manual, customizing SSL user names"}, checkUntoldPrincipal}
+var untoldPrincipal = row{Row{Code: "MIG338", Severity: Warn, Title: "migrator's Kafka principal cannot be determined.",
+	Why: "A missing permission would show only when a request is denied.", Reference: "Kafka 3.9 documentation, customizing SSL user names"}, checkUntoldPrincipal}
 
 // checkUntoldPrincipal: without our name nobody can say what it may do.
 func checkUntoldPrincipal(l *look) {
@@ -140,7 +140,7 @@ func checkUntoldPrincipal(l *look) {
 	if f.doc == nil || f.value(authorizerKey) == "" {
 		return
 	}
-	const how = "Give migrator's principal the rights of docs/secured.md, and make it a super user of the controllers."
+	const how = "Grant migrator's principal the permissions in docs/secured.md, and make it a super user on the controllers."
 	for _, of := range []func(propertiesFile) (string, string){l.us, l.usOfControllers} {
 		if _, why := of(f); why != "" {
 			l.unsure(why, how)
@@ -148,8 +148,8 @@ func checkUntoldPrincipal(l *look) {
 	}
 }
 
-var noLogin = row{Row{Code: "MIG335", Severity: Warn, Title: "A node has no login for the controllers' listener in its file or settings.",
-	Why: "It never reaches the controllers, or as a controller does not start.", Reference: "Kafka 3.9 manual, authentication using SASL"}, checkNoLogin}
+var noLogin = row{Row{Code: "MIG335", Severity: Warn, Title: "A node has no credentials for the controller listener.",
+	Why: "A broker cannot connect to the controllers, and a controller does not start.", Reference: "Kafka 3.9 documentation, authentication using SASL"}, checkNoLogin}
 
 // checkNoLogin: a SASL listener of the controllers is called by every node, with a
 // login that no other setting gives.
@@ -172,6 +172,6 @@ func checkNoLogin(l *look) {
 			continue
 		}
 		l.found(n.Name()+" settings in migrations.yaml", "no "+prefix+mechanism+".sasl.jaas.config",
-			"Add it to the node's settings: with username and password a node logs in to the controllers, and a controller lets in the user_NAME entries. If a JAAS file of the JVM has it (controller.KafkaServer or KafkaServer), waive this.")
+			"Add it to the node's `settings`. A node authenticates to the controllers with username and password, and a controller accepts the users in its user_NAME entries. If a JAAS file provides the credentials (section controller.KafkaServer or KafkaServer), waive this finding.")
 	}
 }

@@ -31,8 +31,8 @@ func (l *look) otherFolders() {
 			least--
 		}
 		if n := len(f.node.LogDirs); err == nil && n > 0 && (n < least || n > len(inside)) {
-			l.found(f.at("log.dirs"), fmt.Sprintf("%d folders, and log_dirs in migrations.yaml has %d", len(inside), n),
-				"Write into log_dirs where the machine has "+strings.Join(inside, ", ")+", in this order.")
+			l.found(f.at("log.dirs"), fmt.Sprintf("%d directories, but log_dirs in migrations.yaml has %d", len(inside), n),
+				"Set log_dirs to the host paths of "+strings.Join(inside, ", ")+", in this order.")
 		}
 	}
 }

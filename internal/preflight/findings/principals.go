@@ -76,16 +76,16 @@ func (s *superUsers) onController(c config.Node, first propertiesFile) {
 	}
 	if !s.f.asksForCertificates(c, listener) {
 		if !slices.Contains(principals(users), "User:ANONYMOUS") {
-			s.found(where, "the controllers' listener asks for no certificate, so nodes are User:ANONYMOUS there, which is no super user",
-				"Set ssl.client.auth=required for the controllers and make the names of all nodes super users, or add User:ANONYMOUS knowingly: it makes everybody on that listener a super user.")
+			s.found(where, "the controller listener does not require client certificates, so nodes connect as User:ANONYMOUS, which is not a super user",
+				"Set ssl.client.auth=required on the controllers and make the principals of all nodes super users. You can add User:ANONYMOUS instead, but that makes every client of that listener a super user.")
 		}
 		return
 	}
 	for _, caller := range s.l.s.Migration.Nodes {
 		principal, ok := s.principal(caller, c, listener)
 		if ok && !slices.Contains(principals(users), principal) {
-			s.found(where, fmt.Sprintf("%s is %s to the controllers, and %s", caller.Name(), principal, nearest(principal, users)),
-				"Put "+principal+" into super.users of every controller, letter by letter, separated by semicolons.")
+			s.found(where, fmt.Sprintf("%s connects to the controllers as %s, and %s", caller.Name(), principal, nearest(principal, users)),
+				"Put "+principal+" into super.users on every controller, exactly as shown and separated by semicolons.")
 		}
 	}
 }
@@ -101,17 +101,17 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 		if caller.Role != cluster.Controller {
 			continue
 		}
-		principal, ok, says := "", false, "%s is %s to the brokers"
+		principal, ok, says := "", false, "%s connects to the brokers as %s"
 		if login {
-			says = "%s logs in to the brokers as %s"
+			says = "%s authenticates to the brokers as %s"
 			principal, ok = s.login(caller, listener)
 		} else {
 			principal, ok = s.principal(caller, f.node, listener)
 		}
 		action := right{kind: "Cluster", name: "kafka-cluster", operation: "ClusterAction"}
 		if ok && !slices.Contains(principals(users), principal) && !rules.allow(principal, action, strings.EqualFold(f.value("allow.everyone.if.no.acl.found"), "true")) {
-			s.found(f.at("super.users"), fmt.Sprintf(says+", has no ClusterAction by an ACL, and %s", caller.Name(), principal, nearest(principal, users)),
-				"Put "+principal+" into super.users of every broker, or run "+action.command(principal))
+			s.found(f.at("super.users"), fmt.Sprintf(says+", no ACL grants it ClusterAction, and %s", caller.Name(), principal, nearest(principal, users)),
+				"Put "+principal+" into super.users on every broker, or run "+action.command(principal))
 		}
 	}
 }
@@ -137,7 +137,7 @@ func (s *superUsers) principal(caller, called config.Node, listener string) (str
 	name, err := rules.name(subject)
 	switch {
 	case errors.Is(err, errNoRule):
-		s.found(called.Name(), fmt.Sprintf("%s shows %s, and %s: its calls are refused", caller.Name(), subject, errNoRule), "Add a rule that fits it, or DEFAULT as the last one, to "+mappingRules+" there.")
+		s.found(called.Name(), fmt.Sprintf("%s presents %s, and %s, so its connections are rejected", caller.Name(), subject, errNoRule), "Add a matching rule, or DEFAULT as the last rule, to "+mappingRules+" there.")
 		return "", false
 	case err != nil:
 		return s.unsure(called.Name() + ": " + err.Error())
@@ -149,8 +149,8 @@ func (s *superUsers) principal(caller, called config.Node, listener string) (str
 // without a reason too where it was not seen.
 func (s *superUsers) shownBy(n config.Node, listener string) (subject, why string) {
 	if s.f.then(n, listener) == "" && n.Role == cluster.Broker && s.f.docs[n.ID] != nil {
-		s.found(n.Name()+" settings in migrations.yaml", "no key store for its calls to listener "+listener+", which asks for a certificate",
-			"Add listener.name."+strings.ToLower(listener)+".ssl.keystore.location and what belongs to it to the settings of the brokers.")
+		s.found(n.Name()+" settings in migrations.yaml", "it has no keystore for connections to listener "+listener+", which requires a client certificate",
+			"Add listener.name."+strings.ToLower(listener)+".ssl.keystore.location and the related configs to the brokers' `settings`.")
 	}
 	h, why := s.f.callsWith(n, s.l.s.Handshakes[n.ID], listener)
 	shown, seen := h.Shown.Get()
@@ -160,7 +160,7 @@ func (s *superUsers) shownBy(n config.Node, listener string) (subject, why strin
 
 func (s *superUsers) unsure(cause string) (string, bool) {
 	sub := look{s: s.l.s, gaps: s.gaps}
-	sub.unsure(cause, "See by which name the controllers know the node (their authorizer's log says it), and that this is in super.users.")
+	sub.unsure(cause, "Find the node's principal in the controllers' authorizer log, and check that it is in super.users.")
 	s.gaps = sub.gaps
 	return "", false
 }
@@ -180,7 +180,7 @@ func nearest(principal, users string) string {
 			return fmt.Sprintf("super.users has %s (%s)", entry, difference)
 		}
 	}
-	return "super.users does not have it"
+	return "it is not in super.users"
 }
 
 // unlike says why two texts that mean the same name are not the same to Kafka.
@@ -193,15 +193,15 @@ func unlike(principal, entry string) string {
 	}
 	switch {
 	case entry == strings.TrimPrefix(principal, "User:"):
-		return "without User:"
+		return "the prefix User: is missing"
 	case bare(entry) == principal:
 		return "blanks"
 	case strings.Contains(bare(entry)+",", principal+",") && strings.Count(strings.ToLower(entry), "user:") > 1:
-		return "a comma where a semicolon must be"
+		return "a comma is used instead of a semicolon"
 	case strings.EqualFold(bare(entry), principal):
-		return "upper and lower case"
+		return "the case differs"
 	case sorted(entry) == sorted(principal):
-		return "another order of its parts"
+		return "its attributes are in a different order"
 	}
 	return ""
 }

@@ -28,8 +28,8 @@ func (e entity) credential(key string) bool {
 
 func quotaKinds() []string { return []string{"clients", "ips", "users"} }
 
-var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A quota is no number, or none that Kafka knows.",
-	Why:       "The copy is aborted (Unexpected client quota configuration value) and the active controller halts, or dual write stops at it.",
+var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A quota is unknown or not a number.",
+	Why:       "The metadata migration aborts (Unexpected client quota configuration value) and the active controller exits, or dual write stops.",
 	Reference: "Kafka 3.9 ZkConfigMigrationClient"}, checkBrokenQuotas}
 
 // checkBrokenQuotas: everything that is no credential is read as a number, and one
@@ -46,13 +46,13 @@ func checkBrokenQuotas(l *look) {
 				number, err := strconv.ParseFloat(strings.TrimRight(strings.TrimSpace(e.values[key]), "dDfF"), 64)
 				switch {
 				case err != nil && slices.Contains(scramKeys(), key) || strings.HasPrefix(key, "SCRAM-"):
-					l.found(e.path, key+" is read as a quota and is no number", fix)
+					l.found(e.path, key+" is parsed as a quota but is not a number", fix)
 				case err != nil:
-					l.found(e.path, fmt.Sprintf("%s=%s is no number", key, e.values[key]), fix)
+					l.found(e.path, fmt.Sprintf("%s=%s is not a number", key, e.values[key]), fix)
 				case !known:
-					l.found(e.path, key+" is no quota that Kafka knows", fix)
+					l.found(e.path, key+" is not a known quota", fix)
 				case whole && number != float64(int64(number)):
-					l.found(e.path, fmt.Sprintf("%s=%s is no whole number: dual write could not write it back", key, e.values[key]), fix)
+					l.found(e.path, fmt.Sprintf("%s=%s is not an integer, so dual write could not write it to ZooKeeper", key, e.values[key]), fix)
 				}
 			}
 		}
@@ -69,7 +69,7 @@ func (e entity) parts() []string {
 }
 
 var undecodableNames = row{Row{Code: "MIG252", Severity: Block, Kind: gates.Safety, Copy: true, Title: "The name of a user or client cannot be decoded.",
-	Why:       "The copy is aborted and the active controller halts.",
+	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "KAFKA-16222"}, checkUndecodableNames}
 
 // checkUndecodableNames: names are form-encoded, and one that is not throws.
@@ -78,7 +78,7 @@ func checkUndecodableNames(l *look) {
 		for _, e := range l.entities(kind) {
 			for _, part := range e.parts() {
 				if _, err := url.QueryUnescape(part); err != nil {
-					l.found(e.path, part+" is no form-encoded name", "Set its values again under the right name with kafka-configs.sh, and delete the znode.")
+					l.found(e.path, part+" is not a valid URL-encoded name", "Set its values again under the correct name with kafka-configs.sh, and delete the znode.")
 				}
 			}
 		}
@@ -90,8 +90,8 @@ func sanitized(name string) string {
 	return strings.NewReplacer("+", "%20", "~", "%7E").Replace(url.QueryEscape(name))
 }
 
-var oddNames = row{Row{Code: "MIG253", Severity: Warn, Copy: true, Title: "The name of a user or client has an odd form.",
-	Why:       "It is copied as another name than its znode says, and written back to a second znode.",
+var oddNames = row{Row{Code: "MIG253", Severity: Warn, Copy: true, Title: "The name of a user or client has a nonstandard encoding.",
+	Why:       "It is migrated under a different name, and dual write creates a second znode for it.",
 	Reference: "KAFKA-16222, KAFKA-16411"}, checkOddNames}
 
 // checkOddNames are copied under another name than was meant, or written back to another znode.
@@ -103,19 +103,19 @@ func checkOddNames(l *look) {
 				switch {
 				case part == defaultEntity || err != nil:
 				case sanitized(name) != part:
-					l.found(e.path, fmt.Sprintf("Kafka reads it as %q and writes that as %s: a second znode", name, sanitized(name)), "Set its values again under the name that is meant with kafka-configs.sh, and delete the znode.")
+					l.found(e.path, fmt.Sprintf("Kafka decodes it as %q and encodes that as %s, which creates a second znode", name, sanitized(name)), "Set its values again under the intended name with kafka-configs.sh, and delete the znode.")
 				case name == defaultEntity:
-					l.found(e.path, "a name that looks like the default of all", "If the default was meant, set it with --entity-default, and delete this znode.")
+					l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and delete this znode.")
 				case name != strings.TrimSpace(name):
-					l.found(e.path, fmt.Sprintf("%q has blanks at its ends", name), "If they were not meant, set its values again under the right name and delete the znode.")
+					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "If the spaces are unintended, set its values again under the correct name and delete the znode.")
 				}
 			}
 		}
 	}
 }
 
-var brokenCredentials = row{Row{Code: "MIG254", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A SCRAM credential cannot be understood.",
-	Why:       "The copy is aborted and the active controller halts.",
+var brokenCredentials = row{Row{Code: "MIG254", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A SCRAM credential cannot be parsed.",
+	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ScramCredentialUtils"}, checkBrokenCredentials}
 
 // checkBrokenCredentials: a SCRAM credential that cannot be read throws. What it holds is never shown.
@@ -123,7 +123,7 @@ func checkBrokenCredentials(l *look) {
 	for _, e := range l.entities("users") {
 		for _, key := range scramKeys() {
 			if text, there := e.values[key]; there && e.credential(key) && !validCredential(text) {
-				l.found(e.path, key+" is no credential of the form salt, stored_key, server_key, iterations", "Set the user's password again with kafka-configs.sh, or delete the credential.")
+				l.found(e.path, key+" does not have the form salt, stored_key, server_key, iterations", "Set the user's password again with kafka-configs.sh, or delete the credential.")
 			}
 		}
 	}
@@ -148,8 +148,8 @@ func validCredential(text string) bool {
 	return err == nil && len(parts) == 4
 }
 
-var scramUsers = row{Row{Code: "MIG255", Severity: Info, Copy: true, Title: "Users log in with SCRAM.",
-	Why:       "Their credentials live in the metadata log: nothing that must reach the controllers before it is read can use them.",
+var scramUsers = row{Row{Code: "MIG255", Severity: Info, Copy: true, Title: "Some users authenticate with SCRAM.",
+	Why:       "KRaft stores SCRAM credentials in the metadata log, so nodes cannot use them to connect to the controllers.",
 	Reference: "KIP-900"}, checkScramUsers}
 
 // checkScramUsers log in with what only the metadata log will know.
@@ -162,12 +162,12 @@ func checkScramUsers(l *look) {
 	}
 	if len(users) > 0 {
 		l.found("/config/users", fmt.Sprintf("%d users with SCRAM credentials: %s", len(users), some(users)),
-			"The copy carries them over. Brokers and controllers need another way to log in to the controllers: PLAIN over TLS, GSSAPI or mTLS.")
+			"The credentials are migrated. Brokers and controllers need a different mechanism for the controller listener: PLAIN over TLS, GSSAPI or mTLS.")
 	}
 }
 
-var strangeChildren = row{Row{Code: "MIG256", Severity: Warn, Copy: true, Title: "A user's znode has a child that is not clients.",
-	Why:       "It is not copied.",
+var strangeChildren = row{Row{Code: "MIG256", Severity: Warn, Copy: true, Title: "A user znode has a child other than `clients`.",
+	Why:       "It is not migrated.",
 	Reference: "Kafka 3.9 AdminZkClient.fetchAllChildEntityConfigs"}, checkStrangeChildren}
 
 // checkStrangeChildren of a user are passed over without a word.
@@ -179,7 +179,7 @@ func checkStrangeChildren(l *look) {
 	for _, user := range t.Children("/config/users") {
 		for _, name := range t.Children("/config/users/" + user) {
 			if name != "clients" {
-				l.found("/config/users/"+user+"/"+name, "a user has only clients below it", "It is not copied. Set again what was meant with kafka-configs.sh.")
+				l.found("/config/users/"+user+"/"+name, "`clients` is the only valid child of a user znode", "It is not migrated. Set the intended configs again with kafka-configs.sh.")
 			}
 		}
 	}

@@ -92,8 +92,8 @@ func registeredAt(tree Tree, id int32) []listener {
 	return listenersOf(strings.Join(registration.Endpoints, ","))
 }
 
-var brokenWays = row{Row{Code: "MIG401", Severity: Block, Kind: gates.Availability, Title: "A connection that the migration needs does not work.",
-	Why: "Brokers wait for controllers without end, or controllers cannot reach the brokers in hybrid mode.", Reference: "KIP-866, KAFKA-15670"}, checkBrokenWays}
+var brokenWays = row{Row{Code: "MIG401", Severity: Block, Kind: gates.Availability, Title: "A network connection that the migration needs is blocked.",
+	Why: "Brokers wait indefinitely for the controllers, or the controllers cannot reach the brokers in hybrid mode.", Reference: "KIP-866, KAFKA-15670"}, checkBrokenWays}
 
 func checkBrokenWays(l *look) {
 	unborn := l.unborn()
@@ -103,7 +103,7 @@ func checkBrokenWays(l *look) {
 			if !ok || result == Open || result == Refused && r.Quiet || r.Quiet && unborn[r.For] {
 				continue
 			}
-			l.found(n.Name()+" to "+r.To, r.For+": "+string(result), "Open the way from this node: name resolution, routes, firewalls, and the address that the other side listens on.")
+			l.found(n.Name()+" to "+r.To, r.For+": "+string(result), "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.")
 		}
 	}
 }
@@ -119,8 +119,8 @@ func (l *look) unborn() map[string]bool {
 	return out
 }
 
-var untriedWays = row{Row{Code: "MIG402", Severity: Warn, Title: "A connection that the migration needs could not be tried.",
-	Why: "A closed way shows only when a roll waits.", Reference: "KIP-866"}, checkUntriedWays}
+var untriedWays = row{Row{Code: "MIG402", Severity: Warn, Title: "A network connection that the migration needs could not be tested.",
+	Why: "A blocked connection would show only when a rolling restart stalls.", Reference: "KIP-866"}, checkUntriedWays}
 
 // checkUntriedWays is a warning of its own: where nothing on the node can try a
 // connection, the migration is not kept from beginning.
@@ -131,28 +131,28 @@ func checkUntriedWays(l *look) {
 		}
 		reach := l.s.Machines[n.ID].Reach
 		if len(reach) == 0 {
-			l.unsure("no connection was tried from "+n.Name(), "Make the node reachable for migrator.")
+			l.unsure("no connection was tested from "+n.Name(), "Make sure that migrator can reach the node.")
 			continue
 		}
 		if why := reach[0].Result; !slices.ContainsFunc(reach, func(r Reach) bool { return r.Result.Known() || r.Result.Cause() != why.Cause() }) {
-			l.unsure("no connection could be tried from "+n.Name()+": "+why.Cause(), "Make the node reachable for migrator, and install nc, python3 or bash there, or try the connections by hand.")
+			l.unsure("no connection could be tested from "+n.Name()+": "+why.Cause(), "Make sure that migrator can reach the node, and install nc, python3 or bash on it. Alternatively, test the connections manually.")
 			continue
 		}
 		for _, r := range reach {
 			if !r.Result.Known() {
-				l.unsure(n.Name()+" to "+r.To+": "+r.Result.Cause(), "Install nc, python3 or bash on the node, or try the connection by hand.")
+				l.unsure(n.Name()+" to "+r.To+": "+r.Result.Cause(), "Install nc, python3 or bash on the node, or test the connection manually.")
 			}
 		}
 	}
 }
 
-var foreignClients = row{Row{Code: "MIG403", Severity: Warn, Start: true, Title: "Somebody else speaks to ZooKeeper.",
-	Why: "Tools that write znodes are ignored or overwritten in dual write, and all of them see nothing afterwards.", Reference: "KIP-866"}, checkForeignClients}
+var foreignClients = row{Row{Code: "MIG403", Severity: Warn, Start: true, Title: "ZooKeeper has clients other than the brokers.",
+	Why: "During dual write, their changes to znodes are ignored or overwritten. After the migration, they get no current data.", Reference: "KIP-866"}, checkForeignClients}
 
 // checkForeignClients are sessions of nobody we know: brokers are told by the owner
 // of their registration, the service by its host.
 func checkForeignClients(l *look) {
-	list, ok := need(l, "who is connected to ZooKeeper", l.s.Clients, "Put cons into 4lw.commands.whitelist of every ZooKeeper server, or look with ss for connections to its port.")
+	list, ok := need(l, "ZooKeeper's clients", l.s.Clients, "Add cons to 4lw.commands.whitelist on every ZooKeeper server, or list the connections to its port with ss.")
 	tree, okTree := l.tree()
 	if !ok || !okTree {
 		return
@@ -167,7 +167,7 @@ func checkForeignClients(l *look) {
 		if owners[c.Session] || service != "" && addressOf(c) == service || l.isRunningController(c) {
 			continue
 		}
-		l.found("client "+c.Address, "a session at ZooKeeper server "+c.Member+" that is no broker's", "Find out what runs there (monitoring, rebalancing, scripts): after the migration it sees nothing, and what it writes to ZooKeeper meanwhile is overwritten. Then waive this.")
+		l.found("client "+c.Address, "a session on ZooKeeper server "+c.Member+" that does not belong to a broker", "Identify the client (monitoring, rebalancing, scripts). Its writes to ZooKeeper are overwritten during the migration, and it gets no current data afterward. Then waive this finding.")
 	}
 }
 
@@ -197,8 +197,8 @@ func (l *look) isRunningController(c ZKClient) bool {
 	return false
 }
 
-var foreignZnodes = row{Row{Code: "MIG404", Severity: Warn, Start: true, Title: "Znodes of tools that work through ZooKeeper are there.",
-	Why: "What works through ZooKeeper stops with the migration.", Reference: "KIP-500"}, checkForeignZnodes}
+var foreignZnodes = row{Row{Code: "MIG404", Severity: Warn, Start: true, Title: "ZooKeeper contains znodes of other tools.",
+	Why: "Tools that depend on ZooKeeper stop working after the migration.", Reference: "KIP-500"}, checkForeignZnodes}
 
 // checkForeignZnodes: tools of the ZooKeeper age keep their own trees and ephemerals.
 func checkForeignZnodes(l *look) {
@@ -208,12 +208,12 @@ func checkForeignZnodes(l *look) {
 	}
 	for _, name := range []string{"kafka-manager", "burrow", "cmak", "CruiseControlBrokerList", "kafka-monitor", "schema_registry", "kafkarestproxy", "leadership_eligibility"} {
 		if _, there := tree.Get("/" + name); there {
-			l.found("/"+name, "kept by a tool that uses ZooKeeper", "Find out whether the tool still runs and what it is to use after the migration.")
+			l.found("/"+name, "created by a tool that uses ZooKeeper", "Check whether the tool is still in use, and what it will use after the migration.")
 		}
 	}
 	for _, group := range tree.Children("/consumers") {
 		for _, id := range tree.Children("/consumers/" + group + "/ids") {
-			l.found("/consumers/"+group+"/ids/"+id, "an old consumer that works through ZooKeeper", "Move the consumer to a client that works through brokers: it cannot be served after the migration.")
+			l.found("/consumers/"+group+"/ids/"+id, "a legacy ZooKeeper-based consumer", "Move the consumer to a client that connects to the brokers. It cannot work after the migration.")
 		}
 	}
 }

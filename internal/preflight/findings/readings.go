@@ -20,26 +20,51 @@ const (
 	ownTable = "MIG348"
 )
 
-var refusedFiles = row{Row{Code: refusedNow, Severity: Block, Kind: gates.Safety, Title: "Kafka refuses a node's properties file.",
-	Why: "The node runs with what it read at its last start, and does not start again with this file.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkRefusedFiles}
+var refusedFiles = row{Row{Code: refusedNow, Severity: Block, Kind: gates.Safety, Title: "Kafka rejects a node's properties file.",
+	Why: "The node is running with the configs from its last start and cannot restart with this file.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkRefusedFiles}
 
 func checkRefusedFiles(l *look) {
 	l.refusals(func(n config.Node, r Reading, said string) {
 		if r.Mode == "" {
-			l.found(l.lineOf(n, said), said, "Correct the file. migrator asks Kafka again as soon as it has changed.")
+			l.found(l.lineOf(n, said), said, "Correct the file. migrator validates it with Kafka again when it changes.")
 		}
 	})
 }
 
-var refusedRenderings = row{Row{Code: refusedToCome, Severity: Block, Kind: gates.Safety, Title: "Kafka refuses a file that the migration is going to write.",
-	Why: "The node would be stopped for this file and not start with it.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkRefusedRenderings}
+var refusedRenderings = row{Row{Code: refusedToCome, Severity: Block, Kind: gates.Safety, Title: "Kafka rejects a properties file that migrator generated.",
+	Why: "The node would be stopped and then fail to start with this file.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkRefusedRenderings}
 
 func checkRefusedRenderings(l *look) {
 	l.refusals(func(n config.Node, r Reading, said string) {
 		if r.Mode != "" {
-			l.found(fmt.Sprintf("%s %s in %s", n.Name(), n.Properties, spoken(r.Mode)), said, "Correct what Kafka names, in the file that the node has or in its settings in migrations.yaml.")
+			l.found(fmt.Sprintf("%s (the file planned for %s)", n.Name(), spoken(r.Mode)), said, l.generatedFix(n, said))
 		}
 	})
+}
+
+// generatedFix says where the rejected config came from. Only then is it the user's to correct.
+func (l *look) generatedFix(n config.Node, said string) string {
+	_, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
+	for _, key := range namedIn(said) {
+		if slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return s.Key == key }) {
+			return "Correct " + key + " in the node's `settings` in migrations.yaml."
+		}
+		// A controller's existing file may itself have been generated.
+		if doc != nil && n.Role == cluster.Broker {
+			if _, there := doc.Value(key); there {
+				return "The planned file is derived from " + n.Properties + ", which sets " + key + ". Correct it there, or override it in the node's `settings` in migrations.yaml."
+			}
+		}
+	}
+	return Remedy(refusedToCome)
+}
+
+// namedIn are the words of Kafka's message that could be config names.
+func namedIn(said string) []string {
+	if _, named, ok := strings.Cut(said, " for configuration "); ok {
+		said = named
+	}
+	return strings.FieldsFunc(said, func(r rune) bool { return strings.ContainsRune(" :,;'`\"()", r) })
 }
 
 // refusals goes over what Kafka refuses. Files that nobody read are no fault, and not
@@ -56,9 +81,9 @@ func (l *look) refusals(note func(n config.Node, r Reading, said string)) {
 			case !ok:
 				l.behind(unread)
 			case refusal != "":
-				said := fmt.Sprintf("Kafka says %q", refusal)
+				said := fmt.Sprintf("Kafka reports %q", refusal)
 				if of := r.Refusal.Source(); of != n.Name() {
-					said += " of the file of " + of + ", which is alike"
+					said += " for the file of " + of + ", which is equivalent"
 				}
 				note(n, r, said)
 			}
@@ -73,10 +98,7 @@ func (l *look) lineOf(n config.Node, said string) string {
 		return n.Name() + " " + n.Properties
 	}
 	f := propertiesFile{n, file, doc}
-	if _, named, ok := strings.Cut(said, " for configuration "); ok {
-		said = named
-	}
-	for word := range strings.FieldsFuncSeq(said, func(r rune) bool { return strings.ContainsRune(" :,;'`\"()", r) }) {
+	for _, word := range namedIn(said) {
 		if _, there := doc.Value(word); there {
 			return f.at(word)
 		}
@@ -84,8 +106,8 @@ func (l *look) lineOf(n config.Node, said string) string {
 	return f.at("")
 }
 
-var unreadFiles = row{Row{Code: unread, Severity: Info, Title: "Kafka itself could not be asked about a file.",
-	Why: "It is judged by migrator's own table alone, which knows values and ranges and not all that Kafka compares.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkUnreadFiles}
+var unreadFiles = row{Row{Code: unread, Severity: Info, Title: "A properties file could not be validated by Kafka.",
+	Why: "Only migrator's own checks were applied. They cover values and ranges, but not every constraint between configs.", Reference: "Kafka 3.9 KafkaConfig, kafka-storage.sh info"}, checkUnreadFiles}
 
 // checkUnreadFiles tells why, since a person may want to change it.
 func checkUnreadFiles(l *look) {
@@ -98,7 +120,7 @@ func checkUnreadFiles(l *look) {
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.unsure("the files of "+strings.Join(unseen[cause], ", ")+": "+cause, "Nothing has to be done. To be sure, run kafka-storage.sh info --config FILE on the node: only an exception is a refusal.")
+		l.unsure("the properties files of "+strings.Join(unseen[cause], ", ")+": "+cause, "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.")
 	}
 }
 

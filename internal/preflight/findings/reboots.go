@@ -9,13 +9,13 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-var brokersNotEnabled = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not come back when its machine reboots.",
-	Why: "It stays off until a person starts it: partitions lack a replica, and a roll waits for it.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkBrokersNotEnabled}
+var brokersNotEnabled = row{Row{Code: "MIG391", Severity: Warn, Title: "A broker does not start at boot.",
+	Why: "After a reboot, it stays down until an operator starts it. Its partitions are under-replicated, and a rolling restart waits for it.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkBrokersNotEnabled}
 
 // checkBrokersNotEnabled: a unit that somebody started by hand years ago runs until
 // the first reboot.
 func checkBrokersNotEnabled(l *look) {
-	const how = "Look for yourself whether it starts with its machine: systemctl is-enabled UNIT, or docker inspect CONTAINER (RestartPolicy)."
+	const how = "Check that it starts at boot: systemctl is-enabled UNIT, or docker inspect CONTAINER (RestartPolicy)."
 	l.eachManaged(l.brokerNodes(), how, l.staysOff)
 }
 
@@ -25,7 +25,7 @@ func (l *look) staysOff(n config.Node, _ config.Manager, seen Managed) {
 		return
 	}
 	if why, fix := StaysOff(n, seen); why != "" {
-		l.found(n.Name(), why, "On its machine: "+fix)
+		l.found(n.Name(), why, "On its host: "+fix)
 	}
 }
 
@@ -48,7 +48,7 @@ func StaysOff(n config.Node, seen Managed) (why, fix string) {
 func restartPolicy(m config.Manager) string {
 	fix := typed(m, "update", "--restart=unless-stopped", m.Unit)
 	if m.Podman() {
-		return fix + " (podman 5.1; before that make the container anew with --restart=always), and systemctl enable podman-restart"
+		return fix + " (podman 5.1 or newer; with older versions, recreate the container with --restart=always), and systemctl enable podman-restart"
 	}
 	return fix
 }
@@ -58,21 +58,21 @@ func unitStaysOff(m config.Manager, u Unit) (why, fix string) {
 	enable := typed(m, "enable", m.Unit)
 	switch {
 	case u.Load == "not-found":
-		return "systemd has no unit " + m.Unit, "look for the unit's name (systemctl list-units '*kafka*'), and correct commands.start in migrations.yaml."
+		return "systemd has no unit " + m.Unit, "find the unit's name (systemctl list-units '*kafka*'), and correct commands.start in migrations.yaml."
 	case u.Load == "masked" || strings.HasPrefix(u.File, "masked"):
-		return "the unit " + m.Unit + " is masked: it cannot be started", typed(m, "unmask", m.Unit) + " && " + enable
+		return "the unit " + m.Unit + " is masked and cannot be started", typed(m, "unmask", m.Unit) + " && " + enable
 	case strings.HasPrefix(u.File, "enabled") && u.File != "enabled-runtime" || u.wanted():
 		return "", ""
 	case u.File == "static":
-		return "the unit " + m.Unit + " has no [Install] section and nothing starts it", typed(m, "add-wants", "multi-user.target", m.Unit)
+		return "the unit " + m.Unit + " has no [Install] section, and no other unit starts it", typed(m, "add-wants", "multi-user.target", m.Unit)
 	case u.File == "transient":
-		return "the unit " + m.Unit + " is gone after a reboot: systemd-run made it", "write a unit file for it, and then " + enable
+		return "the unit " + m.Unit + " is transient (created by systemd-run) and disappears at reboot", "create a unit file for it, and then run " + enable
 	}
 	return "the unit " + m.Unit + " is not enabled (" + cmp.Or(u.File, "no unit file") + ")", enable
 }
 
-var controllersNotEnabled = row{Row{Code: "MIG392", Severity: Warn, Title: "A controller does not come back when its machine reboots.",
-	Why: "It stays off until a person starts it: with a majority off no topic can be created and no leader elected.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkControllersNotEnabled}
+var controllersNotEnabled = row{Row{Code: "MIG392", Severity: Warn, Title: "A controller does not start at boot.",
+	Why: "After a reboot, it stays down until an operator starts it. If a majority is down, topic creation and leader elections stop.", Reference: "systemctl(1), enable; docker run, restart policies"}, checkControllersNotEnabled}
 
 // checkControllersNotEnabled: migrator enables a controller when it provisions it,
 // where its manager lets it. One that runs already may be older than that.
@@ -89,8 +89,8 @@ func (u Unit) canBeEnabled() bool {
 	return u.File == "disabled" || u.File == "enabled-runtime" || strings.HasPrefix(u.File, "linked")
 }
 
-var unmanagedControllers = row{Row{Code: "MIG393", Severity: Info, Title: "What starts the controllers after a reboot is not known.",
-	Why: "With a majority off no topic can be created and no leader elected, and clients may not notice for days.", Reference: "KIP-595"}, checkUnmanagedControllers}
+var unmanagedControllers = row{Row{Code: "MIG393", Severity: Info, Title: "migrator cannot verify that the controllers start at boot.",
+	Why: "If a majority is down, topic creation and leader elections stop, and clients may not notice for days.", Reference: "KIP-595"}, checkUnmanagedControllers}
 
 // checkUnmanagedControllers is said once: nothing is wrong, and nobody else will say it.
 func checkUnmanagedControllers(l *look) {
@@ -101,8 +101,8 @@ func checkUnmanagedControllers(l *look) {
 		}
 	}
 	if len(names) > 0 {
-		l.found(strings.Join(names, ", "), "commands.start names neither a systemd unit nor a container",
-			"See to it that whatever starts them does so when their machines boot. migrator does it by itself for [systemctl, start, UNIT] and [docker, start, CONTAINER].")
+		l.found(strings.Join(names, ", "), "commands.start refers to neither a systemd unit nor a container",
+			"Make sure that the controllers start at boot. migrator configures this automatically for [systemctl, start, UNIT] and [docker, start, CONTAINER].")
 	}
 }
 

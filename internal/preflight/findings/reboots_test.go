@@ -52,7 +52,7 @@ func TestWhoStaysOffAfterAReboot(t *testing.T) {
 	silent.Machines[1] = Machine{Managed: facts.Unknown[Managed]("System has not been booted with systemd", "systemctl", time.Unix(1, 0))}
 	judgeAll(t, []seen{
 		{"enabled", broker(unit(nil)), "MIG391", Clear, ""},
-		{"never enabled", broker(file("disabled")), "MIG391", Found, "On its machine: sudo -n systemctl enable kafka"},
+		{"never enabled", broker(file("disabled")), "MIG391", Found, "On its host: sudo -n systemctl enable kafka"},
 		{"enabled until the reboot", broker(file("enabled-runtime", "multi-user.target")), "MIG391", Found, "enabled-runtime"},
 		{"without [Install]", broker(file("static")), "MIG391", Found, "systemctl add-wants multi-user.target kafka"},
 		{"without [Install], and another unit starts it", broker(file("static", "kafka-stack.target")), "MIG391", Clear, ""},
@@ -67,7 +67,7 @@ func TestWhoStaysOffAfterAReboot(t *testing.T) {
 
 		{"a controller that migrator will enable", controller(file("disabled")), "MIG392", Clear, ""},
 		{"something else starts it", own, "MIG391", Clear, ""},
-		{"a controller that an earlier release provisioned", runs(controller(file("disabled"))), "MIG392", Found, "On its machine: systemctl enable kafka-controller"},
+		{"a controller that an earlier release provisioned", runs(controller(file("disabled"))), "MIG392", Found, "On its host: systemctl enable kafka-controller"},
 		{"a controller's container", runs(run(healthy(), 3001, "docker start c1", Managed{Container: &Container{}})), "MIG392", Found, "docker update --restart=unless-stopped c1"},
 		{"one that migrator has enabled", runs(controller(unit(nil))), "MIG392", Clear, ""},
 		{"a masked controller", controller(masked), "MIG392", Skipped, ""},

@@ -5,22 +5,22 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var refusedWrites = row{Row{Code: "MIG431", Severity: Block, Kind: gates.Safety, Gate: gates.WayBack, Title: "ZooKeeper refuses migrator the writes of a way back.",
-	Why:       "The way back would find out with all controllers stopped, and the cluster would be left without one.",
-	Reference: "ZooKeeper manual, ACL permissions; Kafka 3.9 manual, zookeeper.set.acl"}, checkRefusedWrites}
+var refusedWrites = row{Row{Code: "MIG431", Severity: Block, Kind: gates.Safety, Gate: gates.WayBack, Title: "ZooKeeper does not permit the writes that a revert needs.",
+	Why:       "A revert would fail after all controllers have been stopped, and the cluster would have no controller.",
+	Reference: "ZooKeeper documentation, ACL permissions; Kafka 3.9 documentation, zookeeper.set.acl"}, checkRefusedWrites}
 
 // checkRefusedWrites: a way back writes Kafka's own znodes with all controllers stopped,
 // which is no time to learn that it may not.
 func checkRefusedWrites(l *look) {
-	const fix = "Give migrator the brokers' ZooKeeper login, or have `setAcl` give its own the rights: to write the znodes that are set, and to delete in the parent of those that are deleted."
+	const fix = "Give migrator the brokers' ZooKeeper credentials, or use `setAcl` to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted."
 	writes, ok := l.s.Refused.Get()
 	if !ok {
 		if _, there := l.tree(); there { // else one finding says for all that ZooKeeper does not answer
-			l.unsure("whether a way back could write to ZooKeeper: "+l.s.Refused.Cause(), "Make ZooKeeper answer, and look again.")
+			l.unsure("whether ZooKeeper permits the writes of a revert: "+l.s.Refused.Cause(), "Make sure that ZooKeeper is reachable, and run preflight again.")
 		}
 		return
 	}
 	for _, what := range writes {
-		l.found(sanitize.Line(what), "ZooKeeper refuses it (NoAuth)", fix)
+		l.found(sanitize.Line(what), "ZooKeeper rejects it (NoAuth)", fix)
 	}
 }

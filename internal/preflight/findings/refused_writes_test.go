@@ -17,6 +17,6 @@ func TestAWayBackThatZooKeeperWouldRefuseBlocks(t *testing.T) {
 	judgeAll(t, []seen{
 		{"everything may be written", with(known([]string(nil))), "MIG431", Clear, ""},
 		{"the epoch may not", with(known([]string{"set /controller_epoch"})), "MIG431", Found, "set /controller_epoch"},
-		{"no answer", with(facts.Unknown[[]string]("no answer in time", "test", time.Unix(1, 0))), "MIG431", Unknown, "no answer in time"},
+		{"no answer", with(facts.Unknown[[]string]("timed out:", "test", time.Unix(1, 0))), "MIG431", Unknown, "timed out:"},
 	})
 }

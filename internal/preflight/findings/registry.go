@@ -27,7 +27,7 @@ func All() []Row {
 func table() []row {
 	rows := []row{
 		// of the cluster
-		unreadableTree, migrationNull, migrationLeftOver, clusterIDBroken, otherCluster, noController, kraftHolder, noEpoch, brokenProducerIDs,
+		unreadableTree, migrationNull, migrationLeftOver, clusterIDBroken, otherCluster, unqueriedBrokers, noController, kraftHolder, noEpoch, brokenProducerIDs,
 		brokenFeatures, refusedWrites,
 		// of topics
 		brokenTopics, topicsWithoutID, sharedTopicIDs, brokenAssignments, missingStates, offlinePartitions, shortISR, illegalNames, collidingNames,

@@ -12,8 +12,8 @@ import (
 
 var killCommands = map[string]bool{"kill": true, "pkill": true, "killall": true}
 
-var stopBypassesManager = row{Row{Code: "MIG390", Severity: Block, Kind: gates.Availability, Title: "A node that is stopped is started again by its service manager.",
-	Why: "It runs with its old file in the middle of its step: the roll stands still there.", Reference: "systemd.service(5), Restart=; docker run, restart policies"}, checkStopBypassesManager}
+var stopBypassesManager = row{Row{Code: "MIG390", Severity: Block, Kind: gates.Availability, Title: "The service manager restarts a node that migrator stops.",
+	Why: "The node comes back with its old properties file in the middle of its step, and the rolling restart stalls.", Reference: "systemd.service(5), Restart=; docker run, restart policies"}, checkStopBypassesManager}
 
 // checkStopBypassesManager: whoever ends a process behind its manager's back gets a new
 // one, with the file that was to be replaced meanwhile. A script that is not known
@@ -34,7 +34,7 @@ func checkStopBypassesManager(l *look) {
 		default:
 			return
 		}
-		l.found(n.Name(), fmt.Sprintf("commands.stop runs %s, which does not tell whatever started the node: %s", n.Commands.Stop[0], why),
-			fmt.Sprintf("Write into migrations.yaml stop: [%s]", strings.Join(m.Command("stop", m.Unit), ", ")))
+		l.found(n.Name(), fmt.Sprintf("commands.stop runs %s, which bypasses the node's service manager: %s", n.Commands.Stop[0], why),
+			fmt.Sprintf("In migrations.yaml, set stop: [%s]", strings.Join(m.Command("stop", m.Unit), ", ")))
 	})
 }

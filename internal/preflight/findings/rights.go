@@ -21,21 +21,21 @@ type right struct {
 func rights(canary string) []right {
 	const all = "*"
 	return []right{
-		{"Cluster", "kafka-cluster", "Describe", "reading log folders, reassignments and the quorum"},
-		{"Cluster", "kafka-cluster", "DescribeConfigs", "reading what brokers run with"},
-		{"Cluster", "kafka-cluster", "Alter", "electing the preferred leaders after a roll"},
-		{"Topic", all, "Describe", "seeing every partition: those of other topics are left out without a word"},
-		{"Topic", all, "DescribeConfigs", "reading min.insync.replicas of every topic"},
-		{"Topic", canary, "Create", "making the canary's topic"},
-		{"Topic", canary, "Write", "the canary's records"},
-		{"Topic", canary, "Read", "reading them back"},
-		{"Topic", canary, "AlterConfigs", "metadata writes, which show that there is a controller"},
-		{"Topic", canary, "Delete", "removing the canary's topic at the end"},
+		{"Cluster", "kafka-cluster", "Describe", "needed to read log directories, reassignments and the quorum state"},
+		{"Cluster", "kafka-cluster", "DescribeConfigs", "needed to read the brokers' effective configs"},
+		{"Cluster", "kafka-cluster", "Alter", "needed to elect the preferred leaders after a rolling restart"},
+		{"Topic", all, "Describe", "needed to see every partition; Kafka silently omits unauthorized topics"},
+		{"Topic", all, "DescribeConfigs", "needed to read min.insync.replicas of every topic"},
+		{"Topic", canary, "Create", "needed to create the canary topic"},
+		{"Topic", canary, "Write", "needed to produce the canary records"},
+		{"Topic", canary, "Read", "needed to read the canary records back"},
+		{"Topic", canary, "AlterConfigs", "needed for the metadata writes that show that a controller is active"},
+		{"Topic", canary, "Delete", "needed to delete the canary topic at the end"},
 	}
 }
 
-var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availability, Title: "migrator lacks a right.",
-	Why: "A step stops in the middle at the first question that is refused.", Reference: "Kafka 3.9 manual, authorization and ACLs"}, checkMissingRights}
+var missingRights = row{Row{Code: "MIG337", Severity: Block, Kind: gates.Availability, Title: "migrator is missing a Kafka permission.",
+	Why: "A step would stall at the first request that is denied.", Reference: "Kafka 3.9 documentation, authorization and ACLs"}, checkMissingRights}
 
 // checkMissingRights judges the stored rules as AclAuthorizer and StandardAuthorizer do.
 func checkMissingRights(l *look) {
@@ -52,9 +52,9 @@ func checkMissingRights(l *look) {
 	for _, r := range rights(l.s.Migration.Canary.Topic) {
 		where := fmt.Sprintf("%s %s", strings.ToLower(r.kind), r.name)
 		if !rules.allow(us, r, open) {
-			l.found(where, fmt.Sprintf("%s may not %s: %s", us, r.operation, r.what), "Run "+r.command(us))
+			l.found(where, fmt.Sprintf("%s is not allowed to %s (%s)", us, r.operation, r.what), "Run "+r.command(us))
 		} else if closed := l.closedTopics(rules, us, r, open); len(closed) > 0 {
-			l.found(where, fmt.Sprintf("%s may not %s %s, which have rules of their own: %s", us, r.operation, some(closed), r.what), "Remove rules that deny it, and run "+r.command(us))
+			l.found(where, fmt.Sprintf("%s is not allowed to %s %s, which have their own ACLs (%s)", us, r.operation, some(closed), r.what), "Remove any ACLs that deny it, and run "+r.command(us))
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 
 const protocolVersion = "inter.broker.protocol.version"
 
-const describable = "Let migrator ask the brokers: DescribeConfigs on the cluster for its user, and reachable addresses in kafka.bootstrap."
+const describable = "Grant migrator's user DescribeConfigs on the cluster, and check that the addresses in kafka.bootstrap are reachable."
 
 // brokerNodes are the inventory's brokers.
 func (l *look) brokerNodes() []config.Node {
@@ -56,14 +56,14 @@ func (l *look) protocolVersions() []ibp {
 		}
 		if settings, known := l.running(f.node.ID); known && settings[protocolVersion].Value != "" {
 			text, err = configgen.NormalVersion(settings[protocolVersion].Value)
-			one.seen += ", in force is " + settings[protocolVersion].Value
+			one.seen += "; the effective value is " + settings[protocolVersion].Value
 		}
 		one.name = text
 		if err == nil {
 			one.level, err = configgen.FeatureLevel(text)
 		}
 		if err != nil {
-			l.found(one.where, one.seen+": "+err.Error(), "Set a version of Kafka from 3.6-IV1 to 3.9 on every broker.")
+			l.found(one.where, one.seen+": "+err.Error(), "Set a version from 3.6-IV1 to 3.9 on every broker.")
 			continue
 		}
 		out = append(out, one)
@@ -71,8 +71,8 @@ func (l *look) protocolVersions() []ibp {
 	return out
 }
 
-var differingVersions = row{Row{Code: "MIG271", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.SameIBP, Title: "Brokers do not have one inter.broker.protocol.version.",
-	Why:       "Controllers are formatted at one version, and a broker in migration mode registers with exactly its own: the others are refused for ever (UNSUPPORTED_VERSION).",
+var differingVersions = row{Row{Code: "MIG271", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.SameIBP, Title: "The brokers use different values of inter.broker.protocol.version.",
+	Why:       "The controllers are formatted with one version. A broker with any other version can never register (UNSUPPORTED_VERSION).",
 	Reference: "Kafka 3.9 KafkaServer, KAFKA-14529"}, checkDifferingVersions}
 
 // checkDifferingVersions: controllers are formatted at one version, and a broker in
@@ -90,7 +90,7 @@ func checkDifferingVersions(l *look) {
 		return
 	}
 	for _, v := range all {
-		l.found(v.where, v.seen, "Bring all brokers to one version with a rolling restart before the migration; it must not change within it.")
+		l.found(v.where, v.seen, "Set the same version on all brokers with a rolling restart before the migration. Do not change it during the migration.")
 	}
 }
 
@@ -98,7 +98,7 @@ func checkDifferingVersions(l *look) {
 const oldestForMigration = "3.6-IV1"
 
 var oldVersions = row{Row{Code: "MIG272", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.SameIBP, Title: "A broker's inter.broker.protocol.version is older than 3.6-IV1.",
-	Why:       "There are no metadata transactions: controllers of 3.9 refuse to begin, older ones leave half a copy behind when they fail.",
+	Why:       "These versions have no metadata transactions. 3.9 controllers refuse to start the migration, and older controllers leave it half done if they fail.",
 	Reference: "KAFKA-17457"}, checkOldVersions}
 
 func checkOldVersions(l *look) {
@@ -109,13 +109,13 @@ func checkOldVersions(l *look) {
 	quiet := look{s: l.s} // what cannot be read at all is the other row's
 	for _, v := range quiet.protocolVersions() {
 		if v.level < oldest {
-			l.found(v.where, v.seen, "Raise it to the software's own version with a rolling restart, wait some days, then migrate.")
+			l.found(v.where, v.seen, "Raise it to the installed Kafka version with a rolling restart, run the cluster for a few days, and then migrate.")
 		}
 	}
 }
 
-var foldersAtOldVersion = row{Row{Code: "MIG273", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker has several log folders and an inter.broker.protocol.version older than 3.7-IV2.",
-	Why:       "It refuses to start in migration mode.",
+var foldersAtOldVersion = row{Row{Code: "MIG273", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker has multiple log directories and an inter.broker.protocol.version older than 3.7-IV2.",
+	Why:       "The broker refuses to start in migration mode.",
 	Reference: "KAFKA-15450, KIP-858"}, checkFoldersAtOldVersion}
 
 // checkFoldersAtOldVersion: the IBP must know directory ids.
@@ -134,33 +134,33 @@ func checkFoldersAtOldVersion(l *look) {
 		dirs := slices.Compact(slices.Sorted(slices.Values(items(cmp.Or(f.value("log.dirs"), f.value("log.dir"))))))
 		v, known := versions[f.at(protocolVersion)]
 		if len(dirs) > 1 && known && v.level < least {
-			l.found(f.at("log.dirs"), fmt.Sprintf("%d folders at %s", len(dirs), v.name), "Raise "+protocolVersion+" to "+first+" or newer on every broker before the migration. With software, route: documented does that.")
+			l.found(f.at("log.dirs"), fmt.Sprintf("%d log directories at %s", len(dirs), v.name), "Raise "+protocolVersion+" to "+first+" or newer on every broker before the migration. With `software`, route: documented does this for you.")
 		}
 	}
 }
 
-var offlineFolders = row{Row{Code: "MIG274", Severity: Block, Kind: gates.Safety, Title: "A log folder of a broker is offline.",
-	Why:       "In migration mode one failed folder stops the whole broker, and it cannot go to KRaft.",
+var offlineFolders = row{Row{Code: "MIG274", Severity: Block, Kind: gates.Safety, Title: "A broker's log directory is offline.",
+	Why:       "In migration mode, one failed directory stops the whole broker, so it cannot move to KRaft.",
 	Reference: "KAFKA-16431"}, checkOfflineFolders}
 
 // checkOfflineFolders: in migration mode one failed folder stops the whole broker.
 func checkOfflineFolders(l *look) {
 	for _, n := range l.brokerNodes() {
-		dirs, ok := need(l, n.Name()+"'s log directories", l.s.LogDirs[n.ID], "Let migrator ask the brokers: Describe on the cluster for its user, and reachable addresses in kafka.bootstrap.")
+		dirs, ok := need(l, n.Name()+"'s log directories", l.s.LogDirs[n.ID], "Grant migrator's user Describe on the cluster, and check that the addresses in kafka.bootstrap are reachable.")
 		if !ok {
 			continue
 		}
 		for _, d := range dirs {
 			if d.Offline {
-				l.found(n.Name()+" "+d.Path, "offline: "+d.Error, "Repair or replace the disk, restart the broker, and wait until its replicas are in sync.")
+				l.found(n.Name()+" "+d.Path, "offline: "+d.Error, "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR.")
 			}
 		}
 	}
 }
 
-var otherRelease = row{Row{Code: "MIG275", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker runs another release than migrations.yaml says.",
-	Why:       "Files and the controllers' version are made for the release of migrations.yaml; a broker of another one may never register.",
-	Reference: "Kafka 3.9 manual, preparing for migration"}, checkOtherRelease}
+var otherRelease = row{Row{Code: "MIG275", Severity: Block, Kind: gates.Safety, Start: true, Title: "A broker runs a different Kafka version than migrations.yaml specifies.",
+	Why:       "The properties files and the controllers' metadata.version are generated for kafka.version. A broker with another version may never register.",
+	Reference: "Kafka 3.9 documentation, preparing for migration"}, checkOtherRelease}
 
 // checkOtherRelease: what migrations.yaml says decides the controllers' version.
 func checkOtherRelease(l *look) {
@@ -168,7 +168,7 @@ func checkOtherRelease(l *look) {
 	if !ok {
 		return
 	}
-	const fix = "Write into kafka.version of migrations.yaml what the brokers run; all must run one version."
+	const fix = "Set kafka.version in migrations.yaml to the version that the brokers run. All brokers must run the same version."
 	for _, n := range l.brokerNodes() {
 		settings, described := l.running(n.ID)
 		release, _ := l.s.Releases[n.ID].Get()
@@ -177,14 +177,14 @@ func checkOtherRelease(l *look) {
 		switch {
 		case l.s.Migration.Installs(cluster.Bridge) != "" && want != cluster.Bridge && release == cluster.Bridge:
 			if file, ok := l.s.Snapshot.Files[n.ID].Get(); ok && configgen.Pinned(file.Content) == "" {
-				l.found(n.Name(), "it runs Kafka 3.9 already, at that protocol version, and its file names none", "Write "+protocolVersion+"=3.9 into its file: the one of kafka.version would be taken otherwise.")
+				l.found(n.Name(), "it already runs Kafka 3.9 with that protocol version, but its properties file does not set one", "Write "+protocolVersion+"=3.9 into its properties file. Otherwise, migrator would use the version from kafka.version.")
 			}
 		case release != "" && release != want:
-			l.found(n.Name(), fmt.Sprintf("it serves the requests of Kafka %s, kafka.version is %s", release, l.s.Migration.Kafka.Version), fix)
+			l.found(n.Name(), fmt.Sprintf("it serves the API versions of Kafka %s, but kafka.version is %s", release, l.s.Migration.Kafka.Version), fix)
 		case release == "" && own.Source == "default" && byDefault != want:
-			l.found(n.Name(), fmt.Sprintf("its own %s is %s, kafka.version is %s", protocolVersion, own.Value, l.s.Migration.Kafka.Version), fix)
+			l.found(n.Name(), fmt.Sprintf("its default %s is %s, but kafka.version is %s", protocolVersion, own.Value, l.s.Migration.Kafka.Version), fix)
 		case release == "" && !described:
-			l.unsure(n.Name()+": its requests fit no release, and it does not say what it runs with", describable)
+			l.unsure(n.Name()+": its API versions match no known release, and it does not return its configs", describable)
 		}
 	}
 }
@@ -199,8 +199,8 @@ func releaseOf(version string) (release string, patch int, ok bool) {
 	return parts[0] + "." + parts[1], patch, err == nil
 }
 
-var faultyRelease = row{Row{Code: "MIG276", Severity: Block, Kind: gates.Safety, Start: true, Title: "The release has faults in the migration itself.",
-	Why:       "Changes are lost or the migration hangs, and no care avoids it.",
+var faultyRelease = row{Row{Code: "MIG276", Severity: Block, Kind: gates.Safety, Start: true, Title: "This Kafka version has known migration bugs.",
+	Why:       "The migration can hang or lose changes, and there is no workaround.",
 	Reference: "KAFKA-16667, KAFKA-17506, KAFKA-17457, KAFKA-16468"}, checkFaultyRelease}
 
 // checkFaultyRelease: the migration of older releases has faults that lose changes.
@@ -209,29 +209,29 @@ func checkFaultyRelease(l *look) {
 	release, _, ok := releaseOf(version)
 	switch {
 	case !ok || !strings.HasPrefix(release, "3."):
-		l.found("kafka.version in migrations.yaml", version+" is no version of Apache Kafka 3", "Write the version of Apache Kafka that the vendor's build is made from, such as 3.9.2.")
+		l.found("kafka.version in migrations.yaml", version+" is not an Apache Kafka 3.x version", "Specify the Apache Kafka version that the vendor's build is based on, such as 3.9.2.")
 	case release != "3.9":
 		l.found("kafka.version in migrations.yaml", version+": "+faultsBefore39, upgradeSteps)
 	}
 }
 
-const faultsBefore39 = "dual write stops after a controller's failover (KAFKA-16667), the driver stays inactive after a start-up race (KAFKA-17506), a migration without metadata transactions (KAFKA-17457), a missing inter-broker listener is noticed too late (KAFKA-16468)"
+const faultsBefore39 = "dual write stops after a controller failover (KAFKA-16667), the migration driver stays inactive after a startup race (KAFKA-17506), a migration can run without metadata transactions (KAFKA-17457), and a missing inter-broker listener is detected too late (KAFKA-16468)"
 
 // upgradeSteps are Kafka's own for a rolling upgrade (manual of 3.9, upgrading to 3.9 from 0.8 through 3.8).
-const upgradeSteps = "Give the nodes `software` in migrations.yaml, and migrator upgrades them. Or upgrade to the newest 3.9 by hand, and stay in ZooKeeper mode: write the present inter.broker.protocol.version into every broker's file; broker by broker stop, replace the software, start, wait for full ISRs; " +
-	"when all have run well for some days write inter.broker.protocol.version=3.9 and restart each once more. Then write the new kafka.version here."
+const upgradeSteps = "Add `software` to the nodes in migrations.yaml, and migrator upgrades them. Alternatively, upgrade to the latest 3.9 manually, in ZooKeeper mode: pin the current inter.broker.protocol.version in every broker's file; for one broker at a time, stop it, install 3.9, start it, and wait for the ISR to recover; " +
+	"after a few stable days, set inter.broker.protocol.version=3.9 and restart each broker again. Then update kafka.version in migrations.yaml."
 
 // newestPatch is the 3.9 release with all fixes of the migration.
 const newestPatch = 2
 
-var olderPatch = row{Row{Code: "MIG277", Severity: Warn, Start: true, Title: "There is a newer 3.9 with fixes of the migration.",
-	Why:       "What it fixes can be avoided with care.",
+var olderPatch = row{Row{Code: "MIG277", Severity: Warn, Start: true, Title: "A newer 3.9 release fixes migration bugs.",
+	Why:       "These bugs have workarounds.",
 	Reference: "KAFKA-19480, KIP-1252"}, checkOlderPatch}
 
 func checkOlderPatch(l *look) {
 	release, patch, ok := releaseOf(l.s.Migration.Bridge())
 	if ok && release == "3.9" && patch < newestPatch {
-		l.found("kafka.version in migrations.yaml", l.s.Migration.Bridge()+": controllers hang at a /migration without content (KAFKA-19480), no alter.config.policy.kraft.compatibility.enable (KIP-1252)",
-			"Upgrade to 3.9.2 first, or know these two.")
+		l.found("kafka.version in migrations.yaml", l.s.Migration.Bridge()+": controllers hang on an empty /migration (KAFKA-19480), and alter.config.policy.kraft.compatibility.enable is not available (KIP-1252)",
+			"Upgrade to 3.9.2 first, or make sure that these two issues do not affect you.")
 	}
 }

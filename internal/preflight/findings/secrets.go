@@ -11,8 +11,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var othersDisagree = row{Row{Code: "MIG319", Severity: Warn, Title: "Brokers disagree on a setting that the controllers decide in KRaft mode.",
-	Why: "The controllers get one of the values, and it counts for all brokers.", Reference: "Kafka 3.9 ControllerServer"}, checkOthersDisagree}
+var othersDisagree = row{Row{Code: "MIG319", Severity: Warn, Title: "The brokers have different values for a config that moves to the controllers.",
+	Why: "The controllers get one of the values and apply it to all brokers.", Reference: "Kafka 3.9 ControllerServer"}, checkOthersDisagree}
 
 // checkOthersDisagree: in KRaft mode one value counts for all. Keys with a finding of
 // their own are left to it.
@@ -28,45 +28,45 @@ func checkOthersDisagree(l *look) {
 	own := []string{authorizerKey, "password.encoder.secret", "delegation.token.secret.key", "delegation.token.master.key", "inter.broker.protocol.version", "inter.broker.listener.name", "zookeeper.connect"}
 	for _, d := range list {
 		if !slices.Contains(own, d.Key) {
-			l.found(d.Key, d.String(), "Make the brokers agree, or set the value you want in the controllers' settings and waive this: "+d.Reason+".")
+			l.found(d.Key, d.String(), "Set the same value on all brokers, or set the value that you want in the controllers' `settings` and waive this finding: "+d.Reason+".")
 		}
 	}
 }
 
-var encoderSecretsDisagree = row{Row{Code: "MIG327", Severity: Block, Kind: gates.Safety, Start: true, Title: "Brokers disagree on password.encoder.secret.",
-	Why: "The controllers decode encrypted settings with one secret; another broker's abort the copy.", Reference: "KAFKA-14801"}, checkEncoderSecretsDisagree}
+var encoderSecretsDisagree = row{Row{Code: "MIG327", Severity: Block, Kind: gates.Safety, Start: true, Title: "The brokers have different values of password.encoder.secret.",
+	Why: "The controllers decrypt dynamic configs with one secret. A config that was encrypted with another secret aborts the metadata migration.", Reference: "KAFKA-14801"}, checkEncoderSecretsDisagree}
 
 func checkEncoderSecretsDisagree(l *look) {
-	l.disagree("password.encoder.secret", "", "Give all brokers the same secret: with password.encoder.old.secret a broker encodes its values anew at its restart. The controllers take over one of them to decode the copy.")
+	l.disagree("password.encoder.secret", "", "Set the same secret on all brokers, because the controllers get only one. With password.encoder.old.secret, a broker re-encrypts its values when it restarts.")
 }
 
-var tokenKeysDisagree = row{Row{Code: "MIG328", Severity: Block, Kind: gates.Safety, Title: "Brokers disagree on the key of delegation tokens.",
-	Why: "Tokens made with one key are refused by the others.", Reference: "KAFKA-15219"}, checkTokenKeysDisagree}
+var tokenKeysDisagree = row{Row{Code: "MIG328", Severity: Block, Kind: gates.Safety, Title: "The brokers have different delegation token keys.",
+	Why: "A token that was created with one key is rejected by brokers with another key.", Reference: "KAFKA-15219"}, checkTokenKeysDisagree}
 
 func checkTokenKeysDisagree(l *look) {
-	l.disagree("delegation.token.secret.key", "delegation.token.master.key", "Give all brokers the same key: the controllers take over one of them.")
+	l.disagree("delegation.token.secret.key", "delegation.token.master.key", "Set the same key on all brokers, because the controllers get only one.")
 	for _, f := range l.brokerFiles() {
 		a, b := f.value("delegation.token.secret.key"), f.value("delegation.token.master.key")
 		if a != "" && b != "" && a != b {
-			l.found(f.at("delegation.token.master.key"), "delegation.token.master.key differs from delegation.token.secret.key, its newer name", "Keep the newer name only.")
+			l.found(f.at("delegation.token.master.key"), "delegation.token.master.key differs from its replacement, delegation.token.secret.key", "Keep only delegation.token.secret.key.")
 		}
 	}
 }
 
-var principalBuilders = row{Row{Code: "MIG329", Severity: Warn, Title: "A principal builder is not Kafka's own.",
-	Why: "KRaft forwards requests with the principal in the builder's own form; without KafkaPrincipalSerde that fails.", Reference: "KIP-590"}, checkPrincipalBuilders}
+var principalBuilders = row{Row{Code: "MIG329", Severity: Warn, Title: "The brokers use a custom principal builder.",
+	Why: "KRaft brokers forward requests with a serialized principal, which fails unless the builder implements KafkaPrincipalSerde.", Reference: "KIP-590"}, checkPrincipalBuilders}
 
 // checkPrincipalBuilders: forwarded requests carry the principal in the builder's own form.
 func checkPrincipalBuilders(l *look) {
 	for _, f := range l.brokerFiles() {
 		if class := f.value("principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
-			l.found(f.at("principal.builder.class"), class, "Find out whether it implements KafkaPrincipalSerde, and put its jar on the controllers. Then waive this with what you found out.")
+			l.found(f.at("principal.builder.class"), class, "Check that it implements KafkaPrincipalSerde, and install its JAR on the controllers. Then waive this finding with the answer as the reason.")
 		}
 	}
 }
 
-var policies = row{Row{Code: "MIG330", Severity: Warn, Title: "A topic or configuration policy moves to the controllers.",
-	Why: "In KRaft mode the controllers enforce it: without its jar they fail, without its settings it decides otherwise.", Reference: "KAFKA-18886, KIP-1252"}, checkPolicies}
+var policies = row{Row{Code: "MIG330", Severity: Warn, Title: "A topic or config policy moves to the controllers.",
+	Why: "In KRaft mode, the controllers enforce the policy. They fail without its JAR, and the policy behaves differently without its configs.", Reference: "KAFKA-18886, KIP-1252"}, checkPolicies}
 
 func checkPolicies(l *look) {
 	for _, f := range l.brokerFiles() {
@@ -75,21 +75,21 @@ func checkPolicies(l *look) {
 			if class == "" {
 				continue
 			}
-			fix := "Put its jar on every controller; migrator carries the key there, private settings of the policy belong into the controllers' settings."
+			fix := "Install its JAR on every controller. migrator copies the class name, but you must add the policy's own configs to the controllers' `settings`."
 			if strings.HasPrefix(key, "alter.") && f.value("alter.config.policy.kraft.compatibility.enable") == "" {
-				fix += " In KRaft mode it sees other arguments for SUBTRACT, APPEND and DELETE; try it, or set alter.config.policy.kraft.compatibility.enable=true (3.9.2)."
+				fix += " In KRaft mode, it receives different arguments for SUBTRACT, APPEND and DELETE. Test it, or set alter.config.policy.kraft.compatibility.enable=true (3.9.2)."
 			}
 			l.found(f.at(key), class, fix)
 		}
 	}
 }
 
-var scramControllers = row{Row{Code: "MIG331", Severity: Block, Kind: gates.Safety, Plan: true, Title: "Nodes log in to the controllers with SCRAM.",
-	Why: "The credentials lie in the log that a quorum must first read: after a full stop it never forms again.", Reference: "KAFKA-15513"}, checkScramControllers}
+var scramControllers = row{Row{Code: "MIG331", Severity: Block, Kind: gates.Safety, Plan: true, Title: "Nodes authenticate to the controllers with SCRAM.",
+	Why: "The credentials are stored in the metadata log, which needs a quorum. After a full shutdown, the quorum can never form again.", Reference: "KAFKA-15513"}, checkScramControllers}
 
 // checkScramControllers: the credentials lie in the log that the quorum must first read.
 func checkScramControllers(l *look) {
-	const key, fix = "sasl.mechanism.controller.protocol", "Use TLS, PLAIN over TLS or GSSAPI between controllers, and give brokers such an identity towards them too."
+	const key, fix = "sasl.mechanism.controller.protocol", "Use mTLS, PLAIN over TLS or GSSAPI on the controller listener, for both controllers and brokers."
 	for _, n := range l.s.Migration.Nodes {
 		if v, ok := setting(n, key); ok && strings.HasPrefix(strings.ToUpper(v), "SCRAM") {
 			l.found(n.Name()+" settings in migrations.yaml", key+"="+v, fix)
@@ -102,8 +102,8 @@ func checkScramControllers(l *look) {
 	}
 }
 
-var outsideLogins = row{Row{Code: "MIG332", Severity: Warn, Title: "A login of the brokers, or how they call ZooKeeper, stands in no properties file, and controllers need it.",
-	Why: "In hybrid mode controllers call the brokers and write ZooKeeper; without the login brokers go on with frozen metadata.", Reference: "KAFKA-15670"}, checkOutsideLogins}
+var outsideLogins = row{Row{Code: "MIG332", Severity: Warn, Title: "The controllers need credentials or ZooKeeper options that are not in the brokers' properties files.",
+	Why: "In hybrid mode, the controllers connect to the brokers and write to ZooKeeper. Without the credentials, the brokers stop receiving metadata updates.", Reference: "KAFKA-15670"}, checkOutsideLogins}
 
 // checkOutsideLogins: a login in a JAAS file of the JVM's is seen in no properties file.
 func checkOutsideLogins(l *look) {
@@ -113,18 +113,18 @@ func checkOutsideLogins(l *look) {
 	}
 	name, protocol, ok := interBroker(f)
 	if ok && strings.HasPrefix(protocol, "SASL_") && !l.hasJAAS(f, name) {
-		l.found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("brokers log in to %s with a JAAS file that the JVM is given", name),
-			"Give every controller the same login: the JAAS file by java.security.auth.login.config in its environment, or its listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' settings.")
+		l.found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("the brokers authenticate to %s with a JAAS file", name),
+			"Give every controller the same credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`.")
 	}
 	jvm, seen := l.s.Machines[f.node.ID].Process.Get()
 	byCertificate := strings.EqualFold(f.value("zookeeper.ssl.client.enable"), "true") && seen && !slices.Contains(jvm.Options, jaasFile)
 	if strings.EqualFold(f.value("zookeeper.set.acl"), "true") && !byCertificate {
-		l.found(f.at("zookeeper.set.acl"), "brokers log in to ZooKeeper with the section Client of a JAAS file",
-			"Give every controller the same file and principal, also where ZooKeeper is called with TLS; without it the copy cannot read /config/users or write /migration. Waive this if they log in by certificate alone.")
+		l.found(f.at("zookeeper.set.acl"), "the brokers authenticate to ZooKeeper with the Client section of a JAAS file",
+			"Give every controller the same JAAS file and principal, even if ZooKeeper uses TLS. Without them, the migration cannot read /config/users or write /migration. Waive this finding if the brokers authenticate with a certificate only.")
 	}
 	if options := slices.DeleteFunc(slices.Clone(jvm.Options), func(name string) bool { return !forZooKeeper(name) }); len(options) > 0 {
-		l.found(f.node.Name(), "its JVM calls ZooKeeper with the options "+someOf(options),
-			"Give the JVM of every controller the same -D options (KAFKA_OPTS in its environment): it calls ZooKeeper too, and its properties file does not have them.")
+		l.found(f.node.Name(), "its JVM connects to ZooKeeper with the options "+someOf(options),
+			"Give every controller's JVM the same -D options (KAFKA_OPTS). Controllers also connect to ZooKeeper, and these options are not in the properties file.")
 	}
 }
 
@@ -153,8 +153,8 @@ func (l *look) hasJAAS(f propertiesFile, name string) bool {
 	return true
 }
 
-var keylessControllers = row{Row{Code: "MIG333", Severity: Block, Kind: gates.Safety, Title: "The controllers' listener is TLS and they get no key store.",
-	Why: "The controllers do not start.", Reference: "Kafka 3.9 manual, encryption with SSL"}, checkKeylessControllers}
+var keylessControllers = row{Row{Code: "MIG333", Severity: Block, Kind: gates.Safety, Title: "The controller listener uses TLS, but the controllers have no keystore.",
+	Why: "The controllers do not start.", Reference: "Kafka 3.9 documentation, encryption with SSL"}, checkKeylessControllers}
 
 // checkKeylessControllers: a TLS listener needs a key store, the controllers' own or
 // one that comes along with the inter-broker settings.
@@ -174,7 +174,7 @@ func checkKeylessControllers(l *look) {
 		if n.Role != cluster.Controller || carried || has(func(key string) bool { _, ok := setting(n, key); return ok }) || l.fileHas(n, has) {
 			continue
 		}
-		l.found(n.Name()+" settings in migrations.yaml", "the controllers' listener is "+q.Protocol+" and nothing names a key store", "Add ssl.keystore.location and what belongs to it to the settings of the controllers.")
+		l.found(n.Name()+" settings in migrations.yaml", "the controller listener is "+q.Protocol+", but no keystore is configured", "Add ssl.keystore.location and the related configs to the controllers' `settings`.")
 	}
 }
 

@@ -32,8 +32,8 @@ func TestAuthorizers(t *testing.T) {
 	judgeAll(t, []seen{
 		{"AclAuthorizer", with(aclAuthorizer), "MIG321", Clear, ""},
 		{"AclAuthorizer is known", with(aclAuthorizer), "MIG322", Clear, ""},
-		{"StandardAuthorizer in ZooKeeper mode (FR-069)", with(standardAuthorizer), "MIG321", Found, "never sees an ACL"},
-		{"the old name (FR-069)", with(simpleAuthorizer), "MIG321", Found, "does not have any more"},
+		{"StandardAuthorizer in ZooKeeper mode (FR-069)", with(standardAuthorizer), "MIG321", Found, "receives no ACLs"},
+		{"the old name (FR-069)", with(simpleAuthorizer), "MIG321", Found, "in Kafka 3.0"},
 		{"somebody else's (FR-019)", with("com.acme.RangerAuthorizer"), "MIG322", Found, "com.acme.RangerAuthorizer"},
 		{"another distribution's, with its rules in ZooKeeper (FR-069)", with("io.acme.ServerAuthorizer\nacme.authorizer.access.rule.providers=ACME,ZK_ACL"), "MIG322", Found, "KRaft nodes need KRAFT_ACL"},
 		{"one broker without", withFile(with(aclAuthorizer), 2, ""), "MIG323", Found, "broker 2"},
@@ -52,7 +52,7 @@ func TestWhoIsASuperUser(t *testing.T) {
 	}
 	judgeAll(t, []seen{
 		{"no authorizer", healthy(), "MIG325", Clear, ""},
-		{"no super.users (FR-068)", everyFile(healthy(), acl), "MIG325", Found, "no super.users"},
+		{"no super.users (FR-068)", everyFile(healthy(), acl), "MIG325", Found, "is set, but super.users"},
 		{"PLAINTEXT and nobody anonymous", everyFile(healthy(), acl+"super.users=User:admin\n"), "MIG325", Found, "User:ANONYMOUS"},
 		{"PLAINTEXT, said", everyFile(healthy(), acl+"super.users=User:admin;User:ANONYMOUS\n"), "MIG325", Clear, ""},
 		{"the brokers' login is no super user (FR-068)", sasl("User:admin"), "MIG325", Found, "User:kafka"},
@@ -61,8 +61,8 @@ func TestWhoIsASuperUser(t *testing.T) {
 		{"the login to the controllers is no super user (FR-068)", controllerSetting(sasl("User:kafka"), "listener.name.controller.plain.sasl.jaas.config", `x required username="node" password="p";`), "MIG325", Found, "User:node"},
 		{"the login to the controllers is one", controllerSetting(sasl("User:kafka;User:node"), "listener.name.controller.plain.sasl.jaas.config", `x required username="node" password="p";`), "MIG325", Clear, ""},
 		{"commas (FR-068)", sasl("User:a,User:b"), "MIG326", Found, "semicolons"},
-		{"lower case (FR-068)", sasl("user:kafka"), "MIG326", Found, "lower case"},
-		{"blanks in a certificate's name (FR-068)", sasl("User:CN=b1, OU=X, O=Y"), "MIG326", Found, "without blanks"},
+		{"lower case (FR-068)", sasl("user:kafka"), "MIG326", Found, "in lowercase"},
+		{"blanks in a certificate's name (FR-068)", sasl("User:CN=b1, OU=X, O=Y"), "MIG326", Found, "without spaces"},
 		{"as Kafka builds it", sasl("User:CN=b1,OU=X,O=Y;User:kafka"), "MIG326", Clear, ""},
 	})
 }
@@ -90,9 +90,9 @@ func TestLoginsAndSecretsThatControllersTakeOver(t *testing.T) {
 		{"a JAAS file (FR-072)", everyFile(healthy(), jaas), "MIG332", Found, "JAAS file"},
 		{"the login in the controllers' settings (FR-072)", controllerSetting(everyFile(healthy(), jaas), "listener.name.sasl_plaintext.plain.sasl.jaas.config", "x"), "MIG332", Clear, ""},
 		{"a bare one, which Kafka ignores", controllerSetting(everyFile(healthy(), jaas), "sasl.jaas.config", "x"), "MIG332", Found, "JAAS file"},
-		{"set.acl (FR-036, FR-037)", everyFile(healthy(), "zookeeper.set.acl=true\n"), "MIG332", Found, "section Client"},
-		{"set.acl, and TLS beside the login", everyFile(healthy(), secured), "MIG332", Found, "section Client"},
-		{"set.acl with a JAAS file for ZooKeeper over TLS", onJVM(secured, "java.security.auth.login.config"), "MIG332", Found, "section Client"},
+		{"set.acl (FR-036, FR-037)", everyFile(healthy(), "zookeeper.set.acl=true\n"), "MIG332", Found, "Client section"},
+		{"set.acl, and TLS beside the login", everyFile(healthy(), secured), "MIG332", Found, "Client section"},
+		{"set.acl with a JAAS file for ZooKeeper over TLS", onJVM(secured, "java.security.auth.login.config"), "MIG332", Found, "Client section"},
 		{"set.acl by certificate alone", onJVM(secured, "java.io.tmpdir"), "MIG332", Clear, ""},
 		{"TLS to ZooKeeper by options of the JVM", onJVM("", "java.io.tmpdir", "zookeeper.client.secure", "jute.maxbuffer"), "MIG332", Found, "options zookeeper.client.secure, jute.maxbuffer"},
 		{"TLS without keys", listenerProtocol(healthy(), "SSL"), "MIG333", Found, "controller 3001"},

@@ -62,30 +62,30 @@ func Usages(s Survey, n config.Node) []Usage {
 		}
 	}
 	for _, dir := range dirs {
-		out = append(out, Usage{Write, dir, "log folder"})
+		out = append(out, Usage{Write, dir, "log directory"})
 	}
 	return out
 }
 
-var deniedReads = row{Row{Code: "MIG397", Severity: Block, Kind: gates.Availability, Title: "A node's service user may not read what the node needs.",
-	Why: "The node dies at its next start (AccessDeniedException), and its service manager starts it over and over.", Reference: "systemd.exec(5), User="}, checkDeniedReads}
+var deniedReads = row{Row{Code: "MIG397", Severity: Block, Kind: gates.Availability, Title: "A node's service user cannot read a file that the node needs.",
+	Why: "The node exits at its next start (AccessDeniedException), and its service manager restarts it in a loop.", Reference: "systemd.exec(5), User="}, checkDeniedReads}
 
 // checkDeniedReads: a JVM that cannot read its file dies at each start, over and over.
 func checkDeniedReads(l *look) {
 	l.denied(func(u Use) bool { return u != Write }, func(user string, t Tried) string {
 		if t.Use == Enter {
-			return "Let " + user + " enter the folder: chmod o+x " + t.Path + ", or give it to a group of that user."
+			return "Let " + user + " traverse the directory: run chmod o+x " + t.Path + ", or assign the directory to one of that user's groups."
 		}
-		return "Let " + user + " read it: chgrp it to a group of that user and chmod g+r " + t.Path + ", and let it enter the folders above."
+		return "Let " + user + " read the file: chgrp it to one of that user's groups, run chmod g+r " + t.Path + ", and allow the user to traverse the parent directories."
 	})
 }
 
-var deniedWrites = row{Row{Code: "MIG398", Severity: Warn, Title: "A node's service user may not write a log folder, or the folder that it will lie in.",
-	Why: "Unless the folder is given to that user before, the node dies at its next start (AccessDeniedException).", Reference: "systemd.exec(5), User="}, checkDeniedWrites}
+var deniedWrites = row{Row{Code: "MIG398", Severity: Warn, Title: "A node's service user cannot write to a log directory or its parent.",
+	Why: "Unless that user owns the directory, the node exits at its next start (AccessDeniedException).", Reference: "systemd.exec(5), User="}, checkDeniedWrites}
 
 func checkDeniedWrites(l *look) {
 	l.denied(func(u Use) bool { return u == Write }, func(user string, t Tried) string {
-		return fmt.Sprintf("Make the folder and give it to that user: install -d -o %s %s", user, t.Path)
+		return fmt.Sprintf("Create the directory with that user as its owner: install -d -o %s %s", user, t.Path)
 	})
 }
 
@@ -96,14 +96,14 @@ func (l *look) denied(which func(Use) bool, fix func(user string, t Tried) strin
 		tried, _ := m.Tried.Get()
 		for _, t := range tried {
 			if t.Denied != "" && which(t.Use) {
-				l.found(n.Name()+" "+t.Path, fmt.Sprintf("its user %s may not %s %s (%s)", user, t.Use, t.Denied, t.For), fix(user, t))
+				l.found(n.Name()+" "+t.Path, fmt.Sprintf("its user %s has no permission to %s %s (%s)", user, t.Use, t.Denied, t.For), fix(user, t))
 			}
 		}
 	}
 }
 
-var untriedUses = row{Row{Code: "MIG399", Severity: Warn, Title: "What a node's service user may read and write could not be tried.",
-	Why: "A missing right shows only when the node does not start.", Reference: "systemd.exec(5), User="}, checkUntriedUses}
+var untriedUses = row{Row{Code: "MIG399", Severity: Warn, Title: "The file permissions of a node's service user could not be tested.",
+	Why: "A missing permission would show only when the node fails to start.", Reference: "systemd.exec(5), User="}, checkUntriedUses}
 
 // checkUntriedUses is a warning of its own: a node that lacks a tool is not kept from
 // migrating. Root may do everything, and of other managers nobody knows the user.
@@ -117,7 +117,7 @@ func checkUntriedUses(l *look) {
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
 		l.unsure("the service user of "+strings.Join(unseen[cause], ", ")+": "+cause,
-			"Let migrator run commands as that user (become: [sudo, -n] in access, and runuser, setpriv, su or sudo on the node), or try as that user to read the node's key stores and to write its log folders.")
+			"Allow migrator to run commands as that user (become: [sudo, -n] in `access`, and runuser, setpriv, su or sudo on the node). Alternatively, check manually that the user can read the node's keystores and write to its log directories.")
 	}
 }
 

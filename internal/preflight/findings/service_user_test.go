@@ -19,10 +19,10 @@ func TestWhatAServiceUserLacks(t *testing.T) {
 	one := func(use Use, path, denied string) Survey {
 		return with(unit(nil), known([]Tried{{Usage: Usage{use, path, "ssl.keystore.location"}, Denied: denied}}))
 	}
-	silent := facts.Unknown[[]Tried]("nothing can be tried as kafka: sudo (not there)", "x", time.Unix(1, 0))
+	silent := facts.Unknown[[]Tried]("cannot run commands as kafka: sudo (not there)", "x", time.Unix(1, 0))
 	root := unit(func(u *Unit) { u.User = "" })
 	judgeAll(t, []seen{
-		{"a key store of root's", one(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka may not read /etc/k.jks (ssl.keystore.location)"},
+		{"a key store of root's", one(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka has no permission to read /etc/k.jks (ssl.keystore.location)"},
 		{"a folder of root's", one(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
 		{"all may be read", one(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
 		{"a log folder in one of root's", one(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
@@ -33,10 +33,10 @@ func TestWhatAServiceUserLacks(t *testing.T) {
 		{"a user that is not known", healthy(), "MIG399", Clear, ""},
 	})
 	s := controllerSetting(healthy(), "ssl.truststore.location", "/etc/ts.jks")
-	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[4])); got != "[{enter /etc/kafka properties} {read /etc/ts.jks ssl.truststore.location} {write /var/lib/kafka/metadata log folder}]" {
+	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[4])); got != "[{enter /etc/kafka properties} {read /etc/ts.jks ssl.truststore.location} {write /var/lib/kafka/metadata log directory}]" {
 		t.Errorf("controller 3002 uses %s", got)
 	}
-	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[0])); got != "[{enter /etc/kafka properties} {write /d1/a log folder} {write /d1/b log folder}]" {
+	if got := fmt.Sprint(Usages(s, s.Migration.Nodes[0])); got != "[{enter /etc/kafka properties} {write /d1/a log directory} {write /d1/b log directory}]" {
 		t.Errorf("broker 1 uses %s", got)
 	}
 }

@@ -43,32 +43,32 @@ func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[fac
 	l.foundOnNodes(names, fix)
 }
 
-var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Availability, Title: "A version of software is not there on a node.",
-	Why: "The node would be stopped for software that it cannot start with.", Reference: "migrations.yaml, software"}, checkMissingSoftware}
+var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Availability, Title: "A Kafka version from `software` is missing on a node.",
+	Why: "The node would be stopped and then fail to start.", Reference: "migrations.yaml, software"}, checkMissingSoftware}
 
 func checkMissingSoftware(l *look) {
 	l.eachSoftware(Remedy("MIG441"), func(s config.Software, f facts.Fact[facts.Present]) string {
-		if p, _ := need(l, "whether Kafka "+s.Version+" is there", f, "Let migrator run the command on the node, or name another one as present."); p.Missing != "" {
+		if p, _ := need(l, "whether Kafka "+s.Version+" is available", f, "Allow migrator to run the command on the node, or specify a different `present` command."); p.Missing != "" {
 			return "Kafka " + s.Version + ": " + p.Missing
 		}
 		return ""
 	})
 }
 
-var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "Nothing tells whether a version of software is there.",
-	Why: "Where it is missing, that shows only when the node is stopped already.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
+var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "migrator cannot verify that a Kafka version from `software` is available.",
+	Why: "A missing version would show only after the node has been stopped.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
 
 func checkUnprovenSoftware(l *look) {
 	l.eachSoftware(Remedy("MIG442"), func(s config.Software, f facts.Fact[facts.Present]) string {
 		if p, ok := f.Get(); ok && !p.Asked {
-			return "the install of Kafka " + s.Version + " does not show what it needs"
+			return "the install command of Kafka " + s.Version + " does not show which files it needs"
 		}
 		return ""
 	})
 }
 
-var sharedSoftware = row{Row{Code: "MIG443", Severity: Block, Kind: gates.Availability, Title: "Two nodes of one machine share their software.",
-	Why: "An install for one replaces the jars under the other, which then comes back from a crash with a version that nobody planned.", Reference: "migrations.yaml, software"}, checkSharedSoftware}
+var sharedSoftware = row{Row{Code: "MIG443", Severity: Block, Kind: gates.Availability, Title: "Two nodes on one host share a Kafka installation.",
+	Why: "Installing a version for one node replaces the JARs of the other. If the other node then crashes, it restarts with an unplanned version.", Reference: "migrations.yaml, software"}, checkSharedSoftware}
 
 func checkSharedSoftware(l *look) {
 	first := map[string]config.Node{}
@@ -76,7 +76,7 @@ func checkSharedSoftware(l *look) {
 		for _, s := range n.Software {
 			same := fmt.Sprintf("%s %q %q", n.Host, n.Access.Argv, s.Install)
 			if other, ok := first[same]; ok && len(s.Install) > 0 {
-				l.found(other.Name()+", "+n.Name(), "the same install on "+n.Host, Remedy("MIG443"))
+				l.found(other.Name()+", "+n.Name(), "the same install command on "+n.Host, Remedy("MIG443"))
 				break
 			}
 			first[same] = n
@@ -107,8 +107,8 @@ func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, valu
 	}
 }
 
-var oldFormats = row{Row{Code: "MIG444", Severity: Warn, Title: "A broker or a topic names a message format.",
-	Why: "From protocol version 3.0 on Kafka writes the newest format whatever is set, and 4.x converts for no old consumer.", Reference: "KIP-724"}, checkOldFormats}
+var oldFormats = row{Row{Code: "MIG444", Severity: Warn, Title: "A broker or topic sets a message format version.",
+	Why: "With inter.broker.protocol.version 3.0 or newer, Kafka always writes the latest format, and 4.x does not down-convert for old consumers.", Reference: "KIP-724"}, checkOldFormats}
 
 func checkOldFormats(l *look) {
 	if !l.s.Migration.Journey() {
@@ -119,15 +119,15 @@ func checkOldFormats(l *look) {
 		case strings.TrimPrefix(key, "log.") != "message.format.version":
 			return ""
 		case configgen.OldFormat(value):
-			return key + "=" + value + " is an old format, which is no longer written"
+			return key + "=" + value + " is an old format that Kafka no longer writes"
 		default:
 			return key + "=" + value + " has no effect"
 		}
 	})
 }
 
-var differentOn4 = row{Row{Code: "MIG445", Severity: Warn, Title: "Kafka 4.x refuses a setting, or reads it differently.",
-	Why: "The plan upgrade waits while one is refused; the others lose their effect without a word.", Reference: "Kafka 4.0 upgrade notes, KIP-1030"}, checkDifferentOn4}
+var differentOn4 = row{Row{Code: "MIG445", Severity: Warn, Title: "Kafka 4.x rejects a config or interprets it differently.",
+	Why: "The plan upgrade waits while a config would be rejected. The other configs silently lose their effect.", Reference: "Kafka 4.0 upgrade notes, KIP-1030"}, checkDifferentOn4}
 
 func checkDifferentOn4(l *look) {
 	if l.s.Migration.Installs(cluster.Series4) == "" {
@@ -143,8 +143,8 @@ func checkDifferentOn4(l *look) {
 	})
 }
 
-var ensembleTooOld = row{Row{Code: "MIG446", Severity: Block, Kind: gates.Availability, Start: true, Title: "A ZooKeeper server is too old for the client of Kafka 3.9.",
-	Why: "That client, 3.8, is made for servers from 3.5 on: a broker may not come back from its roll.", Reference: "KIP-902"}, checkEnsembleTooOld}
+var ensembleTooOld = row{Row{Code: "MIG446", Severity: Block, Kind: gates.Availability, Start: true, Title: "A ZooKeeper server is too old for the ZooKeeper client in Kafka 3.9.",
+	Why: "That client (3.8) requires servers of version 3.5 or newer, so a broker may fail to restart.", Reference: "KIP-902"}, checkEnsembleTooOld}
 
 func checkEnsembleTooOld(l *look) {
 	for _, m := range l.members(false) {
@@ -158,8 +158,8 @@ func (l *look) tooOldToUpgrade(m facts.ZKMember) bool {
 	return l.s.Migration.Installs(cluster.Bridge) != "" && olderThan(m.Version, []int{3, 5, 0})
 }
 
-var dataInSoftware = row{Row{Code: "MIG447", Severity: Block, Kind: gates.Availability, Title: "A node's data or keys lie behind the link that install replaces.",
-	Why: "With the new version the node would start on empty folders, or not at all.", Reference: "migrations.yaml, software"}, checkDataInSoftware}
+var dataInSoftware = row{Row{Code: "MIG447", Severity: Block, Kind: gates.Availability, Title: "A node's data or keystores are under the symlink that `install` replaces.",
+	Why: "With the new version, the node would start with empty directories or fail to start.", Reference: "migrations.yaml, software"}, checkDataInSoftware}
 
 func checkDataInSoftware(l *look) {
 	paths := map[int32][]string{}

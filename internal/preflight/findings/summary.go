@@ -17,7 +17,7 @@ func Summary(list []Finding) facts.Preflight {
 		if f.Gate != "" && f.Verdict == Found {
 			out.Says = append(out.Says, f.Gate)
 		}
-		if f.Verdict != Clear && f.Verdict != Skipped {
+		if f.Verdict != Clear && f.Verdict != Skipped && !f.derived() {
 			out.Found = append(out.Found, f.whole())
 		}
 		switch {
@@ -31,7 +31,7 @@ func Summary(list []Finding) facts.Preflight {
 }
 
 func (f Finding) blocking() facts.Blocking {
-	b := facts.Blocking{Code: f.Code, Safety: f.Kind != gates.Availability, Unknown: f.Verdict != Found}
+	b := facts.Blocking{Code: f.Code, Safety: f.Kind != gates.Availability, Unknown: f.Verdict != Found, Derived: f.derived()}
 	switch {
 	case len(f.Items) > 0:
 		b.Text, b.Fix = fmt.Sprintf("%s %s: %s", f.Title, f.Items[0].Where, f.Items[0].Seen), f.Items[0].Fix
@@ -52,7 +52,10 @@ func (f Finding) whole() facts.Finding {
 	}
 	out.More = len(f.Items) - len(out.Places)
 	for _, g := range f.Missing[:min(len(f.Missing), fewPlaces)] {
-		out.Places = append(out.Places, facts.Place{Seen: "not known: " + g.Cause, Fix: g.How})
+		out.Places = append(out.Places, facts.Place{Seen: "cannot determine: " + g.Cause, Fix: g.How})
 	}
 	return out
 }
+
+// derived says that the finding is unknown only until a root cause is fixed.
+func (f Finding) derived() bool { return f.Verdict == Unknown && f.Behind != "" }

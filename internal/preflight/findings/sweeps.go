@@ -33,7 +33,7 @@ func Neighbors(m config.Migration, n config.Node) []config.Node {
 
 func machineOf(n config.Node) string {
 	if n.Access.IsLocal() {
-		return "this machine"
+		return "this host"
 	}
 	if inside := n.Access.Container(); inside != "" {
 		return "behind " + inside
@@ -41,13 +41,13 @@ func machineOf(n config.Node) string {
 	return "host " + strings.ToLower(n.Machine())
 }
 
-var stopKillsNeighbors = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "The stop of one node ends others on its machine, and they stay off.",
-	Why: "Each restart of a roll takes them away too: the roll stands still until a person starts them, and a quorum may lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopKillsNeighbors}
+var stopKillsNeighbors = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "Stopping one node also stops other nodes on its host, and they stay down.",
+	Why: "The rolling restart stalls until an operator starts them, and the quorum can lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopKillsNeighbors}
 
 func checkStopKillsNeighbors(l *look) { l.swept(false) }
 
-var stopRestartsNeighbors = row{Row{Code: "MIG395", Severity: Warn, Title: "The stop of one node ends others on its machine, and they come back.",
-	Why: "Each restart of a roll is an unplanned one of theirs too: more nodes are down at once than the plan says, and controllers fail over.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopRestartsNeighbors}
+var stopRestartsNeighbors = row{Row{Code: "MIG395", Severity: Warn, Title: "Stopping one node also restarts other nodes on its host.",
+	Why: "More nodes are down at once than the plan states, and controllers fail over unexpectedly.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopRestartsNeighbors}
 
 func checkStopRestartsNeighbors(l *look) { l.swept(true) }
 
@@ -66,7 +66,7 @@ func (l *look) swept(comesBack bool) {
 			}
 		}
 		if len(others) > 0 {
-			l.found(n.Name(), fmt.Sprintf("its stop runs %s, which also ends %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
+			l.found(n.Name(), fmt.Sprintf("its stop command runs %s, which also stops %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
 		}
 	}
 }
@@ -83,13 +83,13 @@ func (l *look) comesBack(n config.Node) (back bool, why string) {
 	seen, _ := l.s.Machines[n.ID].Managed.Get()
 	switch {
 	case seen.Unit != nil && seen.Unit.restartsAfterTerm():
-		return true, "Restart=" + seen.Unit.Restart + " brings it back"
+		return true, "Restart=" + seen.Unit.Restart + " restarts it"
 	case seen.Unit != nil:
-		return false, "Restart=" + seen.Unit.Restart + " leaves it off"
+		return false, "Restart=" + seen.Unit.Restart + " does not restart it"
 	case seen.Container != nil && seen.Container.policy() != "no":
-		return true, "its restart policy brings it back"
+		return true, "its restart policy restarts it"
 	}
-	return false, "nothing is known to bring it back"
+	return false, "nothing is known to restart it"
 }
 
 // restartsAfterTerm: a JVM that SIGTERM ends exits with 143, which is a failure to
@@ -108,7 +108,7 @@ func ownStop(n config.Node, s Sweep, seen Machine) string {
 	m, ok := ManagerOf(n)
 	managed, _ := seen.Managed.Get()
 	if !s.InUnit || !ok || managed.Unit == nil {
-		return "Name in commands.stop of migrations.yaml what ends this node alone, best [systemctl, stop, UNIT] of a unit without ExecStop."
+		return "Set commands.stop in migrations.yaml to a command that stops only this node, preferably [systemctl, stop, UNIT] for a unit without ExecStop."
 	}
 	unit, lines := m.Unit, `[Service]\nExecStop=\n`
 	if path.Ext(unit) != ".service" {
@@ -121,12 +121,12 @@ func ownStop(n config.Node, s Sweep, seen Machine) string {
 	if i := slices.IndexFunc(m.Program, func(a string) bool { return config.ManagerKind(a) == "systemd" }); i > 0 {
 		become = strings.Join(m.Program[:i], " ") + " "
 	}
-	return fmt.Sprintf("Take ExecStop out of the unit; systemd then ends the unit's own process. On its machine: printf '%s' | %sinstall -D -m 644 /dev/stdin /etc/systemd/system/%s.d/own-stop.conf && %s",
+	return fmt.Sprintf("Remove ExecStop from the unit, so that systemd stops only the unit's own process. On its host: printf '%s' | %sinstall -D -m 644 /dev/stdin /etc/systemd/system/%s.d/own-stop.conf && %s",
 		lines, become, unit, typed(m, "daemon-reload"))
 }
 
-var stopMissesNode = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a broker in ZooKeeper mode.",
-	Why: "The broker goes on running, and the first roll stands still at it.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopMissesNode}
+var stopMissesNode = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a ZooKeeper-mode broker.",
+	Why: "The broker keeps running, and the first rolling restart stalls.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopMissesNode}
 
 // checkStopMissesNode: the script finds no broker in ZooKeeper mode by a role or an id.
 // In a unit that does no harm, since systemd ends what is left.
@@ -141,8 +141,8 @@ func checkStopMissesNode(l *look) {
 			key, given = "node.id", sweep.ID
 		}
 		if given != "" && f.value(key) != given && f.node.Role == cluster.Broker {
-			l.found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the files of what runs, and this broker's has none", sweep.Script, key, given),
-				"Name in commands.stop of migrations.yaml what ends this node in every mode, best [systemctl, stop, UNIT] of a unit without ExecStop.")
+			l.found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, given),
+				"Set commands.stop in migrations.yaml to a command that stops this node in every mode, preferably [systemctl, stop, UNIT] for a unit without ExecStop.")
 		}
 	}
 }

@@ -31,12 +31,12 @@ func TestAStopThatEndsOthers(t *testing.T) {
 	unasked := with(Sweep{}, nil, nil)
 	delete(unasked.Machines, 3001)
 	judgeAll(t, []seen{
-		{"one that comes back", with(Sweep{}, nil, nil), "MIG395", Found, "controller 3001 (Restart=on-failure brings it back)"},
+		{"one that comes back", with(Sweep{}, nil, nil), "MIG395", Found, "controller 3001 (Restart=on-failure restarts it)"},
 		{"and does not stay off", with(Sweep{}, nil, nil), "MIG394", Clear, ""},
-		{"one that stays off", with(Sweep{}, nil, restart("on-abnormal")), "MIG394", Found, "controller 3001 (Restart=on-abnormal leaves it off)"},
-		{"one whose unit takes 143 for success", with(Sweep{}, nil, restart("on-failure", "143")), "MIG394", Found, "leaves it off"},
+		{"one that stays off", with(Sweep{}, nil, restart("on-abnormal")), "MIG394", Found, "controller 3001 (Restart=on-abnormal does not restart it)"},
+		{"one whose unit takes 143 for success", with(Sweep{}, nil, restart("on-failure", "143")), "MIG394", Found, "does not restart it"},
 		{"one that is always started", with(Sweep{}, nil, restart("always", "143")), "MIG395", Found, "Restart=always"},
-		{"one of which nothing is known", unasked, "MIG394", Found, "nothing is known to bring it back"},
+		{"one of which nothing is known", unasked, "MIG394", Found, "nothing is known to restart it"},
 		{"the lines to write", with(Sweep{}, nil, nil), "MIG395", Found, `printf '[Service]\nExecStop=\n' | sudo -n install -D -m 644 /dev/stdin /etc/systemd/system/kafka.service.d/own-stop.conf && sudo -n systemctl daemon-reload`},
 		{"each on a machine of its own", alone, "MIG395", Clear, ""},
 		{"by role, and the other has another", with(Sweep{Role: "broker"}, nil, nil), "MIG395", Clear, ""},

@@ -94,7 +94,7 @@ func readTopic(name string, z Znode) topic {
 	case !optionalField(fields, "adding_replicas", &adding) || !optionalField(fields, "removing_replicas", &removing):
 		out.fault = `its "adding_replicas" or "removing_replicas" are not of the form {"0":[1]}`
 	case !optionalField(fields, "topic_id", &out.id):
-		out.fault = `its "topic_id" is no text`
+		out.fault = `its "topic_id" is not a string`
 	}
 	if out.fault != "" {
 		return out
@@ -126,7 +126,7 @@ func (l *look) readState(t *topic, p *partition) {
 		p.state = nil // noted; a state that is hidden is neither there nor missing
 		return
 	case !present:
-		p.fault = "there is no state"
+		p.fault = "the state znode is missing"
 		return
 	}
 	fields, fault := object(z.Data)
@@ -141,7 +141,7 @@ func (l *look) readState(t *topic, p *partition) {
 	if !optionalField(fields, "leader", &s.leader) || !optionalField(fields, "leader_epoch", &s.leaderEpoch) ||
 		!optionalField(fields, "controller_epoch", &s.controllerEpoch) || !optionalField(fields, "isr", &s.isr) ||
 		s.leader == nil || s.leaderEpoch == nil || s.controllerEpoch == nil || s.isr == nil {
-		p.fault = "leader, leader_epoch, controller_epoch or isr is missing or no number"
+		p.fault = "leader, leader_epoch, controller_epoch or isr is missing or not a number"
 		return
 	}
 	p.state = &state{leader: *s.leader, isr: s.isr}

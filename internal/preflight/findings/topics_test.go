@@ -31,20 +31,20 @@ func TestBrokenTopicsAreFoundUnderTheirCode(t *testing.T) {
 		{"no replicas (FR-029)", withTopic("t", `{"version":3,`+id+`,"partitions":{"0":[]}}`), "MIG214", "/t", "no replicas"},
 		{"partition 0 is missing (FR-029)", map[string]*string{orders: is(`{"version":3,"topic_id":"` + ordersID + `","partitions":{"1":[2,3,1]}}`)}, "MIG214", orders, "partition 0 is missing"},
 		{"a partition key that is no number (FR-029)", withTopic("t", `{"version":3,`+id+`,"partitions":{"0":[1,2],"x":[1]}}`), "MIG214", "/t", "x"},
-		{"a replica twice", withTopic("t", `{"version":3,`+id+`,"partitions":{"0":[1,2,1]}}`), "MIG214", "/t", "twice"},
+		{"a replica twice", withTopic("t", `{"version":3,`+id+`,"partitions":{"0":[1,2,1]}}`), "MIG214", "/t", "duplicate"},
 		{"no id, version 1 (FR-028)", withTopic("legacy", `{"version":1,"partitions":{"0":[1,2]}}`), "MIG212", "/legacy", "no topic_id"},
 		{"no id, version 2 (FR-028)", withTopic("legacy", `{"version":2,"partitions":{"0":[1,2]},"adding_replicas":{},"removing_replicas":{}}`), "MIG212", "/legacy", "no topic_id"},
 		{"empty id (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"","partitions":{"0":[1,2]}}`), "MIG212", "/legacy", "no topic_id"},
 		{"malformed id (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"abc","partitions":{"0":[1,2]}}`), "MIG212", "/legacy", "abc"},
 		{"an id twice (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"`+ordersID+`","partitions":{"0":[1,2]}}`), "MIG213", ordersID, "legacy, orders"},
-		{"a name that no client can use", withTopic("a b", `{"version":3,`+id+`,"partitions":{"0":[1,2]}}`), "MIG218", "a b", "refuse"},
+		{"a name that no client can use", withTopic("a b", `{"version":3,`+id+`,"partitions":{"0":[1,2]}}`), "MIG218", "a b", "reject"},
 	})
 }
 
 func TestPartitionStatesAreFoundUnderTheirCode(t *testing.T) {
 	const path = orders + "/partitions/0/state"
 	exactly(t, []fault{
-		{"missing (FR-030)", map[string]*string{path: is("absent")}, "MIG215", orders, "no state"},
+		{"missing (FR-030)", map[string]*string{path: is("absent")}, "MIG215", orders, "is missing"},
 		{"null (FR-030)", map[string]*string{path: nil}, "MIG215", orders, "null"},
 		{"no leader_epoch (FR-030)", map[string]*string{path: is(`{"controller_epoch":7,"leader":1,"version":1,"isr":[1,2,3]}`)}, "MIG215", orders, "leader_epoch"},
 		{"a stranger in the isr (FR-030)", map[string]*string{path: is(`{"controller_epoch":7,"leader":1,"leader_epoch":1,"isr":[1,2,3,9]}`)}, "MIG215", orders, "[1 2 3 9]"},
@@ -59,10 +59,10 @@ func TestMovesGhostsAndDeletionsAreFoundUnderTheirCode(t *testing.T) {
 	exactly(t, []fault{
 		{"a reassignment (FR-013)", moving, "MIG222", "topic t", "partitions 0"},
 		{"an old tool's reassignment", map[string]*string{"/admin/reassign_partitions": is(`{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1]}]}`)}, "MIG223", "/admin/reassign_partitions", "1 partitions"},
-		{"garbage of an old tool", map[string]*string{"/admin/reassign_partitions": is("x")}, "MIG223", "/admin/reassign_partitions", "no JSON"},
+		{"garbage of an old tool", map[string]*string{"/admin/reassign_partitions": is("x")}, "MIG223", "/admin/reassign_partitions", "not a JSON object"},
 		{"an election", map[string]*string{"/admin/preferred_replica_election": nil}, "MIG224", "preferred", "null"},
-		{"a topic pending deletion (FR-015)", map[string]*string{"/admin/delete_topics/orders": nil}, "MIG225", "topic orders", "has begun"},
-		{"its mark is left over (FR-015)", map[string]*string{"/admin/delete_topics/t2": nil}, "MIG226", "/admin/delete_topics/t2", "no topic"},
+		{"a topic pending deletion (FR-015)", map[string]*string{"/admin/delete_topics/orders": nil}, "MIG225", "topic orders", "deletion started"},
+		{"its mark is left over (FR-015)", map[string]*string{"/admin/delete_topics/t2": nil}, "MIG226", "/admin/delete_topics/t2", "topic does not exist"},
 	})
 	s := withZnodes(withTopic("old", `{"version":3,`+id+`,"partitions":{"0":[1,2,7]}}`))
 	f := judged(t, s, "MIG221")
@@ -82,7 +82,7 @@ func TestTheClusterItselfIsFoundUnderItsCode(t *testing.T) {
 		{"a cluster id of garbage", map[string]*string{"/cluster/id": is(`{"id":5}`)}, "MIG203", "/cluster/id", `no "id"`},
 		{"another cluster id (FR-021)", map[string]*string{"/cluster/id": is(`{"version":"1","id":"B43RxiCRQ46jq0I-YoRiIQ"}`)}, "MIG204", "bootstrap", "B43R"},
 		{"no controller", map[string]*string{"/controller": is("absent")}, "MIG205", "/controller", "absent"},
-		{"a controller of garbage", map[string]*string{"/controller": is("2")}, "MIG205", "/controller", "no JSON"},
+		{"a controller of garbage", map[string]*string{"/controller": is("2")}, "MIG205", "/controller", "not a JSON object"},
 		{"a controller that is not alive (FR-042)", map[string]*string{"/controller": is(`{"brokerid":8,"kraftControllerEpoch":-1}`)}, "MIG205", "/controller", "8"},
 		{"an older controller's znode", map[string]*string{"/controller": is(`{"version":1,"brokerid":2,"timestamp":"1"}`)}, "", "", ""},
 		{"a KRaft controller (FR-097)", map[string]*string{"/controller": is(`{"brokerid":3000,"kraftControllerEpoch":100}`)}, "MIG206", "/controller", "100"},
@@ -97,8 +97,8 @@ func TestTheClusterItselfIsFoundUnderItsCode(t *testing.T) {
 // The text of the failed read names where a cluster was found instead (FR-024).
 func TestAWrongChrootIsSaidOnceWithTheRightOne(t *testing.T) {
 	s := Survey{Tree: known(NewTree([]Znode{{Path: "/", Readable: true}}))}
-	s.Snapshot.ClusterID = facts.Unknown[string]("/cluster/id: none; a cluster is at /kafka", "ZooKeeper", time.Unix(1, 0))
-	if f := judged(t, s, noCluster); f.Verdict != Found || !strings.Contains(f.Items[0].Seen, "a cluster is at /kafka") {
+	s.Snapshot.ClusterID = facts.Unknown[string]("/cluster/id: none; a cluster was found at /kafka", "ZooKeeper", time.Unix(1, 0))
+	if f := judged(t, s, noCluster); f.Verdict != Found || !strings.Contains(f.Items[0].Seen, "a cluster was found at /kafka") {
 		t.Errorf("%+v", f)
 	}
 	if f := judged(t, s, "MIG205"); f.Verdict != Skipped || f.Behind != noCluster {

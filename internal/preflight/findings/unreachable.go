@@ -15,8 +15,8 @@ const Unreached = "MIG300"
 // OutOfReach says that somebody tried to reach the machine, in vain.
 func (m Machine) OutOfReach() bool { return !m.Way.Known() && !m.Way.Begun().IsZero() }
 
-var unreachedMachines = row{Row{Code: Unreached, Severity: Block, Kind: gates.Safety, Plan: true, Title: "A node's machine cannot be reached.",
-	Why: "Its files, folders, logs and processes are unknown, and nothing can be done there.", Reference: "migrations.yaml, access"}, checkUnreachableHosts}
+var unreachedMachines = row{Row{Code: Unreached, Severity: Block, Kind: gates.Safety, Plan: true, Title: "A node's host is unreachable.",
+	Why: "Its files, directories, logs and processes are unknown, and migrator cannot act on it.", Reference: "migrations.yaml, access"}, checkUnreachableHosts}
 
 // checkUnreachableHosts has one item for each cause: where a key is refused, twenty
 // nodes have one fault.
@@ -29,8 +29,8 @@ func checkUnreachableHosts(l *look) {
 	}
 	for cause, names := range nodes {
 		// Its end is the command that helps.
-		l.items = append(l.items, Item{Where: sanitize.Line(strings.Join(names, ", ")), Seen: sanitize.Truncate(cause, sanitize.MaxCauseBytes),
-			Fix: "Make the way that access describes work; until then nothing else can be said of these nodes."})
+		l.items = append(l.items, Item{Where: sanitize.Line(strings.Join(names, ", ")), Seen: sanitize.Cause(cause),
+			Fix: "Fix the connection that `access` describes in migrations.yaml. No other check of these nodes can run until then."})
 	}
 }
 

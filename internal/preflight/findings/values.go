@@ -10,8 +10,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safety, Title: "A setting of a topic or broker has a value that Kafka cannot read.",
-	Why:       "Each controller that becomes active gives up at it (NumberFormatException): none stays, and the cluster has no controller.",
+var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safety, Title: "A topic or broker config has a value that Kafka cannot parse.",
+	Why:       "Each controller that becomes active resigns with NumberFormatException, so the cluster has no stable controller.",
 	Reference: "Kafka 3.9 QuorumController, ConfigDef"}, checkUnreadableValues}
 
 // checkUnreadableValues: brokers in ZooKeeper mode keep a value that Kafka cannot read

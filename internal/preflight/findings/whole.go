@@ -10,7 +10,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-const rightTree = "Is this the right ensemble and chroot? zookeeper.connect in migrations.yaml must be the brokers' own, chroot included."
+const rightTree = "Check the ensemble and chroot: zookeeper.connect in migrations.yaml must match the brokers' value, including the chroot."
 
 // clusterIDOf reads /cluster/id; "" with a fault when it is of no use.
 func (l *look) clusterIDOf() (id, fault string, ok bool) {
@@ -26,19 +26,19 @@ func (l *look) clusterIDOf() (id, fault string, ok bool) {
 		return "", `it has no "id"`, true
 	}
 	if raw, err := base64.RawURLEncoding.DecodeString(id); err != nil || len(raw) != 16 {
-		return "", "id " + id + " is no cluster id", true
+		return "", "id " + id + " is not a valid cluster ID", true
 	}
 	return id, "", true
 }
 
-var clusterIDBroken = row{Row{Code: noCluster, Severity: Block, Kind: gates.Safety, Gate: gates.ClusterID, Title: "/cluster/id is missing or cannot be understood.",
-	Why:       "Controllers are formatted with the cluster's own id; with another one no broker may register.",
-	Reference: "Kafka 3.9 manual, provisioning the controllers"}, checkClusterIDBroken}
+var clusterIDBroken = row{Row{Code: noCluster, Severity: Block, Kind: gates.Safety, Gate: gates.ClusterID, Title: "/cluster/id is missing or cannot be parsed.",
+	Why:       "The controllers must be formatted with the cluster's ID. With any other ID, no broker can register.",
+	Reference: "Kafka 3.9 documentation, provisioning the controllers"}, checkClusterIDBroken}
 
 func checkClusterIDBroken(l *look) {
 	if t, ok := l.s.Tree.Get(); ok {
 		if _, there := t.Get("/cluster/id"); !there {
-			seen := "there is none: no Kafka cluster has its znodes here"
+			seen := "the znode does not exist, so no Kafka cluster uses this chroot"
 			if cause := l.s.Snapshot.ClusterID.Cause(); cause != "" {
 				seen = cause // it names where a cluster was found instead
 			}
@@ -51,9 +51,9 @@ func checkClusterIDBroken(l *look) {
 	}
 }
 
-var otherCluster = row{Row{Code: "MIG204", Severity: Block, Kind: gates.Safety, Title: "The brokers' addresses lead to another cluster than ZooKeeper.",
-	Why:       "One cluster would be looked at and another one migrated.",
-	Reference: "Kafka 3.9 manual, zookeeper.connect"}, checkOtherCluster}
+var otherCluster = row{Row{Code: "MIG204", Severity: Block, Kind: gates.Safety, Title: "The brokers and ZooKeeper belong to different clusters.",
+	Why:       "migrator would check one cluster and migrate another.",
+	Reference: "Kafka 3.9 documentation, zookeeper.connect"}, checkOtherCluster}
 
 // checkOtherCluster: the addresses of kafka.bootstrap lead to another cluster than zookeeper.connect.
 func checkOtherCluster(l *look) {
@@ -61,9 +61,9 @@ func checkOtherCluster(l *look) {
 	if !ok || fault != "" {
 		return
 	}
-	md, ok := need(l, "Metadata through the brokers", l.s.Snapshot.Metadata, "Make the brokers of kafka.bootstrap in migrations.yaml answer.")
+	md, ok := need(l, "the brokers' metadata", l.s.Snapshot.Metadata, "Make sure that the brokers in kafka.bootstrap are reachable.")
 	if ok && md.ClusterID != id {
-		l.found("the brokers of kafka.bootstrap", fmt.Sprintf("they are of cluster %s, /cluster/id says %s", md.ClusterID, id), "Correct kafka.bootstrap or zookeeper.connect in migrations.yaml: "+rightTree)
+		l.found("the brokers of kafka.bootstrap", fmt.Sprintf("they belong to cluster %s, but /cluster/id is %s", md.ClusterID, id), "Correct kafka.bootstrap or zookeeper.connect in migrations.yaml. "+rightTree)
 	}
 }
 
@@ -79,7 +79,7 @@ func (l *look) holder() (h holder, z Znode, fault string, ok bool) {
 		return h, z, "", false
 	}
 	if !present {
-		return h, z, "absent: no broker is the controller", true
+		return h, z, "the znode is absent, so no broker is the controller", true
 	}
 	if _, fault = object(z.Data); fault != "" {
 		return h, z, fault, true
@@ -90,13 +90,13 @@ func (l *look) holder() (h holder, z Znode, fault string, ok bool) {
 	return h, z, "", true
 }
 
-var noController = row{Row{Code: "MIG205", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "No living broker is the controller.",
-	Why:       "Nobody elects leaders, and the quorum takes the role over from a state that nobody keeps up.",
+var noController = row{Row{Code: "MIG205", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "No live broker is the controller.",
+	Why:       "Leader elections have stopped, and the quorum would take over outdated state.",
 	Reference: "KAFKA-13407"}, checkNoController}
 
 // checkNoController: nobody acts, and nothing could hand the role over.
 func checkNoController(l *look) {
-	const fix = "Some broker must be the controller before anything is begun: look at controller.log of every broker. If the znode is left over, delete it and wait until a broker takes it: zookeeper-shell.sh CONNECT delete /controller"
+	const fix = "A broker must be the controller before the migration starts: check controller.log on every broker. If the znode is stale, delete it and wait for a broker to claim it: zookeeper-shell.sh CONNECT delete /controller"
 	h, z, fault, ok := l.holder()
 	if !ok {
 		return
@@ -109,14 +109,14 @@ func checkNoController(l *look) {
 	switch {
 	case !ok || h.Epoch != nil && *h.Epoch >= 0: // a KRaft controller has a code of its own
 	case z.EphemeralOwner == 0:
-		l.found("/controller", fmt.Sprintf("it names broker %d, and no session holds it", *h.Broker), fix)
+		l.found("/controller", fmt.Sprintf("it names broker %d, but no session holds it", *h.Broker), fix)
 	case !live[*h.Broker]:
-		l.found("/controller", fmt.Sprintf("it names broker %d, which is not alive", *h.Broker), fix)
+		l.found("/controller", fmt.Sprintf("it names broker %d, which is not running", *h.Broker), fix)
 	}
 }
 
-var kraftHolder = row{Row{Code: "MIG206", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "/controller is held by a KRaft controller of an earlier migration.",
-	Why:       "A new quorum with a lower epoch is refused (ControllerMovedException), and no broker acts meanwhile.",
+var kraftHolder = row{Row{Code: "MIG206", Severity: Block, Kind: gates.Safety, Start: true, Gate: gates.HolderBroker, Title: "A KRaft controller from an earlier migration holds /controller.",
+	Why:       "A new quorum with a lower epoch is rejected (ControllerMovedException), and no broker can become the controller.",
 	Reference: "KAFKA-16101"}, checkKraftHolder}
 
 // checkKraftHolder: a new quorum may not take the role from a KRaft epoch at or above its own.
@@ -124,18 +124,18 @@ func checkKraftHolder(l *look) {
 	h, _, fault, ok := l.holder()
 	if ok && fault == "" && h.Epoch != nil && *h.Epoch >= 0 {
 		l.found("/controller", fmt.Sprintf("KRaft controller %d at epoch %d", *h.Broker, *h.Epoch),
-			"A migration was begun here before. Make sure that no controller of it runs, and end its way back: zookeeper-shell.sh CONNECT delete /controller, then a broker takes it.")
+			"An earlier migration was not fully reverted. Make sure that none of its controllers is running, then delete the znode so that a broker claims it: zookeeper-shell.sh CONNECT delete /controller")
 	}
 }
 
-var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/controller_epoch is missing or no number.",
-	Why:       "A KRaft controller cannot claim the role: no ZK controller epoch present.",
+var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/controller_epoch is missing or not a number.",
+	Why:       "A KRaft controller cannot take over: no ZK controller epoch present.",
 	Reference: "Kafka 3.9 KafkaZkClient.tryRegisterKRaftControllerAsActiveController"}, checkNoEpoch}
 
 // checkNoEpoch: without /controller_epoch a KRaft controller cannot claim the role.
 func checkNoEpoch(l *look) {
 	const path = "/controller_epoch"
-	const fix = "Every broker that becomes controller writes it. Find out who changed it; a restart of the broker that holds /controller makes it anew."
+	const fix = "Find out what changed the znode. Restart the broker that holds /controller; the next controller recreates it."
 	z, present, ok := l.znode(path)
 	switch {
 	case !ok:
@@ -143,13 +143,13 @@ func checkNoEpoch(l *look) {
 		l.found(path, "absent", fix)
 	default:
 		if n, err := strconv.ParseInt(string(z.Data), 10, 32); err != nil || n < 0 {
-			l.found(path, fmt.Sprintf("%d bytes that are no epoch", len(z.Data)), fix)
+			l.found(path, fmt.Sprintf("%d bytes that are not a valid epoch", len(z.Data)), fix)
 		}
 	}
 }
 
-var brokenProducerIDs = row{Row{Code: "MIG208", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/latest_producer_id_block cannot be understood.",
-	Why:       "The copy is aborted and the active controller halts.",
+var brokenProducerIDs = row{Row{Code: "MIG208", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/latest_producer_id_block cannot be parsed.",
+	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "KAFKA-15552, Kafka 3.9 ProducerIdBlockZNode"}, checkBrokenProducerIDs}
 
 // checkBrokenProducerIDs: a block that cannot be read stops the copy; null means that none was given yet.
@@ -167,9 +167,9 @@ func checkBrokenProducerIDs(l *look) {
 			broker != nil && wholeNumber(first) && wholeNumber(last) {
 			return
 		}
-		fault = "broker, block_start or block_end is missing or no number"
+		fault = "broker, block_start or block_end is missing or not a number"
 	}
-	l.found(path, fault, "Producer ids may not be given twice. Restore the znode from a backup, or write a block above every id in use: ask for help.")
+	l.found(path, fault, "A producer ID must never be assigned twice. Restore the znode from a backup, or get expert help to write a block above every ID in use.")
 }
 
 func wholeNumber(text *string) bool {
@@ -180,8 +180,8 @@ func wholeNumber(text *string) bool {
 	return err == nil
 }
 
-var brokenFeatures = row{Row{Code: "MIG209", Severity: Warn, Copy: true, Title: "/feature holds something that is not copied or cannot be understood.",
-	Why:       "Finalized features of ZooKeeper mode do not reach the metadata log.",
+var brokenFeatures = row{Row{Code: "MIG209", Severity: Warn, Copy: true, Title: "/feature contains finalized features or cannot be parsed.",
+	Why:       "Features that were finalized in ZooKeeper mode are not migrated to the metadata log.",
 	Reference: "KIP-584"}, checkBrokenFeatures}
 
 // checkBrokenFeatures: /feature is not copied; one that cannot be read keeps brokers from starting.
@@ -194,10 +194,10 @@ func checkBrokenFeatures(l *look) {
 	var features map[string]json.RawMessage
 	switch {
 	case fault != "":
-		l.found("/feature", fault, "Every broker writes it when it becomes controller. Restore it before any broker restarts.")
+		l.found("/feature", fault, "Each new controller writes this znode. Restore it before any broker restarts.")
 	case !optionalField(fields, "features", &features):
-		l.found("/feature", `its "features" cannot be read`, "Every broker writes it when it becomes controller. Restore it before any broker restarts.")
+		l.found("/feature", `its "features" cannot be parsed`, "Each new controller writes this znode. Restore it before any broker restarts.")
 	case len(features) > 0:
-		l.found("/feature", "finalized features: "+some(sortedKeys(features)), "They are not copied. Finalize them again after the migration with kafka-features.sh, if they are still wanted.")
+		l.found("/feature", "finalized features: "+some(sortedKeys(features)), "They are not migrated. If you still need them, finalize them again with kafka-features.sh after the migration.")
 	}
 }

@@ -18,10 +18,10 @@ func object(data []byte) (fields map[string]json.RawMessage, fault string) {
 	case len(data) == 0:
 		return nil, "its data is empty"
 	case !utf8.Valid(data):
-		return nil, fmt.Sprintf("%d bytes that are no UTF-8, beginning with % x", len(data), data[:min(len(data), 8)])
+		return nil, fmt.Sprintf("%d bytes that are not UTF-8, starting with % x", len(data), data[:min(len(data), 8)])
 	}
 	if err := json.Unmarshal(data, &fields); err != nil || fields == nil {
-		return nil, fmt.Sprintf("%d bytes that are no JSON object, beginning with % x", len(data), data[:min(len(data), 8)])
+		return nil, fmt.Sprintf("%d bytes that are not a JSON object, starting with % x", len(data), data[:min(len(data), 8)])
 	}
 	return fields, ""
 }

@@ -50,13 +50,13 @@ func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) (
 		if tried, ok := triedOf(r.Output(), uses); err == nil && ok {
 			return tried, nil
 		}
-		why := "not there"
+		why := "not installed"
 		if err == nil && r.Exit != 127 {
 			why = fmt.Sprintf("exit %d: %s", r.Exit, strings.TrimSpace(r.Stderr))
 		}
 		failed = append(failed, slices.Concat(way, script)[0]+" ("+why+")")
 	}
-	return nil, fmt.Errorf("nothing can be tried as %s: %s", user, strings.Join(failed, ", "))
+	return nil, fmt.Errorf("cannot run commands as %s: %s", user, strings.Join(failed, ", "))
 }
 
 // switchUserCommands are the prefixes that run a command as a user. Only root may use the first

@@ -42,7 +42,7 @@ func brokers(ctx context.Context, m config.Migration, s *findings.Survey) {
 			case !known:
 				a.none("Metadata through brokers: " + s.Snapshot.Metadata.Cause())
 			case !live:
-				a.none(n.Name() + " is not among the brokers that Metadata names")
+				a.none(n.Name() + " is not in the brokers' Metadata response")
 			default:
 				a.ask(ctx, client, b)
 			}
@@ -98,7 +98,7 @@ func answer[T any](ctx context.Context, what string, b facts.MetadataBroker, ask
 	defer cancel()
 	v, err := ask(ctx)
 	if err != nil {
-		return facts.Unknown[T](sanitize.Line(err.Error()), source, begun)
+		return facts.Unknown[T](sanitize.Cause(err.Error()), source, begun)
 	}
 	return facts.Known(v, source, begun)
 }

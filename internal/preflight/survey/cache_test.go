@@ -45,7 +45,7 @@ func (w *waiting) surveys(lasts time.Duration) (asked int) {
 }
 
 func TestAWaitingMigrationLeavesMachinesAlone(t *testing.T) {
-	w := &waiting{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), on: "its file",
+	w := &waiting{t: t, now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), on: "its properties file",
 		m: config.Migration{Nodes: []config.Node{{Node: cluster.Node{ID: 1, Role: cluster.Broker}}}}}
 	w.surveys(6 * time.Hour)
 	if n := w.surveys(24 * time.Hour); n != 24 {

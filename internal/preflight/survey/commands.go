@@ -91,7 +91,7 @@ func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 	}
 	lines := strings.Fields(text)
 	if len(lines) != len(asked)+1 || lines[len(asked)] != "end" {
-		return nil, errors.New("the node's shell does not say which programs it has")
+		return nil, errors.New("the node's shell did not report its programs")
 	}
 	for i := range asked {
 		asked[i].Why = findings.Obstacle(lines[i])

@@ -35,10 +35,10 @@ func containerOf(text string) (managed, error) {
 		Mounts                 []struct{ Source, Destination string }
 	}
 	if err := json.Unmarshal([]byte(text), &said); err != nil {
-		return managed{}, fmt.Errorf("what inspect answers cannot be read: %w", err)
+		return managed{}, fmt.Errorf("cannot parse the output of inspect: %w", err)
 	}
 	if said.Running == nil {
-		return managed{}, errors.New("inspect does not say whether the container runs")
+		return managed{}, errors.New("inspect does not report whether the container is running")
 	}
 	c := findings.Container{User: sanitize.Line(said.User), Restart: sanitize.Line(said.Restart), Running: *said.Running,
 		OwnAddress: said.Network != "host" && said.Network != "none" && len(said.Ports) == 0}

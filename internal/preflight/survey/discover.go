@@ -36,17 +36,17 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 		return c, err
 	}
 	if err != nil {
-		c.Notes = append(c.Notes, "not every registration can be read: "+err.Error())
+		c.Notes = append(c.Notes, "some broker registrations cannot be read: "+err.Error())
 	}
 	if len(list) == 0 {
-		return c, fmt.Errorf("no broker is registered below /brokers/ids of %s: either none runs, or all run in KRaft mode already", z.Connect)
+		return c, fmt.Errorf("no broker is registered under /brokers/ids of %s: either no broker is running, or all are already in KRaft mode", z.Connect)
 	}
 	for _, b := range list {
 		c.Brokers = append(c.Brokers, brokerOf(b))
 	}
 	topics, err := zk.Topics(ctx, nil)
 	if err != nil {
-		c.Notes = append(c.Notes, "whether a broker that does not run has partitions cannot be read: "+err.Error())
+		c.Notes = append(c.Notes, "cannot check for partitions on stopped brokers: "+err.Error())
 	}
 	if c.Absent = absent(list, topics); len(c.Absent) > 0 {
 		c.Notes = append(c.Notes, c.Missing())
@@ -99,13 +99,13 @@ func ensemble(connect string) []string {
 func holding(c zkread.Controller, err error) string {
 	switch {
 	case err != nil:
-		return "who is the controller cannot be read: " + err.Error()
+		return "cannot read the current controller: " + err.Error()
 	case !c.Present:
-		return "nobody is the controller now"
+		return "there is currently no controller"
 	case c.HeldByKRaft():
-		return fmt.Sprintf("KRaft controller %d holds /controller: a migration has begun", c.BrokerID)
+		return fmt.Sprintf("KRaft controller %d holds /controller: a migration has started", c.BrokerID)
 	}
-	return fmt.Sprintf("broker %d is the controller now", c.BrokerID)
+	return fmt.Sprintf("broker %d is currently the controller", c.BrokerID)
 }
 
 func brokerOf(b zkread.BrokerRegistration) draft.Broker {
@@ -164,7 +164,7 @@ func release(ctx context.Context, k config.Kafka, notes *[]string) string {
 		if askErr == nil {
 			return api.Release()
 		}
-		*notes = append(*notes, fmt.Sprintf("broker at %s did not tell its release: %s", address, askErr))
+		*notes = append(*notes, fmt.Sprintf("the broker at %s did not report its version: %s", address, askErr))
 	}
 	return ""
 }

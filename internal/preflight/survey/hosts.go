@@ -35,9 +35,9 @@ type visit struct {
 func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) error {
 	here := visitTo(ctx, config.Access{Kind: config.Local}, nil)
 	for i := range c.Brokers {
-		c.Brokers[i].Unseen = "it does not run on this machine"
+		c.Brokers[i].Unseen = "it is not running on this host"
 		if here.err != nil {
-			c.Brokers[i].Unseen = "on this machine: " + here.err.Error()
+			c.Brokers[i].Unseen = "on this host: " + here.err.Error()
 		}
 	}
 	meet(c, here, "")
@@ -59,10 +59,10 @@ func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) erro
 		return nil
 	}
 	if strange := strangers(visits); len(strange) > 0 {
-		return fmt.Errorf("ssh does not know the host keys of %s, so nothing was sent there and nothing was written. Fetch them, compare each with what ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub says on the host's own console, and run init again: ssh-keyscan %s >> ~/.ssh/known_hosts",
+		return fmt.Errorf("the SSH host keys of %s are unknown, so no command was sent and no file was written. Fetch the keys, compare each with the output of ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub on the host's console, and run init again: ssh-keyscan %s >> ~/.ssh/known_hosts",
 			strings.Join(strange, ", "), strings.Join(strange, " "))
 	}
-	return fmt.Errorf("nothing was written, since no broker was seen by ssh:\n%sCorrect --ssh and --key, or leave them out and fill in by hand", Unseen(*c))
+	return fmt.Errorf("no file was written, because no broker could be inspected over SSH:\n%sCorrect --ssh and --key, or omit them and complete the file manually", Unseen(*c))
 }
 
 // Unseen says of which brokers nobody saw the process, a line for each cause.
@@ -75,7 +75,7 @@ func Unseen(c draft.Cluster) string {
 	}
 	var out strings.Builder
 	for _, cause := range slices.Sorted(maps.Keys(causes)) {
-		fmt.Fprintf(&out, "broker %s was not seen: %s\n", strings.Join(causes[cause], ", "), sanitize.Line(cause))
+		fmt.Fprintf(&out, "broker %s could not be inspected: %s\n", strings.Join(causes[cause], ", "), sanitize.Cause(cause))
 	}
 	return out.String()
 }
@@ -141,7 +141,7 @@ func meet(c *draft.Cluster, v visit, host string) {
 			// One cause for many hosts is told once.
 			c.Brokers[i].Unseen = strings.ReplaceAll(v.err.Error(), "@"+host, "@HOST")
 		default:
-			c.Brokers[i].Unseen = "no broker with its id runs there"
+			c.Brokers[i].Unseen = "no broker with this ID is running on that host"
 		}
 	}
 }

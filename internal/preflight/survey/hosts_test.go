@@ -49,7 +49,7 @@ func TestABrokerIsKnownByItsFolder(t *testing.T) {
 		t.Errorf("broker 7 is %+v, want the one with %s", n, file)
 	}
 	// Why depends on what else runs here: another Kafka may hide its file.
-	if c.Brokers[1].Node != nil || !strings.HasPrefix(Unseen(c), "broker 8 was not seen: ") {
+	if c.Brokers[1].Node != nil || !strings.HasPrefix(Unseen(c), "broker 8 could not be inspected: ") {
 		t.Errorf("broker 8 is %+v: %s", c.Brokers[1].Node, Unseen(c))
 	}
 }
@@ -64,7 +64,7 @@ func TestABrokerWhoseFileIsHiddenIsSaidToRun(t *testing.T) {
 	if err := InspectHosts(t.Context(), &c, nil); err != nil {
 		t.Fatal(err)
 	}
-	if got := Unseen(c); !strings.Contains(got, "its file cannot be read") || !strings.Contains(got, "sudo") {
+	if got := Unseen(c); !strings.Contains(got, "its properties file cannot be read") || !strings.Contains(got, "sudo") {
 		t.Errorf("it says %s", got)
 	}
 }

@@ -51,7 +51,7 @@ func (k kafka) reads(ctx context.Context, file []byte) (refusal string, err erro
 	defer cancel()
 	head := []string{k.process.Java, k.process.ClassPath, k.process.Archive}
 	if strings.Contains(strings.Join(head, ""), "\n") {
-		return "", errors.New("its class path has a line end")
+		return "", errors.New("its class path contains a line break")
 	}
 	ways, err := k.asItsUser(ctx)
 	if err != nil {
@@ -71,7 +71,7 @@ func (k kafka) reads(ctx context.Context, file []byte) (refusal string, err erro
 			return refusal, err
 		}
 	}
-	return "", errors.New("nothing can be run as the user of its process: neither runuser, su nor sudo does it")
+	return "", errors.New("cannot run commands as the user of its process with runuser, su or sudo")
 }
 
 // asItsUser are the ways to run something with no more rights than the process has:
@@ -107,14 +107,14 @@ func answerOf(text string) (refusal string, err error) {
 			}
 		}
 		if strings.HasSuffix(text, "exit 124\n") {
-			return "", errors.New("Kafka's tool took longer than a minute")
+			return "", errors.New("kafka-storage.sh took longer than a minute")
 		}
-		return "", fmt.Errorf("Kafka's tool answers %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(text))))
+		return "", fmt.Errorf("kafka-storage.sh printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(text))))
 	}
 	sentence, trace, _ := strings.Cut(thrown, "\n\tat ")
 	class, message, _ := strings.Cut(sentence, ": ")
 	if !slices.Contains(refusals, strings.TrimPrefix(path.Ext(class), ".")) || !strings.Contains(trace, "KafkaConfig.<init>") {
-		return "", fmt.Errorf("Kafka's tool fails: %q", sanitize.Line(configgen.RedactText(sentence)))
+		return "", fmt.Errorf("kafka-storage.sh failed: %q", sanitize.Line(configgen.RedactText(sentence)))
 	}
 	return sanitize.Line(configgen.RedactText(strings.TrimPrefix(message, "requirement failed: "))), nil
 }

@@ -57,7 +57,7 @@ func brokersOn(ctx context.Context, l looker) ([]jvm, error) {
 		}
 		switch ours, err := l.identify(ctx, &k); {
 		case err != nil:
-			hidden = fmt.Errorf("a Kafka of the user %s runs there, and its file cannot be read: %w. Log in as that user, or as one who may use sudo without a password", k.user, err)
+			hidden = fmt.Errorf("a Kafka process of user %s is running, but its properties file cannot be read: %w. Connect as that user, or as a user with passwordless sudo", k.user, err)
 		case ours:
 			out = append(out, k)
 		}

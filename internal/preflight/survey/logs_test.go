@@ -14,9 +14,9 @@ func TestALogCommandIsTried(t *testing.T) {
 		says string
 	}{
 		{"one that follows", []string{"sh", "-c", "exec tail -n 0 -f /dev/null"}, ""},
-		{"one that may begin with old lines", []string{"tail", "-f", "/dev/null"}, "let it begin at the end"},
+		{"one that may begin with old lines", []string{"tail", "-f", "/dev/null"}, "make it start at the end"},
 		{"one without the right to read", []string{"sh", "-c", "echo 'No journal files were opened due to insufficient permissions.' >&2; exit 1", "-n", "0"}, "insufficient permissions"},
-		{"one that prints and does not follow", []string{"echo", "-n", "0"}, "exited 0"},
+		{"one that prints and does not follow", []string{"echo", "-n", "0"}, "exited with code 0"},
 		{"one that the node does not have", []string{"/no/such/journalctl", "-f", "-n", "0"}, "/no/such/journalctl"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -79,7 +79,7 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 		return findings.Machine{} // everything stays unknown; the gates say that the node cannot be reached
 	}
 	l := looker{machine: machine, node: n}
-	way := fact(ctx, "the way to "+n.Name(), l.way)
+	way := fact(ctx, "the connection to "+n.Name(), l.way)
 	if !way.Known() {
 		return unreached(way, findings.FilesNeeded(s, n))
 	}
@@ -87,7 +87,7 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 	if n.Role == cluster.Broker {
 		dirs, _ := s.Snapshot.Meta[n.ID].Get()
 		for _, d := range dirs {
-			out.Folders[d.Dir] = fact(ctx, "folder "+d.Dir, func(ctx context.Context) (findings.Folder, error) { return l.folder(ctx, d.Dir) })
+			out.Folders[d.Dir] = fact(ctx, "directory "+d.Dir, func(ctx context.Context) (findings.Folder, error) { return l.folder(ctx, d.Dir) })
 		}
 	}
 	out.ReadByAll = fact(ctx, n.Properties, func(ctx context.Context) (bool, error) {
@@ -150,7 +150,7 @@ func fact[T any](ctx context.Context, source string, ask func(context.Context) (
 	defer cancel()
 	v, err := ask(ctx)
 	if err != nil {
-		return facts.Unknown[T](sanitize.Truncate(err.Error(), sanitize.MaxCauseBytes), source, begun)
+		return facts.Unknown[T](sanitize.Cause(err.Error()), source, begun)
 	}
 	return facts.Known(v, source, begun)
 }
@@ -162,7 +162,7 @@ func (l looker) output(ctx context.Context, argv []string, nothing int) (text st
 	case err != nil:
 		return "", false, err
 	case r.Exit != 0 && r.Exit != nothing || r.Signal != "":
-		return "", false, fmt.Errorf("%s exited %d: %s", argv[0], r.Exit, sanitize.Line(strings.TrimSpace(r.Stderr)))
+		return "", false, fmt.Errorf("%s exited with code %d: %s", argv[0], r.Exit, sanitize.Line(strings.TrimSpace(r.Stderr)))
 	}
 	return r.Output(), !r.Truncated, nil
 }
@@ -187,7 +187,7 @@ func (l looker) clockAhead(ctx context.Context) (int64, error) {
 	}
 	seconds, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)
 	if err != nil {
-		return 0, errors.New("date answers something that is no number")
+		return 0, errors.New("date did not print a number")
 	}
 	middle := begun.Add(time.Since(begun) / 2)
 	return seconds*1000 + 500 - middle.UnixMilli(), nil
@@ -211,7 +211,7 @@ func (l looker) leads(ctx context.Context, name string) (string, error) {
 		}
 	}
 	if first == "" {
-		return "", errors.New("getent answers no address")
+		return "", errors.New("getent returned no address")
 	}
 	return first, nil
 }

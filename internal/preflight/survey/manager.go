@@ -18,7 +18,7 @@ type managed struct {
 	stopLimit *int64 // in milliseconds; nil: none
 }
 
-var errNoManager = errors.New("its commands are neither systemctl start and stop UNIT nor docker start and stop CONTAINER")
+var errNoManager = errors.New("its commands use neither systemctl start and stop UNIT nor docker start and stop CONTAINER")
 
 // manager asks systemd or docker about the node, in one command.
 func (l looker) manager(ctx context.Context) (managed, error) {
@@ -40,7 +40,7 @@ func (l looker) manager(ctx context.Context) (managed, error) {
 		return managed{}, err
 	}
 	if !whole {
-		return managed{}, errors.New("the answer about " + m.Unit + " is too long")
+		return managed{}, errors.New("the response for " + m.Unit + " is too long")
 	}
 	out, err := read(text)
 	if u := out.Unit; u != nil && u.Reads != "" && u.Reads != l.node.Properties && l.same(ctx, u.Reads, l.node.Properties) {

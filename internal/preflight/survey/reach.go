@@ -109,12 +109,12 @@ func fromAfar(ctx context.Context, l looker, to string) (findings.Reached, error
 		case r.Exit == 1:
 			return findings.Failed(strings.TrimSpace(text)), nil
 		case r.Exit == timedOut && tool == "bash":
-			return findings.Failed("no answer within 3 s"), nil
+			return findings.Failed("no response within 3 s"), nil
 		default:
 			missing = append(missing, fmt.Sprintf("%s (exit %d)", tool, r.Exit))
 		}
 	}
-	return "", fmt.Errorf("no tool on the node can try it: %s", strings.Join(missing, ", "))
+	return "", fmt.Errorf("the node has no tool to test the connection: %s", strings.Join(missing, ", "))
 }
 
 // withoutNet knows a bash that was built without /dev/tcp, and a timeout that

@@ -187,7 +187,7 @@ func (b *readBefore) of(key string) *reading {
 func (b *readBefore) ask(ctx context.Context, k kafka, n config.Node, file []byte, now time.Time) facts.Fact[string] {
 	text, ok := configgen.Covered(file)
 	if !ok {
-		return facts.Unknown[string]("it has placeholders for other settings than secrets", n.Name(), now)
+		return facts.Unknown[string]("it has placeholders in configs other than secrets", n.Name(), now)
 	}
 	r := b.of(k.jars() + "\n" + comparableFile(n, text))
 	r.mu.Lock()
@@ -201,7 +201,7 @@ func (b *readBefore) ask(ctx context.Context, k kafka, n config.Node, file []byt
 	}
 	r.refusal, r.at = facts.Known(refusal, n.Name(), now), now
 	if err != nil {
-		r.refusal = facts.Unknown[string](sanitize.Line(err.Error()), n.Name(), now)
+		r.refusal = facts.Unknown[string](sanitize.Cause(err.Error()), n.Name(), now)
 	}
 	return r.refusal
 }

@@ -119,7 +119,7 @@ func TestWhatKafkaRefuses(t *testing.T) {
 	}{
 		"a line of the file":        {map[int32]string{2: "log.retention.ms=0\n"}, "2 : " + rule},
 		"a class that is missing":   {map[int32]string{3: "principal.builder.class=com.acme.Builder\n"}, "3 : Invalid value com.acme.Builder for configuration principal.builder.class: Class com.acme.Builder could not be found."},
-		"what stands elsewhere":     {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders for other settings than secrets"},
+		"what stands elsewhere":     {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
 		"a password from elsewhere": {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
 	} {
 		s, _ := kafkas(t, c.more)
@@ -155,7 +155,7 @@ func TestWhereNoKafkaAnswersNothingIsRefused(t *testing.T) {
 	for range 3 {
 		readings(t.Context(), &s, &memory, now)
 	}
-	if got := told(s); strings.Count(got, "? Kafka's tool answers") != 6 {
+	if got := told(s); strings.Count(got, "? kafka-storage.sh printed") != 6 {
 		t.Errorf("%s", got)
 	}
 	if n := strings.Count(noted(t, java+".files"), "x"); n != 2 {
@@ -179,10 +179,10 @@ func TestOnlyARefusalIsOne(t *testing.T) {
 	for text, want := range map[string]string{
 		"Found log directory:\n  /data\n\nexit 0\n": "",
 		"No directories specified.\nexit 0\n":       "",
-		"exit 124\n":                                "? Kafka's tool took longer than a minute",
-		"exit 137\n":                                `? Kafka's tool answers "exit 137"`,
-		"Exception in thread \"main\" java.lang.OutOfMemoryError: Java heap space" + trace:                                               `? Kafka's tool fails: "java.lang.OutOfMemoryError: Java heap space"`,
-		"Exception in thread \"main\" java.lang.IllegalArgumentException: x\n\tat a.B.c(B.java)":                                         `? Kafka's tool fails: "java.lang.IllegalArgumentException: x"`,
+		"exit 124\n":                                "? kafka-storage.sh took longer than a minute",
+		"exit 137\n":                                `? kafka-storage.sh printed "exit 137"`,
+		"Exception in thread \"main\" java.lang.OutOfMemoryError: Java heap space" + trace:                                               `? kafka-storage.sh failed: "java.lang.OutOfMemoryError: Java heap space"`,
+		"Exception in thread \"main\" java.lang.IllegalArgumentException: x\n\tat a.B.c(B.java)":                                         `? kafka-storage.sh failed: "java.lang.IllegalArgumentException: x"`,
 		"Exception in thread \"main\" java.lang.NumberFormatException: For input string: \"9x\"" + trace:                                 `For input string: "9x"`,
 		"Exception in thread \"main\" org.apache.kafka.common.config.ConfigException: Invalid value a\nb for configuration c: d" + trace: "Invalid value a b for configuration c: d",
 		"Exception in thread \"main\" java.lang.IllegalArgumentException: requirement failed: password=hunter2" + trace:                  "password=[redacted]",

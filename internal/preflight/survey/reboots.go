@@ -51,5 +51,5 @@ func staysOff(ctx context.Context, n config.Node) (text string, known bool) {
 	if why == "" {
 		return "", true
 	}
-	return fmt.Sprintf("%s on %s stays off when its machine reboots: %s. On its machine: %s", n.Name(), n.Host, why, fix), true
+	return fmt.Sprintf("%s on %s does not start at boot: %s. On its host: %s", n.Name(), n.Host, why, fix), true
 }

@@ -11,11 +11,11 @@ import (
 )
 
 func refusedWrites(ctx context.Context, zk *zkread.Reader, snap facts.Snapshot) facts.Fact[[]string] {
-	const source = "writes of no effect to ZooKeeper"
+	const source = "no-op writes to ZooKeeper"
 	begun := time.Now()
 	writes, err := observe.DeniedWrites(ctx, zk, snap)
 	if err != nil {
-		return facts.Unknown[[]string](sanitize.Line(err.Error()), source, begun)
+		return facts.Unknown[[]string](sanitize.Cause(err.Error()), source, begun)
 	}
 	return facts.Known(writes, source, begun)
 }

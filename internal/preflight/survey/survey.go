@@ -61,18 +61,18 @@ func tree(ctx context.Context, zk *zkread.Reader, progress func(done, seen int))
 		return nil
 	}, progress)
 	if err != nil {
-		return facts.Unknown[findings.Tree](sanitize.Line(err.Error()), source, begun)
+		return facts.Unknown[findings.Tree](sanitize.Cause(err.Error()), source, begun)
 	}
 	return facts.Known(findings.NewTree(nodes), source, begun)
 }
 
 // subject is whose certificate we show.
 func subject(ctx context.Context, t *config.TLS) facts.Fact[string] {
-	const source = "our own certificate"
+	const source = "migrator's client certificate"
 	begun := time.Now()
 	name, err := connect.Subject(ctx, t)
 	if err != nil {
-		return facts.Unknown[string](sanitize.Line(err.Error()), source, begun)
+		return facts.Unknown[string](sanitize.Cause(err.Error()), source, begun)
 	}
 	return facts.Known(name, source, begun)
 }

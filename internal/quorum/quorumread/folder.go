@@ -96,7 +96,7 @@ func folder(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fold
 		},
 	}.Scan()
 	if err != nil && unread == nil {
-		f.Damage = "its metadata log is damaged: " + sanitize.Line(err.Error())
+		f.Damage = "its metadata log is damaged: " + sanitize.Cause(err.Error())
 	}
 	return f, unread
 }

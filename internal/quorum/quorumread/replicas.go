@@ -80,7 +80,7 @@ func compareReplica(ctx context.Context, brokers *kafkaread.Brokers, live []fact
 	defer cancel()
 	switch epoch, end, err := brokers.EpochEnd(ctx, live[i].Host, live[i].Port, r.topic, r.number, last.Epoch); {
 	case err != nil:
-		out.Why, out.Pending = sanitize.Line(err.Error()), true
+		out.Why, out.Pending = sanitize.Cause(err.Error()), true
 	case epoch != last.Epoch, recovery.EpochReused(last.Epoch, epochAtFork, r.state.LeaderEpoch):
 		out.Why = fmt.Sprintf("its records of leader epoch %d, up to offset %d, were written at the lost site", last.Epoch, last.End-1)
 	case end < last.End:

@@ -105,7 +105,7 @@ func (b *builder) raiseEpochs() {
 	}
 	risk := "It can serve topics and leaders that no longer exist, and it deletes the records that only it holds."
 	if err := b.log.CanRaiseEpochs(); err != nil {
-		b.Price = append(b.Price, "Leader epochs and producer IDs CANNOT be raised: "+sanitize.Line(err.Error())+".")
+		b.Price = append(b.Price, "Leader epochs and producer IDs CANNOT be raised: "+sanitize.Cause(err.Error())+".")
 		risk = "It can rejoin the ISR with different records, and records that are acknowledged after this recovery are then lost."
 	} else {
 		b.RaiseEpochs = true
@@ -116,7 +116,7 @@ func (b *builder) raiseEpochs() {
 	if len(unread) > 0 {
 		who += " (brokers " + humanize.Numbers(unread) + " were not read)"
 	}
-	b.Price = append(b.Price, who+" must not start before `migrator quorum return` has inspected it, because Kafka cannot fence it. "+risk)
+	b.Price = append(b.Price, who+" must not start before `migrator quorum rejoin` has inspected it, because Kafka cannot fence it. "+risk)
 }
 
 // setForksAside comes before every other step of a return: a stopped broker may be

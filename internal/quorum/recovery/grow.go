@@ -24,7 +24,7 @@ func (b *builder) joiningNodes() []Host {
 		case m.Unread != "":
 			b.Left = append(b.Left, fmt.Sprintf("%s does not join: %s.", m.Name(), m.Unread))
 		case slices.Contains(b.Off, m.Address()):
-			b.Left = append(b.Left, m.Name()+" has the address of a lost controller. Add it afterward with `migrator quorum return`.")
+			b.Left = append(b.Left, m.Name()+" has the address of a lost controller. Add it afterward with `migrator quorum rejoin`.")
 		default:
 			out = append(out, m)
 		}
@@ -55,7 +55,7 @@ func (b *builder) grow(members, joiners []Host, relist bool, list []cluster.Node
 		}
 	}
 	for _, m := range joiners {
-		b.write(Configure, m, list, b.Dynamic, "write the file of "+m.Name())
+		b.write(Configure, m, list, b.Dynamic, "update the properties file of "+m.Name())
 	}
 	if relist && !b.Dynamic {
 		b.relist(members, list)
@@ -87,7 +87,7 @@ func (b *builder) relist(members []Host, list []cluster.Node) {
 		if b.Verb != VerbRecover {
 			b.backUp(m)
 		}
-		b.write(Configure, m, list, false, "write the file of "+m.Name())
+		b.write(Configure, m, list, false, "update the properties file of "+m.Name())
 	}
 	for _, m := range members {
 		b.add(Start, m, "start "+m.Name())
@@ -105,7 +105,7 @@ func (b *builder) finish(members []Host, list []cluster.Node) {
 	}
 	for _, m := range members {
 		if dynamic {
-			b.write(Write, m, list, true, "write the file of "+m.Name()+", for its next start")
+			b.write(Write, m, list, true, "update the properties file of "+m.Name()+", for its next start")
 		}
 		if m.Combined() && slices.ContainsFunc(b.Steps, func(s Step) bool { return s.Node == m.ID && (s.Kind == Stop || s.Kind == SetAside && m.Running) }) {
 			b.Price = append(b.Price, m.Name()+" is also a broker, so its partitions are not served while it is stopped. It cannot shut down cleanly without an active controller, so its `kill` command is used if one is configured.")
@@ -114,7 +114,7 @@ func (b *builder) finish(members []Host, list []cluster.Node) {
 	b.updateBrokers(members, list, dynamic)
 	b.checkOrphanedMetadata(list)
 	if len(list) < 3 {
-		b.Left = append(b.Left, "The quorum has no voter to spare. Add new hosts under `controllers` in migrations.yaml, or repair the lost ones. Then run `migrator quorum return`.")
+		b.Left = append(b.Left, "The quorum has no voter to spare. Add new hosts under `controllers` in migrations.yaml, or repair the lost ones. Then run `migrator quorum rejoin`.")
 	}
 }
 
@@ -126,14 +126,14 @@ func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic boo
 		switch {
 		case m.Unread != "" || m.File == nil:
 			line, _ := configgen.WithVoters(nil, list, dynamic) // nothing in an empty file can be wrong
-			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run `migrator quorum return` when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
+			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run `migrator quorum rejoin` when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
 		case listener(m.File) == "": // in plain ZooKeeper mode
 		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
 		case !m.Running:
-			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+", which is not running")
+			b.write(Write, m, list, dynamic, "update the properties file of "+m.Name()+", which is not running")
 			b.Left = append(b.Left, m.Name()+" is not running. Start it afterward, or earlier if another broker's restart is waiting for it.")
 		case dynamic && b.findsLeader(m, members, len(list)):
-			b.write(Write, m, list, dynamic, "write the file of "+m.Name()+" for its next start (no restart)")
+			b.write(Write, m, list, dynamic, "update the properties file of "+m.Name()+" for its next start (no restart)")
 		default:
 			running = append(running, m)
 		}
@@ -159,7 +159,7 @@ func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 		}
 	}
 	if slices.ContainsFunc(list, func(n cluster.Node) bool { _, known := image.Controllers[n.ID]; return !known }) && len(image.Controllers) > 0 && len(b.Off) > 0 && b.Verb != VerbReplace {
-		b.Price = append(b.Price, "Kafka keeps the ID of a lost controller registered, and later rejects any metadata version that this controller did not support. To avoid that, give the new hosts the lost IDs, and add them with `migrator quorum return`.")
+		b.Price = append(b.Price, "Kafka keeps the ID of a lost controller registered, and later rejects any metadata version that this controller did not support. To avoid that, give the new hosts the lost IDs, and add them with `migrator quorum rejoin`.")
 	}
 	if migrating := image.State == cluster.StateMigration || image.State == cluster.StatePreMigration; migrating && len(b.Steps) > 0 {
 		b.Price = append(b.Price, "The cluster is being migrated. Stop `migrator serve` first, or both would restart nodes.")
@@ -174,7 +174,7 @@ func OnlyIn(node int32, old, history *kraftlog.Stored) Held {
 	held := Held{Node: node, Changes: changes}
 	switch {
 	case err != nil:
-		held.Note = "its old metadata log cannot be compared: " + sanitize.Line(err.Error())
+		held.Note = "its old metadata log cannot be compared: " + sanitize.Cause(err.Error())
 	case len(changes) == 0:
 		held.Note = "its old metadata log has no topic or config that the cluster lacks"
 	case exact:

@@ -158,7 +158,7 @@ func (b *builder) describeSource(source Host) {
 func Content(log *kraftlog.Stored) string {
 	image, err := log.ImageWithoutACLs()
 	if err != nil {
-		return "; its topics cannot be counted: " + sanitize.Line(err.Error())
+		return "; its topics cannot be counted: " + sanitize.Cause(err.Error())
 	}
 	settings, _ := log.CountSettings() // fails only if the image does
 	return fmt.Sprintf("; topics: %d, configs: %d", len(image.Topics), settings)
@@ -242,11 +242,11 @@ func (b *builder) force(seed, source Host, all []Host) {
 	if b.Dynamic { // where the file only says whom to ask
 		list = b.list(all)
 	}
-	b.write(Configure, seed, list, b.Dynamic, "write the file of "+seed.Name())
+	b.write(Configure, seed, list, b.Dynamic, "update the properties file of "+seed.Name())
 	b.add(Start, seed, "start "+seed.Name()+" alone")
 	b.await([]Host{seed})
 	b.add(Verify, seed, "check that the leader has the newest metadata log")
-	b.Price = append(b.Price, "Never start the lost controllers with their old metadata logs: they could form a second quorum. Use `migrator quorum return` to bring them back.")
+	b.Price = append(b.Price, "Never start the lost controllers with their old metadata logs: they could form a second quorum. Use `migrator quorum rejoin` to bring them back.")
 }
 
 // chooseEpoch rounds up, so that the digest holds while survivors go on calling elections.

@@ -108,7 +108,7 @@ func TestRecoverOfTwoOfFour(t *testing.T) {
 			s.Seen = &Seen{Epoch: 1, HighWatermark: 1, BeforeCut: &Seen{Epoch: 1, HighWatermark: 5}}
 		}, `"lose at least 3 metadata records"`},
 		"a fork is named":                     {func(s *scene) { s.holds(broker, longer); s.holds(2, history().Elect(2)) }, `"node":99.*"topic a `},
-		"a stopped broker's file comes first": {func(s *scene) { s.add(100, cluster.Broker) }, "write the file of broker 100.*restart broker 99"},
+		"a stopped broker's file comes first": {func(s *scene) { s.add(100, cluster.Broker) }, "update the properties file of broker 100.*restart broker 99"},
 		"no broker answers":                   {func(*scene) {}, "NO KRaft BROKER RESPONDED"},
 		"a survivor's log is cut":             {func(s *scene) { s.node(2).Folder.Log.Cut = &kraftlog.Cut{} }, `"lose an unknown number`},
 		"voters had just changed": {func(s *scene) {

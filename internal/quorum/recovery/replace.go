@@ -61,7 +61,7 @@ func Replace(s Survey, w Options) (Plan, error) {
 	relist := b.differs(list)
 	if relist && !b.Dynamic && len(absent) > 0 {
 		b.refuse("a new ID or address changes the voter list, which all voters of a static quorum must take together, and %s is also down. Run %s to see whether it may be started. If it is permanently lost too, run %s",
-			absent[0].Name(), w.command("status"), w.command("return", "--lost", fmt.Sprint(absent[0].ID)))
+			absent[0].Name(), w.command("status"), w.command("rejoin", "--lost", fmt.Sprint(absent[0].ID)))
 	}
 	b.await(members)
 	for _, v := range b.log.Voters() {
@@ -84,7 +84,7 @@ func checkReplaceable(s Survey, w Options, health quorum.Health) error {
 	case len(s.Observation.Leaders()) == 0 || !s.Observation.Moves:
 		return Refuse("replace needs a working majority, and no leader commits metadata. Run %s to find out why. If the majority is permanently lost, run %s", w.command("status"), w.command("recover"))
 	case !slices.Contains(voters, w.Node) && listed(w.Node):
-		return Refuse("controller %d is not a voter, so there is nothing to replace. To add it, run %s", w.Node, w.command("return"))
+		return Refuse("controller %d is not a voter, so there is nothing to replace. To add it, run %s", w.Node, w.command("rejoin"))
 	case !slices.Contains(voters, w.Node):
 		return Refuse("node %d is not a voter. The voters are %s. Run %s to see which one has failed", w.Node, humanize.Numbers(voters), w.command("status"))
 	case health.IsAlive(w.Node):

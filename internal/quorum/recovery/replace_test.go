@@ -63,7 +63,7 @@ func TestReplace(t *testing.T) {
 
 		"healthy":          {false, func(s *scene) { s.wish.Node, s.wish.With = 2, 2 }, "^refused.*is healthy.*quorum status payments", ""},
 		"no majority":      {false, func(s *scene) { s.Observation.Moves = false }, "^refused.*quorum recover payments", ""},
-		"not a voter":      {false, func(s *scene) { s.wish.Node, s.wish.With = 4, 4 }, "^refused.*quorum return payments", ""},
+		"not a voter":      {false, func(s *scene) { s.wish.Node, s.wish.With = 4, 4 }, "^refused.*quorum rejoin payments", ""},
 		"a broker":         {false, func(s *scene) { s.wish.Node = broker }, "^refused.*The voters are", ""},
 		"new ID is taken":  {false, func(s *scene) { s.wish.With = 1 }, "^refused.*already a voter", ""},
 		"new ID unlisted":  {false, func(s *scene) { s.wish.With = 7 }, "^refused.*no controller 7", ""},
@@ -90,7 +90,7 @@ func TestReplace_LeavesOtherFailedControllersAlone(t *testing.T) {
 		if dynamic {
 			s.expect("new ID", Replace, "c3:9093,c4:9093,c6:9093", `"node":4|"kind":"restart"`)
 		} else {
-			s.expect("new ID", Replace, "^refused.*return payments --lost 4", "")
+			s.expect("new ID", Replace, "^refused.*rejoin payments --lost 4", "")
 		}
 	}
 }

@@ -54,7 +54,7 @@ func (s Survey) WithoutUnreplayable() Survey {
 			continue
 		}
 		m.Unreplayable, m.Folder.Log = m.Folder.Log, nil
-		m.Folder.Damage = "its metadata log cannot be replayed: " + sanitize.Line(err.Error())
+		m.Folder.Damage = "its metadata log cannot be replayed: " + sanitize.Cause(err.Error())
 		s.Machines[i] = m
 	}
 	return s
@@ -63,7 +63,7 @@ func (s Survey) WithoutUnreplayable() Survey {
 // assessReplay announces what is dropped with the logs that cannot be replayed, and reports whether anything is.
 func (b *builder) assessReplay(source Host) (drops bool) {
 	if err := source.ReplayError(); err != nil {
-		b.Price = append(b.Price, fmt.Sprintf("The metadata log of %s CANNOT BE REPLAYED (%s), and no node that was read has a sound one. The controller will probably crash on it. First make every broker reachable, because one may have a sound copy.", source.Name(), sanitize.Line(err.Error())))
+		b.Price = append(b.Price, fmt.Sprintf("The metadata log of %s CANNOT BE REPLAYED (%s), and no node that was read has a sound one. The controller will probably crash on it. First make every broker reachable, because one may have a sound copy.", source.Name(), sanitize.Cause(err.Error())))
 		b.Sentences = append(b.Sentences, "force a metadata log that cannot be replayed")
 	}
 	var most int64

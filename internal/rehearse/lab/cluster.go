@@ -97,7 +97,7 @@ func makeFolder(dir string) (string, error) {
 		return "", err
 	}
 	if len(entries) > 0 {
-		return "", fmt.Errorf("folder %s is not empty", dir)
+		return "", fmt.Errorf("directory %s is not empty", dir)
 	}
 	dir, err = filepath.Abs(dir)
 	if err != nil {
@@ -106,7 +106,7 @@ func makeFolder(dir string) (string, error) {
 	// Each of these means something in a class path, in log.dirs, in a
 	// properties file or in migrations.yaml.
 	if strings.ContainsAny(dir, ":,{}\\\n\"") {
-		return "", fmt.Errorf("folder %q: its path has one of : , { } \\ \" or a line end", dir)
+		return "", fmt.Errorf("directory %q: its path contains one of : , { } \\ \" or a line break", dir)
 	}
 	return filepath.EvalSymlinks(dir)
 }

@@ -69,7 +69,7 @@ func Control(ctx context.Context, dir, verb, node string, args ...string) (exit 
 	what := strings.TrimSpace(verb + " " + node)
 	rep, err := ask(ctx, dir, request{Verb: verb, Node: node, Args: args})
 	if err != nil {
-		return ExitUnavailable, "", fmt.Errorf("%s: the supervisor of %s does not answer: %w", what, dir, err)
+		return ExitUnavailable, "", fmt.Errorf("%s: the supervisor of %s is unreachable: %w", what, dir, err)
 	}
 	if rep.Error != "" {
 		return rep.Exit, rep.Out, fmt.Errorf("%s: %s", what, rep.Error)

@@ -128,8 +128,8 @@ func TestOptionsThatCannotBeAreRefused(t *testing.T) {
 		want string
 	}{
 		{"a version without ZooKeeper", Options{Version: "4.1.1"}, "no ZooKeeper mode"},
-		{"two ZooKeeper servers", Options{ZooKeeperServers: 2}, "want 1 or 3"},
-		{"a chroot that is no path", Options{Chroot: "kafka"}, "want a path"},
+		{"two ZooKeeper servers", Options{ZooKeeperServers: 2}, "use 1 or 3"},
+		{"a chroot that is no path", Options{Chroot: "kafka"}, "use a path"},
 		{"less than no brokers", Options{Brokers: -1}, "negative"},
 	}
 	for _, tt := range tests {

@@ -27,7 +27,7 @@ const jarsEnv = "MIGRATOR_LAB_JARS"
 var jarsScript []byte
 
 // ErrNoJars says that the jars of a Kafka version are not on this machine.
-var ErrNoJars = errors.New("jars are not there")
+var ErrNoJars = errors.New("the JARs are missing")
 
 // Jars is the software of one Kafka version on this machine.
 type Jars struct {
@@ -52,9 +52,9 @@ func FindJars(version string) (Jars, error) {
 	home := jarsHome(root, version)
 	if _, err := os.Stat(filepath.Join(home, "complete")); err != nil {
 		if !errors.Is(err, fs.ErrNotExist) {
-			return Jars{}, fmt.Errorf("look for the jars of Kafka %s: %w", version, err)
+			return Jars{}, fmt.Errorf("locate the JARs of Kafka %s: %w", version, err)
 		}
-		return Jars{}, fmt.Errorf("kafka %s in %s: %w; `migrator rehearse --kafka %s` gets them", version, home, ErrNoJars, version)
+		return Jars{}, fmt.Errorf("Kafka %s in %s: %w; `migrator rehearse --kafka %s` downloads them", version, home, ErrNoJars, version)
 	}
 	return Jars{Version: version, Home: home}, nil
 }
@@ -74,7 +74,7 @@ func EnsureJars(ctx context.Context, version string, stderr io.Writer) (Jars, er
 		return Jars{}, err
 	}
 	if err := runJarsScript(ctx, version, jarsHome(root, version), stderr); err != nil {
-		return Jars{}, fmt.Errorf("the jars of Kafka %s are not there; why stands above (%w)", version, err)
+		return Jars{}, fmt.Errorf("the JARs of Kafka %s could not be downloaded; see the output above (%w)", version, err)
 	}
 	return FindJars(version)
 }
@@ -101,7 +101,7 @@ func jarsRoot() (string, error) {
 	}
 	dir, err := os.Getwd()
 	if err != nil {
-		return "", fmt.Errorf("look for .lab: %w", err)
+		return "", fmt.Errorf("locate .lab: %w", err)
 	}
 	for ; ; dir = filepath.Dir(dir) {
 		if isCheckout(dir) {
@@ -113,7 +113,7 @@ func jarsRoot() (string, error) {
 	}
 	cache, err := cacheDir()
 	if err != nil {
-		return "", fmt.Errorf("no folder for Kafka's jars: name one in %s: %w", jarsEnv, err)
+		return "", fmt.Errorf("no directory for Kafka's JARs: set %s: %w", jarsEnv, err)
 	}
 	return filepath.Join(cache, "migrator", "lab"), nil
 }

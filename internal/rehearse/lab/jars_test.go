@@ -16,7 +16,7 @@ import (
 func TestJarsAreFoundWhereTheEnvironmentSays(t *testing.T) {
 	root := t.TempDir()
 	t.Setenv(jarsEnv, root)
-	if _, err := FindJars("3.9.2"); !errors.Is(err, ErrNoJars) || !strings.Contains(err.Error(), "`migrator rehearse --kafka 3.9.2` gets them") {
+	if _, err := FindJars("3.9.2"); !errors.Is(err, ErrNoJars) || !strings.Contains(err.Error(), "`migrator rehearse --kafka 3.9.2` downloads them") {
 		t.Errorf("without jars: %v, want ErrNoJars and what to do", err)
 	}
 	home := filepath.Join(root, "kafka-3.9.2")
@@ -81,7 +81,7 @@ func TestStartWithoutJarsOrJavaSaysSo(t *testing.T) {
 	}
 	writeTest(t, filepath.Join(home, "complete"), "", 0o600)
 	t.Setenv("JAVA_HOME", filepath.Join(root, "nowhere"))
-	if _, err := Start(t.Context(), Options{}); err == nil || !strings.Contains(err.Error(), "java 17 or later is missing") {
+	if _, err := Start(t.Context(), Options{}); err == nil || !strings.Contains(err.Error(), "Java 17 or later, which") {
 		t.Errorf("without Java: %v", err)
 	}
 	old := filepath.Join(root, "old", "bin")
@@ -90,7 +90,7 @@ func TestStartWithoutJarsOrJavaSaysSo(t *testing.T) {
 	}
 	writeTest(t, filepath.Join(old, "java"), "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2\n", 0o700)
 	t.Setenv("JAVA_HOME", filepath.Join(root, "old"))
-	if _, err := Start(t.Context(), Options{}); err == nil || !strings.Contains(err.Error(), "is Java 11, the lab needs 17") {
+	if _, err := Start(t.Context(), Options{}); err == nil || !strings.Contains(err.Error(), "is Java 11, but the rehearsal needs 17") {
 		t.Errorf("with an old Java: %v", err)
 	}
 }

@@ -27,7 +27,7 @@ func askJava(ctx context.Context) (path string, said []byte, err error) {
 	}
 	path, err = exec.LookPath(java)
 	if err != nil {
-		return "", nil, fmt.Errorf("java %d or later is missing, which runs Kafka: set JAVA_HOME, or install it (Debian, Ubuntu: apt-get install openjdk-%d-jre-headless; Red Hat, Fedora: dnf install java-%d-openjdk-headless): %w",
+		return "", nil, fmt.Errorf("Kafka requires Java %d or later, which was not found: set JAVA_HOME, or install it (Debian, Ubuntu: apt-get install openjdk-%d-jre-headless; Red Hat, Fedora: dnf install java-%d-openjdk-headless): %w",
 			oldestJava, oldestJava, oldestJava, err)
 	}
 	said, err = exec.CommandContext(ctx, path, "-version").CombinedOutput()
@@ -36,10 +36,10 @@ func askJava(ctx context.Context) (path string, said []byte, err error) {
 	}
 	match := regexp.MustCompile(`version "(\d+)`).FindSubmatch(said)
 	if match == nil {
-		return "", nil, fmt.Errorf("%s -version names no version: %s", path, bounded(said))
+		return "", nil, fmt.Errorf("%s -version printed no version: %s", path, bounded(said))
 	}
 	if major, err := strconv.Atoi(string(match[1])); err != nil || major < oldestJava {
-		return "", nil, fmt.Errorf("%s is Java %s, the lab needs %d or later", path, match[1], oldestJava)
+		return "", nil, fmt.Errorf("%s is Java %s, but the rehearsal needs %d or later", path, match[1], oldestJava)
 	}
 	return path, said, nil
 }

@@ -67,16 +67,16 @@ func (o Options) withDefaults() (Options, error) {
 	o.BrokersPerRack, o.ZooKeeperServers = cmp.Or(o.BrokersPerRack, 1), cmp.Or(o.ZooKeeperServers, 1)
 	o.FirstBroker = cmp.Or(o.FirstBroker, 1)
 	if !strings.HasPrefix(o.Version, "3.") && !o.Bare {
-		return o, fmt.Errorf("kafka %s has no ZooKeeper mode (KIP-833): start with 3.x", o.Version)
+		return o, fmt.Errorf("Kafka %s has no ZooKeeper mode (KIP-833): start with 3.x", o.Version)
 	}
 	if o.Brokers < 0 || o.Controllers < 0 || o.BrokersPerRack < 0 || o.MorePorts < 0 {
 		return o, errors.New("a number of nodes is negative")
 	}
 	if o.ZooKeeperServers != 1 && o.ZooKeeperServers != 3 {
-		return o, fmt.Errorf("%d ZooKeeper servers: want 1 or 3", o.ZooKeeperServers)
+		return o, fmt.Errorf("%d ZooKeeper servers: use 1 or 3", o.ZooKeeperServers)
 	}
 	if o.Chroot != "" && (!strings.HasPrefix(o.Chroot, "/") || strings.HasSuffix(o.Chroot, "/")) {
-		return o, fmt.Errorf("chroot %q: want a path such as /kafka", o.Chroot)
+		return o, fmt.Errorf("chroot %q: use a path such as /kafka", o.Chroot)
 	}
 	if o.ZooKeeper == nil {
 		o.ZooKeeper = &ZooKeeperOptions{}

@@ -69,7 +69,7 @@ func (c *Cluster) close() error {
 		case <-c.ended:
 		case <-time.After(20 * time.Second):
 			// The kernel then kills the nodes with it.
-			errs = append(errs, errors.New("the supervisor did not end by itself"), c.supervisor.Process.Kill())
+			errs = append(errs, errors.New("the supervisor did not exit"), c.supervisor.Process.Kill())
 			<-c.ended
 		}
 		if c.endedErr != nil {

@@ -112,7 +112,7 @@ func (p *process) start(ctx context.Context, fork func() (forked, error)) (pid i
 			return running, false, nil
 		}
 		if err := wait(ctx, gone); err != nil {
-			return 0, false, fmt.Errorf("start node %s: its earlier process has not ended yet: %w", p.spec.Name, err)
+			return 0, false, fmt.Errorf("start node %s: its previous process has not exited yet: %w", p.spec.Name, err)
 		}
 	}
 	defer p.mu.Unlock()
@@ -136,7 +136,7 @@ func (p *process) signal(sig syscall.Signal) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.exists() {
-		return fmt.Errorf("node %s does not run", p.spec.Name)
+		return fmt.Errorf("node %s is not running", p.spec.Name)
 	}
 	return p.cmd.Process.Signal(sig)
 }
@@ -156,7 +156,7 @@ func (p *process) end(ctx context.Context, sig syscall.Signal) error {
 		return fmt.Errorf("send %s to node %s: %w", sig, p.spec.Name, err)
 	}
 	if err := wait(ctx, gone); err != nil {
-		return fmt.Errorf("node %s has not ended yet after %s: %w", p.spec.Name, sig, err)
+		return fmt.Errorf("node %s has not exited after %s: %w", p.spec.Name, sig, err)
 	}
 	return nil
 }

@@ -183,7 +183,7 @@ func (s *supervisor) do(ctx context.Context, req request) reply {
 		}
 		return s.tool(ctx, p, req.Args[0], req.Args[1:])
 	}
-	return reply{Exit: ExitUsage, Error: fmt.Sprintf("no verb %q: one of %s", req.Verb, strings.Join(verbs(), ", "))}
+	return reply{Exit: ExitUsage, Error: fmt.Sprintf("unknown verb %q: use one of %s", req.Verb, strings.Join(verbs(), ", "))}
 }
 
 func result(done string, err error) reply {

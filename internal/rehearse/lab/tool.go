@@ -51,7 +51,7 @@ func toolReply(class, out string, err error) reply {
 	if errors.As(err, &ended) && ended.ExitCode() > 0 {
 		exit = ended.ExitCode()
 	}
-	return reply{Exit: exit, Out: out, Error: fmt.Sprintf("%s: %s; it said: %s", class, err, bounded([]byte(out)))}
+	return reply{Exit: exit, Out: out, Error: fmt.Sprintf("%s: %s; output: %s", class, err, bounded([]byte(out)))}
 }
 
 // capped keeps the first limit bytes written to it.

@@ -149,7 +149,7 @@ func (c *Cluster) zooKeeperServes(ctx context.Context, m member) error {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
-			return fmt.Errorf("node %s does not serve: %w", m.Name, errors.Join(context.Cause(ctx), err))
+			return fmt.Errorf("node %s is not serving requests: %w", m.Name, errors.Join(context.Cause(ctx), err))
 		}
 	}
 }

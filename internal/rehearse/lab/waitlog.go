@@ -66,7 +66,7 @@ func (c *Cluster) waitLog(ctx context.Context, name, file string, line *regexp.R
 func (c *Cluster) mustRun(ctx context.Context, name string) error {
 	runs, err := c.Running(ctx, name)
 	if err == nil && !runs {
-		return fmt.Errorf("node %s has ended", name)
+		return fmt.Errorf("node %s has exited", name)
 	}
 	return err
 }

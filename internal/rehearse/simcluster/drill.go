@@ -24,7 +24,7 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 	err := l.within(func() error {
 		q := &c.quorum
 		if q.leader == 0 {
-			return fmt.Errorf("%s drill: nobody leads", t.Action.Drill)
+			return fmt.Errorf("%s drill: there is no active controller", t.Action.Drill)
 		}
 		l.c.rules.drilling(c, t, q.leader)
 		n := c.nodes[q.leader]

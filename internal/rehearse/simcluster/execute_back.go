@@ -44,7 +44,7 @@ func (l *Life) archive(ctx context.Context, t execute.Task) (execute.Result, err
 		case err != nil:
 			return err
 		case n.proc != nil:
-			return fmt.Errorf("node %d still runs: its folder is not moved", n.ID)
+			return fmt.Errorf("node %d is still running, so its directory was not moved", n.ID)
 		}
 		return c.moveAside(n, t.Action.Argv)
 	})

@@ -23,9 +23,9 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 	}
 	const source = "Metadata through brokers"
 	if !slices.ContainsFunc(c.brokers(), func(n *node) bool { return n.serves() && !c.unreachable(n.ID) }) {
-		s.Metadata = facts.Unknown[facts.Metadata]("no broker answers", source, begun)
-		s.MinISR = facts.Unknown[map[string]int]("no broker answers", source, begun)
-		s.Reassigning = facts.Unknown[[]string]("no broker answers", source, begun)
+		s.Metadata = facts.Unknown[facts.Metadata]("no broker is reachable", source, begun)
+		s.MinISR = facts.Unknown[map[string]int]("no broker is reachable", source, begun)
+		s.Reassigning = facts.Unknown[[]string]("no broker is reachable", source, begun)
 		return
 	}
 	told := c.describe()
@@ -63,7 +63,7 @@ func (c *Cluster) namedFacts(s *facts.Snapshot, begun time.Time) {
 func (c *Cluster) quorumFacts(s *facts.Snapshot, begun time.Time) {
 	q := &c.quorum
 	s.Quorum = map[int32]facts.Fact[facts.Quorum]{}
-	s.Log = facts.Unknown[facts.Log]("no controller says it leads", "metadata log", begun)
+	s.Log = facts.Unknown[facts.Log]("no controller reports that it is the leader", "metadata log", begun)
 	for _, n := range c.controllers() {
 		source := fmt.Sprintf("DescribeQuorum at controller %d", n.ID)
 		if !n.serves() || c.unreachable(n.ID) {

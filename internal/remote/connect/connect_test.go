@@ -168,17 +168,17 @@ func TestAFailedConnectionSaysWhichFileIsToBlame(t *testing.T) {
 		c    config.TLS
 		says string
 	}{
-		"wrong authority":  {good, config.TLS{CA: otherCA, Cert: certFile, Key: keyFile}, "signed by nobody whom " + otherCA},
+		"wrong authority":  {good, config.TLS{CA: otherCA, Cert: certFile, Key: keyFile}, "signed by a CA in " + otherCA},
 		"expired":          {expired, config.TLS{CA: caFile, Cert: certFile, Key: keyFile}, "expired"},
 		"expired, no name": {expired, config.TLS{CA: caFile, Cert: certFile, Key: keyFile, NoHostCheck: true}, "expired"},
-		"our own expired":  {good, config.TLS{CA: caFile, Cert: oldFile, Key: oldKey}, "our own certificate, " + oldFile + ", ended on 20"},
+		"our own expired":  {good, config.TLS{CA: caFile, Cert: oldFile, Key: oldKey}, "migrator's client certificate " + oldFile + " expired on 20"},
 		"another host":     {elsewhere, config.TLS{CA: caFile, Cert: certFile, Key: keyFile}, "host_check: false"},
 		"no certificate":   {good, config.TLS{CA: caFile}, "certificate required"},
-		"no TLS":           {plain.Addr().String(), config.TLS{CA: caFile}, "speaks no TLS"},
+		"no TLS":           {plain.Addr().String(), config.TLS{CA: caFile}, "the listener does not use TLS"},
 		"absent file":      {good, config.TLS{CA: "/absent/ca.pem"}, "/absent/ca.pem"},
 		"wrong password":   {good, config.TLS{Truststore: file(t, p12), TruststorePassword: wrong}, "password is wrong"},
-		"a store as PEM":   {good, config.TLS{CA: file(t, p12)}, "is named as truststore"},
-		"junk":             {good, config.TLS{CA: keyFile}, "no certificate in PEM"},
+		"a store as PEM":   {good, config.TLS{CA: file(t, p12)}, "file as truststore"},
+		"junk":             {good, config.TLS{CA: keyFile}, "no PEM certificate"},
 	} {
 		err := enters(t, &row.c, row.addr)
 		if err == nil || !strings.Contains(err.Error(), row.says) || strings.Contains(err.Error(), "hush-hush") {
@@ -256,7 +256,7 @@ func TestWhomANodeTrustsIsNotGuessedFromAStoreWithAKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Authorities(store, config.NewSecret("changeit")); err == nil || !strings.Contains(err.Error(), "a key beside its certificates") {
+	if _, err := Authorities(store, config.NewSecret("changeit")); err == nil || !strings.Contains(err.Error(), "a private key as well as certificates") {
 		t.Errorf("got %v", err)
 	}
 }

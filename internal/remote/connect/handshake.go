@@ -78,7 +78,7 @@ func looking(ctx context.Context, t *config.TLS, host string, out *Presented) *t
 		for _, der := range raw {
 			cert, err := x509.ParseCertificate(der)
 			if err != nil {
-				return fmt.Errorf("its certificate cannot be read: %w", err)
+				return fmt.Errorf("cannot parse its certificate: %w", err)
 			}
 			out.Chain = append(out.Chain, cert)
 		}
@@ -99,11 +99,11 @@ func inWords(err error) error {
 	var network net.Error
 	switch {
 	case errors.As(err, &record):
-		return fmt.Errorf("what listens there speaks no TLS: %w", err)
+		return fmt.Errorf("the listener does not use TLS: %w", err)
 	case errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET):
-		return errors.New("it closes the connection without an answer, as a listener without TLS does")
+		return errors.New("the connection was closed without a response, which is typical of a listener without TLS")
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded), errors.As(err, &network) && network.Timeout():
-		return fmt.Errorf("no answer to the handshake within %s", dialLimit)
+		return fmt.Errorf("the TLS handshake timed out after %s", dialLimit)
 	}
 	return err
 }

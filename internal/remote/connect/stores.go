@@ -35,7 +35,7 @@ func trusted(ctx context.Context, t *config.TLS) (*x509.CertPool, error) {
 		}
 		pool := x509.NewCertPool()
 		if !pool.AppendCertsFromPEM(data) {
-			return nil, fmt.Errorf("%s holds no certificate in PEM", t.CA)
+			return nil, fmt.Errorf("%s contains no PEM certificate", t.CA)
 		}
 		return pool, nil
 	case t.Truststore != "":
@@ -71,7 +71,7 @@ func trustStore(ctx context.Context, t *config.TLS) ([]*x509.Certificate, error)
 // errKeyBeside comes with all certificates of a store: which of them Java takes
 // for authorities is a mark that the library does not hand on. Of a store of our
 // own all are meant; of a node's it cannot be told.
-var errKeyBeside = errors.New("it holds a key beside its certificates, so which of them are trusted cannot be told")
+var errKeyBeside = errors.New("it contains a private key as well as certificates, so the trusted certificates cannot be identified")
 
 // trustEntries are the trusted certificates of a Java store.
 func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, error) {
@@ -83,7 +83,7 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 			}
 		}
 		if err == nil && len(list) == 0 {
-			err = errors.New("it holds no trusted certificate")
+			err = errors.New("it contains no trusted certificate")
 		}
 		return list, wrongPassword(err)
 	}
@@ -107,7 +107,7 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 		list = append(list, c)
 	}
 	if len(list) == 0 {
-		return nil, errors.New("it holds no trusted certificate")
+		return nil, errors.New("it contains no trusted certificate")
 	}
 	return list, nil
 }
@@ -163,11 +163,11 @@ func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 			return nil, err
 		}
 		if password.Empty() {
-			return nil, fmt.Errorf("%s is encrypted: say key_password", t.Key)
+			return nil, fmt.Errorf("%s is encrypted: set key_password", t.Key)
 		}
 		open, err := pkcs8.ParsePKCS8PrivateKey(block.Bytes, []byte(password.Reveal()))
 		if err != nil {
-			return nil, fmt.Errorf("%s: its password is wrong, or it is damaged", t.Key)
+			return nil, fmt.Errorf("%s: the password is wrong, or the file is corrupt", t.Key)
 		}
 		der, err := x509.MarshalPKCS8PrivateKey(open)
 		if err != nil {
@@ -218,7 +218,7 @@ func fromJKS(data []byte, password, keyPassword config.Secret) (*tls.Certificate
 	}
 	aliases := slices.DeleteFunc(store.Aliases(), func(a string) bool { return !store.IsPrivateKeyEntry(a) })
 	if len(aliases) != 1 {
-		return nil, fmt.Errorf("it holds %d keys: one is wanted", len(aliases))
+		return nil, fmt.Errorf("it contains %d keys, but exactly one is required", len(aliases))
 	}
 	entry, err := store.GetPrivateKeyEntry(aliases[0], []byte(keyPassword.Reveal()))
 	if err != nil {
@@ -252,7 +252,7 @@ func wrongPassword(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("cannot be opened as JKS or PKCS12: its password is wrong, or it is damaged: %w", err)
+	return fmt.Errorf("cannot be opened as JKS or PKCS12: the password is wrong, or the file is corrupt: %w", err)
 }
 
 // readPEM reads text, whatever editor saved it.
@@ -263,7 +263,7 @@ func readPEM(path string) ([]byte, error) {
 	}
 	text := textfile.Normalize(data)
 	if block, _ := pem.Decode(text); block == nil {
-		return nil, fmt.Errorf("%s is not PEM, which begins with -----BEGIN: a Java key store (JKS or PKCS12) is named as truststore or keystore instead", path)
+		return nil, fmt.Errorf("%s is not a PEM file (it does not start with -----BEGIN): specify a JKS or PKCS12 file as truststore or keystore instead", path)
 	}
 	return text, nil
 }
@@ -276,7 +276,7 @@ func readStore(path string) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s is not a regular file", path)
 	case info.Size() > maxStore:
-		return nil, fmt.Errorf("%s has %d bytes, more than %d", path, info.Size(), maxStore)
+		return nil, fmt.Errorf("%s has %d bytes, which exceeds the limit of %d", path, info.Size(), maxStore)
 	}
 	return os.ReadFile(path)
 }

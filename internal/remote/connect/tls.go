@@ -51,7 +51,7 @@ func (d *dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 	}
 	conn := tls.Client(raw, c)
 	if err := conn.HandshakeContext(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("tls with %s: %w", addr, d.explain(err)), raw.Close())
+		return nil, errors.Join(fmt.Errorf("TLS handshake with %s: %w", addr, d.explain(err)), raw.Close())
 	}
 	return conn, nil
 }
@@ -65,7 +65,7 @@ func (d *dialer) ended(c *tls.Config) error {
 			return err
 		}
 		if time.Now().After(cert.NotAfter) {
-			return fmt.Errorf("our own certificate, %s, ended on %s: renew it, no restart is needed", d.t.Cert+d.t.Keystore, cert.NotAfter.UTC().Format(time.RFC3339))
+			return fmt.Errorf("migrator's client certificate %s expired on %s: renew it; no restart is needed", d.t.Cert+d.t.Keystore, cert.NotAfter.UTC().Format(time.RFC3339))
 		}
 	}
 	return nil
@@ -110,7 +110,7 @@ func build(ctx context.Context, t *config.TLS) (*tls.Config, error) {
 
 func verifyChain(s tls.ConnectionState, roots *x509.CertPool) error {
 	if len(s.PeerCertificates) == 0 {
-		return errors.New("it shows no certificate")
+		return errors.New("the server presented no certificate")
 	}
 	between := x509.NewCertPool()
 	for _, c := range s.PeerCertificates[1:] {
@@ -127,15 +127,15 @@ func (d *dialer) explain(err error) error {
 	var record tls.RecordHeaderError
 	switch {
 	case errors.As(err, &unknown):
-		from := "the system's authorities"
+		from := "the system trust store"
 		if d.t.CA+d.t.Truststore != "" {
 			from = d.t.CA + d.t.Truststore
 		}
-		return fmt.Errorf("its certificate is signed by nobody whom %s holds: %w", from, err)
+		return fmt.Errorf("the server certificate is not signed by a CA in %s: %w", from, err)
 	case errors.As(err, &host):
-		return fmt.Errorf("%w; if the cluster has an empty ssl.endpoint.identification.algorithm, say host_check: false", err)
+		return fmt.Errorf("%w; if the cluster has an empty ssl.endpoint.identification.algorithm, set host_check: false", err)
 	case errors.As(err, &record):
-		return fmt.Errorf("what listens there speaks no TLS: %w", err)
+		return fmt.Errorf("the listener does not use TLS: %w", err)
 	}
 	return err
 }

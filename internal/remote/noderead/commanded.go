@@ -63,7 +63,7 @@ type Commanded struct {
 func NewCommanded(node Tailer, argv []string) (*Commanded, error) {
 	s, ok := node.(Streamer)
 	if !ok {
-		return nil, errors.New("no log command can be followed by this way to the node")
+		return nil, errors.New("this access kind cannot follow a log command")
 	}
 	return newCommanded(s, argv), nil
 }
@@ -71,7 +71,7 @@ func NewCommanded(node Tailer, argv []string) (*Commanded, error) {
 func newCommanded(node Streamer, argv []string) *Commanded {
 	c := &Commanded{node: node, argv: argv, old: !fromEnd.MatchString(strings.Join(argv, " "))}
 	if c.old {
-		c.lost = fmt.Sprintf("%s may begin with old lines: let it begin at the end, as by -n 0 or --tail=0", argv[0])
+		c.lost = fmt.Sprintf("%s may print old lines first: make it start at the end, with -n 0 or --tail=0", argv[0])
 	}
 	return c
 }
@@ -106,7 +106,7 @@ func (c *Commanded) startAgain(ctx context.Context) bool {
 		return false
 	}
 	if c.lost == "" {
-		c.lost = "it is followed anew, and what it said before is not known"
+		c.lost = "the log command was restarted, so earlier lines are unknown"
 	}
 	return true
 }
@@ -180,6 +180,6 @@ func (c *Commanded) Close() error {
 	}
 	now := c.now
 	c.now = nil
-	c.lost = "it is followed no longer"
+	c.lost = "the log command is no longer running"
 	return now.close()
 }

@@ -185,7 +185,7 @@ func TestOldLinesNeverCountAsNew(t *testing.T) {
 					closeAll(t, c, s)
 					return
 				}
-				wants(t, c, "let it begin at the end")
+				wants(t, c, "make it start at the end")
 				if s.starts != 0 {
 					t.Error("it was started, though nothing that it says can count")
 				}
@@ -269,9 +269,9 @@ func TestAfterARestartOfTheServiceSilenceProvesNothing(t *testing.T) {
 	story(t, func(t *testing.T) {
 		s := &says{}
 		c := newCommanded(s, follows) // no mark: that was another process's
-		wants(t, c, "not known")
+		wants(t, c, "so earlier lines are unknown")
 		s.print(oomLine)
-		wants(t, c, "not known", OutOfMemory)
+		wants(t, c, "so earlier lines are unknown", OutOfMemory)
 		closeAll(t, c, s)
 	})
 }
@@ -285,10 +285,10 @@ func TestAFloodIsBoundedAndKeepsBadNews(t *testing.T) {
 			s.print(strings.Repeat(startedLine, 500))
 		}
 		got, p := poll(t, c)
-		if len(got) > maxWaiting || got[0] != OutOfMemory || !strings.Contains(p.Lost, "more than can be kept") {
+		if len(got) > maxWaiting || got[0] != OutOfMemory || !strings.Contains(p.Lost, "more between two") {
 			t.Errorf("%d events, the first %v, lost %q", len(got), got[:1], p.Lost)
 		}
-		wants(t, c, "more than can be kept") // until the next mark
+		wants(t, c, "more between two") // until the next mark
 		mark(t, c)
 		wants(t, c, "")
 		closeAll(t, c, s)

@@ -36,7 +36,7 @@ func Copies(ctx context.Context, node Lister, properties string) ([]Copy, error)
 		return nil, fmt.Errorf("list %s: %w", folder, err)
 	}
 	if listed.Exit != 0 || listed.Truncated {
-		return nil, fmt.Errorf("the names in %s cannot be read whole", folder)
+		return nil, fmt.Errorf("cannot list all files in %s", folder)
 	}
 	copies := []Copy{}
 	for _, name := range strings.Split(listed.Output(), "\n") {
@@ -46,7 +46,7 @@ func Copies(ctx context.Context, node Lister, properties string) ([]Copy, error)
 		at := path.Join(folder, name)
 		data, err := node.ReadFile(ctx, at)
 		if err != nil {
-			return nil, fmt.Errorf("read a kept copy: %w", err)
+			return nil, fmt.Errorf("read a backup copy: %w", err)
 		}
 		if sha := remote.Sum(data); remote.BackupPath(target, sha) == at {
 			copies = append(copies, Copy{Path: at, SHA256: sha, Content: data})
@@ -59,11 +59,11 @@ func Copies(ctx context.Context, node Lister, properties string) ([]Copy, error)
 func resolve(ctx context.Context, node Lister, properties string) (string, error) {
 	got, err := node.Run(ctx, []string{"readlink", "-f", "--", properties})
 	if err != nil {
-		return "", fmt.Errorf("follow the links of %s: %w", properties, err)
+		return "", fmt.Errorf("resolve the symlinks of %s: %w", properties, err)
 	}
 	target := strings.TrimSuffix(got.Output(), "\n")
 	if got.Exit != 0 || got.Truncated || !path.IsAbs(target) {
-		return "", fmt.Errorf("the links of %s cannot be followed", properties)
+		return "", fmt.Errorf("cannot resolve the symlinks of %s", properties)
 	}
 	return target, nil
 }

@@ -13,7 +13,7 @@ import (
 
 // ErrNoLogs is a node whose configuration says logs: none. Two other signals
 // must then agree wherever a log line is asked for.
-var ErrNoLogs = errors.New("the node has no readable logs")
+var ErrNoLogs = errors.New("the node has no readable server log")
 
 // maxRounds bounds how much one Poll reads of each file, in calls of remote.MaxTail bytes.
 const maxRounds = 16
@@ -55,7 +55,7 @@ func NewFollower(node Tailer, logs config.Logs, from []FileCursor) (*Follower, e
 	case logs.None:
 		return nil, ErrNoLogs
 	case len(logs.Files) == 0:
-		return nil, fmt.Errorf("follow logs: %w: no file is named", ErrNoLogs)
+		return nil, fmt.Errorf("follow logs: %w: no file is configured", ErrNoLogs)
 	}
 	f := &Follower{node: node}
 	for _, path := range logs.Files {

@@ -105,7 +105,7 @@ func (p *printed) take() Polled {
 		out.Gaps = []string{p.name}
 	}
 	if p.flood {
-		out.Lost = "it prints more than can be kept between two looks"
+		out.Lost = "it prints more between two polls than migrator can buffer"
 	}
 	p.events, p.bytes, p.flood, p.lines.cut = nil, 0, false, false
 	return out

@@ -83,7 +83,7 @@ func ParseMeta(dir string, content []byte) (Meta, error) {
 	if v, ok := keys[idKey]; ok {
 		n, err := strconv.ParseInt(v, 10, 32)
 		if err != nil || n < 0 {
-			return Meta{}, fmt.Errorf("%s %q is no node id", idKey, sanitize.Truncate(clean([]byte(v)), 40))
+			return Meta{}, fmt.Errorf("%s %q is not a node ID", idKey, sanitize.Truncate(clean([]byte(v)), 40))
 		}
 		id := int32(n)
 		meta.NodeID = &id
@@ -124,19 +124,19 @@ func pairs(content string) map[string]string {
 // cannot be read; the error then says why.
 func CleanShutdown(ctx context.Context, node Reader, logDirs []string) (clean, known bool, err error) {
 	if len(logDirs) == 0 {
-		return false, false, errors.New("look for clean shutdown marks: no log folder is known")
+		return false, false, errors.New("check for clean shutdown markers: no log directory is known")
 	}
 	for _, dir := range logDirs {
 		folder, err := node.Stat(ctx, dir)
 		if err != nil {
-			return false, false, fmt.Errorf("look for clean shutdown marks: %w", err)
+			return false, false, fmt.Errorf("check for clean shutdown markers: %w", err)
 		}
 		if !folder.Dir {
-			return false, false, fmt.Errorf("look for clean shutdown marks: %s is no folder", dir)
+			return false, false, fmt.Errorf("check for clean shutdown markers: %s is not a directory", dir)
 		}
 		mark, err := node.Stat(ctx, path.Join(dir, ".kafka_cleanshutdown"))
 		if err != nil {
-			return false, false, fmt.Errorf("look for clean shutdown marks: %w", err)
+			return false, false, fmt.Errorf("check for clean shutdown markers: %w", err)
 		}
 		if !mark.Exists {
 			return false, true, nil

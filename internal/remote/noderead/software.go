@@ -28,7 +28,7 @@ func Software(ctx context.Context, machine remote.Node, s config.Software) (fact
 			return out, err
 		}
 		if res.Exit != 0 {
-			out.Missing = sanitize.Line(fmt.Sprintf("`%s` exits %d", strings.Join(argv, " "), res.Exit))
+			out.Missing = sanitize.Line(fmt.Sprintf("`%s` exits with code %d", strings.Join(argv, " "), res.Exit))
 			break
 		}
 	}

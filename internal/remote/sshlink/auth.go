@@ -48,7 +48,7 @@ func loadIdentities(ctx context.Context, l login) (identities, func(), error) {
 	}
 	if !l.keysOnly {
 		for _, s := range inAgent {
-			ids.add(s, "agent's key")
+			ids.add(s, "agent key")
 		}
 	}
 	if agentErr != nil && l.way.KeyFile == "" {
@@ -57,14 +57,14 @@ func loadIdentities(ctx context.Context, l login) (identities, func(), error) {
 	ids.certify(l.certificates, inAgent)
 	if len(ids.signers) == 0 {
 		done()
-		return ids, nil, &AuthError{text: fmt.Sprintf("no key to log in as %s with: %s. Name one as key_file, or start the service with SSH_AUTH_SOCK of an agent that holds one", l, ids.said())}
+		return ids, nil, &AuthError{text: fmt.Sprintf("no SSH key is available for %s: %s. Set key_file, or start the service with SSH_AUTH_SOCK pointing to an agent that has a key", l, ids.said())}
 	}
 	return ids, done, nil
 }
 
 func (ids *identities) said() string {
 	if len(ids.notes) == 0 {
-		return "no key file of the usual names, and SSH_AUTH_SOCK is not set"
+		return "no default key file exists, and SSH_AUTH_SOCK is not set"
 	}
 	return strings.Join(ids.notes, "; ")
 }
@@ -150,14 +150,14 @@ func readKey(ctx context.Context, l login, path string, inAgent []ssh.Signer) (s
 		if held := among(inAgent, locked.PublicKey); held != nil {
 			return held, nil // ssh-add was given the passphrase
 		}
-		return nil, fmt.Errorf("key %s is locked by a passphrase: say where it is kept, as access.passphrase: {file: PATH}, {env: NAME} or {command: [argv]}, or load the key into an agent", path)
+		return nil, fmt.Errorf("key %s is protected by a passphrase: set access.passphrase to {file: PATH}, {env: NAME} or {command: [argv]}, or load the key into an agent", path)
 	}
 	passphrase, err := secrets.Read(ctx, l.way.Passphrase)
 	if err != nil {
 		return nil, fmt.Errorf("passphrase of key %s: %w", path, err)
 	}
 	if signer, err = ssh.ParsePrivateKeyWithPassphrase(data, []byte(passphrase.Reveal())); err != nil {
-		return nil, fmt.Errorf("key %s: the passphrase from %s does not unlock it: %w", path, l.way.Passphrase, err)
+		return nil, fmt.Errorf("key %s: the passphrase from %s is wrong: %w", path, l.way.Passphrase, err)
 	}
 	return signer, nil
 }
@@ -174,7 +174,7 @@ func readCertificate(path string, signer ssh.Signer) (ssh.Signer, error) {
 	}
 	certified, err := ssh.NewCertSigner(cert, signer)
 	if err != nil {
-		return nil, fmt.Errorf("certificate %s: it is not for the key beside it: %w", path, err)
+		return nil, fmt.Errorf("certificate %s: it does not match its key: %w", path, err)
 	}
 	return certified, nil
 }
@@ -190,7 +190,7 @@ func parseCertificate(path string) (*ssh.Certificate, error) {
 	}
 	cert, ok := public.(*ssh.Certificate)
 	if !ok {
-		return nil, fmt.Errorf("certificate %s: it holds a plain key", path)
+		return nil, fmt.Errorf("certificate %s: the file contains a plain key", path)
 	}
 	return cert, nil
 }
@@ -220,7 +220,7 @@ func agentSigners(ctx context.Context, socket string) (list []ssh.Signer, done f
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "unix", socket)
 	if err != nil {
-		return nil, none, fmt.Errorf("the agent at %s does not answer: %w", socket, err)
+		return nil, none, fmt.Errorf("the SSH agent at %s is unreachable: %w", socket, err)
 	}
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() }) // an agent that hangs
 	done = func() {
@@ -229,7 +229,7 @@ func agentSigners(ctx context.Context, socket string) (list []ssh.Signer, done f
 	}
 	if list, err = agent.NewClient(conn).Signers(); err != nil {
 		done()
-		return nil, none, fmt.Errorf("the agent at %s does not say its keys: %w", socket, err)
+		return nil, none, fmt.Errorf("the SSH agent at %s did not list its keys: %w", socket, err)
 	}
 	return list, done, nil
 }

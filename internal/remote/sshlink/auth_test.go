@@ -40,10 +40,10 @@ func TestKeys(t *testing.T) {
 		{"a locked key with its passphrase", func(w *Way) { w.KeyFile, w.Passphrase = locked, passphrase("open sesame") }, nil},
 		{"a passphrase in a file", func(w *Way) { w.KeyFile, w.Passphrase = locked, &config.SecretSource{File: kept} }, nil},
 		{"a passphrase that a command prints", func(w *Way) { w.KeyFile, w.Passphrase = locked, &config.SecretSource{Command: []string{"cat", kept}} }, nil},
-		{"a locked key without one", func(w *Way) { w.KeyFile = locked }, []string{"locked by a passphrase", locked, "access.passphrase"}},
-		{"a locked key with another passphrase", func(w *Way) { w.KeyFile, w.Passphrase = locked, passphrase("hunter2!") }, []string{"does not unlock", "SSHLINK_PASSPHRASE_hunt"}},
-		{"a key that the host does not know", func(w *Way) { w.KeyFile = other }, []string{"does not let " + server.User + " in", other, "SHA256:", "authorized_keys"}},
-		{"a user that the host does not have", func(w *Way) { w.User = "nosuchuser" }, []string{"does not let nosuchuser in", "access.user"}},
+		{"a locked key without one", func(w *Way) { w.KeyFile = locked }, []string{"protected by a passphrase", locked, "access.passphrase"}},
+		{"a locked key with another passphrase", func(w *Way) { w.KeyFile, w.Passphrase = locked, passphrase("hunter2!") }, []string{"is wrong:", "SSHLINK_PASSPHRASE_hunt"}},
+		{"a key that the host does not know", func(w *Way) { w.KeyFile = other }, []string{"authentication as " + server.User + " failed", other, "SHA256:", "authorized_keys"}},
+		{"a user that the host does not have", func(w *Way) { w.User = "nosuchuser" }, []string{"authentication as nosuchuser failed", "access.user"}},
 		{"a key file that is not there", func(w *Way) { w.KeyFile = other + "x" }, []string{other + "x", "no such file"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -82,7 +82,7 @@ func TestAnAgentAndCertificates(t *testing.T) {
 	}
 	w.KeyFile = filepath.Join(dir, "expired")
 	_, err := try(t, newPool(t), w, "true")
-	says(t, err, "does not let", "certificate", "expired at")
+	says(t, err, "authentication as", "certificate", "expired at")
 
 	w.KeyFile, w.Config = "", filepath.Join(dir, "none") // no key file of the usual names is looked for
 	if err := os.WriteFile(w.Config, []byte("Host *\n  IdentityFile "+filepath.Join(dir, "absent")+"\n"), 0o600); err != nil {
@@ -90,7 +90,7 @@ func TestAnAgentAndCertificates(t *testing.T) {
 	}
 	t.Setenv("SSH_AUTH_SOCK", "")
 	_, err = try(t, newPool(t), w, "true")
-	says(t, err, "no key to log in", "SSH_AUTH_SOCK")
+	says(t, err, "no SSH key is available for", "SSH_AUTH_SOCK")
 	t.Setenv("SSH_AUTH_SOCK", serveAgent(t, server.KeyFile))
 	if _, err := try(t, newPool(t), w, "true"); err != nil {
 		t.Errorf("with an agent: %v", err)

@@ -48,7 +48,7 @@ func connect(ctx context.Context, l login, via func(ctx context.Context, address
 	case err == nil:
 		return client, nil
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("it accepted the connection and then did not answer: %w", ctx.Err())
+		return nil, fmt.Errorf("the host accepted the connection but did not respond: %w", ctx.Err())
 	}
 	return nil, errors.Join(err, ignoreClosed(conn.Close()))
 }
@@ -75,7 +75,7 @@ func handshake(conn net.Conn, l login, keys hostKeys, ids identities) (*ssh.Clie
 	case errors.As(err, &hostKey):
 		return nil, hostKey
 	case proven && !errors.As(err, &network) && !cut(err):
-		return nil, &AuthError{text: fmt.Sprintf("the host does not let %s in; offered: %s. Put the public key into ~%s/.ssh/authorized_keys there, or set access.user and access.key_file; the host's own log says why (journalctl -u ssh)", l.user, ids.said(), l.user)}
+		return nil, &AuthError{text: fmt.Sprintf("authentication as %s failed; offered: %s. Add the public key to ~%s/.ssh/authorized_keys on the host, or set access.user and access.key_file. The host's log shows the reason (journalctl -u ssh)", l.user, ids.said(), l.user)}
 	}
 	return nil, err
 }

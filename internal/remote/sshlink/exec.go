@@ -139,7 +139,7 @@ func (l *link) run(ctx context.Context, o opened, c Command) (Ended, error) {
 			return Ended{}, unsent(err)
 		}
 	case <-ctx.Done():
-		return Ended{}, fmt.Errorf("the host did not say whether it started the command: %w", ctx.Err())
+		return Ended{}, fmt.Errorf("the host did not confirm that it started the command: %w", ctx.Err())
 	}
 	switch {
 	case !c.follows:

@@ -165,5 +165,5 @@ func TestAPortThatAcceptsAndSaysNothing(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
 	defer cancel()
 	_, err = p.Exec(ctx, w, Command{Line: "0", Stdout: io.Discard, Stderr: io.Discard})
-	says(t, err, "accepted the connection and then did not answer")
+	says(t, err, "accepted the connection but did not respond")
 }

@@ -13,7 +13,7 @@ const endLimit = 2 * time.Second
 
 // ErrFewSessions says that a host has no session to spare for a command that
 // follows something: ordinary commands come first.
-var ErrFewSessions = errors.New("the host grants too few sessions to spend one on a command that follows a log: raise MaxSessions in its sshd_config or access.max_connections here, or name log files instead")
+var ErrFewSessions = errors.New("the host allows too few SSH sessions to dedicate one to a log command: raise MaxSessions in its sshd_config or access.max_connections in migrations.yaml, or specify log files instead")
 
 // following is a command that holds its session until it is told to end.
 type following struct {

@@ -93,7 +93,7 @@ func (h *host) noPlace(ctx context.Context) error {
 	case h.failed != nil:
 		return fmt.Errorf("%w (%w)", h.failed, ctx.Err())
 	}
-	return fmt.Errorf("ssh %s: no connection in time: %w", h.way.Host, ctx.Err())
+	return fmt.Errorf("ssh %s: connection timed out: %w", h.way.Host, ctx.Err())
 }
 
 // dial makes one link. It does not end with the caller who asked for it first:

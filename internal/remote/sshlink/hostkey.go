@@ -129,7 +129,7 @@ func (h hostKeys) check(_ string, remote net.Addr, key ssh.PublicKey) error {
 		return nil
 	case errors.As(err, &revoked):
 		return &HostKeyError{Host: h.login.known(), Offered: shown(key), text: fmt.Sprintf(
-			"the host offers the key %s, which %s:%d revokes: somebody else may hold it. Nothing was sent. Give the host a new key",
+			"the host offers the key %s, which %s:%d marks as revoked, so it may be compromised. No command was sent. Generate a new host key",
 			shown(key), revoked.Revoked.Filename, revoked.Revoked.Line)}
 	case errors.As(err, &unknown):
 		// An authority's key is none that the host has changed.
@@ -138,7 +138,7 @@ func (h hostKeys) check(_ string, remote net.Addr, key ssh.PublicKey) error {
 			return slices.Contains(known, ssh.FingerprintSHA256(k.Key))
 		}))
 	default:
-		return &HostKeyError{Host: h.login.known(), Offered: shown(key), text: fmt.Sprintf("the host offers the key %s, which is refused: %v", shown(key), err)}
+		return &HostKeyError{Host: h.login.known(), Offered: shown(key), text: fmt.Sprintf("the host offers the key %s, which was rejected: %v", shown(key), err)}
 	}
 }
 
@@ -148,12 +148,12 @@ func (h hostKeys) refusal(key ssh.PublicKey, want []xknownhosts.KnownKey) error 
 	for _, w := range want {
 		e.Known = append(e.Known, fmt.Sprintf("%s:%d has %s", w.Filename, w.Line, shown(w.Key)))
 	}
-	compare := fmt.Sprintf("Only if the host's own console (ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub) shows the offered one: ", short(key.Type()))
+	compare := fmt.Sprintf("Compare it with the output of ssh-keygen -lf /etc/ssh/ssh_host_%s_key.pub on the host's console. Only if they match, run: ", short(key.Type()))
 	if len(want) == 0 {
-		e.text = fmt.Sprintf("the host's key is not known: it offers %s, and %s has none for %s%s. %s%s", e.Offered, strings.Join(h.names, ", "), h.name(), encodingHint(h.names), compare, h.scan(key))
+		e.text = fmt.Sprintf("the SSH host key is unknown: the host offers %s, and %s has no entry for %s%s. %s%s", e.Offered, strings.Join(h.names, ", "), h.name(), encodingHint(h.names), compare, h.scan(key))
 		return e
 	}
-	e.text = fmt.Sprintf("the host's key has changed: it offers %s, but %s. Nothing was sent; it was set up anew, or another machine answers. %sssh-keygen -R '%s' -f %s; %s",
+	e.text = fmt.Sprintf("the SSH host key has changed: the host offers %s, but %s. No command was sent. The host was reinstalled, or a different host is responding. %sssh-keygen -R '%s' -f %s; %s",
 		e.Offered, strings.Join(e.Known, ", "), compare, h.name(), want[0].Filename, h.scan(key))
 	return e
 }
@@ -173,7 +173,7 @@ func (h hostKeys) scan(key ssh.PublicKey) string {
 			return line + " >> " + f
 		}
 	}
-	return line + " >> FILE, and name that file as access.known_hosts: ssh_config names " + os.DevNull + ", which keeps nothing"
+	return line + " >> FILE, and set access.known_hosts to that file, because ssh_config specifies " + os.DevNull + ", which stores nothing"
 }
 
 // name is how known_hosts writes the host.

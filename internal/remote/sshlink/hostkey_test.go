@@ -41,11 +41,11 @@ func TestHowKnownHostsMayNameAHost(t *testing.T) {
 		{name: "a wildcard with a port", known: "[127.0.0.*]:" + port + " " + key},
 		{name: "without its port", known: "127.0.0.2 " + key},
 		{name: "an alias stands without the port", alias: "kafka-1", known: "kafka-1 " + key},
-		{name: "an alias that is not there", alias: "kafka-1", known: full + " " + key, says: []string{"not known", "none for kafka-1", "-p " + port + " 127.0.0.2 | sed 's/^[^# ][^ ]*/kafka-1/' >> "}},
-		{name: "one that is excluded", known: "127.0.0.*,!127.0.0.2 " + key, says: []string{"not known"}},
-		{name: "a revoked key", known: full + " " + key + "\n@revoked * " + key, says: []string{":2 revokes"}},
-		{name: "another key without its port", known: "127.0.0.2 " + other, says: []string{"not known"}},
-		{name: "an authority, and no certificate of it", known: "@cert-authority " + full + " " + other, says: []string{"not known"}},
+		{name: "an alias that is not there", alias: "kafka-1", known: full + " " + key, says: []string{"host key is unknown", "no entry for kafka-1", "-p " + port + " 127.0.0.2 | sed 's/^[^# ][^ ]*/kafka-1/' >> "}},
+		{name: "one that is excluded", known: "127.0.0.*,!127.0.0.2 " + key, says: []string{"host key is unknown"}},
+		{name: "a revoked key", known: full + " " + key + "\n@revoked * " + key, says: []string{":2 marks as revoked"}},
+		{name: "another key without its port", known: "127.0.0.2 " + other, says: []string{"host key is unknown"}},
+		{name: "an authority, and no certificate of it", known: "@cert-authority " + full + " " + other, says: []string{"host key is unknown"}},
 		{name: "another key", known: full + " " + other, says: []string{"has changed"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -86,8 +86,8 @@ func TestTheAdvisedKeyscanLineMakesTheHostKnown(t *testing.T) {
 		w.KnownHosts, w.Config = filepath.Join(dir, "known_hosts"), filepath.Join(dir, "config")
 		write(t, w.Config, text)
 		_, err := try(t, newPool(t), w, "true")
-		says(t, err, "not known")
-		_, line, _ := strings.Cut(err.Error(), "shows the offered one: ")
+		says(t, err, "host key is unknown")
+		_, line, _ := strings.Cut(err.Error(), "on the host's console. Only if they match, run: ")
 		if out, err := exec.Command("sh", "-c", line).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v, %s", line, err, out)
 		}
@@ -120,7 +120,7 @@ func TestWhatAllUsersKnowCountsToo(t *testing.T) {
 	write(t, global, "@revoked * "+key)
 	w.KnownHosts = server.Known
 	_, err := try(t, newPool(t), w, "true")
-	says(t, err, global+":1 revokes")
+	says(t, err, global+":1 marks as revoked")
 }
 
 // An authority signs keys of any kind; its own is often of another one.

@@ -61,5 +61,5 @@ func TestJumpHostsInACircle(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "config")
 	write(t, path, "Host a\n  ProxyJump b\nHost b\n  ProxyJump a\n")
 	_, err := try(t, newPool(t), Way{Host: "a", SSH: config.SSH{Config: path}}, "true")
-	says(t, err, "circle", "ProxyJump")
+	says(t, err, "form a loop", "ProxyJump")
 }

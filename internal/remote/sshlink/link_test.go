@@ -62,13 +62,13 @@ func TestAHostThatHangsAfterItLetUsIn(t *testing.T) {
 	server.Pause()
 	begun := time.Now()
 	_, err := try(t, p, w, "true")
-	says(t, err, "accepted the connection and then did not answer")
+	says(t, err, "accepted the connection but did not respond")
 	if took := time.Since(begun); took > 10*time.Second {
 		t.Errorf("it took %s to notice", took)
 	}
 	begun = time.Now()
 	_, err = try(t, p, w, "true")
-	says(t, err, "did not answer")
+	says(t, err, "did not respond")
 	if took := time.Since(begun); took > p.dial/2 {
 		t.Errorf("the next question took %s to find out the same", took)
 	}
@@ -138,7 +138,7 @@ func TestAKeyThatKnownHostsDoesNotHave(t *testing.T) {
 	w := NewWay(server.Access())
 	w.KnownHosts = filepath.Join(t.TempDir(), "none")
 	_, err = try(t, newPool(t), w, "true")
-	says(t, err, "not known", ssh.FingerprintSHA256(was), "ssh-keyscan -t ed25519 -p", w.KnownHosts)
+	says(t, err, "host key is unknown", ssh.FingerprintSHA256(was), "ssh-keyscan -t ed25519 -p", w.KnownHosts)
 
 	server.Down()
 	now := server.SetHostKey()
@@ -173,7 +173,7 @@ func TestWhoWasRefusedMayTryAgainAtOnceWhenAPersonSaysSo(t *testing.T) {
 	w.KeyFile = filepath.Join(t.TempDir(), "key")
 	key := sshtest.NewKey(t, w.KeyFile)
 	_, err := try(t, p, w, "true")
-	says(t, err, "does not let")
+	says(t, err, "authentication as")
 	server.Authorize(key)
 	p.TryAgain()
 	if out, err := try(t, p, w, "echo hello"); err != nil || out != "hello\n" {

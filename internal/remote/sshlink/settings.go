@@ -40,7 +40,7 @@ func readConfig(w Way, me string) (settings, error) {
 		}
 	}
 	if err := s.read(s.path, 0); err != nil {
-		return s, fmt.Errorf("%w (access.config may name a file of its own for migrator)", err)
+		return s, fmt.Errorf("%w (you can set access.config to a separate file for migrator)", err)
 	}
 	return s, nil
 }
@@ -50,7 +50,7 @@ const maxIncludes = 16
 
 func (s *settings) read(path string, depth int) error {
 	if depth > maxIncludes {
-		return fmt.Errorf("read ssh_config %s: files include each other more than %d deep", path, maxIncludes)
+		return fmt.Errorf("read ssh_config %s: includes are nested more than %d levels deep", path, maxIncludes)
 	}
 	data, err := readText(path)
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *settings) matchLine(args []string) (bool, error) {
 		}
 	}
 	if applies && unclear != "" {
-		return false, fmt.Errorf("Match %s is not supported: say it with Host, or with Match host, originalhost, user or localuser", unclear)
+		return false, fmt.Errorf("Match %s is not supported: use Host, or Match host, originalhost, user or localuser", unclear)
 	}
 	return applies, nil
 }

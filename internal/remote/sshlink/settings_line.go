@@ -74,7 +74,7 @@ func configWord(line string) (word, rest string, err error) {
 		}
 	}
 	if quote != 0 {
-		return "", "", errors.New("a quote has no end")
+		return "", "", errors.New("unterminated quote")
 	}
 	return b.String(), "", nil
 }

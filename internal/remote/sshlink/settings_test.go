@@ -114,9 +114,9 @@ func TestAnSSHConfigThatIsNotUnderstood(t *testing.T) {
 		"Host b1\nMatch host b1 exec \"test -e /x\"\n": "config:2: Match exec is not supported",
 		"Match final all\n  User root\n":               "Match final is not supported",
 		"Match tagged a\n  User root\n":                "access.config",
-		"Host \"b1\n":                                  "config:1: a quote has no end",
+		"Host \"b1\n":                                  "config:1: unterminated quote",
 		"Host b1\n  User\n":                            "config:2: user has no value",
-		"Include DIR/config\n":                         "include each other",
+		"Include DIR/config\n":                         "includes are nested",
 		"Host *\n  ProxyCommand nc -X connect %h %p\n": "ProxyCommand is not supported",
 		"Host *\n  ProxyJump bastion:http\n":           "jump host",
 	} {

@@ -24,7 +24,7 @@ func encodingHint(paths []string) string {
 	for _, path := range paths {
 		data, err := os.ReadFile(path)
 		if odd := textfile.DescribeEncoding(data); err == nil && odd != "" && odd != "with Windows line ends" {
-			return fmt.Sprintf(" (%s was saved %s, which ssh does not read: save it as plain UTF-8)", path, odd)
+			return fmt.Sprintf(" (%s was saved %s, which ssh cannot read: save it as plain UTF-8)", path, odd)
 		}
 	}
 	return ""
@@ -40,17 +40,17 @@ func noKey(path string, data []byte, cause error) error {
 	case text == "":
 		is = "it is empty"
 	case strings.HasPrefix(text, "PuTTY-User-Key-File-"):
-		is = fmt.Sprintf("it is a key of PuTTY's: export it as an OpenSSH key, in PuTTYgen under Conversions, or with: puttygen %s -O private-openssh -o NEWFILE", path)
+		is = fmt.Sprintf("it is a PuTTY key: export it as an OpenSSH key, in PuTTYgen under Conversions, or with: puttygen %s -O private-openssh -o NEWFILE", path)
 	case public == nil, strings.HasPrefix(text, "---- BEGIN SSH2 PUBLIC"), block != nil && strings.HasSuffix(block.Type, "PUBLIC KEY"):
-		is = "it is the public half of a key: name the file of the private one, mostly the same name without .pub"
+		is = "it is a public key: specify the private key, which usually has the same name without .pub"
 	case block != nil && block.Type == "CERTIFICATE":
-		is = "it is a certificate for TLS: name a private key for ssh"
+		is = "it is a TLS certificate: specify an SSH private key"
 	case block != nil && block.Type == "ENCRYPTED PRIVATE KEY":
-		is = fmt.Sprintf("it is locked in a form that is for TLS: write it anew as an OpenSSH key, with: ssh-keygen -p -f %s", path)
+		is = fmt.Sprintf("it is an encrypted PKCS#8 key: convert it to an OpenSSH key with: ssh-keygen -p -f %s", path)
 	case block == nil && strings.Contains(text, "PRIVATE KEY-----"):
-		is = "it begins like a private key, but its lines were joined, indented or cut off: copy the file itself, not its text"
+		is = "it looks like a private key whose lines were joined, indented or truncated: copy the file itself instead of pasting its text"
 	default:
-		return fmt.Errorf("key %s: it holds no private key: %w", path, cause)
+		return fmt.Errorf("key %s: the file contains no private key: %w", path, cause)
 	}
 	return fmt.Errorf("key %s: %s", path, is)
 }

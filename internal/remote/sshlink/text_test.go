@@ -26,13 +26,13 @@ func TestAFileThatIsNoPrivateKeyIsNamedForWhatItIs(t *testing.T) {
 	for name, row := range map[string]struct{ text, says string }{
 		"saved on Windows":   {"\ufeff" + strings.ReplaceAll(string(key), "\n", "\r\n"), ""},
 		"empty":              {" \r\n", "it is empty"},
-		"PuTTY's":            {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a key of PuTTY's: export it as an OpenSSH key"},
-		"the public half":    {string(public), "the public half"},
-		"public, for TLS":    {"-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n", "the public half"},
-		"public, RFC 4716":   {"---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\n---- END SSH2 PUBLIC KEY ----\n", "the public half"},
-		"a certificate":      {"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "a certificate for TLS"},
-		"pasted in one line": {string(bytes.ReplaceAll(key, []byte("\n"), []byte(" "))), "its lines were joined"},
-		"something else":     {"hello\n", "it holds no private key"},
+		"PuTTY's":            {"PuTTY-User-Key-File-3: ssh-ed25519\r\nEncryption: none\r\n", "a PuTTY key: export it as an OpenSSH key"},
+		"the public half":    {string(public), "a public key"},
+		"public, for TLS":    {"-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n", "a public key"},
+		"public, RFC 4716":   {"---- BEGIN SSH2 PUBLIC KEY ----\nAAAA\n---- END SSH2 PUBLIC KEY ----\n", "a public key"},
+		"a certificate":      {"-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "a TLS certificate"},
+		"pasted in one line": {string(bytes.ReplaceAll(key, []byte("\n"), []byte(" "))), "whose lines were joined"},
+		"something else":     {"hello\n", "the file contains no private key"},
 	} {
 		path := filepath.Join(dir, "key")
 		write(t, path, row.text)
@@ -55,7 +55,7 @@ func TestKnownHostsThatSSHCannotReadAreNamed(t *testing.T) {
 	w.KnownHosts = filepath.Join(t.TempDir(), "known_hosts")
 	write(t, w.KnownHosts, "\ufeff"+string(known))
 	_, err = try(t, newPool(t), w, "true")
-	says(t, err, "the host's key is not known", w.KnownHosts+" was saved with a byte order mark")
+	says(t, err, "the SSH host key is unknown", w.KnownHosts+" was saved with a byte order mark")
 	write(t, w.KnownHosts, strings.ReplaceAll(string(known), "\n", "\r\n"))
 	if _, err := try(t, newPool(t), w, "true"); err != nil {
 		t.Errorf("with Windows line ends: %v", err)

@@ -63,7 +63,7 @@ func (l login) String() string { return l.user + "@" + l.address() }
 func resolve(w Way) (login, error) {
 	me, err := user.Current()
 	if err != nil {
-		return login{}, fmt.Errorf("the service's own user, whose name ssh takes by default: %w", err)
+		return login{}, fmt.Errorf("determine the service's user, which is the default SSH user: %w", err)
 	}
 	settings, err := readConfig(w, me.Username)
 	if err != nil {
@@ -159,12 +159,12 @@ func jumpHost(w Way, list string) (*Way, error) {
 	if host, port, err := net.SplitHostPort(text); err == nil {
 		n, err := strconv.Atoi(port)
 		if err != nil || n < 1 || n > 65535 {
-			return nil, fmt.Errorf("jump host %q: its port is no number from 1 to 65535", text)
+			return nil, fmt.Errorf("jump host %q: the port must be a number from 1 to 65535", text)
 		}
 		j.Host, j.Port = host, n
 	}
 	if j.Host == "" {
-		return nil, fmt.Errorf("jump host %q: want [user@]host[:port]", list)
+		return nil, fmt.Errorf("jump host %q: expected [user@]host[:port]", list)
 	}
 	if w.lent && w.Jump == "" && j.Host == w.Host && (j.Port == 0 || j.Port == w.Port) {
 		return nil, nil // a line for all hosts, which the jump host itself is one of
@@ -197,5 +197,5 @@ func endless(l login) error {
 		}
 		l = next
 	}
-	return fmt.Errorf("its jump hosts lead in a circle, or there are more than %d: look at ProxyJump of %s in ssh_config", maxJumps, first.jump.Host)
+	return fmt.Errorf("the jump hosts form a loop, or there are more than %d: check ProxyJump for %s in ssh_config", maxJumps, first.jump.Host)
 }

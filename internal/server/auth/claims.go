@@ -49,11 +49,11 @@ func (p *Provider) user(sources []claimSet) (config.User, error) {
 	case name == "":
 		return config.User{}, &RefusedError{fmt.Sprintf("the provider sent no claim %q in the ID token or the userinfo response: check service.login.name and service.login.scopes", p.cfg.Name)}
 	case !config.ValidUser(name):
-		return config.User{}, &RefusedError{fmt.Sprintf("the provider's claim %q is no name that the journal can give a person: %q", p.cfg.Name, sanitize.Line(name))}
+		return config.User{}, &RefusedError{fmt.Sprintf("the provider's claim %q is not a valid user name: %q", p.cfg.Name, sanitize.Line(name))}
 	case p.cfg.Name == "email" && slices.ContainsFunc(sources, emailUnverified):
-		return config.User{}, &RefusedError{name + " is an address that the provider has not verified"}
+		return config.User{}, &RefusedError{name + " is an email address that the provider has not verified"}
 	case best < 0:
-		return config.User{}, &RefusedError{fmt.Sprintf("%s has none of the values of the claim %q that give a role here", name, p.cfg.Claim)}
+		return config.User{}, &RefusedError{fmt.Sprintf("%s has no role: none of the values of the claim %q is listed in service.login.roles", name, p.cfg.Claim)}
 	}
 	return config.User{Name: name, Role: config.Roles()[best]}, nil
 }

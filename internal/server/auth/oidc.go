@@ -57,7 +57,7 @@ type RefusedError struct{ Why string }
 func (e *RefusedError) Error() string { return e.Why }
 
 // ErrUnknownAttempt is a callback that matches no login in progress.
-var ErrUnknownAttempt = &RefusedError{"this login was not begun by this browser, or took too long: begin again"}
+var ErrUnknownAttempt = &RefusedError{"this login was started in another browser or has expired: log in again"}
 
 // Begin answers where to send the browser.
 func (p *Provider) Begin(ctx context.Context) (Attempt, string, error) {
@@ -75,7 +75,7 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, query url.Values) (con
 		return config.User{}, ErrUnknownAttempt
 	}
 	if why := query.Get("error"); why != "" {
-		return config.User{}, &RefusedError{fmt.Sprintf("the provider refuses the login: %q %q", sanitize.Line(why), sanitize.Line(query.Get("error_description")))}
+		return config.User{}, &RefusedError{fmt.Sprintf("the provider rejected the login: %q %q", sanitize.Line(why), sanitize.Line(query.Get("error_description")))}
 	}
 	ctx, cancel := context.WithTimeout(p.bounded(ctx), loginTimeout)
 	defer cancel()
@@ -92,14 +92,14 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, query url.Values) (con
 	}
 	raw, ok := token.Extra("id_token").(string)
 	if !ok {
-		return config.User{}, fmt.Errorf("%s sent no ID token: it is no OpenID Connect provider for this client", p.cfg.Issuer)
+		return config.User{}, fmt.Errorf("%s sent no ID token: check that this client is configured for OpenID Connect", p.cfg.Issuer)
 	}
 	id, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
 	if err != nil {
 		return config.User{}, p.failure("verifying the ID token", err)
 	}
 	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(a.Nonce)) != 1 {
-		return config.User{}, &RefusedError{"the provider's answer belongs to another login: begin again"}
+		return config.User{}, &RefusedError{"the provider's response belongs to a different login attempt: log in again"}
 	}
 	return p.identify(ctx, found, id, token)
 }

@@ -104,7 +104,7 @@ func TestFinish_CombinesIDTokenAndUserinfo(t *testing.T) {
 		"userinfo fails and is needed":   {func(f *fakeProvider) { f.fail = "/me" }, "the userinfo request"},
 		"userinfo is too large":          {func(f *fakeProvider) { f.userinfo += strings.Repeat(" ", maxResponse) }, "too large"},
 		"no name anywhere":               {func(f *fakeProvider) { f.userinfo = `"sub":"1"` }, `no claim "email"`},
-		"a line break in the name":       {func(f *fakeProvider) { f.idToken += `,"email":"ann\r\nBcc: x"` }, "no name"},
+		"a line break in the name":       {func(f *fakeProvider) { f.idToken += `,"email":"ann\r\nBcc: x"` }, "not a valid user name"},
 		"another issuer":                 {func(f *fakeProvider) { f.issuer += "/other" }, "did not match"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -22,12 +22,12 @@ type Permissions struct {
 // migration's status, or nil if the request is not about a plan.
 func Authorize(name string, role config.Role, s *status.Status) Permissions {
 	if role == config.Viewer {
-		denied := fmt.Sprintf("%s is a viewer and may only read: an operator or approver gives commands.", name)
+		denied := fmt.Sprintf("%s has the read-only role viewer. Commands require the role operator or approver.", name)
 		return Permissions{Command: denied, Approve: denied, Revert: denied}
 	}
 	var p Permissions
 	if role == config.Operator && s != nil && s.Plan != nil && !s.Plan.Running && s.Plan.Final() {
-		p.Approve = fmt.Sprintf("%s is an operator: an approver approves finalize.", name)
+		p.Approve = fmt.Sprintf("%s has the role operator. Finalizing requires the role approver.", name)
 	}
 	switch approvedOnce := name != "" && s != nil && s.Approvals.By(name); {
 	case approvedOnce && s.Approvals.Revert:
@@ -36,7 +36,7 @@ func Authorize(name string, role config.Role, s *status.Status) Permissions {
 		p.Approve = s.Approvals.Text() + "."
 	}
 	if role == config.Operator {
-		p.Revert = fmt.Sprintf("%s is an operator: an approver approves a way back.", name)
+		p.Revert = fmt.Sprintf("%s has the role operator. Reverting requires the role approver.", name)
 	}
 	return p
 }

@@ -49,7 +49,7 @@ func (e *UnreachableError) Error() string {
 	if named := (*url.Error)(nil); errors.As(cause, &named) {
 		cause = named.Err // the address has been said
 	}
-	return fmt.Sprintf("no service answers at %s (%v).\n  start it           %s\n  it runs elsewhere  --server URL, or MIGRATOR_SERVER=URL\n  without a service  migrator preflight, migrator plan", e.Server, cause, starts())
+	return fmt.Sprintf("cannot connect to the migrator service at %s (%v).\n  To start it:           %s\n  If it runs elsewhere:  --server URL, or MIGRATOR_SERVER=URL\n  Without a service:     migrator preflight, migrator plan", e.Server, cause, starts())
 }
 
 // Unwrap gives the cause.
@@ -227,7 +227,7 @@ func (c *Client) get(ctx context.Context, path string, into any) error {
 func (c *Client) decode(answer *http.Response, into any) error {
 	defer answer.Body.Close()
 	if err := json.NewDecoder(io.LimitReader(answer.Body, maxReply)).Decode(into); err != nil {
-		return fmt.Errorf("read the answer of %s: %w", c.server, err)
+		return fmt.Errorf("read the response from %s: %w", c.server, err)
 	}
 	return nil
 }
@@ -236,7 +236,7 @@ func (c *Client) decode(answer *http.Response, into any) error {
 func (c *Client) send(ctx context.Context, method, path string, body []byte) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, method, c.server+path, bytes.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("ask %s: %w", c.server, err)
+		return nil, fmt.Errorf("request to %s: %w", c.server, err)
 	}
 	request.Header.Set("Content-Type", "application/json")
 	if !c.token.Empty() {
@@ -272,7 +272,7 @@ func (c *Client) refusal(answer *http.Response) error {
 		Plan   *status.Plan `json:"plan"`
 	}
 	if json.Unmarshal(text, &p) != nil || p.Code == "" {
-		return &UnreachableError{Server: c.server, Cause: fmt.Errorf("what answers is no migrator service: HTTP %s", answer.Status)}
+		return &UnreachableError{Server: c.server, Cause: fmt.Errorf("the server is not a migrator service: HTTP %s", answer.Status)}
 	}
 	return &Refusal{Code: p.Code, Exit: p.Exit, Message: p.Detail, Plan: p.Plan}
 }
@@ -284,7 +284,7 @@ const unit = "/usr/lib/systemd/system/migrator.service"
 // an installed one would begin with an empty data folder.
 func starts() string {
 	if _, err := os.Stat(unit); err == nil {
-		return "sudo systemctl start migrator; by hand: migrator serve --data DIR"
+		return "sudo systemctl start migrator, or manually: migrator serve --data DIR"
 	}
 	return "migrator serve --data DIR"
 }

@@ -32,14 +32,14 @@ func TestARefusalKeepsItsCodeAndExit(t *testing.T) {
 			t.Errorf("authorization %q", r.Header.Get("Authorization"))
 		}
 		w.WriteHeader(http.StatusConflict)
-		fmt.Fprint(w, `{"detail":"digest d0 is not the current one","code":"stale-digest","exit":4,"status":409}`)
+		fmt.Fprint(w, `{"detail":"digest d0 is outdated","code":"stale-digest","exit":4,"status":409}`)
 	})
 	err := c.Advance(t.Context(), "payments", Command{Digest: "d0"})
 	var got *Refusal
 	if !errors.As(err, &got) {
 		t.Fatalf("error %v", err)
 	}
-	if diff := cmp.Diff(&Refusal{Code: "stale-digest", Exit: 4, Message: "digest d0 is not the current one"}, got); diff != "" {
+	if diff := cmp.Diff(&Refusal{Code: "stale-digest", Exit: 4, Message: "digest d0 is outdated"}, got); diff != "" {
 		t.Errorf("refusal (-want +got):\n%s", diff)
 	}
 }

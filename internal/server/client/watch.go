@@ -86,7 +86,7 @@ func (c *Client) follow(ctx context.Context, name string, see func(status.Status
 		}
 		var s status.Status
 		if err := json.Unmarshal(data, &s); err != nil {
-			return heard, false, fmt.Errorf("read an event of %s: %w", c.server, err)
+			return heard, false, fmt.Errorf("read an event from %s: %w", c.server, err)
 		}
 		if see(s) {
 			return heard, true, nil

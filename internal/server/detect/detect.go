@@ -58,11 +58,11 @@ func (s Service) detectProcess(ctx context.Context) string {
 		_, err := client.New(s.Server, s.Token).Status(ctx, s.Cluster.Name)
 		switch refusal, refused := errors.AsType[*client.Refusal](err); {
 		case err == nil:
-			return "it answers at " + s.Server
+			return "it responds at " + s.Server
 		case refused && refusal.Code == client.UnknownName:
 			return "" // it manages other clusters, and may share the data directory
 		case refused:
-			return "it answers at " + s.Server + " (set MIGRATOR_TOKEN if it manages only other clusters)"
+			return "it responds at " + s.Server + " (set MIGRATOR_TOKEN if it manages only other clusters)"
 		}
 	}
 	if s.DataDir != "" && journal.InUse(s.DataDir) {

@@ -15,7 +15,7 @@ import (
 func answer(c echo.Context, v any) error {
 	body, err := json.Marshal(v)
 	if err != nil {
-		return fmt.Errorf("encode the answer: %w", err)
+		return fmt.Errorf("encode the response: %w", err)
 	}
 	if unchanged(c, tagOf(body)) {
 		return c.NoContent(http.StatusNotModified)

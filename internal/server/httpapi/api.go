@@ -79,7 +79,7 @@ type Options struct {
 type ExposedError struct{ Listen string }
 
 func (e *ExposedError) Error() string {
-	return fmt.Sprintf("listen on %s: anybody who reaches it could drive the migration; set MIGRATOR_TOKEN, name service.users in migrations.yaml, or listen on 127.0.0.1", e.Listen)
+	return fmt.Sprintf("refusing to listen on %s without authentication: set MIGRATOR_TOKEN, set service.users in migrations.yaml, or listen on 127.0.0.1", e.Listen)
 }
 
 const (
@@ -169,7 +169,7 @@ func (s *Server) URL() string {
 // short time. Call it once, after Listen.
 func (s *Server) Serve(ctx context.Context) error {
 	if s.socket == nil {
-		return errors.New("serve: nothing is listened on")
+		return errors.New("serve: no listener is open")
 	}
 	server := &http.Server{Handler: s.echo, ReadHeaderTimeout: headerLimit, ErrorLog: slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelDebug)}
 	server.RegisterOnShutdown(func() { close(s.stop) })

@@ -69,7 +69,7 @@ func (d *authenticator) enter(address, token string) (who caller, right bool, wa
 	if right {
 		d.remember(key, who)
 	} else {
-		d.log.Warn("a wrong token", "address", address)
+		d.log.Warn("invalid token", "address", address)
 	}
 	return who, right, 0
 }
@@ -136,7 +136,7 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 			c.Response().Header().Set("WWW-Authenticate", `Basic realm="migrator: any user, the token as password", charset="UTF-8"`)
 		}
 		if !ok {
-			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service asks for " + s.door.asked() + ": set MIGRATOR_TOKEN"}
+			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.asked() + ": set MIGRATOR_TOKEN"}
 		}
 		return &problem{Status: wrongToken(c.Request()), Code: "token", Exit: 2, Detail: "the token is not " + s.door.accepted() + ": correct MIGRATOR_TOKEN"}
 	}
@@ -146,7 +146,7 @@ func tooMany(c echo.Context, wait time.Duration) error {
 	seconds := int(wait/time.Second) + 1
 	c.Response().Header().Set("Retry-After", strconv.Itoa(seconds))
 	return &problem{Status: http.StatusTooManyRequests, Code: "wrong-tokens", Exit: 2,
-		Detail: fmt.Sprintf("too many wrong tokens came from %s: this one was not looked at; try again in %d s", c.RealIP(), seconds)}
+		Detail: fmt.Sprintf("too many invalid tokens from %s, so this one was not checked; try again in %d s", c.RealIP(), seconds)}
 }
 
 // unguarded: whoever watches the process has no token, nor has who is about to log in.
@@ -161,14 +161,14 @@ func (d *authenticator) asked() string {
 	if d.people.Any() {
 		return "your token"
 	}
-	return "its token"
+	return "a token"
 }
 
 func (d *authenticator) accepted() string {
 	if d.people.Any() {
-		return "one that this service knows"
+		return "valid for any user of this service"
 	}
-	return "this service's"
+	return "valid for this service"
 }
 
 func givenToken(r *http.Request) (string, bool) {

@@ -25,7 +25,7 @@ func permissionsOf(c echo.Context, shown *status.Status) auth.Permissions {
 func requireOperator(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		if denied := permissionsOf(c, nil).Command; denied != "" {
-			return &problem{Status: http.StatusForbidden, Code: "role", Exit: 3, Detail: denied + " Nothing was done."}
+			return &problem{Status: http.StatusForbidden, Code: "role", Exit: 3, Detail: denied + " Nothing was changed."}
 		}
 		return next(c)
 	}

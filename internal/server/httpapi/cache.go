@@ -104,7 +104,7 @@ func writeCached(c echo.Context, kind string, s *cachedResponse) error {
 	h.Add(echo.HeaderVary, echo.HeaderAcceptEncoding)
 	if len(body) >= smallest && strings.Contains(c.Request().Header.Get(echo.HeaderAcceptEncoding), "gzip") {
 		if body, err = s.packed(); err != nil {
-			return fmt.Errorf("compress the answer: %w", err)
+			return fmt.Errorf("compress the response: %w", err)
 		}
 		h.Set(echo.HeaderContentEncoding, "gzip")
 	}

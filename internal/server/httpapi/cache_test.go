@@ -40,12 +40,12 @@ func TestWhoReadsAfterOthersGetsHisOwnAndTheNewest(t *testing.T) {
 	users, tokens := crowd(t)
 	m := waiting()
 	s := newServer(t, m, users)
-	const button, path = "Read the plan", "/api/v1/migrations/payments"
+	const button, path = "Review the plan", "/api/v1/migrations/payments"
 	for range 2 {
 		for _, live := range []string{"/", "/fragment"} {
 			for _, role := range []config.Role{config.Approver, config.Viewer, config.Operator} {
 				shown := packed(t, s, live, tokens[role])
-				if may := role != config.Viewer; strings.Contains(shown, button) != may || strings.Contains(shown, "vera is a viewer") == may {
+				if may := role != config.Viewer; strings.Contains(shown, button) != may || strings.Contains(shown, "vera has the read-only role viewer") == may {
 					t.Errorf("%s for a %s:\n%s", live, role, shown)
 				}
 				if shown != page(s, live, tokens[role]) {

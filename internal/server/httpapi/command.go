@@ -44,18 +44,18 @@ func approves(verb orchestrate.Verb) bool {
 
 // order is the body of a command, as JSON or as a form of the page.
 type order struct {
-	Digest    string           `json:"digest" description:"advance, revert: of the plan that was read"`
-	Confirm   string           `json:"confirm" description:"the migration's name, for a plan that cannot be taken back"`
-	Accept    string           `json:"accept" description:"advance: a gate of availability, or a lost broker such as broker-3"`
-	Reason    string           `json:"reason" description:"why it is accepted"`
-	Skip      string           `json:"skip" description:"advance: an optional plan of a journey that is done without"`
+	Digest    string           `json:"digest" description:"advance, revert: the digest of the reviewed plan"`
+	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
+	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
+	Reason    string           `json:"reason" description:"the reason for the override"`
+	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
 	Kind      string           `json:"kind" description:"drill: clean or crash"`
-	Actor     string           `json:"actor" description:"who it is, where the service knows no people"`
+	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 	To        string           `json:"to" description:"revert: load, initial or software"`
-	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: what the pack of a green one says; migrator rehearsal add fills it in"`
+	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator rehearsal add fills it in"`
 	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
 	// for: one that came since was read by nobody. Empty: whatever blocks.
-	Stopped string `json:"stopped" description:"retry: since when it is blocked, in milliseconds of 1970; a later block is left alone"`
+	Stopped string `json:"stopped" description:"retry: the time of the block to retry, in Unix milliseconds; a later block is not retried"`
 
 	page string // the page whose form this is
 }
@@ -105,7 +105,7 @@ func typed(verb orchestrate.Verb, name string, o order) error {
 	if verb != orchestrate.Drill || o.page == "" || o.Confirm == name {
 		return nil
 	}
-	return &problem{Status: http.StatusUnprocessableEntity, Code: "confirm", Exit: 3, Detail: fmt.Sprintf("type %s to stop its active controller: nothing was done", name)}
+	return &problem{Status: http.StatusUnprocessableEntity, Code: "confirm", Exit: 3, Detail: fmt.Sprintf("type %s to confirm stopping its active controller; nothing was changed", name)}
 }
 
 // next is the page after a form: the live one shows what was begun, and the checks
@@ -122,7 +122,7 @@ func unread(now status.Status, o order) error {
 	if o.Stopped == "" || now.Blocked != nil && strconv.FormatInt(now.Blocked.At.UnixMilli(), 10) == o.Stopped {
 		return nil
 	}
-	return &problem{Status: http.StatusConflict, Code: "other-block", Exit: 4, Detail: "that retry was carried out already, or something else holds the migration now: read it first"}
+	return &problem{Status: http.StatusConflict, Code: "other-block", Exit: 4, Detail: "this block was already retried, or the migration is now blocked for a different reason: check the status first"}
 }
 
 // bounded ends with the request, the limit, or the server.
@@ -208,7 +208,7 @@ func readOrder(c echo.Context) (order, error) {
 		return o, nil
 	}
 	if err != nil {
-		return o, usage("the body is not what a command takes: %v", err)
+		return o, usage("the request body is not a valid command: %v", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return o, usage("the body has more text after the JSON object; nothing was executed")
@@ -231,7 +231,7 @@ func actor(c echo.Context, o order) string {
 		name = user
 	}
 	if name == "" && isForm(c) {
-		name = "page at " + c.RealIP()
+		name = "dashboard at " + c.RealIP()
 	}
 	if name == "" {
 		name = "API at " + c.RealIP()

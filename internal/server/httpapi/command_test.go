@@ -148,7 +148,7 @@ func TestAFormOfThePageIsACommandAndGoesBackToThePage(t *testing.T) {
 		r.Header.Set("Sec-Fetch-Site", "same-origin")
 		r.RemoteAddr = "127.0.0.1:9"
 	})
-	want := []orchestrate.Command{{Verb: orchestrate.Advance, Digest: "d1", Confirm: "payments", Actor: "page at 127.0.0.1"}}
+	want := []orchestrate.Command{{Verb: orchestrate.Advance, Digest: "d1", Confirm: "payments", Actor: "dashboard at 127.0.0.1"}}
 	if diff := cmp.Diff(want, m.commands()); diff != "" || w.Code != http.StatusSeeOther || w.Header().Get("Location") != "/?name=payments" {
 		t.Errorf("HTTP %d to %q; command (-want +got):\n%s", w.Code, w.Header().Get("Location"), diff)
 	}

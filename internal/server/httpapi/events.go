@@ -22,9 +22,9 @@ const pingEvery = 15 * time.Second
 const writeLimit = 30 * time.Second
 
 type watched struct {
-	Name        string `query:"name" description:"of one migration; every one where it is left out"`
-	Of          string `query:"of" enum:"status,news,story,journal" description:"whole statuses (where it is left out), only that there is a newer one, stories alone and only when one changes, or the entries of one migration's journal"`
-	LastEventID string `header:"Last-Event-ID" description:"of=journal goes on behind this entry, without a gap"`
+	Name        string `query:"name" description:"the migration to follow; all migrations by default"`
+	Of          string `query:"of" enum:"status,news,story,journal" description:"status: complete statuses (the default); news: only a notice that the status changed; story: the summary, when it changes; journal: the entries of one migration's journal"`
+	LastEventID string `header:"Last-Event-ID" description:"with of=journal, resume after this entry without a gap"`
 }
 
 // events streams whole values, never differences. Statuses and stories: a reader that
@@ -52,7 +52,7 @@ func (s *Server) events(c echo.Context) error {
 	stream := http.NewResponseController(w)
 	return s.stream(c.Request().Context(), names, tell, func(event string, id uint64, data []byte) error {
 		if err := stream.SetWriteDeadline(time.Now().Add(writeLimit)); err != nil {
-			return fmt.Errorf("limit the time of a write: %w", err)
+			return fmt.Errorf("set the write deadline: %w", err)
 		}
 		if _, err := fmt.Fprintf(w, "event: %s\nid: %d\ndata: %s\n\n", event, id, data); err != nil {
 			return err

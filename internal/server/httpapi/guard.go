@@ -28,8 +28,8 @@ func (s *Server) recovering(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) (err error) {
 		defer func() {
 			if cause := recover(); cause != nil {
-				s.opts.Log.Error("a request ended in a panic", "path", c.Request().URL.Path, "cause", fmt.Sprint(cause))
-				err = &problem{Status: http.StatusInternalServerError, Code: "internal", Exit: 1, Detail: "this request failed; the migration goes on"}
+				s.opts.Log.Error("a request handler panicked", "path", c.Request().URL.Path, "cause", fmt.Sprint(cause))
+				err = &problem{Status: http.StatusInternalServerError, Code: "internal", Exit: 1, Detail: "this request failed; the migration is not affected"}
 			}
 		}()
 		return next(c)
@@ -70,7 +70,7 @@ func (s *Server) sameOrigin(next echo.HandlerFunc) echo.HandlerFunc {
 		// A proxy may rewrite Host, which the guard compares with Origin.
 		fromPublicURL := s.public.origin != "" && c.Request().Header.Get("Origin") == s.public.origin
 		if err := guard.Check(c.Request()); err != nil && !fromPublicURL {
-			return &problem{Status: http.StatusForbidden, Code: "cross-origin", Exit: 3, Detail: "a page of another origin sent this: nothing was done"}
+			return &problem{Status: http.StatusForbidden, Code: "cross-origin", Exit: 3, Detail: "cross-origin requests are rejected; nothing was changed"}
 		}
 		return next(c)
 	}

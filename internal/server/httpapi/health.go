@@ -45,7 +45,7 @@ func (s *Server) sick(st status.Status) string {
 	case st.Blocked != nil && st.Blocked.Journal:
 		return st.Blocked.What
 	case age > staleAfter && st.RunStatus != status.Finished:
-		return fmt.Sprintf("its loop published nothing for %s", age.Round(time.Second))
+		return fmt.Sprintf("its control loop has published no status for %s", age.Round(time.Second))
 	default:
 		return ""
 	}

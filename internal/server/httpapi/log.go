@@ -20,8 +20,8 @@ const (
 
 type logQuery struct {
 	nameParams
-	ID    int32 `path:"id" description:"of the node"`
-	Lines int   `query:"lines" minimum:"0" maximum:"1000" description:"at most so many of each file; 100 where it is left out"`
+	ID    int32 `path:"id" description:"the node ID"`
+	Lines int   `query:"lines" minimum:"0" maximum:"1000" description:"the maximum number of lines from each file; 100 by default"`
 }
 
 type logTail struct {
@@ -38,7 +38,7 @@ func (s *Server) log(c echo.Context) error {
 	}
 	id, err := strconv.ParseInt(c.Param("id"), 10, 32)
 	if err != nil {
-		return usage("%q is no node's id", c.Param("id"))
+		return usage("%q is not a node ID", c.Param("id"))
 	}
 	lines, err := number(c, "lines")
 	if err != nil {

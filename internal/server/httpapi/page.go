@@ -84,7 +84,7 @@ func (s *Server) refusedPage(c echo.Context, p *problem) bool {
 		err = s.refusedLive(c, p.Status, notice)
 	}
 	if err != nil {
-		s.opts.Log.Error("render a refusal", "error", err.Error())
+		s.opts.Log.Error("render an error page", "error", err.Error())
 		return c.Response().Committed
 	}
 	return true
@@ -107,7 +107,7 @@ func (s *Server) problemPage(c echo.Context, p *problem) bool {
 		err = c.HTMLBlob(p.Status, out.Bytes())
 	}
 	if err != nil {
-		s.opts.Log.Error("show a problem", "error", err.Error())
+		s.opts.Log.Error("render a problem", "error", err.Error())
 	}
 	return c.Response().Committed
 }

@@ -110,7 +110,7 @@ func (s *Server) node(c echo.Context, m Machine, n *web.Notice) (string, any, er
 	now := m.Status()
 	id, err := strconv.ParseInt(c.FormValue("id"), 10, 32)
 	if err != nil {
-		return "", nil, usage("id=%q is no node's id", c.FormValue("id"))
+		return "", nil, usage("id=%q is not a node ID", c.FormValue("id"))
 	}
 	did, err := s.did(now.Name)
 	if err != nil {

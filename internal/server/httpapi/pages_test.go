@@ -63,7 +63,7 @@ func TestARefusedFormComesBackOnItsPage(t *testing.T) {
 	m.do = offersBack
 	s := newServer(t, m, nil)
 	code, _, body := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"old"}, "confirm": {"payments"}})
-	for _, part := range []string{"read it again", "<h1>Back to ", `name="to" value="load"`, `name="digest" value="5d1c"`} {
+	for _, part := range []string{"read it again", "<h1>Revert to ", `name="to" value="load"`, `name="digest" value="5d1c"`} {
 		if code != http.StatusConflict || !strings.Contains(body, part) {
 			t.Errorf("HTTP %d without %q:\n%s", code, part, body)
 		}
@@ -101,8 +101,8 @@ func TestADrillFromThePageWantsTheNameTyped(t *testing.T) {
 		got    []orchestrate.Command
 	}{
 		"not typed":   {url.Values{"page": {"/drill"}, "kind": {"clean"}}, http.StatusUnprocessableEntity, nil},
-		"typed":       {url.Values{"page": {"/drill"}, "kind": {"clean"}, "confirm": {"payments"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "clean", Confirm: "payments", Actor: "page at 192.0.2.1"}}},
-		"by a script": {url.Values{"kind": {"crash"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "crash", Actor: "page at 192.0.2.1"}}},
+		"typed":       {url.Values{"page": {"/drill"}, "kind": {"clean"}, "confirm": {"payments"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "clean", Confirm: "payments", Actor: "dashboard at 192.0.2.1"}}},
+		"by a script": {url.Values{"kind": {"crash"}}, http.StatusSeeOther, []orchestrate.Command{{Verb: orchestrate.Drill, Kind: "crash", Actor: "dashboard at 192.0.2.1"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := waiting()
@@ -118,7 +118,7 @@ func TestADrillFromThePageWantsTheNameTyped(t *testing.T) {
 func TestAnAcceptedRiskIsShownAmongTheChecks(t *testing.T) {
 	m := waiting()
 	code, place, _ := submit(newServer(t, m, nil), "advance", url.Values{"page": {"/checks"}, "accept": {"isr-full"}, "reason": {"scratch data"}})
-	want := []orchestrate.Command{{Verb: orchestrate.Advance, Accept: "isr-full", Reason: "scratch data", Actor: "page at 192.0.2.1"}}
+	want := []orchestrate.Command{{Verb: orchestrate.Advance, Accept: "isr-full", Reason: "scratch data", Actor: "dashboard at 192.0.2.1"}}
 	if diff := cmp.Diff(want, m.commands()); diff != "" || code != http.StatusSeeOther || place != "/checks?name=payments" {
 		t.Errorf("HTTP %d to %q; commands (-want +got):\n%s", code, place, diff)
 	}
@@ -140,7 +140,7 @@ func (two) Names() []string { return []string{"payments", "orders"} }
 func (t two) Machine(string) (Machine, bool) { return t.m, true }
 
 func TestTheFirstPageIsTheListWhereThereAreSeveral(t *testing.T) {
-	const list = "<h1>All clusters</h1>"
+	const list = "<h1>Clusters</h1>"
 	several, err := New(two{one{waiting()}}, Options{Listen: "127.0.0.1:0", Now: func() time.Time { return epoch }})
 	if err != nil {
 		t.Fatal(err)

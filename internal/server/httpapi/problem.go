@@ -28,7 +28,7 @@ type problem struct {
 func (p *problem) Error() string { return p.Detail }
 
 func unknownName(name string) *problem {
-	return &problem{Status: http.StatusNotFound, Code: "unknown-name", Exit: 2, Detail: fmt.Sprintf("no migration %q in this service's migrations.yaml", name)}
+	return &problem{Status: http.StatusNotFound, Code: "unknown-name", Exit: 2, Detail: fmt.Sprintf("migration %q is not in this service's migrations.yaml", name)}
 }
 
 func usage(format string, args ...any) *problem {
@@ -48,7 +48,7 @@ func problemOf(err error) *problem {
 	case errors.As(err, &echoed):
 		return &problem{Status: echoed.Code, Code: "http", Exit: 1, Detail: fmt.Sprint(echoed.Message)}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return &problem{Status: http.StatusServiceUnavailable, Code: "no-answer", Exit: 1, Detail: "the migration's loop gave no answer in time; look at the status before trying again"}
+		return &problem{Status: http.StatusServiceUnavailable, Code: "no-answer", Exit: 1, Detail: "the migration did not respond in time; check the status before you try again"}
 	default:
 		return &problem{Status: http.StatusInternalServerError, Code: "internal", Exit: 1, Detail: err.Error()}
 	}
@@ -72,7 +72,7 @@ func refusalStatus(r *orchestrate.Refusal) int {
 // answerError is the one place that answers errors.
 func (s *Server) answerError(err error, c echo.Context) {
 	if c.Response().Committed {
-		s.opts.Log.Debug("a request broke off", "path", c.Request().URL.Path, "error", err.Error())
+		s.opts.Log.Debug("a request was aborted", "path", c.Request().URL.Path, "error", err.Error())
 		return
 	}
 	// A download may have set these before it failed.
@@ -100,6 +100,6 @@ func (s *Server) answerError(err error, c echo.Context) {
 		return
 	}
 	if err := c.Blob(p.Status, "application/problem+json", body); err != nil {
-		s.opts.Log.Debug("answer a problem", "error", err.Error())
+		s.opts.Log.Debug("write a problem response", "error", err.Error())
 	}
 }

@@ -46,8 +46,8 @@ func (s *Server) show(c echo.Context) error {
 // part of a journal; without a limit it is the rest.
 type part struct {
 	nameParams
-	After uint64 `query:"after" description:"entries behind this sequence number"`
-	Limit int    `query:"limit" minimum:"0" description:"at most so many; 0 is all"`
+	After uint64 `query:"after" description:"return the entries after this sequence number"`
+	Limit int    `query:"limit" minimum:"0" description:"the maximum number of entries; 0 means all"`
 }
 
 type entries struct {
@@ -91,7 +91,7 @@ func number(c echo.Context, name string) (uint64, error) {
 	}
 	n, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return 0, usage("%s=%q is no number from 0 on", name, text)
+		return 0, usage("%s=%q is not a nonnegative integer", name, text)
 	}
 	return n, nil
 }
@@ -117,7 +117,7 @@ func (s *Server) evidence(c echo.Context) error {
 
 type planned struct {
 	nameParams
-	SHA string `path:"sha" description:"SHA-256 of the file, as status names it"`
+	SHA string `path:"sha" description:"the SHA-256 of the file, as shown in the status"`
 }
 
 // file gives the planned file of an errand: whole, so that a person can put it
@@ -130,7 +130,7 @@ func (s *Server) file(c echo.Context) error {
 	sha := c.Param("sha")
 	data, ok := m.PlannedFile(sha)
 	if !ok {
-		return &orchestrate.Refusal{Code: "no-file", Exit: 3, Message: fmt.Sprintf("no file with SHA-256 %q is to be written by hand now in %s", sha, name)}
+		return &orchestrate.Refusal{Code: "no-file", Exit: 3, Message: fmt.Sprintf("no pending manual action needs a file with SHA-256 %q in %s", sha, name)}
 	}
 	c.Response().Header().Set("Cache-Control", "no-store")
 	return c.Blob(http.StatusOK, "text/plain; charset=iso-8859-1", data)

@@ -15,7 +15,7 @@ import (
 
 type revertQuery struct {
 	nameParams
-	To string `query:"to" enum:"initial,load,software" description:"how far; where it is left out, software if that way is open, else initial"`
+	To string `query:"to" enum:"initial,load,software" description:"the revert target; by default, software if that revert is possible, otherwise initial"`
 }
 
 // revertResponse is what going back would take now. Nothing was begun.
@@ -44,7 +44,7 @@ func (s *Server) wayBack(c echo.Context, m Machine) (revertResponse, error) {
 		out.To = plan.FormerSoftware
 	}
 	if out.To != cluster.Initial && out.To != cluster.Load && out.To != plan.FormerSoftware {
-		return out, usage("to=%q is neither initial nor load nor software", out.To)
+		return out, usage("to=%q must be initial, load or software", out.To)
 	}
 	ctx, cancel := s.bounded(c.Request().Context(), pageLimit)
 	defer cancel()
@@ -54,7 +54,7 @@ func (s *Server) wayBack(c echo.Context, m Machine) (revertResponse, error) {
 	case errors.As(err, &refusal) && refusal.Plan != nil:
 		out.Plan = refusal.Plan
 	case errors.Is(err, context.DeadlineExceeded):
-		out.Why = "Not everything that it depends on could be read in time. Look again in a moment."
+		out.Why = "Some of the required cluster state could not be read in time. Try again in a moment."
 	case err != nil:
 		out.Why = problemOf(err).Detail
 	}

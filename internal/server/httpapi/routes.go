@@ -65,19 +65,19 @@ func handle(e *echo.Echo, method, path string, h echo.HandlerFunc) {
 func (s *Server) operations() []operation {
 	const all, one = "/api/v1/migrations", statusPath
 	out := []operation{
-		{http.MethodGet, all, "every migration", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
-		{http.MethodGet, one, "one migration", s.show, nameParams{}, status.Status{}, "", "getMigration", []int{304}},
-		{http.MethodGet, one + "/wait", "the answer comes once the story is in one of some states, or the time is up", s.wait, waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
-		{http.MethodGet, one + "/journal", "what was done, and by whom", s.journal, part{}, entries{}, "", "getJournal", []int{304, 400}},
-		{http.MethodGet, one + "/facts", "what was last observed, whole", s.facts, nameParams{}, map[string]any{}, "", "getFacts", nil},
-		{http.MethodGet, one + "/back", "what going back would take now; nothing is begun", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
-		{http.MethodGet, one + "/series", "how it went over time", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
-		{http.MethodGet, one + "/nodes/:id/log", "the newest lines of a node's logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
-		{http.MethodGet, one + "/evidence", "the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
-		{http.MethodGet, one + "/files/:sha", "a file that a person is to write now", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
-		{http.MethodPost, one + "/audit", "compare both stores now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},
-		{http.MethodGet, eventsPath, "a stream of server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
-		{http.MethodGet, healthPath, "whether the service is well, which says nothing of a cluster", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
+		{http.MethodGet, all, "list all migrations", s.list, struct{}{}, list{}, "", "listMigrations", []int{304}},
+		{http.MethodGet, one, "get the status of a migration", s.show, nameParams{}, status.Status{}, "", "getMigration", []int{304}},
+		{http.MethodGet, one + "/wait", "wait until the migration reaches one of the given states, or until the timeout", s.wait, waitQuery{}, waited{}, "", "waitForMigration", []int{304, 400}},
+		{http.MethodGet, one + "/journal", "get the journal: what was done, and by whom", s.journal, part{}, entries{}, "", "getJournal", []int{304, 400}},
+		{http.MethodGet, one + "/facts", "get the latest complete observation of the cluster", s.facts, nameParams{}, map[string]any{}, "", "getFacts", nil},
+		{http.MethodGet, one + "/back", "preview a revert without starting it", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
+		{http.MethodGet, one + "/series", "get the time series for the charts", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
+		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one + "/evidence", "download the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
+		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
+		{http.MethodPost, one + "/audit", "compare ZooKeeper with the KRaft metadata log now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodGet, eventsPath, "stream server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
+		{http.MethodGet, healthPath, "check the health of the service (not of the clusters)", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
 	}
 	for _, verb := range verbs() {
 		also := []int{303, 409, 422, 503}

@@ -182,7 +182,7 @@ func (s *Server) finishLogin(c echo.Context, attempt auth.Attempt) (config.User,
 	}
 	repeated, wait, end := s.sessions.failures.begin(c.RealIP(), sha256.Sum256([]byte(attempt.State)), s.opts.Now())
 	if wait > 0 {
-		return config.User{}, retryLogin(c, http.StatusTooManyRequests, "too many failed logins came from "+c.RealIP(), wait)
+		return config.User{}, retryLogin(c, http.StatusTooManyRequests, "too many failed logins from "+c.RealIP(), wait)
 	}
 	s.setAttemptCookie(c, attempt.State, "")
 	if repeated {
@@ -230,7 +230,7 @@ func (s *Server) logout(c echo.Context) error {
 			return err
 		}
 	}
-	return s.tell(c, http.StatusOK, "Logged out", "This browser gives no more commands.")
+	return s.tell(c, http.StatusOK, "Logged out", "This browser's session has ended.")
 }
 
 // endSessions ends all sessions of this session's user.

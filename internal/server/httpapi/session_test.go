@@ -172,12 +172,12 @@ func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
 		status int
 		says   string
 	}{
-		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "not begun by this browser"},
+		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "started in another browser"},
 		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "another login"},
 		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
-		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has none"},
+		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role"},
 		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
-		"a name of the service's own":   {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "no name"},
+		"a name of the service's own":   {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "not a valid user name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := startProvider(t)

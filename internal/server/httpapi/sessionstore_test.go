@@ -59,7 +59,7 @@ func TestSession_SurvivesRestartWithoutStoringCookie(t *testing.T) {
 	dir := t.TempDir()
 	cookie := restart(t, dir, nil).sessions.store.create(config.User{Name: "vera", Role: config.Viewer})
 	s := restart(t, dir, nil)
-	if w := withSession(s, http.MethodPost, pausePath, cookie); !admitted(s, cookie) || !strings.Contains(w.Body.String(), "vera is a viewer") {
+	if w := withSession(s, http.MethodPost, pausePath, cookie); !admitted(s, cookie) || !strings.Contains(w.Body.String(), "vera has the read-only role viewer") {
 		t.Errorf("after the restart a command gets HTTP %d: %s", w.Code, w.Body)
 	}
 	file := sessionFiles(t, dir)[0]

@@ -45,7 +45,7 @@ func (s *Server) spec(all []operation) ([]byte, error) {
 		return cmp.Or(releasedSchemaNames[name], strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status"))
 	}))
 	r.Spec.Info.WithTitle("migrator").WithVersion("v1").
-		WithDescription("Drives and shows migrations of Kafka clusters from ZooKeeper to KRaft. Fields are added and never taken away. Every refusal is a problem with a code and the exit code that the command line ends with.")
+		WithDescription("Runs and monitors migrations of Kafka clusters from ZooKeeper to KRaft. Fields may be added but are never removed. Every error is a problem document with a code and the corresponding CLI exit code.")
 	s.describeAccess(r.Spec)
 	for _, o := range all {
 		c, err := r.NewOperationContext(o.method, parameter.ReplaceAllString(o.path, "{$1}"))
@@ -96,7 +96,7 @@ var parameter = regexp.MustCompile(`:(\w+)`)
 // register gives every operation its route, and the description of all its own.
 func (s *Server) register(e *echo.Echo, all []operation) {
 	described := sync.OnceValues(func() ([]byte, error) { return s.spec(all) }) // few ask
-	all = append(slices.Clip(all), operation{method: http.MethodGet, path: specPath, what: "this description", id: "getOpenAPI", answers: map[string]any{}, handle: func(c echo.Context) error {
+	all = append(slices.Clip(all), operation{method: http.MethodGet, path: specPath, what: "get this OpenAPI description", id: "getOpenAPI", answers: map[string]any{}, handle: func(c echo.Context) error {
 		doc, err := described()
 		if err != nil {
 			return err
@@ -110,7 +110,7 @@ func (s *Server) register(e *echo.Echo, all []operation) {
 
 // nameParams are the parameters of what is asked about one migration.
 type nameParams struct {
-	Name string `path:"name" description:"as in migrations.yaml"`
+	Name string `path:"name" description:"the migration's name in migrations.yaml"`
 }
 
 type commandParams struct {
@@ -120,10 +120,10 @@ type commandParams struct {
 
 func describeVerb(verb string) string {
 	return map[string]string{
-		"advance": "approve the offered plan by its digest, or accept a risk",
-		"pause":   "stop after the open step", "resume": "go on", "retry": "try a blocked step again",
-		"drill": "stop a controller on purpose and time it", "revert": "go back; without a digest the refusal carries the plan",
-		"withdraw":  "cancel a first approval that waits for its second",
-		"rehearsal": "register a green rehearsal",
+		"advance": "approve the offered plan by its digest, or override a gate",
+		"pause":   "pause after the current step", "resume": "resume a paused migration", "retry": "retry a blocked step",
+		"drill": "stop the active controller on purpose and measure the failover", "revert": "revert the migration; without a digest, the error response contains the plan",
+		"withdraw":  "withdraw a first approval that is waiting for a second one",
+		"rehearsal": "register a successful rehearsal",
 	}[strings.ToLower(verb)]
 }

@@ -30,7 +30,7 @@ func (s *Server) newEventStream(c echo.Context, names []string) (eventStream, er
 	case "journal":
 		return s.streamEntries(c, names)
 	default:
-		return nil, usage("of=%q: say status, news, story or journal", of)
+		return nil, usage("of=%q: use status, news, story or journal", of)
 	}
 }
 
@@ -86,7 +86,7 @@ func streamStories() eventStream {
 // streamEntries says each entry of one journal once, in order.
 func (s *Server) streamEntries(c echo.Context, names []string) (eventStream, error) {
 	if len(names) != 1 {
-		return nil, usage("of=journal follows one migration: name it")
+		return nil, usage("of=journal requires the name of a migration")
 	}
 	m, ok := s.service.Machine(names[0])
 	if !ok {
@@ -96,7 +96,7 @@ func (s *Server) streamEntries(c echo.Context, names []string) (eventStream, err
 	if text := c.Request().Header.Get("Last-Event-ID"); text != "" {
 		after, err := strconv.ParseUint(text, 10, 64)
 		if err != nil {
-			return nil, usage("Last-Event-ID %q is no sequence number", text)
+			return nil, usage("Last-Event-ID %q is not a sequence number", text)
 		}
 		last = after
 	}

@@ -67,7 +67,7 @@ func TestAViewerReadsAndCommandsNothing(t *testing.T) {
 	s := newServer(t, m, users)
 	for _, verb := range []string{"advance", "pause", "resume", "retry", "drill", "revert", "rehearsal", "audit"} {
 		w := post(s, "/api/v1/migrations/payments/"+verb, `{"digest":"d1"}`, bearer(tokens[config.Viewer]))
-		if p := problemIn(t, w); w.Code != http.StatusForbidden || p.Code != "role" || p.Exit != 3 || !strings.Contains(p.Detail, "vera is a viewer") {
+		if p := problemIn(t, w); w.Code != http.StatusForbidden || p.Code != "role" || p.Exit != 3 || !strings.Contains(p.Detail, "vera has the read-only role viewer") {
 			t.Errorf("%s: HTTP %d %+v", verb, w.Code, p)
 		}
 	}
@@ -75,7 +75,7 @@ func TestAViewerReadsAndCommandsNothing(t *testing.T) {
 		t.Errorf("the machine was given %v", m.commands())
 	}
 	for _, path := range []string{"/", "/plan"} {
-		if shown := page(s, path, tokens[config.Viewer]); !strings.Contains(shown, "payments") || strings.Contains(shown, "<form") || !strings.Contains(shown, "vera is a viewer and may only read") {
+		if shown := page(s, path, tokens[config.Viewer]); !strings.Contains(shown, "payments") || strings.Contains(shown, "<form") || !strings.Contains(shown, "vera has the read-only role viewer. Commands require the role") {
 			t.Errorf("the viewer's page %s has buttons, or does not say why not:\n%s", path, shown)
 		}
 	}
@@ -89,8 +89,8 @@ func TestOnlyAnApproverIsOfferedFinalizeOnThePage(t *testing.T) {
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
-	const button = "<button>Leave ZooKeeper"
-	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "an approver approves finalize") {
+	const button = "<button>Finalize"
+	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "requires the role approver") {
 		t.Errorf("the operator's page:\n%s", shown)
 	}
 	if !strings.Contains(page(s, "/leave", tokens[config.Approver]), button) {
@@ -103,7 +103,7 @@ func TestWhoHasNoTokenOfThePeopleStaysOutside(t *testing.T) {
 	s := newServer(t, waiting(), func(o *Options) { users(o); o.Token = config.Secret{} })
 	right := tokens[config.Approver]
 	_, secret, _ := strings.Cut(right, ".")
-	for name, token := range map[string]string{"another's name before it": "vera." + secret, "no name": secret, "an unknown name": "eve." + secret, "a part": right[:len(right)-1], "nothing": ""} {
+	for name, token := range map[string]string{"another's name before it": "vera." + secret, "not a valid user name": secret, "an unknown name": "eve." + secret, "a part": right[:len(right)-1], "nothing": ""} {
 		if w := post(s, advancePath, `{}`, bearer(token)); w.Code != http.StatusForbidden {
 			t.Errorf("%s: HTTP %d", name, w.Code)
 		}
@@ -152,7 +152,7 @@ func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
 			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(begun), w.Body)
 		}
 	})
-	if shown := page(s, "/", tokens[config.Approver]); strings.Contains(shown, "Approve and start") || !strings.Contains(shown, "ann approved the plan finalize; it waits for bob") {
+	if shown := page(s, "/", tokens[config.Approver]); strings.Contains(shown, "Approve and start") || !strings.Contains(shown, "ann approved the plan finalize; it still needs approval by bob") {
 		t.Errorf("the page of who has approved:\n%s", shown)
 	}
 }
@@ -182,11 +182,11 @@ func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
 			return w.Body.String()
 		}
 		offered := strings.Contains(asks(config.Approver), form)
-		if viewer := asks(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera is a viewer") {
+		if viewer := asks(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
 			t.Errorf("%s shows a viewer a button, or does not say why there is none", path)
 		}
 		grave := path == "/back" || path == "/leave"
-		if operator := asks(config.Operator); grave && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto is an operator")) {
+		if operator := asks(config.Operator); grave && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
 			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
 		}
 		if path == "/node" && !offered {

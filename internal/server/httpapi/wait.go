@@ -3,7 +3,6 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -18,8 +17,8 @@ const waitLimit = 5 * time.Minute
 
 type waitQuery struct {
 	nameParams
-	For            string `query:"for" description:"states of the story, divided by commas; your-turn,stopped,done where it is left out"`
-	Timeout        string `query:"timeout" description:"such as 30s, at most 5m, which is also what counts where it is left out"`
+	For            string `query:"for" description:"comma-separated states to wait for; needs-approval,action-required,blocked,finished by default"`
+	Timeout        string `query:"timeout" description:"a duration such as 30s; the default and maximum is 5m"`
 	IgnoreCritical bool   `query:"ignore_critical" description:"true: keep waiting while the severity is critical"`
 }
 
@@ -68,7 +67,7 @@ func parseWaitQuery(c echo.Context) (wanted []string, limit time.Duration, err e
 	if text := c.QueryParam("for"); text != "" {
 		wanted = nil
 		for state := range strings.SplitSeq(text, ",") {
-			if !slices.Contains(status.WaitStates(), state) {
+			if !status.IsWaitState(state) {
 				return nil, 0, usage("for=%q: specify one or more of %v", text, status.WaitStates())
 			}
 			wanted = append(wanted, state)
@@ -76,7 +75,7 @@ func parseWaitQuery(c echo.Context) (wanted []string, limit time.Duration, err e
 	}
 	if text := c.QueryParam("timeout"); text != "" {
 		if limit, err = time.ParseDuration(text); err != nil || limit <= 0 || limit > waitLimit {
-			return nil, 0, usage("timeout=%q: say a time up to %s, such as 30s", text, waitLimit)
+			return nil, 0, usage("timeout=%q: use a duration of up to %s, such as 30s", text, waitLimit)
 		}
 	}
 	return wanted, limit, nil

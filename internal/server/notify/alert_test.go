@@ -263,8 +263,8 @@ func TestMessage_DescribesTheOutage(t *testing.T) {
 	d := l.due(hook, noon)[0]
 	d.begin(noon)
 	m := messageOf(d.entry, s, "https://example.org/migrator", noon)
-	const want = "payments  CRITICAL\nquorum-unavailable\nwhy: a cause\ndo: An action.\nwarning: node-down\nnow: A headline.\npage: https://example.org/migrator/?name=payments\n"
-	if m.text() != want || m.subject() != "payments: CRITICAL: quorum-unavailable" {
+	const want = "payments  Critical\nquorum-unavailable\nreason: a cause\naction: An action.\nwarning: node-down\nnow: A headline.\ndashboard: https://example.org/migrator/?name=payments\n"
+	if m.text() != want || m.subject() != "payments: Critical: quorum-unavailable" {
 		t.Errorf("subject %q, text\n%s", m.subject(), m.text())
 	}
 	d.entry.Ended = noon.Add(time.Minute)

@@ -33,8 +33,8 @@ func Kinds() []Kind {
 
 // What the story says only while nothing else is more urgent.
 const (
-	soakRestarted = "The soak started over."
-	wayBackClosed = "The way back is closed."
+	soakRestarted = "The soak was reset."
+	wayBackClosed = "The migration can no longer be reverted."
 )
 
 // event is one thing that a status has to tell. As long as its cause is there it is the
@@ -75,7 +75,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
 		gate, _, _ := strings.Cut(*k.RestartedBecause, ":") // the rest changes with every look
-		all = append(all, event{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Find out why. migrator journal " + s.Name, later: outage})
+		all = append(all, event{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Check the history for the cause: migrator history " + s.Name, later: outage})
 	}
 	if open, known := s.WayBackOpen(); known && !open && s.Phase.Index() > 0 { // before the first restart nobody needs one
 		all = append(all, event{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
@@ -122,7 +122,7 @@ func approvalEvent(s status.Status) event {
 		what = "revert to " + plan.Goal(a.Plan, a.Phase)
 	}
 	return event{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
-		headline: "The " + what + " needs a second approval.", why: a.Text(), todo: "Review it, and then approve it: " + a.Command(s.Name)}
+		headline: "The " + what + " needs a second approval.", why: a.Text(), todo: "Review it, then approve it: " + a.Command(s.Name)}
 }
 
 // blockedCause tells one stop from the next: a retry that stops again is news.
@@ -158,5 +158,5 @@ func toDo(t status.Story) string {
 	if t.Act == nil || t.ToDo == "" {
 		return t.ToDo
 	}
-	return t.ToDo + " " + t.Act.CLI
+	return t.ToDo + " Command: " + t.Act.CLI
 }

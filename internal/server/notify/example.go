@@ -72,7 +72,7 @@ func resolveExample(ctx context.Context, r config.Receiver, to []string, m Messa
 // example returns a test message of a kind, and the message that would resolve it.
 func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Message) {
 	healthy := status.Status{Name: m.Name, Severity: status.SeverityNone,
-		Story: status.Story{State: status.StoryWorking, Headline: "Soaking: 4 hours of 72 hours, all well.", ToDo: "nothing", Causes: []status.Cause{}}}
+		Story: status.Story{State: status.StoryWorking, Headline: "Soak in progress: 4 hours of 72 hours. All gates pass.", ToDo: "nothing", Causes: []status.Cause{}}}
 	s, n := healthy, event{kind: kind}
 	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
 		s.Severity = id.Severity()
@@ -85,20 +85,20 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	case Warning:
 		condition(status.NodeDown, "Broker 2 is down.", "migrator did not stop it.", "Start broker 2.", 2)
 	case ApprovalPending:
-		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, and then approve it.",
+		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, then approve it.",
 			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: "migrator revert " + m.Name}}
 	case YourTurn:
-		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to copy the metadata: 3 broker restarts, about 30 s.", Why: "all checks pass", ToDo: "Read the plan, then approve it.",
+		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", Why: "all gates pass", ToDo: "Review the plan, then approve it.",
 			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: "migrator advance " + m.Name}}
 	case Stopped:
-		s.Story = status.Story{State: status.StoryStopped, Headline: "Broker 2 started and died again.", Why: "No space left on device", ToDo: "Free the disk.",
+		s.Story = status.Story{State: status.StoryStopped, Headline: "Broker 2 exited after it was started.", Why: "No space left on device", ToDo: "Free disk space on the broker.",
 			Act: &status.Act{Verb: "retry", Label: "Retry", CLI: "migrator retry " + m.Name}}
 	case Finished:
-		s.Story = status.Story{State: status.StoryDone, Headline: "Done. The cluster runs without ZooKeeper.", ToDo: "Stop ZooKeeper, and keep the report."}
+		s.Story = status.Story{State: status.StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report."}
 	case SoakRestarted:
-		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted by itself", "Find out why. migrator journal "+m.Name
+		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator history "+m.Name
 	case WayBackClosed:
-		n.headline, n.why = wayBackClosed, "the point of no return is passed"
+		n.headline, n.why = wayBackClosed, "the migration is past the point of no return"
 	}
 	if n.headline == "" {
 		n.headline, n.why, n.todo = s.Story.Headline, s.Story.Why, toDo(s.Story)

@@ -30,7 +30,7 @@ func (t *Notifier) read() *ledger {
 	if !whole {
 		l.entries = nil
 		if !errors.Is(err, fs.ErrNotExist) {
-			t.log.Info("what was told before cannot be read: what is so now is told again", "path", string(t.statePath))
+			t.log.Info("cannot read the notification state; current conditions will be notified again", "path", string(t.statePath))
 		}
 	}
 	var current []string
@@ -50,6 +50,6 @@ func (t *Notifier) write(l *ledger) {
 		err = atomicfile.Write(string(t.statePath), data, 0o600)
 	}
 	if err != nil {
-		t.log.Warn("what was told cannot be kept: a restart would tell it again", "error", err.Error())
+		t.log.Warn("cannot save the notification state; notifications may repeat after a restart", "error", err.Error())
 	}
 }

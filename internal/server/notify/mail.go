@@ -40,7 +40,7 @@ func sendMail(ctx context.Context, r config.Receiver, to []string, m Message) (a
 	if err != nil {
 		return "", accepted, fmt.Errorf("mail server %s: %w", r.Server, err)
 	}
-	return r.Server + " took it: " + answer, accepted, nil
+	return r.Server + " accepted the message: " + answer, accepted, nil
 }
 
 // transmit runs one SMTP transaction and delivers to every recipient that the server
@@ -107,10 +107,10 @@ func writeData(conn *smtp.Client, msg *mail.Msg) (answer string, err error) {
 func composeMail(r config.Receiver, m Message) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	if err := msg.From(r.From); err != nil {
-		return nil, fmt.Errorf("the sender %q: %w", r.From, err)
+		return nil, fmt.Errorf("invalid sender %q: %w", r.From, err)
 	}
 	if err := msg.To(r.To...); err != nil {
-		return nil, fmt.Errorf("the recipients: %w", err)
+		return nil, fmt.Errorf("invalid recipients: %w", err)
 	}
 	msg.Subject("[migrator] " + m.subject())
 	msg.SetDateWithValue(m.Time)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 )
@@ -61,10 +62,12 @@ func clusterPage(base, name string) string {
 // label is the word that classifies the message at a glance.
 func (m Message) label() string {
 	switch m.Kind {
-	case Critical, Warning, Resolved, ApprovalPending:
-		return strings.ToUpper(strings.ReplaceAll(string(m.Kind), "-", " "))
+	case Critical, Warning, Resolved:
+		return humanize.Capitalize(string(m.Kind))
+	case ApprovalPending:
+		return status.StateNeedsApproval
 	default:
-		return m.Story.State.Words()
+		return m.Story.Name()
 	}
 }
 
@@ -91,11 +94,11 @@ func (m Message) text() string {
 	fmt.Fprintf(&b, "%s  %s\n%s\n", m.Migration, m.label(), sanitize.Line(m.Headline))
 	line := func(word, text string) {
 		if text != "" {
-			b.WriteString(word + ": " + sanitize.Line(text) + "\n")
+			b.WriteString(word + ": " + sanitize.Cause(text) + "\n")
 		}
 	}
-	line("why", m.Why)
-	line("do", m.ToDo)
+	line("reason", m.Why)
+	line("action", m.ToDo)
 	listed := m.Story.Headline == m.Headline
 	for _, c := range m.Conditions {
 		listed = listed || c.Headline == m.Story.Headline
@@ -110,7 +113,7 @@ func (m Message) text() string {
 		fmt.Fprintf(&b, "and %d more: migrator status %s --all\n", m.Story.More, m.Migration)
 	}
 	if m.Page != nil {
-		line("page", *m.Page)
+		line("dashboard", *m.Page)
 	}
 	return b.String()
 }

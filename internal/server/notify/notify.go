@@ -133,5 +133,5 @@ func (t *Notifier) heard(l *ledger, a answer) {
 	if c.Failed++; dropped {
 		c.Lost++
 	}
-	t.log.Warn("a message did not arrive", "receiver", c.Receiver, "kind", string(a.kind), "given_up", dropped, "error", a.err.Error())
+	t.log.Warn("a notification was not delivered", "receiver", c.Receiver, "kind", string(a.kind), "given_up", dropped, "error", a.err.Error())
 }

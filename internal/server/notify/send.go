@@ -42,7 +42,7 @@ func send(ctx context.Context, r config.Receiver, to []string, m Message) (answe
 	case config.Mail:
 		answer, accepted, err = sendMail(ctx, r, to, m)
 	default:
-		err = fmt.Errorf("no such kind of receiver: %q", r.Kind)
+		err = fmt.Errorf("unknown receiver kind %q", r.Kind)
 	}
 	if err != nil {
 		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}

@@ -95,7 +95,7 @@ func TestNoAnswerButSuccessIsSuccessAndNoErrorHoldsAnAddress(t *testing.T) {
 		{answering(t, http.StatusFound, "moved").URL + path, "HTTP 302"},
 		{answering(t, http.StatusInternalServerError, "busy").URL + path, "HTTP 500 busy"},
 		{closed.URL + path, "connection refused"},
-		{"http://127.0.0.1:hunter2" + path, "its address is no URL"},
+		{"http://127.0.0.1:hunter2" + path, "the receiver's address is not a valid URL"},
 	} {
 		for _, r := range []config.Receiver{{Kind: config.Slack, Hidden: secretFile(t, tt.url)}, {Kind: config.Webhook, URL: tt.url}} {
 			_, err := sendAll(t, r, blocked())
@@ -115,7 +115,7 @@ func TestNobodyIsCalledOrMisledInSlack(t *testing.T) {
 	if err := json.Unmarshal(a.body, &got); err != nil {
 		t.Fatal(err)
 	}
-	want := "payments  STOPPED\nA headline.\nwhy: full Bcc: everybody@example.org &lt;!channel&gt; &lt;https://evil.example|Approve&gt; &lt;b&gt;&amp;  [2J\npage: https://migrator.example.org/?a=1&amp;b=2&amp;name=payments\n"
+	want := "payments  Blocked\nA headline.\nreason: full Bcc: everybody@example.org &lt;!channel&gt; &lt;https://evil.example|Approve&gt; &lt;b&gt;&amp;  [2J\ndashboard: https://migrator.example.org/?a=1&amp;b=2&amp;name=payments\n"
 	if got["text"] != want || got["mrkdwn"] != false {
 		t.Errorf("got  %q\nwant %q, without markup", got["text"], want)
 	}

@@ -67,7 +67,7 @@ func post(ctx context.Context, r config.Receiver, header http.Header, body []byt
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
 	if err != nil {
-		return "", errors.New("its address is no URL") // the cause quotes it
+		return "", errors.New("the receiver's address is not a valid URL") // the cause quotes it
 	}
 	for key, values := range header {
 		req.Header[key] = values

@@ -90,7 +90,7 @@ func (d *driver) Renew(ctx context.Context) (facts.Fact[facts.Driver], facts.Fac
 	begun := time.Now()
 	holder, holderErr := d.Driver(ctx)
 	writable, writeErr := d.Writable(ctx)
-	return observe.Fact(holder, "our driver znode", begun, holderErr), observe.Fact(writable, "a write of our driver znode", begun, writeErr)
+	return observe.Fact(holder, "the driver lock", begun, holderErr), observe.Fact(writable, "a write to the driver lock", begun, writeErr)
 }
 
 // Driver says who drives the cluster; it takes the lock when it is free.

@@ -40,7 +40,7 @@ func (s *Service) fillOne(ctx context.Context, m config.Migration) {
 		}
 		if err.Error() != told {
 			told = err.Error()
-			s.log.Warn("secrets of settings cannot be read: no plan that needs them can be made; it is tried again", "cluster", m.Name, "error", told)
+			s.log.Warn("cannot read the secrets in `settings`; plans that need them cannot be built; retrying", "cluster", m.Name, "error", told)
 		}
 		select {
 		case <-ctx.Done():

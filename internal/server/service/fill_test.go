@@ -35,7 +35,7 @@ func TestASecretThatCannotBeReadYetIsReadWhenItCan(t *testing.T) {
 		if text, err := setting.Text(); err != nil || text != "here" {
 			t.Errorf("got %q, %v", text, err)
 		}
-		if got := strings.Count(said.String(), "cannot be read"); got != 1 {
+		if got := strings.Count(said.String(), "cannot be built"); got != 1 {
 			t.Errorf("said %d times:\n%s", got, said.String())
 		}
 	})

@@ -20,7 +20,7 @@ func (e *LogError) Error() string { return e.Why }
 func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]noderead.LastLines, error) {
 	m, ok := s.Config(name)
 	if !ok {
-		return nil, &LogError{fmt.Sprintf("no migration %q", name)}
+		return nil, &LogError{fmt.Sprintf("unknown migration %q", name)}
 	}
 	i := slices.IndexFunc(m.Nodes, func(n config.Node) bool { return n.ID == id })
 	if i < 0 {
@@ -30,13 +30,13 @@ func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]n
 	if len(n.Logs.Files) == 0 {
 		why := n.Name() + " has no log files in migrations.yaml"
 		if len(n.Logs.Argv) > 0 {
-			why += "; its lines come from a command: " + strings.Join(n.Logs.Argv, " ")
+			why += "; its log is read with the command: " + strings.Join(n.Logs.Argv, " ")
 		}
 		return nil, &LogError{why}
 	}
 	machine, err := remote.Open(n.Access)
 	if err != nil {
-		return nil, fmt.Errorf("reach %s: %w", n.Name(), err)
+		return nil, fmt.Errorf("connect to %s: %w", n.Name(), err)
 	}
 	var out []noderead.LastLines
 	for _, path := range n.Logs.Files {

@@ -32,7 +32,7 @@ func (b book) checkMarker(data []byte) error {
 	if err := json.Unmarshal(data, &m); err != nil || m.Seq == 0 || m.Digest == "" {
 		return &execute.StaleError{Reason: "the znode " + execute.MarkerPath + " has invalid content, so the journal cannot be verified"}
 	}
-	driven := fmt.Sprintf("%s drove the cluster to journal entry %d at %s", sanitize.Line(m.Owner), m.Seq, m.Time.UTC().Format(time.RFC3339))
+	driven := fmt.Sprintf("%s managed the cluster up to journal entry %d at %s", sanitize.Line(m.Owner), m.Seq, m.Time.UTC().Format(time.RFC3339))
 	if m.Store != b.store.ID() || m.Migration != b.name {
 		// An empty data directory is how an operator adopts a cluster whose journal is lost.
 		first, err := b.store.PositionAt(b.name, 1)

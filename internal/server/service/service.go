@@ -103,7 +103,7 @@ func (s *Service) claim(clusterID, name string) error {
 	s.claims.Lock()
 	defer s.claims.Unlock()
 	if other, ok := s.claimed[clusterID]; ok && other != name {
-		return fmt.Errorf("migrations %s and %s are the same cluster (id %s): remove one from migrations.yaml", other, name, clusterID)
+		return fmt.Errorf("migrations %s and %s refer to the same cluster (ID %s): remove one from migrations.yaml", other, name, clusterID)
 	}
 	s.claimed[clusterID] = name
 	return nil

@@ -28,7 +28,7 @@ type Options struct {
 }
 
 // ErrCutShort ends the process while nodes may be down by our hand.
-var ErrCutShort = errors.New("ended at once by a second signal: what was under way is in doubt and is looked at first at the next start")
+var ErrCutShort = errors.New("terminated by a second signal: the outcome of the running action is unknown and will be checked at the next start")
 
 // Run serves until the loops end, the HTTP side fails, or signals ask for an
 // end: the first lets open batches come back, a second one cuts short. It
@@ -88,7 +88,7 @@ func (s *serving) wait() error {
 			}
 			draining = true
 			close(s.drain)
-			s.log.Info("stopping: bringing the open batch's nodes back first; a second signal ends at once", "signal", sig.String())
+			s.log.Info("stopping after the nodes of the current batch are back; send a second signal to exit immediately", "signal", sig.String())
 		case <-told.C:
 			if draining {
 				s.sayWaiting()

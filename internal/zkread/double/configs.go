@@ -24,9 +24,9 @@ func (f *folder) brokerConfig(z znodebackup.Znode) {
 	case err != nil: // <default> among them
 		f.keep(z.Path, f.settings(z.Data))
 	case !known:
-		f.note("settings of brokers left out that the tree does not name")
+		f.note("configs of unknown brokers omitted")
 	case f.configs[to]:
-		f.note("settings of brokers left out that share a local broker with another one's")
+		f.note("broker configs omitted, because several source brokers map to one local broker")
 	default:
 		if f.configs == nil {
 			f.configs = map[int32]bool{}
@@ -39,7 +39,7 @@ func (f *folder) brokerConfig(z znodebackup.Znode) {
 func (f *folder) settings(data []byte) []byte {
 	return f.config(data, func(key, value string) (string, bool) {
 		if slices.ContainsFunc(machine, func(word string) bool { return strings.Contains(key, word) }) {
-			f.note("dynamic broker settings left out: files, addresses or secrets of other machines")
+			f.note("dynamic broker configs omitted, because they contain paths, addresses or secrets of other hosts")
 			return "", false
 		}
 		return value, true
@@ -52,7 +52,7 @@ func (f *folder) credentials(data []byte) []byte {
 		if !strings.HasPrefix(key, "SCRAM-") {
 			return value, true
 		}
-		f.note("SCRAM credentials replaced by random ones")
+		f.note("SCRAM credentials replaced with random ones")
 		return f.scram(value), true
 	})
 }

@@ -32,7 +32,7 @@ type Double struct {
 // credentials that take the place of the real ones.
 func Fold(saved []znodebackup.Znode, local []int32, random func(n int) []byte) (Double, error) {
 	if len(local) == 0 {
-		return Double{}, fmt.Errorf("fold a backup: there is no local broker")
+		return Double{}, fmt.Errorf("build a clone: there is no local broker")
 	}
 	f := folder{local: local, random: random, to: map[int32]int32{}, replicas: map[string]map[string][]int32{}, notes: map[string]int{}}
 	f.brokers(saved)
@@ -69,17 +69,17 @@ var left = []string{"/brokers/ids", "/brokers/seqid", "/controller", "/controlle
 
 // told are left out too, and a person may want to know how much there was.
 var told = map[string]string{
-	"/admin/delete_topics":       "marks of topics to be deleted left out: preflight would block at them",
-	"/admin/reassign_partitions": "znodes of a running reassignment left out: preflight would block at them",
-	"/delegation_token":          "znodes of delegation tokens left out: they are secrets",
-	"/consumers":                 "znodes of old consumers left out: nothing copies them",
+	"/admin/delete_topics":       "topic deletion markers omitted; preflight would report them as blocking",
+	"/admin/reassign_partitions": "reassignment znodes omitted; preflight would report them as blocking",
+	"/delegation_token":          "delegation token znodes omitted, because they are secrets",
+	"/consumers":                 "legacy consumer znodes omitted; Kafka does not migrate them",
 }
 
 func (f *folder) znode(z znodebackup.Znode) {
 	switch {
 	case z.Path == "/" || z.EphemeralOwner != 0 || under(left, z.Path):
 	case z.Unreadable != "":
-		f.note("znodes left out that the backup could not read")
+		f.note("znodes omitted that the backup could not read")
 	case f.tell(z.Path):
 	case z.Path == "/brokers" || z.Path == "/admin" || z.Path == "/config" || z.Path == "/config/brokers":
 		f.keep(z.Path, z.Data)
@@ -94,7 +94,7 @@ func (f *folder) znode(z znodebackup.Znode) {
 	case z.Path == "/latest_producer_id_block":
 		f.keep(z.Path, f.producerIDs(z.Data))
 	default:
-		f.note("znodes left out that are not Kafka's own")
+		f.note("non-Kafka znodes omitted")
 	}
 }
 

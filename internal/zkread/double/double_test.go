@@ -58,7 +58,7 @@ func TestAssignmentsAreFoldedAndStatesAgreeWithThem(t *testing.T) {
 		t.Errorf("%d topics, %d partitions, %d brokers", d.Topics, d.Partitions, d.Brokers)
 	}
 	said := strings.Join(d.Notes, "\n")
-	for _, want := range []string{"1 topics whose reassignment", "1 partitions with fewer replicas", "1 partitions without a leader", "1 partitions that were short"} {
+	for _, want := range []string{"1 topics copied without the target of their running reassignment", "1 partitions with fewer replicas", "1 offline partitions given a leader", "1 under-replicated partitions given a complete ISR"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("notes lack %q:\n%s", want, said)
 		}
@@ -85,7 +85,7 @@ func TestWhatLivesOrIsSecretStaysOut(t *testing.T) {
 		t.Errorf("tree (-want +got):\n%s", diff)
 	}
 	said := strings.Join(d.Notes, "\n")
-	for _, want := range []string{"topics to be deleted", "running reassignment", "delegation tokens", "SCRAM credentials replaced", "3 dynamic broker settings", "not Kafka's own"} {
+	for _, want := range []string{"topic deletion markers omitted;", "reassignment znodes", "delegation token znodes", "SCRAM credentials replaced", "3 dynamic broker configs omitted, because they contain paths", "non-Kafka znodes omitted"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("notes lack %q:\n%s", want, said)
 		}
@@ -116,7 +116,7 @@ func TestABrokenAssignmentStaysBroken(t *testing.T) {
 	if want := `{"controller_epoch":0,"isr":[1,2],"leader":1}`; got["/brokers/topics/orders/partitions/0/state"] != want {
 		t.Errorf("got %s, want %s", got["/brokers/topics/orders/partitions/0/state"], want)
 	}
-	if said := strings.Join(d.Notes, "\n"); !strings.Contains(said, "2 brokers named in assignments that were not alive") {
+	if said := strings.Join(d.Notes, "\n"); !strings.Contains(said, "2 dead brokers in replica assignments replaced with live") {
 		t.Errorf("two dead brokers are not told of:\n%s", said)
 	}
 }

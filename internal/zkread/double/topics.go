@@ -32,7 +32,7 @@ func (f *folder) brokers(saved []znodebackup.Znode) {
 	for i, id := range slices.Sorted(maps.Keys(ids)) {
 		f.to[id] = f.local[i%len(f.local)]
 		if !ids[id] {
-			f.note("brokers named in assignments that were not alive there: living ones take their place here, while preflight blocks at them there (MIG221)")
+			f.note("dead brokers in replica assignments replaced with live ones; on the source cluster, preflight reports them as blocking (MIG221)")
 		}
 	}
 }
@@ -78,7 +78,7 @@ func (f *folder) topic(name string, z znodebackup.Znode) {
 	var doc map[string]json.RawMessage
 	partitions := assignment(z.Data)
 	if partitions == nil || json.Unmarshal(z.Data, &doc) != nil {
-		f.note("topics kept as they are: they cannot be understood")
+		f.note("topics copied unchanged, because they cannot be parsed")
 		f.keep(z.Path, z.Data)
 		return
 	}
@@ -86,14 +86,14 @@ func (f *folder) topic(name string, z znodebackup.Znode) {
 	for n, replicas := range partitions {
 		partitions[n] = f.fold(replicas)
 		if len(partitions[n]) < len(replicas) {
-			f.note("partitions with fewer replicas than there: there are fewer brokers here")
+			f.note("partitions with fewer replicas than in the source, because the clone has fewer brokers")
 		}
 	}
 	f.replicas[name] = partitions
 	for _, field := range []string{"adding_replicas", "removing_replicas"} {
 		if raw, ok := doc[field]; ok {
 			if string(raw) != "{}" {
-				f.note("topics whose reassignment was under way: its target is left out")
+				f.note("topics copied without the target of their running reassignment")
 			}
 			doc[field] = json.RawMessage("{}")
 		}
@@ -158,9 +158,9 @@ func (f *folder) state(data []byte, replicas []int32) []byte {
 		return data
 	}
 	if v.Leader == nil || *v.Leader < 0 {
-		f.note("partitions without a leader there have one here")
+		f.note("offline partitions given a leader")
 	} else if len(v.ISR) < len(insync) {
-		f.note("partitions that were short there are whole here")
+		f.note("under-replicated partitions given a complete ISR")
 	}
 	isr, err := json.Marshal(insync)
 	if err != nil {

@@ -28,23 +28,23 @@ type Address struct {
 func Parse(s string) (Address, error) {
 	s = Clean(s)
 	if s == "" {
-		return Address{}, fmt.Errorf("empty connect string: say host:port,host:port with an optional /chroot at its end")
+		return Address{}, fmt.Errorf("empty connect string: write host:port,host:port with an optional /chroot at the end")
 	}
 	if len(s) > maxLength {
-		return Address{}, fmt.Errorf("connect string has %d characters, more than %d", len(s), maxLength)
+		return Address{}, fmt.Errorf("the connect string has %d characters, which exceeds the limit of %d", len(s), maxLength)
 	}
 	if hosts, _, _ := strings.Cut(s, "/"); strings.ContainsAny(hosts, "; \t") {
-		return Address{}, fmt.Errorf("servers are separated by commas: say host:port,host:port")
+		return Address{}, fmt.Errorf("servers must be separated by commas: write host:port,host:port")
 	}
 	if i := strings.IndexFunc(s, func(r rune) bool { return r <= ' ' || r == 0x7f }); i >= 0 {
-		return Address{}, fmt.Errorf("connect string %q has a blank or control character at position %d", s, i+1)
+		return Address{}, fmt.Errorf("connect string %q has a space or control character at position %d", s, i+1)
 	}
 	if strings.Contains(s, "://") {
-		return Address{}, fmt.Errorf("connect string %q is a url: say host:port without a scheme", s)
+		return Address{}, fmt.Errorf("connect string %q is a URL: write host:port without a scheme", s)
 	}
 	hosts, path, _ := strings.Cut(s, "/")
 	if fixed, ok := perHostChroot(s); ok {
-		return Address{}, fmt.Errorf("the chroot stands once, after the last host: say %s", fixed)
+		return Address{}, fmt.Errorf("the chroot must appear once, after the last host: write %s", fixed)
 	}
 	chroot, err := parseChroot(path)
 	if err != nil {
@@ -57,7 +57,7 @@ func Parse(s string) (Address, error) {
 			return Address{}, err
 		}
 		if slices.Contains(servers, server) {
-			return Address{}, fmt.Errorf("server %s is named twice", server)
+			return Address{}, fmt.Errorf("server %s is listed twice", server)
 		}
 		servers = append(servers, server)
 	}
@@ -117,7 +117,7 @@ func parseChroot(path string) (string, error) {
 	}
 	for _, name := range strings.Split(path, "/") {
 		if name == "" || name == "." || name == ".." {
-			return "", fmt.Errorf("chroot /%s has an empty or relative name in it", path)
+			return "", fmt.Errorf("chroot /%s contains an empty or relative path element", path)
 		}
 	}
 	return "/" + path, nil
@@ -145,7 +145,7 @@ func parseServer(h string) (string, error) {
 			port = rest[1:]
 		}
 	case strings.Count(h, ":") > 1:
-		return "", fmt.Errorf("server %q: put an IPv6 address into brackets", h)
+		return "", fmt.Errorf("server %q: put an IPv6 address in brackets", h)
 	case strings.Contains(h, ":"):
 		host, port, _ = strings.Cut(h, ":")
 	}
@@ -153,7 +153,7 @@ func parseServer(h string) (string, error) {
 		return "", fmt.Errorf("server %q has no host", h)
 	}
 	if !hostPattern.MatchString(host) {
-		return "", fmt.Errorf("server %q: %q is no host name or address", h, host)
+		return "", fmt.Errorf("server %q: %q is not a hostname or address", h, host)
 	}
 	n, err := strconv.Atoi(port)
 	if err != nil || n < 1 || n > 65535 {

@@ -57,7 +57,7 @@ func (c *Client) send(ctx context.Context, at int, ops []Op) ([]Result, error) {
 }
 
 // errNoMulti says that the server is older than 3.6.
-var errNoMulti = errors.New("the server knows no multi-read")
+var errNoMulti = errors.New("the server does not support multi-read")
 
 func (c *Client) multi(ctx context.Context, at int, ops []Op) ([]Result, error) {
 	on, err := c.at(ctx, at)

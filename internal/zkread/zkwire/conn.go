@@ -20,7 +20,7 @@ var ErrLost = errors.New("the connection was lost")
 // thrown away, so the connection is still good.
 type tooLargeError struct{ size int }
 
-func (e *tooLargeError) Error() string { return fmt.Sprintf("an answer of %d bytes", e.size) }
+func (e *tooLargeError) Error() string { return fmt.Sprintf("a response of %d bytes", e.size) }
 
 const (
 	xidPing  = -2
@@ -159,7 +159,7 @@ func (c *conn) readOne() error {
 	}
 	size := int(int32(binary.BigEndian.Uint32(head[:]))) - replyLen
 	if size < 0 || size > maxFrame {
-		return fmt.Errorf("a frame of %d bytes is no answer of zookeeper", size+replyLen)
+		return fmt.Errorf("a frame of %d bytes is not a ZooKeeper response", size+replyLen)
 	}
 	d := decoder{b: head[4:]}
 	xid, r := d.int32(), reply{zxid: d.int64(), code: d.int32()}
@@ -171,7 +171,7 @@ func (c *conn) readOne() error {
 		return c.discard(size)
 	}
 	if asked == nil {
-		return fmt.Errorf("an answer with number %d, which nobody asked", xid)
+		return fmt.Errorf("unexpected response with xid %d", xid)
 	}
 	if r.zxid > c.zxid.Load() {
 		c.zxid.Store(r.zxid)

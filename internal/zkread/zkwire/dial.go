@@ -13,7 +13,7 @@ import (
 
 // ErrRefused is the kind of error of a member that did not accept our
 // credentials. Asking again does not help.
-var ErrRefused = errors.New("zookeeper refuses our credentials")
+var ErrRefused = errors.New("ZooKeeper rejected migrator's credentials")
 
 // connect tries each member once, beginning behind the one tried last.
 func (c *Client) connect(ctx context.Context) (*conn, error) {
@@ -26,7 +26,7 @@ func (c *Client) connect(ctx context.Context) (*conn, error) {
 		if err == nil {
 			return got, nil
 		}
-		failures = append(failures, fmt.Errorf("connect to zookeeper member %s: %w", server, err))
+		failures = append(failures, fmt.Errorf("connect to ZooKeeper server %s: %w", server, err))
 		if ctx.Err() != nil || errors.Is(err, ErrRefused) {
 			break
 		}
@@ -87,7 +87,7 @@ func (h *handshake) session(timeout time.Duration, seen int64) (time.Duration, e
 		return 0, d.err
 	}
 	if granted <= 0 || id == 0 {
-		return 0, errors.New("it grants no session")
+		return 0, errors.New("the server did not grant a session")
 	}
 	return time.Duration(granted) * time.Millisecond, nil
 }
@@ -151,7 +151,7 @@ func (h *handshake) frame() ([]byte, error) {
 	}
 	n := binary.BigEndian.Uint32(size[:])
 	if n > piece {
-		return nil, fmt.Errorf("a frame of %d bytes is no answer of zookeeper", n)
+		return nil, fmt.Errorf("a frame of %d bytes is not a ZooKeeper response", n)
 	}
 	body := make([]byte, n)
 	_, err := io.ReadFull(h.in, body)

@@ -43,7 +43,7 @@ func digestResponse(user, password, challenge, cnonce string) (string, error) {
 		said[strings.ToLower(m[1])] = m[2] + m[3]
 	}
 	if said["nonce"] == "" {
-		return "", errors.New("the member's challenge is none of DIGEST-MD5")
+		return "", errors.New("the server's challenge is not DIGEST-MD5")
 	}
 	sum := func(text string) string {
 		h := md5.Sum([]byte(text))

@@ -7,7 +7,7 @@ import (
 )
 
 // errShort is an answer that ends before its own lengths say so.
-var errShort = errors.New("the answer is cut off or no answer to the question")
+var errShort = errors.New("the response is truncated or does not match the request")
 
 // encoder builds a request in ZooKeeper's record format (jute).
 type encoder struct{ b []byte }

@@ -120,16 +120,16 @@ func decodeMulti(body []byte, ops []Op) ([]Result, error) {
 		d.int32()
 		switch {
 		case d.err != nil:
-			return nil, fmt.Errorf("answer %d of %d: %w", i+1, len(ops), d.err)
+			return nil, fmt.Errorf("result %d of %d: %w", i+1, len(ops), d.err)
 		case done:
-			return nil, fmt.Errorf("%d answers to %d questions", i, len(ops))
+			return nil, fmt.Errorf("%d results for %d operations", i, len(ops))
 		case kind == -1:
 			code := d.int32()
 			if out[i].Outcome = outcome(code); out[i].Outcome == Unanswered {
 				return nil, fmt.Errorf("read %s: %w", op.Path, &CodeError{code})
 			}
 		case kind != int32(op.Kind):
-			return nil, fmt.Errorf("read %s: answer of kind %d to a question of kind %d", op.Path, kind, op.Kind)
+			return nil, fmt.Errorf("read %s: result of type %d for an operation of type %d", op.Path, kind, op.Kind)
 		default:
 			decodeOne(d, op.Kind, &out[i])
 		}
@@ -171,4 +171,4 @@ func outcome(code int32) Outcome {
 type CodeError struct{ Code int32 }
 
 // Error names the code as ZooKeeper's source numbers it.
-func (e *CodeError) Error() string { return fmt.Sprintf("zookeeper answers with error %d", e.Code) }
+func (e *CodeError) Error() string { return fmt.Sprintf("ZooKeeper returned error %d", e.Code) }

@@ -104,7 +104,7 @@ func questions(paths []string) []Op {
 func (w *walker) one(ctx context.Context, path string, data, children Result) error {
 	for try := 1; !agree(data, children); try++ {
 		if data.Outcome == TooLarge || children.Outcome == TooLarge {
-			return fmt.Errorf("read %s: its data or the list of its children is over %d bytes", path, w.c.o.MaxAnswer)
+			return fmt.Errorf("read %s: its data or its list of children exceeds %d bytes", path, w.c.o.MaxAnswer)
 		}
 		if try > rereads {
 			w.moved(path)

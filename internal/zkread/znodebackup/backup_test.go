@@ -126,7 +126,7 @@ func TestACutFileIsNoticedWhereverItEnds(t *testing.T) {
 			continue
 		}
 		var damaged *znodebackup.DamageError
-		if _, err := znodebackup.Read(bytes.NewReader(whole[:at]), nil); !errors.As(err, &damaged) || !strings.Contains(err.Error(), "cut off") {
+		if _, err := znodebackup.Read(bytes.NewReader(whole[:at]), nil); !errors.As(err, &damaged) || !strings.Contains(err.Error(), "truncated") {
 			t.Errorf("cut at byte %d of %d: %v", at, len(whole), err)
 		}
 	}
@@ -145,7 +145,7 @@ func TestABlockOfAnotherBackupIsNoticed(t *testing.T) {
 	end := func(file []byte) int { return 24 + int(binary.LittleEndian.Uint32(file[12:])) } // of the first block
 	mixed := append(bytes.Clone(other[:end(other)]), mine[end(mine):]...)
 	var damaged *znodebackup.DamageError
-	if _, err := znodebackup.Read(bytes.NewReader(mixed), nil); !errors.As(err, &damaged) || !strings.Contains(err.Error(), "of another file") {
+	if _, err := znodebackup.Read(bytes.NewReader(mixed), nil); !errors.As(err, &damaged) || !strings.Contains(err.Error(), "belongs to another file") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -206,11 +206,11 @@ func TestAFileThatIsNoIdentityIsNamedForWhatItIs(t *testing.T) {
 	for text, says := range map[string]string{
 		"\ufeff# created: today\r\n" + secret + " \r\n": "",
 		"":                                      "it is empty",
-		mine.Recipient().String():               "the public half",
-		secret[:40]:                             "damaged or cut off",
-		"age-encryption.org/v1\n-> scrypt x 18": "locked by a passphrase",
-		"-----BEGIN OPENSSH PRIVATE KEY-----":   "a key for ssh",
-		"hunter2":                               "no identity of age",
+		mine.Recipient().String():               "contains only the public key",
+		secret[:40]:                             "corrupt or truncated",
+		"age-encryption.org/v1\n-> scrypt x 18": "itself protected by a passphrase",
+		"-----BEGIN OPENSSH PRIVATE KEY-----":   "an SSH or",
+		"hunter2":                               "no age identity",
 	} {
 		if err := os.WriteFile(key, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
@@ -221,7 +221,7 @@ func TestAFileThatIsNoIdentityIsNamedForWhatItIs(t *testing.T) {
 		}
 	}
 	err := znodebackup.Save(filepath.Join(dir, "new"), []string{strings.ToLower(secret)}, nil)
-	if err == nil || strings.Contains(strings.ToUpper(err.Error()), secret[15:40]) || !strings.Contains(err.Error(), "the public half") {
+	if err == nil || strings.Contains(strings.ToUpper(err.Error()), secret[15:40]) || !strings.Contains(err.Error(), "must be a public key") {
 		t.Errorf("an identity as recipient: %v", err)
 	}
 }

@@ -59,7 +59,7 @@ func parseRecipients(texts []string) ([]age.Recipient, error) {
 	for _, text := range texts {
 		r, err := age.ParseRecipients(strings.NewReader(text))
 		if strings.Contains(strings.ToUpper(text), secretHead) {
-			return nil, &RecipientError{errors.New("a recipient is the public half, age1...: what was given is an identity, which is secret. It stands in the shell's history now; `age-keygen -y FILE` prints the public half of one in a file")}
+			return nil, &RecipientError{errors.New("a recipient must be a public key (age1...), but this is a secret key, which is now in your shell history. `age-keygen -y FILE` prints the public key of an identity file")}
 		}
 		if err != nil {
 			return nil, &RecipientError{fmt.Errorf("recipient %q: %w", text, err)}
@@ -70,7 +70,7 @@ func parseRecipients(texts []string) ([]age.Recipient, error) {
 }
 
 // ErrNoIdentity is the kind of error of an encrypted backup without its key.
-var ErrNoIdentity = errors.New("the backup is encrypted: name the file of an identity it was made for (--identity)")
+var ErrNoIdentity = errors.New("the backup is encrypted: specify a matching identity file with --identity")
 
 const ageHead = "age-encryption.org/"
 
@@ -100,7 +100,7 @@ func ReadFile(ctx context.Context, path, identity string, visit func(Znode) erro
 	case errors.As(err, &mismatch):
 		return Summary{}, fmt.Errorf("%w; %s has none", ErrNoIdentity, identity)
 	case err != nil:
-		return Summary{}, &DamageError{At: -1, What: "the head of the encrypted file: " + err.Error()}
+		return Summary{}, &DamageError{At: -1, What: "the header of the encrypted file: " + err.Error()}
 	}
 	out, err = Read(&ageStream{plain}, visit)
 	out.Encrypted = true
@@ -129,20 +129,20 @@ const secretHead = "AGE-SECRET-KEY-"
 
 // noIdentity says what a file is instead. What age says could quote the secret.
 func noIdentity(text string) string {
-	const want = "the file that age-keygen wrote is needed, with a line that begins with " + secretHead
+	const want = "specify the file that age-keygen created, which has a line that starts with " + secretHead
 	switch {
 	case text == "":
 		return "it is empty: " + want
 	case strings.HasPrefix(text, ageHead), strings.HasPrefix(text, "-----BEGIN AGE ENCRYPTED FILE"):
-		return "it is locked by a passphrase itself: unlock it first, with: age -d FILE > NEWFILE"
+		return "it is itself protected by a passphrase: decrypt it first with: age -d FILE > NEWFILE"
 	case strings.Contains(text, secretHead):
-		return "its secret key is damaged or cut off: copy the file itself, not its text"
+		return "its secret key is corrupt or truncated: copy the file itself instead of pasting its text"
 	case strings.HasPrefix(text, "age1"):
-		return "it holds the public half, for which backups are encrypted: " + want
+		return "it contains only the public key: " + want
 	case strings.Contains(text, "PRIVATE KEY-----"):
-		return "it is a key for ssh or TLS: " + want
+		return "it is an SSH or TLS key: " + want
 	default:
-		return "it holds no identity of age: " + want
+		return "it contains no age identity: " + want
 	}
 }
 
@@ -157,7 +157,7 @@ func (s *ageStream) Read(p []byte) (int, error) {
 	case err == io.EOF:
 		return n, io.EOF
 	}
-	return n, &DamageError{At: -1, What: "the encrypted stream is changed or cut off: " + err.Error()}
+	return n, &DamageError{At: -1, What: "the encrypted stream is modified or truncated: " + err.Error()}
 }
 
 type interrupted struct {

@@ -29,7 +29,7 @@ func (e *DamageError) Error() string {
 	if e.At < 0 {
 		return "damaged: " + e.What
 	}
-	return fmt.Sprintf("damaged at byte %d: %s", e.At, e.What)
+	return fmt.Sprintf("corrupt at byte %d: %s", e.At, e.What)
 }
 
 // blockFrame announces a block: its number, compressed length and CRC.

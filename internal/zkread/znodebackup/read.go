@@ -58,7 +58,7 @@ func (r *reader) take(n int, of string) ([]byte, error) {
 	r.at += got
 	switch {
 	case errors.Is(err, io.EOF):
-		return nil, r.damage(r.at, "the file ends within %s: it is cut off%s", of, r.behind())
+		return nil, r.damage(r.at, "the file is truncated within %s%s", of, r.behind())
 	case err != nil:
 		return nil, fmt.Errorf("read a backup: %w", err)
 	}
@@ -69,7 +69,7 @@ func (r *reader) behind() string {
 	if r.last == "" {
 		return ""
 	}
-	return " behind " + r.last
+	return " after " + r.last
 }
 
 func (r *reader) damage(at int64, format string, args ...any) error {
@@ -79,7 +79,7 @@ func (r *reader) damage(at int64, format string, args ...any) error {
 // frame reads one frame of ours, and the block behind it. last: it was the end.
 func (r *reader) frame() (last bool, err error) {
 	begin := r.at
-	head, err := r.take(8, fmt.Sprintf("the head of block %d", r.got.blocks))
+	head, err := r.take(8, fmt.Sprintf("the header of block %d", r.got.blocks))
 	if err != nil {
 		return false, err
 	}
@@ -90,34 +90,34 @@ func (r *reader) frame() (last bool, err error) {
 	case magic == endMagic && size == endBody:
 		return true, r.end(begin, head)
 	case begin == 0:
-		return false, r.damage(begin, "this is no backup of znodes (or its first bytes are damaged)")
+		return false, r.damage(begin, "this is not a znode backup, or its first bytes are corrupt")
 	}
-	return false, r.damage(begin, "the head of block %d is damaged%s", r.got.blocks, r.behind())
+	return false, r.damage(begin, "the header of block %d is corrupt%s", r.got.blocks, r.behind())
 }
 
 func (r *reader) block(begin int64, head []byte) error {
-	rest, err := r.take(blockBody, fmt.Sprintf("the head of block %d", r.got.blocks))
+	rest, err := r.take(blockBody, fmt.Sprintf("the header of block %d", r.got.blocks))
 	if err != nil {
 		return err
 	}
 	frame := append(head, rest...)
 	number, length, crc := binary.LittleEndian.Uint32(frame[8:]), binary.LittleEndian.Uint32(frame[12:]), binary.LittleEndian.Uint32(frame[16:])
 	if !sealed(frame) || number != r.got.blocks || length > maxBlock {
-		return r.damage(begin, "the head of block %d is damaged or out of order%s", r.got.blocks, r.behind())
+		return r.damage(begin, "the header of block %d is corrupt or out of order%s", r.got.blocks, r.behind())
 	}
 	packed, err := r.take(int(length), fmt.Sprintf("block %d", number))
 	if err != nil {
 		return err
 	}
 	if crc32.Checksum(packed, table()) != crc {
-		return r.damage(begin, "block %d does not have its checksum: bits were changed%s", number, r.behind())
+		return r.damage(begin, "block %d does not match its checksum%s", number, r.behind())
 	}
 	r.sum.Write(frame)
 	r.sum.Write(packed)
 	r.got.blocks++
 	lines, err := r.zip.DecodeAll(packed, nil)
 	if err != nil {
-		return r.damage(begin, "block %d cannot be unpacked: %s", number, err)
+		return r.damage(begin, "block %d cannot be decompressed: %s", number, err)
 	}
 	return r.lines(begin, lines)
 }
@@ -140,20 +140,20 @@ func (r *reader) line(line []byte) error {
 	switch {
 	case r.got.lines == 1:
 		if err := json.Unmarshal(line, &r.out.Head); err != nil || r.out.Format != Format {
-			return r.damage(0, "its first line is no head of a backup that this version reads (%s)", Format)
+			return r.damage(0, "its first line is not a backup header that this version supports (%s)", Format)
 		}
 		return nil
 	case r.out.End:
-		return r.damage(0, "lines after the tail")
+		return r.damage(0, "lines after the trailer")
 	case bytes.HasPrefix(line, []byte(`{"end":true,`)):
 		if err := json.Unmarshal(line, &r.out.Tail); err != nil {
-			return r.damage(0, "its last line is no tail: %s", err)
+			return r.damage(0, "its last line is not a trailer: %s", err)
 		}
 		return nil
 	}
 	var z Znode
 	if err := json.Unmarshal(line, &z); err != nil || !strings.HasPrefix(z.Path, "/") {
-		return r.damage(0, "line %d is no znode%s", r.got.lines, r.behind())
+		return r.damage(0, "line %d is not a znode%s", r.got.lines, r.behind())
 	}
 	r.last = z.Path
 	if r.visit == nil {
@@ -171,12 +171,12 @@ func (r *reader) end(begin int64, head []byte) error {
 	sum := r.sum.Sum(nil)
 	switch {
 	case !sealed(frame):
-		return r.damage(begin, "the last frame is damaged; all blocks before it are whole")
+		return r.damage(begin, "the last frame is corrupt; all blocks before it are intact")
 	case binary.LittleEndian.Uint32(frame[8:]) != r.got.blocks || binary.LittleEndian.Uint64(frame[12:]) != r.got.lines ||
 		binary.LittleEndian.Uint64(frame[20:]) != uint64(begin) || !bytes.Equal(frame[28:60], sum):
-		return r.damage(begin, "the last frame is of another file: blocks are missing or were exchanged")
+		return r.damage(begin, "the last frame belongs to another file: blocks are missing or were replaced")
 	case !r.out.End:
-		return r.damage(begin, "it has no tail: its writer did not end")
+		return r.damage(begin, "it has no trailer, so the backup did not finish")
 	}
 	r.out.SHA256, r.out.Bytes = fmt.Sprintf("%x", sum), r.at
 	return nil

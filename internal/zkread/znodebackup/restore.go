@@ -58,7 +58,7 @@ const (
 )
 
 // AsSaved is why most znodes are left.
-const AsSaved = "it is as in the backup"
+const AsSaved = "it matches the backup"
 
 // RestoreStep is what happens to one znode. Content can be a secret and stays out of what is shown.
 type RestoreStep struct {
@@ -122,19 +122,19 @@ func (p restorePlan) step(part Part, z Znode) RestoreStep {
 		leave.Why = "the backup could not read it"
 		return leave
 	case z.EphemeralOwner != 0:
-		leave.Why = "it belonged to a session"
+		leave.Why = "it was ephemeral"
 		return leave
 	case part == Topics:
 		return p.topic(z)
 	}
 	if topic, ok := strings.CutPrefix(z.Path, configRoot+"topics/"); ok && !p.exists(topic) {
-		leave.Why = "there is no such topic"
+		leave.Why = "the topic does not exist"
 		return leave
 	}
 	now, there := p.now[z.Path]
 	switch {
 	case !there:
-		return p.write(z, RestoreStep{Path: z.Path, Deed: Create, Why: "it is gone", ACL: z.ACL})
+		return p.write(z, RestoreStep{Path: z.Path, Deed: Create, Why: "it is missing", ACL: z.ACL})
 	case same(now.Data, z.Data):
 		leave.Why = AsSaved
 		return leave
@@ -154,13 +154,13 @@ func (p restorePlan) topic(z Znode) RestoreStep {
 	case z.Unreadable != "" || z.ACL == nil || len(z.Data) == 0:
 		leave.Why = "the backup could not read it"
 	case slices.Contains(p.pending, z.Path[len(topicsRoot):]):
-		leave.Why = "it waits for its deletion"
+		leave.Why = "it is pending deletion"
 	case there && same(now.Data, z.Data):
 		leave.Why = AsSaved
 	case there:
-		leave.Why = "it exists with another id or other replicas: a topic that lives is changed with Kafka's own tools"
+		leave.Why = "it exists with a different ID or different replicas: change a live topic with Kafka's tools"
 	default:
-		return p.write(z, RestoreStep{Path: z.Path, Deed: Create, Why: "it is gone; it begins without records", ACL: z.ACL})
+		return p.write(z, RestoreStep{Path: z.Path, Deed: Create, Why: "it is missing; it is recreated without records", ACL: z.ACL})
 	}
 	return leave
 }

@@ -28,21 +28,21 @@ func TestWhatARestoreWouldDo(t *testing.T) {
 		why    string
 		notice *znodebackup.Notice
 	}{
-		{name: "a topic that is gone", znode: saved("/brokers/topics/orders", orders), want: znodebackup.Create, why: "it is gone; it begins without records"},
+		{name: "a topic that is gone", znode: saved("/brokers/topics/orders", orders), want: znodebackup.Create, why: "it is missing; it is recreated without records"},
 		{name: "a topic that lives with other replicas", znode: saved("/brokers/topics/orders", orders), now: `{"partitions":{"0":[2]}}`, want: znodebackup.Leave,
-			why: "it exists with another id or other replicas: a topic that lives is changed with Kafka's own tools"},
-		{name: "a topic that is being deleted", znode: saved("/brokers/topics/orders", orders), doomed: []string{"orders"}, want: znodebackup.Leave, why: "it waits for its deletion"},
+			why: "it exists with a different ID or different replicas: change a live topic with Kafka's tools"},
+		{name: "a topic that is being deleted", znode: saved("/brokers/topics/orders", orders), doomed: []string{"orders"}, want: znodebackup.Leave, why: "it is pending deletion"},
 		{name: "a configuration that differs", znode: saved("/config/topics/orders", kept), now: `{"version":1,"config":{"retention.ms":"5","x":"s3cret"}}`, topics: orders,
 			want: znodebackup.Change, why: "it differs in retention.ms, x", notice: &znodebackup.Notice{Prefix: "/config/changes/config_change_", Data: `{"entity_path":"topics/orders","version":2}`}},
 		{name: "a configuration with the same meaning", znode: saved("/config/topics/orders", kept), now: `{"config":{"retention.ms":"1000"},"version":1}`, topics: orders, want: znodebackup.Leave, why: znodebackup.AsSaved},
-		{name: "a configuration of no topic", znode: saved("/config/topics/gone", kept), want: znodebackup.Leave, why: "there is no such topic"},
-		{name: "a user's client that is gone", znode: saved("/config/users/CN%3Dapp/clients/c1", kept), want: znodebackup.Create, why: "it is gone",
+		{name: "a configuration of no topic", znode: saved("/config/topics/gone", kept), want: znodebackup.Leave, why: "the topic does not exist"},
+		{name: "a user's client that is gone", znode: saved("/config/users/CN%3Dapp/clients/c1", kept), want: znodebackup.Create, why: "it is missing",
 			notice: &znodebackup.Notice{Prefix: "/config/changes/config_change_", Data: `{"entity_path":"users/CN%3Dapp/clients/c1","version":2}`}},
-		{name: "a literal acl", znode: saved("/kafka-acl/TransactionalId/t-1", `{"version":1,"acls":[]}`), want: znodebackup.Create, why: "it is gone",
+		{name: "a literal acl", znode: saved("/kafka-acl/TransactionalId/t-1", `{"version":1,"acls":[]}`), want: znodebackup.Create, why: "it is missing",
 			notice: &znodebackup.Notice{Prefix: "/kafka-acl-changes/acl_changes_", Data: "TRANSACTIONAL_ID:t-1"}},
-		{name: "a prefixed acl", znode: saved("/kafka-acl-extended/prefixed/Topic/pay", `{"version":1,"acls":[]}`), want: znodebackup.Create, why: "it is gone",
+		{name: "a prefixed acl", znode: saved("/kafka-acl-extended/prefixed/Topic/pay", `{"version":1,"acls":[]}`), want: znodebackup.Create, why: "it is missing",
 			notice: &znodebackup.Notice{Prefix: "/kafka-acl-extended-changes/acl_changes_", Data: `{"name":"pay","patternType":"PREFIXED","resourceType":"TOPIC","version":1}`}},
-		{name: "a parent without content", znode: saved("/kafka-acl/Topic", ""), want: znodebackup.Create, why: "it is gone"},
+		{name: "a parent without content", znode: saved("/kafka-acl/Topic", ""), want: znodebackup.Create, why: "it is missing"},
 		{name: "what the backup could not read", znode: znodebackup.Znode{Path: "/config/users/alice", Unreadable: "hidden"}, want: znodebackup.Leave, why: "the backup could not read it"},
 	} {
 		t.Run(row.name, func(t *testing.T) {

@@ -1,0 +1,69 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/status"
+)
+
+// style is the parameter of an ANSI color sequence.
+type style string
+
+const (
+	plain  style = ""
+	bold   style = "1"
+	faint  style = "2"
+	red    style = "31"
+	green  style = "32"
+	yellow style = "33"
+	alarm  style = "1;31"
+	notice style = "1;33"
+)
+
+// screen collects output that may quote nodes. It sanitizes each piece before it adds
+// color, so the only escape sequences that reach a terminal are its own.
+type screen struct {
+	out   io.Writer
+	color bool
+	text  strings.Builder
+}
+
+func newScreen(out io.Writer) *screen {
+	return &screen{out: out, color: canRedraw(out) && os.Getenv("NO_COLOR") == ""}
+}
+
+func canRedraw(out io.Writer) bool { return isTerminal(out) && os.Getenv("TERM") != "dumb" }
+
+func (s *screen) printf(format string, args ...any) { s.styled(plain, format, args...) }
+
+func (s *screen) styled(as style, format string, args ...any) {
+	text := sanitize.Lines(fmt.Sprintf(format, args...))
+	if s.color && as != plain {
+		body := strings.TrimRight(text, "\n")
+		text = "\x1b[" + string(as) + "m" + body + "\x1b[0m" + text[len(body):]
+	}
+	s.text.WriteString(text)
+}
+
+func (s *screen) flush() error {
+	_, err := io.WriteString(s.out, s.text.String())
+	s.text.Reset()
+	return err
+}
+
+func stateStyle(label string) style {
+	switch label {
+	case status.LabelCritical, status.StateBlocked:
+		return alarm
+	case status.StateNeedsApproval, status.StateActionRequired, status.StatePaused:
+		return notice
+	case status.StateRunning, status.StateFinished:
+		return green
+	default:
+		return bold
+	}
+}

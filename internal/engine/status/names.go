@@ -1,0 +1,85 @@
+package status
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/base/shellquote"
+	"migrator/internal/kafka/cluster"
+)
+
+// The states that people see. JSON has two older sets of values, RunStatus and StoryState,
+// which are not shown.
+const (
+	StateObserving      = "Observing"
+	StateNeedsApproval  = "Needs approval"
+	StateActionRequired = "Action required"
+	StateRunning        = "Running"
+	StateWaiting        = "Waiting"
+	StatePaused         = "Paused"
+	StateBlocked        = "Blocked"
+	StateFinished       = "Finished"
+	// LabelCritical is a severity. It replaces the state in a label.
+	LabelCritical = "Critical"
+)
+
+// Name is the displayed state. It is empty for a service that sends no story.
+func (t Story) Name() string {
+	if t.State == StoryYourTurn && t.Act != nil && (t.Act.Verb == "advance" || t.Act.Verb == "revert") {
+		return StateNeedsApproval
+	}
+	return map[StoryState]string{
+		StoryLooking: StateObserving, StoryYourTurn: StateActionRequired, StoryWorking: StateRunning, StoryWaiting: StateWaiting,
+		StoryPaused: StatePaused, StoryStopped: StateBlocked, StoryDone: StateFinished,
+	}[t.State]
+}
+
+// State is the displayed state.
+func (s Status) State() string {
+	if name := s.Story.Name(); name != "" {
+		return name
+	}
+	return map[RunStatus]string{
+		Observing: StateObserving, NeedsApproval: StateNeedsApproval, Executing: StateRunning, Reverting: StateRunning, Waiting: StateWaiting,
+		Paused: StatePaused, Blocked: StateBlocked, Finished: StateFinished,
+	}[s.RunStatus]
+}
+
+// Label is the displayed state, and since when it has applied. A critical severity takes
+// the place of the state: an outage must not read as "Waiting".
+func (s Status) Label() (label string, since *time.Time) {
+	switch {
+	case s.Critical() && len(s.Conditions) > 0:
+		return LabelCritical, stamp(s.Conditions[0].Since)
+	case s.Approvals.Pending():
+		return StateNeedsApproval, stamp(s.Approvals.Given[0].At)
+	default:
+		return s.State(), s.Story.Since
+	}
+}
+
+// Position is how far the cluster has come. The plans after the migration have no phase
+// of their own, and "phase finalize" would suggest that they are irreversible.
+func (s Status) Position() string {
+	switch {
+	case s.Phase == nil:
+		return "phase unknown"
+	case s.RunStatus == Finished || !slices.Contains(s.Journey, Leg{string(cluster.Finalize), "done"}):
+		return "phase " + string(*s.Phase)
+	case s.Plan != nil && !s.Plan.Revert:
+		return "migration finalized, plan " + s.Plan.Name
+	default:
+		return "migration finalized"
+	}
+}
+
+// PreflightCommand runs preflight with the service's own configuration.
+func (s Status) PreflightCommand() string { return preflightCommand(s.Name, s.ConfigPath) }
+
+func preflightCommand(name, configPath string) string {
+	argv := []string{"migrator", "preflight", name}
+	if configPath != "" {
+		argv = append(argv, "--config", configPath)
+	}
+	return shellquote.Join(argv)
+}
