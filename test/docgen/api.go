@@ -33,11 +33,11 @@ func API(description []byte) (string, error) {
 	if err := json.Unmarshal(description, &doc); err != nil {
 		return "", fmt.Errorf("read the description of the API: %w", err)
 	}
-	p := begin("API", "Programs read and do over HTTP what people do on the page and with commands, at the same address. `GET /api/v1/openapi.json` describes each answer whole (OpenAPI 3.1). Fields are added and never taken away.")
+	p := begin("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). Fields may be added but are never removed.")
 	p.code("sh", "curl -s -H \"Authorization: Bearer $MIGRATOR_TOKEN\" http://127.0.0.1:8420/api/v1/migrations/payments | jq .story")
-	p.paragraph("- A service with tokens wants one in each request but `/healthz`: as above, or as the password of any user (HTTP Basic). What only reads gets a viewer's.\n" +
-		"- An answer has an `ETag`. Send it back as `If-None-Match`, and what has not changed is not sent again.\n" +
-		"- What is refused is a problem (RFC 9457) with `detail` in words, a `code`, and `exit`: the [exit code](commands.md#exit-codes) that the command would end with. Where a digest is missing or stale, `plan` is the one to read.")
+	p.paragraph("- If the service uses tokens, every request except `/healthz` needs one, either as shown above or as the HTTP Basic password with any user name. Use a viewer's token for read-only clients.\n" +
+		"- Responses have an `ETag`. Send it in `If-None-Match` to avoid receiving unchanged data.\n" +
+		"- An error is a problem document (RFC 9457) with a `detail` message, a `code`, and `exit`, the corresponding CLI [exit code](commands.md#exit-codes). If a digest is missing or outdated, `plan` contains the plan to review.")
 	p.heading("Routes")
 	p.paragraph("Paths are relative to the service's URL, including any [path prefix](../reverse-proxy.md). The same applies to a path in a response, such as the `file` of a manual action.")
 	var rows [][]string
@@ -60,12 +60,12 @@ func API(description []byte) (string, error) {
 				asks = append(asks, text)
 			}
 			if o.RequestBody != nil {
-				asks = append(asks, "[a command's fields](#what-commands-take)")
+				asks = append(asks, "[command fields](#command-fields)")
 			}
 			rows = append(rows, []string{code(strings.ToUpper(method) + " " + path), code(o.OperationID), o.Summary, strings.Join(asks, "; ")})
 		}
 	}
-	p.table([]string{"route", "operation ID", "what it gives or does", "takes"}, rows)
+	p.table([]string{"route", "operation ID", "description", "takes"}, rows)
 	p.heading("Status codes")
 	rows = nil
 	for _, status := range slices.Sorted(maps.Keys(statuses)) {
@@ -74,14 +74,14 @@ func API(description []byte) (string, error) {
 		}
 	}
 	p.table([]string{"status", "meaning"}, rows)
-	p.heading("What commands take")
-	p.paragraph("As JSON in the body, with `Content-Type: application/json`. What a command does not need is left out.")
+	p.heading("Command fields")
+	p.paragraph("Send the fields as a JSON body with `Content-Type: application/json`. Omit the fields that a command does not use.")
 	rows = nil
 	fields := doc.Components.Schemas["Commanded"].Properties
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		rows = append(rows, []string{code(name), fields[name].Description})
 	}
-	p.table([]string{"field", "what it is"}, rows)
+	p.table([]string{"field", "description"}, rows)
 	messages(p)
 	return p.String(), nil
 }

@@ -12,12 +12,12 @@ import (
 
 // Codes is the page about every code that preflight and status show.
 func Codes() string {
-	p := begin("Codes", "Every code of `migrator preflight` and `migrator status`, as `migrator findings` prints them. The output itself says where it was seen and what to do there.\n\n"+
+	p := begin("Codes", "This page lists every code of `migrator preflight` and `migrator status`, as `migrator findings` prints them. The output of those commands adds the location and a specific remedy.\n\n"+
 		"| | |\n|---|---|\n"+
-		"| block, safety | It would lose data or stall the migration. Nobody may override it. |\n"+
-		"| block, availability | It would cost clients something. A person may accept it: `migrator advance NAME --accept preflight-availability --reason TEXT`. |\n"+
-		"| warn | It can be waived in `migrations.yaml`: `waivers: [{code: MIG283, reason: scratch topics}]`. It then stands as waived in the evidence. |\n\n"+
-		"What cannot be seen is unknown, never clear: an unknown that could block does block.")
+		"| block, safety | The condition would lose data or stall the migration. It cannot be overridden. |\n"+
+		"| block, availability | The condition would affect clients. An operator can override it: `migrator advance NAME --accept preflight-availability --reason TEXT`. |\n"+
+		"| warn | You can waive it in `migrations.yaml`: `waivers: [{code: MIG283, reason: scratch topics}]`. The waiver is recorded in the evidence. |\n\n"+
+		"A check that cannot be evaluated is reported as unknown, never as passed. If the check is a blocking one, an unknown result blocks too.")
 	var found, judged [][]string
 	for _, r := range preflight.Registry() {
 		switch {
@@ -30,23 +30,23 @@ func Codes() string {
 		}
 	}
 	p.heading("Findings")
-	p.paragraph("What stands here is so when the code is shown.")
-	p.table([]string{"code", "weight", "what", "why it matters", "what to do", "reference"}, found)
+	p.paragraph("A finding is reported when the condition in the table is true.")
+	p.table([]string{"code", "weight", "what", "why it matters", "remedy", "reference"}, found)
 	p.heading("Gates")
-	p.paragraph("What stands here is **not** so when the code is shown, or not known.")
+	p.paragraph("A gate's code is reported when the condition in the table is **false** or unknown.")
 	p.table([]string{"code", "gate", "weight", "what"}, judged)
 	return p.String()
 }
 
 // Gates is the page about every gate.
 func Gates() string {
-	p := begin("Gates", "A gate is a question that must be answered with yes before a migration goes on: `pass`, `fail` or `unknown`. Unknown holds like a failure. "+
-		"`migrator status NAME --all` shows each with what was seen, and with advice that knows your cluster.\n\n"+
-		"A gate of **safety** nobody may override. One of **availability** a person may accept, for exactly what it names at that moment: `migrator advance NAME --accept GATE --reason TEXT`.")
+	p := begin("Gates", "A gate is a condition that must be true before a migration continues. Its result is `pass`, `fail` or `unknown`, and `unknown` blocks like a failure. "+
+		"`migrator status NAME --all` shows each gate with its evidence and a remedy for your cluster.\n\n"+
+		"A **safety** gate cannot be overridden. An operator can override an **availability** gate for exactly the items that it reports at that moment: `migrator advance NAME --accept GATE --reason TEXT`.")
 	for _, g := range gates.All() {
 		p.heading(g.Name)
 		p.paragraph(g.Title + " (" + g.Code + ", " + string(g.Kind) + ")")
-		p.paragraph("If not: " + gates.Remedy(g.Name))
+		p.paragraph("If it fails: " + gates.Remedy(g.Name))
 		p.paragraph(asked(g.Name))
 	}
 	return p.String()
@@ -78,7 +78,7 @@ func asked(gate string) string {
 		}
 	}
 	if has(phases.Alarms(), gate) {
-		out = append(out, "All the time: while it fails everything stands.")
+		out = append(out, "Continuously: the migration is blocked while this gate fails.")
 	}
 	return strings.Join(out, " ")
 }

@@ -10,7 +10,7 @@ import (
 
 // Commands is the page about the command line, made from the tree of its commands.
 func Commands(root *cobra.Command) string {
-	p := begin("Commands", "`migrator COMMAND --help` prints the same, and `man migrator-COMMAND` where the package is installed.")
+	p := begin("Commands", "`migrator COMMAND --help` prints the same text, as does `man migrator-COMMAND` if the package is installed.")
 	for _, g := range root.Groups() {
 		var rows [][]string
 		for _, c := range root.Commands() {
@@ -19,13 +19,13 @@ func Commands(root *cobra.Command) string {
 			}
 		}
 		p.paragraph("**" + strings.TrimSuffix(g.Title, ":") + "**")
-		p.table([]string{"command", "what for"}, rows)
+		p.table([]string{"command", "description"}, rows)
 	}
-	p.paragraph("**Others**: `migrator version`, and `migrator completion` for bash, zsh, fish and PowerShell.")
+	p.paragraph("**Other commands**: `migrator version`, and `migrator completion` for bash, zsh, fish and PowerShell.")
 	p.heading("Exit codes")
-	p.paragraph("Of every command. Where one gives them another sense, it says so below.")
-	p.table([]string{"code", "it means"}, exits(root.Long))
-	p.heading("Flags of every command")
+	p.paragraph("These codes apply to every command, unless the command's section gives them a different meaning.")
+	p.table([]string{"code", "meaning"}, exits(root.Long))
+	p.heading("Global flags")
 	p.flags(root.PersistentFlags())
 	p.commands(root)
 	return p.String()
@@ -118,7 +118,7 @@ func (p *page) flags(set *pflag.FlagSet) {
 		rows = append(rows, []string{code(name), code(unless), meaning})
 	})
 	if len(rows) > 0 {
-		p.table([]string{"flag", "unless said", "what it does"}, rows)
+		p.table([]string{"flag", "default", "description"}, rows)
 	}
 }
 

@@ -4,27 +4,27 @@ import "migrator/internal/config"
 
 // Configuration is the page about every key and variable.
 func Configuration() string {
-	p := begin("Configuration", "Every key of `migrations.yaml` and of the users' file, and every variable of the environment. "+
-		"`migrator init` writes a first `migrations.yaml`, `migrator validate --config migrations.yaml` says what is wrong in one; "+
-		"the [example](../../migrations.yaml) is a whole one.\n\n"+
-		"The column *unless said* tells what counts without the key. *needed* means that it has to be there. Other names are refused, but for those that begin with `x-`: they hold what aliases (`*name`) repeat. "+
-		"`--config` also takes a folder, with a file for each cluster.")
-	p.table([]string{"form", "how to write it"}, [][]string{
-		{"text, number", "As it is. Quotes where it has `{`, `#` or `: ` in it."},
-		{"time", "A number with its unit: `100ms`, `15s`, `10m`, `72h`, `3d`."},
-		{"path", "Absolute. Of a node: on its machine. All others: on the machine of the service, where `~/` begins in the home of the service's user."},
-		{"argv", "A command as a list of its arguments: `[systemctl, stop, \"kafka@{id}\"]`. No shell reads it."},
-		{"secret", "Where it is kept, never itself: `{env: NAME}`, `{file: /path}` or `{command: [argv]}`, whose output it is."},
-		{"keys, list", "Has keys of its own, or entries that begin with `-`. Short lists may stand in a line: `[b1:9092, b2:9092]`."},
+	p := begin("Configuration", "This page lists every key of `migrations.yaml` and of the users file, and every environment variable. "+
+		"`migrator init` generates a first `migrations.yaml`, and `migrator validate --config migrations.yaml` reports its errors. "+
+		"The [annotated example](../../migrations.yaml) is a complete file.\n\n"+
+		"The *default* column shows the value that applies without the key. Unknown keys are rejected, except those that start with `x-`, which you can use for YAML anchors that aliases (`*name`) refer to. "+
+		"`--config` also accepts a directory with one file for each cluster.")
+	p.table([]string{"form", "syntax"}, [][]string{
+		{"text, number", "A plain value. Quote it if it contains `{`, `#` or `: `."},
+		{"time", "A number with a unit: `100ms`, `15s`, `10m`, `72h`, `3d`."},
+		{"path", "An absolute path. A node's paths are on its host. All other paths are on the service's host, where `~/` is the home directory of the service's user."},
+		{"argv", "A command as a list of arguments: `[systemctl, stop, \"kafka@{id}\"]`. It does not run in a shell."},
+		{"secret", "A reference to the secret, never the secret itself: `{env: NAME}`, `{file: /path}`, or `{command: [argv]}` for a command that prints it."},
+		{"keys, list", "A mapping with its own keys, or a list whose entries start with `-`. A short list can be written on one line: `[b1:9092, b2:9092]`."},
 	})
-	p.paragraph("In paths, commands and settings of nodes, `{id}`, `{host}`, `{rack}`, `{port}` (controllers) and `{properties}` stand for what the node has. Inside `[ ]` such text needs quotes.")
+	p.paragraph("In the paths, commands and settings of a node, `{id}`, `{host}`, `{rack}`, `{port}` (controllers only) and `{properties}` are replaced with that node's values. Inside `[ ]`, quote any value that contains a placeholder.")
 	for _, s := range config.KeySections() {
 		p.heading(s.Title)
 		p.paragraph(s.Intro)
 		p.keys(s.Keys)
 	}
-	p.heading("The environment")
-	p.paragraph("Of the process, with the flags that say the same. A flag counts first.")
+	p.heading("Environment variables")
+	p.paragraph("Most variables have an equivalent flag, which takes precedence.")
 	p.keys(config.ProcessKeys())
 	return p.String()
 }
@@ -34,5 +34,5 @@ func (p *page) keys(keys []config.Key) {
 	for _, k := range keys {
 		rows = append(rows, []string{code(k.Path), k.Form, k.Default, k.Meaning, code(k.Example)})
 	}
-	p.table([]string{"key", "form", "unless said", "what it is", "example"}, rows)
+	p.table([]string{"key", "form", "default", "description", "example"}, rows)
 }

@@ -28,7 +28,7 @@ func Check(t *testing.T, name, page string, update bool) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(string(have), page); diff != "" {
-		t.Errorf("docs/reference/%s is not what the program says: run `make update` and read the difference (-file +program):\n%s", name, diff)
+		t.Errorf("docs/reference/%s is out of date: run `make update` and review the diff (-file +program):\n%s", name, diff)
 	}
 }
 

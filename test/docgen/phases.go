@@ -9,21 +9,21 @@ import (
 
 // Phases is the page about where a cluster can be, and the plans that lead on and back.
 func Phases() string {
-	p := begin("Phases and plans", "A phase says where the cluster is; a plan is the work that leads to it. `migrator phases` prints the same.")
+	p := begin("Phases and plans", "A phase is a state of the cluster, and a plan is the sequence of steps that leads to it. `migrator phases` prints the same information.")
 	for _, at := range catalog.Phases() {
 		to, _ := catalog.To(at.Phase)
-		approval := "by `approve` in `migrations.yaml`"
+		approval := "if listed in `approve` in `migrations.yaml`"
 		if to.Confirm {
-			approval = "always, with the migration's name typed"
+			approval = "always, confirmed with the migration's name"
 		}
 		p.heading(string(at.Phase))
 		p.table([]string{"", ""}, [][]string{
-			{"the cluster", at.Where}, {"the plan", to.Work}, {"is offered when", linked(to.Enter)}, {"approval", approval},
-			{"complete when", linked(at.Done)}, {"rest here", at.Rest}, {"way back", at.WayBack},
+			{"cluster state", at.Where}, {"plan", to.Work}, {"entry gates", linked(to.Enter)}, {"approval", approval},
+			{"exit gates", linked(at.Done)}, {"safe to stay here", at.Rest}, {"revert", at.WayBack},
 		})
 	}
 	journeyPlans(p)
-	p.heading("Plans on demand")
+	p.heading("Plans on request")
 	var rows [][]string
 	for _, one := range catalog.All() {
 		if one.OnDemand {
@@ -37,29 +37,29 @@ func Phases() string {
 			rows = append(rows, []string{code(one.Name), one.Work, command})
 		}
 	}
-	p.table([]string{"plan", "what it does", "command"}, rows)
+	p.table([]string{"plan", "description", "command"}, rows)
 	return p.String()
 }
 
 func journeyPlans(p *page) {
-	p.heading("Plans of a journey")
-	p.paragraph("They exist where nodes have `software`, and are left out where there is nothing to do. The first two come before `initial`, on the route `documented` only; the others after `finalize`.")
+	p.heading("Upgrade plans")
+	p.paragraph("These plans exist if the nodes have `software`, and each is omitted if it has nothing to do. The first two run before `initial`, and only on the route `documented`. The others run after `finalize`.")
 	var rows [][]string
 	for _, one := range catalog.All() {
 		if !one.Journey || one.OnDemand {
 			continue
 		}
-		back := "none: the name is typed"
+		back := "none; confirmed with the migration's name"
 		if one.Back != "" {
 			back = code(one.Back)
 		}
 		if one.Optional {
-			back += "; `migrator advance --skip " + one.Name + "` does without it"
+			back += "; `migrator advance --skip " + one.Name + "` skips it"
 		}
 		rows = append(rows, []string{code(one.Name), one.Work, linked(one.Enter), back})
 	}
-	p.table([]string{"plan", "what it does", "is offered when", "way back"}, rows)
-	p.heading("Left to change elsewhere")
+	p.table([]string{"plan", "description", "entry gates", "revert"}, rows)
+	p.heading("Changes outside Kafka")
 	p.paragraph("- " + strings.Join(catalog.Elsewhere(), "\n- "))
 }
 

@@ -8,7 +8,7 @@ import (
 
 // Quorum is the page about verdicts, and what numbers of voters survive.
 func Quorum() string {
-	p := begin("Quorum: verdicts and sizes", "What `migrator quorum status` can say. Its exit codes stand under [Commands](commands.md), the way back under [Quorum](../quorum.md).")
+	p := begin("Quorum: verdicts and sizes", "These are the verdicts of `migrator quorum status`. See [Commands](commands.md) for its exit codes, and [Quorum failures](../quorum.md) for the recovery procedures.")
 	var verdicts, sizes [][]string
 	for _, v := range quorum.Verdicts() {
 		verdicts = append(verdicts, []string{code(string(v)), v.Meaning()})
@@ -19,6 +19,6 @@ func Quorum() string {
 		a := quorum.Analyze(quorum.Spread(n, n))
 		sizes = append(sizes, []string{strconv.Itoa(n), strconv.Itoa(a.Majority), strconv.Itoa(a.MayFail), strconv.Itoa(a.MayBurn)})
 	}
-	p.table([]string{"voters", "majority", "may fail, and it goes on", "may burn down, and nothing is lost"}, sizes)
+	p.table([]string{"voters", "majority", "failures tolerated", "permanent losses without data loss"}, sizes)
 	return p.String()
 }

@@ -2,9 +2,11 @@
 package manual
 
 import (
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,6 +45,48 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 			if anchor != "" && (i < 0 || !all[i].Anchors[anchor]) {
 				t.Errorf("%s leads to %s, which has no heading #%s", p.At(l.Line), to, anchor)
 			}
+		}
+	}
+}
+
+func TestPagesThatTheProductAndItsPackagesNameExist(t *testing.T) {
+	// Released packages and configuration files name these too.
+	named := map[string]string{"docs/first-hour.md": "a release", "docs/journey.md": "a release", "docs/prepare.md": "a release", "docs/secured.md": "a release"}
+	page := regexp.MustCompile(`docs/[a-z/-]+\.md`)
+	for _, top := range []string{"cmd", "internal", "web", "deploy", "docs/examples", "docs/ci", "migrations.yaml"} {
+		err := fs.WalkDir(os.DirFS(root), top, func(file string, d fs.DirEntry, err error) error {
+			if err != nil || d.IsDir() || strings.Contains(file, "testdata") {
+				return err
+			}
+			text, err := os.ReadFile(filepath.Join(root, file))
+			for _, found := range page.FindAll(text, -1) {
+				named[string(found)] = file
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for path, by := range named {
+		if _, err := os.Stat(filepath.Join(root, path)); err != nil {
+			t.Errorf("%s names %s, which does not exist", by, path)
+		}
+	}
+}
+
+// An operator searches for the usual term, and reads headings first.
+func TestUsualTermsAreInAHeadingOfTheRightPage(t *testing.T) {
+	for term, path := range map[string]string{
+		"rollback": "docs/revert.md", "under-replicated": "docs/troubleshooting.md", "kerberos": "docs/secured.md", "reverse proxy": "docs/reverse-proxy.md",
+		"replace a failed controller": "docs/quorum-replace.md", "downtime": "docs/performance.md", "troubleshooting": "docs/troubleshooting.md", "permissions": "docs/prepare.md",
+	} {
+		text, err := os.ReadFile(filepath.Join(root, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !regexp.MustCompile(`(?im)^#+ .*` + term).Match(text) {
+			t.Errorf("no heading of %s has the term %q", path, term)
 		}
 	}
 }

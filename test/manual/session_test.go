@@ -33,7 +33,8 @@ func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
 	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
 		t.Fatalf("build migrator: %v\n%s", err, said)
 	}
-	for _, path := range []string{"test/manual/testdata/session.md", "docs/first-hour.md"} {
+	// The number is how many plans have run before the page begins; -1 is no service at all.
+	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/revert.md": 3} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
 			page, err := docgen.ReadPage(root, path)
@@ -41,6 +42,15 @@ func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := begin(t, program)
+			if plans >= 0 {
+				write(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
+				s.serve(path)
+			}
+			for range plans {
+				if said, err := s.typed("migrator advance payments --wait", "yes"); err != nil {
+					t.Fatalf("approve a plan: %v\n%s", err, said)
+				}
+			}
 			for _, b := range page.Blocks {
 				for _, one := range exchanges(b) {
 					if !s.play(page.At(one.line), one) {
@@ -126,6 +136,8 @@ var (
 	looks  = regexp.MustCompile(`--zookeeper[= ]\S+`)
 	// The simulated nodes have no sshd, and this machine's own is nobody's node.
 	logsIn = regexp.MustCompile(` --ssh\b([= ][A-Za-z]\S*)?`)
+	// prompt ends with the reply that a page shows, or with nothing while a command waits.
+	prompt = regexp.MustCompile(`(?m)(?:Type yes|name to start it): (\S*)$`)
 	// Where the package has its files, and a session its own.
 	places = strings.NewReplacer("sudo -u migrator ", "", "sudo ", "", "/etc/migrator/", "", "/var/lib/migrator", "data")
 )
@@ -143,7 +155,11 @@ func (s *session) play(at string, one exchange) bool {
 		return true
 	}
 	s.played++
-	said, err := s.typed(command)
+	reply := ""
+	if m := prompt.FindStringSubmatch(strings.Join(one.answer, "\n")); m != nil {
+		reply = m[1]
+	}
+	said, err := s.typed(command, reply)
 	if strings.HasPrefix(command, "migrator init ") {
 		write(s.t, s.cluster, filepath.Join(s.dir, "migrations.yaml")) // the reader fills it in now
 	}
@@ -151,7 +167,7 @@ func (s *session) play(at string, one exchange) bool {
 		s.t.Errorf("%s: %s fails (%v):\n%s", at, one.command, err, said)
 		return false
 	}
-	if len(one.answer) > 0 && !shows(one.answer, said) {
+	if len(one.answer) > 0 && !docgen.Shows(one.answer, said) {
 		s.t.Errorf("%s: $ %s\nThe page shows:\n%s\n\nmigrator prints:\n%s\n\nNumbers may differ, and ... stands for any text, or as a line of its own for any lines.",
 			at, one.command, strings.Join(one.answer, "\n"), said)
 		return false
@@ -172,15 +188,15 @@ func TestAnAnswerIsComparedButForItsFigures(t *testing.T) {
 		{"plan initial of orders\n...", false},
 		{"...\nlast", false},
 	} {
-		if got := shows(strings.Split(c.page, "\n"), said); got != c.same {
+		if got := docgen.Shows(strings.Split(c.page, "\n"), said); got != c.same {
 			t.Errorf("%q: %t", c.page, got)
 		}
 	}
 }
 
-// typed is what a command prints at a terminal at which nobody answers. The error is its
-// exit code.
-func (s *session) typed(command string) (string, error) {
+// typed is what a command prints at a terminal at which its prompt gets this reply. The
+// error is its exit code.
+func (s *session) typed(command, reply string) (string, error) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Minute)
 	defer cancel()
 	cmd := s.at(exec.CommandContext(ctx, "sh", "-c", command))
@@ -189,14 +205,22 @@ func (s *session) typed(command string) (string, error) {
 		s.t.Fatal(err)
 	}
 	defer terminal.Close()
-	if _, err := terminal.Write([]byte{4}); err != nil { // the end of what is typed
-		s.t.Fatal(err)
+	var said []byte
+	for chunk, replied := make([]byte, 4096), false; ; {
+		n, err := terminal.Read(chunk)
+		said = append(said, chunk[:n]...)
+		if errors.Is(err, syscall.EIO) || errors.Is(err, io.EOF) { // which is how a terminal ends
+			break
+		}
+		if err == nil && !replied && prompt.Match(said) {
+			replied = true
+			_, err = terminal.WriteString(reply + "\n")
+		}
+		if err != nil {
+			s.t.Fatal(err)
+		}
 	}
-	said, err := io.ReadAll(terminal)
-	if err != nil && !errors.Is(err, syscall.EIO) { // which is how a terminal ends
-		s.t.Fatal(err)
-	}
-	return clean(string(said)), cmd.Wait()
+	return docgen.OnScreen(string(said)), cmd.Wait()
 }
 
 // serve runs the service until the session is over, and returns after its first look.
@@ -229,47 +253,4 @@ func (s *session) serve(at string) {
 			}
 		}
 	}
-}
-
-var (
-	control = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|\^D\x08\x08`)
-	figure  = regexp.MustCompile(`[0-9]+(?:[.,:][0-9]+)*`)
-	blanks  = regexp.MustCompile(`\s+`)
-)
-
-// clean leaves what stays on a screen.
-func clean(said string) string {
-	var out []string
-	for line := range strings.Lines(control.ReplaceAllString(said, "")) {
-		line = strings.TrimRight(line, "\r\n ")
-		out = append(out, line[strings.LastIndexByte(line, '\r')+1:]) // progress is written over
-	}
-	return strings.Trim(strings.Join(out, "\n"), "\n")
-}
-
-// shows compares a page's answer with the real one, line by line.
-func shows(page []string, said string) bool {
-	var pattern strings.Builder
-	pattern.WriteString(`^`)
-	for _, line := range page {
-		line = strings.TrimSpace(line)
-		if line == "..." {
-			pattern.WriteString(`(?:.*\n)*`)
-			continue
-		}
-		for i, part := range strings.Split(line, "...") {
-			if i > 0 {
-				pattern.WriteString(`.*`)
-			}
-			part = blanks.ReplaceAllString(figure.ReplaceAllString(part, "0"), " ")
-			pattern.WriteString(regexp.QuoteMeta(part))
-		}
-		pattern.WriteString(`\n`)
-	}
-	pattern.WriteString(`$`)
-	var real strings.Builder
-	for line := range strings.Lines(said) {
-		real.WriteString(blanks.ReplaceAllString(figure.ReplaceAllString(strings.TrimSpace(line), "0"), " ") + "\n")
-	}
-	return regexp.MustCompile(pattern.String()).MatchString(real.String())
 }

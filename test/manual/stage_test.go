@@ -65,7 +65,8 @@ func write(t *testing.T, m config.Migration, path string) {
 		controllers = append(controllers, one)
 	}
 	text, err := yaml.Marshal(map[string]any{"migrations": []any{map[string]any{"name": m.Name, "zookeeper": map[string]any{"connect": m.ZooKeeper.Connect},
-		"kafka": map[string]any{"version": m.Kafka.Version, "bootstrap": m.Kafka.Bootstrap}, "brokers": brokers, "controllers": controllers}}})
+		"kafka": map[string]any{"version": m.Kafka.Version, "bootstrap": m.Kafka.Bootstrap}, "brokers": brokers, "controllers": controllers,
+		"gates": map[string]any{"poll_interval": "200ms", "good_polls": 1}, "soak": []any{map[string]any{"phase": "dual-write", "duration": "1s"}}}}})
 	if err == nil {
 		err = os.WriteFile(path, text, 0o600)
 	}

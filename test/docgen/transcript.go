@@ -1,0 +1,50 @@
+package docgen
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	control = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-z]|\^D\x08\x08`)
+	figure  = regexp.MustCompile(`[0-9]+(?:[.,:][0-9]+)*`)
+	blanks  = regexp.MustCompile(`\s+`)
+)
+
+// OnScreen leaves what stays on a screen.
+func OnScreen(said string) string {
+	var out []string
+	for line := range strings.Lines(control.ReplaceAllString(said, "")) {
+		line = strings.TrimRight(line, "\r\n ")
+		out = append(out, line[strings.LastIndexByte(line, '\r')+1:]) // progress is written over
+	}
+	return strings.Trim(strings.Join(out, "\n"), "\n")
+}
+
+// Shows compares a page's output with the real one, line by line. Numbers may differ, and
+// ... stands for any text, or on a line of its own for any lines.
+func Shows(page []string, said string) bool {
+	var pattern strings.Builder
+	pattern.WriteString(`^`)
+	for _, line := range page {
+		line = strings.TrimSpace(line)
+		if line == "..." {
+			pattern.WriteString(`(?:.*\n)*`)
+			continue
+		}
+		for i, part := range strings.Split(line, "...") {
+			if i > 0 {
+				pattern.WriteString(`.*`)
+			}
+			part = blanks.ReplaceAllString(figure.ReplaceAllString(part, "0"), " ")
+			pattern.WriteString(regexp.QuoteMeta(part))
+		}
+		pattern.WriteString(`\n`)
+	}
+	pattern.WriteString(`$`)
+	var real strings.Builder
+	for line := range strings.Lines(said) {
+		real.WriteString(blanks.ReplaceAllString(figure.ReplaceAllString(strings.TrimSpace(line), "0"), " ") + "\n")
+	}
+	return regexp.MustCompile(pattern.String()).MatchString(real.String())
+}
