@@ -1,5 +1,5 @@
 # .github/workflows/rehearse.yml: a rehearsal on staging each week and on demand.
-# The runner reaches the staging nodes as migrations.yaml says, and has migrator.
+# The runner needs migrator and access to the staging nodes.
 name: Rehearse the migration to KRaft
 on:
   workflow_dispatch:
@@ -16,19 +16,19 @@ jobs:
     runs-on: [self-hosted, staging]
     timeout-minutes: 360
     # GitHub kills a cancelled job after about ten seconds, and a broker that was
-    # being restarted can stay down. Run the job again at once: it starts the broker
-    # and goes on.
+    # being restarted can stay down. Run the job again immediately: it starts the broker
+    # and continues.
     steps:
       - uses: actions/checkout@v4
       - name: Rehearse
         run: docs/ci/rehearse.sh $ARGUMENTS
         env:
-          # As a variable: text put into the line above would be run by the shell.
+          # Passed as a variable to prevent shell injection.
           ARGUMENTS: ${{ github.event_name == 'schedule' && '--then-revert' || inputs.arguments }}
           REHEARSAL_CONFIG: staging.yaml
           REHEARSAL_NAME: staging
-          REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # outlives the job
-          # What staging.yaml takes from {env: NAME}, such as:
+          REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # must persist between jobs
+          # Secrets that staging.yaml reads with {env: NAME}, such as:
           # KAFKA_PASSWORD: ${{ secrets.STAGING_KAFKA_PASSWORD }}
       - name: Keep report and evidence
         if: always()

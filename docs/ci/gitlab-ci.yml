@@ -1,5 +1,5 @@
-# .gitlab-ci.yml: a rehearsal on staging, by schedule or by hand.
-# The runner reaches the staging nodes as migrations.yaml says, and has migrator.
+# .gitlab-ci.yml: a rehearsal on staging, scheduled or manual.
+# The runner needs migrator and access to the staging nodes.
 rehearse:
   stage: test
   tags: [staging]
@@ -12,7 +12,7 @@ rehearse:
   variables:
     REHEARSAL_CONFIG: staging.yaml
     REHEARSAL_NAME: staging
-    REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # outlives the job
+    REHEARSAL_DATA: /var/lib/migrator/staging-rehearsal # must persist between jobs
   script:
     - docs/ci/rehearse.sh --then-revert
   artifacts:

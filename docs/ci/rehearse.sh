@@ -1,20 +1,19 @@
 #!/bin/sh
-# One rehearsal on a staging cluster, for a CI job. The job files beside this one
-# call it and nothing else. Its exit code is that of `migrator rehearse`:
-# 0 every promise held; 1 one did not, or it was cut short; 2 configuration;
-# 3 a gate or a failed step held it.
+# Runs one rehearsal on a staging cluster, for a CI job. The exit code is that of
+# `migrator rehearse`: 0 passed; 1 failed or interrupted; 2 invalid configuration;
+# 3 blocked by a gate or a failed step.
 #
-#   REHEARSAL_CONFIG  migrations.yaml; the entry says rehearsal: true   (staging.yaml)
-#   REHEARSAL_NAME    the migration in it                               (staging)
-#   REHEARSAL_OUT     what the job keeps and shows: junit.xml,
-#                     rehearsal.json, evidence/, service.log            (rehearsal)
-#   REHEARSAL_DATA    journal and file contents. It can hold secrets: never
-#                     publish it. On a path that outlives the job, the next
-#                     job goes on where a held or cancelled one stopped, and
-#                     begins anew after one that came to its end  (rehearsal-data)
+#   REHEARSAL_CONFIG  migrations.yaml, with rehearsal: true            (staging.yaml)
+#   REHEARSAL_NAME    the name of the migration                        (staging)
+#   REHEARSAL_OUT     the job's artifacts: junit.xml, rehearsal.json,
+#                     evidence/ and service.log                        (rehearsal)
+#   REHEARSAL_DATA    the journal and file contents. Never publish it: it can contain
+#                     secrets. If it persists between jobs, the next job resumes a
+#                     blocked or canceled rehearsal, and starts a new one after a
+#                     finished rehearsal                               (rehearsal-data)
 #
-# Arguments go to `migrator rehearse`, such as --then-revert, after which the
-# staging cluster runs on ZooKeeper again and needs no rebuilding.
+# Arguments are passed to `migrator rehearse`. With --then-revert, the staging cluster
+# ends in ZooKeeper mode and does not need to be rebuilt.
 set -eu
 
 config=${REHEARSAL_CONFIG:-staging.yaml}
@@ -25,9 +24,8 @@ data=${REHEARSAL_DATA:-rehearsal-data}
 command -v migrator >/dev/null || { echo "migrator is not on the PATH of this runner" >&2; exit 2; }
 migrator validate --config "$config"
 
-# A cancelled job sends SIGTERM: nodes of the open batch come back before the
-# end. A runner that kills first leaves them down: run the job again at once, it
-# brings them back and goes on.
+# On SIGTERM, migrator starts the nodes of the current batch before it exits. If the
+# runner kills it first, they stay down: run the job again immediately to start them.
 migrator rehearse --config "$config" --name "$name" --out "$out" --data "$data" --junit "$out/junit.xml" "$@" &
 child=$!
 trap 'kill -TERM "$child" 2>/dev/null || true' TERM INT HUP
