@@ -14,9 +14,10 @@ var (
 // OnScreen leaves what stays on a screen.
 func OnScreen(said string) string {
 	var out []string
-	for line := range strings.Lines(control.ReplaceAllString(said, "")) {
+	for line := range strings.Lines(said) {
 		line = strings.TrimRight(line, "\r\n ")
-		out = append(out, line[strings.LastIndexByte(line, '\r')+1:]) // progress is written over
+		line = line[strings.LastIndexByte(line, '\r')+1:] // progress is overwritten or erased
+		out = append(out, strings.TrimRight(control.ReplaceAllString(line, ""), " "))
 	}
 	return strings.Trim(strings.Join(out, "\n"), "\n")
 }

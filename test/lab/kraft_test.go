@@ -194,7 +194,7 @@ func (k *kraft) says(args []string, exit int, words ...string) string {
 	}
 	for _, word := range words {
 		if !strings.Contains(out+errs, word) {
-			k.t.Fatalf("it does not say %q", word)
+			k.t.Errorf("it does not say %q", word)
 		}
 	}
 	return out + errs

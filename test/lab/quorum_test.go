@@ -21,12 +21,29 @@ import (
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/test/docgen"
 )
 
 // TestQuorumRecoversFromWhatStatusSays is the night of the alarm, with nothing but what migrator prints.
 func TestQuorumRecoversFromWhatStatusSays(t *testing.T) {
 	t.Parallel()
-	loseAndRecover(startKRaft(t, kraftShape{version: "3.9.2", voters: 3, spares: 2}), 0)
+	printed := loseAndRecover(startKRaft(t, kraftShape{version: "3.9.2", voters: 3, spares: 2}), 0)
+
+	page, err := docgen.ReadPage("../..", "docs/quorum-recover.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example := slices.DeleteFunc(page.Blocks, func(b docgen.Part) bool { return b.Kind != "console" })
+	if len(example) != len(printed) {
+		t.Fatalf("the manual's example has %d commands, want %d", len(example), len(printed))
+	}
+	for i, block := range example {
+		lines := strings.Split(strings.TrimRight(block.Text, "\n"), "\n")
+		output := slices.DeleteFunc(lines, func(l string) bool { return strings.HasPrefix(l, "$ ") || strings.HasPrefix(l, "> ") })
+		if !docgen.Shows(output, printed[i]) {
+			t.Errorf("%s does not match the output:\n%s", page.At(block.Line), printed[i])
+		}
+	}
 }
 
 // TestQuorumMatrix is `make quorum`.
@@ -53,8 +70,9 @@ func TestQuorumMatrix(t *testing.T) {
 }
 
 // loseAndRecover burns as many voters as there are spares while topics are made and records
-// produced. turn says which, counted from the leader.
-func loseAndRecover(k *kraft, turn int) {
+// produced. turn says which, counted from the leader. It returns the output of status,
+// of the plan and of the recovery.
+func loseAndRecover(k *kraft, turn int) []string {
 	serves, end := k.load()
 	k.topics("orders", 20)
 	voters := k.leaderFirst()
@@ -69,9 +87,10 @@ func loseAndRecover(k *kraft, turn int) {
 		exit, price = 21, "Nothing is lost"
 	}
 	k.describe(slices.Concat(left, k.ids[k.voters:])...)
-	approval := k.approval(k.commandIn(k.says(k.args("status"), exit), "recover"), price, fmt.Sprintf("%d is off and stays off", lost[0]))
+	status := k.says(k.args("status"), exit)
+	plan := k.says(k.commandIn(status, "recover"), 4, price, fmt.Sprintf("%d is off and stays off", lost[0]))
 	begun := time.Now()
-	k.says(approval, 0, "Done.")
+	done := k.says(k.commandIn(plan, "recover"), 0, "Done.")
 	k.t.Logf("figure: whole again after %s", time.Since(begun).Round(time.Second))
 	k.holdsAll()
 
@@ -81,6 +100,7 @@ func loseAndRecover(k *kraft, turn int) {
 	k.holdsAll()
 	serves()
 	end()
+	return []string{status, plan, done}
 }
 
 func (k *kraft) whileTopicsAreMade(do func()) {
@@ -263,7 +283,7 @@ func TestQuorumWithALoginAtATerminal(t *testing.T) {
 	k.must(os.WriteFile(login, []byte("security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\n"+jaas+";\n"), 0o600))
 	k.topics("orders", 3)
 	look := []string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}
-	k.says(look, 30, "--login")
+	k.says(look, 30, "--command-config")
 	k.says(append(look, "--login", login), 0)
 	k.burn(k.ids[:2]...)
 	k.becomes(quorum.Lost)
@@ -328,6 +348,6 @@ func TestQuorumWithCertificates(t *testing.T) {
 	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3, spares: 2,
 		login: fmt.Sprintf("listener: {protocol: SSL}, tls: {ca: %q, cert: %q, key: %q}", a.path("ca.pem"), a.path("migrator.crt"), a.path("migrator.key")),
 		extra: append(a.stores("ssl.", "node"), "listener.security.protocol.map=CONTROLLER:SSL,PLAINTEXT:PLAINTEXT", "ssl.client.auth=required")})
-	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}, 30, "--login")
+	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[:3], ",")}, 30, "--command-config")
 	loseAndRecover(k, 0)
 }

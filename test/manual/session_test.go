@@ -26,13 +26,7 @@ import (
 // other, at a terminal and on a simulated cluster. Each command of a block of the kind sh
 // must succeed; in one of the kind console the answers that are shown must come.
 func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the program and runs a migration: runs in `make test`")
-	}
-	program := filepath.Join(t.TempDir(), "migrator")
-	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
-		t.Fatalf("build migrator: %v\n%s", err, said)
-	}
+	program := build(t)
 	// The number is how many plans have run before the page begins; -1 is no service at all.
 	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/revert.md": 3} {
 		t.Run(path, func(t *testing.T) {
@@ -63,6 +57,18 @@ func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
 			}
 		})
 	}
+}
+
+func build(t *testing.T) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds the program and runs a migration: runs in `make test`")
+	}
+	program := filepath.Join(t.TempDir(), "migrator")
+	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
+		t.Fatalf("build migrator: %v\n%s", err, said)
+	}
+	return program
 }
 
 // exchange is a command with the answer that the page shows.

@@ -58,3 +58,12 @@ func FuzzNoTextDoesHarm(f *testing.F) {
 		}
 	})
 }
+
+func TestBriefDoesNotCutACommandInHalf(t *testing.T) {
+	const text = "the host key of b1 is unknown. To trust it, run: ssh-keyscan b1 >> known_hosts"
+	for most, want := range map[int]string{len(text): text, 52: "the host key of b1 is unknown ...", 20: "the host key of b1 ..."} {
+		if got := Brief(text, most); got != want {
+			t.Errorf("Brief(%d) = %q, want %q", most, got, want)
+		}
+	}
+}

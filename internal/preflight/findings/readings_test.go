@@ -29,6 +29,8 @@ func TestWhatKafkaSaysOfFiles(t *testing.T) {
 		{"in its words", read(wrong, 2, "", says(rule)), refusedNow, Found, `Kafka reports "log.retention.ms must be`},
 		{"which is not said of files to come", read(wrong, 2, "", says(rule)), refusedToCome, Clear, ""},
 		{"a file to come", read(healthy(), 2, cluster.KRaft, says(rule)), refusedToCome, Found, "planned for KRaft mode"},
+		{"a generated config is not the user's fault", read(healthy(), 2, cluster.KRaft, says(rule)), refusedToCome, Found, Remedy(refusedToCome)},
+		{"an inherited config is corrected at its source", read(wrong, 2, cluster.KRaft, says(rule)), refusedToCome, Found, "which sets log.retention.ms. Correct it there"},
 		{"a file like another node's", read(healthy(), 1, cluster.ZKMigrating, says(rule)), refusedToCome, Found, "for the file of broker 2, which is equivalent"},
 		{"a value that the table knows", read(badValue, 2, "", says("Invalid value many for configuration num.io.threads: Not a number of type INT")), refusedNow, Skipped, ""},
 		{"is the table's to say", read(badValue, 2, "", says("Invalid value many for configuration num.io.threads: Not a number of type INT")), ownTable, Found, "num.io.threads"},

@@ -1,0 +1,56 @@
+package main
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// A mention ends at its closing quote, or where the rest of the message is appended.
+var mention = regexp.MustCompile("`migrator ([a-z][^`|>]*)")
+
+// Messages for rare faults are seldom seen, so a renamed command or flag would go unnoticed.
+func TestCommandsInMessagesExist(t *testing.T) {
+	files, mentions := token.NewFileSet(), 0
+	check := func(n ast.Node) bool {
+		literal, ok := n.(*ast.BasicLit)
+		if !ok || literal.Kind != token.STRING {
+			return true
+		}
+		text, err := strconv.Unquote(literal.Value)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, found := range mention.FindAllStringSubmatch(text, -1) {
+			mentions++
+			if err := parsed(strings.Fields(found[1]), false); err != nil {
+				t.Errorf("%s: migrator %s: %v", files.Position(literal.Pos()), found[1], err)
+			}
+		}
+		return true
+	}
+	for _, dir := range []string{".", "../../internal", "../../web"} {
+		err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+			if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
+				return err
+			}
+			file, err := parser.ParseFile(files, path, nil, parser.SkipObjectResolution)
+			if err == nil {
+				ast.Inspect(file, check)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if mentions < 50 {
+		t.Errorf("found only %d commands; check the directories", mentions)
+	}
+}
