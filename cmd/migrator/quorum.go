@@ -25,7 +25,7 @@ func newQuorumCommand() *cobra.Command {
 migrated. They do not need the service. During an incident, run "migrator quorum status"
 first, and follow its instructions.
 
-To check a quorum, the controllers' addresses are enough. replace, recover and return
+To check a quorum, the controllers' addresses are enough. replace, recover and rejoin
 work on the hosts, so they need a migrations.yaml. A cluster without ZooKeeper needs
 only this:
 

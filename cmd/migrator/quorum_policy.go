@@ -65,7 +65,7 @@ func (r *repair) nextAfterFailure(run *recoveryrun.Run) string {
 	if recovery.Abortable(run.Plan, len(run.Details)) {
 		text = r.target.abortHint() + " "
 	}
-	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", commandOf(run.Plan.Verb), r.target.which)
+	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", recovery.Command(run.Plan.Verb), r.target.which)
 }
 
 func (t quorumTarget) abortHint() string {

@@ -102,7 +102,7 @@ type repairDoc struct {
 func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
 	var f quorumFlags
 	r := repair{cmd: cmd, verb: verb, build: build}
-	cmd.Use, cmd.Args = commandOf(verb)+" [NAME]", cobra.MaximumNArgs(1)
+	cmd.Use, cmd.Args = recovery.Command(verb)+" [NAME]", cobra.MaximumNArgs(1)
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if r.target, err = f.target(cmd, args); err != nil {
 			return err
@@ -151,7 +151,7 @@ func (t quorumTarget) journal() (*recoveryrun.Journal, error) {
 	}
 	j, err := recoveryrun.Open(t.dir, whoAmI())
 	if errors.Is(err, journal.ErrLocked) {
-		return nil, recovery.Refuse("a `migrator quorum recover`, `return` or `replace` for %s is running on this host: wait for it to finish", t.cluster.Name)
+		return nil, recovery.Refuse("a `migrator quorum recover`, `rejoin` or `replace` for %s is running on this host: wait for it to finish", t.cluster.Name)
 	}
 	return j, err
 }
@@ -166,7 +166,7 @@ func (r *repair) run(j *recoveryrun.Journal) error {
 		}
 	case last.Open() && !r.anew:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
-			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, commandOf(last.Plan.Verb), r.target.which)
+			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, recovery.Command(last.Plan.Verb), r.target.which)
 		}
 		r.tell(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
@@ -248,7 +248,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
 		for _, sentence := range append(slices.Clone(p.Sentences), r.finalVerb()+" "+r.target.cluster.Name) {
-			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
+			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return confirmsAtPrompt(typed, sentence) }); err != nil {
 				return p, err
 			}
 		}
@@ -269,12 +269,10 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 	return p, nil
 }
 
-// commandOf is the command for a plan's verb. Journals and JSON keep the verb "return".
-func commandOf(verb string) string {
-	if verb == recovery.VerbReturn {
-		return "rejoin"
-	}
-	return verb
+// confirmsAtPrompt also accepts the last sentence with the older name of rejoin.
+func confirmsAtPrompt(typed, sentence string) bool {
+	name, isRejoin := strings.CutPrefix(sentence, "rejoin ")
+	return recovery.Confirms(typed, sentence) || isRejoin && recovery.Confirms(typed, recovery.VerbReturn+" "+name)
 }
 
 // finalVerb is the verb that an operator types last.
@@ -282,7 +280,7 @@ func (r *repair) finalVerb() string {
 	if r.abort {
 		return "abort"
 	}
-	return commandOf(r.verb)
+	return recovery.Command(r.verb)
 }
 
 // approval is the command that starts a plan.
@@ -316,7 +314,7 @@ func (r *repair) approval(p recovery.Plan) string {
 	for _, sentence := range p.Sentences {
 		flags = append(flags, "--confirm", sentence)
 	}
-	return fmt.Sprintf("migrator quorum %s %s %s", commandOf(r.verb), r.target.which, shellquote.Join(flags))
+	return fmt.Sprintf("migrator quorum %s %s %s", recovery.Command(r.verb), r.target.which, shellquote.Join(flags))
 }
 
 func (r *repair) tell(line string) {

@@ -139,11 +139,11 @@ func (t quorumTarget) applyJournal(doc *healthDoc) {
 	}
 	switch run, err := recoveryrun.Peek(t.dir); {
 	case errors.Is(err, journal.ErrLocked):
-		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `return` or `replace` is running on this host. Wait for it to finish, and do not start any node unless it asks for that."}
+		doc.Unfinished, doc.ToDo = true, []string{"A `migrator quorum recover`, `rejoin` or `replace` is running on this host. Wait for it to finish, and do not start any node unless it asks for that."}
 	case err != nil:
 		doc.ToDo = append(doc.ToDo, "Could not check for an unfinished recovery: "+err.Error())
 	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), commandOf(run.Plan.Verb), t.which)}
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), recovery.Command(run.Plan.Verb), t.which)}
 		if run.Failure != "" {
 			doc.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, doc.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {

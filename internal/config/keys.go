@@ -17,7 +17,7 @@ type KeySection struct {
 	Keys  []Key
 }
 
-const needed = "needed"
+const needed = "required"
 
 // KeySections explain every key of migrations.yaml and of the users' file, in the
 // order of these files. Keys that several places have, such as tls, are explained once.

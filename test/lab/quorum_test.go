@@ -222,7 +222,7 @@ func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
 	if strings.Contains(said, "orders-") || strings.Contains(said, "proof") {
 		t.Error("topics that were not lost are listed")
 	}
-	k.says(k.args("journal"), 0, "typed: lose at least", "topic missed-0 (")
+	k.says(k.args("journal"), 0, "confirmed: lose at least", "topic missed-0 (")
 	leader := k.leaderFirst()[0]
 	k.each(k.Kill, leader)
 	k.holdsAll()

@@ -19,7 +19,7 @@ func Abortable(p Plan, done int) bool {
 func Abort(s Survey, w Options, failed Plan, done []string) (Plan, error) {
 	force := slices.IndexFunc(failed.Steps, func(s Step) bool { return s.Kind == Force })
 	if failed.Verb != VerbRecover || force < 0 {
-		return Plan{}, Refuse("plan %s is not a recovery, so it cannot be aborted. Resume it with %s, or plan again with --replan", failed.Digest, w.command(failed.Verb))
+		return Plan{}, Refuse("plan %s is not a recovery, so it cannot be aborted. Resume it with %s, or plan again with --replan", failed.Digest, w.command(Command(failed.Verb)))
 	}
 	seed := s.Machine(failed.Steps[force].Node)
 	if evidence := commitEvidence(s, failed, seed, len(done)); evidence != "" {

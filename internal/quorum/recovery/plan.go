@@ -133,7 +133,15 @@ func (p *Plan) Title() string {
 	case len(p.Replaces) > 0:
 		return fmt.Sprintf("replace controller %d", p.Replaces[0])
 	}
-	return p.Verb
+	return Command(p.Verb)
+}
+
+// Command is the command for a plan's verb. Journals and JSON keep the verb "return".
+func Command(verb string) string {
+	if verb == VerbReturn {
+		return "rejoin"
+	}
+	return verb
 }
 
 // Verbs of plans.
