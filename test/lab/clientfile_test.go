@@ -1,6 +1,8 @@
 package lab_test
 
 import (
+	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -35,6 +37,20 @@ func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
 			if blocks, _, said := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
 				t.Errorf("preflight sees less than the cluster:\n%s", said)
 			}
+			if len(s.yaml.Kafka) > 0 {
+				s.yaml.Kafka = nil
+				s.yaml.Quorum = append(s.yaml.Quorum, fmt.Sprintf("tls: {ca: %q}", filepath.Join(filepath.Dir(s.client), "ca.pem")))
+				missingLoginIsOneFinding(t, writeFile(t, c.MigrationsYAML(s.yaml)))
+			}
 		})
+	}
+}
+
+func missingLoginIsOneFinding(t *testing.T, config string) {
+	t.Helper()
+	exit, out, errs := runMigrator(t.Context(), t, "preflight", "payments", "--config", config)
+	t.Log(out + errs)
+	if exit != 3 || !strings.HasPrefix(out, "payments: 1 blocking finding") || !strings.Contains(out, "uses SASL_SSL, but migrator connects with PLAINTEXT") {
+		t.Errorf("without credentials, preflight exits %d and does not report exactly that cause", exit)
 	}
 }
