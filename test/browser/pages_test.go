@@ -39,7 +39,7 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name), chromedp.Click(`form.approve button`))
 	until(t, tab, "the cluster is back", first("Back on ZooKeeper")+" || "+first("Ready to provision"))
 	do(t, tab, chromedp.Navigate(s.url("/journal?show=people")))
-	if said := seen[string](t, tab, `document.body.innerText`); !strings.Contains(said, `approved "Prepare"`) || !strings.Contains(said, `approved "revert to initial"`) {
+	if said := seen[string](t, tab, `document.body.innerText`); !strings.Contains(said, `approved "initial"`) || !strings.Contains(said, `approved "revert to initial"`) {
 		t.Errorf("the journal says:\n%s", said)
 	}
 }
