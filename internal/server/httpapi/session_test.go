@@ -173,7 +173,7 @@ func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
 		says   string
 	}{
 		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "started in another browser"},
-		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "another login"},
+		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "different login attempt"},
 		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
 		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role"},
 		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
