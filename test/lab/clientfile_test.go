@@ -37,7 +37,7 @@ func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
 			if blocks, _, said := preflight(t.Context(), t, writeFile(t, c.MigrationsYAML(s.yaml))); len(blocks) > 0 {
 				t.Errorf("preflight sees less than the cluster:\n%s", said)
 			}
-			if len(s.yaml.Kafka) > 0 {
+			if s.yaml.ControllerProtocol == "SASL_SSL" {
 				s.yaml.Kafka = nil
 				s.yaml.Quorum = append(s.yaml.Quorum, fmt.Sprintf("tls: {ca: %q}", filepath.Join(filepath.Dir(s.client), "ca.pem")))
 				missingLoginIsOneFinding(t, writeFile(t, c.MigrationsYAML(s.yaml)))

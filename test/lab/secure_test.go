@@ -169,7 +169,7 @@ func (op *operator) seesCertificates() {
 	blanks := filepath.Join(op.t.TempDir(), "migrations.yaml")
 	write(op.t, blanks, strings.ReplaceAll(string(yaml), "User:CN=3001,O=Lab", "User:CN=3001, O=Lab"))
 	_, _, said = preflight(op.t.Context(), op.t, blanks)
-	if want := "controller 3001 is User:CN=3001,O=Lab to the controllers, and super.users has User:CN=3001, O=Lab (blanks)"; !strings.Contains(said, want) {
+	if want := "controller 3001 connects to the controllers as User:CN=3001,O=Lab, and super.users has User:CN=3001, O=Lab (blanks)"; !strings.Contains(said, want) {
 		op.t.Errorf("preflight does not say %q:\n%s", want, said)
 	}
 }

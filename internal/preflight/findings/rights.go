@@ -43,6 +43,11 @@ func checkMissingRights(l *look) {
 	if f.doc == nil || !slices.Contains([]string{aclAuthorizer, standardAuthorizer}, f.value(authorizerKey)) {
 		return
 	}
+	// Without this, the remedy for missing credentials would be to grant ACLs to User:ANONYMOUS.
+	if mismatch := l.protocolMismatch(); mismatch != "" {
+		l.unsure("migrator's principal is not known until it can connect", mismatch)
+		return
+	}
 	us, why := l.us(f)
 	if _, ok := l.tree(); !ok || why != "" || slices.Contains(principals(f.value("super.users")), us) {
 		return

@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -17,12 +18,18 @@ func checkUnqueriedBrokers(l *look) {
 	if l.s.Snapshot.Metadata.Known() {
 		return
 	}
-	how := Remedy("MIG210")
-	if address, protocol := l.registeredProtocol(); protocol != "" && protocol != l.s.Migration.Kafka.Protocol() {
-		how = fmt.Sprintf("The listener at %s uses %s, but migrator connects with %s. In migrations.yaml, set kafka.client_properties to the file that you use with Kafka's tools, or set kafka.tls and kafka.sasl to match the listener.",
-			sanitize.Line(address), sanitize.Line(protocol), l.s.Migration.Kafka.Protocol())
+	need(l, "the brokers' metadata", l.s.Snapshot.Metadata, cmp.Or(l.protocolMismatch(), Remedy("MIG210")))
+}
+
+// protocolMismatch is the remedy if the brokers cannot be queried because their listener
+// uses another security protocol; otherwise it is empty.
+func (l *look) protocolMismatch() string {
+	address, protocol := l.registeredProtocol()
+	if l.s.Snapshot.Metadata.Known() || protocol == "" || protocol == l.s.Migration.Kafka.Protocol() {
+		return ""
 	}
-	need(l, "the brokers' metadata", l.s.Snapshot.Metadata, how)
+	return fmt.Sprintf("The listener at %s uses %s, but migrator connects with %s. In migrations.yaml, set kafka.client_properties to the file that you use with Kafka's tools, or set kafka.tls and kafka.sasl to match the listener.",
+		sanitize.Line(address), sanitize.Line(protocol), l.s.Migration.Kafka.Protocol())
 }
 
 // registeredProtocol finds a bootstrap address among the registered endpoints, and returns
