@@ -228,32 +228,9 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.AwaitsPerson() && now.Sub(since) > in.StepTimeout && !in.Draining {
-		why := notPassingWhole(in, gates.StepKey(step.ID, "done"))
-		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
-			What: fmt.Sprintf("no progress for %s: %s", in.StepTimeout, why), ToDo: cure(in, step)}, standstill(in, step), fmt.Sprintf("no progress for %s", in.StepTimeout))}
+		return Decision{Verb: Block, Step: step, Blocked: timedOut(in, step)}
 	}
 	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done"))}
-}
-
-// standstill is the headline of a step that stands still.
-func standstill(in Situation, step plan.Step) string {
-	if cause, ok := in.Judgement.Cause(gates.StepKey(step.ID, "done")); ok {
-		return fault(cause.Gate)
-	}
-	for _, v := range in.Judgement.Verdicts {
-		if v.Result == gates.Fail && slices.Contains(v.Sets, gates.StepKey(step.ID, "done")) {
-			return fault(v.Gate)
-		}
-	}
-	return "The step is stalled because the cluster state cannot be observed."
-}
-
-// cure is what to do about a step that stands still.
-func cure(in Situation, step plan.Step) string {
-	if cause, ok := in.Judgement.Cause(gates.StepKey(step.ID, "done")); ok {
-		return cause.ToDo + " Then run `migrator retry` to continue the step"
-	}
-	return "fix the cause, then run `migrator retry` to continue the step"
 }
 
 // closing ends a step, its after_node hooks first.
@@ -337,11 +314,10 @@ const (
 // the first three of it.
 func notPassing(in Situation, key string) string {
 	return whyNot(in, key, func(v gates.Judged) string {
-		most := shortUnknown
-		if v.Result == gates.Fail {
-			most = shortFailure
+		if v.Result == gates.Fail { // it may quote a log line whose last sentence is the cause
+			return sanitize.Truncate(v.Evidence, shortFailure)
 		}
-		return sanitize.Brief(v.Evidence, most)
+		return sanitize.Brief(v.Evidence, shortUnknown)
 	})
 }
 

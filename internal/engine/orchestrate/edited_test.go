@@ -40,7 +40,7 @@ func TestSomebodysEditDoesNotBarTheWayBack(t *testing.T) {
 		for _, st := range shown.Plan.Steps {
 			text += strings.Join(st.Warnings, "\n")
 		}
-		if !strings.Contains(text, `Lost with it: "num.io.threads=9"`) {
+		if !strings.Contains(text, `These lines are lost: "num.io.threads=9"`) {
 			t.Errorf("warnings %q do not name what is lost", text)
 		}
 		back.Digest, back.Confirm = shown.Plan.Digest, c.Migration().Name
@@ -56,7 +56,7 @@ func TestSomebodysEditDoesNotBarTheWayBack(t *testing.T) {
 			t.Fatalf("not reverting: %s %q", last.RunStatus, last.Headline)
 		}
 		c.Edit(3001)
-		blocked(t, r, "controller 3001's file")
+		blocked(t, r, "the properties file of controller 3001")
 		c.PutBack(3001, fold(t, s).Files[3001])
 		ok, last := r.until(status.NeedsApproval, 30*time.Minute)
 		if !ok || last.Phase == nil || *last.Phase != cluster.Initial {

@@ -253,7 +253,7 @@ func (r *run) routeTo(t *testing.T, to cluster.Phase) string {
 		t.Fatalf("asked for the way back to %s: %v", to, err)
 	}
 	_, rest, _ := strings.Cut(shown.Message, "(route ")
-	route, _, _ := strings.Cut(rest, " ")
+	route, _, _ := strings.Cut(rest, ")")
 	return route
 }
 

@@ -54,7 +54,7 @@ func (in *Input) prepare() {
 func Build(in Input) Status {
 	in.prepare()
 	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, ConfigPath: in.Config.Source, Attempt: in.State.Attempt, Seq: in.State.Seq,
+	s := Status{Name: in.Name, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
 		s.ClusterID = &in.State.ClusterID
@@ -67,6 +67,7 @@ func Build(in Input) Status {
 		s.ObservedAt = &in.Snapshot.Begun
 	}
 	s.RunStatus = runStatus(in)
+	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
 	s.Headline, s.Next = words(in, s.RunStatus)
 	s.Next += afterAReboot(in)
 	s.Since = since(in, s.RunStatus)

@@ -29,11 +29,13 @@ const (
 // Status is one migration as people and scripts see it. Absent is null.
 type Status struct {
 	Name          string          `json:"name"`
-	ConfigPath    string          `json:"config_path,omitempty"` // the file or directory that the service loaded
+	ConfigPath    string          `json:"config_path,omitempty"`   // the file or directory that the service loaded
+	KafkaVersion  string          `json:"kafka_version,omitempty"` // kafka.version; during an upgrade, see the nodes
 	ClusterID     *string         `json:"cluster_id"`
 	Phase         *cluster.Phase  `json:"phase"`
 	PhaseComplete bool            `json:"phase_complete"`
 	RunStatus     RunStatus       `json:"run_status"`
+	Pausing       bool            `json:"pausing,omitempty"` // a pause was accepted, and takes effect after the open step
 	Severity      Severity        `json:"severity"`
 	Conditions    []Condition     `json:"conditions"` // most severe first
 	Headline      string          `json:"headline"`
@@ -146,6 +148,8 @@ type Revert struct {
 	Safe     *bool    `json:"safe"`
 	Why      string   `json:"why"`
 	Routes   []string `json:"routes"`
+	// NeedsQuorum: the metadata is in KRaft, so a revert waits for a working controller quorum.
+	NeedsQuorum bool `json:"needs_quorum,omitempty"`
 	// Software is the version of Kafka that `revert --to software` leads back to now.
 	Software string `json:"software,omitempty"`
 }

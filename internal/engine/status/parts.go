@@ -8,6 +8,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -171,6 +172,7 @@ func revertOf(in Input) Revert {
 		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State.Stopped())
 		if c.Refused == "" && len(c.Steps) > 0 {
 			r.Possible = true
+			r.NeedsQuorum = r.NeedsQuorum || slices.Contains(c.Steps, catalog.Drain) || slices.Contains(c.Steps, catalog.BackToMigration)
 			r.Routes = append(r.Routes, fmt.Sprintf("%s (to %s)", c.Route, to))
 		} else {
 			why, unknown = append(why, c.Refused), c.Unknown

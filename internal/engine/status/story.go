@@ -69,7 +69,7 @@ const nothing = "nothing"
 
 // tell makes the story of a status that is whole otherwise.
 func tell(in Input, s Status) Story {
-	causes := causesOf(in, s.Quorum)
+	causes := unexpected(in, causesOf(in, s.Quorum))
 	out := firstCause(in, s, causes)
 	out.Causes, out.SecondsLeft, out.Progress = causes, s.ETASeconds, progressOf(in)
 	// After finalize, the time in the phase says nothing about the age of a problem.
@@ -102,6 +102,10 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 		if c, ok := behind(causes, b.Gate); ok {
 			return Story{State: StoryStopped, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Act: retry}
 		}
+		if out, ok := foreignEdit(in, b.Gate); ok {
+			out.ToDo, out.Act = b.ToDo, retry
+			return out
+		}
 		return Story{State: StoryStopped, Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Why: cmp.Or(b.Why, b.What), ToDo: b.ToDo, Act: retry}
 	case !in.Seen && in.State.Seq > 1:
 		return Story{State: StoryLooking, Headline: "migrator has just started and is checking the cluster.", ToDo: nothing}
@@ -120,10 +124,12 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 		return paused(in)
 	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:
 		return offered(in, *in.Decision.Offer, causes)
+	case isOpen && len(stillStopping(in, open)) > 0:
+		return pausing(in, open, working(in, open))
 	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.AwaitsPerson()):
 		return causes[0].story(in)
 	case isOpen:
-		return working(in, open)
+		return pausing(in, open, working(in, open))
 	case in.State.Run != nil:
 		return Story{State: StoryWorking, Headline: "Preparing the next step.", ToDo: nothing}
 	case in.Config.Journey() && unplannable(in):

@@ -123,6 +123,48 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Run.OpenedAt = moment.Add(-10 * time.Second)
 		}, StoryWaiting, "Broker 2 is taking longer than usual to restart: 70 s instead of 10 s.", ""},
+		{"replicas catch up after a restart", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			in.Decision.Verb = phases.Wait
+			lags(in, 2)
+			fails(in, gates.ISRAsBefore, "short")
+		}, StoryWorking, "Restarting broker 2 (2 of 3).", "replicas are rejoining the ISR (3 under-replicated partitions)"},
+		{"another broker falls behind during a restart", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			in.Decision.Verb = phases.Wait
+			lags(in, 3)
+			fails(in, gates.ISRAsBefore, "short")
+		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions"},
+		{"a broker does not stop", cluster.Hybrid, func(in *Input) {
+			p := rollOf(cluster.Hybrid, 2)
+			p.Steps[0].Actions = []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: ptr(int32(2))}}
+			runs(in, p, "roll-2")
+			in.Decision.Verb, in.State.Run.OpenedAt = phases.Wait, in.Now.Add(-3*time.Minute)
+			in.State.Run.Actions["stop-2"] = record.ActionState{Running: true, Begun: in.State.Run.OpenedAt}
+			fails(in, gates.Restarted, "not registered")
+		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished"},
+		{"an accepted pause", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			in.State.Paused = true
+		}, StoryWorking, "Pausing after broker 2.", "Restarting broker 2 (2 of 3)."},
+		{"a plan is offered while a broker is out of the ISR", cluster.Initial, func(in *Input) {
+			offers(in, rollOf(cluster.Load, 1, 2, 3))
+			lags(in, 3)
+		}, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "broker 3 is out of the ISR, so the first restart may have to wait"},
+		{"a finished revert", cluster.Initial, func(in *Input) {
+			offers(in, plan.Plan{Phase: cluster.Initial})
+			in.State.RevertedAt = moment
+		}, StoryYourTurn, "Reverted to ZooKeeper at 12:00 UTC.", "the revert is complete. Ready to provision the KRaft controllers. No broker is restarted."},
+		{"a file was edited", cluster.Hybrid, func(in *Input) {
+			blocked(record.Blocked{What: "files: two hashes", Gate: gates.FilesOurs})(in)
+			in.Config.Nodes[1].Properties, in.State.Files = "/etc/server.properties", map[int32]string{2: "aa"}
+			in.Snapshot.Files = map[int32]facts.Fact[facts.File]{2: known(facts.File{Exists: true, SHA256: "bb"})}
+		}, StoryStopped, "The properties file of broker 2 was modified outside migrator.", "the content differs from what migrator recorded, in b:/etc/server.properties"},
+		{"a drill has stopped its controller", cluster.DualWrite, func(in *Input) {
+			runs(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
+			in.Decision.Verb, in.State.Run.Actions["drill"] = phases.Wait, record.ActionState{Running: true, Begun: moment}
+			fails(in, gates.QuorumFormed, "2 of 3")
+		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
 		{"another restart would stop writes", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "", "roll-1")
 			lags(in, 3)

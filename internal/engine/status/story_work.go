@@ -9,6 +9,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -40,8 +41,12 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 	if len(causes) > 0 && restarts != "" {
 		out.Headline, out.Why = "The plan is ready, but its first restart would have to wait.", causes[0].Headline
 		out.ToDo = "Approve the plan now, or after the cluster has recovered."
+		return out
 	}
-	return out
+	if behind := outOfISR(in); behind != "" && restarts != "" {
+		out.Why = behind + ", so the first restart may have to wait"
+	}
+	return afterRevert(in, out)
 }
 
 func restartsOf(in Input, p plan.Plan) string {
@@ -102,10 +107,14 @@ func working(in Input, step plan.Step) Story {
 	}
 	switch step.Kind {
 	case plan.Roll, plan.FlagBack:
-		out.Headline, out.Act = restarting(in, step), pause
+		out.Headline, out.Why, out.Act = restarting(in, step), restartDetail(in, step), pause
 		if spent, usual, slow := tooLong(in, step); slow {
 			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s is taking longer than usual to restart: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
 			out.Why, out.ToDo = clip(in.Decision.Why), "Check the node's server log."
+			if ids := stillStopping(in, step); len(ids) > 0 {
+				out.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
+				out.Why = "controlled shutdown has not finished"
+			}
 			out.Act = act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, step.Batch[0]))
 		}
 	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
@@ -184,6 +193,11 @@ func soaking(in Input) Story {
 		out.ToDo = "Fix the cause. The clock then resumes automatically."
 	case c.RestartedBecause != "" && c.Elapsed < required/10 && !c.Begun.IsZero():
 		out.Headline, out.Why, out.ToDo = "The soak was reset at "+clock(c.Begun)+".", clip(c.RestartedBecause), "Check the history for the cause."
+		if v, ok := in.Judgement.Verdict(gates.Parity); ok && v.Result == gates.Fail {
+			out.State, out.Headline, out.Why = StoryWaiting, "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Evidence)
+			out.ToDo, out.Act = "List the differences. Do not finalize until they are explained.", act("compare", "Compare", "migrator compare "+in.Name)
+			break
+		}
 		out.Act = act("journal", "History", "migrator history "+in.Name)
 	}
 	return out

@@ -135,6 +135,9 @@ func (s *State) applyToRun(e Event) error {
 func (s *State) planDone(e Event) {
 	p := s.Run.Plan
 	s.Run = nil
+	if p.Revert && p.Of == "" {
+		s.RevertedAt = e.Time
+	}
 	switch {
 	case p.Of == catalog.BackFromSoftware:
 		delete(s.Completed, catalog.Software)
@@ -181,7 +184,7 @@ func (s *State) newAttempt() {
 func (s *State) approve(a Approved, e Event) {
 	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}}
-	s.Blocked, s.Paused, s.Agreed, s.Finished = nil, false, nil, false
+	s.Blocked, s.Paused, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
 	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
 	}

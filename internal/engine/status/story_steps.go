@@ -1,0 +1,121 @@
+package status
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// expected says that the open step brings this cause about on purpose and is on time.
+func expected(in Input, step plan.Step, c Cause) bool {
+	switch step.Kind {
+	case plan.Roll:
+		_, _, slow := tooLong(in, step)
+		others := slices.ContainsFunc(c.Nodes, func(id int32) bool { return !slices.Contains(step.Batch, id) })
+		return c.ID == "lagging" && !slow && !others
+	case plan.DrillStep:
+		quorum := []string{gates.QuorumFormed, gates.QuorumHeadroom}
+		return slices.Contains(quorum, c.ID) && in.drillActing(step) && in.Now.Sub(in.State.Run.OpenedAt) < 2*patience
+	default:
+		return false
+	}
+}
+
+// drillActing: before its first action, a drill waits for a quorum that is really short.
+func (in Input) drillActing(step plan.Step) bool {
+	return slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Begun.IsZero() })
+}
+
+// unexpected are the causes that the open step does not explain.
+func unexpected(in Input, causes []Cause) []Cause {
+	step, open := in.State.OpenStep()
+	if !open || in.State.Blocked != nil {
+		return causes
+	}
+	return slices.DeleteFunc(slices.Clone(causes), func(c Cause) bool { return expected(in, step, c) })
+}
+
+// restartDetail is how far the restart of a batch has come.
+func restartDetail(in Input, step plan.Step) string {
+	if ids := stillStopping(in, step); len(ids) > 0 {
+		return "controlled shutdown is in progress"
+	}
+	if c := laggingBrokers(in); c.ID != "" && expected(in, step, c) {
+		return "replicas are rejoining the ISR (" + c.Why + ")"
+	}
+	return ""
+}
+
+// stillStopping are the nodes whose stop has begun and not ended.
+func stillStopping(in Input, step plan.Step) []int32 {
+	var ids []int32
+	for _, a := range step.Actions {
+		if a.Kind == plan.Stop && a.Node != nil && in.State.Run.Actions[a.ID].Running {
+			ids = append(ids, *a.Node)
+		}
+	}
+	return ids
+}
+
+// pausing acknowledges a pause that waits for the open step.
+func pausing(in Input, step plan.Step, out Story) Story {
+	if !in.State.Paused || out.State != StoryWorking {
+		return out
+	}
+	after := "the current step"
+	if step.Kind == plan.Roll {
+		after = nodeList(in, step.Batch)
+	}
+	out.Headline, out.Why, out.Act = "Pausing after "+after+".", out.Headline, nil
+	return out
+}
+
+// outOfISR is the warning for a plan whose restarts would have to wait; empty if there is none.
+func outOfISR(in Input) string {
+	behind := outOfSync(&in.Snapshot)
+	maps.DeleteFunc(behind, func(id int32, is bool) bool { return !is || in.State.Lost[id] })
+	ids := slices.Sorted(maps.Keys(behind))
+	if len(ids) == 0 {
+		return ""
+	}
+	return nodeList(in, ids) + " " + humanize.Plural(len(ids), "is", "are") + " out of the ISR"
+}
+
+// afterRevert states a finished revert until the next plan is approved.
+func afterRevert(in Input, out Story) Story {
+	if in.State.RevertedAt.IsZero() {
+		return out
+	}
+	to := "migration mode"
+	if in.State.Phase == cluster.Initial {
+		to = "ZooKeeper"
+	}
+	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, clock(in.State.RevertedAt)), "the revert is complete. "+out.Headline
+	out.ToDo = "No action is needed. To migrate again, review the plan, then approve it."
+	return out
+}
+
+// foreignEdit names the nodes whose files block the migration.
+func foreignEdit(in Input, gate string) (Story, bool) {
+	if gate != gates.FilesOurs && gate != gates.BatchFile {
+		return Story{}, false
+	}
+	var ids []int32
+	var paths []string
+	for _, n := range in.Config.Nodes {
+		if _, changed := in.changedFile(n.ID); changed {
+			ids, paths = append(ids, n.ID), append(paths, n.Host+":"+n.Properties)
+		}
+	}
+	if len(ids) == 0 {
+		return Story{}, false
+	}
+	return Story{State: StoryStopped, Headline: "The properties file of " + nodeList(in, ids) + " was modified outside migrator.",
+		Why: "the content differs from what migrator recorded, in " + strings.TrimSpace(humanize.List(paths, 3))}, true
+}
