@@ -3,53 +3,81 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 )
 
 // ClusterListPage is every migration of the service in a line each.
 type ClusterListPage struct {
 	Frame
-	Waiting  int // that need a person
+	Filters  []StateFilter
 	Clusters []Cluster
+	Empty    string
+}
+
+// StateFilter counts the clusters in one state, and links to them.
+type StateFilter struct {
+	Filter
+	State string
 }
 
 // Cluster is one of them.
 type Cluster struct {
 	Name, State, Word, Story string
+	Phase, BrokersUp, Kafka  string
+	Ribbon                   []Stop
 	Lasts                    *Age // since the story is so
-	Stale                    bool
+	Stale, Warning           bool
 }
 
-// urgency: who must do something comes first, and who could next.
-var urgency = []status.StoryState{status.StoryStopped, status.StoryYourTurn, status.StoryPaused, status.StoryWaiting, status.StoryLooking, status.StoryWorking, status.StoryDone}
+// urgency orders the displayed states. The first four need an operator.
+var urgency = []string{status.LabelCritical, status.StateBlocked, status.StateActionRequired, status.StateNeedsApproval,
+	status.StatePaused, status.StateWaiting, status.StateObserving, status.StateRunning, status.StateFinished}
 
-// NewClusterListPage puts first those that need a person. The title counts them, so that a tab
-// in the background tells.
-func NewClusterListPage(all []status.Status, now time.Time) ClusterListPage {
-	out := ClusterListPage{Frame: Frame{Title: "migrator"}}
-	sorted := slices.Clone(all)
-	slices.SortStableFunc(sorted, func(a, b status.Status) int {
-		return cmp.Or(cmp.Compare(criticalFirst(a), criticalFirst(b)), cmp.Compare(slices.Index(urgency, a.Story.State), slices.Index(urgency, b.Story.State)))
-	})
-	for _, s := range sorted {
-		if s.Critical() || s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
-			out.Waiting++
-		}
-		out.Clusters = append(out.Clusters, Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: cmp.Or(s.Story.Headline, s.Headline), Lasts: stateAge(s, now),
-			Stale: stale(s, now) && s.Story.State != status.StoryDone})
+// NewClusterListPage lists the clusters in a state, or all, the most urgent first. The title
+// counts those that need an operator, so that a tab in the background shows it.
+func NewClusterListPage(all []status.Status, show string, now time.Time) ClusterListPage {
+	out := ClusterListPage{Frame: Frame{Title: "migrator", Again: "/all", RefreshSeconds: 2}, Empty: "This service has no migrations."}
+	if show != "" {
+		out.Again, out.Empty = "/all?show="+url.QueryEscape(show), "No cluster is in this state."
 	}
-	if out.Waiting > 0 {
-		out.Title = fmt.Sprintf("(%d) migrator", out.Waiting)
+	out.Filters = []StateFilter{{Filter{"in all", "/all", len(all), show == ""}, "all"}}
+	waiting := 0
+	for rank, word := range urgency {
+		state := status.WaitName(word)
+		found := slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool { return stateWord(s) != word })
+		if len(found) == 0 {
+			continue
+		}
+		out.Filters = append(out.Filters, StateFilter{Filter{strings.ToLower(word), "/all?show=" + state, len(found), show == state}, state})
+		if rank <= slices.Index(urgency, status.StateNeedsApproval) {
+			waiting, out.Tone = waiting+len(found), cmp.Or(out.Tone, state)
+		}
+		for _, s := range found {
+			if show == "" || show == state {
+				out.Clusters = append(out.Clusters, clusterRow(s, now))
+			}
+		}
+	}
+	if waiting > 0 {
+		out.Title = fmt.Sprintf("(%d) migrator", waiting)
 	}
 	return out
 }
 
-func criticalFirst(s status.Status) int {
-	if s.Critical() {
-		return 0
+func clusterRow(s status.Status, now time.Time) Cluster {
+	up := 0
+	for _, n := range s.Nodes {
+		if n.Role == cluster.Broker && n.Mode != nil {
+			up++
+		}
 	}
-	return 1
+	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: cmp.Or(s.Story.Headline, s.Headline), Lasts: stateAge(s, now),
+		Phase: phaseOf(s), BrokersUp: fmt.Sprintf("%d / %d", up, countBrokers(s)), Kafka: kafkaVersion(s), Ribbon: ribbon(s),
+		Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
 }

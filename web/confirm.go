@@ -41,6 +41,9 @@ func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage
 	default:
 		out.Now = "This plan is not ready for approval yet."
 	}
+	if out.Plan != nil {
+		out.Digest = out.Plan.Digest
+	}
 	return out
 }
 

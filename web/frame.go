@@ -3,14 +3,62 @@ package web
 import (
 	"bytes"
 	"net/url"
-	"slices"
+
+	"migrator/internal/engine/status"
 )
 
 // Frame is what every page shows around its own part. Pages embed it.
 type Frame struct {
-	Title string
-	Name  string // of the migration; empty: the page is of none
-	Pages []PageLink
+	Title  string
+	Name   string // of the migration; empty: the page is of none
+	Pages  []PageLink
+	About  string // the cluster's version and size
+	Notice *Notice
+	Reader
+
+	State string // CSS class of the migration's state
+	Tone  string // the same, unless a warning outranks it
+	Word  string // the displayed state
+	News  string // the headline
+
+	Again          string // the page's own address; empty: it is not updated
+	Fragment       string // a cheaper address for updates, if there is one
+	RefreshSeconds int
+	Digest         string // of the plan that the page asks to approve
+}
+
+// Reader is the part of the header that depends on the request.
+type Reader struct {
+	User      string // with the role; empty without authentication
+	CanLogOut bool
+	Names     []string // all migrations of the service
+}
+
+// SetReader completes the header.
+func (f *Frame) SetReader(r Reader) { f.Reader = r }
+
+// TabTitle begins with the state, so that a tab in the background shows it.
+func (f Frame) TabTitle() string {
+	if f.Word == "" {
+		return f.Title
+	}
+	return f.Word + " · " + f.Title
+}
+
+// Icon is the tab's icon, in the color of the state.
+func (f Frame) Icon() string {
+	switch f.Tone {
+	case "critical", "blocked":
+		return "/static/icon-critical.svg"
+	case "needs-approval", "action-required":
+		return "/static/icon-attention.svg"
+	case "warning", "paused":
+		return "/static/icon-warning.svg"
+	case "finished":
+		return "/static/icon-finished.svg"
+	default:
+		return "/static/icon.svg"
+	}
 }
 
 // PageLink leads to another page of the same migration.
@@ -21,26 +69,40 @@ type PageLink struct {
 
 // pages are those of a migration, in the order of their links. A new one is a row,
 // a template of its own and a route in httpapi.
-var pages = []struct{ path, title string }{
-	{"/", "Overview"},
-	{"/checks", "Gates"},
-	{"/nodes", "Nodes"},
-	{"/plan", "Plan"},
-	{"/journal", "History"},
-	{"/proof", "Soak"},
-	{"/back", "Revert"},
-	{"/report", "Report"},
+var pages = []pageRow{
+	{"/", "Overview", 1},
+	{"/nodes", "Nodes", 2},
+	{"/plan", "Plan", 3},
+	{"/checks", "Gates", 2},
+	{"/preflight", "Preflight", 5},
+	{"/proof", "Soak", 5},
+	{"/quorum", "Quorum", 2},
+	{"/journal", "History", 5},
+	{"/back", "Revert", 10},
+	{"/report", "Report", 15},
+}
+
+type pageRow struct {
+	path, title    string
+	refreshSeconds int // longer for pages that read the journal or build a plan
 }
 
 // NewFrame is the frame of one page of a migration.
-func NewFrame(name, path string) Frame {
-	i := slices.IndexFunc(pages, func(p struct{ path, title string }) bool { return p.path == path })
-	f := Frame{Title: name, Name: name}
-	if i > 0 {
-		f.Title += ": " + pages[i].title
+func NewFrame(s status.Status, path string, notice *Notice) Frame {
+	query := "?name=" + url.QueryEscape(s.Name)
+	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3,
+		State: stateClass(s), Tone: tone(s), Word: stateWord(s), News: s.Story.Headline}
+	if version := kafkaVersion(s); version != "" {
+		f.About = "Kafka " + version + " · " + f.About
 	}
-	for _, p := range pages {
-		f.Pages = append(f.Pages, PageLink{Title: p.title, URL: p.path + "?name=" + url.QueryEscape(name), Here: p.path == path})
+	for i, p := range pages {
+		f.Pages = append(f.Pages, PageLink{Title: p.title, URL: p.path + query, Here: p.path == path})
+		if p.path != path {
+			continue
+		}
+		if f.RefreshSeconds = p.refreshSeconds; i > 0 {
+			f.Title += ": " + p.title
+		}
 	}
 	return f
 }

@@ -2,12 +2,11 @@ package web
 
 import (
 	"fmt"
-	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
@@ -53,11 +52,11 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 	if i < 0 {
 		return NodePage{}, false
 	}
-	out := NodePage{Still: still(s, "/nodes", notice, now), Node: node(s.Nodes[i], now), Noticed: noticed(log.Known), Log: log.Files, NoLog: log.None}
+	out := NodePage{Still: still(s, "/nodes", notice, now), Node: node(s, s.Nodes[i], now), Noticed: noticed(log.Known), Log: log.Files, NoLog: log.None}
 	out.Title = s.Name + ": " + out.Node.Name
-	out.Again = fmt.Sprintf("/node?name=%s&id=%d", url.QueryEscape(s.Name), id)
+	out.Again, out.RefreshSeconds = out.Node.URL, 15 // each update reads the log on the node
 	out.Commands = []Command{{"server log", fmt.Sprintf("migrator logs %s --node %d", s.Name, id)}}
-	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Square.State == "dead" {
+	if n := s.Nodes[i]; n.Role == cluster.Broker && !n.Lost && out.Node.Tile.State == "dead" {
 		out.Lose = fmt.Sprintf("%s-%d", n.Role, id)
 	}
 	if s.Plan != nil {
@@ -83,7 +82,7 @@ func commandsFor(id int32, st plan.Step) []Command {
 	var out []Command
 	for _, a := range st.Actions {
 		if a.Node != nil && *a.Node == id && len(a.Argv) > 0 && (a.Kind == plan.Stop || a.Kind == plan.Start) {
-			out = append(out, Command{string(a.Kind), strings.Join(a.Argv, " ")})
+			out = append(out, Command{string(a.Kind), shellquote.Join(a.Argv)})
 		}
 	}
 	return out

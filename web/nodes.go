@@ -15,6 +15,8 @@ import (
 type NodesPage struct {
 	Still
 	Filters []Filter
+	Columns []Filter // each links to the list sorted by it
+	Kafka   string
 	Nodes   []Node
 	Turn    Turn
 }
@@ -64,9 +66,15 @@ func addressOf(path, name, show string, page int) string {
 func cut[T any](rows []T, t Turn) []T { return rows[max(t.From-1, 0):t.To] }
 
 // NewNodesPage shows the nodes that pass a filter: a key of nodeFilters.
-func NewNodesPage(s status.Status, show string, page int, notice *Notice, now time.Time) NodesPage {
-	out := NodesPage{Still: still(s, "/nodes", notice, now)}
-	address := func(show string, page int) string { return addressOf("/nodes", s.Name, show, page) }
+func NewNodesPage(s status.Status, show, sortBy string, page int, notice *Notice, now time.Time) NodesPage {
+	out := NodesPage{Still: still(s, "/nodes", notice, now), Kafka: kafkaVersion(s)}
+	sorted := func(show, sortBy string, page int) string {
+		if sortBy == "" {
+			return addressOf("/nodes", s.Name, show, page)
+		}
+		return addressOf("/nodes", s.Name, show, page) + "&sort=" + url.QueryEscape(sortBy)
+	}
+	address := func(show string, page int) string { return sorted(show, sortBy, page) }
 	out.Again = address(show, page)
 	var rows []Node
 	for _, f := range nodeFilters(s) {
@@ -78,7 +86,13 @@ func NewNodesPage(s status.Status, show string, page int, notice *Notice, now ti
 			continue
 		}
 		for _, n := range found {
-			rows = append(rows, node(n, now))
+			rows = append(rows, node(s, n, now))
+		}
+	}
+	for _, c := range nodeColumns {
+		out.Columns = append(out.Columns, Filter{Title: c.title, URL: sorted(show, c.key, 1), Here: c.key == sortBy})
+		if c.key == sortBy {
+			slices.SortStableFunc(rows, c.compare)
 		}
 	}
 	out.Turn = turn(len(rows), page, func(page int) string { return address(show, page) })
@@ -93,13 +107,13 @@ type nodeFilter struct {
 
 func nodeFilters(s status.Status) []nodeFilter {
 	in := func(state string) func(status.Node) bool {
-		return func(n status.Node) bool { return square(n).State == state }
+		return func(n status.Node) bool { return tile(s, n).State == state }
 	}
 	out := []nodeFilter{
 		{"", "all", func(status.Node) bool { return true }},
 		{"down", "down", in("dead")},
 		{"silent", "unreachable", in("unknown")},
-		{"behind", "behind", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
+		{"behind", "out of the ISR", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
 		{"todo", "pending", in("todo")},
 	}
 	racks := map[string]bool{}

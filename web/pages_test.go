@@ -71,7 +71,7 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	in := func(name string, state status.StoryState) status.Status {
 		return status.Status{Name: name, Story: status.Story{State: state, Headline: "told"}, ObservedAt: &now}
 	}
-	page := NewClusterListPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, now)
+	page := NewClusterListPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, "", now)
 	var got []string
 	for _, c := range page.Clusters {
 		got = append(got, c.Name)
@@ -79,7 +79,7 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	if diff := cmp.Diff([]string{"stopped", "asks", "waits", "working", "done"}, got); diff != "" || page.Title != "(2) migrator" {
 		t.Errorf("%q (-want +got):\n%s", page.Title, diff)
 	}
-	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, now); calm.Title != "migrator" {
+	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, "", now); calm.Title != "migrator" {
 		t.Errorf("nobody is needed: %q", calm.Title)
 	}
 }
@@ -117,7 +117,7 @@ func pagesOf(t *testing.T) map[string]string {
 	}
 	return map[string]string{
 		"checks":        drawn(t, "checks-page", NewChecksPage(wait, nil, now)),
-		"nodes":         drawn(t, "nodes-page", NewNodesPage(wait, "", 1, nil, now)),
+		"nodes":         drawn(t, "nodes-page", NewNodesPage(wait, "", "", 1, nil, now)),
 		"node":          drawn(t, "node-page", node),
 		"plan":          drawn(t, "plan-page", NewPlanPage(copying, nil, now)),
 		"plan-none":     drawn(t, "plan-page", NewPlanPage(wait, nil, now)),
@@ -127,8 +127,9 @@ func pagesOf(t *testing.T) map[string]string {
 		"leave":         drawn(t, "leave-page", NewFinalizePage(finalize, nil, now)),
 		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
 		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, now)),
+		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, "", now)),
 		"report":        drawn(t, "report-page", NewReportPage(copying, proved(), nil, now)),
+		"quorum":        drawn(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
 		"drill":         drawn(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}
 }
@@ -162,7 +163,7 @@ func TestEveryPageIsTheGoldenOneAndFitsThePolicy(t *testing.T) {
 func TestAWordIsAskedForBelowItsPrice(t *testing.T) {
 	all := pagesOf(t)
 	for name, row := range map[string]struct{ price, field string }{
-		"plan":   {`class="steps"`, `name="digest" value="9c1b"`},
+		"plan":   {"No restart, about 10 s", `name="digest" value="9c1b"`},
 		"leave":  {"812 ms", `name="confirm"`},
 		"back":   {"1 broker restart, about 2 min", `name="confirm"`},
 		"drill":  {"812 ms", `name="confirm"`},
@@ -210,13 +211,13 @@ func TestLongListsComeInPages(t *testing.T) {
 		"the second of a rack of 125": {"rack-b", 2, 201, 249, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := NewNodesPage(s, row.show, row.page, nil, now)
+			got := NewNodesPage(s, row.show, "", row.page, nil, now)
 			if len(got.Nodes) == 0 || got.Nodes[0].ID != row.first || got.Nodes[len(got.Nodes)-1].ID != row.last || got.Turn.Later != row.later {
 				t.Errorf("%d nodes, %+v", len(got.Nodes), got.Turn)
 			}
 		})
 	}
-	if none := NewNodesPage(s, "no-such-filter", 1, nil, now); len(none.Nodes) > 0 {
+	if none := NewNodesPage(s, "no-such-filter", "", 1, nil, now); len(none.Nodes) > 0 {
 		t.Errorf("%d nodes pass a filter that is none", len(none.Nodes))
 	}
 }
@@ -224,11 +225,11 @@ func TestLongListsComeInPages(t *testing.T) {
 // Controllers that nobody has set up yet were drawn as dead.
 func TestANodeThatNeedNotRunIsNoDeadOne(t *testing.T) {
 	off := status.Node{ID: 3001, Role: cluster.Controller, Running: ptr(false), Idle: true}
-	if got := square(off); got.State != "todo" {
+	if got := tile(status.Status{}, off); got.State != "todo" {
 		t.Errorf("%+v", got)
 	}
 	off.Idle = false
-	if got := square(off); got.State != "dead" {
+	if got := tile(status.Status{}, off); got.State != "dead" {
 		t.Errorf("%+v", got)
 	}
 }

@@ -7,33 +7,56 @@ import (
 	"migrator/internal/phases/catalog"
 )
 
-// PlanPage is the plan that is offered or runs, and the word to start it below it.
+// PlanPage is the plan that is offered or runs, with its approval at the top.
 type PlanPage struct {
 	Still
-	Plan     *PlanView // nil: there is none
-	Commands Commands
+	Plan                *PlanView // nil: there is none
+	Commands            Commands
+	Passing, Asked      int
+	Alarming            bool // the status must be read before an approval
+	FirstApproval       string
+	PlanWord, PlanState string // the state, even while the severity is critical
 }
 
 // PlanView is a plan in words.
 type PlanView struct {
 	status.Plan
-	Work  string // what its name means
-	Cost  Cost
-	Steps []Step
+	Heading  string
+	Cost     Cost
+	Warnings []string
+	Changes  []Change
+	Rows     []StepRow
 }
 
 // NewPlanPage shows the present plan.
 func NewPlanPage(s status.Status, notice *Notice, now time.Time) PlanPage {
-	return PlanPage{Still: still(s, "/plan", notice, now), Plan: planView(s.Plan, s.Nodes), Commands: commands(s)}
+	out := PlanPage{Still: still(s, "/plan", notice, now), Plan: planView(s.Plan, s.Nodes), Commands: commands(s), FirstApproval: firstApproval(s, false)}
+	out.PlanWord, out.PlanState = s.State(), status.WaitName(s.State())
+	out.Passing, out.Asked = countGates(s)
+	out.Alarming = out.Stale || len(s.Conditions) > 0 || len(s.Story.Causes) > 0
+	if out.Commands.CanAdvance {
+		out.Digest = s.Plan.Digest
+	}
+	return out
+}
+
+func firstApproval(s status.Status, ofRevert bool) string {
+	if !s.Approvals.Pending() || s.Approvals.Revert != ofRevert {
+		return ""
+	}
+	return s.Approvals.Text() + "."
 }
 
 func planView(p *status.Plan, nodes []status.Node) *PlanView {
 	if p == nil {
 		return nil
 	}
-	out := &PlanView{Plan: *p, Work: catalog.Title(p.Name), Cost: cost(*p, nodes)}
+	out := &PlanView{Plan: *p, Heading: "Plan " + catalog.Title(p.Name), Cost: cost(*p, nodes), Changes: changes(*p, nodes), Rows: stepRows(*p, nodes)}
+	if summary := catalog.Summary(p.Name); summary != "" {
+		out.Heading += ": " + summary
+	}
 	for _, st := range p.Steps {
-		out.Steps = append(out.Steps, step(st))
+		out.Warnings = append(out.Warnings, st.Warnings...)
 	}
 	return out
 }

@@ -12,8 +12,7 @@ import (
 
 // Proof is the page that shows how a migration went over time.
 type Proof struct {
-	Frame
-	AsOf     string
+	Still
 	Charts   []Chart
 	Marks    []MarkRow // in all charts
 	SoakLine string
@@ -29,7 +28,7 @@ type MarkRow struct{ Sign, Kind, X, When, What string }
 
 // NewProof puts a status and its series into words and curves.
 func NewProof(s status.Status, c series.Curves, now time.Time) Proof {
-	p := Proof{Frame: NewFrame(s.Name, "/proof"), AsOf: moment(now), SoakLine: soak(s.Soak), Soak: s.Soak, Over: s.RunStatus == status.Finished}
+	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, Over: s.RunStatus == status.Finished}
 	a := newAxis(c)
 	for _, m := range series.Joined(c.Marks, a.span/marksAcross) {
 		p.Marks = append(p.Marks, markRow(m, a))

@@ -108,7 +108,7 @@ func TestACurveEndsWhereNobodyLooked(t *testing.T) {
 // The service's Content-Security-Policy lets a browser take neither.
 func TestTheProofNeedsNoInlineStyleAndNoScript(t *testing.T) {
 	page := drawProof(t, provenStatus(), soaked())
-	if found := regexp.MustCompile(`style=|<style|<script| on[a-z]+=`).FindString(page); found != "" {
+	if found := regexp.MustCompile(`style=|<style|<script>| on[a-z]+=`).FindString(page); found != "" {
 		t.Errorf("the page has %q", found)
 	}
 }

@@ -12,14 +12,15 @@ import (
 // RevertPage is the way back with its price, from the plan that would run.
 type RevertPage struct {
 	Still
-	To      cluster.Phase
-	Where   string // in words
-	Others  []Filter
-	Plan    *PlanView // nil: there is no way back now
-	Why     string    // there is none
-	Later   bool      // there may be one in a moment
-	Note    string    // on how safe it is
-	Command string
+	To            cluster.Phase
+	Where         string // in words
+	Others        []Filter
+	Plan          *PlanView // nil: there is no way back now
+	Why           string    // there is none
+	Later         bool      // there may be one in a moment
+	Note          string    // on how safe it is
+	Command       string
+	FirstApproval string
 }
 
 // NewRevertPage shows the way to load, to initial, or to the former software.
@@ -42,6 +43,7 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 		out.Where, out.Others, out.Note, out.Later = "the previous Kafka version", nil, "", s.Revert.Software != ""
 	}
 	if p != nil {
+		out.Digest, out.FirstApproval = p.Digest, firstApproval(s, true)
 		out.Command = "migrator revert " + s.Name + " --to " + string(to) + " --digest " + p.Digest + " --confirm " + s.Name
 	}
 	return out

@@ -1,21 +1,14 @@
 package web
 
 import (
-	"net/url"
 	"time"
 
 	"migrator/internal/engine/status"
 )
 
-// Still is a page beside the live one. It does not renew itself, so it says as of
-// when it holds, and what the migration does.
+// Still is a page other than the overview. A strip at its top has the migration's status.
 type Still struct {
 	Frame
-	Notice *Notice
-	Again  string // its own address
-	State  string // of the story
-	Word   string
-	News   string
 	AsOf   string // when its figures were seen
 	Stale  bool
 	Barred string // why the one who looks can do nothing here; empty: who may
@@ -25,7 +18,7 @@ type Still struct {
 func (s *Still) Bar(why string) { s.Barred = why }
 
 func still(s status.Status, path string, notice *Notice, now time.Time) Still {
-	out := Still{Frame: NewFrame(s.Name, path), Notice: notice, Again: path + "?name=" + url.QueryEscape(s.Name), State: stateClass(s), Word: stateWord(s), News: s.Story.Headline, AsOf: "not polled yet", Stale: stale(s, now)}
+	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now)}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
 	}

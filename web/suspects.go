@@ -9,7 +9,10 @@ import (
 )
 
 // NodeLink leads to the page of a node.
-type NodeLink struct{ Name, URL string }
+type NodeLink struct {
+	ID        int32
+	Name, URL string
+}
 
 // maxSuspects are named; the list of nodes has the rest.
 const maxSuspects = 3
@@ -19,9 +22,14 @@ const maxSuspects = 3
 func suspects(s status.Status) []NodeLink {
 	var ids []int32
 	switch {
-	case len(s.Story.Causes) > 0:
+	case s.Blocked != nil && s.Step != nil && len(s.Step.Batch) > 0 && s.Critical():
+		ids = s.Step.Batch // the banner keeps the text of the block
+	case len(s.Conditions) > 0 && len(s.Conditions[0].Nodes) > 0:
+		ids = s.Conditions[0].Nodes
+	case s.Story.ToDo == "nothing":
+	case len(s.Story.Causes) > 0 && len(s.Story.Causes[0].Nodes) > 0:
 		ids = s.Story.Causes[0].Nodes
-	case s.Blocked != nil && s.Step != nil:
+	case s.Step != nil && (s.Blocked != nil || s.Story.Act != nil && s.Story.Act.Verb == "log"):
 		ids = s.Step.Batch
 	}
 	return nodeLinks(s, ids)
@@ -31,8 +39,12 @@ func nodeLinks(s status.Status, ids []int32) []NodeLink {
 	var out []NodeLink
 	for _, n := range s.Nodes {
 		if slices.Contains(ids, n.ID) && len(out) < maxSuspects {
-			out = append(out, NodeLink{fmt.Sprintf("%s %d", n.Role, n.ID), fmt.Sprintf("/node?name=%s&id=%d", url.QueryEscape(s.Name), n.ID)})
+			out = append(out, NodeLink{n.ID, fmt.Sprintf("%s %d", n.Role, n.ID), nodeURL(s.Name, n.ID)})
 		}
 	}
 	return out
+}
+
+func nodeURL(name string, id int32) string {
+	return fmt.Sprintf("/node?name=%s&id=%d", url.QueryEscape(name), id)
 }

@@ -3,10 +3,13 @@ package web
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+	"migrator/internal/history/timeline"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
@@ -15,11 +18,7 @@ import (
 // View is all that the templates see.
 type View struct {
 	Frame
-	All     []Link // every migration of the service
-	Several bool
-	Notice  *Notice
-	Who     string     // is logged in on the page; empty: nobody
-	M       *Migration // nil: the service has no migration
+	M *Migration // nil: the service has no migration
 }
 
 // Notice is the answer to a form that was refused.
@@ -27,12 +26,6 @@ type Notice struct {
 	Title string
 	Text  string
 	Code  string
-}
-
-// Link is one migration in the list of all.
-type Link struct {
-	Name, Phase, RunStatus, Headline string
-	Shown                            bool
 }
 
 // Migration is one status, put into words.
@@ -44,17 +37,21 @@ type Migration struct {
 	Seen      *Age
 	Lasts     *Age // since the story is so
 	Stale     bool
-	ETA       string
-	WayBack   string
-	Squares   []Squares
-	Suspects  []NodeLink
-	Clients   string
-	SoakLine  string
-	Work      string // of the plan that is offered or runs
-	Passing   int    // checks
-	Asked     int
-	Preflight bool // is watched now
-	Commands  Commands
+	NodeMap
+	Tone                string
+	Calm                string   // replaces cause and action while all is going as planned
+	CommandLines        []string // equal to the buttons
+	Metrics             []Metric
+	RevertCard          RevertCard
+	Checklist, Required *Checklist
+	Activity            []Line // newest first
+	Suspects            []NodeLink
+	Clients             string
+	SoakLine            string
+	Work                string // of the plan that is offered or runs
+	Passing             int    // checks
+	Asked               int
+	Commands            Commands
 }
 
 // Commands are the command lines equal to the buttons.
@@ -69,10 +66,11 @@ type Commands struct {
 
 // Stop is one phase of the ribbon.
 type Stop struct {
-	Name  string
-	Phase string
-	Mark  string // done | here | ahead
-	Wall  bool   // the point of no return lies before it
+	Name            string
+	Summary, Detail string
+	Percent         int
+	Mark            string // done | here | ahead
+	Wall            bool   // the point of no return lies before it
 }
 
 // Gate is one verdict with ages.
@@ -85,7 +83,8 @@ type Gate struct {
 // Node is one row.
 type Node struct {
 	status.Node
-	Square                                                                    Square
+	Tile                                                                      Tile
+	URL                                                                       string
 	Name, Mode, Wanted, Registered, Running, Lag, ISR, Restarted, RestartedAt string
 }
 
@@ -98,47 +97,81 @@ type Drill struct {
 // Step is one step with its actions in words.
 type Step struct {
 	status.StepView
-	Icon, Took, Expected, Nodes string
+	Icon string
 }
 
 const staleAfter = 30 * time.Second
 
+// Recent is what the overview shows beside the status.
+type Recent struct {
+	Curves series.Curves
+	Events []timeline.Event // oldest first
+}
+
 // NewView puts a status into words as of now; shown may be nil.
-func NewView(shown *status.Status, all []status.Status, notice *Notice, now time.Time) View {
-	v := View{Frame: Frame{Title: "migrator"}, Notice: notice, All: Links(shown, all), Several: len(all) > 1}
+func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time) View {
 	if shown == nil {
-		return v
+		return View{Frame: Frame{Title: "migrator", Notice: notice}}
 	}
-	v.Frame = NewFrame(shown.Name, "/")
-	v.Title = fmt.Sprintf("%s: %s, %s", shown.Name, phaseOf(*shown), shown.State())
-	v.M = migration(*shown, now)
+	v := View{Frame: NewFrame(*shown, "/", notice), M: migration(*shown, now)}
+	v.Fragment = "/fragment?name=" + url.QueryEscape(shown.Name)
+	v.M.Metrics = metrics(*shown, recent.Curves)
+	for _, e := range slices.Backward(recent.Events) {
+		v.M.Activity = append(v.M.Activity, line(shown.Name, e))
+	}
 	return v
 }
 
-// Links are all migrations, as each page lists them.
-func Links(shown *status.Status, all []status.Status) []Link {
-	var out []Link
-	for _, s := range all {
-		out = append(out, Link{Name: s.Name, Phase: phaseOf(s), RunStatus: s.State(), Headline: s.Headline, Shown: shown != nil && s.Name == shown.Name})
-	}
-	return out
-}
-
 func migration(s status.Status, now time.Time) *Migration {
-	m := &Migration{Status: s, Ribbon: ribbon(s), StateWord: stateWord(s), Class: stateClass(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
-		ETA: left(s.ETASeconds), WayBack: wayBack(s), Squares: squares(s), Suspects: suspects(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Preflight: watchesPreflight(s), Commands: commands(s)}
+	m := &Migration{Status: s, Ribbon: ribbon(s), StateWord: stateWord(s), Class: stateClass(s), Tone: tone(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
+		NodeMap: nodeMap(s), Suspects: suspects(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Commands: commands(s),
+		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
 	if s.Plan != nil {
 		m.Work = catalog.Title(s.Plan.Name)
 	}
+	m.Passing, m.Asked = countGates(s)
+	m.CommandLines = commandLines(s, m.Commands)
+	return m
+}
+
+func countGates(s status.Status) (passing, asked int) {
 	for _, g := range s.Gates {
 		if g.Verdict == "pass" {
-			m.Passing++
+			passing++
 		}
 		if g.Verdict == "pass" || !g.Later {
-			m.Asked++
+			asked++
 		}
 	}
-	return m
+	return passing, asked
+}
+
+func calm(s status.Status) string {
+	if s.Story.ToDo != "nothing" || s.Severity == status.SeverityWarning || s.Critical() {
+		return ""
+	}
+	parts := []string{sentence(s.Story.Why)}
+	if eta := left(s.ETASeconds); eta != "" {
+		parts = append(parts, "About "+eta+" left.")
+	}
+	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
+}
+
+func commandLines(s status.Status, c Commands) []string {
+	var out []string
+	add := func(offered bool, line string) {
+		if offered {
+			out = append(out, line)
+		}
+	}
+	add(c.CanPause, c.Pause)
+	add(c.CanResume, c.Resume)
+	add(c.CanRetry, c.Retry)
+	add(c.CanAdvance, "migrator advance "+s.Name)
+	add(c.CanWithdraw, "migrator withdraw "+s.Name)
+	add(s.Skippable() != "", "migrator advance "+s.Name+" --skip "+s.Skippable())
+	add(s.Story.State == status.StoryDone, "migrator evidence "+s.Name)
+	return out
 }
 
 func phaseOf(s status.Status) string {
@@ -148,56 +181,13 @@ func phaseOf(s status.Status) string {
 	return string(*s.Phase)
 }
 
-// ribbon names the work from the first plan to the last, and where it stands.
-func ribbon(s status.Status) []Stop {
-	if len(s.Journey) > 0 {
-		return legs(s.Journey)
-	}
-	at := -1
-	switch {
-	case s.Plan != nil && !s.Plan.Revert:
-		at = s.Plan.Phase.Index()
-	case s.Phase != nil:
-		at = s.Phase.Index()
-		if s.PhaseComplete {
-			at++
-		}
-	}
-	var out []Stop
-	for i, p := range cluster.Phases() {
-		mark := "ahead"
-		switch {
-		case i < at || s.RunStatus == status.Finished:
-			mark = "done"
-		case i == at:
-			mark = "here"
-		}
-		out = append(out, Stop{Name: catalog.Title(string(p)), Phase: string(p), Mark: mark, Wall: p == cluster.Finalize})
-	}
-	return out
-}
-
-// legs is the ribbon of a journey.
-func legs(journey []status.Leg) []Stop {
-	var out []Stop
-	for _, leg := range journey {
-		row, _ := catalog.Named(leg.Plan)
-		stop := Stop{Name: catalog.Title(leg.Plan), Phase: string(row.To), Mark: leg.State, Wall: leg.Plan == string(cluster.Finalize)}
-		if leg.State == "skipped" {
-			stop.Name += " (skipped)"
-		}
-		out = append(out, stop)
-	}
-	return out
-}
-
 // commands: the one possible action, or why there is none.
 func commands(s status.Status) Commands {
 	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
 		Drill: "migrator drill " + s.Name + " --kind clean"}
 	switch s.RunStatus { // a plan that waits for a word needs no other hold
 	case status.Executing:
-		c.CanPause, c.PauseWhen = true, "Pause after this step"
+		c.CanPause, c.PauseWhen = !s.Pausing, "Pause after this step"
 	case status.Waiting:
 		c.CanPause, c.PauseWhen = true, "Pause before the next plan"
 	default:
@@ -240,8 +230,10 @@ func icon(verdict string) string {
 	case "unknown":
 		return "?"
 	case "running":
-		return "▶"
+		return "↻"
+	case "warning":
+		return "!"
 	default:
-		return "○"
+		return "·"
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
+
+	"migrator/internal/base/humanize"
 )
 
 //go:embed templates/*.html
@@ -33,7 +35,7 @@ type Page struct {
 
 // New parses the templates; an error means the program was built wrong.
 func New() (*Page, error) {
-	set, err := template.New("").Funcs(prefixFunc("")).ParseFS(templates, "templates/*.html")
+	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines}).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}

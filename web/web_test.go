@@ -82,7 +82,7 @@ func stuck() status.Status {
 func TestThePageOfEachFixtureIsTheGoldenOne(t *testing.T) {
 	for name, s := range map[string]status.Status{"asking": asking(), "rolling": rolling(), "blocked-and-old": stuck(), "just-started": {Name: "payments", RunStatus: status.Observing, Headline: "observing: the cluster has not been polled yet"}} {
 		t.Run(name, func(t *testing.T) {
-			got := draw(t, NewView(&s, []status.Status{s}, nil, now))
+			got := draw(t, NewView(&s, Recent{}, nil, now))
 			golden := filepath.Join("testdata", name+".html")
 			if *update {
 				if err := os.WriteFile(golden, []byte(got), 0o600); err != nil {
@@ -125,7 +125,7 @@ func TestEachButtonShowsItsCommandLine(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := asking()
 			s.RunStatus = row.run
-			if page := draw(t, NewView(&s, []status.Status{s}, nil, now)); !strings.Contains(page, "</button> <code>"+row.line+"</code>") {
+			if page := draw(t, NewView(&s, Recent{}, nil, now)); !strings.Contains(page, "<code>"+row.line+"</code><button") {
 				t.Errorf("no button with %q", row.line)
 			}
 		})

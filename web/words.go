@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,8 +14,8 @@ import (
 
 const none = "—"
 
-func node(n status.Node, now time.Time) Node {
-	out := Node{Node: n, Square: square(n), Name: fmt.Sprintf("%s %d", n.Role, n.ID), Mode: none, Wanted: none, Registered: yesNo(n.Registered), Running: yesNo(n.Running),
+func node(s status.Status, n status.Node, now time.Time) Node {
+	out := Node{Node: n, Tile: tile(s, n), URL: nodeURL(s.Name, n.ID), Name: fmt.Sprintf("%s %d", n.Role, n.ID), Mode: none, Wanted: none, Registered: yesNo(n.Registered), Running: yesNo(n.Running),
 		Lag: none, ISR: yesNo(n.ISRFull), Restarted: none, RestartedAt: ago(n.LastRestart, now)}
 	if n.Role == cluster.Controller {
 		out.ISR = none // it has no partitions
@@ -84,17 +85,6 @@ func millis(v *int64) string {
 
 func step(s status.StepView) Step {
 	out := Step{StepView: s, Icon: icon(s.State)}
-	if s.Expected != nil {
-		out.Expected = "about " + status.Lasting(*s.Expected)
-	}
-	if s.Opened != nil && s.Finished != nil {
-		out.Took = status.Lasting(s.Finished.Sub(*s.Opened).Seconds())
-	}
-	var ids []string
-	for _, id := range s.Batch {
-		ids = append(ids, fmt.Sprint(id))
-	}
-	out.Nodes = strings.Join(ids, ", ")
 	return out
 }
 
@@ -132,12 +122,30 @@ func stateAge(s status.Status, now time.Time) *Age {
 	return age(cmp.Or(since, s.Since), now)
 }
 
-// stateClass is the CSS class of a banner or a list entry.
-func stateClass(s status.Status) string {
-	if s.Critical() {
-		return string(status.SeverityCritical)
+// stateClass is the CSS class of the displayed state.
+func stateClass(s status.Status) string { return status.WaitName(stateWord(s)) }
+
+// tone is the color of a banner. Only a warning is amber: an expected wait is progress.
+func tone(s status.Status) string {
+	if s.Severity == status.SeverityWarning && s.State() != status.StateBlocked {
+		return "warning"
 	}
-	return string(s.Story.State)
+	return stateClass(s)
+}
+
+// kafkaVersion lists the series that the nodes run during an upgrade.
+func kafkaVersion(s status.Status) string {
+	var running []string
+	for _, n := range s.Nodes {
+		if n.Kafka != "" && !slices.Contains(running, n.Kafka) {
+			running = append(running, n.Kafka)
+		}
+	}
+	if len(s.Journey) == 0 {
+		return s.KafkaVersion
+	}
+	slices.Sort(running)
+	return strings.Join(running, " and ")
 }
 
 // clients is what our own client felt.
@@ -153,21 +161,6 @@ func millisInWords(ms float64) string {
 		return fmt.Sprintf("%.0f ms", ms)
 	}
 	return fmt.Sprintf("%.1f s", ms/1000)
-}
-
-func wayBack(s status.Status) string {
-	switch {
-	case s.Revert.Software != "":
-		return "possible to Kafka " + s.Revert.Software
-	case s.Revert.Possible:
-		return "open"
-	case s.Revert.Unknown:
-		return "currently unknown"
-	case s.Revert.Why == "":
-		return "none"
-	default:
-		return "none: " + s.Revert.Why
-	}
 }
 
 // ago is a moment in UTC with its age.

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/plan"
 )
 
@@ -48,7 +49,7 @@ func (pp *planPrinter) printOutliers(steps []status.StepView) {
 	var nodes []string
 	for _, s := range steps {
 		for _, d := range s.Diffs {
-			if node := fmt.Sprint(d.Node); pp.diffs.of(s, d).outlier() && !slices.Contains(nodes, node) {
+			if node := fmt.Sprint(d.Node); pp.diffs.of(s, d).Outlier() && !slices.Contains(nodes, node) {
 				nodes = append(nodes, node)
 			}
 		}
@@ -120,15 +121,15 @@ func (pp *planPrinter) printStep(number int, s status.StepView) {
 	}
 }
 
-func (pp *planPrinter) printDiff(d plan.Diff, g *diffGroup) {
-	if g.first.Node != d.Node && !pp.everyStep {
-		pp.printf("   node %d%s: same change as node %d\n", d.Node, onHost(d.Host), g.first.Node)
+func (pp *planPrinter) printDiff(d plan.Diff, g *diffgroup.Group) {
+	if g.First.Node != d.Node && !pp.everyStep {
+		pp.printf("   node %d%s: same change as node %d\n", d.Node, onHost(d.Host), g.First.Node)
 		return
 	}
 	pp.printf("\n   node %d%s\n", d.Node, onHost(d.Host))
-	if g.outlier() {
-		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", g.majority.size, g.majority.first.Node)
-		for _, line := range g.differences() {
+	if g.Outlier() {
+		pp.styled(notice, "   OUTLIER: %d other nodes get the same change as node %d, but this node differs\n", len(g.Majority.Nodes), g.Majority.First.Node)
+		for _, line := range g.Differences() {
 			pp.styled(yellow, "     %s\n", line)
 		}
 	}

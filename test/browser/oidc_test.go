@@ -202,14 +202,14 @@ func TestChromium_LogsInAndApprovesBehindNginx(t *testing.T) {
 	until(t, tab, "a live event arrives", headline+`.includes("roker 2")`)
 
 	// As if another tab had logged out.
-	seen[bool](t, tab, `fetch(document.querySelector("footer form").action, {method: "POST"}), true`)
+	seen[bool](t, tab, `fetch(document.querySelector("#logout").action, {method: "POST"}), true`)
 	until(t, tab, "the page reports the logout", `!document.getElementById("logged-out").hidden && document.getElementById("lost").hidden`)
 	submit(t, tab, `#logged-out a`)
 	until(t, tab, "the user is logged in again", `document.getElementById("logged-out")?.hidden === true`)
 
 	do(t, tab, chromedp.Navigate(n.url+"/all"))
-	seen[bool](t, tab, `document.querySelector("main").id = "first", true`)
-	until(t, tab, "the cluster list refreshes", `document.querySelector("main").id === ""`)
+	seen[bool](t, tab, `document.querySelector("h1").textContent = "outdated", true`)
+	until(t, tab, "the cluster list refreshes", `document.querySelector("h1").textContent === "Clusters"`)
 }
 
 // follow opens a link. A click could hit a node that a live update has just replaced.

@@ -17,7 +17,7 @@ func TestTheHeadSaysWhatHappensUnderTheMouse(t *testing.T) {
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
 	until(t, tab, "a plan is offered", headline+`.startsWith("Ready")`)
-	do(t, tab, chromedp.MouseEvent("mouseMoved", 200, 150), chromedp.Focus(`[data-region=head] a, [data-region=head] button`))
+	do(t, tab, chromedp.MouseEvent("mouseMoved", 200, 150), chromedp.Focus(`#review`))
 	s.sim.Crash(2, true)
 	until(t, tab, "the dead broker is named", headline+`.includes("roker 2")`)
 }
@@ -28,7 +28,7 @@ func TestAPageWhoseServiceDiedSaysSoAndComesBack(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/")))
 	until(t, tab, "a plan is offered", headline+`.startsWith("Ready")`)
 	s.kill()
-	until(t, tab, "the page says that it is old", `!document.getElementById("lost").hidden && [...document.querySelectorAll("form button")].every((b) => b.disabled)`)
+	until(t, tab, "the page says that it is old", `!document.getElementById("lost").hidden && [...document.querySelectorAll("main form button")].every((b) => b.disabled)`)
 	s.start()
 	until(t, tab, "the page lives again", `document.getElementById("lost").hidden && `+headline+`.startsWith("Ready")`)
 }

@@ -21,13 +21,12 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	tab := browse(t, 390, 844)
 	do(t, tab, chromedp.EmulateViewport(390, 844, chromedp.EmulateMobile), chromedp.Navigate(s.url("/")))
 	until(t, tab, "a plan is offered", headline+`.startsWith("Ready")`)
-	// The link is in the banner, which an update may replace between lookup and click.
-	seen[bool](t, tab, `document.querySelector("a.button").click(), true`)
+	do(t, tab, chromedp.Click(`#review`))
 	do(t, tab, chromedp.WaitVisible(`form.approve`))
 	do(t, tab, chromedp.Click(`form.approve button`))
 	until(t, tab, "the controllers are prepared", first("Ready to migrate the metadata"))
 
-	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/all"} {
+	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all"} {
 		do(t, tab, chromedp.Navigate(s.url(path)))
 		if wide := seen[int](t, tab, `document.documentElement.scrollWidth`); wide > 390 {
 			t.Errorf("%s is %d px wide", path, wide)
@@ -37,7 +36,7 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	do(t, tab, chromedp.Navigate(s.url("/back")), chromedp.SendKeys(`input[name=confirm]`, "paymets"), chromedp.Click(`form.approve button`))
 	until(t, tab, "a wrong name comes back on the page", `!!document.querySelector("section.notice")?.textContent.includes("paymets") && document.querySelector("h1").textContent === "Revert to ZooKeeper mode"`)
 	do(t, tab, chromedp.SendKeys(`input[name=confirm]`, name), chromedp.Click(`form.approve button`))
-	until(t, tab, "the cluster is back", first("Back on ZooKeeper")+" || "+first("Ready to provision"))
+	until(t, tab, "the cluster is back", first("Reverted to ZooKeeper"))
 	do(t, tab, chromedp.Navigate(s.url("/journal?show=people")))
 	if said := seen[string](t, tab, `document.body.innerText`); !strings.Contains(said, `approved "initial"`) || !strings.Contains(said, `approved "revert to initial"`) {
 		t.Errorf("the journal says:\n%s", said)

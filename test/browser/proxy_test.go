@@ -32,10 +32,11 @@ func (v *visitor) awaitApproval(base string) {
 	}
 }
 
-// submit posts the first form of a page with its hidden fields and the given ones.
+// submit posts the first form of a page, other than the logout, with its hidden fields and the given ones.
 func (v *visitor) submit(page reply, fields url.Values) reply {
 	v.t.Helper()
-	_, form, _ := strings.Cut(page.body, "<form")
+	content := strings.Replace(page.body, `<form id="logout"`, "", 1)
+	_, form, _ := strings.Cut(content, "<form")
 	form, _, _ = strings.Cut(form, "</form>")
 	action := linkPattern.FindStringSubmatch(form)
 	if action == nil {
@@ -123,7 +124,7 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 
 			paths := v.crawl(n.url)
 			for _, want := range []string{"/", "/checks", "/nodes", "/node", "/plan", "/journal", "/proof", "/back", "/report",
-				"/static/style.css", "/static/live.js", "/static/all.js", apiPath + "/evidence", apiPath + "/journal"} {
+				"/static/style.css", "/static/live.js", "/quorum", apiPath + "/evidence", apiPath + "/journal"} {
 				if !paths[want] {
 					t.Errorf("the crawl did not reach %s", want)
 				}

@@ -1,84 +1,105 @@
-// Keeps the page live: each event of the stream says that a newer status was
-// published; the regions are then fetched whole and swapped in. Without this
-// script the page is the same, as of when it was loaded.
+// Keeps a page current by polling and morphing its main element. Polling holds no
+// connection open, so any number of windows fit into the six that HTTP/1.1 allows.
 (() => {
   "use strict";
-  const prefix = document.currentScript.getAttribute("src").replace(/\/static\/live\.js$/, "");
-  const name = document.body.dataset.name;
-  const lost = document.getElementById("lost");
-  const loggedOut = document.getElementById("logged-out"); // only on the page of a session
-  const news = document.getElementById("news");
-  const hold = document.getElementById("hold");
-  const silence = 20000; // the service pings every 15 s
-  let stream, held = false, wanted = false, busy = false, heard = Date.now(), drawn = Date.now();
+  const byId = (id) => document.getElementById(id);
+  const main = byId("regions"), hold = byId("hold"), news = byId("news");
+  const { source } = main.dataset;
+  const interval = Number(main.dataset.every) * 1000, backgroundInterval = 10000, timeout = 15000;
+  const grace = 5000; // beyond the interval, before silence is announced
+  // What is approved must be what was read, so a page never swaps one plan for another.
+  let digest = main.dataset.digest;
+  let paused = false, pressed = false, leaving = false, busy = false, failed = false, heldBecause = "";
+  let asked = Date.now(), heard = Date.now(), drawn = Date.now();
 
-  // Only what somebody has typed is kept: everything else is always the newest.
-  const typing = (region) => [...region.querySelectorAll("input:not([type=hidden]), textarea")].some((field) => field.value !== field.defaultValue);
+  const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 172800 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
+  const setText = (element, text) => { if (element.textContent !== text) element.textContent = text; };
+  const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => field.value !== field.defaultValue || field.checked !== field.defaultChecked);
+  const selecting = () => !getSelection().isCollapsed && getSelection().rangeCount > 0 && getSelection().getRangeAt(0).intersectsNode(main);
 
-  function swap(old, fresh) {
-    for (const open of old.querySelectorAll("details[open][id]")) {
-      const same = fresh.querySelector("#" + CSS.escape(open.id));
-      if (same) same.open = true;
-    }
-    const focus = old.contains(document.activeElement) ? [...old.querySelectorAll("a, button, summary, input")].indexOf(document.activeElement) : -1;
-    old.replaceWith(fresh);
-    if (focus >= 0) fresh.querySelectorAll("a, button, summary, input")[focus]?.focus({ preventScroll: true });
+  function reasonToHold(fresh) {
+    if (paused) return "Updates paused";
+    if (typing()) return "Updates held while you type";
+    if (selecting()) return "Updates held while text is selected";
+    return digest && fresh.dataset.digest && fresh.dataset.digest !== digest ? "Plan changed" : "";
   }
 
-  function take(text) {
-    const fresh = new DOMParser().parseFromString(text, "text/html").getElementById("regions");
-    const now = document.getElementById("regions");
-    if (!fresh || !now) return;
+  function apply(fresh) {
+    // The tab and the alerts stay current even while the content is held.
     document.title = fresh.dataset.title;
-    if (news.textContent !== fresh.dataset.news) news.textContent = fresh.dataset.news; // read out once
-    for (const region of fresh.querySelectorAll("[data-region]")) {
-      const old = now.querySelector(`[data-region="${region.dataset.region}"]`);
-      if (!old) { location.reload(); return; }
-      if (typing(old)) { old.classList.add("held"); wanted = true; continue; }
-      if (old.outerHTML !== region.outerHTML) swap(old, region);
-    }
+    const icon = document.querySelector("link[rel=icon]");
+    if (icon.getAttribute("href") !== fresh.dataset.icon) icon.href = fresh.dataset.icon;
+    setText(news, fresh.dataset.news);
+    byId("changed").hidden = !(digest && fresh.dataset.digest && fresh.dataset.digest !== digest);
+    heldBecause = reasonToHold(fresh);
+    byId("held").hidden = !heldBecause || fresh.dataset.state === main.dataset.state;
+    setText(byId("held-news"), fresh.dataset.state + ": " + fresh.dataset.news);
+    if (heldBecause || pressed || leaving) return;
+
+    digest ||= fresh.dataset.digest;
+    document.dispatchEvent(new CustomEvent("migrator:fetched", { detail: fresh }));
+    Idiomorph.morph(main, fresh, { callbacks: {
+      beforeNodeMorphed: (old) => !old.classList?.contains("copy"),
+      beforeAttributeUpdated: (name, element) => !(name === "open" && element.tagName === "DETAILS"),
+    } });
     drawn = Date.now();
   }
 
-  async function refresh() {
-    if (busy || held) { wanted = true; return; }
-    busy = true; wanted = false;
+  async function poll() {
+    busy = true;
+    asked = Date.now();
     try {
-      const answer = await fetch(prefix + "/fragment?name=" + encodeURIComponent(name));
-      if (answer.ok) { heard = Date.now(); take(await answer.text()); }
-      if (loggedOut) loggedOut.hidden = answer.status !== 401;
-    } catch { /* its silence is shown */ } finally { busy = false; }
-  }
-
-  const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 172800 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
-
-  // Ages go on between two looks, and a page that hears nothing says so.
-  function tick() {
-    const passed = Math.round((Date.now() - drawn) / 1000);
-    for (const age of document.querySelectorAll("[data-age]")) {
-      if (age.dataset.age) age.textContent = words(Number(age.dataset.age) + passed) + ("ago" in age.dataset ? " ago" : "");
+      // Resolved against the origin, because fetch rejects a base URL with credentials.
+      const response = await fetch(new URL(source, location.origin), { signal: AbortSignal.timeout(timeout) });
+      byId("logged-out").hidden = response.status !== 401;
+      const fresh = response.ok && new DOMParser().parseFromString(await response.text(), "text/html").getElementById("regions");
+      failed = !fresh;
+      if (fresh) {
+        heard = Date.now();
+        apply(fresh);
+      }
+    } catch {
+      failed = true;
+    } finally {
+      busy = false;
     }
-    const quiet = Date.now() - heard, ended = loggedOut?.hidden === false, old = ended || quiet > silence;
-    lost.hidden = !old || ended;
-    if (old) document.getElementById("silence").textContent = words(Math.round(quiet / 1000));
+  }
+
+  function tick() {
+    const now = Date.now(), every = document.hidden ? Math.max(interval, backgroundInterval) : interval;
+    if (!busy && !leaving && now - asked >= (failed ? Math.min(every, 2000) : every)) poll();
+
+    // A tab that the browser has throttled is not stale until a request fails or hangs.
+    const ended = !byId("logged-out").hidden;
+    const silent = failed && now - heard > every + grace || busy && now - asked > grace && now - heard > every + grace;
+    const old = ended || silent;
+    byId("lost").hidden = !silent || ended;
+    setText(byId("silence"), words(Math.round((now - heard) / 1000)));
+    if (old && !document.title.startsWith("Stale")) document.title = "Stale · " + document.title;
     document.body.classList.toggle("old", old);
-    for (const button of document.querySelectorAll("form button")) button.disabled = old;
+    for (const button of main.querySelectorAll("form button")) button.disabled = old;
+    setText(hold, "● " + (old ? "Stale" : heldBecause || "Live"));
+    hold.classList.toggle("off", old || heldBecause !== "");
+
+    if (selecting()) return;
+    for (const age of main.querySelectorAll("[data-age]")) setText(age, words(Number(age.dataset.age) + Math.floor((now - drawn) / 1000)));
   }
 
-  function connect() {
-    if (stream) stream.close();
-    stream = new EventSource(prefix + "/api/v1/events?of=news&name=" + encodeURIComponent(name));
-    const alive = () => { heard = Date.now(); };
-    stream.addEventListener("open", alive);
-    stream.addEventListener("ping", alive);
-    stream.addEventListener("news", () => { alive(); wanted = true; });
-    stream.addEventListener("error", () => { wanted = true; if (stream.readyState === EventSource.CLOSED) setTimeout(connect, 2000); });
-  }
-
-  if (!name) return;
-  hold.hidden = false;
-  hold.addEventListener("click", () => { held = !held; hold.textContent = held ? "Resume updates" : "Pause updates"; });
-  document.addEventListener("visibilitychange", () => { if (document.hidden) stream.close(); else { connect(); wanted = true; } });
-  setInterval(() => { if (wanted && !held) refresh(); tick(); }, 500);
-  connect();
+  // Nothing may move between a press and its click.
+  addEventListener("pointerdown", () => { pressed = true; }, true);
+  for (const type of ["pointerup", "pointercancel", "contextmenu", "dragend", "blur"]) addEventListener(type, () => setTimeout(() => { pressed = false; }));
+  main.addEventListener("submit", (event) => {
+    if (event.defaultPrevented) return;
+    leaving = true;
+    if (event.submitter) event.submitter.textContent = "Sending…";
+    setTimeout(() => { leaving = false; }, 60000); // the user may have stopped the navigation
+  });
+  addEventListener("pageshow", () => { leaving = false; });
+  hold.addEventListener("click", () => {
+    paused = !paused;
+    hold.setAttribute("aria-pressed", paused);
+    heldBecause = paused ? "Updates paused" : "";
+    asked = 0;
+  });
+  setInterval(tick, 250);
 })();

@@ -31,7 +31,7 @@ func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
 		} {
 			s := tr.to(offers(tt.plan))
 			var shown bytes.Buffer
-			if err := errors.Join(page.Whole(&shown, web.NewView(&s, nil, nil, time.Now())), page.Draw(&shown, "leave-page", web.NewFinalizePage(s, nil, time.Now()))); err != nil {
+			if err := errors.Join(page.Whole(&shown, web.NewView(&s, web.Recent{}, nil, time.Now())), page.Draw(&shown, "leave-page", web.NewFinalizePage(s, nil, time.Now()))); err != nil {
 				tr.t.Fatal(err)
 			}
 			for _, control := range []string{back, name, skip} {

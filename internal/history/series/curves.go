@@ -16,6 +16,9 @@ type Curves struct {
 	Times       []time.Time `json:"times"`        // begin of each point
 	Series      []Series    `json:"series"`
 	Marks       []Mark      `json:"marks"`
+
+	Latest Values   `json:"-"` // the newest sample
+	Recent []Values `json:"-"` // the last minutes, oldest first
 }
 
 // Series is one curve: the worst value within each point, null where it is not known.
@@ -44,6 +47,7 @@ func (c Curves) Of(name Name) Series {
 // Curves shows what was kept. Nothing in the answer changes later.
 func (r *Recorder) Curves(limits Values) Curves {
 	out := Curves{StepSeconds: max(r.step, finest).Seconds(), Times: []time.Time{}, Marks: append([]Mark{}, r.marks.all...)}
+	out.Latest, out.Recent = r.recent.latest, slices.Clone(r.recent.points)
 	for _, p := range r.points {
 		out.Times = append(out.Times, p.at)
 	}

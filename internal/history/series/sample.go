@@ -42,13 +42,16 @@ func Take(l Input, since time.Time) Sample {
 		out.Values[Behind] = float64(behind)
 	}
 	if partitions, ok := l.Snapshot.Partitions().Get(); ok {
-		short := 0
+		short, offline := 0, 0
 		for i := range partitions {
 			if len(partitions[i].ISR) < len(partitions[i].Replicas) {
 				short++
 			}
+			if !partitions[i].HasLeader {
+				offline++
+			}
 		}
-		out.Values[OutOfSync] = float64(short)
+		out.Values[OutOfSync], out.Values[Offline] = float64(short), float64(offline)
 	}
 	if stands, known := l.Clock.Stands(l.State, l.Now); known {
 		out.Values[SoakStopped] = 0

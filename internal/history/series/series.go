@@ -24,6 +24,7 @@ const (
 	OutOfSync     Name = "out_of_sync"       // partitions that lack a replica in their ISR
 	SoakStopped   Name = "soak_stopped"      // 1 while the soak clock stands, 0 while it runs
 	Differences   Name = "differences"       // between ZooKeeper and the metadata log
+	Offline       Name = "offline"           // partitions without a leader; only in the recent values
 )
 
 // Names are all series in the order they are shown.
@@ -67,6 +68,7 @@ type Recorder struct {
 	worst  map[Name]Moment
 	marks  marks
 	until  time.Time
+	recent recent
 }
 
 // Until is the time of the newest sample; zero: there is none.
@@ -75,6 +77,7 @@ func (r *Recorder) Until() time.Time { return r.until }
 // See takes a sample in.
 func (r *Recorder) See(s Sample) {
 	r.until = s.At
+	r.recent.add(s)
 	if r.worst == nil {
 		r.step, r.worst = finest, map[Name]Moment{}
 	}

@@ -96,6 +96,7 @@ type Server struct {
 	door     *authenticator
 	sessions *sessions
 	prints   responseCache
+	activity activityCache
 	echo     *echo.Echo
 	started  time.Time
 	stop     chan struct{} // closed when streams must end
@@ -139,6 +140,7 @@ func New(s Service, o Options) (*Server, error) {
 	}
 	page.SetPrefix(public.prefix)
 	srv := &Server{service: s, opts: o, local: local, public: public, page: page, door: door, sessions: newSessions(o, public), prints: responseCache{of: map[cachedEdition]*cachedResponse{}}, started: o.Now(), stop: make(chan struct{})}
+	srv.activity.of = map[string]activity{}
 	srv.echo = srv.routes()
 	return srv, nil
 }

@@ -160,7 +160,7 @@ func TestARefusedFormShowsWhyOnThePage(t *testing.T) {
 		return &orchestrate.Refusal{Code: "stale-digest", Exit: 4, Message: "digest d0 is <old>"}
 	}
 	w := post(newServer(t, m, nil), advancePath, "digest=d0", func(r *http.Request) { r.Header.Set("Content-Type", "application/x-www-form-urlencoded") })
-	if w.Code != http.StatusConflict || !strings.Contains(w.Body.String(), "digest d0 is &lt;old&gt;") || !strings.Contains(w.Body.String(), "<h1>payments") {
+	if w.Code != http.StatusConflict || !strings.Contains(w.Body.String(), "digest d0 is &lt;old&gt;") || !strings.Contains(w.Body.String(), `id="banner"`) {
 		t.Errorf("HTTP %d:\n%s", w.Code, w.Body)
 	}
 }

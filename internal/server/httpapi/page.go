@@ -23,7 +23,9 @@ func (s *Server) index(c echo.Context) error {
 
 func (s *Server) all(c echo.Context) error {
 	var out bytes.Buffer
-	if err := s.page.Draw(&out, "all-page", web.NewClusterListPage(s.statuses(), s.opts.Now())); err != nil {
+	page := web.NewClusterListPage(s.statuses(), c.QueryParam("show"), s.opts.Now())
+	page.SetReader(s.readerOf(c, nil).Reader)
+	if err := s.page.Draw(&out, "all-page", page); err != nil {
 		return err
 	}
 	return c.HTMLBlob(http.StatusOK, out.Bytes())
@@ -44,28 +46,39 @@ func (s *Server) live(c echo.Context, draw renderer) error {
 		key.name, key.edition = shown.Name, shown.Edition
 	}
 	view := s.readerOf(c, shown)
-	key.reader = fmt.Sprintf("%#v %#v", view, web.Links(shown, all))
-	return writeCached(c, echo.MIMETextHTMLCharsetUTF8, s.prints.get(key, func() ([]byte, error) { return s.drawn(draw, shown, all, view, nil) }))
+	key.reader = fmt.Sprintf("%#v", view)
+	return writeCached(c, echo.MIMETextHTMLCharsetUTF8, s.prints.get(key, func() ([]byte, error) { return s.drawn(draw, shown, view, nil) }))
 }
 
 // reader is what a page depends on beside the statuses.
-type reader struct{ name, barred, barredApproval string }
+type reader struct {
+	web.Reader
+	barred, barredApproval string
+}
 
 func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 	var r reader
 	permissions := permissionsOf(c, shown)
 	r.barred, r.barredApproval = permissions.Command, permissions.Approve
-	if one := s.sessions.of(c.Request()); one != nil {
-		r.name = one.Name
+	r.Names, r.CanLogOut = s.service.Names(), s.sessions.of(c.Request()) != nil
+	if who := callerOf(c); who.role != "" {
+		r.User = fmt.Sprintf("%s (%s)", who.name, who.role)
 	}
 	return r
 }
 
 // drawn goes through a buffer: a page is whole or an error.
-func (s *Server) drawn(draw renderer, shown *status.Status, all []status.Status, r reader, notice *web.Notice) ([]byte, error) {
-	view := web.NewView(shown, all, notice, s.opts.Now())
+func (s *Server) drawn(draw renderer, shown *status.Status, r reader, notice *web.Notice) ([]byte, error) {
+	var recent web.Recent
+	if shown != nil {
+		recent.Events = s.recentActivity(shown)
+		if m, ok := s.service.Machine(shown.Name); ok {
+			recent.Curves = m.Series()
+		}
+	}
+	view := web.NewView(shown, recent, notice, s.opts.Now())
 	view.Bar(r.barred, r.barredApproval)
-	view.Who = r.name
+	view.SetReader(r.Reader)
 	var out bytes.Buffer
 	err := draw(&out, view)
 	return out.Bytes(), err
@@ -121,7 +134,7 @@ func (s *Server) refusedLive(c echo.Context, code int, notice *web.Notice) error
 	if err != nil {
 		return err
 	}
-	page, err := s.drawn(s.page.Whole, shown, all, s.readerOf(c, shown), notice)
+	page, err := s.drawn(s.page.Whole, shown, s.readerOf(c, shown), notice)
 	if err != nil {
 		return err
 	}

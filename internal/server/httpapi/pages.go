@@ -18,13 +18,16 @@ import (
 )
 
 // view answers what a page beside the live one shows of a migration, and by which template.
-type view func(c echo.Context, m Machine, notice *web.Notice) (template string, shown any, err error)
+type view func(c echo.Context, m Machine, notice *web.Notice) (template string, shown framed, err error)
+
+// framed is a page that embeds web.Frame.
+type framed interface{ SetReader(web.Reader) }
 
 // views are these pages by their paths. A form names the one it stands on, so that a
 // refusal comes back there.
 func (s *Server) views() map[string]view {
 	return map[string]view{"/checks": s.checks, "/nodes": s.nodes, "/node": s.node, "/plan": s.plan, "/journal": s.acts, "/back": s.back, "/leave": s.leave, "/drill": s.drill,
-		"/preflight": s.preflight, "/report": s.report}
+		"/preflight": s.preflight, "/report": s.report, "/quorum": s.quorum}
 }
 
 func (s *Server) still(v view) echo.HandlerFunc {
@@ -50,6 +53,7 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 	if page, ok := data.(interface{ Bar(why string) }); ok {
 		page.Bar(pageDenial(c, shown))
 	}
+	data.SetReader(s.readerOf(c, shown).Reader)
 	var out bytes.Buffer
 	if err := s.page.Draw(&out, template, data); err != nil {
 		return err
@@ -65,48 +69,52 @@ func pathOf(c echo.Context) string {
 	return c.Path()
 }
 
-func (s *Server) checks(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) checks(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewChecksPage(m.Status(), n, s.opts.Now())
 	return "checks-page", &page, nil
 }
 
-func (s *Server) preflight(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) preflight(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewPreflightPage(m.Status(), m.Facts().Preflight, n, s.opts.Now())
 	return "preflight-page", &page, nil
 }
 
-func (s *Server) report(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
-	now := m.Status()
-	pack, err := s.service.Pack(now.Name)
-	return "report-page", web.NewReportPage(now, pack, n, s.opts.Now()), err
+func (s *Server) quorum(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "quorum-page", new(web.NewQuorumPage(m.Status(), n, s.opts.Now())), nil
 }
 
-func (s *Server) plan(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) report(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	now := m.Status()
+	pack, err := s.service.Pack(now.Name)
+	return "report-page", new(web.NewReportPage(now, pack, n, s.opts.Now())), err
+}
+
+func (s *Server) plan(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewPlanPage(m.Status(), n, s.opts.Now())
 	return "plan-page", &page, nil
 }
 
-func (s *Server) leave(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) leave(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewFinalizePage(m.Status(), n, s.opts.Now())
 	return "leave-page", &page, nil
 }
 
-func (s *Server) drill(_ echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) drill(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewDrillPage(m.Status(), n, s.opts.Now())
 	return "drill-page", &page, nil
 }
 
-func (s *Server) nodes(c echo.Context, m Machine, n *web.Notice) (string, any, error) {
-	return "nodes-page", web.NewNodesPage(m.Status(), c.QueryParam("show"), pageOf(c), n, s.opts.Now()), nil
+func (s *Server) nodes(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "nodes-page", new(web.NewNodesPage(m.Status(), c.QueryParam("show"), c.QueryParam("sort"), pageOf(c), n, s.opts.Now())), nil
 }
 
-func (s *Server) acts(c echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) acts(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	now := m.Status()
 	did, err := s.did(now.Name)
-	return "journal-page", web.NewJournalPage(now, did, c.QueryParam("show"), pageOf(c), n, s.opts.Now()), err
+	return "journal-page", new(web.NewJournalPage(now, did, c.QueryParam("show"), pageOf(c), n, s.opts.Now())), err
 }
 
-func (s *Server) node(c echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) node(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	now := m.Status()
 	id, err := strconv.ParseInt(c.FormValue("id"), 10, 32)
 	if err != nil {
@@ -143,7 +151,7 @@ func (s *Server) logOf(c echo.Context, m Machine, name string, id int32) web.Log
 	return out
 }
 
-func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, any, error) {
+func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	found, err := s.wayBack(c, m)
 	if err != nil {
 		return "", nil, err

@@ -88,7 +88,7 @@ func TestABrokerIsGivenUpOnItsPage(t *testing.T) {
 		return &orchestrate.Refusal{Code: "not-lost", Exit: 3, Message: "the cluster counts it as live"}
 	}
 	code, _, body := submit(s, "advance", url.Values{"page": {"/node"}, "id": {"2"}, "accept": {"broker-2"}, "reason": {"its disk is gone"}})
-	if code != http.StatusUnprocessableEntity || !strings.Contains(body, "counts it as live") || !strings.Contains(body, "<h1>broker 2") {
+	if code != http.StatusUnprocessableEntity || !strings.Contains(body, "counts it as live") || !strings.Contains(body, "<h1>Broker 2") {
 		t.Errorf("HTTP %d:\n%s", code, body)
 	}
 }

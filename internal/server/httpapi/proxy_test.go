@@ -18,7 +18,7 @@ func TestPrefix_ServesRoutesWithAndWithoutIt(t *testing.T) {
 				"/":                  `src="` + prefix + `/static/live.js"`,
 				"/all":               `href="` + prefix + `/?name=payments"`,
 				"/plan":              `action="` + prefix + advancePath + `"`,
-				"/static/live.js":    "EventSource",
+				"/static/live.js":    "Idiomorph",
 				"/api/v1/migrations": `"name":"payments"`,
 				"/api/v1/migrations/payments/files/c0ffee": "broker.id=2", // the path in a status
 				"/healthz": `"ok":true`,

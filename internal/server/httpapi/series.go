@@ -21,6 +21,6 @@ func (s *Server) series(c echo.Context) error {
 }
 
 // proof is the page of the same. It has no form, so no notice comes back to it.
-func (s *Server) proof(_ echo.Context, m Machine, _ *web.Notice) (string, any, error) {
-	return "proof", web.NewProof(m.Status(), m.Series(), s.opts.Now()), nil
+func (s *Server) proof(_ echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
+	return "proof", new(web.NewProof(m.Status(), m.Series(), s.opts.Now())), nil
 }

@@ -40,7 +40,7 @@ func TestTheProofIsAPageOfOneMigration(t *testing.T) {
 		says string
 	}{
 		"/proof?name=payments": {http.StatusOK, "Maximum 812 ms"},
-		"/proof":               {http.StatusOK, "<h1>payments: soak and drills</h1>"}, // the first one, as on every page
+		"/proof":               {http.StatusOK, "<h1>Soak and drills</h1>"}, // the first one, as on every page
 		"/proof?name=nobody":   {http.StatusNotFound, "nobody"},
 	} {
 		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.says) {

@@ -133,10 +133,10 @@ func TestWhoOpensThePageLogsInAndCommandsUnderTheirName(t *testing.T) {
 	p, m := startProvider(t), waiting()
 	c, at := p.browser(t, m)
 	answer, body := open(t, c, at+"/plan?name=payments")
-	if answer.Request.URL.String() != at+"/plan?name=payments" || !strings.Contains(body, "restart broker 1") {
+	if answer.Request.URL.String() != at+"/plan?name=payments" || !strings.Contains(body, "Restart broker 1") {
 		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
 	}
-	if answer, body = open(t, c, at); !strings.Contains(body, "<h1>payments") || !strings.Contains(body, "ann@example.com") {
+	if answer, body = open(t, c, at); !strings.Contains(body, `id="banner"`) || !strings.Contains(body, "ann@example.com") {
 		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
 	}
 	if p.asked.Get("code_challenge_method") != "S256" || p.asked.Get("scope") != "openid profile email groups" || p.asked.Get("nonce") == "" || p.asked.Get("state") == "" {

@@ -89,7 +89,7 @@ func TestOnlyAnApproverIsOfferedFinalizeOnThePage(t *testing.T) {
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
-	const button = "<button>Finalize"
+	const button = `<button class="danger">Finalize`
 	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "requires the role approver") {
 		t.Errorf("the operator's page:\n%s", shown)
 	}
@@ -169,7 +169,7 @@ func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
 		return &orchestrate.Refusal{Code: "no-digest", Exit: 4, Plan: &status.Plan{Phase: cluster.Initial, Digest: "b1", Revert: true, Steps: m.now.Plan.Steps}}
 	}
 	s := newServer(t, m, users)
-	const form = `<form class="approve" method="post"`
+	const form = `class="approve" method="post"`
 	for path := range s.views() {
 		asks := func(role config.Role) string {
 			r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path+"?name=payments&id=1", nil)

@@ -1,0 +1,51 @@
+package httpapi
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/history/timeline"
+)
+
+const (
+	recentEvents = 6
+	// The timeline is built from the whole journal, so a busy one is not read for every poll.
+	activityRestFactor = 20
+)
+
+// activityCache holds the newest events of each migration for the overview.
+type activityCache struct {
+	mu sync.Mutex
+	of map[string]activity
+}
+
+type activity struct {
+	seq       uint64
+	notBefore time.Time
+	events    []timeline.Event
+}
+
+// recentActivity returns the newest events, oldest first. If the journal cannot be read,
+// the overview must still show the status, so the last known events are returned.
+func (s *Server) recentActivity(shown *status.Status) []timeline.Event {
+	c := &s.activity
+	c.mu.Lock()
+	known, ok := c.of[shown.Name]
+	c.mu.Unlock()
+	begun := s.opts.Now()
+	if ok && (known.seq == shown.Seq || begun.Before(known.notBefore)) {
+		return known.events
+	}
+	if all, err := s.did(shown.Name); err != nil {
+		s.opts.Log.Error("read the recent activity", "cluster", shown.Name, "error", err.Error())
+	} else {
+		known.events = slices.Clone(all[max(len(all)-recentEvents, 0):])
+	}
+	known.seq, known.notBefore = shown.Seq, begun.Add(activityRestFactor*s.opts.Now().Sub(begun))
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.of[shown.Name] = known
+	return known.events
+}

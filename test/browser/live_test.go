@@ -1,0 +1,107 @@
+package browser
+
+import (
+	"context"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"migrator/internal/rehearse/simcluster"
+)
+
+// approveNext waits for the plan whose headline begins so, and approves it.
+func approveNext(t *testing.T, tab context.Context, s *served, offer string) {
+	t.Helper()
+	do(t, tab, chromedp.Navigate(s.url("/")))
+	until(t, tab, offer, first(offer))
+	do(t, tab, chromedp.Navigate(s.url("/plan")))
+	submit(t, tab, `form.approve button`)
+}
+
+// updates counts the responses that the page has processed.
+const countUpdates = `window.updates = 0, document.addEventListener("migrator:fetched", () => window.updates++), true`
+
+func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
+	s := serve(t, simcluster.Options{Brokers: 60, Speed: 10})
+	tab := browse(t, 1200, 900)
+	approveNext(t, tab, s, "Ready to provision")
+	approveNext(t, tab, s, "Ready to migrate the metadata")
+	until(t, tab, "the rolling restart has begun", first("Restarting broker"))
+
+	// The clicks are counted instead of sent, because the first would pause the plan.
+	seen[bool](t, tab, countUpdates+`, window.clicks = 0, window.count = (e) => { e.preventDefault(); if (e.target.id === "pause") window.clicks++ }, addEventListener("submit", count, true), true`)
+	at := seen[[]float64](t, tab, `(({x, y, width, height}) => [x + width / 2, y + height / 2])(document.querySelector("#pause button").getBoundingClientRect())`)
+	sent := 0
+	for ; sent < 100 || seen[int](t, tab, `updates`) < 5; sent++ {
+		do(t, tab, chromedp.MouseEvent("mousePressed", at[0], at[1], chromedp.ButtonLeft, chromedp.ClickCount(1)))
+		if _, err := chromedp.Run(tab, chromedp.Evaluate[bool](`new Promise((held) => setTimeout(() => held(true), 40))`, chromedp.EvalAwaitPromise)); err != nil {
+			t.Fatal(err)
+		}
+		do(t, tab, chromedp.MouseEvent("mouseReleased", at[0], at[1], chromedp.ButtonLeft, chromedp.ClickCount(1)))
+	}
+	if arrived := seen[int](t, tab, `clicks`); arrived != sent {
+		t.Errorf("%d of %d clicks arrived", arrived, sent)
+	}
+
+	selected := seen[string](t, tab, `getSelection().selectAllChildren(document.querySelector(".headline")), getSelection().toString()`)
+	until(t, tab, "the plan moves on while updates are held", `document.getElementById("news").textContent !== `+headline+` && document.getElementById("hold").textContent.includes("selected")`)
+	if now := seen[string](t, tab, `getSelection().toString()`); now != selected {
+		t.Errorf("the selection changed from %q to %q", selected, now)
+	}
+
+	seen[bool](t, tab, `getSelection().removeAllRanges(), removeEventListener("submit", count, true), true`)
+	submit(t, tab, `#pause button`)
+	if said := seen[string](t, tab, headline); !seen[bool](t, tab, first("Paus")) {
+		t.Errorf("the response to Pause says %q", said)
+	}
+}
+
+func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
+	s := serve(t, simcluster.Options{Speed: 20})
+	tab := browse(t, 1200, 900)
+	approveNext(t, tab, s, "Ready to provision")
+	until(t, tab, "the second plan is offered", first("Ready to migrate the metadata"))
+	do(t, tab, chromedp.Navigate(s.url("/plan")))
+	const digest = `document.querySelector("input[name=digest]")?.value ?? ""`
+	read := seen[string](t, tab, digest)
+	seen[bool](t, tab, countUpdates+`, document.querySelector("main details").open = true`)
+	until(t, tab, "an update arrives", `updates > 0`)
+	if !seen[bool](t, tab, `document.querySelector("main details").open`) {
+		t.Error("the update closed a fold")
+	}
+
+	// The plan is replaced by the next one, as it is when somebody else approves it.
+	other := browse(t, 1200, 900)
+	approveNext(t, other, s, "Ready to migrate the metadata")
+	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
+	if shown := seen[string](t, tab, digest); shown != "" && shown != read {
+		t.Errorf("the form now approves %s, but %s was read", shown, read)
+	}
+}
+
+// HTTP/1.1 allows a browser six connections to a host.
+func TestTenWindowsStayLive(t *testing.T) {
+	s := serve(t, simcluster.Options{})
+	tab := browse(t, 1200, 900)
+	do(t, tab, chromedp.Navigate(s.url("/")))
+	until(t, tab, "a plan is offered", first("Ready"))
+	windows := []context.Context{tab}
+	for range 9 {
+		window, closeWindow := chromedp.NewContext(tab)
+		defer closeWindow()
+		do(t, window, chromedp.Navigate(s.url("/")))
+		windows = append(windows, window)
+	}
+	s.sim.Crash(2, true)
+	for _, window := range windows {
+		until(t, window, "the dead broker is named", headline+`.includes("roker 2") && !document.title.startsWith("Needs approval")`)
+	}
+}
+
+func TestTheClusterListAnnouncesADeadService(t *testing.T) {
+	s := serve(t, simcluster.Options{})
+	tab := browse(t, 1200, 900)
+	do(t, tab, chromedp.Navigate(s.url("/all")))
+	s.kill()
+	until(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title.startsWith("Stale")`)
+}

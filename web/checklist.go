@@ -1,0 +1,141 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// Checklist is a card of items that are done, running or still to come.
+type Checklist struct {
+	ID, Title, Note string
+	Items           []Item
+}
+
+// Item has a state that icon knows.
+type Item struct{ State, Text, Detail string }
+
+var actionNames = map[plan.ActionKind]string{
+	plan.Stop: "Stop", plan.Write: "Write the properties file", plan.FormatDirs: "Format the storage", plan.Start: "Start", plan.Install: "Install Kafka",
+	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
+	plan.RunDrill: "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
+}
+
+// stepChecklist shows the open step, with one item for each kind of action in its batch.
+func stepChecklist(s status.Status, now time.Time) *Checklist {
+	st := s.Step
+	if st == nil {
+		return nil
+	}
+	var kinds []plan.ActionKind
+	progress := map[plan.ActionKind][]status.Action{}
+	for _, a := range st.Step.Actions {
+		if len(progress[a.Kind]) == 0 {
+			kinds = append(kinds, a.Kind)
+		}
+		seen := status.Action{State: "planned"}
+		if i := slices.IndexFunc(st.Actions, func(p status.Action) bool { return p.ID == a.ID }); i >= 0 {
+			seen = st.Actions[i]
+		}
+		progress[a.Kind] = append(progress[a.Kind], seen)
+	}
+	var actions []Item
+	begun, ended := len(kinds) == 0, true
+	for _, kind := range kinds {
+		item := actionItem(cmp.Or(actionNames[kind], humanize.Capitalize(string(kind))), progress[kind], now)
+		begun = begun || item.State != "planned"
+		ended = ended && (item.State == "done" || kind == plan.AfterNode)
+		actions = append(actions, item)
+	}
+
+	out := &Checklist{ID: "step", Title: "Current step", Note: st.Sentence}
+	if len(st.Before) > 0 {
+		item := Item{State: "done", Text: "Gates before the step"}
+		if !begun {
+			item = gatesItem(s, item.Text, st.Before)
+		}
+		out.Items = append(out.Items, item)
+	}
+	out.Items = append(out.Items, actions...)
+	if len(st.Done) > 0 {
+		item := Item{State: "planned", Text: "Gates after the step"}
+		if ended {
+			item = gatesItem(s, item.Text, st.Done)
+		}
+		out.Items = append(out.Items, item)
+	}
+	return out
+}
+
+func actionItem(text string, actions []status.Action, now time.Time) Item {
+	item, done := Item{State: "planned", Text: text}, 0
+	for _, a := range actions {
+		switch a.State {
+		case "failed":
+			return Item{State: "failed", Text: text, Detail: a.Error}
+		case "done":
+			done++
+		}
+		if a.State != "planned" {
+			item.State = "running"
+		}
+	}
+	if done == len(actions) {
+		item.State = "done"
+	}
+	if first := actions[0]; len(actions) > 1 {
+		item.Detail = fmt.Sprintf("%d of %d", done, len(actions))
+	} else if first.Begun != nil {
+		item.Detail = status.Lasting(cmp.Or(first.Ended, &now).Sub(*first.Begun).Seconds())
+	}
+	return item
+}
+
+func gatesItem(s status.Status, text string, names []string) Item {
+	passing := 0
+	for _, g := range s.Gates {
+		if g.Verdict == "pass" && slices.Contains(names, g.Name) {
+			passing++
+		}
+	}
+	item := Item{State: "running", Text: text, Detail: fmt.Sprintf("%d of %d pass", passing, len(names))}
+	if s.Blocked != nil {
+		item.State = "failed"
+	}
+	return item
+}
+
+// finalizeChecklist is nil once finalizing has begun.
+func finalizeChecklist(s status.Status) *Checklist {
+	if s.Phase == nil || *s.Phase == cluster.Finalize || s.RunStatus == status.Finished || s.Plan != nil && s.Plan.Running && s.Plan.Phase == cluster.Finalize {
+		return nil
+	}
+	soak := Item{State: "planned", Text: "Dual-write soak"}
+	if k := s.Soak; k != nil && k.Phase == cluster.DualWrite {
+		soak.Detail = status.Lasting(k.ElapsedSeconds) + " of " + status.Lasting(k.RequiredSeconds)
+		switch {
+		case k.ElapsedSeconds >= k.RequiredSeconds:
+			soak.State = "done"
+		case k.PausedBecause != nil:
+			soak.State, soak.Detail = "warning", soak.Detail+", paused"
+		case k.ElapsedSeconds > 0:
+			soak.State = "running"
+		}
+	}
+	drills := Item{State: "planned", Text: "Controller failover drills"}
+	if s.Drill != nil && s.Drill.Verdict != "pending" {
+		drills.State = s.Drill.Verdict
+	}
+	parity := Item{State: "planned", Text: "ZooKeeper matches KRaft"}
+	if i := slices.IndexFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.Parity }); i >= 0 && *s.Phase == cluster.DualWrite {
+		parity.State = s.Gates[i].Verdict
+	}
+	return &Checklist{ID: "required", Title: "Required before finalize", Items: []Item{soak, drills, parity}}
+}

@@ -1,0 +1,91 @@
+package web
+
+import (
+	"fmt"
+	"net/url"
+	"strings"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+)
+
+// Metric is a current value with a sparkline of the last minutes.
+type Metric struct{ Title, Value, Tone, Path string }
+
+// RevertCard says whether a revert can start now.
+type RevertCard struct{ Value, Note, Tone, URL string }
+
+func metrics(s status.Status, c series.Curves) []Metric {
+	var out []Metric
+	for _, m := range []struct {
+		name          series.Name
+		title, absent string
+		format        func(float64) string
+		floor         float64 // the lowest top of the sparkline, so that noise looks flat
+	}{
+		{series.Write, "Longest produce wait (canary)", "Not measured", formatMillis, 500},
+		{series.OutOfSync, "Under-replicated partitions", "Unknown", plain, 1},
+		{series.Offline, "Offline partitions", "Unknown", plain, 1},
+		{series.Behind, "Dual-write lag", "Not measured", countOf("record", "records"), 20},
+	} {
+		card := Metric{Title: m.title, Value: m.absent, Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
+		value, known := c.Latest[m.name]
+		limit := c.Of(m.name).Limit
+		switch {
+		case !known:
+			card.Tone = ""
+		case value == 0:
+			card.Tone = "pass"
+		case limit != nil && value > *limit, limit == nil && s.Critical():
+			card.Tone = "fail"
+		}
+		if known {
+			card.Value = m.format(value)
+		}
+		out = append(out, card)
+	}
+	return out
+}
+
+// sparkline is an SVG path in a box of 100 by 20. An unknown value leaves a gap.
+func sparkline(points []series.Values, name series.Name, floor float64) string {
+	top := floor
+	for _, p := range points {
+		top = max(top, p[name])
+	}
+	var path strings.Builder
+	drawing := false
+	for i, p := range points {
+		value, known := p[name]
+		if known {
+			x, y := 100*float64(i)/float64(max(len(points)-1, 1)), 20-20*value/top
+			if !drawing {
+				fmt.Fprintf(&path, "M%.0f %.1f", x, y)
+			}
+			fmt.Fprintf(&path, "L%.0f %.1f", x, y)
+		}
+		drawing = known
+	}
+	return path.String()
+}
+
+func revertCard(s status.Status) RevertCard {
+	page := "/back?name=" + url.QueryEscape(s.Name)
+	switch {
+	case s.Plan != nil && s.Plan.Revert && s.Plan.Running:
+		return RevertCard{Value: "In progress"}
+	case s.Revert.Possible && s.Revert.NeedsQuorum && s.Quorum != nil && s.Quorum.Alive < s.Quorum.Needed:
+		return RevertCard{Value: "On hold", Tone: "unknown", Note: "Restore the controller quorum first.", URL: page}
+	case s.Revert.Software != "":
+		return RevertCard{Value: "Available", Note: "To Kafka " + s.Revert.Software, URL: page + "&to=software"}
+	case s.Revert.Possible && s.Revert.Safe != nil && !*s.Revert.Safe:
+		return RevertCard{Value: "Needs review", Tone: "unknown", URL: page}
+	case s.Revert.Possible:
+		return RevertCard{Value: "Available", URL: page}
+	case s.Revert.Unknown:
+		return RevertCard{Value: "Unknown", Note: "It is checked again in the next poll."}
+	default:
+		return RevertCard{Value: "Not available", Note: humanize.Capitalize(s.Revert.Why)}
+	}
+}

@@ -1,0 +1,107 @@
+package web
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/quorum"
+)
+
+func withBrokers(count int32) status.Status {
+	s := asking()
+	s.Nodes = nil
+	for id := range count {
+		s.Nodes = append(s.Nodes, status.Node{ID: id, Role: cluster.Broker, Rack: fmt.Sprint("rack-", id%3), Mode: ptr(cluster.KRaft), Running: ptr(true), ISRFull: ptr(true)})
+	}
+	return s
+}
+
+func TestEveryUnhealthyBrokerOfALargeClusterHasATile(t *testing.T) {
+	s := withBrokers(1000)
+	s.Nodes[999].Running, s.Nodes[500].ISRFull, s.Nodes[700].Mode = ptr(false), ptr(false), nil
+	var shown []int32
+	folded := 0
+	for _, rack := range nodeMap(s).Racks {
+		for _, tile := range rack.Tiles {
+			shown = append(shown, tile.ID)
+		}
+		folded += rack.Folded[0].Count
+	}
+	if slices.Sort(shown); !slices.Equal(shown, []int32{500, 700, 999}) || folded != 997 {
+		t.Errorf("tiles %v, and %d folded", shown, folded)
+	}
+}
+
+func TestAnUnknownValueIsNotShownAsZero(t *testing.T) {
+	recent := []series.Values{{series.OutOfSync: 4}, {}, {series.OutOfSync: 2}}
+	got := metrics(asking(), series.Curves{Latest: series.Values{series.Offline: 0}, Recent: recent})
+	if got[1].Value != "Unknown" || got[2].Value != "0" || strings.Count(got[1].Path, "M") != 2 {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestARevertIsOnHoldWithoutAQuorum(t *testing.T) {
+	s := asking()
+	s.Quorum = &quorum.Summary{Needed: 2, Configured: 3}
+	if got := revertCard(s).Value; got != "Available" {
+		t.Errorf("before the metadata migration: %q", got)
+	}
+	s.Revert.NeedsQuorum = true
+	for alive, want := range map[int]string{2: "Available", 1: "On hold"} {
+		s.Quorum = &quorum.Summary{Alive: alive, Needed: 2, Configured: 3}
+		if got := revertCard(s).Value; got != want {
+			t.Errorf("%d controllers alive: %q, want %q", alive, got, want)
+		}
+	}
+}
+
+func TestThePlanShowsEachChangeOnceAndCallsOutOutliers(t *testing.T) {
+	s := withBrokers(6)
+	s.Plan.Steps = nil
+	for id := range int32(6) {
+		diff := plan.Diff{Node: id, Unified: fmt.Sprintf("-broker.id=%d\n+node.id=%d\n", id, id), Reasons: []plan.Reason{{Key: "node.id", Reason: "the same ID"}}}
+		if id == 3 {
+			diff.Unified += "+num.replica.fetchers=4\n"
+		}
+		s.Plan.Steps = append(s.Plan.Steps, status.StepView{State: "planned", Step: plan.Step{ID: fmt.Sprint("roll-", id), Kind: plan.Roll, Batch: []int32{id}, Diffs: []plan.Diff{diff}}})
+	}
+	view := planView(s.Plan, s.Nodes)
+	if len(view.Changes) != 2 || len(view.Rows) != 1 {
+		t.Fatalf("%+v\n%+v", view.Changes, view.Rows)
+	}
+	common, outlier := view.Changes[0], view.Changes[1]
+	if common.Outlier || !strings.HasPrefix(common.Note, "Brokers 0-2, 4-5.") || common.Lines[1].Reason != "The same ID" {
+		t.Errorf("%+v", common)
+	}
+	if !outlier.Outlier || outlier.Title != "Broker 3" || !strings.Contains(outlier.Note, "only here: +num.replica.fetchers=4") {
+		t.Errorf("%+v", outlier)
+	}
+}
+
+func TestNodesAreSortedAcrossPages(t *testing.T) {
+	s := withBrokers(250)
+	s.Nodes[240].Running = ptr(false)
+	page := NewNodesPage(s, "", "state", 1, nil, now)
+	if page.Nodes[0].ID != 240 || !strings.HasSuffix(page.Turn.Later, "&sort=state") {
+		t.Errorf("first is %d, next page %s", page.Nodes[0].ID, page.Turn.Later)
+	}
+}
+
+func TestProseMarksCommandsAndEscapesTheRest(t *testing.T) {
+	for text, want := range map[string]string{
+		"run `migrator retry`":      "Run <code>migrator retry</code>.",
+		"<b> `<i>` odd ` <u>":       "&lt;b&gt; <code>&lt;i&gt;</code> odd ` &lt;u&gt;.",
+		"start it: systemctl start": "Start it: systemctl start",
+		"min.insync.replicas is 2":  "min.insync.replicas is 2.",
+	} {
+		if got := string(prose(text)); got != want {
+			t.Errorf("%q: %q, want %q", text, got, want)
+		}
+	}
+}

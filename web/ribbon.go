@@ -1,0 +1,74 @@
+package web
+
+import (
+	"fmt"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+)
+
+// ribbon names the work from the first plan to the last, and where it stands.
+func ribbon(s status.Status) []Stop {
+	if len(s.Journey) > 0 {
+		return legs(s)
+	}
+	at := -1
+	switch {
+	case s.Plan != nil && !s.Plan.Revert:
+		at = s.Plan.Phase.Index()
+	case s.Phase != nil:
+		at = s.Phase.Index()
+		if s.PhaseComplete {
+			at++
+		}
+	}
+	var out []Stop
+	for i, p := range cluster.Phases() {
+		mark := "ahead"
+		switch {
+		case i < at || s.RunStatus == status.Finished:
+			mark = "done"
+		case i == at:
+			mark = "here"
+		}
+		out = append(out, newStop(s, string(p), mark))
+	}
+	return out
+}
+
+// legs is the ribbon of a migration with upgrades.
+func legs(s status.Status) []Stop {
+	var out []Stop
+	for _, leg := range s.Journey {
+		out = append(out, newStop(s, leg.Plan, leg.State))
+	}
+	return out
+}
+
+func newStop(s status.Status, name, mark string) Stop {
+	row, _ := catalog.Named(name)
+	stop := Stop{Name: catalog.Title(name), Summary: catalog.Summary(name), Mark: mark, Wall: row.Confirm}
+	switch p, soak := s.Story.Progress, s.Soak; {
+	case mark == "done":
+		stop.Percent = 100
+	case mark == "skipped":
+		stop.Detail = "skipped"
+	case mark != "here":
+	case s.Story.Back:
+		stop.Detail = "reverting"
+	case p != nil && p.Of > 0:
+		stop.Percent, stop.Detail = 100*p.Done/p.Of, fmt.Sprintf("%d / %d", p.Done, p.Of)
+	case soak != nil && string(soak.Phase) == name && soak.RequiredSeconds > 0:
+		stop.Percent = int(min(100*soak.ElapsedSeconds/soak.RequiredSeconds, 100))
+		stop.Detail = status.Lasting(soak.ElapsedSeconds) + " of " + status.Lasting(soak.RequiredSeconds)
+		if soak.PausedBecause != nil {
+			stop.Detail += ", paused"
+		}
+	case s.Plan == nil || !s.Plan.Running:
+		stop.Detail = "next"
+	default:
+		stop.Detail = "running"
+	}
+	return stop
+}

@@ -1,0 +1,79 @@
+package web
+
+import (
+	"fmt"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+// StepRow is one step, or consecutive restarts that differ only in their nodes.
+type StepRow struct {
+	Number, State, Sentence, Undo, Time string
+	Failures                            []string
+}
+
+// minFolded consecutive restarts become one row.
+const minFolded = 4
+
+func stepRows(p status.Plan, nodes []status.Node) []StepRow {
+	var out []StepRow
+	for i := 0; i < len(p.Steps); {
+		first, count := p.Steps[i], 1
+		for i+count < len(p.Steps) && sameRestart(first, p.Steps[i+count]) {
+			count++
+		}
+		if count < minFolded {
+			count = 1
+		}
+		row := StepRow{Number: fmt.Sprint(i + 1), State: first.State, Sentence: first.Sentence}
+		if !p.Revert && first.State == "planned" {
+			row.Undo = first.Undo
+		}
+		var ids []int32
+		seconds := 0.0
+		for _, st := range p.Steps[i : i+count] {
+			ids = append(ids, st.Batch...)
+			if st.Opened != nil && st.Finished != nil {
+				seconds += st.Finished.Sub(*st.Opened).Seconds()
+			} else if st.Expected != nil {
+				seconds += *st.Expected
+			}
+			for _, a := range st.Actions {
+				if a.Error != "" {
+					row.Failures = append(row.Failures, a.ID+": "+a.Error)
+				}
+			}
+		}
+		if seconds > 0 {
+			row.Time = status.Lasting(seconds)
+		}
+		if count > 1 {
+			row.Number = fmt.Sprintf("%d-%d", i+1, i+count)
+			row.Sentence = foldedSentence(first.Step, ids, roleOf(nodes, ids[0]))
+		}
+		out = append(out, row)
+		i += count
+	}
+	return out
+}
+
+func sameRestart(a, b status.StepView) bool {
+	return a.Kind == plan.Roll && b.Kind == plan.Roll && a.Mode == b.Mode && a.Rule == b.Rule && a.State == b.State && a.Undo == b.Undo &&
+		len(a.Batch) > 0 && len(b.Batch) > 0 && a.Installs()[a.Batch[0]] == b.Installs()[b.Batch[0]]
+}
+
+func foldedSentence(first plan.Step, ids []int32, role cluster.Role) string {
+	text := fmt.Sprintf("restart %ss %s", role, idRanges(ids))
+	if first.Mode != "" {
+		text += " in " + modeName(first.Mode)
+	}
+	if version := first.Installs()[ids[0]]; version != "" {
+		text += " with Kafka " + version
+	}
+	if len(first.Batch) == 1 {
+		return text + ", one at a time"
+	}
+	return text + ", one batch at a time"
+}
