@@ -105,8 +105,3 @@ func accepted(s status.Status, code string) bool {
 		return g.Name == gates.PreflightUse && g.Accepted && slices.Contains(g.Subjects, code)
 	})
 }
-
-// watchesPreflight: the first plan is still to be approved.
-func watchesPreflight(s status.Status) bool {
-	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.Preflight })
-}

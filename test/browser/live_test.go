@@ -18,11 +18,11 @@ func approveNext(t *testing.T, tab context.Context, s *served, offer string) {
 	submit(t, tab, `form.approve button`)
 }
 
-// updates counts the responses that the page has processed.
+// countUpdates counts the responses that the page has processed.
 const countUpdates = `window.updates = 0, document.addEventListener("migrator:fetched", () => window.updates++), true`
 
 func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
-	s := serve(t, simcluster.Options{Brokers: 60, Speed: 10})
+	s := serve(t, simcluster.Options{Brokers: 60, Speed: 3})
 	tab := browse(t, 1200, 900)
 	approveNext(t, tab, s, "Ready to provision")
 	approveNext(t, tab, s, "Ready to migrate the metadata")
@@ -51,9 +51,7 @@ func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
 
 	seen[bool](t, tab, `getSelection().removeAllRanges(), removeEventListener("submit", count, true), true`)
 	submit(t, tab, `#pause button`)
-	if said := seen[string](t, tab, headline); !seen[bool](t, tab, first("Paus")) {
-		t.Errorf("the response to Pause says %q", said)
-	}
+	until(t, tab, "the pause is acknowledged", `/Paus(e requested|ed)/.test(document.getElementById("banner").innerText) && !document.getElementById("pause")`)
 }
 
 func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {

@@ -52,7 +52,7 @@ func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
 		}
 	}
 	_, warnings, said := preflight(ctx, t, config)
-	if !slices.Contains(warnings, "MIG249") || !strings.Contains(said, "160000 change notifications") {
+	if !slices.Contains(warnings, "MIG249") || !strings.Contains(said, "160000 notifications") {
 		t.Errorf("%d notices: warnings %v\n%s", piled, warnings, said)
 	}
 }

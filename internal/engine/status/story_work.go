@@ -43,10 +43,11 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 		out.ToDo = "Approve the plan now, or after the cluster has recovered."
 		return out
 	}
+	out = afterRevert(in, out)
 	if behind := outOfISR(in); behind != "" && restarts != "" {
 		out.Why = behind + ", so the first restart may have to wait"
 	}
-	return afterRevert(in, out)
+	return out
 }
 
 func restartsOf(in Input, p plan.Plan) string {
