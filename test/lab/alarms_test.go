@@ -54,7 +54,7 @@ func (op *operator) refusesLeftover(conn *zk.Conn) {
 		op.t.Fatal(err)
 	}
 	exit, out, errs := runMigrator(op.t.Context(), op.t, "preflight", op.name, "--config", op.config)
-	if exit != 3 || !strings.Contains(out, "MIG202 BLOCK") || !strings.Contains(out, "up to offset 244") || !strings.Contains(out, "every topic is deleted") {
+	if exit != 3 || !strings.Contains(out, "MIG202 BLOCK") || !strings.Contains(out, "up to offset 244") || !strings.Contains(out, "deletes every topic") {
 		op.t.Errorf("preflight exited %d, want 3 with MIG202, the offset and what would be lost:\n%s%s", exit, out, errs)
 	}
 	op.showsGate("migration-absent", "fail", "at offset 244")

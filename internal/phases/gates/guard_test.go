@@ -111,7 +111,7 @@ func TestACopyThatStandsStillIsAnAlarmWithARunningClock(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			says(t, judged(t, SomeoneActs, tt.views...), tt.want, tt.says, "revert NAME --to initial")
+			says(t, judged(t, SomeoneActs, tt.views...), tt.want, tt.says, "revert --to initial")
 		})
 	}
 }
