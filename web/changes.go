@@ -23,12 +23,8 @@ type Change struct {
 type DiffLine struct{ Kind, Text, Reason, Source string }
 
 func changes(p status.Plan, nodes []status.Node) []Change {
-	var steps []plan.Step
-	for _, st := range p.Steps {
-		steps = append(steps, st.Step)
-	}
 	var out []Change
-	for _, g := range diffgroup.New(steps).Groups {
+	for _, g := range p.DiffGroups().Groups {
 		role := string(roleOf(nodes, g.First.Node))
 		c := Change{Title: humanize.Capitalize(role) + " " + humanize.Numbers(g.Nodes), Path: g.First.Path, Outlier: g.Outlier(), Lines: diffLines(g.First), Notes: g.First.Notes}
 		if len(g.Nodes) > 1 {

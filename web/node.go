@@ -18,9 +18,9 @@ import (
 type NodePage struct {
 	Still
 	Node     Node
-	Steps    []Step   // of the plan that touch it, with its diffs alone
-	Acts     []Line   // newest first
-	Noticed  []string // lines of its log that say something of a migration
+	Steps    []status.StepView // of the plan that touch it, with its diffs alone
+	Acts     []Line            // newest first
+	Noticed  []string          // lines of its log that say something of a migration
 	Log      []LogFile
 	NoLog    string // why its newest lines cannot be shown
 	Commands []Command
@@ -65,7 +65,7 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 				continue
 			}
 			st.Diffs = slices.DeleteFunc(slices.Clone(st.Diffs), func(d plan.Diff) bool { return d.Node != id })
-			out.Steps = append(out.Steps, step(st))
+			out.Steps = append(out.Steps, st)
 			out.Commands = append(out.Commands, commandsFor(id, st.Step)...)
 		}
 	}

@@ -31,14 +31,11 @@ type Notice struct {
 // Migration is one status, put into words.
 type Migration struct {
 	status.Status
-	Ribbon    []Stop
-	StateWord string // of the story
-	Class     string
-	Seen      *Age
-	Lasts     *Age // since the story is so
-	Stale     bool
+	Ribbon []Stop
+	Seen   *Age
+	Lasts  *Age // since the story is so
+	Stale  bool
 	NodeMap
-	Tone                string
 	Calm                string   // replaces cause and action while all is going as planned
 	CommandLines        []string // equal to the buttons
 	Metrics             []Metric
@@ -94,12 +91,6 @@ type Drill struct {
 	Verdict, Unavailable, Leader, DualWrite, Epochs string
 }
 
-// Step is one step with its actions in words.
-type Step struct {
-	status.StepView
-	Icon string
-}
-
 const staleAfter = 30 * time.Second
 
 // Recent is what the overview shows beside the status.
@@ -123,7 +114,7 @@ func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time)
 }
 
 func migration(s status.Status, now time.Time) *Migration {
-	m := &Migration{Status: s, Ribbon: ribbon(s), StateWord: stateWord(s), Class: stateClass(s), Tone: tone(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
+	m := &Migration{Status: s, Ribbon: ribbon(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
 		NodeMap: nodeMap(s), Suspects: suspects(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Commands: commands(s),
 		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
 	if s.Plan != nil {

@@ -83,11 +83,6 @@ func millis(v *int64) string {
 	return fmt.Sprintf("%d ms", *v)
 }
 
-func step(s status.StepView) Step {
-	out := Step{StepView: s, Icon: icon(s.State)}
-	return out
-}
-
 // left is empty where nobody can tell.
 func left(seconds *float64) string {
 	if seconds == nil {

@@ -8,21 +8,9 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-type diffGroups struct{ diffgroup.Index }
-
-func (g diffGroups) of(s status.StepView, d plan.Diff) *diffgroup.Group { return g.Of(s.ID, d) }
-
-func groupDiffs(views []status.StepView) diffGroups {
-	var steps []plan.Step
-	for _, s := range views {
-		steps = append(steps, s.Step)
-	}
-	return diffGroups{diffgroup.New(steps)}
-}
-
 // repeats says whether a step does to its nodes exactly what the model does to its own,
 // and has nothing of its own that a reviewer must read.
-func (g diffGroups) repeats(model, s status.StepView) bool {
+func repeats(groups diffgroup.Index, model, s status.StepView) bool {
 	if s.Kind != plan.Roll || model.Kind != plan.Roll || len(s.Diffs) == 0 || len(s.Actions) > 0 {
 		return false
 	}
@@ -30,7 +18,7 @@ func (g diffGroups) repeats(model, s status.StepView) bool {
 		slices.Equal(s.Warnings, model.Warnings) && slices.Equal(s.Impact, model.Impact) &&
 		slices.Equal(s.Before, model.Before) && slices.Equal(s.Done, model.Done) &&
 		slices.EqualFunc(model.Diffs, s.Diffs, func(a, b plan.Diff) bool {
-			return g.of(model, a) == g.of(s, b) && slices.EqualFunc(actionsOn(model, a.Node), actionsOn(s, b.Node), func(x, y plan.Action) bool {
+			return groups.Of(model.ID, a) == groups.Of(s.ID, b) && slices.EqualFunc(actionsOn(model, a.Node), actionsOn(s, b.Node), func(x, y plan.Action) bool {
 				return x.Kind == y.Kind && x.Manual == y.Manual && x.Version == y.Version &&
 					slices.EqualFunc(x.Argv, y.Argv, func(p, q string) bool { return p == q || diffgroup.ForNode(p, a, b) == q })
 			})

@@ -21,7 +21,7 @@ type planDoc struct {
 // printPlan prints the plan as a person reads it; the digest stands below the diffs.
 // Unless everyStep is set, what repeats an earlier step is only referred to.
 func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
-	pp := planPrinter{screen: newScreen(w), diffs: groupDiffs(p.Steps), everyStep: everyStep, reasons: map[string]bool{}}
+	pp := planPrinter{screen: newScreen(w), diffs: p.DiffGroups(), everyStep: everyStep, reasons: map[string]bool{}}
 	title := "Plan " + p.Goal()
 	if p.Revert {
 		title = "Revert to " + p.Goal()
@@ -39,7 +39,7 @@ func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
 
 type planPrinter struct {
 	*screen
-	diffs     diffGroups
+	diffs     diffgroup.Index
 	everyStep bool
 	printed   []int           // the steps that were printed in full
 	reasons   map[string]bool // see newReasons
@@ -49,7 +49,7 @@ func (pp *planPrinter) printOutliers(steps []status.StepView) {
 	var nodes []string
 	for _, s := range steps {
 		for _, d := range s.Diffs {
-			if node := fmt.Sprint(d.Node); pp.diffs.of(s, d).Outlier() && !slices.Contains(nodes, node) {
+			if node := fmt.Sprint(d.Node); pp.diffs.Of(s.ID, d).Outlier() && !slices.Contains(nodes, node) {
 				nodes = append(nodes, node)
 			}
 		}
@@ -62,7 +62,7 @@ func (pp *planPrinter) printOutliers(steps []status.StepView) {
 // printFrom prints one step, or a run of steps that repeat an earlier one, and returns
 // the index of the next step.
 func (pp *planPrinter) printFrom(steps []status.StepView, first int) int {
-	at := slices.IndexFunc(pp.printed, func(i int) bool { return pp.diffs.repeats(steps[i], steps[first]) })
+	at := slices.IndexFunc(pp.printed, func(i int) bool { return repeats(pp.diffs, steps[i], steps[first]) })
 	if at < 0 || pp.everyStep {
 		pp.printed = append(pp.printed, first)
 		pp.printStep(first+1, steps[first])
@@ -70,7 +70,7 @@ func (pp *planPrinter) printFrom(steps []status.StepView, first int) int {
 	}
 	model, next := pp.printed[at], first
 	var batches []string
-	for ; next < len(steps) && pp.diffs.repeats(steps[model], steps[next]); next++ {
+	for ; next < len(steps) && repeats(pp.diffs, steps[model], steps[next]); next++ {
 		batches = append(batches, strings.ReplaceAll(humanize.Numbers(steps[next].Batch), ", ", "+"))
 	}
 	numbers := fmt.Sprint(first + 1)
@@ -116,7 +116,7 @@ func (pp *planPrinter) printStep(number int, s status.StepView) {
 	}
 	for _, d := range s.Diffs {
 		if d.Unified != "" || len(d.Notes) > 0 {
-			pp.printDiff(d, pp.diffs.of(s, d))
+			pp.printDiff(d, pp.diffs.Of(s.ID, d))
 		}
 	}
 }

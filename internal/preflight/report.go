@@ -116,9 +116,10 @@ func (d *Report) Add(list []findings.Finding) {
 	for _, f := range list {
 		d.put(judgedRow(f))
 	}
+	root := findings.RootCause(list)
 	for i, f := range d.Findings {
 		if f.Verdict == "unknown" && !f.root {
-			d.Findings[i].Behind = findings.RootCause(list)
+			d.Findings[i].Behind = root
 		}
 	}
 }

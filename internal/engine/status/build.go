@@ -42,6 +42,10 @@ type Input struct {
 
 	memory gates.Memory // only while the monitor observes
 	leader facts.Fact[facts.LeaderView]
+
+	// Each of these scans all partitions, so Build derives them once.
+	behind  map[int32]bool
+	lagging Cause
 }
 
 // prepare derives what many parts of a status need.
@@ -78,12 +82,12 @@ func Build(in Input) Status {
 			s.Gates = append(s.Gates, g)
 		}
 	}
-	behind := outOfSync(&in.Snapshot)
+	in.behind, in.lagging = outOfSync(&in.Snapshot), laggingBrokers(in)
 	for _, n := range nodes {
-		s.Nodes = append(s.Nodes, nodeOf(&in, n, behind))
+		s.Nodes = append(s.Nodes, nodeOf(&in, n, in.behind))
 	}
 	for _, n := range in.Inventory.Lost {
-		lost := nodeOf(&in, n, behind)
+		lost := nodeOf(&in, n, in.behind)
 		lost.Lost = true
 		s.Nodes = append(s.Nodes, lost)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
@@ -180,6 +181,15 @@ type Plan struct {
 	Revert   bool          `json:"revert"`
 	Approval bool          `json:"needs_approval"`
 	Steps    []StepView    `json:"steps"`
+}
+
+// DiffGroups groups the nodes that get the same change.
+func (p Plan) DiffGroups() diffgroup.Index {
+	steps := make([]plan.Step, len(p.Steps))
+	for i, s := range p.Steps {
+		steps[i] = s.Step
+	}
+	return diffgroup.New(steps)
 }
 
 // StepView is one step for people: the plan's step with how far it is.

@@ -77,7 +77,7 @@ func causesOf(in Input, q *quorum.Summary) []Cause {
 			out = append(out, c)
 		}
 	}
-	lagging := laggingBrokers(in)
+	lagging := in.lagging
 	add(withoutLock(in))
 	add(clientImpact(in, lagging))
 	add(unreachableZooKeeper(in))

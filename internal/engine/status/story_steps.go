@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
@@ -38,15 +37,15 @@ func unexpected(in Input, causes []Cause) []Cause {
 	if !open || in.State.Blocked != nil {
 		return causes
 	}
-	return slices.DeleteFunc(slices.Clone(causes), func(c Cause) bool { return expected(in, step, c) })
+	return slices.DeleteFunc(causes, func(c Cause) bool { return expected(in, step, c) })
 }
 
 // restartDetail is how far the restart of a batch has come.
 func restartDetail(in Input, step plan.Step) string {
-	if ids := stillStopping(in, step); len(ids) > 0 {
+	if len(stillStopping(in, step)) > 0 {
 		return "controlled shutdown is in progress"
 	}
-	if c := laggingBrokers(in); c.ID != "" && expected(in, step, c) {
+	if c := in.lagging; expected(in, step, c) {
 		return "replicas are rejoining the ISR (" + c.Why + ")"
 	}
 	return ""
@@ -78,9 +77,7 @@ func pausing(in Input, step plan.Step, out Story) Story {
 
 // outOfISR is the warning for a plan whose restarts would have to wait; empty if there is none.
 func outOfISR(in Input) string {
-	behind := outOfSync(&in.Snapshot)
-	maps.DeleteFunc(behind, func(id int32, is bool) bool { return !is || in.State.Lost[id] })
-	ids := slices.Sorted(maps.Keys(behind))
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(in.behind)), func(id int32) bool { return !in.behind[id] || in.State.Lost[id] })
 	if len(ids) == 0 {
 		return ""
 	}
@@ -117,5 +114,5 @@ func foreignEdit(in Input, gate string) (Story, bool) {
 		return Story{}, false
 	}
 	return Story{State: StoryStopped, Headline: "The properties file of " + nodeList(in, ids) + " was modified outside migrator.",
-		Why: "the content differs from what migrator recorded, in " + strings.TrimSpace(humanize.List(paths, 3))}, true
+		Why: "the content differs from what migrator recorded, in " + humanize.List(paths, 3)}, true
 }

@@ -24,8 +24,11 @@ func checkUnqueriedBrokers(l *look) {
 // protocolMismatch is the remedy if the brokers cannot be queried because their listener
 // uses another security protocol; otherwise it is empty.
 func (l *look) protocolMismatch() string {
+	if l.s.Snapshot.Metadata.Known() {
+		return ""
+	}
 	address, protocol := l.registeredProtocol()
-	if l.s.Snapshot.Metadata.Known() || protocol == "" || protocol == l.s.Migration.Kafka.Protocol() {
+	if protocol == "" || protocol == l.s.Migration.Kafka.Protocol() {
 		return ""
 	}
 	return fmt.Sprintf("The listener at %s uses %s, but migrator connects with %s. In migrations.yaml, set kafka.client_properties to the file that you use with Kafka's tools, or set kafka.tls and kafka.sasl to match the listener.",
