@@ -57,7 +57,12 @@ func (op *operator) refusesLeftover(conn *zk.Conn) {
 	if exit != 3 || !strings.Contains(out, "MIG202 BLOCK") || !strings.Contains(out, "up to offset 244") || !strings.Contains(out, "deletes every topic") {
 		op.t.Errorf("preflight exited %d, want 3 with MIG202, the offset and what would be lost:\n%s%s", exit, out, errs)
 	}
-	op.showsGate("migration-absent", "fail", "at offset 244")
+	// Once the service's own preflight has the finding, the gate defers to it.
+	op.until("gate migration-absent names the leftover", 30*time.Second, func() bool {
+		return slices.ContainsFunc(op.status().Gates, func(g status.Gate) bool {
+			return g.Name == "migration-absent" && g.Verdict != "pass" && strings.Contains(g.Evidence, "offset 244")
+		})
+	})
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
 		op.t.Errorf("a plan is offered: %s", s.Headline)
 	}
