@@ -15,7 +15,7 @@ type File struct {
 	Path       string
 	Service    Service
 	Migrations []Migration
-	Quorums    []Migration // clusters without `zookeeper`, which only `migrator quorum` knows
+	Quorums    []Migration // clusters without `zookeeper`, of which only the quorum is used
 	Warnings   []Problem   // what is accepted and should not stand there
 	Secrets    []PlacedSecret
 }
@@ -24,6 +24,7 @@ type File struct {
 type Migration struct {
 	Name       string
 	QuorumOnly bool // it runs on KRaft already
+	Simulated  bool // by `migrator demo`; migrations.yaml cannot set it
 	ZooKeeper  ZooKeeper
 	Kafka      Kafka
 	Quorum     Quorum

@@ -129,18 +129,18 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 		return Decision{Verb: Again, Step: step, Why: why}, true
 	}
 	var what []string
-	headline, why := "", ""
+	headline, why, todo := "", "", "fix the cause"
 	for _, a := range s.Work(step) {
 		st := s.Run.Actions[a.ID]
 		if !st.Failed {
 			continue
 		}
 		if what = append(what, a.ID+": "+st.Detail); headline == "" {
-			headline, why = failedTo(a, in.Inventory), st.Detail
+			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, in.Inventory)
 		}
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: strings.Join(what, "; "),
-		ToDo: "fix the cause, then run `migrator retry`; the step continues with the first unfinished action"}, headline, why)}, true
+		ToDo: todo + ", then run `migrator retry`; the step continues with the first unfinished action"}, headline, why)}, true
 }
 
 // mostSpared is how often one step is tried again by itself.

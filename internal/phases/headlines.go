@@ -70,6 +70,18 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 	}
 }
 
+// whereToLook begins the advice for an action that did not succeed.
+func whereToLook(a plan.Action, inv cluster.Inventory) string {
+	switch {
+	case a.Kind == plan.Stop && a.Node != nil:
+		return "check the server log of " + called(inv, *a.Node) + " for what delays its shutdown, and fix the cause"
+	case a.Kind == plan.RunDrill:
+		return "check the controllers' server logs and fix the cause"
+	default:
+		return "fix the cause"
+	}
+}
+
 // fault is the headline of a gate that fails.
 func fault(gate string) string {
 	info, _ := gates.Describe(gate)

@@ -58,7 +58,7 @@ func (in *Input) prepare() {
 func Build(in Input) Status {
 	in.prepare()
 	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq,
+	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
 		s.ClusterID = &in.State.ClusterID
@@ -95,7 +95,8 @@ func Build(in Input) Status {
 	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)), epochsOf(in), canaryOf(in)
 	s.ClientStall = clientStallOf(in)
 	s.Window = windowOf(in)
-	s.Quorum = quorumOf(in)
+	s.Quorum, s.ZooKeeper = quorumOf(in), zooKeeperOf(in)
+	s.Partitions = countPartitions(&in.Snapshot)
 	s.Plan, s.Step = planOf(in)
 	s.Manual = manualOf(in)
 	s.Journey = upgradeOf(in)
@@ -362,4 +363,20 @@ func eta(in Input) *float64 {
 		total += max(*sec-spent, 0)
 	}
 	return &total
+}
+
+// countPartitions avoids listing them, which is slow on a large cluster.
+func countPartitions(s *facts.Snapshot) *int {
+	if metadata, ok := s.Metadata.Get(); ok && len(metadata.Partitions) > 0 {
+		return new(len(metadata.Partitions))
+	}
+	log, _ := s.Log.Get()
+	count := 0
+	for _, topic := range log.Image.Topics {
+		count += len(topic.Partitions)
+	}
+	if count == 0 {
+		return nil
+	}
+	return &count
 }

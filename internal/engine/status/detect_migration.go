@@ -127,7 +127,8 @@ func describeSafetyAlarms(in *Input, subjects []subject) Condition {
 		if b := in.State.Blocked; v.Result != gates.Fail && b != nil {
 			v.Evidence, v.ToDo = cmp.Or(b.Why, b.What), b.ToDo
 		}
-		return Condition{Headline: faultOf(name), Cause: clip(v.Evidence), Action: v.ToDo}
+		c := Cause{Headline: faultOf(name), Why: clip(v.Plain()), ToDo: v.ToDo}.namingEdits(*in, name).withImperative()
+		return Condition{Headline: c.Headline, Cause: c.Why, Action: c.ToDo, Nodes: c.Nodes}
 	}
 }
 
@@ -159,6 +160,6 @@ func findStalledSoak(in *Input) ([]subject, bool) {
 }
 
 func describeStalledSoak(in *Input, _ []subject) Condition {
-	return Condition{Headline: "The soak clock has stopped.", Cause: clip(cmp.Or(in.Clock.PausedBecause, in.Clock.RestartedBecause)),
+	return Condition{Headline: "The soak clock has stopped.", Cause: clip(gates.Explain(cmp.Or(in.Clock.PausedBecause, in.Clock.RestartedBecause))),
 		Action: "Fix the gates that `migrator status " + in.Name + " --all` lists. The soak then continues automatically."}
 }

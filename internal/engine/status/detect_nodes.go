@@ -88,11 +88,7 @@ func describeQuorumOutage(in *Input, _ []subject) Condition {
 	c := Condition{Nodes: unreachable(in, controllers), Headline: "The controller quorum is not making progress.",
 		Action: "Do not restart brokers. Run `migrator quorum status " + in.Name + "` and follow its advice."}
 	up := len(controllers) - len(c.Nodes)
-	effect := "leader elections and metadata changes have stopped"
-	if in.State.Phase == cluster.Initial {
-		effect = "brokers do not use the quorum yet, but the migration cannot continue"
-	}
-	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), effect)
+	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in))
 	switch {
 	case up < quorum.Majority(len(controllers)):
 		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
@@ -100,6 +96,14 @@ func describeQuorumOutage(in *Input, _ []subject) Condition {
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
 	}
 	return c
+}
+
+// withoutQuorum is the effect of a quorum that does not commit.
+func withoutQuorum(in *Input) string {
+	if in.State.Phase == cluster.Initial {
+		return "brokers do not use the quorum yet, but the migration cannot continue"
+	}
+	return "leader elections and metadata changes have stopped"
 }
 
 // zooKeeperRequired is true until the finalize plan has ended: its steps hold the lock there.
@@ -171,9 +175,17 @@ func describeNodes(in *Input, ids []int32) Condition {
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Cause = clip(sanitize.Line(lines.Fatal[len(lines.Fatal)-1]))
 	}
-	if slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) }) {
-		// A controller that lost its log can form a second quorum when it is simply started.
-		c.Action = "Run `migrator quorum status " + in.Name + "` before you start a controller."
+	if anyController(in, ids) {
+		c.Action = checkQuorumFirst(in)
 	}
 	return c
+}
+
+func anyController(in *Input, ids []int32) bool {
+	return slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) })
+}
+
+// checkQuorumFirst: a controller that lost its log can form a second quorum when it is simply started.
+func checkQuorumFirst(in *Input) string {
+	return "Run `migrator quorum status " + in.Name + "` before you start a controller."
 }

@@ -29,40 +29,43 @@ const (
 
 // Status is one migration as people and scripts see it. Absent is null.
 type Status struct {
-	Name          string          `json:"name"`
-	ConfigPath    string          `json:"config_path,omitempty"`   // the file or directory that the service loaded
-	KafkaVersion  string          `json:"kafka_version,omitempty"` // kafka.version; during an upgrade, see the nodes
-	ClusterID     *string         `json:"cluster_id"`
-	Phase         *cluster.Phase  `json:"phase"`
-	PhaseComplete bool            `json:"phase_complete"`
-	RunStatus     RunStatus       `json:"run_status"`
-	Pausing       bool            `json:"pausing,omitempty"` // a pause was accepted, and takes effect after the open step
-	Severity      Severity        `json:"severity"`
-	Conditions    []Condition     `json:"conditions"` // most severe first
-	Headline      string          `json:"headline"`
-	Since         *time.Time      `json:"since"`
-	Next          string          `json:"next"`
-	Story         Story           `json:"story"`
-	ETASeconds    *float64        `json:"eta_seconds"`
-	Attempt       int             `json:"attempt"`
-	Step          *StepView       `json:"step"`   // the open one
-	Manual        []Errand        `json:"manual"` // what a person is to do in the open step
-	Gates         []Gate          `json:"gates"`
-	Nodes         []Node          `json:"nodes"`
-	Quorum        *quorum.Summary `json:"quorum"` // null while the cluster does not depend on one
-	Soak          *Soak           `json:"soak"`
-	Drill         *Drill          `json:"drill"`
-	Revert        Revert          `json:"revert"`
-	Epochs        *Epochs         `json:"epochs"`
-	Window        *Window         `json:"controllerless_window"` // null: there was none
-	Canary        *facts.Felt     `json:"canary"`
-	ClientStall   *float64        `json:"client_stall_seconds"` // for how long our own client has not been able to write
-	Plan          *Plan           `json:"plan"`                 // offered or running
-	Journey       []Leg           `json:"journey,omitempty"`    // every plan of the way, where nodes have software
-	Approvals     *Approvals      `json:"approvals"`            // null: no plan waits for two people
-	Blocked       *Reason         `json:"blocked"`
-	ObservedAt    *time.Time      `json:"observed_at"`
-	Seq           uint64          `json:"seq"` // last journal entry
+	Name          string            `json:"name"`
+	ConfigPath    string            `json:"config_path,omitempty"`   // the file or directory that the service loaded
+	KafkaVersion  string            `json:"kafka_version,omitempty"` // kafka.version; during an upgrade, see the nodes
+	Simulated     bool              `json:"simulated,omitempty"`     // a cluster of `migrator demo`
+	ClusterID     *string           `json:"cluster_id"`
+	Phase         *cluster.Phase    `json:"phase"`
+	PhaseComplete bool              `json:"phase_complete"`
+	RunStatus     RunStatus         `json:"run_status"`
+	Pausing       bool              `json:"pausing,omitempty"` // a pause was accepted, and takes effect after the open step
+	Severity      Severity          `json:"severity"`
+	Conditions    []Condition       `json:"conditions"` // most severe first
+	Headline      string            `json:"headline"`
+	Since         *time.Time        `json:"since"`
+	Next          string            `json:"next"`
+	Story         Story             `json:"story"`
+	ETASeconds    *float64          `json:"eta_seconds"`
+	Attempt       int               `json:"attempt"`
+	Step          *StepView         `json:"step"`   // the open one
+	Manual        []Errand          `json:"manual"` // what a person is to do in the open step
+	Gates         []Gate            `json:"gates"`
+	Nodes         []Node            `json:"nodes"`
+	ZooKeeper     []ZooKeeperServer `json:"zookeeper,omitempty"` // while the migration needs it
+	Partitions    *int              `json:"partitions,omitempty"`
+	Quorum        *quorum.Summary   `json:"quorum"` // null while the cluster does not depend on one
+	Soak          *Soak             `json:"soak"`
+	Drill         *Drill            `json:"drill"`
+	Revert        Revert            `json:"revert"`
+	Epochs        *Epochs           `json:"epochs"`
+	Window        *Window           `json:"controllerless_window"` // null: there was none
+	Canary        *facts.Felt       `json:"canary"`
+	ClientStall   *float64          `json:"client_stall_seconds"` // for how long our own client has not been able to write
+	Plan          *Plan             `json:"plan"`                 // offered or running
+	Journey       []Leg             `json:"journey,omitempty"`    // every plan of the way, where nodes have software
+	Approvals     *Approvals        `json:"approvals"`            // null: no plan waits for two people
+	Blocked       *Reason           `json:"blocked"`
+	ObservedAt    *time.Time        `json:"observed_at"`
+	Seq           uint64            `json:"seq"` // last journal entry
 
 	// Edition tells what one service published apart: the same number, the same status.
 	// 0 is of no service.

@@ -1,14 +1,16 @@
 package status
 
 import (
+	"fmt"
+
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/quorum"
 )
 
-// quorumOf is nil before brokers use the quorum, and once a way back has begun to stop it.
+// quorumOf is nil before brokers use the quorum, and while a plan has a controller stopped.
 func quorumOf(in Input) *quorum.Summary {
-	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || len(in.State.Stopped()) > 0 {
+	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || anyController(&in, in.State.Stopped()) {
 		return nil
 	}
 	return new(in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers))
@@ -20,7 +22,7 @@ func quorumTrouble(in Input, q *quorum.Summary) Cause {
 	if q == nil {
 		return Cause{}
 	}
-	c := Cause{ID: "quorum", urgent: true, Why: q.Counts(), Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed},
+	c := Cause{ID: "quorum", urgent: true, Why: fmt.Sprintf("%d of %d controllers are in the quorum, and %d are needed", q.Alive, q.Configured, q.Needed), Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed},
 		ToDo: "Do not restart brokers. Run `migrator quorum status " + in.Name + "`."}
 	switch {
 	case q.Recovery != "":

@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -67,12 +68,24 @@ type Condition struct {
 // Critical says that the cluster, or migrator's hold on it, needs an operator now.
 func (s Status) Critical() bool { return s.Severity == SeverityCritical }
 
-// OtherConditions are those that the story's headline does not already state.
+// OtherConditions are those that the story does not already state.
 func (s Status) OtherConditions() []Condition {
-	return slices.DeleteFunc(slices.Clone(s.Conditions), func(c Condition) bool { return c.Headline == s.Story.Headline })
+	return slices.DeleteFunc(slices.Clone(s.Conditions), func(c Condition) bool {
+		switch {
+		case strings.EqualFold(c.Headline, strings.TrimPrefix(s.Story.Headline, reverting)):
+			return true
+		case c.ID == StepSlow: // the story says why, unless it is about an outage
+			return !s.Critical() && s.Story.State == StoryWaiting
+		case c.ID == SoakStalled:
+			return strings.HasPrefix(s.Story.Headline, "The soak ")
+		default:
+			first := s.Conditions[0]
+			return c.ID == NodeDown && first.Headline == s.Story.Headline && slices.Equal(first.Nodes, c.Nodes)
+		}
+	})
 }
 
-// assess sets the severity, and lets a critical condition lead the story.
+// assess sets the severity, and lets a condition lead a story that says less.
 func (s *Status) assess(in Input) {
 	s.Severity, s.Conditions = SeverityNone, in.Monitor.conditions()
 	if in.Broken != "" {
@@ -85,8 +98,19 @@ func (s *Status) assess(in Input) {
 	s.Severity = c.Severity
 	// A block, a manual action and a pending revert keep their text: each may be the cure.
 	_, manual := errandNow(s.Manual)
-	if s.Critical() && s.Story.State != StoryStopped && !manual && !in.State.RevertPending() {
+	switch {
+	case manual || in.State.RevertPending():
+	case s.Story.State == StoryStopped:
+		if outranksBlock(in, s.Conditions) {
+			s.Story.Headline, s.Story.Why, s.Story.More = c.Headline, c.Cause+"; the migration is blocked", 0
+			if s.Story.ToDo = c.Action; in.State.Blocked.Gate == "" { // a gate's block ends when the gate passes
+				s.Story.ToDo = thenRetry(in, c.Action)
+			}
+		}
+	case s.Critical():
 		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 		s.Story.Act, s.Story.More = nil, 0 // the other conditions are listed instead
+	case s.Story.ToDo == nothing && !s.Pausing:
+		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -65,7 +64,10 @@ type Progress struct {
 	Unit string `json:"unit"` // brokers, controllers, nodes or steps
 }
 
-const nothing = "nothing"
+const (
+	nothing   = "nothing"
+	reverting = "Reverting: "
+)
 
 // tell makes the story of a status that is whole otherwise.
 func tell(in Input, s Status) Story {
@@ -76,18 +78,20 @@ func tell(in Input, s Status) Story {
 	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
 		out.Since = s.Since
 	}
+	if run := in.State.Run; run != nil && out.State == StoryWorking {
+		out.Since = stamp(phases.Latest(run.Approved, run.ResumedAt, in.State.UnpausedAt))
+	}
 	if len(causes) > 0 {
 		out.More = len(causes) - 1
 	}
 	if run := in.State.Run; run != nil && run.Plan.Revert {
-		out.Back, out.Headline = true, "Reverting: "+within(out.Headline)
+		out.Back, out.Headline = true, reverting+within(out.Headline)
 	}
 	return out
 }
 
 // firstCause is the most important thing to say.
 func firstCause(in Input, s Status, causes []Cause) Story {
-	retry := act("retry", "Retry", "migrator retry "+in.Name)
 	switch {
 	case in.Broken != "":
 		c := in.journalFailure().condition()
@@ -95,18 +99,7 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	case in.State.Finished:
 		return atTheLast(in, causes)
 	case in.State.Blocked != nil:
-		b := in.State.Blocked
-		if b.Gate == gates.OneDriver {
-			retry = nil // it does not update a stale journal
-		}
-		if c, ok := behind(causes, b.Gate); ok {
-			return Story{State: StoryStopped, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Act: retry}
-		}
-		if out, ok := foreignEdit(in, b.Gate); ok {
-			out.ToDo, out.Act = b.ToDo, retry
-			return out
-		}
-		return Story{State: StoryStopped, Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Why: cmp.Or(b.Why, b.What), ToDo: b.ToDo, Act: retry}
+		return blocked(in, causes)
 	case !in.Seen && in.State.Seq > 1:
 		return Story{State: StoryLooking, Headline: "migrator has just started and is checking the cluster.", ToDo: nothing}
 	case !in.Seen:
@@ -135,20 +128,10 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	case in.Config.Journey() && unplannable(in):
 		return Story{State: StoryWaiting, Headline: "The next plan cannot be built.", Why: in.OfferFault, ToDo: "Fix the cause. The plan is then offered automatically."}
 	case in.State.Phase == cluster.Finalize && !in.State.Onward:
-		return Story{State: StoryLooking, Headline: "Verifying that all nodes run without ZooKeeper.", Why: clip(in.Decision.Why), ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "Verifying that all nodes run without ZooKeeper.", Why: waitingFor(in), ToDo: nothing}
 	default:
-		return Story{State: StoryLooking, Headline: "Checking the cluster before the next plan is offered.", Why: clip(in.Decision.Why), ToDo: nothing}
+		return Story{State: StoryLooking, Headline: "Checking the cluster before the next plan is offered.", Why: waitingFor(in), ToDo: nothing}
 	}
-}
-
-// behind is what explains the gate that blocks: a broker that died is missing, and no
-// fault of migrations.yaml.
-func behind(causes []Cause, gate string) (Cause, bool) {
-	i := slices.IndexFunc(causes, func(c Cause) bool { return c.urgent && slices.Contains(c.Gates, gate) })
-	if gate == "" || i < 0 {
-		return Cause{}, false
-	}
-	return causes[i], true
 }
 
 func atTheLast(in Input, causes []Cause) Story {
@@ -217,7 +200,7 @@ func act(verb, label, cli string) *Act { return &Act{Verb: verb, Label: label, C
 // within takes a sentence into another one; names keep their capitals.
 func within(headline string) string {
 	first, _, _ := strings.Cut(headline, " ")
-	if len(first) < 2 || first != strings.ToUpper(first[:1])+strings.ToLower(first[1:]) {
+	if first == "" || first != strings.ToUpper(first[:1])+strings.ToLower(first[1:]) {
 		return headline // ZooKeeper, KRaft
 	}
 	return strings.ToLower(headline[:1]) + headline[1:]

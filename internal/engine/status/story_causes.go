@@ -2,7 +2,6 @@ package status
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -93,6 +92,9 @@ func causesOf(in Input, q *quorum.Summary) []Cause {
 	if len(out) == 0 || out[0].ID == "lagging" {
 		out = append(out, failing...)
 	}
+	if len(out) == 0 {
+		add(unobserved(in))
+	}
 	for i := range out {
 		out[i].Nodes, out[i].Gates, out[i].Hides = sampleIDs(out[i].Nodes), list(out[i].Gates), list(out[i].Hides)
 	}
@@ -173,17 +175,23 @@ func deadNodes(in Input) Cause {
 	if len(ids) == 0 {
 		return Cause{}
 	}
-	c := Cause{ID: "node-down", urgent: true, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory}, ToDo: "Start " + nodeList(in, ids) + "."}
+	c := Cause{ID: "node-down", urgent: true, Nodes: ids, Why: "the process is not running", Gates: []string{gates.NoOtherDown, gates.Inventory}, ToDo: "Start " + nodeList(in, ids) + "."}
 	if step, ok := in.State.OpenStep(); ok && step.Kind == plan.DrillStep {
-		if in.Now.Sub(in.State.Run.OpenedAt) < 2*patience {
+		if drillOnTime(in, step) {
 			return Cause{} // down on purpose, and started again by the drill itself
 		}
-		c.Headline = "Failover drill: " + nodeList(in, ids) + " " + humanize.Plural(len(ids), "does", "do") + " not come back."
+		c.Headline = "Failover drill: " + nodeList(in, ids) + " " + humanize.Plural(len(ids), "has", "have") + " not come back."
+		if anyController(&in, ids) {
+			c.ToDo = checkQuorumFirst(&in)
+		}
 		return c
 	}
 	c.Headline = humanize.Capitalize(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " down."
 	if n, _ := in.Config.Node(ids[0]); len(ids) == 1 && len(n.Commands.Start) > 0 {
 		c.ToDo = fmt.Sprintf("Start it on %s with its current properties file: %s", n.Host, sanitize.Cause(shellquote.Join(n.Commands.Start)))
+	}
+	if anyController(&in, ids) {
+		c.ToDo = checkQuorumFirst(&in)
 	}
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
 		c.Why = lines.Fatal[len(lines.Fatal)-1]
@@ -206,8 +214,8 @@ func unreachableNodes(in Input) Cause {
 	if len(ids) == 0 {
 		return Cause{}
 	}
-	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Check " + nodeList(in, ids) + ".",
-		Headline: fmt.Sprintf("%s %s not respond. The migration is waiting.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "does", "do"))}
+	return Cause{ID: "node-silent", urgent: true, Nodes: ids, Gates: []string{gates.Inventory}, Why: why, ToDo: "Check the host and network of " + nodeList(in, ids) + ".",
+		Headline: humanize.Capitalize(nodeList(in, ids)) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable."}
 }
 
 // notReady counts what preflight wants to have mended first.
@@ -220,43 +228,6 @@ func notReady(in Input) Cause {
 	return Cause{ID: "preflight", Headline: "Not ready to migrate: " + humanize.Count(len(blocks), "blocking finding", "blocking findings") + ".", Why: blocks[0].Text, ToDo: "Run preflight. Each finding includes its remedy.", Gates: []string{gates.Preflight, gates.PreflightUse}}
 }
 
-// laggingBrokers counts partitions and names brokers.
-func laggingBrokers(in Input) Cause {
-	aboutISR := []string{gates.ISRWithout, gates.ISRFull, gates.ISRAsBefore, gates.ISRWhole}
-	var held []string
-	for _, v := range in.Judgement.Verdicts {
-		if v.Result == gates.Fail && slices.Contains(aboutISR, v.Gate) && matters(in, v) {
-			held = append(held, v.Gate)
-		}
-	}
-	partitions, ok := in.Snapshot.Partitions().Get()
-	if len(held) == 0 || !ok {
-		return Cause{}
-	}
-	behind, short := map[int32]bool{}, 0
-	for _, p := range partitions {
-		if len(p.ISR) >= len(p.Replicas) {
-			continue
-		}
-		short++
-		for _, id := range p.Replicas {
-			if !slices.Contains(p.ISR, id) {
-				behind[id] = true
-			}
-		}
-	}
-	if short == 0 {
-		return Cause{}
-	}
-	ids := slices.Sorted(maps.Keys(behind))
-	c := Cause{ID: "lagging", Nodes: ids, Gates: held, Why: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), ToDo: "No action is needed yet. Replicas catch up automatically."}
-	c.Headline = "Waiting for " + nodeList(in, ids) + " to rejoin the ISR."
-	if slices.Contains(held, gates.ISRWithout) {
-		c.Headline += " Another restart now would stop writes."
-	}
-	return c
-}
-
 // failingGates are the gates that fail by themselves, each with what it hides.
 func failingGates(in Input) []Cause {
 	var out []Cause
@@ -265,7 +236,7 @@ func failingGates(in Input) []Cause {
 		if v.Result != gates.Fail || !matters(in, v) || later(&in, v) || v.Accepted || underWay(in, v) || starting {
 			continue
 		}
-		c := Cause{ID: v.Gate, Headline: faultOf(v.Gate), Why: v.Evidence, ToDo: v.ToDo, Gates: []string{v.Gate}}
+		c := gateCause(in, v.Verdict)
 		for _, other := range in.Judgement.Verdicts {
 			if other.WaitsFor == v.Gate {
 				c.Hides = append(c.Hides, other.Gate)

@@ -20,10 +20,16 @@ func expected(in Input, step plan.Step, c Cause) bool {
 		return c.ID == "lagging" && !slow && !others
 	case plan.DrillStep:
 		quorum := []string{gates.QuorumFormed, gates.QuorumHeadroom}
-		return slices.Contains(quorum, c.ID) && in.drillActing(step) && in.Now.Sub(in.State.Run.OpenedAt) < 2*patience
+		return slices.Contains(quorum, c.ID) && in.drillActing(step) && drillOnTime(in, step)
 	default:
 		return false
 	}
+}
+
+// drillOnTime says that a controller may still be down because of the drill.
+func drillOnTime(in Input, step plan.Step) bool {
+	_, _, slow := tooLong(in, step)
+	return !slow && in.Now.Sub(in.State.Run.OpenedAt) < 2*patience
 }
 
 // drillActing: before its first action, a drill waits for a quorum that is really short.
@@ -96,23 +102,4 @@ func afterRevert(in Input, out Story) Story {
 	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, clock(in.State.RevertedAt)), "the revert is complete. "+out.Headline
 	out.ToDo = "No action is needed. To migrate again, review the plan, then approve it."
 	return out
-}
-
-// foreignEdit names the nodes whose files block the migration.
-func foreignEdit(in Input, gate string) (Story, bool) {
-	if gate != gates.FilesOurs && gate != gates.BatchFile {
-		return Story{}, false
-	}
-	var ids []int32
-	var paths []string
-	for _, n := range in.Config.Nodes {
-		if _, changed := in.changedFile(n.ID); changed {
-			ids, paths = append(ids, n.ID), append(paths, n.Host+":"+n.Properties)
-		}
-	}
-	if len(ids) == 0 {
-		return Story{}, false
-	}
-	return Story{State: StoryStopped, Headline: "The properties file of " + nodeList(in, ids) + " was modified outside migrator.",
-		Why: "the content differs from what migrator recorded, in " + humanize.List(paths, 3)}, true
 }

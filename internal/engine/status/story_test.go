@@ -170,11 +170,11 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			lags(in, 3)
 			fails(in, gates.ISRWithout, "short")
 			fails(in, gates.ISRFull, "short")
-		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR. Another restart now would stop writes.", "3 under-replicated partitions"},
+		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions, so another restart now would stop writes"},
 		{"a silent node", cluster.Load, func(in *Input) {
 			in.Snapshot.API[2], in.Snapshot.Running[2] = facts.Unknown[facts.API]("connection refused", "test", moment), facts.Unknown[bool]("connection refused", "test", moment)
-		}, StoryWaiting, "Broker 2 does not respond. The migration is waiting.", "connection refused"},
-		{"a dead node", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", ""},
+		}, StoryWaiting, "Broker 2 is unreachable.", "connection refused"},
+		{"a dead node", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", "the process is not running"},
 		{"no ZooKeeper", cluster.Load, func(in *Input) {
 			in.Snapshot.ClusterID, in.Snapshot.Holder = facts.Unknown[string]("timeout", "test", moment), facts.Unknown[facts.Holder]("timeout", "test", moment)
 			in.Snapshot.Ensemble = known([]facts.ZKMember{{Serving: ptr(false)}, {Serving: ptr(false)}, {}})
@@ -210,7 +210,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, soak, "drill-clean")
 			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
 			in.Snapshot.Running[3002] = known(false)
-		}, StoryWaiting, "Failover drill: controller 3002 does not come back.", ""},
+		}, StoryWaiting, "Failover drill: controller 3002 has not come back.", "the process is not running"},
 		{"finalize on offer", cluster.DualWrite, func(in *Input) { offers(in, rollOf(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
 		{"finalizing", cluster.DualWrite, func(in *Input) { runs(in, rollOf(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Finalizing: restarting controller 2 of 3.", ""},
 		{"a pause", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
@@ -227,7 +227,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		}, StoryStopped, "Reverting: broker 2 exited after it was started.", "No space left on device"},
 		{"a journal that cannot be written", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
 		{"done", cluster.Finalize, func(in *Input) { in.State.Finished = true }, StoryDone, "The cluster runs on KRaft, without ZooKeeper.", ""},
-		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the migration is finished"},
+		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the migration is finished; the process is not running"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			in := three(tt.at)

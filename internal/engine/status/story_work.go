@@ -2,6 +2,7 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,13 +10,14 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
+const allPass = "all gates pass"
+
 // offered says what the plan that waits for a person would do.
 func offered(in Input, p plan.Plan, causes []Cause) Story {
-	out := Story{State: StoryYourTurn, Why: "all gates pass", ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
+	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
 	if !phases.NeedsApproval(in.Config, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
@@ -45,7 +47,14 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 	}
 	out = afterRevert(in, out)
 	if behind := outOfISR(in); behind != "" && restarts != "" {
+		if p.Called() == string(cluster.Finalize) {
+			out.Why += ", but " + behind
+			return out
+		}
 		out.Why = behind + ", so the first restart may have to wait"
+	}
+	if down := slices.DeleteFunc(zooKeeperOf(in), func(z ZooKeeperServer) bool { return z.Serving == nil || *z.Serving }); len(down) > 0 && out.Why == allPass {
+		out.Why += ", but the ZooKeeper server " + down[0].Address + " is not serving requests"
 	}
 	return out
 }
@@ -111,7 +120,7 @@ func working(in Input, step plan.Step) Story {
 		out.Headline, out.Why, out.Act = restarting(in, step), restartDetail(in, step), pause
 		if spent, usual, slow := tooLong(in, step); slow {
 			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s is taking longer than usual to restart: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
-			out.Why, out.ToDo = clip(in.Decision.Why), "Check the node's server log."
+			out.Why, out.ToDo = waitingFor(in), "Check the node's server log."
 			if ids := stillStopping(in, step); len(ids) > 0 {
 				out.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
 				out.Why = "controlled shutdown has not finished"
@@ -183,25 +192,6 @@ func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 	}
 	spent, usual = in.Now.Sub(in.State.Run.OpenedAt), time.Duration(*step.Expected*float64(time.Second))
 	return spent, usual, usual > 0 && spent > max(2*usual, patience)
-}
-
-func soaking(in Input) Story {
-	required := in.State.Run.Plan.Limits.Soak
-	out := Story{State: StoryWorking, ToDo: nothing, Headline: fmt.Sprintf("Soak in progress: %s of %s. All gates pass.", long(in.Clock.Elapsed), long(required))}
-	switch c := in.Clock; {
-	case c.PausedBecause != "" && !c.Held.IsZero():
-		out.State, out.Headline, out.Why = StoryWaiting, "The soak clock has been paused since "+clock(c.Held)+".", clip(c.PausedBecause)
-		out.ToDo = "Fix the cause. The clock then resumes automatically."
-	case c.RestartedBecause != "" && c.Elapsed < required/10 && !c.Begun.IsZero():
-		out.Headline, out.Why, out.ToDo = "The soak was reset at "+clock(c.Begun)+".", clip(c.RestartedBecause), "Check the history for the cause."
-		if v, ok := in.Judgement.Verdict(gates.Parity); ok && v.Result == gates.Fail {
-			out.State, out.Headline, out.Why = StoryWaiting, "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Evidence)
-			out.ToDo, out.Act = "List the differences. Do not finalize until they are explained.", act("compare", "Compare", "migrator compare "+in.Name)
-			break
-		}
-		out.Act = act("journal", "History", "migrator history "+in.Name)
-	}
-	return out
 }
 
 // nodeList names up to three nodes, and counts more.

@@ -163,10 +163,10 @@ func judgeStateMigration(l *look) {
 const HolderKRaft = "controller-is-kraft"
 
 var holderKRaftGate = safety(HolderKRaft, "MIG134", "The active controller holds /controller.",
-	"The active controller does not hold /controller in ZooKeeper.", judgeHolderKRaft, StateMigration, NoControllerFault)
+	"The active controller has not claimed its role in ZooKeeper.", judgeHolderKRaft, StateMigration, NoControllerFault)
 
 func judgeHolderKRaft(l *look) {
-	l.todo = "After the metadata migration, the active controller must hold /controller; otherwise two controllers could be active at once. Check its server log for the attempt to claim the znode. If a broker has claimed it, the only safe action is a revert."
+	l.todo = "Until it does, two controllers could be active at once. Check the active controller's server log for the attempt to claim /controller. If a broker has claimed it, the only safe action is a revert."
 	leader, okLeader := l.leader()
 	h, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	switch {

@@ -106,7 +106,7 @@ func (l *look) verdict(info Info) Verdict {
 	case len(l.problems) > 0:
 		l.fail(&out)
 	case len(l.missing) > 0:
-		out.Evidence = "cannot determine: " + listed(l.missing, "; ")
+		out.Evidence = undetermined + listed(l.missing, "; ")
 		if len(l.machines) == len(l.missing) {
 			out.Machines = l.machines
 		}
@@ -135,7 +135,7 @@ func (l *look) fail(out *Verdict) {
 	}
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
 	if len(l.missing) > 0 {
-		out.Evidence += "; cannot determine: " + listed(l.missing, "; ")
+		out.Evidence += "; " + undetermined + listed(l.missing, "; ")
 	}
 	if !acceptable {
 		out.Subjects = nil

@@ -58,7 +58,7 @@ func (s *State) apply(e Event) error {
 		s.Paused, s.PausedAt, s.PausedBy = true, e.Time, e.Actor
 		return nil
 	case KindResumed:
-		s.Paused = false
+		s.Paused, s.UnpausedAt = false, e.Time
 		return nil
 	case KindAccepted:
 		return with(e.Body.Accepted, func(a Accepted) error {

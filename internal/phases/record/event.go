@@ -2,6 +2,7 @@ package record
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"migrator/internal/kafka/cluster"
@@ -215,6 +216,12 @@ type Blocked struct {
 	Headline string `json:"headline,omitempty"`
 	Why      string `json:"why,omitempty"`
 }
+
+// TimeoutPrefix begins the What of a step that timed out, in every release.
+const TimeoutPrefix = "no progress for "
+
+// TimedOut says that the step waited in vain, and that none of its actions failed.
+func (b Blocked) TimedOut() bool { return strings.HasPrefix(b.What, TimeoutPrefix) }
 
 // Retried goes on at the first action not done.
 type Retried struct {

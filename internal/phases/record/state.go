@@ -47,6 +47,7 @@ type State struct {
 	Finished bool
 	// RevertedAt is when a revert of the migration ended, until the next plan is approved.
 	RevertedAt time.Time
+	UnpausedAt time.Time
 	// Onward: the migration itself has ended, and ZooKeeper counts no more.
 	Onward bool
 	// Software is the version that we put in place on a node; empty after an install

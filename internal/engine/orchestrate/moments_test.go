@@ -1,0 +1,250 @@
+package orchestrate_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// stage is a point of a migration at which a fault strikes.
+type stage struct {
+	name    string
+	reached func(status.Status) bool
+}
+
+func stages() []stage {
+	offered := func(name string) stage {
+		return stage{name + " offered", func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == name }}
+	}
+	running := func(name string, kind plan.StepKind) stage {
+		return stage{name + " " + string(kind), func(s status.Status) bool {
+			return s.Step != nil && s.Step.Kind == kind && (s.Plan.Name == name || name == "revert" && s.Plan.Revert)
+		}}
+	}
+	return []stage{offered("initial"), running("initial", plan.Provision), offered("load"), running("load", plan.Roll), offered("hybrid"), running("hybrid", plan.Roll),
+		running("dual-write", plan.DrillStep), running("dual-write", plan.SoakEnd), offered("finalize"), running("finalize", plan.Roll), running("revert", plan.Roll),
+		{"finished", func(s status.Status) bool { return s.RunStatus == status.Finished }}}
+}
+
+// momentFaults are the simulator's faults. next is a broker that no open step restarts.
+func momentFaults() map[string]func(c *simcluster.Cluster, next int32) {
+	const long = 24 * time.Hour
+	everyBroker := func(do func(c *simcluster.Cluster, id int32)) func(*simcluster.Cluster, int32) {
+		return func(c *simcluster.Cluster, _ int32) {
+			for id := range int32(3) {
+				do(c, id+1)
+			}
+		}
+	}
+	out := map[string]func(*simcluster.Cluster, int32){
+		"none":                 func(*simcluster.Cluster, int32) {},
+		"broker crashes":       func(c *simcluster.Cluster, id int32) { c.Crash(id, true) },
+		"all brokers crash":    everyBroker(func(c *simcluster.Cluster, id int32) { c.Crash(id, true) }),
+		"broker lags":          func(c *simcluster.Cluster, id int32) { c.Lag(id, true) },
+		"no broker catches up": everyBroker(func(c *simcluster.Cluster, id int32) { c.Lag(id, true) }),
+		"host unreachable":     func(c *simcluster.Cluster, id int32) { c.Hide(simcluster.Unreachable, id, false, long) },
+		"file edited":          func(c *simcluster.Cluster, id int32) { c.EditLine(id, "num.io.threads=16") },
+		"controller crashes":   func(c *simcluster.Cluster, _ int32) { c.Crash(3003, true) },
+		"quorum lost":          func(c *simcluster.Cluster, _ int32) { c.Crash(3002, true); c.Crash(3003, true) },
+		"failover":             func(c *simcluster.Cluster, _ int32) { c.Failover() },
+		"leaders fail":         func(c *simcluster.Cluster, _ int32) { c.FailLeaders("Unable to apply a record") },
+		"start race":           func(c *simcluster.Cluster, _ int32) { c.Race(3001, 99) },
+		"one ZooKeeper down":   func(c *simcluster.Cluster, _ int32) { c.ZooKeeper(2) },
+		"ZooKeeper down":       func(c *simcluster.Cluster, _ int32) { c.ZooKeeper(1) },
+		"copy hangs":           func(c *simcluster.Cluster, _ int32) { c.FailCopy(true) },
+		"configs hidden":       func(c *simcluster.Cluster, _ int32) { c.TellNoSettings(true) },
+		"dies at start": everyBroker(func(c *simcluster.Cluster, id int32) {
+			c.DieAfterStart(id, 99, time.Second, "No space left on device")
+		}),
+		"does not stop":         everyBroker(func(c *simcluster.Cluster, id int32) { c.SlowStop(id, long) }),
+		"loses a config":        everyBroker(func(c *simcluster.Cluster, id int32) { c.LoseSetting(id, "min.insync.replicas") }),
+		"drops dynamic configs": everyBroker(func(c *simcluster.Cluster, id int32) { c.DropDynamic(id, cluster.KRaft, 99) }),
+		"ISR freezes":           everyBroker(func(c *simcluster.Cluster, id int32) { c.Freeze(id) }),
+		"writes lost": func(c *simcluster.Cluster, _ int32) {
+			c.LoseWrites()
+			c.CreateTopic(simcluster.Topic{Name: "refunds", Partitions: 1, Replicas: 3, MinISR: 2}, nil)
+		},
+	}
+	for _, kind := range simcluster.FactKinds() {
+		out["no "+string(kind)] = func(c *simcluster.Cluster, _ int32) { c.Hide(kind, 0, false, long) }
+		out["stale "+string(kind)] = func(c *simcluster.Cluster, _ int32) { c.Hide(kind, 0, true, long) }
+	}
+	return out
+}
+
+// In the nightly run, every fault strikes at every stage. The banner is checked soon after,
+// before the step timeout, and after it. With -v, the test prints each banner for reading.
+func TestBanner_FollowsItsRulesForEveryFaultAtEveryStage(t *testing.T) {
+	skipLong(t)
+	for i, at := range stages() {
+		for j, name := range slices.Sorted(maps.Keys(momentFaults())) {
+			if (i+j)%6 != 0 && os.Getenv("MIGRATOR_NIGHTLY") == "" {
+				continue // each fault still strikes at two stages
+			}
+			t.Run(at.name+"/"+name, func(t *testing.T) {
+				t.Parallel()
+				strike(t, at, name, []time.Duration{8 * time.Second, 82 * time.Second, 3 * time.Minute}, func(s status.Status) {
+					t.Log(banner(s))
+					for _, broken := range brokenBannerRules(s) {
+						t.Errorf("%s: %s", broken, banner(s))
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestBanner_KeepsTheDiagnosis(t *testing.T) {
+	for _, tt := range []struct {
+		stage, fault string
+		after        time.Duration
+		want         string // a regular expression
+	}{
+		{"load roll", "broker lags", 4 * time.Minute, `^\[Blocked, none\] Broker 3 has not rejoined the ISR after 4 min\. .*timed out.*logs simulated --node 3.*migrator retry`},
+		{"load roll", "loses a config", 4 * time.Minute, `^\[Blocked, none\] Broker 1 has lost configs\. \| min.insync.replicas was "2"`},
+		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized \| Check`},
+		{"load roll", "dies at start", 90 * time.Second, `^\[Critical, critical\] Broker 1 exited after it was started`},
+		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*blocked \| Do not restart brokers.*migrator retry`},
+		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*blocked \| Restore the ZooKeeper ensemble`},
+		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Waiting, none\] The migration is waiting for data that migrator cannot read`},
+		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `all gates pass, but the ZooKeeper server zk3:2181 is not serving`},
+		{"hybrid offered", "controller crashes", 8 * time.Second, `Controller 3003 is down\. .*quorum status simulated. before you start`},
+		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Restart broker.*Waiting does not help`},
+		{"dual-write soak-end", "leaders fail", 4 * time.Minute, `controller 300\d has logged \d+ faults`},
+		{"dual-write soak-end", "writes lost", 8 * time.Second, `ZooKeeper and KRaft differ.*topic refunds is only in the metadata log`},
+		{"dual-write soak-end", "failover", 8 * time.Second, `The soak was reset.*The active controller changed unexpectedly`},
+		{"dual-write soak-end", "one ZooKeeper down", 8 * time.Second, `clock has been paused.*A ZooKeeper server is down.*\| Bring the named servers back`},
+	} {
+		t.Run(tt.stage+"/"+tt.fault, func(t *testing.T) {
+			t.Parallel()
+			at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == tt.stage })]
+			strike(t, at, tt.fault, []time.Duration{tt.after}, func(s status.Status) {
+				if !regexp.MustCompile(tt.want).MatchString(banner(s)) {
+					t.Errorf("got %s\nwant %s", banner(s), tt.want)
+				}
+			})
+		})
+	}
+}
+
+func TestStatus_ReportsTheQuorumWhileABrokerIsStopped(t *testing.T) {
+	at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == "hybrid roll" })]
+	strike(t, at, "does not stop", []time.Duration{30 * time.Second}, func(s status.Status) {
+		if s.Story.Why != "controlled shutdown is in progress" || s.Quorum == nil || s.Quorum.Alive != 3 {
+			t.Errorf("quorum %+v during %s", s.Quorum, banner(s))
+		}
+	})
+}
+
+func TestBanner_AgeOfRunningIsThatOfThePlan(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := begin(t, simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore(), afterEntry, nil)
+		defer r.end()
+		restarting := func(part string) stage {
+			return stage{part, func(s status.Status) bool { return strings.Contains(s.Story.Headline, part) }}
+		}
+		_, first := r.reach(t, restarting("(1 of 3)")).Label()
+		_, last := r.reach(t, restarting("(3 of 3)")).Label()
+		if !first.Equal(*last) {
+			t.Errorf("running since %s at the first broker, and since %s at the last", first, last)
+		}
+	})
+}
+
+// strike injects a fault at a stage, and reads the status after each wait.
+func strike(t *testing.T, at stage, fault string, waits []time.Duration, read func(status.Status)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		c := simcluster.New(simcluster.Options{Seed: 1, Soak: soakFor(at)})
+		r := begin(t, c, simcluster.NewStore(), afterEntry, nil)
+		defer r.end()
+		momentFaults()[fault](c, idleBroker(r.reach(t, at)))
+		for _, wait := range waits {
+			time.Sleep(wait)
+			synctest.Wait()
+			read(r.m.Status())
+		}
+	})
+}
+
+func soakFor(at stage) time.Duration {
+	if strings.HasPrefix(at.name, "dual-write") {
+		return time.Hour
+	}
+	return 5 * time.Second
+}
+
+func (r *run) reach(t *testing.T, at stage) status.Status {
+	t.Helper()
+	ok, s := r.attend(time.Hour, at.reached, func(s status.Status) deed {
+		switch {
+		case s.RunStatus != status.NeedsApproval:
+			return nil
+		case strings.HasPrefix(at.name, "revert") && s.Plan.Name == "dual-write":
+			return func(ctx context.Context) error { return turnBack(ctx, r.m, s.Name, cluster.Initial) }
+		default:
+			return r.advance(s)
+		}
+	})
+	if !ok {
+		t.Fatalf("%s was not reached: %s", at.name, s.Headline)
+	}
+	return s
+}
+
+func idleBroker(s status.Status) int32 {
+	if s.Step != nil && slices.Contains(s.Step.Batch, 3) {
+		return 2
+	}
+	return 3
+}
+
+func banner(s status.Status) string {
+	label, _ := s.Label()
+	text := fmt.Sprintf("[%s, %s] %s | %s | %s", label, s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
+	for _, c := range s.OtherConditions() {
+		text += " | also: " + c.Headline
+	}
+	return text
+}
+
+var word = regexp.MustCompile(`\S*\pL\S*`)
+
+var internals = regexp.MustCompile(`\b[0-9a-f]{12,}\b|\boffset \d|(^|[ (])/(migration|controller|brokers)\b`)
+
+// brokenBannerRules checks what a program can check of a banner.
+func brokenBannerRules(s status.Status) []string {
+	var broken []string
+	rule := func(isBroken bool, text string) {
+		if isBroken {
+			broken = append(broken, text)
+		}
+	}
+	story := s.Story
+	trouble := s.Severity != status.SeverityNone || story.State == status.StoryStopped
+	calm := story.ToDo == "nothing" || strings.HasPrefix(story.ToDo, "No action")
+	rule(len(word.FindAllString(strings.TrimPrefix(story.Headline, "Reverting: "), -1)) > 12, "the headline has more than 12 words")
+	rule(story.ToDo == "", "there is no action")
+	rule(trouble && story.Why == "", "trouble has no cause")
+	rule(trouble && calm, "trouble needs no action")
+	rule(internals.MatchString(story.Headline+" "+story.Why), "a hash, an offset or a znode is shown")
+	rule(strings.Contains(story.Headline, "restarted node") || strings.Contains(story.Headline, "restarted broker"), "the node is not named")
+	for _, g := range gates.All() {
+		named := []string{g.Name + ": cannot", g.Name + " unknown:", g.Name + " fail:", "gate " + g.Name}
+		rule(strings.HasPrefix(story.Why, g.Name+":") || slices.ContainsFunc(named, func(text string) bool { return strings.Contains(story.Why, text) }), "the cause names a gate")
+	}
+	return broken
+}
