@@ -12,7 +12,7 @@ func (c *Cluster) Advance() {
 	defer c.hold()()
 	for _, n := range c.controllers() {
 		n.file = newContent(fmt.Appendf(nil, "process.roles=controller\nnode.id=%d\nzookeeper.connect=%s\nzookeeper.metadata.migration.enable=true\n", n.ID, zooKeeperAddress), n.Role)
-		n.format(clusterID, c.brokers()[0].file.level)
+		n.format(c.id, c.brokers()[0].file.level)
 		n.up(c)
 	}
 	for _, n := range c.brokers() {

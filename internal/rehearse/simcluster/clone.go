@@ -12,10 +12,10 @@ import (
 func (c *Cluster) Orphan() *Cluster {
 	defer c.still()()
 	source := *c.source
-	out := &Cluster{cfg: c.cfg, speed: c.speed, slow: c.slow, restart: c.restart, source: &source, rng: rand.New(&source), now: c.now, agenda: slices.Clone(c.agenda),
+	out := &Cluster{cfg: c.cfg, id: c.id, speed: c.speed, slow: c.slow, restart: c.restart, source: &source, rng: rand.New(&source), now: c.now, agenda: slices.Clone(c.agenda),
 		nodes: make(map[int32]*node, len(c.nodes)), topics: make(map[string]*topic, len(c.topics)), client: c.client,
 		driver: c.driver, rules: c.rules.clone(), hooks: c.hooks.clone(), faults: slices.Clone(c.faults), serial: c.serial, minted: c.minted,
-		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic)}
+		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic), preflight: c.preflight}
 	out.client.running = false
 	same := twins{}
 	for id, n := range c.nodes {

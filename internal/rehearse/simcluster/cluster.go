@@ -7,6 +7,7 @@
 package simcluster
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"sync"
@@ -14,12 +15,14 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 // Options describe the cluster. The zero Options are three brokers and three
 // controllers with a few topics, as fast as they were measured.
 type Options struct {
 	Name        string        // of the migration
+	ClusterID   string        // empty: the same for all clusters
 	Brokers     int           // 0: three
 	Controllers int           // 0: three
 	Topics      []Topic       // nil: some
@@ -49,6 +52,7 @@ type Topic struct {
 type Cluster struct {
 	mu      sync.Mutex
 	cfg     config.Migration
+	id      string
 	speed   float64
 	slow    time.Duration // a round of reading
 	restart time.Duration // as Options has it
@@ -71,6 +75,7 @@ type Cluster struct {
 	rules     rules
 	hooks     hooks
 	faults    []fault
+	preflight facts.Preflight
 
 	serial   int // of processes
 	minted   int // ids of topics
@@ -88,7 +93,7 @@ type Cluster struct {
 func New(o Options) *Cluster {
 	o = o.withDefaults()
 	source := rand.NewPCG(o.Seed, 1)
-	c := &Cluster{cfg: o.migration(), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
+	c := &Cluster{cfg: o.migration(), id: cmp.Or(o.ClusterID, defaultClusterID), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
 		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
 	c.zk = newZooKeeper()
@@ -104,6 +109,7 @@ func New(o Options) *Cluster {
 		n.launch(c)
 		n.proc.ready = true
 		n.proc.booted = true
+		n.say(c, lineStarted, "started")
 		c.registerZK(n)
 	}
 	c.takeController()

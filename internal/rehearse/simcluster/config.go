@@ -11,7 +11,7 @@ import (
 
 const (
 	kafkaVersion     = "3.9.2"
-	clusterID        = "simulatedClusterAbcdeg"
+	defaultClusterID = "simulatedClusterAbcdeg"
 	firstController  = 3001
 	firstBroker      = 1
 	zooKeeperAddress = "zk1:2181,zk2:2181,zk3:2181"

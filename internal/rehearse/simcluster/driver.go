@@ -75,7 +75,7 @@ func (c *Cluster) copied(leading int, epoch int32) {
 	}
 	q.highWatermark += 99
 	q.record()
-	c.nodes[q.leader].say(lineCopyDone, "completed migration of metadata from ZooKeeper to KRaft")
+	c.nodes[q.leader].say(c, lineCopyDone, "completed migration of metadata from ZooKeeper to KRaft")
 	c.setState(cluster.StateMigration)
 	c.dualWrite()
 }

@@ -29,7 +29,7 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 		return
 	}
 	told := c.describe()
-	md := facts.Metadata{ClusterID: clusterID, Partitions: told.partitions}
+	md := facts.Metadata{ClusterID: c.id, Partitions: told.partitions}
 	for _, n := range c.brokers() {
 		if n.serves() {
 			md.Brokers = append(md.Brokers, facts.MetadataBroker{ID: n.ID, Host: n.Host, Port: 9092})

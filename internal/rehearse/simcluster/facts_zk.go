@@ -18,7 +18,7 @@ func zk[T any](c *Cluster, v T, path string, begun time.Time) facts.Fact[T] {
 
 func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	z := &c.zk
-	s.ClusterID = zk(c, clusterID, "/cluster/id", begun)
+	s.ClusterID = zk(c, c.id, "/cluster/id", begun)
 	s.Holder = zk(c, z.holderView(), "/controller", begun)
 	s.ZKEpoch = zk(c, facts.ZKEpoch{Present: true, Value: z.epoch}, "/controller_epoch", begun)
 	s.Migration = zk(c, z.migrationView(), "/migration", begun)
@@ -28,7 +28,7 @@ func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	s.Refused = zk(c, []string{}, "writes", begun)
 	s.Notices = zk(c, 0, "/config/changes", begun)
 	s.Driver = zk(c, facts.Driver{Held: true}, "our znode", begun)
-	s.Preflight = zk(c, facts.Preflight{}, "survey", begun)
+	s.Preflight = zk(c, c.preflight, "survey", begun)
 	s.Sessions = facts.Known(z.guests, "cons", begun)
 	s.Deleting = zk(c, []string{}, "/admin/delete_topics", begun)
 	marker := map[string]string{}

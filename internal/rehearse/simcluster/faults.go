@@ -80,6 +80,7 @@ func (c *Cluster) Crash(id int32, forGood bool) {
 	n.broken, c.rules.hurt = forGood, c.now
 	if n.proc != nil {
 		n.end(c, false)
+		n.crashed = true
 	}
 	c.rules.lastFault = c.now
 }
@@ -228,8 +229,12 @@ func (c *Cluster) Edit(id int32) {
 func (c *Cluster) EditLine(id int32, line string) {
 	defer c.hold()()
 	if n := c.nodes[id]; n.file != nil {
+		if n.file != n.edited {
+			n.unedited = n.file
+		}
 		n.replaced = append(n.replaced, n.file)
 		n.file = newContent(append(slices.Clone(n.file.data), line+"\n"...), n.Role)
+		n.edited = n.file
 		c.rules.lastFault = c.now
 	}
 }

@@ -121,4 +121,4 @@ func (c *Cluster) on(id int32, do func(*node) error) error {
 }
 
 // ClusterID is the id of the cluster.
-func (c *Cluster) ClusterID() string { return clusterID }
+func (c *Cluster) ClusterID() string { return c.id }

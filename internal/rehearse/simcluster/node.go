@@ -13,24 +13,26 @@ import (
 // node is one machine: a file, a folder, a log and at most one process.
 type node struct {
 	config.Node
-	file     *content   // nil: absent
-	replaced []*content // what edits replaced
-	kept     []*content // copies beside the file: what writes replaced
-	meta     *meta      // meta.properties of its folder
-	lines    []line
-	proc     *process
-	software string // the version that its next process runs
-	installs InstallFault
-	starts   int  // processes so far
-	broken   bool // no process of it lives longer than a moment
-	slow     bool // its replicas do not catch up
-	doomed   doom
-	drops    int // so many of its next processes drop their dynamic settings
-	dropsIn  cluster.Mode
-	loses    string        // a setting that its next process does not have
-	stopsIn  time.Duration // so long its next stop takes; 0: as usual
-	freezes  bool          // as the quorum gives /controller back
-	frozen   bool          // its newest process lost the thread that asks for changes of an ISR
+	file             *content   // nil: absent
+	replaced         []*content // what edits replaced
+	edited, unedited *content   // the newest foreign edit, and the content before the first
+	crashed          bool       // by a fault, and not started since
+	kept             []*content // copies beside the file: what writes replaced
+	meta             *meta      // meta.properties of its folder
+	lines            []line
+	proc             *process
+	software         string // the version that its next process runs
+	installs         InstallFault
+	starts           int  // processes so far
+	broken           bool // no process of it lives longer than a moment
+	slow             bool // its replicas do not catch up
+	doomed           doom
+	drops            int // so many of its next processes drop their dynamic settings
+	dropsIn          cluster.Mode
+	loses            string        // a setting that its next process does not have
+	stopsIn          time.Duration // so long its next stop takes; 0: as usual
+	freezes          bool          // as the quorum gives /controller back
+	frozen           bool          // its newest process lost the thread that asks for changes of an ISR
 
 	died      time.Time // of the newest process
 	clean     bool      // it ended by a clean shutdown
@@ -97,14 +99,15 @@ const (
 )
 
 type line struct {
+	at    time.Time
 	kind  lineKind
 	mode  cluster.Mode // of the process that says it
 	state cluster.MigrationState
 	text  string
 }
 
-func (n *node) say(kind lineKind, text string) {
-	n.lines = append(n.lines, line{kind: kind, mode: n.proc.mode, text: text})
+func (n *node) say(c *Cluster, kind lineKind, text string) {
+	n.lines = append(n.lines, line{at: c.now, kind: kind, mode: n.proc.mode, text: text})
 }
 
 func (c *Cluster) newNode(cfg config.Node) *node {
@@ -114,7 +117,7 @@ func (c *Cluster) newNode(cfg config.Node) *node {
 		if c.cfg.Journey() { // as most people have it
 			n.file = newContent(bytes.Replace(n.file.data, []byte("inter.broker.protocol.version=3.9\n"), nil, 1), cfg.Role)
 		}
-		n.meta = &meta{clusterID: clusterID, nodeID: cfg.ID}
+		n.meta = &meta{clusterID: c.id, nodeID: cfg.ID}
 	}
 	return n
 }
@@ -142,12 +145,12 @@ func (n *node) launch(c *Cluster) {
 	c.serial++
 	n.starts++
 	p := &process{serial: c.serial, lost: n.loses, version: n.software}
-	n.proc, n.frozen, n.loses = p, false, ""
+	n.proc, n.frozen, n.loses, n.crashed = p, false, "", false
 	err := errors.New("no properties file")
 	if n.file != nil {
 		p.mode, p.level, p.file, err = n.file.mode, n.file.level, n.file.data, n.file.bad
 	}
-	n.say(lineStarting, "starting")
+	n.say(c, lineStarting, "starting")
 	if err == nil && n.Role == cluster.Controller && n.meta == nil {
 		err = errors.New("no meta.properties in /data/meta")
 	}
@@ -160,7 +163,7 @@ func (n *node) launch(c *Cluster) {
 	if err != nil {
 		text := err.Error()
 		c.later(800*time.Millisecond, n, func(c *Cluster, n *node) {
-			n.say(lineFatal, text)
+			n.say(c, lineFatal, text)
 			n.end(c, false)
 		})
 		return
@@ -168,14 +171,14 @@ func (n *node) launch(c *Cluster) {
 	if d := n.doomed; d.left > 0 {
 		n.doomed.left--
 		c.later(d.after, n, func(c *Cluster, n *node) {
-			n.say(d.kind, d.text)
+			n.say(c, d.kind, d.text)
 			n.end(c, false)
 		})
 	}
 	if n.drops > 0 && p.mode == n.dropsIn {
 		n.drops--
-		c.later(2*time.Second, n, func(_ *Cluster, n *node) {
-			n.say(lineDropped, "Cluster default configs could not be applied: [log.retention.ms]")
+		c.later(2*time.Second, n, func(c *Cluster, n *node) {
+			n.say(c, lineDropped, "Cluster default configs could not be applied: [log.retention.ms]")
 		})
 		c.later(30*time.Second, n, func(c *Cluster, n *node) {
 			c.rules.disaster(fmt.Sprintf("broker %d deletes records by the retention of its file", n.ID))
@@ -207,10 +210,10 @@ func (n *node) stopCommand(c *Cluster) {
 		return
 	}
 	p.stopping = true
-	n.say(lineStopping, "shutting down")
+	n.say(c, lineStopping, "shutting down")
 	c.later(300*time.Millisecond, n, func(c *Cluster, n *node) { n.proc.drained = c.acting() != byNobody })
 	c.later(n.stopTakes(c), n, func(c *Cluster, n *node) {
-		n.say(lineShutDown, "shut down completed")
+		n.say(c, lineShutDown, "shut down completed")
 		n.end(c, true)
 	})
 }
@@ -267,9 +270,9 @@ func (c *Cluster) boot() {
 			continue
 		}
 		p.ready = true
-		n.say(lineStarted, "started")
+		n.say(c, lineStarted, "started")
 		if !n.broker() && c.quorum.hasState {
-			n.lines = append(n.lines, line{kind: lineState, state: c.quorum.state}) // a replica prints what it replays
+			n.lines = append(n.lines, line{at: c.now, kind: lineState, state: c.quorum.state}) // a replica prints what it replays
 		}
 	}
 }

@@ -201,7 +201,7 @@ func (c *Cluster) takesBack(p *partition) bool {
 	n := c.nodes[p.leader]
 	if n.proc != nil && n.proc.freezes {
 		n.proc.freezes, n.frozen = false, true
-		n.say(lineFrozen, "zk-broker-to-controller-alter-partition")
+		n.say(c, lineFrozen, "zk-broker-to-controller-alter-partition")
 	}
 	return !n.frozen
 }

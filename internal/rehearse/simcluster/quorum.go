@@ -124,7 +124,7 @@ func (c *Cluster) givesUp() {
 	}
 	c.later(300*time.Millisecond, c.nodes[c.quorum.leader], func(c *Cluster, n *node) {
 		if q := &c.quorum; q.led(n.proc.serial) && q.fault != "" {
-			n.say(lineFault, q.fault)
+			n.say(c, lineFault, q.fault)
 			q.leader, q.leading, q.orderly = 0, nil, true
 		}
 	})
@@ -135,7 +135,7 @@ func (c *Cluster) setState(s cluster.MigrationState) {
 	c.quorum.record()
 	for _, n := range c.controllers() {
 		if n.serves() {
-			n.lines = append(n.lines, line{kind: lineState, state: s})
+			n.lines = append(n.lines, line{at: c.now, kind: lineState, state: s})
 		}
 	}
 	if s != cluster.StatePostMigration {
@@ -158,7 +158,7 @@ func (c *Cluster) registerKRaft(n *node) {
 	migrating := n.proc.mode == cluster.ZKMigrating
 	if migrating && n.proc.level != q.level {
 		if len(n.lines) == 0 || n.lines[len(n.lines)-1].kind != lineRefused {
-			n.say(lineRefused, "UNSUPPORTED_VERSION")
+			n.say(c, lineRefused, "UNSUPPORTED_VERSION")
 		}
 		return
 	}

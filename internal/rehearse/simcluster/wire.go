@@ -84,7 +84,7 @@ type Tree struct {
 func (c *Cluster) Tree() Tree {
 	defer c.still()()
 	z := &c.zk
-	return Tree{Writable: z.writable(), Serving: append([]bool{}, z.members...), ClusterID: clusterID, Holder: z.holderView(), Epoch: z.epoch,
+	return Tree{Writable: z.writable(), Serving: append([]bool{}, z.members...), ClusterID: c.id, Holder: z.holderView(), Epoch: z.epoch,
 		Migration: z.migrationView(), Registered: c.registeredView(), Dynamic: c.dynamic, Topics: Stored{z.topics, c.mirrored}}
 }
 
