@@ -15,7 +15,7 @@ export GOFLAGS := $(GOFLAGS) -trimpath
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd chromium pictures promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -56,7 +56,7 @@ sim: ## run the simulator: a crash at every journal entry, and 500 seeds of rand
 	@echo "seeds: $(or $(SEED),1 to $(or $(N),500))"
 	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch') ./internal/engine/orchestrate
 
-demo: build ## run the service and the dashboard on a simulated cluster, without Java
+demo: build ## run the service and the dashboard on simulated clusters, without Java
 	$(OUT)/migrator demo $(ARGS)
 
 jars: ## download the JARs of Kafka and ZooKeeper into .lab with Maven
@@ -71,6 +71,10 @@ chromium: ## install Chromium, axe-core, nginx and an OpenID Connect provider fo
 pictures: chromium ## regenerate the screenshots of the README and the manual
 	mkdir -p docs/pictures
 	MIGRATOR_PICTURES=$(CURDIR)/docs/pictures $(GO) test -count=1 ./test/browser -run TestPictures
+
+gallery: chromium ## save every page at 3, 60 and 1,000 brokers into .lab/gallery, for a visual review
+	mkdir -p .lab/gallery
+	MIGRATOR_GALLERY=$(CURDIR)/.lab/gallery $(GO) test -count=1 -timeout 20m ./test/browser -run TestGallery
 
 promtool: ## install Prometheus and promtool into .lab, for the tests of metrics and alerts
 	@sh test/monitoring/install.sh .lab/promtool

@@ -39,7 +39,10 @@ type Level struct {
 func level(y float64, text string) Level { return Level{number(y), text, y} }
 
 // Row is the worst of a span of time, for those who read a table.
-type Row struct{ From, Worst string }
+type Row struct {
+	From, Worst string
+	X, Width    string // of the area that shows it on hover
+}
 
 // axis places moments.
 type axis struct {
@@ -87,7 +90,7 @@ func (t subject) chart(c series.Curves, a axis) Chart {
 		out.Grid = slices.DeleteFunc(out.Grid, func(l Level) bool { return math.Abs(l.y-limit.y) < lineHeight })
 	}
 	out.From, out.Middle, out.Until = a.label(0), a.label(0.5), a.label(1)
-	out.Rows = t.table(c, s)
+	out.Rows = t.table(c, s, a)
 	return out
 }
 
@@ -158,7 +161,7 @@ func curve(c series.Curves, s series.Series, a axis, y func(float64) float64) st
 }
 
 // table thins the points out by the same rule as the recorder: the worst stays.
-func (t subject) table(c series.Curves, s series.Series) []Row {
+func (t subject) table(c series.Curves, s series.Series, a axis) []Row {
 	var out []Row
 	each := (len(s.Values) + tableRows - 1) / tableRows
 	for from := 0; from < len(s.Values); from += each {
@@ -168,7 +171,11 @@ func (t subject) table(c series.Curves, s series.Series) []Row {
 				worst = max(worst, *v)
 			}
 		}
-		row := Row{moment(c.Times[from]), "unknown"}
+		left, right := a.at(c.Times[from]), 1.0
+		if next := from + each; next < len(c.Times) {
+			right = a.at(c.Times[next])
+		}
+		row := Row{moment(c.Times[from]), "unknown", percent(left), percent(right - left)}
 		if worst >= 0 {
 			row.Worst = t.say(worst)
 		}

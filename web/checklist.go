@@ -55,7 +55,7 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		actions = append(actions, item)
 	}
 
-	out := &Checklist{ID: "step", Title: "Current step", Note: st.Sentence}
+	out := &Checklist{ID: "step", Title: "Current step", Note: shortenIDs(st.Sentence)}
 	if len(st.Before) > 0 {
 		item := Item{State: "done", Text: "Gates before the step"}
 		if !begun {

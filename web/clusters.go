@@ -10,14 +10,17 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/quorum"
 )
 
 // ClusterListPage is every migration of the service in a line each.
 type ClusterListPage struct {
 	Frame
-	Filters  []StateFilter
-	Clusters []Cluster
-	Empty    string
+	Filters    []StateFilter
+	Clusters   []Cluster
+	Empty      string
+	KRaft      []KRaftCluster
+	KRaftFirst bool // one of them has an outage
 }
 
 // StateFilter counts the clusters in one state, and links to them.
@@ -68,6 +71,20 @@ func NewClusterListPage(all []status.Status, show string, now time.Time) Cluster
 		out.Title = fmt.Sprintf("(%d) migrator", waiting)
 	}
 	return out
+}
+
+// AddKRaftClusters lists the clusters without a migration, those with an outage first.
+func (p *ClusterListPage) AddKRaftClusters(reports []quorum.Report, now time.Time) {
+	for _, tone := range []string{"critical", "warning", "pass"} {
+		for _, r := range reports {
+			if c := kraftCluster(r, now); c.Quorum.Tone == tone {
+				p.KRaft = append(p.KRaft, c)
+			}
+		}
+	}
+	if p.KRaftFirst = len(p.KRaft) > 0 && p.KRaft[0].Quorum.Tone == "critical"; p.KRaftFirst {
+		p.Tone, p.Word = "critical", status.LabelCritical
+	}
 }
 
 func clusterRow(s status.Status, now time.Time) Cluster {

@@ -65,3 +65,6 @@ func proven(s status.Status, path string, notice *Notice, now time.Time) Confirm
 	}
 	return out
 }
+
+// ForApproval is nil unless the page asks to approve a plan.
+func (p ConfirmPage) ForApproval() *PlanView { return p.Plan }

@@ -24,7 +24,8 @@ type Frame struct {
 	Again          string // the page's own address; empty: it is not updated
 	Fragment       string // a cheaper address for updates, if there is one
 	RefreshSeconds int
-	Digest         string // of the plan that the page asks to approve
+	Digest         string     // of the plan that the page asks to approve
+	Delta          *PlanDelta // from the plan that was reviewed before
 }
 
 // Reader is the part of the header that depends on the request.
@@ -32,10 +33,17 @@ type Reader struct {
 	User      string // with the role; empty without authentication
 	CanLogOut bool
 	Names     []string // all migrations of the service
+	Simulated bool
+	Panel     FaultPanel
 }
 
 // SetReader completes the header.
 func (f *Frame) SetReader(r Reader) { f.Reader = r }
+
+// ShowDelta keeps the comparison with an earlier plan on the page through its updates.
+func (f *Frame) ShowDelta(from string, delta *PlanDelta) {
+	f.Delta, f.Again = delta, f.Again+"&from="+url.QueryEscape(from)
+}
 
 // TabTitle begins with the state, so that a tab in the background shows it.
 func (f Frame) TabTitle() string {
@@ -94,6 +102,9 @@ func NewFrame(s status.Status, path string, notice *Notice) Frame {
 		State: stateClass(s), Tone: tone(s), Word: stateWord(s), News: s.Story.Headline}
 	if version := kafkaVersion(s); version != "" {
 		f.About = "Kafka " + version + " · " + f.About
+	}
+	if s.Partitions != nil {
+		f.About += " · " + counted(*s.Partitions, "partition")
 	}
 	for i, p := range pages {
 		f.Pages = append(f.Pages, PageLink{Title: p.title, URL: p.path + query, Here: p.path == path})

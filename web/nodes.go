@@ -120,10 +120,10 @@ func nodeFilters(s status.Status) []nodeFilter {
 	for _, n := range s.Nodes {
 		racks[n.Rack] = true
 	}
-	if len(racks) == 1 {
+	if len(racks) == 1 && racks[""] {
 		return out
 	}
-	for _, rack := range slices.Sorted(maps.Keys(racks)) {
+	for _, rack := range slices.SortedFunc(maps.Keys(racks), byRackName) {
 		out = append(out, nodeFilter{"rack-" + rack, cmp.Or(rack, "no rack"), func(n status.Node) bool { return n.Rack == rack }})
 	}
 	return out

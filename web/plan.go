@@ -60,3 +60,11 @@ func planView(p *status.Plan, nodes []status.Node) *PlanView {
 	}
 	return out
 }
+
+// ForApproval is nil unless the page asks to approve its plan.
+func (p PlanPage) ForApproval() *PlanView {
+	if p.Digest == "" {
+		return nil
+	}
+	return p.Plan
+}

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
+	"migrator/internal/history/timeline"
 	"migrator/internal/phases/gates"
 )
 
@@ -15,6 +16,8 @@ type Proof struct {
 	Still
 	Charts   []Chart
 	Marks    []MarkRow // in all charts
+	Bands    []Band
+	Clock    []Line
 	SoakLine string
 	Soak     *status.Soak
 	Failover Failover
@@ -27,9 +30,10 @@ type Proof struct {
 type MarkRow struct{ Sign, Kind, X, When, What string }
 
 // NewProof puts a status and its series into words and curves.
-func NewProof(s status.Status, c series.Curves, now time.Time) Proof {
+func NewProof(s status.Status, c series.Curves, events []timeline.Event, now time.Time) Proof {
 	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, Over: s.RunStatus == status.Finished}
 	a := newAxis(c)
+	p.Bands, p.Clock = bands(events, a), clockEvents(s.Name, events)
 	for _, m := range series.Joined(c.Marks, a.span/marksAcross) {
 		p.Marks = append(p.Marks, markRow(m, a))
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +14,8 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
+	"migrator/internal/history/timeline"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
 
@@ -48,12 +51,12 @@ func provenStatus() status.Status {
 // Who reads that it took a second at most must not be told so of one that never ended.
 func TestFailoversAreComparedOnceAllHaveEnded(t *testing.T) {
 	s := provenStatus()
-	if c := NewProof(s, soaked(), now).Failover.Compare; c != "" {
+	if c := NewProof(s, soaked(), nil, now).Failover.Compare; c != "" {
 		t.Errorf("with a drill that was not seen to end: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
 	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
-	if c := NewProof(s, soaked(), now).Failover.Compare; c != want {
+	if c := NewProof(s, soaked(), nil, now).Failover.Compare; c != want {
 		t.Errorf("%q, want %q", c, want)
 	}
 }
@@ -65,7 +68,7 @@ func drawProof(t *testing.T, s status.Status, c series.Curves) string {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := page.Draw(&out, "proof", NewProof(s, c, now)); err != nil {
+	if err := page.Draw(&out, "proof", NewProof(s, c, nil, now)); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -95,7 +98,7 @@ func TestTheProofIsTheGoldenOne(t *testing.T) {
 
 func TestACurveEndsWhereNobodyLooked(t *testing.T) {
 	c := soaked()
-	d := NewProof(provenStatus(), c, now).Charts[0].Curve
+	d := NewProof(provenStatus(), c, nil, now).Charts[0].Curve
 	if n := strings.Count(d, "M"); n != 2 {
 		t.Errorf("%d lines for an hour with one gap: %s", n, d)
 	}
@@ -114,7 +117,7 @@ func TestTheProofNeedsNoInlineStyleAndNoScript(t *testing.T) {
 }
 
 func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
-	p := NewProof(provenStatus(), soaked(), now)
+	p := NewProof(provenStatus(), soaked(), nil, now)
 	for i, want := range []string{
 		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
 		" ", // its metadata writes were never seen
@@ -133,5 +136,24 @@ func TestAfterTheEndNobodyIsSentToCompare(t *testing.T) {
 	s := status.Status{Name: "payments", RunStatus: status.Finished}
 	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator compare") || !strings.Contains(page, "runs without ZooKeeper") {
 		t.Error(page)
+	}
+}
+
+func TestProofShowsPhasesAndWhatStoppedTheClock(t *testing.T) {
+	c := soaked()
+	half := c.From.Add(c.Until.Sub(*c.From) / 2)
+	p := NewProof(provenStatus(), c, []timeline.Event{
+		{At: c.From.Add(-2 * time.Hour), Phase: cluster.Load},
+		{At: c.From.Add(-time.Hour), Phase: cluster.Hybrid},
+		{At: half, Phase: cluster.DualWrite},
+		{At: half, Text: "the soak started", SoakClock: true},
+		{At: half, Text: "paused"},
+		{At: *c.Until, Text: "the soak was reset", SoakClock: true},
+	}, now)
+	if want := []Band{{"0%", "50%", "hybrid", false}, {"50%", "50%", "dual-write", true}}; !slices.Equal(p.Bands, want) {
+		t.Errorf("bands %v, want %v", p.Bands, want)
+	}
+	if len(p.Clock) != 2 || p.Clock[0].Text != "the soak was reset" {
+		t.Errorf("clock events: %v", p.Clock)
 	}
 }

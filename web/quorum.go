@@ -4,20 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/quorum"
 )
 
 // QuorumPage shows the controller quorum. Recovery stays on the command line.
 type QuorumPage struct {
 	Still
-	Quorum            *quorum.Summary
-	VerdictTone       string
-	Headline, Detail  string
+	Quorum            *Verdict
 	Voters, Observers []Node
 	ObserverNote      string
 	Command           string
@@ -28,16 +24,9 @@ const maxObservers = 20
 
 // NewQuorumPage lists the voters, and the brokers that fetch the metadata log.
 func NewQuorumPage(s status.Status, notice *Notice, now time.Time) QuorumPage {
-	out := QuorumPage{Still: still(s, "/quorum", notice, now), Quorum: s.Quorum, VerdictTone: "critical", Command: "migrator quorum status " + s.Name}
-	switch {
-	case s.Quorum == nil:
-	case s.Quorum.Verdict == quorum.Healthy:
-		out.VerdictTone = "pass"
-	case s.Quorum.Verdict == quorum.Degraded, s.Quorum.Verdict == quorum.Unknown:
-		out.VerdictTone = "warning"
-	}
+	out := QuorumPage{Still: still(s, "/quorum", notice, now), Command: "migrator quorum status " + s.Name}
 	if s.Quorum != nil {
-		out.Headline, out.Detail, _ = strings.Cut(s.Quorum.Headline, ". ")
+		out.Quorum = verdict(*s.Quorum)
 	}
 	for _, n := range s.Nodes {
 		if n.Role == cluster.Controller {

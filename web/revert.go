@@ -48,3 +48,6 @@ func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string
 	}
 	return out
 }
+
+// ForApproval is nil if no revert is possible now.
+func (p RevertPage) ForApproval() *PlanView { return p.Plan }

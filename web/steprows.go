@@ -27,7 +27,7 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 		if count < minFolded {
 			count = 1
 		}
-		row := StepRow{Number: fmt.Sprint(i + 1), State: first.State, Sentence: first.Sentence}
+		row := StepRow{Number: fmt.Sprint(i + 1), State: first.State, Sentence: shortenIDs(first.Sentence)}
 		if !p.Revert && first.State == "planned" {
 			row.Undo = first.Undo
 		}

@@ -42,7 +42,7 @@ func formatMillis(v float64) string {
 	}
 }
 
-func plain(v float64) string { return fmt.Sprintf("%.0f", v) }
+func plain(v float64) string { return grouped(int(math.Round(v))) }
 
 func countOf(one, many string) func(float64) string {
 	return func(v float64) string {

@@ -22,7 +22,7 @@ const maxSuspects = 3
 func suspects(s status.Status) []NodeLink {
 	var ids []int32
 	switch {
-	case s.Blocked != nil && s.Step != nil && len(s.Step.Batch) > 0 && s.Critical():
+	case s.Blocked != nil && s.Step != nil && len(s.Step.Batch) > 0 && s.Critical() && s.Story.Headline != s.Conditions[0].Headline:
 		ids = s.Step.Batch // the banner keeps the text of the block
 	case len(s.Conditions) > 0 && len(s.Conditions[0].Nodes) > 0:
 		ids = s.Conditions[0].Nodes

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -22,6 +23,7 @@ type Tile struct {
 type TileCount struct {
 	Mark, State, Word string
 	Count             int
+	InBatch           bool
 }
 
 // Rack is a row of broker tiles.
@@ -37,10 +39,14 @@ type NodeMap struct {
 	Racked      bool // some broker has a rack
 	Legend      []TileCount
 	Controllers []Tile
+	Ensemble    []Tile
 }
 
 // maxTiles is the largest cluster in which healthy brokers also get a tile each.
 const maxTiles = 240
+
+// maxBatchTiles keeps a restarting rack from pushing unhealthy brokers off the screen.
+const maxBatchTiles = 20
 
 func nodeMap(s status.Status) NodeMap {
 	var out NodeMap
@@ -52,7 +58,8 @@ func nodeMap(s status.Status) NodeMap {
 			continue
 		}
 		rack := racks[n.Rack]
-		if large && !t.InBatch && (t.State == "done" || t.State == "todo") {
+		healthy := t.State == "done" || t.State == "todo"
+		if large && (healthy && !t.InBatch || t.State == "restarting" && len(s.Step.Batch) > maxBatchTiles) {
 			rack.Folded = countTile(rack.Folded, t)
 		} else {
 			rack.Tiles = append(rack.Tiles, t)
@@ -61,17 +68,26 @@ func nodeMap(s status.Status) NodeMap {
 		racks[n.Rack] = rack
 		out.Legend, out.Racked = countTile(out.Legend, t), out.Racked || n.Rack != ""
 	}
-	for _, name := range slices.Sorted(maps.Keys(racks)) {
+	for _, z := range s.ZooKeeper {
+		out.Ensemble = append(out.Ensemble, zooKeeperTile(z))
+	}
+	for _, name := range slices.SortedFunc(maps.Keys(racks), byRackName) {
 		out.Racks = append(out.Racks, racks[name])
 	}
 	slices.SortFunc(out.Legend, func(a, b TileCount) int { return cmp.Or(cmp.Compare(a.State, b.State), cmp.Compare(a.Word, b.Word)) })
 	return out
 }
 
+// byRackName puts rack2 before rack10.
+func byRackName(a, b string) int {
+	const digits = "0123456789"
+	return cmp.Or(cmp.Compare(strings.TrimRight(a, digits), strings.TrimRight(b, digits)), cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+}
+
 func countTile(counts []TileCount, t Tile) []TileCount {
 	i := slices.IndexFunc(counts, func(c TileCount) bool { return c.State == t.State && c.Word == t.Word })
 	if i < 0 {
-		return append(counts, TileCount{t.Mark, t.State, t.Word, 1})
+		return append(counts, TileCount{t.Mark, t.State, t.Word, 1, t.InBatch})
 	}
 	counts[i].Count++
 	return counts
@@ -116,6 +132,17 @@ func tile(s status.Status, n status.Node) Tile {
 		t.Title += ": " + n.Unknown
 	}
 	return t
+}
+
+func zooKeeperTile(z status.ZooKeeperServer) Tile {
+	switch {
+	case z.Serving == nil:
+		return Tile{Title: z.Address, Mark: "?", State: "unknown", Word: "unknown"}
+	case *z.Serving:
+		return Tile{Title: z.Address, Mark: "✓", State: "done", Word: cmp.Or(z.Mode, "serving")}
+	default:
+		return Tile{Title: z.Address, Mark: "✗", State: "dead", Word: "not serving"}
+	}
 }
 
 func modeName(m cluster.Mode) string {

@@ -149,9 +149,9 @@ func calm(s status.Status) string {
 }
 
 func commandLines(s status.Status, c Commands) []string {
-	var out []string
+	out := commandsIn(s.Story.ToDo, s.Name) // what the action advises comes first
 	add := func(offered bool, line string) {
-		if offered {
+		if offered && !slices.Contains(out, line) {
 			out = append(out, line)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 const none = "—"
@@ -54,10 +55,10 @@ func soak(s *status.Soak) string {
 	}
 	line := fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
 	if s.PausedBecause != nil {
-		line += "; the clock is paused: " + *s.PausedBecause
+		line += "; the clock is paused: " + gates.Explain(*s.PausedBecause)
 	}
 	if s.RestartedBecause != nil {
-		line += "; the soak was reset: " + *s.RestartedBecause
+		line += "; the soak was reset: " + gates.Explain(*s.RestartedBecause)
 	}
 	return line
 }

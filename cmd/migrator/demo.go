@@ -5,87 +5,126 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
 	"migrator/internal/config"
-	"migrator/internal/datadir/journal"
-	"migrator/internal/engine/execute"
-	"migrator/internal/engine/orchestrate"
-	"migrator/internal/rehearse/simcluster"
-	"migrator/internal/server/service"
+	"migrator/internal/rehearse/demo"
 	"migrator/internal/server/serving"
 )
 
-// demoName is what the page shows as the migration's name.
-const demoName = "demo-simulated"
+// The demo's size is limited to what a laptop simulates without falling behind.
+const (
+	maxDemoBrokers  = 1000
+	maxDemoClusters = 100
+	maxDemoTotal    = 3000
+)
 
 func newDemoCommand() *cobra.Command {
-	var speed float64
+	var o demo.Options
 	cmd := &cobra.Command{
-		Use:   "demo [--listen HOST:PORT] [--speed N]",
-		Short: "run the service and the dashboard on a simulated cluster",
-		Long: `demo runs the real service and dashboard on an in-memory cluster with three brokers, three
-controllers and a few topics. Restarts take as long as on a small real cluster. It needs
-neither Java nor Kafka. The journal is written to a temporary directory that is removed on
-exit.
+		Use:   "demo [--scenario NAME] [--brokers N] [--clusters N] [--listen HOST:PORT] [--speed N]",
+		Short: "run the service and the dashboard on simulated clusters",
+		Long: `demo runs the real service and dashboard on in-memory clusters. It needs neither Java nor
+Kafka. The journal is written to a temporary directory that is removed on exit.
+
+The first cluster, demo-simulated, waits for your approvals, and commands without a name
+apply to it. The others are scripted: one is rolling, one soaking, one blocked by a broker,
+one blocked by preflight and one finished. A panel on the dashboard injects and repairs
+faults. --scenario brings demo-simulated into one of these states:
+
+  blocked-preflight  preflight has two blocking findings
+  broker-failure     a broker does not start again during the first roll
+  lost-quorum        two of three controllers crash after the metadata migration
+  upgrade            the migration is finalized, and the nodes are upgraded to Kafka 4.x
 
 The demo shows how to operate a migration, but it does not test Kafka. For that, use
 "migrator rehearse".`,
 		Example: `  migrator demo
   migrator advance      # in a second terminal
-  migrator demo --speed 5`,
+  migrator demo --scenario lost-quorum --brokers 60`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			p, err := process(cmd)
 			if err != nil {
 				return err
 			}
-			if speed < 0.1 || speed > 100 {
-				return usagef("--speed %g: must be between 0.1 and 100", speed)
+			if !cmd.Flags().Changed("clusters") {
+				if o.Clusters = 1; o.Scenario == "" && o.Brokers == 0 {
+					o.Clusters = demo.DefaultClusters
+				}
 			}
-			return demo(cmd, p, speed)
+			if err := validateDemo(cmd, o); err != nil {
+				return err
+			}
+			return runDemo(cmd, p, o)
 		},
 	}
 	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the dashboard; a non-loopback address requires MIGRATOR_TOKEN (MIGRATOR_LISTEN)")
-	cmd.Flags().Float64Var(&speed, "speed", 1, "speed factor of the simulated nodes")
+	cmd.Flags().Float64Var(&o.Speed, "speed", 1, "speed factor of the simulated nodes")
+	cmd.Flags().IntVar(&o.Brokers, "brokers", 0, "number of brokers in each cluster, from 3 to 1000 (default 3 in demo-simulated, and up to 60 in the others)")
+	cmd.Flags().IntVar(&o.Clusters, "clusters", 0, fmt.Sprintf("number of clusters (default %d, or 1 with --scenario or --brokers)", demo.DefaultClusters))
+	cmd.Flags().StringVar(&o.Scenario, "scenario", "", "what happens to demo-simulated: "+strings.Join(demo.Scenarios(), ", "))
 	return cmd
 }
 
-func demo(cmd *cobra.Command, p config.Process, speed float64) (err error) {
-	folder, err := os.MkdirTemp("", "migrator-demo-")
-	if err != nil {
+func validateDemo(cmd *cobra.Command, o demo.Options) error {
+	switch {
+	case !(o.Speed >= 0.1 && o.Speed <= 100): // also rejects NaN
+		return usagef("--speed %g: must be between 0.1 and 100", o.Speed)
+	case cmd.Flags().Changed("brokers") && (o.Brokers < 3 || o.Brokers > maxDemoBrokers):
+		return usagef("--brokers %d: must be between 3 and %d", o.Brokers, maxDemoBrokers)
+	case o.Clusters < 1 || o.Clusters > maxDemoClusters:
+		return usagef("--clusters %d: must be between 1 and %d", o.Clusters, maxDemoClusters)
+	case o.Clusters*o.Brokers > maxDemoTotal:
+		return usagef("--clusters %d with --brokers %d: the demo simulates at most %d brokers in total; reduce one of them", o.Clusters, o.Brokers, maxDemoTotal)
+	case o.Scenario != "" && !slices.Contains(demo.Scenarios(), o.Scenario):
+		return usagef("--scenario %q: must be one of %s", o.Scenario, strings.Join(demo.Scenarios(), ", "))
+	default:
+		return nil
+	}
+}
+
+func runDemo(cmd *cobra.Command, p config.Process, o demo.Options) (err error) {
+	if o.DataDir, err = os.MkdirTemp("", "migrator-demo-"); err != nil {
 		return fmt.Errorf("create a directory for the demo's journal: %w", err)
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(folder)) }()
-	log := newLog(cmd, p.LogLevel)
-	sim := simcluster.New(simcluster.Options{Name: demoName, Soak: 30 * time.Second, Seed: uint64(time.Now().UnixNano()), Speed: speed})
-	svc, err := service.OpenWith(service.Options{File: config.File{Migrations: []config.Migration{sim.Migration()}}, DataDir: folder, Log: log},
-		func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-			life := sim.Live(simcluster.RecordFunc(record), blobs)
-			return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
-		})
+	defer func() { err = errors.Join(err, os.RemoveAll(o.DataDir)) }()
+	o.Log = newLog(cmd, p.LogLevel)
+	d, err := demo.Open(o)
 	if err != nil {
 		return err
 	}
-	return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Log: log,
-		Listening: func(url string) { welcome(cmd.OutOrStdout(), url) }})
+	// A simulated node that is down need not be brought back first, and may never come back.
+	ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+	var scripts sync.WaitGroup
+	defer scripts.Wait()
+	defer stop()
+	cmd.SetContext(ctx)
+	return runService(cmd, d.Service, serving.Options{Listen: p.Listen, Token: p.Token, Log: o.Log, Simulator: d, Listening: func(url string) {
+		welcome(cmd.OutOrStdout(), url)
+		scripts.Go(func() { d.Play(ctx) })
+	}})
 }
 
 // welcome says that nothing of what follows is real.
 func welcome(w io.Writer, url string) {
-	fmt.Fprintf(w, `SIMULATED: no Kafka or ZooKeeper is running. The cluster exists only in memory.
+	fmt.Fprintf(w, `SIMULATED: no Kafka or ZooKeeper is running. The clusters exist only in memory.
 
   dashboard       %s
   show status     migrator status%s      (in a second terminal)
   approve a plan  migrator advance%s
   stop            Ctrl-C; no files are left behind
 
-The service, gates, plans, journal and dashboard are the real ones. Each plan needs your
-approval. The last one, finalize, asks for the name %s.
+The service, gates, plans, journal and dashboard are the real ones. Commands without a
+name apply to %s. The panel at the top of a cluster's pages injects faults.
 For your own cluster, start with: migrator init. For a temporary real cluster on this
 host (requires Java), run: migrator rehearse.
 
-`, url, serverArgument(url), serverArgument(url), demoName)
+`, url, serverArgument(url), serverArgument(url), demo.Name)
 }

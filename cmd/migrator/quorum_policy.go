@@ -18,7 +18,7 @@ func (r *repair) findService() (detect.Service, error) {
 	p, err := process(r.cmd)
 	s := detect.Service{Cluster: r.target.cluster, DataDir: p.DataDir, Server: p.Server, Token: p.Token}
 	if s.Cluster.QuorumOnly && !r.cmd.Flags().Changed("server") && os.Getenv("MIGRATOR_SERVER") == "" {
-		s.Server = "" // no service can run with this entry of migrations.yaml
+		s.Server = "" // a service only reads this cluster
 	}
 	return s, err
 }

@@ -42,9 +42,6 @@ configuration errors. The systemd unit sets it to 78.`,
 			if err != nil {
 				return err
 			}
-			if len(file.Migrations) == 0 {
-				return nothingToMigrate(file.Quorums[0])
-			}
 			file, users, err := loadUsers(file)
 			if err != nil {
 				return err
@@ -55,6 +52,9 @@ configuration errors. The systemd unit sets it to 78.`,
 			}
 			for i := range file.Migrations {
 				file.Migrations[i].Source = source
+			}
+			for i := range file.Quorums {
+				file.Quorums[i].Source = source
 			}
 			log := newLog(cmd, p.LogLevel)
 			svc, err := service.Open(service.Options{File: file, DataDir: p.DataDir, Log: log})

@@ -78,7 +78,7 @@ func loadMigration(cmd *cobra.Command, named string, args []string) (config.Migr
 }
 
 func nothingToMigrate(m config.Migration) error {
-	return usagef("%s has no `zookeeper`, so only `migrator quorum` can use it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
+	return usagef("%s has no `zookeeper`, so only `migrator quorum` and the dashboard can use it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
 }
 
 // loadCluster is loadMigration for clusters on KRaft too. Unless they are wanted, they do not stand in the way of the only migration.
@@ -141,6 +141,9 @@ func onMigration(cmd *cobra.Command, args []string, do func(c *client.Client, na
 	all, err := c.List(cmd.Context())
 	if err != nil {
 		return err
+	}
+	if said == "" && len(all) > 0 && all[0].Simulated {
+		return do(c, all[0].Name) // the demo's other clusters are only for show
 	}
 	var names []string
 	for _, s := range all {

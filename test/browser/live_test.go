@@ -103,3 +103,23 @@ func TestTheClusterListAnnouncesADeadService(t *testing.T) {
 	s.kill()
 	until(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title.startsWith("Stale")`)
 }
+
+func TestAStalePlanShowsWhatChanged(t *testing.T) {
+	s := serve(t, simcluster.Options{Speed: 20})
+	tab := browse(t, 1200, 900)
+	do(t, tab, chromedp.Navigate(s.url("/")))
+	until(t, tab, "the first plan is offered", first("Ready to provision"))
+	do(t, tab, chromedp.Navigate(s.url("/plan")))
+	for id := range int32(3) {
+		s.sim.EditLine(id+1, "num.partitions=6") // which the controllers inherit
+	}
+	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
+	const named = `!!document.getElementById("delta")?.innerText.includes("Now: +num.partitions=6")`
+	link := seen[string](t, tab, `document.querySelector("#changed a").href`)
+
+	submit(t, tab, `form.approve button`)
+	until(t, tab, "the rejected approval says what changed", named+` && !!document.querySelector("section.notice")`)
+	do(t, tab, chromedp.Navigate(link))
+	seen[bool](t, tab, countUpdates)
+	until(t, tab, "the link says what changed, also after an update", `updates > 0 && `+named)
+}

@@ -7,11 +7,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 
-	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/rehearse/demo"
 )
 
 func screenshot(t *testing.T, tab context.Context, path string) {
@@ -25,51 +24,81 @@ func screenshot(t *testing.T, tab context.Context, path string) {
 	}
 }
 
-// TestPictures takes those of the README and the manual, for `make pictures`. With
-// MIGRATOR_GALLERY, it also saves every page there for a visual review.
+// TestPictures takes those of the README and the manual from the demo.
 func TestPictures(t *testing.T) {
 	dir := os.Getenv("MIGRATOR_PICTURES")
 	if dir == "" {
 		t.Skip("runs in `make pictures`")
 	}
-	const brokers = 60
-	s := serve(t, simcluster.Options{Brokers: brokers, Speed: 8, Soak: time.Second})
-	tab := browse(t, 1440, 980)
-	do(t, tab, chromedp.EmulateViewport(1440, 980))
-	approveNext(t, tab, s, "Ready to provision")
-	until(t, tab, "the second plan is offered", first("Ready to migrate the metadata"))
-	do(t, tab, chromedp.Navigate(s.url("/plan")), chromedp.EmulateViewport(1440, 680))
-	screenshot(t, tab, filepath.Join(dir, "your-turn.png"))
-	do(t, tab, chromedp.EmulateViewport(1440, 980))
-	approveNext(t, tab, s, "Ready to migrate the metadata")
-	until(t, tab, "some brokers are done", first("Restarting broker")+` && document.querySelectorAll(".tile.todo").length < 40`)
-	screenshot(t, tab, filepath.Join(dir, "working.png"))
-	for id := range int32(brokers) {
-		s.sim.DieAfterStart(id+1, 9, time.Second, "No space left on device")
+	_, url := serveDemo(t, demo.Options{Clusters: demo.DefaultClusters, Speed: 2})
+	tab := browse(t, 1440, 1100)
+	open := func(path string, height int64) {
+		do(t, tab, chromedp.EmulateViewport(1440, height), chromedp.Navigate(url+path))
 	}
+	open("/?name=demo-telemetry", 700)
 	until(t, tab, "a broker has died", `document.querySelector(".banner.blocked") !== null`)
 	screenshot(t, tab, filepath.Join(dir, "stopped.png"))
 
-	gallery := os.Getenv("MIGRATOR_GALLERY")
-	if gallery == "" {
-		return
+	open("/plan?name="+demo.Name, 700)
+	submit(t, tab, `form.approve button`)
+	until(t, tab, "the second plan is offered", first("Ready to migrate the metadata"))
+	open("/plan?name="+demo.Name, 700)
+	screenshot(t, tab, filepath.Join(dir, "your-turn.png"))
+
+	open("/?name=demo-payments", 1100)
+	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
+	until(t, tab, "the second roll has begun", hybrid)
+	until(t, tab, "some brokers are done", first("Restarting broker")+` && document.querySelectorAll(".tile.todo").length < 53`)
+	screenshot(t, tab, filepath.Join(dir, "working.png"))
+	open("/all", 520)
+	screenshot(t, tab, filepath.Join(dir, "clusters.png"))
+}
+
+// TestGallery saves every page for a visual review, during an outage in the middle of a roll.
+func TestGallery(t *testing.T) {
+	dir := os.Getenv("MIGRATOR_GALLERY")
+	if dir == "" {
+		t.Skip("runs in `make gallery`")
 	}
-	s.sim.Crash(3001, true)
-	s.sim.Crash(3002, true)
-	for id := range int32(8) {
-		s.sim.Crash(id+1, true)
+	for _, brokers := range []int{3, 60, 1000} {
+		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
+			d, url := serveDemo(t, demo.Options{Clusters: 1, Brokers: brokers, Speed: 2})
+			tab := browse(t, 1440, 980)
+			for _, offer := range []string{"Ready to provision", "Ready to migrate the metadata"} {
+				do(t, tab, chromedp.Navigate(url))
+				until(t, tab, offer, first(offer))
+				if offer != "Ready to provision" {
+					savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers, "-offered")), "/plan /back")
+				}
+				do(t, tab, chromedp.Navigate(url+"/plan"))
+				submit(t, tab, `form.approve button`)
+			}
+			until(t, tab, "the roll is under way", first("Restarting")+` && !`+headline+`.includes("(1 ")`)
+			for _, fault := range []string{"lag-broker", "crash-broker", "lose-quorum"} {
+				if err := d.Inject(demo.Name, fault); err != nil {
+					t.Fatal(err)
+				}
+			}
+			until(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
+			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /leave /drill /report /all /absent")
+		})
 	}
-	until(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
-	for _, look := range []struct {
-		theme         string
-		width, height int64
-	}{{"light", 1440, 980}, {"dark", 1440, 980}, {"dark", 390, 1400}} {
-		do(t, tab, chromedp.EmulateViewport(look.width, look.height))
-		seen[bool](t, tab, fmt.Sprintf(`localStorage.setItem("migrator.theme", %q), true`, look.theme))
-		for _, page := range strings.Fields("/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /back /leave /report /all /absent") {
-			do(t, tab, chromedp.Navigate(s.url(page)))
-			file, _, _ := strings.Cut(page[1:], "?")
-			screenshot(t, tab, filepath.Join(gallery, fmt.Sprintf("%s-%d-%s.png", look.theme, look.width, file)))
+}
+
+func savePages(t *testing.T, tab context.Context, url, prefix, pages string) {
+	t.Helper()
+	for _, size := range [][2]int64{{390, 1400}, {1440, 1100}} {
+		do(t, tab, chromedp.EmulateViewport(size[0], size[1]))
+		for page := range strings.FieldsSeq(pages) {
+			do(t, tab, chromedp.Navigate(url+page))
+			if wide := seen[int64](t, tab, `document.documentElement.scrollWidth`); wide > size[0] {
+				t.Errorf("%s is %d px wide in a window of %d px", page, wide, size[0])
+			}
+			for _, theme := range []string{"dark", "light"} {
+				seen[string](t, tab, fmt.Sprintf(`document.documentElement.dataset.theme = %q`, theme))
+				file, _, _ := strings.Cut(page[1:], "?")
+				screenshot(t, tab, fmt.Sprintf("%s-%s-%d-%s.png", prefix, theme, size[0], file))
+			}
 		}
 	}
 }

@@ -31,6 +31,9 @@
     if (icon.getAttribute("href") !== fresh.dataset.icon) icon.href = fresh.dataset.icon;
     setText(news, fresh.dataset.news);
     byId("changed").hidden = !(digest && fresh.dataset.digest && fresh.dataset.digest !== digest);
+    const review = byId("changed").querySelector("a"), query = new URLSearchParams(review.search);
+    query.set("from", digest);
+    review.search = query;
     heldBecause = reasonToHold(fresh);
     byId("held").hidden = !heldBecause || fresh.dataset.state === main.dataset.state;
     setText(byId("held-news"), fresh.dataset.state + ": " + fresh.dataset.news);

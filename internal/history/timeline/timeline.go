@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
@@ -37,6 +38,9 @@ type Event struct {
 	End    End
 	Why    string // of a failure, or as the person gave it
 	Nodes  []int32
+
+	Phase     cluster.Phase // that the cluster entered; empty for other events
+	SoakClock bool          // the soak started, paused, resumed, was reset or ended
 }
 
 // builder folds entries into acts.
@@ -67,6 +71,9 @@ const service = "migrator"
 
 func (t *builder) say(e record.Event, end End, why, format string, args ...any) {
 	a := Event{At: e.Time, Seq: e.Seq, Text: fmt.Sprintf(format, args...), End: end, Why: sanitize.Line(why)}
+	if a.SoakClock = e.Kind == record.KindSoak || e.Kind == record.KindSoakClock; e.Kind == record.KindMoved {
+		a.Phase = e.Body.Moved.To
+	}
 	if e.Actor != service {
 		a.Who = e.Actor
 	}
@@ -164,7 +171,7 @@ func (t *builder) soak(e record.Event) {
 	case s.Elapsed >= s.Required:
 		t.say(e, Done, "", "completed a soak of %s", took(s.Elapsed))
 	case s.RestartedBecause != "":
-		t.say(e, Said, s.RestartedBecause, "the soak was reset")
+		t.say(e, Said, gates.Explain(s.RestartedBecause), "the soak was reset")
 	case s.Elapsed == 0:
 		t.say(e, Said, "", "the soak started: %s required", took(s.Required))
 	}
@@ -177,7 +184,7 @@ func (t *builder) clock(e record.Event) {
 	switch {
 	case c.PausedBecause == t.pause:
 	case c.PausedBecause != "" && t.pause == "":
-		t.say(e, Said, c.PausedBecause, "the soak clock is paused")
+		t.say(e, Said, gates.Explain(c.PausedBecause), "the soak clock is paused")
 	case c.PausedBecause == "":
 		t.say(e, Said, "", "the soak clock has resumed")
 	}

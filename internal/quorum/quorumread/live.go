@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -309,7 +310,17 @@ func each[T any](all []T, do func(int, T)) {
 	var group errgroup.Group
 	group.SetLimit(sideBySide)
 	for i, one := range all {
-		group.Go(func() error { do(i, one); return nil })
+		group.Go(func() (err error) {
+			defer func() {
+				if value := recover(); value != nil {
+					err = fmt.Errorf("%v\n%s", value, debug.Stack())
+				}
+			}()
+			do(i, one)
+			return nil
+		})
 	}
-	_ = group.Wait() // none fails
+	if err := group.Wait(); err != nil {
+		panic(err) // in the caller's goroutine, where the service contains it
+	}
 }

@@ -23,6 +23,7 @@ import (
 	"migrator/internal/history/series"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
+	"migrator/internal/quorum"
 	"migrator/internal/remote/noderead"
 	"migrator/internal/server/notify"
 	"migrator/web"
@@ -73,6 +74,10 @@ type Options struct {
 	DataDir string
 	// Messages says how those to people fared, for the metrics; nil: nobody is told.
 	Messages func() []notify.Count
+	// Quorums reports on the clusters without `zookeeper`; nil: there are none.
+	Quorums func() []quorum.Report
+	// Simulator is nil outside the demo.
+	Simulator Simulator
 }
 
 // ExposedError is a listen address that others could reach without a token.
@@ -97,6 +102,7 @@ type Server struct {
 	sessions *sessions
 	prints   responseCache
 	activity activityCache
+	reviewed reviewedPlans
 	echo     *echo.Echo
 	started  time.Time
 	stop     chan struct{} // closed when streams must end
@@ -117,6 +123,9 @@ func New(s Service, o Options) (*Server, error) {
 	}
 	if o.Messages == nil {
 		o.Messages = func() []notify.Count { return nil }
+	}
+	if o.Quorums == nil {
+		o.Quorums = func() []quorum.Report { return nil }
 	}
 	host, _, err := net.SplitHostPort(o.Listen)
 	if err != nil {

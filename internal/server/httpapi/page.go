@@ -15,7 +15,7 @@ import (
 // index is the whole page of a migration; it works without JavaScript. Where there are
 // several and none is named, it is the list of all.
 func (s *Server) index(c echo.Context) error {
-	if c.QueryParam("name") == "" && len(s.service.Names()) > 1 {
+	if c.QueryParam("name") == "" && len(s.service.Names()) != 1 && len(s.service.Names())+len(s.opts.Quorums()) > 0 {
 		return s.all(c)
 	}
 	return s.live(c, s.page.Whole)
@@ -24,6 +24,7 @@ func (s *Server) index(c echo.Context) error {
 func (s *Server) all(c echo.Context) error {
 	var out bytes.Buffer
 	page := web.NewClusterListPage(s.statuses(), c.QueryParam("show"), s.opts.Now())
+	page.AddKRaftClusters(s.opts.Quorums(), s.opts.Now())
 	page.SetReader(s.readerOf(c, nil).Reader)
 	if err := s.page.Draw(&out, "all-page", page); err != nil {
 		return err
@@ -63,6 +64,9 @@ func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 	r.Names, r.CanLogOut = s.service.Names(), s.sessions.of(c.Request()) != nil
 	if who := callerOf(c); who.role != "" {
 		r.User = fmt.Sprintf("%s (%s)", who.name, who.role)
+	}
+	if r.Simulated = s.opts.Simulator != nil; r.Simulated && shown != nil {
+		r.Panel = s.opts.Simulator.Panel(shown.Name)
 	}
 	return r
 }
@@ -115,7 +119,11 @@ func acceptsHTML(c echo.Context) bool {
 // problemPage says what went wrong as a page.
 func (s *Server) problemPage(c echo.Context, p *problem) bool {
 	var out bytes.Buffer
-	err := s.page.Draw(&out, "problem", web.Problem{Frame: web.Frame{Title: "migrator: " + p.Title}, Text: p.Detail})
+	text := p.Detail
+	if text == http.StatusText(http.StatusNotFound) {
+		text = "The dashboard has no page at this address."
+	}
+	err := s.page.Draw(&out, "problem", web.Problem{Frame: web.Frame{Title: "migrator: " + p.Title}, Text: text})
 	if err == nil {
 		err = c.HTMLBlob(p.Status, out.Bytes())
 	}

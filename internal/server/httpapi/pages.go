@@ -27,7 +27,7 @@ type framed interface{ SetReader(web.Reader) }
 // refusal comes back there.
 func (s *Server) views() map[string]view {
 	return map[string]view{"/checks": s.checks, "/nodes": s.nodes, "/node": s.node, "/plan": s.plan, "/journal": s.acts, "/back": s.back, "/leave": s.leave, "/drill": s.drill,
-		"/preflight": s.preflight, "/report": s.report, "/quorum": s.quorum}
+		"/preflight": s.preflight, "/report": s.report}
 }
 
 func (s *Server) still(v view) echo.HandlerFunc {
@@ -52,6 +52,9 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 	}
 	if page, ok := data.(interface{ Bar(why string) }); ok {
 		page.Bar(pageDenial(c, shown))
+	}
+	if page, ok := data.(approvalPage); ok {
+		s.reviewed.compare(c, page)
 	}
 	data.SetReader(s.readerOf(c, shown).Reader)
 	var out bytes.Buffer

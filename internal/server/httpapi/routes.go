@@ -36,13 +36,17 @@ func (s *Server) routes() *echo.Echo {
 		e.GET(callbackPath, s.loggedIn)
 		e.POST(logoutPath, s.logout)
 	}
-	get("/", s.index)
+	if s.opts.Simulator != nil {
+		e.POST(faultsPath, requireOperator(s.injectFault))
+	}
+	get("/", s.orKRaftCluster(s.index))
 	get("/all", s.all)
 	get("/fragment", s.fragment)
 	get("/proof", s.still(s.proof)) // no form stands on it
 	for path, v := range s.views() {
 		get(path, s.still(v))
 	}
+	get("/quorum", s.orKRaftCluster(s.still(s.quorum)))
 	static := http.StripPrefix("/static/", http.FileServerFS(web.Static()))
 	get("/static/:file", echo.WrapHandler(static))
 	s.routeRoots = map[string]bool{}

@@ -22,5 +22,10 @@ func (s *Server) series(c echo.Context) error {
 
 // proof is the page of the same. It has no form, so no notice comes back to it.
 func (s *Server) proof(_ echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
-	return "proof", new(web.NewProof(m.Status(), m.Series(), s.opts.Now())), nil
+	now := m.Status()
+	events, err := s.did(now.Name)
+	if err != nil { // the charts do not depend on the journal, and the status reports its failure
+		s.opts.Log.Debug("read the events of the soak", "cluster", now.Name, "error", err.Error())
+	}
+	return "proof", new(web.NewProof(now, m.Series(), events, s.opts.Now())), nil
 }

@@ -34,6 +34,9 @@ func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]n
 		}
 		return nil, &LogError{why}
 	}
+	if s.serverLog != nil {
+		return []noderead.LastLines{{Path: n.Logs.Files[0], Lines: s.serverLog(name, id, most)}}, nil
+	}
 	machine, err := remote.Open(n.Access)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", n.Name(), err)

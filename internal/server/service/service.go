@@ -30,6 +30,8 @@ type Options struct {
 	DataDir   string
 	Log       *slog.Logger
 	Failpoint func(orchestrate.Boundary, plan.Action) // nil outside tests
+	// ServerLog replaces the log files of simulated nodes.
+	ServerLog func(name string, id int32, most int) []string
 }
 
 // Service holds the store and a machine for each migration.
@@ -38,8 +40,11 @@ type Service struct {
 	store    *journal.Store
 	dataDir  string
 	machines []*running
+	quorums  *quorums
 	claims   sync.Mutex
 	claimed  map[string]string // cluster id -> migration
+
+	serverLog func(name string, id int32, most int) []string
 }
 
 // DataDir returns the data directory.
@@ -61,7 +66,7 @@ func Open(o Options) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}}
+	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: newQuorums(o.File.Quorums)}
 	for _, m := range o.File.Migrations {
 		r, err := s.open(m, o)
 		if err != nil {
@@ -114,6 +119,13 @@ func (s *Service) claim(clusterID, name string) error {
 func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	defer s.fill(ctx)()
 	defer s.startNotifiers(ctx)()
+	defer s.quorums.watch(ctx)()
+	if len(s.machines) == 0 { // there are only quorums to watch
+		select {
+		case <-ctx.Done():
+		case <-drain:
+		}
+	}
 	var wg sync.WaitGroup
 	errs := make([]error, len(s.machines))
 	for i, r := range s.machines {

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -23,11 +24,11 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}}
+	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: newQuorums(o.File.Quorums), serverLog: o.ServerLog}
 	for _, m := range o.File.Migrations {
 		b := book{s.store, m.Name}
 		deps := connect(m, b.Read, s.store.Blobs())
-		deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), o.Log, time.Now, o.Failpoint
+		deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), cmp.Or(deps.Log, o.Log), time.Now, o.Failpoint
 		deps.Claim = func(id string) error { return s.claim(id, m.Name) }
 		machine, err := orchestrate.NewOrBroken(m, deps)
 		if err != nil {

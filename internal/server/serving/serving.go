@@ -24,7 +24,8 @@ type Options struct {
 	Users     []config.User
 	Pages     config.Service
 	Log       *slog.Logger
-	Listening func(url string) // called once the API can be asked
+	Simulator httpapi.Simulator // nil outside the demo
+	Listening func(url string)  // called once the API can be asked
 }
 
 // ErrCutShort ends the process while nodes may be down by our hand.
@@ -34,7 +35,7 @@ var ErrCutShort = errors.New("terminated by a second signal: the outcome of the 
 // end: the first lets open batches come back, a second one cuts short. It
 // closes the service.
 func Run(ctx context.Context, svc *service.Service, o Options) error {
-	server, err := httpapi.New(httpapi.Of(svc), httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages})
+	server, err := httpapi.New(httpapi.Of(svc), httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages, Quorums: svc.Quorums, Simulator: o.Simulator})
 	if err == nil {
 		err = server.Listen()
 	}

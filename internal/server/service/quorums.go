@@ -1,0 +1,87 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/shellquote"
+	"migrator/internal/base/sleep"
+	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+	"migrator/internal/quorum"
+	"migrator/internal/quorum/quorumread"
+)
+
+const quorumCheckInterval = 5 * time.Second
+
+// quorums are the clusters without `zookeeper`. The service only reads them, so they
+// have no journal.
+type quorums struct {
+	clusters []config.Migration
+	mu       sync.Mutex
+	reports  []quorum.Report
+}
+
+func newQuorums(clusters []config.Migration) *quorums {
+	q := &quorums{clusters: clusters}
+	for _, m := range clusters {
+		q.reports = append(q.reports, unknownQuorum(m.Name, time.Time{}, "The first check is running."))
+	}
+	return q
+}
+
+func unknownQuorum(name string, at time.Time, why string) quorum.Report {
+	return quorum.Report{Name: name, At: at, Health: quorum.Health{Summary: quorum.Summary{Verdict: quorum.Unknown, Headline: why}}}
+}
+
+// Quorums returns the latest report of each cluster without `zookeeper`.
+func (s *Service) Quorums() []quorum.Report {
+	s.quorums.mu.Lock()
+	defer s.quorums.mu.Unlock()
+	return slices.Clone(s.quorums.reports)
+}
+
+// watch checks each cluster until the returned function is called.
+func (q *quorums) watch(ctx context.Context) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	for i, m := range q.clusters {
+		publish := func(r quorum.Report) {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			q.reports[i] = r
+		}
+		ctx := panics.WithHandler(ctx, func(value any, _ []byte) {
+			publish(failedCheck(m.Name, fmt.Errorf("internal error: %v", value)))
+		})
+		wg.Go(func() {
+			defer panics.Contain(ctx)
+			reader := quorumread.New(m)
+			for pause := time.Duration(0); sleep.For(ctx, pause) == nil; pause = quorumCheckInterval {
+				publish(checkQuorum(ctx, reader, m))
+			}
+		})
+	}
+	return func() {
+		cancel()
+		wg.Wait()
+	}
+}
+
+func checkQuorum(ctx context.Context, reader *quorumread.Reader, m config.Migration) quorum.Report {
+	health, err := reader.Health(ctx)
+	if err != nil {
+		return failedCheck(m.Name, err)
+	}
+	which := shellquote.Join([]string{m.Name, "--config", m.Source})
+	return quorum.Report{Name: m.Name, At: time.Now(), Health: health, ToDo: health.ToDo(which, m)}
+}
+
+func failedCheck(name string, err error) quorum.Report {
+	return unknownQuorum(name, time.Now(), "The quorum cannot be checked. "+sanitize.Cause(secrets.Redact(err.Error())))
+}

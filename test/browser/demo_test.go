@@ -1,0 +1,59 @@
+package browser
+
+import (
+	"context"
+	"log/slog"
+	"sync"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"migrator/internal/rehearse/demo"
+	"migrator/internal/server/serving"
+)
+
+// serveDemo runs what `migrator demo` runs, and returns its address.
+func serveDemo(t *testing.T, o demo.Options) (*demo.Demo, string) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("needs a browser")
+	}
+	o.DataDir, o.Log = t.TempDir(), slog.New(slog.DiscardHandler)
+	d, err := demo.Open(o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	listening, ended := make(chan string, 1), make(chan error, 1)
+	var wg sync.WaitGroup
+	t.Cleanup(func() { cancel(); wg.Wait() })
+	wg.Go(func() {
+		ended <- serving.Run(ctx, d.Service, serving.Options{Listen: "127.0.0.1:0", Log: o.Log, Simulator: d, Listening: func(url string) { listening <- url }})
+	})
+	wg.Go(func() { d.Play(ctx) })
+	select {
+	case url := <-listening:
+		return d, url
+	case err := <-ended:
+		t.Fatal(err)
+		return nil, ""
+	}
+}
+
+func TestTheDemoPanelInjectsAndRepairsAFault(t *testing.T) {
+	t.Parallel()
+	_, url := serveDemo(t, demo.Options{Clusters: 1, Speed: 10})
+	tab := browse(t, 1200, 900)
+	do(t, tab, chromedp.Navigate(url))
+	until(t, tab, "a plan is offered", first("Ready to provision"))
+	do(t, tab, chromedp.Click(`#simulated summary`))
+	submit(t, tab, `button[value=crash-broker]`)
+	until(t, tab, "the fault is acknowledged and seen", `document.getElementById("simulated").innerText.includes("Broker 3 has crashed") && `+first("Broker 3 is down"))
+	do(t, tab, chromedp.Click(`#simulated summary`))
+	submit(t, tab, `button[value=lose-quorum]`)
+	until(t, tab, "a fault that cannot apply is explained", `document.querySelector("section.notice").innerText.includes("no controller is running")`)
+	submit(t, tab, `button[value=repair]`)
+	until(t, tab, "the plan is offered again", first("Ready to provision"))
+	do(t, tab, chromedp.Navigate(url+"/node?id=3"))
+	until(t, tab, "the log shows both starts", `document.getElementById("log").innerText.split("started (kafka.server.KafkaServer)").length === 3`)
+}
