@@ -57,9 +57,13 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 		refused: func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
 		dynamic: func(ctx context.Context) (map[string]map[string]*string, error) { return scanDynamic(ctx, r) },
 		topics: func(ctx context.Context) (facts.ZKTopics, error) {
+			reached, unread := r.Migration(ctx)
 			topics, err := scanTopics(ctx, r)
 			if err != nil {
 				return topics, err
+			}
+			if unread == nil { // without the offset, no difference is excused
+				topics.Offset = migrationFact(reached).Offset
 			}
 			begun := time.Now()
 			settings, err := scanSettings(ctx, r)

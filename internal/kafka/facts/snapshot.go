@@ -187,6 +187,8 @@ type Driver struct {
 
 // ZKTopics is a whole reading of /brokers/topics.
 type ZKTopics struct {
+	// Offset is that of /migration before the scan began: the scan has every change up to it.
+	Offset *int64
 	Topics map[string]ZKTopic
 	// Settings is what else the copy carries, read in the same scan. It is a fact
 	// of its own: who may read topics may still be kept from users.

@@ -27,7 +27,7 @@ type Log struct {
 
 // NewLog starts at the beginning of the log.
 func (c *Controllers) NewLog() *Log {
-	return &Log{controllers: c, fold: kraftlog.NewFold()}
+	return &Log{controllers: c, fold: kraftlog.NewFold().TrackChanges()}
 }
 
 // source is the leader being read and the epoch it leads in.
@@ -78,7 +78,7 @@ func (l *Log) Poll(ctx context.Context, leader, epoch int32) (kraftlog.Image, in
 // Forget drops what was read, for a quorum that is gone for good. One made anew
 // under the same addresses can reach the same offset in the same epoch, which
 // no Fetch answer tells from the old log.
-func (l *Log) Forget() { l.fold = kraftlog.NewFold() }
+func (l *Log) Forget() { l.fold = kraftlog.NewFold().TrackChanges() }
 
 // readFrom reads until it has passed the first high watermark seen.
 func (l *Log) readFrom(ctx context.Context, at source) (int64, error) {

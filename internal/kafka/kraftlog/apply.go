@@ -1,6 +1,7 @@
 package kraftlog
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -64,7 +65,9 @@ func (s *state) config(rec record) error {
 	switch resource {
 	case 2: // topic
 		s.configs.setTopic(name, key, value)
+		s.changed(Subject{Entity: Entity{TopicConfig, name}})
 	case 4: // broker; an empty name means all of them
+		s.changed(Subject{Entity: Entity{BrokerConfig, cmp.Or(name, Default)}})
 		return s.brokerConfig(rec, name, key, conceal(key, value))
 	default:
 		of := Foreign{resourceType(resource), name}

@@ -83,6 +83,7 @@ func (s *state) removeRule(rec record) error {
 
 // carry sets or, with nil, removes one setting. What an image shares is copied first.
 func (s *state) carry(of Entity, key string, value *string) {
+	s.changed(Subject{Entity: of})
 	if s.ownedCarried == nil {
 		s.carried, s.ownedCarried = maps.Clone(s.carried), map[Entity]bool{}
 	}

@@ -20,6 +20,7 @@ func (s *state) topic(rec record) error {
 	s.names[id] = name
 	s.topics[name] = Topic{ID: uuidText(id), Partitions: map[int32]Partition{}}
 	s.owned[name] = true
+	s.changed(TopicSubject(name))
 	return nil
 }
 
@@ -37,6 +38,7 @@ func (s *state) removeTopic(rec record) error {
 	delete(s.topics, name)
 	delete(s.owned, name)
 	s.configs.removeTopic(name) // Kafka writes no record for these
+	s.changed(TopicSubject(name))
 	return nil
 }
 
@@ -68,6 +70,7 @@ func (s *state) partition(rec record) error {
 		return err
 	}
 	s.partitions(name)[number] = p
+	s.changed(TopicSubject(name))
 	return nil
 }
 
@@ -87,6 +90,7 @@ func (s *state) changePartition(rec record) error {
 		return fmt.Errorf("record at offset %d: change of partition %.80q-%d, which does not exist", rec.offset, name, number)
 	}
 	s.partitions(name)[number] = change.merge(old)
+	s.changed(PartitionSubject(name, number))
 	return nil
 }
 

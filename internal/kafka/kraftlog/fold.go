@@ -62,6 +62,9 @@ func (f *Fold) ApplySnapshot(endOffset int64, epoch int32, b []byte) error {
 	if err := fresh.applySnapshot(endOffset-1, b); err != nil {
 		return fmt.Errorf("snapshot %d-%d: %w", endOffset, epoch, err)
 	}
+	if f.state.changes.Tracked {
+		fresh.changes = Changes{Tracked: true, After: endOffset - 1}
+	}
 	*f = Fold{state: fresh, next: endOffset, decided: endOffset, epoch: epoch}
 	return nil
 }

@@ -22,6 +22,8 @@ type Image struct {
 	// no-op; after a snapshot the last offset that it covers.
 	LastChange int64
 	HasChange  bool
+	// Recent tells what changed after an offset, if the Fold tracks that.
+	Recent Changes `json:"-"`
 	// Epoch is the leader epoch under which the newest record was written.
 	Epoch int32
 	// Pending counts records read, but held back by an open transaction.

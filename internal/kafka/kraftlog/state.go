@@ -14,6 +14,7 @@ type state struct {
 	hasMigration bool
 	lastChange   int64
 	hasChange    bool
+	changes      Changes
 
 	brokers     map[int32]Broker
 	controllers map[int32]Controller
@@ -63,7 +64,7 @@ func (s *state) share() Image {
 		brokers[id] = maps.Clone(config)
 	}
 	return Image{
-		State: s.migration, HasState: s.hasMigration,
+		State: s.migration, HasState: s.hasMigration, Recent: s.changes,
 		Brokers: maps.Clone(s.brokers), Controllers: maps.Clone(s.controllers),
 		Features: maps.Clone(s.features), Other: maps.Clone(s.other),
 		Topics: maps.Clone(s.topics), TopicConfigs: maps.Clone(s.configs.topics),

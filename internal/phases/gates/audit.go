@@ -21,6 +21,7 @@ type Audit struct {
 
 	scan time.Time // begun of the newest scan that was compared
 	last Comparison
+	head int64 // of the metadata log at the first scan: everything up to it must be verified
 }
 
 // MarshalJSON writes empty lists as lists.
@@ -60,10 +61,18 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	lg, _ := s.Log.Get()
 	deleting, _ := s.Deleting.Get()
 	found := Compare(scan, lg.Image, deleting, canary, a.last)
-	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found}
+	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found, head: a.head}
+	if a.scan.IsZero() {
+		next.head = lg.Image.Offset
+	}
 	if !scan.Settings.Known() {
 		next.Reason = "the configs, quotas and ACLs in ZooKeeper could not be read: " + sanitize.Cause(scan.Settings.Cause())
 		next.ToDo = "Make them readable. The parity gate cannot pass without them."
+	}
+	if behind := found.pendingUpTo(next.head); len(next.Differences) == 0 && len(behind) > 0 {
+		next.Reason = "ZooKeeper has not caught up with the metadata log: " + listed(behind, "; ")
+		next.ToDo = "Check the dual-write gate, then repeat the command."
+		return next, false
 	}
 	if len(next.Differences) == 0 {
 		next.Agree = next.Reason == ""

@@ -24,8 +24,11 @@ type Comparison struct {
 	// Topics and Settings are the differences, each with what both sides say, and
 	// no secret. Those in Topics are of topics and their partitions.
 	Topics, Settings []string
+	// Pending are differences in what changed during the scan, or had not reached ZooKeeper before it.
+	Pending []Pending
 
-	zk, log kraftlog.Settings
+	inFlight inFlight
+	zk, log  kraftlog.Settings
 }
 
 // Differences are all of them.
@@ -52,7 +55,8 @@ func (c Comparison) Counted() string {
 // since its own writes change it all the time; gate metadata-write follows them.
 // before is the comparison of the scan before, or zero: it tells what is under way.
 func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary string, before Comparison) Comparison {
-	out := Comparison{Counts: []Count{{"topics", len(log.Topics)}}, Topics: differences(zk, log.Topics, deleting)}
+	out := Comparison{Counts: []Count{{"topics", len(log.Topics)}}, inFlight: inFlightOf(zk, log)}
+	out.compareTopics(zk, log.Topics, deleting)
 	inZK, ok := zk.Settings.Get()
 	if !ok {
 		return out
@@ -73,7 +77,11 @@ func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary st
 		if _, exists := log.Topics[of.Name]; of.Kind == kraftlog.TopicConfig && !exists || of == own {
 			continue
 		}
-		out.Settings = append(out.Settings, out.settingDifferences(of, before)...)
+		subjects := []kraftlog.Subject{{Entity: of}}
+		if of.Kind == kraftlog.TopicConfig {
+			subjects = append(subjects, kraftlog.TopicSubject(of.Name)) // a deletion removes the configs without a record
+		}
+		out.triage(&out.Settings, out.settingDifferences(of, before), subjects...)
 	}
 	return out
 }
@@ -93,7 +101,7 @@ func saying(s kraftlog.Settings, of kraftlog.Entity, key string) said {
 // differ at every scan. What changed in the log since the last one, and in
 // ZooKeeper follows or agreed until then, is no difference yet.
 func (c Comparison) underWay(of kraftlog.Entity, key string, before Comparison) bool {
-	if before.log == nil {
+	if before.log == nil || c.inFlight != nil { // offsets tell that exactly
 		return false
 	}
 	oldZK, oldLog := saying(before.zk, of, key), saying(before.log, of, key)

@@ -75,6 +75,7 @@ func judgeStoresAgree(l *look) {
 		return
 	}
 	l.knowsSettings(zk)
+	zk.Offset = nil // nothing will be written any more, so nothing is in flight
 	compared := Compare(zk, *l.v.Kept, deleting, l.v.Settings.CanaryTopic, Comparison{})
 	spared := func(d string) bool { return accepted(l.v.Accepted, Verdict{Gate: Parity, Subjects: []string{d}}) }
 	if found := append(compared.Topics, slices.DeleteFunc(compared.Settings, spared)...); len(found) > 0 {

@@ -1,6 +1,7 @@
 package gates
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -26,6 +27,9 @@ type parityMemory struct {
 	// first is, by difference with the values of both sides, the begin of the
 	// first scan in a row that showed it.
 	first map[string]time.Time
+	// oldest is the offset of the oldest pending change, and since which scan it has been that.
+	oldest      int64
+	oldestSince time.Time
 }
 
 func (p parityMemory) observe(v *View) parityMemory {
@@ -42,6 +46,12 @@ func (p parityMemory) observe(v *View) parityMemory {
 		next.first[d] = scan.Begun()
 		if first, ok := p.first[d]; ok {
 			next.first[d] = first
+		}
+	}
+	if len(found.Pending) > 0 {
+		next.oldest = slices.MinFunc(found.Pending, func(a, b Pending) int { return cmp.Compare(a.Offset, b.Offset) }).Offset
+		if next.oldestSince = scan.Begun(); len(p.last.Pending) > 0 && next.oldest <= p.oldest {
+			next.oldestSince = p.oldestSince
 		}
 	}
 	return next
@@ -88,7 +98,14 @@ func judgeParity(l *look) {
 	if len(once) > 0 {
 		l.unsure("%s found in one scan; checking again: %s", humanize.Count(len(once), "difference", "differences"), listed(once, "; "))
 	}
+	// A stalled dual write must not excuse what it fails to write.
+	if waited := p.scan.Sub(p.oldestSince); len(p.last.Pending) > 0 && waited >= markerGrace {
+		l.unsure("ZooKeeper has been behind the metadata log for %s: %s", humanize.Duration(waited), listed(p.last.pendingUpTo(p.oldest), "; "))
+	}
 	l.pass("ZooKeeper and the metadata log agree on %s", p.last.Counted())
+	if n := len(p.last.Pending); n > 0 {
+		l.note("%s left for the next scan", humanize.Count(n, "recent change is", "recent changes are"))
+	}
 }
 
 // knowsSettings: without them only topics were compared.
@@ -98,40 +115,42 @@ func (l *look) knowsSettings(zk facts.ZKTopics) {
 	}
 }
 
-// differences names each one with what both sides say, sorted by topic.
+// compareTopics names each difference with what both sides say, sorted by topic.
 // Topics that ZooKeeper is about to delete count as gone there.
-func differences(zk facts.ZKTopics, log map[string]kraftlog.Topic, deleting []string) []string {
+func (c *Comparison) compareTopics(zk facts.ZKTopics, log map[string]kraftlog.Topic, deleting []string) {
 	inZK := maps.Clone(zk.Topics)
 	for _, name := range deleting {
 		delete(inZK, name)
 	}
-	var out []string
 	for _, name := range keys(inZK) {
-		topic, ok := log[name]
-		if !ok {
-			out = append(out, fmt.Sprintf("topic %s is only in ZooKeeper", sanitize.Line(name)))
-			continue
+		if topic, ok := log[name]; ok {
+			c.compareTopic(name, inZK[name], topic)
+		} else {
+			c.topicDiffers(name, "topic %s is only in ZooKeeper", sanitize.Line(name))
 		}
-		out = append(out, topicDifferences(name, inZK[name], topic)...)
 	}
 	for _, name := range keys(log) {
 		if _, ok := inZK[name]; !ok {
-			out = append(out, fmt.Sprintf("topic %s is only in the metadata log", sanitize.Line(name)))
+			c.topicDiffers(name, "topic %s is only in the metadata log", sanitize.Line(name))
 		}
 	}
-	return out
 }
 
-func topicDifferences(name string, zk facts.ZKTopic, log kraftlog.Topic) []string {
+func (c *Comparison) topicDiffers(name, format string, args ...any) {
+	c.triage(&c.Topics, []string{fmt.Sprintf(format, args...)}, kraftlog.TopicSubject(name))
+}
+
+func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.Topic) {
 	switch {
 	case !zk.HasID:
-		return []string{fmt.Sprintf("topic %s has no ID in ZooKeeper", sanitize.Line(name))}
+		c.topicDiffers(name, "topic %s has no ID in ZooKeeper", sanitize.Line(name))
+		return
 	case zk.ID != log.ID:
-		return []string{fmt.Sprintf("topic %s has ID %s in ZooKeeper and %s in the metadata log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)}
+		c.topicDiffers(name, "topic %s has ID %s in ZooKeeper and %s in the metadata log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)
+		return
 	}
-	var out []string
 	if len(zk.Partitions) != len(log.Partitions) {
-		out = append(out, fmt.Sprintf("topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions)))
+		c.topicDiffers(name, "topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions))
 	}
 	for _, number := range keys(zk.Partitions) {
 		p, ok := log.Partitions[number]
@@ -139,15 +158,14 @@ func topicDifferences(name string, zk facts.ZKTopic, log kraftlog.Topic) []strin
 			continue // the counts differ, or another number is missing below
 		}
 		if d := partitionDifference(zk.Partitions[number], p); d != "" {
-			out = append(out, partitionName(name, number)+": "+d)
+			c.triage(&c.Topics, []string{partitionName(name, number) + ": " + d}, kraftlog.TopicSubject(name), kraftlog.PartitionSubject(name, number))
 		}
 	}
 	for _, number := range keys(log.Partitions) {
 		if _, ok := zk.Partitions[number]; !ok {
-			out = append(out, partitionName(name, number)+" is only in the metadata log")
+			c.topicDiffers(name, "%s is only in the metadata log", partitionName(name, number))
 		}
 	}
-	return out
 }
 
 func partitionDifference(zk facts.ZKPartition, log kraftlog.Partition) string {

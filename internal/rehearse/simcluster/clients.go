@@ -28,6 +28,7 @@ func (c *Cluster) DeleteTopic(name string) (ruled bool) {
 	delete(c.topics, name)
 	c.names = nil
 	c.changes++
+	c.logChange(name)
 	return true
 }
 

@@ -17,6 +17,8 @@ func (c *Cluster) Orphan() *Cluster {
 		driver: c.driver, rules: c.rules.clone(), hooks: c.hooks.clone(), faults: slices.Clone(c.faults), serial: c.serial, minted: c.minted,
 		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic), preflight: c.preflight}
 	out.client.running = false
+	out.recent = c.recent
+	out.recent.List = slices.Clip(c.recent.List)
 	same := twins{}
 	for id, n := range c.nodes {
 		out.nodes[id] = n.clone(same)

@@ -16,6 +16,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // Options describe the cluster. The zero Options are three brokers and three
@@ -82,6 +83,7 @@ type Cluster struct {
 	planned  int // entries of the agenda so far
 	changes  int // to topics so far
 	mirrored int // of them, those that ZooKeeper holds
+	recent   kraftlog.Changes
 	names    []string
 	catching map[follower]bool
 	ruled    ruled
@@ -94,7 +96,7 @@ func New(o Options) *Cluster {
 	o = o.withDefaults()
 	source := rand.NewPCG(o.Seed, 1)
 	c := &Cluster{cfg: o.migration(), id: cmp.Or(o.ClusterID, defaultClusterID), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
-		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{},
+		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{}, recent: kraftlog.Changes{Tracked: true},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()

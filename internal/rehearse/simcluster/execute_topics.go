@@ -43,6 +43,7 @@ func (l *Life) deleteTopic(ctx context.Context, t execute.Task) (execute.Result,
 		delete(l.c.topics, t.Action.Topic)
 		l.c.names = nil
 		l.c.changes++
+		l.c.logChange(t.Action.Topic)
 		return true
 	})
 	return execute.Result{Detail: "deleted"}, err

@@ -72,7 +72,7 @@ func (c *Cluster) registeredView() []facts.Registration {
 // scanTopics is ZooKeeper's whole view of the topics.
 func (c *Cluster) scanTopics(begun time.Time) facts.Fact[facts.ZKTopics] {
 	// The only setting is the canary's, which parity leaves out.
-	out := facts.ZKTopics{Topics: map[string]facts.ZKTopic{}, Settings: facts.Known(kraftlog.Settings{}, "scan of /config and /kafka-acl", begun)}
+	out := facts.ZKTopics{Offset: c.zk.migrationView().Offset, Topics: map[string]facts.ZKTopic{}, Settings: facts.Known(kraftlog.Settings{}, "scan of /config and /kafka-acl", begun)}
 	for name, t := range c.zk.topics {
 		v := facts.ZKTopic{ID: t.id, HasID: true, Partitions: map[int32]facts.ZKPartition{}}
 		for i, p := range t.partitions {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // actor is who elects leaders now.
@@ -32,6 +33,7 @@ func (c *Cluster) acting() actor {
 
 type topic struct {
 	id         string
+	name       string
 	minISR     int
 	marker     string            // our client's newest metadata write
 	settings   map[string]string // others of its own; replaced, never changed
@@ -60,7 +62,7 @@ func (t *topic) clone() *topic {
 
 func (c *Cluster) makeTopic(spec Topic) {
 	brokers := c.brokers()
-	t := &topic{id: c.mint(), minISR: spec.MinISR}
+	t := &topic{id: c.mint(), name: spec.Name, minISR: spec.MinISR}
 	for i := range spec.Partitions {
 		p := &partition{epoch: 1}
 		for j := range min(spec.Replicas, len(brokers)) {
@@ -157,6 +159,14 @@ func (c *Cluster) leadOne(t *topic, p *partition, by actor) {
 func (c *Cluster) changed(t *topic) {
 	c.changes++
 	t.changed = c.changes
+	c.logChange(t.name)
+}
+
+// logChange gives a change the next offset, which dual write has not reached yet.
+func (c *Cluster) logChange(topic string) {
+	if c.acting() == byQuorum {
+		c.recent = c.recent.With(c.quorum.highWatermark+1, kraftlog.TopicSubject(topic))
+	}
 }
 
 func (c *Cluster) wrote(t *topic, p *partition) {
