@@ -64,6 +64,9 @@ func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Ti
 	}
 	if k := p.Soak; k != nil {
 		out.Soak = soak(&status.Soak{Phase: k.Phase, RequiredSeconds: k.RequiredSeconds, ElapsedSeconds: k.ElapsedSeconds, RestartedBecause: k.RestartedBecause})
+		if n := len(k.Interruptions); n > 0 {
+			out.Soak += "; paused " + counted(n, "time") + " by a broker restart or an election"
+		}
 	}
 	for _, d := range p.Drill.Runs {
 		out.Drills = append(out.Drills, drill(d))

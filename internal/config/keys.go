@@ -134,6 +134,7 @@ func KeySections() []KeySection {
 			{"soak", "list", "none in `load`, `72h` in `dual-write`", "How long the cluster must be healthy in a phase before the next plan is offered.", ""},
 			{"soak[].phase", "`load`, `dual-write`", needed, "The phase.", "dual-write"},
 			{"soak[].duration", "time", needed, "The required time. It must be greater than 0 for `dual-write`.", "72h"},
+			{"soak[].policy", "`tolerant`, `strict`", "`tolerant`", "What a broker restart, a controller election, an offline partition or a canary stall does: `tolerant` pauses the clock, and `strict` resets it.", "strict"},
 			{"drill", "keys", "", "The controller failover drills during the `dual-write` soak.", ""},
 			{"drill.phase", "`dual-write`", "`dual-write`", "The phase. `dual-write` is the only valid value.", "dual-write"},
 			{"drill.kinds", "list of `clean`, `crash`", "`[clean, crash]`", "`clean` stops the active controller, and `crash` kills it.", "[clean]"},

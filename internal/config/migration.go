@@ -153,6 +153,9 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 			c.add(here+".phase", "%s cannot have a soak: only load and dual-write can", soak.Phase)
 			continue
 		}
+		var policy string
+		c.word(here+".policy", s.Policy, []string{"tolerant", "strict"}, &policy)
+		soak.Strict = policy == "strict"
 		if !c.duration(here+".duration", s.Duration, &soak.Duration) {
 			continue
 		}

@@ -47,6 +47,7 @@ type rawMigration struct {
 	Soak []struct {
 		Phase    text `yaml:"phase"`
 		Duration text `yaml:"duration"`
+		Policy   text `yaml:"policy"`
 	} `yaml:"soak"`
 	Drill struct {
 		Phase          text  `yaml:"phase"`

@@ -125,6 +125,11 @@ func (m Migration) Soak(p cluster.Phase) time.Duration {
 	return 0
 }
 
+// StrictSoak says whether the soak of a phase has the policy strict.
+func (m Migration) StrictSoak(p cluster.Phase) bool {
+	return slices.ContainsFunc(m.Soaks, func(s Soak) bool { return s.Phase == p && s.Strict })
+}
+
 // NeedsApproval says whether the plan of a phase waits for a person.
 func (m Migration) NeedsApproval(p cluster.Phase) bool {
 	if p == cluster.Finalize {
@@ -244,6 +249,7 @@ type Gates struct {
 type Soak struct {
 	Phase    cluster.Phase
 	Duration time.Duration
+	Strict   bool // every restart and election resets the clock
 }
 
 // Drill is the deliberate controller failover.

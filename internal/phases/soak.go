@@ -2,20 +2,13 @@ package phases
 
 import (
 	"maps"
-	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
-
-// restarting are the soak gates whose failure voids the time so far; every
-// other failure, and every unknown, only stops the clock.
-var restarting = []string{gates.Parity, gates.DualWrite, gates.SameLeader, gates.NoOffline, gates.BrokersSteady, gates.CanaryHealthy}
 
 // Clock is the soak as the service runs it: the journalled part and the last
 // passing snapshot that the next span would begin at.
@@ -85,12 +78,19 @@ func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, ma
 	if begins {
 		c.compareWith(snap)
 	}
-	reset, hold, gatesOfReset := why(j)
+	v := c.judgeSoak(j, snap, s.Run.Plan.Limits, now)
+	if c.Interruption = ""; v.election && s.Run.Plan.Limits.TolerantSoak {
+		c.noteElection(now)
+	}
 	switch {
-	case reset != "":
-		write = c.restart(last, reset, gatesOfReset, snap, now)
-	case hold != "":
-		write = c.stand(last, hold, now)
+	case v.reset != "":
+		write = c.restart(last, v.reset, v.resetBy, snap, now)
+	case v.interruption != "":
+		c.stand(last, v.hold, now)
+		c.compareWith(snap)
+		c.Interruption, write = v.interruption, record.KindSoak
+	case v.hold != "":
+		write = c.stand(last, v.hold, now)
 	default:
 		write = c.count(last, snap, maxGap, now)
 	}
@@ -165,30 +165,6 @@ func (c *Clock) mayLose(now time.Time) time.Duration {
 // journalEvery is the shortest time between two entries about one thing.
 func journalEvery(required time.Duration) time.Duration {
 	return min(max(required/20, time.Second), time.Minute)
-}
-
-// why reads the soak set: a reason to restart the clock (and the gates behind
-// it), or one to hold it.
-func why(j gates.Judgement) (reset, hold, by string) {
-	if j.Set(SoakSet).Passing {
-		return "", "", ""
-	}
-	var resets, holds, names []string
-	for _, v := range j.Verdicts {
-		if v.Result == gates.Pass || !slices.Contains(catalog.Soak(), v.Gate) {
-			continue
-		}
-		text := v.Gate + ": " + v.Evidence
-		if v.Result == gates.Fail && slices.Contains(restarting, v.Gate) {
-			resets, names = append(resets, text), append(names, v.Gate)
-		} else {
-			holds = append(holds, text)
-		}
-	}
-	if len(resets) == 0 && len(holds) == 0 {
-		holds = append(holds, "the soak gates were not evaluated")
-	}
-	return strings.Join(resets, "; "), strings.Join(holds, "; "), strings.Join(names, ",")
 }
 
 type leaderID struct {

@@ -82,11 +82,12 @@ func TestTimeInWhichNobodyWatchedIsNotCounted(t *testing.T) {
 	k.want("a snapshot from before", 2*poll)
 }
 
-func TestTheSoakRestartsOrPausesByTheGateThatFails(t *testing.T) {
+func TestAStrictSoakRestartsOrPausesByTheGateThatFails(t *testing.T) {
 	restarts := map[string]bool{gates.Parity: true, gates.DualWrite: true, gates.SameLeader: true, gates.NoOffline: true, gates.BrokersSteady: true, gates.CanaryHealthy: true}
 	for _, gate := range catalog.Soak() {
 		t.Run(gate, func(t *testing.T) {
 			k := beginSoak(t)
+			k.b.s.Run.Plan.Limits.TolerantSoak = false
 			k.seen(0, good())
 			k.seen(poll, good())
 			k.seen(poll, bad(gate, gates.Unknown))

@@ -125,7 +125,6 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Restart broker.*Waiting does not help`},
 		{"dual-write soak-end", "leaders fail", 4 * time.Minute, `controller 300\d has logged \d+ faults`},
 		{"dual-write soak-end", "writes lost", 8 * time.Second, `ZooKeeper and KRaft differ.*topic refunds is only in the metadata log`},
-		{"dual-write soak-end", "failover", 8 * time.Second, `The soak was reset.*The active controller changed unexpectedly`},
 		{"dual-write soak-end", "one ZooKeeper down", 8 * time.Second, `clock has been paused.*A ZooKeeper server is down.*\| Bring the named servers back`},
 	} {
 		t.Run(tt.stage+"/"+tt.fault, func(t *testing.T) {

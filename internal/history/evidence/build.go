@@ -54,7 +54,8 @@ func waivers(cfg config.Migration) []Waiver {
 // toolVersion is the version this program was built as.
 
 type builder struct {
-	pack Pack
+	interruptions []Interruption
+	pack          Pack
 	// canary has every run's newest figures: the fold forgets those of earlier attempts.
 	canary map[string]record.Canary
 }
@@ -65,6 +66,10 @@ func (b *builder) take(before record.State, e record.Event) {
 	switch {
 	case e.Kind == record.KindAdopted:
 		b.pack.Drill.Runs = []facts.Drill{} // a new attempt: drills count within one
+	case body.Soak != nil && body.Soak.Interruption != "":
+		b.interruptions = append(b.interruptions, Interruption{e.Time, body.Soak.Interruption})
+	case body.Soak != nil && !body.Soak.HasLeader && body.Soak.RestartedBecause == "": // a new soak begins
+		b.interruptions = nil
 	case body.Moved != nil:
 		b.leavePhase(e.Time)
 		b.pack.Phases = append(b.pack.Phases, Phase{Phase: body.Moved.To, Entered: e.Time, Why: body.Moved.Why})
@@ -146,7 +151,7 @@ func (b *builder) finish(s record.State, files []FileSums) Pack {
 		p.Started = &s.Started
 	}
 	if k := s.Soak; k != nil {
-		p.Soak = &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: k.Elapsed.Seconds()}
+		p.Soak = &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: k.Elapsed.Seconds(), Interruptions: b.interruptions}
 		if k.RestartedBecause != "" {
 			p.Soak.RestartedBecause = &k.RestartedBecause
 		}

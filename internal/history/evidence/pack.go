@@ -130,10 +130,17 @@ type Drill struct {
 
 // Soak is the last state of the soak clock.
 type Soak struct {
-	Phase            cluster.Phase `json:"phase"`
-	RequiredSeconds  float64       `json:"required_seconds"`
-	ElapsedSeconds   float64       `json:"elapsed_seconds"`
-	RestartedBecause *string       `json:"restarted_because"`
+	Phase            cluster.Phase  `json:"phase"`
+	RequiredSeconds  float64        `json:"required_seconds"`
+	ElapsedSeconds   float64        `json:"elapsed_seconds"`
+	RestartedBecause *string        `json:"restarted_because"`
+	Interruptions    []Interruption `json:"interruptions,omitempty"` // of the latest soak
+}
+
+// Interruption is a broker restart or an election that paused the soak without resetting it.
+type Interruption struct {
+	At      time.Time `json:"at"`
+	Because string    `json:"because"`
 }
 
 // Accepted is a person's word for an availability gate.

@@ -168,6 +168,8 @@ func (t *builder) blocked(e record.Event) {
 func (t *builder) soak(e record.Event) {
 	s := e.Body.Soak
 	switch {
+	case s.Interruption != "":
+		t.say(e, Said, gates.Explain(s.Interruption), "the soak clock is paused")
 	case s.Elapsed >= s.Required:
 		t.say(e, Done, "", "completed a soak of %s", took(s.Elapsed))
 	case s.RestartedBecause != "":

@@ -58,7 +58,7 @@ func judgeDualWrite(l *look) {
 		l.bad("", "/migration names controller %d at epoch %d, but the active controller is %d at epoch %d", *m.ControllerID, *m.ControllerEpoch, leader.ID, leader.Epoch)
 	}
 	lag, _ := m.Behind(leader.HighWatermark)
-	if lag > DualWriteLagLimit {
+	if l.lagging = lag > DualWriteLagLimit; l.lagging {
 		l.bad("", "/migration is at offset %d, %d metadata records behind the high watermark %d (limit %d)", *m.Offset, lag, leader.HighWatermark, DualWriteLagLimit)
 	}
 	moved := l.moving(leader)

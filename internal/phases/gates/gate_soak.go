@@ -258,7 +258,7 @@ var sameLeaderGate = safety(SameLeader, "MIG167", "The active controller has not
 	"The active controller changed unexpectedly.", judgeSameLeader)
 
 func judgeSameLeader(l *look) {
-	l.todo = "An unplanned election means that a controller crashed, paused or lost its network connection. The soak is reset. Check the server log of the previous active controller for the cause."
+	l.todo = "An unplanned election means that a controller crashed, paused or lost its network connection. Check the server log of the previous active controller for the cause."
 	if !l.v.Soak.HasLeader {
 		l.unsure("the active controller at the start of the soak")
 		return
@@ -282,7 +282,7 @@ var brokersSteadyGate = safety(BrokersSteady, "MIG168", "No broker restarted dur
 	"A broker restarted unexpectedly.", judgeBrokersSteady)
 
 func judgeBrokersSteady(l *look) {
-	l.todo = "A broker restarted outside any plan. The soak is reset. Check the broker's server log for the cause."
+	l.todo = "A broker restarted outside any plan. Check the broker's server log for the cause."
 	if l.v.Soak.Incarnations == nil {
 		l.unsure("the broker registrations at the start of the soak")
 		return

@@ -55,6 +55,8 @@ type Verdict struct {
 	Accepted   bool // failed, and a person accepted exactly these subjects
 	// WaitsFor names the failing gate that explains this one, which was not judged by itself.
 	WaitsFor string
+	// Lagging: dual write fails only by its lag, and is still advancing.
+	Lagging bool
 	// Machines are those on which all rests that is not known; empty where there is more.
 	Machines []int32
 }

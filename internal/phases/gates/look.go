@@ -24,6 +24,7 @@ type look struct {
 	passed   string
 	notes    []string
 	todo     string
+	lagging  bool // one of the problems is lag
 }
 
 // problem is one reason to fail. subject names what a person could accept;
@@ -133,6 +134,7 @@ func (l *look) fail(out *Verdict) {
 			out.Subjects = append(out.Subjects, p.subject)
 		}
 	}
+	out.Lagging = l.lagging && len(l.problems) == 1
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
 	if len(l.missing) > 0 {
 		out.Evidence += "; " + undetermined + listed(l.missing, "; ")

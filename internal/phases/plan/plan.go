@@ -206,6 +206,8 @@ type Limits struct {
 	MaxFactAge     time.Duration `json:"max_fact_age"`
 	Soak           time.Duration `json:"soak"`
 	MaxUnavailable time.Duration `json:"max_unavailable"`
+	// TolerantSoak is false in plans of releases that had only the strict policy.
+	TolerantSoak bool `json:"tolerant_soak,omitempty"`
 }
 
 // Plan is the work that one approval starts.

@@ -75,6 +75,7 @@ func (b *Builder) Sealed() (plan.Plan, error) {
 		Limits: plan.Limits{GoodPolls: m.Gates.GoodPolls, PollInterval: m.Gates.PollInterval, StepTimeout: m.Gates.StepTimeout, MaxFactAge: m.Gates.MaxFactAge}}
 	if !row.OnDemand && !row.Journey {
 		p.Limits.Soak, p.Limits.MaxUnavailable = m.Soak(row.To), m.Drill.MaxUnavailable
+		p.Limits.TolerantSoak = p.Limits.Soak > 0 && !m.StrictSoak(row.To)
 	}
 	if p.Called() != row.Name {
 		p.Of = row.Name

@@ -267,6 +267,10 @@ type Soak struct {
 	Incarnations     map[int32]string `json:"incarnations,omitempty"`
 	RestartedBecause string           `json:"restarted_because,omitempty"`
 	PausedBecause    string           `json:"paused_because,omitempty"`
+	// Interruption is the restart or election for which this entry was written, if the soak goes on.
+	Interruption string `json:"interruption,omitempty"`
+	// Elections are the newest ones that no drill caused.
+	Elections []time.Time `json:"elections,omitempty"`
 }
 
 // SoakClock is what changes of a Soak while nothing happens. It is small: hundreds

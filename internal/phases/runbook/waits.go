@@ -16,7 +16,11 @@ func (w *writer) aroundWait(s plan.Step) {
 	case plan.SoakBegin:
 		w.para("The soak clock starts when all of these checks pass.")
 	case plan.SoakEnd:
-		w.para("The cluster must be healthy for a total of %s. Repeat all checks at least every few minutes; unmonitored time does not count. A change of the active controller, a broker restart, a lost record or a difference in topics resets the clock. Any other failure pauses the clock until it is fixed.", w.in.Plan.Limits.Soak)
+		resets := "A change of the active controller, a broker restart, a lost record or a difference in topics"
+		if w.in.Plan.Limits.TolerantSoak {
+			resets = "A lost record, a difference in topics, a stalled dual write or a fourth controller election within an hour"
+		}
+		w.para("The cluster must be healthy for a total of %s. Repeat all checks at least every few minutes; unmonitored time does not count. %s resets the clock. Any other failure pauses the clock until it is fixed.", w.in.Plan.Limits.Soak, resets)
 	}
 }
 
