@@ -92,6 +92,7 @@ func healthy() sources {
 				{ID: 1, Host: "h", Port: 9001}, {ID: 2, Host: "h", Port: 9002}, {ID: 3, Host: "h", Port: 9003},
 			}}),
 			minISR:      says(map[string]int{"orders": 2}),
+			minISROf:    func(context.Context, []string) (map[string]int, error) { return nil, errors.New("not authorized") },
 			reassigning: says([]string{}),
 			api: func(context.Context, int32, string) (facts.API, error) {
 				return facts.API{UpdateMetadata: true}, nil

@@ -26,6 +26,7 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 			}
 			return b.MinISR(ctx, topicNames(md))
 		},
+		minISROf: b.MinISR,
 		reassigning: func(ctx context.Context) ([]string, error) {
 			moves, err := b.Reassignments(ctx)
 			names := make([]string, 0, len(moves))

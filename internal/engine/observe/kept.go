@@ -148,22 +148,6 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 	return reads
 }
 
-// learnTopics has min.insync.replicas read anew when brokers name a topic that
-// the kept answer does not know; else a new topic would be unknown for a minute.
-func (o *Observer) learnTopics(s facts.Snapshot) {
-	md, ok := s.Metadata.Get()
-	minISR, okToo := s.MinISR.Get()
-	if !ok || !okToo {
-		return
-	}
-	for _, p := range md.Partitions {
-		if _, has := minISR[p.Topic]; !has {
-			o.minISR.hurry(o.deps.Now())
-			return
-		}
-	}
-}
-
 // taken puts a kept answer into the snapshot, after ready if that is not nil.
 func taken[T any](o *Observer, k *kept[T], source string, ready <-chan struct{}, set func(*facts.Snapshot, facts.Fact[T])) read {
 	now := func(string, time.Time) put {

@@ -95,7 +95,8 @@ type Observer struct {
 	marking  chan struct{}      // bounds how many of them are begun at once
 	answers  map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
-	seen facts.Snapshot // machine facts of earlier rounds
+	newTopics newTopics
+	seen      facts.Snapshot // machine facts of earlier rounds
 	// ownAbout is the batch that the operator's own command was asked about.
 	ownAbout []int32
 	absent   map[string]time.Time // since when brokers do not know a topic that exists
@@ -179,7 +180,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 		s.Log = logOfLeader(s, o.m.Inventory().Controllers)
 	}
 	o.wholeMetadata(ctx, &s, r)
-	o.learnTopics(s)
+	o.learnTopics(ctx, &s)
 	o.mayGoBack(ctx, &s, want)
 	o.preflight(ctx, &s, want)
 	return s

@@ -41,6 +41,7 @@ type brokersSource struct {
 	metadata    func(context.Context) (facts.Metadata, error)
 	hidden      func(ctx context.Context, topics []string) (hidden, absent []string, err error)
 	minISR      func(context.Context) (map[string]int, error)
+	minISROf    func(ctx context.Context, topics []string) (map[string]int, error)
 	reassigning func(context.Context) ([]string, error)
 	api         func(ctx context.Context, id int32, address string) (facts.API, error)
 	named       func(ctx context.Context, address string) ([]int32, error)

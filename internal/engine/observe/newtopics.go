@@ -1,0 +1,70 @@
+package observe
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"migrator/internal/kafka/facts"
+)
+
+// maxNewTopics are asked for within a round. More are left to a full read beside the rounds.
+const maxNewTopics = 200
+
+// newTopics completes a full read of min.insync.replicas with the topics created since.
+type newTopics struct {
+	of     time.Time // when the full read began
+	minISR map[string]int
+}
+
+// learnTopics reads min.insync.replicas of new topics in the round that first sees them.
+// Otherwise a cluster that keeps creating topics would never have all of them known.
+func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot) {
+	known, ok := s.MinISR.Get()
+	if !ok {
+		return
+	}
+	if o.newTopics.of.Equal(s.MinISR.Begun()) {
+		known = o.newTopics.minISR
+	}
+	if missing := topicsNotIn(known, s); len(missing) > 0 {
+		if found, ok := o.minISROf(ctx, missing); ok {
+			known = maps.Clone(known) // earlier snapshots share it
+			maps.Copy(known, found)
+		} else {
+			o.minISR.hurry(o.deps.Now())
+		}
+	}
+	o.newTopics = newTopics{s.MinISR.Begun(), known}
+	s.MinISR = facts.Known(known, s.MinISR.Source(), s.MinISR.Begun())
+}
+
+func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]int, bool) {
+	if len(topics) > maxNewTopics {
+		return nil, false
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second) // the rest of the round is getting older
+	defer cancel()
+	found, err := o.sources.brokers.minISROf(ctx, topics)
+	return found, err == nil
+}
+
+// topicsNotIn looks at both sources of partitions, because gates use either.
+func topicsNotIn(known map[string]int, s *facts.Snapshot) []string {
+	missing := map[string]bool{}
+	check := func(topic string) {
+		if _, has := known[topic]; !has {
+			missing[topic] = true
+		}
+	}
+	md, _ := s.Metadata.Get()
+	for i := range md.Partitions {
+		check(md.Partitions[i].Topic)
+	}
+	log, _ := s.Log.Get()
+	for topic := range log.Image.Topics {
+		check(topic)
+	}
+	return slices.Sorted(maps.Keys(missing))
+}

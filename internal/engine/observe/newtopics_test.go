@@ -1,0 +1,33 @@
+package observe
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"testing/synctest"
+
+	"migrator/internal/kafka/facts"
+)
+
+func TestMinISROfANewTopicIsKnownInTheSameRound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var asked []string
+		s := healthy()
+		s.brokers.minISROf = func(_ context.Context, topics []string) (map[string]int, error) {
+			asked = append(asked, topics...)
+			return map[string]int{"new": 3}, nil
+		}
+		o := newObserver(threeAndThree(), Deps{}, s)
+		before, _ := o.Round(t.Context(), Want{MinISR: true}).MinISR.Get()
+		o.sources.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "orders"}, {Topic: "new"}}})
+		for range 2 {
+			if got, _ := o.Round(t.Context(), Want{MinISR: true}).MinISR.Get(); got["new"] != 3 || got["orders"] != 2 {
+				t.Errorf("min.insync.replicas: %v", got)
+			}
+		}
+		if !slices.Equal(asked, []string{"new"}) || len(before) != 1 {
+			t.Errorf("asked for %v; the earlier snapshot has %v", asked, before)
+		}
+		closed(t, o)
+	})
+}
