@@ -12,11 +12,10 @@ type progress struct {
 	last    mark
 	running map[int32]int // by node, as last known: a read that fails now and then is no progress
 	lines   map[int32]int
+	topics  map[topicKey]replication
 }
 
 type mark struct {
-	inISR    int
-	epochs   int64
 	notes    int
 	migrated int64
 }
@@ -26,13 +25,7 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	if l, ok := s.Log.Get(); ok {
 		next.notes = len(l.Image.Brokers)
 	}
-	if m, ok := s.Metadata.Get(); ok {
-		next.inISR, next.epochs = 0, 0
-		for _, part := range m.Partitions {
-			next.inISR += len(part.ISR)
-			next.epochs += int64(part.LeaderEpoch)
-		}
-	}
+	replicated := p.seeTopics(s)
 	if z, ok := s.Migration.Get(); ok && z.Offset != nil {
 		next.migrated = min(*z.Offset, 1) // the first offset is progress; its noise afterwards is not
 	}
@@ -48,10 +41,40 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	// Notes are all lines since the step began, so their number says whether
 	// there are new ones.
 	logged := note(p.lines, s.Lines, func(l facts.Lines) int { return len(l.Notes) })
-	if next != p.last || started || logged {
+	if next != p.last || replicated || started || logged {
 		p.at = now
 	}
 	p.last = next
+}
+
+type topicKey struct{ name, id string }
+
+// replication sums up a topic's partitions.
+type replication struct {
+	partitions, inISR int
+	epochs            int64
+}
+
+// seeTopics says whether an ISR or a leader has changed. Creating and deleting topics or
+// partitions is not progress: on a busy cluster, a stuck step would never time out.
+func (p *progress) seeTopics(s facts.Snapshot) (changed bool) {
+	m, ok := s.Metadata.Get()
+	if !ok {
+		return false
+	}
+	next := make(map[topicKey]replication, len(p.topics))
+	for i := range m.Partitions {
+		part := &m.Partitions[i]
+		key := topicKey{part.Topic, part.TopicID}
+		sum := next[key]
+		next[key] = replication{sum.partitions + 1, sum.inISR + len(part.ISR), sum.epochs + int64(part.LeaderEpoch)}
+	}
+	for key, now := range next {
+		before := p.topics[key]
+		changed = changed || before.partitions == now.partitions && before != now
+	}
+	p.topics = next
+	return changed
 }
 
 // note keeps each node's count where it is known, and says whether one changed.

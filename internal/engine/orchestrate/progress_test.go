@@ -41,3 +41,30 @@ func TestOnlyWhatMovesIsProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestTopicChurnIsNotProgress(t *testing.T) {
+	begun := time.Date(2026, 3, 1, 10, 0, 0, 0, time.UTC)
+	partition := func(topic, id string, isr ...int32) facts.Partition {
+		return facts.Partition{Topic: topic, TopicID: id, ISR: isr}
+	}
+	orders := partition("orders", "a", 1, 2)
+	var p progress
+	for i, c := range []struct {
+		name  string
+		see   []facts.Partition
+		moved bool
+	}{
+		{"the first look", []facts.Partition{orders}, false},
+		{"a new topic", []facts.Partition{orders, partition("new", "b", 1, 2)}, false},
+		{"it is recreated", []facts.Partition{orders, partition("new", "c", 1)}, false},
+		{"it gets a partition", []facts.Partition{orders, partition("new", "c", 1), partition("new", "c", 2)}, false},
+		{"it is deleted", []facts.Partition{orders}, false},
+		{"a replica rejoins the ISR", []facts.Partition{partition("orders", "a", 1, 2, 3)}, true},
+	} {
+		now := begun.Add(time.Duration(i) * time.Second)
+		p.see(facts.Snapshot{Metadata: facts.Known(facts.Metadata{Partitions: c.see}, "test", now)}, now)
+		if moved := p.at.Equal(now); moved != c.moved {
+			t.Errorf("%s: moved is %v, want %v", c.name, moved, c.moved)
+		}
+	}
+}
