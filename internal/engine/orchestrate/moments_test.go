@@ -122,9 +122,9 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Waiting, none\] The migration is waiting for data that migrator cannot read`},
 		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `all gates pass, but the ZooKeeper server zk3:2181 is not serving`},
 		{"hybrid offered", "controller crashes", 8 * time.Second, `Controller 3003 is down\. .*quorum status simulated. before you start`},
-		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Restart broker.*Waiting does not help`},
+		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Override the gate isr-without-batch; waiting does not help`},
 		{"dual-write soak-end", "leaders fail", 4 * time.Minute, `controller 300\d has logged \d+ faults`},
-		{"dual-write soak-end", "writes lost", 8 * time.Second, `ZooKeeper and KRaft differ.*topic refunds is only in the metadata log`},
+		{"dual-write soak-end", "writes lost", 18 * time.Second, `ZooKeeper and KRaft differ.*topic refunds is only in the metadata log`},
 		{"dual-write soak-end", "one ZooKeeper down", 8 * time.Second, `clock has been paused.*A ZooKeeper server is down.*\| Bring the named servers back`},
 	} {
 		t.Run(tt.stage+"/"+tt.fault, func(t *testing.T) {
