@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -52,9 +53,10 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	if _, err := admin.CreateTopic(t.Context(), 1, 3, nil, "ledger"); err != nil {
 		t.Fatal(err)
 	}
-	op.drive(8*time.Minute, complete(cluster.Hybrid))
+	op.findsThrottle(admin, "ledger")
+	op.drive(8*time.Minute, complete(cluster.Load))
 	stop := churn(t, admin, 300*time.Millisecond)
-	first := op.drive(4*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
+	first := op.drive(6*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
 
 	begun, restarts := time.Now(), 0
 	last := op.drive(4*time.Minute, func(s status.Status) bool {
@@ -91,5 +93,23 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	t.Logf("figure: %d topics were created", created)
 	if created < 100 {
 		t.Errorf("only %d topics were created", created)
+	}
+}
+
+// findsThrottle leaves a throttle as an unverified reassignment does, and removes it again.
+func (op *operator) findsThrottle(admin *kadm.Client, topic string) {
+	op.t.Helper()
+	ctx := op.t.Context()
+	const rate = "follower.replication.throttled.rate"
+	_, onTopic := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, topic)
+	_, onBroker := admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Name: rate, Value: new("1024")}}, 1)
+	if err := errors.Join(onTopic, onBroker); err != nil {
+		op.t.Fatal(err)
+	}
+	if _, out, errs := runMigrator(ctx, op.t, "preflight", op.name, "--config", op.config); !strings.Contains(out, "MIG227") || !strings.Contains(out, "--delete-config "+rate) {
+		op.t.Errorf("preflight does not report the throttle:\n%s%s", out, errs)
+	}
+	if _, err := admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: rate}}, 1); err != nil {
+		op.t.Fatal(err)
 	}
 }

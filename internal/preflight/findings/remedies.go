@@ -43,6 +43,7 @@ func remedies() map[string]string {
 		"MIG224": "Give the controller a few minutes. If the znode remains, delete it and run kafka-leader-election.sh --election-type preferred.",
 		"MIG225": "Start every broker that has replicas of the topic, with delete.topic.enable=true, and wait until the topic is deleted.",
 		"MIG226": "Delete the marker: " + shell + "/admin/delete_topics/TOPIC",
+		"MIG227": "Unless the throttle is intended, delete leader.replication.throttled.rate and follower.replication.throttled.rate from the brokers with kafka-configs.sh.",
 		"MIG231": "In migrations.yaml, give the controller an ID that no broker has ever used, such as 3001.",
 		"MIG233": setAgain,
 		"MIG234": "Delete them with kafka-configs.sh unless the broker will return.",

@@ -1,0 +1,47 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/base/sanitize"
+)
+
+var leftoverThrottles = row{Row{Code: "MIG227", Severity: Warn, Copy: true, Title: "Replication is throttled, although no reassignment is in progress.",
+	Why:       "The throttle applies to every listed replica that is out of the ISR, so each restarted broker catches up at that rate, or never.",
+	Reference: "KIP-73"}, checkLeftoverThrottles}
+
+// checkLeftoverThrottles needs both halves: a rate on a broker limits only the replicas that a topic lists.
+func checkLeftoverThrottles(l *look) {
+	for _, t := range l.topics() {
+		if slices.ContainsFunc(t.partitions, func(p partition) bool { return len(p.adding)+len(p.removing) > 0 }) {
+			return // the throttle is in use, and MIG222 reports the reassignment
+		}
+	}
+	topics := l.entities("topics")
+	for _, broker := range l.entities("brokers") {
+		var seen, keys []string
+		for _, side := range []string{"leader", "follower"} {
+			key := side + ".replication.throttled.rate"
+			if rate, set := broker.values[key]; set {
+				if names := throttledTopics(topics, side); len(names) > 0 {
+					seen, keys = append(seen, fmt.Sprintf("%s is %s bytes/s for %s", key, sanitize.Line(rate), some(names))), append(keys, key)
+				}
+			}
+		}
+		if len(keys) > 0 {
+			l.found(broker.path, strings.Join(seen, "; "), "Unless the throttle is intended, remove it: "+l.alter("brokers", broker.name)+" --delete-config "+strings.Join(keys, ","))
+		}
+	}
+}
+
+func throttledTopics(topics []entity, side string) []string {
+	var names []string
+	for _, t := range topics {
+		if strings.TrimSpace(t.values[side+".replication.throttled.replicas"]) != "" {
+			names = append(names, sanitize.Line(t.name))
+		}
+	}
+	return names
+}
