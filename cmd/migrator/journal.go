@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/phases/record"
 	"migrator/internal/server/client"
@@ -67,6 +68,8 @@ func summary(b record.Body) string {
 			return fmt.Sprintf("revert to %s, digest %s", p.Goal(), p.Digest)
 		}
 		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Goal(), b.Approved.Plan.Digest)
+	case b.Soak != nil && b.Soak.Interruption != "":
+		return "interrupted by " + sanitize.Line(b.Soak.Interruption)
 	case b.Agreed != nil:
 		return fmt.Sprintf("first of two approvals, plan %s, digest %s", b.Agreed.Plan, b.Agreed.Digest)
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():
