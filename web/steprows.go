@@ -2,6 +2,7 @@ package web
 
 import (
 	"fmt"
+	"strings"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -51,7 +52,7 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 		}
 		if count > 1 {
 			row.Number = fmt.Sprintf("%d-%d", i+1, i+count)
-			row.Sentence = foldedSentence(first.Step, ids, roleOf(nodes, ids[0]))
+			row.Sentence = foldedSentence(first.Step, count, ids, roleOf(nodes, ids[0]))
 		}
 		out = append(out, row)
 		i += count
@@ -64,16 +65,22 @@ func sameRestart(a, b status.StepView) bool {
 		len(a.Batch) > 0 && len(b.Batch) > 0 && a.Installs()[a.Batch[0]] == b.Installs()[b.Batch[0]]
 }
 
-func foldedSentence(first plan.Step, ids []int32, role cluster.Role) string {
+// maxRanges of IDs are listed. The racks of a large cluster make hundreds.
+const maxRanges = 8
+
+func foldedSentence(first plan.Step, steps int, ids []int32, role cluster.Role) string {
 	text := fmt.Sprintf("restart %ss %s", role, idRanges(ids))
+	if strings.Count(text, ",") > maxRanges {
+		text = "restart " + counted(len(ids), string(role))
+	}
 	if first.Mode != "" {
 		text += " in " + modeName(first.Mode)
 	}
 	if version := first.Installs()[ids[0]]; version != "" {
 		text += " with Kafka " + version
 	}
-	if len(first.Batch) == 1 {
+	if len(ids) == steps {
 		return text + ", one at a time"
 	}
-	return text + ", one batch at a time"
+	return fmt.Sprintf("%s, in %d batches", text, steps)
 }
