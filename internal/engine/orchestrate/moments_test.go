@@ -148,6 +148,19 @@ func TestStatus_ReportsTheQuorumWhileABrokerIsStopped(t *testing.T) {
 	})
 }
 
+func TestBanner_TimeLeftFollowsTheRestartsSoFar(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := begin(t, simcluster.New(simcluster.Options{Seed: 1, Brokers: 9, Restart: 40 * time.Second}), simcluster.NewStore(), afterEntry, nil)
+		defer r.end()
+		estimate := *r.reach(t, stage{"the fourth restart", func(s status.Status) bool { return strings.Contains(s.Story.Headline, "(4 of 9)") }}).ETASeconds
+		begun := time.Now()
+		r.reach(t, stage{"the next plan", func(s status.Status) bool { return s.Plan != nil && s.Plan.Name == "hybrid" }})
+		if took := time.Since(begun).Seconds(); estimate < 0.8*took || estimate > 1.2*took {
+			t.Errorf("%.0f s were announced, and %.0f s were needed", estimate, took)
+		}
+	})
+}
+
 func TestBanner_AgeOfRunningIsThatOfThePlan(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := begin(t, simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore(), afterEntry, nil)

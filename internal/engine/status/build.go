@@ -326,45 +326,6 @@ func list(in []string) []string {
 	return slices.Clone(in)
 }
 
-// eta adds up what is left of the running or offered plan; nil when any part
-// has no figure.
-func eta(in Input) *float64 {
-	var left []plan.Step
-	switch {
-	case in.State.Run != nil:
-		left = undone(in.State)
-	case in.Offer != nil:
-		left = in.Offer.Steps
-	default:
-		return nil
-	}
-	total := 0.0
-	for _, st := range left {
-		sec := st.Expected
-		if st.Kind == plan.SoakEnd && in.State.Run != nil {
-			rest := max(in.State.Run.Plan.Limits.Soak-in.Clock.Elapsed, 0).Seconds()
-			sec = &rest
-		}
-		if st.Kind == plan.SoakEnd && in.State.Run == nil && in.Offer != nil {
-			whole := in.Offer.Limits.Soak.Seconds()
-			sec = &whole
-		}
-		if st.Kind == plan.SoakBegin {
-			zero := 0.0
-			sec = &zero
-		}
-		if sec == nil {
-			return nil
-		}
-		spent := 0.0
-		if in.State.Run != nil && st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
-			spent = in.Now.Sub(in.State.Run.OpenedAt).Seconds()
-		}
-		total += max(*sec-spent, 0)
-	}
-	return &total
-}
-
 // countPartitions avoids listing them, which is slow on a large cluster.
 func countPartitions(s *facts.Snapshot) *int {
 	if metadata, ok := s.Metadata.Get(); ok && len(metadata.Partitions) > 0 {

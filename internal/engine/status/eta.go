@@ -1,0 +1,73 @@
+package status
+
+import (
+	"slices"
+
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// eta adds up what is left of the running or offered plan; nil when any part
+// has no figure.
+func eta(in Input) *float64 {
+	var left []plan.Step
+	switch {
+	case in.State.Run != nil:
+		left = undone(in.State)
+	case in.Offer != nil:
+		left = in.Offer.Steps
+	default:
+		return nil
+	}
+	total, pace := 0.0, paceOf(in.State)
+	for _, st := range left {
+		sec := st.Expected
+		if st.Kind == plan.Roll && pace != nil {
+			sec = pace
+		}
+		if st.Kind == plan.SoakEnd && in.State.Run != nil {
+			rest := max(in.State.Run.Plan.Limits.Soak-in.Clock.Elapsed, 0).Seconds()
+			sec = &rest
+		}
+		if st.Kind == plan.SoakEnd && in.State.Run == nil && in.Offer != nil {
+			whole := in.Offer.Limits.Soak.Seconds()
+			sec = &whole
+		}
+		if st.Kind == plan.SoakBegin {
+			zero := 0.0
+			sec = &zero
+		}
+		if sec == nil {
+			return nil
+		}
+		spent := 0.0
+		if in.State.Run != nil && st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
+			spent = in.Now.Sub(in.State.Run.OpenedAt).Seconds()
+		}
+		total += max(*sec-spent, 0)
+	}
+	return &total
+}
+
+// minPaceSamples skips the first batch, which is a single node in a roll by racks.
+const minPaceSamples = 3
+
+// paceOf is the median time of the running plan's restarts so far, in seconds. It replaces
+// the plan's estimate, which comes from other plans or from a small cluster.
+func paceOf(s record.State) *float64 {
+	if s.Run == nil {
+		return nil
+	}
+	done := 0
+	for _, step := range s.Run.Plan.Steps {
+		if step.Kind == plan.Roll && !s.Run.Done[step.ID].IsZero() {
+			done++
+		}
+	}
+	all := s.Took[plan.Roll]
+	took := slices.Sorted(slices.Values(all[max(len(all)-done, 0):]))
+	if len(took) < minPaceSamples {
+		return nil
+	}
+	return new(took[len(took)/2].Seconds())
+}
