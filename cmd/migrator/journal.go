@@ -68,8 +68,6 @@ func summary(b record.Body) string {
 			return fmt.Sprintf("revert to %s, digest %s", p.Goal(), p.Digest)
 		}
 		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Goal(), b.Approved.Plan.Digest)
-	case b.Soak != nil && b.Soak.Interruption != "":
-		return "interrupted by " + sanitize.Line(b.Soak.Interruption)
 	case b.Agreed != nil:
 		return fmt.Sprintf("first of two approvals, plan %s, digest %s", b.Agreed.Plan, b.Agreed.Digest)
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():
@@ -93,6 +91,8 @@ func summary(b record.Body) string {
 		return b.Blocked.What
 	case b.Accepted != nil:
 		return fmt.Sprintf("gate %s for %s: %s", b.Accepted.Gate, strings.Join(b.Accepted.Subjects, ", "), b.Accepted.Reason)
+	case b.Soak != nil && b.Soak.Interruption != "":
+		return "interrupted by " + sanitize.Line(b.Soak.Interruption)
 	case b.Soak != nil:
 		return fmt.Sprintf("%s of %s", b.Soak.Elapsed, b.Soak.Required)
 	case b.SoakClock != nil:

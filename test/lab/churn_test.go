@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"sync"
@@ -50,10 +49,10 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	c := startCluster(t, lab.Options{})
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "90s", PollInterval: "500ms", GoodPolls: 1, StepTimeout: "3m"})
 	admin := adminOf(t, c)
-	if _, err := admin.CreateTopic(t.Context(), 1, 3, nil, "ledger"); err != nil {
+	if _, err := admin.CreateTopic(t.Context(), 1, 3, map[string]*string{"follower.replication.throttled.replicas": new("*")}, "ledger"); err != nil {
 		t.Fatal(err)
 	}
-	op.findsThrottle(admin, "ledger")
+	op.findsThrottle(admin)
 	op.drive(8*time.Minute, complete(cluster.Load))
 	stop := churn(t, admin, 300*time.Millisecond)
 	first := op.drive(6*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
@@ -96,14 +95,12 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	}
 }
 
-// findsThrottle leaves a throttle as an unverified reassignment does, and removes it again.
-func (op *operator) findsThrottle(admin *kadm.Client, topic string) {
+// findsThrottle sets a rate for the throttled replicas of a topic, and removes it again.
+func (op *operator) findsThrottle(admin *kadm.Client) {
 	op.t.Helper()
 	ctx := op.t.Context()
 	const rate = "follower.replication.throttled.rate"
-	_, onTopic := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: "follower.replication.throttled.replicas", Value: new("*")}}, topic)
-	_, onBroker := admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Name: rate, Value: new("1024")}}, 1)
-	if err := errors.Join(onTopic, onBroker); err != nil {
+	if _, err := admin.AlterBrokerConfigs(ctx, []kadm.AlterConfig{{Name: rate, Value: new("1024")}}, 1); err != nil {
 		op.t.Fatal(err)
 	}
 	if _, out, errs := runMigrator(ctx, op.t, "preflight", op.name, "--config", op.config); !strings.Contains(out, "MIG227") || !strings.Contains(out, "--delete-config "+rate) {
