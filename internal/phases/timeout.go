@@ -12,11 +12,12 @@ import (
 // timedOut blocks a step with the diagnosis and the remedy of the gate that held it.
 func timedOut(in Situation, step plan.Step) record.Blocked {
 	set := gates.StepKey(step.ID, "done")
-	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, notPassingWhole(in, set)),
+	held := notPassingWhole(in, set)
+	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, held),
 		ToDo: "fix the cause, then run `migrator retry` to continue the step"}
 	v, known := failingGate(in, set)
 	if !known {
-		return blocking(b, "The step is stalled because the cluster state cannot be observed.", gates.Explain(notPassingWhole(in, set)))
+		return blocking(b, "The step is stalled because the cluster state cannot be observed.", gates.Explain(held))
 	}
 	if v.ToDo != "" {
 		b.ToDo = v.ToDo + " Then run `migrator retry` to continue the step"

@@ -19,15 +19,17 @@ func checkLeftoverThrottles(l *look) {
 			return // the throttle is in use, and MIG222 reports the reassignment
 		}
 	}
-	topics := l.entities("topics")
+	topics, sides := l.entities("topics"), []string{"leader", "follower"}
+	throttled := map[string][]string{}
+	for _, side := range sides {
+		throttled[side] = throttledTopics(topics, side)
+	}
 	for _, broker := range l.entities("brokers") {
 		var seen, keys []string
-		for _, side := range []string{"leader", "follower"} {
+		for _, side := range sides {
 			key := side + ".replication.throttled.rate"
-			if rate, set := broker.values[key]; set {
-				if names := throttledTopics(topics, side); len(names) > 0 {
-					seen, keys = append(seen, fmt.Sprintf("%s is %s bytes/s for %s", key, sanitize.Line(rate), some(names))), append(keys, key)
-				}
+			if rate, set := broker.values[key]; set && len(throttled[side]) > 0 {
+				seen, keys = append(seen, fmt.Sprintf("%s is %s bytes/s for %s", key, sanitize.Line(rate), some(throttled[side]))), append(keys, key)
 			}
 		}
 		if len(keys) > 0 {

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"bytes"
 	"net/http"
 
 	"github.com/labstack/echo/v4"
@@ -14,16 +13,9 @@ import (
 func (s *Server) orKRaftCluster(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
 		for _, r := range s.opts.Quorums() {
-			if r.Name != c.QueryParam("name") {
-				continue
+			if r.Name == c.QueryParam("name") {
+				return s.drawPage(c, http.StatusOK, "kraft-cluster-page", new(web.NewKRaftClusterPage(r, s.opts.Now())), nil)
 			}
-			page := web.NewKRaftClusterPage(r, s.opts.Now())
-			page.SetReader(s.readerOf(c, nil).Reader)
-			var out bytes.Buffer
-			if err := s.page.Draw(&out, "kraft-cluster-page", page); err != nil {
-				return err
-			}
-			return c.HTMLBlob(http.StatusOK, out.Bytes())
 		}
 		return next(c)
 	}

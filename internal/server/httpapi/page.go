@@ -22,14 +22,9 @@ func (s *Server) index(c echo.Context) error {
 }
 
 func (s *Server) all(c echo.Context) error {
-	var out bytes.Buffer
 	page := web.NewClusterListPage(s.statuses(), c.QueryParam("show"), s.opts.Now())
 	page.AddKRaftClusters(s.opts.Quorums(), s.opts.Now())
-	page.SetReader(s.readerOf(c, nil).Reader)
-	if err := s.page.Draw(&out, "all-page", page); err != nil {
-		return err
-	}
-	return c.HTMLBlob(http.StatusOK, out.Bytes())
+	return s.drawPage(c, http.StatusOK, "all-page", &page, nil)
 }
 
 // fragment is the page's live regions alone, for the script to swap in.

@@ -12,6 +12,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/engine/status"
 	"migrator/internal/history/timeline"
 	"migrator/internal/phases/record"
 	"migrator/web"
@@ -56,6 +57,11 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 	if page, ok := data.(approvalPage); ok {
 		s.reviewed.compare(c, page)
 	}
+	return s.drawPage(c, code, template, data, shown)
+}
+
+// drawPage completes a page's header and sends it. shown is nil for a page of no migration.
+func (s *Server) drawPage(c echo.Context, code int, template string, data framed, shown *status.Status) error {
 	data.SetReader(s.readerOf(c, shown).Reader)
 	var out bytes.Buffer
 	if err := s.page.Draw(&out, template, data); err != nil {
