@@ -149,7 +149,11 @@ func clients(c *facts.Felt) string {
 	if c == nil {
 		return "no records written yet"
 	}
-	return fmt.Sprintf("%d records acknowledged, %d lost, longest stall %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
+	text := fmt.Sprintf("%d records acknowledged, %d lost, longest stall %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
+	if probes := c.Describe(); probes != "" {
+		text += "; " + probes
+	}
+	return text
 }
 
 func millisInWords(ms float64) string {

@@ -64,6 +64,9 @@ func writeStatus(b *strings.Builder, s status.Status) {
 	}
 	if s.Canary != nil {
 		fmt.Fprintf(b, "  canary: %d sent, %d acknowledged, %d lost%s, longest stall %.0f ms\n", s.Canary.Sent, s.Canary.Acked, s.Canary.Lost, unchecked(*s.Canary), s.Canary.LongestStallMS)
+		if probes := s.Canary.Describe(); probes != "" {
+			fmt.Fprintf(b, "    %s\n", probes)
+		}
 	}
 	if s.Epochs != nil && s.Epochs.Margin != nil {
 		fmt.Fprintf(b, "  epoch margin: %d\n", *s.Epochs.Margin)

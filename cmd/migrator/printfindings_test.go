@@ -57,8 +57,8 @@ func TestPreflight_EachHeadlineAgreesWithItsResult(t *testing.T) {
 		{Gate: gates.NoReassign, Result: gates.Fail}, {Gate: gates.NoOffline, Result: gates.Unknown}, {Gate: gates.NothingDeleting, Result: gates.Pass},
 	}, []findings.Finding{{Row: row("MIG901"), Verdict: findings.Clear}, {Row: row("MIG902"), Verdict: findings.Unknown}}, true)
 	for _, want := range []string{
-		"MIG145 BLOCK   A partition reassignment is in progress.", "MIG165 UNKNOWN Cannot verify: Every partition has a leader.",
-		"MIG117 PASS    No topic is pending deletion.", "MIG901 PASS    Ruled out: A disk is offline.", "MIG902 UNKNOWN Cannot rule out: A disk is offline.",
+		"MIG145 BLOCK   A partition reassignment makes the next restart unsafe.", "MIG165 UNKNOWN Cannot verify: Every partition has a leader.",
+		"MIG117 PASS    No topic deletion is stuck.", "MIG901 PASS    Ruled out: A disk is offline.", "MIG902 UNKNOWN Cannot rule out: A disk is offline.",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("no %q in:\n%s", want, got)

@@ -41,6 +41,7 @@ The data directory can contain secrets: do not publish it.
 Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrupted;
 2 invalid option or configuration; 3 blocked by a gate or a failed step.`,
 		Example: `  migrator rehearse
+  migrator rehearse --churn --revert-from dual-write
   migrator rehearse --from 3.7.2 --to 4.1 --route express
   migrator rehearse --config staging.yaml --name staging --out rehearsal --junit rehearsal.xml
   migrator rehearse --config staging.yaml --name staging --then-revert
@@ -53,6 +54,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 			ctx, stop := untilInterrupted(cmd) // at a second signal the kernel ends the cluster
 			defer stop()
 			if e.config != "" {
+				e.churn = o.Churn
 				return e.rehearse(ctx, cmd, o.Out, o.Verbose)
 			}
 			o.To = e.to
@@ -72,6 +74,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "revert to ZooKeeper once from load, hybrid or dual-write, then migrate again; during an upgrade also software, upgrade or none")
 	pathVar(f, &o.FromBackup, "from-backup", "", "load the znodes of a migrator backup, with replicas reassigned to --brokers and no topic data")
 	pathVar(f, &o.Identity, "identity", "", "age identity file to decrypt --from-backup")
+	f.BoolVar(&o.Churn, "churn", false, "change topics, configs, assignments, quotas and SCRAM users throughout, and verify them at the end")
 	f.BoolVar(&o.Verbose, "verbose", false, "print every timeline event, and the service's log on stderr")
 	e.flags(cmd)
 	return cmd
@@ -80,7 +83,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 // existing are the flags for a cluster that is there already.
 type existing struct {
 	config, name, data, junit, to string
-	revert, json                  bool
+	revert, json, churn           bool
 	patience                      time.Duration
 }
 
@@ -136,6 +139,6 @@ func (e *existing) options(cmd *cobra.Command, out string, verbose bool) (rehear
 			return rehearse.Existing{}, err
 		}
 	}
-	return rehearse.Existing{File: file, Name: e.name, Out: out, Data: e.data, JUnit: e.junit, To: cluster.Phase(e.to), Revert: e.revert,
+	return rehearse.Existing{File: file, Name: e.name, Out: out, Data: e.data, JUnit: e.junit, To: cluster.Phase(e.to), Revert: e.revert, Churn: e.churn,
 		Patience: e.patience, Again: e.again(out), Verbose: verbose, Stderr: cmd.ErrOrStderr()}, nil
 }

@@ -38,6 +38,9 @@ func (e *existing) again(out string) string {
 	if e.revert {
 		words = append(words, "--then-revert")
 	}
+	if e.churn {
+		words = append(words, "--churn")
+	}
 	return strings.Join(words, " ")
 }
 

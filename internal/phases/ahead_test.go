@@ -20,7 +20,7 @@ import (
 func apart(behind ...string) facts.Snapshot {
 	s := heldBy(2)
 	s.MinISR = known(map[string]int{"one": 1, "two": 1, "three": 1})
-	s.Reassigning, s.Settings = known([]string{}), map[int32]facts.Fact[[]facts.Setting]{}
+	s.Reassigning, s.Settings = known([]facts.Reassignment{}), map[int32]facts.Fact[[]facts.Setting]{}
 	md := facts.Metadata{}
 	for i, topic := range []string{"one", "two", "three"} {
 		id := int32(i + 1)
@@ -51,7 +51,7 @@ func TestABatchGoesAheadOfOneThatWaits(t *testing.T) {
 		{"never the one that comes last", node, apart("one", "three"), nil, restartorder.Ahead{}, "no other batch can be restarted in the meantime"},
 		{"nobody where the gate is not about the batch", node, func() facts.Snapshot {
 			s := apart("one")
-			s.Reassigning = known([]string{"one-0"})
+			s.Reassigning = facts.Unknown[[]facts.Reassignment]("timed out", "test", s.Begun)
 			return s
 		}(), nil, restartorder.Ahead{}, ""},
 		{"nobody while it is paused", node, apart("one"), func(b *story) { b.add(record.KindPaused, record.Body{}) }, restartorder.Ahead{}, ""},

@@ -57,7 +57,7 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return "Some canary records could not be read back."
 	case plan.CreateTopic, plan.DeleteTopic:
 		return "The canary topic could not be changed."
-	case plan.SaveZnodes, plan.SaveImage, plan.LastBackup:
+	case plan.SaveZnodes, plan.SaveImage, plan.SaveFinalImage, plan.AwaitDualWrite, plan.LastBackup:
 		return "The backup before this step failed."
 	case plan.RevertZnodes:
 		return "The controller role could not be returned to the brokers."

@@ -45,7 +45,7 @@ func TestControllersComeBackAfterARebootUntilAWayBack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := stages(backward.Plan, plan.Disable); !slices.Equal(got, []int{3, 3, 3}) {
+	if got := stages(backward.Plan, plan.Disable); !slices.Equal(got, []int{4, 4, 4}) {
 		t.Errorf("disabled in stages %v, want it once all are stopped", got)
 	}
 }

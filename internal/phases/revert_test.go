@@ -83,7 +83,7 @@ func TestTheActiveControllerIsStoppedLast(t *testing.T) {
 		if a.Kind != plan.Stop {
 			continue
 		}
-		if last := *a.Node == 3002; last != (a.Stage == 2) {
+		if last := *a.Node == 3002; last != (a.Stage == 3) {
 			t.Errorf("controller %d is stopped in stage %d", *a.Node, a.Stage)
 		}
 	}

@@ -84,7 +84,7 @@ func (c Clock) tolerate(v gates.Judged, snap facts.Snapshot, election bool, time
 	case gates.NoOffline:
 		return pauses
 	case gates.CanaryHealthy:
-		if canary, ok := snap.CanaryStats.Get(); ok && canary.Lost == 0 {
+		if canary, ok := snap.CanaryStats.Get(); ok && canary.Lost == 0 && canary.Violations == 0 {
 			return pauses
 		}
 	case gates.DualWrite:

@@ -14,8 +14,10 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
+	"migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/remote/connect"
 	"migrator/internal/server/service"
 )
 
@@ -33,6 +35,7 @@ type Existing struct {
 	Revert   bool          // then go back to plain ZooKeeper
 	Patience time.Duration // how long it may stand while no plan runs; 0: its entry's step_timeout
 	Again    string        // the command that goes on, for people
+	Churn    bool          // change metadata throughout
 	Verbose  bool          // the service's log also on stderr, every headline in the timeline
 
 	Stderr io.Writer // progress
@@ -77,6 +80,13 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 	if err := o.unended(begun).write(o.Out, o.JUnit); err != nil {
 		return Report{}, errors.Join(usage("%v", err), svc.Close())
 	}
+	var changes *churn.Churn
+	if o.Churn {
+		if changes, err = churn.Start(ctx, connect.Canary(cfg.Kafka), ChurnInterval); err != nil {
+			return Report{}, errors.Join(err, svc.Close())
+		}
+		defer endChurn(ctx, changes, o.Stderr)
+	}
 	h, err := host(ctx, svc, log)
 	if err != nil {
 		return Report{}, err
@@ -85,6 +95,12 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 	f := follower{client: h.client, name: o.Name, out: o.Stderr, timeline: newTimeline(begun, o.Verbose), course: course, patience: o.Patience, began: begun}
 	cause := f.follow(ctx, 0)
 	r := Report{Began: begun.UTC(), Status: f.last}
+	if changes != nil && cause == nil {
+		var result churn.Result
+		if result, cause = changes.Verify(ctx); cause == nil {
+			r.Promises = []Promise{churnKept(result)}
+		}
+	}
 	ended := h.end(ctx, o.Stderr, 0, func() error { return o.keep(ctx, h, cfg, &r) })
 	return o.conclude(ctx, r, cause, ended)
 }
@@ -132,7 +148,7 @@ func (o Existing) keep(ctx context.Context, h *hosted, cfg config.Migration, r *
 func (o Existing) conclude(ctx context.Context, r Report, cause, ended error) (Report, error) {
 	r.Name, r.To, r.Reverted, r.Ended, r.Again = o.Name, o.To, o.Revert, time.Now().UTC(), o.Again
 	if r.Folder != "" && cause == nil {
-		r.Promises = Outcome(r.Pack, o.To, o.Revert)
+		r.Promises = append(Outcome(r.Pack, o.To, o.Revert), r.Promises...)
 	}
 	o.rebuilt(cause, r.Status)
 	err := r.judge(ctx, cause, ended)

@@ -12,6 +12,7 @@ import (
 
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/noderead"
@@ -26,6 +27,7 @@ type Seen struct {
 	Alone   Alone
 	Witness canary.Verification // of our own client, which ran from before the first step until after the last
 	Stats   canary.Stats        // of the same
+	Churn   *churn.Result       // nil without --churn
 	Detour  *detour             // nil: straight forward
 	Double  *double.Double      // nil: of no other cluster
 	Journey *Journey            // nil: a migration alone
@@ -124,7 +126,8 @@ func (s *stage) watchAlone(ctx context.Context) Alone {
 	for {
 		now := s.witness.Stats()
 		a := Alone{Records: now.Acked - before.Acked, Writes: now.MetadataAccepted - before.MetadataAccepted}
-		if a.Records >= aloneRecords && a.Writes >= aloneWrites {
+		probed := len(now.ProbeStates) == 0 || now.Transactions > before.Transactions && now.OffsetCommits > before.OffsetCommits
+		if a.Records >= aloneRecords && a.Writes >= aloneWrites && probed {
 			return a
 		}
 		select {

@@ -37,6 +37,8 @@ func (o *Options) complete(now time.Time) error {
 	switch {
 	case o.Brokers < fewest || o.Brokers > mostBrokers:
 		return usage("--brokers %d: use %d to %d", o.Brokers, fewest, mostBrokers)
+	case o.Churn && o.Brokers < fewestBrokers:
+		return usage("--churn needs at least %d brokers", fewestBrokers)
 	case o.Soak < time.Second || o.Soak > 24*time.Hour:
 		return usage("--soak %s: use 1s to 24h", o.Soak)
 	case o.Roll != "node" && o.Roll != "rack":

@@ -27,6 +27,12 @@ func Broken(all []Promise) []Promise {
 // Judge judges every promise; what was not seen is not kept.
 func Judge(s Seen) []Promise {
 	all := []Promise{kraft(s), postMigration(s), alone(s), witness(s), verified(s), drills(s), order(s)}
+	if len(s.Stats.ProbeStates) > 0 {
+		all = append(all, probesKept(s.Stats))
+	}
+	if s.Churn != nil {
+		all = append(all, churnKept(*s.Churn))
+	}
 	if s.Journey != nil {
 		all = append(all, s.Journey.promises(s)...)
 	}

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
 )
@@ -41,6 +43,7 @@ type Options struct {
 	// FromBackup is a file of `migrator backup`: the cluster is a double of that one.
 	FromBackup string
 	Identity   string // the age identity that decrypts it
+	Churn      bool   // change metadata throughout
 	Keep       bool   // leave cluster and page up until ctx ends
 	Verbose    bool   // the service's log also on stderr, every headline in the timeline
 
@@ -113,11 +116,22 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if s.cfg.Journey() {
 		f.patience = doublePatience
 	}
+	var changes *churn.Churn
+	if o.Churn {
+		if changes, err = churn.Start(ctx, canary.Cluster{Bootstrap: s.cluster.Bootstrap()}, ChurnInterval); err != nil {
+			return err
+		}
+		defer endChurn(ctx, changes, o.Stderr)
+	}
 	if err := f.follow(ctx, s.limit()+2*o.Soak); err != nil {
 		return s.withEvidence(ctx, o, err)
 	}
 	fmt.Fprintln(o.Stdout, "\nStopping ZooKeeper if it is still running, and reading back every record of the workload ...")
 	seen, err := s.look(ctx, o.Keep && !s.cfg.Journey())
+	if err == nil && changes != nil {
+		seen.Churn = new(churn.Result)
+		*seen.Churn, err = changes.Verify(ctx)
+	}
 	if err != nil {
 		return s.withEvidence(ctx, o, fmt.Errorf("verify the result: %w", err))
 	}

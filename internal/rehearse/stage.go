@@ -124,8 +124,12 @@ func (s *stage) startWitness(ctx context.Context, o Options) error {
 		}
 		topics = append(topics, topic)
 	}
+	workload := canary.Options{Cluster: canary.Cluster{Bootstrap: s.cluster.Bootstrap()}, Topic: topics[0], Topics: topics[1:]}
+	if s.double == nil { // a clone's internal topics have no data, and may have too few replicas
+		workload.Probing = canary.ProbeAlways
+	}
 	var err error
-	s.witness, err = canary.Start(limited, canary.Options{Cluster: canary.Cluster{Bootstrap: s.cluster.Bootstrap()}, Topic: topics[0], Topics: topics[1:]})
+	s.witness, err = canary.Start(limited, workload)
 	return err
 }
 

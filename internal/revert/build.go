@@ -100,25 +100,32 @@ func (b *backBuilder) step(s catalog.Step) error {
 func (b *backBuilder) stopControllers(step plan.Step) {
 	controllers := b.in.Migration.Inventory().Controllers
 	step.Sentence = fmt.Sprintf("stop controllers %s permanently, the active controller last, and archive their log directories", humanize.Numbers(cluster.IDs(controllers)))
-	if slices.Contains(b.choice.Steps, catalog.Compare) && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
+	compares := slices.Contains(b.choice.Steps, catalog.Compare)
+	if compares && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
 		step.Actions = append(step.Actions, plan.Action{ID: "save-image", Kind: plan.SaveImage, Stage: 0})
 	}
 	leader, known := b.in.Snapshot.Leader(controllers).Get()
+	if compares && known && len(controllers) > 1 {
+		step.Actions = append(step.Actions, plan.Action{ID: "await-dual-write", Kind: plan.AwaitDualWrite, Stage: 2})
+	}
+	if compares {
+		step.Actions = append(step.Actions, plan.Action{ID: "save-final-image", Kind: plan.SaveFinalImage, Stage: 4})
+	}
 	for _, n := range b.in.Migration.Nodes {
 		if n.Role != cluster.Controller {
 			continue
 		}
 		stage := 1
 		if known && leader.ID == n.ID {
-			stage = 2
+			stage = 3
 		}
 		step.Batch = append(step.Batch, n.ID)
 		step.Actions = append(step.Actions, plan.Action{ID: fmt.Sprintf("stop-%d", n.ID), Kind: plan.Stop, Stage: stage, Node: &n.ID, Argv: n.Commands.Stop})
 		if len(n.Commands.Disable) > 0 {
-			step.Actions = append(step.Actions, plan.Action{ID: fmt.Sprintf("disable-%d", n.ID), Kind: plan.Disable, Stage: 3, Node: &n.ID, Argv: n.Commands.Disable})
+			step.Actions = append(step.Actions, plan.Action{ID: fmt.Sprintf("disable-%d", n.ID), Kind: plan.Disable, Stage: 4, Node: &n.ID, Argv: n.Commands.Disable})
 		}
 		for i, dir := range n.LogDirs {
-			step.Actions = append(step.Actions, plan.Action{ID: fmt.Sprintf("archive-%d-%d", n.ID, i), Kind: plan.Archive, Stage: 3, Node: &n.ID, Path: dir,
+			step.Actions = append(step.Actions, plan.Action{ID: fmt.Sprintf("archive-%d-%d", n.ID, i), Kind: plan.Archive, Stage: 5, Node: &n.ID, Path: dir,
 				Argv: []string{"mv", "-T", "--", dir, dir + ".migrator-reverted-" + b.mark(n.ID, dir)}})
 		}
 	}

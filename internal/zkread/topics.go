@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"migrator/internal/base/sanitize"
 )
@@ -178,6 +179,18 @@ func (r *Reader) PendingDeletions(ctx context.Context) ([]string, error) {
 		return nil
 	})
 	slices.Sort(out)
+	return out, err
+}
+
+// DeletionStarts returns when the deletion of each topic was requested, by ZooKeeper's clock.
+// It leaves out topics whose deletion has finished.
+func (r *Reader) DeletionStarts(ctx context.Context, topics []string) (map[string]time.Time, error) {
+	const marks = "/admin/delete_topics"
+	out := map[string]time.Time{}
+	err := r.scan(ctx, below(marks, topics), func(path string, n node) *NodeError {
+		out[path[len(marks)+1:]] = time.UnixMilli(n.stat.Ctime)
+		return nil
+	})
 	return out, err
 }
 

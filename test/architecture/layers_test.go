@@ -97,7 +97,7 @@ func owners() []owner {
 		{"filippo.io/age", []string{"internal/zkread/znodebackup"}, wire},
 		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", fakes}, wire},
 		{"github.com/twmb/franz-go/pkg/kmsg", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", fakes}, wire},
-		{"github.com/twmb/franz-go", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/remote/connect", fakes}, wire},
+		{"github.com/twmb/franz-go", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/churn", "internal/remote/connect", fakes}, wire},
 		{"go.etcd.io/bbolt", []string{"internal/datadir/journal"}, wire},
 		{"github.com/labstack/echo", []string{"internal/server/httpapi"}, wire},
 		{"github.com/swaggest", []string{"internal/server/httpapi"}, wire},

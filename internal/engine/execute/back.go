@@ -12,24 +12,6 @@ import (
 	"migrator/internal/zkread"
 )
 
-// saveImage keeps what the metadata log holds: the comparison with
-// all controllers down has nothing else to compare ZooKeeper with.
-func (e *Executor) saveImage(t Task) (Result, error) {
-	l, ok := t.Snapshot.Log.Get()
-	if !ok {
-		return Result{}, fmt.Errorf("save the metadata image: %s", t.Snapshot.Log.Cause())
-	}
-	raw, err := json.Marshal(l.Image)
-	if err != nil {
-		return Result{}, fmt.Errorf("save the metadata image: %w", err)
-	}
-	sha, err := e.blobs.Put(raw)
-	if err != nil {
-		return Result{}, fmt.Errorf("save the metadata image: %w", err)
-	}
-	return Result{Blob: sha, Detail: fmt.Sprintf("%d topics at offset %d", len(l.Image.Topics), l.Image.Offset)}, nil
-}
-
 // way is what ZooKeeper holds as the znodes are about to go.
 type way struct {
 	epoch      zkread.Epoch

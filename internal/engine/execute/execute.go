@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/config"
@@ -99,7 +100,8 @@ type Executor struct {
 	controllers *kafkaread.Controllers
 	cluster     canary.Cluster
 	writer      *canary.MetadataWriter
-	accounts    sync.Map // as whom controllers run, by node id
+	accounts    sync.Map                          // as whom controllers run, by node id
+	committed   atomic.Pointer[kraftlog.Position] // see awaitDualWrite
 	deps        Deps
 }
 
@@ -174,6 +176,10 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.drill(ctx, t)
 	case plan.SaveImage:
 		return e.saveImage(t)
+	case plan.AwaitDualWrite:
+		return e.awaitDualWrite(ctx), nil
+	case plan.SaveFinalImage:
+		return e.saveFinalImage(ctx, t)
 	case plan.Archive:
 		return e.archive(ctx, t)
 	case plan.Enable:
@@ -208,7 +214,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	case plan.RunDrill:
 		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated", nil
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
-		plan.SaveImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
+		plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil

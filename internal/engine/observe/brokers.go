@@ -53,7 +53,7 @@ func (o *Observer) brokerReads(r *round, want Want) []read {
 		r.metadataRead() // nobody need wait for it any longer
 		return missing(cause, begun)
 	}
-	moves := question(o, "ListPartitionReassignments through brokers", func(s *facts.Snapshot, f facts.Fact[[]string]) { s.Reassigning = f }, o.sources.brokers.reassigning)
+	moves := question(o, "ListPartitionReassignments through brokers", func(s *facts.Snapshot, f facts.Fact[[]facts.Reassignment]) { s.Reassigning = f }, o.sources.brokers.reassigning)
 	metadata.wait, moves.limit = brokerLimit, brokerLimit
 	if want.Headless {
 		return []read{metadata}

@@ -72,20 +72,21 @@ func (machine) Stat(context.Context, string) (remote.Info, error) { return remot
 func healthy() sources {
 	return sources{
 		zk: zookeeperSource{
-			clusterID:  says("abc"),
-			holder:     says(facts.Holder{Present: true, ID: 2, Ephemeral: true}),
-			epoch:      says(facts.ZKEpoch{Present: true, Value: 7}),
-			migration:  says(facts.MigrationZnode{}),
-			registered: says([]facts.Registration{{ID: 1, Host: "h", Port: 9001, Czxid: 5}}),
-			ensemble:   says([]facts.ZKMember{{Address: "zk1:2181"}}),
-			deleting:   says([]string{}),
-			topic:      func(context.Context, string) (map[string]string, error) { return map[string]string{"a": "b"}, nil },
-			names:      says([]string{}),
-			topics:     says(facts.ZKTopics{}),
-			dynamic:    says(map[string]map[string]*string{}),
-			notices:    says(3),
-			sessions:   says([]string{}),
-			refused:    func(context.Context, facts.Snapshot) ([]string, error) { return []string{}, nil },
+			clusterID:     says("abc"),
+			holder:        says(facts.Holder{Present: true, ID: 2, Ephemeral: true}),
+			epoch:         says(facts.ZKEpoch{Present: true, Value: 7}),
+			migration:     says(facts.MigrationZnode{}),
+			registered:    says([]facts.Registration{{ID: 1, Host: "h", Port: 9001, Czxid: 5}}),
+			ensemble:      says([]facts.ZKMember{{Address: "zk1:2181"}}),
+			deleting:      says([]string{}),
+			deletingSince: func(context.Context, []string) (map[string]time.Time, error) { return nil, nil },
+			topic:         func(context.Context, string) (map[string]string, error) { return map[string]string{"a": "b"}, nil },
+			names:         says([]string{}),
+			topics:        says(facts.ZKTopics{}),
+			dynamic:       says(map[string]map[string]*string{}),
+			notices:       says(3),
+			sessions:      says([]string{}),
+			refused:       func(context.Context, facts.Snapshot) ([]string, error) { return []string{}, nil },
 		},
 		brokers: brokersSource{
 			metadata: says(facts.Metadata{ClusterID: "abc", Brokers: []facts.MetadataBroker{
@@ -93,7 +94,7 @@ func healthy() sources {
 			}}),
 			minISR:      says(map[string]int{"orders": 2}),
 			minISROf:    func(context.Context, []string) (map[string]int, error) { return nil, errors.New("not authorized") },
-			reassigning: says([]string{}),
+			reassigning: says([]facts.Reassignment{}),
 			api: func(context.Context, int32, string) (facts.API, error) {
 				return facts.API{UpdateMetadata: true}, nil
 			},

@@ -3,7 +3,6 @@ package observe
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
 	"slices"
 	"strconv"
@@ -26,16 +25,9 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 			}
 			return b.MinISR(ctx, topicNames(md))
 		},
-		minISROf: b.MinISR,
-		reassigning: func(ctx context.Context) ([]string, error) {
-			moves, err := b.Reassignments(ctx)
-			names := make([]string, 0, len(moves))
-			for _, m := range moves {
-				names = append(names, fmt.Sprintf("%s-%d", m.Topic, m.Partition))
-			}
-			slices.Sort(names)
-			return names, err
-		},
+		minISROf:    b.MinISR,
+		logSizes:    b.LogSizes,
+		reassigning: b.Reassignments,
 		api: func(ctx context.Context, _ int32, address string) (facts.API, error) {
 			host, port, err := split(address)
 			if err != nil {
@@ -136,8 +128,8 @@ func judgeable(q facts.Quorum, err error) (facts.Quorum, error) {
 // canaryFact keeps of the canary's book what gates and pages look at.
 func canaryFact(s canary.Stats) facts.Canary {
 	return facts.Canary{
-		Client: s.Client,
-		Stall:  s.CurrentProduceStall, LastAck: s.LastAck, MetadataStall: s.CurrentMetadataStall, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits,
+		Client: s.Client, ProbeStates: s.ProbeStates,
+		Stall: s.CurrentProduceStall, LastAck: s.LastAck, MetadataStall: s.CurrentMetadataStall, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits,
 		MarkerKey: s.LastMetadataWrite.Key, MarkerValue: s.LastMetadataWrite.Value, MarkerAt: s.LastMetadataWrite.At, MarkerEvery: s.MetadataEvery,
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/kafka/facts"
 )
 
@@ -14,8 +15,9 @@ const maxNewTopics = 200
 
 // newTopics completes a full read of min.insync.replicas with the topics created since.
 type newTopics struct {
-	of     time.Time // when the full read began
-	minISR map[string]int
+	of      time.Time // when the full read began
+	minISR  map[string]int
+	unknown map[string]attempts // topics that are still missing
 }
 
 // learnTopics reads min.insync.replicas of new topics in the round that first sees them.
@@ -28,7 +30,8 @@ func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot) {
 	if o.newTopics.of.Equal(s.MinISR.Begun()) {
 		known = o.newTopics.minISR
 	}
-	if missing := topicsNotIn(known, s); len(missing) > 0 {
+	missing, unknown := o.newTopics.due(topicsNotIn(known, s), o.deps.Now())
+	if len(missing) > 0 {
 		if found, ok := o.minISROf(ctx, missing); ok {
 			known = maps.Clone(known) // earlier snapshots share it
 			maps.Copy(known, found)
@@ -36,8 +39,26 @@ func (o *Observer) learnTopics(ctx context.Context, s *facts.Snapshot) {
 			o.minISR.hurry(o.deps.Now())
 		}
 	}
-	o.newTopics = newTopics{s.MinISR.Begun(), known}
+	o.newTopics = newTopics{s.MinISR.Begun(), known, unknown}
 	s.MinISR = facts.Known(known, s.MinISR.Source(), s.MinISR.Begun())
+}
+
+type attempts struct{ first, last time.Time }
+
+// due asks for a topic less often the longer the brokers have not known it.
+func (n newTopics) due(missing []string, now time.Time) (due []string, unknown map[string]attempts) {
+	unknown = make(map[string]attempts, len(missing))
+	for _, topic := range missing {
+		a, asked := n.unknown[topic]
+		if !asked {
+			a = attempts{now, now}
+		}
+		if now.Sub(a.last) >= min(a.last.Sub(a.first), retryEvery) {
+			due, a.last = append(due, topic), now
+		}
+		unknown[topic] = a
+	}
+	return due, unknown
 }
 
 func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]int, bool) {
@@ -47,6 +68,12 @@ func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]in
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // the rest of the round is getting older
 	defer cancel()
 	found, err := o.sources.brokers.minISROf(ctx, topics)
+	// A broker hears of a topic a moment after the metadata log has it.
+	if err == nil && len(found) < len(topics) && sleep.For(ctx, 100*time.Millisecond) == nil {
+		if again, err := o.sources.brokers.minISROf(ctx, topics); err == nil {
+			found = again
+		}
+	}
 	return found, err == nil
 }
 

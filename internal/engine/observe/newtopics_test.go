@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"migrator/internal/kafka/facts"
 )
@@ -27,6 +28,27 @@ func TestMinISROfANewTopicIsKnownInTheSameRound(t *testing.T) {
 		}
 		if !slices.Equal(asked, []string{"new"}) || len(before) != 1 {
 			t.Errorf("asked for %v; the earlier snapshot has %v", asked, before)
+		}
+		closed(t, o)
+	})
+}
+
+func TestATopicThatBrokersDoNotKnowIsAskedForLessOften(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		asked := 0
+		s := healthy()
+		s.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "gone"}}})
+		s.brokers.minISROf = func(context.Context, []string) (map[string]int, error) {
+			asked++
+			return map[string]int{}, nil
+		}
+		o := newObserver(threeAndThree(), Deps{}, s)
+		for range 100 {
+			o.Round(t.Context(), Want{MinISR: true})
+			wait(t, 200*time.Millisecond)
+		}
+		if asked < 20 || asked > 40 {
+			t.Errorf("asked %d times in 100 rounds", asked)
 		}
 		closed(t, o)
 	})

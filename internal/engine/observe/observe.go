@@ -53,6 +53,7 @@ type Want struct {
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
 	Preflight  bool    // the findings of preflight, at most some minutes old
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
+	CatchUp    bool    // how far out-of-sync replicas are behind, at most some seconds old
 	Sessions   bool    // who else is connected to ZooKeeper
 	Named      bool    // whom each broker takes for the controller
 	Settings   []int32 // brokers that are asked what they run with
@@ -90,9 +91,10 @@ type Observer struct {
 	refused  kept[[]string]
 	finding  kept[facts.Preflight]
 	own      kept[facts.Own]
-	logs     map[int32]*nodeLog // one for each node of the inventory
-	streams  streams            // those whose log commands run
-	marking  chan struct{}      // bounds how many of them are begun at once
+	catchUp  *kept[facts.CatchUp] // nil while no replica is behind; belongs to the round whose turn it is
+	logs     map[int32]*nodeLog   // one for each node of the inventory
+	streams  streams              // those whose log commands run
+	marking  chan struct{}        // bounds how many of them are begun at once
 	answers  map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
 	newTopics newTopics
@@ -181,6 +183,9 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	}
 	o.wholeMetadata(ctx, &s, r)
 	o.learnTopics(ctx, &s)
+	o.dateDeletions(ctx, &s)
+	markReassignments(&s)
+	o.measureCatchUp(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)
 	o.preflight(ctx, &s, want)
 	return s

@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/zkread"
 )
@@ -136,4 +138,24 @@ func credentialOf(text string) (string, error) {
 		return "", fmt.Errorf("no iterations")
 	}
 	return kraftlog.Credential(parts[0], parts[1], parts[2], iterations), nil
+}
+
+func scanProducerIDs(ctx context.Context, r *zkread.Reader) facts.Fact[facts.ProducerIDBlock] {
+	begun := time.Now()
+	first, last, err := r.ProducerIDBlock(ctx)
+	return Fact(facts.ProducerIDBlock{First: first, Last: last}, "znode /latest_producer_id_block", begun, err)
+}
+
+func scanTokens(ctx context.Context, r *zkread.Reader) facts.Fact[map[string]kraftlog.Token] {
+	const source = "scan of /delegation_token/tokens"
+	begun := time.Now()
+	tokens, err := r.Tokens(ctx)
+	if err != nil {
+		return facts.Unknown[map[string]kraftlog.Token]("a znode cannot be read or parsed", source, begun)
+	}
+	out := make(map[string]kraftlog.Token, len(tokens))
+	for _, t := range tokens {
+		out[kraftlog.TokenName(t.ID)] = kraftlog.Token{Expiry: t.Expiry, MaxExpiry: t.MaxExpiry}
+	}
+	return facts.Known(out, source, begun)
 }

@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -21,20 +22,21 @@ type sources struct {
 }
 
 type zookeeperSource struct {
-	clusterID  func(context.Context) (string, error)
-	holder     func(context.Context) (facts.Holder, error)
-	epoch      func(context.Context) (facts.ZKEpoch, error)
-	migration  func(context.Context) (facts.MigrationZnode, error)
-	registered func(context.Context) ([]facts.Registration, error)
-	ensemble   func(context.Context) ([]facts.ZKMember, error)
-	sessions   func(context.Context) ([]string, error) // of others, by address
-	deleting   func(context.Context) ([]string, error)
-	topic      func(ctx context.Context, name string) (map[string]string, error) // its configuration
-	names      func(context.Context) ([]string, error)                           // of all topics
-	topics     func(context.Context) (facts.ZKTopics, error)
-	dynamic    func(context.Context) (map[string]map[string]*string, error) // settings of brokers
-	notices    func(context.Context) (int, error)                           // of changed settings
-	refused    func(context.Context, facts.Snapshot) ([]string, error)      // writes of a way back
+	clusterID     func(context.Context) (string, error)
+	holder        func(context.Context) (facts.Holder, error)
+	epoch         func(context.Context) (facts.ZKEpoch, error)
+	migration     func(context.Context) (facts.MigrationZnode, error)
+	registered    func(context.Context) ([]facts.Registration, error)
+	ensemble      func(context.Context) ([]facts.ZKMember, error)
+	sessions      func(context.Context) ([]string, error) // of others, by address
+	deleting      func(context.Context) ([]string, error)
+	deletingSince func(ctx context.Context, topics []string) (map[string]time.Time, error)
+	topic         func(ctx context.Context, name string) (map[string]string, error) // its configuration
+	names         func(context.Context) ([]string, error)                           // of all topics
+	topics        func(context.Context) (facts.ZKTopics, error)
+	dynamic       func(context.Context) (map[string]map[string]*string, error) // settings of brokers
+	notices       func(context.Context) (int, error)                           // of changed settings
+	refused       func(context.Context, facts.Snapshot) ([]string, error)      // writes of a way back
 }
 
 type brokersSource struct {
@@ -42,7 +44,8 @@ type brokersSource struct {
 	hidden      func(ctx context.Context, topics []string) (hidden, absent []string, err error)
 	minISR      func(context.Context) (map[string]int, error)
 	minISROf    func(ctx context.Context, topics []string) (map[string]int, error)
-	reassigning func(context.Context) ([]string, error)
+	reassigning func(context.Context) ([]facts.Reassignment, error)
+	logSizes    func(ctx context.Context, host string, port int, partitions map[string][]int32) (map[string]map[int32]int64, error)
 	api         func(ctx context.Context, id int32, address string) (facts.API, error)
 	named       func(ctx context.Context, address string) ([]int32, error)
 	settings    func(ctx context.Context, id int32, address string) ([]facts.Setting, error)

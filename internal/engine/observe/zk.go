@@ -45,9 +45,10 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			}
 			return registrations(list, protocol), nil
 		},
-		ensemble: func(ctx context.Context) ([]facts.ZKMember, error) { return ensemble(ctx, r) },
-		sessions: r.Others,
-		deleting: r.PendingDeletions,
+		ensemble:      func(ctx context.Context) ([]facts.ZKMember, error) { return ensemble(ctx, r) },
+		sessions:      r.Others,
+		deleting:      r.PendingDeletions,
+		deletingSince: r.DeletionStarts,
 		topic: func(ctx context.Context, name string) (map[string]string, error) {
 			config, _, err := r.TopicConfig(ctx, name) // no znode says the same as no overrides
 			return config, err
@@ -68,6 +69,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			begun := time.Now()
 			settings, err := scanSettings(ctx, r)
 			topics.Settings = Fact(settings, "scan of /config and /kafka-acl", begun, err)
+			topics.ProducerIDs, topics.Tokens = scanProducerIDs(ctx, r), scanTokens(ctx, r)
 			return topics, nil
 		},
 	}

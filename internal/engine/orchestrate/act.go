@@ -208,6 +208,11 @@ func (x *runner) outcome(p performed, o record.Outcome) bool {
 	if !x.rec.append(record.KindOutcome, service, record.Body{Outcome: &o}) {
 		return false
 	}
+	if p.action.Kind == plan.SaveFinalImage && o.Blob != "" {
+		if err := x.eval.loadKept(); err != nil {
+			x.deps.Log.Warn("comparing ZooKeeper with the last polled metadata image", "cluster", x.cfg.Name, "error", err.Error())
+		}
+	}
 	x.deps.Failpoint(AfterOutcome, p.action)
 	x.poll.effect()
 	x.poll.look()

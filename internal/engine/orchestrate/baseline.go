@@ -50,7 +50,7 @@ func led(partitions []facts.Partition, batch []int32) []gates.Led {
 	var all []gates.Led
 	for _, p := range partitions {
 		if p.HasLeader && len(p.ISR) > 1 && slices.Contains(batch, p.Leader) {
-			all = append(all, gates.Led{Topic: p.Topic, Partition: p.Partition, Node: p.Leader, Epoch: p.LeaderEpoch})
+			all = append(all, gates.Led{Topic: p.Topic, Partition: p.Partition, Node: p.Leader, Epoch: p.LeaderEpoch, TopicID: p.ID()})
 		}
 	}
 	if len(all) <= maxLed {
@@ -84,7 +84,7 @@ func dataBaseline(s facts.Snapshot) (short map[string]int, notPreferred []string
 		switch {
 		case !p.HasLeader:
 			short[name] = 0
-		case len(p.ISR) < len(p.Replicas):
+		case p.UnderReplicated():
 			short[name] = len(p.ISR)
 		}
 		if len(p.Replicas) > 0 && (!p.HasLeader || p.Leader != p.Replicas[0]) {

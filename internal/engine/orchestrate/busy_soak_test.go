@@ -3,6 +3,7 @@ package orchestrate_test
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -171,5 +172,23 @@ func TestSoak_TheFourthElectionWithinAnHourResetsIt(t *testing.T) {
 		if s := elect(); !strings.Contains(resetReason(s), "more than 3 elections") || s.Soak.ElapsedSeconds > 60 {
 			b.t.Errorf("after the fourth: %+v", *s.Soak)
 		}
+	})
+}
+
+func TestSoak_ALargeBusyClusterFinishes(t *testing.T) {
+	if os.Getenv("SIM_SWEEP") == "" {
+		t.Skip("runs in the nightly suite simulation")
+	}
+	o := simcluster.Options{Brokers: 1000, ByRack: true, Racks: 10, Soak: 72 * time.Hour, Topics: []simcluster.Topic{{Name: "orders", Partitions: 998, Replicas: 3, MinISR: 2}}}
+	seldom := func(m *config.Migration) { m.Gates.PollInterval, m.Gates.MaxFactAge = 30*time.Second, time.Minute }
+	inSoak(t, o, seldom, func(b *busySoak) {
+		b.churn(7 * time.Second)
+		b.failBrokers(288*time.Minute, 24*time.Minute) // five a day
+		begun := time.Now()
+		ok, s := b.finishesWithin(80 * time.Hour)
+		if !ok || resetReason(s) != "" {
+			b.t.Fatalf("%+v: %s", *s.Soak, banner(s))
+		}
+		b.t.Logf("the soak took %s", time.Since(begun))
 	})
 }

@@ -93,12 +93,15 @@ func (e *evaluator) leaveZooKeeper(s *facts.Snapshot) {
 // keep remembers what the metadata log held last: with all controllers down a
 // revert has nothing else to compare ZooKeeper with.
 func (e *evaluator) keep(s facts.Snapshot) {
-	if l, ok := s.Log.Get(); ok {
+	l, ok := s.Log.Get()
+	// A slow poll can end after the final image was read from disk.
+	late := len(e.rec.state.Down) == len(e.rec.inv.Controllers) && e.kept != nil && l.Image.Offset < e.kept.Offset
+	if ok && !late {
 		e.kept = &l.Image
 	}
 }
 
-// loadKept reads it back after a restart of the service in the middle of a revert.
+// loadKept reads the image that a revert has saved.
 func (e *evaluator) loadKept() error {
 	if e.rec.state.Image == "" || e.rec.state.Run == nil || !e.rec.state.Run.Plan.Revert {
 		return nil
@@ -107,9 +110,11 @@ func (e *evaluator) loadKept() error {
 	if err != nil {
 		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
-	if err := json.Unmarshal(raw, &e.kept); err != nil {
+	var image kraftlog.Image
+	if err := json.Unmarshal(raw, &image); err != nil {
 		return fmt.Errorf("saved metadata image of %s: %w", e.cfg.Name, err)
 	}
+	e.kept = &image
 	if !e.kept.HasOffset { // it held topics alone: settings would look lost, with no controller anywhere
 		return fmt.Errorf("%s has a revert in progress that an earlier release of migrator started: complete it with that release", e.cfg.Name)
 	}

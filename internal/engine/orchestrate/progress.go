@@ -13,6 +13,8 @@ type progress struct {
 	running map[int32]int // by node, as last known: a read that fails now and then is no progress
 	lines   map[int32]int
 	topics  map[topicKey]replication
+	// leastLeft is the smallest backlog since replicas fell behind; nil while none is.
+	leastLeft *facts.CatchUp
 }
 
 type mark struct {
@@ -25,7 +27,7 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	if l, ok := s.Log.Get(); ok {
 		next.notes = len(l.Image.Brokers)
 	}
-	replicated := p.seeTopics(s)
+	replicated, caughtUp := p.seeTopics(s, now), p.seeCatchUp(s)
 	if z, ok := s.Migration.Get(); ok && z.Offset != nil {
 		next.migrated = min(*z.Offset, 1) // the first offset is progress; its noise afterwards is not
 	}
@@ -41,11 +43,31 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	// Notes are all lines since the step began, so their number says whether
 	// there are new ones.
 	logged := note(p.lines, s.Lines, func(l facts.Lines) int { return len(l.Notes) })
-	if next != p.last || replicated || started || logged {
+	if next != p.last || replicated || caughtUp || started || logged {
 		p.at = now
 	}
 	p.last = next
 }
+
+// seeCatchUp says whether the backlog has reached a new low. A replica that copies data but
+// never gains on its leader must time out.
+func (p *progress) seeCatchUp(s facts.Snapshot) bool {
+	now, ok := s.CatchUp.Get()
+	switch {
+	case !ok && s.CatchUp.Begun().IsZero() && s.Metadata.Known():
+		p.leastLeft = nil
+	case !ok:
+	case p.leastLeft == nil, now.Replicas > p.leastLeft.Replicas: // more replicas start a new backlog
+		p.leastLeft = &now
+	case now.BytesLeft < p.leastLeft.BytesLeft:
+		p.leastLeft.BytesLeft = now.BytesLeft
+		return true
+	}
+	return false
+}
+
+// youngTopic is how long changes of a new topic are taken for part of its setup.
+const youngTopic = time.Minute
 
 type topicKey struct{ name, id string }
 
@@ -53,11 +75,14 @@ type topicKey struct{ name, id string }
 type replication struct {
 	partitions, inISR int
 	epochs            int64
+	assignment        int64 // a checksum of the replica lists
+	moving            bool
+	created           time.Time // when it appeared; zero if it was there at the first poll
 }
 
-// seeTopics says whether an ISR or a leader has changed. Creating and deleting topics or
+// seeTopics says whether an ISR or a leader has changed. Creating, deleting and reassigning
 // partitions is not progress: on a busy cluster, a stuck step would never time out.
-func (p *progress) seeTopics(s facts.Snapshot) (changed bool) {
+func (p *progress) seeTopics(s facts.Snapshot, at time.Time) (changed bool) {
 	m, ok := s.Metadata.Get()
 	if !ok {
 		return false
@@ -67,11 +92,20 @@ func (p *progress) seeTopics(s facts.Snapshot) (changed bool) {
 		part := &m.Partitions[i]
 		key := topicKey{part.Topic, part.TopicID}
 		sum := next[key]
-		next[key] = replication{sum.partitions + 1, sum.inISR + len(part.ISR), sum.epochs + int64(part.LeaderEpoch)}
+		for place, id := range part.Replicas {
+			sum.assignment += int64(place+1) * int64(part.Partition+1) * (int64(id) + 1)
+		}
+		next[key] = replication{sum.partitions + 1, sum.inISR + len(part.ISR), sum.epochs + int64(part.LeaderEpoch), sum.assignment,
+			sum.moving || len(part.Adding)+len(part.Removing) > 0, time.Time{}}
 	}
 	for key, now := range next {
-		before := p.topics[key]
-		changed = changed || before.partitions == now.partitions && before != now
+		before, known := p.topics[key]
+		if now.created = before.created; !known && p.topics != nil {
+			now.created = at
+		}
+		next[key] = now
+		settled := at.Sub(now.created) > youngTopic && before.partitions == now.partitions && before.assignment == now.assignment && !before.moving && !now.moving
+		changed = changed || settled && before != now
 	}
 	p.topics = next
 	return changed

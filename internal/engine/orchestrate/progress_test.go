@@ -56,6 +56,7 @@ func TestTopicChurnIsNotProgress(t *testing.T) {
 	}{
 		{"the first look", []facts.Partition{orders}, false},
 		{"a new topic", []facts.Partition{orders, partition("new", "b", 1, 2)}, false},
+		{"its ISR changes", []facts.Partition{orders, partition("new", "b", 1)}, false},
 		{"it is recreated", []facts.Partition{orders, partition("new", "c", 1)}, false},
 		{"it gets a partition", []facts.Partition{orders, partition("new", "c", 1), partition("new", "c", 2)}, false},
 		{"it is deleted", []facts.Partition{orders}, false},
@@ -65,6 +66,39 @@ func TestTopicChurnIsNotProgress(t *testing.T) {
 		p.see(facts.Snapshot{Metadata: facts.Known(facts.Metadata{Partitions: c.see}, "test", now)}, now)
 		if moved := p.at.Equal(now); moved != c.moved {
 			t.Errorf("%s: moved is %v, want %v", c.name, moved, c.moved)
+		}
+	}
+}
+
+func TestReassignmentsAreNotProgress(t *testing.T) {
+	var p progress
+	for i, partition := range []facts.Partition{
+		{Replicas: []int32{1, 2}, ISR: []int32{1, 2}},
+		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2}, Adding: []int32{3}, LeaderEpoch: 1},
+		{Replicas: []int32{1, 3, 2}, ISR: []int32{1, 2, 3}, Adding: []int32{3}, LeaderEpoch: 1},
+		{Replicas: []int32{1, 3}, ISR: []int32{1, 3}, LeaderEpoch: 2},
+		{Replicas: []int32{2, 3}, ISR: []int32{2, 3}, LeaderEpoch: 4},
+	} {
+		now := time.Unix(int64(i), 0)
+		if p.see(facts.Snapshot{Metadata: facts.Known(facts.Metadata{Partitions: []facts.Partition{partition}}, "test", now)}, now); p.at.Equal(now) {
+			t.Errorf("poll %d counts as progress", i)
+		}
+	}
+}
+
+func TestCatchingUpIsProgressOnlyAtANewLow(t *testing.T) {
+	var p progress
+	for i, c := range []struct {
+		left  int64 // -1: no replica is behind
+		moved bool
+	}{{900, false}, {800, true}, {800, false}, {850, false}, {810, false}, {700, true}, {-1, false}, {5000, false}, {4000, true}} {
+		now := time.Unix(int64(i), 0)
+		s := facts.Snapshot{Metadata: facts.Known(facts.Metadata{}, "test", now)}
+		if c.left >= 0 {
+			s.CatchUp = facts.Known(facts.CatchUp{Replicas: 1, BytesLeft: c.left}, "test", now)
+		}
+		if p.see(s, now); p.at.Equal(now) != c.moved {
+			t.Errorf("poll %d with %d bytes left: moved is not %v", i, c.left, c.moved)
 		}
 	}
 }

@@ -106,6 +106,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	w := observe.Want{Files: true, Meta: true, MinISR: true, Quorum: true, Topics: e.needsTopics(), Preflight: e.atTheBeginning(), Rest: !commandWaits}
 	w.WayBack = e.rec.state.Phase.Index() >= cluster.Load.Index() && e.rec.state.Phase != cluster.Finalize
+	w.CatchUp = e.rec.state.Run != nil
 	w.Sessions = e.rec.state.Onward && !e.rec.state.Did(catalog.Retire)
 	// With every controller stopped for good nobody leads; waiting for a leader
 	// would only make the controllerless window longer.

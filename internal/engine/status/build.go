@@ -97,6 +97,9 @@ func Build(in Input) Status {
 	s.Window = windowOf(in)
 	s.Quorum, s.ZooKeeper = quorumOf(in), zooKeeperOf(in)
 	s.Partitions = countPartitions(&in.Snapshot)
+	if catchUp, ok := in.Snapshot.CatchUp.Get(); ok {
+		s.CatchUp = &catchUp
+	}
 	s.Plan, s.Step = planOf(in)
 	s.Manual = manualOf(in)
 	s.Journey = upgradeOf(in)

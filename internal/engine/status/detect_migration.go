@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -90,7 +91,7 @@ func findSafetyAlarms(in *Input) ([]subject, bool) {
 		return nil, true // files and nodes are the operator's again
 	}
 	var out []subject
-	if c, ok := in.Snapshot.CanaryStats.Get(); ok && in.CanaryRunning && c.Lost > 0 {
+	if c, ok := in.Snapshot.CanaryStats.Get(); ok && in.CanaryRunning && c.Lost+c.Violations > 0 {
 		out = append(out, subject{name: lostRecords})
 	}
 	if in.Located.Emergency != "" {
@@ -117,8 +118,12 @@ func describeSafetyAlarms(in *Input, subjects []subject) Condition {
 	switch name := subjects[0].name; name {
 	case lostRecords:
 		c, _ := in.Snapshot.CanaryStats.Get()
-		return Condition{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
+		lost := Condition{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
 			Action: "Do not approve another plan. Check the server logs for unclean leader elections and log truncation."}
+		if i := slices.IndexFunc(c.ProbeStates, func(p facts.ProbeState) bool { return p.Violation != "" }); i >= 0 && c.Lost == 0 {
+			lost.Headline, lost.Cause = "A guarantee of "+c.ProbeStates[i].Name+" was violated.", clip(c.ProbeStates[i].Violation)
+		}
+		return lost
 	case impossibleState:
 		return Condition{Headline: "The cluster is in a state that migrator cannot handle.", Cause: clip(in.Located.Emergency),
 			Action: "Do not restart nodes. Check the named nodes, then run `migrator retry " + in.Name + "`."}
@@ -150,6 +155,9 @@ func describeSlowStep(in *Input, _ []subject) Condition {
 	if step.Kind == plan.Roll && len(step.Batch) > 0 {
 		c.Headline = "The restart of " + nodeList(*in, step.Batch) + " is taking longer than usual."
 		c.Action = fmt.Sprintf("Check the server log: `migrator logs %s --node %d`.", in.Name, step.Batch[0])
+	}
+	if backlog, shrinking := describeCatchUp(*in); shrinking {
+		c.Cause, c.Action = "replicas are catching up,"+backlog, "Wait. The step does not time out while the backlog shrinks."
 	}
 	return c
 }

@@ -52,7 +52,8 @@ type Status struct {
 	Nodes         []Node            `json:"nodes"`
 	ZooKeeper     []ZooKeeperServer `json:"zookeeper,omitempty"` // while the migration needs it
 	Partitions    *int              `json:"partitions,omitempty"`
-	Quorum        *quorum.Summary   `json:"quorum"` // null while the cluster does not depend on one
+	CatchUp       *facts.CatchUp    `json:"catch_up,omitempty"` // while a plan runs and a live broker is out of an ISR
+	Quorum        *quorum.Summary   `json:"quorum"`             // null while the cluster does not depend on one
 	Soak          *Soak             `json:"soak"`
 	Drill         *Drill            `json:"drill"`
 	Revert        Revert            `json:"revert"`

@@ -112,11 +112,8 @@ func outOfSync(s *facts.Snapshot) map[int32]bool {
 	}
 	behind := map[int32]bool{}
 	for _, p := range partitions {
-		if len(p.ISR) >= len(p.Replicas) {
-			continue
-		}
-		for _, id := range p.Replicas {
-			behind[id] = behind[id] || !slices.Contains(p.ISR, id)
+		for _, id := range p.OutOfSync() {
+			behind[id] = true
 		}
 	}
 	return behind

@@ -23,7 +23,9 @@ func laggingBrokers(in Input) Cause {
 	names := nodeList(in, behind)
 	c := Cause{ID: "lagging", Nodes: behind, Gates: held, Headline: "Waiting for " + names + " to rejoin the ISR.",
 		Why: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), ToDo: "No action is needed yet. Replicas catch up automatically."}
-	overdue := waited > patience || in.State.Blocked != nil && in.State.Blocked.TimedOut() || slices.Contains(held, gates.ISRWhole)
+	backlog, shrinking := describeCatchUp(in)
+	c.Why += backlog
+	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if overdue {
 		after := ""
 		if waited > patience {
@@ -54,6 +56,25 @@ func laggingBrokers(in Input) Cause {
 	return c
 }
 
+// describeCatchUp continues the count of under-replicated partitions.
+func describeCatchUp(in Input) (text string, shrinking bool) {
+	c, ok := in.Snapshot.CatchUp.Get()
+	if !ok || c.BytesLeft == 0 {
+		return "", false
+	}
+	text = " with " + humanize.Bytes(float64(c.BytesLeft)) + " to copy"
+	switch rate := c.BytesPerSecond; {
+	case rate == nil:
+		return text, false
+	case *rate >= 1:
+		left := time.Duration(min(float64(c.BytesLeft) / *rate, 1e9)) * time.Second
+		return text + " at " + humanize.Bytes(*rate) + "/s, about " + long(max(left, time.Second)), true
+	case *rate <= -1:
+		return text + ", growing by " + humanize.Bytes(-*rate) + "/s", false
+	}
+	return text + ", not shrinking", false
+}
+
 // failingISRGates also returns for how long the first of them has failed.
 func failingISRGates(in Input) (names []string, waited time.Duration) {
 	aboutISR := []string{gates.ISRWithout, gates.ISRFull, gates.ISRAsBefore, gates.ISRWhole}
@@ -74,17 +95,15 @@ func underReplicated(in Input) (count int, behind, frozen []int32) {
 	partitions, _ := in.Snapshot.Partitions().Get()
 	missing, stuck := map[int32]bool{}, map[int32]bool{}
 	for _, p := range partitions {
-		if len(p.ISR) >= len(p.Replicas) {
+		if !p.UnderReplicated() {
 			continue
 		}
 		count++
 		if lines, _ := in.Snapshot.Lines[p.Leader].Get(); p.HasLeader && lines.FreezesISR() {
 			stuck[p.Leader] = true
 		}
-		for _, id := range p.Replicas {
-			if !slices.Contains(p.ISR, id) {
-				missing[id] = true
-			}
+		for _, id := range p.OutOfSync() {
+			missing[id] = true
 		}
 	}
 	return count, slices.Sorted(maps.Keys(missing)), slices.Sorted(maps.Keys(stuck))

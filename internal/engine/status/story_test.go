@@ -129,6 +129,13 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			lags(in, 2)
 			fails(in, gates.ISRAsBefore, "short")
 		}, StoryWorking, "Restarting broker 2 (2 of 3).", "replicas are rejoining the ISR (3 under-replicated partitions)"},
+		{"a large broker catches up", cluster.Hybrid, func(in *Input) {
+			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			in.Decision.Verb = phases.Wait
+			lags(in, 2)
+			fails(in, gates.ISRAsBefore, "short")
+			in.Snapshot.CatchUp = known(facts.CatchUp{Replicas: 3, BytesLeft: 12 << 30, BytesPerSecond: ptr(float64(40 << 20))})
+		}, StoryWorking, "Restarting broker 2 (2 of 3).", "replicas are rejoining the ISR (3 under-replicated partitions with 12 GiB to copy at 40 MiB/s, about 5 min)"},
 		{"another broker falls behind during a restart", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.Decision.Verb = phases.Wait

@@ -125,6 +125,11 @@ func working(in Input, step plan.Step) Story {
 				out.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
 				out.Why = "controlled shutdown has not finished"
 			}
+			if backlog, shrinking := describeCatchUp(in); backlog != "" && in.lagging.Why != "" {
+				if out.Why = in.lagging.Why; shrinking {
+					out.ToDo = "No action is needed. The step does not time out while the backlog shrinks."
+				}
+			}
 			out.Act = act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, step.Batch[0]))
 		}
 	case plan.Check, plan.Edit, plan.Raise, plan.Retire:

@@ -17,6 +17,8 @@ type Stats struct {
 	Expired    uint64 // acknowledged, deleted by retention before it was read
 	Duplicated uint64 // read a second time at a later offset
 
+	ProbeStates []facts.ProbeState // replaced, never changed in place
+
 	MetadataSent     uint64
 	MetadataAccepted uint64
 

@@ -35,6 +35,7 @@ type Options struct {
 	Interval         time.Duration // between two records of one topic; default 100 ms
 	MetadataInterval time.Duration // between the begins of two metadata writes; default 1 s
 	MetadataDeadline time.Duration // of each metadata write; default 10 s
+	Probing          Probing       // of transactions and a consumer group, both named as Topic
 	Steady           bool          // Interval holds at rest too, see Canary.Rest
 	DeliveryTimeout  time.Duration // after which a record counts as failed; default 2 min, as clients have it
 }
@@ -129,6 +130,7 @@ func Start(ctx context.Context, opts Options) (*Canary, error) {
 		defer panics.Contain(ctx)
 		c.writeMetadata(running)
 	})
+	c.startProbes(running)
 	return c, nil
 }
 

@@ -1,6 +1,9 @@
 package facts
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Drill is one failover; milliseconds from just before the command, nil was not seen.
 type Drill struct {
@@ -38,17 +41,36 @@ type Client struct {
 	Unchecked            uint64        `json:"unchecked,omitempty"` // acknowledged, and no longer checked: their claims did not fit in memory
 	LongestStall         time.Duration `json:"longest_stall"`
 	LongestMetadataStall time.Duration `json:"longest_metadata_stall"`
+	Probes
+}
+
+// Probes counts the canary's checks of transactions and of a consumer group.
+type Probes struct {
+	Transactions  uint64 `json:"transactions,omitempty"`   // committed, and read with read_committed
+	OffsetCommits uint64 `json:"offset_commits,omitempty"` // acknowledged
+	// Violations are aborted records that were visible, and committed records or offsets that were missing.
+	Violations uint64 `json:"violations,omitempty"`
+}
+
+// Describe is "" if nothing was probed.
+func (p Probes) Describe() string {
+	if p == (Probes{}) {
+		return ""
+	}
+	return fmt.Sprintf("%d transactions, %d offset commits, %d violations", p.Transactions, p.OffsetCommits, p.Violations)
 }
 
 // And sums what two runs felt.
 func (c Client) And(other Client) Client {
 	return Client{Sent: c.Sent + other.Sent, Acked: c.Acked + other.Acked, Failed: c.Failed + other.Failed, Lost: c.Lost + other.Lost, Unchecked: c.Unchecked + other.Unchecked,
+		Probes:       Probes{c.Transactions + other.Transactions, c.OffsetCommits + other.OffsetCommits, c.Violations + other.Violations},
 		LongestStall: max(c.LongestStall, other.LongestStall), LongestMetadataStall: max(c.LongestMetadataStall, other.LongestMetadataStall)}
 }
 
 // Most is the larger of each figure, where one may be the newer look at the same.
 func (c Client) Most(other Client) Client {
 	return Client{Sent: max(c.Sent, other.Sent), Acked: max(c.Acked, other.Acked), Failed: max(c.Failed, other.Failed), Lost: max(c.Lost, other.Lost), Unchecked: max(c.Unchecked, other.Unchecked),
+		Probes:       Probes{max(c.Transactions, other.Transactions), max(c.OffsetCommits, other.OffsetCommits), max(c.Violations, other.Violations)},
 		LongestStall: max(c.LongestStall, other.LongestStall), LongestMetadataStall: max(c.LongestMetadataStall, other.LongestMetadataStall)}
 }
 
@@ -66,11 +88,12 @@ type Felt struct {
 	Unchecked              uint64  `json:"unchecked"`
 	LongestStallMS         float64 `json:"longest_stall_ms"`
 	LongestMetadataStallMS float64 `json:"longest_metadata_stall_ms"`
+	Probes
 }
 
 // Shown is it for people.
 func (c Client) Shown() Felt {
-	return Felt{Sent: c.Sent, Acked: c.Acked, Lost: c.Lost, Unchecked: c.Unchecked, LongestStallMS: ms(c.LongestStall), LongestMetadataStallMS: ms(c.LongestMetadataStall)}
+	return Felt{Sent: c.Sent, Acked: c.Acked, Lost: c.Lost, Unchecked: c.Unchecked, LongestStallMS: ms(c.LongestStall), LongestMetadataStallMS: ms(c.LongestMetadataStall), Probes: c.Probes}
 }
 
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }

@@ -45,7 +45,7 @@ func (l Log) partitions() []Partition {
 		for _, number := range slices.Sorted(maps.Keys(topic.Partitions)) {
 			p := topic.Partitions[number]
 			out = append(out, Partition{Topic: name, TopicID: topic.ID, Partition: number, HasLeader: p.HasLeader, Leader: p.Leader,
-				LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR})
+				LeaderEpoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Adding: p.Adding, Removing: p.Removing})
 		}
 	}
 	return out

@@ -16,17 +16,19 @@ type Snapshot struct {
 
 	// ZooKeeper.
 	ClusterID  Fact[string]
-	Holder     Fact[Holder]            // /controller
-	ZKEpoch    Fact[ZKEpoch]           // /controller_epoch
-	Migration  Fact[MigrationZnode]    // /migration
-	Registered Fact[[]Registration]    // /brokers/ids, by id
-	Ensemble   Fact[[]ZKMember]        // each configured member
-	Writable   Fact[bool]              // a write of our own driver znode went through
-	Driver     Fact[Driver]            // who drives this cluster
-	Deleting   Fact[[]string]          // /admin/delete_topics
-	ZKTopics   Fact[ZKTopics]          // full scan; only where wanted
-	ZKMarker   Fact[map[string]string] // /config/topics/<canary topic>
-	Sessions   Fact[[]string]          // the address of each client that is not this process; only where wanted
+	Holder     Fact[Holder]         // /controller
+	ZKEpoch    Fact[ZKEpoch]        // /controller_epoch
+	Migration  Fact[MigrationZnode] // /migration
+	Registered Fact[[]Registration] // /brokers/ids, by id
+	Ensemble   Fact[[]ZKMember]     // each configured member
+	Writable   Fact[bool]           // a write of our own driver znode went through
+	Driver     Fact[Driver]         // who drives this cluster
+	Deleting   Fact[[]string]       // /admin/delete_topics
+	// DeletingSince is when each of those that are still pending was requested; read only if there are any.
+	DeletingSince Fact[map[string]time.Time]
+	ZKTopics      Fact[ZKTopics]          // full scan; only where wanted
+	ZKMarker      Fact[map[string]string] // /config/topics/<canary topic>
+	Sessions      Fact[[]string]          // the address of each client that is not this process; only where wanted
 	// Dynamic are the brokers' dynamic settings, by child of /config/brokers
 	// ("1", "<default>") and key. A value that may be secret is nil.
 	Dynamic Fact[map[string]map[string]*string]
@@ -43,7 +45,8 @@ type Snapshot struct {
 	Metadata    Fact[Metadata]
 	MinISR      Fact[map[string]int] // effective min.insync.replicas by topic
 	Preflight   Fact[Preflight]      // what the findings say; only where wanted
-	Reassigning Fact[[]string]       // "topic-partition"
+	Reassigning Fact[[]Reassignment]
+	CatchUp     Fact[CatchUp] // only where wanted, and while a live broker is out of an ISR
 	// Named is whom each live broker takes for the controller, asked several times in a row.
 	Named       map[int32]Fact[[]int32]
 	CanaryStats Fact[Canary]
@@ -193,7 +196,13 @@ type ZKTopics struct {
 	// Settings is what else the copy carries, read in the same scan. It is a fact
 	// of its own: who may read topics may still be kept from users.
 	Settings Fact[kraftlog.Settings]
+	// ProducerIDs and Tokens are compared only where they can be read.
+	ProducerIDs Fact[ProducerIDBlock]
+	Tokens      Fact[map[string]kraftlog.Token]
 }
+
+// ProducerIDBlock is /latest_producer_id_block. Last is -1 before the first allocation.
+type ProducerIDBlock struct{ First, Last int64 }
 
 // ZKTopic is one topic in ZooKeeper.
 type ZKTopic struct {
@@ -284,6 +293,15 @@ type Partition struct {
 	LeaderEpoch int32
 	Replicas    []int32
 	ISR         []int32
+	// Adding and Removing are among Replicas while a reassignment runs.
+	Adding, Removing []int32
+}
+
+// Reassignment is a partition whose replicas are being moved.
+type Reassignment struct {
+	Topic            string
+	Partition        int32
+	Adding, Removing []int32
 }
 
 // Canary is what clients feel, measured by our own. Durations are since the
@@ -300,6 +318,16 @@ type Canary struct {
 	MarkerKey, MarkerValue string
 	MarkerAt               time.Time
 	MarkerEvery            time.Duration // how far apart such writes are made at present
+	ProbeStates            []ProbeState  `json:"-"`
+}
+
+// ProbeState is how the canary's check of transactions, or of a consumer group, fares.
+type ProbeState struct {
+	Name      string
+	Skipped   string    // why it does not run
+	Violation string    // the newest one
+	Failing   time.Time // since when, if it has worked before
+	Error     string    // of the last attempt
 }
 
 // File is a node's properties file. Content may hold secrets: it is never shown or stored as is.

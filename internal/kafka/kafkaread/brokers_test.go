@@ -191,7 +191,7 @@ func TestReassignmentsAsksOnUntilAControllerAnswers(t *testing.T) {
 				}
 				return
 			}
-			want := []Reassignment{{Topic: "orders", Partition: 4, Replicas: []int32{1, 2}, Adding: []int32{2}, Removing: []int32{1}}}
+			want := []facts.Reassignment{{Topic: "orders", Partition: 4, Adding: []int32{2}, Removing: []int32{1}}}
 			if diff := cmp.Diff(want, got); err != nil || diff != "" {
 				t.Error(err, diff)
 			}

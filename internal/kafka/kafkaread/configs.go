@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 
+	"migrator/internal/kafka/facts"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -75,19 +77,10 @@ func minISROf(resource kmsg.DescribeConfigsResponseResource) (int, error) {
 	return 0, errors.New("the response has no min.insync.replicas")
 }
 
-// Reassignment is one partition whose replicas are being moved.
-type Reassignment struct {
-	Topic     string
-	Partition int32
-	Replicas  []int32
-	Adding    []int32
-	Removing  []int32
-}
-
 // Reassignments lists the moves that run. Only a controller knows: in ZooKeeper
 // mode the other brokers refuse and name it, later any broker forwards the question.
-func (b *Brokers) Reassignments(ctx context.Context) ([]Reassignment, error) {
-	return first(ctx, b, func(ctx context.Context, n *node) ([]Reassignment, error) {
+func (b *Brokers) Reassignments(ctx context.Context) ([]facts.Reassignment, error) {
+	return first(ctx, b, func(ctx context.Context, n *node) ([]facts.Reassignment, error) {
 		moves, err := n.reassignments(ctx)
 		if !errors.Is(err, kerr.NotController) {
 			return moves, err
@@ -100,7 +93,7 @@ func (b *Brokers) Reassignments(ctx context.Context) ([]Reassignment, error) {
 	})
 }
 
-func (n *node) reassignments(ctx context.Context) ([]Reassignment, error) {
+func (n *node) reassignments(ctx context.Context) ([]facts.Reassignment, error) {
 	req := kmsg.NewPtrListPartitionReassignmentsRequest()
 	req.TimeoutMillis = 5000
 	req.Topics = nil // all of them
@@ -114,11 +107,11 @@ func (n *node) reassignments(ctx context.Context) ([]Reassignment, error) {
 	return reassignmentsOf(resp), nil
 }
 
-func reassignmentsOf(resp *kmsg.ListPartitionReassignmentsResponse) []Reassignment {
-	out := []Reassignment{}
+func reassignmentsOf(resp *kmsg.ListPartitionReassignmentsResponse) []facts.Reassignment {
+	out := []facts.Reassignment{}
 	for _, topic := range resp.Topics {
 		for _, p := range topic.Partitions {
-			out = append(out, Reassignment{Topic: topic.Topic, Partition: p.Partition, Replicas: p.Replicas, Adding: p.AddingReplicas, Removing: p.RemovingReplicas})
+			out = append(out, facts.Reassignment{Topic: topic.Topic, Partition: p.Partition, Adding: p.AddingReplicas, Removing: p.RemovingReplicas})
 		}
 	}
 	return out

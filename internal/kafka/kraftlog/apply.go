@@ -46,6 +46,10 @@ func (s *state) apply(rec record) error {
 		return s.rule(rec)
 	case typeRemoveAccessControlEntry:
 		return s.removeRule(rec)
+	case typeDelegationToken, typeRemoveDelegationToken:
+		return s.token(rec)
+	case typeProducerIDs:
+		return s.producerIDs(rec)
 	case typeFeatureLevel:
 		return s.feature(rec)
 	case typeZkMigrationState:

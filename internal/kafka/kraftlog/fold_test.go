@@ -128,6 +128,7 @@ func TestConfigsFeaturesControllersAndCounts(t *testing.T) {
 		BrokerConfigs:  map[int32]map[string]string{1: {"log.cleaner.threads": "2", "listener.name.x.ssl.keystore.password": Hidden}},
 		BrokerDefaults: map[string]string{"min.insync.replicas": "2"},
 		Carried:        Settings{},
+		Tokens:         map[string]Token{},
 		Foreign:        []Foreign{{"client-metrics", "metrics"}}, Other: map[string]int{"NoOp": 2, "unknown-99": 1},
 	}
 	if diff := cmp.Diff(want, image); diff != "" {

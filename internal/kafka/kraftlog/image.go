@@ -47,6 +47,10 @@ type Image struct {
 	BrokerDefaults map[string]string
 	// Carried are ACLs, quotas and SCRAM credentials. Method Settings has the configs too.
 	Carried Settings
+	// Tokens are the delegation tokens by TokenName. It is nil in an image that an earlier release saved.
+	Tokens map[string]Token
+	// NextProducerID is the first producer ID that no broker has been given.
+	NextProducerID int64
 	// Foreign are what has settings of a kind that ZooKeeper does not know.
 	Foreign []Foreign
 	// Other counts applied records whose content the image does not keep, by

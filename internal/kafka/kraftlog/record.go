@@ -23,6 +23,7 @@ const (
 	typeFenceBroker              = 7
 	typeUnfenceBroker            = 8
 	typeRemoveTopic              = 9
+	typeDelegationToken          = 10
 	typeUserScramCredential      = 11
 	typeFeatureLevel             = 12
 	typeClientQuota              = 14
@@ -35,6 +36,7 @@ const (
 	typeBeginTransaction         = 23
 	typeEndTransaction           = 24
 	typeAbortTransaction         = 25
+	typeRemoveDelegationToken    = 26
 	typeRegisterController       = 27
 	typeUnregisterController     = 29
 )

@@ -32,15 +32,27 @@ func (s *Stored) replay(end int64) (content, error) {
 	records := s.snapshotRecords + end - s.snapshotAt.End
 	acls := &aclHistory{refs: make([]aclRef, 0, max(0, min(records, int64(len(s.snapshot)+len(s.tail))/minACLBytes)))}
 	fold.state.acls = acls
-	if s.snapshotAt.End > 0 { // the one that format writes covers nothing
-		if err := fold.ApplySnapshot(s.snapshotAt.End, s.snapshotAt.Epoch, s.snapshot); err != nil {
-			return content{}, err
-		}
-	}
-	if _, err := fold.ApplyBatches(s.tail, end); err != nil {
+	if err := s.applyTo(fold, end); err != nil {
 		return content{}, err
 	}
 	return content{fold.Image(), acls.finish()}, nil
+}
+
+func (s *Stored) applyTo(fold *Fold, end int64) error {
+	if s.snapshotAt.End > 0 { // the one that format writes covers nothing
+		if err := fold.ApplySnapshot(s.snapshotAt.End, s.snapshotAt.Epoch, s.snapshot); err != nil {
+			return err
+		}
+	}
+	_, err := fold.ApplyBatches(s.tail, end)
+	return err
+}
+
+// ImageBefore is the complete image of the records before an offset.
+func (s *Stored) ImageBefore(end int64) (Image, error) {
+	fold := NewFold()
+	err := s.applyTo(fold, end)
+	return fold.Image(), err
 }
 
 // ImageWithoutACLs is what the log says at its end. ACL records are validated but left out of

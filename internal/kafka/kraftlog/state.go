@@ -27,6 +27,9 @@ type state struct {
 	configs configs
 	foreign map[Foreign]map[string]string
 
+	tokens         map[string]Token
+	nextProducerID int64
+
 	carried      Settings          // ACLs, quotas and SCRAM credentials
 	ownedCarried map[Entity]bool   // entities whose settings no image shares; nil: it has the whole map
 	rules        map[[16]byte]rule // ACLs by id
@@ -45,7 +48,7 @@ func newState() *state {
 	return &state{
 		brokers: map[int32]Broker{}, controllers: map[int32]Controller{}, features: map[string]int16{}, other: map[string]int{},
 		topics: map[string]Topic{}, names: map[[16]byte]string{}, owned: map[string]bool{},
-		carried: Settings{}, rules: map[[16]byte]rule{}, foreign: map[Foreign]map[string]string{},
+		tokens: map[string]Token{}, carried: Settings{}, rules: map[[16]byte]rule{}, foreign: map[Foreign]map[string]string{},
 		configs: configs{
 			topics: map[string]map[string]string{}, ownedTopics: map[string]bool{},
 			brokers: map[int32]map[string]string{}, defaults: map[string]string{},
@@ -69,6 +72,7 @@ func (s *state) share() Image {
 		Features: maps.Clone(s.features), Other: maps.Clone(s.other),
 		Topics: maps.Clone(s.topics), TopicConfigs: maps.Clone(s.configs.topics),
 		BrokerConfigs: brokers, BrokerDefaults: maps.Clone(s.configs.defaults),
+		Tokens: maps.Clone(s.tokens), NextProducerID: s.nextProducerID,
 		Carried: s.carried, Foreign: slices.SortedFunc(maps.Keys(s.foreign), Foreign.compare),
 	}
 }

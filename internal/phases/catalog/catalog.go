@@ -102,7 +102,7 @@ var plans = []Plan{{
 // Gates that several rows share. A gate that must pass before each restart is one
 // more name in beforeRestart.
 var (
-	healthy       = []string{gates.ClusterID, gates.OneDriver, gates.Inventory, gates.Ensemble, gates.NoOffline, gates.NoReassign}
+	healthy       = []string{gates.ClusterID, gates.OneDriver, gates.Inventory, gates.Ensemble, gates.NoOffline, gates.NoReassign, gates.NoRevivedTopic}
 	beforeRestart = []string{gates.NoOtherDown, gates.BatchFile, gates.OwnCommand}
 	beforeBroker  = and(beforeRestart, gates.ISRWithout, gates.ISRFull, gates.NoReassign, gates.SettingsKnown)
 	dualWriting   = []string{gates.QuorumHeadroom, gates.FlagOn, gates.StateMigration, gates.HolderKRaft, gates.DualWrite}

@@ -83,6 +83,10 @@ func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary st
 		}
 		out.triage(&out.Settings, out.settingDifferences(of, before), subjects...)
 	}
+	if log.Tokens != nil { // an image that an earlier release saved has neither
+		out.compareProducerIDs(zk, log)
+		out.compareTokens(zk, log)
+	}
 	return out
 }
 

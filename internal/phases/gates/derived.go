@@ -78,7 +78,12 @@ func (l *look) partitions() ([]facts.Partition, bool) {
 		return l.v.Snapshot.Partitions().Get()
 	}
 	md, ok := use(l, "partition metadata from the brokers", l.v.Snapshot.Metadata)
-	return md.Partitions, ok
+	deleting, _ := fresh(l.v, l.v.Snapshot.Deleting).Get()
+	if len(deleting) == 0 {
+		return md.Partitions, ok
+	}
+	// ZooKeeper mode takes a topic's replicas offline one by one while it deletes the topic.
+	return slices.DeleteFunc(slices.Clone(md.Partitions), func(p facts.Partition) bool { return slices.Contains(deleting, p.Topic) }), ok
 }
 
 // quorumInUse says that brokers depend on the metadata quorum, or are about to:

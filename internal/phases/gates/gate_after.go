@@ -281,20 +281,20 @@ func (l *look) compareEpochs(partitions []facts.Partition, led int) {
 		topic  string
 		number int32
 	}
-	before := map[id]int32{}
+	before := map[id]Led{}
 	for _, p := range l.v.Step.Baseline.Led {
 		if l.inBatch(p.Node) {
-			before[id{p.Topic, p.Partition}] = p.Epoch
+			before[id{p.Topic, p.Partition}] = p
 		}
 	}
 	var behind []string
 	found := 0
 	for _, p := range partitions {
-		epoch, sampled := before[id{p.Topic, p.Partition}]
+		old, sampled := before[id{p.Topic, p.Partition}]
 		switch {
-		case !sampled:
+		case !sampled, old.TopicID != "" && p.ID() != "" && old.TopicID != p.ID(): // deleted and created again
 			continue
-		case p.LeaderEpoch <= epoch:
+		case p.LeaderEpoch <= old.Epoch:
 			behind = append(behind, fmt.Sprintf("%s (epoch %d)", partitionName(p.Topic, p.Partition), p.LeaderEpoch))
 		}
 		found++

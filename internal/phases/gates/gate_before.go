@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -65,23 +64,6 @@ func (l *look) copiesOn(n cluster.Node) string {
 // mustBeUp excepts the batch itself and what the approved plan holds down.
 func (l *look) mustBeUp(n cluster.Node) bool {
 	return !l.inBatch(n.ID) && !slices.Contains(l.v.Stopped, n.ID)
-}
-
-const NoReassign = "no-reassignment"
-
-var noReassignGate = availability(NoReassign, "MIG145", "No partition reassignment is in progress.",
-	"A partition reassignment is in progress.", judgeNoReassign)
-
-func judgeNoReassign(l *look) {
-	l.todo = "In hybrid mode, a reassignment can hang or leave stray replicas (KAFKA-16120), and it keeps partitions under-replicated. Wait for it to finish or cancel it, and pause any automatic rebalancer."
-	running, ok := use(l, "reassignments in progress", l.v.Snapshot.Reassigning)
-	if !ok {
-		return
-	}
-	for _, name := range slices.Sorted(slices.Values(running)) {
-		l.bad(sanitize.Line(name), "%s is being reassigned", sanitize.Line(name))
-	}
-	l.pass("no reassignment is in progress")
 }
 
 const BatchFile = "batch-file" // the files have the content the plan was made from

@@ -94,6 +94,9 @@ func quoted(text string) string {
 // afterFault says what to do. A number that Kafka cannot read is the one cause
 // that a command cures, and the line tells the value but not whose it is.
 func (l *look) afterFault(line string) string {
+	if strings.Contains(line, "ClientQuotaImage.quotaMap()") {
+		return "Stop removing the last quota of client IDs or IP addresses; set a high value instead. Kafka 3.9 fails to write such a removal to ZooKeeper. Then restart the active controller, so that its successor writes the missing changes."
+	}
 	if strings.Contains(line, "NumberFormatException") {
 		if found := l.unreadable(line); len(found) > 0 {
 			return "Controllers resign because of a config that Kafka cannot parse: " + listed(found, "; ") + ". The command fails while there is no active controller, so repeat it until it succeeds. Do not restart any node in the meantime."

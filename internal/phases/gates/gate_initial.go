@@ -242,24 +242,3 @@ func (l *look) mustBeOurs(n cluster.Node) {
 		}
 	}
 }
-
-const NothingDeleting = "no-pending-deletions"
-
-var nothingDeletingGate = safety(NothingDeleting, "MIG117", "No topic is pending deletion.",
-	"A topic is still being deleted.", judgeNothingDeleting)
-
-func judgeNothingDeleting(l *look) {
-	l.todo = "A topic that is pending deletion during the metadata migration can reappear or stay in broker caches (KAFKA-15605, KAFKA-15799). Wait for the deletion to finish. If it hangs, bring back the broker that holds a replica."
-	topics, ok := use(l, "/admin/delete_topics", l.v.Snapshot.Deleting)
-	if !ok {
-		return
-	}
-	if len(topics) > 0 {
-		names := make([]string, 0, len(topics))
-		for _, t := range slices.Sorted(slices.Values(topics)) {
-			names = append(names, sanitize.Line(t))
-		}
-		l.bad("", "%s pending deletion: %s", humanize.Count(len(topics), "topic is", "topics are"), listed(names, ", "))
-	}
-	l.pass("no topic is pending deletion")
-}

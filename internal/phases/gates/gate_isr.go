@@ -156,7 +156,7 @@ func (l *look) wholeISR() {
 		p := *hosting
 		switch {
 		case isrHolds(l.v, p):
-			if len(p.ISR) < len(p.Replicas) {
+			if p.UnderReplicated() {
 				short++
 			}
 		case l.thawsLater(p):
@@ -188,7 +188,7 @@ func (l *look) frozen(p facts.Partition) (facts.Lines, bool) {
 // back, and the plan restarts it, now or later.
 func (l *look) thawsLater(p facts.Partition) bool {
 	_, frozen := l.frozen(p)
-	return frozen && (l.inBatch(p.Leader) || slices.Contains(l.v.Step.Later, p.Leader)) && l.restartedOut(p) == len(p.Replicas)-len(p.ISR)
+	return frozen && (l.inBatch(p.Leader) || slices.Contains(l.v.Step.Later, p.Leader)) && l.restartedOut(p) == len(p.OutOfSync())
 }
 
 // returning counts the replicas that another leader takes back at once, when the
@@ -207,7 +207,7 @@ func (l *look) restartedOut(p facts.Partition) int {
 	count := 0
 	for _, b := range md.Brokers {
 		restarted := l.inBatch(b.ID) || slices.Contains(l.v.Step.Earlier, b.ID)
-		if restarted && slices.Contains(p.Replicas, b.ID) && !slices.Contains(p.ISR, b.ID) {
+		if restarted && slices.Contains(p.OutOfSync(), b.ID) {
 			count++
 		}
 	}

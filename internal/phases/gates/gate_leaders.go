@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 )
 
 const PreferredLed = "preferred-leaders" // after the election that follows a roll
@@ -31,9 +33,10 @@ func judgePreferredLed(l *look) {
 	for _, p := range partitions {
 		name := partitionName(p.Topic, p.Partition)
 		switch {
-		case !p.HasLeader, len(p.Replicas) == 0, p.Leader == p.Replicas[0], left[name]:
+		case !ledByAnother(p), left[name]:
 		case !slices.Contains(p.ISR, p.Replicas[0]):
 			away++
+		case l.v.Memory.unelected != nil && !l.v.Memory.unelected[name]:
 		default:
 			l.bad(name, "%s is led by broker %d, although its preferred leader %d is in the ISR", name, p.Leader, p.Replicas[0])
 		}
@@ -42,4 +45,30 @@ func judgePreferredLed(l *look) {
 	if away > 0 {
 		l.note("%s another leader, because the preferred leader is not in the ISR", humanize.Count(away, "partition has", "partitions have"))
 	}
+}
+
+func ledByAnother(p facts.Partition) bool {
+	return p.HasLeader && len(p.Replicas) > 0 && p.Leader != p.Replicas[0]
+}
+
+// observeUnelected keeps the partitions that have lacked their preferred leader throughout an
+// election step. One that loses it later, as by a reassignment, is no result of the restarts.
+func observeUnelected(old map[string]bool, v *View, shared *round) map[string]bool {
+	if v.Step == nil || v.Step.Kind != plan.Elect || !v.Step.Opened {
+		return nil
+	}
+	partitions, ok := (&look{v: v, round: shared}).partitions()
+	if !ok {
+		return old
+	}
+	next := map[string]bool{}
+	for _, p := range partitions {
+		if !ledByAnother(p) {
+			continue
+		}
+		if name := partitionName(p.Topic, p.Partition); old == nil || old[name] {
+			next[name] = true
+		}
+	}
+	return next
 }

@@ -2,6 +2,7 @@ package gates
 
 import (
 	"slices"
+	"time"
 
 	"migrator/internal/base/humanize"
 )
@@ -24,12 +25,35 @@ func judgeDrained(l *look) {
 		l.bad("", "/migration has no offset")
 	case !lg.Image.HasChange:
 		l.unsure("the last change in the metadata log")
+	case *m.Offset < lg.Image.LastChange && l.v.Memory.head.reachedBy(*m.Offset):
+		l.pass("/migration is at offset %d, which includes every change up to the previous poll", *m.Offset)
 	case *m.Offset < lg.Image.LastChange:
 		l.bad("", "/migration is at offset %d, but the last change is at offset %d", *m.Offset, lg.Image.LastChange)
 	default:
 		l.pass("/migration is at offset %d, which includes the last change at offset %d", *m.Offset, lg.Image.LastChange)
 	}
 }
+
+// headMemory has the last change in the metadata log at the two newest polls. A busy cluster
+// always has a change in flight; stores-agree verifies those after the controllers have stopped.
+type headMemory struct {
+	at               time.Time
+	newest, previous int64 // 0: not seen
+}
+
+func (h headMemory) observe(v *View) headMemory {
+	f := fresh(v, v.Snapshot.Log)
+	lg, ok := f.Get()
+	switch {
+	case !ok || !lg.Image.HasChange:
+		return headMemory{}
+	case !f.Begun().After(h.at):
+		return h
+	}
+	return headMemory{at: f.Begun(), newest: lg.Image.LastChange, previous: h.newest}
+}
+
+func (h headMemory) reachedBy(offset int64) bool { return h.previous > 0 && offset >= h.previous }
 
 const ControllersDown = "controllers-down" // seen by their own commands and by their ports
 

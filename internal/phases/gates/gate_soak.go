@@ -218,6 +218,7 @@ func judgeCanaryHealthy(l *look) {
 	if c.Lost > 0 {
 		l.bad("", "%s acknowledged and then lost", humanize.Count(int(c.Lost), "record was", "records were"))
 	}
+	l.checkViolations(c)
 	if c.LastAck.IsZero() {
 		l.unsure("no canary record has been acknowledged yet")
 		return
@@ -249,6 +250,7 @@ func judgeClientsServed(l *look) {
 		l.unsure("no canary record has been acknowledged yet")
 		return
 	}
+	l.checkProbesWork(c, limit)
 	l.pass("the canary can write")
 }
 

@@ -103,6 +103,7 @@ type Led struct {
 	Partition int32
 	Node      int32
 	Epoch     int32
+	TopicID   string `json:",omitempty"` // empty in steps of earlier releases
 }
 
 // Step is the open (or next) step as gates see it. NotBefore is the end of its

@@ -13,11 +13,14 @@ import (
 // Memory is what judging keeps between snapshots. The zero Memory is that of a
 // service just started: nothing was seen moving, no poll was good.
 type Memory struct {
-	sets    map[string]SetState
-	since   map[string]sinceResult
-	znode   znodeMemory
-	parity  parityMemory
-	markers []marker
+	sets      map[string]SetState
+	since     map[string]sinceResult
+	znode     znodeMemory
+	parity    parityMemory
+	head      headMemory
+	deleted   deletedMemory
+	unelected map[string]bool // see observeUnelected
+	markers   []marker
 	// short is since when each partition has been seen with an ISR that is not full.
 	short    map[string]time.Time
 	guard    guardMemory
@@ -60,6 +63,9 @@ const (
 func (m Memory) observe(v *View, shared *round) Memory {
 	m.znode = m.znode.observe(v)
 	m.parity = m.parity.observe(v)
+	m.head = m.head.observe(v)
+	m.deleted = m.deleted.observe(v)
+	m.unelected = observeUnelected(m.unelected, v, shared)
 	m.markers = observeMarkers(m.markers, v)
 	m.short = observeShort(m.short, v, shared)
 	m.guard = m.guard.observe(v)
@@ -148,7 +154,7 @@ func observeShort(old map[string]time.Time, v *View, shared *round) map[string]t
 
 // isrHolds says that a partition's ISR is full, or no worse than before the plan.
 func isrHolds(v *View, p facts.Partition) bool {
-	if len(p.Replicas) > 0 && len(p.ISR) >= len(p.Replicas)-lostReplicas(v, p) {
+	if len(p.Replicas) > 0 && (!p.UnderReplicated() || len(p.OutOfSync()) <= lostReplicas(v, p)) {
 		return true
 	}
 	before, ok := v.Short[partitionName(p.Topic, p.Partition)]
@@ -160,7 +166,7 @@ func isrHolds(v *View, p facts.Partition) bool {
 func lostReplicas(v *View, p facts.Partition) int {
 	count := 0
 	for _, n := range v.Settings.Inventory.Lost {
-		if slices.Contains(p.Replicas, n.ID) && !slices.Contains(p.ISR, n.ID) {
+		if slices.Contains(p.OutOfSync(), n.ID) {
 			count++
 		}
 	}

@@ -62,7 +62,7 @@ func (m Memory) Differing() int { return len(m.parity.last.Topics) + len(m.parit
 
 const Parity = "parity"
 
-var parityGate = availability(Parity, "MIG137", "ZooKeeper and the KRaft metadata log contain the same topics, configs, quotas, SCRAM credentials and ACLs.",
+var parityGate = availability(Parity, "MIG137", "ZooKeeper and the KRaft metadata log contain the same topics, configs, quotas, credentials, ACLs and producer IDs.",
 	"ZooKeeper and the KRaft metadata log differ.", judgeParity, StateMigration)
 
 // judgeParity: a topic that only one store has can cost its records, and nobody

@@ -79,7 +79,7 @@ var table = []gate{
 	clusterIDGate, oneDriverGate, inventoryGate, filesOursGate, flagGuardGate,
 
 	brokersZKGate, holderBrokerGate, noMigrationGate, sameIBPGate, foldersFreeGate, controllersOffGate, preflightGate, preflightUseGate,
-	nothingDeletingGate,
+	nothingDeletingGate, noRevivedTopicGate,
 
 	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate,
 

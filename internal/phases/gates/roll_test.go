@@ -98,8 +98,6 @@ func TestBeforeABatch(t *testing.T) {
 		{name: "what is unknown beside the accepted was not accepted", from: rolling, gate: NoOtherDown, want: Fail, says: "cannot determine:",
 			edit: both(down(2), accept(NoOtherDown, "broker 2"), func(v *View) { v.Snapshot.Running[3] = unknown[bool]() })},
 
-		{name: "a running reassignment is named", from: rolling, gate: NoReassign, want: Fail, says: "orders-1 is being reassigned",
-			edit: func(v *View) { v.Snapshot.Reassigning = known([]string{"orders-1"}, moment) }},
 		{name: "a batch's file changed after the plan was made", from: rolling, gate: BatchFile, want: Fail, says: "broker 1 has hash edited",
 			edit: func(v *View) { setAt(v.Snapshot.Files, 1, func(f *facts.File) { f.SHA256 = "edited" }) }},
 		{name: "a file the plan knows nothing of", from: rolling, gate: BatchFile, want: Unknown,

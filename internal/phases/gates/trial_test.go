@@ -29,7 +29,7 @@ func TestABatchIsTriedByTheGatesOfItsStep(t *testing.T) {
 		"it is behind on all":       isr(0, 1, 2),
 		"a broker does not run":     func(v *View) { v.Snapshot.Running[2] = known(false, moment) },
 		"partitions are unknown":    func(v *View) { v.Snapshot.Metadata, v.Snapshot.Log = unknown[facts.Metadata](), unknown[facts.Log]() },
-		"a reassignment runs":       func(v *View) { v.Snapshot.Reassigning = known([]string{"orders-0"}, moment) },
+		"a reassignment runs":       reassigning([]int32{1, 2, 3}, nil, []int32{3}, 1, 2, 3),
 		"a file was edited":         func(v *View) { setAt(v.Snapshot.Files, 3, func(f *facts.File) { f.SHA256 = "edited" }) },
 		"settings were not asked":   func(v *View) { delete(v.Snapshot.Settings, 1) },
 		"a node is in no inventory": func(v *View) { v.Settings.Inventory.Brokers = v.Settings.Inventory.Brokers[:2] },

@@ -259,7 +259,7 @@ func (s *State) end(o Outcome, e Event) error {
 	for _, act := range step.Actions {
 		if act.ID == o.Action && o.OK {
 			s.effect(step, act, e.Time)
-			if act.Kind == plan.SaveImage {
+			if act.Kind == plan.SaveImage || act.Kind == plan.SaveFinalImage && o.Blob != "" {
 				s.Image = o.Blob
 			}
 		}

@@ -90,7 +90,7 @@ func keepsWaiting(st plan.Step, snap facts.Snapshot) bool {
 	}
 	partitions, _ := snap.Partitions().Get()
 	return slices.ContainsFunc(partitions, func(p facts.Partition) bool {
-		return p.HasLeader && len(p.ISR) < len(p.Replicas) && slices.Contains(st.Batch, p.Leader)
+		return p.HasLeader && p.UnderReplicated() && slices.Contains(st.Batch, p.Leader)
 	})
 }
 

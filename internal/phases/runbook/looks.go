@@ -76,7 +76,9 @@ func (w *writer) lookCluster(gate string, _ plan.Step) ([]look, bool) {
 	case gates.FoldersFree:
 		return []look{{onAll(w.of(cluster.Controller), []string{"ls", "-A"}, func(n config.Node) []string { return n.LogDirs }), "every directory is absent or empty, or its meta.properties has this cluster's ID and the controller's own ID"}}, true
 	case gates.NothingDeleting:
-		return []look{{t.zk("ls", "/admin/delete_topics"), "`[]`, so no topic deletion is pending"}}, true
+		return []look{{t.zk("ls", "/admin/delete_topics"), "`[]`, or only topics that disappear within a minute"}}, true
+	case gates.NoRevivedTopic:
+		return []look{{t.topics("--list"), "no topic that was deleted during the migration"}}, true
 	case gates.ControllersOff, gates.ControllersDown:
 		return []look{{w.runs(cluster.Controller), "each command exits with a code from 1 to 4, so no controller is running; nothing listens on " + t.controllers}}, true
 	default:
@@ -167,7 +169,7 @@ func (w *writer) lookPartitions(gate string, s plan.Step) ([]look, bool) {
 	case gates.NoOffline:
 		return []look{{t.topics("--describe", "--unavailable-partitions"), "no output, so every partition has a leader"}}, true
 	case gates.NoReassign:
-		return []look{{t.reassignments(), "`No partition reassignments found.`"}}, true
+		return []look{{t.reassignments(), "no reassignment, or only those whose target replicas still meet min.insync.replicas without the brokers to be restarted"}}, true
 	case gates.ISRFull, gates.ISRAsBefore:
 		return []look{{t.topics("--describe", "--under-replicated-partitions"), "lists no partition with a replica on " + batch + ", except partitions that were under-replicated before you started"}}, true
 	case gates.ISRWhole:

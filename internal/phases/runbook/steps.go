@@ -179,6 +179,11 @@ func (w *writer) topicAction(a plan.Action) {
 	case plan.SaveImage:
 		w.para("Save the brokers' view of the topics. After the controllers stop, it is the only data to compare ZooKeeper with:")
 		w.code(w.tools.topics("--list")+" > topics-before.txt", w.tools.topics("--describe")+" > partitions-before.txt")
+	case plan.AwaitDualWrite:
+		w.para("No more metadata changes can be committed. Wait until kraft_metadata_offset stops increasing:")
+		w.code(w.tools.zk("get", "/migration"))
+	case plan.SaveFinalImage:
+		w.para("Skip this action: the service reads the stopped controllers' logs to include the changes made since it saved the topics.")
 	case plan.ElectPreferred:
 		w.para("Elect the preferred leader of every partition. (The service would skip partitions that had another leader before.)")
 		w.code(w.tools.elect())

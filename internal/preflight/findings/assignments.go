@@ -188,7 +188,9 @@ func checkShortISR(l *look) {
 	live, ok := l.liveIDs()
 	l.perTopic(func(p partition) bool {
 		return ok && p.state != nil && p.state.leader >= 0 && !duplicate(p.replicas) &&
-			slices.ContainsFunc(p.replicas, func(id int32) bool { return live[id] && !slices.Contains(p.state.isr, id) })
+			slices.ContainsFunc(p.replicas, func(id int32) bool {
+				return live[id] && !slices.Contains(p.state.isr, id) && !slices.Contains(p.adding, id)
+			})
 	}, "a live replica is out of the ISR",
 		"Find out why the replica is not catching up (for example, a full or offline disk or a slow network), and wait until the ISR is complete.")
 }

@@ -14,7 +14,7 @@ import (
 const clusterID = "MkU3OEVBNTcwNTJENDM2Qg"
 
 // known is a fact that was read.
-func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", time.Unix(1, 0)) }
+func known[T any](v T) facts.Fact[T] { return facts.Known(v, "test", time.Unix(3600, 0)) }
 
 // brokerText is the file of a plain broker of Kafka 3.9.
 func brokerText(id int) string {

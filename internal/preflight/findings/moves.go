@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"migrator/internal/phases/gates"
 )
@@ -41,14 +42,14 @@ func checkGhosts(l *look) {
 	}
 }
 
-var movesInFlight = row{Row{Code: "MIG222", Severity: Block, Kind: gates.Availability, Copy: true, Gate: gates.NoReassign, Title: "A partition reassignment is in progress.",
-	Why:       "In hybrid mode, it can stall or leave stray replica directories.",
-	Reference: "KAFKA-16120, KAFKA-16121"}, checkMovesInFlight}
+var movesInFlight = row{Row{Code: "MIG222", Severity: Warn, Copy: true, Title: "A partition reassignment is in progress.",
+	Why:       "It continues during the migration, but it competes with each restarted broker for replication bandwidth.",
+	Reference: "KIP-455, KAFKA-16120"}, checkMovesInFlight}
 
 // checkMovesInFlight are reassignments that have not ended.
 func checkMovesInFlight(l *look) {
 	l.perTopic(func(p partition) bool { return len(p.adding)+len(p.removing) > 0 }, "replicas are being added or removed",
-		"Wait for the reassignment to finish, or cancel it (kafka-reassign-partitions.sh --cancel). Pause Cruise Control and similar tools for the whole migration.")
+		"The migration can start. For shorter restarts, wait for the reassignment to finish, and pause Cruise Control and similar tools during the rolling restarts.")
 }
 
 var oldMove = row{Row{Code: "MIG223", Severity: Block, Kind: gates.Availability, Copy: true, Title: "/admin/reassign_partitions exists.",
@@ -90,7 +91,7 @@ func listedMoves(data []byte) string {
 	return fmt.Sprintf("it lists %d partitions", len(list))
 }
 
-var pendingDeletions = row{Row{Code: "MIG225", Severity: Block, Kind: gates.Safety, Copy: true, Gate: gates.NothingDeleting, Title: "A topic is pending deletion.",
+var pendingDeletions = row{Row{Code: "MIG225", Severity: Block, Kind: gates.Safety, Copy: true, Gate: gates.NothingDeleting, Title: "A topic deletion is stuck.",
 	Why:       "It is not migrated, so its data remains on the brokers as stray directories, or the topic reappears.",
 	Reference: "KAFKA-15605, KAFKA-15799"}, checkPendingDeletions}
 
@@ -120,7 +121,7 @@ func checkPendingDeletions(l *look) {
 			l.found("topic "+name, "its deletion is waiting for brokers that are not running: "+some(away), "Start them, and wait until the topic is deleted. If they are permanently gone, Kafka cannot complete the deletion; get expert help before you edit znodes.")
 		case l.deletionDisabled():
 			l.found("topic "+name, "its deletion is waiting, because a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is deleted, or cancel the deletion: zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
-		default:
+		case l.s.Tree.Begun().Sub(time.UnixMilli(created(t, name))).Abs() > gates.DeletionGrace:
 			l.found("topic "+name, "its deletion started "+at(created(t, name)), "Wait until the topic is deleted. If it remains, check controller.log on the broker that holds /controller.")
 		}
 	})

@@ -32,7 +32,7 @@ func table() []row {
 		// of topics
 		brokenTopics, topicsWithoutID, sharedTopicIDs, brokenAssignments, missingStates, offlinePartitions, shortISR, illegalNames, collidingNames,
 		// of what is under way
-		ghosts, movesInFlight, oldMove, oldElection, pendingDeletions, strayMarks, leftoverThrottles,
+		ghosts, movesInFlight, oldMove, oldElection, pendingDeletions, strayMarks, leftoverThrottles, slowTopicConfigs, loweredBrokerConfigs,
 		// of brokers' settings
 		sharedIDs, oddBrokerConfigs, strangersConfigs, dynamicOverrides, dynamicSecrets, passwordsWithoutSecret, clearPasswords, dynamicPlaceholders,
 		dynamicObstacles,

@@ -8,18 +8,17 @@ import (
 	"migrator/internal/base/sanitize"
 )
 
-var leftoverThrottles = row{Row{Code: "MIG227", Severity: Warn, Copy: true, Title: "Replication is throttled, although no reassignment is in progress.",
+var leftoverThrottles = row{Row{Code: "MIG227", Severity: Warn, Copy: true, Title: "Replication is throttled for topics that are not being reassigned.",
 	Why:       "The throttle applies to every listed replica that is out of the ISR, so each restarted broker catches up at that rate, or never.",
 	Reference: "KIP-73"}, checkLeftoverThrottles}
 
 // checkLeftoverThrottles needs both halves: a rate on a broker limits only the replicas that a topic lists.
 func checkLeftoverThrottles(l *look) {
+	moving := map[string]bool{} // their throttle is in use, and MIG222 reports the reassignment
 	for _, t := range l.topics() {
-		if slices.ContainsFunc(t.partitions, func(p partition) bool { return len(p.adding)+len(p.removing) > 0 }) {
-			return // the throttle is in use, and MIG222 reports the reassignment
-		}
+		moving[t.name] = slices.ContainsFunc(t.partitions, func(p partition) bool { return len(p.adding)+len(p.removing) > 0 })
 	}
-	topics, sides := l.entities("topics"), []string{"leader", "follower"}
+	topics, sides := slices.DeleteFunc(l.entities("topics"), func(e entity) bool { return moving[e.name] }), []string{"leader", "follower"}
 	throttled := map[string][]string{}
 	for _, side := range sides {
 		throttled[side] = throttledTopics(topics, side)
@@ -33,7 +32,7 @@ func checkLeftoverThrottles(l *look) {
 			}
 		}
 		if len(keys) > 0 {
-			l.found(broker.path, strings.Join(seen, "; "), "Unless the throttle is intended, remove it: "+l.alter("brokers", broker.name)+" --delete-config "+strings.Join(keys, ","))
+			l.found(broker.path, strings.Join(seen, "; "), "Unless the throttle is intended, remove it when no reassignment needs it: "+l.alter("brokers", broker.name)+" --delete-config "+strings.Join(keys, ","))
 		}
 	}
 }

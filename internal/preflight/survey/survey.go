@@ -12,7 +12,6 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/connect"
-	"migrator/internal/zkread"
 )
 
 const session = 10 * time.Second
@@ -49,21 +48,6 @@ func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen cha
 	machines(ctx, m, s, memory, now)
 	readings(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)
-}
-
-func tree(ctx context.Context, zk *zkread.Reader, progress func(done, seen int)) facts.Fact[findings.Tree] {
-	const source = "all znodes"
-	begun := time.Now()
-	var nodes []findings.Znode
-	_, err := zk.Contents(ctx, "/", func(z zkread.Znode) error {
-		nodes = append(nodes, findings.Znode{Path: z.Path, Readable: z.Readable, Why: z.Why, Data: z.Data, Version: z.Version,
-			EphemeralOwner: z.EphemeralOwner, CreatedMs: z.CreatedMs, ModifiedMs: z.ModifiedMs})
-		return nil
-	}, progress)
-	if err != nil {
-		return facts.Unknown[findings.Tree](sanitize.Cause(err.Error()), source, begun)
-	}
-	return facts.Known(findings.NewTree(nodes), source, begun)
 }
 
 // subject is whose certificate we show.

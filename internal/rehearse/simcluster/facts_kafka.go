@@ -25,7 +25,7 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 	if !slices.ContainsFunc(c.brokers(), func(n *node) bool { return n.serves() && !c.unreachable(n.ID) }) {
 		s.Metadata = facts.Unknown[facts.Metadata]("no broker is reachable", source, begun)
 		s.MinISR = facts.Unknown[map[string]int]("no broker is reachable", source, begun)
-		s.Reassigning = facts.Unknown[[]string]("no broker is reachable", source, begun)
+		s.Reassigning = facts.Unknown[[]facts.Reassignment]("no broker is reachable", source, begun)
 		return
 	}
 	told := c.describe()
@@ -37,7 +37,7 @@ func (c *Cluster) brokerFacts(s *facts.Snapshot, want observe.Want, begun time.T
 	}
 	s.Metadata = facts.Known(md, source, begun)
 	s.MinISR = facts.Known(told.minISR, "DescribeConfigs through brokers", begun)
-	s.Reassigning = facts.Known([]string{}, "ListPartitionReassignments", begun)
+	s.Reassigning = facts.Known([]facts.Reassignment{}, "ListPartitionReassignments", begun)
 }
 
 // namedFacts are whom each broker takes for the controller: under a quorum any

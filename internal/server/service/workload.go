@@ -21,7 +21,7 @@ type workload struct {
 }
 
 func newWorkload(m config.Migration) *workload {
-	return &workload{opts: canary.Options{Cluster: connect.Canary(m.Kafka), Topic: m.Canary.Topic, Interval: m.Canary.Interval, Steady: m.Canary.Steady}}
+	return &workload{opts: canary.Options{Cluster: connect.Canary(m.Kafka), Topic: m.Canary.Topic, Interval: m.Canary.Interval, Steady: m.Canary.Steady, Probing: canary.ProbeIfUsed}}
 }
 
 // Start begins producing; it is an error when the topic does not exist.

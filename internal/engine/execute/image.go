@@ -1,0 +1,149 @@
+package execute
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/base/sleep"
+	"migrator/internal/config"
+	"migrator/internal/engine/drill"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/quorum/quorumread"
+	"migrator/internal/remote"
+)
+
+// The cluster has no controller during these actions, so both are bounded and neither fails
+// the step. The stores-agree gate decides whether the revert may continue.
+const (
+	dualWriteWait = 5 * time.Second // a leader without followers resigns after 3 s by default
+	finalLogLimit = 30 * time.Second
+)
+
+// saveImage saves the polled metadata image, in case the controllers' disks cannot be read later.
+func (e *Executor) saveImage(t Task) (Result, error) {
+	e.committed.Store(nil)
+	l, ok := t.Snapshot.Log.Get()
+	if !ok {
+		return Result{}, fmt.Errorf("save the metadata image: %s", t.Snapshot.Log.Cause())
+	}
+	return e.putImage(l.Image)
+}
+
+func (e *Executor) putImage(image kraftlog.Image) (Result, error) {
+	raw, err := json.Marshal(image)
+	if err != nil {
+		return Result{}, fmt.Errorf("save the metadata image: %w", err)
+	}
+	sha, err := e.blobs.Put(raw)
+	if err != nil {
+		return Result{}, fmt.Errorf("save the metadata image: %w", err)
+	}
+	return Result{Blob: sha, Detail: fmt.Sprintf("%d topics at offset %d", len(image.Topics), image.Offset)}, nil
+}
+
+// awaitDualWrite runs when only the active controller is left. Its high watermark is then
+// final, and it still writes to ZooKeeper.
+func (e *Executor) awaitDualWrite(ctx context.Context) Result {
+	ctx, cancel := context.WithTimeout(ctx, dualWriteWait)
+	defer cancel()
+	var q facts.Quorum
+	id, _, err := e.leader(ctx, drill.AskAll)
+	if err == nil {
+		q, err = e.controllers.Quorum(ctx, id)
+	}
+	if err != nil || !q.IsLeader || !q.HasHighWatermark {
+		return Result{Detail: "there is no active controller to wait for"}
+	}
+	e.committed.Store(&kraftlog.Position{Epoch: q.Epoch, End: q.HighWatermark})
+	last := q.HighWatermark - 1
+	for {
+		if m, err := e.zk.Migration(ctx); err == nil && m.Present && m.Offset >= last {
+			return Result{Detail: fmt.Sprintf("ZooKeeper has the last committed offset, %d", last)}
+		}
+		if sleep.For(ctx, 20*time.Millisecond) != nil {
+			return Result{Detail: fmt.Sprintf("ZooKeeper has not reached the last committed offset, %d", last)}
+		}
+	}
+}
+
+// saveFinalImage reads the stopped controllers' logs, because clients go on changing metadata
+// between the last poll and the stop.
+func (e *Executor) saveFinalImage(ctx context.Context, t Task) (Result, error) {
+	logs, unread := e.controllerLogs(ctx)
+	image, err := finalImage(logs, e.committed.Load())
+	switch {
+	case err == nil && (t.Kept == nil || image.Offset >= t.Kept.Offset):
+		return e.putImage(image)
+	case err == nil:
+		err = fmt.Errorf("the logs on disk end at offset %d", image.Offset)
+	}
+	why := sanitize.Cause(errors.Join(err, unread).Error())
+	if t.Kept == nil {
+		return Result{Detail: "no image was saved: " + why}, nil
+	}
+	res, err := e.putImage(*t.Kept)
+	res.Detail += ", as last polled: " + why
+	return res, err
+}
+
+// controllerLogs has an entry for each controller, which is nil if its log cannot be read.
+func (e *Executor) controllerLogs(ctx context.Context) ([]*kraftlog.Stored, error) {
+	ctx, cancel := context.WithTimeout(ctx, finalLogLimit)
+	defer cancel()
+	controllers := slices.DeleteFunc(slices.Clone(e.m.Nodes), func(n config.Node) bool { return n.Role != cluster.Controller })
+	logs, errs := make([]*kraftlog.Stored, len(controllers)), make([]error, len(controllers))
+	var wg sync.WaitGroup
+	for i, n := range controllers {
+		wg.Go(func() {
+			defer panics.Contain(ctx)
+			if logs[i], errs[i] = e.controllerLog(ctx, n); errs[i] != nil {
+				errs[i] = fmt.Errorf("%s: %w", label(n), errs[i])
+			}
+		})
+	}
+	wg.Wait()
+	return logs, errors.Join(errs...)
+}
+
+func (e *Executor) controllerLog(ctx context.Context, n config.Node) (*kraftlog.Stored, error) {
+	disk, ok := e.nodes[n.ID].(remote.Disk)
+	if !ok {
+		return nil, remote.ErrByHand
+	}
+	for _, dir := range n.LogDirs {
+		folder, err := quorumread.Folder(ctx, disk, dir)
+		if err != nil {
+			return nil, err
+		}
+		if folder.HasLog() {
+			return folder.Log, nil
+		}
+	}
+	return nil, errors.New("log_dirs contain no readable metadata log")
+}
+
+// finalImage includes every metadata record that may have been committed: those that a majority
+// has, or exactly those below the final high watermark if that is known.
+func finalImage(logs []*kraftlog.Stored, committed *kraftlog.Position) (kraftlog.Image, error) {
+	read := slices.DeleteFunc(slices.Clone(logs), func(l *kraftlog.Stored) bool { return l == nil })
+	slices.SortFunc(read, func(a, b *kraftlog.Stored) int { return a.Compare(b.Position) })
+	// Only this many logs can lack a committed record. An unread log may be the longest.
+	minority := (len(logs) - 1) / 2
+	if len(read) <= minority {
+		return kraftlog.Image{}, fmt.Errorf("only %d of %d metadata logs can be read", len(read), len(logs))
+	}
+	log := read[minority]
+	if committed != nil && committed.Epoch == log.Epoch {
+		return log.ImageBefore(min(log.End, committed.End))
+	}
+	return log.ImageBefore(log.End)
+}

@@ -1,0 +1,205 @@
+// Package churn keeps changing a cluster's metadata, as production does, and verifies afterward
+// that no acknowledged change was lost.
+package churn
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/kafkaadmin"
+)
+
+// Prefix begins the name of every topic and user that a Churn creates.
+const Prefix = "migrator-churn-"
+
+// The kinds of change.
+const (
+	Topics        = "topics"
+	Configs       = "configs"
+	Reassignments = "reassignments"
+	Quotas        = "quotas"
+	Credentials   = "SCRAM credentials"
+)
+
+// Kinds lists them.
+func Kinds() []string { return []string{Topics, Configs, Reassignments, Quotas, Credentials} }
+
+const (
+	requestLimit = 5 * time.Second
+	configKey    = "retention.ms"
+	quotaKey     = "producer_byte_rate"
+	// An entity is deleted after this many rounds, unless it is one of those kept to the end.
+	lifetime           = 3
+	keepEvery, maxKept = 5, 200
+	// absent is the state of an entity that does not exist; a topic that does is present.
+	absent, present = "absent", "present"
+)
+
+type subject struct{ kind, name string }
+
+// Churn is a running stream of changes. Call Verify or not, and then Close.
+type Churn struct {
+	admin  *kadm.Client
+	prefix string
+	cancel context.CancelFunc
+	done   chan struct{}
+
+	// These belong to the goroutine until done is closed.
+	claims map[subject]string // the last acknowledged state
+	acked  map[string]int     // changes by kind
+	errs   map[string]string  // the last error by kind
+}
+
+// Start makes one change of each kind, and deletes older entities, at every interval.
+func Start(ctx context.Context, cluster kafkaadmin.Cluster, interval time.Duration) (*Churn, error) {
+	client, err := cluster.NewClient()
+	if err != nil {
+		return nil, err
+	}
+	c := &Churn{admin: kadm.NewClient(client), prefix: Prefix + strings.ToLower(rand.Text()[:6]) + "-", done: make(chan struct{}),
+		claims: map[subject]string{}, acked: map[string]int{}, errs: map[string]string{}}
+	c.admin.SetTimeoutMillis(1000) // in ZooKeeper mode, a deletion waits for brokers that are down
+	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	go func() {
+		defer close(c.done)
+		defer panics.Contain(ctx)
+		tick := time.NewTicker(interval)
+		defer tick.Stop()
+		for n := 0; ctx.Err() == nil; n++ {
+			c.round(ctx, n)
+			select {
+			case <-tick.C:
+			case <-ctx.Done():
+			}
+		}
+	}()
+	return c, nil
+}
+
+func (c *Churn) stop() {
+	c.cancel()
+	<-c.done
+}
+
+func (c *Churn) name(round int) string { return c.prefix + strconv.Itoa(round) }
+
+// round gives each entity its own name, so that a request that timed out and takes effect
+// later cannot overwrite an acknowledged one.
+func (c *Churn) round(ctx context.Context, n int) {
+	name := c.name(n)
+	c.change(ctx, Topics, name, present, func(ctx context.Context) error {
+		_, err := c.admin.CreateTopic(ctx, 2, 2, map[string]*string{"min.insync.replicas": new("1")}, name)
+		return err
+	})
+	rate := float64(1_000_000 + n)
+	c.change(ctx, Quotas, name, fmt.Sprint(rate), func(ctx context.Context) error {
+		return c.alterQuota(ctx, name, kadm.AlterClientQuotaOp{Key: quotaKey, Value: rate})
+	})
+	iterations := int32(4096 + n%4096)
+	c.change(ctx, Credentials, name, fmt.Sprint(iterations), func(ctx context.Context) error {
+		altered, err := c.admin.AlterUserSCRAMs(ctx, nil, []kadm.UpsertSCRAM{{User: name, Mechanism: kadm.ScramSha256, Iterations: iterations, Password: rand.Text()}})
+		return errors.Join(err, altered.Error())
+	})
+	if topic, value := c.name(n-1), strconv.Itoa(3_600_000+n); c.exists(Topics, topic) {
+		c.change(ctx, Configs, topic, value, func(ctx context.Context) error { return c.alterConfig(ctx, topic, value) })
+	}
+	if topic := c.name(n - 2); c.exists(Topics, topic) {
+		if target, ok := c.twoBrokers(ctx, n); ok {
+			c.change(ctx, Reassignments, topic, fmt.Sprint(target), func(ctx context.Context) error {
+				altered, err := c.admin.AlterPartitionAssignments(ctx, kadm.AlterPartitionAssignmentsReq{topic: {0: target}})
+				return errors.Join(err, altered.Error())
+			})
+		}
+	}
+	if old := n - lifetime; old%keepEvery != 0 || old/keepEvery >= maxKept {
+		c.remove(ctx, c.name(old))
+	}
+}
+
+func (c *Churn) remove(ctx context.Context, name string) {
+	delete(c.claims, subject{Configs, name})
+	delete(c.claims, subject{Reassignments, name})
+	for _, kind := range []string{Topics, Quotas, Credentials} {
+		if c.exists(kind, name) {
+			c.change(ctx, kind, name, absent, func(ctx context.Context) error { return c.delete(ctx, kind, name) })
+		}
+	}
+}
+
+func (c *Churn) delete(ctx context.Context, kind, name string) error {
+	switch kind {
+	case Topics:
+		_, err := c.admin.DeleteTopic(ctx, name)
+		return err
+	case Quotas:
+		return c.alterQuota(ctx, name, kadm.AlterClientQuotaOp{Key: quotaKey, Remove: true})
+	default:
+		altered, err := c.admin.AlterUserSCRAMs(ctx, []kadm.DeleteSCRAM{{User: name, Mechanism: kadm.ScramSha256}}, nil)
+		return errors.Join(err, altered.Error())
+	}
+}
+
+func (c *Churn) exists(kind, name string) bool {
+	state, claimed := c.claims[subject{kind, name}]
+	return claimed && state != absent
+}
+
+// change claims nothing about an entity after a failed request, whose outcome is unknown.
+func (c *Churn) change(ctx context.Context, kind, name, state string, request func(context.Context) error) {
+	if ctx.Err() != nil {
+		return
+	}
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestLimit)
+	defer cancel()
+	if err := request(limited); err != nil {
+		delete(c.claims, subject{kind, name})
+		c.errs[kind] = sanitize.Line(err.Error())
+		return
+	}
+	c.claims[subject{kind, name}] = state
+	c.acked[kind]++
+}
+
+// alterQuota changes a user's quota: Kafka 3.9 fails in dual write when the last quota of a
+// client ID is removed.
+func (c *Churn) alterQuota(ctx context.Context, user string, op kadm.AlterClientQuotaOp) error {
+	altered, err := c.admin.AlterClientQuotas(ctx, []kadm.AlterClientQuotaEntry{{Entity: kadm.ClientQuotaEntity{{Type: "user", Name: &user}}, Ops: []kadm.AlterClientQuotaOp{op}}})
+	for _, a := range altered {
+		err = errors.Join(err, a.Err)
+	}
+	return err
+}
+
+func (c *Churn) alterConfig(ctx context.Context, topic, value string) error {
+	altered, err := c.admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Name: configKey, Value: &value}}, topic)
+	for _, a := range altered {
+		err = errors.Join(err, a.Err)
+	}
+	return err
+}
+
+// twoBrokers are live and not in the same rack, which a plan may restart at once.
+func (c *Churn) twoBrokers(ctx context.Context, n int) ([]int32, bool) {
+	ctx, cancel := context.WithTimeout(ctx, requestLimit)
+	defer cancel()
+	brokers, err := c.admin.ListBrokers(ctx)
+	if err != nil {
+		return nil, false
+	}
+	for i := 1; i < len(brokers); i++ {
+		a, b := brokers[n%len(brokers)], brokers[(n+i)%len(brokers)]
+		if a.Rack == nil || b.Rack == nil || *a.Rack != *b.Rack {
+			return []int32{a.NodeID, b.NodeID}, true
+		}
+	}
+	return nil, false
+}

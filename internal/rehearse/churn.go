@@ -1,0 +1,41 @@
+package rehearse
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/churn"
+)
+
+// ChurnInterval is the time between two rounds of --churn.
+const ChurnInterval = 2 * time.Second
+
+func churnKept(r churn.Result) Promise {
+	return Promise{Text: "every acknowledged metadata change was kept", Kept: r.Checked > 0 && len(r.Lost) == 0, Seen: r.String()}
+}
+
+// endChurn cleans up even after an interrupt. What it cannot delete is no failure of the migration.
+func endChurn(ctx context.Context, c *churn.Churn, stderr io.Writer) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), teardownLimit)
+	defer cancel()
+	if err := c.Close(ctx); err != nil {
+		fmt.Fprintf(stderr, "warning: %v\n", err)
+	}
+}
+
+// probesKept needs both features to have worked, and still to work at the end.
+func probesKept(s canary.Stats) Promise {
+	p := Promise{Text: "transactions and committed offsets kept their guarantees", Kept: s.Transactions > 0 && s.OffsetCommits > 0 && s.Violations == 0,
+		Seen: orText(s.Describe(), "nothing was checked")}
+	for _, state := range s.ProbeStates {
+		for _, problem := range []string{state.Violation, state.Skipped, state.Error} {
+			if problem != "" {
+				p.Kept, p.Seen = false, p.Seen+"; "+state.Name+": "+problem
+			}
+		}
+	}
+	return p
+}
