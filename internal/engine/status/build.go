@@ -40,8 +40,9 @@ type Input struct {
 	CanaryRunning bool
 	CanaryError   string // why the canary, which should run, could not be started
 
-	memory gates.Memory // only while the monitor observes
-	leader facts.Fact[facts.LeaderView]
+	memory  gates.Memory // only while the monitor observes
+	leader  facts.Fact[facts.LeaderView]
+	stopped []int32
 
 	// Each of these scans all partitions, so Build derives them once.
 	behind  map[int32]bool
@@ -50,7 +51,7 @@ type Input struct {
 
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
-	in.Inventory = in.Config.Inventory()
+	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
 }
 

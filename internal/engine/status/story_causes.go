@@ -147,7 +147,7 @@ func serving(members []facts.ZKMember) int {
 // watched are nodes that should run now: those that the open step restarts, and
 // controllers that do not exist yet or are stopped for good, should not.
 func watched(in *Input, n cluster.Node) bool {
-	if slices.Contains(in.State.Stopped(), n.ID) || in.State.Lost[n.ID] {
+	if slices.Contains(in.stopped, n.ID) || in.State.Lost[n.ID] {
 		return false
 	}
 	if step, ok := in.State.OpenStep(); ok && slices.Contains(step.Batch, n.ID) {

@@ -19,7 +19,8 @@ type look struct {
 	sources  []string
 	oldest   time.Time
 	missing  []string
-	machines []int32 // of whose facts one is in missing
+	noted    map[string]bool // the texts in missing, of which there can be one for each node
+	machines []int32         // of whose facts one is in missing
 	problems []problem
 	passed   string
 	notes    []string
@@ -42,9 +43,13 @@ func (l *look) bad(subject, format string, args ...any) {
 // unsure notes, once, something that must be known and is not.
 func (l *look) unsure(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	if !slices.Contains(l.missing, text) {
-		l.missing = append(l.missing, text)
+	if l.noted[text] {
+		return
 	}
+	if l.noted == nil {
+		l.noted = map[string]bool{}
+	}
+	l.missing, l.noted[text] = append(l.missing, text), true
 }
 
 // note adds a sentence that an operator should see beside a pass.

@@ -74,12 +74,13 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 		return nil
 	}
 	var out []string
+	q, brokers := quorumOf(m), cluster.IDs(m.Inventory().Brokers)
 	for _, step := range s.Run.Plan.Steps {
 		if step.Kind != plan.Roll || step.Mode == cluster.ZK || !s.Pending(step) {
 			continue
 		}
 		for _, a := range s.Work(step) {
-			if n, ok := m.Node(*a.Node); !ok || n.Role != cluster.Broker || a.Kind != plan.Write || s.Run.Actions[a.ID].OK && step.ID == s.Run.Open {
+			if _, broker := slices.BinarySearch(brokers, *a.Node); !broker || a.Kind != plan.Write || s.Run.Actions[a.ID].OK && step.ID == s.Run.Open {
 				continue
 			}
 			content, err := contents(a.After)
@@ -87,7 +88,7 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 				continue // it cannot be written either
 			}
 			now, _ := snap.Files[*a.Node].Get()
-			if why := unfit(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), quorumOf(m)); why != "" {
+			if why := unfit(content, now.Mode, step.Mode, configgen.EffectiveDynamic(*a.Node, all), q); why != "" {
 				out = append(out, fmt.Sprintf("%s: the approved properties file of broker %d %s", step.ID, *a.Node, why))
 			}
 		}
