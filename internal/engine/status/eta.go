@@ -2,6 +2,7 @@ package status
 
 import (
 	"slices"
+	"time"
 
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -46,7 +47,18 @@ func eta(in Input) *float64 {
 		}
 		total += max(*sec-spent, 0)
 	}
+	total += catchUpTime(in).Seconds()
 	return &total
+}
+
+// catchUpTime is how long the backlog takes at its present rate; 0 unless it is shrinking.
+func catchUpTime(in Input) time.Duration {
+	c, _ := in.Snapshot.CatchUp.Get()
+	if c.BytesPerSecond == nil || *c.BytesPerSecond < 1 {
+		return 0
+	}
+	const overflow = 1e9 // seconds
+	return time.Duration(min(float64(c.BytesLeft) / *c.BytesPerSecond, overflow)) * time.Second
 }
 
 // minPaceSamples skips the first batch, which is a single node in a roll by racks.

@@ -67,8 +67,7 @@ func describeCatchUp(in Input) (text string, shrinking bool) {
 	case rate == nil:
 		return text, false
 	case *rate >= 1:
-		left := time.Duration(min(float64(c.BytesLeft) / *rate, 1e9)) * time.Second
-		return text + " at " + humanize.Bytes(*rate) + "/s, about " + long(max(left, time.Second)), true
+		return text + " at " + humanize.Bytes(*rate) + "/s, about " + long(max(catchUpTime(in), time.Second)), true
 	case *rate <= -1:
 		return text + ", growing by " + humanize.Bytes(-*rate) + "/s", false
 	}
