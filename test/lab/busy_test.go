@@ -2,6 +2,9 @@ package lab_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -230,17 +233,28 @@ func TestCatchUp_ABrokerThatIsGainingIsNotTimedOut(t *testing.T) {
 	t.Parallel()
 	const stepTimeout = 40 * time.Second
 	c := startCluster(t, lab.Options{})
-	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "40s", PollInterval: "500ms", GoodPolls: 1, StepTimeout: stepTimeout.String()})
+	// Nodes do not start while this file exists, so that the backlog is complete by then.
+	hold := filepath.Join(t.TempDir(), "hold")
+	yaml := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", PollInterval: "500ms", GoodPolls: 1, StepTimeout: stepTimeout.String()})
+	held := strings.ReplaceAll(yaml, "start: [", `start: [sh, -c, 'while [ -e "$0" ]; do sleep 0.1; done; exec "$@"', `+hold+", ")
+	if held == yaml {
+		t.Fatalf("no start command in:\n%s", yaml)
+	}
+	op := newOperatorOf(t, c, "payments", held)
 	admin := adminOf(t, c)
 	op.drive(4*time.Minute, complete(cluster.Initial))
 	first := op.status().Plan.Steps[0].Batch[0]
 	op.fill(admin, "ledger", []int32{first%3 + 1, first}, 1)
 	op.throttle(admin, "ledger", first, 1<<20)
+	write(t, hold, "")
 	op.drive(time.Minute, func(status.Status) bool {
 		up, err := c.Running(t.Context(), fmt.Sprint(first))
 		return err == nil && !up
 	})
 	op.produce("ledger", 90)
+	if err := os.Remove(hold); err != nil {
+		t.Fatal(err)
+	}
 
 	var shown time.Time
 	why := ""
@@ -249,7 +263,7 @@ func TestCatchUp_ABrokerThatIsGainingIsNotTimedOut(t *testing.T) {
 			shown = time.Now()
 			_, why, _ = op.ask("status", op.name)
 		}
-		return why != "" && s.Step != nil && s.Step.Batch[0] != first
+		return s.Step != nil && !slices.Contains(s.Step.Batch, first)
 	})
 	t.Log(why)
 	if !strings.Contains(why, "MiB to copy at") || time.Since(shown) < stepTimeout {

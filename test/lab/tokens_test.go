@@ -28,10 +28,10 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 		return token
 	}
 	at := canary.Cluster{Bootstrap: op.c.Bootstrap(), Login: kind.super}
-	if err := canary.CreateTopic(t.Context(), at, "orders", 1, 2, 1); err != nil {
+	if err := canary.CreateTopic(t.Context(), at, "ledger", 1, 2, 1); err != nil {
 		t.Fatal(err)
 	}
-	apps, err := canary.Start(t.Context(), canary.Options{Cluster: at, Topic: "orders", Probing: canary.ProbeAlways})
+	apps, err := canary.Start(t.Context(), canary.Options{Cluster: at, Topic: "ledger", Probing: canary.ProbeAlways})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -34,6 +34,12 @@ func inSoak(t *testing.T, o simcluster.Options, configure func(*config.Migration
 		if b.cfg = b.c.Migration(); configure != nil {
 			configure(&b.cfg)
 		}
+		if o.Brokers > 100 { // test/wide covers their rolling restarts, which take minutes to simulate
+			b.c.Advance()
+			time.Sleep(time.Minute)
+			b.c.AdvanceBrokers()
+			time.Sleep(time.Minute)
+		}
 		b.run = beginWith(t, b.cfg, b.c, b.store, afterEntry, nil)
 		defer func() { b.end() }()
 		b.reach(t, stage{"the soak", func(s status.Status) bool {

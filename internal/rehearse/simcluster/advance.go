@@ -23,6 +23,16 @@ func (c *Cluster) Advance() {
 	}
 }
 
+// AdvanceBrokers follows Advance, once the metadata is migrated: it restarts all brokers at once in KRaft mode.
+func (c *Cluster) AdvanceBrokers() {
+	defer c.hold()()
+	for _, n := range c.brokers() {
+		n.file = newContent(fmt.Appendf(nil, "process.roles=broker\nnode.id=%d\ncontroller.quorum.voters=3001@controller1:9093\ncontroller.listener.names=CONTROLLER\n", n.ID), cluster.Broker)
+		n.end(c, true)
+		n.up(c)
+	}
+}
+
 // up starts a process that needs no time for it.
 func (n *node) up(c *Cluster) {
 	n.launch(c)
