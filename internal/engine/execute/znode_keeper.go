@@ -34,6 +34,7 @@ func (z *ZNodes) event(e zk.Event) {
 func (z *ZNodes) keep() {
 	every := time.NewTicker(time.Second)
 	defer every.Stop()
+	var old expiry
 	for {
 		select {
 		case <-z.stopped.Done():
@@ -47,6 +48,7 @@ func (z *ZNodes) keep() {
 		if lock.wanted && z.conn.State() == zk.StateHasSession {
 			z.tend(lock, owner)
 			z.tidy(time.Now())
+			old.run(z, time.Now())
 		}
 	}
 }

@@ -11,10 +11,11 @@ import (
 
 // round is what the gates of one judgement compute once and share.
 type round struct {
-	leader   *facts.Fact[facts.LeaderView]
-	batch    []cluster.Node
-	hosted   []*facts.Partition // nil: not looked for yet
-	byBroker map[int32][]int32  // of a Tryout
+	leader    *facts.Fact[facts.LeaderView]
+	batch     []cluster.Node
+	hosted    []*facts.Partition // nil: not looked for yet
+	undeleted []facts.Partition  // the brokers' partitions without topics that are pending deletion
+	byBroker  map[int32][]int32  // of a Tryout
 }
 
 // leader is the active controller's own view, from fresh answers only.
@@ -83,7 +84,10 @@ func (l *look) partitions() ([]facts.Partition, bool) {
 		return md.Partitions, ok
 	}
 	// ZooKeeper mode takes a topic's replicas offline one by one while it deletes the topic.
-	return slices.DeleteFunc(slices.Clone(md.Partitions), func(p facts.Partition) bool { return slices.Contains(deleting, p.Topic) }), ok
+	if l.round.undeleted == nil {
+		l.round.undeleted = slices.DeleteFunc(slices.Clone(md.Partitions), func(p facts.Partition) bool { return slices.Contains(deleting, p.Topic) })
+	}
+	return l.round.undeleted, ok
 }
 
 // quorumInUse says that brokers depend on the metadata quorum, or are about to:

@@ -390,7 +390,7 @@ func (l *look) listsNotices() {
 	switch {
 	case ok && n > tooManyNotices:
 		if len(l.problems) == 0 {
-			l.todo = "A client is changing configs continuously: find it and stop it. Then use zookeeper-shell.sh to delete the change notifications that are older than 15 minutes, one at a time; they are no longer read."
+			l.todo = "migrator deletes change notifications after it has seen them for 15 minutes. If their number does not fall, grant it delete permission on /config/changes, or delete the old ones with zookeeper-shell.sh; they are no longer read."
 		}
 		l.bad("", "/config/changes has %d change notifications; at 150,000 or more, no broker can start in ZooKeeper mode", n)
 	case ok && n > manyNotices:

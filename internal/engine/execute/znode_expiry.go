@@ -1,0 +1,90 @@
+package execute
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+)
+
+const (
+	expiryEvery = time.Minute
+	// notificationAge is when a ZooKeeper-mode broker deletes a change notification.
+	notificationAge = 15 * time.Minute
+	// manyNotifications: a shorter list harms nobody and is left alone.
+	manyNotifications = 1000
+)
+
+// expiry deletes other clients' old change notifications during a migration. Dual write creates
+// them, but only ZooKeeper-mode brokers delete them. A few changes a second would exceed
+// ZooKeeper's response size within a soak, and no broker could then be reverted.
+type expiry struct {
+	next  time.Time
+	marks map[string][]notificationMark // by parent, oldest first
+}
+
+// notificationMark is the newest of the sequentially named znodes at one time.
+type notificationMark struct {
+	at   time.Time
+	name string
+}
+
+// run leaves whatever fails to the next run.
+func (e *expiry) run(z *ZNodes, now time.Time) {
+	if now.Before(e.next) || !z.Held() {
+		return
+	}
+	e.next = now.Add(expiryEvery)
+	ctx, cancel := context.WithTimeout(z.stopped, z.timeout/3) // the keeper also maintains the lock
+	defer cancel()
+	stat := func(path string) (*zk.Stat, bool) {
+		s, err := call(ctx, func() (*zk.Stat, error) {
+			exists, s, err := z.conn.Exists(z.full(path))
+			if err == nil && !exists {
+				err = zk.ErrNoNode
+			}
+			return s, err
+		})
+		return s, err == nil
+	}
+	if _, migrating := stat("/migration"); !migrating {
+		return
+	}
+	for _, parent := range []string{noticesPath, "/kafka-acl-changes", "/kafka-acl-extended-changes"} {
+		if s, ok := stat(parent); ok && s.NumChildren > manyNotifications {
+			e.expire(ctx, z, parent, now)
+		}
+	}
+}
+
+func (e *expiry) expire(ctx context.Context, z *ZNodes, parent string, now time.Time) {
+	names, err := call(ctx, func() ([]string, error) {
+		names, _, err := z.conn.Children(z.full(parent))
+		return names, err
+	})
+	if err != nil || len(names) == 0 {
+		return
+	}
+	if e.marks == nil {
+		e.marks = map[string][]notificationMark{}
+	}
+	marks := append(e.marks[parent], notificationMark{now, slices.Max(names)})
+	for len(marks) > 1 && now.Sub(marks[1].at) >= notificationAge {
+		marks = marks[1:]
+	}
+	if e.marks[parent] = marks; now.Sub(marks[0].at) < notificationAge {
+		return
+	}
+	var old []any
+	for _, name := range names {
+		if name <= marks[0].name {
+			old = append(old, &zk.DeleteRequest{Path: z.full(parent + "/" + name), Version: -1})
+		}
+	}
+	for batch := range slices.Chunk(old, mostWrites) {
+		if _, err := call(ctx, func() ([]zk.MultiResponse, error) { return z.conn.Multi(batch...) }); err != nil {
+			return
+		}
+	}
+}
