@@ -47,11 +47,11 @@ func TestBuildMakesThePlanOfEachPhase(t *testing.T) {
 		{"initial without a canary", built(t, cluster.Initial, atRest(), func(in *planner.Inputs) { in.Migration.Canary.Off = true }), []string{"backup: save-znodes",
 			"provision: write-3001 write-3002 write-3003 | format-3001 format-3002 format-3003 | start-3001 start-3002 start-3003"}},
 		{"load takes the holder of /controller last", built(t, cluster.Load, provisioned()), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-3: stop-3 | write-3 | start-3",
-			"roll-broker-2: stop-2 | write-2 | start-2", "copy:", "elect: elect-preferred"}},
+			"roll-broker-2: stop-2 | write-2 | start-2", "copy: create-missing-states", "elect: elect-preferred"}},
 		{"load with a soak of its own", built(t, cluster.Load, provisioned(), func(in *planner.Inputs) {
 			in.Migration.Soaks = []config.Soak{{Phase: cluster.Load, Duration: time.Minute}}
 		}), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-3: stop-3 | write-3 | start-3", "roll-broker-2: stop-2 | write-2 | start-2",
-			"copy:", "elect: elect-preferred", "soak-begin:", "soak-end:"}},
+			"copy: create-missing-states", "elect: elect-preferred", "soak-begin:", "soak-end:"}},
 		{"hybrid rolls every broker", built(t, cluster.Hybrid, loaded()), []string{"roll-broker-1: stop-1 | write-1 | start-1", "roll-broker-2: stop-2 | write-2 | start-2",
 			"roll-broker-3: stop-3 | write-3 | start-3", "elect: elect-preferred"}},
 		{"dual-write drills within its soak", built(t, cluster.DualWrite, dualWriting()), []string{"soak-begin:", "drill-clean: drill-clean", "drill-crash: drill-crash", "soak-end:"}},

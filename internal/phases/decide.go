@@ -226,6 +226,9 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if d, ok := electsAgain(s, step, in, now); ok {
 		return d
 	}
+	if d, ok := createsStates(s, step, in); ok {
+		return d
+	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.AwaitsPerson() && now.Sub(since) > in.StepTimeout && !in.Draining {
 		return Decision{Verb: Block, Step: step, Blocked: timedOut(in, step)}

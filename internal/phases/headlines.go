@@ -61,6 +61,8 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return "The backup before this step failed."
 	case plan.RevertZnodes:
 		return "The controller role could not be returned to the brokers."
+	case plan.CreateStates:
+		return "A missing partition state could not be created in ZooKeeper."
 	case plan.MetadataWrite:
 		return "No controller accepts metadata changes yet."
 	case plan.ElectPreferred:

@@ -176,6 +176,8 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.drill(ctx, t)
 	case plan.SaveImage:
 		return e.saveImage(t)
+	case plan.CreateStates:
+		return e.createStates(ctx, t)
 	case plan.AwaitDualWrite:
 		return e.awaitDualWrite(ctx), nil
 	case plan.SaveFinalImage:
@@ -214,7 +216,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	case plan.RunDrill:
 		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated", nil
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
-		plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
+		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil

@@ -36,8 +36,9 @@ var (
 		and(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.QuorumFormed, gates.FlagOn),
 		"stop the broker, restore its saved properties file, and start it; before the metadata migration it has never followed a KRaft controller")
 	copied = Step{Step: plan.Step{ID: "copy", Kind: plan.Copy, Sentence: "wait until Kafka has migrated the metadata and dual write has started",
-		Done: []string{gates.BrokersRegistered, gates.StateMigration, gates.HolderKRaft, gates.DualWrite, gates.MetadataWrite, gates.Parity},
-		Undo: "wait for dual write to catch up, stop the controllers, delete /controller and /migration, and restart the brokers once"}}
+		Actions: []plan.Action{{ID: "create-missing-states", Kind: plan.CreateStates}},
+		Done:    []string{gates.BrokersRegistered, gates.StateMigration, gates.HolderKRaft, gates.DualWrite, gates.MetadataWrite, gates.Parity},
+		Undo:    "wait for dual write to catch up, stop the controllers, delete /controller and /migration, and restart the brokers once"}}
 	intoKRaft = roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, and(and(beforeBroker, gates.ClientsServed), dualWriting...),
 		"stop the broker, restore its migration-mode properties file, and start it (migration stays enabled during this first rolling restart)")
 	elect = Step{Step: plan.Step{ID: "elect", Kind: plan.Elect, Sentence: "elect the preferred leader for each partition that had it before",

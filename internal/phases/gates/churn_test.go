@@ -180,3 +180,29 @@ func TestControllerFault_NamesTheRemovalOfAQuota(t *testing.T) {
 	run(t, []row{{name: "the last quota of a client ID", from: rolling, gate: NoControllerFault, want: Fail, doing: "Stop removing the last quota",
 		edit: func(v *View) { v.Snapshot.Lines[3002] = known(facts.Lines{Fault: line, Faults: 1}, moment) }}})
 }
+
+func TestMissingStates_LeavesOutWhatDualWriteIsCreating(t *testing.T) {
+	for name, tt := range map[string]struct {
+		reached *int64
+		id      string
+		want    int
+	}{
+		"ZooKeeper should have it":   {new(int64(500)), "topicid", 1},
+		"it is being created":        {new(int64(499)), "topicid", 0},
+		"the offset is unknown":      {nil, "topicid", 0},
+		"ZooKeeper has an older one": {new(int64(500)), "old", 0},
+	} {
+		s := loaded(moment).Snapshot
+		change(&s.Log, func(l *facts.Log) {
+			l.Image.Recent = kraftlog.Changes{Tracked: true}.With(500, kraftlog.TopicSubject("orders"))
+		})
+		change(&s.ZKTopics, func(z *facts.ZKTopics) {
+			topic := z.Topics["orders"]
+			topic.ID, topic.Partitions[1] = tt.id, facts.ZKPartition{Replicas: brokerIDs()}
+			z.Offset, z.Topics["orders"] = tt.reached, topic
+		})
+		if got := MissingStates(s); len(got) != tt.want || tt.want > 0 && (got[0].Number != 1 || got[0].Leader != 2) {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

@@ -92,6 +92,9 @@ func judgeParity(l *look) {
 			confirmed = append(confirmed, d)
 		}
 	}
+	if slices.ContainsFunc(confirmed, func(d string) bool { return strings.HasSuffix(d, noState) }) {
+		l.todo = missingStateToDo
+	}
 	if len(confirmed) > 0 {
 		l.bad("", "%s, confirmed by two scans: %s", humanize.Count(len(confirmed), "difference", "differences"), listed(confirmed, "; "))
 	}
@@ -174,7 +177,7 @@ func partitionDifference(zk facts.ZKPartition, log kraftlog.Partition) string {
 		out = append(out, fmt.Sprintf("replicas %v in ZooKeeper, %v in the metadata log", zk.Replicas, log.Replicas))
 	}
 	if !zk.HasState {
-		return strings.Join(append(out, "no state in ZooKeeper"), ", ")
+		return strings.Join(append(out, noState), ", ")
 	}
 	if !slices.Equal(zk.ISR, log.ISR) && !slices.Equal(sorted(zk.ISR), sorted(log.ISR)) {
 		out = append(out, fmt.Sprintf("ISR %v in ZooKeeper, %v in the metadata log", sorted(zk.ISR), sorted(log.ISR)))

@@ -73,6 +73,7 @@ const (
 	Enable         ActionKind = "enable"           // a controller comes back after a reboot
 	Disable        ActionKind = "disable"          // keep a controller from starting again
 	RevertZnodes   ActionKind = "revert-znodes"    // check or raise /controller_epoch, delete /controller and /migration
+	CreateStates   ActionKind = "create-states"    // create the partition state znodes that the metadata migration left missing
 	SaveZnodes     ActionKind = "save-znodes"
 	ElectPreferred ActionKind = "elect-preferred"
 	RunDrill       ActionKind = "drill"

@@ -179,6 +179,8 @@ func (w *writer) topicAction(a plan.Action) {
 	case plan.SaveImage:
 		w.para("Save the brokers' view of the topics. After the controllers stop, it is the only data to compare ZooKeeper with:")
 		w.code(w.tools.topics("--list")+" > topics-before.txt", w.tools.topics("--describe")+" > partitions-before.txt")
+	case plan.CreateStates:
+		w.para("When the metadata is migrated, search the active controller's server log for `Could not find partition state in ZK`. Such a topic was being created at that moment, and dual write cannot update it: delete it, and create it again.")
 	case plan.AwaitDualWrite:
 		w.para("No more metadata changes can be committed. Wait until kraft_metadata_offset stops increasing:")
 		w.code(w.tools.zk("get", "/migration"))

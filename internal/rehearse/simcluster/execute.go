@@ -54,6 +54,8 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 		return l.drill(ctx, t)
 	case plan.SaveImage:
 		return l.saveImage(t)
+	case plan.CreateStates:
+		return execute.Result{Detail: "the simulator creates a topic in one step"}, nil
 	case plan.AwaitDualWrite, plan.SaveFinalImage:
 		return execute.Result{Detail: "the simulator has no metadata log on disk"}, nil
 	case plan.Archive:
