@@ -103,6 +103,10 @@ func Start(ctx context.Context, opts Options) (*Canary, error) {
 		return nil, err
 	}
 	ends, err := startOffsets(ctx, opts)
+	// Brokers learn of a new topic one after the other.
+	for try := 0; try < 10 && errors.Is(err, kerr.UnknownTopicOrPartition) && sleep.For(ctx, topicPoll) == nil; try++ {
+		ends, err = startOffsets(ctx, opts)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +158,7 @@ func startOffsets(ctx context.Context, opts Options) (map[string]map[int32]int64
 			return nil, err
 		}
 		if !exists {
-			return nil, fmt.Errorf("start canary: topic %q does not exist", topic)
+			return nil, missingTopic(topic)
 		}
 		if !ours {
 			return nil, fmt.Errorf("start canary: %w", foreign(topic))
@@ -166,6 +170,14 @@ func startOffsets(ctx context.Context, opts Options) (map[string]map[int32]int64
 	}
 	return offsetMap(listed), nil
 }
+
+type missingTopic string
+
+func (t missingTopic) Error() string {
+	return fmt.Sprintf("start canary: topic %q does not exist", string(t))
+}
+
+func (missingTopic) Unwrap() error { return kerr.UnknownTopicOrPartition }
 
 // listOffsets asks again while a partition's leader is new: it tells no offset until its
 // followers have fetched from it (KIP-207).
