@@ -60,8 +60,10 @@ func (p *progress) seeCatchUp(s facts.Snapshot) bool {
 	case p.leastLeft == nil, now.Replicas > p.leastLeft.Replicas: // more replicas start a new backlog
 		p.leastLeft = &now
 	case now.BytesLeft < p.leastLeft.BytesLeft:
-		p.leastLeft.BytesLeft = now.BytesLeft
+		p.leastLeft = &now
 		return true
+	default:
+		p.leastLeft.Replicas = now.Replicas
 	}
 	return false
 }

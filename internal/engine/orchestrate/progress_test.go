@@ -102,3 +102,14 @@ func TestCatchingUpIsProgressOnlyAtANewLow(t *testing.T) {
 		}
 	}
 }
+
+func TestTheNextBrokerStartsANewBacklogBesideAReplicaThatNeverCatchesUp(t *testing.T) {
+	var p progress
+	for i, c := range []facts.CatchUp{{Replicas: 9, BytesLeft: 900}, {Replicas: 1, BytesLeft: 10}, {Replicas: 5, BytesLeft: 500}, {Replicas: 5, BytesLeft: 400}} {
+		now := time.Unix(int64(i), 0)
+		p.see(facts.Snapshot{CatchUp: facts.Known(c, "test", now)}, now)
+	}
+	if p.at.Unix() != 3 {
+		t.Errorf("the last progress was at poll %d", p.at.Unix())
+	}
+}
