@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -268,5 +269,32 @@ func TestCatchUp_ABrokerThatIsGainingIsNotTimedOut(t *testing.T) {
 	t.Log(why)
 	if !strings.Contains(why, "MiB to copy at") || time.Since(shown) < stepTimeout {
 		t.Errorf("the broker caught up in %s, which must exceed the step timeout", time.Since(shown))
+	}
+}
+
+func TestChurn_ARehearsalOnStagingVerifiesAndCleansUp(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{})
+	dir := t.TempDir()
+	file := filepath.Join(dir, "staging.yaml")
+	write(t, file, c.MigrationsYAML(lab.YAMLOptions{Name: "staging", Rehearsal: true, Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"}))
+	exit, out, errs := runMigrator(t.Context(), t, "rehearse", "--config", file, "--churn", "--to", "load", "--out", filepath.Join(dir, "out"))
+	if exit != 0 || !strings.Contains(out, "kept    every acknowledged metadata change was kept") || strings.Contains(errs, "manually") {
+		t.Fatalf("exit %d:\n%s%s", exit, out, errs)
+	}
+	t.Log(out)
+	admin := adminOf(t, c)
+	for until := time.Now().Add(time.Minute); ; {
+		topics, _ := admin.ListTopics(t.Context())
+		quotas, _ := admin.DescribeClientQuotas(t.Context(), false, nil)
+		users, err := admin.DescribeUserSCRAMs(t.Context())
+		left := fmt.Sprint(topics.Names(), users.Sorted())
+		if err == nil && len(topics) > 0 && len(quotas) == 0 && !strings.Contains(left, metadata.Prefix) {
+			return
+		}
+		if time.Now().After(until) || sleep.For(t.Context(), time.Second) != nil {
+			t.Fatalf("left behind: %s, %d quotas (%v)", left, len(quotas), err)
+		}
 	}
 }

@@ -198,7 +198,7 @@ func (m *metadataLab) awaitDifferences(ctx context.Context, t *testing.T, o *obs
 		return slices.Equal(found.Differences(), want)
 	})
 	t.Logf("%s: compared %s", when, found.Counted())
-	if when == "after the copy" && slices.ContainsFunc(found.Counts, func(c gates.Count) bool { return c.Number == 0 }) {
+	if when == "after the copy" && slices.ContainsFunc(found.Counts, func(c gates.Count) bool { return c.Number == 0 && c.What != "delegation tokens" }) { // tokens need SASL: see tokens_test.go
 		t.Errorf("of one kind nothing was compared: %s", found.Counted())
 	}
 }

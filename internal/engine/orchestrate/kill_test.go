@@ -74,6 +74,9 @@ func killedAt(t *testing.T, k int) {
 	if slices.Contains(doubt, "elect-preferred") && slices.Contains(w.all()[:before], "elect-preferred") {
 		want = append(slices.Clone(wholeRoll), "elect-preferred") // no look can tell; electing again changes nothing
 	}
+	if repair := "create-missing-states"; slices.Contains(doubt, repair) && slices.Contains(w.all()[:before], repair) {
+		want = slices.Insert(slices.Clone(wholeRoll), slices.Index(wholeRoll, repair), repair) // it never overwrites a znode
+	}
 	if diff := cmp.Diff(want, w.effects()); diff != "" {
 		t.Errorf("effects over both lives (-want +got):\n%s", diff)
 	}

@@ -37,7 +37,7 @@ func TestAFailedWriteBringsTheBrokerBackThenBlocksAndRetryGoesOn(t *testing.T) {
 			t.Fatal(err)
 		}
 		s.until("offering hybrid", offers("hybrid"))
-		want := []string{"stop-3", "write-3", "start-3", "stop-2", "write-2", "start-2", "elect-preferred"}
+		want := []string{"stop-3", "write-3", "start-3", "stop-2", "write-2", "start-2", "create-missing-states", "elect-preferred"}
 		if diff := cmp.Diff(want, w.effects()[before:]); diff != "" {
 			t.Errorf("after the retry (-want +got):\n%s", diff)
 		}
