@@ -24,9 +24,12 @@ func (p Partition) OutOfSync() []int32 {
 // UnderReplicated reports whether any replica is out of sync.
 func (p Partition) UnderReplicated() bool { return len(p.OutOfSync()) > 0 }
 
+// NoTopicID is the zero UUID, which Kafka reports for a topic without an ID.
+const NoTopicID = "AAAAAAAAAAAAAAAAAAAAAA"
+
 // ID returns the topic ID, or "" for a topic that has none.
 func (p Partition) ID() string {
-	if p.TopicID == "AAAAAAAAAAAAAAAAAAAAAA" {
+	if p.TopicID == NoTopicID {
 		return ""
 	}
 	return p.TopicID

@@ -154,7 +154,7 @@ func observeShort(old map[string]time.Time, v *View, shared *round) map[string]t
 
 // isrHolds says that a partition's ISR is full, or no worse than before the plan.
 func isrHolds(v *View, p facts.Partition) bool {
-	if len(p.Replicas) > 0 && (!p.UnderReplicated() || len(p.OutOfSync()) <= lostReplicas(v, p)) {
+	if len(p.Replicas) > 0 && len(p.OutOfSync()) <= lostReplicas(v, p) {
 		return true
 	}
 	before, ok := v.Short[partitionName(p.Topic, p.Partition)]

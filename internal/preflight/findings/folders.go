@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -114,8 +115,6 @@ func checkStrayFolders(l *look) {
 	})
 }
 
-const noTopicID = "AAAAAAAAAAAAAAAAAAAAAA"
-
 var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition directory has no topic ID, or the wrong one.",
 	Why: "The broker fails to start in KRaft mode, or it exits when it receives metadata for the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
 
@@ -134,7 +133,7 @@ func checkPartitionsWithoutID(l *look) {
 			}
 			want, exists := ids[name[:at]]
 			switch {
-			case id == noTopicID || id == "":
+			case id == facts.NoTopicID || id == "":
 				l.found(n.Name()+" "+dir+"/"+name, "partition.metadata has no topic ID", fix)
 			case exists && want != id:
 				l.found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic ID %s, but /brokers/topics/%s has %s", id, name[:at], want), fix)
