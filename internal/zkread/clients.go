@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -48,6 +49,11 @@ func (r *Reader) Others(ctx context.Context) ([]string, error) {
 		list, err := clientsAt(ctx, r.login, member)
 		if err != nil && !errors.Is(err, syscall.ECONNREFUSED) {
 			return nil, fmt.Errorf("send cons to ZooKeeper server %s: %w", member, err)
+		}
+		if slices.ContainsFunc(list, func(c Client) bool { return !zkwire.Ours(c.Session) }) {
+			if err := zkwire.AwaitOpening(ctx); err != nil {
+				return nil, fmt.Errorf("wait for this service's own sessions to open: %w", err)
+			}
 		}
 		for _, c := range list {
 			if !zkwire.Ours(c.Session) {

@@ -18,7 +18,7 @@ type sessionMemory struct {
 
 // client is one address.
 type client struct {
-	sessions int // at most, at once
+	sessions int // when it was last seen
 	last     time.Time
 	watched  time.Duration // of the memory, as it was last seen
 }
@@ -41,7 +41,7 @@ func (m sessionMemory) observe(v *View) sessionMemory {
 	now := map[string]int{}
 	for _, address := range list {
 		now[address]++
-		next.clients[address] = client{sessions: max(now[address], next.clients[address].sessions), last: next.last, watched: next.watched}
+		next.clients[address] = client{sessions: now[address], last: next.last, watched: next.watched}
 	}
 	return next
 }

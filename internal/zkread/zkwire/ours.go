@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"maps"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -14,6 +15,8 @@ import (
 var ours struct {
 	sync.Mutex
 	conns map[*sessionRecorder]bool
+	// opening are connections whose session ID has not been read yet.
+	opening map[*sessionRecorder]chan struct{}
 }
 
 // lingers is how long a member may go on listing a session whose connection we closed.
@@ -31,13 +34,44 @@ func Ours(session int64) bool {
 	return false
 }
 
+// AwaitOpening returns when the sessions that this process is opening now are known to
+// Ours, or have failed. A server lists a session before its client has read the ID.
+func AwaitOpening(ctx context.Context) error {
+	ours.Lock()
+	pending := slices.Collect(maps.Values(ours.opening))
+	ours.Unlock()
+	for _, done := range pending {
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
 // openSession dials a member for a session, which is noted as ours.
 func (l Login) openSession(ctx context.Context, server string) (net.Conn, error) {
 	conn, err := l.Open(ctx, server)
 	if err != nil {
 		return nil, err
 	}
-	return &sessionRecorder{Conn: conn}, nil
+	n := &sessionRecorder{Conn: conn}
+	ours.Lock()
+	defer ours.Unlock()
+	if ours.opening == nil {
+		ours.opening = map[*sessionRecorder]chan struct{}{}
+	}
+	ours.opening[n] = make(chan struct{})
+	return n, nil
+}
+
+// opened releases AwaitOpening. The caller holds the lock.
+func (n *sessionRecorder) opened() {
+	if done, ok := ours.opening[n]; ok {
+		close(done)
+		delete(ours.opening, n)
+	}
 }
 
 // sessionRecorder takes the session's id from the first answer on a connection.
@@ -69,11 +103,13 @@ func (n *sessionRecorder) note() {
 	}
 	maps.DeleteFunc(ours.conns, func(c *sessionRecorder, _ bool) bool { return !c.closed.IsZero() && time.Since(c.closed) > lingers })
 	n.session, ours.conns[n] = int64(binary.BigEndian.Uint64(n.head[sessionFrom:])), true
+	n.opened()
 }
 
 func (n *sessionRecorder) Close() error {
 	ours.Lock()
 	n.closed = time.Now()
+	n.opened()
 	ours.Unlock()
 	return n.Conn.Close()
 }
