@@ -109,9 +109,9 @@ func Pinned(file []byte) string {
 
 // Outgrew says that a broker's file names a protocol version that this software does not know.
 func Outgrew(file []byte, kafkaVersion string) bool {
-	pinned, _ := FeatureLevel(Pinned(file)) // 0 without one, and before 3.0
-	known, _ := FeatureLevel(kafkaVersion)
-	return pinned > known
+	pinned, ok := cluster.ParseVersion(Pinned(file))
+	software, _ := cluster.ParseVersion(kafkaVersion)
+	return ok && !software.AtLeast(pinned.Major, pinned.Minor)
 }
 
 // OldFormat says that a message.format.version is from before record batches (0.11).

@@ -2,9 +2,11 @@ package configgen
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 )
 
 // release is one metadata version and its feature level.
@@ -45,6 +47,9 @@ func find(version string) (release, error) {
 	major, rest, _ := strings.Cut(version, ".")
 	minor, _, _ := strings.Cut(rest, ".")
 	name := major + "." + minor
+	if v, ok := cluster.ParseVersion(version); ok && strconv.Itoa(v.Major) != major {
+		name = v.Release() // a Confluent version
+	}
 	found := release{}
 	for _, r := range releases() {
 		short, _, _ := strings.Cut(r.name, "-")

@@ -1,7 +1,5 @@
 package cluster
 
-import "strings"
-
 // Series4 is Kafka 4.1 and all that came after it: their requests do not tell them apart.
 const Series4 = "4.x"
 
@@ -10,12 +8,15 @@ const Bridge = "3.9"
 
 // Series is what the requests of a node tell of its version: 3.7 of 3.7.2, Series4 of 4.1.1.
 func Series(version string) string {
-	major, rest, _ := strings.Cut(version, ".")
-	minor, _, _ := strings.Cut(rest, ".")
-	if major == "4" && minor != "0" {
+	v, ok := ParseVersion(version)
+	switch {
+	case !ok:
+		return ""
+	case v.Major == 4 && v.Minor > 0:
 		return Series4
+	default:
+		return v.Release()
 	}
-	return major + "." + minor
 }
 
 // Features of a KRaft cluster that plans raise.

@@ -34,11 +34,14 @@ func (a API) Release() string {
 	if a.requests == nil {
 		return ""
 	}
+	if series := a.Series(); series != "" && series != cluster.Series4 {
+		return series
+	}
 	return releaseOf(a.requests)
 }
 
 // Series is the software's as cluster.Series names it, by the newest versions that it
-// knows of two requests and of the metadata; empty before 3.5, which passes for 3.6.
+// knows of a few requests and of the metadata; empty before 2.4.
 // Unlike Release it is cheap, and the same in every mode.
 func (a API) Series() string {
 	if a.requests == nil {
@@ -63,11 +66,26 @@ func (a API) Series() string {
 		return "3.8"
 	case fetch == 16:
 		return "3.7"
-	case fetch == 15:
+	case fetch == 15 && (!a.HasUpdateMetadata || newest(kmsg.AddPartitionsToTxn) >= 4):
 		return "3.6"
-	default:
-		return ""
 	}
+	for _, r := range olderReleases {
+		if newest(r.key) >= r.version {
+			return r.release
+		}
+	}
+	return ""
+}
+
+// olderReleases names, newest first, a request version that each release introduced.
+var olderReleases = []struct {
+	release string
+	key     kmsg.Key
+	version int16
+}{
+	{"3.5", kmsg.Fetch, 15}, {"3.4", kmsg.UpdateMetadata, 8}, {"3.3", kmsg.DescribeACLs, 3}, {"3.2", kmsg.JoinGroup, 9},
+	{"3.1", kmsg.Fetch, 13}, {"3.0", kmsg.ListOffsets, 7}, {"2.8", kmsg.Produce, 9}, {"2.7", kmsg.Fetch, 12},
+	{"2.6", kmsg.ListGroups, 4}, {"2.5", kmsg.JoinGroup, 7}, {"2.4", kmsg.Produce, 8},
 }
 
 // Levels is the range of levels of a feature that a process supports.
