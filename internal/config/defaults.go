@@ -10,8 +10,9 @@ import (
 // and addresses have no default.
 func defaults() Migration {
 	return Migration{
-		ZooKeeper: ZooKeeper{Retire: Retire{Quiet: time.Hour}},
-		Route:     Documented,
+		ZooKeeper:    ZooKeeper{Retire: Retire{Quiet: time.Hour}},
+		Route:        Documented,
+		WatchClients: 15 * time.Minute,
 		Quorum: Quorum{
 			Mode:     "static",
 			Listener: QuorumListener{Name: "CONTROLLER", Protocol: "PLAINTEXT", Port: 9093},

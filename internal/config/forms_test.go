@@ -137,7 +137,7 @@ func TestHomeOfTheServicesUserIsKnown(t *testing.T) {
 }
 
 func TestVersionsThatCannotBeMigratedAreWarnedOf(t *testing.T) {
-	for version, want := range map[string]string{"3.9.1": "", "3.9.2-vendor": "", "3.7.0": "upgrade the brokers to 3.9 first", "4.0.0": "does not support ZooKeeper", "7.9.0": "Confluent 7.9 is Kafka 3.9"} {
+	for version, want := range map[string]string{"3.9.1": "", "3.9.2-vendor": "", "3.7.0": "upgrade the brokers to 3.9 first", "4.0.0": "does not support ZooKeeper", "7.9.0": "such as 7.9.0-ccs", "7.9.2-ccs": "", "7.4.1-ccs": "upgrade the brokers to 3.9 first"} {
 		f, err := config.Parse("f", []byte(changed(t, "version: 3.9.2", "version: "+version)))
 		if err != nil {
 			t.Fatal(err)

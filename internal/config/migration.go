@@ -96,16 +96,15 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 
 // notMigrated says why the migration of a version is refused by preflight.
 func notMigrated(version string) string {
-	numbers := strings.SplitN(version, ".", 3)
-	major, _ := strconv.Atoi(numbers[0]) // digits, by versionPattern
-	minor, _ := strconv.Atoi(numbers[1])
+	v, _ := cluster.ParseVersion(version)
+	major, minor := v.Major, v.Minor
 	switch {
 	case major == 3 && minor == 9:
 		return ""
 	case major == 4:
 		return "does not support ZooKeeper, so there is nothing to migrate: write the version that the brokers run now, such as 3.9.2"
 	case major > 4:
-		return fmt.Sprintf("is a vendor version: write the Apache Kafka version that it is based on, such as 3.9.2 (Confluent 7.%d is Kafka 3.%d)", minor, minor)
+		return "is not an Apache Kafka version: " + vendorHint(version)
 	}
 	return "has known migration bugs: upgrade the brokers to 3.9 first, or configure `software`. `migrator preflight` lists the steps"
 }

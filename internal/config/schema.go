@@ -64,7 +64,10 @@ type rawMigration struct {
 		Interval text `yaml:"interval"`
 		Off      text `yaml:"off"`
 	} `yaml:"canary"`
-	Route     text  `yaml:"route"`
+	Route   text `yaml:"route"`
+	Upgrade struct {
+		WatchClients text `yaml:"watch_clients"`
+	} `yaml:"upgrade"`
 	Approve   texts `yaml:"approve"`
 	Approvals text  `yaml:"approvals"`
 	Waivers   []struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 )
 
 // Routes from an older Kafka to the migration.
@@ -21,6 +22,10 @@ type Software struct {
 	Install []string
 	Back    []string // puts the version before it in place
 	Present []string // exits 0 where Install would find what it needs; may be empty
+	// Installed prints the version that is in place; may be empty.
+	Installed []string
+	// Unverified turns off the checks of the installation, before the stop and after install.
+	Unverified bool
 }
 
 // SoftwareOf finds what the node installs of a series.
@@ -58,10 +63,12 @@ func (m Migration) Before(series string) string {
 }
 
 type rawSoftware struct {
-	Version text  `yaml:"version"`
-	Install texts `yaml:"install"`
-	Back    texts `yaml:"back"`
-	Present texts `yaml:"present"`
+	Version   text  `yaml:"version"`
+	Install   texts `yaml:"install"`
+	Back      texts `yaml:"back"`
+	Present   texts `yaml:"present"`
+	Installed texts `yaml:"installed"`
+	Verify    text  `yaml:"verify"`
 }
 
 func (raw rawMigration) hasSoftware() bool {
@@ -91,25 +98,30 @@ func (c *checker) software(s source, in filler, n *Node, m Migration) {
 			return nil
 		}
 		first := n.Role == cluster.Controller && cluster.Series(version) == cluster.Bridge // it never ran another one
-		n.Software = append(n.Software, Software{Version: version,
+		verify := true
+		c.boolean(here+".verify", raw.Verify, &verify)
+		n.Software = append(n.Software, Software{Version: version, Unverified: !verify, Installed: command("installed", raw.Installed, false, ""),
 			Install: command("install", raw.Install, true, "installs Kafka "+version+" while the node is stopped"),
 			Back:    command("back", raw.Back, !first, "reinstalls the version before "+version+" for a revert"),
 			Present: command("present", raw.Present, false, "")})
 	}
-	slices.SortFunc(n.Software, func(a, b Software) int { return cmp.Compare(a.Version, b.Version) })
+	slices.SortFunc(n.Software, func(a, b Software) int { return cmp.Compare(cluster.Series(a.Version), cluster.Series(b.Version)) })
 }
 
 func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
-	v, ok := c.required(at, raw, "the version that `install` installs, such as 3.9.2 or 4.1.1")
+	v, ok := c.required(at, raw, "the version that `install` installs, such as "+release.Bridge+" or "+release.Newest)
 	if !ok {
 		return "", false
 	}
 	v = beforeVersion.ReplaceAllString(v, "")
 	series := cluster.Series(v)
+	parsed, _ := cluster.ParseVersion(v)
 	other, twice := n.SoftwareOf(series)
 	switch {
 	case !versionPattern.MatchString(v):
-		c.add(at, "%q is malformed: write major.minor.patch, such as 3.9.2 or 4.1.1", v)
+		c.add(at, "%q is malformed: write major.minor.patch, such as %s or %s", v, release.Bridge, release.Newest)
+	case parsed.Major > 4:
+		c.add(at, "%s is not a known Apache Kafka version: %s", v, vendorHint(v))
 	case series != cluster.Bridge && series != cluster.Series4:
 		c.add(at, "%s is not a supported upgrade target: the path leads to Apache Kafka 3.9.x, and then to 4.1 or a later 4.x", v)
 	case twice:
@@ -120,9 +132,14 @@ func (c *checker) softwareVersion(at string, raw text, n Node) (string, bool) {
 	return "", false
 }
 
+func vendorHint(version string) string {
+	return "for Confluent Platform, add the suffix that its JARs have, such as " + version + "-ccs; for other vendors, write the Apache Kafka version that the build is based on"
+}
+
 // journey judges what the nodes' software says together: a roll ends with all on one version.
 func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 	c.word(at+".route", raw.Route, []string{Documented, Express}, &m.Route)
+	c.duration(at+".upgrade.watch_clients", raw.Upgrade.WatchClients, &m.WatchClients)
 	if c.unreadSoftware { // what seems to be missing is that entry
 		c.unreadSoftware = false
 		return
@@ -137,10 +154,15 @@ func (c *checker) journey(at string, raw rawMigration, m *Migration) {
 		c.sameSoftware(at, *m, series)
 	}
 	from := cluster.Series(m.Kafka.Version)
+	start, _ := cluster.ParseVersion(m.Kafka.Version)
 	switch {
 	case !versionPattern.MatchString(m.Kafka.Version) || from == cluster.Bridge:
-	case !slices.Contains([]string{"3.6", "3.7", "3.8"}, from):
-		c.add(at+".kafka.version", "%s: upgrades start from Apache Kafka 3.6 to 3.9. Write the version that the brokers ran at the start, and upgrade older brokers to 3.6 or later first", m.Kafka.Version)
+	case start.Major > 4:
+		c.add(at+".kafka.version", "%s is not an Apache Kafka version: %s", m.Kafka.Version, vendorHint(m.Kafka.Version))
+	case !start.Upgradable():
+		c.add(at+".kafka.version", "%s: upgrades start from Apache Kafka 2.4 to 3.9. Write the version that the brokers ran at the start, and upgrade older brokers to 2.4 or later first", m.Kafka.Version)
+	case m.Route == Express && !start.AtLeast(3, 6):
+		c.add(at+".route", "express keeps the protocol version of %s, which cannot be migrated: set route: documented", from)
 	case m.Installs(cluster.Bridge) == "":
 		c.add(at+".broker_defaults.software", "the upgrade from %s must go through 3.9, where the migration runs: add {version: 3.9.2, install: [...], back: [...]}", m.Kafka.Version)
 	case m.Route == Express && m.Quorum.Mode == "dynamic":

@@ -2,6 +2,7 @@ package config
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"strings"
@@ -28,7 +29,9 @@ func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
 		{"broker_defaults.software[1].version", "3.9.1", "keep only one"},
 		{"broker_defaults.software[0].back", "null", "back: missing"},
 		{"broker_defaults.software[0].install", "ln -sfn /a /b", "because it does not run in a shell"},
-		{"kafka.version", "3.4.1", "upgrades start from Apache Kafka 3.6"},
+		{"kafka.version", "2.3.1", "upgrades start from Apache Kafka 2.4"},
+		{"kafka.version", "7.4.1", "such as 7.4.1-ccs"},
+		{"broker_defaults.software[1].version", "8.1.0", "such as 8.1.0-ccs"},
 		{"zookeeper.retire.stop", "[halt]", "retire.access: missing"},
 	} {
 		t.Run(tt.key+" "+tt.says, func(t *testing.T) {
@@ -57,5 +60,30 @@ func TestSoftwareThatLeadsNowhereIsRefused(t *testing.T) {
 				t.Errorf("%+v", m.Nodes[0].Software)
 			}
 		})
+	}
+}
+
+func TestSoftware_StartsFromOldAndConfluentVersions(t *testing.T) {
+	for _, tt := range []struct{ from, bridge, route, says string }{
+		{"2.4.1", "3.9.2", "documented", "<nil>"},
+		{"5.5.12-ccs", "7.9.2-ccs", "documented", "<nil>"},
+		{"7.7.1-ccs", "7.9.2-ccs", "express", "<nil>"},
+		{"3.5.2", "3.9.2", "express", "set route: documented"},
+	} {
+		raw, err := os.ReadFile("testdata/minimal.good.yaml")
+		var doc any
+		if err = errors.Join(err, yaml.Unmarshal(raw, &doc)); err != nil {
+			t.Fatal(err)
+		}
+		for key, value := range map[string]string{"kafka.version": tt.from, "route": tt.route, "broker_defaults.software": "[{version: " + tt.bridge + ", install: [new], back: [old]}]"} {
+			doc = put(doc, "migrations[0]."+key, value)
+		}
+		if raw, err = yaml.Marshal(doc); err != nil {
+			t.Fatal(err)
+		}
+		f, err := Parse("migrations.yaml", raw)
+		if !strings.Contains(fmt.Sprint(err), tt.says) || err == nil && f.Migrations[0].Bridge() != tt.bridge {
+			t.Errorf("%+v: %v", tt, err)
+		}
 	}
 }

@@ -34,7 +34,9 @@ type Migration struct {
 	Drill      Drill
 	Roll       Roll
 	Route      string // Documented or Express; it counts only where nodes have software
-	Canary     Canary
+	// WatchClients is how long no client may use a request that 4.x removed; 0 skips the watch.
+	WatchClients time.Duration
+	Canary       Canary
 	// Approve lists the phases whose plan waits for a person; finalize always does.
 	Approve []cluster.Phase
 	// Approvals is how many people approve finalize and a way back: 1 or 2.

@@ -37,6 +37,12 @@ func ZooKeeperOff(members []ZKMember) bool {
 	return len(members) > 0 && !slices.ContainsFunc(members, func(m ZKMember) bool { return !m.Down })
 }
 
+// ZooKeeperEnded says that servers are down, and that none is left to serve.
+func ZooKeeperEnded(members []ZKMember) bool {
+	return slices.ContainsFunc(members, func(m ZKMember) bool { return m.Down }) &&
+		!slices.ContainsFunc(members, func(m ZKMember) bool { return m.Serving == nil || *m.Serving })
+}
+
 func derived[A, B any](f Fact[A], of func(A) B) Fact[B] {
 	if !f.known {
 		return Unknown[B](f.Cause(), f.source, f.begun)

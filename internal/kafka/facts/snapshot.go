@@ -28,6 +28,7 @@ type Snapshot struct {
 	DeletingSince Fact[map[string]time.Time]
 	ZKTopics      Fact[ZKTopics]          // full scan; only where wanted
 	ZKMarker      Fact[map[string]string] // /config/topics/<canary topic>
+	OldClients    Fact[OldClients]        // only while the plan upgrade watches for them
 	Sessions      Fact[[]string]          // the address of each client that is not this process; only where wanted
 	// Dynamic are the brokers' dynamic settings, by child of /config/brokers
 	// ("1", "<default>") and key. A value that may be secret is nil.
@@ -372,6 +373,10 @@ type Lines struct {
 	// is left out.
 	Unsupported bool
 	Why         string // why lines are missing, where logs are configured
+	// Silent: no process has logged that it is starting.
+	Silent bool
+	// Console is the end of the process's own output, read only if its log is silent.
+	Console string
 }
 
 // FreezesISR: the broker can no longer ask for changes of the ISR. What it leads

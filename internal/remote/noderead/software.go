@@ -38,23 +38,14 @@ func Software(ctx context.Context, machine remote.Node, s config.Software) (fact
 // questions are commands that exit 0 where the given one would find its source; none
 // where that cannot be told from it.
 func questions(argv []string) [][]string {
-	if len(argv) == 3 && argv[1] == "-c" && !strings.ContainsAny(argv[2], "$`'\"*?;|<>(\\\n") {
-		first, _, _ := strings.Cut(argv[2], "&&") // what follows may need what this one brings
-		return questions(strings.Fields(first))
+	if link, ok := LinkOf(argv); ok {
+		return [][]string{{"test", "-e", link.Target}}
 	}
-	at := slices.IndexFunc(argv, func(a string) bool {
-		return !IsWrapper(a) && !strings.HasPrefix(a, "-") && !strings.Contains(a, "=")
-	})
+	argv, at, words := firstCommand(argv)
 	if at < 0 {
 		return nil
 	}
-	program := path.Base(argv[at])
-	words := slices.DeleteFunc(slices.Clone(argv[at+1:]), func(a string) bool { return strings.HasPrefix(a, "-") })
-	switch {
-	case program == "ln" && len(words) == 2 && path.IsAbs(words[0]):
-		return [][]string{{"test", "-e", words[0]}}
-	case program == "ln" && len(words) == 2 && path.IsAbs(words[1]):
-		return [][]string{{"test", "-e", path.Join(path.Dir(words[1]), words[0])}}
+	switch program := path.Base(argv[at]); {
 	case (program == "docker" || program == "podman") && len(words) == 3 && words[0] == "tag":
 		return [][]string{append(slices.Clone(argv[:at+1]), "image", "inspect", "--format=ok", words[1])}
 	case (program == "apt-get" || program == "apt") && slices.Contains(words, "install"):
@@ -62,6 +53,7 @@ func questions(argv []string) [][]string {
 	case !slices.Contains([]string{"dpkg", "rpm", "dnf", "yum"}, program):
 		return nil
 	}
+	program := path.Base(argv[at])
 	var out [][]string
 	for _, w := range words {
 		switch {
@@ -72,6 +64,43 @@ func questions(argv []string) [][]string {
 		}
 	}
 	return out
+}
+
+// firstCommand unwraps a simple `sh -c`. at is the index of the program, -1 if there is
+// none, and words are its arguments without options.
+func firstCommand(argv []string) (command []string, at int, words []string) {
+	if len(argv) == 3 && argv[1] == "-c" && !strings.ContainsAny(argv[2], "$`'\"*?;|<>(\\\n") {
+		first, _, _ := strings.Cut(argv[2], "&&") // what follows may need what this one brings
+		return firstCommand(strings.Fields(first))
+	}
+	at = slices.IndexFunc(argv, func(a string) bool {
+		return !IsWrapper(a) && !strings.HasPrefix(a, "-") && !strings.Contains(a, "=")
+	})
+	return argv, at, slices.DeleteFunc(slices.Clone(argv[at+1:]), func(a string) bool { return strings.HasPrefix(a, "-") })
+}
+
+// Link is the symlink that an install command creates.
+type Link struct {
+	Target, Path string
+	Replaces     bool // its options replace an existing symlink to a directory
+}
+
+// LinkOf recognizes ln with an absolute link path.
+func LinkOf(argv []string) (Link, bool) {
+	argv, at, words := firstCommand(argv)
+	if at < 0 || path.Base(argv[at]) != "ln" || len(words) != 2 || !path.IsAbs(words[1]) {
+		return Link{}, false
+	}
+	has := func(letters string, long ...string) bool {
+		return slices.ContainsFunc(argv[at+1:], func(a string) bool {
+			return slices.Contains(long, a) || strings.HasPrefix(a, "-") && !strings.HasPrefix(a, "--") && strings.ContainsAny(a, letters)
+		})
+	}
+	link := Link{Target: path.Clean(words[0]), Path: path.Clean(words[1]), Replaces: has("f", "--force") && has("nT", "--no-dereference", "--no-target-directory")}
+	if !path.IsAbs(link.Target) {
+		link.Target = path.Join(path.Dir(link.Path), link.Target)
+	}
+	return link, true
 }
 
 // IsWrapper reports whether a program only runs another one.

@@ -1,0 +1,19 @@
+package facts
+
+import "slices"
+
+// StartCheck is whether a node would start with another Kafka version.
+type StartCheck struct {
+	Faults []string // each says what is wrong, without secrets
+	// OldJava is apart from Faults, because old Kafka versions cannot run on the Java that 4.x needs.
+	OldJava string
+	Skipped string // why all or part of the check was not possible
+}
+
+// Problems are all reasons why the node would not start now.
+func (c StartCheck) Problems() []string {
+	if c.OldJava == "" {
+		return c.Faults
+	}
+	return slices.Concat([]string{c.OldJava}, c.Faults)
+}

@@ -1,0 +1,124 @@
+// Package startcheck finds out, while a node still runs, whether it would start with
+// another Kafka version. It takes the node's command line, substitutes the new
+// installation, and lets the node's own Java load the new JARs.
+package startcheck
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+)
+
+// Request is one node and the version that it is going to get.
+type Request struct {
+	Node     config.Node
+	Software config.Software
+	// Previous is the version that `back` must reinstall.
+	Previous string
+	// File is the properties file that it will start with; nil if that is not known yet.
+	File []byte
+	// Dynamic are the brokers' dynamic configs, which can name plugins too.
+	Dynamic map[string]map[string]*string
+	// Done says that the node runs the version already, or has nothing to install.
+	Done bool
+}
+
+// RequestFor takes from the configuration and the facts what a check needs.
+func RequestFor(m config.Migration, snap facts.Snapshot, n config.Node, s config.Software, file []byte) Request {
+	series := cluster.Series(s.Version)
+	r := Request{Node: n, Software: s, Previous: m.Before(series), File: file}
+	r.Dynamic, _ = snap.Dynamic.Get()
+	api, _ := snap.API[n.ID].Get()
+	patch := n.Role == cluster.Broker && api.Series == cluster.Series(r.Previous) && s.Version != r.Previous // requests do not tell patches apart
+	r.Done = len(s.Install) == 0 || api.Series == cluster.Series4 || api.Series == series && !patch
+	if n.Role == cluster.Controller && series == cluster.Bridge {
+		r.Software.Back = nil // controllers start with 3.9
+	}
+	return r
+}
+
+// Check changes nothing on the node, apart from a temporary directory. An error means
+// that the host did not answer.
+func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, error) {
+	var out facts.StartCheck
+	link, linked := noderead.LinkOf(r.Software.Install)
+	switch {
+	case r.Done:
+		return out, nil
+	case r.Software.Unverified:
+		return facts.StartCheck{Skipped: "verify: false is set"}, nil
+	case !linked && !sameHost(r):
+		return facts.StartCheck{Skipped: "its Java and JARs are in an image"}, nil
+	case linked:
+		faults, err := checkLink(ctx, host, link, r.Software.Version)
+		if err != nil || len(faults) > 0 {
+			return facts.StartCheck{Faults: faults}, err
+		}
+	}
+	var err error
+	if out.Faults, err = checkBack(ctx, host, r.Software.Back, r.Previous); err != nil {
+		return out, err
+	}
+	jvms, err := listJVMs(ctx, host, path.Base(r.Node.Properties), link.Path)
+	if err != nil {
+		return out, err
+	}
+	if linked {
+		out.Faults = append(out.Faults, neighborFaults(r, link.Path, jvms)...)
+	}
+	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.Properties) })
+	if own < 0 {
+		out.Skipped = "its process is not running, or is not visible"
+		return out, nil
+	}
+	return checkProcess(ctx, host, r, jvms[own], out)
+}
+
+// neighborFaults are the other servers on the host that replacing a symlink would break.
+func neighborFaults(r Request, link string, jvms []jvm) []string {
+	version, _ := cluster.ParseVersion(r.Software.Version)
+	var out []string
+	for _, other := range jvms {
+		switch {
+		case other.isZooKeeperFrom(link) && version.AtLeast(4, 0):
+			out = append(out, "ZooKeeper runs from "+link+" too, and could not restart, because Kafka 4.x does not contain it: start ZooKeeper from its own directory or symlink")
+		case other.main() > 0 && !other.runsWith(r.Node.Properties) && other.uses(link):
+			out = append(out, "another Kafka node on its host uses files under "+link+": give each node its own symlink")
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(out)))
+}
+
+// sameHost reports whether a node keeps its Java when its Kafka is replaced.
+func sameHost(r Request) bool {
+	manager, _ := r.Node.Manager()
+	engine := slices.ContainsFunc(r.Software.Install, func(word string) bool { return path.Base(word) == "docker" || path.Base(word) == "podman" })
+	return !engine && manager.Kind != "docker" && len(r.Node.Access.Argv) == 0
+}
+
+func checkProcess(ctx context.Context, host remote.Node, r Request, process jvm, out facts.StartCheck) (facts.StartCheck, error) {
+	process.readEnvironment(ctx, host)
+	configs := configsOf(r, process)
+	out.Faults = append(out.Faults, ruleFaults(r.Software.Version, configs, process)...)
+	run := probe{pid: process.pid, java: process.argv[0], oldestJava: release.OldestJava(r.Software.Version)}
+	if link, linked := noderead.LinkOf(r.Software.Install); linked {
+		move, fault, err := locate(ctx, host, r.Node, link, process)
+		if fault != "" {
+			out.Faults = append(out.Faults, fault)
+		}
+		if err != nil || fault != "" {
+			return out, err
+		}
+		run.plan(r, process, move, configs)
+	} else {
+		out.Skipped = "`install` does not switch a symlink, so only its Java and its options were checked"
+	}
+	return run.run(ctx, host, out)
+}
