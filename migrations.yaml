@@ -69,7 +69,7 @@ migrations:                      # one entry per cluster
         running: [systemctl, is-active, --quiet, "kafka@{id}"] # exit code 0: running; 1 to 4: stopped; other: unknown
       # To upgrade to 3.9 first, or to 4.x afterward. Controllers need it too (docs/journey.md).
       # software:
-      #   - {version: 4.1.1, install: [ln, -sfn, /opt/kafka-4.1.1, "/opt/kafka-{id}"], back: [ln, -sfn, /opt/kafka-3.9.2, "/opt/kafka-{id}"]}
+      #   - {version: 4.4.0, install: [ln, -sfn, /opt/kafka-4.4.0, "/opt/kafka-{id}"], back: [ln, -sfn, /opt/kafka-3.9.2, "/opt/kafka-{id}"]}
 
     controller_defaults:
       access: {kind: local}

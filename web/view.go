@@ -160,6 +160,7 @@ func commandLines(s status.Status, c Commands) []string {
 	add(c.CanRetry, c.Retry)
 	add(c.CanAdvance, "migrator advance "+s.Name)
 	add(c.CanWithdraw, "migrator withdraw "+s.Name)
+	add(s.Abandonable, "migrator abandon "+s.Name)
 	add(s.Skippable() != "", "migrator advance "+s.Name+" --skip "+s.Skippable())
 	add(s.Story.State == status.StoryDone, "migrator evidence "+s.Name)
 	return out

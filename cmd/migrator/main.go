@@ -36,7 +36,7 @@ func newRootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "migrator",
 		Short: "migrate Apache Kafka clusters from ZooKeeper to KRaft",
-		Long: `migrator migrates Apache Kafka 3.6 to 3.9 clusters from ZooKeeper to KRaft with gated
+		Long: `migrator migrates Apache Kafka 2.4 to 3.9 clusters from ZooKeeper to KRaft with gated
 rolling restarts, and can roll back until you finalize. It also upgrades Kafka to 4.x and
 recovers lost controller quorums. It restarts nodes only in a plan that you have approved.
 
@@ -62,7 +62,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gat
 	}
 	add("first", "Prepare (these commands only read the cluster):", newInitCommand(), newValidateCommand(), newPreflightCommand(), newPlanCommand())
 	add("then", "Migrate:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
-	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newWithdrawCommand(),
+	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newAbandonCommand(), newWithdrawCommand(),
 		newFileCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand())
 	add("kraft", "Maintain any KRaft cluster:", newQuorumCommand())
 	add("try", "Try and rehearse:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())

@@ -70,7 +70,7 @@ does not.`,
 				return err
 			}
 			if j.wanted {
-				return j.print(cmd.OutOrStdout(), s, m, asJSON)
+				return j.print(cmd.Context(), cmd.OutOrStdout(), s, m, asJSON)
 			}
 			built, err := b.build(s, m)
 			if err != nil {

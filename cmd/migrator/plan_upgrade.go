@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"strings"
@@ -16,6 +17,8 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/planner"
+	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 // upgradeFlags ask `plan` for the whole way.
@@ -49,13 +52,19 @@ type upgradeDoc struct {
 	To        string          `json:"to"`
 	Routes    []planner.Route `json:"routes"` // the chosen one first
 	Elsewhere []string        `json:"elsewhere"`
+	// Findings are those of preflight about the versions in `software`.
+	Findings []preflight.Finding `json:"findings"`
 }
 
-func (j *upgradeFlags) print(w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
+func (j *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
 	if !s.Located.OK {
 		return &answered{code: exitRefused, text: fmt.Sprintf("cannot list the plans for %s: %s", m.Name, s.Located.Why)}
 	}
 	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
+	var err error
+	if doc.Findings, err = upgradeFindings(ctx, s, m); err != nil {
+		return err
+	}
 	if asJSON {
 		return printJSON(w, doc)
 	}
@@ -70,11 +79,42 @@ func (j *upgradeFlags) print(w io.Writer, s dryrun.Seen, m config.Migration, asJ
 	if m.Installs(cluster.Series4) == "" {
 		b.WriteString("To include the upgrades to Kafka 3.9 and 4.x, add `software` to the nodes in migrations.yaml.\n")
 	}
+	writeUpgradeFindings(&b, doc.Findings)
 	b.WriteString("\nChanges outside Kafka:\n")
 	for _, text := range doc.Elsewhere {
 		b.WriteString("  - " + text + "\n")
 	}
 	return printText(w, b.String())
+}
+
+func upgradeFindings(ctx context.Context, s dryrun.Seen, m config.Migration) ([]preflight.Finding, error) {
+	out := []preflight.Finding{}
+	if !m.Journey() {
+		return out, nil
+	}
+	report, err := preflight.Check(ctx, s, m, nil)
+	for _, f := range report.Findings {
+		if findings.OfUpgrade(f.Code) && len(f.Items) > 0 {
+			out = append(out, f)
+		}
+	}
+	return out, err
+}
+
+func writeUpgradeFindings(b *strings.Builder, list []preflight.Finding) {
+	const shown = 10
+	if len(list) > 0 {
+		b.WriteString("\nWhat the new Kafka versions change (`migrator preflight` has the remedies):\n")
+	}
+	for _, f := range list {
+		fmt.Fprintf(b, "  %s %s %s\n", f.Code, strings.ToUpper(f.Severity), f.Title)
+		for _, item := range f.Items[:min(len(f.Items), shown)] {
+			fmt.Fprintf(b, "    - %s: %s\n", item.Where, item.Seen)
+		}
+		if len(f.Items) > shown {
+			fmt.Fprintf(b, "    - and %d more\n", len(f.Items)-shown)
+		}
+	}
 }
 
 func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {

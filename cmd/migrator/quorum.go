@@ -31,7 +31,7 @@ only this:
 
   migrations:
     - name: payments
-      kafka: {version: 4.1.1, bootstrap: [b1:9092, b2:9092]}
+      kafka: {version: 4.4.0, bootstrap: [b1:9092, b2:9092]}
       broker_defaults: &node
         access: {kind: ssh, become: [sudo, -n]}
         properties: /etc/kafka/server.properties

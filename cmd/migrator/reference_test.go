@@ -20,6 +20,7 @@ func TestTheReferenceIsTheProgramsOwn(t *testing.T) {
 		"phases.md":        docgen.Phases(),
 		"quorum.md":        docgen.Quorum(),
 		"api.md":           apiPage(t),
+		"releases.md":      docgen.Releases(),
 		"log-lines.md":     docgen.LogLines(),
 	} {
 		t.Run(name, func(t *testing.T) { docgen.Check(t, name, page, *update) })

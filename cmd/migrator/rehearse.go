@@ -69,7 +69,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 	f.DurationVar(&o.Soak, "soak", o.Soak, "required healthy time in dual-write")
 	f.StringVar(&o.Roll, "roll", o.Roll, "unit of a restart batch: node or rack")
 	f.StringVar(&o.Kafka, "kafka", o.Kafka, "Kafka version, 3.9.x")
-	f.StringVar(&o.From, "from", "", "rehearse an upgrade from this Kafka version, 3.6 to 3.9")
+	f.StringVar(&o.From, "from", "", "rehearse an upgrade from this Kafka version, 2.4 to 3.9")
 	f.StringVar(&o.Route, "route", "", "upgrade route: documented (default) or express")
 	f.StringVar((*string)(&o.RevertFrom), "revert-from", "", "revert to ZooKeeper once from load, hybrid or dual-write, then migrate again; during an upgrade also software, upgrade or none")
 	pathVar(f, &o.FromBackup, "from-backup", "", "load the znodes of a migrator backup, with replicas reassigned to --brokers and no topic data")

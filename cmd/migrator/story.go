@@ -56,7 +56,7 @@ func writeStory(out *screen, s status.Status, now time.Time) {
 			line("Command", t.Act.CLI)
 		}
 		if t.Skip != nil {
-			line("To skip", t.Skip.CLI)
+			line(map[string]string{"skip": "To skip", "abandon": "Or"}[t.Skip.Verb], t.Skip.CLI)
 		}
 	}
 	line("Progress", where(s))

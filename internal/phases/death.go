@@ -95,7 +95,7 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 		what = fmt.Sprintf("%s were started but have exited: %s. ", named(in, dead), lastWords(in, dead))
 	}
 	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: what + harm(in, dead),
-		ToDo: "check the server log and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
+		ToDo: whereToRead(in, dead[0]) + " and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
 		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" exited after it was started.", lastWords(in, dead[:1]))}, true
 }
 
@@ -137,6 +137,10 @@ func lastWords(in Situation, dead []plan.Action) string {
 		switch {
 		case known && len(lines.Fatal) > 0:
 			out = append(out, fmt.Sprintf("the last fatal log line of %s is %.300q", n.Name(), lines.Fatal[len(lines.Fatal)-1]))
+		case known && lines.Console != "":
+			out = append(out, fmt.Sprintf("%s %s; %s", n.Name(), withoutLog(lines), lines.Console))
+		case known && lines.Silent && !lines.Unsupported:
+			out = append(out, fmt.Sprintf("%s %s; check the output of its process", n.Name(), withoutLog(lines)))
 		case known && lines.Why != "":
 			out = append(out, fmt.Sprintf("part of the server log of %s is missing (%.300s)", n.Name(), lines.Why))
 		case !known || lines.Unsupported:
@@ -146,6 +150,21 @@ func lastWords(in Situation, dead []plan.Action) string {
 		}
 	}
 	return strings.Join(out, "; ")
+}
+
+func withoutLog(lines facts.Lines) string {
+	if lines.Unsupported {
+		return "has no readable server log"
+	}
+	return "logged no startup in its server log"
+}
+
+// whereToRead does not send the operator to a log that was never written.
+func whereToRead(in Situation, dead plan.Action) string {
+	if lines, _ := in.Snapshot.Lines[*dead.Node].Get(); lines.Silent && len(lines.Fatal) == 0 {
+		return "check the output of the process (journalctl -u, docker logs or kafkaServer.out)"
+	}
+	return "check the server log"
 }
 
 func harm(in Situation, dead []plan.Action) string {

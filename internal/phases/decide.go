@@ -230,7 +230,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 		return d
 	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
-	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.AwaitsPerson() && now.Sub(since) > in.StepTimeout && !in.Draining {
+	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout && !in.Draining {
 		return Decision{Verb: Block, Step: step, Blocked: timedOut(in, step)}
 	}
 	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done"))}

@@ -38,11 +38,15 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 	case plan.Write:
 		return "The properties file of " + node + " could not be written."
 	case plan.FindSoftware:
-		return "Kafka " + a.Version + " is not available on every node."
+		return "A node would not start with Kafka " + a.Version + "."
 	case plan.Install:
 		return "Kafka " + a.Version + " could not be installed on " + node + "."
 	case plan.RaiseFeature:
 		return "Kafka did not raise " + a.Feature + "."
+	case plan.ValidateFeatures:
+		return "Kafka would reject the new feature levels."
+	case plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels:
+		return "The level of kafka.request.logger could not be changed."
 	case plan.StopZooKeeper:
 		return "A ZooKeeper server did not stop."
 	case plan.FormatDirs:

@@ -106,7 +106,7 @@ func (s Seen) stepName(st evidence.Step) string {
 		return "soak"
 	case plan.Freeze, plan.Thaw:
 		return "hook " + st.ID
-	case plan.Check, plan.Edit, plan.Retire:
+	case plan.Check, plan.Watch, plan.Edit, plan.Retire:
 		return st.ID
 	case plan.CanaryRemove:
 		return "records read back, canary topic deleted"

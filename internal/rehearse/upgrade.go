@@ -15,17 +15,23 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/rehearse/lab"
 )
 
-// tried are the patches that stand for a release named by two numbers.
-var tried = map[string]string{"3.6": "3.6.2", "3.7": "3.7.2", "3.8": "3.8.1", "3.9": lab.DefaultVersion, "4": "4.1.1", "4.x": "4.1.1", "4.1": "4.1.1"}
+// withPatch completes a version that names only a major or a minor release.
+func withPatch(version string) string {
+	if version == "4" || version == cluster.Series4 {
+		return release.Newest
+	}
+	return cmp.Or(release.LatestPatch(version), version)
+}
 
 var (
-	journeyFrom = regexp.MustCompile(`^3\.[6-9]\.\d+$`)
+	journeyFrom = regexp.MustCompile(`^(2\.[4-8]|3\.\d)\.\d+$`)
 	journeyTo   = regexp.MustCompile(`^(3\.9|4\.[1-9]\d*)\.\d+$`)
 )
 
@@ -37,11 +43,11 @@ func (o *Options) journey() error {
 		}
 		return nil
 	}
-	o.From, o.To = cmp.Or(tried[o.From], o.From, o.Kafka), cmp.Or(tried[o.To], o.To, tried["4"])
+	o.From, o.To = cmp.Or(withPatch(o.From), o.Kafka), cmp.Or(withPatch(o.To), release.Newest)
 	o.Route = cmp.Or(o.Route, config.Documented)
 	switch {
 	case !journeyFrom.MatchString(o.From):
-		return usage("--from %q: use a Kafka version from 3.6 to 3.9, such as 3.7.2", o.From)
+		return usage("--from %q: use a Kafka version from 2.4 to 3.9, such as 3.7.2", o.From)
 	case !journeyTo.MatchString(o.To):
 		return usage("--to %q: use 3.9, 4.1, or a later 4.x as major.minor.patch; a phase is valid only with --config", o.To)
 	case o.Route != config.Documented && o.Route != config.Express:

@@ -50,6 +50,10 @@ type Task struct {
 	// Kept is what the metadata log held last, also with all controllers down; nil
 	// where that is not known.
 	Kept *kraftlog.Image
+	// Software is the version that was installed on each node, as record.State has it.
+	Software map[int32]string
+	// LogLevels is the blob with the logger levels to restore; empty if there is none.
+	LogLevels string
 	// HookEnv tells a hook about the plan that it belongs to.
 	HookEnv []string
 	// Report receives the progress of a long action. It must not block, and may be nil.
@@ -157,6 +161,12 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.install(ctx, t)
 	case plan.RaiseFeature:
 		return e.raiseFeature(ctx, t.Action)
+	case plan.ValidateFeatures:
+		return e.validateFeatures(ctx, t)
+	case plan.SaveLogLevels:
+		return e.saveLogLevels(ctx, t)
+	case plan.LogOldRequests, plan.RestoreLogLevels:
+		return e.setLogLevels(ctx, t)
 	case plan.LastBackup:
 		file, err := e.deps.Backup(ctx, "last")
 		return Result{Detail: file}, err
@@ -218,6 +228,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
 		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
+		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,
 		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil
 	default:

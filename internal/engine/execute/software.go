@@ -7,66 +7,13 @@ import (
 	"io/fs"
 	"slices"
 	"strconv"
-	"strings"
-	"sync"
 
-	"golang.org/x/sync/errgroup"
-
-	"migrator/internal/base/panics"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
-	"migrator/internal/remote/noderead"
 )
-
-// maxConcurrentProbes are machines.
-const maxConcurrentProbes = 16
-
-// findSoftware asks every node for a version. Preflight did, but that may be weeks ago.
-func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
-	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
-	defer cancel()
-	var asking errgroup.Group
-	asking.SetLimit(maxConcurrentProbes)
-	var mu sync.Mutex
-	var lacking []string
-	there, untold := 0, 0
-	for _, n := range e.m.Without(t.Lost).Nodes {
-		s, ok := n.SoftwareOf(cluster.Series(t.Action.Version))
-		if !ok || n.Access.IsManual() {
-			continue
-		}
-		asking.Go(func() error {
-			defer panics.Contain(ctx)
-			var p facts.Present
-			err := persist(ctx, func() (err error) { p, err = noderead.Software(ctx, e.nodes[n.ID], s); return err })
-			mu.Lock()
-			defer mu.Unlock()
-			switch {
-			case err != nil:
-				return fmt.Errorf("check %s for Kafka %s: %w", label(n), s.Version, err)
-			case p.Missing != "":
-				lacking = append(lacking, label(n)+": "+p.Missing)
-			case p.Asked:
-				there++
-			default:
-				untold++
-			}
-			return nil
-		})
-	}
-	if err := asking.Wait(); err != nil {
-		return Result{}, err
-	}
-	if len(lacking) > 0 {
-		slices.Sort(lacking)
-		return Result{}, fmt.Errorf("%s; %d nodes in total. No node was stopped", strings.Join(lacking[:min(len(lacking), 5)], "; "), len(lacking))
-	}
-	return Result{Detail: fmt.Sprintf("available on %d nodes; not verifiable on %d", there, untold)}, nil
-}
 
 // install puts a version in place. The node's file may go with the old one: packages
 // bring their own, and it often lies behind the link that is replaced. It is put back
@@ -83,10 +30,17 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	failed := repeated(limited, node, n, t.Action)
+	verified := false
+	if failed == nil {
+		verified, failed = e.verifyInstall(limited, n, node, t.Action)
+	}
 	ending, end := context.WithTimeout(ctx, unseenLimit)
 	defer end()
 	replaced, err := e.keepFile(ending, n, node, t.Action, was)
 	res := Result{Detail: "Kafka " + t.Action.Version + " is installed"}
+	if verified {
+		res.Detail += " and verified"
+	}
 	if replaced {
 		res.Detail += "; the installation replaced " + t.Action.Path + ", which was restored"
 	}
@@ -155,5 +109,15 @@ func (e *Executor) requirePlannedFile(ctx context.Context, t Task, n config.Node
 	}) {
 		return errors.Join(fmt.Errorf("%s was not started, because %s no longer has the planned content", label(n), n.Properties), err)
 	}
+	if sum == t.Step.Writes(n.ID) && t.MigratesWithOldVersion() {
+		return fmt.Errorf("%s was not started, because it would enter migration mode without Kafka %s", label(n), t.Step.Installs()[n.ID])
+	}
 	return nil
+}
+
+// MigratesWithOldVersion says that a start would put a broker into migration mode although
+// its installation failed. Kafka migrates the metadata whatever version that broker runs.
+func (t Task) MigratesWithOldVersion() bool {
+	want := t.Step.Installs()[*t.Action.Node]
+	return t.Restore && t.Step.Mode == cluster.ZKMigrating && want != "" && t.Software[*t.Action.Node] != want
 }

@@ -66,6 +66,10 @@ func TestANodeWhoseFileIsGoneIsNotBroughtBack(t *testing.T) {
 
 func TestBothTheNewVersionAndTheFormerOneMustBeThere(t *testing.T) {
 	e, _, dir := unpacked(t, "")
+	e.m.Kafka.Version = "3.9.2"
+	if err := errors.Join(os.WriteFile(dir+"/new/kafka-clients-4.1.1.jar", nil, 0o600), os.WriteFile(dir+"/old/kafka-clients-3.9.2.jar", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
 	for _, tt := range []struct{ install, back, says string }{{"new", "old", "<nil>"}, {"newer", "old", "/newer` exits with code 1"}, {"new", "older", "/older` exits with code 1"}} {
 		e.m.Nodes[0].Software = []config.Software{{Version: "4.1.1", Install: []string{"ln", "-sfn", tt.install, dir + "/kafka"}, Back: []string{"ln", "-sfn", tt.back, dir + "/kafka"}}}
 		if _, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}}); !strings.Contains(fmt.Sprint(err), tt.says) {
@@ -87,6 +91,35 @@ func TestOnlyAControllerOfKafka4MayEndWithoutItsLastLine(t *testing.T) {
 		stop.Snapshot.API = map[int32]facts.Fact[facts.API]{1: facts.Known(facts.API{Series: tt.series}, "", time.Now())}
 		if res, err := e.stop(t.Context(), stop); err != nil || res.Unclean != tt.unclean {
 			t.Errorf("%s of %s: %+v, %v", tt.role, tt.series, res, err)
+		}
+	}
+}
+
+func TestInstall_ThatChangesNothingFailsAndKeepsTheBrokerOutOfMigrationMode(t *testing.T) {
+	e, task, dir := unpacked(t, "")
+	// ln exits with code 0, but creates the link inside the directory.
+	if err := errors.Join(os.Remove(dir+"/kafka"), os.Rename(dir+"/old", dir+"/kafka"), os.WriteFile(dir+"/kafka/kafka-clients-3.7.2.jar", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	task.Action.Version, task.Action.Argv = "3.9.2", []string{"ln", "-sfn", dir + "/new", dir + "/kafka"}
+	task.Step.Actions[0], task.Step.Mode = task.Action, cluster.ZKMigrating
+	e.m.Nodes[0].Software = []config.Software{{Version: "3.9.2", Install: task.Action.Argv}}
+	if _, err := e.Do(t.Context(), task); !strings.Contains(fmt.Sprint(err), "contains Kafka 3.7.2 instead of 3.9.2") {
+		t.Errorf("install: %v", err)
+	}
+	task.Restore, task.Action = true, plan.Action{Kind: plan.Start, Node: task.Action.Node, Argv: []string{"touch", dir + "/started"}}
+	_, err := e.Do(t.Context(), task)
+	if _, absent := os.Stat(dir + "/started"); absent == nil || !strings.Contains(fmt.Sprint(err), "would enter migration mode without Kafka 3.9.2") {
+		t.Errorf("start: %v, %v", err, absent)
+	}
+}
+
+func TestInstall_IsVerifiedByTheInstalledCommand(t *testing.T) {
+	for printed, says := range map[string]string{"4.1.1 (Commit:abc)": "<nil>", "8.1.0-ccs": "<nil>", "3.9.2": `printed "3.9.2" instead of 4.1.1`} {
+		e, task, _ := unpacked(t, "true")
+		e.m.Nodes[0].Software = []config.Software{{Version: "4.1.1", Install: task.Action.Argv, Installed: []string{"echo", printed}}}
+		if _, err := e.Do(t.Context(), task); !strings.Contains(fmt.Sprint(err), says) {
+			t.Errorf("%s: %v", printed, err)
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/remote"
 	"migrator/internal/zkread"
 )
@@ -21,15 +22,29 @@ import (
 const featureLimit = 30 * time.Second
 
 func (e *Executor) raiseFeature(ctx context.Context, a plan.Action) (Result, error) {
+	err := untilAccepted(ctx, func(ctx context.Context) error { return kafkaadmin.RaiseFeature(ctx, e.cluster, a.Feature, a.Level) })
+	return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, err
+}
+
+// validateFeatures keeps a refusal of the last feature from coming after the first was raised.
+func (e *Executor) validateFeatures(ctx context.Context, t Task) (Result, error) {
+	err := untilAccepted(ctx, func(ctx context.Context) error { return kafkaadmin.ValidateFeatures(ctx, e.cluster, t.Step.Raises()) })
+	if err == nil {
+		return Result{Detail: "Kafka accepts the new levels"}, nil
+	}
+	if former := planner.FormerControllers(e.m, t.Snapshot); former != "" {
+		err = fmt.Errorf("%s. Kafka reports: %w", former, err)
+	}
+	return Result{}, fmt.Errorf("no feature was raised: %w", err)
+}
+
+func untilAccepted(ctx context.Context, request func(context.Context) error) error {
 	for until := time.Now().Add(featureLimit); ; {
 		limited, cancel := context.WithTimeout(ctx, featureLimit)
-		err := kafkaadmin.RaiseFeature(limited, e.cluster, a.Feature, a.Level)
+		err := request(limited)
 		cancel()
-		if err == nil {
-			return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, nil
-		}
-		if time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
-			return Result{}, err
+		if err == nil || time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
+			return err
 		}
 	}
 }

@@ -25,9 +25,10 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 			}
 			return b.MinISR(ctx, topicNames(md))
 		},
-		minISROf:    b.MinISR,
-		logSizes:    b.LogSizes,
-		reassigning: b.Reassignments,
+		minISROf:       b.MinISR,
+		logSizes:       b.LogSizes,
+		sendDeprecated: b.SendDeprecated,
+		reassigning:    b.Reassignments,
 		api: func(ctx context.Context, _ int32, address string) (facts.API, error) {
 			host, port, err := split(address)
 			if err != nil {

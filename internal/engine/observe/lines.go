@@ -16,6 +16,7 @@ type heard struct {
 	summary  noderead.Summary
 	started  bool
 	shutDown bool
+	starting bool
 	gaps     []string // files of which lines may have been missed
 	lost     string   // why lines are missing for certain
 }
@@ -26,6 +27,8 @@ func (h *heard) add(p noderead.Polled) {
 		switch e.Kind {
 		case noderead.StartedZK, noderead.StartedKRaft:
 			h.started = true
+		case noderead.Starting:
+			h.starting = true
 		case noderead.ShutDown:
 			h.shutDown = true
 		}
@@ -43,6 +46,7 @@ func (h *heard) add(p noderead.Polled) {
 func (h *heard) lines() facts.Lines {
 	l := h.summary.Lines()
 	l.Started, l.ShutDown = h.started, h.shutDown
+	l.Silent = !h.starting && !h.started
 	for _, path := range h.gaps {
 		l.Notes = append(l.Notes, "lines of "+path+" may be missing: the file was rotated, truncated or replaced before it was read")
 	}

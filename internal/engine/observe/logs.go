@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
@@ -66,10 +67,24 @@ func (o *Observer) lineReads(want Want) []read {
 		}
 		source := fmt.Sprintf("server log of %s %d", l.node.Role, id)
 		reads = append(reads, o.onNode(l.node, question(o, source, byID(lines, id), func(ctx context.Context) (facts.Lines, error) {
-			return o.pollLines(ctx, l)
+			lines, err := o.pollLines(ctx, l)
+			if err == nil && (lines.Silent || lines.Unsupported) && slices.Contains(want.Console, id) {
+				lines.Console = o.console(ctx, l.node)
+			}
+			return lines, err
 		})))
 	}
 	return reads
+}
+
+// console is empty if the node has none that can be read.
+func (o *Observer) console(ctx context.Context, n config.Node) string {
+	host, err := o.machine(n)
+	if err != nil {
+		return ""
+	}
+	text, _ := noderead.Console(ctx, host, n)
+	return text
 }
 
 // pollLines adds new events where they are read, not where the round collects:

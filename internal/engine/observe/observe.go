@@ -10,6 +10,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/config"
@@ -55,6 +56,8 @@ type Want struct {
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
 	CatchUp    bool    // how far out-of-sync replicas are behind, at most some seconds old
 	Sessions   bool    // who else is connected to ZooKeeper
+	OldClients bool    // which clients use requests that Kafka 4.x rejects
+	Console    []int32 // nodes whose own output is read if their server log is silent
 	Named      bool    // whom each broker takes for the controller
 	Settings   []int32 // brokers that are asked what they run with
 	Lines      []int32 // nodes whose logs are followed from their mark on
@@ -74,28 +77,29 @@ type Want struct {
 // Observer reads one cluster. It opens what it needs when it needs it and
 // opens it again when that failed. Its methods may be called concurrently.
 type Observer struct {
-	m        config.Migration
-	deps     Deps
-	sources  sources
-	limit    time.Duration // of one ordinary read
-	rounds   chan struct{} // held by the one round that runs
-	running  inFlight
-	turns    chan struct{} // bounds how many nodes are read at once
-	asked    chan struct{} // and of how many brokers something is asked
-	machines sync.Map      // of remote.Node by node id
-	book     addressBook
-	topics   kept[facts.ZKTopics]
-	minISR   kept[map[string]int]
-	dynamic  kept[map[string]map[string]*string]
-	notices  kept[int]
-	refused  kept[[]string]
-	finding  kept[facts.Preflight]
-	own      kept[facts.Own]
-	catchUp  *kept[facts.CatchUp] // nil while no replica is behind; belongs to the round whose turn it is
-	logs     map[int32]*nodeLog   // one for each node of the inventory
-	streams  streams              // those whose log commands run
-	marking  chan struct{}        // bounds how many of them are begun at once
-	answers  map[int32]*lastAnswer
+	m          config.Migration
+	deps       Deps
+	sources    sources
+	limit      time.Duration // of one ordinary read
+	rounds     chan struct{} // held by the one round that runs
+	running    inFlight
+	turns      chan struct{} // bounds how many nodes are read at once
+	asked      chan struct{} // and of how many brokers something is asked
+	machines   sync.Map      // of remote.Node by node id
+	book       addressBook
+	topics     kept[facts.ZKTopics]
+	minISR     kept[map[string]int]
+	dynamic    kept[map[string]map[string]*string]
+	notices    kept[int]
+	refused    kept[[]string]
+	finding    kept[facts.Preflight]
+	own        kept[facts.Own]
+	catchUp    *kept[facts.CatchUp]        // nil while no replica is behind; belongs to the round whose turn it is
+	oldClients atomic.Pointer[clientWatch] // nil unless wanted
+	logs       map[int32]*nodeLog          // one for each node of the inventory
+	streams    streams                     // those whose log commands run
+	marking    chan struct{}               // bounds how many of them are begun at once
+	answers    map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
 	newTopics newTopics
 	seen      facts.Snapshot // machine facts of earlier rounds
@@ -142,6 +146,9 @@ func (o *Observer) Close() error {
 	if names := o.running.stop(closeWait); len(names) > 0 {
 		hung = fmt.Errorf("observe %s: still running: %v", o.m.Name, names)
 	}
+	if w := o.oldClients.Swap(nil); w != nil && hung == nil {
+		w.close()
+	}
 	return errors.Join(hung, o.endStreams(), o.endMachines(), o.sources.close())
 }
 
@@ -186,6 +193,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.dateDeletions(ctx, &s)
 	markReassignments(&s)
 	o.measureCatchUp(ctx, &s, want)
+	o.watchClients(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)
 	o.preflight(ctx, &s, want)
 	return s

@@ -40,15 +40,16 @@ type zookeeperSource struct {
 }
 
 type brokersSource struct {
-	metadata    func(context.Context) (facts.Metadata, error)
-	hidden      func(ctx context.Context, topics []string) (hidden, absent []string, err error)
-	minISR      func(context.Context) (map[string]int, error)
-	minISROf    func(ctx context.Context, topics []string) (map[string]int, error)
-	reassigning func(context.Context) ([]facts.Reassignment, error)
-	logSizes    func(ctx context.Context, host string, port int, partitions map[string][]int32) (map[string]map[int32]int64, error)
-	api         func(ctx context.Context, id int32, address string) (facts.API, error)
-	named       func(ctx context.Context, address string) ([]int32, error)
-	settings    func(ctx context.Context, id int32, address string) ([]facts.Setting, error)
+	metadata       func(context.Context) (facts.Metadata, error)
+	hidden         func(ctx context.Context, topics []string) (hidden, absent []string, err error)
+	minISR         func(context.Context) (map[string]int, error)
+	minISROf       func(ctx context.Context, topics []string) (map[string]int, error)
+	reassigning    func(context.Context) ([]facts.Reassignment, error)
+	logSizes       func(ctx context.Context, host string, port int, partitions map[string][]int32) (map[string]map[int32]int64, error)
+	api            func(ctx context.Context, id int32, address string) (facts.API, error)
+	named          func(ctx context.Context, address string) ([]int32, error)
+	settings       func(ctx context.Context, id int32, address string) ([]facts.Setting, error)
+	sendDeprecated func(ctx context.Context, address string) error
 }
 
 type controllersSource struct {

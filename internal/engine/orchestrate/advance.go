@@ -38,6 +38,9 @@ func (c *commander) early(r request) (error, bool) {
 	if err := c.refuseForward(r); err != nil {
 		return err, true
 	}
+	if r.Verb == Abandon || c.skipsRunning(r) {
+		return nil, false
+	}
 	if r.Verb == Advance && r.Skip != "" {
 		return c.skip(r), true
 	}
@@ -110,6 +113,12 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	if err := c.refuseForward(w.request); err != nil { // the revert was requested while this command waited
 		return err, false
+	}
+	if w.Verb == Abandon || c.skipsRunning(w.request) {
+		return c.abandon(w.request), false
+	}
+	if w.Skip != "" { // the plan has ended while this command waited
+		return c.skip(w.request), false
 	}
 	if w.Accept != "" {
 		if err := c.accept(w.request); err != nil {

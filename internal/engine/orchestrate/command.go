@@ -23,6 +23,7 @@ const (
 	Drill     Verb = "drill"
 	Revert    Verb = "revert"
 	Withdraw  Verb = "withdraw"  // the first of two approvals
+	Abandon   Verb = "abandon"   // the running plan
 	Rehearsal Verb = "rehearsal" // register a green one
 )
 
@@ -124,7 +125,7 @@ func (c *commander) command(r request) {
 		return
 	}
 	switch r.Verb {
-	case Advance, Drill, Revert:
+	case Advance, Drill, Revert, Abandon:
 		c.wait(r)
 	case Pause:
 		c.answer(r, c.pause(r))

@@ -18,7 +18,7 @@ func has(s status.Status, id status.ConditionID) bool {
 
 // wantedSeverity is spelled out, so that the product is not compared with itself.
 func wantedSeverity(id status.ConditionID) status.Severity {
-	if id == status.NodeDown || id == status.StepSlow || id == status.SoakStalled {
+	if id == status.NodeDown || id == status.ZooKeeperDown || id == status.StepSlow || id == status.SoakStalled {
 		return status.SeverityWarning
 	}
 	return status.SeverityCritical

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -112,7 +113,7 @@ func (tr *trip) runs(versions ...string) {
 func (tr *trip) arrives() {
 	tr.t.Helper()
 	judge(tr.t, tr.c, tr.s, true, tr.to(stands(status.Finished)))
-	want := simcluster.Arrived{Versions: []string{"4.1.1"}, Features: map[string]int16{"metadata.version": 27, "kraft.version": 1, "group.version": 1, "transaction.version": 2}}
+	want := simcluster.Arrived{Versions: []string{release.Newest}, Features: map[string]int16{"metadata.version": release.NewestLevel, "kraft.version": 1, "group.version": 1, "transaction.version": 2}}
 	if diff := cmp.Diff(want, tr.c.Arrived()); diff != "" {
 		tr.t.Errorf("the end (-want +got):\n%s", diff)
 	}

@@ -146,7 +146,7 @@ func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
 func TestSoftwareThatIsNotThereStopsNoNode(t *testing.T) {
 	travel(t, simcluster.Options{}, nil, func(tr *trip) {
 		tr.c.BreakInstall(3, simcluster.NotThere)
-		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "Kafka 3.9.2 is not available on every node." {
+		if s := tr.to(stands(status.Blocked)); s.Story.Headline != "A node would not start with Kafka 3.9.2." {
 			tr.t.Error(s.Story.Headline)
 		}
 		tr.restartedEach(0)

@@ -2,6 +2,7 @@ package orchestrate
 
 import (
 	"slices"
+	"time"
 
 	"migrator/internal/engine/observe"
 	"migrator/internal/kafka/cluster"
@@ -95,7 +96,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 		return false
 	}
 	if step, ok := e.rec.state.OpenStep(); ok {
-		if step.Kind == plan.SoakEnd || step.AwaitsPerson() {
+		if step.Kind == plan.SoakEnd || step.Untimed() {
 			return false
 		}
 		return !e.Judgement.Set(gates.StepKey(step.ID, "done")).Passing
@@ -115,12 +116,14 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Kept = cluster.IDs(e.rec.inv.Brokers)
 	}
 	if step, ok := e.rec.state.OpenStep(); ok {
-		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.AwaitsPerson() || e.rec.state.Blocked != nil) // each may last for days
+		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.Untimed() || e.rec.state.Blocked != nil) // each may last for days
 		w.Lines = slices.Clone(step.Batch)
 		w.Machines = slices.Clone(step.Batch)
 		parity, _ := e.Judgement.Verdict(gates.Parity)
 		settled := w.Rest && parity.Result == gates.Pass
 		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
+		w.OldClients = step.Kind == plan.Watch
+		w.Console = e.silentSinceStart()
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
@@ -163,4 +166,20 @@ func (e *evaluator) needsTopics() bool {
 		}
 	}
 	return p == cluster.Load || p == cluster.Hybrid || p == cluster.DualWrite
+}
+
+// consoleAfter is how long a running node may log nothing before its own output is read.
+const consoleAfter = 20 * time.Second
+
+// silentSinceStart are the nodes that the open step started, and that have exited or are slow to respond.
+func (e *evaluator) silentSinceStart() []int32 {
+	var out []int32
+	for _, start := range e.rec.state.Starts() {
+		running, known := e.Snapshot.Running[*start.Node].Get()
+		slow := e.deps.Now().Sub(e.rec.state.Run.Actions[start.ID].Ended) > consoleAfter && !e.Snapshot.API[*start.Node].Known()
+		if known && !running || slow {
+			out = append(out, *start.Node)
+		}
+	}
+	return out
 }

@@ -72,6 +72,7 @@ func Build(in Input) Status {
 		s.ObservedAt = &in.Snapshot.Begun
 	}
 	s.RunStatus = runStatus(in)
+	s.Abandonable = abandonable(in)
 	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
 	s.Headline, s.Next = words(in, s.RunStatus)
 	s.Next += afterAReboot(in)

@@ -139,7 +139,7 @@ func describeSafetyAlarms(in *Input, subjects []subject) Condition {
 
 func findSlowStep(in *Input) ([]subject, bool) {
 	step, stepping := activeStep(in)
-	manual := step.AwaitsPerson() || slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.Manual }) || in.Asked != nil
+	manual := step.Untimed() || slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return a.Manual }) || in.Asked != nil
 	if !stepping || manual || step.Kind == plan.SoakBegin || step.Kind == plan.SoakEnd {
 		return nil, true
 	}

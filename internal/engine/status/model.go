@@ -37,7 +37,8 @@ type Status struct {
 	Phase         *cluster.Phase    `json:"phase"`
 	PhaseComplete bool              `json:"phase_complete"`
 	RunStatus     RunStatus         `json:"run_status"`
-	Pausing       bool              `json:"pausing,omitempty"` // a pause was accepted, and takes effect after the open step
+	Pausing       bool              `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
+	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
 	Severity      Severity          `json:"severity"`
 	Conditions    []Condition       `json:"conditions"` // most severe first
 	Headline      string            `json:"headline"`

@@ -48,6 +48,7 @@ func detectors() []detector {
 		{MetadataDiverged, 0, findDivergence, describeDivergence},
 		{SafetyAlarm, 0, findSafetyAlarms, describeSafetyAlarms},
 		{NodeDown, raiseAfter, findDownNodes, describeDownNodes},
+		{ZooKeeperDown, raiseAfter, findStoppedZooKeeper, describeStoppedZooKeeper},
 		{StepSlow, 0, findSlowStep, describeSlowStep},
 		{SoakStalled, 2 * time.Minute, findStalledSoak, describeStalledSoak},
 	}

@@ -33,6 +33,7 @@ const (
 	MetadataDiverged     ConditionID = "metadata-diverged"
 	SafetyAlarm          ConditionID = "safety-alarm"
 	NodeDown             ConditionID = "node-down"
+	ZooKeeperDown        ConditionID = "zookeeper-down"
 	StepSlow             ConditionID = "step-slow"
 	SoakStalled          ConditionID = "soak-stalled"
 )
@@ -41,13 +42,13 @@ const (
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
 	return []ConditionID{MigrationBroken, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
-		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, StepSlow, SoakStalled}
+		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled}
 }
 
 // Severity is fixed for each kind of condition.
 func (id ConditionID) Severity() Severity {
 	switch id {
-	case NodeDown, StepSlow, SoakStalled:
+	case NodeDown, ZooKeeperDown, StepSlow, SoakStalled:
 		return SeverityWarning
 	default:
 		return SeverityCritical
@@ -110,7 +111,7 @@ func (s *Status) assess(in Input) {
 	case s.Critical():
 		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 		s.Story.Act, s.Story.More = nil, 0 // the other conditions are listed instead
-	case s.Story.ToDo == nothing && !s.Pausing:
+	case s.Story.ToDo == nothing && !s.Pausing && c.ID != ZooKeeperDown:
 		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 	}
 }

@@ -41,7 +41,7 @@ type Story struct {
 	Why      string     `json:"why"`
 	ToDo     string     `json:"todo"`
 	Act      *Act       `json:"act"`
-	Skip     *Act       `json:"skip,omitempty"` // the alternative to Act if the plan is optional
+	Skip     *Act       `json:"skip,omitempty"` // the alternative to Act if the plan is optional or can be abandoned
 	// Progress counts what the plan does to nodes; null where it does nothing to them.
 	Progress    *Progress  `json:"progress"`
 	Since       *time.Time `json:"since"`
@@ -119,7 +119,7 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 		return offered(in, *in.Decision.Offer, causes)
 	case isOpen && len(stillStopping(in, open)) > 0:
 		return pausing(in, open, working(in, open))
-	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.AwaitsPerson()):
+	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.Untimed()):
 		return causes[0].story(in)
 	case isOpen:
 		return pausing(in, open, working(in, open))

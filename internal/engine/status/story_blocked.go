@@ -13,7 +13,7 @@ import (
 // blocked prefers what is wrong now to what was recorded when the block began.
 func blocked(in Input, causes []Cause) Story {
 	b := in.State.Blocked
-	out := Story{State: StoryStopped, Act: act("retry", "Retry", "migrator retry "+in.Name)}
+	out := Story{State: StoryStopped, Act: act("retry", "Retry", "migrator retry "+in.Name), Skip: abandonAct(in)}
 	if b.Gate == gates.OneDriver {
 		out.Act = nil // it does not update a stale journal
 	}

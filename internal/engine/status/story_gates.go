@@ -86,7 +86,7 @@ func unobserved(in Input) Cause {
 		return Cause{}
 	}
 	step, open := in.State.OpenStep()
-	if open && (step.Kind == plan.SoakEnd || step.AwaitsPerson()) {
+	if open && (step.Kind == plan.SoakEnd || step.Untimed()) {
 		return Cause{}
 	}
 	for _, v := range in.Judgement.Verdicts {

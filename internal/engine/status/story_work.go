@@ -132,7 +132,7 @@ func working(in Input, step plan.Step) Story {
 			}
 			out.Act = act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, step.Batch[0]))
 		}
-	case plan.Check, plan.Edit, plan.Raise, plan.Retire:
+	case plan.Check, plan.Watch, plan.Edit, plan.Raise, plan.Retire:
 		return upgradeProgress(in, step)
 	case plan.Provision:
 		out.Headline = "Provisioning the KRaft controllers."

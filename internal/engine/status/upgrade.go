@@ -2,9 +2,13 @@ package status
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/upgrade"
 	"migrator/internal/revert"
@@ -28,7 +32,7 @@ func (p Plan) Final() bool {
 // Skippable names the optional plan whose turn it is; empty: none.
 func (s Status) Skippable() string {
 	for _, leg := range s.Journey {
-		if row, _ := catalog.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running) {
+		if row, _ := catalog.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running || s.Abandonable) {
 			return leg.Plan
 		}
 	}
@@ -113,6 +117,8 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	switch {
 	case step.AwaitsPerson():
 		return Story{State: StoryYourTurn, Headline: "Stop ZooKeeper permanently.", Why: "zookeeper.retire.stop is not set", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + ". migrator detects when they are stopped."}
+	case step.Kind == plan.Watch:
+		return watchStory(in)
 	case step.Kind == plan.Retire:
 		out.Headline = "Stopping ZooKeeper."
 	case step.Kind == plan.Raise:
@@ -120,9 +126,33 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	case step.Kind == plan.Edit:
 		out.Headline = "Updating properties files. No node is restarted."
 	case step.ID == catalog.FindSoftware:
-		out.Headline = "Checking that the new Kafka version is available on every node."
+		out.Headline = "Checking that every node would start with the new Kafka version."
 	default:
 		out.Headline = "Checking the cluster before the next rolling restart."
+	}
+	return out
+}
+
+// watchStory asks for the operator once a client or a silent log has been found.
+func watchStory(in Input) Story {
+	v, _ := in.Judgement.Verdict(gates.NoOldClients)
+	seen, _ := in.Snapshot.OldClients.Get()
+	out := Story{State: StoryWorking, Headline: "Watching for clients that Kafka 4.x would drop. No node has been stopped.", ToDo: nothing}
+	if v.Result != gates.Fail {
+		return out
+	}
+	out.Why = Cause{Why: v.Plain()}.reason()
+	switch {
+	case len(seen.Clients) > 0:
+		out.Headline = humanize.Count(len(seen.Clients), "client uses", "clients use") + " requests that Kafka 4.x rejects."
+	case len(seen.Blind) > 0:
+		out.Headline = "The request log of " + nodeList(in, slices.Sorted(maps.Keys(seen.Blind))) + " cannot be watched."
+	default:
+		return out
+	}
+	out.State, out.ToDo, out.Skip = StoryYourTurn, v.ToDo, abandonAct(in)
+	if len(v.Subjects) > 0 {
+		out.Act = act("accept", "Override", "migrator advance "+in.Name+" --accept "+gates.NoOldClients+" --reason REASON")
 	}
 	return out
 }
@@ -133,4 +163,22 @@ func unplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why 
 // retired says that the journey has stopped ZooKeeper.
 func retired(in Input) bool {
 	return in.State.Did(catalog.Retire) && !in.State.Completed[catalog.Retire].Skipped
+}
+
+// abandonable offers `migrator abandon` where a plan does not continue by itself.
+func abandonable(in Input) bool {
+	step, _ := in.State.OpenStep()
+	held := in.State.Blocked != nil || step.Kind == plan.Watch
+	return held && in.Broken == "" && phases.WhyNotAbandon(in.State, in.Snapshot) == ""
+}
+
+// abandonAct is the alternative to a retry.
+func abandonAct(in Input) *Act {
+	if !abandonable(in) {
+		return nil
+	}
+	if row, _ := catalog.Named(in.State.Run.Plan.Called()); row.Optional && !in.State.Run.Plan.CleansUp() {
+		return act("skip", "Skip this plan", "migrator advance "+in.Name+" --skip "+row.Name)
+	}
+	return act("abandon", "Abandon this plan", "migrator abandon "+in.Name)
 }

@@ -87,6 +87,9 @@ func (b *builder) take(before record.State, e record.Event) {
 			Confirmed: a.Confirmed, Verdicts: verdicts(a.Verdicts), Attempt: e.Attempt, Planned: planned(a.Plan)})
 	case e.Kind == record.KindPlanDone, e.Kind == record.KindPlanVoid:
 		b.endPlan(e)
+		if body.Plan != nil && body.Plan.Abandoned {
+			b.liftBlock(e)
+		}
 	case body.Opened != nil, body.Intent != nil, body.Outcome != nil, body.StepDone != nil:
 		b.takeStep(before, e)
 	case body.Blocked != nil:

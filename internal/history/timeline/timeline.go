@@ -95,6 +95,10 @@ func (t *builder) take(e record.Event) {
 	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
 		t.step(e)
 	case record.KindPlanDone:
+		if t.plan.CleansUp() {
+			t.say(e, Done, "", "The cleanup after %q is complete", catalog.Title(t.plan.Called()))
+			break
+		}
 		t.say(e, Done, "", "%q is complete", catalog.Title(t.plan.Called()))
 	case record.KindPlanVoid:
 		t.stop("")

@@ -2,8 +2,11 @@ package configdef
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
+
+	"migrator/internal/kafka/cluster"
 )
 
 // Difference is what Kafka 4.x makes of a setting that 3.9 takes.
@@ -28,8 +31,8 @@ const JMXReporter = "org.apache.kafka.common.metrics.JmxReporter"
 // Successor is what 4.x reads in place of a key; empty: nothing.
 func Successor(key string) string { return successors[key] }
 
-// On4 says how 4.x differs on a setting; ok is false where it reads it as 3.9 does.
-func On4(scope Scope, key, value string) (d Difference, ok bool) {
+// On4 says how a 4.x version differs on a setting; ok is false where it reads it as 3.9 does.
+func On4(version string, scope Scope, key, value string) (d Difference, ok bool) {
 	was, known := Find(scope, key)
 	is, kept := Find4(scope, key)
 	switch {
@@ -41,11 +44,41 @@ func On4(scope Scope, key, value string) (d Difference, ok bool) {
 		return Difference{What: "is no longer used"}, true
 	case was.Validate(value) == "" && is.Validate(value) != "":
 		return Difference{Refused: true, What: "is rejected: " + is.Validate(value)}, true
+	case scope == Broker && hasEmptyItem(version, is, key, value):
+		return Difference{Refused: true, What: "is rejected: the list has an empty item, such as after a trailing comma"}, true
 	case key == "metric.reporters" && !strings.Contains(value, JMXReporter):
 		return Difference{What: "disables JMX metrics unless it includes " + JMXReporter}, true
 	default:
 		return Difference{}, false
 	}
+}
+
+// listsFrom42 were plain strings until Kafka 4.1.
+var listsFrom42 = []string{"log.dirs", "log.dir", "listeners", "advertised.listeners", "controller.listener.names", "early.start.listeners"}
+
+// hasEmptyItem finds what the list validation of Kafka 4.2 rejects.
+func hasEmptyItem(version string, s Setting, key, value string) bool {
+	v, _ := cluster.ParseVersion(version)
+	list := s.Type == "LIST" || slices.Contains(listsFrom42, key)
+	return v.AtLeast(4, 2) && list && strings.Contains(value, ",") &&
+		slices.ContainsFunc(strings.Split(value, ","), func(item string) bool { return strings.TrimSpace(item) == "" })
+}
+
+// Changes4 lists what changes for every cluster, and the defaults that change. set counts
+// the brokers that set each config.
+func Changes4(set map[string]int, brokers int) []string {
+	out := []string{"Kafka 4.x requires Java 17, uses a Log4j 2 configuration file, and rejects the oldest request versions, which some recent clients still use"}
+	for _, d := range NewDefaults() {
+		if unused := strings.HasPrefix(d.Key, "remote.log.") && set["remote.log.storage.system.enable"] == 0; unused || set[d.Key] >= brokers {
+			continue
+		}
+		text := fmt.Sprintf("%s is not set, and its default changes from %s to %s", d.Key, d.Was, d.Is)
+		if d.Key == "log.message.timestamp.after.max.ms" {
+			text += ": records with a timestamp more than one hour in the future are rejected"
+		}
+		out = append(out, text)
+	}
+	return out
 }
 
 // NewDefault is a broker's setting that has another value in 4.x where nobody sets it.

@@ -2,10 +2,15 @@ package kafkaadmin
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
 
 	"migrator/internal/base/sanitize"
 )
@@ -13,19 +18,40 @@ import (
 // RaiseFeature asks the cluster to raise a feature. The level that it has is no error,
 // and nothing is ever lowered.
 func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level int16) error {
-	client, err := cluster.NewClient()
+	if err := updateFeatures(ctx, cluster, map[string]int16{feature: level}, false); err != nil {
+		return fmt.Errorf("raise %s to level %d: %w", feature, level, err)
+	}
+	return nil
+}
+
+// ValidateFeatures asks whether the cluster would raise all of these features. It changes nothing.
+func ValidateFeatures(ctx context.Context, cluster Cluster, levels map[string]int16) error {
+	return updateFeatures(ctx, cluster, levels, true)
+}
+
+func updateFeatures(ctx context.Context, cluster Cluster, levels map[string]int16, validateOnly bool) error {
+	options := cluster.ClientOptions()
+	if validateOnly { // version 0 has no such field, and would apply the change
+		oldest := new(kversion.Versions)
+		oldest.SetMaxKeyVersion(kmsg.UpdateFeatures.Int16(), 1)
+		options = append(options, kgo.MinVersions(oldest))
+	}
+	client, err := kgo.NewClient(options...)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
 	const upgrade = 1
-	update := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
-	update.Feature, update.MaxVersionLevel, update.UpgradeType = feature, level, upgrade
 	req := kmsg.NewPtrUpdateFeaturesRequest()
-	req.FeatureUpdates = append(req.FeatureUpdates, update)
+	req.ValidateOnly = validateOnly
+	for _, feature := range slices.Sorted(maps.Keys(levels)) {
+		update := kmsg.NewUpdateFeaturesRequestFeatureUpdate()
+		update.Feature, update.MaxVersionLevel, update.UpgradeType = feature, levels[feature], upgrade
+		req.FeatureUpdates = append(req.FeatureUpdates, update)
+	}
 	resp, err := req.RequestWith(ctx, client)
 	if err != nil {
-		return fmt.Errorf("raise %s to level %d: %w", feature, level, err)
+		return err
 	}
 	code, message := resp.ErrorCode, resp.ErrorMessage
 	for _, r := range resp.Results { // until 4.0
@@ -33,12 +59,8 @@ func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level in
 			code, message = r.ErrorCode, r.ErrorMessage
 		}
 	}
-	switch {
-	case code == 0:
-		return nil
-	case message != nil:
-		return fmt.Errorf("raise %s to level %d: %s", feature, level, sanitize.Line(*message))
-	default:
-		return fmt.Errorf("raise %s to level %d: %w", feature, level, kerr.ErrorForCode(code))
+	if code != 0 && message != nil {
+		return errors.New(sanitize.Cause(*message))
 	}
+	return kerr.ErrorForCode(code)
 }

@@ -60,8 +60,8 @@ var plans = []Plan{{
 }, {
 	Name: Upgrade, From: cluster.Finalize, To: cluster.Finalize, Back: BackFromUpgrade, Journey: true, Installs: cluster.Series4,
 	Work:  "upgrade to Kafka 4.x: restart the controllers, the active controller last, and then every broker",
-	Enter: and(afterMigration, gates.TakenBy4),
-	Steps: []Step{findSoftware, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
+	Enter: and(afterMigration, gates.TakenBy4, gates.ReleaseSecure, gates.ReleaseSound),
+	Steps: []Step{findSoftware, watchClients, restoreLogger, canaryTopic, controllersOnto4, settle, brokersOnto4, elect, canaryRemove},
 }, {
 	Name: Features, From: cluster.Finalize, To: cluster.Finalize, Confirm: true, Journey: true, Optional: true,
 	Work:  "raise metadata.version and the feature levels to 4.x, without restarts; Kafka 3.9 cannot run afterward",

@@ -39,6 +39,12 @@ var (
 	raiseProtocol = editing(configgen.RaiseProtocol, roll("roll", cluster.Broker, cluster.ZK, plan.ZooKeeperCtlLast, and(onZooKeeper, gates.ClientsServed),
 		"none: Kafka cannot lower inter.broker.protocol.version"))
 
+	watchClients = Step{Step: plan.Step{ID: "watch-clients", Kind: plan.Watch, Done: []string{gates.NoOldClients},
+		Actions: []plan.Action{{ID: "save-log-levels", Kind: plan.SaveLogLevels}, {ID: "log-old-requests", Kind: plan.LogOldRequests, Stage: 1}},
+		Undo:    "`migrator abandon` restores the logger's level"}}
+	restoreLogger = Step{Step: plan.Step{ID: RestoreLogger, Kind: plan.Check, Sentence: "restore the level of kafka.request.logger on every broker",
+		Actions: []plan.Action{{ID: "restore-log-levels", Kind: plan.RestoreLogLevels}}, Undo: nothingToUndo}}
+
 	controllersOnto4 = editing(configgen.ForKafka4, roll("roll", cluster.Controller, cluster.KRaft, plan.ActiveCtlLast, and(beforeVoter, gates.TakenBy4), undoSoftware))
 	brokersOnto4     = editing(configgen.ForKafka4, roll("roll", cluster.Broker, cluster.KRaft, plan.NoRule, and(beforeBroker, gates.ClientsServed, gates.QuorumHeadroom, gates.TakenBy4), undoSoftware))
 	// settle parts two rolls: batches that stand side by side may overtake each other.
@@ -64,8 +70,9 @@ var (
 
 // Steps that a cluster may not need, by their ids.
 const (
-	FindSoftware = "find-software"
-	LastBackup   = "last-backup"
+	FindSoftware  = "find-software"
+	LastBackup    = "last-backup"
+	RestoreLogger = "restore-logger"
 )
 
 func editing(edit configgen.Edit, s Step) Step {

@@ -71,8 +71,25 @@ func (l *look) startLine(n cluster.Node) {
 	lines, ok := on(l, n, n.Name()+"'s server log", l.v.Snapshot.Lines)
 	switch {
 	case !ok || lines.Started:
+	case lines.Silent && !lines.Unsupported && l.responds(n):
+		l.note("%s responds, but has written nothing to its server log since its start: check its logging configuration", n.Name())
+		l.loglessStart(n, lines)
+	case lines.Console != "" && !lines.Unsupported:
+		l.bad("", "%s has not logged a startup since it was stopped; %s", n.Name(), lines.Console)
 	case !lines.Unsupported:
 		l.bad("", "%s has not logged a startup since it was stopped", n.Name())
+	default:
+		l.loglessStart(n, lines)
+	}
+}
+
+func (l *look) responds(n cluster.Node) bool {
+	_, ok := peek(l, l.v.Snapshot.API[n.ID])
+	return ok
+}
+
+func (l *look) loglessStart(n cluster.Node, lines facts.Lines) {
+	switch {
 	case n.Role == cluster.Controller:
 		if mode, ok := l.mode(n); ok && mode == l.v.Step.Mode {
 			l.note("%s %s, but it responds in mode %s", n.Name(), logless(lines), mode)
@@ -89,6 +106,9 @@ func (l *look) startLine(n cluster.Node) {
 
 // logless says why a node's silence proves nothing.
 func logless(lines facts.Lines) string {
+	if lines.Silent && !lines.Unsupported {
+		return "has a silent server log"
+	}
 	if lines.Why == "" {
 		return "has no readable server log"
 	}

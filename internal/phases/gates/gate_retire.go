@@ -1,7 +1,6 @@
 package gates
 
 import (
-	"slices"
 	"time"
 
 	"migrator/internal/base/humanize"
@@ -95,8 +94,7 @@ func (l *look) provenOff() {
 // zooKeeperEnded says that servers are down, and that none is left to serve.
 func (l *look) zooKeeperEnded() bool {
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
-	return slices.ContainsFunc(members, func(m facts.ZKMember) bool { return m.Down }) &&
-		!slices.ContainsFunc(members, func(m facts.ZKMember) bool { return m.Serving == nil || *m.Serving })
+	return facts.ZooKeeperEnded(members)
 }
 
 // ZooKeeperOff ends a journey.

@@ -44,7 +44,7 @@ func judgeVersionReached(l *look) {
 
 func (l *look) runsSeries(n cluster.Node, want string) {
 	if api, ok := use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID]); ok && api.Series != want {
-		l.bad("", "%s serves the API versions of Kafka %s, expected %s", n.Name(), cmp.Or(api.Series, "before 3.5"), want)
+		l.bad("", "%s serves the API versions of Kafka %s, expected %s", n.Name(), cmp.Or(api.Series, "before 2.4"), want)
 	}
 }
 
@@ -97,7 +97,7 @@ func judgeTakenBy4(l *look) {
 	if !ok {
 		return
 	}
-	for _, d := range DifferentOn4(lg.Image) {
+	for _, d := range DifferentOn4(l.v.Settings.Kafka4, lg.Image) {
 		if d.Refused {
 			l.bad("", "%s of %s %s", sanitize.Line(d.Key), sanitize.Line(d.Of), d.What)
 		}
@@ -112,11 +112,11 @@ type Different struct {
 }
 
 // DifferentOn4 lists them.
-func DifferentOn4(image kraftlog.Image) []Different {
+func DifferentOn4(version string, image kraftlog.Image) []Different {
 	var out []Different
 	judge := func(scope configdef.Scope, of string, settings map[string]string) {
 		for key, value := range settings {
-			if d, ok := configdef.On4(scope, key, value); ok {
+			if d, ok := configdef.On4(version, scope, key, value); ok {
 				out = append(out, Different{d, key, of})
 			}
 		}

@@ -80,6 +80,10 @@ type Settings struct {
 	MetadataVersion *int16
 	// Quiet is how long nobody else may have had a session before ZooKeeper is retired.
 	Quiet time.Duration
+	// Kafka4 is the version that the plan upgrade installs; empty if there is none.
+	Kafka4 string
+	// WatchClients is how long no client may have used a request that 4.x removed.
+	WatchClients time.Duration
 }
 
 // Baseline is what a step must remember to judge itself after a restart of

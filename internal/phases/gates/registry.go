@@ -99,5 +99,5 @@ var table = []gate{
 
 	rehearsedGate, soakWholeGate, drillPassedGate, wayBackGate, postMigrationGate, migrationStillGate, lostUnregisteredGate, flagOffGate,
 
-	versionReachedGate, onBridgeGate, takenBy4Gate, featuresRaisedGate, zooKeeperUnusedGate, zooKeeperOffGate,
+	versionReachedGate, onBridgeGate, takenBy4Gate, featuresRaisedGate, zooKeeperUnusedGate, zooKeeperOffGate, releaseSecureGate, releaseSoundGate, noOldClientsGate,
 }

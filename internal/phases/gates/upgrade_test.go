@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
 )
 
 // onward is a cluster after its migration, whose broker 1 has just got Kafka 3.9.2.
@@ -16,6 +17,8 @@ func onward(at time.Time) View {
 		setAt(v.Snapshot.API, id, func(a *facts.API) { a.Series, a.Finalized = "3.9", map[string]int16{"metadata.version": 21} })
 	}
 	v.Snapshot.Sessions = known([]string{}, at)
+	v.Settings.Kafka4, v.Settings.WatchClients = release.Newest, time.Minute
+	v.Snapshot.OldClients = known(facts.OldClients{Watched: map[int32]time.Duration{1: time.Minute, 2: time.Minute, 3: time.Minute}}, at)
 	return v
 }
 

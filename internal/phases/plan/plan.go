@@ -50,6 +50,7 @@ const (
 	Freeze          StepKind = "freeze"           // the operator's own command before anything else of a plan
 	Thaw            StepKind = "thaw"             // and after everything else
 	Check           StepKind = "check"            // looks, and changes nothing
+	Watch           StepKind = "watch"            // wait until no client uses requests that Kafka 4.x rejects
 	Edit            StepKind = "edit"             // write files of nodes that go on running
 	Raise           StepKind = "raise"            // features of the cluster
 	Retire          StepKind = "retire"           // ZooKeeper's servers stop
@@ -88,6 +89,11 @@ const (
 	RaiseFeature   ActionKind = "raise-feature"
 	LastBackup     ActionKind = "last-backup" // of all znodes, as a file that can be restored
 	StopZooKeeper  ActionKind = "stop-zookeeper"
+
+	ValidateFeatures ActionKind = "validate-features" // ask Kafka whether it would raise all features of the step
+	SaveLogLevels    ActionKind = "save-log-levels"   // of the brokers' request loggers
+	LogOldRequests   ActionKind = "log-old-requests"
+	RestoreLogLevels ActionKind = "restore-log-levels"
 )
 
 // Hook: a command of the operator's own that runs on the service's machine, not
@@ -178,6 +184,9 @@ func (s Step) Raises() map[string]int16 {
 // AwaitsPerson says that only a person can end the step, who may take any time.
 func (s Step) AwaitsPerson() bool { return s.Kind == Retire && len(s.Actions) == 0 }
 
+// Untimed says that the step waits for something outside the cluster, without a timeout.
+func (s Step) Untimed() bool { return s.AwaitsPerson() || s.Kind == Watch }
+
 // Diff is the redacted change of one node's file, for reading only.
 type Diff struct {
 	Node    int32    `json:"node"`
@@ -222,7 +231,7 @@ type Plan struct {
 	Limits    Limits        `json:"limits"`
 	// Revert plans go back; Phase is where they end.
 	Revert bool `json:"revert,omitempty"`
-	// AdHoc plans (a drill on demand) do not complete their phase.
+	// AdHoc plans (a drill on demand, or a cleanup) do not complete their phase.
 	AdHoc bool `json:"ad_hoc,omitempty"`
 	// Of is its name in the list of plans where the fields above do not tell it.
 	Of     string `json:"of,omitempty"`
@@ -242,6 +251,9 @@ func (p Plan) Called() string {
 		return string(p.Phase)
 	}
 }
+
+// CleansUp says that the plan has only the closing steps of the abandoned plan whose name it bears.
+func (p Plan) CleansUp() bool { return p.AdHoc && p.Of != "" }
 
 // FormerSoftware is where a way back leads that moves no phase.
 const FormerSoftware cluster.Phase = "software"

@@ -130,6 +130,8 @@ func (b *Builder) Step(s catalog.Step) error {
 		return b.Roll(s, b.Render)
 	case plan.Check:
 		b.check(s)
+	case plan.Watch:
+		b.watchClients(s)
 	case plan.Edit:
 		return b.edit(s)
 	case plan.Raise:
@@ -137,7 +139,7 @@ func (b *Builder) Step(s catalog.Step) error {
 	case plan.Retire:
 		b.retire(s)
 	case plan.Backup:
-		if s.ID != catalog.LastBackup || !b.zooKeeperOff() {
+		if s.ID != catalog.LastBackup || b.zooKeeperServes() {
 			b.Add(s.Step)
 		}
 	case plan.SoakBegin, plan.DrillStep, plan.SoakEnd:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 )
@@ -39,6 +40,33 @@ func FutureFiles(m config.Migration, snap facts.Snapshot, k *Memo) map[int32][]F
 			}
 			before, content = next.After, next.File
 			out[n.ID] = append(out[n.ID], FutureFile{mode, content})
+		}
+	}
+	return out
+}
+
+// FilesFor are the files with which nodes first start a series of Kafka. A node whose file
+// cannot be rendered yet is left out.
+func FilesFor(m config.Migration, snap facts.Snapshot, series string, k *Memo) map[int32][]byte {
+	future := FutureFiles(m, snap, k)
+	out := map[int32][]byte{}
+	for _, n := range m.Nodes {
+		file, _ := snap.Files[n.ID].Get()
+		content, mode, edit := file.Content, file.Mode, configgen.ForKafka4
+		switch coming := future[n.ID]; {
+		case series == cluster.Bridge && m.Route != config.Express:
+			edit = configgen.PinProtocol
+		case series == cluster.Bridge && len(coming) > 0:
+			out[n.ID] = coming[0].File
+			continue
+		case len(coming) > 0:
+			content, mode = coming[len(coming)-1].File, coming[len(coming)-1].Mode
+		}
+		if content == nil || edit == configgen.ForKafka4 && (series == cluster.Bridge || mode != cluster.KRaft) {
+			continue
+		}
+		if edited, err := k.render(rendering{node: n.ID, edit: edit, before: Hash(content)}, n, content, configgen.Settings{KafkaVersion: m.Kafka.Version}); err == nil {
+			out[n.ID] = edited.File
 		}
 	}
 	return out

@@ -12,7 +12,9 @@ import (
 // HookEnv returns the environment variables that tell a hook about its plan. They
 // are not part of the argv, so they do not change the digest of a plan.
 func HookEnv(m config.Migration, p plan.Plan) []string {
-	return HookVariables(m.Name, p.Called(), p.Revert, isLastPlan(m, p.Called()))
+	row, _ := catalog.Named(p.Called())
+	unfinished := p.CleansUp() && !row.Optional
+	return HookVariables(m.Name, p.Called(), p.Revert, isLastPlan(m, p.Called()) && !unfinished)
 }
 
 // HookVariables is HookEnv for any kind of plan, including those of `migrator quorum`.

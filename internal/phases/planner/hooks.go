@@ -25,12 +25,16 @@ func (b *Builder) Freeze() {
 			Actions: []plan.Action{{ID: "freeze", Kind: plan.FreezeHook, Argv: hooks.Freeze}}, Undo: "the thaw hook runs at the end of this plan, or of the plan that replaces it"})}, b.Steps...)
 	}
 	if owed := b.owed(); len(owed) > 0 {
-		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "after-nodes", Kind: plan.Thaw, Sentence: "run the after_node hook for nodes whose step did not run it", Actions: owed, Undo: "nothing to undo"}))
+		b.Steps = append(b.Steps, b.afterNodes(owed))
 	}
 	if len(hooks.Thaw) > 0 {
 		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "thaw", Kind: plan.Thaw, Sentence: thawSentence(b.In.Migration, b.In.Plan.Name),
 			Actions: []plan.Action{{ID: "thaw", Kind: plan.ThawHook, Argv: hooks.Thaw}}, Undo: "nothing to undo"}))
 	}
+}
+
+func (b *Builder) afterNodes(owed []plan.Action) plan.Step {
+	return b.whole(plan.Step{ID: "after-nodes", Kind: plan.Thaw, Sentence: "run the after_node hook for nodes whose step did not run it", Actions: owed, Undo: "nothing to undo"})
 }
 
 // owed are the after_node hooks that no node's own step of this plan runs: of

@@ -30,7 +30,7 @@ type Leg struct {
 	Brokers     int     `json:"broker_restarts"`
 	Controllers int     `json:"controller_restarts"`
 	Seconds     float64 `json:"seconds"`
-	WaitSeconds float64 `json:"wait_seconds"` // a soak, or the count of ZooKeeper's clients
+	WaitSeconds float64 `json:"wait_seconds"` // a soak, or a watch for clients
 	Rest        bool    `json:"rest"`         // one may rest after it
 	Final       bool    `json:"final"`        // it cannot be taken back
 	Optional    bool    `json:"optional"`
@@ -80,6 +80,8 @@ func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 			times = 0
 		case s.Kind == plan.SoakEnd:
 			l.WaitSeconds = m.Soak(row.To).Seconds()
+		case s.Kind == plan.Watch:
+			l.WaitSeconds = m.WatchClients.Seconds()
 		case s.Kind == plan.Retire:
 			l.WaitSeconds = m.ZooKeeper.Retire.Quiet.Seconds()
 		}
@@ -113,6 +115,9 @@ func (b *Builder) closed() string {
 	m := b.In.Migration
 	if m.Route != config.Express {
 		return ""
+	}
+	if v, _ := cluster.ParseVersion(m.Kafka.Version); !v.AtLeast(3, 6) {
+		return "it keeps the protocol version of Kafka " + v.Release() + ", which does not support migration"
 	}
 	ibp, err := b.agreedIBP()
 	if err == nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -86,17 +87,31 @@ func (b *Builder) into(step plan.Step) string {
 // check adds a step that only looks, where the cluster needs it.
 func (b *Builder) check(s catalog.Step) {
 	if s.ID != catalog.FindSoftware {
-		if slices.ContainsFunc(b.Steps, func(st plan.Step) bool { return st.Kind == plan.Roll }) {
+		follows := plan.Roll
+		if s.ID == catalog.RestoreLogger {
+			follows = plan.Watch
+		}
+		if slices.ContainsFunc(b.Steps, func(st plan.Step) bool { return st.Kind == follows }) {
 			b.Add(s.Step)
 		}
 		return
 	}
 	for _, n := range b.In.Migration.Nodes {
 		if a, ok := b.install(n, ""); ok {
-			s.Sentence = "check that Kafka " + a.Version + " is available on every node, before any node is stopped"
+			s.Sentence = "check that every node would start with Kafka " + a.Version + ", before any node is stopped"
 			s.Actions = []plan.Action{{ID: s.ID, Kind: plan.FindSoftware, Version: a.Version}}
 			b.Add(s.Step)
 			return
 		}
+	}
+}
+
+// watchClients adds the watch for old clients while any broker is still to be upgraded.
+func (b *Builder) watchClients(s catalog.Step) {
+	m := b.In.Migration
+	pending := slices.ContainsFunc(m.Nodes, func(n config.Node) bool { _, ok := b.install(n, ""); return ok && n.Role == cluster.Broker })
+	if m.WatchClients > 0 && pending {
+		s.Sentence = "set kafka.request.logger to INFO on every broker, and wait until no client has used a request that Kafka 4.x rejects for " + humanize.Duration(m.WatchClients)
+		b.Add(s.Step)
 	}
 }

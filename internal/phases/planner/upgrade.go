@@ -3,8 +3,11 @@ package planner
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -91,16 +94,37 @@ func (b *Builder) raise(s catalog.Step) error {
 		return err
 	}
 	var said []string
+	s.Actions = []plan.Action{{ID: "validate-features", Kind: plan.ValidateFeatures}}
 	for i, l := range levels {
 		said = append(said, fmt.Sprintf("%s from level %d to %d", l.Feature, l.From, l.To))
-		s.Actions = append(s.Actions, plan.Action{ID: "raise-" + l.Feature, Kind: plan.RaiseFeature, Stage: i, Feature: l.Feature, Level: l.To})
+		s.Actions = append(s.Actions, plan.Action{ID: "raise-" + l.Feature, Kind: plan.RaiseFeature, Stage: i + 1, Feature: l.Feature, Level: l.To})
 	}
 	s.Sentence = "raise " + strings.Join(said, ", ")
 	if b.In.Plan.Name == catalog.Features {
 		s.Warnings = []string{"Other features stay disabled; you can enable them with kafka-features.sh. Before you enable eligible.leader.replicas.version, note that it removes per-broker min.insync.replicas values and sets one cluster-wide value."}
+		if former := FormerControllers(b.In.Migration, b.In.Snapshot); former != "" {
+			s.Warnings = append(s.Warnings, "Kafka may reject this plan: "+former+".")
+		}
 	}
 	b.Add(s.Step)
 	return nil
+}
+
+// FormerControllers describes registrations that no node of migrations.yaml renews. Kafka
+// keeps them, and raises no feature beyond what they support. It is empty if there are none.
+func FormerControllers(m config.Migration, snap facts.Snapshot) string {
+	l, _ := snap.Log.Get()
+	ids := slices.DeleteFunc(slices.Sorted(maps.Keys(l.Image.Controllers)), func(id int32) bool { _, listed := m.Node(id); return listed })
+	if len(ids) == 0 {
+		return ""
+	}
+	return "the former controller " + humanize.Numbers(ids) + " is still registered; start a controller with that node.id and the new Kafka version once, as an observer, to update the registration"
+}
+
+// zooKeeperServes says that a backup is possible, or may be.
+func (b *Builder) zooKeeperServes() bool {
+	members, _ := b.In.Snapshot.Ensemble.Get()
+	return !facts.ZooKeeperEnded(members)
 }
 
 func (b *Builder) zooKeeperOff() bool {
@@ -111,6 +135,9 @@ func (b *Builder) zooKeeperOff() bool {
 func (b *Builder) retire(s catalog.Step) {
 	zk := b.In.Migration.ZooKeeper
 	s.Warnings = catalog.Elsewhere()
+	if !b.zooKeeperOff() && !b.zooKeeperServes() {
+		s.Warnings = append([]string{"ZooKeeper has lost its majority, so this plan takes no final backup. To get one, start the stopped servers first."}, s.Warnings...)
+	}
 	switch {
 	case b.zooKeeperOff():
 		s.Sentence = "check that ZooKeeper stays stopped; a final backup is no longer possible"

@@ -36,6 +36,7 @@ func (p places) said() []string {
 // on4 names what Kafka 4.x reads differently. What it refuses in a file is an error;
 // elsewhere a gate watches that, for it can be set at any time.
 func (b *Builder) on4() ([]string, error) {
+	version := b.In.Migration.Installs(cluster.Series4)
 	differs, refused, set := places{}, places{}, map[string]int{}
 	for _, n := range b.In.Migration.Nodes {
 		_, after, _, err := b.Edited(n, configgen.ForKafka4)
@@ -48,7 +49,7 @@ func (b *Builder) on4() ([]string, error) {
 		}
 		for _, key := range doc.Keys() {
 			value, _ := doc.Value(key)
-			if d, ok := configdef.On4(configdef.Broker, key, value); d.Refused {
+			if d, ok := configdef.On4(version, configdef.Broker, key, value); d.Refused {
 				refused.add(key+" "+d.What, n.Name())
 			} else if ok {
 				differs.add(key+" "+d.What, n.Name())
@@ -62,23 +63,14 @@ func (b *Builder) on4() ([]string, error) {
 		return nil, fmt.Errorf("on Kafka 4.x, %s: set a different value under the node's `settings` in migrations.yaml, and restart the service", strings.Join(refused.said(), "; "))
 	}
 	l, _ := b.In.Snapshot.Log.Get()
-	for _, d := range gates.DifferentOn4(l.Image) {
+	for _, d := range gates.DifferentOn4(version, l.Image) {
 		differs.add(d.Key+" "+d.What, d.Of)
 	}
-	out := append([]string{"Kafka 4.x requires Java 17, uses a Log4j 2 configuration file, and does not support clients older than 2.1."}, differs.said()...)
 	brokers := len(b.In.Migration.Inventory().Brokers)
-	for _, d := range configdef.NewDefaults() {
-		unused := strings.HasPrefix(d.Key, "remote.log.") && set["remote.log.storage.system.enable"] == 0
-		if _, dynamic := l.Image.BrokerDefaults[d.Key]; dynamic || unused || set[d.Key] == brokers {
-			continue
-		}
-		text := fmt.Sprintf("%s is not set, and its default changes from %s to %s", d.Key, d.Was, d.Is)
-		if d.Key == "log.message.timestamp.after.max.ms" {
-			text += ": records with a timestamp more than one hour in the future are rejected"
-		}
-		out = append(out, text)
+	for key := range l.Image.BrokerDefaults {
+		set[key] = brokers
 	}
-	return out, nil
+	return slices.Insert(configdef.Changes4(set, brokers), 1, differs.said()...), nil
 }
 
 // oldFormats repeats what preflight found of message formats, where it begins to count.

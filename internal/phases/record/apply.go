@@ -123,7 +123,9 @@ func (s *State) applyToRun(e Event) error {
 		s.planDone(e)
 		return nil
 	case KindPlanVoid:
-		s.Run = nil
+		if s.Run = nil; e.Body.Plan != nil && e.Body.Plan.Abandoned {
+			s.Blocked = nil
+		}
 		return nil
 	default:
 		return fmt.Errorf("the entry does not belong to a plan")
@@ -261,6 +263,9 @@ func (s *State) end(o Outcome, e Event) error {
 			s.effect(step, act, e.Time)
 			if act.Kind == plan.SaveImage || act.Kind == plan.SaveFinalImage && o.Blob != "" {
 				s.Image = o.Blob
+			}
+			if act.Kind == plan.SaveLogLevels || act.Kind == plan.RestoreLogLevels {
+				s.LogLevels = o.Blob
 			}
 		}
 	}

@@ -203,6 +203,8 @@ type PlanRef struct {
 	Phase  cluster.Phase `json:"phase"`
 	Digest string        `json:"digest"`
 	Why    string        `json:"why,omitempty"`
+	// Abandoned: an operator voided the plan, which also ends its block.
+	Abandoned bool `json:"abandoned,omitempty"`
 }
 
 // Blocked is a state that only retry, revert or a corrected file ends.

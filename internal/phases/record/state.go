@@ -72,6 +72,8 @@ type State struct {
 	Hooked map[int32]bool
 	// Image is the blob with what the metadata log held as the controllers stopped.
 	Image string
+	// LogLevels is the blob with the levels of the brokers' request loggers, until they are restored.
+	LogLevels string
 	// Window is the newest time without any controller; nil when there was none.
 	Window   *Window
 	Restarts map[int32]time.Time // last start we made

@@ -125,7 +125,8 @@ func (w *writer) action(i int, s plan.Step, a plan.Action) {
 		w.code(w.on(a.Node, a.Argv))
 	case plan.Write:
 		w.write(i, s, a)
-	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
+	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
+		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels:
 		w.upgradeAction(a)
 	case plan.RevertZnodes:
 		w.znodes()

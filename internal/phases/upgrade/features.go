@@ -3,12 +3,12 @@ package upgrade
 import (
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/catalog"
 )
 
@@ -26,7 +26,7 @@ type Level struct {
 func (c Cluster) Raises(name string) ([]Level, error) {
 	wanted := map[string][]Level{
 		catalog.MetadataVersion: {{Feature: cluster.MetadataVersion, To: BridgeLevel}},
-		catalog.Features:        {{Feature: cluster.MetadataVersion, To: math.MaxInt16}, {Feature: "group.version", To: 1}, {Feature: "transaction.version", To: 2}},
+		catalog.Features:        {{Feature: cluster.MetadataVersion, To: release.NewestLevel}, {Feature: "group.version", To: 1}, {Feature: "transaction.version", To: 2}},
 		catalog.DynamicQuorum:   {{Feature: cluster.KRaftVersion, To: 1}},
 	}[name]
 	for _, n := range c.Migration.Nodes {

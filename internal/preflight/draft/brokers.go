@@ -1,13 +1,15 @@
 package draft
 
 import (
-	"fmt"
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 )
 
 var brokerKeys = []asked{
@@ -84,13 +86,13 @@ func (b Broker) differing(common []entry) []entry {
 	})
 }
 
-var threeNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+$`)
+var threeNumbers = regexp.MustCompile(`^\d+\.\d+\.\d+(-ccs|-ce)?$`)
 
 // release is kafka.version, as far as the brokers show it.
 func (c Cluster) release(line func(string, ...any)) {
 	seen := versions(c.Brokers)
 	switch {
-	case len(seen) == 1 && threeNumbers.MatchString(seen[0]) && (c.Release == "" || strings.HasPrefix(seen[0], c.Release+".")):
+	case len(seen) == 1 && threeNumbers.MatchString(seen[0]) && (c.Release == "" || cluster.Series(seen[0]) == cluster.Series(c.Release)):
 		line("      version: %s  # from the name of the brokers' JAR", seen[0])
 	case len(seen) > 0:
 		line("      version: %s the brokers run %s; write the corresponding Apache Kafka version; such as %s", Mark, sanitize.Line(strings.Join(seen, ", ")), patch(c.Release))
@@ -101,10 +103,5 @@ func (c Cluster) release(line func(string, ...any)) {
 	}
 }
 
-// patch is the newest patch of the release that migrations are proven with.
-func patch(release string) string {
-	if release == "3.9" || release == "" {
-		return "3.9.2"
-	}
-	return fmt.Sprintf("%s.0", release)
-}
+// patch is the newest known patch of a minor release.
+func patch(minor string) string { return cmp.Or(release.LatestPatch(minor), release.Bridge) }

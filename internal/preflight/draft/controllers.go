@@ -125,6 +125,12 @@ func (c Cluster) controllerLike(seats []placement) (n Node, unit Unit) {
 		n.Logs = []string{path.Join(logs, "server.log"), path.Join(logs, "controller.log")}
 	}
 	n.Variables = ownVariables(n.Variables, logs)
+	if own := c.controllerLink(seats); own != "" {
+		n.Storage, n.Starter = own+"/bin/kafka-storage.sh", strings.Replace(n.Starter, n.Link+"/", own+"/", 1)
+		if strings.HasSuffix(n.Starter, "-start") { // Confluent's scripts have no suffix
+			n.Storage = strings.TrimSuffix(n.Storage, ".sh")
+		}
+	}
 	return n, unit
 }
 

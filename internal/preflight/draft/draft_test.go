@@ -107,3 +107,32 @@ func TestTheLoginOfADiscoveryStandsInTheDraft(t *testing.T) {
 		t.Errorf("kafka (-want +got):\n%s", diff)
 	}
 }
+
+func TestSoftware_IsWrittenForAnOlderVersionBehindASymlink(t *testing.T) {
+	for version, bridge := range map[string]string{"2.8.2": "3.9.2", "6.2.1-ccs": "7.9.2-ccs", "3.9.2": ""} {
+		c := payments()
+		c.Release, c.Servers = cluster.Series(version), []string{"zk1", "zk2", "zk3"}
+		for i := range c.Brokers {
+			c.Brokers[i].Node = &Node{Access: config.Access{Kind: config.OverSSH}, Properties: "/etc/kafka/server.properties", Typed: "/etc/kafka/server.properties",
+				Version: version, Link: "/opt/kafka", LinkTarget: "/opt/kafka_2.12-" + version, Starter: "/opt/kafka/bin/kafka-server-start.sh",
+				Unit: Unit{Name: "kafka", Text: "[Service]\nExecStart=/opt/kafka/bin/kafka-server-start.sh /etc/kafka/server.properties\n"}}
+		}
+		text := filled(YAML(c))
+		file, err := config.Parse("draft", []byte(text))
+		if err != nil {
+			t.Fatalf("%v\n%s", err, text)
+		}
+		m := file.Migrations[0]
+		if m.Kafka.Version != version || m.Installs(cluster.Bridge) != bridge {
+			t.Fatalf("%s: the draft installs %q:\n%s", version, m.Installs(cluster.Bridge), text)
+		}
+		if bridge == "" {
+			continue
+		}
+		broker, controller := m.Nodes[0].Software[0], m.Nodes[2].Software[0]
+		_, unit, _ := ControllerUnit(c)
+		if broker.Back[2] != "/opt/kafka_2.12-"+version || controller.Install[3] != "/opt/kafka-controller" || !strings.Contains(unit, "ExecStart=/opt/kafka-controller/bin/") {
+			t.Errorf("the controllers must not share the brokers' symlink:\n%s\n%s", text, unit)
+		}
+	}
+}

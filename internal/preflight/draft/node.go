@@ -18,12 +18,14 @@ type Node struct {
 	Typed      string // the same as its command line has it; empty where that means several brokers
 	Logs       []string
 	LogDirs    []string
-	Version    string   // by the name of its jar
-	Storage    string   // the tool that formats folders
-	Starter    string   // Kafka's own start script
-	Variables  []string // NAME=VALUE, with which that script starts the same again
-	Unit       Unit
-	Container  Container
+	Version    string // by the name of its jar
+	// Link is the symlink through which it reaches its installation, LinkTarget; empty if there is none.
+	Link, LinkTarget string
+	Storage          string   // the tool that formats folders
+	Starter          string   // Kafka's own start script
+	Variables        []string // NAME=VALUE, with which that script starts the same again
+	Unit             Unit
+	Container        Container
 }
 
 // Unit is one of systemd; the zero one is none.
@@ -196,6 +198,9 @@ func typical(list []Broker) Node {
 	out.Variables = common(func(n Node) []string { return n.Variables })
 	out.LogDirs = common(func(n Node) []string { return n.LogDirs })
 	out.Version = one(func(n Node) string { return n.Version })
+	out.Starter = one(func(n Node) string { return n.Starter })
+	out.Link = one(func(n Node) string { return n.Link })
+	out.LinkTarget = one(func(n Node) string { return n.LinkTarget })
 	out.Unit.Name = one(func(n Node) string { return n.Unit.Name })
 	out.Container.Name = one(func(n Node) string { return n.Container.Name })
 	out.Container.Properties = one(func(n Node) string { return n.Container.Properties })

@@ -28,6 +28,9 @@ func ControllerUnit(c Cluster) (file, text string, ok bool) {
 			names = append(names, pair[:]...)
 		}
 	}
+	if own := c.controllerLink(seats); own != "" {
+		names = append(names, perNode(like.Link)+"/bin/", perNode(own)+"/bin/")
+	}
 	u := unitMaker{
 		file: strings.NewReplacer(names...),
 		logs: perNode(dirOf(like.Logs)), brokerLogs: dirOf(broker.Logs),

@@ -33,10 +33,11 @@ var topicsWithoutID = row{Row{Code: "MIG212", Severity: Block, Kind: gates.Safet
 // checkTopicsWithoutID: the copy takes the id without looking whether there is one.
 func checkTopicsWithoutID(l *look) {
 	const fix = "With inter.broker.protocol.version 2.8 or newer, a newly elected ZooKeeper-mode controller assigns the missing IDs. Restart the broker that is the controller, then run preflight again."
+	assigned := l.assignsTopicIDs()
 	for _, t := range l.topics() {
 		raw, err := base64.RawURLEncoding.DecodeString(t.id)
 		switch {
-		case t.fault != "":
+		case t.fault != "", !t.hasID && assigned:
 		case !t.hasID || t.id == "":
 			l.found(t.path, "no topic_id", fix)
 		case err != nil || len(raw) != 16:

@@ -121,10 +121,12 @@ var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.S
 // checkPartitionsWithoutID: in KRaft mode a partition is known by its topic's id.
 func checkPartitionsWithoutID(l *look) {
 	const fix = "Move the directory away while the broker is stopped. If the topic exists, first make sure that the other replicas are in sync, so that the partition is replicated again."
-	ids := l.topicIDs()
+	ids, assigned := l.topicIDs(), l.assignsTopicIDs()
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		for _, name := range f.Bare {
-			l.found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
+			if !assigned {
+				l.found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
+			}
 		}
 		for name, id := range f.TopicIDs {
 			at := strings.LastIndexByte(name, '-')

@@ -71,6 +71,7 @@ func table() []row {
 		refusedFiles, refusedRenderings, unreadFiles,
 		// on a journey
 		missingSoftware, unprovenSoftware, sharedSoftware, oldFormats, differentOn4, ensembleTooOld, dataInSoftware,
+		failingStarts, laterJava, uncheckedStarts, insecureRelease, defectiveRelease, unknownRelease, changesOf4,
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.Code, b.Code) })
 	return rows

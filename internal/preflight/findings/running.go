@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/gates"
 )
 
@@ -164,7 +164,7 @@ var otherRelease = row{Row{Code: "MIG275", Severity: Block, Kind: gates.Safety, 
 
 // checkOtherRelease: what migrations.yaml says decides the controllers' version.
 func checkOtherRelease(l *look) {
-	want, _, ok := releaseOf(l.s.Migration.Kafka.Version)
+	want, ok := releaseOf(l.s.Migration.Kafka.Version)
 	if !ok {
 		return
 	}
@@ -189,14 +189,10 @@ func checkOtherRelease(l *look) {
 	}
 }
 
-// releaseOf cuts a version such as 3.9.1-amzn into 3.9 and 1.
-func releaseOf(version string) (release string, patch int, ok bool) {
-	parts := strings.FieldsFunc(version, func(r rune) bool { return r == '.' || r == '-' })
-	if len(parts) < 3 {
-		return "", 0, false
-	}
-	patch, err := strconv.Atoi(parts[2])
-	return parts[0] + "." + parts[1], patch, err == nil
+// releaseOf cuts a version such as 3.9.1-amzn down to 3.9.
+func releaseOf(version string) (release string, ok bool) {
+	v, ok := cluster.ParseVersion(version)
+	return v.Release(), ok
 }
 
 var faultyRelease = row{Row{Code: "MIG276", Severity: Block, Kind: gates.Safety, Start: true, Title: "This Kafka version has known migration bugs.",
@@ -206,7 +202,7 @@ var faultyRelease = row{Row{Code: "MIG276", Severity: Block, Kind: gates.Safety,
 // checkFaultyRelease: the migration of older releases has faults that lose changes.
 func checkFaultyRelease(l *look) {
 	version := l.s.Migration.Bridge()
-	release, _, ok := releaseOf(version)
+	release, ok := releaseOf(version)
 	switch {
 	case !ok || !strings.HasPrefix(release, "3."):
 		l.found("kafka.version in migrations.yaml", version+" is not an Apache Kafka 3.x version", "Specify the Apache Kafka version that the vendor's build is based on, such as 3.9.2.")
@@ -221,17 +217,16 @@ const faultsBefore39 = "dual write stops after a controller failover (KAFKA-1666
 const upgradeSteps = "Add `software` to the nodes in migrations.yaml, and migrator upgrades them. Alternatively, upgrade to the latest 3.9 manually, in ZooKeeper mode: pin the current inter.broker.protocol.version in every broker's file; for one broker at a time, stop it, install 3.9, start it, and wait for the ISR to recover; " +
 	"after a few stable days, set inter.broker.protocol.version=3.9 and restart each broker again. Then update kafka.version in migrations.yaml."
 
-// newestPatch is the 3.9 release with all fixes of the migration.
-const newestPatch = 2
-
 var olderPatch = row{Row{Code: "MIG277", Severity: Warn, Start: true, Title: "A newer 3.9 release fixes migration bugs.",
 	Why:       "These bugs have workarounds.",
 	Reference: "KAFKA-19480, KIP-1252"}, checkOlderPatch}
 
 func checkOlderPatch(l *look) {
-	release, patch, ok := releaseOf(l.s.Migration.Bridge())
-	if ok && release == "3.9" && patch < newestPatch {
-		l.found("kafka.version in migrations.yaml", l.s.Migration.Bridge()+": controllers hang on an empty /migration (KAFKA-19480), and alter.config.policy.kraft.compatibility.enable is not available (KIP-1252)",
-			"Upgrade to 3.9.2 first, or make sure that these two issues do not affect you.")
+	version := l.s.Migration.Bridge()
+	if cluster.Series(version) != cluster.Bridge || !release.Known(version) {
+		return
+	}
+	for _, f := range new(release.Exposure).Faults(version) {
+		l.found("kafka.version in migrations.yaml", f.Text, "Upgrade to "+f.Use+" first, or make sure that this issue does not affect you.")
 	}
 }

@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -21,6 +22,16 @@ import (
 func (l *look) raisesProtocol() bool {
 	row, _ := catalog.Named(catalog.Protocol)
 	return upgrade.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == upgrade.Due
+}
+
+// assignsTopicIDs says that the brokers' protocol version predates reliable topic IDs, and
+// that the plan protocol raises it. The controller then assigns them, and each broker writes
+// them to disk. Kafka 2.8 has IDs, but leaves new partitions without partition.metadata.
+func (l *look) assignsTopicIDs() bool {
+	return l.raisesProtocol() && slices.ContainsFunc(l.brokerFiles(), func(f propertiesFile) bool {
+		v, ok := cluster.ParseVersion(cmp.Or(configgen.Pinned(f.file.Content), l.s.Migration.Kafka.Version))
+		return ok && !v.AtLeast(3, 0)
+	})
 }
 
 // foundOnNodes notes each thing that was seen once, with the names of its nodes.
@@ -121,7 +132,7 @@ func checkOldFormats(l *look) {
 		case configgen.OldFormat(value):
 			return key + "=" + value + " is an old format that Kafka no longer writes"
 		default:
-			return key + "=" + value + " has no effect"
+			return key + "=" + value + " is ignored from protocol version 3.0 on, and 4.0 removed it"
 		}
 	})
 }
@@ -135,7 +146,7 @@ func checkDifferentOn4(l *look) {
 	}
 	takenOut := []string{protocolVersion, "control.plane.listener.name", "broker.id.generation.enable", "reserved.broker.max.id"} // by the migration
 	l.eachSetting(Remedy("MIG445"), func(scope configdef.Scope, key, value string) string {
-		d, ok := configdef.On4(scope, key, value)
+		d, ok := configdef.On4(l.s.Migration.Installs(cluster.Series4), scope, key, value)
 		if !ok || slices.Contains(takenOut, key) || strings.HasPrefix(key, "zookeeper.") || strings.HasSuffix(key, "message.format.version") {
 			return ""
 		}

@@ -6,6 +6,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
 )
 
 // travelling is a healthy cluster of Kafka 3.6.2, with two folders a broker, on its way to 4.1.1.
@@ -55,5 +56,43 @@ func TestFindingsOfAJourney(t *testing.T) {
 		{"ZooKeeper 3.6", zooKeeper("3.6.3"), "MIG446", Clear, ""},
 		{"data behind the link", file("log.dirs=/opt/kafka/data\n"), "MIG447", Found, "/opt/kafka/data"},
 		{"data beside it", file("log.dirs=/opt/kafka-data\n"), "MIG447", Clear, ""},
+	})
+}
+
+func TestFindings_OfReleasesAndStartChecks(t *testing.T) {
+	target := func(version, file string) Survey {
+		return travelling(config.Documented, func(s *Survey) {
+			for i := range s.Migration.Nodes {
+				s.Migration.Nodes[i].Software[1].Version = version
+			}
+			*s = withFile(*s, 1, file)
+		})
+	}
+	started := func(from string, f facts.Fact[facts.StartCheck]) Survey {
+		return travelling(config.Documented, func(s *Survey) {
+			s.Migration.Kafka.Version, s.Starts = from, map[int32]map[string]facts.Fact[facts.StartCheck]{2: {"4.1.1": f}}
+		})
+	}
+	withoutID := func(from string) Survey {
+		s := started(from, known(facts.StartCheck{}))
+		s.Machines[1] = Machine{Folders: map[string]facts.Fact[Folder]{"/data": known(Folder{Bare: []string{"orders-0"}, Whole: true})}}
+		s.Snapshot.Meta[1] = known([]facts.MetaProperties{{Dir: "/data", Exists: true}})
+		return s
+	}
+	java11 := known(facts.StartCheck{OldJava: "Java 11"})
+	judgeAll(t, []seen{
+		{"OAuth", target("4.1.0", "sasl.server.callback.handler.class=a.OAuthBearerValidatorCallbackHandler\n"), "MIG451", Found, "CVE-2026-33557"},
+		{"a removed topic config", target("4.1.2", ""), "MIG452", Found, "message.format.version of topic orders"},
+		{"the same on the newest release", target(release.Newest, ""), "MIG452", Clear, ""},
+		{"an unknown release", target("4.9.0", ""), "MIG453", Found, "4.9.0"},
+		{"a trailing comma on 4.2", target("4.2.2", "log.dirs=/a,\n"), "MIG445", Found, "log.dirs is rejected"},
+		{"defaults", target(release.Newest, ""), "MIG454", Found, "log.message.timestamp.after.max.ms"},
+		{"a directory without ID on 3.6", withoutID("3.6.2"), "MIG358", Found, "no partition.metadata"},
+		{"the same on 2.8", withoutID("2.8.2"), "MIG358", Clear, ""},
+		{"an old Java", started("3.6.2", java11), "MIG448", Found, "Kafka 4.1.1: Java 11"},
+		{"an old Java that Kafka 2.8 needs", started("2.8.2", java11), "MIG448", Clear, ""},
+		{"is a warning", started("2.8.2", java11), "MIG449", Found, "Java 11"},
+		{"no answer", started("3.6.2", facts.Fact[facts.StartCheck]{}), "MIG448", Unknown, "broker 2"},
+		{"an image", started("3.6.2", known(facts.StartCheck{Skipped: "an image"})), "MIG450", Found, "an image"},
 	})
 }

@@ -32,6 +32,8 @@ type Survey struct {
 	Clients  facts.Fact[[]ZKClient] // who has a connection to ZooKeeper
 	Machines map[int32]Machine      // what was looked at on each node
 	Readings map[int32][]Reading    // what Kafka itself says of each node's files; none where nobody could be asked
+	// Starts is whether each node would start with a version of its `software`.
+	Starts map[int32]map[string]facts.Fact[facts.StartCheck]
 
 	parsed *parsed // filled by the first check that reads topics
 }

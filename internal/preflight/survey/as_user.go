@@ -10,6 +10,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
 )
 
 // tryUses is run as a node's service user with pairs of use and path. It says a line
@@ -41,7 +42,7 @@ func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) (
 		return nil, err
 	}
 	var failed []string
-	for _, way := range switchUserCommands(user, strings.TrimSpace(me)) {
+	for _, way := range noderead.SwitchUserCommands(user, strings.TrimSpace(me)) {
 		r, err := l.machine.Run(ctx, slices.Concat(way, script))
 		var absent *remote.NotStartedError
 		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
@@ -57,19 +58,6 @@ func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) (
 		failed = append(failed, slices.Concat(way, script)[0]+" ("+why+")")
 	}
 	return nil, fmt.Errorf("cannot run commands as %s: %s", user, strings.Join(failed, ", "))
-}
-
-// switchUserCommands are the prefixes that run a command as a user. Only root may use the first
-// two: for others su would count as a failed login.
-func switchUserCommands(user, me string) [][]string {
-	sudo := []string{"sudo", "-n", "-u", user, "--"}
-	switch me {
-	case user:
-		return [][]string{nil}
-	case "root":
-		return [][]string{{"runuser", "-u", user, "--"}, {"su", "-s", "/bin/sh", user, "-c", `exec "$0" "$@"`, "--"}, sudo}
-	}
-	return [][]string{sudo}
 }
 
 // triedOf reads one line for each use, and the last.

@@ -26,9 +26,10 @@ const (
 
 // Cache keeps what machines said, for whoever surveys a cluster again and again.
 type Cache struct {
-	mu    sync.Mutex
-	nodes map[int32]*cacheEntry
-	said  readBefore
+	mu     sync.Mutex
+	nodes  map[int32]*cacheEntry
+	said   readBefore
+	starts checkedStarts
 }
 
 type cacheEntry struct {

@@ -17,6 +17,7 @@ import (
 const lookBeside = `for f in "$1"/kafka_2.*.jar "$1"/kafka-server-common-*.jar; do [ -e "$f" ] && echo "jar ${f##*/}"; done
 for f in "$2/bin/kafka-storage.sh" "$2/bin/kafka-storage" "$(command -v kafka-storage.sh)" "$(command -v kafka-storage)"; do [ -x "$f" ] && echo "storage $f" && break; done
 for f in "$2/bin/kafka-server-start.sh" "$2/bin/kafka-server-start"; do [ -x "$f" ] && echo "starter $f" && break; done
+[ -L "$2" ] && echo "link $(readlink -f "$2")"
 ls -l "/proc/$3/fd" | sed -n 's/.* -> \(\/.*\.log\)$/log \1/p' | sort -u
 echo end`
 
@@ -24,6 +25,9 @@ echo end`
 func (l looker) detail(ctx context.Context, k *jvm) {
 	libs := libsOf(k.argv)
 	home := path.Dir(libs)
+	if confluent, ok := strings.CutSuffix(libs, "/share/java/kafka"); ok {
+		home = confluent
+	}
 	text, _, err := l.output(ctx, []string{"sh", "-c", lookBeside + " 2>/dev/null", "sh", k.root() + libs, home, k.pid}, 0)
 	if err != nil {
 		text = ""
@@ -35,6 +39,10 @@ func (l looker) detail(ctx context.Context, k *jvm) {
 		case "jar":
 			if m := jarVersion.FindStringSubmatch(value); m != nil {
 				k.node.Version = m[1]
+			}
+		case "link":
+			if k.root() == "" && path.IsAbs(home) && path.IsAbs(value) {
+				k.node.Link, k.node.LinkTarget = home, value
 			}
 		case "storage":
 			k.node.Storage = value
@@ -70,14 +78,16 @@ func (l looker) variables(ctx context.Context, k *jvm) []string {
 	}
 	for entry := range strings.SplitSeq(string(environ), "\x00") {
 		name, value, _ := strings.Cut(entry, "=")
-		if slices.Contains(passedOn, name) && value != "" && configgen.RedactText(entry) == entry && !configgen.LooksSecret(value) {
+		// The script exports its own logging configuration, and that of another version differs.
+		scriptDefault := name == "KAFKA_LOG4J_OPTS" && strings.Contains(value, "bin/../")
+		if slices.Contains(passedOn, name) && !scriptDefault && value != "" && configgen.RedactText(entry) == entry && !configgen.LooksSecret(value) {
 			out = append(out, entry)
 		}
 	}
 	return out
 }
 
-var jarVersion = regexp.MustCompile(`^kafka(?:_2\.\d+|-server-common)-(\d[A-Za-z0-9.-]*)\.jar$`)
+var jarVersion = regexp.MustCompile(`^kafka(?:_2\.\d+|-server-common)-(\d[A-Za-z0-9.-]*?)(?:-test|-sources|-javadoc|-test-sources)?\.jar$`)
 
 // libsOf is the folder of Kafka's jars.
 func libsOf(argv []string) string {
@@ -85,6 +95,11 @@ func libsOf(argv []string) string {
 	entries := strings.Split(classPath, ":")
 	for _, e := range entries {
 		if jarVersion.MatchString(path.Base(e)) {
+			return path.Dir(path.Clean(e))
+		}
+	}
+	for _, e := range entries {
+		if strings.HasSuffix(e, "/share/java/kafka/*") { // Confluent lists other directories first
 			return path.Dir(path.Clean(e))
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
 )
 
 // readLimit bounds one reading: a JVM starts within seconds, on a busy host in some more.
@@ -53,7 +54,7 @@ func (k kafka) reads(ctx context.Context, file []byte) (refusal string, err erro
 	if strings.Contains(strings.Join(head, ""), "\n") {
 		return "", errors.New("its class path contains a line break")
 	}
-	ways, err := k.asItsUser(ctx)
+	ways, err := noderead.AsProcessUser(ctx, k.machine, k.inside, k.process.PID)
 	if err != nil {
 		return "", err
 	}
@@ -72,25 +73,6 @@ func (k kafka) reads(ctx context.Context, file []byte) (refusal string, err erro
 		}
 	}
 	return "", errors.New("cannot run commands as the user of its process with runuser, su or sudo")
-}
-
-// asItsUser are the ways to run something with no more rights than the process has:
-// what is in its class path may belong to its user, and root must not run that.
-func (k kafka) asItsUser(ctx context.Context) ([][]string, error) {
-	text, _, err := k.output(ctx, slices.Concat(k.inside, []string{"sh", "-c", `id -u && stat -c %U "/proc/$1"`, "sh", k.process.PID}), 0)
-	if err != nil {
-		return nil, err
-	}
-	said := strings.Fields(text)
-	switch {
-	case len(said) != 2:
-		return nil, errors.New("the user of its process has no name")
-	case said[0] != "0" || said[1] == "root":
-		return [][]string{nil}, nil
-	case said[1] == "UNKNOWN":
-		return nil, errors.New("the user of its process has no name")
-	}
-	return switchUserCommands(said[1], "root"), nil
 }
 
 // refusals are the exceptions with which Kafka turns a file down.

@@ -59,6 +59,9 @@ func readings(ctx context.Context, s *findings.Survey, memory *Cache, now time.T
 					files := coming[n.ID]
 					if reader, _ := s.Snapshot.API[readers[n.ID].node.ID].Get(); s.Migration.Journey() && reader.Series != cluster.Bridge {
 						files = nil // they are for 3.9: an older Kafka refuses some that are right
+						if v, ok := cluster.ParseVersion(reader.Series); ok && !v.AtLeast(2, 8) {
+							continue // it has no storage tool; the start check validates the file with 3.9
+						}
 					}
 					read := readNode(file, files, func(file []byte) facts.Fact[string] { return said.ask(ctx, readers[n.ID], n, file, now) })
 					mu.Lock()

@@ -47,6 +47,7 @@ func around(ctx context.Context, m config.Migration, snap facts.Snapshot, progre
 func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen chains, memory *Cache, now time.Time) {
 	machines(ctx, m, s, memory, now)
 	readings(ctx, s, memory, now)
+	startChecks(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)
 }
 

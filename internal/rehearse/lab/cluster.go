@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -112,7 +113,7 @@ func makeFolder(dir string) (string, error) {
 }
 
 func (c *Cluster) makeFolders(jars Jars) error {
-	sp := spec{Java: c.java, Classes: c.classes, Heap: c.options.Heap, Ports: len(c.members) + c.options.Brokers*c.options.MorePorts}
+	sp := spec{Java: cmp.Or(c.options.Java, c.java), Classes: c.classes, Heap: c.options.Heap, Ports: len(c.members) + c.options.Brokers*c.options.MorePorts}
 	if c.options.ZooKeeperServers > 1 {
 		sp.Ports += 2 * c.options.ZooKeeperServers
 	}

@@ -99,6 +99,9 @@ inter.broker.protocol.version=%[9]s
 group.initial.rebalance.delay.ms=0
 `, m.id, m.rack, host, m.port, filepath.Join(nodeDir(dir, m.Name), "data"),
 		replicas, min(2, replicas), connect, protocolVersion(o.Version))
+	if o.Unpinned {
+		text = strings.Replace(text, "inter.broker.protocol.version=", "#inter.broker.protocol.version=", 1)
+	}
 	return merge(text, fill(o.ExtraBroker, dir, m))
 }
 

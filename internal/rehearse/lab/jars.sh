@@ -14,10 +14,11 @@ esac
 # Kafka 3.x logs through reload4j and brings slf4j-api alone: without a binding
 # a node logs nothing. Kafka 4.x logs through log4j2 (KIP-653).
 case $version in
+2.*) bindings="org.slf4j:slf4j-log4j12:1.7.30" ;;
 3.*) bindings="org.slf4j:slf4j-reload4j:1.7.36" ;;
 4.*) bindings="org.apache.logging.log4j:log4j-slf4j-impl:2.24.3 org.apache.logging.log4j:log4j-core:2.24.3" ;;
 *)
-	echo "jars: Kafka version '$version' is not one of 3.x and 4.x" >&2
+	echo "jars: Kafka version '$version' is not 2.x, 3.x or 4.x" >&2
 	exit 2
 	;;
 esac
@@ -101,7 +102,7 @@ mvn -q -B -Dstyle.color=never -f "$aside/pom.xml" dependency:copy-dependencies \
 	exit 1
 }
 
-for jar in "kafka_2.13-$version.jar" "kafka-clients-$version.jar" "kafka-metadata-$version.jar"; do
+for jar in "kafka_2.13-$version.jar" "kafka-clients-$version.jar"; do
 	[ -f "$aside/libs/$jar" ] || {
 		echo "jars: missing: Maven gave no $jar" >&2
 		exit 1

@@ -22,6 +22,7 @@ func (s spec) jvm(dir string, n nodeSpec, logging, class string, args ...string)
 		"-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
 		"-Djava.awt.headless=true",
 		"-Dmigrator.lab=" + dir,
+		"-Dmigrator.lab.requests=WARN",
 		"-Dkafka.logs.dir=" + logsDir(dir, n.Name),
 		"-Dlog4j.configuration=file:" + filepath.Join(home, logging+".log4j.properties"),
 		"-Dlog4j2.configurationFile=" + filepath.Join(home, logging+".log4j2.properties"),

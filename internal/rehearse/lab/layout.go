@@ -69,7 +69,7 @@ func socketNamePath(dir string) string    { return filepath.Join(dir, "socket") 
 func supervisorLog(dir string) string     { return filepath.Join(dir, "supervisor.log") }
 func startsPath(dir string) string        { return filepath.Join(dir, "starts.log") }
 func logsDir(dir, name string) string     { return filepath.Join(nodeDir(dir, name), "logs") }
-func stdoutPath(dir, name string) string  { return filepath.Join(logsDir(dir, name), "stdout.log") }
+func stdoutPath(dir, name string) string  { return filepath.Join(logsDir(dir, name), "kafkaServer.out") }
 
 func readJSON(path string, into any) error {
 	text, err := os.ReadFile(path)

@@ -15,7 +15,7 @@ import (
 // with one ZooKeeper server, three brokers and three controllers to be.
 type Options struct {
 	Dir            string   // its folder: absent or empty; "" = a new one below the system's temporary folder
-	Version        string   // "" = DefaultVersion; 3.x, which alone has a ZooKeeper mode
+	Version        string   // "" = DefaultVersion; 2.x or 3.x, which have a ZooKeeper mode
 	Brokers        int      // 0 = 3
 	Controllers    int      // 0 = 3
 	BrokersPerRack int      // 0 = 1
@@ -38,6 +38,10 @@ type Options struct {
 	Keep             bool   // Close leaves the folder
 	ZooKeeperServers int    // 0 = 1; 1 or 3
 	Heap             string // -Xmx of every node, "" = 256m
+	// Unpinned leaves inter.broker.protocol.version out of the brokers' files.
+	Unpinned bool
+	// Java is the program that runs the nodes, in place of the one from JAVA_HOME or PATH.
+	Java string
 	// JVM are further arguments of every Kafka node's Java and of the tools that
 	// run with its software, such as a JAAS file.
 	JVM []string
@@ -66,7 +70,7 @@ func (o Options) withDefaults() (Options, error) {
 	o.Brokers, o.Controllers = cmp.Or(o.Brokers, 3), cmp.Or(o.Controllers, 3)
 	o.BrokersPerRack, o.ZooKeeperServers = cmp.Or(o.BrokersPerRack, 1), cmp.Or(o.ZooKeeperServers, 1)
 	o.FirstBroker = cmp.Or(o.FirstBroker, 1)
-	if !strings.HasPrefix(o.Version, "3.") && !o.Bare {
+	if !strings.HasPrefix(o.Version, "2.") && !strings.HasPrefix(o.Version, "3.") && !o.Bare {
 		return o, fmt.Errorf("Kafka %s has no ZooKeeper mode (KIP-833): start with 3.x", o.Version)
 	}
 	if o.Brokers < 0 || o.Controllers < 0 || o.BrokersPerRack < 0 || o.MorePorts < 0 {

@@ -87,7 +87,7 @@ func logSizes(dir string) (map[string]int64, error) {
 	return sizes, nil
 }
 
-// stdoutLimit bounds what a node's stdout.log takes; the log files beside it
+// stdoutLimit bounds what a node's kafkaServer.out takes; the log files beside it
 // say the same.
 const stdoutLimit = 8 << 20
 

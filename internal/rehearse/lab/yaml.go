@@ -63,6 +63,9 @@ func (c *Cluster) MigrationsYAML(o YAMLOptions) string {
 	if o.Route != "" {
 		fmt.Fprintf(&b, "    route: %s\n", o.Route)
 	}
+	if len(o.Software) > 0 {
+		b.WriteString("    upgrade: {watch_clients: 3s}\n")
+	}
 	writeGates(&b, o)
 	writeSoakAndDrill(&b, o)
 	if o.RollBatch != "" {

@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/plan"
 )
 
 // Options describe the cluster. The zero Options are three brokers and three
@@ -33,7 +34,7 @@ type Options struct {
 	Manual      []int32       // nodes that a person drives
 	ByRack      bool          // the brokers of a rack restart together
 	Racks       int           // 0: three
-	From        string        // the version at the beginning of a journey to 4.1.1; empty: none
+	From        string        // the version at the beginning of a journey to 4.x; empty: none
 	Route       string        // of it
 	Restart     time.Duration // from a broker's stop until it serves again; 0: some seconds
 	Seed        uint64        // of all durations and choices
@@ -88,6 +89,10 @@ type Cluster struct {
 	catching map[follower]bool
 	ruled    ruled
 	told     described
+
+	requestsLogged time.Time // since when; zero while the request logger is at WARN
+	oldClients     []string
+	rejected       []plan.ActionKind
 }
 
 // New is a cluster of brokers in ZooKeeper mode that serve; the controllers do

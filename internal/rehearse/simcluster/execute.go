@@ -37,8 +37,12 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.FormatDirs:
 		return l.format(ctx, t)
 	case plan.Start:
+		if t.MigratesWithOldVersion() {
+			return execute.Result{}, errors.New("it would enter migration mode with its old version")
+		}
 		return l.start(ctx, t)
-	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper:
+	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
+		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels:
 		return l.upgrading(ctx, t)
 	case plan.CreateTopic:
 		return l.createTopic(ctx, t)

@@ -23,9 +23,10 @@ type node struct {
 	proc             *process
 	software         string // the version that its next process runs
 	installs         InstallFault
-	starts           int  // processes so far
-	broken           bool // no process of it lives longer than a moment
-	slow             bool // its replicas do not catch up
+	works            string // the version that its InstallFault spares
+	starts           int    // processes so far
+	broken           bool   // no process of it lives longer than a moment
+	slow             bool   // its replicas do not catch up
 	doomed           doom
 	drops            int // so many of its next processes drop their dynamic settings
 	dropsIn          cluster.Mode

@@ -136,10 +136,14 @@ func (r *rules) judge(c *Cluster, t execute.Task, a told, looked bool) {
 	if a.intents > 1 && !a.ended && !looked {
 		r.disaster(what + ": repeated without a look")
 	}
-	if row, _ := catalog.Named(r.journal.approved.Plan.Of); row.Confirm && r.journal.approved.Confirmed != c.cfg.Name {
+	if r.journal.approved.Plan.CleansUp() {
+		if !t.Action.Kind.Hook() && !slices.Contains([]plan.ActionKind{plan.RestoreLogLevels, plan.VerifyCanary, plan.DeleteTopic}, t.Action.Kind) {
+			r.disaster(what + ": not a cleanup")
+		}
+	} else if row, _ := catalog.Named(r.journal.approved.Plan.Of); row.Confirm && r.journal.approved.Confirmed != c.cfg.Name {
 		r.disaster(what + ": " + row.Name + " without the typed name")
 	}
-	if r.journal.approved.Plan.Called() == string(cluster.Finalize) {
+	if p := r.journal.approved.Plan; p.Called() == string(cluster.Finalize) && !p.CleansUp() {
 		r.mayFinalize(c, what)
 	}
 	if t.Action.Kind == plan.Stop && t.Action.Node != nil {

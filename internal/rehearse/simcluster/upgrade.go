@@ -15,10 +15,12 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/plan"
 )
 
-const kafka4 = "4.1.1"
+const kafka4 = release.Newest
 
 // journey gives every node software, and ZooKeeper its commands.
 func (o Options) journey(m *config.Migration) {
@@ -29,7 +31,7 @@ func (o Options) journey(m *config.Migration) {
 			{Version: kafkaVersion, Install: install(kafkaVersion), Back: install(o.From)},
 			{Version: kafka4, Install: install(kafka4), Back: install(kafkaVersion)}}
 	}
-	m.ZooKeeper.Retire.Quiet = time.Minute
+	m.ZooKeeper.Retire.Quiet, m.WatchClients = time.Minute, 30*time.Second
 	for id := int32(1); id <= 3; id++ {
 		m.ZooKeeper.Retire.Servers = append(m.ZooKeeper.Retire.Servers,
 			config.Node{Node: cluster.Node{ID: id, Host: fmt.Sprint("zk", id), Port: 2181}, Commands: config.Commands{Stop: []string{"sim", "stop"}}})
@@ -39,7 +41,7 @@ func (o Options) journey(m *config.Migration) {
 // supported are the highest levels of features that a version runs with.
 func supported(version string) map[string]int16 {
 	if version == kafka4 {
-		return map[string]int16{cluster.MetadataVersion: 27, cluster.KRaftVersion: 1, "group.version": 1, "transaction.version": 2}
+		return map[string]int16{cluster.MetadataVersion: release.NewestLevel, cluster.KRaftVersion: 1, "group.version": 1, "transaction.version": 2}
 	}
 	level, _ := configgen.FeatureLevel(version)
 	return map[string]int16{cluster.MetadataVersion: level}
@@ -66,7 +68,7 @@ func (c *Cluster) startsWith(n *node) error {
 		wrong("before the controllers")
 	case n.broker() && p.mode != cluster.KRaft && configgen.Pinned(p.file) == "" && cluster.Series(p.version) != cluster.Series(c.cfg.Kafka.Version):
 		wrong("and raises its protocol version unasked")
-	case n.installs == StartsNot && p.version != c.cfg.Kafka.Version:
+	case n.installs == StartsNot && p.version != n.works:
 		return errors.New("fatal error during startup")
 	}
 	return nil
@@ -77,7 +79,14 @@ func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, e
 		return execute.Result{}, err
 	}
 	c, a := l.c, t.Action
-	return execute.Result{Detail: "done"}, l.within(func() error {
+	res := execute.Result{Detail: "done"}
+	if a.Kind == plan.SaveLogLevels {
+		res.Blob = "levels"
+	}
+	return res, l.within(func() error {
+		if slices.Contains(c.rejected, a.Kind) {
+			return errors.New("rejected")
+		}
 		switch a.Kind {
 		case plan.FindSoftware:
 			for _, n := range c.nodes {
@@ -91,8 +100,16 @@ func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, e
 				return err
 			}
 			return c.install(n, a.Argv[len(a.Argv)-1])
+		case plan.LogOldRequests:
+			c.requestsLogged = cmp.Or(c.requestsLogged, time.Now())
+		case plan.RestoreLogLevels:
+			c.requestsLogged = time.Time{}
 		case plan.RaiseFeature:
 			return c.raise(a.Feature, a.Level)
+		case plan.LastBackup:
+			if !c.zk.writable() {
+				return errors.New("connection loss")
+			}
 		case plan.StopZooKeeper:
 			c.zk.members[slices.Index(strings.Split(zooKeeperAddress, ","), a.Server)] = false
 		default:
@@ -105,10 +122,12 @@ func (c *Cluster) install(n *node, version string) error {
 	if n.proc != nil {
 		c.rules.disaster(fmt.Sprintf("the software of node %d is replaced while it runs", n.ID))
 	}
-	switch n.installs {
-	case NotThere, Fails:
+	switch {
+	case version == n.works:
+		n.software = version
+	case n.installs == NotThere, n.installs == Fails:
 		return errors.New("exited 1")
-	case DoesNothing:
+	case n.installs == DoesNothing:
 	default:
 		n.software = version
 	}
@@ -141,13 +160,39 @@ const (
 	NotThere                 // and who asks is told so
 	Fails                    // the command does
 	DoesNothing              // the command succeeds, and the node keeps what it has
-	StartsNot                // no process lives with another version than the first
+	StartsNot                // no process lives with another version than the one it had
 )
 
 // BreakInstall says how a node's software behaves from now on.
 func (c *Cluster) BreakInstall(id int32, how InstallFault) {
 	defer c.hold()()
-	c.nodes[id].installs = how
+	c.nodes[id].installs, c.nodes[id].works = how, c.nodes[id].software
+}
+
+// Reject makes every upgrade action of these kinds fail without an effect.
+func (c *Cluster) Reject(kinds ...plan.ActionKind) {
+	defer c.hold()()
+	c.rejected = kinds
+}
+
+// SetOldClients says which client IDs use requests that Kafka 4.x rejects.
+func (c *Cluster) SetOldClients(ids ...string) {
+	defer c.hold()()
+	c.oldClients = ids
+}
+
+func (c *Cluster) oldClientFacts(s *facts.Snapshot, begun time.Time) {
+	if c.requestsLogged.IsZero() {
+		return
+	}
+	seen := facts.OldClients{Watched: map[int32]time.Duration{}}
+	for _, n := range c.cfg.Inventory().Brokers {
+		seen.Watched[n.ID] = begun.Sub(c.requestsLogged)
+	}
+	for _, id := range c.oldClients {
+		seen.Clients = append(seen.Clients, facts.OldClient{ID: id, Principal: "User:ANONYMOUS", Addresses: []string{"192.0.2.8"}, Requests: []string{"OFFSET_COMMIT v1"}, Last: begun})
+	}
+	s.OldClients = facts.Known(seen, "request logs", begun)
 }
 
 // SetZooKeeperClients says from which addresses other programs have a session at ZooKeeper.
@@ -161,12 +206,14 @@ type Arrived struct {
 	Versions  []string // that nodes run, each once
 	Features  map[string]int16
 	ZooKeeper bool // a server runs
+	// RequestsLogged: the request logger has not been restored.
+	RequestsLogged bool
 }
 
 // Arrived says it of the present.
 func (c *Cluster) Arrived() Arrived {
 	defer c.still()()
-	out := Arrived{Features: c.quorum.finalized(), ZooKeeper: slices.Contains(c.zk.members, true)}
+	out := Arrived{Features: c.quorum.finalized(), ZooKeeper: slices.Contains(c.zk.members, true), RequestsLogged: !c.requestsLogged.IsZero()}
 	for _, n := range c.nodes {
 		if n.proc != nil && !slices.Contains(out.Versions, n.proc.version) {
 			out.Versions = append(out.Versions, n.proc.version)

@@ -166,6 +166,11 @@ func (c *Client) Resume(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "resume", order)
 }
 
+// Abandon ends the running plan at a step that has changed nothing.
+func (c *Client) Abandon(ctx context.Context, name string, order Command) error {
+	return c.command(ctx, name, "abandon", order)
+}
+
 // Withdraw cancels the first of two approvals.
 func (c *Client) Withdraw(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "withdraw", order)

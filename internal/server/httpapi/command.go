@@ -34,7 +34,7 @@ const (
 )
 
 func verbs() []orchestrate.Verb {
-	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Withdraw, orchestrate.Rehearsal}
+	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Withdraw, orchestrate.Rehearsal}
 }
 
 // approves reports whether a verb can be the first of two approvals.
@@ -47,7 +47,7 @@ type order struct {
 	Digest    string           `json:"digest" description:"advance, revert: the digest of the reviewed plan"`
 	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
-	Reason    string           `json:"reason" description:"the reason for the override"`
+	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
 	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
 	Kind      string           `json:"kind" description:"drill: clean or crash"`
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`

@@ -1,0 +1,115 @@
+package execute
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/panics"
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
+	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
+	"migrator/internal/remote/startcheck"
+)
+
+// maxConcurrentProbes are hosts.
+const maxConcurrentProbes = 32
+
+// findSoftware checks that every node would start with a version. Preflight did, but that
+// may be weeks ago.
+func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
+	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	defer cancel()
+	m, series := e.m.Without(t.Lost), cluster.Series(t.Action.Version)
+	files := planner.FilesFor(m, t.Snapshot, series, nil)
+	var asking errgroup.Group
+	asking.SetLimit(maxConcurrentProbes)
+	var mu sync.Mutex
+	nodesWith := map[string][]int32{} // by problem
+	checked, partly := 0, 0
+	for _, n := range m.Nodes {
+		s, ok := n.SoftwareOf(series)
+		if !ok || n.Access.IsManual() {
+			continue
+		}
+		asking.Go(func() error {
+			defer panics.Contain(ctx)
+			var found facts.StartCheck
+			err := persist(ctx, func() (err error) {
+				found, err = e.checkStart(ctx, startcheck.RequestFor(m, t.Snapshot, n, s, files[n.ID]))
+				return err
+			})
+			if err != nil {
+				return fmt.Errorf("check %s for Kafka %s: %w", label(n), s.Version, err)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			for _, problem := range found.Problems() {
+				nodesWith[problem] = append(nodesWith[problem], n.ID)
+			}
+			if checked++; found.Skipped != "" {
+				partly++
+			}
+			return nil
+		})
+	}
+	if err := asking.Wait(); err != nil {
+		return Result{}, err
+	}
+	if len(nodesWith) > 0 {
+		return Result{}, fmt.Errorf("%s. No node was stopped", describeProblems(nodesWith))
+	}
+	return Result{Detail: fmt.Sprintf("checked on %d nodes, on %d of them only in part", checked, partly)}, nil
+}
+
+func (e *Executor) checkStart(ctx context.Context, r startcheck.Request) (facts.StartCheck, error) {
+	host := e.nodes[r.Node.ID]
+	present, err := noderead.Software(ctx, host, r.Software)
+	if err != nil || present.Missing != "" {
+		return facts.StartCheck{Faults: []string{present.Missing}}, err
+	}
+	return startcheck.Check(ctx, host, r)
+}
+
+func describeProblems(nodesWith map[string][]int32) string {
+	const shown = 5
+	var lines []string
+	for problem, ids := range nodesWith {
+		slices.Sort(ids)
+		noun := "nodes "
+		if len(ids) == 1 {
+			noun = "node "
+		}
+		lines = append(lines, noun+humanize.Numbers(ids)+": "+problem)
+	}
+	slices.Sort(lines)
+	if len(lines) > shown {
+		lines = append(lines[:shown], fmt.Sprintf("and %d more, which `migrator preflight` lists", len(lines)-shown))
+	}
+	return strings.Join(lines, "; ")
+}
+
+// verifyInstall looks at what an install command has put in place.
+func (e *Executor) verifyInstall(ctx context.Context, n config.Node, node remote.Node, a plan.Action) (verified bool, err error) {
+	i := slices.IndexFunc(n.Software, func(s config.Software) bool { return slices.Equal(s.Install, a.Argv) || slices.Equal(s.Back, a.Argv) })
+	if i < 0 {
+		return false, nil
+	}
+	err = persist(ctx, func() (err error) {
+		verified, err = startcheck.Installed(ctx, node, n.Software[i], a.Argv, a.Version)
+		return err
+	})
+	if err != nil {
+		return false, fmt.Errorf("install Kafka %s on %s: %w", a.Version, label(n), err)
+	}
+	return verified, nil
+}

@@ -1,0 +1,116 @@
+package orchestrate_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// waysOn are the commands that a status offers, apart from retry.
+func (tr *trip) waysOn(s status.Status) map[string]func() error {
+	do := func(c orchestrate.Command) func() error { return func() error { return tr.m.Do(tr.t.Context(), c) } }
+	back := func(to cluster.Phase) func() error {
+		return func() error { return turnBack(tr.t.Context(), tr.m, "simulated", to) }
+	}
+	out := map[string]func() error{}
+	if name := s.Skippable(); name != "" {
+		out["skip"] = do(orchestrate.Command{Verb: orchestrate.Advance, Skip: name})
+	}
+	if s.Abandonable {
+		out["abandon"] = do(orchestrate.Command{Verb: orchestrate.Abandon})
+	}
+	if s.Revert.Software != "" && (s.Revert.Possible && s.Plan.Name == catalog.Software || *s.Phase == cluster.Finalize) {
+		out["revert"] = back(plan.FormerSoftware)
+	} else if s.Revert.Possible && s.Plan.Name != catalog.Software {
+		out["revert"] = back(cluster.Initial)
+	}
+	return out
+}
+
+// A fault that never goes away blocks a plan. Each command that the status then offers must
+// be accepted, and must lead to rest with every node running. One must be offered.
+func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
+	skipLong(t)
+	type fault struct {
+		route, plan string
+		inject      func(*simcluster.Cluster)
+	}
+	faults := map[string]fault{}
+	for _, at := range []struct {
+		route, plan string
+		node        int32
+	}{{config.Documented, "software", 2}, {config.Express, "load", 2}, {config.Express, "upgrade", 3002}, {config.Express, "upgrade", 2}} {
+		for name, how := range map[string]simcluster.InstallFault{"missing": simcluster.NotThere, "fails": simcluster.Fails, "does nothing": simcluster.DoesNothing, "dies": simcluster.StartsNot} {
+			faults[fmt.Sprint(at.plan, " on ", at.node, " ", name)] = fault{at.route, at.plan, func(c *simcluster.Cluster) { c.BreakInstall(at.node, how) }}
+		}
+	}
+	for name, kinds := range map[string][]plan.ActionKind{"metadata-version": {plan.ValidateFeatures}, "upgrade": {plan.SaveLogLevels, plan.LogOldRequests},
+		"features": {plan.ValidateFeatures, plan.RaiseFeature}, "dynamic-quorum": {plan.ValidateFeatures, plan.RaiseFeature}, "retire": {plan.LastBackup, plan.StopZooKeeper}} {
+		for _, kind := range kinds {
+			faults[fmt.Sprint(name, " rejects ", kind)] = fault{config.Express, name, func(c *simcluster.Cluster) { c.Reject(kind) }}
+		}
+	}
+	for name, f := range faults {
+		for _, command := range []string{"skip", "abandon", "revert"} {
+			t.Run(name+", "+command, func(t *testing.T) {
+				travel(t, simcluster.Options{Route: f.route, Hooks: true}, nil, func(tr *trip) {
+					tr.to(offers(f.plan))
+					f.inject(tr.c)
+					tr.to(stands(status.Blocked))
+					_, blocked := tr.until(status.Finished, time.Minute) // the proof needs a poll after the failure
+					ways := tr.waysOn(blocked)
+					if len(ways) == 0 {
+						tr.t.Fatalf("a dead end: %s", blocked.Headline)
+					}
+					way, offered := ways[command]
+					if !offered {
+						return
+					}
+					if err := way(); err != nil {
+						tr.t.Fatalf("%s is offered, but refused: %v", command, err)
+					}
+					tr.to(func(s status.Status) bool {
+						return s.RunStatus == status.NeedsApproval || s.RunStatus == status.Finished
+					})
+					if !tr.c.Serves(2) || tr.c.Arrived().RequestsLogged {
+						tr.t.Errorf("afterward: %+v", tr.c.Arrived())
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestAbandon_IsRefusedOnceANodeHasChanged(t *testing.T) {
+	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+		abandon := func() error { return tr.m.Do(tr.t.Context(), orchestrate.Command{Verb: orchestrate.Abandon}) }
+		tr.to(offers("initial"))
+		tr.refused(abandon(), "no plan is running")
+		tr.halfWay("load")
+		tr.refused(abandon(), "has already changed the cluster")
+	})
+}
+
+func TestOldClients_HoldTheUpgradeUntilTheyAreAccepted(t *testing.T) {
+	travel(t, simcluster.Options{From: "3.9.2"}, nil, func(tr *trip) {
+		tr.c.SetOldClients("billing")
+		tr.to(func(s status.Status) bool {
+			return s.Story.Headline == "1 client uses requests that Kafka 4.x rejects."
+		})
+		if blocked, s := tr.until(status.Blocked, time.Hour); blocked || s.Story.Act == nil || s.Story.Act.Verb != "accept" {
+			tr.t.Fatalf("after an hour: %+v", s.Story)
+		}
+		tr.runs("3.9.2")
+		tr.do(orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.NoOldClients, Reason: "billing is being retired"})
+		tr.arrives()
+	})
+}

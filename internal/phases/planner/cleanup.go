@@ -1,0 +1,30 @@
+package planner
+
+import (
+	"slices"
+
+	"migrator/internal/config"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// Cleanup is the plan that undoes what the running one has prepared, for when that is
+// abandoned. It has only steps that were approved with it, and none if nothing is left to do.
+func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
+	p := s.Run.Plan
+	if p.CleansUp() {
+		return plan.Plan{}, nil
+	}
+	row, _ := catalog.Named(p.Called())
+	b := Builder{In: Inputs{Migration: m, Hooked: s.HookedNodes()}}
+	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(step plan.Step) bool {
+		needed := step.ID == catalog.RestoreLogger && s.LogLevels != "" || step.Kind == plan.CanaryRemove && row.Journey && s.CanaryTopic || step.ID == "thaw"
+		return !needed || step.ID == s.Run.Open || !s.Run.Done[step.ID].IsZero()
+	})
+	if owed := b.owed(); len(owed) > 0 {
+		steps = slices.Insert(steps, 0, b.afterNodes(owed))
+	}
+	p.Of, p.Phase, p.AdHoc, p.Revert, p.Steps = p.Called(), s.Phase, true, false, steps
+	return p.Seal()
+}
