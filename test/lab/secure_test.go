@@ -113,7 +113,7 @@ func describeTopics(principal string) *kadm.ACLBuilder {
 // ourRights are all that docs/secured.md asks for migrator.
 func ourRights(principal string) []*kadm.ACLBuilder {
 	return []*kadm.ACLBuilder{
-		kadm.NewACLs().Clusters().Allow(principal).AllowHosts().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs, kadm.OpAlter),
+		kadm.NewACLs().Clusters().Allow(principal).AllowHosts().Operations(kadm.OpDescribe, kadm.OpDescribeConfigs, kadm.OpAlter, kadm.OpAlterConfigs),
 		kadm.NewACLs().Topics("*").Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).Operations(kadm.OpDescribe, kadm.OpDescribeConfigs),
 		kadm.NewACLs().Topics("__migrator_canary").Allow(principal).AllowHosts().ResourcePatternType(kadm.ACLPatternLiteral).
 			Operations(kadm.OpCreate, kadm.OpDelete, kadm.OpWrite, kadm.OpRead, kadm.OpAlterConfigs),

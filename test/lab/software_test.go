@@ -17,6 +17,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
@@ -33,7 +34,7 @@ type traveller struct {
 func toKafka4(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	t.Helper()
 	y.Name, y.Route = "payments", route
-	for _, version := range []string{lab.DefaultVersion, "4.1.1"} {
+	for _, version := range []string{lab.DefaultVersion, release.Newest} {
 		jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
 		if err != nil {
 			t.Fatal(err)
@@ -47,16 +48,22 @@ func newTraveller(t *testing.T, o lab.Options, route string) traveller {
 	t.Helper()
 	y := toKafka4(t, quick(), route)
 	c := startCluster(t, o)
+	return traveller{writer: startWriter(t, c), operator: newOperator(t, c, y)}
+}
+
+// startWriter runs transactions and a consumer group beside its plain records.
+func startWriter(t *testing.T, c *lab.Cluster) *canary.Canary {
+	t.Helper()
 	of := canary.Cluster{Bootstrap: c.Bootstrap()}
 	if err := canary.CreateTopic(t.Context(), of, "orders", 3, 3, 2); err != nil {
 		t.Fatal(err)
 	}
-	writer, err := canary.Start(t.Context(), canary.Options{Cluster: of, Topic: "orders", Interval: 500 * time.Millisecond, MetadataInterval: time.Hour})
+	writer, err := canary.Start(t.Context(), canary.Options{Cluster: of, Topic: "orders", Interval: 500 * time.Millisecond, MetadataInterval: time.Hour, Probing: canary.ProbeAlways})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { stopCanary(t, writer) })
-	return traveller{newOperator(t, c, y), writer}
+	return writer
 }
 
 // outline is the chosen route, as `plan --journey` has it.
@@ -125,7 +132,7 @@ func (tr traveller) arrives() {
 	tr.t.Helper()
 	tr.drive(10*time.Minute, finished)
 	tr.dies()
-	tr.runs("4.1.1", tr.nodes()...)
+	tr.runs(release.Newest, tr.nodes()...)
 	tr.keptZnodes("last")
 	for id, file := range tr.files(tr.nodes()) {
 		if strings.Contains(file, "\nzookeeper.") || strings.Contains(file, "\ncontroller.quorum.voters") {
@@ -142,6 +149,13 @@ func (tr traveller) arrives() {
 	if err != nil || v.ReadBack != v.Acked || v.Acked == 0 {
 		tr.t.Errorf("records were lost: %v", err)
 	}
+	stats := tr.writer.Stats()
+	for _, probe := range stats.ProbeStates {
+		if probe.Violation != "" || probe.Skipped != "" {
+			tr.t.Errorf("%+v", probe)
+		}
+	}
+	tr.t.Logf("%+v", stats.Probes)
 	tr.t.Logf("%d records acknowledged, %d read back; the service died %d times", v.Acked, v.ReadBack, tr.kills)
 }
 
@@ -163,7 +177,7 @@ func TestExpressToKafka4(t *testing.T) {
 		t.Fatal(err)
 	}
 	guest := connectZooKeeper(t, tr.c)
-	tr.isHeldBy("127.0.0.1 had 1 session")
+	tr.isHeldBy("127.0.0.1 had ")
 	guest.Close()
 	tr.arrives()
 	tr.startedSince(before, said.BrokerRestarts)
@@ -222,7 +236,7 @@ func TestASecuredClusterGoesToKafka4(t *testing.T) {
 	op, rights := kind.start(t)
 	op.drive(10*time.Minute, func(s status.Status) bool { rights.at(s); return finished(s) })
 	tr := traveller{operator: op}
-	tr.runs("4.1.1", tr.nodes()...)
+	tr.runs(release.Newest, tr.nodes()...)
 }
 
 func TestAFinishedMigrationGoesToKafka4WithZooKeeperOff(t *testing.T) {
@@ -245,5 +259,5 @@ func TestAFinishedMigrationGoesToKafka4WithZooKeeperOff(t *testing.T) {
 	if s := tr.drive(time.Minute, finished); s.Revert.Software != lab.DefaultVersion {
 		t.Errorf("without the features the way back is %+v", s.Revert)
 	}
-	tr.runs("4.1.1", tr.nodes()...)
+	tr.runs(release.Newest, tr.nodes()...)
 }

@@ -1,0 +1,9 @@
+#!/bin/sh
+# Installs an older Java from conda-forge. Usage: java.sh MAJOR DEST
+set -eu
+[ ! -x "$2/bin/java" ] || exit 0
+command -v micromamba >/dev/null || {
+	echo "java.sh: Java $1 is missing: install micromamba, or link $2 to a Java $1 installation" >&2
+	exit 1
+}
+micromamba create --yes --quiet --prefix "$2" --channel conda-forge "openjdk=$1"

@@ -1,0 +1,3 @@
+package example;
+
+public class Login extends org.apache.kafka.common.security.plain.PlainLoginModule {}
