@@ -15,7 +15,7 @@ export GOFLAGS := $(GOFLAGS) -trimpath
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -37,10 +37,10 @@ lint: ## gofmt, go vet, and staticcheck on new lines
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
 
-test: jars sshd chromium promtool ## run the tests that CI runs, including those on real Kafka
+test: jars sshd kdc chromium promtool ## run the tests that CI runs, including those on real Kafka
 	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
-nightly: jars sshd chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
+nightly: jars sshd kdc chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
 	GO="$(GO)" sh test/nightly/run.sh $(SUITE)
 
 hosts: jars hosts-tools ## migrate, revert and finalize on seven hosts with systemd, SSH and sudo; needs root
@@ -64,6 +64,9 @@ jars: ## download the JARs of Kafka and ZooKeeper into .lab with Maven
 
 sshd: ## install the OpenSSH server, sudo and BusyBox for the node access tests; needs root if they are missing
 	@sh internal/remote/sshtest/install.sh
+
+kdc: ## install MIT Kerberos for the tests of GSSAPI; needs root if it is missing
+	@sh internal/remote/connect/kdctest/install.sh
 
 chromium: ## install Chromium, axe-core, nginx and an OpenID Connect provider for the tests of the dashboard
 	@sh test/browser/install.sh .lab/axe.min.js

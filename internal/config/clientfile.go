@@ -1,7 +1,6 @@
 package config
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -77,7 +76,7 @@ func (f *clientFile) secret(key string) rawSecret {
 func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	protocol := f.protocol()
 	for _, key := range f.doc.Keys() {
-		if why, refused := refusedClientKeys[strings.TrimPrefix(key, f.prefix)]; refused && strings.HasPrefix(key, f.prefix) {
+		if why, refused := refusedClientKeys[strings.TrimPrefix(key, f.prefix)]; refused && strings.HasPrefix(key, f.prefix) && !f.namesStockHandler(key) {
 			f.fault(strings.TrimPrefix(key, f.prefix), "not supported by migrator: %s", why)
 		}
 	}
@@ -155,46 +154,6 @@ func (f *clientFile) store(name string) (pem, java text) {
 		return at, text{}
 	}
 	return text{}, at
-}
-
-func (f *clientFile) sasl(own *rawSASL) *rawSASL {
-	out := rawSASL{}
-	if own != nil {
-		out = *own
-	}
-	if !out.Mechanism.set {
-		out.Mechanism = f.value("sasl.mechanism")
-		if mechanism := cmp.Or(out.Mechanism.value, "GSSAPI"); !slices.Contains(kafkaMechanisms(), mechanism) {
-			f.fault("sasl.mechanism", "migrator does not support %s, only %s: create a user with one of these mechanisms, or use a client certificate", mechanism, oneOf(kafkaMechanisms()))
-			return nil
-		}
-	}
-	const key = "sasl.jaas.config"
-	jaas, said := f.doc.Value(key)
-	switch {
-	case out.User.set && out.Password.set:
-	case !said:
-		f.fault(key, "missing, so the credentials are in a JAAS file: add them here, or set sasl: {user: ..., password: ...} in migrations.yaml")
-		return nil
-	case strings.EqualFold(configgen.LoginOption(jaas, "tokenauth"), "true"):
-		f.fault(key, "migrator cannot authenticate with a delegation token: use a user with a password")
-		return nil
-	}
-	if user := configgen.LoginOption(jaas, "username"); !out.User.set {
-		if user == "" {
-			f.fault(key, "it has no username=\"...\"")
-			return nil
-		}
-		out.User = text{value: user, set: true}
-	}
-	if !out.Password.set {
-		if configgen.LoginOption(jaas, "password") == "" {
-			f.fault(key, "it has no password=\"...\"")
-			return nil
-		}
-		out.Password = f.secret(key)
-	}
-	return &out
 }
 
 // clientFiles puts what client.properties say where migrations.yaml could say it

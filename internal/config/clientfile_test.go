@@ -97,9 +97,11 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 	const user = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
 	for text, want := range map[string]string{
-		"security.protocol=SASL_SSL\n" + scramLogin:                       ":1:1: sasl.mechanism: migrator does not support GSSAPI, only PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512",
-		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":        ":2:1: sasl.mechanism: migrator does not support OAUTHBEARER",
-		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n": ":6:1: sasl.login.callback.handler.class: not supported by migrator: a custom login requires a Java class",
+		"security.protocol=SASL_SSL\n" + scramLogin:                                      "or sasl.mechanism here if the listener does not use GSSAPI",
+		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":                       "sasl.oauthbearer.token.endpoint.url: missing",
+		"security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n":                       ":2:1: sasl.mechanism: migrator does not support AWS_MSK_IAM",
+		"security.protocol=SASL_SSL\nsasl.jaas.config=x required useTicketCache=true;\n": "migrator cannot use a ticket cache",
+		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n":                ":6:1: sasl.login.callback.handler.class: not supported by migrator: a custom login requires a Java class",
 		user: "sasl.jaas.config: missing, so the credentials are in a JAAS file: add them here, or set sasl: {user: ..., password: ...}",
 		user + "sasl.jaas.config=x required tokenauth=true username=\"a\" password=b;\n": "migrator cannot authenticate with a delegation token",
 		user + "sasl.jaas.config=x required password=\"hunter2\";\n":                     `:3:1: sasl.jaas.config: it has no username="..."`,

@@ -55,6 +55,7 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 	c.logs(s, in, n, m)
 	c.logDirs(s, in, n, m)
 	c.user(s, in, n)
+	c.jaasFile(s, in, n)
 	c.settings(s, in, n)
 	c.commands(s, in, n, m)
 	c.folders(s, n)

@@ -94,6 +94,7 @@ type rawSettings struct {
 	Logs       texts         `yaml:"logs"`
 	LogDirs    texts         `yaml:"log_dirs"`
 	User       text          `yaml:"user"`
+	JAASFile   text          `yaml:"jaas_file"`
 	Settings   []rawSetting  `yaml:"settings"`
 	Commands   rawCommands   `yaml:"commands"`
 	Software   []rawSoftware `yaml:"software"`

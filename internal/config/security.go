@@ -1,6 +1,9 @@
 package config
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // TLS says how this program proves who it is and whom it trusts, as a client.
 // Files are on the service's machine. The zero TLS trusts the system's
@@ -21,13 +24,6 @@ type TLS struct {
 	// ssl.endpoint.identification.algorithm.
 	ServerName  string
 	NoHostCheck bool
-}
-
-// SASL is a user and the way to prove it.
-type SASL struct {
-	Mechanism string // PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512; DIGEST-MD5 for ZooKeeper
-	User      string
-	Password  *SecretSource
 }
 
 // Digest is a user of ZooKeeper's digest scheme (addauth).
@@ -66,12 +62,6 @@ type rawTLS struct {
 	KeystorePassword   rawSecret `yaml:"keystore_password"`
 	ServerName         text      `yaml:"server_name"`
 	HostCheck          text      `yaml:"host_check"`
-}
-
-type rawSASL struct {
-	Mechanism text      `yaml:"mechanism"`
-	User      text      `yaml:"user"`
-	Password  rawSecret `yaml:"password"`
 }
 
 type rawDigest struct {
@@ -119,25 +109,6 @@ func (c *checker) tls(at string, raw *rawTLS) *TLS {
 	return out
 }
 
-// sasl takes one of the mechanisms; with a single one it need not be said.
-func (c *checker) sasl(at string, raw *rawSASL, mechanisms ...string) *SASL {
-	if raw == nil {
-		return nil
-	}
-	out := &SASL{Password: c.secret(at+".password", raw.Password)}
-	if len(mechanisms) == 1 {
-		out.Mechanism = mechanisms[0]
-		c.word(at+".mechanism", raw.Mechanism, mechanisms, &out.Mechanism)
-	} else if _, ok := c.required(at+".mechanism", raw.Mechanism, oneOf(mechanisms)); ok {
-		c.word(at+".mechanism", raw.Mechanism, mechanisms, &out.Mechanism)
-	}
-	out.User, _ = c.required(at+".user", raw.User, "the user to authenticate as")
-	if !raw.Password.set {
-		c.add(at+".password", "missing: specify where it is stored, such as {env: KAFKA_PASSWORD}")
-	}
-	return out
-}
-
 func (c *checker) digest(at string, raw *rawDigest) *Digest {
 	if raw == nil {
 		return nil
@@ -152,19 +123,17 @@ func (c *checker) digest(at string, raw *rawDigest) *Digest {
 
 func protocols() []string { return []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"} }
 
-func kafkaMechanisms() []string { return []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"} }
-
 func (c *checker) zooKeeperLogin(at string, raw rawZooKeeperLogin, m *Migration) {
 	m.ZooKeeper.ClientProperties = raw.Client.value
 	m.ZooKeeper.TLS = c.tls(at+".tls", raw.TLS)
 	m.ZooKeeper.Digest = c.digest(at+".digest", raw.Digest)
-	m.ZooKeeper.SASL = c.sasl(at+".sasl", raw.SASL, "DIGEST-MD5")
+	m.ZooKeeper.SASL = c.zooKeeperSASL(at+".sasl", raw.SASL)
 }
 
 func (c *checker) kafkaLogin(at string, raw rawKafkaLogin, m *Migration) {
 	m.Kafka.ClientProperties = raw.Client.value
 	m.Kafka.TLS = c.tls(at+".tls", raw.TLS)
-	m.Kafka.SASL = c.sasl(at+".sasl", raw.SASL, kafkaMechanisms()...)
+	m.Kafka.SASL = c.kafkaSASL(at+".sasl", raw.SASL)
 }
 
 // clients reads how this program itself gets in. The controllers take the
@@ -174,7 +143,7 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	c.zooKeeperLogin(at+".zookeeper", raw.ZooKeeper.Login, m)
 	c.kafkaLogin(at+".kafka", raw.Kafka.Login, m)
 	m.Quorum.TLS = c.tls(at+".quorum.tls", raw.Quorum.Login.TLS)
-	m.Quorum.SASL = c.sasl(at+".quorum.sasl", raw.Quorum.Login.SASL, kafkaMechanisms()...)
+	m.Quorum.SASL = c.kafkaSASL(at+".quorum.sasl", raw.Quorum.Login.SASL)
 
 	protocol := m.Quorum.Listener.Protocol
 	secure := slices.Contains([]string{"SSL", "SASL_SSL"}, protocol)
@@ -193,7 +162,7 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	case !named && raw.Quorum.Login.SASL != nil:
 		c.add(at+".quorum.sasl", "the controller listener is %s, which does not use SASL", protocol)
 	}
-	if s := m.Quorum.SASL; s != nil && s.Mechanism != "PLAIN" && s.Mechanism != "" {
-		c.add(at+".quorum.sasl.mechanism", "%s cannot be used on the controller listener, because its credentials are stored in the metadata log, which needs a quorum (KAFKA-15513): use PLAIN over SASL_SSL, or SSL with client certificates", s.Mechanism)
+	if s := m.Quorum.SASL; s != nil && strings.HasPrefix(s.Mechanism, "SCRAM") {
+		c.add(at+".quorum.sasl.mechanism", "%s cannot be used on the controller listener, because its credentials are stored in the metadata log, which needs a quorum (KAFKA-15513): use GSSAPI, OAUTHBEARER, PLAIN over SASL_SSL, or SSL with client certificates", s.Mechanism)
 	}
 }

@@ -204,6 +204,7 @@ type Node struct {
 	Properties string   // path of its .properties file on the node
 	Logs       Logs     // where its log lines are
 	LogDirs    []string // controllers: the folders that format writes to; brokers: their log.dirs, where the machine has other names for them
+	JAASFile   string   // empty: preflight looks for it
 	User       string   // user[:group] as whom it runs; empty: its manager is asked
 	Settings   []Setting
 	Commands   Commands

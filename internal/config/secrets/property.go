@@ -1,6 +1,7 @@
 package secrets
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -24,7 +25,7 @@ func property(path, key string) (string, error) {
 		return "", fmt.Errorf("it has no key %s", key)
 	}
 	if strings.HasSuffix(key, "sasl.jaas.config") {
-		value = configgen.LoginOption(value, "password")
+		value = cmp.Or(configgen.LoginOption(value, "password"), configgen.LoginOption(value, "clientSecret"))
 	}
 	return filled(value)
 }

@@ -35,7 +35,15 @@ func kafkaLogin(line func(string, ...any), k config.Kafka) {
 }
 
 func sasl(s *config.SASL) pairs {
-	return pairs{}.text("mechanism", s.Mechanism).text("user", s.User).secret("password", s.Password)
+	p := pairs{}.text("mechanism", s.Mechanism).text("user", s.User).secret("password", s.Password)
+	if k := s.Kerberos; k != nil {
+		p = p.text("principal", k.Principal).text("keytab", k.Keytab).text("service", k.Service).text("service_host", k.Host).list("kdc", k.KDCs).text("krb5_conf", k.Conf)
+	}
+	if o := s.OAuth; o != nil {
+		p = p.secret("token", o.Token).text("token_url", o.TokenURL).text("token_ca", o.TokenCA).text("client_id", o.ClientID).
+			secret("client_secret", o.ClientSecret).text("scope", o.Scope).list("extensions", o.Extensions)
+	}
+	return p
 }
 
 func tls(t *config.TLS) pairs {
@@ -56,6 +64,13 @@ func (p pairs) text(key, value string) pairs {
 		return p
 	}
 	return append(p, key+": "+quote(value))
+}
+
+func (p pairs) list(key string, values []string) pairs {
+	if len(values) == 0 {
+		return p
+	}
+	return append(p, key+": ["+strings.Join(quoted(values), ", ")+"]")
 }
 
 // secret names where a secret is kept.

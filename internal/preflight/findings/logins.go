@@ -27,20 +27,33 @@ func (s *superUsers) loginOf(n config.Node, listener string) (user, why string) 
 		mechanism = "GSSAPI"
 	}
 	jaas, said := s.f.on(n, listener, strings.ToLower(mechanism)+".sasl.jaas.config")
+	login := JAASLogin{Principal: jaasValue(jaas, "principal"), User: jaasValue(jaas, "username")}
+	if !said {
+		login, said = s.l.jaasLogin(n, serverSections(listener)...)
+	}
 	switch {
 	case !said || strings.Contains(jaas, "${"):
 		return "", "its credentials are not in its properties file"
 	case mechanism == "PLAIN" || strings.HasPrefix(mechanism, "SCRAM-"):
-		user = jaasValue(jaas, "username")
-	case mechanism == "GSSAPI":
-		if rules, own := s.f.value(n, "sasl.kerberos.principal.to.local.rules"); own && rules != "DEFAULT" {
-			return "", "sasl.kerberos.principal.to.local.rules determines the name"
+		user = login.User
+	case mechanism == config.GSSAPI && login.Principal != "":
+		rules, _ := s.f.value(n, kerberosRules)
+		name, err := shortName(login.Principal, rules)
+		if err != nil {
+			return "", err.Error()
 		}
-		user, _, _ = strings.Cut(jaasValue(jaas, "principal"), "@")
-		user, _, _ = strings.Cut(user, "/")
+		user = name
 	}
 	if user == "" {
 		return "", "its JAAS config for " + mechanism + " has no username"
 	}
 	return user, ""
+}
+
+// sharesOAuthClient says that a controller gets its tokens with the credentials of a broker,
+// whose requests the other brokers already accept.
+func (s *superUsers) sharesOAuthClient(controller config.Node, broker propertiesFile, listener string) bool {
+	const key = "oauthbearer.sasl.jaas.config"
+	own, said := s.f.on(controller, listener, key)
+	return said && broker.value("sasl.mechanism.inter.broker.protocol") == config.OAuthBearer && own == strings.TrimSpace(broker.onListener(listener, key))
 }

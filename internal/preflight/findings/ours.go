@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,15 +17,42 @@ import (
 type Us struct {
 	Brokers     facts.Fact[string]
 	Controllers facts.Fact[string]
+	// The claims of its OAuth tokens; never read without OAUTHBEARER.
+	BrokerClaims, ControllerClaims facts.Fact[map[string]string]
+}
+
+// bySASL is our principal on a SASL listener, whose configs value returns.
+func bySASL(f propertiesFile, s *config.SASL, claims facts.Fact[map[string]string], value func(key string) string) (principal, why string) {
+	name := s.User
+	switch {
+	case s.Kerberos != nil:
+		var err error
+		if name, err = shortName(s.Kerberos.Principal, value(kerberosRules)); err != nil {
+			return "", err.Error()
+		}
+	case s.OAuth != nil:
+		all, ok := claims.Get()
+		claim := cmp.Or(value("oauthbearer.sasl.oauthbearer.sub.claim.name"), value("sasl.oauthbearer.sub.claim.name"), "sub")
+		handler := value("oauthbearer.sasl.server.callback.handler.class")
+		switch name = all[claim]; {
+		case !ok:
+			return "", "migrator's OAuth token: " + claims.Cause()
+		case handler != "" && !strings.HasPrefix(handler, "org.apache.kafka."):
+			return "", "the callback handler " + handler + " determines the name"
+		case name == "":
+			return "", "migrator's OAuth token has no claim " + claim
+		}
+	}
+	return "User:" + name, builderOf(f)
 }
 
 // us is our principal on the brokers' listener, or why it cannot be told.
 func (l *look) us(f propertiesFile) (principal, why string) {
 	m := l.s.Migration
-	if m.Kafka.SASL != nil {
-		return "User:" + m.Kafka.SASL.User, builderOf(f)
-	}
 	name := l.bootstrapListener(f)
+	if m.Kafka.SASL != nil {
+		return bySASL(f, m.Kafka.SASL, l.s.Us.BrokerClaims, func(key string) string { return f.onListener(name, key) })
+	}
 	asks := f.onListener(name, "ssl.client.auth")
 	if m.Kafka.TLS == nil || asks != "required" && asks != "requested" {
 		return "User:ANONYMOUS", builderOf(f)
@@ -124,7 +152,7 @@ func (l *look) usOfControllers(f propertiesFile) (principal, why string) {
 	}
 	switch asks := own("ssl.client.auth"); {
 	case q.SASL != nil:
-		return "User:" + q.SASL.User, builderOf(f)
+		return bySASL(f, q.SASL, l.s.Us.ControllerClaims, own)
 	case q.TLS == nil || asks != "required" && asks != "requested":
 		return "User:ANONYMOUS", builderOf(f)
 	}
@@ -168,10 +196,11 @@ func checkNoLogin(l *look) {
 	}
 	for _, n := range l.s.Migration.Nodes {
 		_, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
-		if slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) || doc != nil && slices.ContainsFunc(doc.Keys(), in) {
+		_, inJAAS := l.jaasLogin(n, serverSections(q.Listener.Name)...)
+		if inJAAS || slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) || doc != nil && slices.ContainsFunc(doc.Keys(), in) {
 			continue
 		}
 		l.found(n.Name()+" settings in migrations.yaml", "no "+prefix+mechanism+".sasl.jaas.config",
-			"Add it to the node's `settings`. A node authenticates to the controllers with username and password, and a controller accepts the users in its user_NAME entries. If a JAAS file provides the credentials (section controller.KafkaServer or KafkaServer), waive this finding.")
+			"Add it to the node's `settings`. A node authenticates to the controllers with username and password, and a controller accepts the users in its user_NAME entries. If a JAAS file provides the credentials (section controller.KafkaServer or KafkaServer), name it in the node's jaas_file.")
 	}
 }

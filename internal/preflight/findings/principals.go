@@ -98,7 +98,7 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 		return
 	}
 	for _, caller := range s.l.s.Migration.Nodes {
-		if caller.Role != cluster.Controller {
+		if caller.Role != cluster.Controller || s.sharesOAuthClient(caller, f, listener) {
 			continue
 		}
 		principal, ok, says := "", false, "%s connects to the brokers as %s"

@@ -53,7 +53,7 @@ func table() []row {
 		brokenWays, untriedWays, foreignClients, foreignZnodes, oldEnsemble, evenEnsemble, severalEnsembles, sickMembers, changedSemantics, losesEffect,
 		// in security
 		authorizersThatCannot, foreignAuthorizers, authorizersDisagree, aclsElsewhere, noSuperUsers, oddSuperUsers, encoderSecretsDisagree, tokenKeysDisagree,
-		principalBuilders, policies, scramControllers, outsideLogins, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,
+		principalBuilders, policies, scramControllers, outsideLogins, otherZooKeeperLogin, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,
 		missingRights, untoldPrincipal, tlsLimits,
 		// in listeners
 		contradictoryListeners, interBrokerDisagrees, takenListenerNames, takenPorts, advertisedLocalhost, controlPlanes, boundToLoopback, refusedValues,

@@ -122,6 +122,7 @@ func remedies() map[string]string {
 		"MIG337": "Grant the permission to migrator's user with kafka-acls.sh. Preflight prints the command.",
 		"MIG338": "Make migrator's principal a super user on the controllers, and grant it the broker permissions that the manual lists.",
 		"MIG339": "Configure a common TLS version and cipher suite on both sides.",
+		"MIG340": "Give the controllers a principal with the same first part as the brokers'. If ZooKeeper maps both to one name, or the controllers are its super user, override this finding.",
 		"MIG341": "Correct the properties file. The broker does not start with it.",
 		"MIG342": "Use the same inter-broker listener on all brokers.",
 		"MIG343": "Choose a different name for quorum.listener in migrations.yaml.",

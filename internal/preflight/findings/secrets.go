@@ -112,13 +112,13 @@ func checkOutsideLogins(l *look) {
 		return
 	}
 	name, protocol, ok := interBroker(f)
-	if ok && strings.HasPrefix(protocol, "SASL_") && !l.hasJAAS(f, name) {
+	if ok && strings.HasPrefix(protocol, "SASL_") && !l.hasJAAS(f, name) && !l.controllersHave(serverSections(name)...) {
 		l.found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("the brokers authenticate to %s with a JAAS file", name),
-			"Give every controller the same credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`.")
+			"Give every controller the same credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`. If they have a JAAS file already, name it in controller_defaults.jaas_file.")
 	}
 	jvm, seen := l.s.Machines[f.node.ID].Process.Get()
 	byCertificate := strings.EqualFold(f.value("zookeeper.ssl.client.enable"), "true") && seen && !slices.Contains(jvm.Options, jaasFile)
-	if strings.EqualFold(f.value("zookeeper.set.acl"), "true") && !byCertificate {
+	if strings.EqualFold(f.value("zookeeper.set.acl"), "true") && !byCertificate && !l.controllersHave(zooKeeperSection) {
 		l.found(f.at("zookeeper.set.acl"), "the brokers authenticate to ZooKeeper with the Client section of a JAAS file",
 			"Give every controller the same JAAS file and principal, even if ZooKeeper uses TLS. Without them, the migration cannot read /config/users or write /migration. Waive this finding if the brokers authenticate with a certificate only.")
 	}

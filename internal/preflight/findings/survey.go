@@ -64,6 +64,7 @@ type Machine struct {
 	// ReadByAll says whether everybody on the machine may read the properties file.
 	ReadByAll facts.Fact[bool]
 	Process   facts.Fact[Process]
+	JAAS      facts.Fact[JAAS] // never read where no JAAS file is known
 	// Contained is the process as its container sees it; asked only where the manager
 	// runs the node in one that stands on this machine.
 	Contained facts.Fact[Process]
@@ -109,6 +110,7 @@ type Process struct {
 	Environment []string // names of its KAFKA_* variables, where they may be read
 	// The software that it runs, for whoever wants to ask the same: nothing of it is shown.
 	PID, Java, ClassPath string
+	JAASFile             string // empty if it has none
 	Archive              string // of classes, which saves half of a JVM's start
 }
 

@@ -103,7 +103,9 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 	for _, software := range n.Software {
 		out.Software = append(out.Software, fact(ctx, "Kafka "+software.Version+" on "+n.Name(), func(ctx context.Context) (facts.Present, error) { return noderead.Software(ctx, machine, software) }))
 	}
-	manages(n, fact(ctx, "the service manager of "+n.Name(), l.manager), &out)
+	manager := fact(ctx, "the service manager of "+n.Name(), l.manager)
+	manages(n, manager, &out)
+	out.JAAS = l.jaas(ctx, out.Process, manager)
 	if inside, ok := insideOf(n, out); ok {
 		out.Contained = fact(ctx, "the container of "+n.Name(), func(ctx context.Context) (findings.Process, error) { return l.contained(ctx, inside) })
 	}

@@ -15,6 +15,7 @@ import (
 type managed struct {
 	findings.Managed
 	heapBytes *int64
+	jaasFile  string
 	stopLimit *int64 // in milliseconds; nil: none
 }
 

@@ -50,7 +50,7 @@ func startsKafka(argv []string) bool {
 }
 
 func commandLine(argv []string) findings.Process {
-	p := findings.Process{Java: argv[0]}
+	p := findings.Process{Java: argv[0], JAASFile: jaasFileIn(strings.Join(argv, " "))}
 	for i, a := range argv {
 		if slices.Contains([]string{"-cp", "-classpath", "--class-path"}, a) && i+1 < len(argv) {
 			p.ClassPath = argv[i+1]

@@ -30,7 +30,8 @@ func Read(ctx context.Context, m config.Migration, snap facts.Snapshot, progress
 // around reads what no machine has to be asked for.
 func around(ctx context.Context, m config.Migration, snap facts.Snapshot, progress func(done, seen int)) (findings.Survey, chains, error) {
 	s := findings.Survey{Migration: m, Snapshot: snap}
-	s.Us = findings.Us{Brokers: subject(ctx, m.Kafka.TLS), Controllers: subject(ctx, m.Quorum.TLS)}
+	s.Us = findings.Us{Brokers: subject(ctx, m.Kafka.TLS), Controllers: subject(ctx, m.Quorum.TLS),
+		BrokerClaims: claims(ctx, m.Kafka.SASL), ControllerClaims: claims(ctx, m.Quorum.SASL)}
 	brokers(ctx, m, &s)
 	zk, err := connect.Reader(m.ZooKeeper, session)
 	if err != nil {

@@ -25,7 +25,7 @@ func showUnit(unit string) []string {
 }
 
 // unitOf reads the lines of systemctl show. Environment may hold secrets: only the
-// heap is taken from it.
+// heap and the JAAS file are taken from it.
 func unitOf(text string) (managed, error) {
 	var out managed
 	var u findings.Unit
@@ -61,6 +61,7 @@ func unitOf(text string) (managed, error) {
 				u.Stops = append(u.Stops, argv[1])
 			}
 		case "Environment":
+			out.jaasFile = jaasFileIn(value)
 			if bytes, ok := heapOf(value); ok {
 				out.heapBytes = &bytes
 			}

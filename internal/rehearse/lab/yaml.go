@@ -107,6 +107,11 @@ func (c *Cluster) writeDefaults(b *strings.Builder, properties string) {
 	b.WriteString("      access: {kind: local}\n")
 	fmt.Fprintf(b, "      properties: %s\n", strconv.Quote(filepath.Join(node, properties)))
 	fmt.Fprintf(b, "      logs: %s\n", flow(logs))
+	for _, option := range c.options.JVM {
+		if file, ok := strings.CutPrefix(option, "-Djava.security.auth.login.config="); ok {
+			fmt.Fprintf(b, "      jaas_file: %s\n", strconv.Quote(file))
+		}
+	}
 }
 
 func (c *Cluster) writeControllerSettings(b *strings.Builder) {

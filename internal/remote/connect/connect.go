@@ -64,7 +64,9 @@ func ZooKeeper(z config.ZooKeeper) zkread.Login {
 			return z.Digest.User + ":" + password.Reveal(), err
 		}
 	}
-	if z.SASL != nil {
+	if z.SASL != nil && z.SASL.Kerberos != nil {
+		out.SASL = overZooKeeper(gssapi{z.SASL.Kerberos})
+	} else if z.SASL != nil {
 		out.SASL = zkwire.DigestMD5(z.SASL.User, text(z.SASL.Password))
 	}
 	return out
@@ -87,6 +89,12 @@ func login(t *config.TLS, s *config.SASL) []kgo.Opt {
 }
 
 func mechanism(s *config.SASL) sasl.Mechanism {
+	switch {
+	case s.Kerberos != nil:
+		return gssapi{s.Kerberos}
+	case s.OAuth != nil:
+		return bearer(s.OAuth)
+	}
 	password := text(s.Password)
 	if s.Mechanism == "PLAIN" {
 		return plain.Plain(func(ctx context.Context) (plain.Auth, error) {

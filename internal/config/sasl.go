@@ -1,0 +1,193 @@
+package config
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"strings"
+)
+
+// Mechanisms that do not use a password.
+const (
+	GSSAPI      = "GSSAPI"
+	OAuthBearer = "OAUTHBEARER"
+)
+
+// SASL is a user and the way to prove it.
+type SASL struct {
+	Mechanism string // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI or OAUTHBEARER; DIGEST-MD5 or GSSAPI for ZooKeeper
+	User      string
+	Password  *SecretSource
+	Kerberos  *Kerberos // with GSSAPI
+	OAuth     *OAuth    // with OAUTHBEARER
+}
+
+// Kerberos is a principal with its keytab, and the service that it authenticates to.
+type Kerberos struct {
+	Principal string // without a realm, it is in the default realm
+	Keytab    string
+	Service   string   // the first part of the servers' principals
+	Host      string   // their second part; empty: each server's name
+	KDCs      []string // of the principal's realm; empty: from Conf or DNS
+	Conf      string   // krb5.conf; empty: $KRB5_CONFIG or /etc/krb5.conf
+}
+
+// OAuth is a ready token, or the client credentials that get one.
+type OAuth struct {
+	Token        *SecretSource
+	TokenURL     string
+	TokenCA      string // PEM; empty: the system's authorities
+	ClientID     string
+	ClientSecret *SecretSource
+	Scope        string
+	Extensions   []string // KEY=VALUE
+}
+
+type rawSASL struct {
+	Mechanism text      `yaml:"mechanism"`
+	User      text      `yaml:"user"`
+	Password  rawSecret `yaml:"password"`
+
+	Principal   text  `yaml:"principal"`
+	Keytab      text  `yaml:"keytab"`
+	Service     text  `yaml:"service"`
+	ServiceHost text  `yaml:"service_host"`
+	KDC         texts `yaml:"kdc"`
+	Krb5Conf    text  `yaml:"krb5_conf"`
+
+	Token        rawSecret `yaml:"token"`
+	TokenURL     text      `yaml:"token_url"`
+	TokenCA      text      `yaml:"token_ca"`
+	ClientID     text      `yaml:"client_id"`
+	ClientSecret rawSecret `yaml:"client_secret"`
+	Scope        text      `yaml:"scope"`
+	Extensions   texts     `yaml:"extensions"`
+}
+
+func kafkaMechanisms() []string {
+	return []string{"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", GSSAPI, OAuthBearer}
+}
+
+func (c *checker) kafkaSASL(at string, raw *rawSASL) *SASL {
+	if raw == nil {
+		return nil
+	}
+	out := &SASL{}
+	if _, ok := c.required(at+".mechanism", raw.Mechanism, oneOf(kafkaMechanisms())); ok {
+		c.word(at+".mechanism", raw.Mechanism, kafkaMechanisms(), &out.Mechanism)
+	}
+	c.credentials(at, raw, out, "kafka")
+	return out
+}
+
+func (c *checker) zooKeeperSASL(at string, raw *rawSASL) *SASL {
+	if raw == nil {
+		return nil
+	}
+	out := &SASL{Mechanism: "DIGEST-MD5"}
+	if raw.Keytab.set {
+		out.Mechanism = GSSAPI
+	}
+	c.word(at+".mechanism", raw.Mechanism, []string{"DIGEST-MD5", GSSAPI}, &out.Mechanism)
+	c.credentials(at, raw, out, "zookeeper")
+	return out
+}
+
+// credentials reads the keys of the mechanism, and rejects those of the others.
+func (c *checker) credentials(at string, raw *rawSASL, out *SASL, service string) {
+	const password = "PLAIN, SCRAM or DIGEST-MD5"
+	family := password
+	switch {
+	case out.Mechanism == GSSAPI, out.Mechanism == "" && raw.Keytab.set:
+		family, out.Kerberos = GSSAPI, c.kerberos(at, raw, service)
+	case out.Mechanism == OAuthBearer, out.Mechanism == "" && (raw.Token.set || raw.TokenURL.set):
+		family, out.OAuth = OAuthBearer, c.oauth(at, raw)
+	default:
+		out.Password = c.secret(at+".password", raw.Password)
+		out.User, _ = c.required(at+".user", raw.User, "the user to authenticate as")
+		if !raw.Password.set {
+			c.add(at+".password", "missing: specify where it is stored, such as {env: KAFKA_PASSWORD}")
+		}
+	}
+	for _, key := range []struct {
+		name, family string
+		set          bool
+	}{
+		{"user", password, raw.User.set}, {"password", password, raw.Password.set},
+		{"principal", GSSAPI, raw.Principal.set}, {"keytab", GSSAPI, raw.Keytab.set}, {"service", GSSAPI, raw.Service.set},
+		{"service_host", GSSAPI, raw.ServiceHost.set}, {"kdc", GSSAPI, raw.KDC.set}, {"krb5_conf", GSSAPI, raw.Krb5Conf.set},
+		{"token", OAuthBearer, raw.Token.set}, {"token_url", OAuthBearer, raw.TokenURL.set}, {"token_ca", OAuthBearer, raw.TokenCA.set}, {"client_id", OAuthBearer, raw.ClientID.set},
+		{"client_secret", OAuthBearer, raw.ClientSecret.set}, {"scope", OAuthBearer, raw.Scope.set}, {"extensions", OAuthBearer, raw.Extensions.set},
+	} {
+		if key.set && key.family != family {
+			c.add(at+"."+key.name, "is used only with %s: remove it, or change the mechanism", key.family)
+		}
+	}
+}
+
+var principalPattern = regexp.MustCompile(`^[^/@\s]+(/[^/@\s]+)*(@[^/@\s]+)?$`)
+
+func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
+	out := &Kerberos{Service: service}
+	if v, ok := c.required(at+".principal", raw.Principal, "the principal to authenticate as, such as migrator@EXAMPLE.COM"); ok {
+		if out.Principal = v; !principalPattern.MatchString(v) {
+			c.add(at+".principal", "%q is malformed: write NAME@REALM or NAME/HOST@REALM", v)
+		}
+	}
+	if v, ok := c.required(at+".keytab", raw.Keytab, "the principal's keytab file; ticket caches are not supported"); ok {
+		out.Keytab = c.here(at+".keytab", v)
+	}
+	if v, ok := c.scalar(at+".service", raw.Service); ok {
+		if out.Service = v; strings.ContainsAny(v, "/@") {
+			c.add(at+".service", "%q: write only the part before the slash, such as %s", v, service)
+		}
+	}
+	out.Host, _ = c.scalar(at+".service_host", raw.ServiceHost)
+	if v, ok := c.scalar(at+".krb5_conf", raw.Krb5Conf); ok {
+		out.Conf = c.here(at+".krb5_conf", v)
+	}
+	out.KDCs, _ = c.list(at+".kdc", raw.KDC.listed(), "[kdc1.example.com, kdc2.example.com:88]")
+	return out
+}
+
+// extensionPattern is that of RFC 7628, without the reserved key auth.
+var extensionPattern = regexp.MustCompile(`^[A-Za-z]+=[ -~]*$`)
+
+func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
+	out := &OAuth{Token: c.secret(at+".token", raw.Token), ClientSecret: c.secret(at+".client_secret", raw.ClientSecret)}
+	out.Extensions, _ = c.list(at+".extensions", raw.Extensions.listed(), "[logicalCluster=lkc-123]")
+	for i, e := range out.Extensions {
+		if !extensionPattern.MatchString(e) || strings.HasPrefix(e, "auth=") {
+			c.add(fmt.Sprintf("%s.extensions[%d]", at, i), "write KEY=VALUE, where KEY has only letters and is not auth")
+		}
+	}
+	if raw.Token.set {
+		if raw.TokenURL.set || raw.ClientID.set || raw.ClientSecret.set || raw.Scope.set || raw.TokenCA.set {
+			c.add(at+".token", "cannot be combined with token_url and its keys: set only one")
+		}
+		return out
+	}
+	if v, ok := c.required(at+".token_url", raw.TokenURL, "the identity provider's token endpoint; alternatively, set token"); ok {
+		if u, err := url.Parse(v); err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
+			c.add(at+".token_url", "write an https URL without credentials, such as https://idp.example.com/oauth2/token")
+		}
+		out.TokenURL = v
+	}
+	out.ClientID, _ = c.required(at+".client_id", raw.ClientID, "migrator's client ID at the identity provider")
+	if !raw.ClientSecret.set {
+		c.add(at+".client_secret", "missing: specify where it is stored, such as {env: OAUTH_CLIENT_SECRET}")
+	}
+	out.Scope, _ = c.scalar(at+".scope", raw.Scope)
+	if v, ok := c.scalar(at+".token_ca", raw.TokenCA); ok {
+		out.TokenCA = c.here(at+".token_ca", v)
+	}
+	return out
+}
+
+// jaasFile reads where a node's JAAS file is, for nodes whose command line does not say.
+func (c *checker) jaasFile(s source, in filler, n *Node) {
+	at, raw := s.text("jaas_file", func(r rawSettings) text { return r.JAASFile })
+	if v, ok := c.scalar(at, raw); ok {
+		n.JAASFile = c.absolute(at, in.fill(at, v))
+	}
+}

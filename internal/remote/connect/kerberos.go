@@ -1,0 +1,227 @@
+package connect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	krbclient "github.com/jcmturner/gokrb5/v8/client"
+	"github.com/twmb/franz-go/pkg/sasl"
+	"github.com/twmb/franz-go/pkg/sasl/kerberos"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+)
+
+// gssapi is the SASL mechanism for one principal and service.
+type gssapi struct{ k *config.Kerberos }
+
+// Name implements sasl.Mechanism.
+func (gssapi) Name() string { return config.GSSAPI }
+
+// Authenticate implements sasl.Mechanism. The library takes no context, so a request to the
+// KDC continues after ctx has ended, and its ticket serves the next attempt.
+func (g gssapi) Authenticate(ctx context.Context, address string) (sasl.Session, []byte, error) {
+	type result struct {
+		session sasl.Session
+		token   []byte
+		err     error
+	}
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		host = address
+	}
+	id := identityOf(g.k)
+	select {
+	case id.turn <- struct{}{}:
+	case <-ctx.Done():
+		return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: the KDC has not answered yet: %w", g.k.Principal, ctx.Err())
+	}
+	done := make(chan result, 1)
+	go func() {
+		defer panics.Contain(ctx)
+		defer func() { <-id.turn }()
+		var r result
+		r.session, r.token, r.err = id.begin(context.WithoutCancel(ctx), g.k, strings.ToLower(cmp.Or(g.k.Host, host)))
+		done <- r
+	}()
+	select {
+	case r := <-done:
+		err = r.err
+		if err == nil {
+			return r.session, r.token, nil
+		}
+	case <-ctx.Done():
+		err = fmt.Errorf("the KDC has not answered yet: %w", ctx.Err())
+	}
+	return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: %w", g.k.Principal, err)
+}
+
+// overZooKeeper runs a mechanism over ZooKeeper's SASL requests. The last token is sent
+// although the mechanism is done.
+func overZooKeeper(m sasl.Mechanism) func(context.Context, string, func([]byte) ([]byte, error)) error {
+	return func(ctx context.Context, server string, exchange func([]byte) ([]byte, error)) error {
+		session, token, err := m.Authenticate(ctx, server)
+		for done := false; err == nil; {
+			var challenge []byte
+			if challenge, err = exchange(token); err != nil || done {
+				break
+			}
+			done, token, err = session.Challenge(challenge)
+		}
+		return err
+	}
+}
+
+// identity holds one principal's tickets for all connections of the process.
+type identity struct {
+	turn chan struct{} // held for each use of what follows: the library's login is not safe for concurrent use
+
+	client *krbclient.Client
+	stamp  string             // of the keytab that client was made from
+	hosts  map[string]string  // the name in a server's principal, by the name that we connect to
+	failed map[string]failure // by host; "" stands for every host
+}
+
+type failure struct {
+	err error
+	at  time.Time
+}
+
+// kdcPause keeps a thousand connections from each waiting for a KDC that is down, and a
+// wrong keytab from locking the account quickly.
+var kdcPause = 5 * time.Second
+
+var identities sync.Map // of *identity
+
+func identityOf(k *config.Kerberos) *identity {
+	id, _ := identities.LoadOrStore(fmt.Sprintf("%q", []any{k.Principal, k.Keytab, k.KDCs, k.Conf}), &identity{turn: make(chan struct{}, 1)})
+	return id.(*identity)
+}
+
+func (id *identity) begin(ctx context.Context, k *config.Kerberos, host string) (session sasl.Session, token []byte, err error) {
+	defer func() {
+		if p := recover(); p != nil { // the library trusts what it parses
+			err = fmt.Errorf("the Kerberos library failed on the keytab or on a reply of the KDC: %v", p)
+		}
+	}()
+	if err := id.load(k); err != nil {
+		return nil, nil, err
+	}
+	name := cmp.Or(id.hosts[host], host)
+	if _, _, cached := id.client.GetCachedTicket(k.Service + "/" + name); !cached {
+		if name, err = id.fetch(ctx, k, host); err != nil {
+			return nil, nil, err
+		}
+	}
+	return kerberos.Auth{Client: id.client, Service: k.Service}.AsMechanism().Authenticate(ctx, name)
+}
+
+// fetch gets a service ticket. Java's clients use a server's canonical name, so the address
+// that works for them may not be the name in its principal.
+func (id *identity) fetch(ctx context.Context, k *config.Kerberos, host string) (name string, err error) {
+	for _, key := range []string{"", k.Service + "/" + host} {
+		if f := id.failed[key]; time.Since(f.at) < kdcPause {
+			return "", f.err
+		}
+	}
+	if err := id.client.AffirmLogin(); err != nil {
+		return "", id.fail("", explainKDC(err, k, ""))
+	}
+	name = cmp.Or(id.hosts[host], host)
+	_, _, err = id.client.GetServiceTicket(k.Service + "/" + name)
+	if isUnknownService(err) && k.Host == "" {
+		if canonical := canonicalName(ctx, host); canonical != name {
+			name = canonical
+			_, _, err = id.client.GetServiceTicket(k.Service + "/" + name)
+		}
+	}
+	switch {
+	case isUnknownService(err):
+		return "", id.fail(k.Service+"/"+host, explainKDC(err, k, name))
+	case err != nil:
+		return "", id.fail("", explainKDC(err, k, name))
+	}
+	id.hosts[host] = name
+	return name, nil
+}
+
+func (id *identity) fail(key string, err error) error {
+	id.failed[key] = failure{err, time.Now()}
+	return err
+}
+
+func isUnknownService(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "KDC_ERR_S_PRINCIPAL_UNKNOWN")
+}
+
+// canonicalName is the reverse lookup of a host's address, or the host itself.
+func canonicalName(ctx context.Context, host string) string {
+	ctx, cancel := context.WithTimeout(ctx, dialLimit)
+	defer cancel()
+	addresses, err := net.DefaultResolver.LookupHost(ctx, host)
+	if err != nil || len(addresses) == 0 {
+		return host
+	}
+	names, err := net.DefaultResolver.LookupAddr(ctx, addresses[0])
+	if err != nil || len(names) == 0 {
+		return host
+	}
+	return strings.ToLower(strings.TrimSuffix(names[0], "."))
+}
+
+// explainKDC goes by the text, because the library does not wrap its errors.
+func explainKDC(err error, k *config.Kerberos, host string) error {
+	has := func(words ...string) bool {
+		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(err.Error()), strings.ToLower(w)) })
+	}
+	switch {
+	case has("KRB_AP_ERR_SKEW", "clock skew", "KDC_ERR_NEVER_VALID", "KRB_AP_ERR_TKT_NYV"):
+		return errors.New("this host's clock differs from the KDC's by more than five minutes: synchronize the clocks")
+	case has("KDC_ERR_C_PRINCIPAL_UNKNOWN"):
+		return errors.New("the KDC does not know this principal: check its spelling and its realm")
+	case has("KDC_ERR_CLIENT_REVOKED", "KDC_ERR_KEY_EXPIRED", "KDC_ERR_NAME_EXP"):
+		return errors.New("the principal is locked or has expired")
+	case has("KDC_ERR_PREAUTH_FAILED", "KRB_AP_ERR_BAD_INTEGRITY", "keytab incorrect", "matching key not found"):
+		return fmt.Errorf("the KDC rejects the key in %s: export the keytab again; no restart is needed", k.Keytab)
+	case isUnknownService(err):
+		return fmt.Errorf("the KDC does not know the server's principal %s/%s: set sasl.service or sasl.service_host", k.Service, host)
+	case has("no KDCs defined", "SRV", "lookup _kerberos"):
+		return errors.New("no KDC is known for its realm: set sasl.kdc")
+	case has("Networking_Error"):
+		_, cause, _ := strings.Cut(err.Error(), "error sending to a KDC: ")
+		cause = strings.ReplaceAll(cause, "error setting dial timeout on connection to ", "") // its words for any failed dial
+		return fmt.Errorf("the KDC is unreachable: %s", sanitize.Line(cmp.Or(cause, err.Error())))
+	default:
+		return errors.New(sanitize.Cause(err.Error()))
+	}
+}
+
+// load makes a client when the keytab is new or has changed.
+func (id *identity) load(k *config.Kerberos) error {
+	info, err := os.Stat(k.Keytab)
+	if err != nil {
+		return err
+	}
+	stamp := fmt.Sprint(info.Size(), info.ModTime().UnixNano())
+	if stamp == id.stamp {
+		return nil
+	}
+	client, err := newKerberosClient(k)
+	if err != nil {
+		return err
+	}
+	if id.client != nil {
+		id.client.Destroy()
+	}
+	id.client, id.stamp, id.hosts, id.failed = client, stamp, map[string]string{}, map[string]failure{}
+	return nil
+}

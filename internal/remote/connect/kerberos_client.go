@@ -1,0 +1,81 @@
+package connect
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	krbclient "github.com/jcmturner/gokrb5/v8/client"
+	krbconfig "github.com/jcmturner/gokrb5/v8/config"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/keytab"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+)
+
+// aesTypes are the encryption types whose GSSAPI tokens the library implements, strongest first.
+var aesTypes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_96, etypeID.AES256_CTS_HMAC_SHA384_192, etypeID.AES128_CTS_HMAC_SHA256_128}
+
+func newKerberosClient(k *config.Kerberos) (*krbclient.Client, error) {
+	file, err := readKrb5Conf(k.Conf)
+	if err != nil {
+		return nil, fmt.Errorf("read the Kerberos configuration: %w", err)
+	}
+	name, realm, _ := strings.Cut(k.Principal, "@")
+	if realm = cmp.Or(realm, file.defaultRealm); realm == "" {
+		return nil, errors.New("the principal has no realm, and krb5.conf has no default_realm: write NAME@REALM")
+	}
+	keys, types, err := readKeytab(k.Keytab, name+"@"+realm)
+	if err != nil {
+		return nil, err
+	}
+	if len(k.KDCs) > 0 {
+		file.kdcs[realm] = nil
+		for _, kdc := range k.KDCs {
+			file.kdcs[realm] = append(file.kdcs[realm], withKDCPort(kdc))
+		}
+	}
+	conf := krbconfig.New()
+	conf.DomainRealm = file.realms
+	for realm, kdcs := range file.kdcs {
+		conf.Realms = append(conf.Realms, krbconfig.Realm{Realm: realm, KDC: kdcs})
+	}
+	d := &conf.LibDefaults
+	d.DefaultRealm, d.DNSLookupKDC = realm, true                     // only for a realm without KDCs
+	d.UDPPreferenceLimit, d.RenewLifetime = 1, 0                     // TCP; and a new login instead of a renewal, which has a limit
+	d.DefaultTktEnctypeIDs, d.DefaultTGSEnctypeIDs = types, aesTypes // the KDC may answer with any key that we offer
+	return krbclient.NewWithKeytab(name, realm, keys, conf, krbclient.DisablePAFXFAST(true)), nil
+}
+
+// readKeytab also returns the usable encryption types that it has for a principal.
+func readKeytab(path, principal string) (*keytab.Keytab, []int32, error) {
+	data, err := readStore(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	keys := keytab.New()
+	if keys.Unmarshal(data) != nil { // its error quotes the keys
+		return nil, nil, fmt.Errorf("%s is not a keytab", path)
+	}
+	var principals []string
+	var types []int32
+	for _, e := range keys.Entries {
+		name := strings.Join(e.Principal.Components, "/") + "@" + e.Principal.Realm
+		if principals = append(principals, sanitize.Line(name)); name == principal {
+			types = append(types, e.Key.KeyType)
+		}
+	}
+	if len(types) == 0 {
+		slices.Sort(principals)
+		return nil, nil, fmt.Errorf("%s has no key for %s, only for: %s", path, principal, cmp.Or(humanize.List(slices.Compact(principals), 3), "no principal"))
+	}
+	usable := slices.DeleteFunc(slices.Clone(aesTypes), func(t int32) bool { return !slices.Contains(types, t) })
+	if len(usable) == 0 {
+		return nil, nil, fmt.Errorf("%s has no AES key for %s: export the keytab with AES; RC4 and DES are not supported", path, principal)
+	}
+	return keys, usable, nil
+}
