@@ -20,8 +20,9 @@ trap 'rm -rf "$work"' EXIT
 	git ls-files --others --exclude-standard -- '*.go' | sed 's/$/:1:1000000/'
 } > "$work/new"
 
+sh deploy/package/tool.sh "$work" "$staticcheck"
 # It exits 1 for findings. Error texts may begin with a capital: Kafka is a name.
-GOFLAGS=-trimpath "${GO:-go}" run "$staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
+PATH="$("${GO:-go}" env GOROOT)/bin:$PATH" GOFLAGS=-trimpath "$work/staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
 	cat "$work/said" >&2
 	exit 1
 }

@@ -18,7 +18,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 # Tools run here, whatever the program is built for.
-tool() { env -u GOOS -u GOARCH GOFLAGS=-trimpath "$GO" run "$@"; }
+for tool in "$nfpm" "$cyclonedx"; do
+	sh deploy/package/tool.sh "$work/tools" "$tool"
+done
 
 # What is the same for all architectures; the program tells of itself, so it is this machine's.
 root=$work/root name=migrator-$RELEASE
@@ -36,13 +38,13 @@ for ARCH; do
 	GOOS=linux GOARCH=$ARCH make -s build OUT="$work/$ARCH"
 	install -m 0755 "$work/$ARCH/migrator" "$root/usr/bin/migrator"
 	for kind in deb rpm; do
-		(cd "$root" && tool "$nfpm" package --config nfpm.yaml --packager "$kind" --target "$out/package/")
+		(cd "$root" && "$work/tools/nfpm" package --config nfpm.yaml --packager "$kind" --target "$out/package/")
 	done
 	tar --create --directory "$root/usr" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner \
 		--transform "s,^\.,$name," --exclude=./lib . | gzip -n > "$out/package/$name-linux-$ARCH.tar.gz"
 done
 # It warns that migrator itself is in no module proxy.
-tool "$cyclonedx" bin -json -licenses -noserial -notimestamp -version "$RELEASE" -output "$out/package/$name.cdx.json" "$out/migrator" 2> "$work/said" || {
+PATH="$("$GO" env GOROOT)/bin:$PATH" GOFLAGS=-trimpath "$work/tools/cyclonedx-gomod" bin -json -licenses -noserial -notimestamp -version "$RELEASE" -output "$out/package/$name.cdx.json" "$out/migrator" 2> "$work/said" || {
 	cat "$work/said" >&2
 	exit 1
 }
