@@ -3,10 +3,12 @@ package orchestrate_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"migrator/internal/kafka/release"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/runbook"
@@ -24,8 +26,8 @@ func TestEachPlanOfAJourneyCanBeDecidedOnThePageAndDoneByHand(t *testing.T) {
 		for _, tt := range []struct{ plan, offers, byHand string }{
 			{catalog.Software, "", "+inter.broker.protocol.version=3.7"},
 			{catalog.Protocol, back + name, "+inter.broker.protocol.version=3.9"},
-			{catalog.Upgrade, "", "Kafka 4.1.1"},
-			{catalog.Features, back + name + skip, "metadata.version=27"},
+			{catalog.Upgrade, "", "Kafka " + release.Newest},
+			{catalog.Features, back + name + skip, fmt.Sprint("metadata.version=", release.NewestLevel)},
 			{catalog.DynamicQuorum, name + skip, "kraft.version=1"},
 			{catalog.Retire, name + skip, "migrator backup"},
 		} {

@@ -35,6 +35,7 @@ type Options struct {
 	ByRack      bool          // the brokers of a rack restart together
 	Racks       int           // 0: three
 	From        string        // the version at the beginning of a journey to 4.x; empty: none
+	To          string        // the version at its end; empty: the newest
 	Route       string        // of it
 	Restart     time.Duration // from a broker's stop until it serves again; 0: some seconds
 	Seed        uint64        // of all durations and choices

@@ -107,6 +107,12 @@ func (s *story) hear(entries []journal.Entry) error {
 	return nil
 }
 
+// ForgetJournal prepares for a service that has another data directory than the one before.
+func (c *Cluster) ForgetJournal() {
+	defer c.hold()()
+	c.rules.journal = story{}
+}
+
 // check notes an effect and every rule that it breaks.
 func (l *Life) check(t execute.Task) error {
 	entries, err := l.record.Read()

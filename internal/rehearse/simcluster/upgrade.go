@@ -20,10 +20,11 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-const kafka4 = release.Newest
+func is4(version string) bool { return cluster.Series(version) == cluster.Series4 }
 
 // journey gives every node software, and ZooKeeper its commands.
 func (o Options) journey(m *config.Migration) {
+	kafka4 := cmp.Or(o.To, release.Newest)
 	m.Kafka.Version, m.Route = o.From, cmp.Or(o.Route, config.Documented)
 	for i, n := range m.Nodes {
 		install := func(version string) []string { return []string{"sim", "install", fmt.Sprint(n.ID), version} }
@@ -40,7 +41,7 @@ func (o Options) journey(m *config.Migration) {
 
 // supported are the highest levels of features that a version runs with.
 func supported(version string) map[string]int16 {
-	if version == kafka4 {
+	if is4(version) {
 		return map[string]int16{cluster.MetadataVersion: release.NewestLevel, cluster.KRaftVersion: 1, "group.version": 1, "transaction.version": 2}
 	}
 	level, _ := configgen.FeatureLevel(version)
@@ -60,11 +61,11 @@ func (c *Cluster) startsWith(n *node) error {
 		c.rules.disaster(fmt.Sprintf("node %d starts with Kafka %s %s", n.ID, p.version, text))
 	}
 	switch {
-	case p.version == kafka4 && c.quorum.state != cluster.StatePostMigration:
+	case is4(p.version) && c.quorum.state != cluster.StatePostMigration:
 		wrong("before the migration has ended")
 	case p.mode == cluster.KRaft && supported(p.version)[cluster.MetadataVersion] < c.quorum.level, configgen.Outgrew(p.file, p.version):
 		wrong("after its version was raised")
-	case p.version == kafka4 && n.broker() && slices.ContainsFunc(c.controllers(), func(o *node) bool { return o.software != kafka4 }):
+	case is4(p.version) && n.broker() && slices.ContainsFunc(c.controllers(), func(o *node) bool { return !is4(o.software) }):
 		wrong("before the controllers")
 	case n.broker() && p.mode != cluster.KRaft && configgen.Pinned(p.file) == "" && cluster.Series(p.version) != cluster.Series(c.cfg.Kafka.Version):
 		wrong("and raises its protocol version unasked")

@@ -25,7 +25,7 @@ var pausedFixtures = []struct {
 	options   simcluster.Options
 }{
 	{"migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
-	{"upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", Route: config.Express}},
+	{"upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
 }
 
 // serveUntil runs the service on a simulated cluster, approving every plan, until react
@@ -97,6 +97,7 @@ func TestDataDirectoryOf6685811_ContinuesToTheEnd(t *testing.T) {
 				// A scratch directory takes the cluster to where the old release left it.
 				sim := simcluster.New(f.options)
 				pauseInRoll(t, sim, t.TempDir(), f.plan)
+				sim.ForgetJournal()
 				time.Sleep(time.Hour) // virtual: past the fixture's last entry
 
 				first := true
