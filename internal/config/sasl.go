@@ -170,6 +170,8 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 	if v, ok := c.required(at+".token_url", raw.TokenURL, "the identity provider's token endpoint; alternatively, set token"); ok {
 		if u, err := url.Parse(v); err != nil || u.Host == "" || u.User != nil || u.Scheme != "https" && u.Scheme != "http" {
 			c.add(at+".token_url", "write an https URL without credentials, such as https://idp.example.com/oauth2/token")
+		} else if u.Scheme == "http" && !isLoopback(u.Hostname()) {
+			c.warn(at+".token_url", "the client secret would cross the network unencrypted: use https")
 		}
 		out.TokenURL = v
 	}

@@ -58,3 +58,15 @@ func TestSASL_MistakesAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestSASL_ATokenURLWithoutTLSIsAWarningUnlessItIsLocal(t *testing.T) {
+	for url, want := range map[string]int{"http://idp.example.com/token": 1, "http://127.0.0.1:8080/token": 0, "https://idp.example.com/token": 0} {
+		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], sasl: {mechanism: OAUTHBEARER, token_url: "`+url+`", client_id: a, client_secret: {env: S}}`)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(f.Warnings) != want {
+			t.Errorf("%s: %v, want %d warnings", url, f.Warnings, want)
+		}
+	}
+}
