@@ -41,6 +41,9 @@ exit $e`
 // ErrFewSessions says that a host has no session to spare for a log command.
 var ErrFewSessions = sshlink.ErrFewSessions
 
+// ErrNothingToFollow is a log command that ends without a failure, as `docker logs -f` does for a stopped container.
+var ErrNothingToFollow = errors.New("exited with code 0 instead of following the log")
+
 // endLimit is how long a command that is told to end may take before what runs
 // of it on this machine is killed.
 const endLimit = 3 * time.Second
@@ -232,6 +235,8 @@ func (f *followed) finish(err error) {
 		f.err = fmt.Errorf("%s: %w", f.argv[0], err)
 	case f.closed:
 		f.err = fmt.Errorf("%s exited because its standard input was closed: docker exec and kubectl exec need -i", f.argv[0])
+	case f.exit != nil && *f.exit == 0:
+		f.err = fmt.Errorf("%s %w", f.argv[0], ErrNothingToFollow)
 	case f.exit != nil:
 		complaint := f.complaint.text()
 		if f.redact != nil {

@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"migrator/internal/remote"
 )
 
 // MarkedByCommand is a baseline in the journal of a node whose logs a command
@@ -162,7 +164,9 @@ func (c *Commanded) AtEnd(ctx context.Context) ([]FileCursor, error) {
 	}
 	err := c.now.rest(ctx)
 	if c.now.ended() {
-		err = c.letGo()
+		if err = c.letGo(); errors.Is(err, remote.ErrNothingToFollow) {
+			return nil, nil // a stopped node must still be started; polls report its lines as lost
+		}
 		c.again = time.Now().Add(markPause)
 	}
 	if err != nil {

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/remote"
+
 	"github.com/google/go-cmp/cmp"
 )
 
@@ -331,4 +333,20 @@ func TestAFatalLineAndItsExceptionMayComeInPieces(t *testing.T) {
 		}
 		closeAll(t, c, s)
 	})
+}
+
+// `docker logs -f` exits with code 0 at once if the container is stopped.
+func TestCommanded_AStoppedContainerDoesNotHoldItsStep(t *testing.T) {
+	for exit, fails := range map[string]bool{"0": false, "1": true} {
+		c, err := NewCommanded(remote.NewLocal(), []string{"sh", "-c", "exit " + exit, "--tail=0"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.AtEnd(t.Context()); (err != nil) != fails {
+			t.Errorf("exit %s: AtEnd returned %v", exit, err)
+		}
+		if polled, _ := c.Poll(t.Context()); polled.Lost == "" {
+			t.Errorf("exit %s: the log counts as complete", exit)
+		}
+	}
 }
