@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,6 +28,9 @@ systemd unit or container, and Kafka version, and proposes the same layout for t
 controllers. It inspects this host and, with --ssh, the brokers' hosts, using sudo if that
 needs no password. Keys, ports and jump hosts are taken from ~/.ssh/config.
 
+With --namespace, init finds the brokers' StatefulSet through kubectl, and also generates
+controllers.yaml, a manifest for the controllers. Run it where the pods can be reached.
+
 Missing values are marked "# FILL IN:", and proposed values "# CHECK:".
 
 If ZooKeeper or the brokers require authentication, pass --command-config. It takes the
@@ -41,6 +45,8 @@ type asked struct {
 	connect, name, out, login string
 	bootstrap                 []string
 	ssh, key                  string
+	pod                       config.Pod // only its cluster and namespace
+	statefulSet               string
 }
 
 // ownUser is --ssh without a user, as the help shows it: ssh's own choice.
@@ -49,11 +55,11 @@ const ownUser = "your own"
 func newInitCommand() *cobra.Command {
 	var a asked
 	cmd := &cobra.Command{
-		Use:   "init --zookeeper CONNECT [--ssh [USER]] [--out migrations.yaml]",
+		Use:   "init {--zookeeper CONNECT [--ssh [USER]] | --namespace NS} [--out migrations.yaml]",
 		Short: "inspect a cluster and generate its migrations.yaml",
 		Long:  initLong,
 		Example: "  migrator init --zookeeper zk1:2181,zk2:2181,zk3:2181/kafka --name payments --ssh deploy\n" +
-			"  migrator init --zookeeper zk1:2181 --out -\n  migrator init --zookeeper zk1:2182 --command-config /etc/kafka/client.properties",
+			"  migrator init --namespace kafka\n  migrator init --zookeeper zk1:2181 --out -\n  migrator init --zookeeper zk1:2182 --command-config /etc/kafka/client.properties",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if a.ssh == ownUser && len(args) == 1 {
 				a.ssh = args[0] // --ssh USER, as ssh -l takes it
@@ -62,8 +68,11 @@ func newInitCommand() *cobra.Command {
 			return cobra.NoArgs(cmd, args)
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := a.checkSource(); err != nil {
+				return err
+			}
 			if a.name == "" {
-				a.name = nameOf(a.connect)
+				a.name = cmp.Or(a.pod.Namespace, nameOf(a.connect))
 			}
 			if !config.ValidName(a.name) {
 				return usagef("--name %q: use up to 63 letters, digits, dots, dashes and underscores, starting with a letter or digit", a.name)
@@ -74,13 +83,8 @@ func newInitCommand() *cobra.Command {
 			}
 			done := startActivity(cmd.ErrOrStderr(), "Inspecting the cluster").stop
 			defer done()
-			c, err := a.discover(cmd.Context())
+			c, err := a.inspect(cmd.Context(), login)
 			if err != nil {
-				return err
-			}
-			around, cancel := context.WithTimeout(cmd.Context(), survey.InspectTimeout)
-			defer cancel()
-			if err := survey.InspectHosts(around, &c, login); err != nil {
 				return err
 			}
 			done()
@@ -95,9 +99,53 @@ func newInitCommand() *cobra.Command {
 	pathVar(cmd.Flags(), &a.key, "key", "", "private key `file` for --ssh (default: from the SSH configuration)")
 	cmd.Flags().StringVar(&a.name, "name", "", "name of the cluster (default: the last part of its chroot)")
 	pathVar(cmd.Flags(), &a.out, "out", "migrations.yaml", "output file; - is standard output")
-	// Only an unknown flag's name makes this fail.
-	_ = cmd.MarkFlagRequired("zookeeper")
+	clusterFlags(cmd, &a.pod)
+	cmd.Flags().StringVar(&a.statefulSet, "statefulset", "", "the brokers' StatefulSet, if the namespace has several")
 	return cmd
+}
+
+func (a asked) checkSource() error {
+	switch {
+	case a.pod.Namespace == "" && a.connect == "":
+		return usagef("missing --zookeeper, or --namespace for brokers in Kubernetes")
+	case a.pod.Namespace == "" && a.statefulSet+a.pod.Context+a.pod.Kubeconfig != "":
+		return usagef("--statefulset, --context and --kubeconfig require --namespace")
+	case a.pod.Namespace == "":
+		return nil
+	case !config.ValidKubernetesName(a.pod.Namespace):
+		return usagef("--namespace %q: use lowercase letters, digits and dashes", a.pod.Namespace)
+	case a.ssh+a.key != "":
+		return usagef("specify either --namespace or --ssh")
+	case a.out == "-":
+		return usagef("--namespace writes two files, so --out must be a file")
+	}
+	return nil
+}
+
+// inspect reads ZooKeeper and looks at the brokers' hosts or pods.
+func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster, err error) {
+	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit+survey.InspectTimeout)
+	defer cancel()
+	if a.pod.Namespace == "" {
+		if c, err = a.discover(ctx); err == nil {
+			err = survey.InspectHosts(ctx, &c, login)
+		}
+		return c, err
+	}
+	if a.pod.Kubeconfig != "" {
+		if a.pod.Kubeconfig, err = filepath.Abs(a.pod.Kubeconfig); err != nil {
+			return c, err
+		}
+	}
+	pods, err := survey.InspectNamespace(ctx, a.pod, a.statefulSet)
+	if err != nil {
+		return c, err
+	}
+	a.connect = cmp.Or(a.connect, pods.Connect)
+	if c, err = a.discover(ctx); err != nil {
+		return c, fmt.Errorf("%w. Run init in a pod of the namespace, or pass an address that works here with --zookeeper", err)
+	}
+	return c, pods.Describe(ctx, &c)
 }
 
 func (a asked) discover(ctx context.Context) (draft.Cluster, error) {
@@ -176,6 +224,11 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 // writeUnit puts the controllers' unit beside migrations.yaml where they have none.
 func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 	name, text, ok := draft.ControllerUnit(c)
+	use := "a systemd unit for the controllers. Copy it to /etc/systemd/system on their hosts, then run systemctl daemon-reload there"
+	if c.Pods != nil {
+		name, text, ok = "controllers.yaml", c.Pods.Controllers.Manifest, true
+		use = "the controllers' StatefulSet. Review it, then apply it with kubectl apply -f. Its pods stay stopped until the migration starts"
+	}
 	if !ok {
 		return nil
 	}
@@ -187,7 +240,7 @@ func writeUnit(stdout io.Writer, dir string, c draft.Cluster) error {
 	case err != nil:
 		return fmt.Errorf("write the controller unit: %w", err)
 	}
-	_, err := fmt.Fprintf(stdout, "%s: a systemd unit for the controllers. Copy it to /etc/systemd/system on their hosts, then run systemctl daemon-reload there\n", file)
+	_, err := fmt.Fprintf(stdout, "%s: %s\n", file, use)
 	return err
 }
 

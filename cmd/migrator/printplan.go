@@ -113,6 +113,9 @@ func (pp *planPrinter) printStep(number int, s status.StepView) {
 		if len(a.Argv) > 0 {
 			pp.printf("   %s: %s\n", a.ID, shellquote.Join(a.Argv))
 		}
+		if a.Deliver != "" {
+			pp.printf("   %s: also delivered as %s\n", a.ID, a.Deliver)
+		}
 	}
 	for _, d := range s.Diffs {
 		if d.Unified != "" || len(d.Notes) > 0 {

@@ -14,6 +14,7 @@ type Access struct {
 	Host  string   // ssh: the node's host, unless it has another address for this
 	SSH   SSH      // ssh
 	Argv  []string // wrapper: what stands before every command
+	Pod   Pod      // kubernetes
 	Files string   // manual: the node's folder on this machine, which a person fills
 }
 
@@ -46,20 +47,27 @@ type rawAccess struct {
 	MaxConnections text      `yaml:"max_connections"`
 	Argv           texts     `yaml:"argv"`
 	Files          text      `yaml:"files"`
+	Namespace      text      `yaml:"namespace"`
+	Pod            text      `yaml:"pod"`
+	Container      text      `yaml:"container"`
+	Context        text      `yaml:"context"`
+	Kubeconfig     text      `yaml:"kubeconfig"`
 }
 
 // given says which keys besides kind are there.
 func (r *rawAccess) given() map[string]bool {
 	return map[string]bool{"address": r.Address.set, "user": r.User.set, "port": r.Port.set, "key_file": r.KeyFile.set, "passphrase": r.Passphrase.set,
 		"known_hosts": r.KnownHosts.set, "config": r.Config.set, "jump": r.Jump.set, "become": r.Become.set,
-		"max_connections": r.MaxConnections.set, "argv": r.Argv.set, "files": r.Files.set}
+		"max_connections": r.MaxConnections.set, "argv": r.Argv.set, "files": r.Files.set,
+		"namespace": r.Namespace.set, "pod": r.Pod.set, "container": r.Container.set, "context": r.Context.set, "kubeconfig": r.Kubeconfig.set}
 }
 
 // over is the access with what it leaves out taken from the defaults.
 func (r rawAccess) over(common rawAccess) rawAccess {
 	for _, f := range []struct{ own, common *text }{{&r.Kind, &common.Kind}, {&r.Address, &common.Address}, {&r.User, &common.User}, {&r.Port, &common.Port},
 		{&r.KeyFile, &common.KeyFile}, {&r.KnownHosts, &common.KnownHosts}, {&r.Config, &common.Config}, {&r.Jump, &common.Jump},
-		{&r.MaxConnections, &common.MaxConnections}, {&r.Files, &common.Files}} {
+		{&r.MaxConnections, &common.MaxConnections}, {&r.Files, &common.Files},
+		{&r.Namespace, &common.Namespace}, {&r.Pod, &common.Pod}, {&r.Container, &common.Container}, {&r.Context, &common.Context}, {&r.Kubeconfig, &common.Kubeconfig}} {
 		if !f.own.set {
 			*f.own = *f.common
 		}
@@ -96,6 +104,10 @@ func (c *checker) access(s source, n *Node) {
 	if own != nil && own.Kind.set {
 		kindAt = r.ownAt + ".kind"
 	}
+	if kind := folded(r.raw.Kind.value); kind == "kubectl" || kind == "k8s" {
+		c.add(kindAt, "%q is not an access kind: write %s", r.raw.Kind.value, Kubernetes)
+		return
+	}
 	if argv := intoContainer[folded(r.raw.Kind.value)]; argv != "" {
 		c.add(kindAt, "%q is a program, not an access kind: write {kind: wrapper, argv: %s}", r.raw.Kind.value, argv)
 		return
@@ -118,7 +130,6 @@ func (c *checker) access(s source, n *Node) {
 // have for a kind.
 var intoContainer = map[string]string{
 	"docker": `[docker, exec, -i, "NAME-{id}"]`, "container": `[docker, exec, -i, "NAME-{id}"]`, "podman": `[podman, exec, -i, "NAME-{id}"]`,
-	"kubectl": `[kubectl, exec, -i, "POD-{id}", --]`, "kubernetes": `[kubectl, exec, -i, "POD-{id}", --]`, "k8s": `[kubectl, exec, -i, "POD-{id}", --]`,
 }
 
 // accessReader reads the keys that a kind has besides kind.

@@ -15,6 +15,8 @@ const (
 	OverSSH = "ssh"
 	Wrapper = "wrapper"
 	Manual  = "manual"
+
+	Kubernetes = "kubernetes"
 )
 
 // accessKind is what is true of one kind of access. A new kind is a row of ways, its
@@ -43,6 +45,8 @@ var ways = []accessKind{
 		afar: true, managed: true, before: sshLine, shell: true},
 	{kind: Wrapper, keys: []string{"argv"}, read: accessReader.wrapper,
 		afar: true, alone: true, blurred: true, before: func(a Access) []string { return a.Argv }},
+	{kind: Kubernetes, keys: []string{"namespace", "pod", "container", "context", "kubeconfig"}, read: accessReader.kubernetes,
+		afar: true, alone: true, before: podLine},
 	{kind: Manual, keys: []string{"files"}, read: accessReader.manual, byHand: true},
 }
 

@@ -16,6 +16,7 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 	controller := n.Role == cluster.Controller
 	migrates := controller && !m.QuorumOnly
 	crash := slices.Contains(m.Drill.Kinds, "crash")
+	n.Commands = impliedCommands(*n)
 	for _, cmd := range []struct {
 		key    string
 		of     func(rawCommands) texts
@@ -33,7 +34,7 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 	} {
 		at, raw := s.texts("commands."+cmd.key, func(r rawSettings) texts { return cmd.of(r.Commands) })
 		if !raw.set {
-			if cmd.needed && !n.Access.IsManual() { // a person knows how
+			if cmd.needed && *cmd.to == nil && !n.Access.IsManual() { // a person knows how
 				c.add(at, "missing: the command (argument list) that %s", cmd.why)
 			}
 			continue

@@ -57,7 +57,7 @@ func TestAllUnknownKeysAreNamedWithWhatIsMeant(t *testing.T) {
 		hostKey, hostKey+"        key_file: /k\n        broker_id: 0\n",
 		approve, "    gates: {good_polls: 0, timeout: 3, poll-interval: 1s}\n    hook: {freeze: [x]}\n    max_unavailable: 3s\n"),
 		"7:7: migrations[0].broker_defaults.propertys: unknown key: did you mean properties?",
-		"8:7: migrations[0].broker_defaults.heap: unknown key: the valid keys here are access, properties, logs, log_dirs, user, jaas_file, settings, commands, software",
+		"8:7: migrations[0].broker_defaults.heap: unknown key: the valid keys here are access, properties, deliver, runs_with, logs, log_dirs, user, jaas_file, settings, commands, software",
 		"31:9: migrations[0].brokers[0].key_file: unknown key here: it belongs under access",
 		"32:9: migrations[0].brokers[0].broker_id: unknown key: did you mean id?",
 		`39:25: migrations[0].gates.good_polls: "0" must be an integer of at least 1`,

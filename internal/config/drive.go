@@ -52,6 +52,7 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 		n.Properties = c.absolute(at, in.fill(at, v))
 	}
 	in.propertiesKnown = true
+	c.deliver(s, in, n)
 	c.logs(s, in, n, m)
 	c.logDirs(s, in, n, m)
 	c.user(s, in, n)
@@ -60,6 +61,8 @@ func (c *checker) drive(s source, n *Node, m Migration) {
 	c.commands(s, in, n, m)
 	c.folders(s, n)
 	c.software(s, in, n, m)
+	c.deliverable(s, *n, m)
+	c.pod(s, n)
 }
 
 // logs takes a list of absolute paths, one argv that follows the log, or none.
@@ -67,6 +70,12 @@ func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("logs", func(r rawSettings) texts { return r.Logs })
 	const say = "a list of absolute paths, one command such as [journalctl, -u, kafka, -o, cat, -f, -n, \"0\"], or none"
 	switch {
+	case !raw.set && n.Access.IsPod():
+		n.Logs.Argv = []string{PodLogs, "--tail=0"}
+		return
+	case !raw.set && n.Composed():
+		n.Logs.Argv = composeLogs(n.Deliver)
+		return
 	case !raw.set && m.QuorumOnly:
 		n.Logs.None = true
 		return

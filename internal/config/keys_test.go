@@ -21,6 +21,7 @@ var shared = map[reflect.Type]string{
 	reflect.TypeFor[rawSettings]():  "broker_defaults.",
 	reflect.TypeFor[rawAccess]():    "access.",
 	reflect.TypeFor[rawCommands]():  "commands.",
+	reflect.TypeFor[rawDeliver]():   "deliver.",
 	reflect.TypeFor[rawTLS]():       "tls.",
 	reflect.TypeFor[rawSASL]():      "sasl.",
 	reflect.TypeFor[rawDigest]():    "digest.",
@@ -166,8 +167,18 @@ func with(t *testing.T, path, value string) (File, string, error) {
 		for _, w := range ways {
 			if slices.Contains(w.keys, key) {
 				doc = put(doc, migration+"broker_defaults.access", "{kind: "+w.kind+"}")
+				if w.kind == Kubernetes {
+					doc = put(doc, migration+"broker_defaults.access", `{kind: kubernetes, namespace: n, pod: "p-{id}", container: c}`)
+				}
 			}
 		}
+	case "deliver":
+		at = migration + "broker_defaults." + path
+		beside := map[string]string{"deliver.env_file": "{prefix: KAFKA_}", "deliver.command": "{}"}[path]
+		if beside == "" {
+			beside = `{compose: /compose.yaml, service: "s{id}", prefix: KAFKA_}`
+		}
+		doc = put(doc, migration+"broker_defaults.deliver", beside)
 	case "commands":
 		at = migration + "controller_defaults." + path
 	case "tls", "sasl":

@@ -23,7 +23,7 @@ func (n Node) Manager() (m Manager, ok bool) {
 		return Manager{}, false
 	}
 	verb := slices.Index(argv[at:], "start")
-	if verb < 1 {
+	if verb < 1 || slices.Contains(argv[at:at+verb], "compose") { // a service is not a container's name
 		return Manager{}, false
 	}
 	// An option may have an argument of its own only before the verb.

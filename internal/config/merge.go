@@ -3,6 +3,7 @@ package config
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/zkread/zkconnect"
@@ -175,9 +176,19 @@ func placesOf(n Node) []nodeLocation {
 	} else if inside := n.Access.Container(); inside != "" { // two of one host have the same paths
 		machine += inside + ":"
 	}
+	if p := n.Access.Pod; n.Access.IsPod() {
+		return []nodeLocation{{"access", fmt.Sprintf("the pod %s (%s)", p.Name, strings.Join(p.clusterFlags(), " "))}}
+	}
 	var out []nodeLocation
 	if n.Properties != "" && !placeholder.MatchString(n.Properties) { // one that is unknown is a problem already
 		out = append(out, nodeLocation{"properties", "the file " + machine + n.Properties})
+	}
+	switch d := n.Deliver; {
+	case d == nil:
+	case d.EnvFile != "":
+		out = append(out, nodeLocation{"deliver", "the file " + machine + d.EnvFile})
+	case d.Service != "":
+		out = append(out, nodeLocation{"deliver", "the service " + d.Service + " of " + machine + d.Override})
 	}
 	if n.Role == cluster.Controller && n.Host != "" {
 		out = append(out, nodeLocation{"port", fmt.Sprintf("the address %s:%d", n.Host, n.Port)})

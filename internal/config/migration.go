@@ -264,13 +264,14 @@ func (c *checker) hooks(at string, raw rawMigration, m *Migration) {
 	}{
 		{"freeze", raw.Hooks.Freeze, nil, &m.Hooks.Freeze},
 		{"thaw", raw.Hooks.Thaw, nil, &m.Hooks.Thaw},
+		{"dry_run", raw.Hooks.DryRun, nil, &m.Hooks.DryRun},
 		{"before_node", raw.Hooks.BeforeNode, node, &m.Hooks.BeforeNode},
 		{"after_node", raw.Hooks.AfterNode, node, &m.Hooks.AfterNode},
 	} {
 		if !h.raw.set {
 			continue
 		}
-		*h.to = c.command(at+"."+h.key, h.raw, h.known, "before_node and after_node support {id}, {host} and {rack}; freeze and thaw have no placeholders")
+		*h.to = c.command(at+"."+h.key, h.raw, h.known, "before_node and after_node support {id}, {host} and {rack}; the other hooks have no placeholders")
 	}
 	if len(m.Hooks.Freeze) > 0 && len(m.Hooks.Thaw) == 0 {
 		c.add(at+".thaw", "missing: `freeze` requires a `thaw` command that resumes what it pauses")

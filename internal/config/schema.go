@@ -77,6 +77,7 @@ type rawMigration struct {
 	Hooks struct {
 		Freeze     texts `yaml:"freeze"`
 		Thaw       texts `yaml:"thaw"`
+		DryRun     texts `yaml:"dry_run"`
 		BeforeNode texts `yaml:"before_node"`
 		AfterNode  texts `yaml:"after_node"`
 	} `yaml:"hooks"`
@@ -91,6 +92,8 @@ type rawMigration struct {
 type rawSettings struct {
 	Access     *rawAccess    `yaml:"access"`
 	Properties text          `yaml:"properties"`
+	Deliver    *rawDeliver   `yaml:"deliver"`
+	RunsWith   text          `yaml:"runs_with"`
 	Logs       texts         `yaml:"logs"`
 	LogDirs    texts         `yaml:"log_dirs"`
 	User       text          `yaml:"user"`

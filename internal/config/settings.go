@@ -98,5 +98,5 @@ func (c *checker) folders(s source, n *Node) {
 // Contained says whether a node may see its folders under other names than its machine.
 func (n Node) Contained() bool {
 	m, ok := n.Manager()
-	return n.Access.Container() != "" || ok && m.Kind == "docker"
+	return n.Access.Container() != "" || n.Deliver != nil || ok && m.Kind == "docker"
 }

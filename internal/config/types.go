@@ -202,6 +202,8 @@ type Node struct {
 	cluster.Node
 	Access     Access
 	Properties string   // path of its .properties file on the node
+	Deliver    *Deliver // nil: Kafka reads that file itself
+	RunsWith   string   // the generated file that Kafka reads instead; may be empty
 	Logs       Logs     // where its log lines are
 	LogDirs    []string // controllers: the folders that format writes to; brokers: their log.dirs, where the machine has other names for them
 	JAASFile   string   // empty: preflight looks for it
@@ -291,6 +293,7 @@ type Waiver struct {
 type Hooks struct {
 	Freeze     []string // before the first action of a plan
 	Thaw       []string // after its end
+	DryRun     []string // of configuration management, before the last thaw
 	BeforeNode []string // {id}, {host} and {rack} are replaced when it runs
 	AfterNode  []string
 }

@@ -117,11 +117,13 @@ func controllerAddress(in input) (string, error) {
 
 // bindsToAll: the controllers' listener names no address of its own, so Kafka
 // would advertise what the machine calls itself, or refuse 0.0.0.0.
-func bindsToAll(in input) bool {
-	text := in.value("listeners")
-	_, address, ok := strings.Cut(text, "://")
+func bindsToAll(in input) bool { return ListensOnAll(in.value("listeners")) && !in.settings.Earlier }
+
+// ListensOnAll reports whether a single listener is bound to every address of its host.
+func ListensOnAll(listener string) bool {
+	_, address, ok := strings.Cut(listener, "://")
 	at := strings.LastIndexByte(address, ':')
-	return ok && at >= 0 && slices.Contains([]string{"", "0.0.0.0", "::", "[::]"}, address[:at]) && !in.settings.Earlier
+	return ok && at >= 0 && slices.Contains([]string{"", "0.0.0.0", "::", "[::]"}, address[:at])
 }
 
 // Loopback says whether a host, as it is written, is this machine's own to itself.

@@ -69,6 +69,8 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return "A missing partition state could not be created in ZooKeeper."
 	case plan.MetadataWrite:
 		return "No controller accepts metadata changes yet."
+	case plan.DryRunHook:
+		return "The dry run of configuration management did not pass."
 	case plan.ElectPreferred:
 		return "Preferred leaders could not be elected."
 	default:

@@ -26,5 +26,6 @@ var openers = map[string]func(config.Access) (Node, error){
 		}
 		return NewWrapper(a.Argv, secrets.Redact), nil
 	},
-	config.Manual: func(a config.Access) (Node, error) { return NewManual(a.Files), nil },
+	config.Kubernetes: func(a config.Access) (Node, error) { return NewPod(a.Pod, secrets.Redact), nil },
+	config.Manual:     func(a config.Access) (Node, error) { return NewManual(a.Files), nil },
 }

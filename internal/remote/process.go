@@ -16,7 +16,7 @@ const leaveAfter = time.Second
 
 // process runs commands of ours as processes of this machine, behind a prefix.
 // It kills them when their time is over: none of them is a node.
-type process struct{ prefix []string }
+type process struct{ prefix, env []string }
 
 func (p process) run(ctx context.Context, argv []string, stdin []byte, limit int64) (execResult, error) {
 	argv = behind(p.prefix, argv)
@@ -32,7 +32,7 @@ func (p process) run(ctx context.Context, argv []string, stdin []byte, limit int
 	if len(stdin) > 0 {
 		cmd.Stdin = bytes.NewReader(stdin)
 	}
-	cmd.Env = childEnv(os.Environ())
+	cmd.Env = append(childEnv(os.Environ()), p.env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 	cmd.WaitDelay = leaveAfter

@@ -33,6 +33,8 @@ func Watch(node Node) Node {
 		begin = n.watch
 	case *Wrapper:
 		begin = n.watch
+	case *Pod:
+		begin = n.watch
 	default:
 		return node
 	}
@@ -94,6 +96,9 @@ const maxWatched = 64 // small files of one node
 
 // ReadFile is that of Node.
 func (w *Watched) ReadFile(ctx context.Context, path string) ([]byte, error) {
+	if pod := KubeOf(w); pod != nil && pod.Keeps(path) { // the shell would see the generated file
+		return w.Node.ReadFile(ctx, path)
+	}
 	f, seen, held := w.fileNow(ctx, path)
 	if held != nil {
 		return bytes.Clone(held.data), held.err

@@ -10,7 +10,7 @@ import (
 // pure are the packages whose answers depend on their arguments alone, so that
 // a decision can be replayed and tested without a cluster.
 var pure = []string{"base/humanize", "base/sanitize", "base/shellquote", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/kraftlog", "kafka/release",
-	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/diffgroup", "phases/gates", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
+	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/diffgroup", "phases/gates", "phases/handover", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
 	"phases/runbook", "phases/upgrade", "revert", "quorum", "quorum/recovery", "history/series", "history/timeline", "engine/status", "preflight/draft", "preflight/findings"}
 
 const module = "migrator/"
@@ -105,7 +105,7 @@ func owners() []owner {
 		{"github.com/spf13/viper", []string{"internal/config"}, "viper changes the case of keys and must never see Kafka's"},
 		{"github.com/spf13/pflag", []string{"internal/config", "cmd/migrator", "test/docgen"}, wire},
 		{"github.com/spf13/cobra", []string{"cmd/migrator", "test/docgen"}, "commands are wiring, and the manual lists them"},
-		{"github.com/goccy/go-yaml", []string{"internal/config"}, wire},
+		{"github.com/goccy/go-yaml", []string{"internal/config", "internal/remote/kube"}, wire},
 		{"github.com/aymanbagabas/go-udiff", []string{"internal/configgen"}, wire},
 		{"golang.org/x/crypto/ssh", []string{"internal/remote"}, "only remote reaches nodes"},
 		{"github.com/coreos/go-oidc", []string{"internal/server/auth"}, wire},

@@ -130,6 +130,9 @@ func looked(ctx context.Context, n config.Node, node remote.Node) (running bool,
 	if !known {
 		return false, "", fmt.Errorf("the `running` command of %s exited with code %d, which means neither running nor stopped: %w", label(n), res.Exit, remote.ErrNoAnswer)
 	}
+	if n.Access.IsPod() { // an evicted pod is about to run again
+		return running, strings.TrimSpace(res.Output()), nil
+	}
 	at := slices.Index(n.Commands.Running, "is-active")
 	if running || at < 0 || !slices.ContainsFunc(n.Commands.Running[:at], func(a string) bool { return config.ManagerKind(a) == "systemd" }) {
 		return running, "", nil

@@ -202,6 +202,8 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.revertZnodes(ctx, t.Kept)
 	case plan.MetadataWrite:
 		return e.writeMetadata(ctx)
+	case plan.DryRunHook:
+		return e.dryRun(ctx, t)
 	case plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
 		return e.hook(ctx, t)
 	default:
@@ -229,7 +231,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,
-		plan.FreezeHook, plan.ThawHook, plan.BeforeNode, plan.AfterNode:
+		plan.FreezeHook, plan.ThawHook, plan.DryRunHook, plan.BeforeNode, plan.AfterNode:
 		return ProbedNotDone, "safe to repeat", nil
 	default:
 		return ProbedUnknown, "", fmt.Errorf("unknown action %q", t.Action.Kind)

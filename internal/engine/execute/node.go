@@ -110,13 +110,13 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	var changed *remote.ChangedError
 	switch {
 	case errors.As(err, &changed) && changed.Got == t.Action.After:
-		return Result{Detail: "already in place"}, nil // perhaps by a try of ours whose end was not seen
+		return Result{Detail: "already in place"}, e.deliver(ctx, t, n, node, data) // perhaps by a try of ours whose end was not seen
 	case changed != nil:
 		return Result{}, fmt.Errorf("%s on %s has changed since the plan was built; restore the approved content, or revert: %w", t.Action.Path, label(n), err)
 	case err != nil:
 		return Result{}, fmt.Errorf("write %s on %s: %w", t.Action.Path, label(n), err)
 	}
-	return Result{Detail: "written and verified"}, nil
+	return Result{Detail: "written and verified"}, e.deliver(ctx, t, n, node, data)
 }
 
 // format gives a controller's folders the cluster's id and the brokers'
@@ -278,6 +278,9 @@ func (e *Executor) probeWrite(ctx context.Context, t Task) (Probed, string, erro
 	n, node, err := e.node(t)
 	if err != nil {
 		return ProbedUnknown, "", err
+	}
+	if n.Deliver != nil {
+		return ProbedNotDone, "the file does not show whether it was delivered; both are safe to repeat", nil
 	}
 	limited, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()

@@ -94,5 +94,8 @@ func (q *Quorum) restoreFile(ctx context.Context, m member, step recovery.Step) 
 			return fmt.Errorf("%s of %s is missing or was changed. Put the original content back into %s: %w", kept, m.Name(), m.Properties, err)
 		}
 	}
+	if err := q.deliver(ctx, m, text); err != nil {
+		return err
+	}
 	return m.disk.WriteFile(ctx, m.Properties, text, remote.WriteOptions{Expect: remote.Expect{SHA256: step.Before}})
 }

@@ -345,6 +345,9 @@ func (q *Quorum) replaceFile(ctx context.Context, m member, step recovery.Step) 
 		}
 		err = m.writeState(ctx, f.Heard, step.Voters)
 	}
+	if err == nil {
+		err = q.deliver(ctx, m, text)
+	}
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,12 @@ func (o *Observer) settingReads(r *round, want Want) []read {
 			return o.sources.brokers.settings(ctx, n.ID, address)
 		})))
 	}
+	for _, n := range o.m.Inventory().Controllers {
+		if slices.Contains(want.Settings, n.ID) {
+			reads = append(reads, question(o, fmt.Sprintf("DescribeConfigs of controller %d", n.ID), byID(settings, n.ID),
+				func(ctx context.Context) ([]facts.Setting, error) { return o.sources.controllers.settings(ctx, n.ID) }))
+		}
+	}
 	return reads
 }
 

@@ -67,8 +67,9 @@ func openControllers(c *kafkaread.Controllers) controllersSource {
 	log := c.NewLog()
 	var forget atomic.Bool
 	return controllersSource{
-		forget: func() { forget.Store(true) },
-		quorum: func(ctx context.Context, id int32) (facts.Quorum, error) { return judgeable(c.Quorum(ctx, id)) },
+		forget:   func() { forget.Store(true) },
+		settings: c.Settings,
+		quorum:   func(ctx context.Context, id int32) (facts.Quorum, error) { return judgeable(c.Quorum(ctx, id)) },
 		api: func(ctx context.Context, id int32) (facts.API, error) {
 			api, err := c.API(ctx, id)
 			return apiFact(api), err

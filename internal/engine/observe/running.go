@@ -42,7 +42,7 @@ func (o *Observer) runningFact(ctx context.Context, n config.Node, rest bool, so
 		return facts.Known(yes, source, begun)
 	}
 	if last.fact.Known() && last.process == nil && begun.Sub(last.fact.Begun()) < o.m.Gates.MaxFactAge/2 {
-		if _, err := seen.Find(ctx, n.Properties); err != nil {
+		if _, err := seen.Find(ctx, n.StartedWith()); err != nil {
 			return last.fact
 		}
 	}

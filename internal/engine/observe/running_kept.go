@@ -57,7 +57,7 @@ func stoppedAmong(ctx context.Context, n config.Node, seen processes, java remot
 	if !ok || len(java.Under(func(name string) bool { return name == unit })) > 0 {
 		return nil
 	}
-	if _, err := seen.Find(ctx, n.Properties); err == nil {
+	if _, err := seen.Find(ctx, n.StartedWith()); err == nil {
 		return nil
 	}
 	return &java
@@ -66,7 +66,7 @@ func stoppedAmong(ctx context.Context, n config.Node, seen processes, java remot
 // processOf is the one Java process of a node that runs: that with its properties
 // file, or else the one in its unit or container.
 func (o *Observer) processOf(ctx context.Context, n config.Node, seen processes, c *containerID, now time.Time) *remote.Process {
-	if p, err := seen.Find(ctx, n.Properties); err == nil {
+	if p, err := seen.Find(ctx, n.StartedWith()); err == nil {
 		return &p
 	}
 	var own func(name string) bool

@@ -53,10 +53,11 @@ type brokersSource struct {
 }
 
 type controllersSource struct {
-	quorum func(ctx context.Context, id int32) (facts.Quorum, error)
-	api    func(ctx context.Context, id int32) (facts.API, error)
-	log    func(ctx context.Context, leader int32, q facts.Quorum) (facts.Log, error)
-	forget func() // what was read of the log
+	quorum   func(ctx context.Context, id int32) (facts.Quorum, error)
+	api      func(ctx context.Context, id int32) (facts.API, error)
+	log      func(ctx context.Context, leader int32, q facts.Quorum) (facts.Log, error)
+	settings func(ctx context.Context, id int32) ([]facts.Setting, error)
+	forget   func() // what was read of the log
 }
 
 type nodesSource struct {

@@ -16,6 +16,9 @@ func afterFinish(in Input) (headline, next string) {
 	if retired(in) {
 		next = "ZooKeeper is stopped; keep the evidence report"
 	}
+	if len(in.Config.Pods()) > 0 {
+		next = "before the next helm upgrade, apply the values from `migrator export " + in.Name + " --format helm`; then " + next
+	}
 	if !in.Seen {
 		return headline, next
 	}

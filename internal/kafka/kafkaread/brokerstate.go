@@ -20,6 +20,19 @@ func (b *Brokers) Settings(ctx context.Context, host string, port int, id int32)
 	if err != nil {
 		return nil, err
 	}
+	return n.settings(ctx, id)
+}
+
+// Settings asks a controller for its effective configs (KIP-919).
+func (c *Controllers) Settings(ctx context.Context, id int32) ([]facts.Setting, error) {
+	n, err := c.node(id)
+	if err != nil {
+		return nil, err
+	}
+	return n.settings(ctx, id)
+}
+
+func (n *node) settings(ctx context.Context, id int32) ([]facts.Setting, error) {
 	req := kmsg.NewPtrDescribeConfigsRequest()
 	resource := kmsg.NewDescribeConfigsRequestResource()
 	resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id))

@@ -2,6 +2,7 @@ package gates
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"migrator/internal/configgen"
@@ -11,13 +12,13 @@ import (
 const SettingsPlanned = "settings-planned"
 
 var settingsPlannedGate = safety(SettingsPlanned, "MIG158", "The effective configs of the batch match its properties files.",
-	"A restarted broker has configs that differ from the plan.", judgeSettingsPlanned, ModeReached)
+	"A restarted node has configs that differ from the plan.", judgeSettingsPlanned, ModeReached)
 
 // judgeSettingsPlanned compares what brokers say they run with to the planned
 // file, of which a person gave us only a copy: the file on the node may be
 // another one. What is dynamic, secret or from a config provider cannot be compared.
 func judgeSettingsPlanned(l *look) {
-	l.todo = "The node was started with a different properties file, or something overrides the file. Install the planned file and restart the node."
+	l.todo = "The node was started with a different properties file, or something overrides the file. Install the planned file, or correct its delivery, and restart the node."
 	if !l.needStep() {
 		return
 	}
@@ -35,8 +36,12 @@ func judgeSettingsPlanned(l *look) {
 			l.unsure("%s returned no configs", n.Name())
 		default:
 			for _, s := range list {
-				if text := otherwise(doc, s); text != "" {
+				planned, _ := doc.Value(s.Name)
+				if text := otherwise(doc, s); text != "" && !l.moved(n.ID, s.Name, planned, s.Value) {
 					l.bad("", "%s: %s", n.Name(), text)
+				}
+				if l.leftOver(n.ID, doc, s) {
+					l.bad("", "%s: %s is still %q, but the planned file does not have it", n.Name(), s.Name, configgen.Redact(s.Name, s.Value))
 				}
 			}
 		}
@@ -53,4 +58,20 @@ func otherwise(doc *configgen.Document, s facts.Setting) string {
 		return ""
 	}
 	return fmt.Sprintf("the effective %s is %q (planned: %q)", s.Name, configgen.Redact(s.Name, s.Value), configgen.Redact(s.Name, text))
+}
+
+// leftOver reports whether a config is still effective although the planned file lacks it.
+// Only keys of a mode and keys that the step rewrites count: Kafka reports others as static
+// if they have a synonym in the file.
+func (l *look) leftOver(id int32, doc *configgen.Document, s facts.Setting) bool {
+	if _, inFile := doc.Value(s.Name); inFile || s.Source != "static" || s.Null || s.Name == "broker.id" || s.Name == "node.id" {
+		return false
+	}
+	before := l.v.Step.Baseline.InForce
+	return configgen.ModeKey(s.Name) || before != nil && slices.Contains(before.Rewritten[s.Name], id)
+}
+
+// moved reports whether the two values differ only because the node's pod has a new address.
+func (l *look) moved(id int32, key, a, b string) bool {
+	return slices.Contains(l.v.Settings.Pods, id) && configgen.Moved(key, a, b)
 }

@@ -84,6 +84,8 @@ type Settings struct {
 	Kafka4 string
 	// WatchClients is how long no client may have used a request that 4.x removed.
 	WatchClients time.Duration
+	// Pods are the nodes that get a new IP address at each restart.
+	Pods []int32
 }
 
 // Baseline is what a step must remember to judge itself after a restart of

@@ -29,3 +29,17 @@ func TestABrokerThatRunsWithAnotherFileIsNamedByItsKeys(t *testing.T) {
 		})
 	}
 }
+
+func TestSettingsPlanned_FailsIfARemovedConfigIsStillEffective(t *testing.T) {
+	for setting, want := range map[facts.Setting]Result{
+		{Name: "control.plane.listener.name", Value: "CONTROL", Source: "static"}: Fail,
+		{Name: "control.plane.listener.name", Null: true, Source: "default"}:      Pass,
+		{Name: "log.roll.hours", Value: "168", Source: "static"}:                  Pass, // the source of a synonym
+	} {
+		v := described(moment)
+		setAt(v.Snapshot.Settings, 1, func(list *[]facts.Setting) { *list = append(*list, setting) })
+		if got := judged(t, SettingsPlanned, v); got.Result != want {
+			t.Errorf("%+v: %s (%s), want %s", setting, got.Result, got.Evidence, want)
+		}
+	}
+}

@@ -82,6 +82,7 @@ const (
 	MetadataWrite  ActionKind = "metadata-write" // until one is accepted: a controller acts again
 	FreezeHook     ActionKind = "freeze"         // hooks run on the service's machine, see Hook
 	ThawHook       ActionKind = "thaw"
+	DryRunHook     ActionKind = "dry-run" // of configuration management
 	BeforeNode     ActionKind = "before-node"
 	AfterNode      ActionKind = "after-node"    // once the gates of its step pass, whatever its stage
 	FindSoftware   ActionKind = "find-software" // ask every node whether the version is there
@@ -100,7 +101,7 @@ const (
 // on a node. It may be run again at any time, also beside a run cut off from a
 // killed service.
 func (k ActionKind) Hook() bool {
-	return k == FreezeHook || k == ThawHook || k == BeforeNode || k == AfterNode
+	return k == FreezeHook || k == ThawHook || k == DryRunHook || k == BeforeNode || k == AfterNode
 }
 
 // HookStage comes before every other: the hook before a node's step.
@@ -126,6 +127,8 @@ type Action struct {
 	Feature string `json:"feature,omitempty"`
 	Level   int16  `json:"level,omitempty"`
 	Server  string `json:"server,omitempty"` // of ZooKeeper, host:port
+	// Deliver describes where a write also puts the configs, if the node's real file is generated.
+	Deliver string `json:"deliver,omitempty"`
 }
 
 // Step is one entry: actions on one batch, gates before and after.

@@ -70,6 +70,9 @@ func Build(in Inputs) (Built, error) {
 
 // Sealed is the plan as it is approved.
 func (b *Builder) Sealed() (plan.Plan, error) {
+	if err := b.checkDeliverable(); err != nil {
+		return plan.Plan{}, err
+	}
 	row, m := b.In.Plan, b.In.Migration
 	p := plan.Plan{Name: m.Name, ClusterID: b.In.ClusterID, Phase: row.To, Steps: b.Steps, Revert: row.Reverts(), AdHoc: row.OnDemand && !row.Reverts(),
 		Limits: plan.Limits{GoodPolls: m.Gates.GoodPolls, PollInterval: m.Gates.PollInterval, StepTimeout: m.Gates.StepTimeout, MaxFactAge: m.Gates.MaxFactAge}}
@@ -93,7 +96,9 @@ type Builder struct {
 	exposed  *exposed
 }
 
-func (b *Builder) Add(s plan.Step) { b.Steps = append(b.Steps, b.whole(b.aroundNodes(b.byHand(s)))) }
+func (b *Builder) Add(s plan.Step) {
+	b.Steps = append(b.Steps, b.whole(b.aroundNodes(b.delivering(b.byHand(s)))))
+}
 
 // whole is a step with every list there, so that none reads as null, and with
 // its expected time.

@@ -19,7 +19,8 @@ func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 	row, _ := catalog.Named(p.Called())
 	b := Builder{In: Inputs{Migration: m, Hooked: s.HookedNodes()}}
 	steps := slices.DeleteFunc(slices.Clone(p.Steps), func(step plan.Step) bool {
-		needed := step.ID == catalog.RestoreLogger && s.LogLevels != "" || step.Kind == plan.CanaryRemove && row.Journey && s.CanaryTopic || step.ID == "thaw"
+		needed := step.ID == catalog.RestoreLogger && s.LogLevels != "" || step.Kind == plan.CanaryRemove && row.Journey && s.CanaryTopic || step.ID == "thaw" ||
+			step.ID == "dry-run" && row.Optional
 		return !needed || step.ID == s.Run.Open || !s.Run.Done[step.ID].IsZero()
 	})
 	if owed := b.owed(); len(owed) > 0 {

@@ -72,6 +72,9 @@ func conflict(a plan.Action, m config.Migration) string {
 		if a.Path != n.Properties {
 			return fmt.Sprintf("the properties file of node %d was approved as %s and is now %s", *a.Node, a.Path, n.Properties)
 		}
+		if now := n.Deliver.String(); a.Deliver != now {
+			return fmt.Sprintf("`deliver` of node %d was approved as %q and is now %q", *a.Node, a.Deliver, now)
+		}
 	}
 	return ""
 }

@@ -45,6 +45,9 @@ func isLastPlan(m config.Migration, name string) bool {
 	}
 }
 
+// handsOver reports whether configuration management resumes after the plan.
+func (b *Builder) handsOver() bool { return isLastPlan(b.In.Migration, b.In.Plan.Name) }
+
 // thawSentence shows the approver what the hook will be told.
 func thawSentence(m config.Migration, name string) string {
 	if isLastPlan(m, name) {

@@ -27,6 +27,10 @@ func (b *Builder) Freeze() {
 	if owed := b.owed(); len(owed) > 0 {
 		b.Steps = append(b.Steps, b.afterNodes(owed))
 	}
+	if len(hooks.DryRun) > 0 && b.handsOver() {
+		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "dry-run", Kind: plan.Thaw, Sentence: "run the dry_run hook to verify that configuration management would leave the properties files unchanged",
+			Actions: []plan.Action{{ID: "dry-run", Kind: plan.DryRunHook, Argv: hooks.DryRun}}, Undo: "nothing to undo"}))
+	}
 	if len(hooks.Thaw) > 0 {
 		b.Steps = append(b.Steps, b.whole(plan.Step{ID: "thaw", Kind: plan.Thaw, Sentence: thawSentence(b.In.Migration, b.In.Plan.Name),
 			Actions: []plan.Action{{ID: "thaw", Kind: plan.ThawHook, Argv: hooks.Thaw}}, Undo: "nothing to undo"}))
@@ -111,6 +115,8 @@ func hookNow(a plan.Action, m config.Migration, n config.Node) []string {
 		return m.Hooks.Freeze
 	case plan.ThawHook:
 		return m.Hooks.Thaw
+	case plan.DryRunHook:
+		return m.Hooks.DryRun
 	case plan.BeforeNode:
 		return hookArgv(m.Hooks.BeforeNode, n)
 	case plan.AfterNode:

@@ -1,9 +1,11 @@
 package runbook
 
 import (
+	"cmp"
 	"path"
 	"strings"
 
+	"migrator/internal/base/shellquote"
 	"migrator/internal/phases/plan"
 )
 
@@ -26,6 +28,11 @@ func (w *writer) write(i int, s plan.Step, a plan.Action) {
 		w.para("(This diff is against the file as it was when the runbook was generated. Step %d has replaced the file since then: install the whole file instead of applying the diff.)", earlier.step+1)
 	}
 	source := w.whole(i, a)
+	if a.Deliver != "" {
+		w.para("The node's real file is generated. This command replaces the file and delivers it as %s:", a.Deliver)
+		w.code(shellquote.Join([]string{"migrator", "deliver", w.in.Migration.Name, "--node", node(a), "--cluster-id=" + w.in.Plan.ClusterID, "--file", cmp.Or(source, "NEW_FILE")}))
+		return
+	}
 	var lines []string
 	if before != "" {
 		lines = append(lines, w.on(a.Node, []string{"sha256sum", a.Path})+"     # "+before)
@@ -71,7 +78,7 @@ func (w *writer) whole(i int, a plan.Action) string {
 // owner: what root makes for a controller that runs as its own user, that one cannot open.
 func (w *writer) owner(a plan.Action) {
 	n, ok := w.in.Migration.Node(*a.Node)
-	if !ok {
+	if !ok || n.Access.IsPod() {
 		return
 	}
 	var lines []string

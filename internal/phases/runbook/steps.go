@@ -134,6 +134,9 @@ func (w *writer) action(i int, s plan.Step, a plan.Action) {
 		w.drill(a)
 	case plan.FreezeHook, plan.ThawHook, plan.BeforeNode:
 		w.hook(a)
+	case plan.DryRunHook:
+		w.hook(a)
+		w.para("Continue only if it succeeds and would not change a properties file.")
 	default:
 		w.topicAction(a)
 	}

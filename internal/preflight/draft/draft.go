@@ -28,6 +28,7 @@ type Cluster struct {
 	ZooKeeper config.ZooKeeper
 	Kafka     config.Kafka
 	Absent    []int32  // brokers that have partitions and do not run
+	Pods      *Pods    // nil unless the brokers are a StatefulSet
 	Notes     []string // what a person should know of the discovery
 }
 
@@ -77,6 +78,10 @@ func YAML(c Cluster) string {
 	line("      bootstrap: [%s]", strings.Join(quoted(c.Bootstrap), ", "))
 	kafkaLogin(line, c.Kafka)
 	quorum(line, c)
+	if c.Pods != nil {
+		c.podNodes(line)
+		return b.String()
+	}
 	common, seats := c.common(), c.placements()
 	brokerDefaults(line, common)
 	c.brokerSoftware(line)

@@ -12,7 +12,7 @@ import (
 // migrations.yaml or by the file that it has. Empty where no name decides: it
 // listens on all addresses, or on one that is written as such.
 func BoundTo(s Survey, n config.Node) string {
-	if n.Role != cluster.Controller {
+	if n.Role != cluster.Controller || n.Composed() { // its host cannot tell what the name is in a container
 		return ""
 	}
 	text, said := setting(n, "listeners")

@@ -46,6 +46,9 @@ func (l *look) compare(rendered bool, fix string) {
 			if slices.Contains(renderedKeys(), s.Name) != rendered || s.Sensitive {
 				continue
 			}
+			if text, _ := f.doc.Value(s.Name); f.node.Access.IsPod() && configgen.Moved(s.Name, text, s.Value) {
+				continue
+			}
 			if seen := f.otherwise(s, rendered); seen != "" {
 				l.found(f.at(s.Name), seen, fix)
 			}

@@ -3,9 +3,11 @@ package findings
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
@@ -100,7 +102,7 @@ func checkBrokenWays(l *look) {
 	for _, n := range l.s.Migration.Nodes {
 		for _, r := range l.s.Machines[n.ID].Reach {
 			result, ok := r.Result.Get()
-			if !ok || result == Open || result == Refused && r.Quiet || r.Quiet && unborn[r.For] {
+			if !ok || result == Open || result == Refused && r.Quiet || r.Quiet && unborn[r.For] || l.notCreatedYet(r) {
 				continue
 			}
 			l.found(n.Name()+" to "+r.To, r.For+": "+string(result), "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.")
@@ -117,6 +119,21 @@ func (l *look) unborn() map[string]bool {
 		out[n.Name()] = m.Container != nil && m.Container.OwnAddress && !m.Container.Running
 	}
 	return out
+}
+
+// unresolved is how nc, Python, bash and Go report a name that does not exist.
+var unresolved = regexp.MustCompile(`(?i)not known|no such host|name resolution|resolve|bad address|unknown host|no address|server misbehaving`)
+
+// notCreatedYet reports whether a connection failed to a controller whose container, and with
+// it whose name or address, comes into being only at its first start.
+func (l *look) notCreatedYet(r Reach) bool {
+	result, known := r.Result.Get()
+	if !known || !r.Quiet || result == Open || result == Refused {
+		return false
+	}
+	return slices.ContainsFunc(l.controllerNodes(), func(n config.Node) bool {
+		return n.Name() == r.For && (n.Composed() || n.Contained() && !n.Access.IsPod() && unresolved.MatchString(string(result)))
+	})
 }
 
 var untriedWays = row{Row{Code: "MIG402", Severity: Warn, Title: "A network connection that the migration needs could not be tested.",
@@ -139,6 +156,9 @@ func checkUntriedWays(l *look) {
 			continue
 		}
 		for _, r := range reach {
+			if l.notCreatedYet(r) && !l.unborn()[r.For] {
+				l.unsure("connections to "+r.To+": the container of "+r.For+" is not running yet", "Make sure that it will be on the same network as the brokers, under this name.")
+			}
 			if !r.Result.Known() {
 				l.unsure(n.Name()+" to "+r.To+": "+r.Result.Cause(), "Install nc, python3 or bash on the node, or test the connection manually.")
 			}

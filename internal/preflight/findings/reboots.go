@@ -96,7 +96,7 @@ var unmanagedControllers = row{Row{Code: "MIG393", Severity: Info, Title: "migra
 func checkUnmanagedControllers(l *look) {
 	var names []string
 	for _, n := range l.controllerNodes() {
-		if _, ok := ManagerOf(n); !ok {
+		if _, ok := ManagerOf(n); !ok && !n.Access.IsPod() {
 			names = append(names, n.Name())
 		}
 	}

@@ -65,6 +65,8 @@ func table() []row {
 		// in how machines start, stop and run their nodes
 		commandsThatFail, unverifiedPermissions, wrongRunningCommand, stopBypassesManager, vanishingControllers, brokersNotEnabled, controllersNotEnabled, unmanagedControllers, stopKillsNeighbors,
 		stopRestartsNeighbors, stopMissesNode, deniedReads, deniedWrites, untriedUses,
+		// in generated files and StatefulSets
+		otherProcessFile, failingDelivery, deniedInKubernetes, unsuitableSets, automaticOwners, otherOwners,
 		// in certificates
 		endedCertificates, endingCertificates, failedHandshakes, otherNames, untrustedCertificates, untoldCertificates,
 		// as Kafka itself reads files

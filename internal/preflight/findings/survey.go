@@ -35,6 +35,9 @@ type Survey struct {
 	// Starts is whether each node would start with a version of its `software`.
 	Starts map[int32]map[string]facts.Fact[facts.StartCheck]
 
+	Deliveries map[int32]Delivery // of the nodes with `deliver` whose check has just run
+	Sets       []Set
+
 	parsed *parsed // filled by the first check that reads topics
 }
 
@@ -107,9 +110,10 @@ type Process struct {
 	HeapBytes   *int64   // -Xmx; nil: not said
 	Overrides   []string // keys of --override; their values may be secrets
 	Options     []string // names of its -D options; their values may be secrets
-	Environment []string // names of its KAFKA_* variables, where they may be read
+	Environment []string // names of its KAFKA_* variables that have a value, where they may be read
 	// The software that it runs, for whoever wants to ask the same: nothing of it is shown.
 	PID, Java, ClassPath string
+	File                 string // the properties file on its command line
 	JAASFile             string // empty if it has none
 	Archive              string // of classes, which saves half of a JVM's start
 }

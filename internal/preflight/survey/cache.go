@@ -26,10 +26,11 @@ const (
 
 // Cache keeps what machines said, for whoever surveys a cluster again and again.
 type Cache struct {
-	mu     sync.Mutex
-	nodes  map[int32]*cacheEntry
-	said   readBefore
-	starts checkedStarts
+	delivered sync.Map // when the delivery of a node and file last passed its check
+	mu        sync.Mutex
+	nodes     map[int32]*cacheEntry
+	said      readBefore
+	starts    checkedStarts
 }
 
 type cacheEntry struct {

@@ -56,7 +56,7 @@ named_container() {
 }
 named_compose() {
   name=$1; shift
-  if said=$("$@" config --services 2>/dev/null </dev/null) && ! echo "$said" | grep -qxF -- "$name"; then echo nameless; else echo ok; fi
+  if said=$("$@" --profile "*" config --services 2>/dev/null </dev/null) && ! echo "$said" | grep -qxF -- "$name"; then echo nameless; else echo ok; fi
 }
 `
 
@@ -70,6 +70,9 @@ func (l looker) commands(ctx context.Context) ([]findings.Unusable, error) {
 		asked = append(asked, u)
 	}
 	for _, c := range findings.CommandsOf(l.node) {
+		if l.node.Access.IsPod() && strings.HasPrefix(c.Argv[0], "node-") {
+			continue // migrator performs it itself
+		}
 		if path.Base(c.Argv[0]) == "sudo" && c.Key != "format" && len(c.Argv) > 1 { // format is not whole yet
 			ask("may", c.Argv[1:], findings.Unusable{Key: c.Key, Program: programAfter(c)})
 			continue

@@ -74,7 +74,7 @@ func TestWhatCommandsNameIsLookedFor(t *testing.T) {
 	for name, script := range map[string]string{
 		"systemctl": `case "$*" in "show -p LoadState -- kafka") echo LoadState=loaded ;; show*) echo LoadState=not-found ;; *) touch "$0.ran" ;; esac`,
 		"service":   `touch "$0.ran"`,
-		"docker":    `case "$*" in "compose -f x.yaml config --services") echo broker ;; *"-- kafka-1") echo ok ;; "inspect"*) echo "Error: No such container: $6" >&2; exit 1 ;; *) touch "$0.ran" ;; esac`,
+		"docker":    `case "$*" in "compose -f x.yaml --profile * config --services") echo broker ;; *"-- kafka-1") echo ok ;; "inspect"*) echo "Error: No such container: $6" >&2; exit 1 ;; *) touch "$0.ran" ;; esac`,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 			t.Fatal(err)

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,6 +13,9 @@ import (
 // insideOf begins a command in the container that a machine runs a node in; ok is
 // false where there is none, or it does not run.
 func insideOf(n config.Node, seen findings.Machine) (prefix []string, ok bool) {
+	if n.Composed() {
+		return n.Deliver.ComposeCommand("exec", "-T", n.Deliver.Service), true
+	}
 	by, known := findings.ManagerOf(n)
 	m, _ := seen.Managed.Get()
 	if !known || m.Container == nil || !m.Container.Running {
@@ -28,7 +32,7 @@ done 2>/dev/null; echo end`
 
 // contained finds the node's JVM in its container, which has no other Kafka.
 func (l looker) contained(ctx context.Context, inside []string) (findings.Process, error) {
-	text, whole, err := l.output(ctx, append(inside, "sh", "-c", javaInside), 0)
+	text, whole, err := l.output(ctx, slices.Concat(inside, []string{"sh", "-c", javaInside}), 0)
 	if err != nil {
 		return findings.Process{}, err
 	}
@@ -39,6 +43,9 @@ func (l looker) contained(ctx context.Context, inside []string) (findings.Proces
 		}
 		p := commandLine(argv[1:])
 		p.PID = argv[0]
+		if environ, _, err := l.output(ctx, slices.Concat(inside, []string{"cat", "/proc/" + p.PID + "/environ"}), 0); err == nil {
+			p.Environment = kafkaVariables(environ)
+		}
 		return p, nil
 	}
 	return findings.Process{}, errNoProcess

@@ -113,7 +113,7 @@ func TestAConnectionIsOpenRefusedOrFailed(t *testing.T) {
 	}
 	for to, want := range map[string]findings.Reached{open.Addr().String(): findings.Open, closed.Addr().String(): findings.Refused} {
 		for with, machine := range machines {
-			if r, err := fromAfar(t.Context(), looker{machine: machine}, to); err != nil || r != want {
+			if r, err := fromAfar(t.Context(), looker{machine: machine}, to, map[string]bool{}); err != nil || r != want {
 				t.Errorf("with %s %s is %q (%v), want %q", with, to, r, err, want)
 			}
 		}
@@ -123,7 +123,7 @@ func TestAConnectionIsOpenRefusedOrFailed(t *testing.T) {
 // Most hosts have neither nc nor python3, and all were said to be unable to try.
 func TestBashTellsWhyAConnectionFails(t *testing.T) {
 	l := looker{machine: onlyBash(t)}
-	if r, err := fromAfar(t.Context(), l, "no-such-host.invalid:9093"); err != nil || !strings.HasPrefix(string(r), "failed: ") || !strings.Contains(string(r), "no-such-host.invalid") {
+	if r, err := fromAfar(t.Context(), l, "no-such-host.invalid:9093", map[string]bool{}); err != nil || !strings.HasPrefix(string(r), "failed: ") || !strings.Contains(string(r), "no-such-host.invalid") {
 		t.Errorf("a name that is nobody's: %q, %v", r, err)
 	}
 	for _, text := range []string{"h: line 1: /dev/tcp/h/1: No such file or directory", "BusyBox v1.30 multi-call binary.\nUsage: timeout [-t SECS]"} {
@@ -152,7 +152,7 @@ func onlyBash(t *testing.T) remote.Node {
 // A node that ssh did not reach was said to lack nc and python3.
 func TestANodeThatIsNotReachedLacksNoTool(t *testing.T) {
 	machine := remote.NewSSH(config.Access{Kind: "ssh", Host: "127.0.0.1", SSH: config.SSH{Port: 1, User: "kafka", KeyFile: filepath.Join(t.TempDir(), "absent")}})
-	if _, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093"); err == nil || strings.Contains(err.Error(), "no tool") || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
+	if _, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093", map[string]bool{}); err == nil || strings.Contains(err.Error(), "no tool") || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
 		t.Errorf("error %v, want why ssh does not reach it", err)
 	}
 }

@@ -44,7 +44,7 @@ func (l looker) manager(ctx context.Context) (managed, error) {
 		return managed{}, errors.New("the response for " + m.Unit + " is too long")
 	}
 	out, err := read(text)
-	if u := out.Unit; u != nil && u.Reads != "" && u.Reads != l.node.Properties && l.same(ctx, u.Reads, l.node.Properties) {
+	if u := out.Unit; u != nil && u.Reads != "" && u.Reads != l.node.Properties && (l.node.Deliver != nil || l.same(ctx, u.Reads, l.node.StartedWith())) {
 		u.Reads = l.node.Properties
 	}
 	return out, err
@@ -70,6 +70,8 @@ func manages(n config.Node, seen facts.Fact[managed], out *findings.Machine) {
 	by, known := findings.ManagerOf(n)
 	given, says := givenTime(n.Commands.Stop)
 	switch {
+	case n.Composed() && says:
+		out.StopLimit = facts.Known(given, "the stop command", seen.Begun())
 	case !known || !by.Stops(n.Commands.Stop):
 		out.StopLimit = facts.Unknown[*int64](errNoManager.Error(), seen.Source(), seen.Begun())
 	case by.Kind == "docker" && says:

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -15,33 +16,59 @@ import (
 // process finds the JVM that runs with the node's properties file, by its
 // command line: settings there win over the file (--override).
 func (l looker) process(ctx context.Context) (findings.Process, error) {
-	if l.node.Properties == "" {
+	file := l.node.StartedWith()
+	switch {
+	case file == "" || l.node.Composed(): // the containers of one host have the same path
 		return findings.Process{}, errNoProcess
+	case l.node.Access.IsPod():
+		return l.contained(ctx, nil)
 	}
-	pids, _, err := l.output(ctx, []string{"pgrep", "-f", "--", regexp.QuoteMeta(l.node.Properties)}, 1)
-	if err != nil {
-		return findings.Process{}, err
-	}
-	for pid := range strings.FieldsSeq(pids) {
-		if _, err := strconv.Atoi(pid); err != nil {
-			continue
+	for _, pattern := range []string{file, path.Base(file)} {
+		pids, _, err := l.output(ctx, []string{"pgrep", "-f", "--", regexp.QuoteMeta(pattern)}, 1)
+		if err != nil && l.node.Access.Container() != "" { // images often have no pgrep
+			return l.contained(ctx, nil)
 		}
-		cmdline, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/cmdline")
 		if err != nil {
-			continue // it ended meanwhile, or is not ours to see
+			return findings.Process{}, err
 		}
-		argv := strings.Split(strings.TrimRight(string(cmdline), "\x00"), "\x00")
-		if !slices.Contains(argv, l.node.Properties) || !startsKafka(argv) {
-			continue
+		for pid := range strings.FieldsSeq(pids) {
+			if p, ok := l.processWith(ctx, pid, file, pattern != file); ok {
+				return p, nil
+			}
 		}
-		p := commandLine(argv)
-		p.PID = pid
-		if environ, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/environ"); err == nil {
-			p.Environment = kafkaVariables(string(environ))
-		}
-		return p, nil
 	}
 	return findings.Process{}, errNoProcess
+}
+
+// processWith reads a process if it is Kafka with the file. With resolve, its command line
+// may name the file by a relative path or through a symlink.
+func (l looker) processWith(ctx context.Context, pid, file string, resolve bool) (findings.Process, bool) {
+	if _, err := strconv.Atoi(pid); err != nil {
+		return findings.Process{}, false
+	}
+	cmdline, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/cmdline")
+	if err != nil {
+		return findings.Process{}, false // it ended meanwhile, or is not ours to see
+	}
+	argv := strings.Split(strings.TrimRight(string(cmdline), "\x00"), "\x00")
+	if !startsKafka(argv) || !slices.Contains(argv, file) && !(resolve && l.leadsTo(ctx, pid, propertiesOf(argv), file)) {
+		return findings.Process{}, false
+	}
+	p := commandLine(argv)
+	p.PID, p.File = pid, file
+	if environ, err := l.machine.ReadFile(ctx, "/proc/"+pid+"/environ"); err == nil {
+		p.Environment = kafkaVariables(string(environ))
+	}
+	return p, true
+}
+
+func (l looker) leadsTo(ctx context.Context, pid, typed, file string) bool {
+	if !path.IsAbs(typed) {
+		typed = "/proc/" + pid + "/cwd/" + typed
+	}
+	text, _, err := l.output(ctx, []string{"readlink", "-f", "--", typed, file}, 0)
+	first, second, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return err == nil && first == second
 }
 
 // startsKafka knows kafka.Kafka and vendors' classes that start it.
@@ -50,7 +77,7 @@ func startsKafka(argv []string) bool {
 }
 
 func commandLine(argv []string) findings.Process {
-	p := findings.Process{Java: argv[0], JAASFile: jaasFileIn(strings.Join(argv, " "))}
+	p := findings.Process{Java: argv[0], File: sanitize.Line(propertiesOf(argv)), JAASFile: jaasFileIn(strings.Join(argv, " "))}
 	for i, a := range argv {
 		if slices.Contains([]string{"-cp", "-classpath", "--class-path"}, a) && i+1 < len(argv) {
 			p.ClassPath = argv[i+1]
@@ -84,8 +111,8 @@ func keyOf(setting string) string {
 func kafkaVariables(environ string) []string {
 	var out []string
 	for entry := range strings.SplitSeq(environ, "\x00") {
-		name, _, _ := strings.Cut(entry, "=")
-		if strings.HasPrefix(name, "KAFKA_") {
+		// cp-kafka defines some of its variables as empty even if it is started with a static file.
+		if name, value, _ := strings.Cut(entry, "="); strings.HasPrefix(name, "KAFKA_") && value != "" {
 			out = append(out, sanitize.Line(name))
 		}
 	}

@@ -31,6 +31,7 @@ func reach(ctx context.Context, n config.Node, seen findings.Machine, list []fin
 		failed = errors.New(seen.Way.Cause())
 	}
 	var out []findings.Reach
+	lacks := map[string]bool{} // tools that the node lacks are not tried for each connection
 	for _, c := range list {
 		result := fact(ctx, "a connection from "+n.Name(), func(ctx context.Context) (findings.Reached, error) {
 			if n.Access.IsLocal() {
@@ -39,7 +40,7 @@ func reach(ctx context.Context, n config.Node, seen findings.Machine, list []fin
 			if failed != nil {
 				return "", failed
 			}
-			return fromAfar(ctx, looker{machine: machine, node: n}, c.To)
+			return fromAfar(ctx, looker{machine: machine, node: n}, c.To, lacks)
 		})
 		out = append(out, findings.Reach{Connection: c, Result: result})
 	}
@@ -75,7 +76,7 @@ func opener(host, port string) []string {
 // timedOut is how timeout(1) exits when the time is up.
 const timedOut = 124
 
-func fromAfar(ctx context.Context, l looker, to string) (findings.Reached, error) {
+func fromAfar(ctx context.Context, l looker, to string, lacks map[string]bool) (findings.Reached, error) {
 	host, port, err := net.SplitHostPort(to)
 	if err != nil {
 		return "", err
@@ -89,6 +90,14 @@ func fromAfar(ctx context.Context, l looker, to string) (findings.Reached, error
 	for len(tries) > 0 {
 		tool, argv := tries[0].tool, tries[0].argv
 		tries = tries[1:]
+		if lacks[tool] {
+			missing = append(missing, tool)
+			continue
+		}
+		if l.node.Access.Blurred() && argv[0] != "env" {
+			// kubectl exec exits with 1 if the program is missing, as nc does if it cannot connect.
+			argv = append([]string{"env"}, argv...)
+		}
 		r, err := l.machine.Run(ctx, argv)
 		text := r.Stdout + r.Stderr
 		var absent *remote.NotStartedError
@@ -101,7 +110,7 @@ func fromAfar(ctx context.Context, l looker, to string) (findings.Reached, error
 			tries = append(tries, try{"nc", []string{"nc", "-w", "3", host, port, "-e", "true"}})
 			missing = append(missing, "nc -z")
 		case err != nil || r.Exit == 127 || tool == "bash" && withoutNet(text):
-			missing = append(missing, tool)
+			missing, lacks[tool] = append(missing, tool), true
 		case r.Exit == 0:
 			return findings.Open, nil
 		case r.Exit == 1 && strings.Contains(strings.ToLower(text), "refused"):

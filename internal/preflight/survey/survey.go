@@ -47,6 +47,8 @@ func around(ctx context.Context, m config.Migration, snap facts.Snapshot, progre
 // nodes asks the machines, but for those whose answers are remembered.
 func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen chains, memory *Cache, now time.Time) {
 	machines(ctx, m, s, memory, now)
+	statefulSets(ctx, s)
+	deliveries(ctx, s, memory, now)
 	readings(ctx, s, memory, now)
 	startChecks(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)

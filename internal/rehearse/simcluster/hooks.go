@@ -61,7 +61,7 @@ func (l *Life) hook(ctx context.Context, t execute.Task) (execute.Result, error)
 			h.frozen = false
 		case plan.BeforeNode:
 			h.aside[*t.Action.Node] = true
-		default:
+		case plan.AfterNode:
 			delete(h.aside, *t.Action.Node)
 		}
 		return nil

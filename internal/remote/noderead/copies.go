@@ -26,24 +26,12 @@ type Copy struct {
 // remote.BackupPath, in order of name. One whose name is not that of its
 // content was changed since, and is left out.
 func Copies(ctx context.Context, node Lister, properties string) ([]Copy, error) {
-	target, err := resolve(ctx, node, properties)
+	target, paths, err := backupsOf(ctx, node, properties)
 	if err != nil {
 		return nil, err
 	}
-	folder := path.Dir(target)
-	listed, err := node.Run(ctx, []string{"ls", "-A", "--", folder})
-	if err != nil {
-		return nil, fmt.Errorf("list %s: %w", folder, err)
-	}
-	if listed.Exit != 0 || listed.Truncated {
-		return nil, fmt.Errorf("cannot list all files in %s", folder)
-	}
 	copies := []Copy{}
-	for _, name := range strings.Split(listed.Output(), "\n") {
-		if !strings.HasPrefix(name, path.Base(target)+".migrator-") || !strings.HasSuffix(name, ".bak") {
-			continue
-		}
-		at := path.Join(folder, name)
+	for _, at := range paths {
 		data, err := node.ReadFile(ctx, at)
 		if err != nil {
 			return nil, fmt.Errorf("read a backup copy: %w", err)
@@ -53,6 +41,31 @@ func Copies(ctx context.Context, node Lister, properties string) ([]Copy, error)
 		}
 	}
 	return copies, nil
+}
+
+// backupsOf returns the file that properties leads to, and the paths that look like its backups.
+func backupsOf(ctx context.Context, node Lister, properties string) (target string, paths []string, err error) {
+	if pod := remote.KubeOf(node); pod != nil {
+		paths, err = pod.Backups(ctx)
+		return properties, paths, err
+	}
+	if target, err = resolve(ctx, node, properties); err != nil {
+		return "", nil, err
+	}
+	folder := path.Dir(target)
+	listed, err := node.Run(ctx, []string{"ls", "-A", "--", folder})
+	if err != nil {
+		return "", nil, fmt.Errorf("list %s: %w", folder, err)
+	}
+	if listed.Exit != 0 || listed.Truncated {
+		return "", nil, fmt.Errorf("cannot list all files in %s", folder)
+	}
+	for _, name := range strings.Split(listed.Output(), "\n") {
+		if strings.HasPrefix(name, path.Base(target)+".migrator-") && strings.HasSuffix(name, ".bak") {
+			paths = append(paths, path.Join(folder, name))
+		}
+	}
+	return target, paths, nil
 }
 
 // resolve follows links as a write does: the copies lie beside the file itself.

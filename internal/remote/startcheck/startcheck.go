@@ -66,14 +66,14 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 	if out.Faults, err = checkBack(ctx, host, r.Software.Back, r.Previous); err != nil {
 		return out, err
 	}
-	jvms, err := listJVMs(ctx, host, path.Base(r.Node.Properties), link.Path)
+	jvms, err := listJVMs(ctx, host, path.Base(r.Node.StartedWith()), link.Path)
 	if err != nil {
 		return out, err
 	}
 	if linked {
 		out.Faults = append(out.Faults, neighborFaults(r, link.Path, jvms)...)
 	}
-	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.Properties) })
+	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.StartedWith()) })
 	if own < 0 {
 		out.Skipped = "its process is not running, or is not visible"
 		return out, nil
@@ -89,7 +89,7 @@ func neighborFaults(r Request, link string, jvms []jvm) []string {
 		switch {
 		case other.isZooKeeperFrom(link) && version.AtLeast(4, 0):
 			out = append(out, "ZooKeeper runs from "+link+" too, and could not restart, because Kafka 4.x does not contain it: start ZooKeeper from its own directory or symlink")
-		case other.main() > 0 && !other.runsWith(r.Node.Properties) && other.uses(link):
+		case other.main() > 0 && !other.runsWith(r.Node.StartedWith()) && other.uses(link):
 			out = append(out, "another Kafka node on its host uses files under "+link+": give each node its own symlink")
 		}
 	}
@@ -100,7 +100,7 @@ func neighborFaults(r Request, link string, jvms []jvm) []string {
 func sameHost(r Request) bool {
 	manager, _ := r.Node.Manager()
 	engine := slices.ContainsFunc(r.Software.Install, func(word string) bool { return path.Base(word) == "docker" || path.Base(word) == "podman" })
-	return !engine && manager.Kind != "docker" && len(r.Node.Access.Argv) == 0
+	return !engine && manager.Kind != "docker" && len(r.Node.Access.Argv) == 0 && !r.Node.Composed()
 }
 
 func checkProcess(ctx context.Context, host remote.Node, r Request, process jvm, out facts.StartCheck) (facts.StartCheck, error) {

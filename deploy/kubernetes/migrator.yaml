@@ -1,0 +1,78 @@
+# The migrator service in the brokers' namespace. See docs/kubernetes.md.
+apiVersion: v1
+kind: ServiceAccount
+metadata: {name: migrator}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata: {name: migrator}
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], verbs: [get, list, patch]}
+  - {apiGroups: [""], resources: [pods], verbs: [get, patch, delete]}
+  - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
+  - {apiGroups: [""], resources: [pods/log, configmaps], verbs: [get]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: {name: migrator}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: migrator}
+subjects:
+  - {kind: ServiceAccount, name: migrator}
+---
+# A StatefulSet never runs two pods on the same journal.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: migrator}
+spec:
+  replicas: 1
+  serviceName: migrator
+  selector:
+    matchLabels: {app.kubernetes.io/name: migrator}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: migrator}
+    spec:
+      serviceAccountName: migrator
+      enableServiceLinks: false            # a Service named migrator would set MIGRATOR_ variables
+      terminationGracePeriodSeconds: 600   # the service starts a stopped node before it exits
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 8420
+        runAsGroup: 8420
+        fsGroup: 8420
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: migrator
+          image: migrator-kubectl:1        # build it from the Containerfile in this directory
+          command:
+            - sh
+            - -c
+            - |
+              trap exit TERM
+              until [ -f /etc/migrator/migrations.yaml ]; do sleep 2; done
+              exec migrator serve --config /etc/migrator/migrations.yaml --data /var/lib/migrator/data
+          env:
+            # Only `kubectl exec` and `kubectl port-forward` reach this address.
+            - {name: MIGRATOR_LISTEN, value: "127.0.0.1:8420"}
+            - {name: HOME, value: /tmp}
+          resources:
+            requests: {cpu: 100m, memory: 512Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/migrator}
+            - {name: config, mountPath: /etc/migrator, readOnly: true}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: config, configMap: {name: migrator, optional: true}}
+        - {name: tmp, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}

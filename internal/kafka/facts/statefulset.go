@@ -1,0 +1,29 @@
+package facts
+
+// StatefulSet is what preflight needs to know about the set of a pod.
+type StatefulSet struct {
+	Pods         []string
+	GraceSeconds int64    // that an evicted pod has to shut down
+	Ordered      bool     // a pod is created only when all pods before it are ready
+	Unsupported  string   // why migrator cannot change its configs; empty if it can
+	Ephemeral    []string // log directories that are deleted with the pod
+	Owners       []Owner
+}
+
+// Owner is a tool that applies its own version of a StatefulSet.
+type Owner struct {
+	Kind      OwnerKind
+	Name      string
+	Automatic bool // it is known to do so without an operator's command
+}
+
+// OwnerKind names the tool.
+type OwnerKind string
+
+// The kinds of owners.
+const (
+	Helm     OwnerKind = "the Helm release"
+	ArgoCD   OwnerKind = "the Argo CD Application"
+	Flux     OwnerKind = "the Flux resource"
+	Operator OwnerKind = "an operator, through"
+)

@@ -1,0 +1,89 @@
+package findings
+
+import (
+	"testing"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/facts"
+)
+
+func TestGeneratedFiles(t *testing.T) {
+	running := func(m Machine, edit func(*config.Node)) Survey {
+		m.Way = known(true)
+		if !m.Process.Known() {
+			m.Process = facts.Unknown[Process]("not found", "test", m.Way.Begun())
+		}
+		s := machine(1, m)
+		s.Snapshot.Running = map[int32]facts.Fact[bool]{1: known(true)}
+		if edit != nil {
+			edit(&s.Migration.Nodes[0])
+		}
+		return s
+	}
+	own := Machine{Process: known(Process{File: "/etc/kafka/server.properties", Environment: []string{"KAFKA_CFG_SASL_ENABLED_MECHANISMS"}})}
+	image := Machine{Contained: known(Process{File: "/kafka/server.properties", Environment: []string{"KAFKA_BROKER_ID"}})}
+	mounted := image
+	mounted.Managed = known(Managed{Container: &Container{Mounts: []Mount{{Outside: "/etc/kafka", Inside: "/kafka"}}}})
+	delivered := func(n *config.Node) {
+		n.Deliver, n.RunsWith = &config.Deliver{EnvFile: "/e"}, "/kafka/server.properties"
+	}
+	delivery := func(d Delivery) Survey {
+		s := healthy()
+		s.Deliveries = map[int32]Delivery{1: d}
+		return s
+	}
+	judgeAll(t, []seen{
+		{"the variable that Bitnami always exports", running(own, nil), "MIG363", Clear, ""},
+		{"variables in a container", running(image, nil), "MIG363", Found, "KAFKA_BROKER_ID"},
+		{"with deliver", running(image, delivered), "MIG363", Clear, ""},
+		{"its own file", running(own, nil), "MIG370", Clear, ""},
+		{"no process", running(Machine{}, nil), "MIG370", Found, "no Kafka process with /etc/kafka/server.properties"},
+		{"another file", running(image, nil), "MIG370", Found, "runs with /kafka/server.properties"},
+		{"the same file, mounted", running(mounted, nil), "MIG370", Clear, ""},
+		{"with runs_with", running(image, delivered), "MIG370", Clear, ""},
+		{"a failing delivery", delivery(Delivery{Failure: "no such service"}), "MIG374", Found, "no such service"},
+		{"an incomplete copy", delivery(Delivery{Dropped: []string{"KAFKA_LOG_DIRS"}}), "MIG374", Found, "KAFKA_LOG_DIRS"},
+	})
+}
+
+func TestReach_AContainersNameDoesNotExistBeforeIt(t *testing.T) {
+	tried := func(access config.Access, why string) Survey {
+		s := machine(1, Machine{Reach: []Reach{{Connection{To: "c1:9093", For: "controller 3001", Quiet: true}, known(Failed(why))}}})
+		s.Migration.Nodes[3].Access = access
+		return s
+	}
+	wrapper := config.Access{Kind: config.Wrapper, Argv: []string{"kubectl", "exec"}}
+	judgeAll(t, []seen{
+		{"does not block", tried(wrapper, "Name or service not known"), "MIG401", Clear, ""},
+		{"but is unknown", tried(wrapper, "Name or service not known"), "MIG402", Unknown, "is not running yet"},
+		{"a firewall blocks", tried(wrapper, "no response within 3 s"), "MIG401", Found, "c1:9093"},
+		{"a host's name must exist", tried(config.Access{Kind: config.OverSSH}, "Name or service not known"), "MIG401", Found, "c1:9093"},
+	})
+}
+
+func TestStatefulSets(t *testing.T) {
+	set := func(edit func(*Survey, *facts.StatefulSet)) Survey {
+		s := healthy()
+		n := s.Migration.Nodes[0]
+		n.Access = config.Access{Kind: config.Kubernetes, Pod: config.Pod{Namespace: "kafka", Name: "kafka-0"}}
+		read := facts.StatefulSet{Pods: []string{"kafka-0"}, GraceSeconds: 300, Ordered: true}
+		s.Sets = []Set{{Name: "kafka", Nodes: []config.Node{n}, Denied: known([]string{})}}
+		edit(&s, &read)
+		s.Sets[0].Seen = known(read)
+		return s
+	}
+	owned := func(o facts.Owner) Survey {
+		return set(func(_ *Survey, r *facts.StatefulSet) { r.Owners = []facts.Owner{o} })
+	}
+	judgeAll(t, []seen{
+		{"suitable", set(func(*Survey, *facts.StatefulSet) {}), "MIG376", Clear, ""},
+		{"a permission", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Denied = known([]string{"delete pods"}) }), "MIG375", Found, "delete pods"},
+		{"no volume", set(func(_ *Survey, r *facts.StatefulSet) { r.Ephemeral = []string{"/data"} }), "MIG376", Found, "not on a persistent volume"},
+		{"an unlisted pod", set(func(_ *Survey, r *facts.StatefulSet) { r.Pods = append(r.Pods, "kafka-1") }), "MIG376", Found, "it has 2 pods"},
+		{"racks in order", set(func(s *Survey, _ *facts.StatefulSet) { s.Migration.Roll.Batch = "rack" }), "MIG376", Found, "OrderedReady"},
+		{"a short grace period", set(func(_ *Survey, r *facts.StatefulSet) { r.GraceSeconds = 30 }), "MIG361", Found, "after 30 s"},
+		{"automated sync blocks", owned(facts.Owner{Kind: facts.ArgoCD, Name: "a", Automatic: true}), "MIG377", Found, "Application a"},
+		{"Helm does not", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG377", Clear, ""},
+		{"but warns", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG378", Found, "release r"},
+	})
+}

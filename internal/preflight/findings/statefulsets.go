@@ -1,0 +1,118 @@
+package findings
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+)
+
+// Set is a StatefulSet with the nodes that are its pods.
+type Set struct {
+	Name   string
+	Nodes  []config.Node
+	Denied facts.Fact[[]string] // permissions that migrator lacks in its namespace
+	Seen   facts.Fact[facts.StatefulSet]
+}
+
+func (s Set) where() string { return "StatefulSet " + s.Nodes[0].Access.Pod.Namespace + "/" + s.Name }
+
+// eachSet goes over the sets that could be read. MIG376 reports the others.
+func (l *look) eachSet(check func(Set, facts.StatefulSet)) {
+	for _, s := range l.s.Sets {
+		if seen, ok := s.Seen.Get(); ok {
+			check(s, seen)
+		} else {
+			l.behind(unsuitableCode)
+		}
+	}
+}
+
+var deniedInKubernetes = row{Row{Code: "MIG375", Severity: Block, Kind: gates.Availability, Title: "migrator is missing a Kubernetes permission.",
+	Why: "A step would fail, possibly while a pod is stopped.", Reference: "Kubernetes documentation, RBAC"}, checkDeniedInKubernetes}
+
+func checkDeniedInKubernetes(l *look) {
+	var reported []string
+	for _, s := range l.s.Sets {
+		namespace := "namespace " + s.Nodes[0].Access.Pod.Namespace
+		denied, _ := need(l, "the permissions in the "+namespace, s.Denied, "Make sure that kubectl works for the service's user.")
+		if len(denied) > 0 && !slices.Contains(reported, namespace) {
+			reported = append(reported, namespace)
+			l.found(namespace, "not allowed to "+strings.Join(denied, ", "), "Bind the Role in deploy/kubernetes/migrator.yaml to migrator's user or service account.")
+		}
+	}
+}
+
+const unsuitableCode = "MIG376"
+
+var unsuitableSets = row{Row{Code: unsuitableCode, Severity: Block, Kind: gates.Safety, Title: "A StatefulSet cannot be migrated as it is.",
+	Why: "A pod would lose its data, start in the wrong mode, or not start at all.", Reference: "Kubernetes documentation, StatefulSets"}, checkUnsuitableSets}
+
+func checkUnsuitableSets(l *look) {
+	for _, s := range l.s.Sets {
+		broker := s.Nodes[0].Role == cluster.Broker
+		how := "Check access.namespace and access.pod."
+		if !broker {
+			how = "Apply the controllers' manifest that `migrator init --namespace` generates."
+		}
+		seen, ok := need(l, s.where(), s.Seen, how)
+		if !ok {
+			continue
+		}
+		if seen.Unsupported != "" {
+			l.found(s.where(), seen.Unsupported, "See the requirements in kubernetes.md in the manual.")
+		}
+		if len(seen.Ephemeral) > 0 {
+			l.found(s.where(), some(seen.Ephemeral)+" is not on a persistent volume, so a restart deletes it", "Enable persistence in the chart first.")
+		}
+		var listed []string
+		for _, n := range s.Nodes {
+			listed = append(listed, n.Access.Pod.Name)
+		}
+		if !slices.Equal(slices.Sorted(slices.Values(listed)), slices.Sorted(slices.Values(seen.Pods))) {
+			l.found(s.where(), fmt.Sprintf("it has %d pods, but migrations.yaml lists %s", len(seen.Pods), some(listed)), "List exactly the pods of the StatefulSet.")
+		}
+		if seen.Ordered && (!broker || l.s.Migration.Roll.Batch == "rack") {
+			l.found(s.where(), "with podManagementPolicy: OrderedReady, only one pod can be stopped at a time", "Use roll.batch: node for such brokers, and podManagementPolicy: Parallel for the controllers.")
+		}
+	}
+}
+
+// shortGracePeriods concerns evictions only: migrator passes its own grace period when it stops a pod.
+func (l *look) shortGracePeriods() {
+	l.eachSet(func(s Set, seen facts.StatefulSet) {
+		if seen.GraceSeconds*1000 < fiveMinutes {
+			l.found(s.where(), fmt.Sprintf("an evicted pod is killed after %d s; migrator's own restarts allow five minutes", seen.GraceSeconds),
+				"Set terminationGracePeriodSeconds to 300 in the chart before the migration, or avoid node drains during it.")
+		}
+	})
+}
+
+const undoesChanges = "It would remove migrator's changes from the StatefulSet, and the pods would restart in ZooKeeper mode."
+
+var automaticOwners = row{Row{Code: "MIG377", Severity: Block, Kind: gates.Safety, Title: "Another controller reconciles a StatefulSet automatically.",
+	Why: undoesChanges, Reference: "Argo CD documentation, automated sync policy"}, func(l *look) { l.owners(true) }}
+
+var otherOwners = row{Row{Code: "MIG378", Severity: Warn, Title: "A StatefulSet is managed by Helm, Argo CD or Flux.",
+	Why: "If it is upgraded or synchronized during the migration, its pods can restart in ZooKeeper mode.", Reference: "Helm documentation, helm upgrade"}, func(l *look) { l.owners(false) }}
+
+func (l *look) owners(automatic bool) {
+	const until = " until you have applied the values from `migrator export --format helm`."
+	fixes := map[facts.OwnerKind]string{
+		facts.Helm:     "Do not run helm upgrade or helm rollback" + until,
+		facts.ArgoCD:   "Turn off automated sync (argocd app set NAME --sync-policy none), and do not sync" + until,
+		facts.Flux:     "Suspend it (flux suspend)" + until,
+		facts.Operator: "Use the operator's own migration procedure.",
+	}
+	l.eachSet(func(s Set, seen facts.StatefulSet) {
+		for _, owner := range seen.Owners {
+			if owner.Automatic == automatic {
+				l.found(s.where(), "it is managed by "+string(owner.Kind)+" "+owner.Name, fixes[owner.Kind])
+			}
+		}
+	})
+}

@@ -1,0 +1,299 @@
+package kube
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"migrator/internal/base/shellquote"
+	"migrator/internal/configgen"
+)
+
+// A pod's real properties file disappears with the pod. migrator keeps its versions in a Secret
+// for each pod, which no pod mounts. Backups have the same names as on a host.
+const (
+	originalKey = "original" // as the chart generated it before the migration
+	currentKey  = "current"
+)
+
+// secret is the zero value if it does not exist.
+func (n *Node) secret(ctx context.Context, setOrPod string) (secret, error) {
+	var s secret
+	if err := n.api.get(ctx, n.core("secrets", secretName(setOrPod)), &s); !notFound(err) {
+		return s, err
+	}
+	return secret{}, nil
+}
+
+// store sets keys of a Secret and leaves its other keys alone.
+func (n *Node) store(ctx context.Context, setOrPod string, data map[string][]byte) error {
+	patch := func() error {
+		return n.api.do(ctx, http.MethodPatch, n.core("secrets", secretName(setOrPod)), mergePatch, object{"data": data}, nil)
+	}
+	err := patch()
+	if notFound(err) {
+		if err = n.create(ctx, setOrPod, data); hasCode(err, http.StatusConflict) {
+			return patch()
+		}
+	}
+	return err
+}
+
+func (n *Node) create(ctx context.Context, setOrPod string, data map[string][]byte) error {
+	body := object{"metadata": object{"name": secretName(setOrPod), "labels": object{"app.kubernetes.io/managed-by": "migrator"}}, "data": data}
+	return n.api.do(ctx, http.MethodPost, strings.TrimSuffix(n.core("secrets", ""), "/"), plainJSON, body, nil)
+}
+
+// Keeps reports whether a path is the properties file or one of its backups.
+func (n *Node) Keeps(file string) bool {
+	return n.Properties != "" && (file == n.Properties || strings.HasPrefix(file, n.Properties+".migrator-"))
+}
+
+// Backups are the paths of the earlier versions of the properties file.
+func (n *Node) Backups(ctx context.Context) ([]string, error) {
+	s, err := n.secret(ctx, n.Name)
+	var out []string
+	for _, key := range slices.Sorted(maps.Keys(s.Data)) {
+		if strings.HasSuffix(key, ".bak") {
+			out = append(out, path.Join(path.Dir(n.Properties), key))
+		}
+	}
+	return out, err
+}
+
+// ReadFile returns a file that Keeps accepts: the saved version, or else the one in the running pod.
+func (n *Node) ReadFile(ctx context.Context, file string) ([]byte, error) {
+	s, err := n.secret(ctx, n.Name)
+	if err != nil {
+		return nil, err
+	}
+	key := currentKey
+	if file != n.Properties {
+		key = path.Base(file)
+	}
+	data, saved := s.Data[key]
+	switch {
+	case saved && key == currentKey:
+		return data, n.checkApplied(ctx, s)
+	case saved:
+		return data, nil
+	case key != currentKey || within(file, mountDir):
+		return nil, fs.ErrNotExist
+	}
+	return n.generated(ctx)
+}
+
+// checkApplied fails if the saved file is no longer what a new pod would start with.
+func (n *Node) checkApplied(ctx context.Context, s secret) error {
+	if slices.Equal(s.Data[originalKey], s.Data[currentKey]) || within(n.Properties, mountDir) {
+		return nil
+	}
+	w, err := n.workload(ctx)
+	if err != nil {
+		return err
+	}
+	if layout, err := w.layout(); err != nil || w.applies(layout) {
+		return err
+	}
+	if declared, err := n.declaresKRaft(ctx, w); err != nil || declared && strings.Contains(string(s.Data[currentKey]), "process.roles=") {
+		return err
+	}
+	return fmt.Errorf("migrator's changes to the StatefulSet %s were undone, so new pods start in the wrong mode. Stop Helm or Argo CD, and run: %s", n.StatefulSet(), n.Command("node-prepare"))
+}
+
+// generated reads the file in the running pod. The pod's addresses are replaced with
+// names, so that the content stays the same when the pod is created again.
+func (n *Node) generated(ctx context.Context) ([]byte, error) {
+	p, err := n.pod(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !p.status(n.Container).running() {
+		return nil, fmt.Errorf("the pod %s is %w: its container %s is not running", n.Name, ErrUnavailable, n.Container)
+	}
+	id := p.status(n.Container).ContainerID
+	if last, ok := generatedFiles.Load(n.Pod); ok && last.(generatedFile).container == id {
+		return slices.Clone(last.(generatedFile).data), nil
+	}
+	data, err := n.read(ctx, awaitKafka)
+	if err != nil {
+		return nil, err
+	}
+	address := func(host string) string { return "://" + net.JoinHostPort(host, "") }
+	stable := strings.NewReplacer(address(p.Status.PodIP), address(configgen.PodIP), address(p.Status.HostIP), address(configgen.HostIP))
+	var out []byte
+	for line := range strings.Lines(string(data)) {
+		if p.Status.PodIP != "" && p.Status.HostIP != "" && strings.HasPrefix(strings.TrimPrefix(line, "advertised."), "listeners") {
+			line = stable.Replace(line)
+		}
+		out = append(out, line...)
+	}
+	generatedFiles.Store(n.Pod, generatedFile{id, slices.Clone(out)})
+	return out, nil
+}
+
+// awaitKafka fails until a JVM has been started with the file. Before that, the entrypoint may still be writing it.
+const awaitKafka = `for p in /proc/[0-9]*; do read -r name <"$p/comm" && [ "$name" = java ] && grep -qF -- "${1##*/}" "$p/cmdline" && started=yes; done 2>/dev/null
+[ -n "$started" ] || { echo "Kafka has not been started with this file" >&2; exit 75; }
+`
+
+// read returns the properties file as the pod sees it, after a check in the same shell.
+func (n *Node) read(ctx context.Context, check string) ([]byte, error) {
+	const end = "end of file" // kubectl exec can cut its output short and still succeed
+	out, err := n.exec(ctx, n.Pod, "sh", "-c", check+`cat "$1" && printf %s "$0"`, end, n.Properties)
+	data, whole := bytes.CutSuffix(out, []byte(end))
+	if err == nil && !whole {
+		err = errors.New("its output was cut short")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("the file in the pod %s is %w: %w", n.Name, ErrUnavailable, err)
+	}
+	return data, nil
+}
+
+// generatedFiles has a generatedFile for each pod. Reading one costs a kubectl process,
+// and it does not change while its container runs.
+var generatedFiles sync.Map
+
+type generatedFile struct {
+	container string
+	data      []byte
+}
+
+func (n *Node) saveOriginal(ctx context.Context) error {
+	if s, err := n.secret(ctx, n.Name); err != nil || s.Data[originalKey] != nil {
+		return err
+	}
+	entries, err := n.secret(ctx, n.StatefulSet())
+	if err != nil {
+		return err
+	}
+	if len(entries.Data[n.Name+".keys"])+len(bytes.TrimSpace(entries.Data[n.Name+".env"])) > 0 {
+		return fmt.Errorf("the Secret %s is missing, although the pod already runs with changed configs: restore that Secret", secretName(n.Name))
+	}
+	data, err := n.generated(ctx)
+	if err != nil {
+		return err
+	}
+	return n.create(ctx, n.Name, map[string][]byte{originalKey: data, currentKey: data})
+}
+
+// Replace saves a new version of the properties file if accept returns the name for the old
+// one's backup. old is nil if there is no file. A pod is not affected until Deliver.
+func (n *Node) Replace(ctx context.Context, data []byte, accept func(old []byte) (backup string, err error)) error {
+	if !within(n.Properties, mountDir) {
+		if err := n.saveOriginal(ctx); err != nil {
+			return err
+		}
+	}
+	s, err := n.secret(ctx, n.Name)
+	if err != nil {
+		return err
+	}
+	backup, err := accept(s.Data[currentKey])
+	if err != nil {
+		return err
+	}
+	keys := map[string][]byte{currentKey: data}
+	if s.Data[currentKey] == nil {
+		return n.create(ctx, n.Name, keys)
+	}
+	keys[path.Base(backup)] = s.Data[currentKey]
+	patch := object{"metadata": object{"resourceVersion": s.Metadata.ResourceVersion}, "data": keys}
+	return n.api.do(ctx, http.MethodPatch, n.core("secrets", secretName(n.Name)), mergePatch, patch, nil)
+}
+
+func (n *Node) storedDelta(ctx context.Context) (configgen.Delta, error) {
+	s, err := n.secret(ctx, n.Name)
+	if err != nil {
+		return configgen.Delta{}, err
+	}
+	return configgen.DeltaOf(s.Data[originalKey], s.Data[currentKey])
+}
+
+// entries are the keys of the set's Secret with which the pod starts with the configs of file.
+// They have only the changes, so that the chart still fills in addresses and passwords.
+func (n *Node) entries(w workload, clusterID string, original, file []byte) (map[string][]byte, error) {
+	layout, err := w.layout()
+	if err != nil {
+		return nil, err
+	}
+	if layout == OwnFile {
+		return map[string][]byte{path.Base(n.Properties): file}, nil
+	}
+	delta, err := configgen.DeltaOf(original, file)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range delta.Keys() {
+		if strings.Contains(delta.Set[key], "://"+configgen.PodIP+":") || strings.Contains(delta.Set[key], "://"+configgen.HostIP+":") {
+			return nil, fmt.Errorf("%s contains the pod's address, so only the chart can change it", key)
+		}
+	}
+	if layout == InitFile {
+		keys := ""
+		for _, key := range delta.Keys() {
+			keys += key + "\n"
+		}
+		return map[string][]byte{n.Name + ".keys": []byte(keys), n.Name + ".lines": append([]byte{}, delta.Lines()...)}, nil
+	}
+	variables, err := delta.Variables(w.prefix(), clusterID)
+	script := "\n"
+	for _, name := range variables.Keys() {
+		if value, set := variables.Set[name]; set {
+			script += "export " + name + "=" + shellquote.Strict([]string{value}) + "\n"
+		} else {
+			script += "unset " + name + "\n"
+		}
+	}
+	return map[string][]byte{n.Name + ".env": []byte(script)}, err
+}
+
+// CheckDelivery tries Deliver for each version of the file, and changes nothing.
+func (n *Node) CheckDelivery(ctx context.Context, files [][]byte) error {
+	w, err := n.workload(ctx)
+	for _, file := range files {
+		if err == nil {
+			_, err = n.entries(w, "", files[0], file)
+		}
+	}
+	return err
+}
+
+// Deliver makes the next start of the pod use the configs of file.
+func (n *Node) Deliver(ctx context.Context, clusterID string, file []byte) error {
+	if err := n.Prepare(ctx); err != nil {
+		return err
+	}
+	w, err := n.workload(ctx)
+	if err != nil {
+		return err
+	}
+	s, err := n.secret(ctx, n.Name)
+	if err != nil {
+		return err
+	}
+	entries, err := n.entries(w, clusterID, s.Data[originalKey], file)
+	if err == nil {
+		err = n.store(ctx, n.StatefulSet(), entries)
+	}
+	if err != nil || !within(n.Properties, mountDir) {
+		return err
+	}
+	// The format command reads the mounted file next.
+	return n.await(ctx, "the kubelet to update "+n.Properties, func(pod) (bool, error) {
+		if mounted, err := n.read(ctx, ""); err == nil && slices.Equal(mounted, file) {
+			return true, nil
+		}
+		return false, n.Refresh(ctx)
+	})
+}

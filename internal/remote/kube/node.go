@@ -1,0 +1,212 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"time"
+
+	"migrator/internal/base/sleep"
+	"migrator/internal/config"
+)
+
+const (
+	pollInterval = 400 * time.Millisecond
+	// containerWait is how long a command waits for a pod that is being created again.
+	containerWait = 20 * time.Second
+	// StopGrace is the least time that migrator gives a pod to shut down, in seconds.
+	StopGrace = 300
+)
+
+// ExecFunc runs a command in a pod and returns its output. An exit code other than 0 is an error.
+type ExecFunc func(ctx context.Context, p config.Pod, argv ...string) ([]byte, error)
+
+// Node is one pod.
+type Node struct {
+	config.Pod
+	api  *client
+	exec ExecFunc
+}
+
+// NewNode contacts nothing yet.
+func NewNode(p config.Pod, exec ExecFunc) *Node { return &Node{Pod: p, api: clientFor(p), exec: exec} }
+
+func (n *Node) core(resource, name string) string {
+	return "/api/v1/namespaces/" + n.Namespace + "/" + resource + "/" + name
+}
+
+func (n *Node) setPath() string {
+	return "/apis/apps/v1/namespaces/" + n.Namespace + "/statefulsets/" + n.StatefulSet()
+}
+
+func (n *Node) workload(ctx context.Context) (workload, error) {
+	w := workload{properties: n.Properties}
+	if err := n.api.get(ctx, n.setPath(), &w.statefulSet); err != nil {
+		return w, err
+	}
+	if w.index = named(w.spec().Containers, n.Container); w.index < 0 {
+		return w, fmt.Errorf("the StatefulSet %s has no container %s: correct access.container", n.StatefulSet(), n.Container)
+	}
+	w.main = w.spec().Containers[w.index]
+	return w, nil
+}
+
+// pod is the zero value while the pod does not exist.
+func (n *Node) pod(ctx context.Context) (pod, error) {
+	var p pod
+	err := n.api.get(ctx, n.core("pods", n.Name), &p)
+	if notFound(err) {
+		return pod{}, nil
+	}
+	return p, err
+}
+
+// await polls the pod until done returns true.
+func (n *Node) await(ctx context.Context, what string, done func(pod) (bool, error)) error {
+	for {
+		p, err := n.pod(ctx)
+		ok := false
+		if err == nil {
+			ok, err = done(p)
+		}
+		if ok || err != nil && !errors.Is(err, ErrUnavailable) {
+			return err
+		}
+		if err := sleep.For(ctx, pollInterval); err != nil {
+			return fmt.Errorf("wait for %s (see `kubectl describe pod -n %s %s`): %w", what, n.Namespace, n.Name, err)
+		}
+	}
+}
+
+// State is whether Kafka runs in a pod.
+type State string
+
+// The states.
+const (
+	Running  State = "running"
+	Stopped  State = "stopped"    // and it stays so
+	Starting State = "activating" // it does not run, but Kubernetes will start it; systemd has the same word
+)
+
+// State reports whether Kafka runs.
+func (n *Node) State(ctx context.Context) (State, error) {
+	p, err := n.pod(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case p.status(n.Container).running():
+		return Running, nil
+	}
+	w, err := n.workload(ctx)
+	if err != nil {
+		return "", err
+	}
+	entries, err := n.secret(ctx, n.StatefulSet())
+	if err != nil {
+		return "", err
+	}
+	// A pod that has passed its init container can be restarted in place.
+	passed := p.status(initName).State.Terminated != nil || p.Metadata.UID != "" && named(p.Spec.InitContainers, initName) < 0
+	if w.hasInit() && !passed && string(entries.Data[n.Name+".state"]) != stateRun+"\n" {
+		return Stopped, nil
+	}
+	return Starting, nil
+}
+
+// ExecContainer is where a command can run: the Kafka container, or the init container of a stopped pod.
+func (n *Node) ExecContainer(ctx context.Context) (name string, err error) {
+	limited, cancel := context.WithTimeout(ctx, containerWait)
+	defer cancel()
+	for {
+		p, err := n.pod(limited)
+		if err != nil {
+			return "", err
+		}
+		for _, name := range []string{n.Container, initName} {
+			if p.status(name).running() {
+				return name, nil
+			}
+		}
+		if p.Metadata.UID == "" {
+			if _, err := n.workload(limited); err != nil {
+				return "", err // it will not come by itself
+			}
+		}
+		if sleep.For(limited, pollInterval) != nil {
+			return "", fmt.Errorf("the pod %s is %w: it has no running container (see `kubectl describe pod -n %s %s`)", n.Name, ErrUnavailable, n.Namespace, n.Name)
+		}
+	}
+}
+
+func (n *Node) setState(ctx context.Context, state string) error {
+	return n.store(ctx, n.StatefulSet(), map[string][]byte{n.Name + ".state": []byte(state + "\n")})
+}
+
+// Hold keeps the next pod of this name in its init container. The present one goes on running.
+func (n *Node) Hold(ctx context.Context) error {
+	if err := n.Prepare(ctx); err != nil {
+		return err
+	}
+	return n.setState(ctx, stateHold)
+}
+
+// Stop shuts the pod down cleanly and keeps its successor from starting Kafka.
+func (n *Node) Stop(ctx context.Context) error {
+	if state, err := n.State(ctx); err != nil || state == Stopped {
+		return err
+	}
+	if err := n.Hold(ctx); err != nil {
+		return err
+	}
+	return n.Delete(ctx, StopGrace)
+}
+
+// Delete ends the present pod and waits until it is gone.
+func (n *Node) Delete(ctx context.Context, grace int64) error {
+	old, err := n.pod(ctx)
+	if err != nil || old.Metadata.UID == "" {
+		return err
+	}
+	if grace >= StopGrace {
+		grace = max(grace, old.Spec.TerminationGracePeriodSeconds)
+	}
+	options := object{"gracePeriodSeconds": grace, "preconditions": object{"uid": old.Metadata.UID}}
+	err = n.api.do(ctx, http.MethodDelete, n.core("pods", n.Name), plainJSON, options, nil)
+	if err != nil && !notFound(err) && !hasCode(err, http.StatusConflict) {
+		return err
+	}
+	return n.await(ctx, "the pod to terminate", func(p pod) (bool, error) { return p.Metadata.UID != old.Metadata.UID, nil })
+}
+
+// Start lets the pod pass its init container, and waits until the Kafka container has been started.
+func (n *Node) Start(ctx context.Context) error {
+	w, err := n.workload(ctx)
+	if err == nil && w.hasInit() { // without it, nothing keeps the pod stopped
+		err = n.setState(ctx, stateRun)
+	}
+	if err != nil {
+		return err
+	}
+	var refreshed time.Time
+	return n.await(ctx, "the pod to start", func(p pod) (bool, error) {
+		if p.status(n.Container).ContainerID != "" {
+			return true, nil
+		}
+		if time.Since(refreshed) < 2*time.Second {
+			return false, nil
+		}
+		refreshed = time.Now()
+		return false, n.Refresh(ctx)
+	})
+}
+
+// Refresh makes the kubelet update the pod's Secret volume now, instead of within a minute or two.
+func (n *Node) Refresh(ctx context.Context) error {
+	patch := object{"metadata": object{"annotations": object{"migrator/refreshed": strconv.FormatInt(time.Now().UnixMilli(), 10)}}}
+	if err := n.api.do(ctx, http.MethodPatch, n.core("pods", n.Name), mergePatch, patch, nil); !notFound(err) {
+		return err
+	}
+	return nil
+}

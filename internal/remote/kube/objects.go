@@ -1,0 +1,122 @@
+package kube
+
+import (
+	"slices"
+)
+
+// object is JSON that is passed on without being understood.
+type object = map[string]any
+
+// The types below have only the fields that migrator reads or copies.
+
+type metadata struct {
+	Name            string
+	UID             string
+	Generation      int64
+	ResourceVersion string
+	Labels          map[string]string
+	Annotations     map[string]string
+	OwnerReferences []struct{ Kind, Name string }
+}
+
+type statefulSet struct {
+	Metadata metadata
+	Spec     struct {
+		Replicas             int
+		Ordinals             struct{ Start int }
+		ServiceName          string
+		PodManagementPolicy  string
+		UpdateStrategy       struct{ Type string }
+		Template             struct{ Spec podSpec }
+		VolumeClaimTemplates []struct {
+			Metadata metadata
+			Spec     struct{ StorageClassName *string }
+		}
+	}
+}
+
+type podSpec struct {
+	Containers                    []container
+	InitContainers                []container
+	Volumes                       []volume
+	TerminationGracePeriodSeconds int64
+	SecurityContext               object
+	ImagePullSecrets              []object
+	NodeSelector                  object
+	Tolerations                   []object
+}
+
+type container struct {
+	Name            string   `json:"name"`
+	Image           string   `json:"image"`
+	ImagePullPolicy string   `json:"imagePullPolicy,omitempty"`
+	Command         []string `json:"command,omitempty"`
+	Args            []string `json:"args,omitempty"`
+	Env             []object `json:"env,omitempty"`
+	EnvFrom         []object `json:"envFrom,omitempty"`
+	VolumeMounts    []mount  `json:"volumeMounts,omitempty"`
+	SecurityContext object   `json:"securityContext,omitempty"`
+	Resources       object   `json:"resources,omitempty"`
+}
+
+type mount struct {
+	Name        string `json:"name"`
+	MountPath   string `json:"mountPath"`
+	SubPath     string `json:"subPath,omitempty"`
+	SubPathExpr string `json:"subPathExpr,omitempty"`
+	ReadOnly    bool   `json:"readOnly,omitempty"`
+}
+
+// volume is a name and one source, such as emptyDir or secret.
+type volume object
+
+func (v volume) is(sources ...string) bool {
+	return slices.ContainsFunc(sources, func(source string) bool { return v[source] != nil })
+}
+
+func (s podSpec) volume(name string) volume {
+	for _, v := range s.Volumes {
+		if v["name"] == name {
+			return v
+		}
+	}
+	return nil
+}
+
+func named(containers []container, name string) int {
+	return slices.IndexFunc(containers, func(c container) bool { return c.Name == name })
+}
+
+type pod struct {
+	Metadata metadata
+	Spec     podSpec
+	Status   struct {
+		Phase                 string
+		PodIP, HostIP         string
+		ContainerStatuses     []containerStatus
+		InitContainerStatuses []containerStatus
+	}
+}
+
+type containerStatus struct {
+	Name        string
+	ContainerID string
+	State       struct{ Running, Terminated *struct{} }
+}
+
+func (s containerStatus) running() bool { return s.State.Running != nil }
+
+// status is the zero value for a container that the pod does not have, or not yet.
+func (p pod) status(name string) containerStatus {
+	for _, s := range slices.Concat(p.Status.ContainerStatuses, p.Status.InitContainerStatuses) {
+		if s.Name == name {
+			return s
+		}
+	}
+	return containerStatus{}
+}
+
+type secret struct {
+	Metadata metadata
+	Data     map[string][]byte
+}

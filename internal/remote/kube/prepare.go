@@ -1,0 +1,171 @@
+package kube
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"golang.org/x/sync/errgroup"
+
+	"migrator/internal/base/panics"
+	"migrator/internal/base/shellquote"
+	"migrator/internal/config"
+)
+
+// preparing has a mutex for each set, because the first stops of a batch all find it unprepared.
+var preparing sync.Map
+
+// siblings are all pods of the set.
+func (n *Node) siblings(w workload) []*Node {
+	var out []*Node
+	for i := range w.Spec.Replicas {
+		p := n.Pod
+		p.Name = fmt.Sprintf("%s-%d", w.Metadata.Name, w.Spec.Ordinals.Start+i)
+		out = append(out, NewNode(p, n.exec))
+	}
+	return out
+}
+
+// Prepare adds the init container to the set, and restarts no pod. It first saves the
+// properties files and lets every pod run, so that an eviction changes nothing.
+func (n *Node) Prepare(ctx context.Context) error {
+	lock, _ := preparing.LoadOrStore([3]string{n.Kubeconfig, n.Context, n.setPath()}, new(sync.Mutex))
+	mu := lock.(*sync.Mutex)
+	mu.Lock()
+	defer mu.Unlock()
+	w, err := n.workload(ctx)
+	if err != nil {
+		return err
+	}
+	layout, err := w.layout()
+	if err != nil || layout == OwnFile {
+		return err
+	}
+	if err := n.saveOriginal(ctx); err != nil {
+		return err
+	}
+	ops := w.additions(layout)
+	if len(ops) == 0 {
+		return nil
+	}
+	entries, err := n.secret(ctx, n.StatefulSet())
+	if err != nil {
+		return err
+	}
+	missing := map[string][]byte{}
+	var saving errgroup.Group
+	saving.SetLimit(8)
+	for _, other := range n.siblings(w) {
+		if entries.Data[other.Name+".state"] == nil {
+			missing[other.Name+".state"], missing[other.Name+".env"] = []byte(stateRun+"\n"), []byte("\n")
+		}
+		saving.Go(func() error {
+			defer panics.Contain(ctx)
+			return other.saveOriginal(ctx)
+		})
+	}
+	_ = saving.Wait() // the file of a pod that is down now is saved before its own stop
+	if err := n.store(ctx, n.StatefulSet(), missing); err != nil {
+		return err
+	}
+	return n.patchSet(ctx, w, ops)
+}
+
+// patchSet fails if the set has changed since it was read, because the operations use indexes.
+func (n *Node) patchSet(ctx context.Context, w workload, ops []patchOp) error {
+	ops = slices.Insert(ops, 0, patchOp{"test", "/metadata/generation", w.Metadata.Generation})
+	if err := n.api.do(ctx, http.MethodPatch, n.setPath(), jsonPatch, ops, nil); err != nil {
+		return fmt.Errorf("patch the StatefulSet %s: %w", n.StatefulSet(), err)
+	}
+	return nil
+}
+
+// Release removes the init container from the set. It refuses unless the set's own configuration
+// starts every broker in the mode that it has now.
+func (n *Node) Release(ctx context.Context) (report string, err error) {
+	w, err := n.workload(ctx)
+	if err != nil {
+		return "", err
+	}
+	if within(n.Properties, mountDir) {
+		return "", errors.New("the controllers read their properties files from migrator's Secret, so their StatefulSet keeps it")
+	}
+	declared, err := n.declaresKRaft(ctx, w)
+	if err != nil {
+		return "", err
+	}
+	for _, other := range n.siblings(w) {
+		if err := other.checkReleasable(ctx, declared); err != nil {
+			return "", err
+		}
+	}
+	if ops := w.removals(); len(ops) > 0 {
+		if err := n.patchSet(ctx, w, ops); err != nil {
+			return "", err
+		}
+	}
+	for _, other := range n.siblings(w) {
+		if err := n.api.do(ctx, http.MethodDelete, n.core("secrets", secretName(other.Name)), plainJSON, nil, nil); err != nil && !notFound(err) {
+			return "", err
+		}
+	}
+	return fmt.Sprintf("The StatefulSet %s no longer has migrator's init container. No pod was restarted, and its update strategy is OnDelete.\n"+
+		"Delete the pods one at a time, and then the Secret %s.\n", n.StatefulSet(), secretName(n.StatefulSet())), nil
+}
+
+func (n *Node) checkReleasable(ctx context.Context, declared bool) error {
+	if state, err := n.State(ctx); err != nil || state != Running {
+		return errors.Join(err, fmt.Errorf("the pod %s is not running, so nothing was changed", n.Name))
+	}
+	delta, err := n.storedDelta(ctx)
+	switch {
+	case err != nil:
+		return err
+	case len(delta.Keys()) == 0:
+		return nil
+	case delta.Set["process.roles"] == "":
+		return fmt.Errorf("the pod %s is in the middle of a migration, so nothing was changed: finalize or revert first", n.Name)
+	case !declared:
+		return errors.New("the StatefulSet and its ConfigMaps do not set process.roles, so its pods would start in ZooKeeper mode. Nothing was changed. Apply the values from `migrator export --format helm` first")
+	}
+	return nil
+}
+
+// declaresKRaft reports whether the set's own variables or ConfigMaps set process.roles.
+func (n *Node) declaresKRaft(ctx context.Context, w workload) (bool, error) {
+	container, err := json.Marshal(w.main)
+	if err != nil || strings.Contains(string(container), w.prefix()+"PROCESS_ROLES") {
+		return err == nil, err
+	}
+	template, err := n.chartFile(ctx, w)
+	return strings.Contains("\n"+template, "\nprocess.roles="), err
+}
+
+// chartFile is the properties file in a ConfigMap of the set, with its placeholders. It is empty if there is none.
+func (n *Node) chartFile(ctx context.Context, w workload) (string, error) {
+	for _, v := range w.spec().Volumes {
+		source, _ := v["configMap"].(object)
+		name, _ := source["name"].(string)
+		if name == "" {
+			continue
+		}
+		var configMap struct{ Data map[string]string }
+		if err := n.api.get(ctx, n.core("configmaps", name), &configMap); err != nil && !notFound(err) {
+			return "", err
+		}
+		if file := configMap.Data["server.properties"]; file != "" {
+			return file, nil
+		}
+	}
+	return "", nil
+}
+
+// Command is how an operator runs one of the commands that this package performs.
+func (n *Node) Command(verb string) string {
+	return config.Access{Kind: config.Kubernetes, Pod: n.Pod}.Typed([]string{verb}, shellquote.Join)
+}
