@@ -112,7 +112,7 @@ func (m *machines) startOps(i int, srv, kafka, binary string) {
 		"-v", client+":/usr/local/bin/docker:ro", "-v", binary+":/usr/local/bin/migrator:ro", kafkaImage, "sleep", "infinity")...)
 	m.put("ops", "/usr/local/bin/kafka-container", m.manual("examples/kafka-container"))
 	m.on("ops", "chmod +x /usr/local/bin/kafka-container")
-	beside := indent(8, m.recipe("yaml", "kafka-container"))
+	beside := indent(8, m.block("nodes.md", "kafka-container"))
 	var brokers, controllers strings.Builder
 	for id := 1; id <= 3; id++ {
 		fmt.Fprintf(&brokers, "      - id: %[1]d\n        host: kafka-%[1]d\n", id)
@@ -142,18 +142,6 @@ func (m *machines) manual(name string) string {
 		m.t.Fatal(err)
 	}
 	return string(text)
-}
-
-// recipe is the guide's block of a language that holds a word.
-func (m *machines) recipe(language, word string) string {
-	m.t.Helper()
-	for _, block := range strings.Split(m.manual("nodes.md"), "\n```"+language+"\n")[1:] {
-		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, word) {
-			return block + "\n"
-		}
-	}
-	m.t.Fatalf("the guide has no recipe in %s with %q", language, word)
-	return ""
 }
 
 func indent(by int, text string) string {

@@ -32,12 +32,25 @@ type engine struct {
 
 const image = "migrator-host"
 
+// gateway is this host's address on the engine's default bridge, and the containers' upstream DNS server.
+const gateway = "172.31.251.1"
+
 // packages are those of a small server.
 const packages = "systemd,systemd-sysv,dbus,openssh-server,sudo,procps,iproute2,rpm,openjdk-17-jre-headless"
 
 // startEngine starts an engine that ends with the test, and builds the hosts'
 // system once.
 func startEngine(t testing.TB) *engine {
+	t.Helper()
+	e := newEngine(t)
+	e.starts()
+	t.Cleanup(e.ends)
+	e.build(image, packages)
+	return e
+}
+
+// newEngine prepares its directories only.
+func newEngine(t testing.TB) *engine {
 	t.Helper()
 	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
 	if err != nil {
@@ -53,9 +66,6 @@ func startEngine(t testing.TB) *engine {
 	if err := os.MkdirAll(e.cache, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	e.starts()
-	t.Cleanup(e.ends)
-	e.build(image, packages)
 	return e
 }
 
@@ -66,7 +76,7 @@ func (e *engine) starts() {
 		e.t.Fatal(err)
 	}
 	defer log.Close()
-	e.daemon = exec.Command("dockerd", "--iptables=false", "--ip-masq=false", "--data-root", filepath.Join(e.cache, "engine"), "--exec-root", filepath.Join(e.run, "exec"), "-p", filepath.Join(e.run, "pid"), "-H", e.socket)
+	e.daemon = exec.Command("dockerd", "--iptables=false", "--ip-masq=false", "--bip="+gateway+"/24", "--dns="+gateway, "--data-root", filepath.Join(e.cache, "engine"), "--exec-root", filepath.Join(e.run, "exec"), "-p", filepath.Join(e.run, "pid"), "-H", e.socket)
 	e.daemon.Stdout, e.daemon.Stderr = log, log
 	e.daemon.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGTERM}
 	if err := e.daemon.Start(); err != nil {
@@ -98,7 +108,13 @@ func (e *engine) build(name, packages string) {
 	if _, err := e.try("image", "inspect", cached); err == nil {
 		return
 	}
-	system := filepath.Join(e.cache, cached+".tar")
+	e.do("import", e.system(packages), cached)
+}
+
+// system returns an archive of a root file system with the packages.
+func (e *engine) system(packages string) string {
+	e.t.Helper()
+	system := filepath.Join(e.cache, fmt.Sprintf("system-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
 	if _, err := os.Stat(system); err != nil {
 		e.t.Log("building the hosts' system from packages, once")
 		aside := system + ".new"
@@ -109,7 +125,7 @@ func (e *engine) build(name, packages string) {
 			e.t.Fatal(err)
 		}
 	}
-	e.do("import", system, cached)
+	return system
 }
 
 // try runs a command of the engine.

@@ -51,13 +51,18 @@ func TestMachinesGoForwardAndBack(t *testing.T) {
 	m.until("a topic can be made after every machine was rebooted", 3*time.Minute, func() bool { return m.makesTopic("after-the-reboots") == nil })
 }
 
-// goesRevert to ZooKeeper mode by the digest that is shown.
-func (m *machines) goesBack() {
+func (m *machines) beginRevert() {
 	m.t.Helper()
 	shown := m.migrator(4, "revert", "payments", "--to", "initial", "--json")
 	_, digest, _ := strings.Cut(shown, `"digest": "`)
 	digest, _, _ = strings.Cut(digest, `"`)
 	m.migrator(0, "revert", "payments", "--to", "initial", "--digest", digest, "--confirm", "payments")
+}
+
+// goesRevert to ZooKeeper mode by the digest that is shown.
+func (m *machines) goesBack() {
+	m.t.Helper()
+	m.beginRevert()
 	m.until("it is back in plain ZooKeeper", 10*time.Minute, func() bool {
 		s, err := m.status()
 		if err != nil {

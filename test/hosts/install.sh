@@ -1,12 +1,16 @@
 #!/bin/sh
 # Brings what makes machines out of containers: an engine, and a way to build a
-# small system from the distribution's own packages.
+# small system from the distribution's own packages. Kubernetes needs the rest.
 set -eu
 
 missing() {
 	list=
 	command -v dockerd >/dev/null 2>&1 || list="docker.io containerd runc"
 	command -v mmdebstrap >/dev/null 2>&1 || list="$list mmdebstrap"
+	command -v etcd >/dev/null 2>&1 || list="$list etcd-server"
+	command -v iptables >/dev/null 2>&1 || list="$list iptables"
+	command -v ip >/dev/null 2>&1 || list="$list iproute2"
+	[ -x /usr/lib/cni/bridge ] || list="$list containernetworking-plugins"
 	echo "$list"
 }
 

@@ -30,6 +30,8 @@ type machines struct {
 	*engine
 	names     []string
 	bootstrap []string // of the brokers
+	// cli runs migrator somewhere else than on ops; it may be nil.
+	cli func(args ...string) (string, error)
 }
 
 const log4j = `log4j.rootLogger=INFO, server

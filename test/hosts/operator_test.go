@@ -65,7 +65,7 @@ func (m *machines) describes(controllers ...string) {
 // migrator runs it on ops, and wants the exit code.
 func (m *machines) migrator(exit int, args ...string) string {
 	m.t.Helper()
-	out, err := m.try(append([]string{"exec", "ops", "migrator"}, args...)...)
+	out, err := m.tryMigrator(args...)
 	got := 0
 	if ended := new(exec.ExitError); errors.As(err, &ended) {
 		got = ended.ExitCode()
@@ -78,6 +78,13 @@ func (m *machines) migrator(exit int, args ...string) string {
 	return out
 }
 
+func (m *machines) tryMigrator(args ...string) (string, error) {
+	if m.cli != nil {
+		return m.cli(args...)
+	}
+	return m.try(append([]string{"exec", "ops", "migrator"}, args...)...)
+}
+
 // serves starts the service as a unit.
 func (m *machines) serves() {
 	m.t.Helper()
@@ -86,7 +93,7 @@ func (m *machines) serves() {
 }
 
 func (m *machines) status() (s status.Status, err error) {
-	out, err := m.try("exec", "ops", "migrator", "status", "payments", "--json")
+	out, err := m.tryMigrator("status", "payments", "--json")
 	if err != nil {
 		return s, err
 	}
@@ -118,7 +125,7 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 		case s.RunStatus == status.Blocked:
 			blocked(s)
 		case s.RunStatus == status.NeedsApproval:
-			if _, err := m.try("exec", "ops", "migrator", "advance", "payments", "--digest", s.Plan.Digest, "--confirm", "payments"); err != nil {
+			if _, err := m.tryMigrator("advance", "payments", "--digest", s.Plan.Digest, "--confirm", "payments"); err != nil {
 				m.t.Log(err) // a plan that is new by now is offered again
 			}
 		}
@@ -147,7 +154,7 @@ func (m *machines) goesOn(done func(status.Status) bool) status.Status {
 	m.t.Helper()
 	return m.driveWith(20*time.Minute, done, func(s status.Status) {
 		m.t.Logf("blocked: %+v", *s.Blocked)
-		if _, err := m.try("exec", "ops", "migrator", "retry", "payments"); err != nil {
+		if _, err := m.tryMigrator("retry", "payments"); err != nil {
 			m.t.Log(err)
 		}
 	})

@@ -32,6 +32,7 @@ run_suite() {
 	package=$(awk -v suite="$1" '$1 == suite { print $2; exit }' "$table")
 	tests=$(awk -v suite="$1" '$1 == suite { printf "%s%s", separator, $3; separator = "|" }' "$table")
 	[ "$package" != test/hosts ] || sh test/hosts/install.sh || return
+	[ "$1" != handover ] || sh test/nightly/tools.sh ansible-playbook:ansible-core hiera:hiera || return
 	"$go" test -count=1 -v -timeout 80m -run "^($tests)\$" "./$package"
 }
 

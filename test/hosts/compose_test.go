@@ -1,0 +1,180 @@
+package hosts_test
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+)
+
+// quickGates are appended to the manual's examples, whose defaults soak for days.
+const quickGates = "    gates: {good_polls: 2, poll_interval: 1s, step_timeout: 4m}\n    soak: [{phase: dual-write, duration: 10s}]\n"
+
+const broker3Env = "# broker 3\nKAFKA_BROKER_ID=3\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka-3:9092\nKAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka\n" +
+	"KAFKA_INTER_BROKER_PROTOCOL_VERSION=3.9\nKAFKA_DEFAULT_REPLICATION_FACTOR=3\nKAFKA_MIN_INSYNC_REPLICAS=2\nKAFKA_HEAP_OPTS=-Xmx400m\n"
+
+// The example of docs/containers.md, with a stand-in for the image. Broker 3 has its variables in
+// an env_file: the first attempt overrides them through Compose, and the second edits that file.
+func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
+	wantsHosts(t)
+	m, dir := startCompose(t)
+	load := m.startWorkload(m.dialService, "kafka-1:9092", "kafka-2:9092")
+	example := strings.ReplaceAll(m.manual("examples/compose/migrations.yaml"), "/srv/kafka", dir)
+	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
+
+	m.put("ops", config, example+quickGates)
+	m.on("ops", "sed -i.whole '/^min.insync/d' "+dir+"/kafka-2/server.properties")
+	if report := m.migrator(3, "preflight", "--config", config); !strings.Contains(report, "lacks the configs of KAFKA_MIN_INSYNC_REPLICAS") {
+		t.Errorf("preflight does not name the variable that the copy lacks:\n%s", report)
+	}
+	m.on("ops", "cd "+dir+"/kafka-2", "mv server.properties.whole server.properties")
+	t.Log(m.migrator(0, "preflight", "--config", config))
+	m.servesBesideEngine()
+	m.drive(15*time.Minute, atRest(cluster.DualWrite))
+
+	ids := m.on("ops", "cd "+dir, "docker compose ps -q | sort")
+	if after := m.on("ops", "cd "+dir, "docker compose up -d", "docker compose ps -q | sort"); after != ids {
+		t.Error("a plain `docker compose up` has recreated containers, so it does not see the delivered configs")
+	}
+	m.goesBack()
+	for id := 1; id <= 3; id++ {
+		env := m.on("ops", "cd "+dir, fmt.Sprintf("docker compose exec -T kafka-%d env", id))
+		if strings.Contains(env, "CONTROLLER") || strings.Contains(env, "CLUSTER_ID") || !strings.Contains(env, "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka") {
+			t.Errorf("the variables of broker %d after the revert:\n%s", id, env)
+		}
+	}
+
+	byEnvFile := strings.ReplaceAll(indent(4, m.block("containers.md", "env_file: ")), "/srv/kafka", dir)
+	m.put("ops", config, strings.Replace(example, "    brokers:\n      - {id: 1-3, host: \"kafka-{id}\"}\n", byEnvFile, 1)+quickGates)
+	m.on("ops", "pkill -x migrator", "while pgrep -x migrator; do sleep 0.2; done")
+	m.servesBesideEngine()
+	m.drive(15*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
+	env := m.on("ops", "cat "+dir+"/kafka-3/kafka.env")
+	if strings.Contains(env, "ZOOKEEPER") || !strings.HasPrefix(env, "# broker 3\n") || !strings.Contains(env, "KAFKA_HEAP_OPTS=-Xmx400m\n") {
+		t.Errorf("the env file at the end:\n%s", env)
+	}
+	t.Log(m.on("ops", "cat "+dir+"/compose.override.yaml"))
+	m.do("rm", "-f", "zookeeper")
+	load.verify()
+}
+
+// startCompose starts the example's brokers, ZooKeeper, and ops, where migrator runs.
+func startCompose(t *testing.T) (m *machines, dir string) {
+	t.Helper()
+	m = &machines{engine: startEngine(t)}
+	denyNames(t)
+	dir = filepath.Join(t.TempDir(), "kafka")
+	const standIn = "confluentinc/cp-kafka:7.9.2"
+	clean := func() {
+		ids, _ := m.try("ps", "-aq", "--filter=label=com.docker.compose.project=kafka")
+		_, _ = m.try(append([]string{"rm", "-f", "ops", "zookeeper", "stand-in"}, strings.Fields(ids)...)...)
+		_, _ = m.try("network", "rm", "kafka_default")
+		_, _ = m.try("rmi", standIn)
+	}
+	clean() // of a run that was killed
+	t.Cleanup(clean)
+	m.do("create", "--name", "stand-in", image, "true")
+	m.do("cp", imageRoot(t, m.libs)+"/.", "stand-in:/")
+	m.do("commit", "--change", "USER 1000:1000", "--change", `CMD ["/etc/confluent/docker/run"]`, "stand-in", standIn)
+
+	for _, folder := range []string{"kafka-1/data", "kafka-2/data", "kafka-3/data", "kafka-3001", "kafka-3002", "kafka-3003"} {
+		must(t, os.MkdirAll(filepath.Join(dir, folder), 0o755))
+		must(t, os.Chown(filepath.Join(dir, folder), 1000, 1000))
+	}
+	must(t, os.WriteFile(filepath.Join(dir, "compose.yaml"), []byte(m.manual("examples/compose/compose.yaml")), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(broker3Env), 0o644))
+	client, err := exec.LookPath("docker")
+	must(t, err)
+	socket := strings.TrimPrefix(m.socket, "unix://")
+	m.do("run", "-d", "--init", "--name", "ops", "-v", dir+":"+dir, "-v", filepath.Dir(socket)+":/engine", "-e", "DOCKER_HOST=unix:///engine/"+filepath.Base(socket),
+		"-v", client+":/usr/local/bin/docker:ro", "-v", tool(t, "docker-compose")+":/usr/local/lib/docker/cli-plugins/docker-compose:ro",
+		"-v", builtMigrator(t)+":/usr/local/bin/migrator:ro", image, "sleep", "infinity")
+	t.Cleanup(func() {
+		if t.Failed() {
+			out, _ := m.try("exec", "ops", "sh", "-c", "tail -20 /root/serve.log; cd "+dir+"; cat compose.override.yaml; docker compose --profile kraft logs --tail=4")
+			t.Log(out)
+		}
+	})
+	m.on("ops", "cd "+dir, "docker compose create")
+	m.do("network", "connect", "kafka_default", "ops")
+	m.do("run", "-d", "--name", "zookeeper", "--network", "kafka_default", standIn, "/opt/kafka/bin/zookeeper")
+	m.on("ops", "cd "+dir, "docker compose up -d")
+	return m, dir
+}
+
+// denyNames answers every forwarded query with NXDOMAIN. Otherwise, each lookup of a stopped
+// container would wait for a timeout.
+func denyNames(t *testing.T) {
+	conn, err := net.ListenPacket("udp", gateway+":53")
+	must(t, err)
+	t.Cleanup(func() { must(t, conn.Close()) })
+	go func() {
+		for message := make([]byte, 512); ; {
+			n, from, err := conn.ReadFrom(message)
+			if err != nil {
+				return
+			}
+			message[2], message[3] = message[2]|0x80, 0x83 // a response, with recursion and code 3
+			_, _ = conn.WriteTo(message[:n], from)
+		}
+	}()
+}
+
+// dialService reaches a service at the address that its container has now.
+func (m *machines) dialService(ctx context.Context, network, address string) (net.Conn, error) {
+	name, port, _ := strings.Cut(address, ":")
+	ip, err := m.try("inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", "kafka-"+name+"-1")
+	if ip = strings.TrimSpace(ip); err != nil || net.ParseIP(ip) == nil {
+		return nil, &net.OpError{Op: "dial", Err: fmt.Errorf("%s has no address", name)}
+	}
+	return (&net.Dialer{Timeout: 2 * time.Second}).DialContext(ctx, network, net.JoinHostPort(ip, port))
+}
+
+// imageRoot is what the stand-in image adds to the system: testdata/image and Kafka's JARs.
+func imageRoot(t testing.TB, libs string) string {
+	t.Helper()
+	root := t.TempDir()
+	must(t, os.CopyFS(root, os.DirFS("testdata/image")))
+	must(t, os.CopyFS(filepath.Join(root, "opt/kafka/libs"), os.DirFS(libs)))
+	must(t, os.MkdirAll(filepath.Join(root, "etc/kafka"), 0o755))
+	must(t, os.Chmod(filepath.Join(root, "etc/kafka"), 0o777))
+	must(t, os.Chmod(root, 0o755))
+	return root
+}
+
+// tool is a program from conda-forge, which tools.sh installs.
+func tool(t testing.TB, name string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "tools.sh")
+	cmd.Stderr = os.Stderr
+	bin, err := cmd.Output()
+	must(t, err)
+	return filepath.Join(strings.TrimSpace(string(bin)), name)
+}
+
+// block is the YAML block of a page of the manual that contains a text.
+func (m *machines) block(page, text string) string {
+	m.t.Helper()
+	for _, block := range strings.Split(m.manual(page), "\n```yaml\n")[1:] {
+		if block, _, _ = strings.Cut(block, "\n```"); strings.Contains(block, text) {
+			return block + "\n"
+		}
+	}
+	m.t.Fatalf("%s has no YAML block with %q", page, text)
+	return ""
+}
+
+func must(t testing.TB, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,3 @@
+broker:
+  config: ""
+  updateStrategy: {type: RollingUpdate}

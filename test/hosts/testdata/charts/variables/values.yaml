@@ -1,0 +1,2 @@
+updateStrategy: RollingUpdate
+customEnv: {}

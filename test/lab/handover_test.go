@@ -1,0 +1,99 @@
+package lab_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/remote"
+)
+
+// Real Ansible and Hiera read the exported files, and the manual's playbook is the dry run.
+// The brokers also have a delivery command, which fails once.
+func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
+	nightly(t)
+	const secret = "not-for-export"
+	c := startCluster(t, lab.Options{Brokers: 3, Controllers: 3})
+	dir := t.TempDir()
+	write := func(name, text string) string {
+		t.Helper()
+		path := filepath.Join(dir, name)
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return path
+	}
+	inventory := write("inventory.yaml", "all: {hosts: {127.0.0.1: }, vars: {ansible_connection: local, kafka_secrets: {plugin_password: "+secret+"}}}\n")
+	playbook, err := filepath.Abs("../../docs/examples/kafka-files.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	yaml := strings.Replace(c.MigrationsYAML(lab.YAMLOptions{Soak: "5s", DrillKinds: []string{"clean"}, CanaryInterval: "500ms"}), "    broker_defaults:\n", fmt.Sprintf(`    broker_defaults:
+      deliver: {command: [sh, -c, 'cat > "$0.json" && test -e "$0.tried" || { touch "$0.tried"; test {id} != 2; }', "%s/delivered-{id}"]}
+      settings: [{key: plugin.password, value: {file: %q}}, {key: plugin.format, value: "{%% raw %%} %%{ x }"}]
+`, dir, write("secret", secret)), 1)
+	yaml += fmt.Sprintf("    hooks:\n      dry_run: [ansible-playbook, --check, --diff, -i, %q, %q]\n      thaw: [sh, -c, 'echo $MIGRATOR_PLAN > $0', %s/thawed]\n", inventory, playbook, dir)
+	config := write("migrations.yaml", yaml)
+	op := newOperatorOf(t, c, "lab", yaml)
+	mustRun := func(args ...string) string {
+		t.Helper()
+		exit, out, complaint := op.run(args...)
+		if exit != 0 || strings.Contains(out, secret) {
+			t.Fatalf("%v: exit %d\n%s%s", args, exit, out, complaint)
+		}
+		return out
+	}
+	blocked := func(want string) {
+		t.Helper()
+		s := op.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked || finished(s) })
+		if text, _ := json.Marshal(s); !strings.Contains(string(text), want) || strings.Contains(string(text), secret) {
+			t.Fatalf("want it blocked with %q: %s", want, s.Headline)
+		}
+		t.Log(mustRun("status"))
+	}
+	mustRun("export", "--config", config, "--phase", "load", "--format", "ansible", "--out", dir+"/host_vars")
+	before := mustRun("export", "--config", config)
+
+	blocked("deliver the configs of broker 2")
+	mustRun("retry")
+	op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	blocked("it would change /")
+	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "dual-write\n" {
+		t.Fatalf("the last thaw was that of %q", thawed)
+	}
+	if err := os.RemoveAll(dir + "/host_vars"); err != nil {
+		t.Fatal(err)
+	}
+	mustRun("export", "--config", config, "--format", "ansible", "--out", dir+"/host_vars")
+	mustRun("retry")
+	op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	op.drive(3*time.Minute, finished)
+	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "finalize\n" {
+		t.Errorf("the last thaw was that of %q", thawed)
+	}
+
+	mustRun("export", "--config", config, "--format", "hiera", "--out", dir+"/hiera")
+	write("hiera/common.yaml", "kafka_secrets::plugin_password: "+secret+"\n")
+	hierarchy := write("hiera.yaml", fmt.Sprintf("{:backends: [yaml], :hierarchy: [127.0.0.1, common], :yaml: {:datadir: %s/hiera}}\n", dir))
+	looked, err := exec.CommandContext(t.Context(), "hiera", "--config", hierarchy, "--format", "json", "migrator::nodes").Output()
+	var nodes []struct{ Path, File string }
+	if err != nil || json.Unmarshal(looked, &nodes) != nil || len(nodes) != 6 {
+		t.Fatalf("hiera: %v: %s", err, looked)
+	}
+	for _, n := range nodes {
+		file, _ := os.ReadFile(n.Path)
+		if string(file) != n.File {
+			t.Errorf("Hiera has another %s:\n%s", n.Path, n.File)
+		}
+		if !strings.Contains(before, remote.Sum(file)) {
+			t.Errorf("%s is not the file that was exported before the migration", n.Path)
+		}
+	}
+}
