@@ -16,7 +16,7 @@ import (
 )
 
 // Real Ansible and Hiera read the exported files, and the manual's playbook is the dry run.
-// The brokers also have a delivery command, which fails once.
+// The nodes also have a delivery command, which fails once for a controller and once for a broker.
 func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	nightly(t)
 	const secret = "not-for-export"
@@ -35,16 +35,21 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	yaml := strings.Replace(c.MigrationsYAML(lab.YAMLOptions{Soak: "5s", DrillKinds: []string{"clean"}, CanaryInterval: "500ms"}), "    broker_defaults:\n", fmt.Sprintf(`    broker_defaults:
-      deliver: {command: [sh, -c, 'cat > "$0.json" && test -e "$0.tried" || { touch "$0.tried"; test {id} != 2; }', "%s/delivered-{id}"]}
-      settings: [{key: plugin.password, value: {file: %q}}, {key: plugin.format, value: "{%% raw %%} %%{ x }"}]
-`, dir, write("secret", secret)), 1)
+	deliver := fmt.Sprintf(`      deliver: {command: [sh, -c, 'cat > "$0.json" && test -e "$0.tried" || { touch "$0.tried"; test {id} != 2 -a {id} != 3002; }', "%s/delivered-{id}"]}
+`, dir)
+	settings := fmt.Sprintf(`      settings: [{key: plugin.password, value: {file: %q}}, {key: plugin.format, value: "{%% raw %%} %%{ x }"}]
+`, write("secret", secret))
+	yaml := strings.NewReplacer("    broker_defaults:\n", "    broker_defaults:\n"+deliver+settings, "    controller_defaults:\n", "    controller_defaults:\n"+deliver).
+		Replace(c.MigrationsYAML(lab.YAMLOptions{Soak: "5s", DrillKinds: []string{"clean"}, CanaryInterval: "500ms"}))
 	yaml += fmt.Sprintf("    hooks:\n      dry_run: [ansible-playbook, --check, --diff, -i, %q, %q]\n      thaw: [sh, -c, 'echo $MIGRATOR_PLAN > $0', %s/thawed]\n", inventory, playbook, dir)
 	config := write("migrations.yaml", yaml)
 	op := newOperatorOf(t, c, "lab", yaml)
 	mustRun := func(args ...string) string {
 		t.Helper()
-		exit, out, complaint := op.run(args...)
+		if args[0] != "export" {
+			args = append(args, "--server", "http://"+op.listen)
+		}
+		exit, out, complaint := runMigratorWith(t.Context(), t, op.env, args...)
 		if exit != 0 || strings.Contains(out, secret) {
 			t.Fatalf("%v: exit %d\n%s%s", args, exit, out, complaint)
 		}
@@ -58,12 +63,18 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 		}
 		t.Log(mustRun("status"))
 	}
+	retry := func() {
+		t.Helper()
+		mustRun("retry")
+		op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	}
 	mustRun("export", "--config", config, "--phase", "load", "--format", "ansible", "--out", dir+"/host_vars")
 	before := mustRun("export", "--config", config)
 
-	blocked("deliver the configs of broker 2")
-	mustRun("retry")
-	op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	for _, node := range []string{"controller 3002", "broker 2"} {
+		blocked("deliver the configs of " + node)
+		retry()
+	}
 	blocked("it would change /")
 	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "dual-write\n" {
 		t.Fatalf("the last thaw was that of %q", thawed)
@@ -72,8 +83,7 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustRun("export", "--config", config, "--format", "ansible", "--out", dir+"/host_vars")
-	mustRun("retry")
-	op.until("the retry has begun", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	retry()
 	op.drive(3*time.Minute, finished)
 	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "finalize\n" {
 		t.Errorf("the last thaw was that of %q", thawed)

@@ -11,7 +11,8 @@ import (
 	"migrator/internal/remote/deliver"
 )
 
-// deliver completes a write on a node whose real file is generated.
+// deliver completes a write on a node whose real file is generated. If it fails, the
+// file is restored: the write counts as not done, and a retry expects the old content.
 func (e *Executor) deliver(ctx context.Context, t Task, n config.Node, node remote.Node, after []byte) error {
 	if n.Deliver == nil {
 		return nil
@@ -23,9 +24,16 @@ func (e *Executor) deliver(ctx context.Context, t Task, n config.Node, node remo
 			return fmt.Errorf("previous content of %s on %s: %w", t.Action.Path, label(n), err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
+	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
-	return persist(ctx, func() error { return deliver.To(ctx, node, n, change) })
+	err := persist(limited, func() error { return deliver.To(limited, node, n, change) })
+	if err == nil || t.Action.Before == "" || ctx.Err() != nil {
+		return err
+	}
+	if failed := node.WriteFile(ctx, t.Action.Path, change.Before, remote.WriteOptions{Expect: remote.Expect{SHA256: t.Action.After}}); failed != nil {
+		return fmt.Errorf("%w; %s could not be restored either: %w", err, t.Action.Path, failed)
+	}
+	return err
 }
 
 // deliver comes before a step replaces a node's file, because the file shows that the step is done.
