@@ -91,7 +91,7 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 
 	mustRun("export", "--config", config, "--format", "hiera", "--out", dir+"/hiera")
 	write("hiera/common.yaml", "kafka_secrets::plugin_password: "+secret+"\n")
-	hierarchy := write("hiera.yaml", fmt.Sprintf("{:backends: [yaml], :hierarchy: [127.0.0.1, common], :yaml: {:datadir: %s/hiera}}\n", dir))
+	hierarchy := write("hiera.yaml", fmt.Sprintf(":backends: [yaml]\n:hierarchy: [127.0.0.1, common]\n:yaml:\n  :datadir: %s/hiera\n", dir))
 	looked, err := exec.CommandContext(t.Context(), "hiera", "--config", hierarchy, "--format", "json", "migrator::nodes").Output()
 	var nodes []struct{ Path, File string }
 	if err != nil || json.Unmarshal(looked, &nodes) != nil || len(nodes) != 6 {
