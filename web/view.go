@@ -57,6 +57,7 @@ type Commands struct {
 	PauseWhen                                                string // on its button
 	CanAdvance, CanPause, CanResume, CanRetry, CanDrill, Ask bool   // Ask: the name must be typed
 	CanWithdraw                                              bool
+	WithdrawWhat                                             string
 	Revert                                                   string // the page of a revert that waits for its second approval
 	Barred                                                   string // why buttons are missing that others see
 }
@@ -186,8 +187,11 @@ func commands(s status.Status) Commands {
 	}
 	c.CanResume = s.RunStatus == status.Paused
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal)
-	c.CanWithdraw = s.Approvals.Pending()
-	if c.CanWithdraw && s.Approvals.Revert {
+	c.CanWithdraw, c.WithdrawWhat = s.Approvals.Pending(), "Withdraw the first approval"
+	if !c.CanWithdraw && s.Scheduled != nil {
+		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the scheduled plan"
+	}
+	if s.Approvals.Pending() && s.Approvals.Revert {
 		c.Revert = "/back?" + url.Values{"name": {s.Name}, "to": {string(s.Approvals.To)}}.Encode()
 		return c
 	}

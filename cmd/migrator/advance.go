@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -16,6 +17,7 @@ import (
 
 type advanceFlags struct {
 	order client.Command
+	at    string
 	wait  bool
 	json  bool
 }
@@ -27,15 +29,19 @@ func newAdvanceCommand() *cobra.Command {
 		Short: "approve and start the plan that status shows",
 		Long: `advance approves one plan, identified by its digest. At a terminal it prints the plan and
 prompts for confirmation. In a script it requires --digest; without it, advance prints the
-plan and its digest and exits 4. Exit code 0 means that the plan has started. An
-irreversible plan, such as finalize, also requires the migration's name, typed at the
-prompt or passed as --confirm.
+plan and its digest and exits 4. Exit code 0 means that the plan has started or is
+scheduled. An irreversible plan, such as finalize, also requires the migration's name,
+typed at the prompt or passed as --confirm.
+
+A plan is scheduled if --at, a change window or another cluster keeps it from starting
+now. Its gates are evaluated again at the start, and a changed digest cancels the approval.
 
 --accept overrides a failing availability gate, for exactly the partitions or nodes that
 the gate reports now. --accept broker-3 declares broker 3 lost: until it runs again, no
 plan or revert waits for it, and its replicas do not count as under-replicated.`,
 		Example: `  migrator advance
   migrator advance payments --digest 3f2a... --wait
+  migrator advance payments --at 2027-01-09T22:00+01:00
   migrator advance payments --digest 9c1b... --confirm payments
   migrator advance payments --accept isr-full --reason "topic scratch is unused"
   migrator advance payments --accept broker-3 --reason "hardware failure"`,
@@ -49,6 +55,7 @@ plan or revert waits for it, and its replicas do not count as under-replicated.`
 	cmd.Flags().StringVar(&f.order.Accept, "accept", "", "override a failing availability gate, or declare a broker such as broker-3 lost")
 	cmd.Flags().StringVar(&f.order.Reason, "reason", "", "reason for --accept; recorded in the journal and the evidence")
 	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "skip the optional plan that is next: features, dynamic-quorum or retire")
+	cmd.Flags().StringVar(&f.at, "at", "", "start the plan at this `time`, such as 2027-01-09T22:00+01:00, or within an hour after it")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator or is finished (exit 0), or is blocked (exit 3)")
 	return cmd
 }
@@ -62,6 +69,12 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 	}
 	if f.order.Reason != "" && f.order.Accept == "" {
 		return usagef("--reason requires --accept")
+	}
+	if f.at != "" {
+		var err error
+		if f.order.At, err = parseStart(f.at); err != nil {
+			return err
+		}
 	}
 	if f.order.Digest == "" && f.order.Accept == "" && f.order.Skip == "" {
 		var err error
@@ -85,6 +98,16 @@ func advance(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) 
 		return err
 	}
 	return errors.Join(sayResult(cmd, last, f.json), endOf(last))
+}
+
+// parseStart requires an offset, because the operator, the service and the windows may have three time zones.
+func parseStart(text string) (time.Time, error) {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00"} {
+		if t, err := time.Parse(layout, strings.Replace(strings.TrimSpace(text), " ", "T", 1)); err == nil {
+			return t, nil
+		}
+	}
+	return time.Time{}, usagef("--at %q: write a date and a time with its offset, such as 2027-01-09T22:00+01:00 or 2027-01-09T21:00Z", text)
 }
 
 // chooseDigest shows the plan; a person at a terminal may approve it.

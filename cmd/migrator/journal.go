@@ -68,6 +68,10 @@ func summary(b record.Body) string {
 			return fmt.Sprintf("revert to %s, digest %s", p.Goal(), p.Digest)
 		}
 		return fmt.Sprintf("plan %s, digest %s", b.Approved.Plan.Goal(), b.Approved.Plan.Digest)
+	case b.Scheduled != nil:
+		return fmt.Sprintf("plan %s, digest %s, to start later", b.Scheduled.Plan, b.Scheduled.Digest)
+	case b.Unscheduled != nil:
+		return fmt.Sprintf("plan %s, digest %s: %s", b.Unscheduled.Plan, b.Unscheduled.Digest, cmp.Or(b.Unscheduled.Why, "withdrawn"))
 	case b.Agreed != nil:
 		return fmt.Sprintf("first of two approvals, plan %s, digest %s", b.Agreed.Plan, b.Agreed.Digest)
 	case b.Lapsed != nil && b.Lapsed.Withdrawn():

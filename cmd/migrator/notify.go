@@ -67,7 +67,7 @@ func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error
 			said = "not delivered: " + t.Error
 		}
 		if !asJSON && broken == nil {
-			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-16s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(said))
+			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-17s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(said))
 		}
 	})
 	if asJSON {

@@ -36,7 +36,7 @@ func TestATestMessageOfEachKindIsSentAndEachAnswerShown(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, out, errs := say(t, "notify", "test", "small", "--config", path)
-	if code != exitFailed || !strings.Contains(errs, "1 of 10 notifications were not delivered") || strings.Contains(out+errs, "hunter2") {
+	if code != exitFailed || !strings.Contains(errs, "1 of 11 notifications were not delivered") || strings.Contains(out+errs, "hunter2") {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}
 	for _, kind := range notify.Kinds() {

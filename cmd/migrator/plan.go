@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +15,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/preflight"
 )
 
@@ -83,6 +85,7 @@ does not.`,
 				fmt.Fprintln(cmd.ErrOrStderr(), "only the service knows whether the soak and the drills have passed; --phase finalize shows the plan that follows them")
 			}
 			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
+			shown.Timing = schedule.Describe(m.Windows, built.Plan, time.Now())
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), planDoc{shown})
 			} else {

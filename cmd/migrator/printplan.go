@@ -33,6 +33,9 @@ func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
 	}
 	pp.printf("\n")
 	pp.printOutliers(p.Steps)
+	if p.Timing != "" {
+		pp.printf("window: %s\n", p.Timing)
+	}
 	pp.printf("expected: %s\ndigest: %s\n", planTime(p), p.Digest)
 	return pp.flush()
 }

@@ -29,6 +29,7 @@ func KeySections() []KeySection {
 		}},
 		{"`service`: authentication and roles", "Without this section, a single `MIGRATOR_TOKEN` grants full access. If no token is set either, the service listens only on the loopback interface and requires no authentication.", []Key{
 			{"service.users", "path", "", "The file that lists users with their roles and tokens. See [The users file](#the-users-file).", "/etc/migrator/users.yaml"},
+			{"service.max_rolling", "number", "no limit", "How many clusters may [restart nodes at once](../fleet.md#limit-concurrent-restarts). Reverts count, but do not wait.", "2"},
 			{"service.url", "address", "", "The URL at which users reach the dashboard, usually through a reverse proxy. It may have a path prefix. `service.login` requires it.", "https://migrator.example.com"},
 			{"service.trusted_proxies", "list", "", "IP addresses or CIDR ranges of reverse proxies that may report the client's address in `X-Forwarded-For`. A proxy on the service's host is trusted when `service.url` is not a loopback URL.", "[10.0.4.7, 10.0.5.0/24]"},
 			{"service.login", "keys", "", "Enables dashboard login with OpenID Connect. Register `URL/login/callback` as the redirect URI at the provider.", ""},
@@ -169,6 +170,16 @@ func KeySections() []KeySection {
 			{"canary.topic", "text", "`__migrator_canary`", "The topic that the canary creates.", "__migrator_canary"},
 			{"canary.interval", "time", "`100ms`", "The interval between records. If it is not set, the canary writes less often while the migration is idle.", "1s"},
 			{"canary.off", "`true`, `false`", "`false`", "Disables the canary. migrator then cannot verify that no record is lost.", "true"},
+		}},
+		{"Change windows and waves", "See [Change windows and many clusters](../fleet.md).", []Key{
+			{"windows", "keys", "any time", "When plans and drills may start. It needs `open`, `freeze` or both.", ""},
+			{"windows.zone", "text", needed, "The IANA time zone of the hours and dates.", "Europe/Berlin"},
+			{"windows.open", "list", "every day, all day", "The weekly windows. Those that touch or overlap count as one.", ""},
+			{"windows.open[].days", "list", "every day", "The days on which the window opens, as names or ranges.", "[Mon-Thu, Sat]"},
+			{"windows.open[].hours", "text", "all day", "The opening and closing times on a 24-hour clock. The window may pass midnight.", "22:00-04:00"},
+			{"windows.freeze", "list", "", "Dates, or ranges that include both ends, on which no window is open.", "[2026-12-24, 2026-12-31..2027-01-03]"},
+			{"windows.overrun", "`finish`, `wait`", "a plan that has started runs to its end", "`wait`: a rolling restart stops between batches when its window ends, and continues in the next one.", "wait"},
+			{"after", "list", "", "Migrations that must have completed a plan, and be healthy, before this one starts the same plan.", ""},
 		}},
 		{"Approvals, waivers and hooks", "", []Key{
 			{"approve", "list of phases", "`[initial, load, hybrid, dual-write, finalize]`", "The phases whose plans need approval. `software` follows `initial`. `protocol`, `finalize` and all later plans always need approval.", "[initial, finalize]"},

@@ -179,6 +179,8 @@ func with(t *testing.T, path, value string) (File, string, error) {
 			beside = `{compose: /compose.yaml, service: "s{id}", prefix: KAFKA_}`
 		}
 		doc = put(doc, migration+"broker_defaults.deliver", beside)
+	case "windows":
+		doc = put(doc, migration+"windows", "{zone: UTC, open: [{days: Mon}], freeze: [2027-01-01]}")
 	case "commands":
 		at = migration + "controller_defaults." + path
 	case "tls", "sasl":

@@ -49,6 +49,7 @@ func judge(path string, parts []configFile) (File, error) {
 	all := f.read(parts)
 	between(all)
 	places(all)
+	waves(all)
 	for _, d := range all {
 		d.RehearsalAt.File = d.c.file
 		for i := range d.Waivers {

@@ -44,6 +44,8 @@ func (c *checker) migration(at string, raw rawMigration) Migration {
 	c.canary(at+".canary", raw, &m)
 	c.approve(at+".approve", raw.Approve, &m)
 	c.number(at+".approvals", raw.Approvals, 1, 2, &m.Approvals)
+	c.windows(at+".windows", raw.Windows, &m)
+	m.After, _ = c.items(at+".after", raw.After.listed(), "[staging]")
 	c.waivers(at+".waivers", raw, &m)
 	c.clients(at, raw, &m)
 	c.hooks(at+".hooks", raw, &m)

@@ -68,8 +68,10 @@ type rawMigration struct {
 	Upgrade struct {
 		WatchClients text `yaml:"watch_clients"`
 	} `yaml:"upgrade"`
-	Approve   texts `yaml:"approve"`
-	Approvals text  `yaml:"approvals"`
+	Approve   texts       `yaml:"approve"`
+	Approvals text        `yaml:"approvals"`
+	Windows   *rawWindows `yaml:"windows"`
+	After     texts       `yaml:"after"`
 	Waivers   []struct {
 		Code   text `yaml:"code"`
 		Reason text `yaml:"reason"`

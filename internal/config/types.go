@@ -43,6 +43,8 @@ type Migration struct {
 	Approvals int
 	// Approvers may do so; empty where their names are not known beforehand.
 	Approvers []string
+	Windows   *Windows // nil: plans start at any time
+	After     []string // migrations that must have completed a plan before this one starts it
 	Waivers   []Waiver
 	Hooks     Hooks
 	Notify    Notify

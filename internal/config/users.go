@@ -38,6 +38,8 @@ type Service struct {
 
 	// TrustedProxies may report the client's address in X-Forwarded-For.
 	TrustedProxies []netip.Prefix
+	// MaxRolling is how many clusters may restart nodes at once; 0 is no limit.
+	MaxRolling int
 }
 
 // IdentifiesUsers says whether two of them can be told apart.
@@ -49,6 +51,7 @@ type rawService struct {
 	Login *rawLoginPage `yaml:"login"`
 
 	TrustedProxies texts `yaml:"trusted_proxies"`
+	MaxRolling     text  `yaml:"max_rolling"`
 }
 
 type rawUser struct {
@@ -96,6 +99,7 @@ func (c *checker) service(at string, raw rawService) Service {
 		s.URL = c.serviceURL(at+".url", raw.URL)
 	}
 	s.TrustedProxies = c.trustedProxies(at+".trusted_proxies", raw.TrustedProxies)
+	c.number(at+".max_rolling", raw.MaxRolling, 1, 1000, &s.MaxRolling)
 	if raw.Login != nil {
 		s.Login = c.login(at+".login", *raw.Login)
 	}

@@ -38,6 +38,9 @@ func (c *commander) early(r request) (error, bool) {
 	if err := c.refuseForward(r); err != nil {
 		return err, true
 	}
+	if !r.At.IsZero() && (r.Verb != Advance || r.Digest == "" || c.rec.state.Run != nil) {
+		return refuse("usage", 2, "a start time applies only to the approval of a plan that is not running; nothing was changed"), true
+	}
 	if r.Verb == Abandon || c.skipsRunning(r) {
 		return nil, false
 	}
@@ -163,21 +166,25 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	case row.Confirm && w.Confirm != c.cfg.Name:
 		return refuse("confirm", 3, p.Called()+" cannot be reverted: confirm it with the name of the migration (--confirm %s)", c.cfg.Name), false
 	}
+	notAfter, err := c.checkStart(w.request, p)
+	if err != nil {
+		return err, false
+	}
 	if row.Confirm {
+		if err := c.checkTwoApprovers(w.request, p); err != nil {
+			return err, false
+		}
 		if half, err := c.recordFirstApproval(w.request, p); half || err != nil {
 			return err, false
 		}
 	}
-	if !c.run.approve(c.eval.offer.built, w.Command) {
-		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken), false
-	}
-	return nil, false
+	return c.startOrSchedule(w.request, c.eval.offer.built, notAfter), false
 }
 
 // unheld is what would be decided without the pause or block that an approval
 // lifts. What the facts themselves hold back is still held back.
 func (c *commander) unheld() phases.Decision {
-	if !c.rec.state.Paused && c.rec.state.Blocked == nil {
+	if !c.rec.state.Paused && c.rec.state.Blocked == nil && c.run.hold == nil {
 		return c.run.decision
 	}
 	s := c.rec.state

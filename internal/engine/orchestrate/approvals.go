@@ -52,5 +52,8 @@ func (j *recorder) firstApproval(p plan.Plan, by Command) *record.Agreement {
 	if first := j.state.Agreed; first != nil && first.Digest == p.Digest && !strings.EqualFold(first.By, by.Actor) {
 		return first
 	}
+	if s := j.state.Scheduled; s != nil && s.Digest == p.Digest && s.By == by.Actor {
+		return s.First
+	}
 	return nil
 }

@@ -85,7 +85,7 @@ func (m *Machine) Subscribe() (news <-chan struct{}, giveBack func()) {
 // statusInput is the loop's state as a status is made from it.
 func (m *Machine) statusInput() status.Input {
 	in := status.Input{Situation: m.run.situation(), Name: m.cfg.Name, Config: m.rec.live, State: m.rec.state, Clock: m.rec.clock,
-		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Now: m.deps.Now(),
+		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Hold: m.run.hold, Now: m.deps.Now(),
 		Monitor: m.monitor, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
 	if m.rec.broken != nil {
 		in.Broken, in.BrokenAt = m.rec.broken.Error(), m.rec.brokenAt

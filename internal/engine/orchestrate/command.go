@@ -41,6 +41,7 @@ type Command struct {
 	Kind      string        // drill: clean | crash
 	To        cluster.Phase // revert: load | initial | software
 	Rehearsal *gates.Rehearsal
+	At        time.Time // advance: when the plan is to start; zero: as soon as it may
 }
 
 // Refusal is a command that was not carried out, for a reason an operator can act on.

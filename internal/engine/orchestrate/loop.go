@@ -78,6 +78,7 @@ func (m *Machine) turn(ctx, watching context.Context) {
 	if m.cmds.answerPending() {
 		m.run.decide(ctx)
 	}
+	m.run.report()
 	m.run.marks.expire()
 	m.canary.runCanary(ctx)
 	m.reboots.startCheck(watching)
@@ -89,7 +90,7 @@ func (m *Machine) turn(ctx, watching context.Context) {
 // ask tells the observer what the phase and the open step need, and how often.
 func (m *Machine) ask() {
 	every, commandWaits := m.cfg.Gates.PollInterval, len(m.cmds.pending) > 0
-	if m.eval.eagerNow(commandWaits) {
+	if m.eval.eagerNow(commandWaits) && (commandWaits || m.run.hold == nil) { // a hold may last for days
 		every = min(eager, every)
 	}
 	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, m.cfg.Gates.PollInterval)

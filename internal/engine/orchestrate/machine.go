@@ -87,6 +87,8 @@ type Deps struct {
 	Claim func(clusterID string) error
 	// Lock is nil where there is no driver lock.
 	Lock Lock
+	// Fleet is nil if the service has no other migration to consider.
+	Fleet Fleet
 	// KeepZnodes takes a backup of all znodes before a plan and answers its file; nil takes none.
 	KeepZnodes func(ctx context.Context, plan string) (file string, err error)
 	// StaysOff says of each node what keeps it off after a reboot of its machine, with
@@ -144,6 +146,9 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	if deps.Failpoint == nil {
 		deps.Failpoint = func(Boundary, plan.Action) {}
 	}
+	if deps.Fleet == nil {
+		deps.Fleet = alone{}
+	}
 	m := &Machine{env: &env{cfg, deps}, commands: make(chan request), drain: make(chan struct{}),
 		failure: failure{broken: make(chan struct{}), halted: make(chan struct{})}}
 	m.poll = &poller{env: m.env, snapshots: make(chan facts.Snapshot), kick: make(chan struct{}, 1)}
@@ -182,5 +187,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())
 	m.publish()
+	m.run.report() // an open step occupies its hosts before any loop runs
+	m.deps.Fleet.Attach(m.Status)
 	return m, nil
 }

@@ -17,6 +17,9 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 	}
 	switch d.Verb {
 	case phases.Ask:
+		if x.rec.state.Scheduled != nil {
+			return x.startScheduled(*d.Offer)
+		}
 		return x.rec.expireApproval(*d.Offer) || x.approveBySelf(*d.Offer)
 	case phases.Advance:
 		return x.rec.append(record.KindMoved, service, record.Body{Moved: &record.Moved{From: x.rec.state.Phase, To: d.To, Why: d.Why}})

@@ -61,6 +61,10 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 		log.Info("phase recorded", "why", b.Moved.Why)
 	case b.Approved != nil:
 		log.Info("plan approved", "plan", b.Approved.Plan.Goal(), "digest", b.Approved.Plan.Digest)
+	case b.Scheduled != nil:
+		log.Info("plan scheduled", "plan", b.Scheduled.Plan, "digest", b.Scheduled.Digest)
+	case b.Unscheduled != nil:
+		log.Info("scheduled plan canceled", "plan", b.Unscheduled.Plan, "why", b.Unscheduled.Why)
 	case b.Opened != nil && b.Opened.Why != "":
 		log.Info("step started", "step", b.Opened.Step, "why", b.Opened.Why)
 	case b.Opened != nil:

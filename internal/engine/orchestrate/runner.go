@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/engine/execute"
 	"migrator/internal/phases"
+	"migrator/internal/phases/schedule"
 )
 
 // runner makes each decision, journals it, and executes its actions beside the loop.
@@ -18,6 +19,7 @@ type runner struct {
 	canary *canaryRunner
 
 	decision  phases.Decision
+	hold      *schedule.Hold // why the decision is to wait, if the time or another cluster is the cause
 	draining  bool
 	busy      map[string]*inFlight // by action ID
 	results   chan performed
@@ -66,8 +68,9 @@ const maxTurns = 50 // bounds what one event can set off; more would be a loop o
 // decide judges, decides and performs until there is nothing left to do now.
 func (x *runner) decide(ctx context.Context) {
 	for range maxTurns {
+		x.expireSchedule()
 		x.eval.judge()
-		x.decision = phases.Fence(phases.Decide(x.rec.state, x.situation(), x.deps.Now()), x.rec.state, x.eval.lock, x.eval.Judgement)
+		x.decision = x.restrain(phases.Fence(phases.Decide(x.rec.state, x.situation(), x.deps.Now()), x.rec.state, x.eval.lock, x.eval.Judgement))
 		if x.decision.Verb != phases.Open {
 			x.markRetry = markRetry{}
 		}

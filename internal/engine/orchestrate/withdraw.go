@@ -12,9 +12,16 @@ func (c *commander) refuseForward(r request) error {
 		c.rec.state.Agreed.By, c.cfg.Name, c.rec.state.Agreed.Target())
 }
 
-// withdraw cancels the first of two approvals.
+// withdraw cancels the first of two approvals, a drill that waits, or a scheduled plan.
 func (c *commander) withdraw(r request) error {
-	if c.rec.state.Agreed == nil {
+	switch s := c.rec.state; {
+	case s.Agreed != nil:
+	case c.run.hold != nil && s.Run != nil && s.Run.Plan.Called() == "drill" && len(s.Run.OpenedAtOf) == 0:
+		p := s.Run.Plan
+		return c.note(r, record.KindPlanVoid, record.Body{Plan: &record.PlanRef{Phase: p.Phase, Digest: p.Digest, Why: "the drill was withdrawn", Abandoned: true}})
+	case s.Scheduled != nil:
+		return c.note(r, record.KindUnscheduled, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Scheduled.Plan, Digest: s.Scheduled.Digest}})
+	default:
 		return refuse("nothing-pending", 3, "no approval is pending")
 	}
 	if err := c.requireApprover(r, true); err != nil {

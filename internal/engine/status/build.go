@@ -14,6 +14,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/quorum"
 )
 
@@ -26,6 +27,7 @@ type Input struct {
 	State      record.State
 	Seen       bool
 	Decision   phases.Decision
+	Hold       *schedule.Hold
 	OfferFault string // the plan that is due cannot be made
 	Clock      phases.Clock
 	Pulse      quorum.Pulse
@@ -115,6 +117,7 @@ func Build(in Input) Status {
 	s.Story = tell(in, s)
 	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
+	s.describeSchedule(in)
 	s.assess(in)
 	return s
 }

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/quorum"
 )
 
@@ -65,6 +66,9 @@ type Status struct {
 	Plan          *Plan             `json:"plan"`                 // offered or running
 	Journey       []Leg             `json:"journey,omitempty"`    // every plan of the way, where nodes have software
 	Approvals     *Approvals        `json:"approvals"`            // null: no plan waits for two people
+	Scheduled     *Scheduled        `json:"scheduled,omitempty"`
+	Canceled      *Canceled         `json:"canceled,omitempty"` // until the next approval
+	Hold          *schedule.Hold    `json:"hold,omitempty"`
 	Blocked       *Reason           `json:"blocked"`
 	ObservedAt    *time.Time        `json:"observed_at"`
 	Seq           uint64            `json:"seq"` // last journal entry
@@ -185,6 +189,7 @@ type Plan struct {
 	Running  bool          `json:"running"`
 	Revert   bool          `json:"revert"`
 	Approval bool          `json:"needs_approval"`
+	Timing   string        `json:"timing,omitempty"` // its change window, and what happens if it overruns
 	Steps    []StepView    `json:"steps"`
 }
 

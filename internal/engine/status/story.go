@@ -115,6 +115,8 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	switch {
 	case in.State.Paused && !isOpen:
 		return paused(in)
+	case in.Hold != nil:
+		return held(in)
 	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:
 		return offered(in, *in.Decision.Offer, causes)
 	case isOpen && len(stillStopping(in, open)) > 0:

@@ -148,6 +148,10 @@ func (t *builder) word(e record.Event) {
 			return
 		}
 		t.say(e, Said, "the plan has changed", "the first approval is no longer valid")
+	case record.KindScheduled:
+		t.say(e, Said, "", "approved %q for a later start (digest %.8s)", catalog.Title(b.Scheduled.Plan), b.Scheduled.Digest)
+	case record.KindUnscheduled:
+		t.say(e, Said, b.Unscheduled.Why, "canceled the scheduled start of %q", catalog.Title(b.Unscheduled.Plan))
 	case record.KindRehearsed:
 		t.say(e, Said, "", "registered a successful rehearsal")
 	default: // figures of our own client stand on the page of the proof

@@ -184,6 +184,11 @@ func (s Step) Raises() map[string]int16 {
 	return out
 }
 
+// Restarts reports whether the step stops or starts Kafka nodes.
+func (s Step) Restarts() bool {
+	return s.Kind == DrillStep || slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Kind == Stop || a.Kind == Start })
+}
+
 // AwaitsPerson says that only a person can end the step, who may take any time.
 func (s Step) AwaitsPerson() bool { return s.Kind == Retire && len(s.Actions) == 0 }
 

@@ -90,16 +90,21 @@ func (s *State) apply(e Event) error {
 	case KindLapsed:
 		s.Agreed = nil
 		return nil
+	case KindScheduled:
+		return s.schedule(e)
+	case KindUnscheduled:
+		return s.unschedule(e)
 	case KindOnward:
 		s.Onward, s.Finished, s.Adopt = true, false, false
 		return nil
 	case KindSkipped:
 		return with(e.Body.Plan, func(p PlanRef) error {
 			s.Completed[p.Of], s.Agreed = Completed{To: p.Phase, At: e.Time, Skipped: true}, nil
+			s.Scheduled, s.Canceled = nil, nil
 			return nil
 		})
 	case KindFinished:
-		s.Finished = true
+		s.Finished, s.Scheduled, s.Canceled = true, nil, nil
 		return nil
 	default:
 		return fmt.Errorf("unknown kind")
@@ -187,6 +192,9 @@ func (s *State) approve(a Approved, e Event) {
 	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}}
 	s.Blocked, s.Paused, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
+	if !a.Plan.AdHoc { // after a drill, the scheduled plan is still the next one
+		s.Scheduled, s.Canceled = nil, nil
+	}
 	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
 	}

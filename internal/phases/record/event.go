@@ -44,12 +44,16 @@ const (
 	KindOnward    Kind = "onward"    // the migration is proven whole, and a journey has plans after it
 	KindSkipped   Kind = "skipped"   // a person does without an optional plan
 	KindRelisted  Kind = "relisted"  // a file names other controllers now, those of migrations.yaml
+
+	KindScheduled   Kind = "scheduled"   // a plan was approved, and starts later
+	KindUnscheduled Kind = "unscheduled" // that approval no longer counts
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
-		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted}
+		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
+		KindScheduled, KindUnscheduled}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -87,6 +91,9 @@ type Body struct {
 	Rehearsed *gates.Rehearsal `json:"rehearsed,omitempty"`
 	Agreed    *Agreed          `json:"agreed,omitempty"`
 	Lapsed    *Lapsed          `json:"lapsed,omitempty"`
+
+	Scheduled   *Scheduled   `json:"scheduled,omitempty"`
+	Unscheduled *Unscheduled `json:"unscheduled,omitempty"`
 }
 
 // Bound ties the migration's name to a cluster.

@@ -36,6 +36,9 @@ type State struct {
 	Accepted []gates.Acceptance
 	// Agreed is the first of two approvals, until the second starts its plan.
 	Agreed *Agreement
+	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.
+	Scheduled *Schedule
+	Canceled  *Cancellation
 	// Rehearsals that were registered, in any attempt.
 	Rehearsals []gates.Rehearsal
 	// Turns are what was changed in this attempt.

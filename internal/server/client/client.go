@@ -92,6 +92,7 @@ type Command struct {
 	Confirm   string           `json:"confirm"`
 	Accept    string           `json:"accept"`
 	Skip      string           `json:"skip,omitempty"`
+	At        time.Time        `json:"at,omitzero"`
 	Reason    string           `json:"reason"`
 	Kind      string           `json:"kind"`
 	Actor     string           `json:"actor"`

@@ -49,6 +49,7 @@ type order struct {
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
 	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
+	At        time.Time        `json:"at" description:"advance: when the plan is to start, in RFC 3339"`
 	Kind      string           `json:"kind" description:"drill: clean or crash"`
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 	To        string           `json:"to" description:"revert: load, initial or software"`
@@ -79,7 +80,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if err := unread(before, o); err != nil {
 			return err
 		}
-		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal})
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
 		if err != nil {
 			return err
 		}
@@ -92,7 +93,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if isForm(c) {
 			return s.redirect(c, http.StatusSeeOther, o.next()+"?name="+url.QueryEscape(name))
 		}
-		if approves(verb) && now.Approvals.Half(o.Digest) {
+		if approves(verb) && (now.Approvals.Half(o.Digest) || now.Scheduled != nil && now.Scheduled.Digest == o.Digest) {
 			return c.JSON(http.StatusAccepted, now) // taken, and nothing started yet
 		}
 		return c.JSON(http.StatusOK, now)

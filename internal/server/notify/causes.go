@@ -20,15 +20,16 @@ const (
 	WayBackClosed Kind = "way-back-closed"
 	Finished      Kind = "finished"
 
-	Critical        Kind = "critical"
-	Warning         Kind = "warning"
-	Resolved        Kind = "resolved"
-	ApprovalPending Kind = "approval-pending"
+	Critical         Kind = "critical"
+	Warning          Kind = "warning"
+	Resolved         Kind = "resolved"
+	ApprovalPending  Kind = "approval-pending"
+	ApprovalCanceled Kind = "approval-canceled"
 )
 
 // Kinds lists them all.
 func Kinds() []Kind {
-	return []Kind{Critical, Warning, Resolved, ApprovalPending, YourTurn, Stopped, SoakRestarted, WayBackClosed, Finished}
+	return []Kind{Critical, Warning, Resolved, ApprovalPending, ApprovalCanceled, YourTurn, Stopped, SoakRestarted, WayBackClosed, Finished}
 }
 
 // What the story says only while nothing else is more urgent.
@@ -66,11 +67,15 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	if s.Approvals.Pending() {
 		all = append(all, approvalEvent(s))
 	}
+	if c := s.Canceled; c != nil {
+		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The scheduled plan " + c.Plan + " will not start.",
+			why: c.Text(), todo: "Review the plan, then approve it again: migrator advance " + s.Name})
+	}
 	// A pending approval replaces every request to the operator except a manual action.
 	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })
 	if s.Story.State == status.StoryYourTurn && (!s.Approvals.Pending() || manual) {
 		turn := story(YourTurn, actionRequired(s))
-		turn.later = outage && !manual // the critical alert already asks for an operator
+		turn.later = (outage || s.Canceled != nil && s.RunStatus == status.NeedsApproval) && !manual // another message already asks for an operator
 		all = append(all, turn)
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {

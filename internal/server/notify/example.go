@@ -87,6 +87,8 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	case ApprovalPending:
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, then approve it.",
 			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: "migrator revert " + m.Name}}
+	case ApprovalCanceled:
+		n.headline, n.why, n.todo = "The scheduled plan load will not start.", "the plan has changed since it was approved", "Review the plan, then approve it again: migrator advance "+m.Name
 	case YourTurn:
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", Why: "all gates pass", ToDo: "Review the plan, then approve it.",
 			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: "migrator advance " + m.Name}}

@@ -64,7 +64,7 @@ func (m Message) label() string {
 	switch m.Kind {
 	case Critical, Warning, Resolved:
 		return humanize.Capitalize(string(m.Kind))
-	case ApprovalPending:
+	case ApprovalPending, ApprovalCanceled:
 		return status.StateNeedsApproval
 	default:
 		return m.Story.Name()

@@ -14,6 +14,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/fleet"
 	"migrator/internal/engine/observe"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/phases/plan"
@@ -67,8 +68,9 @@ func Open(o Options) (*Service, error) {
 		return nil, err
 	}
 	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: newQuorums(o.File.Quorums)}
+	all := fleet.New(o.File.Migrations, o.File.Service.MaxRolling)
 	for _, m := range o.File.Migrations {
-		r, err := s.open(m, o)
+		r, err := s.open(m, o, all.Member(m.Name))
 		if err != nil {
 			return nil, errors.Join(err, s.Close())
 		}
@@ -79,7 +81,7 @@ func Open(o Options) (*Service, error) {
 
 func known(kind string) bool { return slices.Contains(record.Kinds(), record.Kind(kind)) }
 
-func (s *Service) open(m config.Migration, o Options) (*running, error) {
+func (s *Service) open(m config.Migration, o Options, member *fleet.Member) (*running, error) {
 	r := &running{cfg: m, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name}), teller: notify.New(o.File.WithDefaultPage(m), o.DataDir, o.Log)}
 	var err error
 	backup := func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
@@ -96,6 +98,7 @@ func (s *Service) open(m config.Migration, o Options) (*running, error) {
 		Series:     seriesStore{s.store, m.Name},
 		Claim:      func(id string) error { return s.claim(id, m.Name) },
 		Lock:       r.driver,
+		Fleet:      member,
 		KeepZnodes: backup})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), r.close())

@@ -1,0 +1,264 @@
+// Package fleet orders the migrations of one service. Each machine reports its state and asks
+// before it starts something. No call waits for another machine, so a stuck one slows no other.
+package fleet
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/schedule"
+	"migrator/internal/zkread/zkconnect"
+)
+
+// Fleet is all migrations of a service.
+type Fleet struct {
+	maxRolling int
+	members    []*Member
+	mu         sync.Mutex // for what the members report
+}
+
+// Member is one migration.
+type Member struct {
+	fleet     *Fleet
+	cfg       config.Migration
+	hosts     map[int32]string
+	after     []*Member // those that it names
+	ancestors []*Member // and those that they follow in turn
+	sharesZK  []*Member
+
+	status     func() status.Status // nil until its machine exists
+	reported   bool
+	state      record.State
+	rolling    bool     // it counts toward max_rolling
+	restarting []string // hosts
+}
+
+// New links the migrations. Their `after` has been validated.
+func New(migrations []config.Migration, maxRolling int) *Fleet {
+	f := &Fleet{maxRolling: maxRolling}
+	for _, cfg := range migrations {
+		m := &Member{fleet: f, cfg: cfg, hosts: map[int32]string{}}
+		for _, n := range cfg.Nodes {
+			if !n.Access.IsPod() { // the same name in two Kubernetes clusters is not one host
+				m.hosts[n.ID] = strings.ToLower(n.Machine())
+			}
+		}
+		f.members = append(f.members, m)
+	}
+	for _, m := range f.members {
+		for _, other := range f.members {
+			if slices.Contains(m.cfg.After, other.cfg.Name) {
+				m.after = append(m.after, other)
+			}
+			if other != m && shareServer(m.cfg.ZooKeeper.Connect, other.cfg.ZooKeeper.Connect) {
+				m.sharesZK = append(m.sharesZK, other)
+			}
+		}
+	}
+	for _, m := range f.members {
+		m.addAncestors(m.after)
+	}
+	return f
+}
+
+func shareServer(a, b string) bool {
+	one, errA := zkconnect.Parse(strings.ToLower(a))
+	other, errB := zkconnect.Parse(strings.ToLower(b))
+	return errA == nil && errB == nil && slices.ContainsFunc(one.Servers, func(s string) bool { return slices.Contains(other.Servers, s) })
+}
+
+func (m *Member) addAncestors(list []*Member) {
+	for _, other := range list {
+		if !slices.Contains(m.ancestors, other) {
+			m.ancestors = append(m.ancestors, other)
+			m.addAncestors(other.after)
+		}
+	}
+}
+
+// Member finds a migration by its name.
+func (f *Fleet) Member(name string) *Member {
+	return f.members[slices.IndexFunc(f.members, func(m *Member) bool { return m.cfg.Name == name })]
+}
+
+// Attach tells where the member's status is read.
+func (m *Member) Attach(read func() status.Status) {
+	m.fleet.mu.Lock()
+	defer m.fleet.mu.Unlock()
+	m.status = read
+}
+
+// Report replaces what the member has claimed with what its journal shows. A plan keeps its
+// place under max_rolling between its steps, unless it is idle: paused, blocked or held.
+func (m *Member) Report(s record.State, idle bool) {
+	step, open := s.OpenStep()
+	open = open && step.Restarts()
+	var hosts []string
+	if open {
+		hosts = m.hostsOf(step)
+	}
+	more := s.Run != nil && !idle && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return step.Kind == plan.Roll && s.Pending(step) })
+	m.fleet.mu.Lock()
+	defer m.fleet.mu.Unlock()
+	m.state, m.reported, m.restarting, m.rolling = s, true, hosts, open || m.rolling && more
+}
+
+// hostsOf a drill are those of all controllers, because it chooses one only when it begins.
+func (m *Member) hostsOf(step plan.Step) []string {
+	ids := step.Batch
+	if step.Kind == plan.DrillStep {
+		ids = cluster.IDs(m.cfg.Inventory().Controllers)
+	}
+	var hosts []string
+	for _, id := range ids {
+		if host := m.hosts[id]; host != "" {
+			hosts = append(hosts, host)
+		}
+	}
+	return hosts
+}
+
+// peer is a consistent view of another member.
+type peer struct {
+	state  record.State
+	status status.Status
+	known  bool
+}
+
+func (m *Member) view() peer {
+	m.fleet.mu.Lock()
+	p, read := peer{state: m.state, known: m.reported && m.status != nil}, m.status
+	m.fleet.mu.Unlock()
+	if p.known {
+		p.status = read() // without the lock: this may build it
+		p.known = p.status.ObservedAt != nil
+	}
+	return p
+}
+
+func hold(reason schedule.Reason, format string, args ...any) *schedule.Hold {
+	return &schedule.Hold{Reason: reason, Why: fmt.Sprintf(format, args...)}
+}
+
+// StartPlan returns what keeps a forward plan from starting. If nothing does, the plan has its
+// place under max_rolling until the next Report.
+func (m *Member) StartPlan(p plan.Plan) *schedule.Hold {
+	for _, other := range m.after {
+		if h := other.holdsPlan(p); h != nil {
+			return h
+		}
+	}
+	if h := m.criticalAncestor(); h != nil {
+		return h
+	}
+	if p.Called() == catalog.Retire {
+		return m.ensembleInUse()
+	}
+	if !slices.ContainsFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Roll }) {
+		return nil
+	}
+	return m.claim(nil, true, false)
+}
+
+func (m *Member) holdsPlan(p plan.Plan) *schedule.Hold {
+	seen, name := m.view(), m.cfg.Name
+	switch {
+	case !seen.known:
+		return hold(schedule.Wave, "the state of %s is not known yet", name)
+	case !m.completed(seen.state, p):
+		return hold(schedule.Wave, "%s has not completed the plan %s", name, p.Called())
+	case seen.state.Run != nil && seen.state.Run.Plan.Revert || seen.state.RevertPending():
+		return hold(schedule.Wave, "%s is being reverted", name)
+	case seen.status.Blocked != nil:
+		return hold(schedule.Wave, "%s is blocked", name)
+	case seen.status.Severity != status.SeverityNone:
+		return hold(schedule.Wave, "%s is not healthy (%s)", name, seen.status.Severity)
+	}
+	return nil
+}
+
+// completed also accepts a cluster that is past the plan without having run it: it was
+// adopted later, or its configuration has no such plan.
+func (m *Member) completed(s record.State, p plan.Plan) bool {
+	row, _ := catalog.Named(p.Called())
+	switch {
+	case s.Finished || s.Did(p.Called()) || s.Phase.Index() > p.Phase.Index():
+		return true
+	case !row.Journey:
+		return s.Onward
+	}
+	// The phase's own plan comes after the upgrades that begin in it, except in finalize.
+	return p.Phase != cluster.Finalize && s.Phase == p.Phase && (!m.cfg.Journey() || p.Phase == cluster.Initial && s.Did(string(cluster.Initial)))
+}
+
+func (m *Member) criticalAncestor() *schedule.Hold {
+	for _, other := range m.ancestors {
+		switch seen := other.view(); {
+		case seen.status.Critical():
+			return hold(schedule.Wave, "%s, which this cluster follows, is critical", other.cfg.Name)
+		case !seen.known:
+			return hold(schedule.Wave, "the state of %s is not known yet", other.cfg.Name)
+		}
+	}
+	return nil
+}
+
+func (m *Member) ensembleInUse() *schedule.Hold {
+	m.fleet.mu.Lock()
+	defer m.fleet.mu.Unlock()
+	for _, other := range m.sharesZK {
+		if !other.state.Finished && !other.state.Onward {
+			return hold(schedule.Ensemble, "%s still uses the same ZooKeeper ensemble", other.cfg.Name)
+		}
+	}
+	return nil
+}
+
+// StartStep returns what keeps a step from opening. If nothing does, the step has its hosts and
+// its place until the next Report. An urgent step, which reverts or brings back a stopped
+// node, waits only for a restart that is in progress on one of its hosts.
+func (m *Member) StartStep(step plan.Step, urgent bool) *schedule.Hold {
+	if step.Kind == plan.Retire {
+		return m.ensembleInUse()
+	}
+	if !step.Restarts() {
+		return nil
+	}
+	if !urgent {
+		if h := m.criticalAncestor(); h != nil {
+			return h
+		}
+	}
+	return m.claim(m.hostsOf(step), !urgent, urgent)
+}
+
+func (m *Member) claim(hosts []string, limited, passesBlocked bool) *schedule.Hold {
+	m.fleet.mu.Lock()
+	defer m.fleet.mu.Unlock()
+	var rolling []string
+	for _, other := range m.fleet.members {
+		if other == m {
+			continue
+		}
+		if other.rolling {
+			rolling = append(rolling, other.cfg.Name)
+		}
+		i := slices.IndexFunc(hosts, func(host string) bool { return slices.Contains(other.restarting, host) })
+		if i >= 0 && !(passesBlocked && other.state.Blocked != nil) {
+			return hold(schedule.Host, "%s is restarting a node on %s", other.cfg.Name, hosts[i])
+		}
+	}
+	if most := m.fleet.maxRolling; limited && !m.rolling && most > 0 && len(rolling) >= most {
+		return hold(schedule.Limit, "service.max_rolling is %d, and these clusters are restarting nodes: %s", most, strings.Join(rolling, ", "))
+	}
+	m.rolling, m.restarting = true, hosts
+	return nil
+}

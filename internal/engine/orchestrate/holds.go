@@ -1,0 +1,154 @@
+package orchestrate
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
+	"migrator/internal/phases/record"
+	"migrator/internal/phases/schedule"
+)
+
+// Fleet is the other migrations of the service, as one of them sees them.
+type Fleet interface {
+	Attach(read func() status.Status)
+	Report(s record.State, idle bool)
+	StartPlan(p plan.Plan) *schedule.Hold
+	StartStep(step plan.Step, urgent bool) *schedule.Hold
+}
+
+// alone is the fleet of a migration without any other.
+type alone struct{}
+
+func (alone) Attach(func() status.Status)              {}
+func (alone) Report(record.State, bool)                {}
+func (alone) StartPlan(plan.Plan) *schedule.Hold       { return nil }
+func (alone) StartStep(plan.Step, bool) *schedule.Hold { return nil }
+
+// restrain replaces the start of a plan or a step with a wait, if the time or another cluster requires it.
+// The actions of an open step are never held, so a stopped node always comes back.
+func (x *runner) restrain(d phases.Decision) phases.Decision {
+	x.hold = nil
+	switch s := x.rec.state; {
+	case d.Verb == phases.Open:
+		x.hold = x.stepHold(d.Step)
+	case d.Verb != phases.Ask:
+	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
+		x.hold = x.planHold(*d.Offer, s.Scheduled.NotBefore)
+	case s.Scheduled == nil && x.startsBySelf(*d.Offer):
+		x.hold = x.planHold(*d.Offer, time.Time{})
+	}
+	if x.hold == nil {
+		return d
+	}
+	return phases.Decision{Verb: phases.Wait, Step: d.Step, Why: x.hold.Why}
+}
+
+// startsBySelf is false after a canceled approval, so that the time that an operator chose is not ignored.
+func (x *runner) startsBySelf(p plan.Plan) bool {
+	return !phases.NeedsApproval(x.cfg, p) && x.rec.state.Canceled == nil
+}
+
+func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
+	if h := schedule.OfPlan(x.cfg.Windows, p, notBefore, x.deps.Now()); h != nil {
+		return h
+	}
+	return x.deps.Fleet.StartPlan(p)
+}
+
+func (x *runner) stepHold(step plan.Step) *schedule.Hold {
+	run := x.rec.state.Run
+	down := step.Kind == plan.Roll && slices.ContainsFunc(step.Batch, func(id int32) bool {
+		running, known := x.eval.Snapshot.Running[id].Get()
+		return known && !running
+	})
+	urgent := run.Plan.Revert || down
+	timed := step
+	if i := slices.IndexFunc(run.Plan.Steps, func(s plan.Step) bool { return s.Kind == plan.DrillStep }); run.Plan.AdHoc && step.Kind == plan.Freeze && i >= 0 {
+		timed = run.Plan.Steps[i] // a drill on demand freezes nothing while it waits
+	}
+	if h := schedule.OfStep(x.cfg.Windows, timed, x.deps.Now()); h != nil && !urgent {
+		return h
+	}
+	return x.deps.Fleet.StartStep(step, urgent)
+}
+
+// report tells the fleet what this migration occupies now.
+func (x *runner) report() {
+	s := x.rec.state
+	held := x.hold != nil && x.hold.Reason != schedule.Host // that ends within one restart
+	x.deps.Fleet.Report(s, s.Paused || s.Blocked != nil || held)
+}
+
+// startScheduled starts the offered plan, whose gates have just passed, or cancels an approval of another digest.
+func (x *runner) startScheduled(p plan.Plan) bool {
+	s := x.rec.state.Scheduled
+	if s.Digest != p.Digest {
+		return x.unschedule("the plan has changed since it was approved")
+	}
+	return x.approve(x.eval.offer.built, Command{Actor: s.By, From: s.From, Confirm: s.Confirmed})
+}
+
+// expireSchedule cancels an approval whose chosen time has been missed.
+func (x *runner) expireSchedule() {
+	s := x.rec.state.Scheduled
+	if s != nil && !s.NotAfter.IsZero() && x.deps.Now().After(s.NotAfter) && x.eval.seen && !x.eval.lock.Denied() {
+		x.unschedule("the plan could not start by " + schedule.Clock(x.cfg.Windows, s.NotAfter))
+	}
+}
+
+func (x *runner) unschedule(why string) bool {
+	s := x.rec.state.Scheduled
+	return x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Plan, Digest: s.Digest, Why: why}})
+}
+
+// checkStart refuses an approval that could never take effect. It returns the latest start
+// for a chosen time.
+func (c *commander) checkStart(r request, p plan.Plan) (notAfter time.Time, err error) {
+	now := c.deps.Now()
+	if !r.At.IsZero() && r.At.Before(now.Add(-time.Minute)) {
+		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(c.cfg.Windows, r.At))
+	}
+	start := phases.Latest(now, r.At)
+	if c.cfg.Windows != nil {
+		window, err := schedule.First(c.cfg.Windows, p, start)
+		if err != nil {
+			return notAfter, refuse("window", 3, "rejected: %v", err)
+		}
+		if !r.At.IsZero() && window.Start.After(start) {
+			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(c.cfg.Windows, window.Start))
+		}
+	}
+	if r.At.IsZero() {
+		return notAfter, nil
+	}
+	return start.Add(schedule.Grace), nil
+}
+
+// checkTwoApprovers keeps one approver from changing what two have scheduled, and a first approval from losing its time.
+func (c *commander) checkTwoApprovers(r request, p plan.Plan) error {
+	switch s := c.rec.state.Scheduled; {
+	case c.cfg.Approvals < 2:
+	case s != nil && s.Digest == p.Digest:
+		return refuse("scheduled", 3, "two approvers have already scheduled this plan: run `migrator withdraw %s` to choose another time", c.cfg.Name)
+	case !r.At.IsZero() && c.rec.firstApproval(p, r.Command) == nil:
+		return refuse("usage", 2, "this plan needs two approvals, and the second approver chooses the time: approve it without --at")
+	}
+	return nil
+}
+
+// startOrSchedule journals a complete approval.
+func (c *commander) startOrSchedule(r request, built *planner.Built, notAfter time.Time) error {
+	p := built.Plan
+	if c.run.planHold(p, r.At) != nil {
+		return c.note(r, record.KindScheduled, record.Body{Scheduled: &record.Scheduled{Plan: p.Called(), Digest: p.Digest, Confirmed: r.Confirm,
+			First: c.rec.firstApproval(p, r.Command), NotBefore: r.At, NotAfter: notAfter}})
+	}
+	if !c.run.approve(built, r.Command) {
+		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
+	}
+	return nil
+}

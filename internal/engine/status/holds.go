@@ -1,0 +1,76 @@
+package status
+
+import (
+	"time"
+
+	"migrator/internal/phases/schedule"
+)
+
+// Scheduled is an approved plan that has not started.
+type Scheduled struct {
+	Plan      string     `json:"plan"`
+	Digest    string     `json:"digest"`
+	By        string     `json:"by"`
+	At        time.Time  `json:"at"`         // of the approval
+	NotBefore *time.Time `json:"not_before"` // the chosen time, if any
+}
+
+// Canceled is a scheduled approval that the service has canceled.
+type Canceled struct {
+	Plan string    `json:"plan"`
+	Why  string    `json:"why"`
+	At   time.Time `json:"at"`
+}
+
+// Text says what has happened.
+func (c Canceled) Text() string {
+	return "the approval of the plan " + c.Plan + " was canceled: " + c.Why
+}
+
+// describeSchedule adds what holds an approved plan. It follows the story, which it may reword.
+func (s *Status) describeSchedule(in Input) {
+	s.Hold = in.Hold
+	if in.Offer != nil && s.Plan != nil && !s.Plan.Running {
+		s.Plan.Timing = schedule.Describe(in.Config.Windows, *in.Offer, in.Now)
+	}
+	if c := in.State.Canceled; c != nil {
+		s.Canceled = &Canceled{c.Plan, c.Why, c.At}
+		if s.RunStatus == NeedsApproval && !s.Approvals.Pending() && s.Story.State != StoryStopped {
+			s.Story.State, s.Story.Why, s.Story.ToDo = StoryYourTurn, s.Canceled.Text(), "Review the plan, then approve it again."
+			if s.Story.Act == nil {
+				s.Story.Act = act("advance", "Approve", "migrator advance "+in.Name)
+			}
+		}
+	}
+	if a := in.State.Scheduled; a != nil {
+		s.Scheduled = &Scheduled{a.Plan, a.Digest, a.By, a.At, stamp(a.NotBefore)}
+		if s.RunStatus == Waiting {
+			s.Next = "the plan " + a.Plan + " is approved and starts automatically; `migrator withdraw " + in.Name + "` cancels it"
+		}
+	} else if in.Hold != nil {
+		s.Next = "the migration continues automatically"
+	}
+	if in.Hold != nil {
+		s.ETASeconds, s.Story.SecondsLeft = nil, nil
+	}
+}
+
+// held is the story while the time or another cluster keeps a plan or a step from starting.
+func held(in Input) Story {
+	out := Story{State: StoryWaiting, Why: in.Hold.Why, ToDo: nothing}
+	what := map[schedule.Reason]string{schedule.Time: "its start time", schedule.Window: "a change window", schedule.Wave: "an earlier cluster",
+		schedule.Limit: "other clusters to finish their restarts", schedule.Host: "another cluster's restart on a shared host",
+		schedule.Ensemble: "other clusters to leave the ZooKeeper ensemble"}[in.Hold.Reason]
+	switch {
+	case in.State.Run != nil:
+		out.Headline = "The next step is waiting for " + what + "."
+	case in.State.Scheduled != nil:
+		out.Headline, out.Since = "The plan "+in.State.Scheduled.Plan+" is approved and waiting for "+what+".", stamp(in.State.Scheduled.At)
+	default:
+		out.Headline = "The next plan is waiting for " + what + "."
+	}
+	if in.Hold.Reason == schedule.Window && in.Hold.Until == nil {
+		out.State, out.ToDo = StoryYourTurn, "Correct `windows` in migrations.yaml, and restart the service."
+	}
+	return out
+}

@@ -1,0 +1,53 @@
+package record
+
+import "time"
+
+// Scheduled is an approval of a plan that cannot start yet. It is for this digest alone.
+type Scheduled struct {
+	Plan      string     `json:"plan"`
+	Digest    string     `json:"digest"`
+	Confirmed string     `json:"confirmed"`
+	First     *Agreement `json:"first,omitempty"` // the approval before this one, where two are needed
+	// NotBefore and NotAfter are set if the operator chose the time.
+	NotBefore time.Time `json:"not_before,omitzero"`
+	NotAfter  time.Time `json:"not_after,omitzero"`
+}
+
+// Schedule is that approval with who gave it.
+type Schedule struct {
+	Scheduled
+	By   string
+	From string
+	At   time.Time
+}
+
+// Unscheduled cancels it.
+type Unscheduled struct {
+	Plan   string `json:"plan"`
+	Digest string `json:"digest"`
+	Why    string `json:"why,omitempty"` // empty if an operator withdrew it
+}
+
+// Cancellation is an approval that the service has canceled.
+type Cancellation struct {
+	Unscheduled
+	At time.Time
+}
+
+// schedule lifts a pause and a block, as the start of a plan does.
+func (s *State) schedule(e Event) error {
+	return with(e.Body.Scheduled, func(a Scheduled) error {
+		s.Scheduled = &Schedule{a, e.Actor, e.Body.From, e.Time}
+		s.Agreed, s.Canceled, s.Blocked, s.Paused = nil, nil, nil, false
+		return nil
+	})
+}
+
+func (s *State) unschedule(e Event) error {
+	return with(e.Body.Unscheduled, func(u Unscheduled) error {
+		if s.Scheduled = nil; u.Why != "" {
+			s.Canceled = &Cancellation{u, e.Time}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,136 @@
+// Package schedule decides whether the time allows a plan or a step to start. Pure.
+package schedule
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"migrator/internal/base/calendar"
+	"migrator/internal/config"
+	"migrator/internal/phases/plan"
+)
+
+// Reason is the kind of a hold.
+type Reason string
+
+// The reasons. Those after Window concern other clusters.
+const (
+	Time     Reason = "time"
+	Window   Reason = "window"
+	Wave     Reason = "wave"
+	Limit    Reason = "limit"
+	Host     Reason = "host"
+	Ensemble Reason = "ensemble"
+)
+
+// Hold is why something that is approved, and whose gates pass, does not start.
+type Hold struct {
+	Reason Reason     `json:"reason"`
+	Why    string     `json:"why"`
+	Until  *time.Time `json:"until"` // null if that is not known
+}
+
+// Grace is how long after a chosen time a plan may still start. The operator who chose it may have left.
+const Grace = time.Hour
+
+// Estimate is how long a plan works on the cluster. Waiting, as in a soak, does not count.
+func Estimate(steps ...plan.Step) time.Duration {
+	var seconds float64
+	for _, s := range steps {
+		if s.Expected != nil && s.Kind != plan.SoakBegin && s.Kind != plan.SoakEnd && !s.Untimed() {
+			seconds += *s.Expected
+		}
+	}
+	return time.Duration(seconds * float64(time.Second)).Round(time.Second)
+}
+
+// First returns the window in which a plan starts if nothing else holds it. With `overrun: wait`,
+// a plan that fits into no window starts in any and spreads over several.
+func First(w *config.Windows, p plan.Plan, from time.Time) (calendar.Window, error) {
+	need := Estimate(p.Steps...)
+	window, ok := w.Next(from, need)
+	if !ok && w.Waits {
+		need = 0
+		for _, s := range p.Steps {
+			need = max(need, Estimate(s))
+		}
+		window, ok = w.Next(from, need)
+	}
+	if !ok {
+		return window, fmt.Errorf("no change window in the next %d days has the estimated %s: lengthen one in windows.open, or set windows.overrun: wait", calendar.Horizon, need)
+	}
+	return window, nil
+}
+
+// OfPlan holds a forward plan until notBefore, which may be zero, and until its window.
+func OfPlan(w *config.Windows, p plan.Plan, notBefore, now time.Time) *Hold {
+	from := now
+	if notBefore.After(now) {
+		from = notBefore
+	}
+	if w != nil {
+		window, err := First(w, p, from)
+		if err != nil {
+			return &Hold{Reason: Window, Why: err.Error()}
+		}
+		if window.Start.After(from) {
+			return waitFor(w, window)
+		}
+	}
+	if from.After(now) {
+		return &Hold{Time, "it is scheduled for " + Clock(w, from), &from}
+	}
+	return nil
+}
+
+// OfStep holds a drill, and with `overrun: wait` any restart, that does not fit into the present window.
+func OfStep(w *config.Windows, step plan.Step, now time.Time) *Hold {
+	if w == nil || step.Kind != plan.DrillStep && !(w.Waits && step.Restarts()) {
+		return nil
+	}
+	window, ok := w.Next(now, Estimate(step))
+	if !ok { // a step cannot be split
+		window, ok = w.Next(now, 0)
+	}
+	switch {
+	case !ok:
+		return &Hold{Reason: Window, Why: fmt.Sprintf("no change window opens in the next %d days", calendar.Horizon)}
+	case window.Start.After(now):
+		return waitFor(w, window)
+	}
+	return nil
+}
+
+func waitFor(w *config.Windows, window calendar.Window) *Hold {
+	return &Hold{Window, "the next change window that is long enough opens on " + Clock(w, window.Start), &window.Start}
+}
+
+// Clock formats a time in the zone of the windows, or else in UTC.
+func Clock(w *config.Windows, t time.Time) string {
+	zone := cmp.Or(w, &config.Windows{Calendar: calendar.Calendar{Zone: time.UTC}}).Zone
+	return t.In(zone).Format("Mon 2006-01-02 15:04 MST")
+}
+
+// Describe tells an approver when a plan would start, and what happens if it overruns.
+// It is empty without windows, and for a revert.
+func Describe(w *config.Windows, p plan.Plan, now time.Time) string {
+	if w == nil || p.Revert {
+		return ""
+	}
+	window, err := First(w, p, now)
+	if err != nil {
+		return "This plan cannot start: " + err.Error() + "."
+	}
+	text := "It starts in the change window that opens on " + Clock(w, window.Start)
+	if !window.Start.After(now) {
+		text = "It can start now, in the present change window"
+	}
+	if window.End.Sub(now) < (calendar.Horizon-2)*24*time.Hour {
+		text += " (until " + Clock(w, window.End) + ")"
+	}
+	if w.Waits {
+		return text + ". If the window ends first, the present batch is completed, and the next one waits for the next window."
+	}
+	return text + ". If it takes longer than estimated, it continues past the end of the window; only drills wait for the next one."
+}
