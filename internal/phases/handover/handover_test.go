@@ -20,7 +20,7 @@ func TestExport_HasNoSecretAndNoLiveTemplate(t *testing.T) {
 	for text, wants := range map[string][]string{
 		string(asJSON):             {`"removed":["broker.id"]`, `"secrets":["ssl.key.password"]`},
 		Ansible([]Node{n})[0].Text: {`"odd": !unsafe "{{ x }} %{y}"`, `- "{{ kafka_secrets.ssl_key_password }}"`},
-		Hiera([]Node{n})[0].Text:   {`"odd": "{{ x }} %{literal('%')}{y}"`, `password=%{lookup('kafka_secrets::ssl_key_password')}\n`, "kafka::broker::config:"},
+		Hiera([]Node{n})[0].Text:   {`"odd": "{{ x }} %{literal('%')}{y}"`, `password=%{hiera('kafka_secrets::ssl_key_password')}\n`, "kafka::broker::config:"},
 	} {
 		for _, want := range wants {
 			if !strings.Contains(text, want) || strings.Contains(text, "hunter2") {

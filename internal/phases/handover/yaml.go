@@ -54,7 +54,8 @@ func Ansible(nodes []Node) []Document {
 // Hiera returns a data file for each host, with migrator::nodes and the key of the puppet-kafka module.
 func Hiera(nodes []Node) []Document {
 	escape := func(text string) string { return strings.ReplaceAll(text, "%{", "%{literal('%')}{") }
-	lookup := func(key string) string { return "%{lookup('kafka_secrets::" + secretName(key) + "')}" }
+	// Unlike lookup(), hiera() exists in both Hiera 3 and Hiera 5.
+	lookup := func(key string) string { return "%{hiera('kafka_secrets::" + secretName(key) + "')}" }
 	d := dialect{
 		literal: func(text string) string { return strconv.Quote(escape(text)) },
 		secret:  func(key string) string { return strconv.Quote(lookup(key)) },
