@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$0")/../.."
 go=${GO:-go}
 table=test/nightly/suites.txt
-known="$(awk '/^[a-z]/ && !seen[$1]++ { printf "%s ", $1 }' "$table")simulation race"
+known="$(awk '/^[a-z]/ && !seen[$1]++ { printf "%s ", $1 }' "$table")simulation race examples"
 export MIGRATOR_NIGHTLY=1
 
 # shellcheck disable=SC2086 # a list of names
@@ -21,6 +21,10 @@ run_suite() {
 	case $1 in
 	simulation)
 		SIM_SWEEP=1 SIM_N=3000 "$go" test -count=1 -timeout 80m ./internal/engine/orchestrate ./test/resilience ./test/wide
+		return
+		;;
+	examples)
+		sh test/nightly/tools.sh pip3:python3-pip && sh test/ci/lint.sh
 		return
 		;;
 	race)
