@@ -16,11 +16,12 @@ import (
 // ClusterListPage is every migration of the service in a line each.
 type ClusterListPage struct {
 	Frame
-	Filters    []StateFilter
-	Clusters   []Cluster
-	Empty      string
-	KRaft      []KRaftCluster
-	KRaftFirst bool // one of them has an outage
+	Filters            []StateFilter
+	Clusters           []Cluster
+	Empty              string
+	HasWaves, HasHolds bool // these columns appear only where they say something
+	KRaft              []KRaftCluster
+	KRaftFirst         bool // one of them has an outage
 }
 
 // StateFilter counts the clusters in one state, and links to them.
@@ -33,6 +34,8 @@ type StateFilter struct {
 type Cluster struct {
 	Name, State, Word, Story string
 	Phase, BrokersUp, Kafka  string
+	Wave                     int
+	Starts                   string // when a held plan starts
 	Ribbon                   []Stop
 	Lasts                    *Age // since the story is so
 	Stale, Warning           bool
@@ -50,6 +53,10 @@ func NewClusterListPage(all []status.Status, show string, now time.Time) Cluster
 		out.Again, out.Empty = "/all?show="+url.QueryEscape(show), "No cluster is in this state."
 	}
 	out.Filters = []StateFilter{{Filter{"in all", "/all", len(all), show == ""}, "all"}}
+	waves := status.Waves(all)
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
+	out.HasWaves, out.HasHolds = waves != nil, slices.ContainsFunc(all, func(s status.Status) bool { return s.Hold != nil })
 	waiting := 0
 	for rank, word := range urgency {
 		state := status.WaitName(word)
@@ -63,7 +70,9 @@ func NewClusterListPage(all []status.Status, show string, now time.Time) Cluster
 		}
 		for _, s := range found {
 			if show == "" || show == state {
-				out.Clusters = append(out.Clusters, clusterRow(s, now))
+				row := clusterRow(s, now)
+				row.Wave, row.Starts = waves[s.Name], s.Starts()
+				out.Clusters = append(out.Clusters, row)
 			}
 		}
 	}

@@ -1,29 +1,55 @@
 package main
 
 import (
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"migrator/internal/base/junit"
+	"migrator/internal/config/secrets"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/readiness"
 )
 
 func newPreflightCommand() *cobra.Command {
 	var path, report string
 	var asJSON, all bool
+	var reports []string
 	cmd := &cobra.Command{
 		Use:   "preflight [NAME] [--config FILE]",
 		Short: "check a cluster for problems that would stall the migration or lose data",
 		Long: `preflight reads the cluster, and evaluates the gates of the next plan and all findings
 ("migrator findings" lists them). It changes nothing. It exits 3 if a check blocks, or if
 a check that could block cannot be evaluated. It does not check whether another service
-holds the cluster's lock.`,
-		Example: "  migrator preflight\n  migrator preflight payments --config migrations.yaml --json\n  migrator preflight payments --config migrations.yaml --junit preflight.xml",
+holds the cluster's lock.
+
+If the file has several migrations, --all without NAME checks each one and prints a table.
+It exits 3 unless all are ready. --report also writes that readiness report to a file.`,
+		Example: "  migrator preflight\n  migrator preflight payments --config migrations.yaml --json\n  migrator preflight payments --config migrations.yaml --junit preflight.xml\n  migrator preflight --all --report readiness.html --report readiness.csv",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			m, err := loadToRender(cmd, path, args)
+			for _, file := range reports {
+				if readiness.Writer(file) == nil {
+					return usagef("--report %s: the file name must end in .html, .csv or .json", file)
+				}
+			}
+			file, name, err := loadNamed(cmd, path, args)
 			if err != nil {
 				return err
 			}
+			if all && name == "" && len(file.Migrations) > 1 {
+				if report != "" {
+					return usagef("--junit describes one cluster: specify its name, or use --report")
+				}
+				return preflightFleet(cmd, file.Migrations, reports, asJSON)
+			}
+			m, err := pickCluster(cmd, file, name, false)
+			if err != nil {
+				return err
+			} else if m.QuorumOnly {
+				return nothingToMigrate(m)
+			}
+			_ = secrets.Fill(cmd.Context(), m) // the check that needs a missing secret reports it
 			p, err := process(cmd)
 			if err != nil {
 				return err
@@ -39,6 +65,9 @@ holds the cluster's lock.`,
 					return err
 				}
 			}
+			if err := writeReadiness(reports, readiness.Of([]readiness.Result{{Migration: m, Report: doc}}, time.Now())); err != nil {
+				return err
+			}
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), doc)
 			} else {
@@ -53,6 +82,7 @@ holds the cluster's lock.`,
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
 	pathVar(cmd.Flags(), &report, "junit", "", "also write the checks to this file as JUnit XML")
-	cmd.Flags().BoolVar(&all, "all", false, "also show the checks that pass")
+	cmd.Flags().BoolVar(&all, "all", false, "check every migration; for one migration, also show the checks that pass")
+	cmd.Flags().StringArrayVar(&reports, "report", nil, "also write a readiness report to this .html, .csv or .json `file`; may be repeated")
 	return cmd
 }

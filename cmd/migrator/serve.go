@@ -4,25 +4,34 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
 	"path/filepath"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/config"
 	"migrator/internal/server/service"
 	"migrator/internal/server/serving"
 )
 
 func newServeCommand() *cobra.Command {
-	var path string
+	var path, mirrorDir string
 	cmd := &cobra.Command{
-		Use:   "serve [--config FILE] --data DIR [--listen HOST:PORT]",
+		Use:   "serve [--config FILE] --data DIR [--mirror DIR] [--listen HOST:PORT]",
 		Short: "run the service: the API, the dashboard and the migrations",
 		Long: `serve observes every cluster of migrations.yaml and executes approved plans.
 
 On SIGTERM or Ctrl-C, serve brings the nodes of the current batch back and then exits. A
 second signal exits immediately. After a crash, it resumes where it stopped when you start
 it with the same data directory.
+
+On SIGHUP, serve reloads the configuration: added clusters, users and receivers. If the file
+is invalid, it logs the errors and continues with the previous one.
+
+With --mirror, serve keeps a copy of the data directory on another volume. If another
+service already writes that mirror, it waits as a standby and takes over when that one is gone.
 
 A configuration error exits 2, and so does a crash of the Go runtime. To let a
 supervisor tell them apart, set MIGRATOR_USAGE_EXIT_CODE to the exit code for
@@ -38,30 +47,29 @@ configuration errors. The systemd unit sets it to 78.`,
 			if p.DataDir == "" {
 				return usagef("serve needs --data DIR (or MIGRATOR_DATA): the directory for its journal, such as --data ./data. Use the same directory at every start")
 			}
-			file, err := loadSelectedConfig(cmd, path)
-			if err != nil {
+			if err := checkDirectories(p.DataDir, mirrorDir); err != nil {
 				return err
 			}
-			file, users, err := loadUsers(file)
+			hangups := make(chan os.Signal, 1) // a standby keeps one for its takeover
+			signal.Notify(hangups, syscall.SIGHUP)
+			defer signal.Stop(hangups)
+			file, users, err := loadToServe(cmd, path)
 			if err != nil {
 				return err
-			}
-			source, err := filepath.Abs(file.Path)
-			if err != nil {
-				return err
-			}
-			for i := range file.Migrations {
-				file.Migrations[i].Source = source
-			}
-			for i := range file.Quorums {
-				file.Quorums[i].Source = source
 			}
 			log := newLog(cmd, p.LogLevel)
-			svc, err := service.Open(service.Options{File: file, DataDir: p.DataDir, Log: log})
+			options := service.Options{File: file, DataDir: p.DataDir, Mirror: mirrorDir, Log: log}
+			if mirrorDir != "" {
+				if proceed, err := standBy(cmd, options); !proceed {
+					return err
+				}
+			}
+			svc, err := service.Open(options)
 			if err != nil {
 				return err
 			}
-			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Users: users, Pages: file.Service, Log: log, Listening: func(url string) {
+			load := func() (config.File, []config.User, error) { return loadToServe(cmd, file.Path) }
+			return runService(cmd, svc, serving.Options{Listen: p.Listen, Token: p.Token, Users: users, Pages: file.Service, Log: log, Hangups: hangups, Load: load, Listening: func(url string) {
 				log.Info("serving", "url", url, "data", p.DataDir, "migrations", len(svc.Names()))
 				if isTerminal(cmd.OutOrStdout()) {
 					greet(cmd.OutOrStdout(), url)
@@ -71,8 +79,28 @@ configuration errors. The systemd unit sets it to 78.`,
 	}
 	configFlag(cmd, &path)
 	pathVar(cmd.Flags(), new(string), "data", "", "data directory for the journal and properties files (MIGRATOR_DATA)")
+	mirrorFlag(cmd, &mirrorDir)
 	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the dashboard; a non-loopback address requires MIGRATOR_TOKEN or service.users (MIGRATOR_LISTEN)")
 	return cmd
+}
+
+func loadToServe(cmd *cobra.Command, path string) (config.File, []config.User, error) {
+	file, err := loadSelectedConfig(cmd, path)
+	if err != nil {
+		return file, nil, err
+	}
+	file, users, err := loadUsers(file)
+	if err != nil {
+		return file, nil, err
+	}
+	source, err := filepath.Abs(file.Path)
+	for i := range file.Migrations {
+		file.Migrations[i].Source = source
+	}
+	for i := range file.Quorums {
+		file.Quorums[i].Source = source
+	}
+	return file, users, err
 }
 
 // runService serves until it is told to end.

@@ -18,7 +18,8 @@ func newStatusCommand() *cobra.Command {
 		Short: "show the state of a migration and your next action",
 		Long: `status summarizes what a migration is doing, why, and what you should do next. At a
 terminal, --all adds the gates, nodes and measurements. They are always included when the
-output is not a terminal.
+output is not a terminal. Several migrations are listed in a table first. At a terminal,
+only those that need you follow it.
 
 With --exit-code it exits 3 when the severity is critical or the migration is blocked,
 4 when it needs an approval or another action from you, and 0 otherwise.`,
@@ -68,6 +69,15 @@ func showStatuses(cmd *cobra.Command, all []status.Status, asJSON, whole bool) e
 		return printJSON(out, map[string]any{"migrations": all})
 	case slices.ContainsFunc(all, func(s status.Status) bool { return s.Story.State == "" }): // an earlier service
 		return printStatuses(out, all)
+	case len(all) > 1:
+		if err := errors.Join(printFleet(out, all), printText(out, "\n")); err != nil {
+			return err
+		}
+		if isTerminal(out) && !whole {
+			return printStories(out, needingOperator(all), time.Now())
+		}
+	}
+	switch {
 	case !isTerminal(out) && len(all) > 0: // a file or a pager is read from its beginning
 		if err := printStories(out, all, time.Now()); err != nil {
 			return err

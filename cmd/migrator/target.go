@@ -83,18 +83,28 @@ func nothingToMigrate(m config.Migration) error {
 
 // loadCluster is loadMigration for clusters on KRaft too. Unless they are wanted, they do not stand in the way of the only migration.
 func loadCluster(cmd *cobra.Command, named string, args []string, wanted bool) (config.Migration, error) {
+	f, said, err := loadNamed(cmd, named, args)
+	if err != nil {
+		return config.Migration{}, err
+	}
+	return pickCluster(cmd, f, said, wanted)
+}
+
+// loadNamed loads the file, and returns the cluster's name if the argument is one.
+func loadNamed(cmd *cobra.Command, named string, args []string) (config.File, string, error) {
 	said := strings.Join(args, "")
 	if named == "" && isConfig(said) {
 		path, err := pathArgument(said)
 		if err != nil {
-			return config.Migration{}, err
+			return config.File{}, "", err
 		}
 		named, said = path, ""
 	}
 	f, err := loadSelectedConfig(cmd, named)
-	if err != nil {
-		return config.Migration{}, err
-	}
+	return f, said, err
+}
+
+func pickCluster(cmd *cobra.Command, f config.File, said string, wanted bool) (config.Migration, error) {
 	all := f.Migrations
 	if wanted || said != "" || len(all) == 0 {
 		all = slices.Concat(all, f.Quorums)

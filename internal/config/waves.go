@@ -41,3 +41,23 @@ func pathBetween(after map[string][]string, from, to string, visited map[string]
 	}
 	return nil
 }
+
+// Waves numbers migrations by what they follow: 1 for those without `after`, and otherwise one
+// more than the highest wave in it. after has an entry for each migration.
+func Waves(after map[string][]string) map[string]int {
+	waves := map[string]int{}
+	var visit func(name string) int
+	visit = func(name string) int {
+		if waves[name] == 0 {
+			waves[name] = 1 // first, so that a cycle ends
+			for _, earlier := range after[name] {
+				waves[name] = max(waves[name], visit(earlier)+1)
+			}
+		}
+		return waves[name]
+	}
+	for name := range after {
+		visit(name)
+	}
+	return waves
+}

@@ -29,7 +29,7 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 	}
 
 	// On SIGABRT the Go runtime prints its stacks and exits 2, as after a panic.
-	for _, crash := range []struct{ signal, logged string }{{"ABRT", "code=exited, status=2/"}, {"HUP", "restart counter is at 2"}} {
+	for _, crash := range []struct{ signal, logged string }{{"ABRT", "code=exited, status=2/"}, {"KILL", "restart counter is at 2"}} {
 		before := show("MainPID")
 		m.on("ops", "kill -"+crash.signal+" "+before)
 		m.until("systemd restarts the service after SIG"+crash.signal, 30*time.Second, func() bool {
@@ -42,8 +42,24 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 		}
 	}
 
-	// A unit that waits for a restart is "activating", never "failed".
+	pid := show("MainPID")
+	logs := func(text string) {
+		t.Helper()
+		m.until("the log says "+text, 30*time.Second, func() bool { return strings.Contains(m.on("ops", "journalctl -u migrator"), text) })
+	}
+	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+strings.Replace(somewhere[strings.Index(somewhere, "  - name: "):], "  - name: ", "  - name: added-", 1))
+	m.on("ops", "systemctl reload migrator")
+	logs(`msg="configuration reloaded" added=added-`)
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+"no_such_key: 1\n")
+	m.on("ops", "if systemctl reload migrator; then exit 1; fi", "kill -HUP "+pid)
+	logs("the previous one is still in use")
+	if listed := m.on("ops", "migrator status"); show("MainPID") != pid || !strings.Contains(listed, "added-") {
+		t.Errorf("after the reloads, the PID is %s instead of %s, and the status is:\n%s", show("MainPID"), pid, listed)
+	} else {
+		t.Log(listed)
+	}
+
+	// A unit that waits for a restart is "activating", never "failed".
 	m.on("ops", "systemctl restart migrator")
 	m.until("the unit fails without a restart", 30*time.Second, func() bool { return show("ActiveState") == "failed" })
 	if status := show("ExecMainStatus"); status != "78" || !strings.Contains(m.on("ops", "journalctl -u migrator"), "no_such_key") {

@@ -38,7 +38,7 @@ func serveUntil(die string, args []string) error {
 		return err
 	}
 	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
-	svc, err := service.Open(service.Options{File: file, DataDir: args[1], Log: log, Failpoint: func(b orchestrate.Boundary, a plan.Action) {
+	svc, err := service.Open(service.Options{File: file, DataDir: args[1], Mirror: args[3], Log: log, Failpoint: func(b orchestrate.Boundary, a plan.Action) {
 		if (death{b, a.Kind}).String() == die {
 			_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 			select {} // nothing is done between the call and its effect

@@ -29,6 +29,7 @@ type operator struct {
 	config  string
 	data    string
 	listen  string
+	mirror  string   // "" = none
 	env     []string // more variables for the commands
 	release string   // the migrator that serves; "" = the one under test
 	client  *client.Client
@@ -94,9 +95,18 @@ func freeAddress(t *testing.T) string {
 // start runs the service and waits until it answers.
 func (op *operator) start() {
 	op.t.Helper()
+	op.launch()
+	op.answers()
+}
+
+func (op *operator) launch() {
+	op.t.Helper()
 	op.serve = exec.Command(cmp.Or(op.release, migratorBinary()), "serve", "--config", op.config, "--data", op.data, "--listen", op.listen)
+	if op.mirror != "" {
+		op.serve.Args = append(op.serve.Args, "--mirror", op.mirror)
+	}
 	if len(op.deaths) > 0 {
-		op.serve = exec.Command(os.Args[0], op.config, op.data, op.listen)
+		op.serve = exec.Command(os.Args[0], op.config, op.data, op.listen, op.mirror)
 		op.serve.Env = append(os.Environ(), deathEnv+"="+op.deaths[0].String())
 	}
 	op.serve.Stdout, op.serve.Stderr = os.Stderr, os.Stderr
@@ -107,6 +117,10 @@ func (op *operator) start() {
 	serve, ended := op.serve, make(chan error, 1)
 	op.ended = ended
 	go func() { ended <- serve.Wait() }()
+}
+
+func (op *operator) answers() {
+	op.t.Helper()
 	op.until("the service answers", 20*time.Second, func() bool {
 		exit, _, _ := op.ask("status", op.name, "--json")
 		if exit != 0 && op.died(0) {

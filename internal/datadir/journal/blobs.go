@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"sync/atomic"
 
 	"migrator/internal/base/atomicfile"
 )
@@ -19,15 +20,19 @@ var ErrBlobDamaged = errors.New("the stored content no longer matches its hash")
 // Blobs keeps contents by their SHA-256 in DATA/blobs, readable by the owner
 // only: they hold what the journal must not, such as passwords in properties.
 type Blobs struct {
-	dir string
+	dir    string
+	writes *atomic.Uint64
 }
+
+// Writes counts the calls of Put since the store was opened.
+func (b Blobs) Writes() uint64 { return b.writes.Load() }
 
 func openBlobs(data string) (Blobs, error) {
 	dir := filepath.Join(data, "blobs")
 	if err := os.MkdirAll(dir, dirMode); err != nil {
 		return Blobs{}, err
 	}
-	return Blobs{dir: dir}, os.Chmod(dir, dirMode)
+	return Blobs{dir: dir, writes: new(atomic.Uint64)}, os.Chmod(dir, dirMode)
 }
 
 // Put stores a content, once, and returns its hash in hex. When it returns
@@ -35,6 +40,7 @@ func openBlobs(data string) (Blobs, error) {
 func (b Blobs) Put(data []byte) (string, error) {
 	h := sha256.Sum256(data)
 	sum := hex.EncodeToString(h[:])
+	defer b.writes.Add(1) // also if it exists: its writer may not have counted it yet
 	if _, err := b.Get(sum); err == nil {
 		return sum, nil
 	}

@@ -56,6 +56,9 @@ func (s *Store) AppendIf(migration, kind, actor string, attempt int, body any, n
 	if err != nil {
 		return Entry{}, &AppendError{Migration: migration, Kind: kind, Err: err}
 	}
+	if s.afterAppend != nil {
+		s.afterAppend()
+	}
 	return entry, nil
 }
 

@@ -45,7 +45,8 @@ type Store struct {
 	blobs   Blobs
 	dir     string // the data folder
 	// unreadable is why a migration's entries cannot be trusted. Only load writes it.
-	unreadable map[string]error
+	unreadable  map[string]error
+	afterAppend func() // may be nil
 }
 
 // Open opens or creates the journal in a data folder, compares every entry with

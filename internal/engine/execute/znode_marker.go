@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/go-zookeeper/zk"
 )
@@ -102,4 +103,18 @@ func (z *ZNodes) verifyMarker(ctx context.Context) (*zk.Stat, error) {
 		return nil, fmt.Errorf("%w; release %s: %w", stale, lockPath, err)
 	}
 	return nil, stale
+}
+
+// Available returns nil if nobody holds the lock and the marker passes the check. It
+// takes nothing. Errors: *HeldError, *StaleError, or why ZooKeeper did not answer.
+func (z *ZNodes) Available(ctx context.Context) error {
+	seen, err := z.read(ctx)
+	if err != nil {
+		return err
+	}
+	if seen.present {
+		return &HeldError{Owner: seen.owner, Since: time.UnixMilli(seen.stat.Ctime)}
+	}
+	_, err = z.verifyMarker(ctx)
+	return err
 }

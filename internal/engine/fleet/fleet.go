@@ -18,11 +18,11 @@ import (
 	"migrator/internal/zkread/zkconnect"
 )
 
-// Fleet is all migrations of a service.
+// Fleet is all migrations of a service. The zero value is empty.
 type Fleet struct {
 	maxRolling int
 	members    []*Member
-	mu         sync.Mutex // for what the members report
+	mu         sync.Mutex // for these, and for what the members report
 }
 
 // Member is one migration.
@@ -41,9 +41,9 @@ type Member struct {
 	restarting []string // hosts
 }
 
-// New links the migrations. Their `after` has been validated.
-func New(migrations []config.Migration, maxRolling int) *Fleet {
-	f := &Fleet{maxRolling: maxRolling}
+// Members prepares a member for each migration. Until Join, no other member considers them.
+func Members(migrations []config.Migration, f *Fleet) []*Member {
+	var members []*Member
 	for _, cfg := range migrations {
 		m := &Member{fleet: f, cfg: cfg, hosts: map[int32]string{}}
 		for _, n := range cfg.Nodes {
@@ -51,22 +51,30 @@ func New(migrations []config.Migration, maxRolling int) *Fleet {
 				m.hosts[n.ID] = strings.ToLower(n.Machine())
 			}
 		}
-		f.members = append(f.members, m)
+		members = append(members, m)
 	}
-	for _, m := range f.members {
+	return members
+}
+
+// Join links members whose machines do not run yet, and sets the limit. Their `after` has been validated.
+func (f *Fleet) Join(members []*Member, maxRolling int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.maxRolling = maxRolling
+	for _, m := range members {
 		for _, other := range f.members {
-			if slices.Contains(m.cfg.After, other.cfg.Name) {
-				m.after = append(m.after, other)
-			}
-			if other != m && shareServer(m.cfg.ZooKeeper.Connect, other.cfg.ZooKeeper.Connect) {
-				m.sharesZK = append(m.sharesZK, other)
+			if shareServer(m.cfg.ZooKeeper.Connect, other.cfg.ZooKeeper.Connect) {
+				m.sharesZK, other.sharesZK = append(m.sharesZK, other), append(other.sharesZK, m)
 			}
 		}
+		f.members = append(f.members, m)
 	}
-	for _, m := range f.members {
+	for _, m := range members {
+		m.after = slices.DeleteFunc(slices.Clone(f.members), func(other *Member) bool { return !slices.Contains(m.cfg.After, other.cfg.Name) })
+	}
+	for _, m := range members {
 		m.addAncestors(m.after)
 	}
-	return f
 }
 
 func shareServer(a, b string) bool {
@@ -82,11 +90,6 @@ func (m *Member) addAncestors(list []*Member) {
 			m.addAncestors(other.after)
 		}
 	}
-}
-
-// Member finds a migration by its name.
-func (f *Fleet) Member(name string) *Member {
-	return f.members[slices.IndexFunc(f.members, func(m *Member) bool { return m.cfg.Name == name })]
 }
 
 // Attach tells where the member's status is read.

@@ -87,6 +87,12 @@ func (m *Machine) statusInput() status.Input {
 	in := status.Input{Situation: m.run.situation(), Name: m.cfg.Name, Config: m.rec.live, State: m.rec.state, Clock: m.rec.clock,
 		Seen: m.eval.seen, Pulse: m.eval.pulse, OfferFault: m.eval.offer.fault, Decision: m.run.decision, Hold: m.run.hold, Now: m.deps.Now(),
 		Monitor: m.monitor, CanaryRunning: m.canary.running, CanaryError: m.canary.startError}
+	if approvers := m.approvers.Load(); approvers != nil {
+		in.Config.Approvers = *approvers
+	}
+	if m.deps.Mirror != nil {
+		in.MirrorBehind = m.deps.Mirror()
+	}
 	if m.rec.broken != nil {
 		in.Broken, in.BrokenAt = m.rec.broken.Error(), m.rec.brokenAt
 	}
@@ -139,3 +145,6 @@ func (b *board) replace(e *edition) {
 		}
 	}
 }
+
+// SetApprovers replaces the names that the status shows as able to approve.
+func (m *Machine) SetApprovers(names []string) { m.approvers.Store(&names) }

@@ -38,9 +38,11 @@ func startFleet(t *testing.T, n, maxRolling int, o simcluster.Options, edit func
 		edit(i, &s.cfg)
 		all, configs = append(all, s), append(configs, s.cfg)
 	}
-	f := fleet.New(configs, maxRolling)
-	for _, s := range all {
-		s.run = open(t, s.cfg, s.c, &book{Store: s.store}, func(d *orchestrate.Deps) { d.Fleet = f.Member(s.cfg.Name) })
+	var f fleet.Fleet
+	members := fleet.Members(configs, &f)
+	f.Join(members, maxRolling)
+	for i, s := range all {
+		s.run = open(t, s.cfg, s.c, &book{Store: s.store}, func(d *orchestrate.Deps) { d.Fleet = members[i] })
 		t.Cleanup(s.end)
 	}
 	return all

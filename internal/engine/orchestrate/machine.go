@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/config"
@@ -89,6 +90,8 @@ type Deps struct {
 	Lock Lock
 	// Fleet is nil if the service has no other migration to consider.
 	Fleet Fleet
+	// Mirror says why the mirror of the data directory is behind; nil if there is none.
+	Mirror func() error
 	// KeepZnodes takes a backup of all znodes before a plan and answers its file; nil takes none.
 	KeepZnodes func(ctx context.Context, plan string) (file string, err error)
 	// StaysOff says of each node what keeps it off after a reboot of its machine, with
@@ -137,6 +140,8 @@ type Machine struct {
 	board   board
 	chart   chart
 	failure failure
+
+	approvers atomic.Pointer[[]string] // nil until a reload
 
 	commands chan request
 	drain    chan struct{}

@@ -40,6 +40,7 @@ type Input struct {
 	Monitor       Monitor
 	BrokenAt      time.Time
 	CanaryRunning bool
+	MirrorBehind  error
 	CanaryError   string // why the canary, which should run, could not be started
 
 	memory  gates.Memory // only while the monitor observes
@@ -61,7 +62,7 @@ func (in *Input) prepare() {
 func Build(in Input) Status {
 	in.prepare()
 	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq,
+	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq, After: in.Config.After,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
 		s.ClusterID = &in.State.ClusterID

@@ -1,8 +1,10 @@
 package status
 
 import (
+	"slices"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/phases/schedule"
 )
 
@@ -73,4 +75,28 @@ func held(in Input) Story {
 		out.State, out.ToDo = StoryYourTurn, "Correct `windows` in migrations.yaml, and restart the service."
 	}
 	return out
+}
+
+// Waves returns the wave of each migration, or nil if none follows another.
+func Waves(all []Status) map[string]int {
+	if !slices.ContainsFunc(all, func(s Status) bool { return len(s.After) > 0 }) {
+		return nil
+	}
+	after := map[string][]string{}
+	for _, s := range all {
+		after[s.Name] = s.After
+	}
+	return config.Waves(after)
+}
+
+// Starts is when a held plan or step starts, or what it waits for. It is empty without a hold.
+func (s Status) Starts() string {
+	switch {
+	case s.Hold == nil:
+		return ""
+	case s.Hold.Until != nil:
+		return s.Hold.Until.UTC().Format("Mon 2006-01-02 15:04 UTC")
+	}
+	return map[schedule.Reason]string{schedule.Window: "no window", schedule.Wave: "after earlier wave", schedule.Limit: "after other rolls",
+		schedule.Host: "after shared host", schedule.Ensemble: "after shared ensemble"}[s.Hold.Reason]
 }

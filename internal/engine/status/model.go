@@ -66,6 +66,7 @@ type Status struct {
 	Plan          *Plan             `json:"plan"`                 // offered or running
 	Journey       []Leg             `json:"journey,omitempty"`    // every plan of the way, where nodes have software
 	Approvals     *Approvals        `json:"approvals"`            // null: no plan waits for two people
+	After         []string          `json:"after,omitempty"`      // the migrations that it follows
 	Scheduled     *Scheduled        `json:"scheduled,omitempty"`
 	Canceled      *Canceled         `json:"canceled,omitempty"` // until the next approval
 	Hold          *schedule.Hold    `json:"hold,omitempty"`

@@ -51,6 +51,7 @@ func detectors() []detector {
 		{ZooKeeperDown, raiseAfter, findStoppedZooKeeper, describeStoppedZooKeeper},
 		{StepSlow, 0, findSlowStep, describeSlowStep},
 		{SoakStalled, 2 * time.Minute, findStalledSoak, describeStalledSoak},
+		{MirrorBehind, 0, findMirrorBehind, describeMirrorBehind},
 	}
 }
 

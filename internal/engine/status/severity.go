@@ -36,19 +36,20 @@ const (
 	ZooKeeperDown        ConditionID = "zookeeper-down"
 	StepSlow             ConditionID = "step-slow"
 	SoakStalled          ConditionID = "soak-stalled"
+	MirrorBehind         ConditionID = "mirror-behind"
 )
 
 // ConditionIDs lists them in the order in which a status reports them: critical before
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
 	return []ConditionID{MigrationBroken, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
-		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled}
+		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind}
 }
 
 // Severity is fixed for each kind of condition.
 func (id ConditionID) Severity() Severity {
 	switch id {
-	case NodeDown, ZooKeeperDown, StepSlow, SoakStalled:
+	case NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind:
 		return SeverityWarning
 	default:
 		return SeverityCritical
@@ -111,7 +112,7 @@ func (s *Status) assess(in Input) {
 	case s.Critical():
 		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 		s.Story.Act, s.Story.More = nil, 0 // the other conditions are listed instead
-	case s.Story.ToDo == nothing && !s.Pausing && c.ID != ZooKeeperDown:
+	case s.Story.ToDo == nothing && !s.Pausing && c.ID != ZooKeeperDown && c.ID != MirrorBehind:
 		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 	}
 }

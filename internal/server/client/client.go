@@ -18,6 +18,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
 	"migrator/internal/phases/gates"
@@ -191,6 +192,16 @@ func (c *Client) Drill(ctx context.Context, name string, order Command) error {
 func (c *Client) Audit(ctx context.Context, name string) (gates.Audit, error) {
 	var out gates.Audit
 	answer, err := c.send(ctx, http.MethodPost, one(name)+"/audit", nil)
+	if err != nil {
+		return out, err
+	}
+	return out, c.decode(answer, &out)
+}
+
+// Snapshot has the service write an archive of its data directory.
+func (c *Client) Snapshot(ctx context.Context) (mirror.Snapshot, error) {
+	var out mirror.Snapshot
+	answer, err := c.send(ctx, http.MethodPost, "/api/v1/snapshot", nil)
 	if err != nil {
 		return out, err
 	}

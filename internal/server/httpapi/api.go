@@ -11,12 +11,14 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync/atomic"
 	"time"
 
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
@@ -76,6 +78,8 @@ type Options struct {
 	Messages func() []notify.Count
 	// Quorums reports on the clusters without `zookeeper`; nil: there are none.
 	Quorums func() []quorum.Report
+	// Snapshot archives the data directory; nil: there is none.
+	Snapshot func() (mirror.Snapshot, error)
 	// Simulator is nil outside the demo.
 	Simulator Simulator
 }
@@ -98,7 +102,7 @@ type Server struct {
 	opts     Options
 	local    bool // listens on loopback only
 	page     *web.Page
-	door     *authenticator
+	door     atomic.Pointer[authenticator]
 	sessions *sessions
 	prints   responseCache
 	activity activityCache
@@ -107,6 +111,8 @@ type Server struct {
 	started  time.Time
 	stop     chan struct{} // closed when streams must end
 	socket   net.Listener
+
+	reloadFailed atomic.Bool
 
 	public     publicURL
 	routeRoots map[string]bool // first path segment of every route
@@ -123,6 +129,11 @@ func New(s Service, o Options) (*Server, error) {
 	}
 	if o.Messages == nil {
 		o.Messages = func() []notify.Count { return nil }
+	}
+	if o.Snapshot == nil {
+		o.Snapshot = func() (mirror.Snapshot, error) {
+			return mirror.Snapshot{}, errors.New("this service has no data directory")
+		}
 	}
 	if o.Quorums == nil {
 		o.Quorums = func() []quorum.Report { return nil }
@@ -148,7 +159,8 @@ func New(s Service, o Options) (*Server, error) {
 		return nil, err
 	}
 	page.SetPrefix(public.prefix)
-	srv := &Server{service: s, opts: o, local: local, public: public, page: page, door: door, sessions: newSessions(o, public), prints: responseCache{of: map[cachedEdition]*cachedResponse{}}, started: o.Now(), stop: make(chan struct{})}
+	srv := &Server{service: s, opts: o, local: local, public: public, page: page, sessions: newSessions(o, public), prints: responseCache{of: map[cachedEdition]*cachedResponse{}}, started: o.Now(), stop: make(chan struct{})}
+	srv.door.Store(door)
 	srv.activity.of = map[string]activity{}
 	srv.echo = srv.routes()
 	return srv, nil

@@ -40,13 +40,15 @@ type authenticator struct {
 	guesses tokenLimiter
 	now     func() time.Time
 	log     *slog.Logger
+	// replaced is closed when a reload has installed another authenticator.
+	replaced chan struct{}
 
 	mu    sync.Mutex
 	known map[[sha256.Size]byte]caller // by address and token: a hash is compared once
 }
 
 func newAuthenticator(own config.Secret, users []config.User, now func() time.Time, log *slog.Logger) *authenticator {
-	return &authenticator{own: own, people: auth.NewUsers(users), now: now, log: log, guesses: tokenLimiter{of: map[string]*clientFailures{}}, known: map[[sha256.Size]byte]caller{}}
+	return &authenticator{own: own, people: auth.NewUsers(users), now: now, log: log, replaced: make(chan struct{}), guesses: tokenLimiter{of: map[string]*clientFailures{}}, known: map[[sha256.Size]byte]caller{}}
 }
 
 // open says that no token is asked for.
@@ -117,7 +119,7 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		given, ok := givenToken(c.Request())
 		if ok {
-			who, right, wait := s.door.enter(c.RealIP(), given)
+			who, right, wait := s.door.Load().enter(c.RealIP(), given)
 			if right {
 				c.Set(callerKey, who)
 				return next(c)
@@ -136,9 +138,9 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 			c.Response().Header().Set("WWW-Authenticate", `Basic realm="migrator: any user, the token as password", charset="UTF-8"`)
 		}
 		if !ok {
-			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.asked() + ": set MIGRATOR_TOKEN"}
+			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.Load().asked() + ": set MIGRATOR_TOKEN"}
 		}
-		return &problem{Status: wrongToken(c.Request()), Code: "token", Exit: 2, Detail: "the token is not " + s.door.accepted() + ": correct MIGRATOR_TOKEN"}
+		return &problem{Status: wrongToken(c.Request()), Code: "token", Exit: 2, Detail: "the token is not " + s.door.Load().accepted() + ": correct MIGRATOR_TOKEN"}
 	}
 }
 
@@ -152,7 +154,7 @@ func tooMany(c echo.Context, wait time.Duration) error {
 // unguarded: whoever watches the process has no token, nor has who is about to log in.
 func (s *Server) unguarded(path string) bool {
 	if s.sessions.provider == nil {
-		return s.door.open() || path == healthPath
+		return s.door.Load().open() || path == healthPath
 	}
 	return slices.Contains([]string{healthPath, loginPath, callbackPath, logoutPath}, path) || strings.HasPrefix(path, "/static/")
 }

@@ -72,6 +72,7 @@ func (s *Server) stream(ctx context.Context, names []string, tell eventStream, s
 			wg.Go(func() { relay(ctx, m, news) })
 		}
 	}
+	reloaded := s.door.Load().replaced
 	ping := time.NewTicker(pingEvery)
 	defer ping.Stop()
 	for {
@@ -83,6 +84,8 @@ func (s *Server) stream(ctx context.Context, names []string, tell eventStream, s
 			return nil
 		case <-s.stop:
 			return send("end", 0, []byte(`"the service is stopping"`))
+		case <-reloaded:
+			return send("end", 0, []byte(`"the configuration was reloaded"`))
 		case <-ping.C:
 			if err := send("ping", 0, []byte("{}")); err != nil {
 				return err

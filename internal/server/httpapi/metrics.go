@@ -21,7 +21,9 @@ import (
 func (s *Server) metrics() http.Handler {
 	c := newCollector(s.opts.Now)
 	c.service, c.messages, c.log = s.service, s.opts.Messages, s.opts.Log
-	return promhttp.HandlerFor(newRegistry(c), promhttp.HandlerOpts{
+	registry := newRegistry(c)
+	registry.MustRegister(s.reloadGauge())
+	return promhttp.HandlerFor(registry, promhttp.HandlerOpts{
 		DisableCompression: true, // the gzip middleware compresses the response
 		ErrorHandling:      promhttp.ContinueOnError,
 		ErrorLog:           slog.NewLogLogger(s.opts.Log.Handler(), slog.LevelError),

@@ -132,7 +132,7 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 		},
 		"throttled": func(e exchange) {
 			for i := range guessesAtOnce {
-				_, _, end := e.s.door.guesses.begin("192.0.2.1", [32]byte{byte(i)}, epoch)
+				_, _, end := e.s.door.Load().guesses.begin("192.0.2.1", [32]byte{byte(i)}, epoch)
 				end(false)
 			}
 		},
@@ -153,7 +153,8 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 				m.now.RunStatus = status.Executing // so that no command waits for its effect
 				ctx, cancel := context.WithCancel(t.Context())
 				cancel() // ends streams and long polls at once
-				s.service, s.door = one{m}, newAuthenticator(s.opts.Token, s.opts.Users, s.opts.Now, s.opts.Log)
+				s.service = one{m}
+				s.SetUsers(s.opts.Users)
 				e := exchange{m, s, httptest.NewRequestWithContext(ctx, method, at, strings.NewReader(`{"digest":"d1"}`))}
 				bearer("s3cret")(e.r)
 				arrange(e)

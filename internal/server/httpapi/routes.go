@@ -6,6 +6,7 @@ import (
 	"github.com/labstack/echo/v4"
 	"github.com/labstack/echo/v4/middleware"
 
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
 	"migrator/web"
@@ -80,6 +81,7 @@ func (s *Server) operations() []operation {
 		{http.MethodGet, one + "/evidence", "download the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
 		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
 		{http.MethodPost, one + "/audit", "compare ZooKeeper with the KRaft metadata log now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},
+		{http.MethodPost, "/api/v1/snapshot", "write a consistent archive of the data directory on the service's host", requireOperator(s.snapshot), struct{}{}, mirror.Snapshot{}, "", "takeSnapshot", []int{503}},
 		{http.MethodGet, eventsPath, "stream server-sent events", s.events, watched{}, nil, "text/event-stream", "streamEvents", []int{400, 404}},
 		{http.MethodGet, healthPath, "check the health of the service (not of the clusters)", s.health, struct{}{}, health{}, "", "getHealth", []int{503}},
 	}

@@ -74,7 +74,7 @@ func (s *Server) describeAccess(doc *openapi31.Spec) {
 	case s.sessions.provider != nil:
 		doc.SetAPIKeySecurity("sessionCookie", sessionCookie, "cookie", "The session of a user who logged in with OpenID Connect.")
 		doc.Security = append(doc.Security, map[string][]string{"sessionCookie": {}})
-	case s.door.open():
+	case s.door.Load().open():
 		doc.Security = append(doc.Security, anonymous())
 	}
 }

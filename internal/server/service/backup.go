@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/remote/connect"
 	"migrator/internal/zkread/znodebackup"
 )
@@ -39,4 +40,18 @@ func Forget(data, migration string) error {
 		return err
 	}
 	return os.RemoveAll(filepath.Join(data, "backups"))
+}
+
+// Snapshot writes a consistent archive of the data directory into that directory.
+func (s *Service) Snapshot() (mirror.Snapshot, error) {
+	s.snapshots.Lock()
+	defer s.snapshots.Unlock()
+	return mirror.TakeSnapshot(s.dataDir, s.store)
+}
+
+func (s *Service) mirrorBehind() error {
+	if s.mirror == nil {
+		return nil
+	}
+	return s.mirror.Behind()
 }

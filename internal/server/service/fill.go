@@ -16,15 +16,13 @@ const fillAgain = 10 * time.Second
 // fill reads the secrets of settings beside the machines: with a vault down, a
 // plan that needs them cannot be made, and everything else goes on. The answer
 // ends it and waits for it.
-func (s *Service) fill(ctx context.Context) (end func()) {
+func (s *Service) fill(ctx context.Context, r *running) (end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
-	for _, r := range s.machines {
-		wg.Go(func() {
-			defer panics.Contain(r.machine.Supervise(ctx))
-			s.fillOne(ctx, r.cfg)
-		})
-	}
+	wg.Go(func() {
+		defer panics.Contain(r.machine.Supervise(ctx))
+		s.fillOne(ctx, r.cfg)
+	})
 	return func() {
 		cancel()
 		wg.Wait()

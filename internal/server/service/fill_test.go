@@ -22,7 +22,7 @@ func TestASecretThatCannotBeReadYetIsReadWhenItCan(t *testing.T) {
 		var said bytes.Buffer
 		s := &Service{log: slog.New(slog.NewTextHandler(&said, nil)),
 			machines: []*running{{cfg: config.Migration{Name: "payments", Nodes: []config.Node{{Settings: []config.Setting{setting}}}}}}}
-		end := s.fill(t.Context())
+		end := s.fill(t.Context(), s.machines[0])
 		defer end()
 		time.Sleep(5*fillAgain + time.Second) // between two tries, so that none meets half a file
 		if _, err := setting.Text(); err == nil || !strings.Contains(err.Error(), "no such file") {

@@ -10,26 +10,23 @@ import (
 	"migrator/internal/server/notify"
 )
 
-// startNotifiers has the receivers of migrations.yaml told what is news, beside the machines. The
-// answer ends it and waits for it.
-func (s *Service) startNotifiers(ctx context.Context) (end func()) {
+// startNotifier sends the migration's notifications until stopNotifier is called.
+func (r *running) startNotifier(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
-	for _, r := range s.machines {
-		if r.teller.Disabled() {
-			continue // each status that somebody waits for is built
-		}
-		wg.Go(func() {
-			// After a panic the notifier starts again: it has to report that very panic.
-			for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
-				r.notify(ctx)
-			}
-		})
-	}
-	return func() {
+	r.stopNotifier = func() {
 		cancel()
 		wg.Wait()
 	}
+	if r.teller.Load().Disabled() {
+		return // each status that somebody waits for is built
+	}
+	wg.Go(func() {
+		// After a panic the notifier starts again: it has to report that very panic.
+		for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
+			r.notify(ctx)
+		}
+	})
 }
 
 const notifierRestart = 5 * time.Second
@@ -45,14 +42,14 @@ func (r *running) notify(ctx context.Context) {
 	defer panics.Contain(ctx)
 	news, giveBack := r.machine.Subscribe()
 	defer giveBack()
-	r.teller.Run(ctx, news, r.machine.Status)
+	r.teller.Load().Run(ctx, news, r.machine.Status)
 }
 
 // Messages says how messages fared with each receiver.
 func (s *Service) Messages() []notify.Count {
 	var out []notify.Count
-	for _, r := range s.machines {
-		out = append(out, r.teller.Counts()...)
+	for _, r := range s.all() {
+		out = append(out, r.teller.Load().Counts()...)
 	}
 	return out
 }

@@ -27,12 +27,13 @@ type quorums struct {
 	reports  []quorum.Report
 }
 
-func newQuorums(clusters []config.Migration) *quorums {
-	q := &quorums{clusters: clusters}
+func (q *quorums) add(clusters []config.Migration) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.clusters = append(q.clusters, clusters...)
 	for _, m := range clusters {
 		q.reports = append(q.reports, unknownQuorum(m.Name, time.Time{}, "The first check is running."))
 	}
-	return q
 }
 
 func unknownQuorum(name string, at time.Time, why string) quorum.Report {
@@ -47,10 +48,11 @@ func (s *Service) Quorums() []quorum.Report {
 }
 
 // watch checks each cluster until the returned function is called.
-func (q *quorums) watch(ctx context.Context) (stop func()) {
+func (q *quorums) watch(ctx context.Context, clusters []config.Migration) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
-	for i, m := range q.clusters {
+	for _, m := range clusters {
+		i := slices.IndexFunc(q.clusters, func(added config.Migration) bool { return added.Name == m.Name })
 		publish := func(r quorum.Report) {
 			q.mu.Lock()
 			defer q.mu.Unlock()

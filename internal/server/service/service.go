@@ -7,12 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/fleet"
 	"migrator/internal/engine/observe"
@@ -29,6 +32,7 @@ import (
 type Options struct {
 	File      config.File
 	DataDir   string
+	Mirror    string // a directory on another volume; empty: none
 	Log       *slog.Logger
 	Failpoint func(orchestrate.Boundary, plan.Action) // nil outside tests
 	// ServerLog replaces the log files of simulated nodes.
@@ -37,13 +41,21 @@ type Options struct {
 
 // Service holds the store and a machine for each migration.
 type Service struct {
-	log      *slog.Logger
-	store    *journal.Store
-	dataDir  string
-	machines []*running
-	quorums  *quorums
-	claims   sync.Mutex
-	claimed  map[string]string // cluster id -> migration
+	log       *slog.Logger
+	store     *journal.Store
+	dataDir   string
+	opts      Options // as at the start
+	connect   Connect // nil for real clusters
+	fleet     *fleet.Fleet
+	mirror    *mirror.Writer // nil without one
+	reloads   chan reloadRequest
+	ended     chan struct{} // closed when Run returns
+	snapshots sync.Mutex
+	mu        sync.Mutex
+	machines  []*running
+	quorums   *quorums
+	claims    sync.Mutex
+	claimed   map[string]string // cluster id -> migration
 
 	serverLog func(name string, id int32, most int) []string
 }
@@ -58,31 +70,61 @@ type running struct {
 	executor *execute.Executor
 	canary   *workload
 	driver   *driver
-	teller   *notify.Notifier
+	teller   atomic.Pointer[notify.Notifier]
+
+	// These belong to Run.
+	receivers    config.Notify
+	stopNotifier func()
 }
 
 // Open opens the store and replays every migration's journal. Nothing runs yet.
-func Open(o Options) (*Service, error) {
-	store, err := journal.OpenShared(o.DataDir, known)
-	if err != nil {
-		return nil, err
-	}
-	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: newQuorums(o.File.Quorums)}
-	all := fleet.New(o.File.Migrations, o.File.Service.MaxRolling)
-	for _, m := range o.File.Migrations {
-		r, err := s.open(m, o, all.Member(m.Name))
+// With a mirror, call Standby first.
+func Open(o Options) (*Service, error) { return OpenWith(o, nil) }
+
+// add opens the migrations and lists them. After an error, it has added none.
+func (s *Service) add(file config.File, migrations []config.Migration) ([]*running, error) {
+	var added []*running
+	members := fleet.Members(migrations, s.fleet)
+	for i, m := range migrations {
+		r, err := s.open(m, members[i])
 		if err != nil {
-			return nil, errors.Join(err, s.Close())
+			for _, r := range added {
+				err = errors.Join(err, r.close())
+			}
+			s.claims.Lock()
+			defer s.claims.Unlock()
+			maps.DeleteFunc(s.claimed, func(_, name string) bool {
+				return slices.ContainsFunc(migrations, func(m config.Migration) bool { return m.Name == name })
+			})
+			return nil, err
 		}
-		s.machines = append(s.machines, r)
+		m = file.WithDefaultPage(m)
+		r.receivers = m.Notify
+		r.teller.Store(notify.New(m, s.dataDir, s.log))
+		added = append(added, r)
 	}
-	return s, nil
+	s.fleet.Join(members, file.Service.MaxRolling)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.machines = slices.Concat(s.machines, added)
+	return added, nil
+}
+
+// all returns the migrations. A reload replaces the slice and never changes it.
+func (s *Service) all() []*running {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.machines
 }
 
 func known(kind string) bool { return slices.Contains(record.Kinds(), record.Kind(kind)) }
 
-func (s *Service) open(m config.Migration, o Options, member *fleet.Member) (*running, error) {
-	r := &running{cfg: m, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name}), teller: notify.New(o.File.WithDefaultPage(m), o.DataDir, o.Log)}
+func (s *Service) open(m config.Migration, member *fleet.Member) (*running, error) {
+	if s.connect != nil {
+		return s.openConnected(m)
+	}
+	o := s.opts
+	r := &running{cfg: m, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name})}
 	var err error
 	backup := func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
 	if r.executor, err = execute.New(m, s.store.Blobs(), execute.Deps{Client: r.canary, ZNodes: r.driver.session, Backup: backup}); err != nil {
@@ -99,6 +141,7 @@ func (s *Service) open(m config.Migration, o Options, member *fleet.Member) (*ru
 		Claim:      func(id string) error { return s.claim(id, m.Name) },
 		Lock:       r.driver,
 		Fleet:      member,
+		Mirror:     s.mirrorBehind,
 		KeepZnodes: backup})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), r.close())
@@ -117,45 +160,14 @@ func (s *Service) claim(clusterID, name string) error {
 	return nil
 }
 
-// Run runs every machine until ctx ends. drain asks them to bring open batches
-// to a safe end first; Run returns when all have.
-func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
-	defer s.fill(ctx)()
-	defer s.startNotifiers(ctx)()
-	defer s.quorums.watch(ctx)()
-	if len(s.machines) == 0 { // there are only quorums to watch
-		select {
-		case <-ctx.Done():
-		case <-drain:
-		}
-	}
-	var wg sync.WaitGroup
-	errs := make([]error, len(s.machines))
-	for i, r := range s.machines {
-		wg.Go(func() {
-			if err := r.machine.Run(ctx); err != nil && !errors.Is(err, context.Canceled) {
-				errs[i] = fmt.Errorf("migration %s: %w", r.cfg.Name, err)
-			}
-		})
-	}
-	done := make(chan struct{})
-	go func() { wg.Wait(); close(done) }()
-	select {
-	case <-done:
-	case <-drain:
-		for _, r := range s.machines {
-			r.machine.Drain()
-		}
-		<-done
-	}
-	return errors.Join(errs...)
-}
-
 // Close lets go of everything; call it after Run has returned.
 func (s *Service) Close() error {
 	var errs []error
-	for _, r := range s.machines {
+	for _, r := range s.all() {
 		errs = append(errs, r.close())
+	}
+	if s.mirror != nil {
+		s.mirror.Close()
 	}
 	return errors.Join(append(errs, s.store.Close())...)
 }
@@ -172,7 +184,7 @@ func (r *running) close() error {
 // Names lists the migrations in file order.
 func (s *Service) Names() []string {
 	var out []string
-	for _, r := range s.machines {
+	for _, r := range s.all() {
 		out = append(out, r.cfg.Name)
 	}
 	return out
@@ -180,7 +192,7 @@ func (s *Service) Names() []string {
 
 // Machine finds a migration's machine.
 func (s *Service) Machine(name string) (*orchestrate.Machine, bool) {
-	for _, r := range s.machines {
+	for _, r := range s.all() {
 		if r.cfg.Name == name {
 			return r.machine, true
 		}
@@ -190,7 +202,7 @@ func (s *Service) Machine(name string) (*orchestrate.Machine, bool) {
 
 // Config finds a migration's configuration.
 func (s *Service) Config(name string) (config.Migration, bool) {
-	for _, r := range s.machines {
+	for _, r := range s.all() {
 		if r.cfg.Name == name {
 			return r.cfg, true
 		}

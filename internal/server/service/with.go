@@ -8,9 +8,10 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/fleet"
 	"migrator/internal/engine/orchestrate"
-	"migrator/internal/server/notify"
 )
 
 // Connect makes a migration's observer, executor and canary. record reads its
@@ -24,17 +25,26 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: newQuorums(o.File.Quorums), serverLog: o.ServerLog}
-	for _, m := range o.File.Migrations {
-		b := book{s.store, m.Name}
-		deps := connect(m, b.Read, s.store.Blobs())
-		deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), cmp.Or(deps.Log, o.Log), time.Now, o.Failpoint
-		deps.Claim = func(id string) error { return s.claim(id, m.Name) }
-		machine, err := orchestrate.NewOrBroken(m, deps)
-		if err != nil {
-			return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), s.Close())
-		}
-		s.machines = append(s.machines, &running{cfg: m, machine: machine, teller: notify.New(o.File.WithDefaultPage(m), o.DataDir, o.Log)})
+	s := &Service{log: o.Log, store: store, dataDir: o.DataDir, claimed: map[string]string{}, quorums: &quorums{}, serverLog: o.ServerLog,
+		opts: o, connect: connect, fleet: &fleet.Fleet{}, reloads: make(chan reloadRequest), ended: make(chan struct{})}
+	s.quorums.add(o.File.Quorums)
+	if o.Mirror != "" {
+		s.mirror = mirror.Start(o.Mirror, o.DataDir, store)
+	}
+	if _, err := s.add(o.File, o.File.Migrations); err != nil {
+		return nil, errors.Join(err, s.Close())
 	}
 	return s, nil
+}
+
+func (s *Service) openConnected(m config.Migration) (*running, error) {
+	b := book{s.store, m.Name}
+	deps := s.connect(m, b.Read, s.store.Blobs())
+	deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), cmp.Or(deps.Log, s.log), time.Now, s.opts.Failpoint
+	deps.Claim, deps.Mirror = func(id string) error { return s.claim(id, m.Name) }, s.mirrorBehind
+	machine, err := orchestrate.NewOrBroken(m, deps)
+	if err != nil {
+		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
+	}
+	return &running{cfg: m, machine: machine}, nil
 }

@@ -26,6 +26,9 @@ type Options struct {
 	Log       *slog.Logger
 	Simulator httpapi.Simulator // nil outside the demo
 	Listening func(url string)  // called once the API can be asked
+	// Hangups each reload the configuration with Load; nil: it is never reloaded.
+	Hangups <-chan os.Signal
+	Load    func() (config.File, []config.User, error)
 }
 
 // ErrCutShort ends the process while nodes may be down by our hand.
@@ -35,7 +38,7 @@ var ErrCutShort = errors.New("terminated by a second signal: the outcome of the 
 // end: the first lets open batches come back, a second one cuts short. It
 // closes the service.
 func Run(ctx context.Context, svc *service.Service, o Options) error {
-	server, err := httpapi.New(httpapi.Of(svc), httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages, Quorums: svc.Quorums, Simulator: o.Simulator})
+	server, err := httpapi.New(httpapi.Of(svc), httpapi.Options{Listen: o.Listen, Token: o.Token, Users: o.Users, Pages: o.Pages, DataDir: svc.DataDir(), Log: o.Log, Messages: svc.Messages, Quorums: svc.Quorums, Snapshot: svc.Snapshot, Simulator: o.Simulator})
 	if err == nil {
 		err = server.Listen()
 	}
@@ -43,6 +46,9 @@ func Run(ctx context.Context, svc *service.Service, o Options) error {
 		return errors.Join(err, svc.Close())
 	}
 	o.Listening(server.URL())
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go reloadOnSignal(ctx, svc, server, o)
 	return newServing(ctx, svc, server, o.Log).wait()
 }
 

@@ -1,0 +1,80 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/sync/errgroup"
+
+	"migrator/internal/base/atomicfile"
+	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+	"migrator/internal/preflight"
+	"migrator/internal/preflight/readiness"
+)
+
+// parallelPreflights bounds the memory: each one holds a whole ZooKeeper tree.
+const parallelPreflights = 4
+
+func preflightFleet(cmd *cobra.Command, migrations []config.Migration, reports []string, asJSON bool) error {
+	p, err := process(cmd)
+	if err != nil {
+		return err
+	}
+	log := newLog(cmd, p.LogLevel)
+	checking := startActivity(cmd.ErrOrStderr(), fmt.Sprintf("Checking %d clusters", len(migrations)))
+	results := make([]readiness.Result, len(migrations))
+	var group errgroup.Group
+	group.SetLimit(parallelPreflights)
+	for i, m := range migrations {
+		group.Go(func() error {
+			_ = secrets.Fill(cmd.Context(), m) // the check that needs a missing secret reports it
+			doc, err := preflight.Run(cmd.Context(), m, log, func(int, int) {})
+			results[i] = readiness.Result{Migration: m, Report: doc, Err: err}
+			return cmd.Context().Err()
+		})
+	}
+	err = group.Wait()
+	checking.stop()
+	if err != nil {
+		return err
+	}
+	report := readiness.Of(results, time.Now())
+	if asJSON {
+		err = printJSON(cmd.OutOrStdout(), report)
+	} else {
+		err = printReadiness(cmd.OutOrStdout(), report)
+	}
+	if err == nil {
+		err = writeReadiness(reports, report)
+	}
+	if err != nil || report.Passed {
+		return err
+	}
+	return &answered{code: exitRefused}
+}
+
+func writeReadiness(paths []string, report readiness.Report) error {
+	for _, path := range paths {
+		if err := atomicfile.WriteFunc(path, 0o644, func(w io.Writer) error { return readiness.Writer(path)(w, report) }); err != nil {
+			return fmt.Errorf("--report %s: %w", path, err)
+		}
+	}
+	return nil
+}
+
+func printReadiness(w io.Writer, r readiness.Report) error {
+	rows := [][]string{{"WAVE", "CLUSTER", "VERDICT", "PHASE", "BLOCKERS", "WARNINGS", "FIRST BLOCKER"}}
+	for _, c := range r.Clusters {
+		rows = append(rows, []string{strconv.Itoa(c.Wave), c.Name, c.Verdict, cmp.Or(c.Phase, "unknown"), strconv.Itoa(len(c.Blockers)), strconv.Itoa(len(c.Warnings)), cmp.Or(c.Summary(), "-")})
+	}
+	if err := printTable(w, rows); err != nil {
+		return err
+	}
+	_, err := fmt.Fprintf(w, "\nReady for the next plan: %d of %d. For the details of a cluster, run `migrator preflight NAME`.\n", r.Ready, len(r.Clusters))
+	return err
+}

@@ -1,0 +1,49 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+
+	"migrator/internal/engine/status"
+)
+
+// printFleet prints one line for each migration, by wave.
+func printFleet(w io.Writer, all []status.Status) error {
+	waves := status.Waves(all)
+	all = slices.Clone(all)
+	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
+	rows := [][]string{{"WAVE", "CLUSTER", "STATE", "PROGRESS", "STARTS"}}
+	for _, s := range all {
+		label, _ := s.Label()
+		if s.Severity == status.SeverityWarning {
+			label += " (warning)"
+		}
+		rows = append(rows, []string{strconv.Itoa(waves[s.Name]), s.Name, label, where(s), cmp.Or(s.Starts(), "-")})
+	}
+	if waves == nil {
+		for i := range rows {
+			rows[i] = rows[i][1:]
+		}
+	}
+	return printTable(w, rows)
+}
+
+func printTable(w io.Writer, rows [][]string) error {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, row := range rows {
+		fmt.Fprintln(table, strings.Join(row, "\t"))
+	}
+	return table.Flush()
+}
+
+// needingOperator leaves out the migrations whose line in the table says enough.
+func needingOperator(all []status.Status) []status.Status {
+	return slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool {
+		return len(s.Conditions) == 0 && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn
+	})
+}

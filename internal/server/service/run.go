@@ -1,0 +1,79 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"migrator/internal/datadir/mirror"
+)
+
+// Run runs every machine until ctx ends. drain asks them to bring open batches
+// to a safe end first; Run returns when all have.
+func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
+	defer close(s.ended)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	l := &life{ctx: ctx, results: make(chan error)}
+	defer l.stopHelpers()
+	for _, r := range s.all() {
+		s.start(l, r)
+	}
+	l.helpers = append(l.helpers, s.quorums.watch(ctx, s.opts.File.Quorums))
+	var takenOver <-chan struct{}
+	if s.mirror != nil {
+		takenOver = s.mirror.TakenOver()
+	}
+	var errs []error
+	// A service that only watches quorums has no machine whose end would be its own.
+	for done, ending := ctx.Done(), false; l.active > 0 || !ending && len(s.all()) == 0; {
+		select {
+		case err := <-l.results:
+			errs, l.active = append(errs, err), l.active-1
+		case <-done:
+			done, ending = nil, true
+		case <-drain:
+			drain, ending = nil, true
+			for _, r := range s.all() {
+				r.machine.Drain()
+			}
+		case <-takenOver: // the other service continues the open batches
+			errs, takenOver = append(errs, fmt.Errorf("%w %s: start this service again to make it the standby", mirror.ErrTakenOver, s.opts.Mirror)), nil
+			cancel()
+		case r := <-s.reloads:
+			if ending {
+				r.answer <- reloaded{err: errStopping}
+			} else {
+				r.answer <- s.reload(l, r.file)
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// life is the state of one Run.
+type life struct {
+	ctx     context.Context
+	results chan error // of the machines
+	active  int
+	helpers []func() // each stops a goroutine and waits for it
+}
+
+func (l *life) stopHelpers() {
+	for _, stop := range l.helpers {
+		stop()
+	}
+}
+
+func (s *Service) start(l *life, r *running) {
+	r.startNotifier(l.ctx)
+	l.helpers = append(l.helpers, s.fill(l.ctx, r), func() { r.stopNotifier() })
+	l.active++
+	go func() {
+		if err := r.machine.Run(l.ctx); err != nil && !errors.Is(err, context.Canceled) {
+			l.results <- fmt.Errorf("migration %s: %w", r.cfg.Name, err)
+		} else {
+			l.results <- nil
+		}
+	}()
+}

@@ -1,0 +1,95 @@
+package lab_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/server/client"
+)
+
+// The service's host is lost twice: while a broker is stopped, and during the soak.
+func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
+	nightly(t)
+	c := startCluster(t, lab.Options{})
+	first := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "30s", DrillKinds: []string{"clean"}, PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
+	first.drive(3*time.Minute, complete(cluster.Initial))
+	started := first.starts(c.BrokerIDs())
+	first.mirror = t.TempDir()
+	first.dies(death{orchestrate.AfterEffect, plan.Stop})
+
+	second := first.standby()
+	if exit, out, errs := runMigratorWith(t.Context(), t, nil, "take-over", "--data", t.TempDir(), "--mirror", first.mirror); exit != 3 {
+		t.Errorf("take-over from a running service exited %d: %s%s", exit, out, errs)
+	}
+	offered := first.drive(time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
+	_, before, _ := first.run("journal", "payments", "--json")
+	first.advance(offered)
+	first.until("the service has died with a broker stopped", time.Minute, func() bool { return first.died(0) })
+	lost := first.loseData()
+	down := slices.IndexFunc(c.BrokerIDs(), func(id int32) bool { return !first.brokerRuns(id) })
+	if down < 0 {
+		t.Fatal("no broker is stopped")
+	}
+	id := c.BrokerIDs()[down]
+	second.until("the standby has started the broker", time.Minute, func() bool { return first.brokerRuns(id) })
+	t.Logf("broker %d was started %s after the loss", id, time.Since(lost).Round(100*time.Millisecond))
+	second.until("the broker has registered", time.Minute, func() bool { return first.znode("/brokers/ids/"+fmt.Sprint(id)).Czxid != 0 })
+	t.Logf("broker %d was registered %s after the loss", id, time.Since(lost).Round(100*time.Millisecond))
+	second.drive(4*time.Minute, complete(cluster.Load))
+	second.startedSince(started, 1)
+
+	third := second.standby()
+	soaking := second.drive(5*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds >= 15 })
+	second.kill()
+	second.loseData()
+	third.answers()
+	if s := third.status(); s.Soak == nil || s.Soak.ElapsedSeconds == 0 || s.Seq < soaking.Seq {
+		t.Errorf("after the takeover, the soak is %+v at entry %d; before it was %+v at entry %d", s.Soak, s.Seq, soaking.Soak, soaking.Seq)
+	}
+	third.drive(5*time.Minute, finished)
+	third.leavesEvidence()
+	if _, after, _ := third.run("journal", "payments", "--json"); len(before) < 1000 || !strings.HasPrefix(after, before[:len(before)-100]) {
+		t.Errorf("the last journal does not begin with the first:\n%.500s\n%.500s", before, after)
+	}
+}
+
+// standby starts another service on the same mirror, with an empty data directory.
+func (op *operator) standby() *operator {
+	other := &operator{t: op.t, c: op.c, name: op.name, config: op.config, mirror: op.mirror, data: filepath.Join(op.t.TempDir(), "data"), listen: freeAddress(op.t)}
+	other.client = client.New("http://"+other.listen, config.Secret{})
+	other.launch()
+	op.t.Cleanup(func() {
+		if other.serve != nil {
+			other.kill()
+		}
+	})
+	return other
+}
+
+func (op *operator) loseData() time.Time {
+	op.t.Helper()
+	if err := os.RemoveAll(op.data); err != nil {
+		op.t.Fatal(err)
+	}
+	return time.Now()
+}
+
+func (op *operator) brokerRuns(id int32) bool {
+	op.t.Helper()
+	runs, err := op.c.Running(op.t.Context(), fmt.Sprint(id))
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	return runs
+}
