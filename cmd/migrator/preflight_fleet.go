@@ -5,20 +5,13 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"migrator/internal/base/atomicfile"
 	"migrator/internal/config"
-	"migrator/internal/config/secrets"
-	"migrator/internal/preflight"
 	"migrator/internal/preflight/readiness"
 )
-
-// parallelPreflights bounds the memory: each one holds a whole ZooKeeper tree.
-const parallelPreflights = 4
 
 func preflightFleet(cmd *cobra.Command, migrations []config.Migration, reports []string, asJSON bool) error {
 	p, err := process(cmd)
@@ -27,23 +20,11 @@ func preflightFleet(cmd *cobra.Command, migrations []config.Migration, reports [
 	}
 	log := newLog(cmd, p.LogLevel)
 	checking := startActivity(cmd.ErrOrStderr(), fmt.Sprintf("Checking %d clusters", len(migrations)))
-	results := make([]readiness.Result, len(migrations))
-	var group errgroup.Group
-	group.SetLimit(parallelPreflights)
-	for i, m := range migrations {
-		group.Go(func() error {
-			_ = secrets.Fill(cmd.Context(), m) // the check that needs a missing secret reports it
-			doc, err := preflight.Run(cmd.Context(), m, log, func(int, int) {})
-			results[i] = readiness.Result{Migration: m, Report: doc, Err: err}
-			return cmd.Context().Err()
-		})
-	}
-	err = group.Wait()
+	report, err := readiness.Check(cmd.Context(), migrations, log)
 	checking.stop()
 	if err != nil {
 		return err
 	}
-	report := readiness.Of(results, time.Now())
 	if asJSON {
 		err = printJSON(cmd.OutOrStdout(), report)
 	} else {

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
 )
 
@@ -108,10 +109,17 @@ func (c Cluster) Summary() string {
 	return title(c.Blockers[max(first, 0)])
 }
 
-// title does not state as a fact what could not be checked.
+// title states what is wrong. A gate's own title states what it requires, and a finding's
+// title states the fault, which is no fact if the check could not be evaluated.
 func title(f preflight.Finding) string {
-	if f.Verdict != "fail" {
-		return f.Code + " Not checked: " + f.Title
+	switch failed := f.Verdict == "fail"; {
+	case f.Gate != nil && failed:
+		info, _ := gates.Describe(*f.Gate)
+		return f.Code + " " + info.Fault
+	case f.Gate != nil:
+		return f.Code + " Not verified: " + f.Title
+	case !failed:
+		return f.Code + " Not ruled out: " + f.Title
 	}
 	return f.Code + " " + f.Title
 }

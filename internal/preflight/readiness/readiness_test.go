@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
 )
 
@@ -40,8 +41,8 @@ func TestCSV_ListsClustersByWaveAndKeepsTextAsText(t *testing.T) {
 		got = append(got, strings.Join(slices.Concat(row[:4], row[7:10]), "|"))
 	}
 	want := []string{"'007|1|ready|'-Q2xM3aRT0mZ8pL1vN4k7w|0|1|", `broken|1|unknown||0|0|'=HYPERLINK("x"),y`,
-		"dark|2|unknown||1|0|MIG101 Not checked: ZooKeeper is down. ",
-		"prod|3|blocked||2|0|MIG101 Not checked: ZooKeeper is down. \nMIG200 A topic is odd. <script>alert(1)</script>"}
+		"dark|2|unknown||1|0|MIG101 Not ruled out: ZooKeeper is down. ",
+		"prod|3|blocked||2|0|MIG101 Not ruled out: ZooKeeper is down. \nMIG200 A topic is odd. <script>alert(1)</script>"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got  %q\nwant %q", got, want)
 	}
@@ -55,5 +56,13 @@ func TestHTML_EscapesWhatNodesSay(t *testing.T) {
 	}
 	if page := out.String(); report.Passed || strings.Contains(page, "<script>") || !strings.Contains(page, "&lt;script&gt;") || !strings.Contains(page, "plan: 1 of 4.") {
 		t.Error(page)
+	}
+}
+
+func TestSummary_OfAFailedGateStatesTheFault(t *testing.T) {
+	gate, _ := gates.Describe(gates.Ensemble)
+	c := Cluster{Blockers: []preflight.Finding{{Code: gate.Code, Gate: &gate.Name, Title: gate.Title, Verdict: "fail"}}}
+	if got := c.Summary(); gate.Fault == "" || got != gate.Code+" "+gate.Fault {
+		t.Error(got)
 	}
 }
