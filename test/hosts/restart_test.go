@@ -47,7 +47,8 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 		t.Helper()
 		m.until("the log says "+text, 30*time.Second, func() bool { return strings.Contains(m.on("ops", "journalctl -u migrator"), text) })
 	}
-	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+strings.Replace(somewhere[strings.Index(somewhere, "  - name: "):], "  - name: ", "  - name: added-", 1))
+	added := strings.NewReplacer("migrations:\n", "", "name: payments", "name: added-payments", ":2181", ":2182", "909", "919", "/kafka/", "/added/").Replace(somewhere)
+	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+added)
 	m.on("ops", "systemctl reload migrator")
 	logs(`msg="configuration reloaded" added=added-`)
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+"no_such_key: 1\n")

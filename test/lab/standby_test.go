@@ -1,11 +1,14 @@
 package lab_test
 
 import (
+	"bufio"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -49,10 +52,18 @@ func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 	second.drive(4*time.Minute, complete(cluster.Load))
 	second.startedSince(started, 1)
 
-	third := second.standby()
+	stale := t.TempDir()
+	second.signal(syscall.SIGSTOP)
+	err := os.CopyFS(stale, os.DirFS(second.mirror))
+	second.signal(syscall.SIGCONT)
+	if err != nil {
+		t.Fatal(err)
+	}
 	soaking := second.drive(5*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds >= 15 })
 	second.kill()
 	second.loseData()
+	second.standbyRefuses(stale, "is out of date")
+	third := second.standby()
 	third.answers()
 	if s := third.status(); s.Soak == nil || s.Soak.ElapsedSeconds == 0 || s.Seq < soaking.Seq {
 		t.Errorf("after the takeover, the soak is %+v at entry %d; before it was %+v at entry %d", s.Soak, s.Seq, soaking.Soak, soaking.Seq)
@@ -92,4 +103,26 @@ func (op *operator) brokerRuns(id int32) bool {
 		op.t.Fatal(err)
 	}
 	return runs
+}
+
+// standbyRefuses runs a standby on a mirror until it logs that reason for not taking over.
+func (op *operator) standbyRefuses(mirror, reason string) {
+	op.t.Helper()
+	ctx, cancel := within(op.t.Context(), time.Minute)
+	defer cancel()
+	serve := exec.CommandContext(ctx, migratorBinary(), "serve", "--config", op.config, "--data", op.t.TempDir(), "--mirror", mirror, "--listen", freeAddress(op.t))
+	log, err := serve.StderrPipe()
+	if err == nil {
+		err = serve.Start()
+	}
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	defer func() { cancel(); _ = serve.Wait() }() // it says "signal: killed"
+	for lines := bufio.NewScanner(log); lines.Scan() && !strings.Contains(lines.Text(), "took over"); {
+		if op.t.Log(lines.Text()); strings.Contains(lines.Text(), "standby: waiting") && strings.Contains(lines.Text(), reason) {
+			return
+		}
+	}
+	op.t.Fatalf("the standby did not wait because its mirror %s", reason)
 }

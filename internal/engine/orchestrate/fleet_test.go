@@ -2,6 +2,7 @@ package orchestrate_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -16,6 +17,7 @@ import (
 
 	"migrator/internal/base/calendar"
 	"migrator/internal/config"
+	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/fleet"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
@@ -28,7 +30,7 @@ import (
 
 // startFleet runs clusters c0, c1 and so on in one service. They all have the same hosts and
 // the same ensemble unless edit changes that.
-func startFleet(t *testing.T, n, maxRolling int, o simcluster.Options, edit func(i int, m *config.Migration)) []*scheduling {
+func startFleet(t *testing.T, n, maxRolling int, o simcluster.Options, edit func(i int, m *config.Migration), rewire ...func(i int, d *orchestrate.Deps)) []*scheduling {
 	var all []*scheduling
 	var configs []config.Migration
 	for i := range n {
@@ -42,7 +44,12 @@ func startFleet(t *testing.T, n, maxRolling int, o simcluster.Options, edit func
 	members := fleet.Members(configs, &f)
 	f.Join(members, maxRolling)
 	for i, s := range all {
-		s.run = open(t, s.cfg, s.c, &book{Store: s.store}, func(d *orchestrate.Deps) { d.Fleet = members[i] })
+		s.run = open(t, s.cfg, s.c, &book{Store: s.store}, func(d *orchestrate.Deps) {
+			d.Fleet = members[i]
+			for _, f := range rewire {
+				f(i, d)
+			}
+		})
 		t.Cleanup(s.end)
 	}
 	return all
@@ -105,6 +112,40 @@ func TestFleet_ASharedEnsembleIsRetiredLast(t *testing.T) {
 		all[1].must(all[1].approve(time.Time{}))
 		all[0].await("the retirement", func(st status.Status) bool { return st.Scheduled == nil && st.Hold == nil && st.Canceled == nil })
 	})
+}
+
+// hungJournal never completes an append, so its machine's loop stands still.
+type hungJournal struct {
+	orchestrate.Journal
+	release <-chan struct{}
+}
+
+func (j hungJournal) Append(string, string, int, any, func(journal.Entry) error) (journal.Entry, error) {
+	<-j.release
+	return journal.Entry{}, errors.New("the disk hung")
+}
+
+func TestFleet_AStuckClusterSlowsNoOther(t *testing.T) {
+	took := map[bool]time.Duration{}
+	for _, stuck := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			release := make(chan struct{})
+			defer close(release)
+			all := startFleet(t, 2, 1, simcluster.Options{}, func(int, *config.Migration) {}, func(i int, d *orchestrate.Deps) {
+				if stuck && i == 0 {
+					d.Journal = hungJournal{d.Journal, release}
+				}
+			})
+			begun := time.Now()
+			all[1].forth(turn{offered: cluster.Finalize})
+			if took[stuck] = time.Since(begun); (all[0].m.Status().Seq == 0) != stuck {
+				t.Errorf("stuck is %v, but c0 is at entry %d", stuck, all[0].m.Status().Seq)
+			}
+		})
+	}
+	if took[true] > took[false]*11/10 {
+		t.Errorf("in virtual time, %s beside a stuck cluster and %s beside a healthy one", took[true], took[false])
+	}
 }
 
 // span is a step that restarts nodes, as a journal shows it.
