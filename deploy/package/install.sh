@@ -18,7 +18,7 @@ gzip -9nf "$share"/man/man1/migrator*.1
 # The manual keeps its folders, so that its links lead somewhere.
 manual=$share/doc/migrator
 install -D -m 0644 -t "$manual" README.md LICENSE migrations.yaml "$out/LICENCES"
-find docs deploy/grafana deploy/nginx deploy/prometheus deploy/package/migrator.service -type f ! -name '*.test.yml' | while read -r file; do
+find docs deploy/grafana deploy/kubernetes deploy/nginx deploy/prometheus deploy/package/migrator.service -type f ! -name '*.test.yml' | while read -r file; do
 	mode=0644
 	[ ! -x "$file" ] || mode=0755
 	install -D -m "$mode" "$file" "$manual/$file"
