@@ -124,7 +124,7 @@ func describeVerb(verb string) string {
 		"pause":   "pause after the current step", "resume": "resume a paused migration", "retry": "retry a blocked step",
 		"drill": "stop the active controller on purpose and measure the failover", "revert": "revert the migration; without a digest, the error response contains the plan",
 		"abandon":   "end the running plan at a step that has changed nothing",
-		"withdraw":  "withdraw a first approval that is waiting for a second one",
+		"withdraw":  "cancel a scheduled plan, or a first approval that is waiting for a second one",
 		"rehearsal": "register a successful rehearsal",
 	}[strings.ToLower(verb)]
 }
