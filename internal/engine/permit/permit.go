@@ -1,0 +1,62 @@
+// Package permit carries the decision that a disruptive effect is safe to the code that
+// performs it. The executor checks the permit immediately before the effect, so a delay
+// between the two cannot turn an old decision into an outage.
+package permit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+)
+
+// ErrDenied means that the effect was not attempted. Only a new decision can allow it.
+var ErrDenied = errors.New("not permitted")
+
+// Permit allows disruptive effects for a short time. A nil Permit allows none.
+type Permit struct {
+	granted  time.Time
+	lifetime time.Duration
+	confirm  func(context.Context) error
+	revoked  atomic.Pointer[string]
+}
+
+// Grant returns a permit for checks that have just passed. confirm proves that this process
+// still holds the driver lock; it is nil where there is no lock.
+func Grant(lifetime time.Duration, confirm func(context.Context) error) *Permit {
+	return &Permit{granted: time.Now(), lifetime: lifetime, confirm: confirm}
+}
+
+// Revoke fails every later check. An effect that has begun is not interrupted.
+func (p *Permit) Revoke(why string) {
+	if p != nil {
+		p.revoked.CompareAndSwap(nil, &why)
+	}
+}
+
+// Check returns nil if the effect may begin now, and otherwise an error that wraps ErrDenied.
+func (p *Permit) Check(ctx context.Context) error {
+	if err := p.valid(); err != nil || p.confirm == nil {
+		return err
+	}
+	if err := p.confirm(ctx); err != nil {
+		return fmt.Errorf("%w: %w", ErrDenied, err)
+	}
+	return p.valid() // the confirmation may have taken long
+}
+
+func (p *Permit) valid() error {
+	if p == nil {
+		return fmt.Errorf("%w: the gates must be checked again", ErrDenied)
+	}
+	if why := p.revoked.Load(); why != nil {
+		return fmt.Errorf("%w: %s", ErrDenied, *why)
+	}
+	// The monotonic clock stops while the host is suspended, and the wall clock can be set back.
+	now := time.Now()
+	if age := max(now.Sub(p.granted), now.Round(0).Sub(p.granted)); age > p.lifetime {
+		return fmt.Errorf("%w: the checks that allowed it are %s old (limit %s)", ErrDenied, age.Round(time.Second), p.lifetime)
+	}
+	return nil
+}

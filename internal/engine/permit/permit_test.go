@@ -1,0 +1,44 @@
+package permit
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestCheck(t *testing.T) {
+	const lifetime = 15 * time.Second
+	for name, c := range map[string]struct {
+		permit  func() *Permit
+		allowed bool
+	}{
+		"fresh":   {func() *Permit { return Grant(lifetime, func(context.Context) error { return nil }) }, true},
+		"no lock": {func() *Permit { return Grant(lifetime, nil) }, true},
+		"none":    {func() *Permit { return nil }, false},
+		"expired": {func() *Permit {
+			defer time.Sleep(lifetime + time.Second)
+			return Grant(lifetime, nil)
+		}, false},
+		"revoked": {func() *Permit {
+			p := Grant(lifetime, nil)
+			p.Revoke("paused")
+			return p
+		}, false},
+		"lock lost": {func() *Permit {
+			return Grant(lifetime, func(context.Context) error { return errors.New("another holder") })
+		}, false},
+		"frozen during the confirmation": {func() *Permit {
+			return Grant(lifetime, func(context.Context) error { time.Sleep(time.Minute); return nil })
+		}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				if err := c.permit().Check(t.Context()); (err == nil) != c.allowed || err != nil && !errors.Is(err, ErrDenied) {
+					t.Errorf("Check = %v, want allowed: %t", err, c.allowed)
+				}
+			})
+		})
+	}
+}
