@@ -38,7 +38,7 @@ func Sets(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead rest
 		return append(sets, offerSets(s, needGood)...)
 	}
 	if step, ok := s.OpenStep(); ok {
-		sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "done"), Blocks: "the end of step " + step.ID, Gates: doneOf(step), Need: needOf(step, needGood)})
+		sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "done"), Blocks: "the end of step " + step.ID, Gates: doneOf(s, step, snap, inv), Need: needOf(step, needGood)})
 		if awaitsBefore(s, step) {
 			sets = append(sets, gates.Set{Key: gates.StepKey(step.ID, "before"), Blocks: "step " + step.ID, Gates: restartorder.GatesBefore(s, step), Need: 1})
 		}
@@ -101,7 +101,11 @@ func offerSets(s record.State, needGood int) []gates.Set {
 // doneOf are the gates after a step. What keeps brokers waiting in a roll or in
 // the copy may stand in a controller's log alone; plans do not name that gate, so
 // that those of earlier releases are judged by it too.
-func doneOf(step plan.Step) []string {
+func doneOf(s record.State, step plan.Step, snap facts.Snapshot, inv cluster.Inventory) []string {
+	// The other gates of the step need dual write. Drained repeats this check on fresh facts.
+	if step.Kind == plan.Drain && gates.NothingToDrain(snap, inv.Controllers, s.Stopped(), s.ZnodeHistory()) != "" {
+		return []string{gates.Drained}
+	}
 	if step.Kind == plan.Copy || step.Kind == plan.Roll && step.Mode != cluster.ZK {
 		return append(slices.Clone(step.Done), gates.NoControllerFault)
 	}

@@ -95,7 +95,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	for _, p := range cluster.Phases() {
 		use("the watch", watchGates(record.State{Phase: p}))
 	}
-	use("after a roll", doneOf(plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}))
+	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}, facts.Snapshot{}, cluster.Inventory{}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady})
 	for name, used := range names {

@@ -100,17 +100,14 @@ func (b *backBuilder) step(s catalog.Step) error {
 func (b *backBuilder) stopControllers(step plan.Step) {
 	controllers := b.in.Migration.Inventory().Controllers
 	step.Sentence = fmt.Sprintf("stop controllers %s permanently, the active controller last, and archive their log directories", humanize.Numbers(cluster.IDs(controllers)))
-	compares := slices.Contains(b.choice.Steps, catalog.Compare)
-	if compares && !b.choice.Down { // before the copy there is nothing to compare, and perhaps nobody leads
+	if !b.choice.Down {
 		step.Actions = append(step.Actions, plan.Action{ID: "save-image", Kind: plan.SaveImage, Stage: 0})
 	}
 	leader, known := b.in.Snapshot.Leader(controllers).Get()
-	if compares && known && len(controllers) > 1 {
+	if known && len(controllers) > 1 {
 		step.Actions = append(step.Actions, plan.Action{ID: "await-dual-write", Kind: plan.AwaitDualWrite, Stage: 2})
 	}
-	if compares {
-		step.Actions = append(step.Actions, plan.Action{ID: "save-final-image", Kind: plan.SaveFinalImage, Stage: 4})
-	}
+	step.Actions = append(step.Actions, plan.Action{ID: "save-final-image", Kind: plan.SaveFinalImage, Stage: 4})
 	for _, n := range b.in.Migration.Nodes {
 		if n.Role != cluster.Controller {
 			continue

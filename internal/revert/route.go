@@ -37,6 +37,8 @@ type Choice struct {
 	Why   string
 	// Down: an earlier try has stopped the controllers, and kept what their log held.
 	Down bool
+	// NeedsQuorum: a step waits for dual write, as far as that is known now.
+	NeedsQuorum bool
 	// Refused says why no way back exists, or why not yet.
 	Refused string
 	// Unknown: refused only for want of facts, which the next look may bring.
@@ -64,6 +66,7 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controlle
 		c.Down = len(controllersDown) == len(inv.Controllers)
 		c.toInitial(v)
 	}
+	c.NeedsQuorum = len(c.Steps) > 0 && (v.kraft > 0 || to == cluster.Initial && v.heldByKRaft && v.copied && !c.Down)
 	return c
 }
 
@@ -86,36 +89,35 @@ func (c *Choice) toLoad(v view) {
 	c.Why = v.text
 }
 
+// toInitial gives every route the same steps around the stop of the controllers. Whether
+// there is anything to drain and compare is known only when those steps run.
 func (c *Choice) toInitial(v view) {
 	c.Why = v.text
+	c.Steps = []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
 	switch {
 	case c.Down && v.kraft == 0:
 		// A revert was interrupted after the controllers went: whatever is left.
 		c.Route = G
-		if v.folders {
-			c.Steps = []string{catalog.StopControllers} // its end was not reached everywhere
-		}
-		if v.copied {
-			c.Steps = append(c.Steps, catalog.Compare) // before the copy the log held nothing to compare with
-		}
-		if v.heldByKRaft || v.migrationThere {
-			c.Steps = append(c.Steps, catalog.Znodes)
-		}
-		if v.heldByKRaft {
-			c.Steps = append(c.Steps, catalog.Follow)
+		if !v.folders && (v.heldByKRaft || v.migrationThere) {
+			c.Steps = []string{catalog.Compare, catalog.Znodes, catalog.Follow}
+		} else if !v.folders {
+			c.Steps = nil
 		}
 	case v.kraft == 0 && v.migrating == 0 && !v.heldByKRaft:
-		c.Route, c.Steps = A, []string{catalog.StopControllers, catalog.Znodes}
+		c.Route = A
 	case v.kraft == 0 && !v.heldByKRaft:
-		c.Route, c.Steps = B, []string{catalog.StopControllers, catalog.Znodes}
+		c.Route = B
 	case v.kraft == 0 && !v.copied:
-		c.Route, c.Steps = BB, []string{catalog.StopControllers, catalog.Znodes, catalog.Follow}
+		c.Route = BB
 	case v.kraft == 0:
-		c.Route, c.Steps = C, []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
+		c.Route = C
 	case v.zk+v.migrating > 0:
-		c.Route, c.Steps = D, []string{catalog.BackToMigration, catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
+		c.Route = D
 	default:
-		c.Route, c.Steps = E, []string{catalog.BackToMigration, catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow}
+		c.Route = E
+	}
+	if v.kraft > 0 {
+		c.Steps = append([]string{catalog.BackToMigration}, c.Steps...)
 	}
 	if v.flagless > 0 && !c.Down {
 		c.Route = H

@@ -78,17 +78,17 @@ func TestTheRouteFollowsTheFacts(t *testing.T) {
 		route Route
 		steps []string
 	}{
-		{"controllers up, no broker touched", world(false, false, zk, zk, zk), cluster.Initial, nil, A, []string{catalog.StopControllers, catalog.Znodes}},
-		{"one broker in migration mode", world(false, false, mig, zk, zk), cluster.Initial, nil, B, []string{catalog.StopControllers, catalog.Znodes, catalog.BackToZooKeeper}},
-		{"the copy failed with /controller taken", world(true, false, mig, mig, mig), cluster.Initial, nil, BB, []string{catalog.StopControllers, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
+		{"controllers up, no broker touched", world(false, false, zk, zk, zk), cluster.Initial, nil, A, back},
+		{"one broker in migration mode", world(false, false, mig, zk, zk), cluster.Initial, nil, B, append(back[:5:5], catalog.BackToZooKeeper)},
+		{"the copy failed with /controller taken", world(true, false, mig, mig, mig), cluster.Initial, nil, BB, append(back[:5:5], catalog.BackToZooKeeper)},
 		{"copy done", world(true, true, mig, mig, mig), cluster.Initial, nil, C, append(back[:5:5], catalog.BackToZooKeeper)},
 		{"some brokers in KRaft mode", world(true, true, kraft, mig, mig), cluster.Initial, nil, D, append(append([]string{catalog.BackToMigration}, back...), catalog.BackToZooKeeper)},
 		{"all brokers in KRaft mode", world(true, true, kraft, kraft, kraft), cluster.Initial, nil, E, append(append([]string{catalog.BackToMigration}, back...), catalog.BackToZooKeeper)},
 		{"to load from some", world(true, true, kraft, mig, mig), cluster.Load, nil, D, []string{catalog.BackToMigration}},
 		{"to load from all", world(true, true, kraft, kraft, kraft), cluster.Load, nil, E, []string{catalog.BackToMigration}},
 		{"interrupted before the znodes", archived(world(true, true, mig, mig, mig), all...), cluster.Initial, all, G, []string{catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
-		{"interrupted with a controller's folder in place", archived(world(true, true, mig, mig, mig), 3001, 3003), cluster.Initial, all, G, []string{catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
-		{"interrupted before the znodes, nothing was ever copied", archived(world(false, false, mig, zk, zk), all...), cluster.Initial, all, G, []string{catalog.Znodes, catalog.BackToZooKeeper}},
+		{"interrupted with a controller's folder in place", archived(world(true, true, mig, mig, mig), 3001, 3003), cluster.Initial, all, G, []string{catalog.Drain, catalog.StopControllers, catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
+		{"interrupted before the znodes, nothing was ever copied", archived(world(false, false, mig, zk, zk), all...), cluster.Initial, all, G, []string{catalog.Compare, catalog.Znodes, catalog.Follow, catalog.BackToZooKeeper}},
 		{"interrupted in the last roll", func() facts.Snapshot {
 			s := world(false, false, zk, mig, mig)
 			s.Migration = known(facts.MigrationZnode{})

@@ -8,7 +8,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/record"
 	"migrator/internal/zkread"
 )
 
@@ -26,13 +26,18 @@ type way struct {
 // state carries a larger epoch (KAFKA-20488), so the epoch is raised first
 // where it must be, and so are the partitions' epochs. Every condition is
 // checked again here, at the effect.
-func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Result, error) {
+func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 	if err := e.noneRuns(ctx); err != nil {
 		return Result{}, err
 	}
 	w, err := e.readWay(ctx)
 	if err != nil {
 		return Result{}, err
+	}
+	if w.controller.Present && w.controller.HeldByKRaft() && w.migration.Present && !w.migration.Null {
+		if err := t.CheckCompared(w.migration.Offset); err != nil {
+			return Result{}, err
+		}
 	}
 	saved, err := json.Marshal(map[string]string{"/controller_epoch": string(w.epoch.Raw), "/controller": string(w.controller.Raw), "/migration": string(w.migration.Raw)})
 	if err != nil {
@@ -60,7 +65,7 @@ func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Resu
 	if err != nil {
 		return Result{}, err
 	}
-	behind := statesBehind(w.states, kept)
+	behind := statesBehind(w.states, t.Kept)
 	if err := z.RaiseVersions(ctx, behind); err != nil {
 		return Result{}, err
 	}
@@ -71,6 +76,17 @@ func (e *Executor) revertZnodes(ctx context.Context, kept *kraftlog.Image) (Resu
 		return Result{}, err
 	}
 	return Result{Blob: sha, Detail: detail + "; their contents are in blob " + sha}, nil
+}
+
+// CheckCompared refuses to take /controller from a quorum that has written up to offset, unless
+// ZooKeeper was compared with the metadata log at exactly that offset. The transaction is
+// conditional on the version of /migration, so the offset cannot change after this check.
+func (t Task) CheckCompared(offset int64) error {
+	if offset <= 0 || t.Compared != nil && (*t.Compared == offset || *t.Compared == record.AnyOffset) {
+		return nil
+	}
+	return fmt.Errorf("no znode was deleted: /migration is at offset %d, and ZooKeeper was not compared with the KRaft metadata log at that offset, "+
+		"so committed metadata could be lost. Run `migrator revert --to initial` again; its plan compares them first", offset)
 }
 
 // noneRuns looks at every controller: nobody leads the cluster meanwhile, so a

@@ -50,6 +50,8 @@ type Task struct {
 	// Kept is what the metadata log held last, also with all controllers down; nil
 	// where that is not known.
 	Kept *kraftlog.Image
+	// Compared is the offset in /migration that the step compare has verified; nil if it has not run.
+	Compared *int64
 	// Software is the version that was installed on each node, as record.State has it.
 	Software map[int32]string
 	// LogLevels is the blob with the logger levels to restore; empty if there is none.
@@ -199,7 +201,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	case plan.Disable:
 		return e.disable(ctx, t)
 	case plan.RevertZnodes:
-		return e.revertZnodes(ctx, t.Kept)
+		return e.revertZnodes(ctx, t)
 	case plan.MetadataWrite:
 		return e.writeMetadata(ctx)
 	case plan.DryRunHook:

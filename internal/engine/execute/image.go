@@ -32,13 +32,16 @@ const (
 func (e *Executor) saveImage(t Task) (Result, error) {
 	e.committed.Store(nil)
 	l, ok := t.Snapshot.Log.Get()
-	if !ok {
-		return Result{}, fmt.Errorf("save the metadata image: %s", t.Snapshot.Log.Cause())
+	if !ok { // the gate drained lets the step start like this only if no controller serves the brokers
+		return Result{Detail: "no image was saved: " + sanitize.Cause(t.Snapshot.Log.Cause())}, nil
 	}
 	return e.putImage(l.Image)
 }
 
 func (e *Executor) putImage(image kraftlog.Image) (Result, error) {
+	if !image.HasOffset {
+		return Result{Detail: "no image was saved: the metadata log is empty"}, nil
+	}
 	raw, err := json.Marshal(image)
 	if err != nil {
 		return Result{}, fmt.Errorf("save the metadata image: %w", err)

@@ -86,7 +86,7 @@ func (x *runner) intend(a plan.Action, i record.Intent) bool {
 
 func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task {
 	return execute.Task{Step: step, Action: a, ClusterID: x.rec.state.ClusterID, Try: x.rec.state.Run.Actions[a.ID].Tries, Restore: restore,
-		Snapshot: x.eval.Snapshot, NotPreferred: x.rec.state.Run.NotPreferred, Kept: x.eval.kept, Lost: x.rec.state.LostNodes(), Software: x.rec.state.Software, LogLevels: x.rec.state.LogLevels, HookEnv: planner.HookEnv(x.cfg, x.rec.state.Run.Plan)}
+		Snapshot: x.eval.Snapshot, NotPreferred: x.rec.state.Run.NotPreferred, Kept: x.eval.kept, Compared: x.rec.state.Run.Compared, Lost: x.rec.state.LostNodes(), Software: x.rec.state.Software, LogLevels: x.rec.state.LogLevels, HookEnv: planner.HookEnv(x.cfg, x.rec.state.Run.Plan)}
 }
 
 // spawn performs one action beside the loop. Its context outlives a drain: an

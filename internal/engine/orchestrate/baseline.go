@@ -21,6 +21,9 @@ func (e *evaluator) baseline(batch []int32) gates.Baseline {
 			}
 		}
 	}
+	if h, ok := e.Snapshot.Holder.Get(); ok {
+		b.BrokerControls = h.Present && !h.KRaft()
+	}
 	if l, ok := e.Snapshot.Log.Get(); ok {
 		hw := l.HighWatermark
 		b.HighWatermark = &hw

@@ -1,6 +1,7 @@
 package orchestrate
 
 import (
+	"cmp"
 	"context"
 
 	"migrator/internal/phases"
@@ -98,8 +99,12 @@ func (x *runner) closeStep(step plan.Step) bool {
 	if step.Kind == plan.Adopt && !x.rec.append(record.KindAdopted, service, record.Body{}) {
 		return false
 	}
-	return x.rec.append(record.KindStepDone, service, record.Body{StepDone: &record.StepDone{Step: step.ID,
-		Verdicts: x.eval.seenVerdicts(gates.StepKey(step.ID, "done"))}})
+	done := record.StepDone{Step: step.ID, Verdicts: x.eval.seenVerdicts(gates.StepKey(step.ID, "done"))}
+	if step.Kind == plan.Compare {
+		znode, _ := x.eval.Snapshot.Migration.Get() // the gate stores-agree has just used it
+		done.Compared = cmp.Or(znode.Offset, new(int64(0)))
+	}
+	return x.rec.append(record.KindStepDone, service, record.Body{StepDone: &done})
 }
 
 // void ends a plan that the configuration no longer describes.

@@ -15,7 +15,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		Kept: e.kept, Stopped: e.rec.state.Stopped(), Now: now, Memory: e.memory,
 		Soak: gates.Soak{Required: e.cfg.Soak(e.cfg.Drill.Phase), Elapsed: e.rec.clock.Elapsed, Running: e.rec.state.Soak != nil,
 			HasLeader: e.rec.clock.HasLeader, Leader: e.rec.clock.Leader, LeaderEpoch: e.rec.clock.LeaderEpoch, Incarnations: e.rec.clock.Incarnations}}
-	v.Rehearsals = e.rec.state.Rehearsals
+	v.Rehearsals, v.Znodes = e.rec.state.Rehearsals, e.rec.state.ZnodeHistory()
 	v.Shape, v.ShapeKnown = e.shape()
 	if e.rec.state.Soak == nil || e.rec.state.Soak.Phase != e.cfg.Drill.Phase {
 		v.Soak.Elapsed, v.Soak.Running = 0, false

@@ -111,7 +111,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	w.Sessions = e.rec.state.Onward && !e.rec.state.Did(catalog.Retire)
 	// With every controller stopped for good nobody leads; waiting for a leader
 	// would only make the controllerless window longer.
-	w.Log = len(e.rec.state.Down) < len(e.rec.inv.Controllers)
+	w.Log = slices.ContainsFunc(e.rec.inv.Controllers, func(n cluster.Node) bool { return !e.rec.state.Down[n.ID] || e.Snapshot.API[n.ID].Known() })
 	if revertWaits {
 		w.Kept = cluster.IDs(e.rec.inv.Brokers)
 	}

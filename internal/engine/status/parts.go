@@ -8,7 +8,6 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
-	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -169,7 +168,7 @@ func revertOf(in Input) Revert {
 		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State.Stopped())
 		if c.Refused == "" && len(c.Steps) > 0 {
 			r.Possible = true
-			r.NeedsQuorum = r.NeedsQuorum || slices.Contains(c.Steps, catalog.Drain) || slices.Contains(c.Steps, catalog.BackToMigration)
+			r.NeedsQuorum = r.NeedsQuorum || c.NeedsQuorum
 			r.Routes = append(r.Routes, fmt.Sprintf("%s (to %s)", c.Route, to))
 		} else {
 			why, unknown = append(why, c.Refused), c.Unknown

@@ -63,10 +63,11 @@ var (
 	flagBack = Step{Step: plan.Step{ID: FlagBack, Kind: plan.FlagBack, Mode: cluster.KRaftMigrating,
 		Before: []string{gates.QuorumFormed, gates.QuorumHeadroom, gates.StateMigration}, Undo: "run the plan finalize"}, Role: cluster.Controller}
 	backToMigration = roll(BackToMigration, cluster.Broker, cluster.ZKMigrating, plan.NoRule, and(beforeBroker, dualWriting...), "run the plan hybrid again")
-	drain           = Step{Step: plan.Step{ID: Drain, Kind: plan.Drain, Sentence: "wait until dual write has caught up with the last metadata change and ZooKeeper matches the KRaft metadata log",
+	drain           = Step{Step: plan.Step{ID: Drain, Kind: plan.Drain, Sentence: "if Kafka has migrated the metadata, wait until dual write has caught up with the last metadata change and ZooKeeper matches the KRaft metadata log",
 		Done: []string{gates.QuorumFormed, gates.StateMigration, gates.Parity, gates.Drained, gates.DualWrite}, Undo: nothingToUndo}}
-	stopControllers = Step{Step: plan.Step{ID: StopControllers, Kind: plan.StopControllers, Undo: "move the archived log directories back and start the controllers", Done: []string{gates.ControllersDown}}}
-	compare         = Step{Step: plan.Step{ID: Compare, Kind: plan.Compare, Sentence: "with all controllers stopped, compare ZooKeeper with the last state of the KRaft metadata log",
+	stopControllers = Step{Step: plan.Step{ID: StopControllers, Kind: plan.StopControllers, Undo: "move the archived log directories back and start the controllers",
+		Before: []string{gates.Drained}, Done: []string{gates.ControllersDown}}}
+	compare = Step{Step: plan.Step{ID: Compare, Kind: plan.Compare, Sentence: "with all controllers stopped, compare ZooKeeper with the last state of the KRaft metadata log",
 		Done: []string{gates.ControllersDown, gates.StoresAgree}, Undo: "start the controllers, wait for dual write to resume, and repeat the revert"}}
 	znodes = Step{Step: plan.Step{ID: Znodes, Kind: plan.Znodes,
 		Sentence: "in one ZooKeeper transaction: check /controller_epoch and raise it if an election would be rejected, and delete /controller (if a KRaft controller holds it) and /migration; their contents are backed up first",

@@ -18,6 +18,12 @@ var drainedGate = safety(Drained, "MIG181", "Dual write has caught up with the l
 func judgeDrained(l *look) {
 	l.todo = "A revert would lose the changes that have not reached ZooKeeper. Wait. If there is no progress, check the dual-write gate."
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
+	current := l.v.Snapshot
+	current.Holder, current.Migration, current.Log = fresh(l.v, current.Holder), fresh(l.v, current.Migration), fresh(l.v, current.Log)
+	if why := NothingToDrain(current, l.v.Settings.Inventory.Controllers, l.v.Stopped, l.v.Znodes); why != "" {
+		l.pass("%s", why)
+		return
+	}
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	switch {
 	case !okM || !okLog:
@@ -89,6 +95,18 @@ var storesAgreeGate = safety(StoresAgree, "MIG183", "ZooKeeper matches the last 
 // ZooKeeper. Nobody writes either store now, so one look is enough.
 func judgeStoresAgree(l *look) {
 	l.todo = "A committed metadata change is not in ZooKeeper and would be lost. Move the archived log directories back, start the controllers, wait for dual write to catch up, and repeat the revert."
+	holder, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
+	migration, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
+	switch {
+	case !okHolder || !okMigration:
+		return
+	case !holder.KRaft():
+		l.pass("no KRaft controller holds /controller, so ZooKeeper is authoritative")
+		return
+	case !kraftOwnsMetadata(holder, migration, l.v.Kept, l.v.Znodes):
+		l.pass("the controllers did not complete the metadata migration, so ZooKeeper is authoritative")
+		return
+	}
 	zk, okZK := useAged(l, "topics in ZooKeeper", l.v.Snapshot.ZKTopics, topicsRule(l.v))
 	deleting, okDel := use(l, "/admin/delete_topics", l.v.Snapshot.Deleting)
 	switch {

@@ -99,6 +99,8 @@ type Baseline struct {
 	Cursors       map[int32]string // opaque log cursors of the batch's nodes
 	// Down are nodes of the batch that did not run as the step began.
 	Down []int32 `json:",omitempty"`
+	// BrokerControls: a broker held /controller, so stopping the KRaft controllers causes no outage.
+	BrokerControls bool `json:",omitempty"`
 	// InForce is nil where nothing was told, and in steps of earlier releases.
 	InForce *EffectiveConfig `json:",omitempty"`
 }
@@ -162,8 +164,9 @@ type View struct {
 	// Stopped are nodes that the approved plan holds down right now.
 	Stopped []int32
 	// Kept is what the metadata log held as a revert stopped the controllers; nil: not known.
-	Kept *kraftlog.Image
-	Soak Soak
+	Kept   *kraftlog.Image
+	Znodes ZnodeHistory
+	Soak   Soak
 	// DrillsWanted and DrillsPassed are kinds, in this attempt.
 	DrillsWanted []string
 	DrillsPassed []string

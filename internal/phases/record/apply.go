@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -198,6 +199,7 @@ func (s *State) approve(a Approved, e Event) {
 	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
 	}
+	s.Znodes.Foreign = s.Znodes.Foreign || a.ForeignOffset
 	s.Short = a.Short
 	if s.Short == nil {
 		s.Short = map[string]int{}
@@ -298,6 +300,11 @@ func (s *State) effect(step plan.Step, a plan.Action, at time.Time) {
 	case a.Kind == plan.Start && a.Node != nil:
 		s.Restarts[*a.Node] = at
 		delete(s.Down, *a.Node)
+		if step.Kind == plan.Provision {
+			s.Znodes = gates.ZnodeHistory{}
+		}
+	case a.Kind == plan.RevertZnodes:
+		s.Znodes = gates.ZnodeHistory{Released: true}
 	case a.Kind == plan.Stop && a.Node != nil && step.Kind == plan.StopControllers:
 		s.Down[*a.Node] = true
 		s.begin(step, at)
@@ -345,6 +352,9 @@ func (s *State) stepDone(d StepDone, e Event) error {
 	}
 	s.Run.Done[d.Step] = e.Time
 	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
+	if step.Kind == plan.Compare {
+		s.Run.Compared = cmp.Or(d.Compared, new(AnyOffset))
+	}
 	if step.Kind == plan.Follow {
 		s.finish(e.Time, false)
 	}

@@ -120,6 +120,8 @@ type Approved struct {
 	Verdicts     []Seen           `json:"verdicts"`
 	// First is the approval before this one, where two are needed.
 	First *Agreement `json:"first,omitempty"`
+	// ForeignOffset: /migration had an offset that this quorum cannot have written.
+	ForeignOffset bool `json:"foreign_offset,omitempty"`
 }
 
 // Seen is a verdict as evidence in the journal.
@@ -202,6 +204,8 @@ func (o Outcome) ReadBack() *Records {
 type StepDone struct {
 	Step     string `json:"step"`
 	Verdicts []Seen `json:"verdicts"`
+	// Compared is the offset in /migration that the step compare has verified; 0 if it had none.
+	Compared *int64 `json:"compared,omitempty"`
 }
 
 // PlanRef names a plan; Why says why it ended where that is not plain.

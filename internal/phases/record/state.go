@@ -75,6 +75,8 @@ type State struct {
 	Hooked map[int32]bool
 	// Image is the blob with what the metadata log held as the controllers stopped.
 	Image string
+	// Znodes is what reverts have found out about /controller and /migration, and done to them.
+	Znodes gates.ZnodeHistory
 	// LogLevels is the blob with the levels of the brokers' request loggers, until they are restored.
 	LogLevels string
 	// Window is the newest time without any controller; nil when there was none.
@@ -105,6 +107,8 @@ type Run struct {
 	// UncleanToo: a person went on after an unclean stop. What stops every node so, such
 	// as a container's limit, is not to ask for each of them.
 	UncleanToo bool
+	// Compared is the offset in /migration at the end of the step compare; nil before that.
+	Compared *int64
 }
 
 // ActionState is how far one action of the open step is.

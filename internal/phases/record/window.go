@@ -20,12 +20,12 @@ type Window struct {
 	Written bool
 }
 
-// begin opens the window when the last controller has stopped. A way back on
-// which a broker held /controller all along has no step follow, and no window.
+// begin opens the window when the last controller has stopped. There is none if
+// a broker holds /controller; such plans of earlier releases have no step follow.
 func (s *State) begin(step plan.Step, at time.Time) {
 	follows := slices.ContainsFunc(s.Run.Plan.Steps, func(st plan.Step) bool { return st.Kind == plan.Follow })
 	left := slices.ContainsFunc(step.Batch, func(id int32) bool { return !s.Down[id] })
-	if !follows || left {
+	if !follows || left || s.Run.Baseline.BrokerControls {
 		return
 	}
 	if w := s.Window; w != nil && w.Ended.IsZero() && !w.Begun.Before(s.Run.Approved) {

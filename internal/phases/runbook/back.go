@@ -42,12 +42,14 @@ func (w *writer) sameTopics() []look {
 func (w *writer) aroundBack(s plan.Step) {
 	switch s.Kind {
 	case plan.Drain:
-		w.para("Dual write is asynchronous: changes that have not reached ZooKeeper are lost when the controllers stop. Do not create, delete or change topics, configs, ACLs or users from now until the step `follow` (or the last step) is done.")
+		w.para("Dual write is asynchronous: changes that have not reached ZooKeeper are lost when the controllers stop. Do not create, delete or change topics, configs, ACLs or users from now until the step `follow` is done.")
+		w.para("Skip the checks of this step only if Kafka has not completed the metadata migration: /controller names a broker, or /migration has no offset and the controllers are in PRE_MIGRATION.")
 	case plan.StopControllers:
 		w.para("Note LeaderId and LeaderEpoch now; you need the epoch later. Stop the active controller last: if LeaderId is not the controller that is stopped separately below, change the order. No controller may be running when the znodes are deleted, because it would claim /controller again.")
 		w.code(w.tools.quorum("--status"))
 	case plan.Compare:
 		w.para("After the last controller stops, the cluster has no controller. Work quickly, but do not skip the comparison. If a committed change is missing in ZooKeeper, move the log directories back, start the controllers, wait for dual write, and repeat from `drain`.")
+		w.para("If you skipped `drain`, read /controller and /migration again, because the metadata migration may have completed since. Skip the comparison only if /controller names a broker or /migration still has no offset.")
 	case plan.Follow:
 		w.para("A broker that is stopped before it follows the new controller hangs in controlled shutdown. Wait until all brokers follow it, which can take a minute. The period without a controller ends when a metadata write is accepted:")
 		w.code(w.tools.writeMetadata(w.topic()))

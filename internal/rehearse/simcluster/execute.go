@@ -69,7 +69,7 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.Disable:
 		return execute.Result{Detail: "disabled"}, nil
 	case plan.RevertZnodes:
-		return l.revertZnodes(ctx)
+		return l.revertZnodes(ctx, t)
 	case plan.MetadataWrite:
 		err := l.await(ctx, l.c.cfg.Gates.StepTimeout, "no metadata write was accepted", l.c.writeMetadata)
 		return execute.Result{Detail: "accepted"}, err

@@ -18,7 +18,7 @@ var errNoZooKeeper = errors.New("connection loss")
 func (l *Life) saveImage(t execute.Task) (execute.Result, error) {
 	lg, ok := t.Snapshot.Log.Get()
 	if !ok {
-		return execute.Result{}, fmt.Errorf("keep what the metadata log holds: %s", t.Snapshot.Log.Cause())
+		return execute.Result{Detail: "no image was saved"}, nil
 	}
 	raw, err := json.Marshal(lg.Image)
 	if err != nil {
@@ -88,7 +88,7 @@ func (c *Cluster) forget(n *node) {
 
 // revertZnodes gives /controller back, and raises /controller_epoch where a
 // partition state carries a larger one (KAFKA-20488).
-func (l *Life) revertZnodes(ctx context.Context) (execute.Result, error) {
+func (l *Life) revertZnodes(ctx context.Context, t execute.Task) (execute.Result, error) {
 	if sleep.For(ctx, 50*time.Millisecond) != nil {
 		return execute.Result{}, ctx.Err()
 	}
@@ -101,6 +101,11 @@ func (l *Life) revertZnodes(ctx context.Context) (execute.Result, error) {
 		}
 		if !c.zk.writable() {
 			return errNoZooKeeper
+		}
+		if m := c.zk.migrationView(); c.zk.holderView().KRaft() && m.Offset != nil {
+			if err := t.CheckCompared(*m.Offset); err != nil {
+				return err
+			}
 		}
 		largest := 0
 		for _, t := range c.zk.topics {
