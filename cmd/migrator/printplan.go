@@ -111,6 +111,9 @@ func (pp *planPrinter) printStep(number int, s status.StepView) {
 	if len(s.Done) > 0 {
 		pp.styled(faint, "   gates after: %s\n", strings.Join(s.Done, ", "))
 	}
+	if s.Section.SpansSteps() {
+		pp.styled(faint, "   section %s: once it has begun, a pause or a shutdown waits for its end\n", s.Section)
+	}
 	pp.printf("   undo: %s\n", s.Undo)
 	for _, a := range s.Step.Actions {
 		if len(a.Argv) > 0 {

@@ -5,50 +5,90 @@ import (
 	"strings"
 	"time"
 
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
-// actions decides what the open step still has to perform. urgent: it comes
-// before everything else, since nodes may be down by our hand.
-func actions(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
-	if len(in.Busy) > 0 {
-		return Decision{Verb: Wait, Step: step, Why: "running " + strings.Join(in.Busy, ", ")}, true
-	}
-	var doubt, undone, asked []plan.Action
-	failed := false
+// openWork is the open step's actions by their state.
+type openWork struct {
+	doubt  []plan.Action // begun, without an outcome
+	asked  []plan.Action // of an operator
+	next   []plan.Action // can begin now
+	failed bool
+}
+
+func workOf(s record.State, step plan.Step) openWork {
+	var w openWork
+	var undone []plan.Action
 	for _, a := range s.Work(step) {
-		st := s.Run.Actions[a.ID]
-		switch {
+		switch st := s.Run.Actions[a.ID]; {
 		case st.Running && a.Manual:
-			asked = append(asked, a)
+			w.asked = append(w.asked, a)
 		case st.Running:
-			doubt = append(doubt, a)
+			w.doubt = append(w.doubt, a)
 		case st.Failed:
-			failed = true
+			w.failed = true
 		case !st.OK && a.Kind != plan.AfterNode: // those come once the step's gates pass
 			undone = append(undone, a)
 		}
 	}
-	todo := besides(asked, lowestStage(append(undone, asked...)))
-	if d, ok := asks(s, step, in, asked); ok {
+	w.next = besides(w.asked, lowestStage(append(downFirst(s, undone), w.asked...)))
+	return w
+}
+
+// downFirst postpones the nodes that are still to be stopped while others of the batch are down,
+// as after a crash between two stops. The gates for those stops cannot pass until the others are back.
+func downFirst(s record.State, undone []plan.Action) []plan.Action {
+	if len(s.StoppedByUs()) == 0 {
+		return undone
+	}
+	up := map[int32]bool{}
+	for _, a := range undone {
+		if a.Kind == plan.Stop && a.Node != nil {
+			up[*a.Node] = true
+		}
+	}
+	return slices.DeleteFunc(undone, func(a plan.Action) bool { return a.Node != nil && up[*a.Node] })
+}
+
+// actions decides what the open step performs before anything else is considered, since nodes
+// may be down by our hand. None of it gets a permit.
+func actions(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
+	if len(in.Busy) > 0 {
+		return Decision{Verb: Wait, Step: step, Why: "running " + strings.Join(in.Busy, ", ")}, true
+	}
+	w := workOf(s, step)
+	if d, ok := asks(s, step, in, w.asked); ok {
 		return d, true
 	}
-	switch {
-	case len(doubt) > 0:
-		return Decision{Verb: Act, Step: step, Actions: doubt, Why: "checking the outcome of an action that a service restart interrupted"}, true
-	case failed:
+	switch late := arrivedLate(s, step, in, now); {
+	case len(w.doubt) > 0:
+		return Decision{Verb: Act, Step: step, Actions: w.doubt, Why: "checking the outcome of an action that a service restart interrupted"}, true
+	case len(late) > 0:
+		return Decision{Verb: Act, Step: step, Actions: late, Why: "a stop command took effect after its connection was lost"}, true
+	case w.failed:
 		return afterFailure(s, step, in, now)
-	case len(todo) == 0:
-		return Decision{}, false
-	case s.Blocked != nil && len(s.StoppedByUs()) == 0:
-		return Decision{}, false
-	case beginsDisturbance(s, step, todo) && (in.Draining || !in.Judgement.Set(gates.StepKey(step.ID, "before")).Passed()):
+	case len(w.next) == 0, s.Blocked != nil && len(s.StoppedByUs()) == 0, needsAdmission(s, step, w.next):
 		return Decision{}, false
 	default:
-		return Decision{Verb: Act, Step: step, Actions: todo, Why: step.Sentence}, true
+		return Decision{Verb: Act, Step: step, Actions: w.next, Why: step.Sentence}, true
 	}
+}
+
+// arrivedLate are stops that seemed to have no effect, and whose nodes have gone down since.
+// Their gates fail now, so waiting for them would leave the nodes down.
+func arrivedLate(s record.State, step plan.Step, in Situation, now time.Time) []plan.Action {
+	if len(s.Run.Unanswered) == 0 {
+		return nil
+	}
+	return slices.DeleteFunc(s.Work(step), func(a plan.Action) bool {
+		since, sent := s.Run.Unanswered[a.ID]
+		if !sent || now.Sub(since) > in.StepTimeout {
+			return true
+		}
+		running, known := in.Snapshot.Running[*a.Node].Fresh(since).Get()
+		return running || !known
+	})
 }
 
 // lowestStage are the actions of the first stage that is not whole: a later
@@ -66,26 +106,10 @@ func lowestStage(undone []plan.Action) []plan.Action {
 	return out
 }
 
-// beginsDisturbance: nothing is down by our hand yet, and these actions would
-// change that. The step may have been opened long ago (a restart of the
-// service, a block), so its gates are judged again right before.
-func beginsDisturbance(s record.State, step plan.Step, todo []plan.Action) bool {
-	if len(s.StoppedByUs()) > 0 {
-		return false
-	}
-	return untouched(s, step) || slices.ContainsFunc(todo, func(a plan.Action) bool { return a.Kind == plan.Stop })
-}
-
 // untouched: no action of the open step has succeeded, hooks apart: they may
 // take long, and change nothing that is judged.
 func untouched(s record.State, step plan.Step) bool {
 	return !slices.ContainsFunc(s.Work(step), func(a plan.Action) bool { return s.Run.Actions[a.ID].OK && !a.Kind.Hook() })
-}
-
-// JudgedAnew: a stop of the open step that was never given waits for the step's
-// gates again. Once another node is down by our hand, going on is shorter.
-func JudgedAnew(s record.State, step plan.Step) bool {
-	return len(step.Before) > 0 && untouched(s, step)
 }
 
 // awaitsBefore: the open step's gates before it are what holds it now.
@@ -96,7 +120,7 @@ func awaitsBefore(s record.State, step plan.Step) bool {
 			undone = append(undone, a)
 		}
 	}
-	return len(undone) > 0 && beginsDisturbance(s, step, lowestStage(undone))
+	return len(undone) > 0 && len(s.StoppedByUs()) == 0 && !gatesWaived(s, step) && needsAdmission(s, step, lowestStage(undone))
 }
 
 // unfinished: an action of the open step that its gates after it wait for is

@@ -4,6 +4,7 @@
 package phases
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,6 +47,7 @@ type Decision struct {
 	Step    plan.Step
 	Actions []plan.Action
 	Restore bool // Act: bring nodes back after a failure
+	Permit  bool // Act: the actions may be disruptive; without it they only complete what is under way
 	To      cluster.Phase
 	Offer   *plan.Plan
 	Blocked record.Blocked
@@ -89,6 +91,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	if s.Finished {
 		return Decision{Verb: Wait, Why: "finished: every broker and controller runs without ZooKeeper"}
 	}
+	in.Draining = in.Draining && !s.Section().SpansSteps()
 	if step, ok := s.OpenStep(); ok {
 		if d, ok := drops(s, step, in); ok {
 			return d
@@ -120,16 +123,24 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	case s.Run == nil:
 		return rest(s, in)
 	case !ok:
-		return between(s, in)
+		return between(s, in, now)
 	case !unfinished(s, step):
 		return await(s, step, in, now)
-	case in.Draining:
-		return Decision{Verb: Wait, Step: step, Why: "the service is stopping and starts no further action"}
-	case asking(s, step) != "":
-		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
 	default:
-		return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "before"))}
+		return proceed(s, step, in, now)
 	}
+}
+
+// proceed decides for an open step whose next actions need admission.
+func proceed(s record.State, step plan.Step, in Situation, now time.Time) Decision {
+	next := workOf(s, step).next
+	if len(next) == 0 {
+		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
+	}
+	if why := admit(s, step, in, now); why != "" {
+		return Decision{Verb: Wait, Step: step, Why: why}
+	}
+	return Decision{Verb: Act, Step: step, Actions: next, Permit: true, Why: step.Sentence}
 }
 
 // rest decides while no plan runs.
@@ -159,7 +170,7 @@ func rest(s record.State, in Situation) Decision {
 		return Decision{Verb: Wait, Why: notPassing(in, EnterKey(offered.Name))}
 	}
 	if s.Paused {
-		return Decision{Verb: Wait, Why: "paused; run `migrator resume` to continue"}
+		return Decision{Verb: Wait, Why: whyPaused}
 	}
 	if in.Offer == nil {
 		return Decision{Verb: Wait, Why: in.OfferWhy}
@@ -243,7 +254,7 @@ func closing(s record.State, step plan.Step, in Situation) Decision {
 	case len(owed) == 0:
 		return Decision{Verb: CloseStep, Step: step}
 	case in.Draining:
-		return Decision{Verb: Wait, Step: step, Why: "the service is stopping and starts no further action"}
+		return Decision{Verb: Wait, Step: step, Why: whyStopping}
 	default:
 		return Decision{Verb: Act, Step: step, Actions: owed, Why: "the node's gates pass; running its after_node hook"}
 	}
@@ -275,9 +286,9 @@ func diedOfSoftware(s record.State, step plan.Step, stop plan.Action) bool {
 }
 
 // between decides when the plan runs but no step is open.
-func between(s record.State, in Situation) Decision {
+func between(s record.State, in Situation, now time.Time) Decision {
 	if in.Draining {
-		return Decision{Verb: Wait, Why: "the service is stopping and starts no further step"}
+		return Decision{Verb: Wait, Why: whyStopping}
 	}
 	next := restartorder.NextStep(s, in.Snapshot, in.Inventory, in.Ahead)
 	if next.Step == nil && next.Why == "" {
@@ -286,17 +297,10 @@ func between(s record.State, in Situation) Decision {
 		}
 		return Decision{Verb: ClosePlan}
 	}
-	if s.Paused {
-		return Decision{Verb: Wait, Why: "paused; run `migrator resume` to continue"}
+	if why := Interruption(s, in); why != "" || next.Step == nil {
+		return Decision{Verb: Wait, Why: cmp.Or(why, next.Why)}
 	}
-	if next.Step == nil {
-		return Decision{Verb: Wait, Why: next.Why}
-	}
-	if w := in.Judgement.Set(WatchSet); !w.Passing {
-		return Decision{Verb: Wait, Step: *next.Step, Why: notPassing(in, WatchSet)}
-	}
-	if !in.Judgement.Set(gates.StepKey(next.Step.ID, "before")).Passed() {
-		why := waitingFor(in, gates.StepKey(next.Step.ID, "before"))
+	if why := admit(s, *next.Step, in, now); why != "" {
 		if next.Why != "" {
 			why += "; " + next.Why
 		}

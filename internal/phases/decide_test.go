@@ -122,8 +122,8 @@ func TestDecideAnswersExactlyOneThing(t *testing.T) {
 			}(), told{Verb: Wait}, "stopping"},
 		{"an open batch begins with its stops together", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2") },
 			look(cluster.Initial, gates.StepKey("roll-broker-1-2", "before")), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-1", "stop-2"}}, ""},
-		{"no file is written before both nodes are down", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2").done("stop-1") },
-			look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"stop-2"}}, ""},
+		{"after a crash between two stops, the stopped node comes back first", func(t *testing.T) *story { return rolling(t).opened("roll-broker-1-2").done("stop-1") },
+			look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"write-1"}}, ""},
 		{"no node starts before both files are written", func(t *testing.T) *story {
 			return rolling(t).opened("roll-broker-1-2").done("stop-1", "stop-2", "write-2")
 		}, look(cluster.Initial), told{Verb: Act, Step: "roll-broker-1-2", Actions: []string{"write-1"}}, ""},

@@ -29,7 +29,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		if !ok || !known || lines.Dropped == "" || in.Snapshot.Lines[*start.Node].Begun().Before(at) {
 			continue
 		}
-		if st := s.Run.Actions[stop.ID]; st.Running || st.Failed || st.Ended.After(at) {
+		if st := s.Run.Actions[stop.ID]; st.Running || !st.Spared && (st.Failed || st.Ended.After(at)) {
 			continue // it is being stopped, or was
 		}
 		if stop.Manual {
@@ -42,7 +42,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		}
 		stops, line = append(stops, stop), lines.Dropped
 	}
-	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Why: fmt.Sprintf("stopping a broker that discarded all its dynamic configs: %.300q", line)}, len(stops) > 0
+	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Permit: true, Why: fmt.Sprintf("stopping a broker that discarded all its dynamic configs: %.300q", line)}, len(stops) > 0
 }
 
 // dynamicConfigRemedy says how to correct what Kafka refused. A broker's own settings are

@@ -117,8 +117,8 @@ func TestAnEditedFileThatThePlanDoesNotWriteIsLeftAsItIs(t *testing.T) {
 		snap.API[id] = facts.Known(api, "test", b.now())
 	}
 	shown := back(t, b.s, snap, cluster.Initial)
-	want := []string{"stop-controllers: broker 3's file /etc/kafka/3.properties was modified after the running plan was approved; this plan does not change it.",
-		"stop-controllers: controller 3002's file /etc/kafka/3002.properties was modified after the running plan was approved; this plan does not change it."}
+	want := []string{"drain: broker 3's file /etc/kafka/3.properties was modified after the running plan was approved; this plan does not change it.",
+		"drain: controller 3002's file /etc/kafka/3002.properties was modified after the running plan was approved; this plan does not change it."}
 	if got := warnings(shown.Plan); !slices.Equal(got, want) {
 		t.Errorf("warnings\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

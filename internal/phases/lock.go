@@ -37,7 +37,9 @@ func (l Lock) Owned(s record.State, j gates.Judgement) bool {
 
 // ActsUnconfirmed reports whether the last holder may act while ZooKeeper is
 // unreachable: to bring back nodes that it stopped, and after the migration.
-func ActsUnconfirmed(s record.State) bool { return s.Onward || len(s.StoppedByUs()) > 0 }
+func ActsUnconfirmed(s record.State) bool {
+	return s.Onward || len(s.StoppedByUs()) > 0 || s.Drilling()
+}
 
 func blockedAsStale(s record.State) bool {
 	return s.Blocked != nil && s.Blocked.Gate == gates.OneDriver

@@ -20,8 +20,8 @@ func performs(b *story) [][]string {
 		if !ok {
 			return out
 		}
-		d, urgent := actions(b.s, step, Situation{Judgement: passing(gates.StepKey(step.ID, "before"))}, moment)
-		if !urgent || d.Verb != Act {
+		d := Decide(b.s, Situation{Judgement: passing(WatchSet, gates.StepKey(step.ID, "before"))}, moment)
+		if d.Verb != Act {
 			return out
 		}
 		var names []string

@@ -62,6 +62,9 @@ func needOf(step plan.Step, needGood int) int {
 }
 
 func watchGates(s record.State) []string {
+	if s.Section() == plan.HandoverSection { // an edited file is no reason to stay without a controller
+		return []string{gates.ClusterID, gates.OneDriver, gates.ControllerFree}
+	}
 	watch := []string{gates.ClusterID, gates.OneDriver, gates.Inventory, gates.FilesOurs}
 	if s.Phase != cluster.Finalize {
 		watch = append(watch, gates.ControllerFree, gates.SomeoneActs, gates.MigrationOurs)

@@ -81,7 +81,8 @@ func TestARetryOfTheStopDoesNotBeginTheWindowAnew(t *testing.T) {
 func TestAWayBackOnWhichABrokerStaysControllerHasNoWindow(t *testing.T) {
 	b := begin(t).at(cluster.Initial)
 	b.approved(back(t, b.s, provisioned(), cluster.Initial).Plan)
-	b.opened("stop-controllers").done("stop-3001", "stop-3002", "stop-3003").closed("stop-controllers")
+	b.add(record.KindOpened, record.Body{Opened: &record.Opened{Step: "stop-controllers", Baseline: gates.Baseline{BrokerControls: true}}})
+	b.done("stop-3001", "stop-3002", "stop-3003").closed("stop-controllers")
 	if b.s.Window != nil {
 		t.Errorf("window %+v", b.s.Window)
 	}

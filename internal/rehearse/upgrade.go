@@ -163,7 +163,7 @@ func (d *detour) to() cluster.Phase {
 
 // restartsBroker says that the plan of that name has come to a broker.
 func restartsBroker(now status.Status, name string) bool {
-	return now.Plan != nil && now.Plan.Name == name && now.Step != nil &&
+	return now.Plan != nil && now.Plan.Name == name && now.Step != nil && now.Step.StoppedNode() &&
 		slices.ContainsFunc(now.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && slices.Contains(now.Step.Batch, n.ID) })
 }
 

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/observe"
+	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -91,7 +92,7 @@ func nobody(t *testing.T) string {
 func (b *bed) do(t *testing.T, id int32, step plan.StepKind, a plan.Action) execute.Result {
 	t.Helper()
 	a.Node = &id
-	res, err := b.executor.Do(t.Context(), execute.Task{Step: plan.Step{Kind: step}, Action: a, ClusterID: b.c.ClusterID(), Try: 1})
+	res, err := b.executor.Do(t.Context(), execute.Task{Step: plan.Step{Kind: step}, Action: a, ClusterID: b.c.ClusterID(), Try: 1, Permit: permit.Grant(time.Minute, nil)})
 	if err != nil {
 		t.Fatalf("%s of node %d: %v", a.Kind, id, err)
 	}

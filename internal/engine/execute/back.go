@@ -66,13 +66,13 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	behind := statesBehind(w.states, t.Kept)
-	if err := z.RaiseVersions(ctx, behind); err != nil {
+	if err := Disrupt(ctx, t.Permit, func() error { return z.RaiseVersions(ctx, behind) }); err != nil {
 		return Result{}, err
 	}
 	if len(behind) > 0 {
 		detail += fmt.Sprintf("; %d partition states raised to the partition epoch that the brokers know", len(behind))
 	}
-	if err := z.Back(ctx, change); err != nil {
+	if err := Disrupt(ctx, t.Permit, func() error { return z.Back(ctx, change) }); err != nil {
 		return Result{}, err
 	}
 	return Result{Blob: sha, Detail: detail + "; their contents are in blob " + sha}, nil

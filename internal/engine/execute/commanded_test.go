@@ -56,7 +56,13 @@ func TestACleanStopOfWhichACommandTells(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Second
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: remote.NewLocal()}}
-			res, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}, Cursors: tt.cursors})
+			do := Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}, Cursors: tt.cursors}
+			if tt.cursors != nil { // the earlier life has sent the command
+				if do.Permit = nil; command(t.Context(), e.nodes[n.ID], n, "stop", n.Commands.Stop) != nil {
+					t.Fatal("the stop command failed")
+				}
+			}
+			res, err := e.stop(t.Context(), do)
 			if err != nil || res.Unclean != tt.unclean || !strings.Contains(res.Detail, tt.how) {
 				t.Errorf("unclean %v, %q, %v; want %v, %q", res.Unclean, res.Detail, err, tt.unclean, tt.how)
 			}

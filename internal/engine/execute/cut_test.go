@@ -37,7 +37,7 @@ func TestAStopOfANodeThatSomebodyStoppedBefore(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Second
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: node}}
-			res, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean != tt.unclean {
 				t.Errorf("unclean %v, %q, %v; want unclean %v", res.Unclean, res.Detail, err, tt.unclean)
 			}
@@ -69,7 +69,7 @@ func TestALinkCutWhileANodeStopsOrStarts(t *testing.T) {
 	if _, err := e.start(t.Context(), Task{Action: plan.Action{ID: "start-7", Kind: plan.Start, Node: &n.ID, Argv: n.Commands.Start}}); err != nil {
 		t.Errorf("start: %v", err)
 	}
-	if _, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {
+	if _, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}}); err != nil {
 		t.Errorf("stop: %v", err)
 	}
 }
@@ -118,13 +118,16 @@ func TestALinkCutAsTheEndOfALogIsRead(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			n := config.Node{Node: cluster.Node{ID: 7, Role: cluster.Controller}, Properties: properties, Logs: config.Logs{Files: []string{log}},
+			n := config.Node{Node: cluster.Node{ID: 7, Role: cluster.Broker}, Properties: properties, Logs: config.Logs{Files: []string{log}},
 				Commands: config.Commands{Running: []string{"test", "-e", alive}, Stop: []string{"sh", "-c", `rm "$0"; echo "$1" >> "$2"`, alive, tt.says, log}}}
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Second
 			way := &breaks{Node: remote.NewLocal()}
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: way}}
 			begun := marked(t, e, n)
+			if err := command(t.Context(), way.Node, n, "stop", n.Commands.Stop); err != nil { // before a restart of the service
+				t.Fatal(err)
+			}
 			way.left = 3
 			res, err := e.stop(t.Context(), Task{Cursors: begun, Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean != tt.unclean || way.left >= 0 {
@@ -233,7 +236,7 @@ func TestAControllerWithoutReadableLogsStopsCleanly(t *testing.T) {
 		m := config.Migration{Nodes: []config.Node{n}}
 		m.Gates.StepTimeout = 10 * time.Second
 		e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: remote.NewLocal()}}
-		res, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+		res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 		if err != nil || res.Unclean != unclean {
 			t.Errorf("%s: unclean %v, %q, %v; want unclean %v", role, res.Unclean, res.Detail, err, unclean)
 		}

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/config"
+	"migrator/internal/configgen"
 	"migrator/internal/engine/drill"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -24,14 +26,14 @@ const (
 	voterLag     = 100              // records a voter may be behind and still count as caught up
 )
 
+// ErrDrillInterrupted ends the recovery of a drill. The drill itself is repeated with a new permit.
+var ErrDrillInterrupted = fmt.Errorf("%w: the drill was interrupted, and all controllers are running again", ErrNotBegun)
+
 // drill takes the active controller away and brings it back. After a restart
-// of the service in its middle the node may still be down: it is started and
-// the quorum must be full before anything is measured anew.
+// of the service in its middle the node may still be down: it is only started.
 func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
-	if t.Try > 1 {
-		if err := e.bringControllersBack(ctx, t); err != nil {
-			return Result{}, err
-		}
+	if t.Permit == nil {
+		return Result{}, cmp.Or(e.bringControllersBack(ctx, t), ErrDrillInterrupted)
 	}
 	leader, _, err := e.leader(ctx, drill.AskAll)
 	if err != nil {
@@ -47,12 +49,12 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	}
 	var missed atomic.Bool
 	commands := drill.Commands{
-		Take:   func(ctx context.Context) error { return e.take(ctx, n, take, &missed) },
+		Take:   func(ctx context.Context) error { return e.take(ctx, t, n, take, &missed) },
 		Return: func(ctx context.Context) error { return e.giveStart(ctx, n) },
 	}
 	limits := drill.Limits{MaxUnavailable: e.m.Drill.MaxUnavailable, Return: returnLimit}
 	if n.Access.IsManual() {
-		commands, limits.Return = e.byHand(t, n, t.Action.Drill, take.Argv), personLimit
+		commands, limits.Return = e.byHand(t, n, take.Argv, &missed), personLimit
 	}
 	partitions := 0
 	if m, ok := t.Snapshot.Metadata.Get(); ok {
@@ -61,7 +63,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	limits.DualWrite = drill.DualWriteLimit(partitions)
 	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
 	if err == nil && !r.Passed && missed.Load() {
-		return Result{}, fmt.Errorf("%w: the connection to %s was lost as it was about to be stopped, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
+		return Result{}, fmt.Errorf("%w: %s was not stopped, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)
 	}
 	run := &r.Drill
 	if err != nil {
@@ -75,10 +77,10 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 
 // take takes the active controller away. Where the connection is lost meanwhile
 // the process must be seen to go; missed says that it was not.
-func (e *Executor) take(ctx context.Context, n config.Node, a plan.Action, missed *atomic.Bool) error {
+func (e *Executor) take(ctx context.Context, t Task, n config.Node, a plan.Action, missed *atomic.Bool) error {
 	node := e.nodes[n.ID]
-	lost, err := given(ctx, once, node, n, a)
-	missed.Store(lost || wayBroke(err))
+	lost, err := sendStop(ctx, t.Permit, once, node, n, a)
+	missed.Store(lost || wayBroke(err) || errors.Is(err, ErrNotBegun))
 	if !lost {
 		return err
 	}
@@ -90,8 +92,26 @@ func (e *Executor) take(ctx context.Context, n config.Node, a plan.Action, misse
 // giveStart gives a controller its start command. One that was lost is given
 // again by whoever waits for the quorum.
 func (e *Executor) giveStart(ctx context.Context, n config.Node) error {
-	_, err := given(ctx, once, e.nodes[n.ID], n, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
+	if runsAlready(ctx, n, e.nodes[n.ID]) {
+		return nil
+	}
+	file, err := e.nodes[n.ID].ReadFile(ctx, n.Properties)
+	if err != nil {
+		return fmt.Errorf("read %s on %s before its start: %w", n.Properties, label(n), err)
+	}
+	if err := RequireMigrationFlag(n, file); err != nil {
+		return err
+	}
+	_, err = given(ctx, once, e.nodes[n.ID], n, plan.Action{Kind: plan.Start, Argv: n.Commands.Start})
 	return err
+}
+
+// RequireMigrationFlag keeps a drill from starting a controller that would finalize the migration if it were elected.
+func RequireMigrationFlag(n config.Node, file []byte) error {
+	if mode, err := configgen.Mode(file, n.Role); err != nil || mode != cluster.KRaftMigrating {
+		return fmt.Errorf("%s was not started, because it could finalize the migration: first restore zookeeper.metadata.migration.enable=true in %s", label(n), n.Properties)
+	}
+	return nil
 }
 
 // bringControllersBack starts every controller that does not run and waits for

@@ -20,7 +20,11 @@ func TestAControllerStillStoppingAfterAnInterruptedDrillIsStartedOnceItIsDown(t 
 	if err := os.WriteFile(alive, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	n := config.Node{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, Access: config.Access{Kind: "local"},
+	file := filepath.Join(t.TempDir(), "controller.properties")
+	if err := os.WriteFile(file, []byte("process.roles=controller\nzookeeper.metadata.migration.enable=true\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	n := config.Node{Node: cluster.Node{ID: 3001, Role: cluster.Controller}, Properties: file, Access: config.Access{Kind: "local"},
 		Commands: config.Commands{Running: []string{"test", "-f", alive}, Start: []string{"touch", alive, again}}}
 	node, err := remote.Open(n.Access)
 	if err != nil {

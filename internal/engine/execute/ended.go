@@ -75,6 +75,9 @@ type heardOf func(context.Context) (line string, seen bool, err error)
 // called in the end. A stop that is not heard is unclean, so it fails where the way
 // to the node is broken and the stop can wait.
 func (e *Executor) listen(ctx context.Context, t Task, n config.Node, node remote.Node) (heard heardOf, done func(), err error) {
+	if t.Permit != nil {
+		t.Cursors = nil // this stop is about to be sent, so earlier lines are not its lines
+	}
 	if len(n.Logs.Argv) > 0 {
 		heard, done = commandedLines(ctx, t, n, node)
 		return heard, done, nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -30,7 +31,6 @@ const (
 	ProbedUnknown Probed = ""
 	ProbedDone    Probed = "done"
 	ProbedNotDone Probed = "not-done"
-	ProbedUntold  Probed = "untold" // a stop: the node runs, and its log says that it was never told to end
 )
 
 // Task is one action with what its effect needs to know.
@@ -40,12 +40,14 @@ type Task struct {
 	ClusterID string
 	Try       int
 	Restore   bool // a start that brings a node back after another action failed
+	// Permit allows a disruptive action. Without one, the action only completes what an earlier try began.
+	Permit *permit.Permit
 	// Snapshot is the newest one: who leads, who holds /controller, how many partitions.
 	Snapshot     facts.Snapshot
 	Lost         []int32  // brokers that nothing waits for
 	NotPreferred []string // "topic-partition" the roll leaves alone
 	// Cursors are where the logs of the step's nodes ended as it began, as observe
-	// marked them; only for an action that was in doubt.
+	// marked them.
 	Cursors map[int32]string
 	// Kept is what the metadata log held last, also with all controllers down; nil
 	// where that is not known.
@@ -77,10 +79,12 @@ func (t Task) report(p Progress) {
 // Result is what an action did.
 type Result struct {
 	Detail  string
-	Unclean bool            // a stop without proof of a clean shutdown
-	Blob    string          // SHA-256 of saved content
-	Records *record.Records // what the canary read back
-	Drill   *facts.Drill    // a drill's figures, or the ZooKeeper controller's own failover
+	Unclean bool // a stop without proof of a clean shutdown
+	// MayArrive comes with ErrNotBegun: a stop command may have been sent, and has had no effect so far.
+	MayArrive bool
+	Blob      string          // SHA-256 of saved content
+	Records   *record.Records // what the canary read back
+	Drill     *facts.Drill    // a drill's figures, or the ZooKeeper controller's own failover
 }
 
 // Blobs keeps contents by SHA-256.
@@ -162,7 +166,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	case plan.Install:
 		return e.install(ctx, t)
 	case plan.RaiseFeature:
-		return e.raiseFeature(ctx, t.Action)
+		return e.raiseFeature(ctx, t)
 	case plan.ValidateFeatures:
 		return e.validateFeatures(ctx, t)
 	case plan.SaveLogLevels:
@@ -173,7 +177,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		file, err := e.deps.Backup(ctx, "last")
 		return Result{Detail: file}, err
 	case plan.StopZooKeeper:
-		return e.stopZooKeeper(ctx, t.Action)
+		return e.stopZooKeeper(ctx, t)
 	case plan.CreateTopic:
 		return e.createTopic(ctx, t)
 	case plan.DeleteTopic:
@@ -218,7 +222,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	switch t.Action.Kind {
 	case plan.Stop:
-		return e.probeStop(ctx, t)
+		return ProbedNotDone, "without a permit, the action only finds out how far the stop has come", nil
 	case plan.Start:
 		return e.probeStart(ctx, t)
 	case plan.Write:
@@ -228,7 +232,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 	case plan.RevertZnodes:
 		return e.probeZnodes(ctx)
 	case plan.RunDrill:
-		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated", nil
+		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated when its gates pass", nil
 	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
 		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,

@@ -77,7 +77,7 @@ func TestAHostThatHangsWhileItsBrokerStops(t *testing.T) {
 			m := config.Migration{Nodes: []config.Node{n}}
 			m.Gates.StepTimeout = 10 * time.Minute
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: &hung{noTail: noTail}}}
-			res, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+			res, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 			if err != nil || res.Unclean {
 				t.Errorf("its log hangs for %s: %+v, %v", noTail, res, err)
 			}
@@ -124,7 +124,7 @@ func TestAUnitThatSystemdIsAboutToStartIsStopped(t *testing.T) {
 				if err := e.noneRuns(t.Context()); (err != nil) != stopped {
 					t.Errorf("%s by %s: znodes may be deleted: %v", state, running[0], err)
 				}
-				_, err := e.stop(t.Context(), Task{Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
+				_, err := e.stop(t.Context(), Task{Permit: granted(), Action: plan.Action{ID: "stop-7", Kind: plan.Stop, Node: &n.ID, Argv: n.Commands.Stop}})
 				if err != nil || slices.Contains(r.told, "stop") != stopped {
 					t.Errorf("%s by %s: told %v, %v", state, running[0], r.told, err)
 				}

@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
@@ -37,7 +38,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	if downAlready(limited, n, node) {
 		return Result{Detail: "the node was not running, so nothing was stopped"}, nil
 	}
-	if t.Step.Kind == plan.StopControllers {
+	if t.Step.Kind == plan.StopControllers && t.Permit != nil {
 		if err := e.checkPermanentStop(limited, node, n, t.Step); err != nil {
 			return Result{}, err
 		}
@@ -47,22 +48,26 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	baseline := e.watchFailover(limited, t, n)
-	lost, err := given(limited, triesFor(t), node, n, t.Action)
+	baseline, lost := func() *facts.Drill { return nil }, false
+	if t.Permit != nil {
+		baseline = e.watchFailover(limited, t, n)
+		lost, err = sendStop(limited, t.Permit, triesFor(t), node, n, t.Action)
+	}
 	if notStarted := new(remote.NotStartedError); errors.As(err, &notStarted) {
 		return Result{}, notBegun(t, err)
 	}
 	if err != nil {
 		return Result{}, err
 	}
-	again, err := obeyed(limited, node, n, t.Action, lost, e.m.Gates.StepTimeout)
-	if err != nil {
+	if lost || t.Permit == nil {
+		if res, err := e.requireStopping(limited, t, n, node, lost); err != nil {
+			return res, err
+		}
+	}
+	if err := await(limited, n, node, false, e.m.Gates.StepTimeout); err != nil {
 		return Result{}, fmt.Errorf("%s did not stop within %s (migrator does not kill it): %w", label(n), e.m.Gates.StepTimeout, err)
 	}
 	res := Result{Drill: baseline()}
-	if again {
-		res.Drill = nil // it began later than it was timed from
-	}
 	if t.Step.Kind == plan.StopControllers { // nobody asks how, and no controller is left while its last line is waited for
 		res.Detail = "stopped"
 		return res, nil
@@ -96,6 +101,9 @@ func (e *Executor) write(ctx context.Context, t Task) (Result, error) {
 	data, err := e.blobs.Get(t.Action.After)
 	if err != nil {
 		return Result{}, fmt.Errorf("content for %s on %s: %w", t.Action.Path, label(n), err)
+	}
+	if err := requireStopped(ctx, t, n, node); err != nil {
+		return Result{}, err
 	}
 	if err := e.checkOwnership(ctx, t, n, node); err != nil {
 		return Result{}, err
@@ -199,6 +207,9 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	if err := e.requirePlannedFile(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
+	if runsAlready(ctx, n, node) {
+		return Result{Detail: "the node was already running"}, nil
+	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {
 		e.awaitSessionExpiry(ctx, t, n, node)
 	}
@@ -228,32 +239,6 @@ func (e *Executor) probeRunning(ctx context.Context, t Task, want bool) (Probed,
 		return ProbedDone, how, nil
 	}
 	return ProbedNotDone, how, nil
-}
-
-// probeStop: a node that does not run is stopped, but not known to be stopped
-// cleanly. The stop command is safe to repeat, and tells that from the log.
-func (e *Executor) probeStop(ctx context.Context, t Task) (Probed, string, error) {
-	found, how, err := e.probeRunning(ctx, t, false)
-	switch {
-	case err == nil && found == ProbedDone:
-		return ProbedNotDone, how + "; the stop action checks whether the shutdown was clean", nil
-	case err == nil && e.untold(ctx, t):
-		return ProbedUntold, how + ", and its server log shows no shutdown since the step started", nil
-	}
-	return found, how, err
-}
-
-// untold: Kafka logs the beginning of its end at once, and may then take minutes.
-func (e *Executor) untold(ctx context.Context, t Task) bool {
-	n, node, err := e.node(t)
-	if err != nil || t.Cursors[n.ID] == "" {
-		return false
-	}
-	limited, cancel := context.WithTimeout(ctx, 2*lookLimit)
-	defer cancel()
-	cursors, err := e.since(limited, t, n, node)
-	_, ending, err := fileLines(n, node, cursors, err, noderead.ShuttingDown, noderead.ShutDown)(limited)
-	return err == nil && !ending
 }
 
 // probeStart: a start command begun before the service was killed may still

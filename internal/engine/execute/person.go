@@ -2,10 +2,12 @@ package execute
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/config"
@@ -31,18 +33,22 @@ func personal(kind plan.ActionKind, n config.Node, argv []string) *plan.Action {
 
 // byHand lets a person take the active controller away and bring it back, and
 // looks at its port.
-func (e *Executor) byHand(t Task, n config.Node, kind string, take []string) drill.Commands {
+func (e *Executor) byHand(t Task, n config.Node, take []string, missed *atomic.Bool) drill.Commands {
 	away := plan.Stop
-	if kind == "crash" {
+	if t.Action.Drill == "crash" {
 		away = plan.Kill
 	}
 	var gone time.Time
 	return drill.Commands{
 		TakenAt: func() time.Time { return gone },
 		Take: func(ctx context.Context) (err error) {
-			t.report(Progress{Manual: personal(away, n, take)})
-			defer t.report(Progress{})
-			gone, err = e.untilGone(ctx, n)
+			err = Disrupt(ctx, t.Permit, func() (err error) {
+				t.report(Progress{Manual: personal(away, n, take)})
+				defer t.report(Progress{})
+				gone, err = e.untilGone(ctx, n)
+				return err
+			})
+			missed.Store(errors.Is(err, ErrNotBegun))
 			return err
 		},
 		Return: func(ctx context.Context) error {

@@ -25,6 +25,9 @@ func (e *Executor) install(ctx context.Context, t Task) (Result, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
+	if err := requireStopped(limited, t, n, node); err != nil {
+		return Result{}, err
+	}
 	was, err := owners(limited, n, node, t.Action.Path)
 	if err != nil {
 		return Result{}, err

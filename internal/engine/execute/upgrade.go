@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,7 +12,6 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
 	"migrator/internal/kafka/kafkaadmin"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/remote"
 	"migrator/internal/zkread"
@@ -21,8 +21,16 @@ import (
 // lead, and has not heard from every node what it supports.
 const featureLimit = 30 * time.Second
 
-func (e *Executor) raiseFeature(ctx context.Context, a plan.Action) (Result, error) {
-	err := untilAccepted(ctx, func(ctx context.Context) error { return kafkaadmin.RaiseFeature(ctx, e.cluster, a.Feature, a.Level) })
+func (e *Executor) raiseFeature(ctx context.Context, t Task) (Result, error) {
+	a := t.Action
+	var refusal error
+	err := untilAccepted(ctx, func(ctx context.Context) error {
+		return Disrupt(ctx, t.Permit, func() error {
+			refusal = kafkaadmin.RaiseFeature(ctx, e.cluster, a.Feature, a.Level)
+			return refusal
+		})
+	})
+	err = cmp.Or(refusal, err) // a request that timed out may have succeeded, whatever happened to the permit since
 	return Result{Detail: fmt.Sprintf("%s is at level %d", a.Feature, a.Level)}, err
 }
 
@@ -43,15 +51,15 @@ func untilAccepted(ctx context.Context, request func(context.Context) error) err
 		limited, cancel := context.WithTimeout(ctx, featureLimit)
 		err := request(limited)
 		cancel()
-		if err == nil || time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
+		if err == nil || errors.Is(err, ErrNotBegun) || time.Now().After(until) || sleep.For(ctx, time.Second) != nil {
 			return err
 		}
 	}
 }
 
 // stopZooKeeper gives a server its command; that it is off, a gate sees.
-func (e *Executor) stopZooKeeper(ctx context.Context, a plan.Action) (Result, error) {
-	servers := e.m.ZooKeeper.Retire.Servers
+func (e *Executor) stopZooKeeper(ctx context.Context, t Task) (Result, error) {
+	a, servers := t.Action, e.m.ZooKeeper.Retire.Servers
 	i := slices.IndexFunc(servers, func(s config.Node) bool { return s.Address() == a.Server })
 	if i < 0 {
 		return Result{}, fmt.Errorf("zookeeper.retire has no command for %s", a.Server)
@@ -61,7 +69,9 @@ func (e *Executor) stopZooKeeper(ctx context.Context, a plan.Action) (Result, er
 	var res remote.Result
 	machine, err := remote.Open(servers[i].Access)
 	if err == nil {
-		err = persist(ctx, func() (err error) { res, err = machine.Run(ctx, a.Argv); return err })
+		err = persist(ctx, func() error {
+			return Disrupt(ctx, t.Permit, func() (err error) { res, err = machine.Run(ctx, a.Argv); return err })
+		})
 	}
 	if err == nil && res.Exit != 0 {
 		err = fmt.Errorf("%s exited with code %d: %s", a.Argv[0], res.Exit, said(res))

@@ -18,14 +18,14 @@ const (
 	mostPause = 2 * time.Second
 )
 
-// ErrNotBegun: the way to the node broke before anything was begun there. The
-// step may be tried again, once its gates have been judged again.
+// ErrNotBegun: the action had no valid permit, or the connection broke before it had any effect.
+// The step may be tried again, once its gates have been judged again.
 var ErrNotBegun = errors.New("no action was started")
 
 // canWait: gates said a moment ago that the node may go. They are judged again
 // before the next try, since other nodes may fall while the way to this one is
 // broken. A stop in doubt cannot wait: the node may be on its way down.
-func canWait(t Task) bool { return len(t.Step.Before) > 0 && t.Try <= 1 }
+func canWait(t Task) bool { return t.Permit != nil && !t.Restore && !t.Step.GatedOnce() }
 
 // notBegun leaves a stop to be tried again to whoever judges its gates.
 func notBegun(t Task, err error) error {

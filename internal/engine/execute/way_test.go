@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/engine/permit"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
@@ -25,6 +27,7 @@ type host struct {
 	runs    bool
 	heard   []string // commands that came through
 	tried   int
+	file    string             // empty: that of a controller with the migration flag
 	breaks  map[string][]error // by command, one for each try; nil comes through
 	noTails int                // log reads that hang until their time is over
 }
@@ -71,6 +74,10 @@ func (h *host) Tail(ctx context.Context, _ string, _ remote.Cursor) (remote.Tail
 	return remote.Tailed{Data: []byte("[2026-12-01 04:40:06,042] INFO App info kafka.server for 7 unregistered (org.apache.kafka.common.utils.AppInfoParser)\n")}, nil
 }
 
+func (h *host) ReadFile(context.Context, string) ([]byte, error) {
+	return []byte(cmp.Or(h.file, "process.roles=controller\nzookeeper.metadata.migration.enable=true\n")), nil
+}
+
 func (h *host) Stat(context.Context, string) (remote.Info, error) {
 	return remote.Info{Exists: !slices.Contains(h.heard, "mv")}, nil
 }
@@ -84,9 +91,15 @@ func (h *host) on() *Executor {
 	return &Executor{m: m, nodes: map[int32]remote.Node{n.ID: h}}
 }
 
+func granted() *permit.Permit { return permit.Grant(time.Hour, nil) }
+
 func task(kind plan.ActionKind, word string, before ...string) Task {
 	id := int32(7)
-	return Task{Try: 1, Step: plan.Step{Before: before}, Action: plan.Action{ID: word + "-7", Kind: kind, Node: &id, Argv: []string{word, "aside"}, Path: "/d"}}
+	step := plan.Step{Before: before}
+	if len(before) == 0 {
+		step.Kind = plan.StopControllers
+	}
+	return Task{Try: 1, Permit: granted(), Step: step, Action: plan.Action{ID: word + "-7", Kind: kind, Node: &id, Argv: []string{word, "aside"}, Path: "/d"}}
 }
 
 // One connection that broke as a controller was looked at, or its start
@@ -104,7 +117,9 @@ func TestALinkThatBreaksWhileNobodyLeadsIsWaitedFor(t *testing.T) {
 		},
 		"znodes": func(ctx context.Context, e *Executor) error { return e.noneRuns(ctx) },
 		"stop": func(ctx context.Context, e *Executor) error {
-			_, err := e.stop(ctx, task(plan.Stop, "stop"))
+			protective := task(plan.Stop, "stop", "isr-full")
+			protective.Restore = true
+			_, err := e.stop(ctx, protective)
 			return err
 		},
 	} {
@@ -126,17 +141,17 @@ func TestAStopThatCannotBeGivenIsLeftToItsGates(t *testing.T) {
 	for _, tt := range []struct {
 		name string
 		h    *host
-		try  int
+		must bool // it saves records
 		want []string
 	}{
-		{"the command does not reach the node", &host{runs: true, breaks: map[string][]error{"stop": {notStarted}}}, 1, nil},
-		{"its log cannot be marked", &host{runs: true, noTails: 1}, 1, nil},
-		{"a stop in doubt cannot wait", &host{runs: true, noTails: 1, breaks: map[string][]error{"stop": {notStarted}}}, 2, []string{"stop"}},
+		{"the command does not reach the node", &host{runs: true, breaks: map[string][]error{"stop": {notStarted}}}, false, nil},
+		{"its log cannot be marked", &host{runs: true, noTails: 1}, false, nil},
+		{"a protective stop cannot wait", &host{runs: true, noTails: 1, breaks: map[string][]error{"stop": {notStarted}}}, true, []string{"stop"}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				begun, do := time.Now(), task(plan.Stop, "stop", "isr-full")
-				do.Try = tt.try
+				do.Restore = tt.must
 				res, err := tt.h.on().stop(t.Context(), do)
 				if errors.Is(err, ErrNotBegun) != (tt.want == nil) || err != nil != (tt.want == nil) || res.Unclean {
 					t.Errorf("%+v, %v", res, err)
@@ -157,27 +172,26 @@ func TestAStopThatCannotBeGivenIsLeftToItsGates(t *testing.T) {
 func TestALogThatCannotBeMarkedAtOnceIsHeardAllTheSame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := &host{runs: true, noTails: 1}
-		if res, err := h.on().stop(t.Context(), task(plan.Stop, "stop")); err != nil || res.Unclean {
+		protective := task(plan.Stop, "stop", "isr-full")
+		protective.Restore = true
+		if res, err := h.on().stop(t.Context(), protective); err != nil || res.Unclean {
 			t.Errorf("%+v, %v; want a clean stop", res, err)
 		}
 	})
 }
 
-// A link cut before the host began the command left a node down, or a stop
-// waiting for its whole time.
-func TestACommandThatWasLostBeforeItBeganIsGivenAgain(t *testing.T) {
-	for _, what := range []plan.ActionKind{plan.Start, plan.Stop} {
-		synctest.Test(t, func(t *testing.T) {
-			h := &host{runs: what == plan.Stop, breaks: map[string][]error{string(what): {lostBefore, notStarted, lostBefore}}}
-			begun := time.Now()
-			if _, err := h.on().Do(t.Context(), task(what, string(what), "isr-full")); err != nil {
-				t.Errorf("%s: %v", what, err)
-			}
-			if took := time.Since(begun); took < 2*doubtLimit || took > 3*doubtLimit || !slices.Equal(h.heard, []string{string(what)}) {
-				t.Errorf("%s was heard as %v after %s; want it once, %s after each loss", what, h.heard, took, doubtLimit)
-			}
-		})
-	}
+// A link cut before the host began the command left a node down.
+func TestAStartThatWasLostBeforeItBeganIsGivenAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &host{breaks: map[string][]error{"start": {lostBefore, notStarted, lostBefore}}}
+		begun := time.Now()
+		if _, err := h.on().Do(t.Context(), task(plan.Start, "start", "isr-full")); err != nil {
+			t.Error(err)
+		}
+		if took := time.Since(begun); took < 2*doubtLimit || took > 3*doubtLimit || !slices.Equal(h.heard, []string{"start"}) {
+			t.Errorf("heard as %v after %s; want it once, %s after each loss", h.heard, took, doubtLimit)
+		}
+	})
 }
 
 // A stop or kill whose connection was lost failed the drill at once, and the
@@ -191,7 +205,7 @@ func TestALinkCutAsADrillTakesTheController(t *testing.T) {
 			h := &host{runs: true, breaks: map[string][]error{"kill": {tt.breaks}}}
 			e := h.on()
 			var missed atomic.Bool
-			err := e.take(t.Context(), e.m.Nodes[0], plan.Action{Kind: plan.Kill, Argv: []string{"kill"}}, &missed)
+			err := e.take(t.Context(), Task{Permit: granted()}, e.m.Nodes[0], plan.Action{Kind: plan.Kill, Argv: []string{"kill"}}, &missed)
 			if missed.Load() != tt.missed || err != nil != tt.missed {
 				t.Errorf("%s: missed %v, %v", name, missed.Load(), err)
 			}

@@ -42,7 +42,7 @@ func TestAContainerThatRestartsUnderACommand(t *testing.T) {
 			e := &Executor{m: m, nodes: map[int32]remote.Node{n.ID: node}}
 			for kind, does := range map[plan.ActionKind]string{plan.Start: `touch "$0"`, plan.Stop: `rm -f "$0"`} {
 				argv := []string{"sh", "-c", does + "; " + ends, alive, left}
-				if _, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: kind, Node: &n.ID, Argv: argv}}); err != nil {
+				if _, err := e.Do(t.Context(), Task{Permit: granted(), Action: plan.Action{Kind: kind, Node: &n.ID, Argv: argv}}); err != nil {
 					t.Errorf("%s: %v", kind, err)
 				}
 			}

@@ -101,9 +101,10 @@ func (m *Member) Attach(read func() status.Status) {
 
 // Report replaces what the member has claimed with what its journal shows. A plan keeps its
 // place under max_rolling between its steps, unless it is idle: paused, blocked or held.
-func (m *Member) Report(s record.State, idle bool) {
+// An open step that is waiting gives up its hosts, and claims them again before it stops a node.
+func (m *Member) Report(s record.State, idle, waiting bool) {
 	step, open := s.OpenStep()
-	open = open && step.Restarts()
+	open = open && step.Restarts() && !waiting
 	var hosts []string
 	if open {
 		hosts = m.hostsOf(step)

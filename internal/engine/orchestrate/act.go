@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -43,6 +44,7 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 			return x.void()
 		}
 	}
+	granted := x.grant(d)
 	for _, a := range todo {
 		if a.Manual {
 			if !x.askFor(ctx, a, record.Intent{Step: d.Step.ID, Restore: restore}) {
@@ -57,17 +59,21 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 		if !x.intend(a, record.Intent{Step: d.Step.ID, Restore: restore}) {
 			return false
 		}
-		x.spawn(ctx, a, x.task(d.Step, a, restore))
+		t := x.task(d.Step, a, restore)
+		if a.Kind.Disruptive() {
+			t.Permit = granted
+		}
+		x.spawn(ctx, a, t)
 	}
 	return true
 }
 
-// onlyStarts are the starts of nodes that we hold down.
+// onlyStarts are the starts of nodes that we hold down. An interrupted drill is such a start.
 func (x *runner) onlyStarts(step plan.Step) []plan.Action {
 	down := x.rec.state.StoppedByUs()
 	var out []plan.Action
 	for _, a := range step.Actions {
-		if a.Kind == plan.Start && a.Node != nil && slices.Contains(down, *a.Node) {
+		if a.Kind == plan.Start && a.Node != nil && slices.Contains(down, *a.Node) || a.Kind == plan.RunDrill && x.rec.state.Drilling() {
 			out = append(out, a)
 		}
 	}
@@ -86,7 +92,7 @@ func (x *runner) intend(a plan.Action, i record.Intent) bool {
 
 func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task {
 	return execute.Task{Step: step, Action: a, ClusterID: x.rec.state.ClusterID, Try: x.rec.state.Run.Actions[a.ID].Tries, Restore: restore,
-		Snapshot: x.eval.Snapshot, NotPreferred: x.rec.state.Run.NotPreferred, Kept: x.eval.kept, Compared: x.rec.state.Run.Compared, Lost: x.rec.state.LostNodes(), Software: x.rec.state.Software, LogLevels: x.rec.state.LogLevels, HookEnv: planner.HookEnv(x.cfg, x.rec.state.Run.Plan)}
+		Cursors: x.rec.state.Run.Baseline.Cursors, Snapshot: x.eval.Snapshot, NotPreferred: x.rec.state.Run.NotPreferred, Kept: x.eval.kept, Compared: x.rec.state.Run.Compared, Lost: x.rec.state.LostNodes(), Software: x.rec.state.Software, LogLevels: x.rec.state.LogLevels, HookEnv: planner.HookEnv(x.cfg, x.rec.state.Run.Plan)}
 }
 
 // spawn performs one action beside the loop. Its context outlives a drain: an
@@ -94,11 +100,17 @@ func (x *runner) task(step plan.Step, a plan.Action, restore bool) execute.Task 
 func (x *runner) spawn(ctx context.Context, a plan.Action, t execute.Task) {
 	acting, running := x.begin(ctx, a.ID)
 	t.Report = func(p execute.Progress) { running.progress.Store(&p) }
-	checkLock := x.lockCheck()
+	checkLock := x.lockCheck(phases.ActsUnconfirmed(x.rec.state))
 	go func() {
 		defer panics.Contain(ctx)
 		var res execute.Result
-		err := checkLock(acting)
+		var err error
+		if t.Permit == nil { // a permit confirms the lock itself, immediately before the effect
+			err = checkLock(acting)
+		}
+		if err != nil && !a.Kind.Disruptive() { // otherwise an earlier try may have taken a node down
+			err = fmt.Errorf("%w: %w", execute.ErrNotBegun, err)
+		}
 		if err == nil {
 			res, err = x.deps.Executor.Do(acting, t)
 		}
@@ -113,7 +125,6 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 	acting, _ := x.begin(ctx, a.ID)
 	died := x.rec.state.Run.Actions[a.ID].Died
 	t := x.task(step, a, x.rec.state.Run.Actions[a.ID].Restore)
-	t.Cursors = x.rec.state.Run.Baseline.Cursors // its first try may have left its lines already
 	go func() {
 		defer panics.Contain(ctx)
 		timer := time.NewTimer(wait)
@@ -148,6 +159,9 @@ func (x *runner) record(ctx context.Context, p performed) {
 	if running, ok := x.busy[p.action.ID]; ok {
 		running.cancel()
 		delete(x.busy, p.action.ID)
+		if running.abandoned && (p.looked || p.err != nil) {
+			return // it stays in doubt, for whichever service holds the lock next
+		}
 	}
 	if x.rec.broken != nil || x.rec.state.Run == nil {
 		return
@@ -159,20 +173,17 @@ func (x *runner) record(ctx context.Context, p performed) {
 	switch {
 	case !p.looked:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: p.err == nil, Detail: detailOf(p), Unclean: p.result.Unclean, Blob: p.result.Blob,
-			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun)})
+			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun), MayArrive: p.result.MayArrive})
 	case p.probe == execute.ProbedDone:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: true, Detail: "already done: " + p.detail, Probed: true})
-	case p.probe == execute.ProbedUntold && phases.JudgedAnew(x.rec.state, step):
-		// Its gates were judged before the restart; other nodes may have fallen since.
-		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "the node never received the stop command: " + p.detail, NotBegun: true})
-	case p.probe == execute.ProbedNotDone, p.probe == execute.ProbedUntold:
+	case p.probe == execute.ProbedNotDone:
 		x.notDone(ctx, step, p)
 	default:
 		x.unknownProbe(ctx, step, p)
 	}
 }
 
-// notDone performs an action that a look found not done. Of a node that died
+// notDone performs an action that a look found not done, without a permit. Of a node that died
 // after an earlier start only what it logs and registers from here on counts:
 // the lines of its death would hold the step for ever.
 func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
@@ -184,9 +195,7 @@ func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
 	if !x.intend(p.action, i) {
 		return
 	}
-	t := x.task(step, p.action, p.restore)
-	t.Cursors = x.rec.state.Run.Baseline.Cursors // its first try may have left its lines already
-	x.spawn(ctx, p.action, t)
+	x.spawn(ctx, p.action, x.task(step, p.action, p.restore))
 }
 
 func (x *runner) unknownProbe(ctx context.Context, step plan.Step, p performed) {

@@ -227,6 +227,9 @@ func (c *commander) startDrill(r request) error {
 	if c.rec.state.Phase != cluster.DualWrite || c.rec.state.Run != nil || c.rec.state.Blocked != nil {
 		return refuse("not-now", 3, "a drill can run only in phase dual-write while no plan is running: %s", c.run.decision.Why)
 	}
+	if c.rec.state.Paused {
+		return refuse("not-now", 3, "a drill cannot run while the migration is paused: %s", c.howToResume())
+	}
 	if !slices.Contains([]string{"clean", "crash"}, r.Kind) {
 		return refuse("usage", 2, "drill kind %q must be clean or crash", r.Kind)
 	}
@@ -238,4 +241,11 @@ func (c *commander) startDrill(r request) error {
 		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
 	}
 	return nil
+}
+
+func (c *commander) howToResume() string {
+	if s := c.rec.state.Scheduled; s != nil {
+		return fmt.Sprintf("`migrator resume %s` also lets the scheduled plan %s start; to prevent that, run `migrator withdraw %[1]s` first", c.cfg.Name, s.Plan)
+	}
+	return fmt.Sprintf("run `migrator resume %s` first", c.cfg.Name)
 }

@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 	"migrator/internal/revert"
@@ -30,6 +31,8 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 	switch {
 	case len(c.run.busy) > 0 || len(c.rec.state.StoppedByUs()) > 0 && c.rec.state.Blocked == nil:
 		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): repeat the command when they are back", c.run.decision.Why), choice.Unknown
+	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
+		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
 	case err != nil:
 		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
 	default:

@@ -15,7 +15,7 @@ import (
 // Fleet is the other migrations of the service, as one of them sees them.
 type Fleet interface {
 	Attach(read func() status.Status)
-	Report(s record.State, idle bool)
+	Report(s record.State, idle, waiting bool)
 	StartPlan(p plan.Plan) *schedule.Hold
 	StartStep(step plan.Step, urgent bool) *schedule.Hold
 }
@@ -24,16 +24,17 @@ type Fleet interface {
 type alone struct{}
 
 func (alone) Attach(func() status.Status)              {}
-func (alone) Report(record.State, bool)                {}
+func (alone) Report(record.State, bool, bool)          {}
 func (alone) StartPlan(plan.Plan) *schedule.Hold       { return nil }
 func (alone) StartStep(plan.Step, bool) *schedule.Hold { return nil }
 
-// restrain replaces the start of a plan or a step with a wait, if the time or another cluster requires it.
-// The actions of an open step are never held, so a stopped node always comes back.
+// restrain replaces the start of a plan, a step or a disruptive action with a wait, if the time or
+// another cluster requires it. A section is never held once it has begun, so a stopped node always comes back.
 func (x *runner) restrain(d phases.Decision) phases.Decision {
 	x.hold = nil
 	switch s := x.rec.state; {
-	case d.Verb == phases.Open:
+	case s.Section() != plan.NoSection:
+	case d.Verb == phases.Open, d.Permit && !d.Restore:
 		x.hold = x.stepHold(d.Step)
 	case d.Verb != phases.Ask:
 	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
@@ -80,7 +81,7 @@ func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 func (x *runner) report() {
 	s := x.rec.state
 	held := x.hold != nil && x.hold.Reason != schedule.Host // that ends within one restart
-	x.deps.Fleet.Report(s, s.Paused || s.Blocked != nil || held)
+	x.deps.Fleet.Report(s, s.Paused || s.Blocked != nil || held, x.hold != nil || phases.Paused(s))
 }
 
 // startScheduled starts the offered plan, whose gates have just passed, or cancels an approval of another digest.

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"migrator/internal/engine/execute"
-	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 )
 
@@ -16,11 +15,12 @@ const confirmTimeout = 5 * time.Second
 
 // lockCheck returns the check that runs right before an action takes effect. The
 // snapshot behind the decision can be old, for example after the host was suspended.
-func (x *runner) lockCheck() func(context.Context) error {
-	lock, optional := x.eval.lock, phases.ActsUnconfirmed(x.rec.state)
+// If optional is set, the check passes while ZooKeeper is unreachable.
+func (x *runner) lockCheck(optional bool) func(context.Context) error {
+	lock := x.eval.lock
 	return func(ctx context.Context) error {
 		if lock.Denied() {
-			return fmt.Errorf("%w: %s", execute.ErrNotBegun, lock.Why())
+			return errors.New(lock.Why())
 		}
 		if x.deps.Lock == nil || optional && !lock.Current {
 			return nil
@@ -34,7 +34,7 @@ func (x *runner) lockCheck() func(context.Context) error {
 		if err == nil || optional && !lost {
 			return nil
 		}
-		return fmt.Errorf("%w: the driver lock is not confirmed: %w", execute.ErrNotBegun, err)
+		return fmt.Errorf("the driver lock is not confirmed: %w", err)
 	}
 }
 

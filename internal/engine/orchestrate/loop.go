@@ -53,7 +53,7 @@ func (m *Machine) loop(ctx context.Context) error {
 		}
 		m.turn(ctx, watching)
 		if m.run.draining && m.run.safe() {
-			return nil
+			return m.run.leftUnfinished()
 		}
 	}
 }

@@ -188,6 +188,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 			return nil, journalError{fmt.Errorf("log cursors of %s: %w", cfg.Name, err)}
 		}
 	}
+	m.run.inherited = state.Section() == plan.HandoverSection
 	m.loadSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())

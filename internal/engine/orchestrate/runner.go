@@ -3,10 +3,13 @@ package orchestrate
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"sync/atomic"
 
 	"migrator/internal/engine/execute"
+	"migrator/internal/engine/permit"
 	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/schedule"
 )
 
@@ -22,17 +25,21 @@ type runner struct {
 	hold      *schedule.Hold // why the decision is to wait, if the time or another cluster is the cause
 	draining  bool
 	busy      map[string]*inFlight // by action ID
+	revocable *permit.Permit       // the newest permit, if a pause or an alarm can take it back
 	results   chan performed
 	marks     logMarker
 	markRetry markRetry
 	// keptBefore is the plan before which a backup was begun, at most one for each.
 	keptBefore string
+	// inherited: this process found the controller handover unfinished, and it still is.
+	inherited bool
 }
 
 // inFlight is an action whose goroutine has not reported its result yet.
 type inFlight struct {
-	cancel   context.CancelFunc
-	progress atomic.Pointer[execute.Progress] // the newest report, read when the status is published
+	cancel    context.CancelFunc
+	abandoned bool                             // canceled because the lock was lost
+	progress  atomic.Pointer[execute.Progress] // the newest report, read when the status is published
 }
 
 // begin registers an action and returns the context in which it runs.
@@ -70,6 +77,8 @@ func (x *runner) decide(ctx context.Context) {
 	for range maxTurns {
 		x.expireSchedule()
 		x.eval.judge()
+		x.cancelPending()
+		x.inherited = x.inherited && x.rec.state.Section() == plan.HandoverSection
 		x.decision = x.restrain(phases.Fence(phases.Decide(x.rec.state, x.situation(), x.deps.Now()), x.rec.state, x.eval.lock, x.eval.Judgement))
 		if x.decision.Verb != phases.Open {
 			x.markRetry = markRetry{}
@@ -83,6 +92,26 @@ func (x *runner) decide(ctx context.Context) {
 // safe: nothing is being performed and no node is down by our hand, or it
 // could not be brought back and only a person can go on.
 func (x *runner) safe() bool {
-	atRest := x.rec.state.Blocked != nil || len(x.rec.toBringBack()) == 0 || x.eval.seen && !x.eval.lock.Owned(x.rec.state, x.eval.Judgement)
+	s := x.rec.state
+	unfinished := len(x.rec.toBringBack()) > 0 || s.Drilling() || x.finishesSection()
+	atRest := s.Blocked != nil || !unfinished || x.eval.seen && !x.eval.lock.Owned(s, x.eval.Judgement)
 	return len(x.busy) == 0 && (x.rec.broken != nil || atRest && x.decision.Verb != phases.Act)
+}
+
+// finishesSection reports that a shutdown waits for the end of a section. The gates before
+// a step have no timeout, so the wait ends when they have made no progress for as long as a step may.
+func (x *runner) finishesSection() bool {
+	s := x.rec.state
+	if !s.Section().SpansSteps() || phases.Asking(s) {
+		return false
+	}
+	return x.deps.Now().Sub(phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.at)) <= x.cfg.Gates.StepTimeout
+}
+
+// leftUnfinished is the error of a shutdown that could not wait for the end of the controller handover.
+func (x *runner) leftUnfinished() error {
+	if x.rec.state.Section() != plan.HandoverSection || x.eval.lock.Denied() {
+		return nil
+	}
+	return fmt.Errorf("the revert has stopped KRaft controllers and has not completed the step follow, so the cluster may have no controller (%s): start the service again to continue", x.decision.Why)
 }

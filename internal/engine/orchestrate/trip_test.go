@@ -96,7 +96,7 @@ func (tr *trip) refused(err error, says string) {
 func (tr *trip) halfWay(name string) {
 	tr.t.Helper()
 	tr.to(func(s status.Status) bool {
-		return s.Step != nil && s.Plan.Name == name && s.Step.Kind == plan.Roll && s.Step.Batch[0] < 3000
+		return s.Step != nil && s.Plan.Name == name && s.Step.Kind == plan.Roll && s.Step.Batch[0] < 3000 && s.Step.StoppedNode()
 	})
 	tr.do(orchestrate.Command{Verb: orchestrate.Pause})
 	tr.to(stands(status.Paused))

@@ -16,14 +16,14 @@ import (
 
 // upcoming is the open step of the plan under way, or the one that would open next.
 func (e *evaluator) upcoming() (step plan.Step, open, ok bool) {
-	if e.rec.state.Run == nil {
+	if e.rec.state.Run == nil || phases.Paused(e.rec.state) {
 		return plan.Step{}, false, false
 	}
 	if step, open := e.rec.state.OpenStep(); open {
 		return step, true, true
 	}
 	next := restartorder.NextStep(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead)
-	if next.Step == nil || e.rec.state.Paused {
+	if next.Step == nil {
 		return plan.Step{}, false, false
 	}
 	return *next.Step, false, true
@@ -92,7 +92,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 	if !e.seen || commandWaits {
 		return true
 	}
-	if e.rec.state.Run == nil || e.rec.state.Blocked != nil || phases.Asking(e.rec.state) {
+	if e.rec.state.Run == nil || e.rec.state.Blocked != nil || phases.Asking(e.rec.state) || phases.Paused(e.rec.state) {
 		return false
 	}
 	if step, ok := e.rec.state.OpenStep(); ok {
@@ -101,7 +101,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 		}
 		return !e.Judgement.Set(gates.StepKey(step.ID, "done")).Passing
 	}
-	return !e.rec.state.Paused
+	return true
 }
 
 func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
@@ -116,7 +116,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Kept = cluster.IDs(e.rec.inv.Brokers)
 	}
 	if step, ok := e.rec.state.OpenStep(); ok {
-		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.Untimed() || e.rec.state.Blocked != nil) // each may last for days
+		w.Rest = w.Rest && (step.Kind == plan.SoakEnd || step.Untimed() || e.rec.state.Blocked != nil || phases.Paused(e.rec.state)) // each may last for days
 		w.Lines = slices.Clone(step.Batch)
 		w.Machines = slices.Clone(step.Batch)
 		parity, _ := e.Judgement.Verdict(gates.Parity)

@@ -59,7 +59,7 @@ func ways() []way {
 // rolling: the plan of a phase rolls a node, and so many brokers run in a mode.
 func rolling(p cluster.Phase, prefix string, mode cluster.Mode, n int) func(status.Status) bool {
 	return func(s status.Status) bool {
-		if s.Plan == nil || !s.Plan.Running || s.Plan.Phase != p || s.Step == nil || !strings.HasPrefix(s.Step.ID, prefix) {
+		if s.Plan == nil || !s.Plan.Running || s.Plan.Phase != p || s.Step == nil || !strings.HasPrefix(s.Step.ID, prefix) || !s.Step.StoppedNode() {
 			return false
 		}
 		return len(s.BrokersIn(mode)) == n

@@ -20,6 +20,7 @@ type Permit struct {
 	lifetime time.Duration
 	confirm  func(context.Context) error
 	revoked  atomic.Pointer[string]
+	used     atomic.Bool
 }
 
 // Grant returns a permit for checks that have just passed. confirm proves that this process
@@ -28,22 +29,29 @@ func Grant(lifetime time.Duration, confirm func(context.Context) error) *Permit 
 	return &Permit{granted: time.Now(), lifetime: lifetime, confirm: confirm}
 }
 
-// Revoke fails every later check. An effect that has begun is not interrupted.
+// Revoke fails every later check, unless one has passed: the nodes of a batch share a permit,
+// and a batch that has begun is completed.
 func (p *Permit) Revoke(why string) {
-	if p != nil {
+	if p != nil && !p.used.Load() {
 		p.revoked.CompareAndSwap(nil, &why)
 	}
 }
 
 // Check returns nil if the effect may begin now, and otherwise an error that wraps ErrDenied.
 func (p *Permit) Check(ctx context.Context) error {
-	if err := p.valid(); err != nil || p.confirm == nil {
+	if err := p.valid(); err != nil {
 		return err
 	}
-	if err := p.confirm(ctx); err != nil {
-		return fmt.Errorf("%w: %w", ErrDenied, err)
+	if p.confirm != nil {
+		if err := p.confirm(ctx); err != nil {
+			return fmt.Errorf("%w: %w", ErrDenied, err)
+		}
 	}
-	return p.valid() // the confirmation may have taken long
+	if err := p.valid(); err != nil { // the confirmation may have taken long
+		return err
+	}
+	p.used.Store(true)
+	return nil
 }
 
 func (p *Permit) valid() error {

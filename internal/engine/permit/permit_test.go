@@ -26,6 +26,13 @@ func TestCheck(t *testing.T) {
 			p.Revoke("paused")
 			return p
 		}, false},
+		"revoked after its batch has begun": {func() *Permit {
+			p := Grant(lifetime, nil)
+			if p.Check(context.Background()) == nil {
+				p.Revoke("paused")
+			}
+			return p
+		}, true},
 		"lock lost": {func() *Permit {
 			return Grant(lifetime, func(context.Context) error { return errors.New("another holder") })
 		}, false},

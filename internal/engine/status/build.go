@@ -38,6 +38,7 @@ type Input struct {
 	Now        time.Time
 
 	Monitor       Monitor
+	Inherited     bool // the service started in the middle of the controller handover
 	BrokenAt      time.Time
 	CanaryRunning bool
 	MirrorBehind  error
@@ -46,6 +47,7 @@ type Input struct {
 	memory  gates.Memory // only while the monitor observes
 	leader  facts.Fact[facts.LeaderView]
 	stopped []int32
+	held    bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
 	// Each of these scans all partitions, so Build derives them once.
 	behind  map[int32]bool
@@ -55,6 +57,7 @@ type Input struct {
 // prepare derives what many parts of a status need.
 func (in *Input) prepare() {
 	in.Inventory, in.stopped = in.Config.Inventory(), in.State.Stopped()
+	in.held = in.Hold != nil || phases.Paused(in.State)
 	in.leader = in.Snapshot.Leader(in.Inventory.Controllers)
 }
 
@@ -125,7 +128,7 @@ func Build(in Input) Status {
 
 // runStatus is the first that matches, in the order people care about.
 func runStatus(in Input) RunStatus {
-	running := in.State.Run != nil && (in.State.Run.Open != "" || !in.State.Paused)
+	running := in.State.Run != nil && !phases.Paused(in.State)
 	switch {
 	case in.State.Finished:
 		return Finished

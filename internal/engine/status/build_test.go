@@ -70,7 +70,11 @@ func TestRunStatusIsTheFirstThatMatters(t *testing.T) {
 		{"a pause", func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused for 1m0s"},
 		{"a pause in hybrid warns", func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.Phase = true, moment, cluster.Hybrid }, Paused, "do not stay in this phase"},
 		{"a plan that runs", func(in *Input) { executingPlan(in, "roll-broker-1") }, Executing, "restart broker 1; waiting: caught-up"},
-		{"a pause while a step is open still executes", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Paused = true }, Executing, "restart broker 1"},
+		{"a pause while an action runs still executes", func(in *Input) {
+			executingPlan(in, "roll-broker-1")
+			in.State.Paused, in.State.Run.Actions = true, map[string]record.ActionState{"stop-1": {Running: true}}
+		}, Executing, "restart broker 1"},
+		{"a pause holds an open step that has changed nothing", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Paused = true }, Paused, "paused"},
 		{"a pause between steps", func(in *Input) { executingPlan(in, ""); in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused"},
 		{"a block counts more than the plan", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Blocked = blocked }, Blocked, "write failed"},
 		{"a journal that cannot be written counts more than anything", func(in *Input) { executingPlan(in, "roll-broker-1"); in.Broken = "disk full" }, Blocked, "journal: disk full"},

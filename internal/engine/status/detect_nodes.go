@@ -28,10 +28,10 @@ func unreachable(in *Input, nodes []cluster.Node) []int32 {
 	return ids
 }
 
-// activeStep is the open step, unless it is blocked: only then are its effects intended.
+// activeStep is the open step, unless it is blocked or held: only then are its effects intended.
 func activeStep(in *Input) (plan.Step, bool) {
 	step, ok := in.State.OpenStep()
-	return step, ok && in.State.Blocked == nil
+	return step, ok && in.State.Blocked == nil && !in.held
 }
 
 // drilling: a drill has one controller down on purpose, and starts it again itself.

@@ -213,6 +213,13 @@ type StepView struct {
 	Doing    string     `json:"doing,omitempty"` // the open one: what it does or waits for right now
 }
 
+// StoppedNode reports that the step has stopped a node, so that a pause waits for its restart.
+func (s StepView) StoppedNode() bool {
+	return slices.ContainsFunc(s.Step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Stop && slices.ContainsFunc(s.Actions, func(p Action) bool { return p.ID == a.ID && p.State == "done" })
+	})
+}
+
 // Action is one action's progress. State: planned | running | in-doubt | done | failed.
 type Action struct {
 	ID    string     `json:"id"`

@@ -37,6 +37,7 @@ type detector struct {
 // detectors are in the order of ConditionIDs.
 func detectors() []detector {
 	return []detector{
+		{SectionInterrupted, 0, findInterruptedHandover, describeInterruptedHandover},
 		{QuorumUnavailable, raiseAfter, findQuorumOutage, describeQuorumOutage},
 		{ZooKeeperUnavailable, raiseAfter, findZooKeeperOutage, describeZooKeeperOutage},
 		{BrokersUnavailable, raiseAfter, findBrokerOutage, describeBrokerOutage},

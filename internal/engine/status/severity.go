@@ -23,6 +23,7 @@ type ConditionID string
 
 const (
 	MigrationBroken      ConditionID = "migration-broken"
+	SectionInterrupted   ConditionID = "section-interrupted"
 	QuorumUnavailable    ConditionID = "quorum-unavailable"
 	ZooKeeperUnavailable ConditionID = "zookeeper-unavailable"
 	PartitionsOffline    ConditionID = "partitions-offline"
@@ -42,7 +43,7 @@ const (
 // ConditionIDs lists them in the order in which a status reports them: critical before
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
-	return []ConditionID{MigrationBroken, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
+	return []ConditionID{MigrationBroken, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
 		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind}
 }
 

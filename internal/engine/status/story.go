@@ -113,7 +113,7 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	}
 	open, isOpen := in.State.OpenStep()
 	switch {
-	case in.State.Paused && !isOpen:
+	case phases.Paused(in.State):
 		return paused(in)
 	case in.Hold != nil:
 		return held(in)

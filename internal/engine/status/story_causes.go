@@ -150,7 +150,7 @@ func watched(in *Input, n cluster.Node) bool {
 	if slices.Contains(in.stopped, n.ID) || in.State.Lost[n.ID] {
 		return false
 	}
-	if step, ok := in.State.OpenStep(); ok && slices.Contains(step.Batch, n.ID) {
+	if step, ok := in.State.OpenStep(); ok && !in.held && slices.Contains(step.Batch, n.ID) {
 		return false
 	}
 	if n.Role == cluster.Broker {

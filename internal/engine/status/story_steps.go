@@ -77,6 +77,9 @@ func pausing(in Input, step plan.Step, out Story) Story {
 	if step.Kind == plan.Roll {
 		after = nodeList(in, step.Batch)
 	}
+	if in.State.Section().SpansSteps() {
+		after = "the steps that must not be interrupted"
+	}
 	out.Headline, out.Why, out.Act = "Pausing after "+after+".", out.Headline, nil
 	return out
 }

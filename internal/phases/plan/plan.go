@@ -144,6 +144,7 @@ type Step struct {
 	Done     []string     `json:"done"`   // gates
 	Undo     string       `json:"undo"`
 	Impact   []string     `json:"impact"` // partitions that cannot stay available while the batch restarts
+	Section  Section      `json:"section,omitempty"`
 	// Warnings are what a person must have read before the approval; never part of
 	// the digest, which covers the hashes they speak of.
 	Warnings []string `json:"warnings"`
@@ -339,7 +340,7 @@ func (p Plan) Seal() (Plan, error) {
 	}
 	sum := sha256.Sum256(raw)
 	p.Digest = hex.EncodeToString(sum[:])
-	return p, nil
+	return p.WithSections(), nil
 }
 
 // sortRolls orders each run of adjacent roll steps by id, so that the expected

@@ -190,11 +190,11 @@ func (s *State) newAttempt() {
 }
 
 func (s *State) approve(a Approved, e Event) {
-	s.Run = &Run{Plan: a.Plan, Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
-		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}}
-	s.Blocked, s.Paused, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
-	if !a.Plan.AdHoc { // after a drill, the scheduled plan is still the next one
-		s.Scheduled, s.Canceled = nil, nil
+	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
+		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
+	s.Blocked, s.Agreed, s.Finished, s.RevertedAt = nil, nil, false, time.Time{}
+	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
+		s.Scheduled, s.Canceled, s.Paused = nil, nil, false
 	}
 	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
@@ -218,7 +218,7 @@ func (s *State) open(o Opened, e Event) error {
 	}
 	s.Run.Open, s.Run.OpenedAt, s.Run.OpenedWhy, s.Run.Baseline = o.Step, e.Time, o.Why, o.Baseline
 	s.Run.OpenedAtOf[o.Step] = e.Time
-	s.Run.Actions = map[string]ActionState{}
+	s.Run.Actions, s.Run.Unanswered = map[string]ActionState{}, map[string]time.Time{}
 	s.Run.ResumedAt, s.Run.Spared = time.Time{}, 0
 	return nil
 }
@@ -233,6 +233,8 @@ func (s *State) intend(i Intent, e Event) error {
 		return fmt.Errorf("step %s has no action %q", i.Step, i.Action)
 	}
 	act := step.Actions[at]
+	s.skipWait(step, act, e.Time)
+	delete(s.Run.Unanswered, act.ID)
 	if act.Kind == plan.BeforeNode && act.Node != nil {
 		s.Hooked[*act.Node] = true
 	}
@@ -263,6 +265,9 @@ func (s *State) end(o Outcome, e Event) error {
 	a := s.Run.Actions[o.Action]
 	a.Running, a.OK, a.Failed, a.Ended, a.Detail = false, o.OK, !o.OK, e.Time, o.Detail
 	a.Spared = o.NotBegun
+	if o.MayArrive {
+		s.Run.Unanswered[o.Action] = e.Time
+	}
 	a.Unclean, a.Died = a.Unclean || o.Unclean, a.Died && !o.OK
 	s.Run.Actions[o.Action] = a
 	if !isAfterNode(step, o.Action) {

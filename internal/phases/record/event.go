@@ -168,6 +168,8 @@ type Outcome struct {
 	Unclean bool `json:"unclean,omitempty"`
 	// NotBegun: the way to the node broke before anything was begun there.
 	NotBegun bool `json:"not_begun,omitempty"`
+	// MayArrive: a stop command may have been sent. It has had no effect so far.
+	MayArrive bool `json:"may_arrive,omitempty"`
 	// Probed: found done after a restart of the service, not performed again.
 	Probed bool `json:"probed,omitempty"`
 	// Blob is the SHA-256 of saved content (znodes).

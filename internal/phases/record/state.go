@@ -107,6 +107,8 @@ type Run struct {
 	// UncleanToo: a person went on after an unclean stop. What stops every node so, such
 	// as a container's limit, is not to ask for each of them.
 	UncleanToo bool
+	// Unanswered are the stops of the open step that may still take effect, and since when.
+	Unanswered map[string]time.Time
 	// Compared is the offset in /migration at the end of the step compare; nil before that.
 	Compared *int64
 }
@@ -171,6 +173,7 @@ func (s State) clone() State {
 		r.Done = maps.Clone(r.Done)
 		r.OpenedAtOf = maps.Clone(r.OpenedAtOf)
 		r.Actions = maps.Clone(r.Actions)
+		r.Unanswered = maps.Clone(r.Unanswered)
 		s.Run = &r
 	}
 	return s

@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -14,11 +15,6 @@ import (
 // drill takes the active controller away, times the failover, and starts it again.
 func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error) {
 	c := l.c
-	if t.Try > 1 {
-		if err := l.bringBack(ctx); err != nil {
-			return execute.Result{}, err
-		}
-	}
 	r := facts.Drill{Kind: t.Action.Drill}
 	var epoch int32
 	err := l.within(func() error {
@@ -93,14 +89,20 @@ func (c *Cluster) quorumFull() bool {
 // on its way down when first looked at, until the quorum is full.
 func (l *Life) bringBack(ctx context.Context) error {
 	c := l.c
-	return l.await(ctx, 2*time.Minute, "the quorum is not full after the drill", func() bool {
+	var refused error
+	err := l.await(ctx, 2*time.Minute, "the quorum is not full after the drill", func() bool {
 		for _, n := range c.controllers() {
-			if !c.unreachable(n.ID) {
-				n.startCommand(c)
+			if n.proc != nil || c.unreachable(n.ID) {
+				continue
 			}
+			if refused = execute.RequireMigrationFlag(n.Node, n.file.data); refused != nil {
+				return true
+			}
+			n.startCommand(c)
 		}
 		return c.quorumFull()
 	})
+	return cmp.Or(refused, err)
 }
 
 // watchFailover times the ZooKeeper controller's own failover.

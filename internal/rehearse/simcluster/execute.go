@@ -26,6 +26,17 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	if l.Killed() || ctx.Err() != nil {
 		return execute.Result{}, errKilled
 	}
+	if t.Action.Kind.Disruptive() && t.Permit == nil {
+		return l.recover(ctx, t)
+	}
+	if t.Action.Kind.Disruptive() {
+		if err := execute.Disrupt(ctx, t.Permit, func() error { return nil }); err != nil {
+			return execute.Result{}, err
+		}
+	}
+	if err := l.requireStopped(t); err != nil {
+		return execute.Result{}, err
+	}
 	if err := l.check(t); err != nil {
 		return execute.Result{}, err
 	}
@@ -129,12 +140,16 @@ func (l *Life) stop(ctx context.Context, t execute.Task) (execute.Result, error)
 		}
 		return err
 	})
-	if err != nil && len(t.Step.Before) > 0 && t.Try == 1 {
+	if err != nil && !t.Restore && !t.Step.GatedOnce() {
 		err = fmt.Errorf("%w: %w", execute.ErrNotBegun, err)
 	}
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("stop: %w", err)
 	}
+	return l.awaitStop(ctx, n, baseline)
+}
+
+func (l *Life) awaitStop(ctx context.Context, n *node, baseline func() *facts.Drill) (execute.Result, error) {
 	if err := l.await(ctx, l.c.cfg.Gates.StepTimeout, fmt.Sprintf("node %d does not stop", n.ID), func() bool { return n.proc == nil }); err != nil {
 		return execute.Result{}, err
 	}
@@ -246,15 +261,6 @@ func (l *Life) Probe(ctx context.Context, t execute.Task) (execute.Probed, strin
 		return found, "looked", nil
 	}
 	switch t.Action.Kind {
-	case plan.Stop:
-		found, how, err := is(func(n *node) bool { return n.proc == nil || n.proc.stopping })
-		switch found {
-		case execute.ProbedDone:
-			found = execute.ProbedNotDone // safe to repeat, and tells how it ended
-		case execute.ProbedNotDone:
-			found = execute.ProbedUntold
-		}
-		return found, how, err
 	case plan.Write:
 		return is(func(n *node) bool { return n.file != nil && n.file.sha == t.Action.After })
 	case plan.FormatDirs:

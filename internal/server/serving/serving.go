@@ -95,7 +95,7 @@ func (s *serving) wait() error {
 			}
 			draining = true
 			close(s.drain)
-			s.log.Info("stopping after the nodes of the current batch are back; send a second signal to exit immediately", "signal", sig.String())
+			s.log.Info("stopping after the current batch or section is complete; send a second signal to exit immediately", "signal", sig.String())
 		case <-told.C:
 			if draining {
 				s.sayWaiting()
@@ -111,7 +111,7 @@ func (s *serving) sayWaiting() {
 		if !ok {
 			continue
 		}
-		if st := m.Status(); st.RunStatus == status.Executing && st.Step != nil {
+		if st := m.Status(); (st.RunStatus == status.Executing || st.RunStatus == status.Reverting) && st.Step != nil {
 			s.log.Info("stopping: waiting", "cluster", name, "step", st.Step.ID, "for", st.Headline)
 		}
 	}

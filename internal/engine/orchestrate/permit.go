@@ -1,0 +1,49 @@
+package orchestrate
+
+import (
+	"migrator/internal/engine/permit"
+	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
+)
+
+// grant returns the permit for the actions of a decision, or nil. It is the only source of
+// permits in a migration. A decision that reaches it has passed phases.Decide (gates, alarms,
+// pause), phases.Fence (lock) and restrain (window and wave) in this turn of the loop.
+func (x *runner) grant(d phases.Decision) *permit.Permit {
+	if !d.Permit {
+		return nil
+	}
+	s, lifetime := x.rec.state, x.cfg.Gates.MaxFactAge
+	if s.Section() == plan.HandoverSection {
+		// The znode transaction first reads every partition state, and checks its conditions itself.
+		lifetime = x.cfg.Gates.StepTimeout
+	}
+	// After the migration, ZooKeeper and its lock may be gone. A broker that is about to delete
+	// records is stopped by the last holder even if ZooKeeper is unreachable.
+	p := permit.Grant(lifetime, x.lockCheck(s.Onward || d.Restore))
+	if x.revocable = nil; !d.Restore && !s.Section().SpansSteps() {
+		x.revocable = p
+	}
+	return p
+}
+
+// cancelPending takes back what has not taken effect yet, when the reasons for it have gone.
+func (x *runner) cancelPending() {
+	if len(x.busy) == 0 {
+		return
+	}
+	s := x.rec.state
+	switch alarms := phases.FailingAlarms(s, x.eval.Judgement); {
+	case x.eval.lock.Denied():
+		for _, running := range x.busy {
+			running.abandoned = true
+			running.cancel()
+		}
+	case len(alarms) > 0:
+		x.revocable.Revoke("the gate " + alarms[0].Gate + " fails")
+	case x.draining:
+		x.revocable.Revoke("the service is stopping")
+	case s.Paused:
+		x.revocable.Revoke("the migration was paused")
+	}
+}

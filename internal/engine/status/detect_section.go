@@ -1,0 +1,38 @@
+package status
+
+import (
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// findInterruptedHandover finds a revert that has stopped KRaft controllers and is not, or was
+// not, continued: a block, a lost lock, a voided plan or a restart of the service cut it short.
+func findInterruptedHandover(in *Input) ([]subject, bool) {
+	s := in.State
+	holder, known := in.Snapshot.Holder.Get()
+	if known && holder.Present && !holder.KRaft() && (s.Window == nil || !s.Window.Ended.IsZero() || s.Run == nil) {
+		return nil, true // a broker is the controller, and the brokers know that
+	}
+	if s.Section() != plan.HandoverSection {
+		_, leads := in.leader.Get()
+		return when(len(s.Down) > 0 && holder.KRaft() && !leads)
+	}
+	lock, _ := in.Judgement.Verdict(gates.OneDriver)
+	return when(in.Inherited || s.Blocked != nil || in.Broken != "" || lock.Result == gates.Fail)
+}
+
+func describeInterruptedHandover(in *Input, _ []subject) Condition {
+	c := Condition{Nodes: in.stopped, Headline: "The revert was interrupted while the cluster has no controller.",
+		Cause: "leader elections and metadata changes are stopped until the step follow is done"}
+	switch s := in.State; {
+	case s.Blocked != nil:
+		c.Action = "Fix the cause of the block now: `migrator status " + in.Name + " --all`."
+	case s.Run == nil || !s.Run.Plan.Revert:
+		c.Action = "Run `migrator revert " + in.Name + " --to initial` now."
+	case s.Paused && s.Section() == plan.NoSection:
+		c.Action = "Run `migrator resume " + in.Name + "` now."
+	default:
+		c.Action = "Keep one service running until it has completed the step follow."
+	}
+	return c
+}

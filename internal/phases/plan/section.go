@@ -1,0 +1,57 @@
+package plan
+
+import "slices"
+
+// Disruptive reports whether an action of this kind takes something from the cluster.
+// The executor performs it only with a permit.
+func (k ActionKind) Disruptive() bool {
+	return slices.Contains([]ActionKind{Stop, Kill, RunDrill, RevertZnodes, RaiseFeature, StopZooKeeper}, k)
+}
+
+// Section names work that leaves the cluster worse off if it stops halfway. A section begins
+// with its first disruptive action. From then on, a pause or a shutdown waits for its end.
+type Section string
+
+const (
+	NoSection Section = ""
+	// RestartSection ends when the nodes that its step has stopped are started again.
+	RestartSection Section = "restart"
+	// FlagSection ends when no controller is left that would finalize the migration if elected.
+	FlagSection Section = "flag-back"
+	// HandoverSection ends when every broker follows a ZooKeeper-mode controller.
+	HandoverSection Section = "controller-handover"
+	// ZooKeeperSection ends when all servers of the ensemble have stopped.
+	ZooKeeperSection Section = "zookeeper-shutdown"
+)
+
+// SpansSteps reports whether the section lasts until the end of its last step.
+func (s Section) SpansSteps() bool { return s != NoSection && s != RestartSection }
+
+// WithSections declares the section of each step. It is applied when a plan is sealed, and when
+// a plan of an earlier release is read. Sections follow from the steps, so the digest omits them.
+func (p Plan) WithSections() Plan {
+	p.Steps = slices.Clone(p.Steps)
+	for i, s := range p.Steps {
+		switch s.Kind {
+		case Roll, DrillStep:
+			p.Steps[i].Section = RestartSection
+		case FlagBack:
+			p.Steps[i].Section = FlagSection
+		case StopControllers, Compare, Znodes, Follow:
+			p.Steps[i].Section = HandoverSection
+		case Retire:
+			p.Steps[i].Section = ZooKeeperSection
+		default:
+		}
+	}
+	return p
+}
+
+// GatedOnce reports that the step's first disruptive action makes its gates fail by design,
+// so the remaining actions cannot wait for them.
+func (s Step) GatedOnce() bool { return s.Kind == StopControllers || s.Kind == Retire }
+
+// Stops reports whether the step stops the node.
+func (s Step) Stops(id int32) bool {
+	return slices.ContainsFunc(s.Actions, func(a Action) bool { return a.Kind == Stop && a.Node != nil && *a.Node == id })
+}
