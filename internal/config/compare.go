@@ -11,7 +11,7 @@ func (m Migration) SameCluster(other Migration) bool {
 }
 
 func (m Migration) fixedPart() Migration {
-	m.Notify, m.Approvers, m.RehearsalAt = Notify{}, nil, Problem{}
+	m.Notify, m.Approvers, m.Windows, m.RehearsalAt = Notify{}, nil, nil, Problem{}
 	m.Nodes = slices.Clone(m.Nodes)
 	for i := range m.Nodes {
 		settings := slices.Clone(m.Nodes[i].Settings)

@@ -38,9 +38,9 @@ func (x *runner) restrain(d phases.Decision) phases.Decision {
 		x.hold = x.stepHold(d.Step)
 	case d.Verb != phases.Ask:
 	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
-		x.hold = x.planHold(*d.Offer, s.Scheduled.NotBefore)
+		x.hold = x.unattendedHold(*d.Offer, s.Scheduled.NotBefore)
 	case s.Scheduled == nil && x.startsBySelf(*d.Offer):
-		x.hold = x.planHold(*d.Offer, time.Time{})
+		x.hold = x.unattendedHold(*d.Offer, time.Time{})
 	}
 	if x.hold == nil {
 		return d
@@ -53,8 +53,17 @@ func (x *runner) startsBySelf(p plan.Plan) bool {
 	return !phases.NeedsApproval(x.cfg, p) && x.rec.state.Canceled == nil
 }
 
+// unattendedHold is planHold for a start that no operator is watching. The change that this
+// service has not applied may be the very reason not to start.
+func (x *runner) unattendedHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
+	if why := x.reloaded.Load().unapplied; why != "" {
+		return &schedule.Hold{Reason: schedule.Configuration, Why: why}
+	}
+	return x.planHold(p, notBefore)
+}
+
 func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
-	if h := schedule.OfPlan(x.cfg.Windows, p, notBefore, x.deps.Now()); h != nil {
+	if h := schedule.OfPlan(x.windows(), p, notBefore, x.deps.Now()); h != nil {
 		return h
 	}
 	return x.deps.Fleet.StartPlan(p)
@@ -71,7 +80,7 @@ func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 	if i := slices.IndexFunc(run.Plan.Steps, func(s plan.Step) bool { return s.Kind == plan.DrillStep }); run.Plan.AdHoc && step.Kind == plan.Freeze && i >= 0 {
 		timed = run.Plan.Steps[i] // a drill on demand freezes nothing while it waits
 	}
-	if h := schedule.OfStep(x.cfg.Windows, timed, x.deps.Now()); h != nil && !urgent {
+	if h := schedule.OfStep(x.windows(), timed, x.deps.Now()); h != nil && !urgent {
 		return h
 	}
 	return x.deps.Fleet.StartStep(step, urgent)
@@ -88,7 +97,7 @@ func (x *runner) report() {
 func (x *runner) startScheduled(p plan.Plan) bool {
 	s := x.rec.state.Scheduled
 	if s.Digest != p.Digest {
-		return x.unschedule("the plan has changed since it was approved")
+		return x.unschedule(record.Unscheduled{Why: "the plan has changed since it was approved"})
 	}
 	return x.approve(x.eval.offer.built, Command{Actor: s.By, From: s.From, Confirm: s.Confirmed})
 }
@@ -97,13 +106,13 @@ func (x *runner) startScheduled(p plan.Plan) bool {
 func (x *runner) expireSchedule() {
 	s := x.rec.state.Scheduled
 	if s != nil && !s.NotAfter.IsZero() && x.deps.Now().After(s.NotAfter) && x.eval.seen && !x.eval.lock.Denied() {
-		x.unschedule("the plan could not start by " + schedule.Clock(x.cfg.Windows, s.NotAfter))
+		x.unschedule(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(x.windows(), s.NotAfter)})
 	}
 }
 
-func (x *runner) unschedule(why string) bool {
-	s := x.rec.state.Scheduled
-	return x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &record.Unscheduled{Plan: s.Plan, Digest: s.Digest, Why: why}})
+func (x *runner) unschedule(u record.Unscheduled) bool {
+	u.Plan, u.Digest = x.rec.state.Scheduled.Plan, x.rec.state.Scheduled.Digest
+	return x.rec.append(record.KindUnscheduled, service, record.Body{Unscheduled: &u})
 }
 
 // checkStart refuses an approval that could never take effect. It returns the latest start
@@ -111,16 +120,16 @@ func (x *runner) unschedule(why string) bool {
 func (c *commander) checkStart(r request, p plan.Plan) (notAfter time.Time, err error) {
 	now := c.deps.Now()
 	if !r.At.IsZero() && r.At.Before(now.Add(-time.Minute)) {
-		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(c.cfg.Windows, r.At))
+		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(c.windows(), r.At))
 	}
 	start := phases.Latest(now, r.At)
-	if c.cfg.Windows != nil {
-		window, err := schedule.First(c.cfg.Windows, p, start)
+	if windows := c.windows(); windows != nil {
+		window, err := schedule.First(windows, p, start)
 		if err != nil {
 			return notAfter, refuse("window", 3, "rejected: %v", err)
 		}
 		if !r.At.IsZero() && window.Start.After(start) {
-			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(c.cfg.Windows, window.Start))
+			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(c.windows(), window.Start))
 		}
 	}
 	if r.At.IsZero() {

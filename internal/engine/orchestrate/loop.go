@@ -70,6 +70,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.eval.judge()
 	m.rec.account(m.eval.Snapshot, m.eval.Judgement, now)
 	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
+	m.run.watchSchedule(m.monitor)
 }
 
 // turn takes the consequences of one event. Actions get ctx, which outlives the loop.

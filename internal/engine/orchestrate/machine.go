@@ -117,10 +117,11 @@ const (
 	AfterOutcome Boundary = "after-outcome"
 )
 
-// env is what all parts of a machine share. It never changes.
+// env is what all parts of a machine share. Only reloaded changes.
 type env struct {
-	cfg  config.Migration
-	deps Deps
+	cfg      config.Migration
+	deps     Deps
+	reloaded atomic.Pointer[reloaded]
 }
 
 // Machine is one migration under way. It only connects its parts, each of which uses
@@ -154,8 +155,9 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	if deps.Fleet == nil {
 		deps.Fleet = alone{}
 	}
-	m := &Machine{env: &env{cfg, deps}, commands: make(chan request), drain: make(chan struct{}),
+	m := &Machine{env: &env{cfg: cfg, deps: deps}, commands: make(chan request), drain: make(chan struct{}),
 		failure: failure{broken: make(chan struct{}), halted: make(chan struct{})}}
+	m.Reconfigure(cfg.Windows, "")
 	m.poll = &poller{env: m.env, snapshots: make(chan facts.Snapshot), kick: make(chan struct{}, 1)}
 	m.rec = &recorder{env: m.env, state: record.New(), halted: m.failure.halted}
 	m.eval = newEvaluator(m.env, m.rec)

@@ -92,7 +92,7 @@ func (x *runner) closeStep(step plan.Step) bool {
 	x.poll.soon = true // the next step needs other facts, and a poll interval for each batch adds up
 	if step.Kind == plan.DrillStep {
 		soak := x.rec.clock.Soak
-		if !x.rec.append(record.KindSoak, service, record.Body{Soak: &soak}) {
+		if !x.rec.append(record.KindSoak, service, record.Body{Soak: &soak}) || !x.watchFromDrill() {
 			return false
 		}
 	}

@@ -20,6 +20,10 @@ func (e *evaluator) view(now time.Time) gates.View {
 	if e.rec.state.Soak == nil || e.rec.state.Soak.Phase != e.cfg.Drill.Phase {
 		v.Soak.Elapsed, v.Soak.Running = 0, false
 	}
+	if phases.WatchesSchedule(e.rec.state) {
+		w := e.rec.state.Scheduled.Watched
+		v.Soak.HasLeader, v.Soak.Leader, v.Soak.LeaderEpoch, v.Soak.Incarnations = w.HasLeader, w.Leader, w.LeaderEpoch, w.Incarnations
+	}
 	if e.rec.state.Run == nil {
 		return v
 	}

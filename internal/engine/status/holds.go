@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 	"migrator/internal/phases/schedule"
 )
 
@@ -22,6 +24,8 @@ type Canceled struct {
 	Plan string    `json:"plan"`
 	Why  string    `json:"why"`
 	At   time.Time `json:"at"`
+	// Action is what the operator must do or repeat.
+	Action string `json:"action"`
 }
 
 // Text says what has happened.
@@ -36,9 +40,9 @@ func (s *Status) describeSchedule(in Input) {
 		s.Plan.Timing = schedule.Describe(in.Config.Windows, *in.Offer, in.Now)
 	}
 	if c := in.State.Canceled; c != nil {
-		s.Canceled = &Canceled{c.Plan, c.Why, c.At}
+		s.Canceled = &Canceled{c.Plan, c.Why, c.At, afterCancellation(in.Name, c.Unscheduled)}
 		if s.RunStatus == NeedsApproval && !s.Approvals.Pending() && s.Story.State != StoryStopped {
-			s.Story.State, s.Story.Why, s.Story.ToDo = StoryYourTurn, s.Canceled.Text(), "Review the plan, then approve it again."
+			s.Story.State, s.Story.Why, s.Story.ToDo = StoryYourTurn, s.Canceled.Text(), s.Canceled.Action
 			if s.Story.Act == nil {
 				s.Story.Act = act("advance", "Approve", "migrator advance "+in.Name)
 			}
@@ -57,10 +61,21 @@ func (s *Status) describeSchedule(in Input) {
 	}
 }
 
+func afterCancellation(name string, u record.Unscheduled) string {
+	switch {
+	case !u.Unhealthy:
+		return "Review the plan, then approve it again."
+	case u.Plan == string(cluster.Finalize):
+		return "Find the cause of the fault, and run `migrator compare " + name + "`. Then approve the plan again; the soak and the drills remain valid."
+	default:
+		return "Find the cause of the fault. Then review the plan, and approve it again."
+	}
+}
+
 // held is the story while the time or another cluster keeps a plan or a step from starting.
 func held(in Input) Story {
 	out := Story{State: StoryWaiting, Why: in.Hold.Why, ToDo: nothing}
-	what := map[schedule.Reason]string{schedule.Time: "its start time", schedule.Window: "a change window", schedule.Wave: "an earlier cluster",
+	what := map[schedule.Reason]string{schedule.Time: "its start time", schedule.Configuration: "a change in migrations.yaml to be applied", schedule.Window: "a change window", schedule.Wave: "an earlier cluster",
 		schedule.Limit: "other clusters to finish their restarts", schedule.Host: "another cluster's restart on a shared host",
 		schedule.Ensemble: "other clusters to leave the ZooKeeper ensemble"}[in.Hold.Reason]
 	switch {
@@ -72,7 +87,10 @@ func held(in Input) Story {
 		out.Headline = "The next plan is waiting for " + what + "."
 	}
 	if in.Hold.Reason == schedule.Window && in.Hold.Until == nil {
-		out.State, out.ToDo = StoryYourTurn, "Correct `windows` in migrations.yaml, and restart the service."
+		out.State, out.ToDo = StoryYourTurn, "Correct `windows` in migrations.yaml, and reload the service."
+	}
+	if in.Hold.Reason == schedule.Configuration {
+		out.State, out.ToDo = StoryYourTurn, "Restart the service, or correct migrations.yaml and reload it."
 	}
 	return out
 }
@@ -97,6 +115,6 @@ func (s Status) Starts() string {
 	case s.Hold.Until != nil:
 		return s.Hold.Until.UTC().Format("Mon 2006-01-02 15:04 UTC")
 	}
-	return map[schedule.Reason]string{schedule.Window: "no window", schedule.Wave: "after earlier wave", schedule.Limit: "after other rolls",
+	return map[schedule.Reason]string{schedule.Configuration: "after restart or reload", schedule.Window: "no window", schedule.Wave: "after earlier wave", schedule.Limit: "after other rolls",
 		schedule.Host: "after shared host", schedule.Ensemble: "after shared ensemble"}[s.Hold.Reason]
 }

@@ -136,6 +136,15 @@ func (m Monitor) conditions() []Condition {
 	return out
 }
 
+// Critical returns the most important critical condition.
+func (m Monitor) Critical() (Condition, bool) {
+	all := m.conditions()
+	if len(all) == 0 || all[0].Severity != SeverityCritical {
+		return Condition{}, false
+	}
+	return all[0], true
+}
+
 // when is the answer of a detector whose only subject is the cluster.
 func when(affected bool) ([]subject, bool) {
 	if affected {

@@ -95,6 +95,8 @@ func (s *State) apply(e Event) error {
 		return s.schedule(e)
 	case KindUnscheduled:
 		return s.unschedule(e)
+	case KindWatched:
+		return with(e.Body.Watched, s.watched)
 	case KindOnward:
 		s.Onward, s.Finished, s.Adopt = true, false, false
 		return nil

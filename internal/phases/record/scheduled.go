@@ -1,6 +1,9 @@
 package record
 
-import "time"
+import (
+	"errors"
+	"time"
+)
 
 // Scheduled is an approval of a plan that cannot start yet. It is for this digest alone.
 type Scheduled struct {
@@ -19,6 +22,8 @@ type Schedule struct {
 	By   string
 	From string
 	At   time.Time
+	// Watched continues the soak's comparison while finalize waits. It counts no time.
+	Watched Soak
 }
 
 // Unscheduled cancels it.
@@ -26,6 +31,8 @@ type Unscheduled struct {
 	Plan   string `json:"plan"`
 	Digest string `json:"digest"`
 	Why    string `json:"why,omitempty"` // empty if an operator withdrew it
+	// Unhealthy: the cluster had a fault while an irreversible plan waited.
+	Unhealthy bool `json:"unhealthy,omitempty"`
 }
 
 // Cancellation is an approval that the service has canceled.
@@ -37,7 +44,7 @@ type Cancellation struct {
 // schedule lifts a pause and a block, as the start of a plan does.
 func (s *State) schedule(e Event) error {
 	return with(e.Body.Scheduled, func(a Scheduled) error {
-		s.Scheduled = &Schedule{a, e.Actor, e.Body.From, e.Time}
+		s.Scheduled = &Schedule{Scheduled: a, By: e.Actor, From: e.Body.From, At: e.Time}
 		s.Agreed, s.Canceled, s.Blocked, s.Paused = nil, nil, nil, false
 		return nil
 	})
@@ -50,4 +57,14 @@ func (s *State) unschedule(e Event) error {
 		}
 		return nil
 	})
+}
+
+func (s *State) watched(soak Soak) error {
+	if s.Scheduled == nil {
+		return errors.New("no plan is scheduled")
+	}
+	scheduled := *s.Scheduled
+	scheduled.Watched = soak
+	s.Scheduled = &scheduled
+	return nil
 }

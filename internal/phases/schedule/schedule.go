@@ -16,12 +16,13 @@ type Reason string
 
 // The reasons. Those after Window concern other clusters.
 const (
-	Time     Reason = "time"
-	Window   Reason = "window"
-	Wave     Reason = "wave"
-	Limit    Reason = "limit"
-	Host     Reason = "host"
-	Ensemble Reason = "ensemble"
+	Configuration Reason = "configuration" // migrations.yaml has a change that the service has not applied
+	Time          Reason = "time"
+	Window        Reason = "window"
+	Wave          Reason = "wave"
+	Limit         Reason = "limit"
+	Host          Reason = "host"
+	Ensemble      Reason = "ensemble"
 )
 
 // Hold is why something that is approved, and whose gates pass, does not start.

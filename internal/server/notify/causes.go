@@ -69,7 +69,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	}
 	if c := s.Canceled; c != nil {
 		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The scheduled plan " + c.Plan + " will not start.",
-			why: c.Text(), todo: "Review the plan, then approve it again: migrator advance " + s.Name})
+			why: c.Text(), todo: c.Action + " To approve: migrator advance " + s.Name})
 	}
 	// A pending approval replaces every request to the operator except a manual action.
 	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })

@@ -19,7 +19,7 @@ type Changes struct {
 }
 
 type reloadRequest struct {
-	file   config.File
+	file   *config.File // nil: it was rejected
 	answer chan reloaded
 }
 
@@ -28,9 +28,17 @@ type reloaded struct {
 	err error
 }
 
-// Reload adds clusters, and replaces the receivers, the approvers and max_rolling of a service
-// that is running. No machine is interrupted. After an error, nothing has changed.
-func (s *Service) Reload(file config.File) (Changes, error) {
+// Reload adds clusters, and replaces the receivers, the approvers, the change windows and max_rolling
+// of a service that is running. No machine is interrupted. After an error, nothing has changed.
+func (s *Service) Reload(file config.File) (Changes, error) { return s.request(&file) }
+
+// ReloadRejected holds every scheduled plan until the next reload succeeds: the rejected file
+// may have had a freeze date for any of them.
+func (s *Service) ReloadRejected() {
+	_, _ = s.request(nil) // it fails only if the service is stopping
+}
+
+func (s *Service) request(file *config.File) (Changes, error) {
 	r := reloadRequest{file, make(chan reloaded, 1)}
 	select {
 	case s.reloads <- r:
@@ -41,7 +49,13 @@ func (s *Service) Reload(file config.File) (Changes, error) {
 	}
 }
 
-func (s *Service) reload(l *life, file config.File) reloaded {
+func (s *Service) reload(l *life, file *config.File) reloaded {
+	if file == nil {
+		for _, r := range s.all() {
+			r.machine.Reconfigure(r.windows, "the last reload of migrations.yaml was rejected")
+		}
+		return reloaded{}
+	}
 	var c Changes
 	present := map[string]config.Migration{}
 	for _, m := range s.quorums.clusters {
@@ -73,7 +87,7 @@ func (s *Service) reload(l *life, file config.File) reloaded {
 	slices.Sort(c.Pending)
 
 	existing := s.all()
-	added, err := s.add(file, migrations)
+	added, err := s.add(*file, migrations)
 	if err != nil {
 		return reloaded{err: err}
 	}
@@ -85,12 +99,20 @@ func (s *Service) reload(l *life, file config.File) reloaded {
 	for _, r := range existing {
 		if i := slices.IndexFunc(file.Migrations, func(m config.Migration) bool { return m.Name == r.cfg.Name }); i >= 0 {
 			s.update(l, r, file.WithDefaultPage(file.Migrations[i]))
+		} else {
+			r.machine.Reconfigure(r.windows, "this cluster was removed from migrations.yaml, which takes effect only after a restart of the service")
 		}
 	}
 	return reloaded{Changes: c}
 }
 
 func (s *Service) update(l *life, r *running, m config.Migration) {
+	unapplied := ""
+	if !r.cfg.SameCluster(m) {
+		unapplied = "migrations.yaml has changes to this cluster that take effect only after a restart of the service"
+	}
+	r.windows = m.Windows
+	r.machine.Reconfigure(r.windows, unapplied)
 	r.machine.SetApprovers(m.Approvers)
 	if reflect.DeepEqual(r.receivers, m.Notify) {
 		return

@@ -74,6 +74,7 @@ type running struct {
 
 	// These belong to Run.
 	receivers    config.Notify
+	windows      *config.Windows
 	stopNotifier func()
 }
 
@@ -99,7 +100,7 @@ func (s *Service) add(file config.File, migrations []config.Migration) ([]*runni
 			return nil, err
 		}
 		m = file.WithDefaultPage(m)
-		r.receivers = m.Notify
+		r.receivers, r.windows = m.Notify, m.Windows
 		r.teller.Store(notify.New(m, s.dataDir, s.log))
 		added = append(added, r)
 	}

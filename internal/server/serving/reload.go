@@ -19,7 +19,8 @@ func reloadOnSignal(ctx context.Context, svc *service.Service, server *httpapi.S
 		changes, err := reload(svc, server, o)
 		server.Reloaded(err == nil)
 		if err != nil {
-			o.Log.Error("the configuration was rejected; the previous one is still in use", "error", err.Error())
+			svc.ReloadRejected()
+			o.Log.Error("the configuration was rejected; the previous one is still in use, and scheduled plans wait for a successful reload", "error", err.Error())
 			continue
 		}
 		o.Log.Info("configuration reloaded", "added", strings.Join(changes.Added, ", "))
