@@ -2,7 +2,6 @@ package gates
 
 import (
 	"encoding/json"
-	"slices"
 	"time"
 
 	"migrator/internal/base/sanitize"
@@ -19,9 +18,11 @@ type Audit struct {
 	Differences []string `json:"differences"` // seen in two scans, with what both stores say
 	ToDo        string   `json:"todo"`
 
-	scan time.Time // begun of the newest scan that was compared
-	last Comparison
-	head int64 // of the metadata log at the first scan: everything up to it must be verified
+	scan    time.Time // begun of the newest scan that was compared
+	last    Comparison
+	first   time.Time // begun of the first scan
+	streaks streaks
+	head    int64 // of the metadata log at the first scan: everything up to it must be verified
 }
 
 // MarshalJSON writes empty lists as lists.
@@ -61,26 +62,30 @@ func (a Audit) Look(s facts.Snapshot, since time.Time, canary string) (Audit, bo
 	lg, _ := s.Log.Get()
 	deleting, _ := s.Deleting.Get()
 	found := Compare(scan, lg.Image, deleting, canary, a.last)
-	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found, head: a.head}
+	next := Audit{Compared: found.Counts, Differences: found.Differences(), scan: begun, last: found, head: a.head,
+		first: a.first, streaks: a.streaks.next(found, begun, nil)}
 	if a.scan.IsZero() {
-		next.head = lg.Image.Offset
+		next.head, next.first = lg.Image.Offset, begun
 	}
 	if !scan.Settings.Known() {
 		next.Reason = "the configs, quotas and ACLs in ZooKeeper could not be read: " + sanitize.Cause(scan.Settings.Cause())
 		next.ToDo = "Make them readable. The parity gate cannot pass without them."
 	}
-	if behind := found.pendingUpTo(next.head); len(next.Differences) == 0 && len(behind) > 0 {
+	if confirmed := next.streaks.texts(func(s streak) bool { return s.confirmed }); len(confirmed) > 0 {
+		next.Differences, next.ToDo = confirmed, ParityToDo
+		return next, true
+	}
+	behind := found.pendingUpTo(next.head)
+	if len(behind) == 0 { // a later change must not excuse a value that ZooKeeper has had since the first scan
+		behind = next.streaks.texts(func(s streak) bool { return s.since.Equal(next.first) })
+	}
+	if len(next.Differences) == 0 && len(behind) > 0 {
 		next.Reason = "ZooKeeper has not caught up with the metadata log: " + listed(behind, "; ")
 		next.ToDo = "Check the dual-write gate, then repeat the command."
 		return next, false
 	}
 	if len(next.Differences) == 0 {
 		next.Agree = next.Reason == ""
-		return next, true
-	}
-	confirmed := slices.DeleteFunc(slices.Clone(next.Differences), func(d string) bool { return !slices.Contains(a.Differences, d) })
-	if !a.scan.IsZero() && begun.Sub(a.scan) >= parityLook && len(confirmed) > 0 {
-		next.Differences, next.ToDo = confirmed, ParityToDo
 		return next, true
 	}
 	if !a.scan.IsZero() && begun.Sub(a.scan) < parityLook {

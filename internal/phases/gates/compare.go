@@ -27,6 +27,10 @@ type Comparison struct {
 	// Pending are differences in what changed during the scan, or had not reached ZooKeeper before it.
 	Pending []Pending
 
+	found []difference // Topics, Settings and Pending
+	// head is the offset of the metadata log, and reached is the one in ZooKeeper before the scan.
+	head, reached int64
+
 	inFlight inFlight
 	zk, log  kraftlog.Settings
 }
@@ -55,7 +59,10 @@ func (c Comparison) Counted() string {
 // since its own writes change it all the time; gate metadata-write follows them.
 // before is the comparison of the scan before, or zero: it tells what is under way.
 func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary string, before Comparison) Comparison {
-	out := Comparison{Counts: []Count{{"topics", len(log.Topics)}}, inFlight: inFlightOf(zk, log)}
+	out := Comparison{Counts: []Count{{"topics", len(log.Topics)}}, inFlight: inFlightOf(zk, log), head: log.Offset}
+	if zk.Offset != nil {
+		out.reached = *zk.Offset
+	}
 	out.compareTopics(zk, log.Topics, deleting)
 	inZK, ok := zk.Settings.Get()
 	if !ok {
@@ -77,11 +84,13 @@ func Compare(zk facts.ZKTopics, log kraftlog.Image, deleting []string, canary st
 		if _, exists := log.Topics[of.Name]; of.Kind == kraftlog.TopicConfig && !exists || of == own {
 			continue
 		}
-		subjects := []kraftlog.Subject{{Entity: of}}
+		var parents []kraftlog.Subject
 		if of.Kind == kraftlog.TopicConfig {
-			subjects = append(subjects, kraftlog.TopicSubject(of.Name)) // a deletion removes the configs without a record
+			parents = append(parents, kraftlog.TopicSubject(of.Name)) // a deletion removes the configs without a record
 		}
-		out.triage(&out.Settings, out.settingDifferences(of, before), subjects...)
+		for _, d := range out.settingDifferences(of, before) {
+			out.triage(d, parents...)
+		}
 	}
 	if log.Tokens != nil { // an image that an earlier release saved has neither
 		out.compareProducerIDs(zk, log)
@@ -148,13 +157,13 @@ func differing(zk, log kraftlog.Settings) []kraftlog.Entity {
 	return out
 }
 
-func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []string {
+func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []difference {
 	all := maps.Clone(c.zk[of])
 	if all == nil {
 		all = map[string]string{}
 	}
 	maps.Copy(all, c.log[of])
-	var out []string
+	var out []difference
 	for _, key := range keys(all) {
 		inZK, inLog := saying(c.zk, of, key), saying(c.log, of, key)
 		if inZK == inLog || c.underWay(of, key, before) {
@@ -167,7 +176,8 @@ func (c Comparison) settingDifferences(of kraftlog.Entity, before Comparison) []
 		case !inZK.ok:
 			says = valued(inLog.value) + " is only in the metadata log"
 		}
-		out = append(out, fmt.Sprintf("%s %s: %s%s", of.Kind, sanitize.Line(of.Name), sanitize.Line(key), says))
+		out = append(out, difference{id: differenceID{kraftlog.Subject{Entity: of}, key}, inZK: fmt.Sprint(inZK), setting: true,
+			text: fmt.Sprintf("%s %s: %s%s", of.Kind, sanitize.Line(of.Name), sanitize.Line(key), says)})
 	}
 	return out
 }

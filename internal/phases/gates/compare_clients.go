@@ -20,7 +20,7 @@ func (c *Comparison) compareProducerIDs(zk facts.ZKTopics, log kraftlog.Image) {
 	// The migration continues after ZooKeeper's block; dual write stores the block that comes next.
 	if next := log.NextProducerID; next != block.Last+1 && next != block.First {
 		text := fmt.Sprintf("the producer ID block is %d to %d in ZooKeeper, but the next producer ID is %d in the metadata log", block.First, block.Last, next)
-		c.triage(&c.Settings, []string{text}, kraftlog.ProducerIDsSubject())
+		c.triage(difference{id: differenceID{subject: kraftlog.ProducerIDsSubject()}, text: text, inZK: fmt.Sprint(block), setting: true})
 	}
 }
 
@@ -31,7 +31,8 @@ func (c *Comparison) compareTokens(zk facts.ZKTopics, log kraftlog.Image) {
 	}
 	c.Counts = append(c.Counts, Count{"delegation tokens", len(log.Tokens)})
 	differs := func(name, how string) {
-		c.triage(&c.Settings, []string{"delegation token " + sanitize.Line(name) + "... " + how}, kraftlog.TokenSubject(name))
+		c.triage(difference{id: differenceID{subject: kraftlog.TokenSubject(name)}, inZK: fmt.Sprint(inZK[name]), setting: true,
+			text: "delegation token " + sanitize.Line(name) + "... " + how})
 	}
 	for _, name := range keys(inZK) {
 		switch token, inLog := log.Tokens[name]; {

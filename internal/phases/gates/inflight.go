@@ -24,20 +24,36 @@ type Pending struct {
 	Offset int64 // of the change that explains it
 }
 
-// triage adds differences to list, or to Pending if one of the subjects is in flight.
-func (c *Comparison) triage(list *[]string, differences []string, subjects ...kraftlog.Subject) {
-	if len(differences) == 0 {
-		return
-	}
-	for _, subject := range subjects {
+// differenceID identifies what differs, without the values.
+type differenceID struct {
+	subject kraftlog.Subject
+	key     string // a config, or an aspect of a topic
+}
+
+// difference is one finding of a comparison.
+type difference struct {
+	id      differenceID
+	text    string // with the values of both sides; overrides in journals refer to it
+	inZK    string // the value in ZooKeeper, only to detect that it has changed
+	setting bool   // it is not about a topic or partition
+	pending bool
+}
+
+// triage records a difference. It is pending if its subject or one of the parents is in flight.
+func (c *Comparison) triage(d difference, parents ...kraftlog.Subject) {
+	for _, subject := range append(parents, d.id.subject) {
 		if offset, changed := c.inFlight[subject]; changed {
-			for _, text := range differences {
-				c.Pending = append(c.Pending, Pending{text, offset})
-			}
-			return
+			c.Pending, d.pending = append(c.Pending, Pending{d.text, offset}), true
+			break
 		}
 	}
-	*list = append(*list, differences...)
+	switch c.found = append(c.found, d); {
+	case d.pending:
+	case d.setting:
+		c.Settings = append(c.Settings, d.text)
+	default:
+		c.Topics = append(c.Topics, d.text)
+	}
 }
 
 // pendingUpTo are the pending differences whose change is at or before an offset.

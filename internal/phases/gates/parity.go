@@ -22,11 +22,9 @@ const parityLook = time.Second
 // log. A scan is compared once, with the log of its own round: compared again
 // later, everything written since would look like a difference.
 type parityMemory struct {
-	scan time.Time // begun of the compared scan; zero: none yet
-	last Comparison
-	// first is, by difference with the values of both sides, the begin of the
-	// first scan in a row that showed it.
-	first map[string]time.Time
+	scan    time.Time // begun of the compared scan; zero: none yet
+	last    Comparison
+	streaks streaks
 	// oldest is the offset of the oldest pending change, and since which scan it has been that.
 	oldest      int64
 	oldestSince time.Time
@@ -41,13 +39,7 @@ func (p parityMemory) observe(v *View) parityMemory {
 		return p
 	}
 	found := Compare(zk, lg.Image, deleting, v.Settings.CanaryTopic, p.last)
-	next := parityMemory{scan: scan.Begun(), last: found, first: map[string]time.Time{}}
-	for _, d := range found.Differences() {
-		next.first[d] = scan.Begun()
-		if first, ok := p.first[d]; ok {
-			next.first[d] = first
-		}
-	}
+	next := parityMemory{scan: scan.Begun(), last: found, streaks: p.streaks.next(found, scan.Begun(), v.Accepted)}
 	if len(found.Pending) > 0 {
 		next.oldest = slices.MinFunc(found.Pending, func(a, b Pending) int { return cmp.Compare(a.Offset, b.Offset) }).Offset
 		if next.oldestSince = scan.Begun(); len(p.last.Pending) > 0 && next.oldest <= p.oldest {
@@ -58,7 +50,9 @@ func (p parityMemory) observe(v *View) parityMemory {
 }
 
 // Differing is how many differences the newest comparison found.
-func (m Memory) Differing() int { return len(m.parity.last.Topics) + len(m.parity.last.Settings) }
+func (m Memory) Differing() int {
+	return len(m.parity.streaks.texts(func(s streak) bool { return s.confirmed || !s.pending }))
+}
 
 const Parity = "parity"
 
@@ -81,17 +75,11 @@ func judgeParity(l *look) {
 		return
 	}
 	p := l.v.Memory.parity
-	var confirmed, once []string
-	for _, d := range keys(p.first) {
-		switch {
-		case p.scan.Sub(p.first[d]) < parityLook:
-			once = append(once, d)
-		case slices.Contains(p.last.Settings, d):
-			l.bad(d, "%s", d)
-		default:
-			confirmed = append(confirmed, d)
-		}
+	for _, d := range p.streaks.texts(func(s streak) bool { return s.confirmed && s.setting }) {
+		l.bad(d, "%s", d)
 	}
+	confirmed := p.streaks.texts(func(s streak) bool { return s.confirmed && !s.setting })
+	once := p.streaks.texts(func(s streak) bool { return !s.confirmed && !s.pending })
 	if slices.ContainsFunc(confirmed, func(d string) bool { return strings.HasSuffix(d, noState) }) {
 		l.todo = missingStateToDo
 	}
@@ -100,6 +88,10 @@ func judgeParity(l *look) {
 	}
 	if len(once) > 0 {
 		l.unsure("%s found in one scan; checking again: %s", humanize.Count(len(once), "difference", "differences"), listed(once, "; "))
+	}
+	suspects := p.streaks.texts(func(s streak) bool { return !s.confirmed && s.pending && s.suspect && !s.acceptedBy(l.v.Accepted) })
+	if len(suspects) > 0 {
+		l.unsure("ZooKeeper does not follow the changes in the metadata log; checking again: %s", listed(suspects, "; "))
 	}
 	// A stalled dual write must not excuse what it fails to write.
 	if waited := p.scan.Sub(p.oldestSince); len(p.last.Pending) > 0 && waited >= markerGrace {
@@ -129,31 +121,32 @@ func (c *Comparison) compareTopics(zk facts.ZKTopics, log map[string]kraftlog.To
 		if topic, ok := log[name]; ok {
 			c.compareTopic(name, inZK[name], topic)
 		} else {
-			c.topicDiffers(name, "topic %s is only in ZooKeeper", sanitize.Line(name))
+			c.topicDiffers(name, "ID", inZK[name].ID, "topic %s is only in ZooKeeper", sanitize.Line(name))
 		}
 	}
 	for _, name := range keys(log) {
 		if _, ok := inZK[name]; !ok {
-			c.topicDiffers(name, "topic %s is only in the metadata log", sanitize.Line(name))
+			c.topicDiffers(name, "existence", "", "topic %s is only in the metadata log", sanitize.Line(name))
 		}
 	}
 }
 
-func (c *Comparison) topicDiffers(name, format string, args ...any) {
-	c.triage(&c.Topics, []string{fmt.Sprintf(format, args...)}, kraftlog.TopicSubject(name))
+// topicDiffers records a difference in one aspect of a topic, whose value in ZooKeeper is inZK.
+func (c *Comparison) topicDiffers(name, aspect, inZK, format string, args ...any) {
+	c.triage(difference{id: differenceID{kraftlog.TopicSubject(name), aspect}, inZK: inZK, text: fmt.Sprintf(format, args...)})
 }
 
 func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.Topic) {
 	switch {
 	case !zk.HasID:
-		c.topicDiffers(name, "topic %s has no ID in ZooKeeper", sanitize.Line(name))
+		c.topicDiffers(name, "ID", "", "topic %s has no ID in ZooKeeper", sanitize.Line(name))
 		return
 	case zk.ID != log.ID:
-		c.topicDiffers(name, "topic %s has ID %s in ZooKeeper and %s in the metadata log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)
+		c.topicDiffers(name, "ID", zk.ID, "topic %s has ID %s in ZooKeeper and %s in the metadata log", sanitize.Line(name), sanitize.Line(zk.ID), log.ID)
 		return
 	}
 	if len(zk.Partitions) != len(log.Partitions) {
-		c.topicDiffers(name, "topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions))
+		c.topicDiffers(name, "partitions", fmt.Sprint(zk.ID, " ", len(zk.Partitions)), "topic %s has %d partitions in ZooKeeper and %d in the metadata log", sanitize.Line(name), len(zk.Partitions), len(log.Partitions))
 	}
 	for _, number := range keys(zk.Partitions) {
 		p, ok := log.Partitions[number]
@@ -161,12 +154,13 @@ func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.To
 			continue // the counts differ, or another number is missing below
 		}
 		if d := partitionDifference(zk.Partitions[number], p); d != "" {
-			c.triage(&c.Topics, []string{partitionName(name, number) + ": " + d}, kraftlog.TopicSubject(name), kraftlog.PartitionSubject(name, number))
+			c.triage(difference{id: differenceID{subject: kraftlog.PartitionSubject(name, number)}, inZK: fmt.Sprint(zk.ID, zk.Partitions[number]),
+				text: partitionName(name, number) + ": " + d}, kraftlog.TopicSubject(name))
 		}
 	}
 	for _, number := range keys(log.Partitions) {
 		if _, ok := zk.Partitions[number]; !ok {
-			c.topicDiffers(name, "%s is only in the metadata log", partitionName(name, number))
+			c.topicDiffers(name, fmt.Sprint("partition ", number), zk.ID, "%s is only in the metadata log", partitionName(name, number))
 		}
 	}
 }

@@ -165,7 +165,7 @@ func TestASettingThatChangesAllTheTimeIsNoDifference(t *testing.T) {
 		"ZooKeeper follows":                     {[]View{at(0, "1", "2"), at(2, "3", "4"), at(4, "5", "6")}, Pass},
 		"the first change after a long time":    {[]View{at(0, "1", "1"), at(2, "1", "2")}, Pass},
 		"it never arrives":                      {[]View{at(0, "1", "1"), at(2, "1", "2"), at(4, "1", "2"), at(6, "1", "2")}, Fail},
-		"ZooKeeper stands still behind the log": {[]View{at(0, "1", "1"), at(2, "1", "2"), at(4, "1", "3"), at(6, "1", "4")}, Unknown},
+		"ZooKeeper stands still behind the log": {[]View{at(0, "1", "1"), at(2, "1", "2"), at(4, "1", "3"), at(6, "1", "4")}, Fail},
 	} {
 		if v := judged(t, Parity, row.looks...); v.Result != row.want {
 			t.Errorf("%s: %s: %s", name, v.Result, v.Evidence)
