@@ -102,7 +102,7 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 	case config.PodStop:
 		err = node.Stop(ctx)
 	case config.PodKill:
-		err = p.kill(ctx)
+		err = node.Kill(ctx, p.kill)
 	case config.PodPrepare:
 		err = node.Prepare(ctx)
 	case config.PodRelease:
@@ -116,6 +116,9 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 	default:
 		return p.inside(ctx, argv)
 	}
+	if errors.Is(err, kube.ErrStopDelayed) {
+		return res, &NotStartedError{Argv: redactedArgv(argv, p.redact), Err: err}
+	}
 	if errors.Is(err, kube.ErrUnavailable) { // the request may have had its effect
 		err = fmt.Errorf("%w: %w", ErrLost, err)
 	}
@@ -123,9 +126,6 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 }
 
 func (p *Pod) kill(ctx context.Context) error {
-	if err := p.Kube().Hold(ctx); err != nil {
-		return err
-	}
 	res, err := p.inside(ctx, []string{"sh", "-c", killJava})
 	if err == nil && res.Exit != 0 && res.Exit != Killed {
 		err = errors.New("no Java process could be killed in the pod")
@@ -133,7 +133,7 @@ func (p *Pod) kill(ctx context.Context) error {
 	if err != nil && !errors.Is(err, ErrLost) { // the container's exit may cut the connection
 		return err
 	}
-	return p.Kube().Delete(ctx, 1)
+	return nil
 }
 
 func (p *Pod) inside(ctx context.Context, argv []string) (Result, error) {

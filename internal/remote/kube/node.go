@@ -18,7 +18,13 @@ const (
 	containerWait = 20 * time.Second
 	// StopGrace is the least time that migrator gives a pod to shut down, in seconds.
 	StopGrace = 300
+	// stopWindow is how long after the start of a stop command the pod may still be taken down.
+	// The caller's checks are out of date after that.
+	stopWindow = 10 * time.Second
 )
+
+// ErrStopDelayed is a stop or kill that was given up before it affected the pod.
+var ErrStopDelayed = errors.New("preparing the stop took more than " + stopWindow.String() + ", so the pod was left running; the stop can be repeated")
 
 // ExecFunc runs a command in a pod and returns its output. An exit code other than 0 is an error.
 type ExecFunc func(ctx context.Context, p config.Pod, argv ...string) ([]byte, error)
@@ -144,40 +150,77 @@ func (n *Node) setState(ctx context.Context, state string) error {
 	return n.store(ctx, n.StatefulSet(), map[string][]byte{n.Name + ".state": []byte(state + "\n")})
 }
 
-// Hold keeps the next pod of this name in its init container. The present one goes on running.
-func (n *Node) Hold(ctx context.Context) error {
-	if err := n.Prepare(ctx); err != nil {
-		return err
-	}
-	return n.setState(ctx, stateHold)
-}
-
 // Stop shuts the pod down cleanly and keeps its successor from starting Kafka.
 func (n *Node) Stop(ctx context.Context) error {
+	deadline := time.Now().Add(stopWindow)
 	if state, err := n.State(ctx); err != nil || state == Stopped {
 		return err
 	}
-	if err := n.Hold(ctx); err != nil {
-		return err
-	}
-	return n.Delete(ctx, StopGrace)
+	return n.takeDown(ctx, deadline, func(prompt context.Context, old pod) error {
+		return n.delete(prompt, old, max(StopGrace, old.Spec.TerminationGracePeriodSeconds))
+	})
 }
 
-// Delete ends the present pod and waits until it is gone.
-func (n *Node) Delete(ctx context.Context, grace int64) error {
+// Kill ends Kafka with the given function, and keeps the pod's successor from starting it.
+func (n *Node) Kill(ctx context.Context, kill func(context.Context) error) error {
+	return n.takeDown(ctx, time.Now().Add(stopWindow), func(prompt context.Context, old pod) error {
+		if err := kill(prompt); err != nil {
+			return err
+		}
+		return n.delete(ctx, old, 1) // even after the deadline, or the container restarts in place
+	})
+}
+
+// takeDown holds the next pod of this name in its init container, ends the present one, and
+// waits until it is gone. end gets a context that expires at the deadline.
+func (n *Node) takeDown(ctx context.Context, deadline time.Time, end func(context.Context, pod) error) error {
+	// The first Prepare of a set reads every pod, which can take minutes.
+	if err := n.Prepare(ctx); err != nil {
+		return err
+	}
 	old, err := n.pod(ctx)
-	if err != nil || old.Metadata.UID == "" {
+	if err != nil {
 		return err
 	}
-	if grace >= StopGrace {
-		grace = max(grace, old.Spec.TerminationGracePeriodSeconds)
+	if time.Now().After(deadline) {
+		return ErrStopDelayed
 	}
-	options := object{"gracePeriodSeconds": grace, "preconditions": object{"uid": old.Metadata.UID}}
-	err = n.api.do(ctx, http.MethodDelete, n.core("pods", n.Name), plainJSON, options, nil)
-	if err != nil && !notFound(err) && !hasCode(err, http.StatusConflict) {
+	prompt, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	if err = n.setState(prompt, stateHold); old.Metadata.UID == "" {
 		return err
+	}
+	if err == nil {
+		err = end(prompt, old)
+	}
+	if err != nil {
+		return errors.Join(err, n.undoHold(context.WithoutCancel(ctx), old))
 	}
 	return n.await(ctx, "the pod to terminate", func(p pod) (bool, error) { return p.Metadata.UID != old.Metadata.UID, nil })
+}
+
+// undoHold follows a failed stop. If the pod keeps running, its next eviction must not leave it stopped.
+func (n *Node) undoHold(ctx context.Context, old pod) error {
+	ctx, cancel := context.WithTimeout(ctx, stopWindow)
+	defer cancel()
+	p, err := n.pod(ctx)
+	if err == nil && p.Metadata.UID == old.Metadata.UID && p.Metadata.DeletionTimestamp == "" && old.status(n.Container).running() {
+		err = n.setState(ctx, stateRun)
+	}
+	if err != nil {
+		return fmt.Errorf("the pod %s may stay stopped after its next eviction (to prevent that, run `%s`): %v", n.Name, n.Command(config.PodStart), err)
+	}
+	return nil
+}
+
+// delete requests the deletion of one pod, and never that of its successor.
+func (n *Node) delete(ctx context.Context, old pod, grace int64) error {
+	options := object{"gracePeriodSeconds": grace, "preconditions": object{"uid": old.Metadata.UID}}
+	err := n.api.do(ctx, http.MethodDelete, n.core("pods", n.Name), plainJSON, options, nil)
+	if notFound(err) || hasCode(err, http.StatusConflict) {
+		return nil
+	}
+	return err
 }
 
 // Start lets the pod pass its init container, and waits until the Kafka container has been started.

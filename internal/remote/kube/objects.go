@@ -10,13 +10,14 @@ type object = map[string]any
 // The types below have only the fields that migrator reads or copies.
 
 type metadata struct {
-	Name            string
-	UID             string
-	Generation      int64
-	ResourceVersion string
-	Labels          map[string]string
-	Annotations     map[string]string
-	OwnerReferences []struct{ Kind, Name string }
+	Name              string
+	UID               string
+	Generation        int64
+	DeletionTimestamp string
+	ResourceVersion   string
+	Labels            map[string]string
+	Annotations       map[string]string
+	OwnerReferences   []struct{ Kind, Name string }
 }
 
 type statefulSet struct {
