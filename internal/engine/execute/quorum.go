@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -42,8 +41,12 @@ type Quorum struct {
 	// Emergency skips gates.command and ignores failing hooks.
 	Emergency bool
 
-	offSeen    bool // this process has looked at the lost nodes' ports
-	topicsSeen bool // brokers hide no topic from us
+	// Index is the position in Plan.Steps of the step that Do is given.
+	Index int
+
+	offSeen  bool                                      // the lost nodes' ports were probed before the first step; permits probe them again
+	passed   map[string]time.Time                      // when each costly check last passed in this step
+	observer func(config.Migration) quorum.Observation // replaces the network in tests
 }
 
 // member is a node of the plan, with the way to it.
@@ -74,6 +77,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	limit := q.Cluster.Gates.StepTimeout
 	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("timed out after %s (gates.step_timeout)", limit))
 	defer cancel()
+	clear(q.passed)
 	if step.Kind == recovery.Freeze || step.Kind == recovery.Thaw {
 		return q.runPlanHook(ctx, step.Kind)
 	}
@@ -85,17 +89,14 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 		q.offSeen = true
 	}
 	if step.Kind == recovery.Remove { // the only one about a node that may be nowhere
-		return "", q.changeVoters(ctx, kafkaadmin.RemoveVoter, kraftlog.Voter{ID: step.Node}, step.Directory)
+		return "", q.removeVoter(ctx, step)
 	}
 	m, err := q.member(step.Node)
 	if err != nil {
 		return "", err
 	}
-	// Whoever started it since an earlier step: its folder is never touched under a process.
-	if slices.Contains([]recovery.Kind{recovery.Stop, recovery.Backup, recovery.SetAside, recovery.Copy, recovery.Force, recovery.Configure}, step.Kind) {
-		if err := m.stop(ctx); err != nil {
-			return "", err
-		}
+	if err := q.stopForStep(ctx, m, step); err != nil {
+		return "", err
 	}
 	switch step.Kind {
 	case recovery.Stop:
@@ -123,7 +124,7 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	case recovery.VerifyAddresses:
 		return "", q.verifyAddresses(ctx, step.Addresses)
 	case recovery.Upgrade:
-		return "", q.retryUntil(ctx, func() error {
+		return "", q.disruptUntilDone(ctx, []check{q.checkLostNodesDown, q.checkAllVotersFollow}, func() error {
 			return kafkaadmin.RaiseFeature(ctx, connect.Canary(q.Cluster.Kafka), cluster.KRaftVersion, 1)
 		})
 	case recovery.SetForkAside:
@@ -140,41 +141,20 @@ func (q *Quorum) Do(ctx context.Context, step recovery.Step) (detail string, err
 	return "", fmt.Errorf("step %q was planned by a later release of migrator: continue with that release", step.Kind)
 }
 
-func (m member) stop(ctx context.Context) error {
-	if running, err := mayRun(ctx, m.Node, m.disk); err != nil || !running {
-		return err
-	}
-	if m.Role == cluster.Broker || len(m.Commands.Kill) == 0 {
-		return m.control(ctx, plan.Stop, m.Commands.Stop)
-	}
-	grace, cancel := context.WithTimeout(ctx, stopGrace)
-	defer cancel()
-	if err := m.control(grace, plan.Stop, m.Commands.Stop); err == nil || grace.Err() == nil || ctx.Err() != nil {
-		return err
-	}
-	return m.control(ctx, plan.Kill, m.Commands.Kill)
-}
-
-// control stops, kills or starts a node the way a migration does, and waits for the result.
-func (m member) control(ctx context.Context, kind plan.ActionKind, argv []string) error {
-	try, limit := tries(once), time.Duration(math.MaxInt64)
-	if kind == plan.Start {
-		try, limit = persist, startLimit
-	}
-	action := plan.Action{Kind: kind, Argv: argv}
-	lost, err := given(ctx, try, m.disk, m.Node, action)
-	if err != nil {
-		return err
-	}
-	// A broker's stop is never repeated: the ISR check that allowed it would be out of date.
-	if lost && kind == plan.Stop && m.Role == cluster.Broker {
-		if err := await(ctx, m.Node, m.disk, false, unseenLimit); err != nil {
-			return fmt.Errorf("the connection to %s was lost during its stop command, and it has not stopped: %w", m.Name(), err)
+// stopForStep stops the node of a step that must not run under a process, even if an
+// earlier step has stopped it: an operator or a reboot may have started it since.
+func (q *Quorum) stopForStep(ctx context.Context, m member, step recovery.Step) error {
+	switch step.Kind {
+	case recovery.Configure:
+		// The file is written while the node is stopped, so a node that has it also runs with it.
+		if done, err := m.written(ctx, step); err != nil || done {
+			return err
 		}
+	case recovery.Stop, recovery.Backup, recovery.SetAside, recovery.Copy, recovery.Force:
+	default:
 		return nil
 	}
-	_, err = obeyed(ctx, m.disk, m.Node, action, lost, limit)
-	return err
+	return q.stop(ctx, m, q.controllerChecks(m, step.Kind))
 }
 
 // checkLostNodesDown looks at the lost nodes' ports again: hours may lie between a person's word and a step.
@@ -200,7 +180,12 @@ func (q *Quorum) start(ctx context.Context, m member) error {
 			return err
 		}
 	}
-	return m.control(ctx, plan.Start, m.Commands.Start)
+	action := plan.Action{Kind: plan.Start, Argv: m.Commands.Start}
+	lost, err := given(ctx, persist, m.disk, m.Node, action)
+	if err == nil {
+		_, err = obeyed(ctx, m.disk, m.Node, action, lost, startLimit)
+	}
+	return err
 }
 
 // checkRunning ends a wait for a node whose process is gone.
@@ -238,7 +223,7 @@ func (q *Quorum) findLeader(ctx context.Context) (quorum.Observation, quorum.Con
 	ours := q.Cluster
 	ours.Kafka.Bootstrap = nil // only a leader's own word counts here, so no witness is waited for
 	ours.Nodes = slices.DeleteFunc(slices.Clone(ours.Nodes), func(n config.Node) bool { return q.Plan.Places[n.ID].Bound == "" })
-	o, err := quorumread.New(ours).Observe(ctx, 0)
+	o, err := q.observe(ctx, ours)
 	if err != nil || !o.Moves {
 		var states []string
 		for _, c := range o.Controllers {
@@ -295,11 +280,8 @@ func (q *Quorum) addVoter(ctx context.Context, m member) error {
 	if err != nil {
 		return err
 	}
-	return q.changeVoters(ctx, kafkaadmin.AddVoter, q.voter(m), f.DirectoryID)
-}
-
-func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, kafkaadmin.Cluster, string, kraftlog.Voter) error, v kraftlog.Voter, directory string) (err error) {
-	if v.Directory, err = kraftlog.ParseDirectoryID(directory); err != nil {
+	v := q.voter(m)
+	if v.Directory, err = kraftlog.ParseDirectoryID(f.DirectoryID); err != nil {
 		return err
 	}
 	return q.retryUntil(ctx, func() error {
@@ -307,7 +289,23 @@ func (q *Quorum) changeVoters(ctx context.Context, change func(context.Context, 
 		if err != nil {
 			return err
 		}
-		return change(ctx, connect.Leader(q.Cluster.Quorum, leader.Address), q.Plan.ClusterID, v)
+		return kafkaadmin.AddVoter(ctx, connect.Leader(q.Cluster.Quorum, leader.Address), q.Plan.ClusterID, v)
+	})
+}
+
+// removeVoter removes a voter that is still failed, from a quorum that commits without it.
+func (q *Quorum) removeVoter(ctx context.Context, step recovery.Step) error {
+	directory, err := kraftlog.ParseDirectoryID(step.Directory)
+	if err != nil {
+		return err
+	}
+	var leader quorum.Controller
+	checkFailed := func(ctx context.Context) (err error) {
+		leader, err = q.findLeaderWithout(ctx, step.Node)
+		return err
+	}
+	return q.disruptUntilDone(ctx, []check{q.checkLostNodesDown, checkFailed}, func() error {
+		return kafkaadmin.RemoveVoter(ctx, connect.Leader(q.Cluster.Quorum, leader.Address), q.Plan.ClusterID, kraftlog.Voter{ID: step.Node, Directory: directory})
 	})
 }
 

@@ -14,7 +14,8 @@ import (
 // restore moves the stopped seed's log aside, and puts a copy of its backup in its place.
 // meta.properties stays hidden until a later step, so the seed cannot start half restored.
 func (q *Quorum) restore(ctx context.Context, m member, backup string) (string, error) {
-	if err := m.stop(ctx); err != nil {
+	checks := func(bool) []check { return []check{q.checkSeedUnused(m.ID)} }
+	if err := q.stop(ctx, m, checks); err != nil {
 		return "", err
 	}
 	if err := q.checkUncommitted(ctx, m); err != nil {

@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/quorum/recovery"
@@ -32,10 +33,13 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 	}
 	defer brokers.Close()
 	if !written {
-		if err := q.retryUntil(ctx, func() error { return q.checkSafeToStop(ctx, brokers, m) }); err != nil {
-			return err
+		// A voter that an earlier attempt has stopped may be the reason why there is no leader.
+		if m.Role == cluster.Broker {
+			if err := q.awaitLeader(ctx); err != nil {
+				return err
+			}
 		}
-		if err := m.stop(ctx); err != nil {
+		if err := q.stop(ctx, m, q.restartChecks(brokers, m)); err != nil {
 			return err
 		}
 		if err := q.replaceFile(ctx, m, step); err != nil {
@@ -57,15 +61,44 @@ func (q *Quorum) restartWithFile(ctx context.Context, m member, step recovery.St
 	})
 }
 
-// checkSafeToStop: without a leader a broker neither stops nor starts.
-func (q *Quorum) checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
-	if _, _, err := q.findLeader(ctx); err != nil {
-		return err
+// awaitLeader waits for a leader, without which a broker neither stops cleanly nor starts.
+func (q *Quorum) awaitLeader(ctx context.Context) error {
+	return q.retryUntil(ctx, func() error { return q.checkLeader(ctx) })
+}
+
+func (q *Quorum) checkLeader(ctx context.Context) error {
+	_, _, err := q.findLeader(ctx)
+	return err
+}
+
+// restartChecks are the checks for the rolling restart of a broker, which may also be a voter.
+func (q *Quorum) restartChecks(brokers *kafkaread.Brokers, m member) stopChecks {
+	return func(sent bool) []check {
+		checkQuorum := check(q.checkLeader)
+		if m.Role == cluster.Controller {
+			checkQuorum = q.checkRollingRestart(m.ID, sent)
+		}
+		checkISR := func(ctx context.Context) error { return checkSafeToStop(ctx, brokers, m) }
+		if sent { // the stop in progress may itself fail gates.command, or leave no leader to list the topics
+			return []check{checkQuorum, checkISR}
+		}
+		return []check{ifRunning(m, q.checkTopicsVisible(brokers)), ifRunning(m, q.checkGateCommand(m.ID)), checkQuorum, checkISR}
 	}
+}
+
+// ifRunning skips a check for a broker that is between two automatic restarts, and serves no client.
+func ifRunning(m member, c check) check {
+	return func(ctx context.Context) error {
+		if running, err := isRunning(ctx, m.Node, m.disk); err != nil || !running {
+			return err
+		}
+		return c(ctx)
+	}
+}
+
+// checkSafeToStop passes if the partitions of a broker can spare it.
+func checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers, m member) error {
 	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || !running {
-		return err
-	}
-	if err := q.checkTopicsVisible(ctx, brokers); err != nil {
 		return err
 	}
 	metadata, alive, err := peersOf(ctx, brokers, m.ID)
@@ -84,10 +117,11 @@ func (q *Quorum) checkSafeToStop(ctx context.Context, brokers *kafkaread.Brokers
 }
 
 // checkTopicsVisible: brokers leave out what we may not describe, and the rest looks healthy.
-func (q *Quorum) checkTopicsVisible(ctx context.Context, brokers *kafkaread.Brokers) error {
-	if q.topicsSeen {
-		return nil
-	}
+func (q *Quorum) checkTopicsVisible(brokers *kafkaread.Brokers) check {
+	return q.recently("topics", func(ctx context.Context) error { return q.findHiddenTopics(ctx, brokers) })
+}
+
+func (q *Quorum) findHiddenTopics(ctx context.Context, brokers *kafkaread.Brokers) error {
 	log, err := q.leaderLog(ctx)
 	if err != nil {
 		return err
@@ -100,7 +134,6 @@ func (q *Quorum) checkTopicsVisible(ctx context.Context, brokers *kafkaread.Brok
 	if len(hidden) > 0 {
 		return recovery.Refuse("migrator is not authorized to see %d topics, such as %s, so it cannot verify that a restart is safe: grant it Describe and DescribeConfigs on all topics", len(hidden), sanitize.Line(hidden[0]))
 	}
-	q.topicsSeen = err == nil
 	return err
 }
 

@@ -117,7 +117,9 @@ func (q *Quorum) backUp(ctx context.Context, m member) (string, error) {
 
 // setAside takes meta.properties away first: Kafka does not start without it, so the node is never empty and able to vote.
 func (q *Quorum) setAside(ctx context.Context, m member) (string, error) {
-	if err := m.move(ctx, path.Join(m.dir(), quorumread.Meta), path.Join(m.dir(), quorumread.HeldMeta)); err != nil {
+	// A stopped voter that keeps its log may be what the quorum needs after another failure.
+	checks := q.controllerChecks(m, recovery.SetAside)(false)
+	if err := q.moveIfPermitted(ctx, m, checks, path.Join(m.dir(), quorumread.Meta), path.Join(m.dir(), quorumread.HeldMeta)); err != nil {
 		return "", err
 	}
 	log := path.Join(m.dir(), kraftlog.Folder)
@@ -132,7 +134,28 @@ func (q *Quorum) setAside(ctx context.Context, m member) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return strings.Join(append([]string{to}, held...), "\n"), m.move(ctx, log, path.Join(to, kraftlog.Folder))
+	return strings.Join(append([]string{to}, held...), "\n"), q.moveIfPermitted(ctx, m, checks, log, path.Join(to, kraftlog.Folder))
+}
+
+// moveIfPermitted is move for a file that a controller needs in order to vote.
+func (q *Quorum) moveIfPermitted(ctx context.Context, m member, checks []check, from, to string) error {
+	if there, err := m.has(ctx, from); err != nil || !there {
+		return err
+	}
+	return q.disrupt(ctx, checks, func() error {
+		if err := m.checkStopped(ctx); err != nil {
+			return err
+		}
+		return m.move(ctx, from, to)
+	})
+}
+
+// checkStopped fails if a node was started while its step waited for a permit.
+func (m member) checkStopped(ctx context.Context) error {
+	if running, err := isRunning(ctx, m.Node, m.disk); err != nil || !running {
+		return err
+	}
+	return recovery.Refuse("%s was started during this step, so its metadata log was not changed: repeat the command", m.Name())
 }
 
 // onlyIn lists once more what only a returning node holds: it may have run since the plan was shown.
@@ -236,21 +259,28 @@ func (q *Quorum) force(ctx context.Context, m member) error {
 	if f, err := m.readLogDir(ctx, m.dir()); err != nil || f.Log.Epoch >= q.Plan.Epoch {
 		return err // or it was done before
 	}
-	if err := q.checkLostNodesDown(ctx); err != nil {
+	var seed quorum.Folder
+	checkLogs := func(ctx context.Context) (err error) {
+		for id, position := range q.Plan.Survivors {
+			if id == m.ID {
+				continue
+			}
+			if _, err := q.unchanged(ctx, id, position); err != nil {
+				return err
+			}
+		}
+		seed, err = q.unchanged(ctx, m.ID, q.Plan.Position)
 		return err
 	}
-	for id, position := range q.Plan.Survivors {
-		if id == m.ID {
-			continue
-		}
-		if _, err := q.unchanged(ctx, id, position); err != nil {
+	return q.disrupt(ctx, []check{q.checkStillLeaderless, checkLogs, q.checkLostNodesDown}, func() error {
+		if err := m.checkStopped(ctx); err != nil {
 			return err
 		}
-	}
-	f, err := q.unchanged(ctx, m.ID, q.Plan.Position)
-	if err != nil {
-		return err
-	}
+		return q.makeSoleVoter(ctx, m, seed)
+	})
+}
+
+func (q *Quorum) makeSoleVoter(ctx context.Context, m member, f quorum.Folder) (err error) {
 	if q.Plan.Dynamic {
 		seed := q.voter(m)
 		if seed.Directory, err = kraftlog.ParseDirectoryID(f.DirectoryID); err != nil {

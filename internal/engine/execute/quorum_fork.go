@@ -21,7 +21,7 @@ import (
 // broker again, because leaders and ISRs may have changed since the plan was made. The
 // metadata log goes last: it is what marks the broker as forked.
 func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
-	if err := m.stop(ctx); err != nil {
+	if err := q.stopForked(ctx, m); err != nil {
 		return "", err
 	}
 	log := path.Join(m.dir(), kraftlog.Folder)
@@ -34,6 +34,9 @@ func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
 	}
 	replicas, err := q.forkedReplicas(ctx, m, own.Log)
 	if err != nil {
+		return "", err
+	}
+	if err := m.checkStopped(ctx); err != nil {
 		return "", err
 	}
 	var id [16]byte
@@ -52,6 +55,39 @@ func (q *Quorum) setForkAside(ctx context.Context, m member) (string, error) {
 		err = m.move(ctx, log, strayName(log, suffix))
 	}
 	return strings.Join(lines, "\n"), err
+}
+
+// stopForked stops a broker without waiting for other replicas only while it is still forked.
+// After an earlier attempt or a manual repair it is healthy, and the usual checks apply.
+func (q *Quorum) stopForked(ctx context.Context, m member) error {
+	if m.Role == cluster.Controller {
+		return q.stop(ctx, m, q.controllerChecks(m, recovery.SetForkAside))
+	}
+	brokers, err := connect.Brokers(q.Cluster.Kafka)
+	if err != nil {
+		return err
+	}
+	defer brokers.Close()
+	var forked bool
+	inspect := func(ctx context.Context) error {
+		o, _, err := q.findLeader(ctx)
+		if err != nil {
+			return err
+		}
+		if forked = q.isStillForked(ctx, m.ID, o); forked {
+			return nil
+		}
+		return ifRunning(m, q.checkTopicsVisible(brokers))(ctx)
+	}
+	checkISR := func(ctx context.Context) error {
+		if forked {
+			return nil
+		}
+		return checkSafeToStop(ctx, brokers, m)
+	}
+	return q.stop(ctx, m, func(bool) []check {
+		return []check{inspect, ifRunning(m, q.checkGateCommand(m.ID)), q.checkLeader, checkISR}
+	})
 }
 
 // strayName is Kafka's own name for a log that it keeps and does not use. The rename

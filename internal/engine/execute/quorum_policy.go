@@ -52,16 +52,10 @@ func (q *Quorum) withBrokerPolicy(ctx context.Context, m member, pending bool, r
 
 // awaitGateCommand waits until gates.command allows the restart of a broker.
 func (q *Quorum) awaitGateCommand(ctx context.Context, id int32) error {
-	var argv []string
-	for _, arg := range q.Cluster.Gates.Command {
-		argv = append(argv, strings.ReplaceAll(arg, "{ids}", fmt.Sprint(id)))
-	}
-	if len(argv) == 0 || q.Emergency {
-		return nil
-	}
 	for reported := ""; ; {
-		err := runLocal(ctx, gateCommandLimit, argv, nil)
+		err := q.runGateCommand(ctx, id)
 		if err == nil {
+			q.notePassed(gateCommandCheck)
 			return nil
 		}
 		if ctx.Err() == nil && err.Error() != reported {
@@ -72,6 +66,29 @@ func (q *Quorum) awaitGateCommand(ctx context.Context, id int32) error {
 			return fmt.Errorf("%w: gates.command blocks the restart of broker %d: %s. %s", context.Cause(ctx), id, reported, emergencyHint)
 		}
 	}
+}
+
+const gateCommandCheck = "gates.command"
+
+// checkGateCommand runs gates.command again if a hook or a wait has outlasted its last result.
+func (q *Quorum) checkGateCommand(id int32) check {
+	return q.recently(gateCommandCheck, func(ctx context.Context) error {
+		if err := q.runGateCommand(ctx, id); err != nil {
+			return fmt.Errorf("gates.command blocks the restart of broker %d: %w. %s", id, err, emergencyHint)
+		}
+		return nil
+	})
+}
+
+func (q *Quorum) runGateCommand(ctx context.Context, id int32) error {
+	var argv []string
+	for _, arg := range q.Cluster.Gates.Command {
+		argv = append(argv, strings.ReplaceAll(arg, "{ids}", fmt.Sprint(id)))
+	}
+	if len(argv) == 0 || q.Emergency {
+		return nil
+	}
+	return runLocal(ctx, gateCommandLimit, argv, nil)
 }
 
 // runHook runs a hook, if it is configured. The failure of an optional hook is returned as a warning.

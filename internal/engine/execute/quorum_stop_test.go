@@ -5,7 +5,9 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/remote"
 )
@@ -36,7 +38,8 @@ func TestRecoveryStop_LostConnection(t *testing.T) {
 				h := &host{runs: true, breaks: map[string][]error{"stop": {tt.lost}}}
 				m := member{Node: h.on().m.Nodes[0], disk: hostDisk{host: h}}
 				m.Role = tt.role
-				err := m.stop(t.Context())
+				q := &Quorum{Cluster: config.Migration{Gates: config.Gates{StepTimeout: time.Hour}}}
+				err := q.stop(t.Context(), m, func(bool) []check { return []check{func(context.Context) error { return nil }} })
 				if !slices.Equal(h.heard, tt.wantStops) || (err != nil) != h.runs {
 					t.Errorf("commands %v, want %v; running %t, error %v", h.heard, tt.wantStops, h.runs, err)
 				}

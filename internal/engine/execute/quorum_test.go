@@ -15,6 +15,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/kraftlog/kraftlogtest"
+	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/remote"
@@ -25,6 +26,7 @@ import (
 func stoppedSurvivors(t *testing.T, own, newest kraftlogtest.Log) *Quorum {
 	t.Helper()
 	q := &Quorum{Label: "test", Cluster: config.Migration{Gates: config.Gates{StepTimeout: time.Minute}}}
+	q.observer = func(config.Migration) quorum.Observation { return quorum.Observation{} }
 	var s recovery.Survey
 	for n, log := range map[cluster.Node]kraftlogtest.Log{{ID: 1, Role: cluster.Controller}: own, {ID: 9, Role: cluster.Broker}: newest} {
 		dir := t.TempDir()

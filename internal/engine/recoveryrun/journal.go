@@ -216,6 +216,7 @@ func (j *Journal) Resume(ctx context.Context, m config.Migration, tell func(line
 			return err
 		}
 		tell(run.Line(at))
+		hands.Index = at
 		detail, err := hands.Do(ctx, run.Plan.Steps[at])
 		if err != nil {
 			return errors.Join(fmt.Errorf("step %d: %w", at+1, err), j.write(failed, stepEntry{at, secrets.Redact(err.Error())}))
