@@ -30,6 +30,9 @@ func command(ctx context.Context, node remote.Node, n config.Node, what string, 
 // given gives a node a command. One whose connection was lost goes on where it
 // was begun, which nobody can say: what came of it must be looked at.
 func given(ctx context.Context, try tries, node remote.Node, n config.Node, a plan.Action) (lost bool, err error) {
+	if a.Kind.Disruptive() {
+		return false, fmt.Errorf("%s %s: %w: the command needs a permit", a.Kind, label(n), ErrNotBegun)
+	}
 	err = try(ctx, func() error {
 		err := command(ctx, node, n, string(a.Kind), a.Argv)
 		if lost = errors.Is(err, remote.ErrLost); lost {
@@ -40,21 +43,20 @@ func given(ctx context.Context, try tries, node remote.Node, n config.Node, a pl
 	return lost, err
 }
 
-// obeyed waits for what a stop or start command was given for, at most limit
+// obeyed waits for what a start command was given for, at most limit
 // after `running` first denied it. A command that was lost may never have begun:
-// it is given again when nothing came of it for doubtLimit, which both allow.
-func obeyed(ctx context.Context, node remote.Node, n config.Node, a plan.Action, lost bool, limit time.Duration) (again bool, err error) {
+// it is given again when nothing came of it for doubtLimit.
+func obeyed(ctx context.Context, node remote.Node, n config.Node, a plan.Action, lost bool, limit time.Duration) error {
 	for lost {
-		err := await(ctx, n, node, a.Kind == plan.Start, doubtLimit)
+		err := await(ctx, n, node, true, doubtLimit)
 		if !errors.Is(err, errUnmoved) {
-			return again, err
+			return err
 		}
-		again = true
 		if lost, err = given(ctx, persist, node, n, a); err != nil {
-			return again, err
+			return err
 		}
 	}
-	return again, await(ctx, n, node, a.Kind == plan.Start, limit)
+	return await(ctx, n, node, true, limit)
 }
 
 func lastLines(text string, n int) string {

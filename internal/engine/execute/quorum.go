@@ -183,7 +183,7 @@ func (q *Quorum) start(ctx context.Context, m member) error {
 	action := plan.Action{Kind: plan.Start, Argv: m.Commands.Start}
 	lost, err := given(ctx, persist, m.disk, m.Node, action)
 	if err == nil {
-		_, err = obeyed(ctx, m.disk, m.Node, action, lost, startLimit)
+		err = obeyed(ctx, m.disk, m.Node, action, lost, startLimit)
 	}
 	return err
 }

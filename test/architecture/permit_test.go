@@ -1,0 +1,119 @@
+package architecture
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"migrator/internal/phases/plan"
+)
+
+const (
+	executePackage     = "internal/engine/execute/"
+	orchestratePackage = "internal/engine/orchestrate/"
+)
+
+// mention is a selector such as permit.Grant, or a field of a composite literal such as Permit.
+func mention(n ast.Node) string {
+	switch n := n.(type) {
+	case *ast.SelectorExpr:
+		return types.ExprString(n)
+	case *ast.KeyValueExpr:
+		return types.ExprString(n.Key) + ":"
+	}
+	return ""
+}
+
+// Each link from the decision to the stop command is in the listed functions, and in no other.
+func TestPermit_HasOnePathFromTheDecisionToTheEffect(t *testing.T) {
+	for _, rule := range []struct {
+		suffix, below string
+		want          []string
+	}{
+		{"Permit:", "internal/", []string{"internal/phases/decide.go proceed", "internal/phases/dropped.go drops"}},
+		{"permit.Grant", "", []string{executePackage + "quorum_permit.go grant", orchestratePackage + "permit.go grant"}},
+		{"x.grant", orchestratePackage, []string{orchestratePackage + "act.go act"}},
+		{"x.act", orchestratePackage, []string{orchestratePackage + "perform.go perform"}},
+		{"x.perform", orchestratePackage, []string{orchestratePackage + "runner.go decide"}},
+		{"Executor.Do", "", []string{orchestratePackage + "act.go spawn"}},
+		// Both pass the command to sendStop. given refuses it.
+		{"Commands.Stop", executePackage, []string{executePackage + "drill.go drill", executePackage + "quorum_permit.go sendStopAndWait"}},
+	} {
+		var found []string
+		for _, f := range sources(t) {
+			for _, decl := range f.ast.Decls {
+				fn, ok := decl.(*ast.FuncDecl)
+				if !ok || !strings.HasPrefix(f.at, rule.below) {
+					continue
+				}
+				ast.Inspect(fn, func(n ast.Node) bool {
+					if strings.HasSuffix(mention(n), rule.suffix) {
+						found = append(found, f.at+" "+fn.Name.Name)
+					}
+					return true
+				})
+			}
+		}
+		slices.Sort(found)
+		if found = slices.Compact(found); !slices.Equal(found, rule.want) {
+			t.Errorf("%s is used in %q, want only in %q", rule.suffix, found, rule.want)
+		}
+	}
+}
+
+func TestPermit_GuardsEveryDisruptiveRequest(t *testing.T) {
+	guards := []string{"Disrupt", "q.disrupt", "q.disruptUntilDone"}
+	unseen := map[string]bool{"kafkaadmin.RaiseFeature": true, "kafkaadmin.RemoveVoter": true, "z.Back": true, "z.RaiseVersions": true, "machine.Run": true}
+	for _, f := range sources(t) {
+		ast.PreorderStack(f.ast, nil, func(n ast.Node, parents []ast.Node) bool {
+			name := mention(n)
+			if _, disruptive := unseen[name]; !disruptive || name == "machine.Run" && !strings.HasPrefix(f.at, executePackage) { // there it stops ZooKeeper
+				return true
+			}
+			unseen[name] = false
+			if !slices.ContainsFunc(parents, func(parent ast.Node) bool {
+				call, ok := parent.(*ast.CallExpr)
+				return ok && slices.Contains(guards, types.ExprString(call.Fun))
+			}) {
+				t.Errorf("%s: %s is used outside execute.Disrupt", f.fset.Position(n.Pos()), name)
+			}
+			return true
+		})
+	}
+	for name, missing := range unseen {
+		if missing {
+			t.Errorf("%s is used nowhere: update this test", name)
+		}
+	}
+}
+
+// Whoever adds a kind of action must decide whether it needs a permit.
+func TestPermit_EveryActionKindIsClassified(t *testing.T) {
+	withoutPermit := strings.Fields(`write format start create-topic delete-topic verify-canary save-image await-dual-write save-final-image
+		archive enable disable create-states save-znodes elect-preferred metadata-write freeze thaw dry-run before-node after-node
+		find-software install last-backup validate-features save-log-levels log-old-requests restore-log-levels`)
+	kinds := 0
+	for _, f := range sources(t) {
+		if f.pkg != "internal/phases/plan" {
+			continue
+		}
+		ast.Inspect(f.ast, func(n ast.Node) bool {
+			spec, ok := n.(*ast.ValueSpec)
+			if !ok || spec.Type == nil || types.ExprString(spec.Type) != "ActionKind" {
+				return true
+			}
+			kinds++
+			kind, err := strconv.Unquote(types.ExprString(spec.Values[0]))
+			if err != nil || plan.ActionKind(kind).Disruptive() == slices.Contains(withoutPermit, kind) {
+				t.Errorf("the action %s must be either disruptive or listed in this test", kind)
+			}
+			return true
+		})
+	}
+	if kinds <= len(withoutPermit) {
+		t.Errorf("found only %d kinds of action", kinds)
+	}
+}
