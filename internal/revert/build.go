@@ -192,6 +192,10 @@ func (b *backBuilder) flagBack(of plan.Step) error {
 				{ID: fmt.Sprintf("start-%d", n.ID), Kind: plan.Start, Stage: 2, Node: &n.ID, Argv: n.Commands.Start}}
 			step.Done = catalog.AfterRestart(cluster.Controller, cluster.KRaftMigrating)
 		}
+		if !b.choice.migrated { // that gate could never pass
+			waitsForMigration := func(g string) bool { return g == gates.StateMigration }
+			step.Before, step.Done = slices.DeleteFunc(slices.Clone(step.Before), waitsForMigration), slices.DeleteFunc(step.Done, waitsForMigration)
+		}
 		b.Add(step)
 	}
 	return nil

@@ -43,6 +43,8 @@ type Choice struct {
 	Refused string
 	// Unknown: refused only for want of facts, which the next look may bring.
 	Unknown bool
+
+	migrated bool // Kafka has completed the metadata migration
 }
 
 // Choose answers the way from what the facts show to a phase: load (complete)
@@ -66,6 +68,7 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controlle
 		c.Down = len(controllersDown) == len(inv.Controllers)
 		c.toInitial(v)
 	}
+	c.migrated = v.copied || v.kraft > 0
 	c.NeedsQuorum = len(c.Steps) > 0 && (v.kraft > 0 || to == cluster.Initial && v.heldByKRaft && v.copied && !c.Down)
 	return c
 }
@@ -119,7 +122,7 @@ func (c *Choice) toInitial(v view) {
 	if v.kraft > 0 {
 		c.Steps = append([]string{catalog.BackToMigration}, c.Steps...)
 	}
-	if v.flagless > 0 && !c.Down {
+	if v.flagless > 0 && !c.Down && v.migrating+v.kraft > 0 { // otherwise there is no migration that could be finalized
 		c.Route = H
 		c.Steps = append([]string{catalog.FlagBack}, c.Steps...)
 	}

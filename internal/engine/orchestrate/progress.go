@@ -9,6 +9,7 @@ import (
 // progress notices that something moved: a time limit means time without it.
 type progress struct {
 	at      time.Time
+	polled  time.Time // when the last snapshot arrived
 	last    mark
 	running map[int32]int // by node, as last known: a read that fails now and then is no progress
 	lines   map[int32]int
@@ -16,6 +17,10 @@ type progress struct {
 	// leastLeft is the smallest backlog since replicas fell behind; nil while none is.
 	leastLeft *facts.CatchUp
 }
+
+// frozenAfter is a gap between polls that only a frozen process explains. Like the time in which
+// no service ran, it is not time without progress.
+const frozenAfter = 2 * time.Minute
 
 type mark struct {
 	notes    int
@@ -43,10 +48,10 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	// Notes are all lines since the step began, so their number says whether
 	// there are new ones.
 	logged := note(p.lines, s.Lines, func(l facts.Lines) int { return len(l.Notes) })
-	if next != p.last || replicated || caughtUp || started || logged {
+	if next != p.last || replicated || caughtUp || started || logged || now.Sub(p.polled) > frozenAfter && !p.polled.IsZero() {
 		p.at = now
 	}
-	p.last = next
+	p.last, p.polled = next, now
 }
 
 // seeCatchUp says whether the backlog has reached a new low. A replica that copies data but

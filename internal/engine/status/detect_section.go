@@ -17,14 +17,21 @@ func findInterruptedHandover(in *Input) ([]subject, bool) {
 		_, leads := in.leader.Get()
 		return when(len(s.Down) > 0 && holder.KRaft() && !leads)
 	}
-	lock, _ := in.Judgement.Verdict(gates.OneDriver)
-	return when(in.Inherited || s.Blocked != nil || in.Broken != "" || lock.Result == gates.Fail)
+	return when(in.Inherited || s.Blocked != nil || in.Broken != "" || failing(in, gates.OneDriver) || failing(in, gates.StoresAgree))
+}
+
+func failing(in *Input, gate string) bool {
+	v, _ := in.Judgement.Verdict(gate)
+	return v.Result == gates.Fail
 }
 
 func describeInterruptedHandover(in *Input, _ []subject) Condition {
 	c := Condition{Nodes: in.stopped, Headline: "The revert was interrupted while the cluster has no controller.",
 		Cause: "leader elections and metadata changes are stopped until the step follow is done"}
 	switch s := in.State; {
+	case failing(in, gates.StoresAgree): // nothing writes to ZooKeeper now, so waiting does not help
+		v, _ := in.Judgement.Verdict(gates.StoresAgree)
+		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+clip(v.Plain()), v.ToDo
 	case s.Blocked != nil:
 		c.Action = "Fix the cause of the block now: `migrator status " + in.Name + " --all`."
 	case s.Run == nil || !s.Run.Plan.Revert:

@@ -72,6 +72,9 @@ func (s *State) retry(at time.Time, again []plan.Action) {
 			if st.Failed {
 				delete(s.Run.Actions, a.ID)
 			}
+			if st.Failed && !st.Spared && a.Kind == plan.RunDrill { // its controller may be down, and the gates would wait for it
+				s.Run.Actions[a.ID] = ActionState{Begun: at, Tries: st.Tries, Running: true}
+			}
 			continue
 		}
 		written[*a.Node] = written[*a.Node] || a.Kind == plan.Write && st.OK

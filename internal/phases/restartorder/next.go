@@ -32,7 +32,7 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 		return Upcoming{}
 	}
 	if all[i].Kind != plan.Roll {
-		return Upcoming{Step: &all[i], Before: all[i].Before}
+		return Upcoming{Step: &all[i], Before: GatesBefore(s, all[i])}
 	}
 	var left []*plan.Step
 	for ; i < len(all) && all[i].Kind == plan.Roll; i++ {
@@ -97,6 +97,9 @@ func keepsWaiting(st plan.Step, snap facts.Snapshot) bool {
 // GatesBefore are the gates before a step. The last batch of load also wants every
 // other broker ready: the copy begins as soon as it registers.
 func GatesBefore(s record.State, step plan.Step) []string {
+	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
+		return append(slices.Clone(step.Before), gates.NoOtherDown)
+	}
 	if step.Kind != plan.Roll || s.Run.Plan.Phase != cluster.Load {
 		return step.Before
 	}

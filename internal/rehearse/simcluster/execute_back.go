@@ -121,6 +121,7 @@ func (l *Life) revertZnodes(ctx context.Context, t execute.Task) (execute.Result
 			c.zk.epoch = largest
 		}
 		c.zk.migration = nil
+		c.rules.deletesZnodes(c, t.Step.ID+" "+t.Action.ID)
 		return nil
 	})
 	if err != nil {

@@ -192,15 +192,18 @@ func (r *rules) mayFinalize(c *Cluster, what string) {
 	}
 }
 
-// handsBack: the znodes go only when no controller can write any more, and
-// when ZooKeeper holds all that was ever committed, unless controllers were hurt
-// as it was written: what nobody has read cannot be compared.
+// handsBack: the znodes go only when no controller can write any more.
 func (r *rules) handsBack(c *Cluster, what string) {
 	for _, n := range c.controllers() {
 		if n.proc != nil {
 			r.disaster(fmt.Sprintf("%s: deletes znodes while controller %d runs", what, n.ID))
 		}
 	}
+}
+
+// deletesZnodes: they go only when ZooKeeper holds all that was ever committed, unless
+// controllers were hurt as it was written: what nobody has read cannot be compared.
+func (r *rules) deletesZnodes(c *Cluster, what string) {
 	if c.mirrored != c.changes && r.hurt.Before(r.halted.Add(-c.grace())) {
 		r.disaster(what + ": deletes znodes while ZooKeeper lacks committed changes")
 	}

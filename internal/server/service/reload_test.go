@@ -13,12 +13,14 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/base/calendar"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
 	"migrator/internal/datadir/mirror"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/schedule"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/notify"
 )
@@ -175,4 +177,36 @@ type lines chan string
 func (l lines) Write(p []byte) (int, error) {
 	l <- string(p)
 	return len(p), nil
+}
+
+func TestReload_AppliesWindowsAndHoldsScheduledPlansForOtherChanges(t *testing.T) {
+	m := simulated("a")
+	s, _ := runSimulated(t, Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: t.TempDir()})
+	await(t, s, "a", needsApproval)
+	machine, _ := s.Machine("a")
+	approval := orchestrate.Command{Verb: orchestrate.Advance, Digest: machine.Status().Plan.Digest, At: time.Now().Add(time.Hour)}
+	if err := machine.Do(t.Context(), approval); err != nil {
+		t.Fatal(err)
+	}
+	held := func(reason schedule.Reason) {
+		t.Helper()
+		await(t, s, "a", func(st status.Status) bool { return st.Hold != nil && st.Hold.Reason == reason })
+	}
+	reload := func(m config.Migration, pending int) {
+		t.Helper()
+		if changes, err := s.Reload(config.File{Migrations: []config.Migration{m}}); err != nil || len(changes.Pending) != pending {
+			t.Fatalf("%+v, %v", changes, err)
+		}
+	}
+	s.ReloadRejected()
+	held(schedule.Configuration)
+
+	today := time.Now().UTC().Truncate(24 * time.Hour)
+	m.Windows = &config.Windows{Calendar: calendar.Calendar{Zone: time.UTC, Freezes: []calendar.Dates{{First: today, Last: today.AddDate(0, 0, 2)}}}}
+	reload(m, 0)
+	held(schedule.Window)
+
+	m.Gates.StepTimeout++
+	reload(m, 1)
+	held(schedule.Configuration)
 }

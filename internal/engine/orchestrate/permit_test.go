@@ -1,0 +1,246 @@
+package orchestrate_test
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// killAt runs the migration until the service is killed at a journal entry.
+func (s *scheduling) killAt(when death, entry func(record.Body) bool) {
+	s.t.Helper()
+	s.end()
+	s.run = beginWith(s.t, s.cfg, s.c, s.store, when, func(_ uint64, _ string, b record.Body) bool { return entry(b) })
+	s.follow(time.Hour)
+	if !s.life.Killed() {
+		s.t.Fatalf("the entry never came:\n%s", tail(s.store, 10))
+	}
+}
+
+func (s *scheduling) do(verb orchestrate.Verb) {
+	s.t.Helper()
+	s.must(s.m.Do(s.t.Context(), orchestrate.Command{Verb: verb, Actor: "alice", Kind: "clean"}))
+}
+
+// startsNothing lets time pass, in which no node may be stopped or started.
+func (s *scheduling) startsNothing(d time.Duration) {
+	s.t.Helper()
+	starts, serving := s.c.Starts(), s.c.End().Modes
+	time.Sleep(d)
+	for id := range serving {
+		if !s.c.Serves(id) || s.c.Starts()[id] != starts[id] {
+			s.t.Fatalf("node %d was stopped:\n%s", id, tail(s.store, 15))
+		}
+	}
+}
+
+func (s *scheduling) removeFlag(id int32) {
+	s.t.Helper()
+	file, _ := s.m.Facts().Files[id].Get()
+	s.must(s.c.PutFile(id, bytes.ReplaceAll(file.Content, []byte("zookeeper.metadata.migration.enable=true"), nil)))
+}
+
+func (s *scheduling) finishes() {
+	s.t.Helper()
+	ok, last := s.follow(48 * time.Hour)
+	judge(s.t, s.c, s.store, ok, last)
+}
+
+// firstBroker is killed at an entry about the first broker that a roll stops.
+func (s *scheduling) firstBroker(when death, entry func(record.Body) bool) (stopped, other int32) {
+	s.t.Helper()
+	s.killAt(when, entry)
+	step, _ := fold(s.t, s.store).OpenStep()
+	return step.Batch[0], step.Batch[0]%3 + 1
+}
+
+func stopOutcome(b record.Body) bool { return b.Outcome != nil && isStop(b.Outcome.Action) }
+func stopIntent(b record.Body) bool  { return b.Intent != nil && isStop(b.Intent.Action) }
+func rollOpened(b record.Body) bool  { return b.Opened != nil && len(b.Opened.Baseline.Led) > 0 }
+func drillIntent(b record.Body) bool { return b.Intent != nil && b.Intent.Action == "drill-clean" }
+
+func isStop(action string) bool {
+	return slices.Contains([]string{"stop-1", "stop-2", "stop-3"}, action)
+}
+
+func TestRecovery_ABrokerStartedByHandWaitsForTheGates(t *testing.T) {
+	for _, when := range []death{beforeEntry, afterEntry} {
+		withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+			stopped, other := s.firstBroker(when, stopOutcome)
+			s.c.Repair(stopped)
+			time.Sleep(30 * time.Second)
+			s.c.Crash(other, true)
+			s.restart()
+			s.startsNothing(10 * time.Minute)
+			s.c.Repair(other)
+			s.finishes()
+		})
+	}
+}
+
+// The stop command of the killed service arrives after its successor has given up on it.
+func TestRecovery_ALateStopIsFollowedByAStart(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+		stopped, other := s.firstBroker(afterEntry, stopIntent)
+		s.c.Lag(other, true)
+		s.restart()
+		s.startsNothing(time.Minute)
+		s.must(s.c.Run(status.Errand{Action: plan.Stop, Node: stopped}, nil))
+		time.Sleep(time.Minute)
+		if !s.c.Serves(stopped) {
+			s.t.Fatalf("broker %d stays down:\n%s", stopped, tail(s.store, 10))
+		}
+	})
+}
+
+func TestRecovery_ADrillIsNotRepeatedWithoutTheFlag(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+		s.killAt(afterEntry, drillIntent)
+		seen := s.m.Facts()
+		active, _ := seen.Leader(s.cfg.Inventory().Controllers).Get()
+		for _, n := range s.cfg.Inventory().Controllers {
+			if n.ID == active.ID {
+				continue
+			}
+			s.removeFlag(n.ID)
+			s.c.Crash(n.ID, false)
+			s.c.Repair(n.ID)
+			time.Sleep(10 * time.Second)
+		}
+		s.restart()
+		s.startsNothing(10 * time.Minute)
+		if state := s.c.End().State; state != cluster.StateMigration || !s.m.Status().Critical() {
+			s.t.Errorf("the state is %s, and the severity %s", state, s.m.Status().Severity)
+		}
+	})
+}
+
+func TestRecovery_ADrillBringsItsControllerBackAndWaitsForTheWindow(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, daily(false, 0, 10, 60, 70), func(s *scheduling) {
+		s.killAt(meanwhile, drillIntent)
+		time.Sleep(time.Until(minute(20)))
+		s.restart()
+		time.Sleep(time.Minute)
+		if serving := s.c.End().Modes; len(serving) < 6 {
+			s.t.Fatalf("only %v serve", serving)
+		}
+		s.startsNothing(time.Until(minute(59)))
+		if st := s.m.Status(); st.Hold == nil || st.Severity != status.SeverityNone {
+			s.t.Errorf("hold %+v, conditions %+v", st.Hold, st.Conditions)
+		}
+		s.finishes()
+	})
+}
+
+func TestPause_HoldsAnOpenStepThatHasStoppedNothing(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+		_, other := s.firstBroker(afterEntry, rollOpened)
+		s.c.Lag(other, true)
+		s.restart()
+		s.do(orchestrate.Pause)
+		time.Sleep(3 * time.Hour)
+		s.c.Lag(other, false)
+		s.startsNothing(10 * time.Minute)
+		if st := s.m.Status(); st.RunStatus != status.Paused || st.Severity != status.SeverityNone {
+			s.t.Errorf("%s, conditions %+v", st.RunStatus, st.Conditions)
+		}
+		s.do(orchestrate.Resume)
+		s.finishes()
+		if took := fold(s.t, s.store).Took[plan.Roll]; slices.Max(took) > time.Minute {
+			s.t.Errorf("the pause counts as restart time: %v", took)
+		}
+	})
+}
+
+func TestWindow_ItsEndHoldsAnOpenStepThatHasStoppedNothing(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, daily(true, 0, 10, 60, 90), func(s *scheduling) {
+		_, other := s.firstBroker(afterEntry, rollOpened)
+		s.c.Lag(other, true)
+		s.restart()
+		time.Sleep(time.Until(minute(20)))
+		s.c.Lag(other, false)
+		s.startsNothing(time.Until(minute(59)))
+		s.finishes()
+	})
+}
+
+// slowLock holds the confirmation that precedes a stop, as a freeze of the process would.
+type slowLock struct {
+	unconfirmedLock
+	s      *simcluster.Store
+	t      *testing.T
+	frozen chan int32 // the broker that is about to be stopped
+	freeze time.Duration
+}
+
+func (l *slowLock) Confirm(context.Context) error {
+	if down := fold(l.t, l.s).StoppedByUs(); len(down) > 0 && l.freeze > 0 {
+		freeze := l.freeze
+		l.freeze = 0
+		l.frozen <- down[0]
+		time.Sleep(freeze)
+	}
+	return nil
+}
+
+func TestPermit_IsTakenBackBeforeItsEffect(t *testing.T) {
+	for name, c := range map[string]struct {
+		freeze    time.Duration
+		meanwhile func(s *scheduling, stopping int32)
+	}{
+		"it expires":       {time.Minute, func(s *scheduling, id int32) { s.c.Crash(id%3+1, true) }},
+		"a pause":          {4 * time.Second, func(s *scheduling, _ int32) { s.do(orchestrate.Pause) }},
+		"a file is edited": {4 * time.Second, func(s *scheduling, _ int32) { s.c.Edit(3001) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+				s.must(s.approve(time.Time{}))
+				s.offered()
+				s.end()
+				lock := &slowLock{s: s.store, t: s.t, frozen: make(chan int32, 1), freeze: c.freeze}
+				s.run = open(s.t, s.cfg, s.c, &book{Store: s.store}, func(d *orchestrate.Deps) { d.Lock = lock })
+				s.must(s.approve(time.Time{}))
+				c.meanwhile(s, <-lock.frozen)
+				s.startsNothing(5 * time.Minute)
+			})
+		})
+	}
+}
+
+func TestDrill_WaitsWhileABrokerIsDown(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}}}, nil, func(s *scheduling) {
+		s.forth(turn{offered: cluster.Finalize})
+		s.c.Crash(2, true)
+		time.Sleep(time.Minute)
+		s.do(orchestrate.Drill)
+		s.startsNothing(5 * time.Minute)
+	})
+}
+
+func TestDrill_RetryStartsTheControllerThatItLeftDown(t *testing.T) {
+	withWindows(t, simcluster.Options{Seed: 1}, nil, func(s *scheduling) {
+		s.forth(turn{offered: cluster.Finalize})
+		seen := s.m.Facts()
+		active, _ := seen.Leader(s.cfg.Inventory().Controllers).Get()
+		s.do(orchestrate.Drill)
+		s.await("the stop", func(status.Status) bool { return fold(s.t, s.store).Drilling() })
+		time.Sleep(100 * time.Millisecond)
+		s.c.Hide(simcluster.Unreachable, active.ID, false, 5*time.Minute)
+		s.await("the block", stands(status.Blocked))
+		time.Sleep(5 * time.Minute)
+		if s.c.Serves(active.ID) {
+			s.t.Fatal("the drill has started its controller")
+		}
+		s.do(orchestrate.Retry)
+		s.finishes()
+	})
+}
