@@ -9,7 +9,7 @@ import (
 func newPauseCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "pause [NAME]",
-		Short:   "pause after the current step",
+		Short:   "stop no further node; a restart that has begun is completed",
 		Example: "  migrator pause payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -21,7 +21,7 @@ func TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated(t *testing.T) {
 	}
 	restarted := map[string]bool{}
 	op.drive(5*time.Minute, func(s status.Status) bool {
-		if s.Step != nil && s.Step.Kind == plan.Roll {
+		if s.Step != nil && s.Step.Kind == plan.Roll && s.Step.StoppedNode() {
 			restarted[s.Step.ID] = true
 		}
 		return len(restarted) == len(c.BrokerIDs())

@@ -150,10 +150,10 @@ func (oc *onCall) survives(where string, o outage) {
 	}
 }
 
-// pausesAfter pauses the migration once a step of that kind is open.
+// pausesAfter pauses the migration once a step of that kind has stopped its node.
 func (oc *onCall) pausesAfter(step func(status.Status) bool) {
 	oc.t.Helper()
-	oc.drive(5*time.Minute, func(s status.Status) bool { return s.Step != nil && step(s) })
+	oc.drive(5*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.StoppedNode() && step(s) })
 	oc.command("pause")
 	oc.drive(2*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Paused })
 }

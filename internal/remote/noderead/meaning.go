@@ -72,7 +72,7 @@ func Lines() []Line {
 			"`/migration` was changed or deleted during the migration.", "Do not restart any controller. Run `migrator revert --to initial`."},
 		{DriverBroken, "Invalid transition in migration driver", "The controller's migration driver, which writes to ZooKeeper, has stalled.", "Restart that controller."},
 		{ZKFenced, "Conditional update on KRaft Migration ZNode failed",
-			"Another controller is writing to ZooKeeper. A single occurrence during a failover is normal.", "If it repeats, look for controllers from an earlier attempt and stop them."},
+			"Another controller is writing to ZooKeeper, or this one lost its ZooKeeper connection during a write. A single occurrence during a failover is normal.", "If it repeats, stop any controllers from an earlier attempt. If there are none, restart the active controller."},
 		{ZKErrorWillRetry, "Encountered ZooKeeper error during event PollEvent. Will retry", "ZooKeeper did not respond.", "Check the ZooKeeper ensemble."},
 		{ClaimFailed, "Unable to claim leadership", "The controller could not claim `/controller` in ZooKeeper.", "Check that ZooKeeper is reachable and that its ACLs allow the write."},
 

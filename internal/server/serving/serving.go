@@ -95,7 +95,7 @@ func (s *serving) wait() error {
 			}
 			draining = true
 			close(s.drain)
-			s.log.Info("stopping after the current batch or section is complete; send a second signal to exit immediately", "signal", sig.String())
+			s.log.Info("stopping after the nodes of the current batch are back and the current section is complete; send a second signal to exit immediately", "signal", sig.String())
 		case <-told.C:
 			if draining {
 				s.sayWaiting()
