@@ -181,6 +181,12 @@ func TestControllerFault_NamesTheRemovalOfAQuota(t *testing.T) {
 		edit: func(v *View) { v.Snapshot.Lines[3002] = known(facts.Lines{Fault: line, Faults: 1}, moment) }}})
 }
 
+func TestControllerFault_AdvisesAFailoverForAnOutdatedZnodeVersion(t *testing.T) {
+	const line = "Encountered zk migration fault: Unhandled error in MetadataChangeEvent: Conditional update on KRaft Migration ZNode failed. Sent zkVersion = 1476."
+	run(t, []row{{name: "a write whose response was lost", from: rolling, gate: NoControllerFault, want: Fail, doing: "restart the active controller",
+		edit: func(v *View) { v.Snapshot.Lines[3002] = known(facts.Lines{Fault: line, Faults: 1}, moment) }}})
+}
+
 func TestMissingStates_LeavesOutWhatDualWriteIsCreating(t *testing.T) {
 	for name, tt := range map[string]struct {
 		reached *int64

@@ -97,6 +97,9 @@ func (l *look) afterFault(line string) string {
 	if strings.Contains(line, "ClientQuotaImage.quotaMap()") {
 		return "Stop removing the last quota of client IDs or IP addresses; set a high value instead. Kafka 3.9 fails to write such a removal to ZooKeeper. Then restart the active controller, so that its successor writes the missing changes."
 	}
+	if strings.Contains(line, "on KRaft Migration ZNode failed") {
+		return "The controller has an outdated version of /migration, so all its writes to ZooKeeper fail. This can follow a lost ZooKeeper connection. Stop any controllers from an earlier attempt. If there are none, restart the active controller, so that its successor writes the missing changes."
+	}
 	if strings.Contains(line, "NumberFormatException") {
 		if found := l.unreadable(line); len(found) > 0 {
 			return "Controllers resign because of a config that Kafka cannot parse: " + listed(found, "; ") + ". The command fails while there is no active controller, so repeat it until it succeeds. Do not restart any node in the meantime."
