@@ -111,7 +111,7 @@ func TestEveryKindCanBeTold(t *testing.T) {
 		Scheduled: &record.Scheduled{}, Unscheduled: &record.Unscheduled{}}
 	for _, kind := range record.Kinds() {
 		lines := told(at(0, kind, all))
-		if quiet := kind == record.KindCanary || kind == record.KindOutcome; quiet != (len(lines) == 0) {
+		if quiet := kind == record.KindCanary || kind == record.KindWatched || kind == record.KindOutcome; quiet != (len(lines) == 0) {
 			t.Errorf("%s: %q", kind, lines)
 		}
 	}
