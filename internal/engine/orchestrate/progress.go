@@ -22,6 +22,18 @@ type progress struct {
 // no service ran, it is not time without progress.
 const frozenAfter = 2 * time.Minute
 
+func (p *progress) frozen(now time.Time) bool {
+	return !p.polled.IsZero() && now.Sub(p.polled) > frozenAfter
+}
+
+// latest is the time from which a timeout counts. After a freeze, only the next poll can tell.
+func (p *progress) latest(now time.Time) time.Time {
+	if p.frozen(now) {
+		return now
+	}
+	return p.at
+}
+
 type mark struct {
 	notes    int
 	migrated int64
@@ -48,7 +60,7 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	// Notes are all lines since the step began, so their number says whether
 	// there are new ones.
 	logged := note(p.lines, s.Lines, func(l facts.Lines) int { return len(l.Notes) })
-	if next != p.last || replicated || caughtUp || started || logged || now.Sub(p.polled) > frozenAfter && !p.polled.IsZero() {
+	if next != p.last || replicated || caughtUp || started || logged || p.frozen(now) {
 		p.at = now
 	}
 	p.last, p.polled = next, now

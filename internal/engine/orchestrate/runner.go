@@ -62,7 +62,7 @@ func (x *runner) progress() (all execute.Progress) {
 // situation is what Decide and the status see beside the state.
 func (x *runner) situation() phases.Situation {
 	in := x.eval.Situation
-	in.Inventory, in.Progress, in.Planned, in.OfferWhy = x.rec.inv, x.eval.progress.at, x.eval.toWrite(), x.eval.offer.why
+	in.Inventory, in.Progress, in.Planned, in.OfferWhy = x.rec.inv, x.eval.progress.latest(x.deps.Now()), x.eval.toWrite(), x.eval.offer.why
 	in.Busy, in.Draining = x.busyNames(), x.draining
 	if built := x.eval.offer.built; built != nil {
 		in.Offer = &built.Plan
@@ -105,7 +105,7 @@ func (x *runner) finishesSection() bool {
 	if !s.Section().SpansSteps() || phases.Asking(s) {
 		return false
 	}
-	return x.deps.Now().Sub(phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.at)) <= x.cfg.Gates.StepTimeout
+	return x.deps.Now().Sub(phases.Latest(s.Run.LastEffect, s.Run.OpenedAt, s.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) <= x.cfg.Gates.StepTimeout
 }
 
 // leftUnfinished is the error of a shutdown that could not wait for the end of the controller handover.
