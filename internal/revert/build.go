@@ -107,7 +107,6 @@ func (b *backBuilder) stopControllers(step plan.Step) {
 	if known && len(controllers) > 1 {
 		step.Actions = append(step.Actions, plan.Action{ID: "await-dual-write", Kind: plan.AwaitDualWrite, Stage: 2})
 	}
-	step.Actions = append(step.Actions, plan.Action{ID: "save-final-image", Kind: plan.SaveFinalImage, Stage: 4})
 	for _, n := range b.in.Migration.Nodes {
 		if n.Role != cluster.Controller {
 			continue
@@ -126,6 +125,8 @@ func (b *backBuilder) stopControllers(step plan.Step) {
 				Argv: []string{"mv", "-T", "--", dir, dir + ".migrator-reverted-" + b.mark(n.ID, dir)}})
 		}
 	}
+	// Until its directory is archived, a controller can be started again and commit further changes.
+	step.Actions = append(step.Actions, plan.Action{ID: "save-final-image", Kind: plan.SaveFinalImage, Stage: 6})
 	b.Add(step)
 }
 

@@ -6,8 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/kraftlog/kraftlogtest"
+	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
 )
 
 func TestFinalImage_HasEveryRecordThatMayBeCommitted(t *testing.T) {
@@ -38,6 +42,23 @@ func TestFinalImage_HasEveryRecordThatMayBeCommitted(t *testing.T) {
 		image, err := finalImage(stored, tt.committed)
 		if got := strings.Join(slices.Sorted(maps.Keys(image.Topics)), " "); got != tt.want || (err != nil) != (tt.want == "") {
 			t.Errorf("%s: topics %q, error %v", name, got, err)
+		}
+	}
+}
+
+func TestControllerLog_IsReadFromItsArchive(t *testing.T) {
+	final := kraftlogtest.Log{}.Elect(1).Topic("a").Topic("b")
+	for name, place := range map[string]func(archive plan.Action) string{
+		"renamed":                 func(a plan.Action) string { return a.Argv[len(a.Argv)-1] },
+		"moved within its volume": plan.Action.Inside,
+	} {
+		e, v, task := onVolume(t)
+		e.nodes[7] = remote.NewLocal()
+		final.Write(t, place(task.Action), 7, 1)
+		kraftlogtest.Log{}.Elect(1).Write(t, v.mount, 7, 1) // formatted again by its container
+		log, err := e.controllerLog(t.Context(), config.Node{Node: cluster.Node{ID: 7}, LogDirs: []string{v.mount}}, task.Step)
+		if err != nil || log.Position != final.Position {
+			t.Errorf("%s: read %+v, %v; want the log that ends at %+v", name, log, err, final.Position)
 		}
 	}
 }
