@@ -72,6 +72,12 @@ func (e *Executor) revertZnodes(ctx context.Context, t Task) (Result, error) {
 	if len(behind) > 0 {
 		detail += fmt.Sprintf("; %d partition states raised to the partition epoch that the brokers know", len(behind))
 	}
+	if stuck := stuckISRs(w.states, t.Kept); change.Controller != nil && len(stuck) > 0 {
+		if err := Disrupt(ctx, t.Permit, func() error { return z.RaiseLeaderEpochs(ctx, stuck) }); err != nil {
+			return Result{}, err
+		}
+		detail += fmt.Sprintf("; leader epoch raised in %d under-replicated partitions", len(stuck))
+	}
 	if err := Disrupt(ctx, t.Permit, func() error { return z.Back(ctx, change) }); err != nil {
 		return Result{}, err
 	}
