@@ -1,12 +1,19 @@
 package status
 
 import (
+	"time"
+
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
+// handoverStall is how long the controller handover may go without a completed action.
+const handoverStall = 30 * time.Second
+
 // findInterruptedHandover finds a revert that has stopped KRaft controllers and is not, or was
-// not, continued: a block, a lost lock, a voided plan or a restart of the service cut it short.
+// not, continued: a block, a lost lock, a voided plan, a restart of the service or an action that
+// hangs cut it short.
 func findInterruptedHandover(in *Input) ([]subject, bool) {
 	s := in.State
 	holder, known := in.Snapshot.Holder.Get()
@@ -17,7 +24,9 @@ func findInterruptedHandover(in *Input) ([]subject, bool) {
 		_, leads := in.leader.Get()
 		return when(len(s.Down) > 0 && holder.KRaft() && !leads)
 	}
-	return when(in.Inherited || s.Blocked != nil || in.Broken != "" || failing(in, gates.OneDriver) || failing(in, gates.StoresAgree))
+	// After the znodes are deleted, Kafka's brokers can take a minute to find the new controller.
+	stalled := (!known || holder.KRaft()) && !phases.Asking(s) && in.Now.Sub(s.Run.LastEffect) > handoverStall
+	return when(stalled || in.Inherited || s.Blocked != nil || in.Broken != "" || failing(in, gates.OneDriver) || failing(in, gates.StoresAgree))
 }
 
 func failing(in *Input, gate string) bool {
@@ -26,7 +35,7 @@ func failing(in *Input, gate string) bool {
 }
 
 func describeInterruptedHandover(in *Input, _ []subject) Condition {
-	c := Condition{Nodes: in.stopped, Headline: "The revert was interrupted while the cluster has no controller.",
+	c := Condition{Nodes: in.stopped, Headline: "The revert is delayed while the cluster has no controller.",
 		Cause: "leader elections and metadata changes are stopped until the step follow is done"}
 	switch s := in.State; {
 	case failing(in, gates.StoresAgree): // nothing writes to ZooKeeper now, so waiting does not help
@@ -39,7 +48,7 @@ func describeInterruptedHandover(in *Input, _ []subject) Condition {
 	case s.Paused && s.Section() == plan.NoSection:
 		c.Action = "Run `migrator resume " + in.Name + "` now."
 	default:
-		c.Action = "Keep one service running until it has completed the step follow."
+		c.Action = "Keep one service running until it has completed the step follow. `migrator status " + in.Name + " --all` shows what it is waiting for."
 	}
 	return c
 }
