@@ -15,6 +15,7 @@ import (
 // client is our own client as it would fare: it produces to its topic and
 // writes a setting of it, twice a second.
 type client struct {
+	owner   *Life // the service that started it
 	running bool
 	quiet   bool // no metadata writes
 	run     int
@@ -31,7 +32,12 @@ func (c *Cluster) startClient() error {
 	return nil
 }
 
-func (c *Cluster) stopClient() { c.client.running = false }
+// stopClient leaves a canary alone that another service has started.
+func (l *Life) stopClient() {
+	if l.c.client.owner == l {
+		l.c.client.running = false
+	}
+}
 
 // clientBeat is half a second of the client's life.
 func (c *Cluster) clientBeat() {
@@ -119,20 +125,21 @@ func (c *Cluster) clientFact(begun time.Time) facts.Fact[facts.Canary] {
 
 // Start begins producing; it is an error when the topic does not exist.
 func (l *Life) Start(context.Context) error {
-	if l.Killed() {
+	if l.AwaitRunning() != nil || l.Killed() {
 		return errKilled
 	}
 	defer l.c.hold()()
 	if err := l.c.startClient(); err != nil {
 		return fmt.Errorf("start the canary: %w", err)
 	}
+	l.c.client.owner = l
 	return nil
 }
 
 // Stop ends it; its figures stay.
 func (l *Life) Stop(context.Context) error {
 	defer l.c.hold()()
-	l.c.stopClient()
+	l.stopClient()
 	return nil
 }
 
@@ -150,7 +157,9 @@ var errKilled = errors.New("the service was killed")
 // Quiet stops its metadata writes, not its records, while it is on.
 func (l *Life) Quiet(on bool) {
 	defer l.c.still()()
-	l.c.client.quiet = on
+	if l.store == nil || l.store == l.c.lock.active {
+		l.c.client.quiet = on
+	}
 }
 
 // Rest: the simulated client writes as often as ever.

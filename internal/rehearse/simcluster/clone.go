@@ -16,8 +16,9 @@ func (c *Cluster) Orphan() *Cluster {
 		nodes: make(map[int32]*node, len(c.nodes)), topics: make(map[string]*topic, len(c.topics)), client: c.client,
 		driver: c.driver, rules: c.rules.clone(), hooks: c.hooks.clone(), faults: slices.Clone(c.faults), serial: c.serial, minted: c.minted,
 		planned: c.planned, changes: c.changes, mirrored: c.mirrored, catching: maps.Clone(c.catching), told: c.told, dynamic: maps.Clone(c.dynamic), preflight: c.preflight}
-	out.client.running = false
-	out.recent = c.recent
+	out.client.running, out.client.owner = false, nil
+	out.copyTime, out.hookTime, out.env, out.audit, out.lock.marker = c.copyTime, c.hookTime, c.env, c.audit.clone(), c.lock.marker
+	out.recent, out.archived = c.recent, c.archived
 	out.recent.List = slices.Clip(c.recent.List)
 	same := twins{}
 	for id, n := range c.nodes {

@@ -40,6 +40,8 @@ type Options struct {
 	Restart     time.Duration // from a broker's stop until it serves again; 0: some seconds
 	Seed        uint64        // of all durations and choices
 	Speed       float64       // how many times faster the nodes are; 0: once
+	CopyTime    time.Duration // of the metadata migration; 0: under a second
+	HookTime    time.Duration // of each hook; 0: under a second
 	Reading     time.Duration // what one round of reading takes; 0: twenty milliseconds
 }
 
@@ -53,16 +55,17 @@ type Topic struct {
 
 // Cluster is the whole world outside the service.
 type Cluster struct {
-	mu      sync.Mutex
-	cfg     config.Migration
-	id      string
-	speed   float64
-	slow    time.Duration // a round of reading
-	restart time.Duration // as Options has it
-	source  *rand.PCG
-	rng     *rand.Rand
-	now     time.Time
-	agenda  []due
+	mu                 sync.Mutex
+	cfg                config.Migration
+	id                 string
+	speed              float64
+	slow               time.Duration // a round of reading
+	restart            time.Duration // as Options has it
+	copyTime, hookTime time.Duration
+	source             *rand.PCG
+	rng                *rand.Rand
+	now                time.Time
+	agenda             []due
 
 	nodes  map[int32]*node
 	byRole map[cluster.Role][]*node // in order of id
@@ -76,6 +79,9 @@ type Cluster struct {
 	secretive bool // brokers do not say what they run with
 	own       func([]int32) (int, string)
 	rules     rules
+	audit     audit
+	lock      driverLock
+	env       environment
 	hooks     hooks
 	faults    []fault
 	preflight facts.Preflight
@@ -90,6 +96,7 @@ type Cluster struct {
 	catching map[follower]bool
 	ruled    ruled
 	told     described
+	archived *kraftlog.Image // the metadata log when a directory was last moved aside
 
 	requestsLogged time.Time // since when; zero while the request logger is at WARN
 	oldClients     []string
@@ -104,6 +111,7 @@ func New(o Options) *Cluster {
 	c := &Cluster{cfg: o.migration(), id: cmp.Or(o.ClusterID, defaultClusterID), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
 		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{}, recent: kraftlog.Changes{Tracked: true},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
+	c.copyTime, c.hookTime = cmp.Or(o.CopyTime, copyTime), cmp.Or(o.HookTime, hookTime)
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()
 	for _, n := range c.cfg.Nodes {

@@ -17,7 +17,8 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 	c := l.c
 	r := facts.Drill{Kind: t.Action.Drill}
 	var epoch int32
-	err := l.within(func() error {
+	var lost bool
+	err := l.permitted(ctx, t, func() error {
 		q := &c.quorum
 		if q.leader == 0 {
 			return fmt.Errorf("%s drill: there is no active controller", t.Action.Drill)
@@ -28,13 +29,12 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 		r.Node, epoch, r.ZKEpochBefore = n.ID, q.epoch, &zkBefore
 		before := q.epoch
 		r.EpochBefore = &before
-		if t.Action.Drill == "crash" {
-			n.end(c, false)
-		} else {
-			n.stopCommand(c)
-		}
+		lost = l.takeDown(t, n, t.Action.Drill == "crash")
 		return nil
 	})
+	if lost && l.await(ctx, doubtLimit, "no effect", func() bool { return c.nodes[r.Node].proc == nil }) != nil {
+		err = fmt.Errorf("%w: the connection to controller %d was lost, so the drill measured nothing", execute.ErrNotBegun, r.Node)
+	}
 	if err != nil {
 		return execute.Result{}, err
 	}
@@ -98,7 +98,7 @@ func (l *Life) bringBack(ctx context.Context) error {
 			if refused = execute.RequireMigrationFlag(n.Node, n.file.data); refused != nil {
 				return true
 			}
-			n.startCommand(c)
+			l.bringUp(n)
 		}
 		return c.quorumFull()
 	})

@@ -60,7 +60,7 @@ func (c *Cluster) prepare() {
 		}
 		c.claim()
 		c.zk.epoch++
-		c.in(copyTime, func(c *Cluster) { c.copied(leading, epoch) })
+		c.in(c.copyTime, func(c *Cluster) { c.copied(leading, epoch) })
 	})
 }
 
@@ -77,6 +77,7 @@ func (c *Cluster) copied(leading int, epoch int32) {
 	q.record()
 	c.nodes[q.leader].say(c, lineCopyDone, "completed migration of metadata from ZooKeeper to KRaft")
 	c.setState(cluster.StateMigration)
+	c.env.nextWrite = c.now // the migration itself records its offset
 	c.dualWrite()
 }
 
@@ -146,7 +147,7 @@ func (c *Cluster) writesBoth() bool {
 }
 
 func (c *Cluster) dualWrite() {
-	if !c.writesBoth() {
+	if !c.writesBoth() || c.writeIsDelayed() {
 		return
 	}
 	offset := c.quorum.highWatermark

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/configgen"
 	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 )
@@ -23,13 +24,13 @@ const (
 
 // Do performs an action as the real executor would, in the time it took there.
 func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
-	if l.Killed() || ctx.Err() != nil {
+	if l.AwaitRunning() != nil || l.Killed() || ctx.Err() != nil {
 		return execute.Result{}, errKilled
 	}
 	if t.Action.Kind.Disruptive() && t.Permit == nil {
 		return l.recover(ctx, t)
 	}
-	if t.Action.Kind.Disruptive() {
+	if t.Action.Kind == plan.Stop || t.Action.Kind == plan.RunDrill { // the rules must not count a denied stop
 		if err := execute.Disrupt(ctx, t.Permit, func() error { return nil }); err != nil {
 			return execute.Result{}, err
 		}
@@ -71,8 +72,10 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 		return l.saveImage(t)
 	case plan.CreateStates:
 		return execute.Result{Detail: "the simulator creates a topic in one step"}, nil
-	case plan.AwaitDualWrite, plan.SaveFinalImage:
-		return execute.Result{Detail: "the simulator has no metadata log on disk"}, nil
+	case plan.AwaitDualWrite:
+		return execute.Result{Detail: "the simulated leader writes to ZooKeeper as it resigns"}, nil
+	case plan.SaveFinalImage:
+		return l.saveFinalImage(t)
 	case plan.Archive:
 		return l.archive(ctx, t)
 	case plan.Enable:
@@ -109,8 +112,22 @@ func (l *Life) target(t execute.Task) (*node, error) {
 
 // within runs f on the locked cluster.
 func (l *Life) within(f func() error) error {
+	if err := l.AwaitRunning(); err != nil {
+		return err
+	}
 	defer l.c.hold()()
 	return f()
+}
+
+// permitted runs a disruptive effect on the locked cluster, right after the check of its permit.
+func (l *Life) permitted(ctx context.Context, t execute.Task, effect func() error) error {
+	if err := l.AwaitRunning(); err != nil {
+		return err
+	}
+	return execute.Disrupt(ctx, t.Permit, func() error {
+		defer l.c.hold()()
+		return effect()
+	})
 }
 
 // await looks until good, for at most limit.
@@ -130,31 +147,67 @@ func (l *Life) await(ctx context.Context, limit time.Duration, what string, good
 	}
 }
 
+// takeDown sends a stop or kill command, and reports whether its connection broke.
+func (l *Life) takeDown(t execute.Task, n *node, kill bool) (lost bool) {
+	c := l.c
+	fate := c.env.lost
+	c.env.lost = Delivered
+	if fate == LostWithoutEffect {
+		return true
+	}
+	l.disrupts(t, n)
+	if kill {
+		n.end(c, false)
+	} else {
+		n.stopCommand(c)
+	}
+	return fate != Delivered
+}
+
+// bringUp sends a start command.
+func (l *Life) bringUp(n *node) {
+	wasDown := n.proc == nil
+	n.startCommand(l.c)
+	if wasDown {
+		n.proc.flagless = n.proc.mode == cluster.KRaft && !n.flagRemoved.IsZero()
+	}
+}
+
 func (l *Life) stop(ctx context.Context, t execute.Task) (execute.Result, error) {
 	var n *node
+	var lost bool
 	baseline := func() *facts.Drill { return nil }
-	err := l.within(func() (err error) {
+	err := l.permitted(ctx, t, func() (err error) {
 		if n, err = l.target(t); err == nil {
 			baseline = l.watchFailover(ctx, t, n)
-			n.stopCommand(l.c)
+			lost = l.takeDown(t, n, false)
 		}
 		return err
 	})
-	if err != nil && !t.Restore && !t.Step.GatedOnce() {
+	if err != nil && !t.Restore && !t.Step.GatedOnce() && !errors.Is(err, execute.ErrNotBegun) {
 		err = fmt.Errorf("%w: %w", execute.ErrNotBegun, err)
 	}
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("stop: %w", err)
 	}
-	return l.awaitStop(ctx, n, baseline)
+	if lost {
+		return l.recoverStop(ctx, t, true)
+	}
+	return l.awaitStop(ctx, t, n, baseline)
 }
 
-func (l *Life) awaitStop(ctx context.Context, n *node, baseline func() *facts.Drill) (execute.Result, error) {
+func (l *Life) awaitStop(ctx context.Context, t execute.Task, n *node, baseline func() *facts.Drill) (execute.Result, error) {
 	if err := l.await(ctx, l.c.cfg.Gates.StepTimeout, fmt.Sprintf("node %d does not stop", n.ID), func() bool { return n.proc == nil }); err != nil {
 		return execute.Result{}, err
 	}
 	res := execute.Result{Detail: "stopped", Drill: baseline()}
-	return res, l.within(func() error { res.Unclean = !n.clean; return nil })
+	return res, l.within(func() error {
+		res.Unclean = !n.clean
+		if t.Step.Kind == plan.StopControllers {
+			l.c.noteEffect(t, n) // also if it failed before the command arrived
+		}
+		return nil
+	})
 }
 
 func (l *Life) write(ctx context.Context, t execute.Task) (execute.Result, error) {
@@ -180,6 +233,9 @@ func (l *Life) write(ctx context.Context, t execute.Task) (execute.Result, error
 			detail = "already in place"
 		case t.Action.Before:
 			n.keepCopy()
+			if t.Step.Kind == plan.FlagBack {
+				l.c.noteEffect(t, nil)
+			}
 			n.file = newContent(data, n.Role)
 		default:
 			return fmt.Errorf("%s changed since the plan was made", t.Action.Path)
@@ -225,7 +281,7 @@ func (l *Life) start(ctx context.Context, t execute.Task) (execute.Result, error
 	err := l.within(func() error {
 		n, err := l.target(t)
 		if err == nil {
-			n.startCommand(l.c)
+			l.bringUp(n)
 		}
 		return err
 	})

@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/kraftlog"
 )
 
 var errNoZooKeeper = errors.New("connection loss")
@@ -20,7 +21,47 @@ func (l *Life) saveImage(t execute.Task) (execute.Result, error) {
 	if !ok {
 		return execute.Result{Detail: "no image was saved"}, nil
 	}
-	raw, err := json.Marshal(lg.Image)
+	return l.putImage(lg.Image)
+}
+
+// saveFinalImage saves what the logs of the stopped controllers contain.
+func (l *Life) saveFinalImage(t execute.Task) (execute.Result, error) {
+	image := t.Kept
+	err := l.within(func() error {
+		if final := l.c.finalImage(); final != nil && l.c.readableLogs() >= l.c.majority() {
+			image = final
+		}
+		return nil
+	})
+	if err != nil || image == nil {
+		return execute.Result{Detail: "no image was saved"}, err
+	}
+	return l.putImage(*image)
+}
+
+// finalImage is the content of the metadata log, also after its directories were archived.
+func (c *Cluster) finalImage() *kraftlog.Image {
+	if !slices.ContainsFunc(c.controllers(), func(n *node) bool { return n.meta != nil }) {
+		return c.archived
+	}
+	if !c.quorum.hasState {
+		return nil
+	}
+	image := c.image()
+	return &image
+}
+
+func (c *Cluster) readableLogs() (count int) {
+	for _, n := range c.controllers() {
+		if (n.meta != nil || len(n.aside) > 0) && !c.unreachable(n.ID) {
+			count++
+		}
+	}
+	return count
+}
+
+func (l *Life) putImage(image kraftlog.Image) (execute.Result, error) {
+	raw, err := json.Marshal(image)
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
 	}
@@ -28,7 +69,7 @@ func (l *Life) saveImage(t execute.Task) (execute.Result, error) {
 	if err != nil {
 		return execute.Result{}, fmt.Errorf("keep what the metadata log holds: %w", err)
 	}
-	return execute.Result{Blob: sha, Detail: fmt.Sprintf("%d topics", len(lg.Image.Topics))}, nil
+	return execute.Result{Blob: sha, Detail: fmt.Sprintf("%d topics", len(image.Topics))}, nil
 }
 
 // archive moves a controller's folder aside. When all are gone, so is the
@@ -73,6 +114,7 @@ func (c *Cluster) forget(n *node) {
 	if n.meta == nil {
 		return
 	}
+	c.archived = c.finalImage()
 	n.aside = append(n.aside, "")
 	n.meta, n.logEnd, n.lastFetch = nil, 0, time.Time{}
 	for _, other := range c.controllers() {
@@ -93,7 +135,7 @@ func (l *Life) revertZnodes(ctx context.Context, t execute.Task) (execute.Result
 		return execute.Result{}, ctx.Err()
 	}
 	c := l.c
-	err := l.within(func() error {
+	err := l.permitted(ctx, t, func() error {
 		for _, n := range c.controllers() {
 			if n.proc != nil {
 				return fmt.Errorf("controller %d runs: nothing is deleted", n.ID)
@@ -107,6 +149,7 @@ func (l *Life) revertZnodes(ctx context.Context, t execute.Task) (execute.Result
 				return err
 			}
 		}
+		l.disrupts(t, nil)
 		largest := 0
 		for _, t := range c.zk.topics {
 			for _, p := range t.partitions {

@@ -51,7 +51,7 @@ func (l *Life) deleteTopic(ctx context.Context, t execute.Task) (execute.Result,
 
 func (l *Life) verify() (execute.Result, error) {
 	defer l.c.hold()()
-	l.c.stopClient()
+	l.stopClient()
 	s := l.c.client.stats
 	records := record.Records{Acked: s.Acked, ReadBack: s.Acked}
 	return execute.Result{Detail: records.String(), Records: &records}, nil

@@ -69,7 +69,7 @@ func (l *Life) hook(ctx context.Context, t execute.Task) (execute.Result, error)
 	if err != nil {
 		return execute.Result{}, err
 	}
-	if sleep.For(ctx, hookTime) != nil {
+	if sleep.For(ctx, l.c.hookTime) != nil {
 		return execute.Result{}, errors.Join(errKilled, ctx.Err())
 	}
 	return execute.Result{Detail: "exited 0: it printed nothing"}, nil

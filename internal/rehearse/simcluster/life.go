@@ -2,6 +2,7 @@ package simcluster
 
 import (
 	"sync"
+	"time"
 
 	"migrator/internal/datadir/journal"
 	"migrator/internal/kafka/facts"
@@ -25,15 +26,22 @@ type Life struct {
 	c        *Cluster
 	record   Record
 	contents Contents
+	name     string // in the driver lock
+	store    *Store // nil: the service takes no lock
 
-	mu     sync.Mutex
-	killed bool
-	marks  map[int32]int
-	lost   map[int32]bool  // lines since the mark are missing
-	probed map[string]bool // actions looked at in this life
-	seen   facts.Snapshot  // machine facts of earlier rounds
-	last   facts.Snapshot  // the last round, for stale answers
-	scan   facts.Fact[facts.ZKTopics]
+	// These fields are guarded by the cluster's mutex.
+	silentSince      time.Time // when the service was killed or suspended
+	polls, filePolls polls
+
+	mu      sync.Mutex
+	killed  bool
+	resumed chan struct{} // not nil while the service is suspended
+	marks   map[int32]int
+	lost    map[int32]bool  // lines since the mark are missing
+	probed  map[string]bool // actions looked at in this life
+	seen    facts.Snapshot  // machine facts of earlier rounds
+	last    facts.Snapshot  // the last round, for stale answers
+	scan    facts.Fact[facts.ZKTopics]
 }
 
 // Live begins a run of the service.
@@ -50,8 +58,12 @@ func (l *Life) Kill() {
 	if before {
 		return // the client that runs now is its successor's
 	}
+	l.Continue()
 	defer l.c.hold()()
-	l.c.stopClient()
+	l.stopClient()
+	if l.silentSince.IsZero() {
+		l.silentSince = l.c.now
+	}
 }
 
 // Killed says that the run was ended.

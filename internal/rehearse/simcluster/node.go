@@ -16,6 +16,7 @@ type node struct {
 	file             *content   // nil: absent
 	replaced         []*content // what edits replaced
 	edited, unedited *content   // the newest foreign edit, and the content before the first
+	flagRemoved      time.Time  // by configuration management
 	crashed          bool       // by a fault, and not started since
 	kept             []*content // copies beside the file: what writes replaced
 	meta             *meta      // meta.properties of its folder
@@ -75,6 +76,8 @@ type process struct {
 	stopping bool
 	drained  bool // controlled shutdown has moved its leaders
 	lost     string
+	byHand   bool // an operator started it
+	flagless bool // migrator started it after its file had lost the migration flag
 	freezes  bool // its next wish for a change of an ISR ends that thread
 }
 

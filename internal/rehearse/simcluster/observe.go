@@ -16,13 +16,18 @@ import (
 // Round answers what readers would see.
 func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	begun := time.Now()
-	if sleep.For(ctx, l.c.slow) != nil {
+	if sleep.For(ctx, l.c.slow) != nil || l.AwaitRunning() != nil {
 		return facts.Snapshot{Begun: begun}
 	}
 	defer l.c.still()()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.c.follow()
+	l.c.notePoll()
+	l.polls.add(l.c.now)
+	if want.Machines == nil {
+		l.filePolls.add(l.c.now)
+	}
 	s := facts.Snapshot{Begun: begun}
 	l.c.zooKeeperFacts(&s, begun)
 	l.c.brokerFacts(&s, want, begun)
@@ -134,6 +139,9 @@ func said(lines []line) facts.Lines {
 
 // MarkLogs answers the present end of the nodes' logs.
 func (l *Life) MarkLogs(_ context.Context, ids []int32) (map[int32]string, error) {
+	if err := l.AwaitRunning(); err != nil {
+		return nil, err
+	}
 	defer l.c.still()()
 	l.mu.Lock()
 	defer l.mu.Unlock()

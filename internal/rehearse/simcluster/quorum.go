@@ -76,6 +76,9 @@ func (c *Cluster) elects() {
 		n := c.nodes[q.leader]
 		left := n.proc != q.leading || n.proc.stopping
 		if left || len(voting) < c.majority() {
+			if !left {
+				c.dualWrite() // a leader without followers goes on writing to ZooKeeper until it resigns
+			}
 			q.orderly = !left || n.proc == q.leading || n.clean
 			q.leader, q.leading = 0, nil
 		}
@@ -111,6 +114,7 @@ func (c *Cluster) activate(n *node, rounds int32) {
 			c.setState(cluster.StatePreMigration)
 		} else {
 			c.setState(cluster.StateNone)
+			c.audit.excused = !n.flagRemoved.IsZero()
 		}
 	case !flag && q.state == cluster.StateMigration:
 		c.setState(cluster.StatePostMigration)
@@ -141,6 +145,7 @@ func (c *Cluster) setState(s cluster.MigrationState) {
 	if s != cluster.StatePostMigration {
 		return
 	}
+	c.migrationEnds()
 	for _, n := range c.brokers() {
 		if n.inMode(cluster.ZK, cluster.ZKMigrating) {
 			c.rules.disaster(fmt.Sprintf("the migration ended while broker %d ran on ZooKeeper", n.ID))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"migrator/internal/engine/execute"
@@ -16,7 +17,7 @@ import (
 func (l *Life) recover(ctx context.Context, t execute.Task) (execute.Result, error) {
 	switch t.Action.Kind {
 	case plan.Stop:
-		return l.recoverStop(ctx, t)
+		return l.recoverStop(ctx, t, false)
 	case plan.RunDrill:
 		return execute.Result{}, cmp.Or(l.bringBack(ctx), execute.ErrDrillInterrupted)
 	case plan.StopZooKeeper:
@@ -29,7 +30,8 @@ func (l *Life) recover(ctx context.Context, t execute.Task) (execute.Result, err
 	return execute.Result{}, execute.Disrupt(ctx, nil, func() error { return nil })
 }
 
-func (l *Life) recoverStop(ctx context.Context, t execute.Task) (execute.Result, error) {
+// recoverStop waits for a stop whose command was lost, or was sent by an earlier service.
+func (l *Life) recoverStop(ctx context.Context, t execute.Task, lost bool) (execute.Result, error) {
 	c, n := l.c, l.c.nodes[*t.Action.Node]
 	if err := l.await(ctx, c.cfg.Gates.StepTimeout, fmt.Sprintf("node %d is unreachable", n.ID), func() bool { return !c.unreachable(n.ID) }); err != nil {
 		return execute.Result{}, err
@@ -38,20 +40,35 @@ func (l *Life) recoverStop(ctx context.Context, t execute.Task) (execute.Result,
 	if ctx.Err() != nil {
 		return execute.Result{}, ctx.Err()
 	}
+	restarted := false
 	_ = l.within(func() error { // a log command cannot go back to the beginning of the shutdown
 		stopping = stopping || n.proc == nil || n.proc.stopping && len(n.Logs.Argv) == 0
+		restarted = !lost && n.startedSince(t.Cursors[n.ID])
 		return nil
 	})
+	if !stopping && restarted {
+		return execute.Result{}, fmt.Errorf("%w: node %d has been started again since its stop", execute.ErrNotBegun, n.ID)
+	}
 	if !stopping {
 		return execute.Result{MayArrive: true}, fmt.Errorf("%w: node %d is still running", execute.ErrNotBegun, n.ID)
 	}
-	return l.awaitStop(ctx, n, func() *facts.Drill { return nil })
+	return l.awaitStop(ctx, t, n, func() *facts.Drill { return nil })
 }
 
 func (l *Life) requireStopped(t execute.Task) error {
 	defer l.c.still()()
-	if t.NeedsStoppedNode() && l.c.nodes[*t.Action.Node].proc != nil {
-		return fmt.Errorf("%w: node %d has been started again since its stop", execute.ErrNotBegun, *t.Action.Node)
+	if !t.NeedsStoppedNode() {
+		return nil
 	}
-	return nil
+	n := l.c.nodes[*t.Action.Node]
+	if written := t.Action.Kind == plan.Write && t.Try > 1 && n.file.sha == t.Action.After; n.proc == nil || written {
+		return nil
+	}
+	return fmt.Errorf("%w: node %d has been started again since its stop", execute.ErrNotBegun, n.ID)
+}
+
+// startedSince reports whether the server log shows a start after a cursor.
+func (n *node) startedSince(cursor string) bool {
+	mark, err := strconv.Atoi(cursor)
+	return err == nil && slices.ContainsFunc(n.lines[min(mark, len(n.lines)):], func(ln line) bool { return ln.kind == lineStarting })
 }

@@ -125,6 +125,9 @@ func (l *Life) check(t execute.Task) error {
 	l.mu.Unlock()
 	defer l.c.hold()()
 	r := &l.c.rules
+	if l.store != nil && l.store != l.c.lock.active {
+		return nil // a standby has taken over, and the journals have diverged
+	}
 	if err := r.journal.hear(entries); err != nil {
 		return err
 	}
@@ -152,10 +155,10 @@ func (r *rules) judge(c *Cluster, t execute.Task, a told, looked bool) {
 	if p := r.journal.approved.Plan; p.Called() == string(cluster.Finalize) && !p.CleansUp() {
 		r.mayFinalize(c, what)
 	}
-	if t.Action.Kind == plan.Stop && t.Action.Node != nil {
+	if t.Action.Kind == plan.Stop && t.Action.Node != nil && !c.audit.on { // the audit is stricter
 		r.stops(c, t, what)
 	}
-	if t.Action.Kind == plan.RevertZnodes {
+	if t.Action.Kind == plan.RevertZnodes && !c.audit.on {
 		r.handsBack(c, what)
 	}
 	r.effects = append(r.effects, Effect{At: c.now, Step: t.Step.ID, Action: t.Action, Try: t.Try})

@@ -84,7 +84,11 @@ func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, e
 	if a.Kind == plan.SaveLogLevels {
 		res.Blob = "levels"
 	}
-	return res, l.within(func() error {
+	run := l.within
+	if a.Kind.Disruptive() {
+		run = func(effect func() error) error { return l.permitted(ctx, t, effect) }
+	}
+	return res, run(func() error {
 		if slices.Contains(c.rejected, a.Kind) {
 			return errors.New("rejected")
 		}
@@ -106,12 +110,14 @@ func (l *Life) upgrading(ctx context.Context, t execute.Task) (execute.Result, e
 		case plan.RestoreLogLevels:
 			c.requestsLogged = time.Time{}
 		case plan.RaiseFeature:
+			l.disrupts(t, nil)
 			return c.raise(a.Feature, a.Level)
 		case plan.LastBackup:
 			if !c.zk.writable() {
 				return errors.New("connection loss")
 			}
 		case plan.StopZooKeeper:
+			l.disrupts(t, nil)
 			c.zk.members[slices.Index(strings.Split(zooKeeperAddress, ","), a.Server)] = false
 		default:
 		}

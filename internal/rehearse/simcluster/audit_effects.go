@@ -1,0 +1,169 @@
+package simcluster
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+)
+
+// reaction is how long after a poll an effect may still rest on the previous poll.
+const reaction = 200 * time.Millisecond
+
+// Sections that a pause or the end of a window waits for, besides a batch.
+const (
+	handoverSection = "handover"
+	flagBackSection = "flag-back"
+	retireSection   = "retire"
+)
+
+// polls are the times at which a service last read something.
+type polls struct{ newest, previous time.Time }
+
+func (p *polls) add(now time.Time) { p.newest, p.previous = now, p.newest }
+
+// shouldKnow reports whether a service must know of a fault that began at since: one of its
+// polls has shown the fault, or the fault is older than any fact may be.
+func (c *Cluster) shouldKnow(p polls, since time.Time) bool {
+	polled := p.newest
+	if c.now.Sub(polled) < reaction {
+		polled = p.previous
+	}
+	return polled.After(since) || c.now.Sub(since) > c.cfg.Gates.MaxFactAge
+}
+
+// disrupts audits a disruptive command as it arrives. n is the node that it takes down, if any.
+// The cluster must be locked.
+func (l *Life) disrupts(t execute.Task, n *node) {
+	c, a := l.c, &l.c.audit
+	if !a.on {
+		return
+	}
+	defer c.noteEffect(t, n)
+	if n != nil && (n.proc == nil || n.proc.stopping) {
+		return // the command takes nothing away
+	}
+	what := fmt.Sprintf("%s of step %s (try %d)", t.Action.ID, t.Step.ID, t.Try)
+	if holder := c.lockHolder(); holder != l && c.zk.writable() {
+		c.violate(RuleLock, "%s by %s, which does not hold the lock", what, l.name)
+	}
+	flagless := l.knownFlagless()
+	if flagless != 0 && n != nil && n.ID == c.quorum.leader {
+		a.blame = what
+	}
+	if !c.withinSection(t, n) {
+		l.auditOrders(t, what)
+		if flagless != 0 && t.Step.Kind != plan.FlagBack {
+			c.violate(RuleFlag, "%s while controller %d lacks the migration flag", what, flagless)
+		}
+	}
+	if n != nil && n.serves() && t.Step.Kind != plan.StopControllers {
+		l.auditAvailability(t, n, what)
+	}
+	if missing := c.topicsMissingInZooKeeper(); t.Action.Kind == plan.RevertZnodes && len(missing) > 0 {
+		c.violate(RuleMetadata, "%s loses the acknowledged topics %v", what, missing)
+	}
+}
+
+func sectionOf(step plan.Step) string {
+	switch step.Kind {
+	case plan.StopControllers, plan.Znodes:
+		return handoverSection
+	case plan.FlagBack:
+		return flagBackSection
+	case plan.Retire:
+		return retireSection
+	default:
+		return ""
+	}
+}
+
+// withinSection reports whether an effect continues work that must not be interrupted.
+func (c *Cluster) withinSection(t execute.Task, n *node) bool {
+	if s := sectionOf(t.Step); s != "" && s == c.audit.section {
+		return true
+	}
+	return n != nil && slices.ContainsFunc(t.Step.Batch, func(id int32) bool {
+		starts, stopped := c.audit.stopped[id]
+		return id != n.ID && stopped && c.nodes[id].starts == starts
+	})
+}
+
+// noteEffect remembers an effect for later checks.
+func (c *Cluster) noteEffect(t execute.Task, n *node) {
+	a := &c.audit
+	if !a.on {
+		return
+	}
+	a.section = sectionOf(t.Step)
+	switch {
+	case n == nil:
+	case t.Step.Kind == plan.StopControllers:
+		a.retired[n.ID] = true
+		delete(a.stopped, n.ID)
+	case n.proc != nil && !n.proc.stopping:
+		a.stopped[n.ID] = n.starts
+	}
+}
+
+func (l *Life) auditOrders(t execute.Task, what string) {
+	c := l.c
+	o := c.audit.orders
+	if c.paused() {
+		c.violate(RulePause, "%s, %s after a pause was acknowledged", what, c.now.Sub(o.PausedAt))
+	}
+	timed := t.Step.Kind == plan.DrillStep || o.Windows != nil && o.Windows.Waits && t.Step.Restarts()
+	if timed && !o.Revert && c.outsideWindow() {
+		c.violate(RuleWindow, "%s outside the change window", what)
+	}
+	finalizes := t.Step.Kind == plan.Roll && t.Step.Mode == cluster.KRaft && c.quorum.state == cluster.StateMigration && !c.nodes[*t.Action.Node].broker()
+	if finalizes && (!o.Finalize || o.Scheduled) {
+		c.violate(RuleApproval, "%s without an approval of finalize", what)
+	}
+}
+
+// knownFlagless returns a controller whose election would finalize the migration, if the service
+// must know of one, and otherwise 0.
+func (l *Life) knownFlagless() int32 {
+	c := l.c
+	if c.quorum.state != cluster.StateMigration {
+		return 0
+	}
+	for _, n := range c.controllers() {
+		lacks := n.file.mode == cluster.KRaft || n.proc != nil && n.proc.mode == cluster.KRaft
+		if lacks && !n.flagRemoved.IsZero() && c.shouldKnow(l.filePolls, n.flagRemoved) {
+			return n.ID
+		}
+	}
+	return 0
+}
+
+// auditAvailability checks the stop of a serving node. With three replicas and three controllers,
+// this also covers the majority.
+func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
+	c := l.c
+	for _, cfg := range c.cfg.Nodes {
+		other := c.nodes[cfg.ID]
+		expected := other != n && other.starts > 0 && !c.audit.retired[other.ID] && !slices.Contains(t.Step.Batch, other.ID)
+		if t.Step.Kind == plan.FlagBack && other.broker() {
+			continue // until the flag is back, any election finalizes; that must not wait for a broker
+		}
+		if expected && !other.serves() && c.shouldKnow(l.polls, other.died) {
+			c.violate(RuleAvailability, "%s takes down %s, although %s has been down for %s", what, n.Name(), other.Name(), c.now.Sub(other.died))
+			return
+		}
+	}
+	for _, name := range c.topicNames() {
+		for i, p := range c.topics[name].partitions {
+			partition := fmt.Sprintf("%s-%d", name, i)
+			since, weak := c.rules.weak[partition]
+			if weak && slices.Contains(p.isr, n.ID) && len(p.isr) <= c.topics[name].minISR && !slices.Contains(t.Step.Impact, partition) && c.shouldKnow(l.polls, since) {
+				c.violate(RuleAvailability, "%s takes %s below min ISR (ISR %v)", what, partition, p.isr)
+				return
+			}
+		}
+	}
+}
