@@ -52,9 +52,9 @@ quorum: jars ## recover real quorums from majority loss under load: TRIES=10 tim
 hosts-tools:
 	@sh test/hosts/install.sh
 
-sim: ## run the simulator: a crash at every journal entry, and 500 seeds of random faults; N=2000 seeds, or SEED=7 alone
+sim: ## run the simulator: a crash at every journal entry, 500 seeds of random faults, and the search; N=2000 seeds, SEED=7 alone, or SEARCH=CASE alone
 	@echo "seeds: $(or $(SEED),1 to $(or $(N),500))"
-	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch') ./internal/engine/orchestrate
+	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,$(if $(SEARCH),-v -run TestSearch_OneCase,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch|TestSearch')) ./internal/engine/orchestrate
 
 demo: build ## run the service and the dashboard on simulated clusters, without Java
 	$(OUT)/migrator demo $(ARGS)

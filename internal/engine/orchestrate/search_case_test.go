@@ -1,0 +1,306 @@
+package orchestrate_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+const (
+	eventGap      = time.Second
+	observeTime   = 12 * time.Second // covers a command that is repeated after 10 s
+	returnLimit   = time.Minute      // for a stopped node to be started, or a handover to end
+	progressLimit = 10 * time.Minute // covers a step timeout and a retry
+	scheduleDelay = 100 * time.Second
+)
+
+// position is a moment of a step: just after its nth journal entry was written, or just before.
+type position struct {
+	n      int
+	before bool
+}
+
+func (p position) String() string {
+	if p.before {
+		return fmt.Sprint("before-", p.n)
+	}
+	return fmt.Sprint(p.n)
+}
+
+// searchCase is a sequence of events, of which the first happens at a position.
+type searchCase struct {
+	scenario *scenario
+	at       position
+	events   []event
+	gaps     []time.Duration // before each later event; nil: eventGap
+}
+
+func (c searchCase) String() string {
+	var names []string
+	for i, e := range c.events {
+		if i > 0 && c.gaps != nil {
+			names = append(names, c.gaps[i-1].String())
+		}
+		names = append(names, e.name)
+	}
+	return fmt.Sprintf("%s/%s/%s", c.scenario.name, c.at, strings.Join(names, ","))
+}
+
+type caseResult struct {
+	// redundant: an event changed nothing, so a shorter case covers this one.
+	redundant  bool
+	entries    []string // of the step, up to the position
+	violations []string
+	report     string
+}
+
+// searchRun is one case in progress.
+type searchRun struct {
+	hosts
+	scenario     *scenario
+	step         plan.Step
+	windowEnd    time.Time
+	scheduledFor time.Time
+	troubleUntil time.Time
+	faulty       bool // something has happened to the cluster itself
+
+	counting bool // the step has opened, and the position is still ahead
+	entries  []string
+	reached  chan bool // reports whether the first event changed anything
+
+	stepID             atomic.Pointer[string]
+	stepDone, planDone atomic.Bool
+}
+
+// run plays a case in a copy of the scenario's world. A case without events lists the entries of the step.
+func (c searchCase) run(t *testing.T) (res caseResult) {
+	w := c.scenario.prepared(t)
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(w.at))
+		r := &searchRun{scenario: c.scenario, reached: make(chan bool, 1), hosts: hosts{t: t, c: w.c.Orphan(), cfg: w.c.Migration(), store: w.s.Copy()}}
+		end := int(w.at.Sub(minute(0)).Minutes()) + 6
+		r.windowEnd = minute(end)
+		r.reload(daily(true, 0, end, end+1, 23*60), "")
+		r.onEntry = r.follower(c)
+		r.start()
+		defer r.close()
+		if res.redundant = !r.play(c); !res.redundant {
+			r.observe()
+			r.repair()
+		}
+		res.entries = r.entries
+		if r.c.Obligations().Excused {
+			res.violations = slices.DeleteFunc(r.c.Violations(), func(v string) bool { return !strings.HasPrefix(v, "[") })
+		} else {
+			res.violations = r.c.Violations()
+		}
+		if len(res.violations) > 0 || searchFilter() == c.String() {
+			res.report = fmt.Sprintf("events:\n%s\njournal:\n%s", strings.Join(r.trace, "\n"), tail(r.store, r.store.Len()-w.s.Len()))
+		}
+	})
+	return res
+}
+
+// follower returns the journal hook, which finds the position and tracks the progress.
+func (r *searchRun) follower(c searchCase) func(record.Kind, record.Body, bool) {
+	var passed atomic.Bool
+	return func(kind record.Kind, b record.Body, written bool) {
+		if written {
+			r.track(b)
+		}
+		if passed.Load() || kind == record.KindCanary || kind == record.KindSoakClock {
+			return
+		}
+		if step, ok := r.scenario.opens(r.scenario.running, b); !r.counting && (ok || b.Scheduled != nil) {
+			r.counting, r.step = true, step
+			r.stepID.Store(&step.ID)
+		}
+		if !r.counting {
+			return
+		}
+		if !written {
+			r.entries = append(r.entries, entryName(kind, b))
+		}
+		switch {
+		case len(c.events) > 0 && c.at == position{len(r.entries), !written}:
+			passed.Store(true)
+			// A command needs the loop, which is waiting for this hook.
+			r.reached <- c.events[0].class == operatorCommand || r.apply(c.events[0])
+		case written && (b.StepDone != nil || b.Approved != nil):
+			passed.Store(true)
+			r.reached <- false
+		}
+	}
+}
+
+func entryName(kind record.Kind, b record.Body) string {
+	switch {
+	case b.Intent != nil:
+		return "intent " + b.Intent.Action
+	case b.Outcome != nil:
+		return "outcome " + b.Outcome.Action
+	default:
+		return string(kind)
+	}
+}
+
+func (r *searchRun) track(b record.Body) {
+	switch id := r.stepID.Load(); {
+	case b.Approved != nil && b.Approved.Plan.Called() == "finalize":
+		r.c.ScheduledPlanStarts()
+	case b.Approved != nil && b.Approved.Plan.Revert:
+		r.planDone.Store(false)
+	case b.StepDone != nil && id != nil && (b.StepDone.Step == *id || *id == "" && strings.HasPrefix(b.StepDone.Step, "roll-")):
+		r.stepDone.Store(true)
+	case b.Plan != nil && b.Plan.Why == "" && r.scenario.kind != "":
+		r.planDone.Store(true)
+	}
+}
+
+func (r *searchRun) apply(e event) bool {
+	r.note("event %s", e.name)
+	changed := e.apply(r)
+	r.faulty = r.faulty || changed && e.class >= nodeEvent
+	return changed
+}
+
+// play applies the events. It reports false if the case is redundant.
+func (r *searchRun) play(c searchCase) bool {
+	if r.scenario.kind == "" {
+		r.schedule()
+	}
+	select {
+	case changed := <-r.reached:
+		if !changed {
+			return false
+		}
+	case <-time.After(progressLimit):
+		r.c.Violate(simcluster.RuleProgress, "the step did not reach the position: %s", r.status().Headline)
+		return false
+	}
+	for i, e := range c.events {
+		switch {
+		case i == 0 && e.class != operatorCommand:
+			continue
+		case i > 0 && c.gaps != nil:
+			r.wait(c.gaps[i-1])
+		case i > 0:
+			r.wait(eventGap)
+		}
+		if !r.apply(e) && c.gaps == nil {
+			return false
+		}
+	}
+	return true
+}
+
+// schedule approves finalize for later. It does not wait for the answer, which an event may prevent.
+func (r *searchRun) schedule() {
+	p := r.active
+	for !offers(r.scenario.plan)(p.m.Status()) {
+		time.Sleep(time.Second)
+	}
+	r.scheduledFor = time.Now().Add(scheduleDelay)
+	r.c.Order(func(o *simcluster.Orders) { o.Finalize, o.Scheduled = true, true })
+	c := orchestrate.Command{Verb: orchestrate.Advance, Actor: "alice", Digest: p.m.Status().Plan.Digest, Confirm: r.cfg.Name, At: r.scheduledFor}
+	go func() { _ = p.m.Do(p.ctx, c) }()
+}
+
+func (r *searchRun) failed() bool { return len(r.c.Violations()) > 0 || r.c.Obligations().Excused }
+
+func (r *searchRun) calm() bool {
+	o := r.c.Obligations()
+	return len(o.Stopped) == 0 && !o.Handover
+}
+
+// observe lets the service act while the faults last and no operator helps.
+func (r *searchRun) observe() {
+	r.waitUntil(time.Hour, r.settled)
+	r.waitUntil(max(observeTime, time.Until(r.troubleUntil)), r.failed)
+	// A stop may have begun just now, so each obligation gets its own time.
+	for range 3 {
+		before := r.c.Obligations()
+		changed := r.waitUntil(returnLimit, func() bool {
+			now := r.c.Obligations()
+			return r.calm() || r.failed() || now.Handover != before.Handover || !slices.Equal(now.Stopped, before.Stopped) ||
+				now.Handover && r.faulty && r.status().Critical()
+		})
+		if changed {
+			continue
+		}
+		st := r.status()
+		if len(before.Stopped) > 0 {
+			r.c.Violate(simcluster.RuleReturn, "migrator stopped %v and did not start it again: %s", before.Stopped, st.Headline)
+		} else {
+			r.c.Violate(simcluster.RuleHandover, "the revert holds before ZooKeeper has taken over (%s, severity %s): %s", st.RunStatus, st.Severity, st.Headline)
+		}
+	}
+}
+
+// repair ends the faults, then the operator's holds, and requires that the step completes.
+func (r *searchRun) repair() {
+	if r.failed() {
+		return
+	}
+	r.note("repair")
+	r.c.Restore()
+	o := r.orders()
+	held := !o.PausedAt.IsZero() || len(o.Windows.Freezes) > 0 || o.Unapplied
+	if held && r.faulty { // the gates pass again, and the hold must still apply
+		r.waitUntil(observeTime, r.failed)
+	}
+	r.waitUntil(time.Until(r.scheduledFor.Add(5*time.Second)), func() bool { return r.failed() || !r.orders().Scheduled })
+	if held {
+		open := *o.Windows
+		open.Freezes = nil
+		r.reload(&open, "")
+		r.resume()
+	}
+	r.complete()
+}
+
+// complete retries and approves until the step is done.
+func (r *searchRun) complete() {
+	diverged := 0
+	for end := time.Now().Add(progressLimit); !r.waitUntil(3*time.Second, r.finished); {
+		st := r.status()
+		if r.c.Obligations().Diverged && st.Critical() {
+			diverged++
+		}
+		switch {
+		case diverged > 4:
+			return // the revert must not continue, not even after a retry, and the status calls for an operator
+		case r.scenario.kind == "" && st.Scheduled == nil && (st.Plan == nil || !st.Plan.Running) && st.RunStatus != status.Blocked && r.calm():
+			return // the approval was canceled
+		case time.Now().After(end):
+			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Headline, notPassing(st))
+		case st.RunStatus == status.Blocked:
+			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
+		case st.RunStatus == status.NeedsApproval:
+			r.approve(st.Plan.Name, st.Plan.Digest, time.Time{})
+		}
+		r.c.Restore() // a node that was stopping by hand is down now
+	}
+}
+
+// finished reports whether the case has nothing more to show. A revert is followed through its handover.
+func (r *searchRun) finished() bool {
+	if r.failed() {
+		return true
+	}
+	done := r.stepDone.Load()
+	if r.orders().Revert && r.scenario.kind != plan.FlagBack {
+		done = !r.c.End().Migration
+	}
+	return (done || r.planDone.Load()) && r.calm()
+}

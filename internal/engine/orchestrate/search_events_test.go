@@ -1,0 +1,238 @@
+package orchestrate_test
+
+import (
+	"errors"
+	"time"
+
+	"migrator/internal/base/calendar"
+	"migrator/internal/config"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/rehearse/simcluster"
+)
+
+type eventClass int
+
+const (
+	operatorCommand eventClass = iota // waits for the service's answer
+	processEvent                      // happens to the service's process
+	nodeEvent                         // happens to a node or its file
+	otherEvent
+)
+
+// event is one thing that an operator or the environment does.
+type event struct {
+	name  string
+	class eventClass
+	// apply reports false if nothing changed, as after a rejected command.
+	apply func(*searchRun) bool
+	// scheduled events apply only while finalize is scheduled.
+	scheduled bool
+}
+
+// lastingTrouble is how long the trouble before a scheduled plan goes on.
+const lastingTrouble = time.Minute
+
+var searchEvents = []event{
+	{name: "pause", apply: (*searchRun).pause},
+	{name: "resume", apply: (*searchRun).resume},
+	{name: "drill", apply: func(r *searchRun) bool {
+		return r.command(orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}) == nil
+	}},
+	{name: "withdraw", apply: (*searchRun).withdraw},
+	{name: "retry", apply: func(r *searchRun) bool { return r.command(orchestrate.Command{Verb: orchestrate.Retry}) == nil }},
+	{name: "revert", apply: func(r *searchRun) bool { return r.revert(cluster.Initial) }},
+	{name: "reload", apply: (*searchRun).addFreezeDate},
+	{name: "reload-unapplied", scheduled: true, apply: func(r *searchRun) bool { r.reload(r.cfg.Windows, "nodes"); return true }},
+
+	{name: "sigterm", class: processEvent, apply: (*searchRun).terminate},
+	{name: "kill", class: processEvent, apply: func(r *searchRun) bool {
+		if r.active == nil || r.active.life.Killed() {
+			return false
+		}
+		r.active.kill()
+		return true
+	}},
+	{name: "freeze", class: processEvent, apply: func(r *searchRun) bool {
+		was := r.responsive()
+		r.suspendUntil(time.Now().Add(freezeTime))
+		return was
+	}},
+	{name: "takeover", class: processEvent, apply: (*searchRun).takeOver},
+	{name: "window-end", class: processEvent, apply: (*searchRun).missWindow},
+
+	{name: "start-by-hand", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.StartByHand() }},
+	{name: "stop-by-hand", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.StopByHand(r.subject()) }},
+	{name: "broker-fails", class: nodeEvent, apply: func(r *searchRun) bool { return r.crash(cluster.Broker) }},
+	{name: "controller-fails", class: nodeEvent, apply: func(r *searchRun) bool { return r.crash(cluster.Controller) }},
+	{name: "file-edited", class: nodeEvent, apply: func(r *searchRun) bool { r.c.Edit(r.subject()); return true }},
+	{name: "flag-removed", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.RemoveFlag(false) }},
+	{name: "flag-removed-restart", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.RemoveFlag(true) }},
+
+	{name: "stop-lost", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithoutEffect) }},
+	{name: "stop-unconfirmed", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithEffect) }},
+	{name: "slow-dual-write", class: otherEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble / 2)
+		r.c.CreateTopicsSlowly()
+		return r.c.End().Holder == cluster.Controller
+	}},
+	{name: "majority-lost", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble)
+		r.crash(cluster.Controller)
+		return r.crash(cluster.Controller)
+	}},
+	{name: "divergence", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble)
+		r.c.LoseWrites()
+		made, _ := r.c.CreateTopic(simcluster.Topic{Name: "unmirrored", Partitions: 1, Replicas: 3, MinISR: 2}, nil)
+		return made
+	}},
+	{name: "elections", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble)
+		r.c.RepeatElections(lastingTrouble)
+		return true
+	}},
+}
+
+func (r *searchRun) delayRepair(d time.Duration) {
+	r.troubleUntil = phases.Latest(r.troubleUntil, time.Now().Add(d))
+}
+
+func (r *searchRun) orders() simcluster.Orders { return r.c.Order(func(*simcluster.Orders) {}) }
+
+func (r *searchRun) pause() bool {
+	if !r.orders().PausedAt.IsZero() || r.command(orchestrate.Command{Verb: orchestrate.Pause}) != nil {
+		return false
+	}
+	r.c.Order(func(o *simcluster.Orders) { o.PausedAt = time.Now() })
+	return true
+}
+
+// permit gives a command that allows more than before. The audit learns of it first, because
+// effects can precede the answer.
+func (r *searchRun) permit(c orchestrate.Command, change func(*simcluster.Orders)) bool {
+	r.waitUntil(time.Hour, r.responsive)
+	before := r.c.Order(func(o *simcluster.Orders) { o.PausedAt = time.Time{}; change(o) })
+	if r.command(c) == nil {
+		return true
+	}
+	r.c.Order(func(o *simcluster.Orders) {
+		o.PausedAt, o.Revert, o.Finalize = before.PausedAt, before.Revert, before.Finalize
+	})
+	return false
+}
+
+func (r *searchRun) resume() bool {
+	return !r.orders().PausedAt.IsZero() && r.permit(orchestrate.Command{Verb: orchestrate.Resume}, func(*simcluster.Orders) {})
+}
+
+// approve approves the offered plan, for later unless at is zero.
+func (r *searchRun) approve(name, digest string, at time.Time) bool {
+	return r.permit(orchestrate.Command{Verb: orchestrate.Advance, Digest: digest, Confirm: r.cfg.Name, At: at}, func(o *simcluster.Orders) {
+		o.Revert, o.Finalize, o.Scheduled = false, name == string(cluster.Finalize), !at.IsZero()
+	})
+}
+
+func (r *searchRun) withdraw() bool {
+	shown := r.status().Plan
+	drillWaits := shown != nil && shown.Name == "drill"
+	if r.command(orchestrate.Command{Verb: orchestrate.Withdraw}) != nil {
+		return false
+	}
+	if !drillWaits {
+		r.c.Order(func(o *simcluster.Orders) { o.Finalize = false })
+	}
+	return true
+}
+
+func (r *searchRun) revert(to cluster.Phase) bool {
+	c := orchestrate.Command{Verb: orchestrate.Revert, To: to}
+	var shown *orchestrate.Refusal
+	if !errors.As(r.command(c), &shown) || shown.Plan == nil {
+		return false
+	}
+	c.Digest, c.Confirm = shown.Plan.Digest, r.cfg.Name
+	if !r.permit(c, func(o *simcluster.Orders) { o.Revert = true }) {
+		return false
+	}
+	r.c.AcceptEdits()
+	return true
+}
+
+// reload changes migrations.yaml. A service that is down reads it at its next start.
+func (r *searchRun) reload(w *config.Windows, unapplied string) {
+	if r.active != nil {
+		r.waitUntil(time.Hour, r.responsive)
+		r.active.m.Reconfigure(w, unapplied)
+	}
+	r.cfg.Windows = w
+	r.c.Order(func(o *simcluster.Orders) { o.Windows, o.Unapplied, o.ReloadedAt = w, unapplied != "", time.Now() })
+}
+
+func (r *searchRun) addFreezeDate() bool {
+	if len(r.cfg.Windows.Freezes) > 0 {
+		return false
+	}
+	frozen := *r.cfg.Windows
+	frozen.Freezes = []calendar.Dates{{First: minute(0), Last: minute(0)}}
+	r.reload(&frozen, "")
+	return true
+}
+
+func (r *searchRun) terminate() bool {
+	if !r.responsive() || !r.active.termAt.IsZero() {
+		return false
+	}
+	r.active.termAt = time.Now()
+	r.active.m.Drain()
+	return true
+}
+
+// takeOver freezes the active service, if it still runs, and starts a standby on a copy of the
+// data directory when the lock has expired. The old service wakes up later.
+func (r *searchRun) takeOver() bool {
+	r.suspendUntil(time.Now().Add(freezeTime))
+	r.store, r.active, r.startAt = r.store.Copy(), nil, time.Now().Add(simcluster.LockSession+time.Second)
+	return true
+}
+
+// missWindow delays the service until its change window has ended. A step opens only if it
+// fits into the window, so it takes a delay for the window to end within one.
+func (r *searchRun) missWindow() bool {
+	end := r.windowEnd.Add(time.Second)
+	if time.Now().After(end) {
+		return false
+	}
+	if r.active != nil && r.active.life.Killed() {
+		r.active = nil
+	}
+	r.suspendUntil(end)
+	r.startAt = end
+	return true
+}
+
+// subject is the node that the explored step works on, or else a broker.
+func (r *searchRun) subject() int32 {
+	if len(r.step.Batch) > 0 {
+		return r.step.Batch[0]
+	}
+	return 1
+}
+
+func (r *searchRun) crash(role cluster.Role) bool {
+	spared := r.step.Batch
+	if len(spared) > 1 {
+		spared = nil
+	}
+	id := r.c.Bystander(role, spared)
+	if id != 0 {
+		r.c.Crash(id, false)
+	}
+	return id != 0
+}
+
+func (r *searchRun) loseCommand(how simcluster.LostCommand) bool {
+	r.c.LoseCommand(how)
+	return !r.scenario.stopsNothing
+}

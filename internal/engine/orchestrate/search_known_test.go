@@ -1,0 +1,58 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"migrator/internal/rehearse/simcluster"
+)
+
+// Each of these cases once broke a guarantee. The sample of a plain run would miss most of them.
+func TestSearch_CasesThatOnceFailed(t *testing.T) {
+	y := newTally(t)
+	for what, name := range map[string]string{
+		"stop repeated after a crash":        "broker-roll/before-5/kill,start-by-hand,broker-fails",
+		"lost stop repeated":                 "broker-roll/4/stop-lost,broker-fails",
+		"stop without the lock":              "broker-roll/4/stop-lost,takeover",
+		"pause ignored by an open step":      "broker-roll/2/broker-fails,pause",
+		"drill repeated without the flag":    "drill/2/kill,flag-removed-restart",
+		"drill repeated outside its window":  "drill/2/kill,window-end",
+		"drill while a broker is down":       "drill/3/broker-fails",
+		"drilled controller left down":       "drill/2/broker-fails,flag-removed",
+		"shutdown during the handover":       "stop-controllers/6/sigterm",
+		"pause during the handover":          "stop-controllers/6/pause",
+		"failed comparison is not critical":  "stop-controllers/5/slow-dual-write",
+		"stale poll blocks the handover":     "stop-controllers/12/pause,window-end",
+		"drill lifts a pause":                "scheduled/1/pause,100ms,drill",
+		"finalize after repeated elections":  "scheduled/1/elections",
+		"finalize on a reloaded freeze date": "scheduled/1/reload",
+		"revert loses topics":                "freeze-hook/2/slow-dual-write",
+		"controllers restarted by hand":      "stop-controllers/11/kill,1s,start-by-hand,100ms,start-by-hand,100ms,slow-dual-write,12s,stop-by-hand",
+		"frozen loop blocks the handover":    "compare/1/window-end",
+		"early revert waits for the flag":    "provision/26/flag-removed,revert",
+	} {
+		t.Run(what, func(t *testing.T) {
+			if y.run(t, parseCase(t, name)).redundant {
+				t.Errorf("case %s: an event had no effect; the positions of the step may have changed", name)
+			}
+		})
+	}
+}
+
+// The audit is told of an order that the service never receives, so the service must violate it.
+func TestSearch_AuditDetectsIgnoredOrders(t *testing.T) {
+	for rule, order := range map[simcluster.Rule]func(*simcluster.Orders){
+		simcluster.RulePause:    func(o *simcluster.Orders) { o.PausedAt = time.Now() },
+		simcluster.RuleWindow:   func(o *simcluster.Orders) { o.Windows = daily(true, 600, 660) },
+		simcluster.RuleApproval: func(o *simcluster.Orders) { o.Finalize = false },
+	} {
+		c := parseCase(t, "controller-roll/2/pause")
+		c.events = []event{{name: "unheard-order", class: otherEvent, apply: func(r *searchRun) bool { r.c.Order(order); return true }}}
+		found := c.run(t).violations
+		if !slices.ContainsFunc(found, func(v string) bool { return strings.HasPrefix(v, "["+string(rule)+"]") }) {
+			t.Errorf("violations = %q, want one of the rule %s", found, rule)
+		}
+	}
+}

@@ -1,0 +1,128 @@
+package orchestrate_test
+
+import (
+	"encoding/json"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// scenario is one step whose journal positions are explored.
+type scenario struct {
+	name    string
+	plan    string        // the plan that contains the step
+	kind    plan.StepKind // its first step of this kind; empty: the plan is scheduled, not started
+	options simcluster.Options
+	// revertAt reports when the operator turns back on the way to the step.
+	revertAt     func(status.Status) bool
+	stopsNothing bool // no stop command follows, so none can be lost
+
+	once    sync.Once
+	world   world
+	running plan.Plan // in that world
+}
+
+const backToInitial = "back-to-initial"
+
+func searchScenarios() []*scenario {
+	// The revert is approved during the metadata migration, which completes during the freeze hook.
+	slowCopy := simcluster.Options{Hooks: true, HookTime: 8 * time.Second, CopyTime: 12 * time.Second}
+	journey := simcluster.Options{From: "3.9.2"}
+	migrated := offers("hybrid")
+	copying := func(s status.Status) bool { return len(s.BrokersIn(cluster.ZKMigrating)) == 3 }
+	flagless := func(s status.Status) bool { // both followers are about to run without the flag
+		return s.Plan != nil && s.Plan.Name == "finalize" && slices.ContainsFunc(s.Plan.Steps, func(v status.StepView) bool { return v.State == "done" })
+	}
+	return []*scenario{
+		{name: "provision", plan: "initial", kind: plan.Provision, stopsNothing: true},
+		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
+		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
+		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
+		{name: "soak", plan: "dual-write", kind: plan.SoakEnd, stopsNothing: true},
+		{name: "scheduled", plan: "finalize"},
+		{name: "controller-roll", plan: "finalize", kind: plan.Roll},
+		{name: "freeze-hook", plan: backToInitial, kind: plan.Freeze, options: slowCopy, revertAt: copying},
+		{name: "flag-back", plan: backToInitial, kind: plan.FlagBack, revertAt: flagless},
+		{name: "drain", plan: backToInitial, kind: plan.Drain, revertAt: migrated},
+		{name: "stop-controllers", plan: backToInitial, kind: plan.StopControllers, revertAt: migrated},
+		{name: "compare", plan: backToInitial, kind: plan.Compare, revertAt: migrated, stopsNothing: true},
+		{name: "znodes", plan: backToInitial, kind: plan.Znodes, revertAt: migrated, stopsNothing: true},
+		{name: "follow", plan: backToInitial, kind: plan.Follow, revertAt: migrated},
+		{name: "raise", plan: "features", kind: plan.Raise, options: journey, stopsNothing: true},
+		{name: "retire", plan: "retire", kind: plan.Retire, options: journey, stopsNothing: true},
+	}
+}
+
+// prepared returns the cluster and the journal just before the step opens. Cases work on copies.
+func (s *scenario) prepared(t *testing.T) world {
+	s.once.Do(func() { synctest.Test(t, s.prepare) })
+	if s.world.c == nil {
+		t.Fatalf("scenario %s could not be prepared", s.name)
+	}
+	return s.world
+}
+
+func (s *scenario) prepare(t *testing.T) {
+	o := s.options
+	// A slow poll halves the cost of a case, and leaves room for events during a poll.
+	o.Seed, o.Reading, o.Soak = 1, 900*time.Millisecond, 10*time.Second
+	o.Topics = []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}}
+	c := simcluster.New(o)
+	c.Audit()
+	r := &searchRun{scenario: s, hosts: hosts{t: t, c: c, cfg: c.Migration(), store: simcluster.NewStore()}}
+	store, captured := r.store, make(chan world, 1)
+	capture := sync.OnceFunc(func() { captured <- world{at: time.Now(), c: c.Orphan(), s: store.Copy()} })
+	var running plan.Plan
+	r.onEntry = func(_ record.Kind, b record.Body, _ bool) {
+		if b.Approved != nil {
+			running = b.Approved.Plan
+		}
+		if _, ok := s.opens(running, b); ok {
+			capture()
+		}
+	}
+	r.start()
+	defer r.close()
+	reached := r.waitUntil(time.Hour, func() bool {
+		switch st := r.active.m.Status(); {
+		case len(captured) > 0:
+		case s.revertAt != nil && !r.orders().Revert && s.revertAt(st):
+			r.pause()
+			r.waitUntil(time.Minute, func() bool { return r.revert(cluster.Initial) })
+		case s.kind == "" && offers(s.plan)(st):
+			capture()
+		case st.RunStatus == status.NeedsApproval:
+			r.approve(st.Plan.Name, st.Plan.Digest, time.Time{})
+		}
+		return len(captured) > 0
+	})
+	if broken := c.Violations(); !reached || len(broken) > 0 {
+		t.Fatalf("scenario %s: step reached: %t, violations: %v\n%s", s.name, reached, broken, tail(store, 20))
+	}
+	s.world = <-captured
+	state := fold(t, s.world.s) // a checkpoint spares each case the replay
+	data, err := json.Marshal(state)
+	if err != nil || s.world.s.SaveCheckpoint(state.Seq, data) != nil {
+		t.Fatal(err)
+	}
+	if state.Run != nil {
+		s.running = state.Run.Plan
+	}
+}
+
+// opens returns the scenario's step if an entry opens it.
+func (s *scenario) opens(running plan.Plan, b record.Body) (plan.Step, bool) {
+	if b.Opened == nil || running.Called() != s.plan {
+		return plan.Step{}, false
+	}
+	step, _ := running.Step(b.Opened.Step)
+	return step, step.Kind == s.kind
+}

@@ -1,0 +1,202 @@
+package orchestrate_test
+
+import (
+	"hash/fnv"
+	"maps"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+var allScenarios = searchScenarios()
+
+// searchFilter selects one case, or with a prefix of its name all cases of a scenario or position.
+func searchFilter() string { return os.Getenv("SEARCH") }
+
+// sampleRate is the number of cases of which one runs.
+func sampleRate(t *testing.T) uint32 {
+	rate := 100
+	if os.Getenv("MIGRATOR_NIGHTLY") != "" || searchFilter() != "" {
+		rate = 1
+	}
+	return uint32(fromEnv(t, "SEARCH_EVERY", rate))
+}
+
+func (c searchCase) sampled(rate uint32) bool {
+	h := fnv.New32a()
+	h.Write([]byte(c.String()))
+	return h.Sum32()%rate == 0
+}
+
+// tally counts cases, and prints the first failures of each rule in full.
+type tally struct {
+	mu                sync.Mutex
+	played, redundant int
+	failures          map[string]int // by scenario and rule
+}
+
+func newTally(t *testing.T) *tally {
+	y := &tally{failures: map[string]int{}}
+	t.Cleanup(func() {
+		t.Logf("%d cases were played to their end; %d more had an event without effect", y.played, y.redundant)
+		for _, key := range slices.Sorted(maps.Keys(y.failures)) {
+			t.Logf("%d failures: %s", y.failures[key], key)
+		}
+	})
+	return y
+}
+
+func (y *tally) run(t *testing.T, c searchCase) caseResult {
+	res := c.run(t)
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	if res.redundant {
+		y.redundant++
+	} else {
+		y.played++
+	}
+	if len(res.violations) == 0 {
+		if res.report != "" {
+			t.Log(res.report)
+		}
+		return res
+	}
+	rule, _, _ := strings.Cut(res.violations[0], " ")
+	key := c.scenario.name + " " + rule
+	if y.failures[key]++; y.failures[key] > 1 {
+		res.report = ""
+	}
+	t.Errorf("case %s (at %q): %s\nrerun: SEARCH=%[1]s go test ./internal/engine/orchestrate -v -run TestSearch_OneCase\n%[4]s",
+		c, res.entries[max(len(res.entries)-1, 0):], strings.Join(res.violations, "\n"), res.report)
+	return res
+}
+
+func (s *scenario) events() []event {
+	return slices.DeleteFunc(slices.Clone(searchEvents), func(e event) bool { return e.scheduled && s.kind != "" })
+}
+
+// positions lists the moments after each entry of the step, and before each outcome.
+func (s *scenario) positions(t *testing.T) (all []position) {
+	res := searchCase{scenario: s}.run(t)
+	if len(res.violations) > 0 {
+		t.Fatalf("scenario %s without events: %v\n%s", s.name, res.violations, res.report)
+	}
+	for i, name := range res.entries {
+		if strings.HasPrefix(name, "outcome") {
+			all = append(all, position{i + 1, true})
+		}
+		all = append(all, position{n: i + 1})
+	}
+	return all
+}
+
+// sequels lists what may follow a first event: each event, and after a kill also a
+// manual start with another node event, both while the service is down.
+func (s *scenario) sequels(first event) (all [][]event) {
+	for _, second := range s.events() {
+		if second.name == "resume" && first.name != "pause" {
+			continue // there is nothing to resume
+		}
+		all = append(all, []event{second})
+		for _, third := range s.events() {
+			if first.name == "kill" && second.name == "start-by-hand" && third.class == nodeEvent {
+				all = append(all, []event{second, third})
+			}
+		}
+	}
+	return all
+}
+
+func TestSearch_EveryPairAtEveryPosition(t *testing.T) {
+	skipLong(t)
+	y, rate := newTally(t), sampleRate(t)
+	for _, s := range allScenarios {
+		if name, _, _ := strings.Cut(searchFilter(), "/"); name != "" && name != s.name {
+			continue
+		}
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			for _, at := range s.positions(t) {
+				for _, first := range s.events() {
+					// Only the loss of the process tells "before the outcome" from "after it".
+					if !at.before || first.name == "kill" || first.name == "takeover" {
+						y.explore(t, searchCase{scenario: s, at: at, events: []event{first}}, rate)
+					}
+				}
+			}
+		})
+	}
+}
+
+// explore runs a single event and everything that may follow it.
+func (y *tally) explore(t *testing.T, single searchCase, rate uint32) {
+	selected := func(c searchCase) bool { return strings.HasPrefix(c.String(), searchFilter()) && c.sampled(rate) }
+	if selected(single) && y.run(t, single).redundant {
+		return
+	}
+	for _, sequel := range single.scenario.sequels(single.events[0]) {
+		c := single
+		if c.events = slices.Concat(single.events, sequel); selected(c) {
+			y.run(t, c)
+		}
+	}
+}
+
+func TestSearch_LongSequencesBySeed(t *testing.T) {
+	skipLong(t)
+	y, seeds := newTally(t), 3
+	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
+		seeds = 60
+	}
+	for i, s := range allScenarios {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			positions, events := s.positions(t), s.events()
+			for seed := range fromEnv(t, "SEARCH_SEEDS", seeds) {
+				rng := rand.New(rand.NewPCG(uint64(seed), uint64(i)))
+				c := searchCase{scenario: s, at: positions[rng.IntN(len(positions))], events: []event{events[rng.IntN(len(events))]}}
+				for range 2 + rng.IntN(5) {
+					c.events = append(c.events, events[rng.IntN(len(events))])
+					c.gaps = append(c.gaps, 100*time.Millisecond<<rng.IntN(8))
+				}
+				y.run(t, c)
+			}
+		})
+	}
+}
+
+func TestSearch_OneCase(t *testing.T) {
+	if strings.Count(searchFilter(), "/") != 2 {
+		t.Skip("set SEARCH to the name of a case")
+	}
+	newTally(t).run(t, parseCase(t, searchFilter()))
+}
+
+// parseCase is the inverse of searchCase.String.
+func parseCase(t *testing.T, name string) (c searchCase) {
+	t.Helper()
+	parts := strings.Split(name, "/")
+	i := slices.IndexFunc(allScenarios, func(s *scenario) bool { return s.name == parts[0] })
+	number, before := strings.CutPrefix(parts[1], "before-")
+	n, err := strconv.Atoi(number)
+	if i < 0 || err != nil {
+		t.Fatalf("case %q: unknown scenario or position", name)
+	}
+	c.scenario, c.at = allScenarios[i], position{n, before}
+	for word := range strings.SplitSeq(parts[2], ",") {
+		if gap, err := time.ParseDuration(word); err == nil {
+			c.gaps = append(c.gaps, gap)
+		} else if i := slices.IndexFunc(searchEvents, func(e event) bool { return e.name == word }); i >= 0 {
+			c.events = append(c.events, searchEvents[i])
+		}
+	}
+	if c.String() != name {
+		t.Fatalf("case %q: unknown event", name)
+	}
+	return c
+}
