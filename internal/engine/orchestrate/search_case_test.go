@@ -216,7 +216,10 @@ func (r *searchRun) schedule() {
 	go func() { _ = p.m.Do(p.ctx, c) }()
 }
 
-func (r *searchRun) failed() bool { return len(r.c.Violations()) > 0 || r.c.Obligations().Excused }
+// over reports that a rule is broken, or that the operator's service cannot complete the step anymore.
+func (r *searchRun) over() bool {
+	return len(r.c.Violations()) > 0 || r.c.Obligations().Excused || r.takeoverFailed()
+}
 
 func (r *searchRun) calm() bool {
 	o := r.c.Obligations()
@@ -226,13 +229,13 @@ func (r *searchRun) calm() bool {
 // observe lets the service act while the faults last and no operator helps.
 func (r *searchRun) observe() {
 	r.waitUntil(time.Hour, r.settled)
-	r.waitUntil(max(observeTime, time.Until(r.troubleUntil)), r.failed)
+	r.waitUntil(max(observeTime, time.Until(r.troubleUntil)), r.over)
 	// A stop may have begun just now, so each obligation gets its own time.
 	for range 3 {
 		before := r.c.Obligations()
 		changed := r.waitUntil(returnLimit, func() bool {
 			now := r.c.Obligations()
-			return r.calm() || r.failed() || now.Handover != before.Handover || !slices.Equal(now.Stopped, before.Stopped) ||
+			return r.calm() || r.over() || now.Handover != before.Handover || !slices.Equal(now.Stopped, before.Stopped) ||
 				now.Handover && r.faulty && r.status().Critical()
 		})
 		if changed {
@@ -249,7 +252,7 @@ func (r *searchRun) observe() {
 
 // repair ends the faults, then the operator's holds, and requires that the step completes.
 func (r *searchRun) repair() {
-	if r.failed() {
+	if r.over() {
 		return
 	}
 	r.note("repair")
@@ -257,9 +260,9 @@ func (r *searchRun) repair() {
 	o := r.orders()
 	held := !o.PausedAt.IsZero() || len(o.Windows.Freezes) > 0 || o.Unapplied
 	if held && r.faulty { // the gates pass again, and the hold must still apply
-		r.waitUntil(observeTime, r.failed)
+		r.waitUntil(observeTime, r.over)
 	}
-	r.waitUntil(time.Until(r.scheduledFor.Add(5*time.Second)), func() bool { return r.failed() || !r.orders().Scheduled })
+	r.waitUntil(time.Until(r.scheduledFor.Add(5*time.Second)), func() bool { return r.over() || !r.orders().Scheduled })
 	if held {
 		open := *o.Windows
 		open.Freezes = nil
@@ -295,7 +298,7 @@ func (r *searchRun) complete() {
 
 // finished reports whether the case has nothing more to show. A revert is followed through its handover.
 func (r *searchRun) finished() bool {
-	if r.failed() {
+	if r.over() {
 		return true
 	}
 	done := r.stepDone.Load()

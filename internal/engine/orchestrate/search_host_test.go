@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -161,6 +162,13 @@ func (h *hosts) settled() bool {
 		}
 	}
 	return h.responsive() && h.active.termAt.IsZero()
+}
+
+// takeoverFailed reports that an earlier service woke up and took the lock before its standby did.
+func (h *hosts) takeoverFailed() bool {
+	return slices.ContainsFunc(h.all, func(p *instance) bool {
+		return p != h.active && p.frozenUntil.IsZero() && !p.life.Killed() && p.life.HoldsLock()
+	})
 }
 
 func (h *hosts) suspendUntil(end time.Time) {

@@ -40,6 +40,12 @@ func (c *Cluster) lockHolder() *Life {
 	return c.lock.holder
 }
 
+// HoldsLock reports whether the service's session owns the lock.
+func (l *Life) HoldsLock() bool {
+	defer l.c.still()()
+	return l.c.lockHolder() == l
+}
+
 // acquire takes the lock if possible and publishes the journal position.
 func (l *Life) acquire() error {
 	c := l.c
