@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
@@ -293,6 +294,25 @@ func (r *searchRun) complete() {
 			r.approve(st.Plan.Name, st.Plan.Digest, time.Time{})
 		}
 		r.c.Restore() // a node that was stopping by hand is down now
+		r.restoreExpectedFile(st)
+	}
+}
+
+// restoreExpectedFile follows the gate batch-file. If a file was edited after a write whose
+// outcome was lost, undoing the edit is not enough: the gate expects the file from before the write.
+func (r *searchRun) restoreExpectedFile(st status.Status) {
+	i := slices.IndexFunc(st.Gates, func(g status.Gate) bool { return g.Name == gates.BatchFile && g.Verdict == "fail" })
+	if i < 0 || st.Step == nil {
+		return
+	}
+	for _, a := range st.Step.Step.Actions {
+		if a.Kind != plan.Write || a.Before == "" || !strings.Contains(st.Gates[i].Evidence, a.After[:12]+", expected "+a.Before[:12]) {
+			continue
+		}
+		data, err := r.store.Get(a.Before)
+		if err != nil || r.c.PutFile(*a.Node, data) != nil {
+			r.t.Errorf("cannot restore the file of node %d: %v", *a.Node, err)
+		}
 	}
 }
 
