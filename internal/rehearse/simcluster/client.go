@@ -129,6 +129,9 @@ func (l *Life) Start(context.Context) error {
 		return errKilled
 	}
 	defer l.c.hold()()
+	if l.superseded() {
+		return nil // there is one simulated canary, and it belongs to the standby
+	}
 	if err := l.c.startClient(); err != nil {
 		return fmt.Errorf("start the canary: %w", err)
 	}
@@ -157,7 +160,7 @@ var errKilled = errors.New("the service was killed")
 // Quiet stops its metadata writes, not its records, while it is on.
 func (l *Life) Quiet(on bool) {
 	defer l.c.still()()
-	if l.store == nil || l.store == l.c.lock.active {
+	if !l.superseded() {
 		l.c.client.quiet = on
 	}
 }

@@ -84,7 +84,7 @@ func (r *rules) afterFreeze(c *Cluster, t execute.Task, what string) {
 		r.disaster(what + ": before the hook freeze has succeeded")
 	case t.Action.Node != nil && !t.Action.Kind.Hook() && !c.hooks.aside[*t.Action.Node]:
 		r.disaster(what + ": before the hook before_node of its node")
-	case t.Action.Kind == plan.AfterNode && t.Try > 1 && c.audit.on: // the node may have failed since the interrupted try
+	case t.Action.Kind == plan.AfterNode && c.audit.on && c.nodes[*t.Action.Node].crashed: // it failed while the hook was delayed
 	case t.Action.Kind == plan.AfterNode && t.Step.Kind == plan.Roll && !c.nodes[*t.Action.Node].serves() && !c.rules.lastFault.After(c.now.Add(-c.grace())):
 		r.disaster(what + ": before its node serves again")
 	}

@@ -40,6 +40,9 @@ func (c *Cluster) lockHolder() *Life {
 	return c.lock.holder
 }
 
+// superseded reports that a standby has started on another data directory. The cluster must be locked.
+func (l *Life) superseded() bool { return l.store != nil && l.store != l.c.lock.active }
+
 // HoldsLock reports whether the service's session owns the lock.
 func (l *Life) HoldsLock() bool {
 	defer l.c.still()()

@@ -43,6 +43,9 @@ func (c *Cluster) Run(e status.Errand, content func(sha string) ([]byte, error))
 func (c *Cluster) PutFile(id int32, data []byte) error {
 	return c.byHand(status.Errand{Node: id}, func(n *node) error {
 		n.keepCopy()
+		if n.proc != nil {
+			n.proc.byHand = false // Restore must not restart it with this file
+		}
 		n.file = newContent(data, n.Role)
 		return nil
 	})

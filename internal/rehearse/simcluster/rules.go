@@ -125,8 +125,8 @@ func (l *Life) check(t execute.Task) error {
 	l.mu.Unlock()
 	defer l.c.hold()()
 	r := &l.c.rules
-	if l.store != nil && l.store != l.c.lock.active {
-		return nil // a standby has taken over, and the journals have diverged
+	if l.superseded() {
+		return nil // the journals have diverged
 	}
 	if err := r.journal.hear(entries); err != nil {
 		return err
