@@ -11,8 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	metadata "migrator/internal/kafka/churn"
@@ -223,10 +221,6 @@ func (k *campaign) repair(s status.Status) {
 	case restartedLongAgo(s.Step) && keepsFailing(s, gates.ModeReached, gates.Elections):
 		// The broker was started with its old file, or while no controller could elect leaders.
 		k.restartManually(s.Step.Batch...)
-	case s.RunStatus == status.Reverting && s.Step == nil && keepsFailing(s, gates.ISRFull):
-		// If a broker is out of an ISR when a revert stops the controllers, the partition's leader
-		// can keep a partition epoch that ZooKeeper has passed. It then cannot expand the ISR.
-		k.restartManually(k.leaderOfMostUnderReplicated()...)
 	case s.RunStatus == status.Blocked:
 		k.retries++
 		k.logf("blocked: %+v", *s.Blocked)
@@ -241,21 +235,6 @@ func (k *campaign) restartManually(ids ...int32) {
 	k.stopsAll(ids)
 	startAndWait(k.t, k.c, nodeNames(ids)...)
 	k.lastRepair = time.Now().Add(30 * time.Second) // the gates need time to recover
-}
-
-// leaderOfMostUnderReplicated is one broker, or none while the metadata is unavailable.
-func (k *campaign) leaderOfMostUnderReplicated() (worst []int32) {
-	topics, _ := adminOf(k.t, k.c).ListTopicsWithInternal(k.t.Context()) // the caller polls
-	counts := map[int32]int{}
-	topics.EachPartition(func(p kadm.PartitionDetail) {
-		if p.Leader < 0 || len(p.ISR) == len(p.Replicas) {
-			return
-		}
-		if counts[p.Leader]++; worst == nil || counts[p.Leader] > counts[worst[0]] {
-			worst = []int32{p.Leader}
-		}
-	})
-	return worst
 }
 
 // restartedLongAgo excludes a step that still waits to stop its batch: the gates that
