@@ -12,6 +12,7 @@ import (
 	"github.com/go-zookeeper/zk"
 	"golang.org/x/sync/errgroup"
 
+	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/zkread"
 	"migrator/internal/zkread/zkconnect"
@@ -408,4 +409,48 @@ func (z *ZNodes) raiseVersion(ctx context.Context, path string, to int32) error 
 		last = err
 	}
 	return z.failed(fmt.Sprintf("raise the version of %s to %d", path, to), last)
+}
+
+// RaiseLeaderEpochs sets leader_epoch in each partition state that has a lower one.
+func (z *ZNodes) RaiseLeaderEpochs(ctx context.Context, to map[string]int32) error {
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(raisesAtOnce)
+	for path, epoch := range to {
+		all.Go(func() (err error) {
+			defer panics.Contain(ctx)
+			for range mostLooks {
+				if err = z.raiseLeaderEpoch(ctx, z.full(path), epoch); err == nil {
+					return nil
+				}
+				if !again(err) && !errors.Is(err, zk.ErrBadVersion) {
+					break
+				}
+			}
+			return z.failed(fmt.Sprintf("raise the leader epoch in %s to %d", path, epoch), err)
+		})
+	}
+	return all.Wait()
+}
+
+func (z *ZNodes) raiseLeaderEpoch(ctx context.Context, path string, epoch int32) error {
+	_, err := call(ctx, func() (*zk.Stat, error) {
+		data, stat, err := z.conn.Get(path)
+		if err != nil {
+			return nil, err
+		}
+		var fields map[string]json.RawMessage
+		if err := json.Unmarshal(data, &fields); err != nil {
+			return nil, err
+		}
+		current, err := strconv.Atoi(string(fields["leader_epoch"]))
+		if err != nil || current >= int(epoch) {
+			return nil, err
+		}
+		fields["leader_epoch"] = strconv.AppendInt(nil, int64(epoch), 10)
+		if data, err = json.Marshal(fields); err != nil {
+			return nil, err
+		}
+		return z.conn.Set(path, data, stat.Version)
+	})
+	return err
 }
