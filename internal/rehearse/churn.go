@@ -24,6 +24,9 @@ func endChurn(ctx context.Context, c *churn.Churn, stderr io.Writer) {
 	if err := c.Close(ctx); err != nil {
 		fmt.Fprintf(stderr, "warning: %v\n", err)
 	}
+	if c.KeepCredentials {
+		fmt.Fprintf(stderr, "note: the SCRAM users %s* were not deleted, because Kafka 3.9 can lose all SCRAM credentials after a deletion in KRaft mode; their passwords are random and were not stored\n", churn.Prefix)
+	}
 }
 
 // probesKept needs both features to have worked, and still to work at the end.

@@ -85,6 +85,7 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 		if changes, err = churn.Start(ctx, connect.Canary(cfg.Kafka), ChurnInterval); err != nil {
 			return Report{}, errors.Join(err, svc.Close())
 		}
+		changes.KeepCredentials = true
 		defer endChurn(ctx, changes, o.Stderr)
 	}
 	h, err := host(ctx, svc, log)
@@ -96,6 +97,7 @@ func (o Existing) rehearse(ctx context.Context, log *slog.Logger) (Report, error
 	cause := f.follow(ctx, 0)
 	r := Report{Began: begun.UTC(), Status: f.last}
 	if changes != nil && cause == nil {
+		changes.KeepCredentials = !o.Revert
 		var result churn.Result
 		if result, cause = changes.Verify(ctx); cause == nil {
 			r.Promises = []Promise{churnKept(result)}

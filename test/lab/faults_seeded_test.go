@@ -215,9 +215,6 @@ func (k *campaign) repair(s status.Status) {
 		// If the response to a write is lost with a ZooKeeper connection, Kafka 3.9 keeps an
 		// old version of /migration. Dual write then fails until another controller is active.
 		k.restartManually(k.leaderOf(s))
-	case k.leaderOf(s) != 0 && keepsFailing(s, gates.Parity):
-		// A new controller's full sync can remove SCRAM credentials from ZooKeeper.
-		k.restartManually(k.leaderOf(s))
 	case restartedLongAgo(s.Step) && keepsFailing(s, gates.ModeReached, gates.Elections):
 		// The broker was started with its old file, or while no controller could elect leaders.
 		k.restartManually(s.Step.Batch...)

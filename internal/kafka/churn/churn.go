@@ -40,6 +40,9 @@ const (
 	// An entity is deleted after this many rounds, unless it is one of those kept to the end.
 	lifetime           = 3
 	keepEvery, maxKept = 5, 200
+	// SCRAM users are reused, never deleted. A Kafka 3.9 node that replays the creation and the
+	// deletion of a credential in one batch can lose all credentials of that mechanism.
+	scramUsers = 60
 	// absent is the state of an entity that does not exist; a topic that does is present.
 	absent, present = "absent", "present"
 )
@@ -52,6 +55,8 @@ type Churn struct {
 	prefix string
 	cancel context.CancelFunc
 	done   chan struct{}
+	// KeepCredentials makes Close leave the SCRAM users. It is safe to delete them only in ZooKeeper mode.
+	KeepCredentials bool
 
 	// These belong to the goroutine until done is closed.
 	claims map[subject]string // the last acknowledged state
@@ -104,9 +109,9 @@ func (c *Churn) round(ctx context.Context, n int) {
 	c.change(ctx, Quotas, name, fmt.Sprint(rate), func(ctx context.Context) error {
 		return c.alterQuota(ctx, name, kadm.AlterClientQuotaOp{Key: quotaKey, Value: rate})
 	})
-	iterations := int32(4096 + n%4096)
-	c.change(ctx, Credentials, name, fmt.Sprint(iterations), func(ctx context.Context) error {
-		altered, err := c.admin.AlterUserSCRAMs(ctx, nil, []kadm.UpsertSCRAM{{User: name, Mechanism: kadm.ScramSha256, Iterations: iterations, Password: rand.Text()}})
+	user, iterations := c.name(n%scramUsers), int32(4096+n%4096)
+	c.change(ctx, Credentials, user, fmt.Sprint(iterations), func(ctx context.Context) error {
+		altered, err := c.admin.AlterUserSCRAMs(ctx, nil, []kadm.UpsertSCRAM{{User: user, Mechanism: kadm.ScramSha256, Iterations: iterations, Password: rand.Text()}})
 		return errors.Join(err, altered.Error())
 	})
 	if topic, value := c.name(n-1), strconv.Itoa(3_600_000+n); c.exists(Topics, topic) {
@@ -128,7 +133,7 @@ func (c *Churn) round(ctx context.Context, n int) {
 func (c *Churn) remove(ctx context.Context, name string) {
 	delete(c.claims, subject{Configs, name})
 	delete(c.claims, subject{Reassignments, name})
-	for _, kind := range []string{Topics, Quotas, Credentials} {
+	for _, kind := range []string{Topics, Quotas} {
 		if c.exists(kind, name) {
 			c.change(ctx, kind, name, absent, func(ctx context.Context) error { return c.delete(ctx, kind, name) })
 		}

@@ -136,7 +136,7 @@ func (c *Churn) Close(ctx context.Context) error {
 	defer c.admin.Close()
 	states, err := c.states(ctx)
 	for s := range states {
-		if s.kind != Configs && s.kind != Reassignments && err == nil {
+		if s.kind != Configs && s.kind != Reassignments && (s.kind != Credentials || !c.KeepCredentials) && err == nil {
 			err = c.delete(ctx, s.kind, s.name)
 			// The deletion was accepted, or had been before.
 			if errors.Is(err, kerr.RequestTimedOut) || errors.Is(err, kerr.UnknownTopicOrPartition) {
