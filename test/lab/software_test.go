@@ -98,7 +98,7 @@ func (tr traveller) turnsBack(from string, to cluster.Phase, again string, death
 	tr.isOffered(again)
 	files := tr.files(tr.c.BrokerIDs())
 	tr.drive(10*time.Minute, func(s status.Status) bool {
-		return s.Step != nil && s.Plan.Name == from && s.Step.Kind == plan.Roll && slices.Contains(tr.c.BrokerIDs(), s.Step.Batch[0])
+		return s.Step != nil && s.Plan.Name == from && s.Step.Kind == plan.Roll && slices.Contains(tr.c.BrokerIDs(), s.Step.Batch[0]) && s.Step.StoppedNode()
 	})
 	tr.rests()
 	tr.dies(deaths...)

@@ -64,7 +64,7 @@ func pauseInRoll(t *testing.T, sim *simcluster.Cluster, dir, name string) status
 	t.Helper()
 	paused := false
 	return serveUntil(t, sim, dir, func(m *orchestrate.Machine, st status.Status) bool {
-		if !paused && st.Step != nil && st.Plan.Name == name && st.Step.Kind == plan.Roll && st.Step.Batch[0] < 3000 {
+		if !paused && st.Step != nil && st.Plan.Name == name && st.Step.Kind == plan.Roll && st.Step.Batch[0] < 3000 && st.Step.StoppedNode() {
 			paused = m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Pause, Actor: "alice"}) == nil
 		}
 		return st.RunStatus == status.Paused
