@@ -127,6 +127,7 @@ func (op *operator) files(ids []int32) map[int32]string {
 func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 	op.t.Helper()
 	plan := op.wayBack(to)
+	brokerControls := to == cluster.Initial && op.znode("/controller").EphemeralOwner != 0
 	if exit, out, errs := op.run("revert", op.name, "--to", string(to), "--digest", plan.Digest, "--confirm", "orders"); exit != 3 && exit != 4 {
 		op.t.Errorf("a wrong name exited %d:\n%s%s", exit, out, errs)
 	}
@@ -160,7 +161,7 @@ func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 	})
 	if to == cluster.Initial {
 		op.isPlainZooKeeper(originals)
-		if !slices.ContainsFunc(plan.Steps, func(st status.StepView) bool { return st.ID == "follow" }) {
+		if brokerControls {
 			return // a broker held /controller all the time
 		}
 		if w := op.status().Window; w == nil || w.Open || w.Seconds == nil || !strings.Contains(w.Text, "was accepted") {
