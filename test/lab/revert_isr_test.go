@@ -7,11 +7,11 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/zkread"
 )
 
-// The failover puts the versions of the state znodes ahead of the partition epochs. Unless the
-// revert raises the leader epochs, the broker never rejoins the ISR, and the roll cannot begin.
-func TestRevert_ABrokerThatWasDownRejoinsAfterAFailover(t *testing.T) {
+// Unless the revert raises the leader epochs, the broker never rejoins the ISR, and the roll waits.
+func TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	const broker = "3"
@@ -19,7 +19,7 @@ func TestRevert_ABrokerThatWasDownRejoinsAfterAFailover(t *testing.T) {
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"})
 	originals := op.files(c.BrokerIDs())
 	op.drive(5*time.Minute, complete(cluster.Load))
-	op.forceElection()
+	op.advanceStateVersions()
 	if err := c.Stop(t.Context(), broker); err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func TestRevert_ABrokerThatWasDownRejoinsAfterAFailover(t *testing.T) {
 	if err := c.Start(t.Context(), broker); err != nil {
 		t.Fatal(err)
 	}
-	op.until("the revert has ended", 5*time.Minute, func() bool {
+	op.until("the revert has ended", 3*time.Minute, func() bool {
 		s := op.status()
 		if s.RunStatus == status.Blocked {
 			t.Fatalf("blocked: %+v", *s.Blocked)
@@ -43,4 +43,21 @@ func TestRevert_ABrokerThatWasDownRejoinsAfterAFailover(t *testing.T) {
 	})
 	op.isPlainZooKeeper(originals)
 	op.comparedTheFinalLog()
+}
+
+// advanceStateVersions rewrites the state znodes unchanged, as the full syncs of several failovers can.
+func (op *operator) advanceStateVersions() {
+	conn := connectZooKeeper(op.t, op.c)
+	for partition := range int32(3) {
+		for range 10 {
+			path := zkread.StatePath("__migrator_canary", partition)
+			data, stat, err := conn.Get(path)
+			if err == nil {
+				_, err = conn.Set(path, data, stat.Version)
+			}
+			if err != nil {
+				op.t.Fatal(err)
+			}
+		}
+	}
 }
