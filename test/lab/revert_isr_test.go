@@ -4,7 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/zkread"
@@ -23,10 +22,7 @@ func TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead(t *testing.T) {
 	if err := c.Stop(t.Context(), broker); err != nil {
 		t.Fatal(err)
 	}
-	op.until("the revert is approved", time.Minute, func() bool { // the plan changes when the stop is seen
-		exit, _, _ := op.run("revert", op.name, "--to", "initial", "--digest", op.wayBack(cluster.Initial).Digest, "--confirm", op.name)
-		return exit == 0
-	})
+	op.approveRevert()
 	op.until("a broker is the controller", 3*time.Minute, func() bool {
 		w := op.status().Window
 		return w != nil && !w.Open
@@ -34,13 +30,7 @@ func TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead(t *testing.T) {
 	if err := c.Start(t.Context(), broker); err != nil {
 		t.Fatal(err)
 	}
-	op.until("the revert has ended", 3*time.Minute, func() bool {
-		s := op.status()
-		if s.RunStatus == status.Blocked {
-			t.Fatalf("blocked: %+v", *s.Blocked)
-		}
-		return s.RunStatus == status.NeedsApproval && s.Phase != nil && *s.Phase == cluster.Initial
-	})
+	op.drive(3*time.Minute, reverted)
 	op.isPlainZooKeeper(originals)
 	op.comparedTheFinalLog()
 }
