@@ -180,7 +180,7 @@ func commands(s status.Status) Commands {
 		Drill: "migrator drill " + s.Name + " --kind clean"}
 	switch s.RunStatus { // a plan that waits for a word needs no other hold
 	case status.Executing:
-		c.CanPause, c.PauseWhen = !s.Pausing, "Pause after this step"
+		c.CanPause, c.PauseWhen = !s.Pausing, "Pause at the next safe point"
 	case status.Waiting:
 		c.CanPause, c.PauseWhen = true, "Pause before the next plan"
 	default:

@@ -13,7 +13,7 @@ import (
 const maxLed = 200
 
 func (e *evaluator) baseline(batch []int32) gates.Baseline {
-	b := gates.Baseline{Czxid: map[int32]int64{}, Incarnation: map[int32]string{}}
+	b := gates.Baseline{Czxid: map[int32]int64{}, Incarnation: map[int32]string{}, DeadChannels: map[int32][]string{}}
 	if regs, ok := e.Snapshot.Registered.Get(); ok {
 		for _, r := range regs {
 			if slices.Contains(batch, r.ID) {
@@ -39,6 +39,9 @@ func (e *evaluator) baseline(batch []int32) gates.Baseline {
 	for _, id := range batch {
 		if running, known := e.Snapshot.Running[id].Get(); known && !running {
 			b.Down = append(b.Down, id)
+		}
+		if lines, _ := e.Snapshot.Lines[id].Get(); len(lines.DeadChannels) > 0 {
+			b.DeadChannels[id] = lines.DeadChannels
 		}
 	}
 	if partitions, ok := e.Snapshot.Partitions().Get(); ok {

@@ -96,6 +96,24 @@ func markLogs(ctx context.Context, observer Observer, ids []int32) (map[int32]st
 	return observer.MarkLogs(ctx, ids)
 }
 
+// restoreMarks follows the server logs from the positions in the journal. Brokers keep the
+// positions of earlier steps too, because a thread that died then is still dead. Controllers
+// do not: their faults are dated when they are read, so old ones would look new.
+func (x *runner) restoreMarks() error {
+	run := x.rec.state.Run
+	for _, n := range x.rec.inv.Brokers {
+		cursor, recorded := run.Cursors[n.ID]
+		if _, current := run.Baseline.Cursors[n.ID]; !recorded || current {
+			continue
+		}
+		// The open step does not need this log, and its files may have been renamed since.
+		if err := x.deps.Observer.RestoreLogs(map[int32]string{n.ID: cursor}); err != nil {
+			x.deps.Log.Warn("a node's server log is not followed until the next step records its position", "cluster", x.cfg.Name, "node", n.ID, "error", err.Error())
+		}
+	}
+	return x.deps.Observer.RestoreLogs(run.Baseline.Cursors)
+}
+
 // markRetry tracks a step that cannot start because the logs of its batch cannot be marked.
 type markRetry struct {
 	step  string

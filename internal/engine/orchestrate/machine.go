@@ -186,7 +186,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 	}
 	if state.Run != nil {
 		m.eval.conflicts = planner.Conflicts(state, cfg)
-		if err := deps.Observer.RestoreLogs(state.Run.Baseline.Cursors); err != nil {
+		if err := m.run.restoreMarks(); err != nil {
 			return nil, journalError{fmt.Errorf("log cursors of %s: %w", cfg.Name, err)}
 		}
 	}

@@ -180,8 +180,26 @@ func (l *look) wholeISR() {
 // the ISR. Some brokers of a large cluster end so as it goes back to a ZooKeeper
 // controller (seen on 3.9.2), and the roll that follows meets several at once.
 func (l *look) frozen(p facts.Partition) (facts.Lines, bool) {
-	lines, ok := peek(l, l.v.Snapshot.Lines[p.Leader])
-	return lines, ok && p.HasLeader && lines.FreezesISR()
+	lines, _ := peek(l, l.v.Snapshot.Lines[p.Leader])
+	if len(lines.DeadChannels) == 0 {
+		lines.DeadChannels = l.deadBeforeStep(p.Leader)
+	}
+	return lines, p.HasLeader && lines.FreezesISR()
+}
+
+// deadBeforeStep returns the channels that a broker of the batch had lost when its step
+// began, as long as it is the same process. The step reads its log only from that point on.
+func (l *look) deadBeforeStep(id int32) []string {
+	if l.v.Step == nil || len(l.v.Step.Baseline.DeadChannels[id]) == 0 {
+		return nil
+	}
+	registered, _ := peek(l, l.v.Snapshot.Registered)
+	for _, r := range registered {
+		if r.ID == id && r.Czxid == l.v.Step.Baseline.Czxid[id] {
+			return l.v.Step.Baseline.DeadChannels[id]
+		}
+	}
+	return nil
 }
 
 // thawsLater: nothing but the restart of the leader brings the missing replicas

@@ -101,6 +101,8 @@ type Baseline struct {
 	Down []int32 `json:",omitempty"`
 	// BrokerControls: a broker held /controller, so stopping the KRaft controllers causes no outage.
 	BrokerControls bool `json:",omitempty"`
+	// DeadChannels are what the batch had logged before Cursors, by broker.
+	DeadChannels map[int32][]string `json:",omitempty"`
 	// InForce is nil where nothing was told, and in steps of earlier releases.
 	InForce *EffectiveConfig `json:",omitempty"`
 }

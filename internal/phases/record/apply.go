@@ -220,6 +220,7 @@ func (s *State) open(o Opened, e Event) error {
 	}
 	s.Run.Open, s.Run.OpenedAt, s.Run.OpenedWhy, s.Run.Baseline = o.Step, e.Time, o.Why, o.Baseline
 	s.Run.OpenedAtOf[o.Step] = e.Time
+	s.Run.Cursors = merged(s.Run.Cursors, o.Baseline.Cursors)
 	s.Run.Actions, s.Run.Unanswered = map[string]ActionState{}, map[string]time.Time{}
 	s.Run.ResumedAt, s.Run.Spared = time.Time{}, 0
 	return nil
@@ -252,6 +253,7 @@ func (s *State) intend(i Intent, e Event) error {
 	s.Run.Actions[i.Action] = a
 	if i.Again != nil {
 		s.Run.Baseline = renewed(s.Run.Baseline, *i.Again)
+		s.Run.Cursors = merged(s.Run.Cursors, i.Again.Cursors)
 	}
 	return nil
 }

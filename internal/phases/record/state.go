@@ -111,6 +111,8 @@ type Run struct {
 	Unanswered map[string]time.Time
 	// Compared is the offset in /migration at the end of the step compare; nil before that.
 	Compared *int64
+	// Cursors are the newest server log positions that any step of the plan has recorded.
+	Cursors map[int32]string
 }
 
 // ActionState is how far one action of the open step is.

@@ -85,6 +85,9 @@ func (l *Life) machineFacts(s *facts.Snapshot, want observe.Want, begun time.Tim
 	}
 }
 
+// unmarked is why the real observer reads no log before a step has marked it.
+const unmarked = "no step has recorded a position in its server log"
+
 func (l *Life) lineFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
 	s.Lines = map[int32]facts.Fact[facts.Lines]{}
 	for _, id := range want.Lines {
@@ -94,9 +97,13 @@ func (l *Life) lineFacts(s *facts.Snapshot, want observe.Want, begun time.Time) 
 			continue
 		}
 		mark, ok := l.marks[id]
-		if !ok {
-			mark = len(n.lines) // followed from now on
-			l.marks[id], l.lost[id] = mark, len(n.Logs.Argv) > 0
+		switch {
+		case !ok && len(n.Logs.Argv) > 0:
+			s.Lines[id] = facts.Known(facts.Lines{Unsupported: true, Why: unmarked}, "log", begun)
+			continue
+		case !ok:
+			s.Lines[id] = facts.Unknown[facts.Lines](unmarked, "log", begun)
+			continue
 		}
 		lines := said(n.lines[min(mark, len(n.lines)):])
 		if l.lost[id] {
