@@ -10,9 +10,7 @@ import (
 	"time"
 
 	"github.com/go-zookeeper/zk"
-	"golang.org/x/sync/errgroup"
 
-	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/zkread"
 	"migrator/internal/zkread/zkconnect"
@@ -366,91 +364,4 @@ func (z *ZNodes) Back(ctx context.Context, b ZnodesBack) error {
 		return z.failed("release /controller (nothing was changed)", err)
 	}
 	return nil
-}
-
-const (
-	raisesAtOnce = 32  // znodes
-	mostWrites   = 500 // in one multi
-	mostLooks    = 10  // at one znode that somebody else writes, or whose answers get lost
-)
-
-// RaiseVersions writes each znode again as it is, until it has the wanted
-// version. Nobody else may write them meanwhile; who does is not overwritten.
-func (z *ZNodes) RaiseVersions(ctx context.Context, to map[string]int32) error {
-	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(raisesAtOnce)
-	for path, version := range to {
-		all.Go(func() error { return z.raiseVersion(ctx, path, version) })
-	}
-	return all.Wait()
-}
-
-func (z *ZNodes) raiseVersion(ctx context.Context, path string, to int32) error {
-	var last error
-	for range mostLooks {
-		var stat *zk.Stat
-		data, err := call(ctx, func() (data []byte, err error) {
-			data, stat, err = z.conn.Get(z.full(path))
-			return data, err
-		})
-		for err == nil && stat.Version < to {
-			var ops []any
-			for ; stat.Version < to && len(ops) < mostWrites; stat.Version++ {
-				ops = append(ops, &zk.SetDataRequest{Path: z.full(path), Data: data, Version: stat.Version})
-			}
-			_, err = call(ctx, func() ([]zk.MultiResponse, error) { return z.conn.Multi(ops...) })
-		}
-		switch {
-		case err == nil:
-			return nil
-		case !again(err) && !errors.Is(err, zk.ErrBadVersion):
-			return z.failed(fmt.Sprintf("raise the version of %s to %d", path, to), err)
-		}
-		last = err
-	}
-	return z.failed(fmt.Sprintf("raise the version of %s to %d", path, to), last)
-}
-
-// RaiseLeaderEpochs sets leader_epoch in each partition state that has a lower one.
-func (z *ZNodes) RaiseLeaderEpochs(ctx context.Context, to map[string]int32) error {
-	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(raisesAtOnce)
-	for path, epoch := range to {
-		all.Go(func() (err error) {
-			defer panics.Contain(ctx)
-			for range mostLooks {
-				if err = z.raiseLeaderEpoch(ctx, z.full(path), epoch); err == nil {
-					return nil
-				}
-				if !again(err) && !errors.Is(err, zk.ErrBadVersion) {
-					break
-				}
-			}
-			return z.failed(fmt.Sprintf("raise the leader epoch in %s to %d", path, epoch), err)
-		})
-	}
-	return all.Wait()
-}
-
-func (z *ZNodes) raiseLeaderEpoch(ctx context.Context, path string, epoch int32) error {
-	_, err := call(ctx, func() (*zk.Stat, error) {
-		data, stat, err := z.conn.Get(path)
-		if err != nil {
-			return nil, err
-		}
-		var fields map[string]json.RawMessage
-		if err := json.Unmarshal(data, &fields); err != nil {
-			return nil, err
-		}
-		current, err := strconv.Atoi(string(fields["leader_epoch"]))
-		if err != nil || current >= int(epoch) {
-			return nil, err
-		}
-		fields["leader_epoch"] = strconv.AppendInt(nil, int64(epoch), 10)
-		if data, err = json.Marshal(fields); err != nil {
-			return nil, err
-		}
-		return z.conn.Set(path, data, stat.Version)
-	})
-	return err
 }

@@ -184,7 +184,7 @@ func (l *Life) stop(ctx context.Context, t execute.Task) (execute.Result, error)
 		}
 		return err
 	})
-	if err != nil && !t.Restore && !t.Step.GatedOnce() && !errors.Is(err, execute.ErrNotBegun) {
+	if err != nil && t.Deferrable() && !errors.Is(err, execute.ErrNotBegun) {
 		err = fmt.Errorf("%w: %w", execute.ErrNotBegun, err)
 	}
 	if err != nil {

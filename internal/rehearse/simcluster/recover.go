@@ -36,21 +36,18 @@ func (l *Life) recoverStop(ctx context.Context, t execute.Task, lost bool) (exec
 	if err := l.await(ctx, c.cfg.Gates.StepTimeout, fmt.Sprintf("node %d is unreachable", n.ID), func() bool { return !c.unreachable(n.ID) }); err != nil {
 		return execute.Result{}, err
 	}
-	stopping := l.await(ctx, doubtLimit, "still running", func() bool { return n.proc == nil }) == nil
+	stopped := l.await(ctx, doubtLimit, "still running", func() bool { return n.proc == nil }) == nil
 	if ctx.Err() != nil {
 		return execute.Result{}, ctx.Err()
 	}
-	restarted := false
+	seen := execute.InterruptedStop{Lost: lost}
 	_ = l.within(func() error { // a log command cannot go back to the beginning of the shutdown
-		stopping = stopping || n.proc == nil || n.proc.stopping && len(n.Logs.Argv) == 0
-		restarted = !lost && n.startedSince(t.Cursors[n.ID])
+		seen.Stopping = stopped || n.proc == nil || n.proc.stopping && len(n.Logs.Argv) == 0
+		seen.Started = n.startedSince(t.Cursors[n.ID])
 		return nil
 	})
-	if !stopping && restarted {
-		return execute.Result{}, fmt.Errorf("%w: node %d has been started again since its stop", execute.ErrNotBegun, n.ID)
-	}
-	if !stopping {
-		return execute.Result{MayArrive: true}, fmt.Errorf("%w: node %d is still running", execute.ErrNotBegun, n.ID)
+	if res, err := seen.Outcome(fmt.Sprintf("node %d", n.ID)); err != nil {
+		return res, err
 	}
 	return l.awaitStop(ctx, t, n, func() *facts.Drill { return nil })
 }
