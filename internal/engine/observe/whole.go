@@ -43,6 +43,8 @@ func (o *Observer) wholeMetadata(ctx context.Context, s *facts.Snapshot, r *roun
 		o.absent = nil
 		return
 	}
+	md.Unreported = missing
+	s.Metadata = facts.Known(md, s.Metadata.Source(), s.Metadata.Begun())
 	type answer struct{ hidden, absent []string }
 	var second facts.Fact[answer]
 	o.collect(ctx, s, []read{question(o, "Metadata for the missing topics", func(_ *facts.Snapshot, f facts.Fact[answer]) { second = f },

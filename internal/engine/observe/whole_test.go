@@ -60,8 +60,9 @@ func TestATopicBeingMadeIsNoAlarmUntilItStaysAway(t *testing.T) {
 		}
 		o := newObserver(threeAndThree(), Deps{}, s)
 		for range 2 {
-			if md := o.Round(t.Context(), Want{}).Metadata; !md.Known() {
-				t.Errorf("a topic that brokers have not heard of yet: %s", md.Cause())
+			f := o.Round(t.Context(), Want{}).Metadata
+			if md, ok := f.Get(); !ok || len(md.Unreported) != 1 {
+				t.Errorf("a topic that brokers have not heard of yet: unreported %v: %s", md.Unreported, f.Cause())
 			}
 			time.Sleep(absentLimit)
 		}

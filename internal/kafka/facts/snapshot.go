@@ -273,6 +273,8 @@ type Metadata struct {
 	ClusterID  string
 	Brokers    []MetadataBroker
 	Partitions []Partition
+	// Unreported are the topics that exist but are missing from Partitions, sorted by name.
+	Unreported []string `json:",omitempty"`
 }
 
 // MetadataBroker is a live broker and where clients reach it.

@@ -72,6 +72,11 @@ func TestRevivedTopic_IsToldByItsID(t *testing.T) {
 		}
 		return v
 	}
+	unreported := func(second int) View {
+		v := zk(second, "")
+		change(&v.Snapshot.Metadata, func(md *facts.Metadata) { md.Unreported = []string{"orders"} })
+		return v
+	}
 	const id = "topicid"
 	for name, tt := range map[string]struct {
 		views []View
@@ -80,6 +85,7 @@ func TestRevivedTopic_IsToldByItsID(t *testing.T) {
 		"back after the metadata migration": {[]View{zk(0, id), zk(1, id, "orders"), kraft(2, true), kraft(30, true)}, Fail},
 		"back after a revert":               {[]View{kraft(0, true), kraft(1, false), zk(2, id), zk(30, id)}, Fail},
 		"back after a long absence":         {[]View{zk(0, id), zk(1, ""), zk(30, ""), kraft(31, true), kraft(60, true)}, Fail},
+		"in ZooKeeper all the time":         {[]View{zk(0, id), unreported(1), unreported(40), zk(41, id), zk(70, id)}, Pass},
 		"created again":                     {[]View{kraft(0, true), kraft(1, false), zk(2, "other"), zk(30, "other")}, Pass},
 		"one broker was late to hear of it": {[]View{zk(0, id), zk(1, ""), zk(2, id), zk(30, id)}, Pass},
 		"one broker was late to forget it":  {[]View{zk(0, id), zk(1, "", "orders"), zk(2, id), zk(3, id)}, Pass},

@@ -45,7 +45,7 @@ var noRevivedTopicGate = availability(NoRevivedTopic, "MIG197", "No deleted topi
 	"A deleted topic has come back.", judgeNoRevivedTopic)
 
 func judgeNoRevivedTopic(l *look) {
-	l.todo = "The topic has its old topic ID, so no client created it again, and some of its data may be gone. Delete it again. To keep it, override the gate."
+	l.todo = "The topic has its old topic ID, so no client created it again, and some of its data may be gone. If it should not exist, delete it again. To keep it, override the gate."
 	if _, ok := l.partitions(); !ok {
 		return
 	}
@@ -86,11 +86,14 @@ func (d deletedMemory) observe(v *View) deletedMemory {
 		return d
 	}
 	lg, _ := v.Snapshot.Log.Get()
-	var deleting []string
+	var deleting, unreported []string
 	if !lg.Rules() {
 		deleting, _ = fresh(v, v.Snapshot.Deleting).Get()
+		md, _ := v.Snapshot.Metadata.Get()
+		unreported = md.Unreported
 	}
 	next := deletedMemory{at: f.Begun(), present: topicsByID(partitions, deleting), absent: map[string]sighting{}, deleted: d.deleted, back: map[string]sighting{}}
+	isUnreported := func(name string) bool { _, found := slices.BinarySearch(unreported, name); return found }
 	gone := map[string]sighting{}
 	maps.Copy(gone, d.absent)
 	for id, name := range d.present {
@@ -101,6 +104,8 @@ func (d deletedMemory) observe(v *View) deletedMemory {
 	for id, last := range gone {
 		switch _, there := next.present[id]; {
 		case there:
+		case isUnreported(last.name): // a broker that restarts without a controller knows no topic
+			next.absent[id] = sighting{last.name, next.at}
 		case lg.Rules() || slices.Contains(deleting, last.name) || next.at.Sub(last.since) >= brokerLag:
 			next.deleted = append(next.deleted, id) // earlier copies end before it
 		default:
