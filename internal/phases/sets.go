@@ -112,8 +112,21 @@ func doneOf(s record.State, step plan.Step, snap facts.Snapshot, inv cluster.Inv
 	if step.Kind == plan.Drain && gates.NothingToDrain(snap, inv.Controllers, s.Stopped(), s.ZnodeHistory()) != "" {
 		return []string{gates.Drained}
 	}
+	done := slices.Clone(step.Done)
 	if step.Kind == plan.Copy || step.Kind == plan.Roll && step.Mode != cluster.ZK {
-		return append(slices.Clone(step.Done), gates.NoControllerFault)
+		done = append(done, gates.NoControllerFault)
 	}
-	return step.Done
+	if len(ScramSample(step, snap)) > 0 {
+		done = append(done, gates.ScramLoaded)
+	}
+	return done
+}
+
+// ScramSample returns the users whose credentials are checked after a step, if any.
+func ScramSample(step plan.Step, snap facts.Snapshot) []string {
+	if step.Kind != plan.Roll || step.Mode != cluster.KRaft {
+		return nil
+	}
+	log, _ := snap.Log.Get() // while it is unknown, so is the gate caught-up
+	return gates.ScramSample(log.Image)
 }

@@ -4,10 +4,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -95,7 +97,8 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	for _, p := range cluster.Phases() {
 		use("the watch", watchGates(record.State{Phase: p}))
 	}
-	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}, facts.Snapshot{}, cluster.Inventory{}))
+	users := facts.Log{Image: kraftlog.Image{Carried: kraftlog.Settings{{Kind: kraftlog.Scram, Name: "app"}: {"SCRAM-SHA-256": "x"}}}}
+	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady})
 	for name, used := range names {

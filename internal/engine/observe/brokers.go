@@ -82,6 +82,7 @@ func (o *Observer) apiReads(r *round, want Want) []read {
 		reads = append(reads, o.namedReads(r)...)
 	}
 	reads = append(reads, o.settingReads(r, want)...)
+	reads = append(reads, o.scramReads(r, want.Scram)...)
 	if !want.Quorum {
 		return reads
 	}

@@ -44,6 +44,13 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 			}
 			return b.Named(ctx, host, port)
 		},
+		scram: func(ctx context.Context, address string, users []string) (facts.ScramUsers, error) {
+			host, port, err := split(address)
+			if err != nil {
+				return nil, err
+			}
+			return b.ScramMechanisms(ctx, host, port, users)
+		},
 		settings: func(ctx context.Context, id int32, address string) ([]facts.Setting, error) {
 			host, port, err := split(address)
 			if err != nil {

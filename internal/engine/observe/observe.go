@@ -63,6 +63,8 @@ type Want struct {
 	Lines      []int32 // nodes whose logs are followed from their mark on
 	Kept       []int32 // nodes whose copies of earlier files are read
 	Own        []int32 // the batch that the operator's own command is asked about
+	// Scram selects the SCRAM credentials that brokers are asked for.
+	Scram ScramQuery
 	// Machines are the nodes whose machine is looked at again (running command,
 	// files); the others keep what an earlier round saw, with its time. Nil: all.
 	Machines []int32

@@ -49,6 +49,7 @@ type brokersSource struct {
 	api            func(ctx context.Context, id int32, address string) (facts.API, error)
 	named          func(ctx context.Context, address string) ([]int32, error)
 	settings       func(ctx context.Context, id int32, address string) ([]facts.Setting, error)
+	scram          func(ctx context.Context, address string, users []string) (facts.ScramUsers, error)
 	sendDeprecated func(ctx context.Context, address string) error
 }
 

@@ -124,6 +124,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
 		w.OldClients = step.Kind == plan.Watch
 		w.Console = e.silentSinceStart()
+		w.Scram = observe.ScramQuery{Brokers: step.Batch, Users: phases.ScramSample(step, e.Snapshot)}
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}

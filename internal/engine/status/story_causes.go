@@ -260,7 +260,8 @@ func underWay(in Input, v gates.Judged) bool {
 		return false // they do nothing but watch these gates
 	case plan.Roll:
 		_, _, slow := tooLong(in, step)
-		return !slow
+		info, _ := gates.Describe(v.Gate)
+		return !slow && !(info.Permanent && v.Result == gates.Fail)
 	default: // what the step has done takes a while to show, longest on a slow machine
 		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
 		return acting || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience

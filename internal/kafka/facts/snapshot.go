@@ -53,6 +53,8 @@ type Snapshot struct {
 	CanaryStats Fact[Canary]
 	// Settings are what a broker says it runs with; only where wanted.
 	Settings map[int32]Fact[[]Setting]
+	// Scram are the credentials that a broker has loaded; only where wanted.
+	Scram map[int32]Fact[ScramUsers]
 
 	// Own is what the operator's own command says of the next batch; only where wanted.
 	Own Fact[Own]
@@ -66,6 +68,9 @@ type Snapshot struct {
 
 	partitions *Fact[[]Partition] // see Partitions
 }
+
+// ScramUsers lists the SCRAM mechanisms of each user that was asked for.
+type ScramUsers map[string][]string
 
 // Setting is one setting in force as DescribeConfigs names it.
 type Setting struct {

@@ -43,7 +43,16 @@ func (s *state) credential(rec record) error {
 	if !f.end(nil) {
 		return rec.cutOff()
 	}
-	s.carry(Entity{Scram, user}, mechanismName(mechanism), digest)
+	credential := UserCredential{User: user, Mechanism: mechanismName(mechanism)}
+	s.carry(Entity{Scram, user}, credential.Mechanism, digest)
+	if digest != nil {
+		delete(s.deletedCredentials, credential)
+		return nil
+	}
+	if s.deletedCredentials == nil {
+		s.deletedCredentials = map[UserCredential]bool{}
+	}
+	s.deletedCredentials[credential] = true
 	return nil
 }
 

@@ -47,6 +47,8 @@ type Image struct {
 	BrokerDefaults map[string]string
 	// Carried are ACLs, quotas and SCRAM credentials. Method Settings has the configs too.
 	Carried Settings
+	// DeletedCredentials were deleted in the records that were read, and not created again.
+	DeletedCredentials map[UserCredential]bool `json:"-"`
 	// Tokens are the delegation tokens by TokenName. It is nil in an image that an earlier release saved.
 	Tokens map[string]Token
 	// NextProducerID is the first producer ID that no broker has been given.
@@ -57,6 +59,9 @@ type Image struct {
 	// the name of their type; "unknown-N" for a type N this version has no name for.
 	Other map[string]int
 }
+
+// UserCredential identifies a SCRAM credential.
+type UserCredential struct{ User, Mechanism string }
 
 // Foreign is a client metrics subscription (KIP-714), a group (KIP-848), or what a
 // later release may bring.

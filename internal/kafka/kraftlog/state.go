@@ -30,6 +30,8 @@ type state struct {
 	tokens         map[string]Token
 	nextProducerID int64
 
+	deletedCredentials map[UserCredential]bool
+
 	carried      Settings          // ACLs, quotas and SCRAM credentials
 	ownedCarried map[Entity]bool   // entities whose settings no image shares; nil: it has the whole map
 	rules        map[[16]byte]rule // ACLs by id
@@ -72,7 +74,7 @@ func (s *state) share() Image {
 		Features: maps.Clone(s.features), Other: maps.Clone(s.other),
 		Topics: maps.Clone(s.topics), TopicConfigs: maps.Clone(s.configs.topics),
 		BrokerConfigs: brokers, BrokerDefaults: maps.Clone(s.configs.defaults),
-		Tokens: maps.Clone(s.tokens), NextProducerID: s.nextProducerID,
+		Tokens: maps.Clone(s.tokens), NextProducerID: s.nextProducerID, DeletedCredentials: maps.Clone(s.deletedCredentials),
 		Carried: s.carried, Foreign: slices.SortedFunc(maps.Keys(s.foreign), Foreign.compare),
 	}
 }

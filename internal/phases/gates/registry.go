@@ -13,6 +13,8 @@ type Info struct {
 	// Served: it rests on what only a running service has, its lock and its client, or
 	// on findings, which preflight shows themselves.
 	Served bool
+	// Permanent: waiting does not cure a failure, so it is reported while its step is still in time.
+	Permanent bool
 }
 
 type gate struct {
@@ -65,6 +67,11 @@ func served(g gate) gate {
 	return g
 }
 
+func permanent(g gate) gate {
+	g.Permanent = true
+	return g
+}
+
 // byName finds a row of the table: every gate is looked up in every round.
 var byName = func() map[string]gate {
 	out := make(map[string]gate, len(table))
@@ -87,7 +94,7 @@ var table = []gate{
 
 	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate,
 
-	runningGate, restartedGate, modeReachedGate, caughtUpGate, isrAsBeforeGate, electionsGate, noFatalGate, noControllerFaultGate, settingsPlannedGate,
+	runningGate, restartedGate, modeReachedGate, caughtUpGate, isrAsBeforeGate, electionsGate, noFatalGate, noControllerFaultGate, scramLoadedGate, settingsPlannedGate,
 	settingsInForceGate, preferredLedGate,
 
 	allKRaftGate, idsEmptyGate, flagOnGate, ensembleGate, ensembleWholeGate, noOfflineGate, canaryHealthyGate, sameLeaderGate, brokersSteadyGate,
