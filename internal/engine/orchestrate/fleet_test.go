@@ -255,6 +255,7 @@ func (s *scheduling) operate(random *rand.Rand) {
 		case st.Step == nil && random.IntN(150) == 0:
 			if id := int32(1 + random.IntN(3)); random.IntN(2) == 0 {
 				s.c.Crash(id, false)
+				s.crashes = append(s.crashes, crash{id, time.Now()})
 			} else {
 				s.c.Lag(id, true)
 			}
@@ -300,13 +301,26 @@ func checkFleetRules(t *testing.T, all []*scheduling, maxRolling int, allowed []
 				t.Errorf("%s %s and %s %s ran on one host at %s", a.of.cfg.Name, a.step.ID, b.of.cfg.Name, b.step.ID, a.start)
 			}
 		}
-		if most = max(most, at); !inWindow(a.start) {
+		if most = max(most, at); !inWindow(a.start) && !a.followsItsCrash() {
 			t.Errorf("%s %s began outside a window, at %s", a.of.cfg.Name, a.step.ID, a.start)
 		}
 	}
 	if most != maxRolling {
 		t.Errorf("at most %d clusters restarted nodes at once; max_rolling is %d", most, maxRolling)
 	}
+}
+
+// crash is a broker that the test has stopped for 30 seconds.
+type crash struct {
+	node int32
+	at   time.Time
+}
+
+// followsItsCrash reports that the only node of the batch was down, which needs no window.
+func (s span) followsItsCrash() bool {
+	return slices.ContainsFunc(s.of.crashes, func(c crash) bool {
+		return slices.Equal(s.step.Batch, []int32{c.node}) && !s.start.Before(c.at) && s.start.Sub(c.at) < 30*time.Second+s.of.cfg.Gates.MaxFactAge
+	})
 }
 
 func (s span) hosts() (hosts []string) {

@@ -71,9 +71,10 @@ func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
 
 func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 	run := x.rec.state.Run
-	down := step.Kind == plan.Roll && slices.ContainsFunc(step.Batch, func(id int32) bool {
+	// A batch takes nothing from the cluster only if all of its nodes are known to be down.
+	down := step.Kind == plan.Roll && !slices.ContainsFunc(step.Batch, func(id int32) bool {
 		running, known := x.eval.Snapshot.Running[id].Get()
-		return known && !running
+		return running || !known
 	})
 	urgent := run.Plan.Revert || down
 	timed := step

@@ -34,6 +34,8 @@ type scheduling struct {
 	cfg   config.Migration
 	c     *simcluster.Cluster
 	store *simcluster.Store
+
+	crashes []crash
 }
 
 func withWindows(t *testing.T, o simcluster.Options, w *config.Windows, test func(*scheduling)) {
@@ -129,6 +131,27 @@ func TestWindow_AnOverrunWaitsBetweenBatchesButARevertDoesNot(t *testing.T) {
 		if time.Now().After(minute(90)) {
 			s.t.Errorf("the revert ended only at %s", time.Now())
 		}
+	})
+}
+
+func TestWindow_AFailedBrokerDoesNotReleaseItsRack(t *testing.T) {
+	withWindows(t, simcluster.Options{Brokers: 6, ByRack: true, Restart: 70 * time.Second}, daily(true, 0, 3, 60, 90), func(s *scheduling) {
+		s.must(s.approve(time.Time{}))
+		s.must(s.approve(time.Time{}))
+		s.await("the end of the window", onHold)
+		state := fold(s.t, s.store)
+		next := state.Run.Plan.Steps[slices.IndexFunc(state.Run.Plan.Steps, state.Pending)]
+		if len(next.Batch) != 2 {
+			s.t.Fatalf("the next step is %s", next.ID)
+		}
+		healthy, starts := next.Batch[1], s.c.Starts()
+		s.c.Crash(next.Batch[0], false)
+		time.Sleep(time.Until(minute(59)))
+		if s.c.Starts()[healthy] != starts[healthy] {
+			s.t.Fatalf("broker %d was restarted outside the window:\n%s", healthy, tail(s.store, 15))
+		}
+		s.c.Heal()
+		s.finishes()
 	})
 }
 
