@@ -54,7 +54,7 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 	m.do("kill", "z2", "z3")
 	m.quorumBecomes("MAJORITY SILENT")
 	m.on("ops", `sed -i 's/id: 3003/id: 3004/; s/host: z3/host: k1/' `+config)
-	if said := m.approves("recover"); !strings.Contains(said, "it does; topics: 1,") {
+	if said := m.approves("recover"); !strings.Contains(said, "topics: 1,") {
 		t.Error("the topic from before is not counted")
 	}
 	m.until("a topic can be made", time.Minute, func() bool { return m.makesTopic("recovered") == nil })

@@ -224,7 +224,7 @@ func TestMachinesOutOfReachAreOneFinding(t *testing.T) {
 	}
 	for _, other := range Judge(s, nil) {
 		for _, g := range other.Missing {
-			if strings.Contains(g.Cause, "requires a password") {
+			if strings.Contains(g.Cause, refused[:40]) {
 				t.Errorf("%s says it again: %s", other.Code, g.Cause)
 			}
 		}
