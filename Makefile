@@ -1,6 +1,4 @@
 KAFKA_VERSION ?= 3.9.2
-# Lines that came after this commit are held to staticcheck.
-LINTED_SINCE = 2b999bd
 VULN_DB ?= https://vuln.go.dev
 PREFIX ?= /usr/local
 OUT ?= bin
@@ -15,7 +13,7 @@ export GOFLAGS := $(GOFLAGS) -trimpath
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
-.PHONY: help build lint check test nightly quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
+.PHONY: help build lint check test nightly affected suites quorum sim demo rehearse jars sshd kdc chromium pictures gallery promtool hosts hosts-tools update fix fuzz bench licences install package vuln go clean
 
 help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
@@ -29,10 +27,10 @@ go: # said before Go's own words, which name no remedy
 rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
 	$(OUT)/migrator rehearse $(ARGS)
 
-lint: ## gofmt, go vet, and staticcheck on new lines
+lint: ## gofmt, go vet, and staticcheck
 	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
 	$(GO) vet ./...
-	GO="$(GO)" sh test/staticcheck.sh $(LINTED_SINCE)
+	GO="$(GO)" sh test/staticcheck.sh
 
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
@@ -40,8 +38,16 @@ check: lint ## lint and the short tests, without Kafka; only what changed runs a
 test: jars sshd kdc chromium promtool ## run the tests that CI runs, including those on real Kafka
 	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
-nightly: jars sshd kdc chromium promtool ## the long suites of test/nightly, each under 40 minutes; SUITE=upgrades runs one
-	GO="$(GO)" sh test/nightly/run.sh $(SUITE)
+NIGHTLY = GO="$(GO)" $(GO) run ./test/nightly $(if $(BUDGET),-budget $(BUDGET))
+
+nightly: jars sshd kdc chromium promtool ## run the long suites, the stalest first; SUITE=upgrades selects one, and BUDGET=30m limits the time
+	$(NIGHTLY) $(SUITE)
+
+affected: jars sshd kdc chromium promtool ## run the long suites whose paths have changed since their last pass
+	$(NIGHTLY) -affected $(SUITE)
+
+suites: ## show the last pass, the cost and the state of each long suite
+	@$(NIGHTLY) -list
 
 hosts: jars hosts-tools ## migrate, revert and finalize on seven hosts with systemd, SSH and sudo; needs root
 	MIGRATOR_HOSTS=1 $(GO) test -count=1 -v -timeout 60m -run 'TestMachinesGoForwardAndBack|TestUnit_' ./test/hosts
@@ -92,9 +98,8 @@ vuln: ## check for known vulnerabilities; needs internet access to VULN_DB, so n
 fix: ## format the Go code
 	gofmt -w cmd internal test web
 
-fuzz: ## run each fuzz target for a minute
-	@for p in $$($(GO) list ./internal/...); do for f in $$($(GO) test -list '^Fuzz' $$p | grep '^Fuzz'); do \
-		$(GO) test $$p -run '^$$' -fuzz "^$$f$$" -fuzztime 60s -fuzzminimizetime 5x || exit 1; done; done
+fuzz: ## run each fuzz target for a minute; this is the suite fuzz
+	$(NIGHTLY) fuzz
 
 bench: jars ## compare bulk and plain reads of 404,000 znodes in a real ZooKeeper
 	$(GO) test ./test/lab -run '^$$' -bench BulkReading -benchtime 1x -timeout 20m

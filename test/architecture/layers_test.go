@@ -105,7 +105,7 @@ func owners() []owner {
 		{"github.com/spf13/viper", []string{"internal/config"}, "viper changes the case of keys and must never see Kafka's"},
 		{"github.com/spf13/pflag", []string{"internal/config", "cmd/migrator", "test/docgen"}, wire},
 		{"github.com/spf13/cobra", []string{"cmd/migrator", "test/docgen"}, "commands are wiring, and the manual lists them"},
-		{"github.com/goccy/go-yaml", []string{"internal/config", "internal/remote/kube"}, wire},
+		{"github.com/goccy/go-yaml", []string{"internal/config", "internal/remote/kube", "test/nightly"}, wire},
 		{"github.com/aymanbagabas/go-udiff", []string{"internal/configgen"}, wire},
 		{"golang.org/x/crypto/ssh", []string{"internal/remote"}, "only remote reaches nodes"},
 		{"github.com/coreos/go-oidc", []string{"internal/server/auth"}, wire},
@@ -151,8 +151,8 @@ func TestOnlyRemoteAndTheLabRunCommands(t *testing.T) {
 		if under(f.pkg, "internal/remote") || under(f.pkg, "internal/rehearse/lab") || under(f.pkg, "internal/config/secrets") {
 			continue // secrets runs the operator's password tool on this machine, never a command on a node
 		}
-		if f.pkg == "test/monitoring/promtest" {
-			continue // starts Prometheus for tests
+		if f.pkg == "test/monitoring/promtest" || f.pkg == "test/nightly" {
+			continue // they start Prometheus and go test
 		}
 		if slices.Contains(f.imports(), "os/exec") {
 			t.Errorf("%s imports os/exec: commands on nodes go through remote, which bounds their time and output", f.at)

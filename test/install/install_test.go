@@ -13,11 +13,11 @@ import (
 	"testing"
 )
 
-// wants leaves a test to `make test`, and where the system is another to those that have the tool.
+// wants leaves a test to the suite install, and where the system is another to those that have the tool.
 func wants(t *testing.T, tools ...string) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("builds packages with their tools: make test runs it")
+		t.Skip("builds packages with their tools: the suite install runs it")
 	}
 	for _, tool := range tools {
 		if _, err := exec.LookPath(tool); err != nil {

@@ -17,6 +17,7 @@ import (
 // TestBadDays lives through what goes wrong around a migration that begins:
 // each ends in a clear message and a state from which it goes on.
 func TestBadDays(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
 	o := lab.YAMLOptions{Name: "payments", Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"}

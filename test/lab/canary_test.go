@@ -19,6 +19,7 @@ import (
 // One cluster in plain ZooKeeper mode: what a roll and a crash cost is
 // measured and loses nothing, and a real loss is seen.
 func TestCanary(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
 	ctx, cancel := within(t.Context(), 4*time.Minute)

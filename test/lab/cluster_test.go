@@ -21,6 +21,7 @@ import (
 // One cluster serves all the checks that leave it whole: starting one costs
 // seconds. What ends it comes last.
 func TestCluster(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	began := time.Now()
 	c := startCluster(t, lab.Options{Chroot: "/kafka"})
@@ -187,6 +188,7 @@ func checkSupervisorKilled(ctx context.Context, t *testing.T, c *lab.Cluster) {
 
 // A test binary or a rehearsal that gets SIGKILL has no time to clean up.
 func TestAKilledOwnerLeavesNothing(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "cluster")
 	owner := exec.Command(os.Args[0])
@@ -220,6 +222,7 @@ func TestAKilledOwnerLeavesNothing(t *testing.T) {
 }
 
 func TestClosingAClusterLeavesNothing(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Brokers: 1, Controllers: 1, ZooKeeperServers: 3})
 	dir := c.Dir()

@@ -16,6 +16,7 @@ import (
 // TestInitAndPreflightOfAReadyCluster: a draft that names the real brokers, and
 // no alarm where nothing is wrong.
 func TestInitAndPreflightOfAReadyCluster(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Chroot: "/kafka", Brokers: 2})
 	t.Run("the draft is of this cluster and validates once it is filled in", func(t *testing.T) {

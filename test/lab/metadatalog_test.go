@@ -28,6 +28,7 @@ import (
 // What is read from outside must be what Kafka itself holds, before the copy,
 // after it, from a snapshot and past a failover.
 func TestMetadataLogFromOutside(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{ExtraBroker: []string{"authorizer.class.name=" + aclAuthorizer, "super.users=User:ANONYMOUS", "password.encoder.secret=" + encoderSecret}})
 	ctx, cancel := within(t.Context(), 5*time.Minute)

@@ -22,6 +22,7 @@ import (
 // was done to it, then with a broker stopped, and follows that broker's restart
 // in its logs across a restart of the reader.
 func TestACompleteRoundOfAClusterInInitial(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	ctx, cancel := within(t.Context(), 3*time.Minute)
 	defer cancel()

@@ -18,6 +18,7 @@ import (
 // TestPreflightNamesEachFault: nothing is said of a ready cluster, and of one
 // with a single fault in ZooKeeper exactly its code blocks.
 func TestPreflightNamesEachFault(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
 	ctx, cancel := within(t.Context(), 4*time.Minute)

@@ -50,7 +50,8 @@ func TestQuorumRecoversFromWhatStatusSays(t *testing.T) {
 func TestQuorumMatrix(t *testing.T) {
 	tries, _ := strconv.Atoi(os.Getenv("MIGRATOR_QUORUM_TRIES"))
 	if tries == 0 {
-		t.Skip("runs in `make quorum`")
+		nightly(t)
+		tries = 1
 	}
 	shapes := slices.Repeat([]kraftShape{{version: "3.9.2", voters: 3}, {version: "4.1.1", dynamic: true, voters: 3}}, tries)
 	shapes = append(shapes, []kraftShape{

@@ -139,8 +139,8 @@ func quick() lab.YAMLOptions {
 	return lab.YAMLOptions{PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m", Soak: "5s"}
 }
 
-// TestTLSBetweenAllWithDeniedClients takes the first of the secured clusters to
-// the soak: to where every broker has changed its authorizer.
+// TestTLSBetweenAllWithDeniedClients takes the first of the secured clusters through
+// the whole migration, and checks its certificates once every broker has changed its authorizer.
 func TestTLSBetweenAllWithDeniedClients(t *testing.T) {
 	t.Parallel()
 	op, r := tlsBetweenAll(t).start(t)
@@ -149,6 +149,11 @@ func TestTLSBetweenAllWithDeniedClients(t *testing.T) {
 		return atRest(cluster.DualWrite)(s)
 	})
 	op.seesCertificates()
+	op.drive(4*time.Minute, func(s status.Status) bool {
+		r.at(s)
+		return finished(s)
+	})
+	op.leavesEvidence()
 }
 
 // seesCertificates: all nodes run, so preflight sees what each of them shows and

@@ -15,6 +15,7 @@ import (
 // TestTheSettingsAreKafkasOwn: the table that values are judged by is what Kafka
 // itself prints.
 func TestTheSettingsAreKafkasOwn(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	sameTable(t, "3.9.2", configdef.Table())
 	sameTable(t, "4.1.1", configdef.Table4())

@@ -162,6 +162,7 @@ func (tr traveller) arrives() {
 // TestExpressToKafka4 dies after each kind of action that a journey adds, and meets what
 // has to hold one up: a topic that 4.x refuses, and a client of ZooKeeper.
 func TestExpressToKafka4(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	tr := newTraveller(t, lab.Options{Version: "3.7.2"}, config.Express)
 	makeTopic(t.Context(), t, adminOf(t, tr.c), 1, 3, map[string]*string{"segment.bytes": kadm.StringPtr("4096"), "message.format.version": kadm.StringPtr("2.8")}, "tiny")

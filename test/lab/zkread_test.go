@@ -18,6 +18,7 @@ import (
 
 // One ensemble of three serves all checks; those that take members away come last.
 func TestZooKeeperReads(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{Chroot: "/kafka", Brokers: 2, ZooKeeperServers: 3})
 	ctx, cancel := within(t.Context(), 4*time.Minute)

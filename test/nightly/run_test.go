@@ -1,0 +1,224 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+// Each suite appends its name to the ignored file ran. beta fails while the ignored file broken exists.
+const threeSuites = `
+areas:
+  core: [a, b/...]
+suites:
+  - {name: alpha, covers: [core], run: "echo alpha >> ran"}
+  - {name: beta, covers: [b], run: "echo beta >> ran; test ! -e broken"}
+  - {name: gamma, covers: [c], run: "echo gamma >> ran"}
+`
+
+// checkout is a real git repository with a clock on which every suite takes ten minutes.
+type checkout struct {
+	t *testing.T
+	runner
+}
+
+func newCheckout(t *testing.T, suites string) checkout {
+	root := t.TempDir()
+	c := checkout{t: t}
+	c.runner = runner{root: root, out: io.Discard, now: func() time.Time {
+		ran, _ := os.ReadFile(filepath.Join(root, "clock"))
+		elapsed := time.Duration(strings.Count(string(ran), "\n")) * 10 * time.Minute
+		return time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC).Add(elapsed)
+	}}
+	c.write(suitesFile, strings.ReplaceAll(suites, ">> ran", "| tee -a clock >> ran"))
+	c.write(".gitignore", "ran\nclock\nbroken\n")
+	for _, file := range []string{"a/x.go", "b/x.go", "b/sub/x.go", "c/x.go"} {
+		c.write(file, "package x\n")
+	}
+	c.git("init", "-q")
+	c.commit()
+	return c
+}
+
+func (c checkout) write(file, text string) {
+	c.t.Helper()
+	path := filepath.Join(c.root, file)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c checkout) git(args ...string) {
+	c.t.Helper()
+	if _, err := git(c.root, append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false"}, args...)...); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func (c checkout) commit() {
+	c.git("add", "-A")
+	c.git("commit", "-qm", "change")
+}
+
+// runs checks which suites a selection runs, and returns the error of the run.
+func (c checkout) runs(sel selection, want string) error {
+	c.t.Helper()
+	c.write("ran", "")
+	states, err := loadStates(c.root)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	failure := c.runAll(c.t.Context(), states, sel)
+	ran, _ := os.ReadFile(filepath.Join(c.root, "ran"))
+	if got := strings.Join(strings.Fields(string(ran)), " "); got != want {
+		c.t.Fatalf("%+v ran %q, want %q (%v)", sel, got, want, failure)
+	}
+	return failure
+}
+
+func (c checkout) passes(sel selection, want string) {
+	c.t.Helper()
+	if err := c.runs(sel, want); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+var affected = selection{affected: true}
+
+func TestAffected_RunsTheSuitesOfChangedPaths(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	c.passes(affected, "alpha beta gamma")
+	c.passes(affected, "")
+	c.commit() // the results themselves affect nothing
+	c.passes(affected, "")
+
+	c.write("b/sub/x.go", "package y\n")
+	c.commit()
+	c.passes(affected, "alpha")
+
+	c.git("mv", "c/x.go", "a/moved.go")
+	c.write("c/README", "")
+	c.commit()
+	c.passes(affected, "gamma alpha")
+}
+
+func TestAffected_UncommittedChangesRunButProveNothing(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	c.passes(affected, "alpha beta gamma")
+	before, _ := loadResults(c.root)
+	c.write("c/new.go", "package x\n")
+	c.passes(affected, "gamma")
+	if after, _ := loadResults(c.root); after["gamma"] != before["gamma"] {
+		t.Errorf("recorded %+v for an uncommitted change", after["gamma"])
+	}
+}
+
+func TestAffected_APassIsOutdatedByAFailureANewDefinitionOrALostCommit(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	c.passes(affected, "alpha beta gamma")
+	c.write("broken", "")
+	if err := c.runs(selection{names: []string{"beta", "gamma"}}, "beta gamma"); !errors.Is(err, errFailed) {
+		t.Errorf("a failed suite ended the run with %v", err)
+	}
+	if results, _ := loadResults(c.root); results["beta"].Commit == "" {
+		t.Error("a failure erased the last pass")
+	}
+	if err := os.Remove(filepath.Join(c.root, "broken")); err != nil {
+		t.Fatal(err)
+	}
+	c.passes(affected, "beta")
+
+	for name, edit := range map[string]func(*result){
+		"alpha": func(r *result) { r.Definition = "other" },
+		"gamma": func(r *result) { r.Commit = strings.Repeat("1", 40) },
+	} {
+		if err := updateResult(c.root, name, edit); err != nil {
+			t.Fatal(err)
+		}
+		c.passes(affected, name)
+	}
+}
+
+func TestBudget_RunsTheStalestFirstAndResumes(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	budget := selection{budget: 25 * time.Minute}
+	c.write("broken", "")
+	c.passes(budget, "alpha") // the cost of the others is unknown
+	if err := c.runs(budget, "beta"); err == nil {
+		t.Error("beta passed")
+	}
+	c.passes(budget, "gamma")
+	if err := os.Remove(filepath.Join(c.root, "broken")); err != nil {
+		t.Fatal(err)
+	}
+	c.passes(budget, "beta")
+	c.passes(budget, "")
+
+	c.write("c/x.go", "package y\n")
+	c.commit()
+	c.passes(budget, "gamma alpha")
+	c.passes(budget, "beta")
+}
+
+func TestRun_AnInterruptionRecordsNothing(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, passed := c.run(ctx, suite{Name: "alpha", Run: "true"}); passed {
+		t.Error("an interrupted suite passed")
+	}
+	if results, err := loadResults(c.root); err != nil || len(results) > 0 {
+		t.Errorf("results %v, %v", results, err)
+	}
+}
+
+func TestRun_EveryListedTestMustPass(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	c.write("go.mod", "module example\n")
+	c.write("p/p_test.go", "package p\n\nimport \"testing\"\n\nfunc TestPasses(t *testing.T) {}\n\nfunc TestSkips(t *testing.T) { t.Skip() }\n")
+	for test, want := range map[string]bool{"TestPasses": true, "TestSkips": false, "TestIsGone": false} {
+		if summary, passed := c.run(t.Context(), suite{Name: "p", Package: "p", Tests: []string{test}}); passed != want {
+			t.Errorf("%s: %s", test, summary)
+		}
+	}
+}
+
+func TestAffectedBy_ASuiteOfListedTests(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	c.write("lab/mine_test.go", "func TestMine(t *testing.T) {\n\tmine()\n}\n")
+	c.write("lab/other_test.go", "func TestOther(t *testing.T) {\n\tother()\n}\n")
+	c.write("lab/helper_test.go", "func helper() {}\n")
+	s := suite{Package: "lab", Tests: []string{"TestMine"}, Covers: []string{"a"}}
+	for file, want := range map[string]bool{
+		"lab/mine_test.go": true, "lab/helper_test.go": true, "lab/deleted_test.go": true, "lab/testdata/x": true, "lab/other_test.go": false,
+		"a/x.go": true, "a/x_test.go": false, "a/testdata/x": false, "a/sub/x.go": false, "ab/x.go": false, "go.sum": true,
+	} {
+		if got := s.affectedBy(c.root, file); got != want {
+			t.Errorf("%s: affected is %t", file, got)
+		}
+	}
+}
+
+func TestLoad_RejectsBadInput(t *testing.T) {
+	c := newCheckout(t, threeSuites)
+	if err := c.runs(selection{names: []string{"alpha", "delta"}}, ""); err == nil || !strings.Contains(err.Error(), "delta") {
+		t.Errorf("an unknown suite: %v", err)
+	}
+	for entry, named := range map[string]string{
+		"{name: x, covers: [gone], run: y}":             "gone",
+		"{name: x, covers: [a], rnu: y}":                "rnu",
+		"{name: both, covers: [a], run: y, package: a}": "both",
+		"{name: bare, run: y}":                          "bare",
+		"{name: alpha, covers: [a], run: y}":            "alpha",
+	} {
+		c.write(suitesFile, threeSuites+"  - "+entry+"\n")
+		if _, err := loadSuites(c.root); err == nil || !strings.Contains(err.Error(), named) {
+			t.Errorf("%s: %v", entry, err)
+		}
+	}
+}

@@ -1,0 +1,97 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+)
+
+// state is a suite with what is known about it in this checkout.
+type state struct {
+	suite
+	result
+	// outdated is why its last pass does not hold for the working tree. It is empty if it does.
+	outdated string
+	// unchanged: no file at all has changed since its last pass.
+	unchanged bool
+}
+
+// unknownCost is the limit that every suite is meant to keep.
+const unknownCost = 40 * time.Minute
+
+func (s state) cost() time.Duration {
+	if s.Passed.IsZero() {
+		return unknownCost
+	}
+	return time.Duration(s.Seconds) * time.Second
+}
+
+// loadStates returns the suites, the stalest first: outdated ones before the others, and
+// then by their last run. A suite that has just failed therefore does not hold up the rest.
+func loadStates(root string) ([]state, error) {
+	suites, err := loadSuites(root)
+	if err != nil {
+		return nil, err
+	}
+	results, err := loadResults(root)
+	if err != nil {
+		return nil, err
+	}
+	var states []state
+	for _, s := range suites {
+		states = append(states, stateOf(root, s, results[s.Name]))
+	}
+	rank := map[bool]int{true: 0, false: 1}
+	slices.SortStableFunc(states, func(a, b state) int {
+		return cmp.Or(rank[a.outdated != ""]-rank[b.outdated != ""], a.lastRun().Compare(b.lastRun()))
+	})
+	return states, nil
+}
+
+func stateOf(root string, s suite, r result) state {
+	st := state{suite: s, result: r}
+	switch {
+	case !r.Failed.IsZero():
+		st.outdated = "its last run failed"
+	case r.Passed.IsZero():
+		st.outdated = "it has no recorded pass"
+	case r.Definition != s.fingerprint():
+		st.outdated = "its tests have changed"
+	default:
+		changed, err := changedSince(root, r.Commit)
+		st.unchanged = err == nil && len(changed) == 0
+		if err != nil {
+			st.outdated = "its commit is not in this clone"
+		} else if i := slices.IndexFunc(changed, func(file string) bool { return s.affectedBy(root, file) }); i >= 0 {
+			st.outdated = changed[i] + " has changed"
+		}
+	}
+	return st
+}
+
+// changedSince lists the files of the working tree that differ from a commit, apart from the results.
+func changedSince(root, commit string) ([]string, error) {
+	tracked, err := git(root, "diff", "--name-only", "--no-renames", "-z", "--end-of-options", commit, "--")
+	if err != nil {
+		return nil, err
+	}
+	untracked, err := git(root, "ls-files", "--others", "--exclude-standard", "-z")
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(strings.Split(tracked+untracked, "\x00"), func(file string) bool { return file == "" || file == resultsFile }), nil
+}
+
+func git(root string, args ...string) (string, error) {
+	cmd := exec.Command("git", args...)
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stderr = root, &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(stderr.String()))
+	}
+	return strings.TrimSuffix(string(out), "\n"), nil
+}

@@ -1,0 +1,284 @@
+# The long test suites. `make suites` shows their state, and docs/development/testing.md
+# explains them. Keep each suite under 40 minutes on two cores.
+#
+# A suite has either `package` and `tests`, all of which must pass, or a shell command in `run`.
+# `covers` lists areas and paths. A directory includes its testdata, and with /... its subdirectories.
+
+areas:
+  engine:
+    - internal/phases/...
+    - internal/engine/drill
+    - internal/engine/execute
+    - internal/engine/observe
+    - internal/engine/orchestrate
+    - internal/engine/permit
+    - internal/kafka/cluster
+    - internal/kafka/facts
+  remote: [internal/remote, internal/remote/noderead, internal/remote/sshlink, internal/remote/sshtest]
+  quorum: [internal/quorum/..., internal/engine/recoveryrun, internal/kafka/kraftlog/...]
+
+suites:
+  - name: hosts
+    covers: [remote, internal/engine/execute, internal/preflight/draft, internal/preflight/survey]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestMachinesGoForwardAndBack
+      - TestMachinesGoThroughBadDays
+      - TestInitFillsInWhatMachinesTell
+
+  - name: containers
+    covers: [remote, quorum, docs/examples]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestContainersGoForwardAndBack
+      - TestControllersBesideBrokers
+      - TestMachinesLoseTheirQuorum
+
+  - name: compose
+    covers: [internal/remote/deliver, internal/configgen, internal/engine/execute, docs/examples/compose]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestCompose_ForwardRevertAndFinalize
+
+  - name: kubernetes
+    covers: [internal/remote, internal/remote/kube, internal/remote/deliver, internal/engine/execute, internal/phases/handover, deploy/kubernetes, docs/examples]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestKubernetes_FileChartWithEvictions
+      - TestKubernetes_VariablesChartWithEvictions
+
+  - name: packages
+    covers: [deploy/package, Containerfile, internal/base/buildinfo, internal/server/serving]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestAPackageServesAMachine
+      - TestAPackageMigratesItsMachine
+      - TestUnit_RestartsAfterCrash
+      - TestRPM_Lifecycle
+      - TestImage_Serves
+
+  - name: upgrades
+    covers: [internal/phases/upgrade, internal/phases/planner, internal/kafka/release, internal/kafka/configdef, internal/kafka/kafkaadmin, internal/engine/execute]
+    package: test/lab
+    tests:
+      - TestExpressToKafka4
+      - TestTheDocumentedRouteBackFromEachPlan
+      - TestExpressFromKafka36BackFromEachPlan
+      - TestFromKafka38WithAnOldProtocol
+      - TestASecuredClusterGoesToKafka4
+      - TestAFinishedMigrationGoesToKafka4WithZooKeeperOff
+      - TestAnOlderReleaseIsRefusedAndMigratesOnceItRuns39
+      - TestRollsBegunByTheFirstRelease
+
+  - name: releases
+    covers: [internal/phases/upgrade, internal/kafka/release, internal/kafka/configdef, internal/remote/startcheck]
+    package: test/lab
+    tests:
+      - TestOldRelease_24OnJava8ReachesTheNewest
+      - TestOldRelease_28OverSSHWithOldMessageFormats
+      - TestOldRelease_34ReachesTheNewest
+      - TestOldRelease_EachPassesPreflight
+      - TestStartCheck_NamesEachFaultBeforeANodeIsStopped
+      - TestUpgradeHolds_EachHasAWayOn
+
+  - name: quorum
+    covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
+    package: test/lab
+    tests:
+      - TestQuorumTakesABrokersLogAndSurvivesKills
+      - TestQuorumCountsALossAndReturnNamesIt
+      - TestQuorumComesBackFromBrokersAlone
+      - TestQuorumOfNodesThatAreBrokersToo
+      - TestQuorumWithALoginAtATerminal
+      - TestQuorumKeepsItsIDsOnNewMachines
+      - TestQuorumWithCertificates
+      - TestQuorumStatus_NamesWhyAControllerDoesNotStart
+      - TestQuorumStatus_SeesBrokersCutOffFromTheLeader
+      - TestQuorumReturn_BrokersOfTheLostSiteLoseNothing
+      - TestQuorumLookAlikesAreNeverForced
+      - TestQuorumInspectAgreesWithKafka
+      - TestQuorumWithLargeMetadata
+      - TestQuorumLostInAMigration
+      - TestQuorumReplace_StaticThenDynamic
+      - TestQuorumReplace_InAMigration
+      - TestQuorumAbort_AfterTheSeedDies
+      - TestQuorumOfTheLostSiteLeadsAgain
+      - TestQuorumThatWasWipedGetsItsTopicsBack
+      - TestQuorumAfterTheObviousEdit
+      - TestQuorumPage_FollowsAClusterWithoutZooKeeper
+
+  - name: quorum-matrix
+    covers: [quorum]
+    package: test/lab
+    tests:
+      - TestQuorumMatrix
+
+  - name: revert
+    covers: [engine, internal/revert, internal/zkread, internal/kafka/kraftlog]
+    package: test/lab
+    tests:
+      - TestRevertFromLoadAndFromDualWrite
+      - TestRevertBeforeTheCopy
+      - TestRevertFromACopyThatFailed
+      - TestRevertBesideABrokerThatDiesAtItsStart
+      - TestRevertFromHybridAfterElectionsWhileTheServiceIsKilled
+      - TestRevertAfterAFlagWasTakenAwayAndAfterTheDataFolderIsLost
+      - TestAWayBackWhereABrokerFreezesItsISR
+      - TestPreflightNamesWhatWouldHinderAWayBack
+      - TestForwardAndBackWithABrokerLostForGood
+      - TestAWayBackAsInContainers
+      - TestTheEdgeOfTheEpochMargin
+      - TestRevert_ABrokerRejoinsAlthoughStateVersionsAreAhead
+
+  - name: faults
+    covers: [engine, internal/revert, internal/kafka/canary, internal/kafka/churn]
+    package: test/lab
+    tests:
+      - TestEarlyRevert_KeepsTopicsCreatedAfterALateMetadataMigration
+      - TestInterruptedStop_LeavesTheClusterAvailable
+      - TestScramLoaded_StopsTheRollAtABrokerThatLostItsCredentials
+      - TestSeededFaults_MigrationAndRevertLoseNothing
+
+  - name: security
+    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/zkread/zkwire, internal/configgen, internal/config/secrets]
+    package: test/lab
+    tests:
+      - TestSecuredClustersThereAndBack
+
+  - name: sasl
+    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/secrets]
+    package: test/lab
+    tests:
+      - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
+      - TestOAuth_ForwardRevertAndFinalize
+
+  - name: handover
+    covers: [internal/phases/handover, internal/engine/dryrun, internal/remote/deliver, docs/examples]
+    prepare: sh test/nightly/tools.sh ansible-playbook:ansible-core hiera:hiera
+    package: test/lab
+    tests:
+      - TestHandOver_TheLastThawWaitsForCurrentTemplates
+
+  - name: access
+    covers: [remote, internal/preflight/survey]
+    package: test/lab
+    tests:
+      - TestARightLostUntilTheStepBlocks
+      - TestPreflightSeesTheCertificatesOfBrokers
+      - TestOverSSH
+      - TestOverSSHWithLinksThatBreak
+      - TestBehindAWrapper
+      - TestEveryWayInOneCluster
+      - TestLogsByCommand
+
+  - name: outages
+    covers: [internal/engine/orchestrate, internal/engine/status, internal/datadir/..., internal/server/..., deploy/prometheus]
+    package: test/lab
+    tests:
+      - TestOnCall_OutagesAreReportedAndResolved
+      - TestAlarms
+      - TestServiceKilledInTheMiddleOfRolls
+      - TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal
+      - TestPreflightNamesEachFaultOfAFile
+      - TestAMigrationBegunByHandAndStuckIsExplained
+      - TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak
+
+  - name: configs
+    covers: [internal/config/..., internal/configgen, internal/preflight/..., internal/zkread/...]
+    package: test/lab
+    tests:
+      - TestOriginalFilesInEveryMode
+      - TestOldRecordsOutliveTheMigration
+      - TestAClientMetricsSubscription
+      - TestDynamicSettingsThatStopABroker
+      - TestAValueThatControllersFailAt
+      - TestADoubleOfABackupIsMigrated
+      - TestTheSimulatorGivesTheVerdictsOfARealCluster
+
+  - name: migration
+    covers: [engine, cmd/migrator, internal/rehearse, internal/rehearse/lab, internal/history/..., internal/kafka/canary, internal/kafka/kafkaread, docs/ci]
+    package: test/lab
+    tests:
+      - TestForwardByRacks
+      - TestAPersonLoadsByHand
+      - TestAPersonMigratesByHand
+      - TestAPersonMigratesByHandToTheEnd
+      - TestAQuietGuest
+      - TestTheJobsScriptRehearses
+      - TestTheJobsScriptRehearsesTheWholeProcedure
+
+  - name: churn
+    covers: [internal/kafka/churn, internal/kafka/kraftlog, internal/phases/gates, internal/engine/observe, internal/zkread]
+    package: test/lab
+    tests:
+      - TestCatchUp_ABrokerThatIsGainingIsNotTimedOut
+      - TestChurn_ARehearsalOnStagingVerifiesAndCleansUp
+      - TestChurn_ForwardRevertForwardAndFinalize
+      - TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated
+      - TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode
+      - TestTokens_AreComparedAndDeniedProbesDoNotBlock
+
+  - name: components
+    covers:
+      - internal/engine/observe
+      - internal/kafka/canary
+      - internal/kafka/configdef
+      - internal/kafka/kafkaread
+      - internal/kafka/kraftlog
+      - internal/preflight/...
+      - internal/rehearse/lab
+      - internal/zkread/...
+    package: test/lab
+    tests:
+      - TestBadDays
+      - TestCanary
+      - TestCluster
+      - TestAKilledOwnerLeavesNothing
+      - TestClosingAClusterLeavesNothing
+      - TestInitAndPreflightOfAReadyCluster
+      - TestMetadataLogFromOutside
+      - TestACompleteRoundOfAClusterInInitial
+      - TestPreflightNamesEachFault
+      - TestZooKeeperReads
+      - TestTheSettingsAreKafkasOwn
+
+  - name: install
+    covers: [deploy/package, Makefile, internal/base/buildinfo]
+    package: test/install
+    tests:
+      - TestPackages
+      - TestAnInstalledProgramNeedsNoCheckout
+
+  - name: simulation
+    covers: [engine, internal/engine/fleet, internal/engine/status, internal/revert, internal/rehearse/simcluster, test/resilience, test/wide, test/simnodes, test/simwire]
+    run: SIM_SWEEP=1 SIM_N=3000 "$GO" test -count=1 -timeout 80m ./internal/engine/orchestrate ./test/resilience ./test/wide
+
+  - name: race
+    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/manual, test/monitoring/..., test/nightly]
+    prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
+    run: MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
+
+  - name: fuzz
+    covers:
+      - internal/base/sanitize
+      - internal/config
+      - internal/configgen
+      - internal/kafka/canary
+      - internal/kafka/kraftlog
+      - internal/preflight/findings
+      - internal/remote/noderead
+      - internal/zkread/zkconnect
+      - internal/zkread/zkwire
+      - internal/zkread/znodebackup
+      - test/nightly/fuzz.sh
+    run: sh test/nightly/fuzz.sh
+
+  - name: examples
+    covers: [docs/ci, test/ci]
+    prepare: sh test/nightly/tools.sh pip3:python3-pip
+    run: sh test/ci/lint.sh

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const repository = "../.."
+
+func ourSuites(t *testing.T) []suite {
+	t.Helper()
+	suites, err := loadSuites(repository)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return suites
+}
+
+// goFiles are relative to the repository.
+func goFiles(t *testing.T) []string {
+	t.Helper()
+	var files []string
+	for _, top := range []string{"cmd", "internal", "test", "web"} {
+		err := fs.WalkDir(os.DirFS(repository), top, func(file string, d fs.DirEntry, err error) error {
+			if err == nil && (d.Name() == "testdata" || d.Name() == "node_modules") {
+				return fs.SkipDir
+			}
+			if strings.HasSuffix(file, ".go") {
+				files = append(files, file)
+			}
+			return err
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return files
+}
+
+// A test that `make test` skips and no suite lists would never run.
+func TestSuites_ListEveryNightlyTest(t *testing.T) {
+	nightlyOnly := regexp.MustCompile(`\b(nightly|wantsHosts)\(t\)|\bisNightly\(\)`)
+	listed, packages := map[string]bool{}, map[string]bool{}
+	for _, s := range ourSuites(t) {
+		packages[s.Package] = true
+		for _, name := range s.Tests {
+			listed[s.Package+" "+name] = true
+		}
+	}
+	for _, file := range goFiles(t) {
+		pkg := filepath.Dir(file)
+		if !packages[pkg] {
+			continue
+		}
+		for name, body := range testsIn(filepath.Join(repository, file)) {
+			if nightlyOnly.MatchString(body) && !listed[pkg+" "+name] {
+				t.Errorf("%s in %s is in no suite of %s", name, pkg, suitesFile)
+			}
+			delete(listed, pkg+" "+name)
+		}
+	}
+	for name := range listed {
+		t.Errorf("%s lists %s, which does not exist", suitesFile, name)
+	}
+}
+
+func TestSuites_CoverEveryPackage(t *testing.T) {
+	suites := ourSuites(t)
+	uncovered := map[string]bool{}
+	for _, file := range goFiles(t) {
+		pkg := filepath.Dir(file)
+		// race names the whole product, so it counts only where the short tests are all there is.
+		shortOnly := strings.HasPrefix(pkg, "test/") || strings.HasPrefix(pkg, "internal/base/") || slices.Contains([]string{"web", "internal/rehearse/demo"}, pkg)
+		if !slices.ContainsFunc(suites, func(s suite) bool {
+			return (s.Name != "race" || shortOnly) && s.affectedBy(repository, pkg+"/new.go")
+		}) {
+			uncovered[pkg] = true
+		}
+	}
+	for pkg := range uncovered {
+		t.Errorf("no suite in %s covers %s", suitesFile, pkg)
+	}
+}
+
+func TestSuites_FuzzCoversEveryTarget(t *testing.T) {
+	suites := ourSuites(t)
+	fuzz := suites[slices.IndexFunc(suites, func(s suite) bool { return s.Name == "fuzz" })]
+	for _, file := range goFiles(t) {
+		text, err := os.ReadFile(filepath.Join(repository, file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if strings.Contains(string(text), "\nfunc Fuzz") && !fuzz.affectedBy(repository, file) {
+			t.Errorf("the suite fuzz does not cover %s", file)
+		}
+	}
+}
+
+func TestSuites_AreInTheManualAndHaveValidResults(t *testing.T) {
+	page, err := os.ReadFile(filepath.Join(repository, "docs/development/testing.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	results, err := loadResults(repository)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range ourSuites(t) {
+		if !strings.Contains(string(page), "\n| `"+s.Name+"` |") {
+			t.Errorf("testing.md has no row for the suite %s", s.Name)
+		}
+		delete(results, s.Name)
+	}
+	for name := range results {
+		t.Errorf("%s has a result of the unknown suite %s", resultsFile, name)
+	}
+}
