@@ -153,6 +153,8 @@ func imageRoot(t testing.TB, libs string) string {
 // tool is a program from conda-forge, which tools.sh installs.
 func tool(t testing.TB, name string) string {
 	t.Helper()
+	installing.Lock()
+	defer installing.Unlock()
 	cmd := exec.CommandContext(t.Context(), "sh", "tools.sh")
 	cmd.Stderr = os.Stderr
 	bin, err := cmd.Output()

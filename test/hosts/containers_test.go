@@ -67,7 +67,8 @@ func startContainers(t testing.TB, binary string) *machines {
 }
 
 func java(args []string, class, file string) []string {
-	return append(args, "java", "-Xmx300m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dkafka.logs.dir=/kafka/logs",
+	args = append(args, strings.Fields("java -Xmx300m "+quickStart)...)
+	return append(args, "-Dkafka.logs.dir=/kafka/logs",
 		"-Dlog4j.configuration=file:/kafka/log4j.properties", "-cp", "/opt/kafka/libs/*", class, file)
 }
 

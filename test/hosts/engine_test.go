@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -111,9 +112,14 @@ func (e *engine) build(name, packages string) {
 	e.do("import", e.system(packages), cached)
 }
 
+// installing serializes what parallel tests install into .lab.
+var installing sync.Mutex
+
 // system returns an archive of a root file system with the packages.
 func (e *engine) system(packages string) string {
 	e.t.Helper()
+	installing.Lock()
+	defer installing.Unlock()
 	system := filepath.Join(e.cache, fmt.Sprintf("system-%08x.tar", crc32.ChecksumIEEE([]byte(packages))))
 	if _, err := os.Stat(system); err != nil {
 		e.t.Log("building the hosts' system from packages, once")
@@ -162,7 +168,7 @@ func (e *engine) until(what string, limit time.Duration, holds func() bool) {
 		select {
 		case <-e.t.Context().Done():
 			e.t.Fatal(e.t.Context().Err())
-		case <-time.After(300 * time.Millisecond):
+		case <-time.After(time.Second): // each check starts docker or kubectl, and competes with the nodes
 		}
 	}
 }

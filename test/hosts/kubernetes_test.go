@@ -33,6 +33,7 @@ type chartRun struct {
 
 func migrateChart(t *testing.T, chart, properties string) {
 	wantsHosts(t)
+	t.Parallel() // each cluster has its own network namespace
 	r := chartRun{startKubernetes(t), "testdata/charts/" + chart, properties, map[string]int{}}
 	r.kubectl("apply", "-f", "testdata/zookeeper.yaml", "-f", "../../deploy/kubernetes/migrator.yaml")
 	r.awaitReady("zookeeper-0", "")

@@ -49,8 +49,11 @@ log4j.logger.kafka.controller=INFO, controller
 log4j.additivity.kafka.controller=false
 `
 
+// quickStart are the options with which the lab, too, saves CPU time at each start of a node.
+const quickStart = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+
 // storage is the tool that the manual names.
-const storage = "#!/bin/sh\nexec java -Xmx128m -Dlog4j.rootLogger=OFF -cp '/opt/kafka/libs/*' kafka.tools.StorageTool \"$@\"\n"
+const storage = "#!/bin/sh\nexec java -Xmx128m " + quickStart + " -Dlog4j.rootLogger=OFF -cp '/opt/kafka/libs/*' kafka.tools.StorageTool \"$@\"\n"
 
 func startMachines(t testing.TB, binary string) *machines {
 	t.Helper()
@@ -180,7 +183,7 @@ func (m *machines) unit(host, name, class, file, heap string) {
 	m.t.Helper()
 	logs := map[string]string{"kafka": "broker", "kafka-controller": "controller", "zookeeper": "zookeeper"}[name]
 	m.put(host, "/etc/systemd/system/"+name+".service", "[Unit]\nDescription="+name+"\nAfter=network.target\n\n[Service]\nUser=kafka\n"+
-		"ExecStart=/usr/bin/java -Xmx"+heap+" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dkafka.logs.dir=/var/log/kafka/"+logs+" -Dlog4j.configuration=file:/etc/kafka/log4j.properties -cp /opt/kafka/libs/* "+class+" "+file+"\n"+
+		"ExecStart=/usr/bin/java -Xmx"+heap+" "+quickStart+" -Dkafka.logs.dir=/var/log/kafka/"+logs+" -Dlog4j.configuration=file:/etc/kafka/log4j.properties -cp /opt/kafka/libs/* "+class+" "+file+"\n"+
 		"SuccessExitStatus=143\nRestart=on-failure\nTimeoutStopSec=300\nLimitNOFILE=100000\n\n[Install]\nWantedBy=multi-user.target\n")
 }
 
