@@ -5,11 +5,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -19,6 +22,21 @@ import (
 func TestAWayBackWhereABrokerFreezesItsISR(t *testing.T) {
 	nightly(t)
 	t.Parallel()
+	revertWithFrozenISRs(t, 1)
+}
+
+// The procedure of docs/revert.md, for two brokers that both lose that thread.
+func TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	op := revertWithFrozenISRs(t, 3) // the broker that is restarted first escapes
+	if op.overrides == 0 {
+		t.Error("the revert took partitions below min ISR without an override")
+	}
+}
+
+// revertWithFrozenISRs injects the defect into the last brokers of the revert's roll.
+func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + orphanAgent(t)}})
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"})
 	originals := op.files(c.BrokerIDs())
@@ -31,18 +49,52 @@ func TestAWayBackWhereABrokerFreezesItsISR(t *testing.T) {
 		}
 	}
 	// The new ZooKeeper controller is restarted last, so either of the first two may go first.
-	victim := order[len(order)-1]
-	wish := filepath.Join(filepath.Dir(c.PropertiesPath(victim)), "orphan")
-	if err := os.WriteFile(wish, nil, 0o600); err != nil {
-		t.Fatal(err)
+	for _, victim := range order[len(order)-brokers:] {
+		wish := filepath.Join(filepath.Dir(c.PropertiesPath(victim)), "orphan")
+		if err := os.WriteFile(wish, nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		op.until("the broker is prepared", 10*time.Second, func() bool { _, err := os.Stat(wish); return os.IsNotExist(err) })
 	}
-	op.until("the broker is prepared", 10*time.Second, func() bool { _, err := os.Stat(wish); return os.IsNotExist(err) })
 	op.goesBack(cluster.Initial, originals)
-	log, err := os.ReadFile(c.LogPath(victim, "server.log"))
-	if err != nil || !bytes.Contains(log, []byte("alter-partition-channel-manager]: Error due to")) {
-		t.Errorf("broker %d did not lose its thread, %v", victim, err)
+	if frozen, last := op.frozenBrokers(), order[len(order)-1]; !slices.Contains(frozen, last) {
+		t.Errorf("brokers %v lost their thread, want broker %d among them", frozen, last)
 	}
 	op.startedSince(started, 1)
+	if s := op.status(); s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
+		t.Errorf("canary %+v, want records and none lost", s.Canary)
+	}
+	return op
+}
+
+// frozenBrokers have logged the death of their alter-partition thread.
+func (op *operator) frozenBrokers() []int32 {
+	op.t.Helper()
+	return slices.DeleteFunc(op.c.BrokerIDs(), func(id int32) bool {
+		log, err := os.ReadFile(op.c.LogPath(id, "server.log"))
+		if err != nil {
+			op.t.Fatal(err)
+		}
+		return !bytes.Contains(log, []byte("alter-partition-channel-manager]: Error due to"))
+	})
+}
+
+// overrideFrozenISRs gives the override when the status asks for it. Kafka's race can hit
+// two brokers in any revert. With fewer, the revert must need no operator.
+func (op *operator) overrideFrozenISRs(s status.Status) {
+	op.t.Helper()
+	if !strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout) {
+		return
+	}
+	if frozen := op.frozenBrokers(); len(frozen) < 2 {
+		op.t.Fatalf("the status asks for an override, but only brokers %v cannot change an ISR: %+v", frozen, s.Story)
+	}
+	_, shown, _ := op.run("status", op.name)
+	exit, out, errs := op.run("advance", op.name, "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs")
+	op.t.Logf("%s\nthe override exited %d: %s%s", shown, exit, out, errs)
+	if exit == 0 {
+		op.overrides++
+	}
 }
 
 // orphanAgent builds testdata/Orphan.java.

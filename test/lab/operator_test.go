@@ -43,6 +43,8 @@ type operator struct {
 	whileReverting func(status.Status)
 	// pardons are how many blocks for an unclean stop a person lifts during a revert.
 	pardons int
+	// overrides counts those that frozen ISRs have needed.
+	overrides int
 	// refused counts the elections refused before migrator was there, by log file.
 	refused map[string]int
 }
@@ -268,6 +270,7 @@ func (op *operator) drive(limit time.Duration, done func(status.Status) bool) st
 			op.t.Log(time.Now().Format("15:04:05.0"), line)
 			last = line
 		}
+		op.overrideFrozenISRs(s)
 		switch {
 		case done(s):
 			return true

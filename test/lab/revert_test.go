@@ -154,6 +154,7 @@ func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 		if s.RunStatus == status.Blocked {
 			op.t.Fatalf("blocked: %+v", *s.Blocked)
 		}
+		op.overrideFrozenISRs(s)
 		if op.whileReverting != nil && s.RunStatus == status.Reverting {
 			op.whileReverting(s)
 		}

@@ -129,6 +129,7 @@ suites:
       - TestRevertFromHybridAfterElectionsWhileTheServiceIsKilled
       - TestRevertAfterAFlagWasTakenAwayAndAfterTheDataFolderIsLost
       - TestAWayBackWhereABrokerFreezesItsISR
+      - TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing
       - TestPreflightNamesWhatWouldHinderAWayBack
       - TestForwardAndBackWithABrokerLostForGood
       - TestAWayBackAsInContainers

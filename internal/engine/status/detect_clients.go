@@ -94,7 +94,11 @@ func describeOfflinePartitions(in *Input, subjects []subject) Condition {
 }
 
 func describeUnderMinISR(in *Input, subjects []subject) Condition {
-	return describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
+	c := describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
+	if override, action := frozenISROverride(in); override != nil {
+		c.Cause, c.Action = c.Cause+"; a Kafka bug keeps their leaders from changing any ISR until a restart", action
+	}
+	return c
 }
 
 func describePartitions(in *Input, subjects []subject, state, effect string) Condition {

@@ -26,12 +26,16 @@ type Cause struct {
 	Gates    []string `json:"gates"`
 	Hides    []string `json:"hides"` // gates that know nothing for this reason
 	urgent   bool     // said before anything else
+	act      *Act     // set if only an operator can end the wait
 }
 
 func (c Cause) story(in Input) Story {
 	out := Story{State: StoryWaiting, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Since: c.onset(in)}
 	if c.ID == "preflight" {
-		out.State, out.Act = StoryYourTurn, act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
+		c.act = act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
+	}
+	if c.act != nil {
+		out.State, out.Act = StoryYourTurn, c.act
 	}
 	return out
 }
@@ -117,7 +121,11 @@ func clientImpact(in Input, lagging Cause) Cause {
 	if lagging.Headline != "" {
 		why = lagging.Headline
 	}
-	return Cause{ID: "clients", urgent: true, Headline: "Producers have been unable to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the missing brokers back."}
+	out := Cause{ID: "clients", urgent: true, Headline: "Producers have been unable to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the missing brokers back."}
+	if lagging.act != nil {
+		out.act, out.ToDo = lagging.act, lagging.ToDo
+	}
+	return out
 }
 
 // unreachableZooKeeper: none of its small reads was answered.

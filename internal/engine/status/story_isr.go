@@ -45,9 +45,10 @@ func laggingBrokers(in Input) Cause {
 		return c
 	}
 	c.Why += "; a Kafka bug keeps " + nodeList(in, frozen) + " from changing any ISR until a restart"
-	switch {
-	case holdsRestart:
-		c.ToDo = "Override the gate " + gates.ISRWithout + "; waiting does not help. The partitions reject writes with acks=all until the plan has restarted their brokers."
+	switch override, action := frozenISROverride(&in); {
+	case override != nil:
+		c.act, c.ToDo = override, action
+	case holdsRestart: // another cause holds the restart too, and its advice comes first
 	case overdue:
 		c.ToDo = "Restart " + nodeList(in, frozen) + " with the current configuration, one broker at a time. Waiting does not help."
 	default:
@@ -98,7 +99,7 @@ func underReplicated(in Input) (count int, behind, frozen []int32) {
 			continue
 		}
 		count++
-		if lines, _ := in.Snapshot.Lines[p.Leader].Get(); p.HasLeader && lines.FreezesISR() {
+		if hasFrozenISR(&in, p) {
 			stuck[p.Leader] = true
 		}
 		for _, id := range p.OutOfSync() {

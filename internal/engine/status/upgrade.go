@@ -152,7 +152,7 @@ func watchStory(in Input) Story {
 	}
 	out.State, out.ToDo, out.Skip = StoryYourTurn, v.ToDo, abandonAct(in)
 	if len(v.Subjects) > 0 {
-		out.Act = act("accept", "Override", "migrator advance "+in.Name+" --accept "+gates.NoOldClients+" --reason REASON")
+		out.Act = overrideAct(in.Name, gates.NoOldClients)
 	}
 	return out
 }

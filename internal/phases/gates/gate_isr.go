@@ -78,7 +78,7 @@ func (l *look) tooFew(p facts.Partition, need int) {
 	l.bad(name, "%s", text)
 	if _, frozen := l.frozen(p); frozen {
 		l.todo = fmt.Sprintf("Broker %d leads these partitions and cannot expand their ISR until it is restarted (a Kafka bug that is triggered by a controller change), so waiting does not help. "+
-			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers.", p.Leader)
+			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers, and are offline while their last in-sync replica restarts.", p.Leader)
 	}
 }
 
@@ -213,6 +213,14 @@ func (l *look) thawsLater(p facts.Partition) bool {
 // batch takes away the one that could not.
 func (l *look) returning(p facts.Partition) int {
 	if _, frozen := l.frozen(p); !frozen || !l.inBatch(p.Leader) {
+		return 0
+	}
+	// Kafka elects the first replica that remains in the ISR.
+	left := p.ISRWithout(l.inBatch)
+	if i := slices.IndexFunc(p.Replicas, func(id int32) bool { return slices.Contains(left, id) }); i >= 0 {
+		p.Leader = p.Replicas[i]
+	}
+	if _, frozen := l.frozen(p); frozen {
 		return 0
 	}
 	return l.restartedOut(p)

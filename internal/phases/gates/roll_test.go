@@ -168,6 +168,7 @@ func TestPartitionsStayAvailable(t *testing.T) {
 		{name: "but the missing replica's broker is down", from: rolling, gate: ISRAsBefore, want: Fail, says: "orders-0",
 			edit: both(isr(0, 2, 3), frozen(0, 2), down(1), func(v *View) { v.Step.Later = []int32{2, 3} })},
 		{name: "such a leader goes: others take the replica back", from: rolling, gate: ISRWithout, want: Pass, edit: both(isr(0, 1, 3), frozen(0, 1), rolled(2))},
+		{name: "the next leader cannot change the ISR either", from: rolling, gate: ISRWithout, want: Fail, says: "orders-0", edit: both(isr(0, 1, 3), frozen(0, 3), frozen(0, 1), rolled(2))},
 		{name: "but not one that was behind before", from: rolling, gate: ISRWithout, want: Fail, says: "orders-0", edit: both(isr(0, 1, 3), frozen(0, 1))},
 		{name: "and no other is in sync", from: rolling, gate: ISRWithout, want: Fail, says: "orders-0", edit: both(isr(0, 1), frozen(0, 1), rolled(2, 3))},
 		{name: "its short ISR does not hold its own restart back", from: rolling, gate: ISRFull, want: Pass, edit: both(isr(0, 1, 3), frozen(0, 1), rolled(2))},
