@@ -27,6 +27,7 @@ import (
 // The quiet cluster has the same clients, so that only the metadata changes differ.
 func TestChurn_ForwardRevertForwardAndFinalize(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	var quiet time.Duration
 	t.Run("quiet", func(t *testing.T) {
 		op, _ := withApplications(t)

@@ -19,6 +19,7 @@ import (
 // The nodes also have a delivery command, which fails once for a controller and once for a broker.
 func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	const secret = "not-for-export"
 	c := startCluster(t, lab.Options{Brokers: 3, Controllers: 3})
 	dir := t.TempDir()

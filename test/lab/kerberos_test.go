@@ -191,6 +191,7 @@ func (s secured) thereAndBack(t *testing.T, outage func(*operator)) {
 
 func TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	kind, kdc := kerberized(t, 3)
 	kind.thereAndBack(t, func(op *operator) {
 		kdc.Stop()
@@ -208,5 +209,6 @@ func TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage(t *testing.T) {
 
 func TestOAuth_ForwardRevertAndFinalize(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	withOAuth(t).thereAndBack(t, func(*operator) {})
 }

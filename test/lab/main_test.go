@@ -56,10 +56,7 @@ func buildAndRun(m *testing.M) (int, error) {
 	if err := os.Setenv(binaryEnv, binary); err != nil {
 		return 1, err
 	}
-	if _, err := lab.EnsureJars(context.Background(), "", os.Stderr); err != nil {
-		return 1, err
-	}
-	if err := lab.ShareClasses(context.Background(), lab.Options{Binary: binary}); err != nil {
+	if err := prepareVersion(lab.DefaultVersion); err != nil {
 		return 1, err
 	}
 	if err := sideBySide(); err != nil {
@@ -132,9 +129,7 @@ func migratorBinary() string { return os.Getenv(binaryEnv) }
 // failed test is kept and named. The jars come through Maven when absent.
 func startCluster(t testing.TB, o lab.Options) *lab.Cluster {
 	t.Helper()
-	if _, err := lab.EnsureJars(t.Context(), o.Version, os.Stderr); err != nil {
-		t.Fatal(err)
-	}
+	jarsFor(t, o)
 	if o.Binary == "" {
 		o.Binary = migratorBinary()
 	}

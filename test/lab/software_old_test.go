@@ -63,6 +63,7 @@ func (tr traveller) upgradesFrom(version string, beforeKafka4 func()) {
 
 func TestOldRelease_24OnJava8ReachesTheNewest(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	java := linkJava(t, "8")
 	// Most such clusters never pinned their protocol version.
 	tr := newTraveller(t, lab.Options{Version: "2.4.1", Java: string(java), Unpinned: true}, config.Documented)
@@ -71,11 +72,13 @@ func TestOldRelease_24OnJava8ReachesTheNewest(t *testing.T) {
 
 func TestOldRelease_34ReachesTheNewest(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	newTraveller(t, lab.Options{Version: "3.4.1"}, config.Documented).upgradesFrom("3.4.1", func() {})
 }
 
 func TestOldRelease_28OverSSHWithOldMessageFormats(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	y := toKafka4(t, quick(), config.Documented)
 	y.CanaryInterval = "500ms"
 	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"inter.broker.protocol.version=2.7"}})
@@ -107,8 +110,10 @@ func TestOldRelease_28OverSSHWithOldMessageFormats(t *testing.T) {
 // Each release must be told from its neighbors by its API versions alone (MIG275).
 func TestOldRelease_EachPassesPreflight(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	for _, minor := range []string{"2.5", "2.6", "2.7", "3.0", "3.1", "3.2", "3.3", "3.5"} {
 		t.Run(minor, func(t *testing.T) {
+			t.Parallel()
 			y := toKafka4(t, quick(), config.Documented)
 			c := startCluster(t, lab.Options{Version: release.LatestPatch(minor), Java: string(linkJava(t, "11"))})
 			file := filepath.Join(t.TempDir(), "migrations.yaml")

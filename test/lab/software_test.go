@@ -35,11 +35,7 @@ func toKafka4(t *testing.T, y lab.YAMLOptions, route string) lab.YAMLOptions {
 	t.Helper()
 	y.Name, y.Route = "payments", route
 	for _, version := range []string{lab.DefaultVersion, release.Newest} {
-		jars, err := lab.EnsureJars(t.Context(), version, os.Stderr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		y.Software = append(y.Software, jars)
+		y.Software = append(y.Software, jarsFor(t, lab.Options{Version: version}))
 	}
 	return y
 }

@@ -24,6 +24,7 @@ import (
 // The service's host is lost twice: while a broker is stopped, and during the soak.
 func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	c := startCluster(t, lab.Options{})
 	first := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "30s", DrillKinds: []string{"clean"}, PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
 	first.drive(3*time.Minute, complete(cluster.Initial))

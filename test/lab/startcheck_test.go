@@ -58,6 +58,7 @@ func upgradeFindings(t *testing.T, yaml string) string {
 // Each fault is made, must be named by preflight, and is then removed.
 func TestStartCheck_NamesEachFaultBeforeANodeIsStopped(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	old, next, java := installation(t, lab.DefaultVersion), installation(t, release.Newest), linkJava(t, "")
 	runScript(t, `out=$(mktemp -d); javac --release 8 -nowarn -d "$out" -cp "$1/libs/*" testdata/plugins/*.java
 		printf 'Premain-Class: example.Reporter\n' >"$out/manifest"

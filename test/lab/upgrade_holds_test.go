@@ -107,6 +107,7 @@ func registerFormerController(t *testing.T, c *lab.Cluster) {
 // Every hold between finalize and retire has a way on.
 func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	nightly(t)
+	t.Parallel()
 	java := linkJava(t, "")
 	tr := newTraveller(t, lab.Options{Java: string(java), ZooKeeperServers: 3}, config.Documented)
 	tr.isOffered(catalog.Upgrade)

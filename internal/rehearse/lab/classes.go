@@ -10,8 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -21,11 +19,10 @@ func classesFile(javaVersion []byte) string {
 	return "classes-" + hex.EncodeToString(sum[:6]) + ".jsa"
 }
 
-// ShareClasses makes the archive of Kafka's loaded classes (Java's class data
-// sharing) beside the jars of o.Version, unless it is there: processes of a lab
-// then start with half the work. It takes about half a minute, in which a small
-// cluster goes into migration mode and tells which classes that takes.
-func ShareClasses(ctx context.Context, o Options) error {
+// ShareClasses stores a class data sharing archive beside the JARs of o.Version, unless a
+// usable one exists. Nodes then start with about half the CPU time. The archive has the
+// classes that small clusters of that version load while they serve the workload.
+func ShareClasses(ctx context.Context, o Options, workload Workload) error {
 	jars, err := FindJars(o.Version)
 	if err != nil {
 		return fmt.Errorf("share Kafka's classes: %w", err)
@@ -42,7 +39,7 @@ func ShareClasses(ctx context.Context, o Options) error {
 	if err != nil {
 		return fmt.Errorf("share Kafka's classes: %w", err)
 	}
-	err = learnClasses(ctx, o, aside)
+	err = listClasses(ctx, Options{Version: jars.Version, Binary: o.Binary}, workload, aside)
 	if err == nil {
 		err = dumpClasses(ctx, java, jars, aside)
 	}
@@ -59,46 +56,6 @@ func ShareClasses(ctx context.Context, o Options) error {
 func isUsable(ctx context.Context, java string, jars Jars, archive string) bool {
 	return isFile(archive) && exec.CommandContext(ctx, java, "-Xshare:on", "-XX:+UseSerialGC", "-XX:SharedArchiveFile="+archive,
 		"-cp", filepath.Join(jars.Home, "libs", "*"), "-version").Run() == nil
-}
-
-// learnClasses lets ZooKeeper, a broker, a controller and the storage tool each
-// leave a list of the classes that they load in dir.
-func learnClasses(ctx context.Context, o Options, dir string) (err error) {
-	listing := []string{"-XX:DumpLoadedClassList=" + filepath.Join(dir, "%p.list")}
-	c, err := Start(ctx, Options{Version: o.Version, Binary: o.Binary, Brokers: 1, Controllers: 1,
-		JVM: listing, ZooKeeper: &ZooKeeperOptions{JVM: listing}, BeforeBrokers: beginsMigrating})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, c.Close()) }()
-	for _, m := range slices.Backward(c.members) { // a process that is killed leaves half a list
-		if err := c.Stop(ctx, m.Name); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// beginsMigrating starts a controller with the migration flag and gives the
-// broker to be its settings. They have no cluster id in common and will not come
-// together, but load what it takes.
-func beginsMigrating(ctx context.Context, c *Cluster) error {
-	broker, controller, at := c.PropertiesPath(c.BrokerIDs()[0]), c.ControllerIDs()[0], c.ControllerAddresses()[0]
-	both := fmt.Sprintf("zookeeper.metadata.migration.enable=true\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.voters=%d@%s\n", controller, at)
-	own := fmt.Sprintf("process.roles=controller\nnode.id=%d\nlisteners=CONTROLLER://%s\nlog.dirs=%s\nzookeeper.connect=%s\n",
-		controller, at, c.DataDir(controller), c.ZooKeeperConnect())
-	original, err := os.ReadFile(broker)
-	if err != nil {
-		return err
-	}
-	migrating := string(original) + both + "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT\n"
-	if err := errors.Join(os.WriteFile(broker, []byte(migrating), 0o600), os.WriteFile(c.PropertiesPath(controller), []byte(own+both), 0o600)); err != nil {
-		return err
-	}
-	if _, _, err := Control(ctx, c.dir, verbFormat, strconv.Itoa(int(controller)), "--cluster-id=AAAAAAAAAAAAAAAAAAAAAA", "--config", c.PropertiesPath(controller)); err != nil {
-		return err
-	}
-	return c.startAll(ctx, controllerKind)
 }
 
 // dumpClasses makes dir's file archive out of the lists there.
