@@ -112,8 +112,8 @@ func Build(in Input) Status {
 	s.Manual = manualOf(in)
 	s.Journey = upgradeOf(in)
 	s.ETASeconds = eta(in)
-	if in.State.Blocked != nil {
-		s.Blocked = &Reason{What: in.State.Blocked.What, ToDo: in.State.Blocked.ToDo, At: in.State.Blocked.At}
+	if b := in.State.Blocked; b != nil {
+		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step}
 	}
 	if in.Broken != "" {
 		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}

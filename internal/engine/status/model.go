@@ -84,6 +84,8 @@ type Reason struct {
 	What string    `json:"what"`
 	ToDo string    `json:"to_do"`
 	At   time.Time `json:"at"`
+	Gate string    `json:"gate,omitempty"` // the block ends when this gate passes again
+	Step string    `json:"step,omitempty"` // the ID of the step that failed or timed out
 	// Journal: it takes no entries, or the migration is broken, so this service can do nothing.
 	Journal bool `json:"journal,omitempty"`
 }

@@ -12,6 +12,7 @@ type Window struct {
 	Ended   *time.Time `json:"ended"`
 	Seconds *float64   `json:"seconds"` // so far, while it is open
 	Open    bool       `json:"open"`
+	Written bool       `json:"ended_by_write"` // the new controller accepted a metadata write
 	Text    string     `json:"text"`
 }
 
@@ -22,7 +23,7 @@ func windowOf(in Input) *Window {
 	if w == nil {
 		return nil
 	}
-	out := &Window{Begun: w.Begun, Ended: stamp(w.Ended)}
+	out := &Window{Begun: w.Begun, Ended: stamp(w.Ended), Written: w.Written}
 	_, leads := in.leader.Get()
 	switch {
 	case out.Ended != nil:
