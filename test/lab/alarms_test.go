@@ -14,6 +14,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	report "migrator/internal/preflight"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -53,14 +54,14 @@ func (op *operator) refusesLeftover(conn *zk.Conn) {
 	if _, err := conn.Create("/migration", []byte(leftover), 0, zk.WorldACL(zk.PermAll)); err != nil {
 		op.t.Fatal(err)
 	}
-	exit, out, errs := runMigrator(op.t.Context(), op.t, "preflight", op.name, "--config", op.config)
-	if exit != 3 || !strings.Contains(out, "MIG202 BLOCK") || !strings.Contains(out, "up to offset 244") || !strings.Contains(out, "deletes every topic") {
-		op.t.Errorf("preflight exited %d, want 3 with MIG202, the offset and what would be lost:\n%s%s", exit, out, errs)
+	exit, found := blockingFindings(op.t, op.config)
+	if exit != 3 || !slices.ContainsFunc(found, func(f report.Finding) bool { return f.Code == "MIG202" && mentionsAll(f.Evidence, "244") }) {
+		op.t.Errorf("preflight exited %d, want 3 with MIG202 and the offset: %+v", exit, found)
 	}
 	// Once the service's own preflight has the finding, the gate defers to it.
 	op.until("gate migration-absent names the leftover", 30*time.Second, func() bool {
 		return slices.ContainsFunc(op.status().Gates, func(g status.Gate) bool {
-			return g.Name == "migration-absent" && g.Verdict != "pass" && strings.Contains(g.Evidence, "offset 244")
+			return g.Name == "migration-absent" && g.Verdict != "pass" && mentionsAll(g.Evidence, "244")
 		})
 	})
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
@@ -78,7 +79,7 @@ func (op *operator) alarmsAtLeftover(conn *zk.Conn, originals map[int32]string) 
 	if _, err := conn.Set("/migration", []byte(leftover), -1); err != nil {
 		op.t.Fatal(err)
 	}
-	op.blocksFor("migration-is-ours", "offset 244", "Stop all controllers now.")
+	op.blocksFor("migration-is-ours", "244")
 	op.stopsAll([]int32{3001, 3002, 3003})
 	op.goesBack(cluster.Initial, originals)
 }
@@ -105,7 +106,7 @@ func (op *operator) alarmsAtStranger(port string, originals map[int32]string) {
 		op.t.Fatalf("format 3004: exit %d, %s, %v", exit, out, err)
 	}
 	op.startsAll([]int32{3004})
-	op.blocksFor("inventory", "3004", "")
+	op.blocksFor("inventory", "3004")
 	op.stopsAll([]int32{3004})
 	op.until("the block ends by itself", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	op.goesBack(cluster.Initial, originals)
@@ -128,7 +129,7 @@ func (op *operator) alarmsAtOldControllers(conn *zk.Conn, migration []byte, orig
 		there, _, err := conn.Exists("/migration")
 		return err == nil && there
 	})
-	op.showsGate("controllers-not-running", "fail", "3001 is running although a revert stopped it permanently")
+	op.showsGate("controllers-not-running", "fail", "3001")
 	if s := op.status(); s.RunStatus == status.NeedsApproval {
 		op.t.Errorf("a plan is offered beside old controllers: %s", s.Headline)
 	}
@@ -137,7 +138,7 @@ func (op *operator) alarmsAtOldControllers(conn *zk.Conn, migration []byte, orig
 		op.t.Fatal(err)
 	}
 	op.startsAll(old)
-	op.blocksFor("controller-free", "but KRaft controller", "An old controller was started.")
+	op.blocksFor("controller-free", "/controller")
 	op.stopsAll(old)
 	op.goesBack(cluster.Initial, originals)
 }
@@ -179,13 +180,13 @@ func (op *operator) modified(path string) time.Time {
 	return info.ModTime()
 }
 
-// blocksFor waits until a gate's alarm blocks, with its words.
-func (op *operator) blocksFor(gate, says, todo string) {
+// blocksFor waits until a gate's alarm blocks, and expects the value in its cause.
+func (op *operator) blocksFor(gate, value string) {
 	op.t.Helper()
 	var s status.Status
 	op.until("the alarm "+gate+" blocks", time.Minute, func() bool { s = op.status(); return s.RunStatus == status.Blocked })
-	if b := s.Blocked; !strings.HasPrefix(b.What, gate+":") || !strings.Contains(b.What, says) || !strings.HasPrefix(b.ToDo, todo) {
-		op.t.Errorf("blocked by %+v, want gate %s saying %q, to do %q", *b, gate, says, todo)
+	if b := s.Blocked; b.Gate != gate || !mentionsAll(b.What, value) || b.ToDo == "" {
+		op.t.Errorf("blocked by %+v, want gate %s with %q and a remedy", *b, gate, value)
 	}
 	op.t.Logf("blocked: %+v", *s.Blocked)
 }

@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -63,7 +64,7 @@ func TestBadDays(t *testing.T) {
 	})
 	t.Run("a second service with a store of its own executes nothing", func(t *testing.T) {
 		second := newOperator(t, c, o)
-		second.showsGate("one-driver", "fail", "pid")
+		second.showsGate("one-driver", "fail", strconv.Itoa(op.serve.Process.Pid))
 		if s := second.status(); s.Plan != nil && s.RunStatus == status.NeedsApproval {
 			t.Errorf("the second service offers a plan: %s", s.Headline)
 		}
@@ -143,7 +144,7 @@ func (op *operator) fileEditedDuringTheRoll() {
 	restore := op.edit(last)
 	op.until("the changed file blocks", time.Minute, func() bool {
 		s := op.status()
-		return s.RunStatus == status.Blocked && strings.Contains(s.Blocked.What, "files")
+		return s.RunStatus == status.Blocked && s.Blocked.Gate == gates.FilesOurs
 	})
 	restore()
 	op.until("it goes on by itself once the file is as it was", time.Minute, func() bool { return op.status().RunStatus == status.Executing })

@@ -19,6 +19,7 @@ import (
 	"migrator/internal/kafka/canary"
 	metadata "migrator/internal/kafka/churn"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse"
 	"migrator/internal/rehearse/lab"
@@ -50,8 +51,8 @@ func TestChurn_ForwardRevertForwardAndFinalize(t *testing.T) {
 		op.goesBack(cluster.Initial, originals)
 		op.comparedTheFinalLog()
 		op.drive(8*time.Minute, offers("finalize"))
-		if exit, out, errs := op.ask("compare", op.name); exit != 0 || !strings.Contains(out, "producer ID blocks") {
-			t.Errorf("compare exited %d: %s%s", exit, out, errs)
+		if exit, audit := op.compareMetadata(); exit != 0 || !slices.Contains(audit.Compared, gates.Count{What: "producer ID blocks", Number: 1}) {
+			t.Errorf("compare exited %d: %+v", exit, audit)
 		}
 		last := op.drive(4*time.Minute, finished)
 		finishMove()
@@ -150,17 +151,14 @@ func (op *operator) logsSoak() {
 }
 
 func (op *operator) comparedTheFinalLog() {
-	details := map[plan.ActionKind]string{}
-	for _, s := range op.evidence().Steps {
-		for _, a := range s.Actions {
-			if len(a.Tries) > 0 {
-				details[a.Kind] = a.Tries[0].Detail
-			}
-		}
+	polled, final := op.outcomesOf(plan.SaveImage), op.outcomesOf(plan.SaveFinalImage)
+	op.t.Logf("polled: %+v; %+v; final: %+v", polled, op.outcomesOf(plan.AwaitDualWrite), final)
+	if len(polled) == 0 || len(final) == 0 || polled[0].Blob == "" || final[0].Blob == "" {
+		op.t.Fatal("the revert did not save both metadata images")
 	}
-	op.t.Logf("polled: %s; %s; final: %s", details[plan.SaveImage], details[plan.AwaitDualWrite], details[plan.SaveFinalImage])
-	if final := details[plan.SaveFinalImage]; !strings.Contains(final, "topics at offset") || strings.Contains(final, "as last polled") {
-		op.t.Errorf("the final image was not read from disk: %q", final)
+	// Both details describe an image in the same way. A fallback to the polled image adds its cause.
+	if numbers.ReplaceAllString(final[0].Detail, "N") != numbers.ReplaceAllString(polled[0].Detail, "N") {
+		op.t.Errorf("the final image was not read from disk: %q", final[0].Detail)
 	}
 }
 
@@ -261,14 +259,14 @@ func TestCatchUp_ABrokerThatIsGainingIsNotTimedOut(t *testing.T) {
 	var shown time.Time
 	why := ""
 	op.drive(4*time.Minute, func(s status.Status) bool {
-		if s.CatchUp != nil && s.CatchUp.BytesPerSecond != nil && *s.CatchUp.BytesPerSecond > 0 && why == "" {
+		if s.CatchUp != nil && s.CatchUp.BytesLeft >= 1<<20 && s.CatchUp.BytesPerSecond != nil && *s.CatchUp.BytesPerSecond > 0 && why == "" {
 			shown = time.Now()
 			_, why, _ = op.ask("status", op.name)
 		}
 		return s.Step != nil && !slices.Contains(s.Step.Batch, first)
 	})
 	t.Log(why)
-	if !strings.Contains(why, "MiB to copy at") || time.Since(shown) < stepTimeout {
+	if shown.IsZero() || time.Since(shown) < stepTimeout {
 		t.Errorf("the broker caught up in %s, which must exceed the step timeout", time.Since(shown))
 	}
 }
@@ -281,10 +279,14 @@ func TestChurn_ARehearsalOnStagingVerifiesAndCleansUp(t *testing.T) {
 	file := filepath.Join(dir, "staging.yaml")
 	write(t, file, c.MigrationsYAML(lab.YAMLOptions{Name: "staging", Rehearsal: true, Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"}))
 	exit, out, errs := runMigrator(t.Context(), t, "rehearse", "--config", file, "--churn", "--to", "load", "--out", filepath.Join(dir, "out"))
-	if exit != 0 || !strings.Contains(out, "kept    every acknowledged metadata change was kept") || strings.Contains(errs, "manually") {
+	if exit != 0 {
 		t.Fatalf("exit %d:\n%s%s", exit, out, errs)
 	}
 	t.Log(out)
+	promises := decodeAs[rehearse.Report](t, read(t, filepath.Join(dir, "out", "rehearsal.json"))).Promises
+	if !slices.ContainsFunc(promises, func(p rehearse.Promise) bool { return p.Kept && mentionsAll(p.Seen, metadata.Kinds()...) }) {
+		t.Errorf("the metadata changes were not verified: %+v", promises)
+	}
 	admin := adminOf(t, c)
 	for until := time.Now().Add(time.Minute); ; {
 		topics, _ := admin.ListTopics(t.Context())

@@ -53,11 +53,11 @@ func TestPreflightSeesTheCertificatesOfBrokers(t *testing.T) {
 	const keyStore = `        - {key: "ssl.keystore.location"`
 	trustsAnother := strings.Replace(c.MigrationsYAML(kind.yaml), keyStore, fmt.Sprintf("        - {key: ssl.truststore.location, value: %q}\n%s", other.path("trust.p12"), keyStore), 1)
 	_, _, said = preflight(ctx, t, writeFile(t, trustsAnother))
-	for _, want := range []string{
-		"MIG382 fail: broker 2 listener SSL at ", "the certificate of CN=2,O=Lab expires on ",
-		"MIG385 fail: controller 3001 " + other.path("trust.p12"), "broker 1 at ", "presents a certificate that is not signed by a CA in this truststore: its issuer is CN=lab,O=Lab",
+	for _, want := range [][]string{
+		{"MIG382 fail", brokerName(2), "SSL", "CN=2,O=Lab"},
+		{"MIG385 fail", "3001", other.path("trust.p12"), brokerName(1), "CN=lab,O=Lab"},
 	} {
-		if !strings.Contains(said, want) {
+		if !lineMentions(said, want...) {
 			t.Errorf("preflight does not say %q:\n%s", want, said)
 		}
 	}

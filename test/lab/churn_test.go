@@ -3,6 +3,7 @@ package lab_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -14,7 +15,9 @@ import (
 	"migrator/internal/base/sleep"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -62,7 +65,7 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 		if s.Soak.RestartedBecause != nil {
 			t.Fatalf("the soak was reset: %s", *s.Soak.RestartedBecause)
 		}
-		if s.Soak.PausedBecause != nil && strings.Contains(*s.Soak.PausedBecause, "found in one scan") {
+		if s.Soak.PausedBecause != nil && gateMentions(s, gates.Parity, "unknown", "churn") {
 			t.Errorf("lag was taken for a difference: %s", *s.Soak.PausedBecause)
 		}
 		if due := time.Duration(restarts)*time.Minute + 10*time.Second; time.Since(begun) > due && s.Soak.ElapsedSeconds < 90 {
@@ -74,8 +77,11 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 		return s.Soak.ElapsedSeconds >= 90
 	})
 	t.Logf("figure: %.0f s of soak took %.0f s, with %d broker restarts", last.Soak.ElapsedSeconds-first.Soak.ElapsedSeconds, time.Since(begun).Seconds(), restarts)
-	if _, history, _ := op.ask("history", op.name); restarts < 2 || !strings.Contains(history, "broker 1 has restarted") {
-		t.Errorf("%d restarts; the history:\n%s", restarts, history)
+	recorded := slices.ContainsFunc(op.events(0), func(e record.Event) bool {
+		return e.Body.Soak != nil && mentionsAll(e.Body.Soak.Interruption, gates.BrokersSteady, brokerName(1))
+	})
+	if restarts < 2 || !recorded {
+		t.Errorf("%d restarts; the journal has that of broker 1: %t", restarts, recorded)
 	}
 	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
 		t.Errorf("compare under churn exited %d: %s%s", exit, out, errs)
@@ -84,8 +90,8 @@ func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
 	if _, err := connectZooKeeper(t, c).Set("/config/topics/ledger", []byte(`{"version":1,"config":{"retention.ms":"1"}}`), -1); err != nil {
 		t.Fatal(err)
 	}
-	if exit, out, errs := op.ask("compare", op.name); exit != 3 || !strings.Contains(out, "ledger: retention.ms=1 is only in ZooKeeper") || strings.Contains(out, "churn-") {
-		t.Errorf("compare after the edit exited %d: %s%s", exit, out, errs)
+	if exit, audit := op.compareMetadata(); exit != 3 || !anyMentions(audit.Differences, "ledger", "retention.ms=1") || anyMentions(audit.Differences, "churn") {
+		t.Errorf("compare after the edit exited %d: %q", exit, audit.Differences)
 	}
 	op.showsGate("parity", "fail", "ledger")
 	created := stop()

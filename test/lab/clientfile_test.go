@@ -48,9 +48,8 @@ func TestKafkasOwnClientFileLetsUsIn(t *testing.T) {
 
 func missingLoginIsOneFinding(t *testing.T, config string) {
 	t.Helper()
-	exit, out, errs := runMigrator(t.Context(), t, "preflight", "payments", "--config", config)
-	t.Log(out + errs)
-	if exit != 3 || !strings.HasPrefix(out, "payments: 1 blocking finding") || !strings.Contains(out, "uses SASL_SSL, but migrator connects with PLAINTEXT") {
-		t.Errorf("without credentials, preflight exits %d and does not report exactly that cause", exit)
+	exit, found := blockingFindings(t, config)
+	if exit != 3 || len(found) != 1 || found[0].Code != "MIG210" || !mentionsAll(found[0].ToDo, "SASL_SSL", "PLAINTEXT") {
+		t.Errorf("without credentials, preflight exits %d and does not report exactly that cause: %+v", exit, found)
 	}
 }

@@ -12,6 +12,8 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/server/client"
 	"migrator/internal/zkread"
@@ -46,7 +48,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	})
 	backup := live.copy("")
 	backup.start()
-	backup.showsGate("one-driver", "fail", "pid "+strconv.Itoa(live.serve.Process.Pid))
+	backup.showsGate("one-driver", "fail", strconv.Itoa(live.serve.Process.Pid))
 	lock := live.znode("/migrator/driver").Czxid
 	live.drive(4*time.Minute, complete(cluster.Load))
 	if now := live.znode("/migrator/driver").Czxid; now != lock {
@@ -57,7 +59,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	t.Log("the holder's host hangs, and a current copy takes over after the session expires")
 	standby := live.copy("")
 	standby.start()
-	standby.showsGate("one-driver", "fail", "managed by")
+	standby.showsGate("one-driver", "fail", strconv.Itoa(live.serve.Process.Pid))
 	live.signal(syscall.SIGSTOP)
 	begun := time.Now()
 	standby.showsGate("one-driver", "pass", "")
@@ -72,7 +74,7 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 		return strings.Contains(string(standby.znode("/migrator/journal").Data), `"seq":`+strconv.FormatUint(resumed, 10)+",")
 	})
 	live.signal(syscall.SIGCONT)
-	live.showsGate("one-driver", "fail", "out of date")
+	live.awaitStaleJournal()
 
 	t.Log("a crashed service gets its own lock back without waiting")
 	standby.kill()
@@ -89,14 +91,14 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 	backup.kill()
 	backup.start()
 	for _, stale := range []*operator{backup, live} {
-		stale.showsGate("one-driver", "fail", "does not contain that entry")
+		stale.awaitStaleJournal()
 		stale.until("the stale service is blocked", 30*time.Second, func() bool { return stale.status().RunStatus == status.Blocked })
 		exit, out, errs := stale.run("status", "payments", "--exit-code")
 		t.Log(out, errs)
-		if exit != 3 || !strings.Contains(out, "empty data directory") {
+		if b := stale.status().Blocked; exit != 3 || b == nil || b.Gate != gates.OneDriver || b.ToDo != gates.StaleJournalAction {
 			t.Errorf("status exited %d, want 3 and the way forward", exit)
 		}
-		if exit, out, errs := stale.run("retry", "payments"); exit != 3 || !strings.Contains(out+errs, "out of date") {
+		if exit, out, errs := stale.run("retry", "payments"); exit != 3 || !strings.Contains(out+errs, gates.StaleJournalAction) {
 			t.Errorf("retry exited %d, want a refusal: %s%s", exit, out, errs)
 		}
 	}
@@ -114,6 +116,14 @@ func TestDataDirectoryCopy_NeverDrivesBesideOrAfterTheOriginal(t *testing.T) {
 		return s.RunStatus == status.NeedsApproval && s.Plan.Phase == cluster.Hybrid
 	})
 	live.startedSince(starts, 0)
+}
+
+func (op *operator) awaitStaleJournal() {
+	op.t.Helper()
+	op.until("the service finds its journal out of date", 30*time.Second, func() bool {
+		stale := observedFact[facts.Driver](op, "Driver").Stale
+		return stale != "" && gateMentions(op.status(), gates.OneDriver, "fail", stale)
+	})
 }
 
 // copy returns a service, not yet started, on a crash-consistent copy of the data directory.
@@ -148,7 +158,7 @@ func (op *operator) keepsLockBeside(other *operator, polls int) {
 	op.t.Helper()
 	before := op.znode("/migrator/driver")
 	other.start()
-	other.showsGate("one-driver", "fail", "pid "+strconv.Itoa(op.serve.Process.Pid))
+	other.showsGate("one-driver", "fail", strconv.Itoa(op.serve.Process.Pid))
 	other.polls(polls)
 	if after := op.znode("/migrator/driver"); before.Czxid == 0 || after.Czxid != before.Czxid {
 		op.t.Fatalf("the lock changed owner: created at zxid %d, now at %d", before.Czxid, after.Czxid)

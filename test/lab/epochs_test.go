@@ -9,7 +9,6 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -275,18 +274,15 @@ func (op *operator) showsTheEdge(p partition) int {
 	if before == nil || before.Margin == nil || *before.Margin < 0 {
 		op.t.Fatalf("epochs %+v: the margin is to be lowered to 0 and -1", before)
 	}
-	for _, tt := range []struct {
-		margin int
-		says   string
-	}{{0, "the epoch margin is 0"}, {-1, "needs one extra step: the epoch margin is -1, so /controller_epoch is raised"}} {
-		setStateEpoch(op.t, conn, p, int32(before.ZooKeeper+1-tt.margin))
+	for _, margin := range []int{0, -1} {
+		setStateEpoch(op.t, conn, p, int32(before.ZooKeeper+1-margin))
 		var s status.Status
-		op.until(fmt.Sprintf("the margin reads %d", tt.margin), time.Minute, func() bool {
+		op.until(fmt.Sprintf("the margin reads %d", margin), time.Minute, func() bool {
 			s = op.status()
-			return s.Epochs != nil && s.Epochs.Margin != nil && *s.Epochs.Margin == tt.margin
+			return s.Epochs != nil && s.Epochs.Margin != nil && *s.Epochs.Margin == margin
 		})
-		if s.Revert.Safe == nil || !*s.Revert.Safe || !strings.Contains(s.Revert.Why, tt.says) {
-			op.t.Errorf("at margin %d the way back is safe %v, why %q; want it safe, %q", tt.margin, s.Revert.Safe, s.Revert.Why, tt.says)
+		if s.Revert.Safe == nil || !*s.Revert.Safe || mentionsAll(s.Revert.Why, "/controller_epoch") != (margin < 0) {
+			op.t.Errorf("at margin %d the way back is safe %v, why %q; want it safe, with /controller_epoch raised only below 0", margin, s.Revert.Safe, s.Revert.Why)
 		}
 	}
 	return before.ZooKeeper

@@ -1,9 +1,9 @@
 package lab_test
 
 import (
+	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
@@ -133,13 +133,21 @@ func (k *campaign) restore(node string) {
 // freezeNode ignores a node that is not running: migrator may be restarting it, and a
 // drill may kill it while it is frozen.
 func (k *campaign) freezeNode(node string, _ status.Status) func() {
-	check := func(err error) {
-		if err != nil && !strings.Contains(err.Error(), "is not running") {
+	signal := func(send func(context.Context, string) error) {
+		ctx := k.t.Context()
+		if send(ctx, node) == nil {
+			return
+		}
+		running, err := k.c.Running(ctx, node)
+		if running { // it may have been started since the first attempt
+			err = send(ctx, node)
+		}
+		if err != nil {
 			k.t.Error(err)
 		}
 	}
-	check(k.c.Pause(k.t.Context(), node))
-	return func() { check(k.c.Resume(k.t.Context(), node)) }
+	signal(k.c.Pause)
+	return func() { signal(k.c.Resume) }
 }
 
 func (k *campaign) isolateNode(node string, _ status.Status) func() {

@@ -191,7 +191,7 @@ func (l *stopLab) waitsForGates(stop stopCall, failed int32, seq uint64) {
 	l.until("the journal has a retried entry", time.Minute, func() bool {
 		return slices.ContainsFunc(l.events(outcome.Seq), func(e record.Event) bool { return e.Kind == record.KindRetried })
 	})
-	l.showsGate(gates.NoOtherDown, "fail", fmt.Sprint("broker ", failed))
+	l.showsGate(gates.NoOtherDown, "fail", brokerName(failed))
 	l.awaitSessionExpiry(failed)
 	l.polls(6)
 	l.stoppedNothingSince(stop)

@@ -4,12 +4,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -44,7 +46,8 @@ func TestRollsBegunByTheFirstRelease(t *testing.T) {
 			if c.keep {
 				op.until("the rest is void", time.Minute, func() bool {
 					s := op.status()
-					return s.Blocked != nil && strings.Contains(s.Blocked.What, "would lose an effective config")
+					return s.Blocked != nil && mentionsAll(s.Blocked.What, "log.retention.ms") &&
+						slices.ContainsFunc(op.events(0), func(e record.Event) bool { return e.Kind == record.KindPlanVoid })
 				})
 				op.run("retry", "payments")
 			}

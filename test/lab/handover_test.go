@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/remote"
 )
@@ -56,11 +57,11 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 		}
 		return out
 	}
-	blocked := func(want string) {
+	blocked := func(kind plan.ActionKind, value string) {
 		t.Helper()
 		s := op.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked || finished(s) })
-		if text, _ := json.Marshal(s); !strings.Contains(string(text), want) || strings.Contains(string(text), secret) {
-			t.Fatalf("want it blocked with %q: %s", want, s.Headline)
+		if text, _ := json.Marshal(s); failedAction(s).Kind != kind || !mentionsAll(s.Blocked.What, value) || strings.Contains(string(text), secret) {
+			t.Fatalf("want it blocked at the action %s with %q: %s", kind, value, s.Headline)
 		}
 		t.Log(mustRun("status"))
 	}
@@ -72,11 +73,14 @@ func TestHandOver_TheLastThawWaitsForCurrentTemplates(t *testing.T) {
 	mustRun("export", "--config", config, "--phase", "load", "--format", "ansible", "--out", dir+"/host_vars")
 	before := mustRun("export", "--config", config)
 
-	for _, node := range []string{"controller 3002", "broker 2"} {
-		blocked("deliver the configs of " + node)
+	for _, node := range []string{"3002", "2"} {
+		blocked(plan.Write, "write-"+node)
+		if _, err := os.Stat(dir + "/delivered-" + node + ".tried"); err != nil {
+			t.Fatalf("the write failed before its delivery: %v", err)
+		}
 		retry()
 	}
-	blocked("it would change /")
+	blocked(plan.DryRunHook, c.Dir())
 	if thawed, _ := os.ReadFile(dir + "/thawed"); string(thawed) != "dual-write\n" {
 		t.Fatalf("the last thaw was that of %q", thawed)
 	}

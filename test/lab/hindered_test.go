@@ -3,7 +3,6 @@ package lab_test
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -52,7 +51,7 @@ func TestPreflightNamesWhatWouldHinderAWayBack(t *testing.T) {
 		}
 	}
 	_, warnings, said := preflight(ctx, t, config)
-	if !slices.Contains(warnings, "MIG249") || !strings.Contains(said, "160000 notifications") {
+	if !slices.Contains(warnings, "MIG249") || !lineMentions(said, "MIG249", "/config/changes", fmt.Sprint(piled)) {
 		t.Errorf("%d notices: warnings %v\n%s", piled, warnings, said)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"migrator/internal/config"
+	"migrator/internal/preflight/draft"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -29,10 +30,10 @@ func TestInitAndPreflightOfAReadyCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		// Its processes show all but how to start one: the lab has no script for that.
-		if open := strings.Count(string(text), ": # FILL IN:"); open != 2 || !strings.Contains(string(text), c.Dir()) {
+		if open := strings.Count(string(text), ": "+draft.Mark); open != 2 || !strings.Contains(string(text), c.Dir()) {
 			t.Errorf("%d places to fill in, want the two start commands:\n%s", open, text)
 		}
-		filled := regexp.MustCompile(`(?m)# FILL IN:.*; such as (.*)$`).ReplaceAllString(string(text), "$1")
+		filled := regexp.MustCompile(`start: `+regexp.QuoteMeta(draft.Mark)+`.*`).ReplaceAllString(string(text), `start: [systemctl, start, "kafka@{id}"]`)
 		file, err := config.Parse(out, []byte(filled))
 		if err != nil {
 			t.Fatalf("%v\n%s", err, filled)
@@ -41,7 +42,8 @@ func TestInitAndPreflightOfAReadyCluster(t *testing.T) {
 		if m.Name != "kafka" || m.Kafka.Version != "3.9.2" || len(m.Inventory().Brokers) != 2 || m.Inventory().Brokers[1].Rack != "b" || m.Kafka.Bootstrap[0] != c.Bootstrap()[0] {
 			t.Errorf("the draft is of another cluster:\n%s", filled)
 		}
-		if exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(), "--out", out); exit != 2 || !strings.Contains(errs, "not overwritten") {
+		write(t, out, filled)
+		if exit, stdout, errs := runMigrator(t.Context(), t, "init", "--zookeeper", c.ZooKeeperConnect(), "--out", out); exit != 2 || read(t, out) != filled {
 			t.Errorf("a second init exits %d, want 2 and the file kept:\n%s%s", exit, stdout, errs)
 		}
 	})

@@ -166,7 +166,7 @@ func TestKerberos_PreflightPassesAndNamesAWrongPrincipal(t *testing.T) {
 	}
 	kdc.Stop()
 	write(t, file, yaml)
-	if _, out, errs := runMigrator(t.Context(), t, "backup", "payments", "--config", file, "--out", file+".znodes"); !strings.Contains(out+errs, "the KDC is unreachable") {
+	if _, out, errs := runMigrator(t.Context(), t, "backup", "payments", "--config", file, "--out", file+".znodes"); !strings.Contains(out+errs, kdc.Address) {
 		t.Errorf("without the KDC:\n%s%s", out, errs)
 	}
 }
@@ -196,10 +196,10 @@ func TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage(t *testing.T) {
 	kind.thereAndBack(t, func(op *operator) {
 		kdc.Stop()
 		op.until("the status names the KDC", 2*time.Minute, func() bool {
-			_, out, _ := op.run("status", op.name)
-			named := strings.Contains(out, "the KDC is unreachable")
+			_, out, _ := op.run("status", op.name, "--json")
+			named := strings.Contains(out, kdc.Address)
 			if named {
-				t.Log(out)
+				t.Logf("%+v", op.status().Story)
 			}
 			return named
 		})

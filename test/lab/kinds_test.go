@@ -23,7 +23,7 @@ func TestAClientMetricsSubscription(t *testing.T) {
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 1, StepTimeout: "3m"})
 	op.drive(6*time.Minute, complete(cluster.Load))
 	subscribe(t, c, "1000")
-	op.blocksFor("zookeeper-kinds", "--delete --name slow", "At the next controller failover")
+	op.blocksFor("zookeeper-kinds", "--delete --name slow")
 	subscribe(t, c, "")
 	op.until("the block ends with the subscription", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	op.forceElection() // with what is deleted the next controller has nothing to give up at

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,8 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -87,21 +88,22 @@ func TestLogsByCommand(t *testing.T) {
 		t.Fatal("no tail of a broker was seen")
 	}
 	op.startedSince(before, 1)
-	exit, journal, errs := op.run("journal", op.name, "--json")
-	if exit != 0 {
-		t.Fatalf("journal exited %d: %s", exit, errs)
+	stops := fmt.Sprintf("%+v", op.outcomesOf(plan.Stop))
+	if !strings.Contains(stops, fmt.Sprintf("[KafkaServer id=%d] shut down completed", whole)) && !strings.Contains(stops, fmt.Sprintf("App info kafka.server for %d unregistered", whole)) {
+		t.Errorf("the last line of broker %d was not heard:\n%s", whole, stops)
 	}
-	last := []string{fmt.Sprintf("clean: [KafkaServer id=%d] shut down completed", whole), fmt.Sprintf("clean: App info kafka.server for %d unregistered", whole)}
-	if !strings.Contains(journal, last[0]) && !strings.Contains(journal, last[1]) {
-		t.Errorf("the last line of broker %d was not heard:\n%s", whole, strings.Join(regexp.MustCompile(`"stopped;[^"]*"`).FindAllString(journal, -1), "\n"))
+	// When it passes, this gate names only a node whose server log is incomplete.
+	var passes []string
+	for _, step := range op.evidence().Steps {
+		for _, v := range step.After {
+			if v.Gate == gates.NoFatal {
+				passes = append(passes, v.Evidence)
+			}
+		}
 	}
-	if strings.Contains(journal, fmt.Sprintf("broker %d has an incomplete server log", whole)) {
-		t.Errorf("broker %d lost lines", whole)
+	if anyMentions(passes, brokerName(whole)) || !anyMentions(passes, brokerName(cut)) {
+		t.Errorf("want an incomplete server log only on broker %d: %q", cut, passes)
 	}
-	if !strings.Contains(journal, fmt.Sprintf("broker %d has an incomplete server log", cut)) {
-		t.Errorf("broker %d passed as if its log were whole", cut)
-	}
-
 	op.until("the brokers' tails have ended", time.Minute, func() bool { return len(tails(t, c, c.BrokerIDs()...)) == 0 })
 	if n := len(tails(t, c, c.ControllerIDs()...)); n != 3 {
 		t.Errorf("%d tails of controllers, want one each", n)

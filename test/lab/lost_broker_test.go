@@ -37,7 +37,7 @@ func TestForwardAndBackWithABrokerLostForGood(t *testing.T) {
 	if err := c.Kill(t.Context(), strconv.Itoa(int(dead))); err != nil {
 		t.Fatal(err)
 	}
-	op.showsGate(gates.NoOtherDown, "fail", fmt.Sprintf("broker %d", dead))
+	op.showsGate(gates.NoOtherDown, "fail", brokerName(dead))
 	op.until("it is accepted as lost", time.Minute, func() bool {
 		exit, _, _ := op.run("advance", op.name, "--accept", name, "--reason", "its machine burnt down")
 		return exit == 0

@@ -1,12 +1,13 @@
 package lab_test
 
 import (
-	"strings"
+	"slices"
 	"testing"
 	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -43,8 +44,9 @@ func TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated(t *testing.T) {
 
 	// Each restart changes the partition, which dual write must now be able to store.
 	op.drive(5*time.Minute, offers("dual-write"))
-	if _, history, _ := op.ask("history", op.name, "--json"); !strings.Contains(history, "created the state znodes of ledger-0") {
-		t.Errorf("the history does not have the repair:\n%s", history)
+	repairs := op.outcomesOf(plan.CreateStates)
+	if !slices.ContainsFunc(repairs, func(o record.Outcome) bool { return o.OK && mentionsAll(o.Detail, "ledger-0") }) {
+		t.Errorf("the journal does not have the repair: %+v", repairs)
 	}
 	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)

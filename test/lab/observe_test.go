@@ -178,7 +178,7 @@ func checkNoQuorum(t *testing.T, c *lab.Cluster, s facts.Snapshot) {
 			}
 		}
 	}
-	if s.Log.Known() || !strings.Contains(s.Log.Cause(), "no controller reports that it is the leader") {
+	if s.Log.Known() || !strings.Contains(s.Log.Cause(), "refused") {
 		t.Errorf("metadata log known %t, cause %q", s.Log.Known(), s.Log.Cause())
 	}
 }

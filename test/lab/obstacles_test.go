@@ -34,15 +34,15 @@ func TestDynamicSettingsThatStopABroker(t *testing.T) {
 		protocolsKey + "=" + protocols, "sasl.enabled.mechanisms=PLAIN", "password.encoder.secret=encoder", clientLogin + "=" + jaas}})
 	loginIsDynamicAlone(t, c, jaas)
 	config := writeFile(t, c.MigrationsYAML(lab.YAMLOptions{Name: "payments", PollInterval: "200ms"}))
-	refusedFor := func(key, remedy string) {
+	refusedFor := func(key string, deletes bool) {
 		t.Helper()
 		blocks, _, _ := preflight(t.Context(), t, config)
 		_, said, _ := runMigrator(t.Context(), t, "preflight", "payments", "--config", config)
-		if !slices.Equal(blocks, []string{"MIG240"}) || !strings.Contains(said, key) || !strings.Contains(said, remedy) || strings.Contains(said, "app-secret") {
-			t.Fatalf("blocked by %v, and not for %s with %q alone:\n%s", blocks, key, remedy, said)
+		if !slices.Equal(blocks, []string{"MIG240"}) || !strings.Contains(said, key) || strings.Contains(said, "--delete-config "+key) != deletes || strings.Contains(said, "app-secret") {
+			t.Fatalf("blocked by %v, and not for %s alone (with --delete-config: %t):\n%s", blocks, key, deletes, said)
 		}
 	}
-	refusedFor(clientLogin, "Add it to the broker's properties file")
+	refusedFor(clientLogin, false)
 	for _, id := range c.BrokerIDs() {
 		file, err := os.ReadFile(c.PropertiesPath(id))
 		if err != nil {
@@ -51,7 +51,7 @@ func TestDynamicSettingsThatStopABroker(t *testing.T) {
 		write(t, c.PropertiesPath(id), string(file)+clientLogin+"="+jaas+"\n")
 	}
 	alterBroker(t, c, 1, kadm.SetConfig, protocolsKey, protocols)
-	refusedFor(protocolsKey, "--delete-config "+protocolsKey)
+	refusedFor(protocolsKey, true)
 	alterBroker(t, c, 1, kadm.DeleteConfig, protocolsKey, "")
 	if blocks, warnings, said := preflight(t.Context(), t, config); len(blocks)+len(warnings) > 0 {
 		t.Fatalf("after both remedies: blocks %v, warnings %v\n%s", blocks, warnings, said)

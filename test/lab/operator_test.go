@@ -16,6 +16,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/server/client"
 )
@@ -250,7 +251,7 @@ func (op *operator) pause(d time.Duration) {
 // still for as long. A person tries it again, and believes the second failure.
 func (op *operator) drillsAgain(s status.Status) bool {
 	op.t.Helper()
-	if op.drilled || !strings.Contains(s.Blocked.What, "drill did not pass") {
+	if op.drilled || failedAction(s).Kind != plan.RunDrill || s.Drill == nil || s.Drill.Verdict != "fail" {
 		return false
 	}
 	op.drilled = true

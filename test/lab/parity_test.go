@@ -149,7 +149,7 @@ func (m *metadataLab) checkParity(ctx context.Context, t *testing.T, _ *kafkarea
 	// Kafka's driver fails where the last quota of anybody but a user is removed
 	// (3.9.2, NullPointerException in handleClientQuotasDelta).
 	alterQuotas(ctx, t, admin, 0, limited()[6])
-	const lost = `quota of ip "10.0.0.1": connection_creation_rate=7 is only in ZooKeeper`
+	lost := []string{"10.0.0.1", "connection_creation_rate=7"}
 	m.awaitDifferences(ctx, t, o, "after a write that Kafka loses", lost)
 
 	conn, _, err := zk.Connect([]string{m.ZooKeeperConnect()}, 10*time.Second, zk.WithLogInfo(false))
@@ -165,7 +165,7 @@ func (m *metadataLab) checkParity(ctx context.Context, t *testing.T, _ *kafkarea
 	if err != nil {
 		t.Fatal(err)
 	}
-	m.awaitDifferences(ctx, t, o, "after a change by hand", "config of topic orders-3: retention.ms is 1000 in ZooKeeper and 86400000 in the metadata log", lost)
+	m.awaitDifferences(ctx, t, o, "after a change by hand", []string{"orders-3", "retention.ms", "1000", "86400000"}, lost)
 }
 
 // checkMended: what operators are told to do about a difference does help.
@@ -175,7 +175,7 @@ func (m *metadataLab) checkMended(ctx context.Context, t *testing.T, _ *kafkarea
 }
 
 // awaitDifferences scans until the stores differ in exactly what is wanted.
-func (m *metadataLab) awaitDifferences(ctx context.Context, t *testing.T, o *observe.Observer, when string, want ...string) {
+func (m *metadataLab) awaitDifferences(ctx context.Context, t *testing.T, o *observe.Observer, when string, want ...[]string) {
 	t.Helper()
 	ctx, cancel := within(ctx, 30*time.Second)
 	defer cancel()
@@ -195,7 +195,7 @@ func (m *metadataLab) awaitDifferences(ctx context.Context, t *testing.T, o *obs
 			t.Fatalf("%s: settings in ZooKeeper are unknown: %s", when, scan.Settings.Cause())
 		}
 		found = gates.Compare(scan, log.Image, nil, "", gates.Comparison{})
-		return slices.Equal(found.Differences(), want)
+		return slices.EqualFunc(found.Differences(), want, func(text string, values []string) bool { return mentionsAll(text, values...) })
 	})
 	t.Logf("%s: compared %s", when, found.Counted())
 	if when == "after the copy" && slices.ContainsFunc(found.Counts, func(c gates.Count) bool { return c.Number == 0 && c.What != "delegation tokens" }) { // tokens need SASL: see tokens_test.go

@@ -133,7 +133,8 @@ func (p *person) does(ctx context.Context, e status.Errand) error {
 	case plan.Stop, plan.Kill:
 		return p.types(ctx, e.Argv)
 	case plan.Start:
-		if strings.Contains(e.Seen, "stop it") {
+		if e.Node == p.careless && p.mistaken { // it still runs with the wrong file
+			p.mistaken = false
 			if err := p.op.c.Stop(ctx, fmt.Sprint(e.Node)); err != nil {
 				return err
 			}
@@ -223,7 +224,11 @@ func TestAPersonMigratesByHand(t *testing.T) {
 	op.drive(3*time.Minute, complete(cluster.Initial))
 	op.advance(op.status())
 	op.until("node 2 runs with a wrong file, which blocks", 3*time.Minute, func() bool { return op.status().RunStatus == status.Blocked })
-	if what := op.status().Blocked.What; !strings.Contains(what, `node 2 is running again`) || !strings.Contains(what, `controller.quorum.voters is "9@127.0.0.1:1,`) {
+	s := op.status()
+	unwritten := slices.ContainsFunc(s.Manual, func(e status.Errand) bool {
+		return e.Now && e.Node == 2 && e.Action == plan.Write && e.Step == s.Blocked.Step
+	})
+	if what := s.Blocked.What; !unwritten || !mentionsAll(what, "controller.quorum.voters", "9@127.0.0.1:1") {
 		t.Errorf("the mistake is not named: %s", what)
 	}
 	started := op.starts(c.BrokerIDs())

@@ -4,8 +4,6 @@ import (
 	"context"
 	"os"
 	"path/filepath"
-	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -35,18 +33,17 @@ func checkRestore(ctx context.Context, t *testing.T, r *zkread.Reader, c *lab.Cl
 		t.Fatal(err)
 	}
 	for _, args := range [][]string{{"backup", "payments", "--config", config, "--out", file}, {"backup", "verify", file}} {
-		if exit, out, errs := runMigrator(ctx, t, args...); exit != 0 || !strings.Contains(out, ": whole: ") {
+		if exit, out, errs := runMigrator(ctx, t, append(args, "--json")...); exit != 0 || !decodeAs[struct{ Proven bool }](t, out).Proven {
 			t.Fatalf("%v: exit %d, %s%s", args, exit, out, errs)
 		}
 	}
 	loseTopic(ctx, t, admin, r)
-	args := []string{"backup", "restore", file, "payments", "--config", config, "--select", "topics,configs"}
+	args := []string{"backup", "restore", file, "payments", "--config", config, "--select", "topics,configs", "--json"}
 	exit, out, errs := runMigrator(ctx, t, args...)
-	digest := regexp.MustCompile(`digest ([0-9a-f]{64})`).FindStringSubmatch(out)
-	if exit != 4 || digest == nil {
+	if exit != 4 {
 		t.Fatalf("the plan: exit %d, %s%s", exit, out, errs)
 	}
-	if exit, out, errs := runMigrator(ctx, t, append(args, "--digest", digest[1])...); exit != 0 {
+	if exit, out, errs := runMigrator(ctx, t, append(args, "--digest", decodeAs[struct{ Digest string }](t, out).Digest)...); exit != 0 {
 		t.Fatalf("the restore: exit %d, %s%s", exit, out, errs)
 	}
 	poll(ctx, t, "the topic has leaders again", func() bool { return leaders(ctx, admin, "lost") == 3 })

@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -60,7 +61,7 @@ func TestRevertFromACopyThatFailed(t *testing.T) {
 	op.advance(op.status())
 	op.until("the copy that stands still is an alarm", 4*time.Minute, func() bool {
 		s := op.status()
-		return s.RunStatus == status.Blocked && strings.Contains(s.Blocked.What, "no active controller")
+		return s.RunStatus == status.Blocked && s.Blocked.Gate == gates.SomeoneActs
 	})
 	t.Log(op.status().Blocked.What)
 	op.goesBack(cluster.Initial, originals)

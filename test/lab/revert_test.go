@@ -146,7 +146,7 @@ func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 			op.t.Log(time.Now().Format("15:04:05.0"), line)
 			last = line
 		}
-		if s.RunStatus == status.Blocked && op.pardons > 0 && strings.Contains(s.Blocked.What, "clean shutdown") {
+		if s.RunStatus == status.Blocked && op.pardons > 0 && op.blockedByUncleanStop(s) {
 			op.pardons--
 			op.run("retry", op.name)
 			return false
@@ -165,7 +165,7 @@ func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 		if brokerControls {
 			return // a broker held /controller all the time
 		}
-		if w := op.status().Window; w == nil || w.Open || w.Seconds == nil || !strings.Contains(w.Text, "was accepted") {
+		if w := op.status().Window; w == nil || w.Open || w.Seconds == nil || !w.Written {
 			op.t.Errorf("window without a controller %+v, want one that an accepted metadata write ended", w)
 		} else {
 			op.t.Logf("there was no controller for %.1f s", *w.Seconds)

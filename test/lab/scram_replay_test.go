@@ -3,7 +3,6 @@ package lab_test
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -20,7 +19,7 @@ func TestScramLoaded_StopsTheRollAtABrokerThatLostItsCredentials(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	// Kafka drops the mechanism if the deleted user comes first in a Java HashMap.
-	const deleted = "a"
+	const deleted = "retired-1031" // in the bucket before that of "b"
 	c := startCluster(t, lab.Options{})
 	admin := adminOf(t, c)
 	alter := func(remove []kadm.DeleteSCRAM, users ...string) {
@@ -61,7 +60,7 @@ func TestScramLoaded_StopsTheRollAtABrokerThatLostItsCredentials(t *testing.T) {
 			restarted = append(restarted, id)
 		}
 	}
-	if len(restarted) != 1 || !strings.Contains(s.Story.ToDo, ": "+deleted+")") {
+	if len(restarted) != 1 || !mentionsAll(s.Story.ToDo, deleted) {
 		t.Fatalf("restarted %v, gate %+v, action %q", restarted, failing, s.Story.ToDo)
 	}
 

@@ -19,8 +19,10 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/preflight/draft"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/server/client"
+	"migrator/internal/zkread/znodebackup"
 )
 
 // planted are the secrets of one cluster: in migrations.yaml by their sources,
@@ -166,7 +168,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 		}
 	}
 	for _, must := range []string{"ssl.truststore.password", "hook", "Exiting Kafka due to fatal exception", "ssl.keystore.password",
-		"create /config/users/alice", "FILL IN", "event: ", "not started: approve the revert with --to initial"} {
+		string(znodebackup.Create) + " /config/users/alice", draft.Mark, "event: ", "--to initial --digest"} {
 		if !strings.Contains(shown.String(), must) {
 			t.Errorf("%q was not shown at all: the test looks at too little", must)
 		}

@@ -91,7 +91,7 @@ func (op *operator) losesARight(s secured) {
 	}
 	op.until("a gate says which right is missing", time.Minute, func() bool {
 		return slices.ContainsFunc(op.status().Gates, func(g status.Gate) bool {
-			return g.Verdict == "unknown" && strings.Contains(g.Evidence, "not authorized to describe every topic")
+			return g.Verdict == "unknown" && strings.Contains(g.Evidence, "MIG337")
 		})
 	})
 	batch := op.status().Step.Batch
@@ -174,7 +174,7 @@ func (op *operator) seesCertificates() {
 	blanks := filepath.Join(op.t.TempDir(), "migrations.yaml")
 	write(op.t, blanks, strings.ReplaceAll(string(yaml), "User:CN=3001,O=Lab", "User:CN=3001, O=Lab"))
 	_, _, said = preflight(op.t.Context(), op.t, blanks)
-	if want := "controller 3001 connects to the controllers as User:CN=3001,O=Lab, and super.users has User:CN=3001, O=Lab (blanks)"; !strings.Contains(said, want) {
+	if want := []string{"MIG325", "User:CN=3001,O=Lab", "User:CN=3001, O=Lab"}; !lineMentions(said, want...) {
 		op.t.Errorf("preflight does not say %q:\n%s", want, said)
 	}
 }
@@ -249,7 +249,7 @@ func TestARightLostUntilTheStepBlocks(t *testing.T) {
 		t.Fatal(err)
 	}
 	op.until("the step blocks", 2*time.Minute, func() bool { return op.status().RunStatus == status.Blocked })
-	if what := op.status().Blocked.What; !strings.Contains(what, "not authorized to describe every topic") {
+	if what := op.status().Blocked.What; !strings.Contains(what, "MIG337") {
 		t.Errorf("the missing right is not named: %s", what)
 	}
 	before := op.starts(op.c.BrokerIDs())

@@ -19,6 +19,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/release"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/rehearse/lab"
@@ -78,12 +79,14 @@ func (tr traveller) isOffered(name string) {
 	tr.drive(10*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval && s.Plan.Name == name })
 }
 
-// isHeldBy goes on until a gate says so.
-func (tr traveller) isHeldBy(words string) {
+// isHeldBy continues until a gate fails for these values, and the status gives them as its cause.
+func (tr traveller) isHeldBy(gate string, values ...string) {
 	tr.t.Helper()
-	s := tr.drive(10*time.Minute, func(s status.Status) bool { return finished(s) || strings.Contains(s.Story.Why, words) })
+	s := tr.drive(10*time.Minute, func(s status.Status) bool {
+		return finished(s) || gateMentions(s, gate, "fail", values...) && mentionsAll(s.Story.Why, values...)
+	})
 	if finished(s) {
-		tr.t.Fatalf("nothing was held by %q", words)
+		tr.t.Fatalf("nothing was held by %s with %q", gate, values)
 	}
 }
 
@@ -168,13 +171,13 @@ func TestExpressToKafka4(t *testing.T) {
 	const effect = orchestrate.AfterEffect
 	tr.dies(death{effect, plan.Install}, death{effect, plan.RaiseFeature}, death{effect, plan.LastBackup}, death{effect, plan.StopZooKeeper})
 
-	tr.isHeldBy("segment.bytes of topic tiny is rejected")
+	tr.isHeldBy(gates.TakenBy4, "segment.bytes", "tiny")
 	tr.startedSince(before, said.RestartsToKRaft)
 	if _, err := adminOf(t, tr.c).AlterTopicConfigs(t.Context(), []kadm.AlterConfig{{Op: kadm.DeleteConfig, Name: "segment.bytes"}}, "tiny"); err != nil {
 		t.Fatal(err)
 	}
 	guest := connectZooKeeper(t, tr.c)
-	tr.isHeldBy("127.0.0.1 had ")
+	tr.isHeldBy(gates.ZooKeeperUnused, "127.0.0.1")
 	guest.Close()
 	tr.arrives()
 	tr.startedSince(before, said.BrokerRestarts)

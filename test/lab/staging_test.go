@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"migrator/internal/base/junit"
@@ -99,8 +98,11 @@ func runJob(t *testing.T, c *lab.Cluster, arguments ...string) string {
 	if err := xml.Unmarshal(raw, &suite); err != nil {
 		t.Fatal(err)
 	}
-	if suite.Tests < 30 || suite.Failures+suite.Errors+suite.Skipped > 0 || !strings.Contains(string(said), "GREEN") {
+	if suite.Tests < 30 || suite.Failures+suite.Errors+suite.Skipped > 0 {
 		t.Errorf("%d cases, %d failures, %d errors, %d skipped", suite.Tests, suite.Failures, suite.Errors, suite.Skipped)
+	}
+	if result := decodeAs[rehearse.Report](t, read(t, filepath.Join(out, "rehearsal.json"))).Result; result != rehearse.Green {
+		t.Errorf("the result is %s", result)
 	}
 	if left, err := os.ReadDir(filepath.Join(dir, "rehearsal-data")); err == nil {
 		t.Errorf("the data folder of a rehearsal that came to its end was kept: %v", left)

@@ -63,7 +63,7 @@ func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 	soaking := second.drive(5*time.Minute, func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds >= 15 })
 	second.kill()
 	second.loseData()
-	second.standbyRefuses(stale, "is out of date")
+	second.standbyRefuses(stale)
 	third := second.standby()
 	third.answers()
 	if s := third.status(); s.Soak == nil || s.Soak.ElapsedSeconds == 0 || s.Seq < soaking.Seq {
@@ -106,9 +106,11 @@ func (op *operator) brokerRuns(id int32) bool {
 	return runs
 }
 
-// standbyRefuses runs a standby on a mirror until it logs that reason for not taking over.
-func (op *operator) standbyRefuses(mirror, reason string) {
+// standbyRefuses runs a standby on an outdated mirror until it logs why it does not take over.
+// Only that cause names both the last lock holder and the take-over command.
+func (op *operator) standbyRefuses(mirror string) {
 	op.t.Helper()
+	marker := decodeAs[struct{ Owner string }](op.t, string(op.znode("/migrator/journal").Data))
 	ctx, cancel := within(op.t.Context(), time.Minute)
 	defer cancel()
 	serve := exec.CommandContext(ctx, migratorBinary(), "serve", "--config", op.config, "--data", op.t.TempDir(), "--mirror", mirror, "--listen", freeAddress(op.t))
@@ -120,10 +122,10 @@ func (op *operator) standbyRefuses(mirror, reason string) {
 		op.t.Fatal(err)
 	}
 	defer func() { cancel(); _ = serve.Wait() }() // it says "signal: killed"
-	for lines := bufio.NewScanner(log); lines.Scan() && !strings.Contains(lines.Text(), "took over"); {
-		if op.t.Log(lines.Text()); strings.Contains(lines.Text(), "standby: waiting") && strings.Contains(lines.Text(), reason) {
+	for lines := bufio.NewScanner(log); lines.Scan(); {
+		if op.t.Log(lines.Text()); mentionsAll(lines.Text(), marker.Owner, "migrator take-over") {
 			return
 		}
 	}
-	op.t.Fatalf("the standby did not wait because its mirror %s", reason)
+	op.t.Fatal("the standby did not reject the outdated mirror")
 }

@@ -49,7 +49,10 @@ func upgradeFindings(t *testing.T, yaml string) string {
 	var b strings.Builder
 	for _, f := range got.Findings {
 		if findings.OfUpgrade(f.Code) && f.Code != "MIG454" && (f.Verdict == "fail" || f.Verdict == "unknown") {
-			fmt.Fprintf(&b, "%s %s %v\n", f.Code, f.Evidence, f.Items)
+			fmt.Fprintln(&b, f.Code, f.Evidence)
+			for _, item := range f.Items {
+				fmt.Fprintf(&b, "%s %s %s\n  %s\n", f.Code, item.Where, item.Seen, item.Fix)
+			}
 		}
 	}
 	return b.String()
@@ -89,22 +92,26 @@ func TestStartCheck_NamesEachFaultBeforeANodeIsStopped(t *testing.T) {
 	}
 	clean()
 
+	const failingStart = "MIG448"
 	const oauth = "listener.name.sso.oauthbearer.sasl."
-	for _, tt := range []struct{ name, damage, repair, config, want string }{
-		{name: "Java 11", want: "it would run on Java 11"},
-		{name: "agent", damage: `mv agent.jar aside`, repair: `mv aside agent.jar`, want: "agent.jar (for -javaagent) is missing"},
-		{name: "JAAS file", damage: `mv config/jaas.conf aside`, repair: `mv aside config/jaas.conf`, want: "jaas.conf (for -Djava.security.auth.login.config) is missing"},
-		{name: "plugin", damage: `mv libs/plugins.jar aside`, repair: `mv aside libs/plugins.jar`, want: "the class example.Reporter (in metric.reporters) is not on the class path"},
-		{name: "login module", damage: `mv libs/plugins.jar aside`, repair: `mv aside libs/plugins.jar`, want: "the login module example.Login is not on the class path"},
-		{name: "plugin that extends a removed class", config: "create.topic.policy.class.name=example.Policy", want: "example.Policy (in create.topic.policy.class.name) cannot be loaded"},
-		{name: "OAuth URL", config: oauth + "oauthbearer.jwks.endpoint.url=https://idp.example.com/keys", want: "allowed.urls"},
-		{name: "OAuth handler", config: oauth + "server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler", want: "which 4.0 removed"},
-		{name: "trailing comma", config: "ssl.enabled.protocols=TLSv1.3,", want: "Kafka rejects its properties file: Configuration 'ssl.enabled.protocols'"},
-		{name: "empty directory", damage: `mv libs aside`, repair: `mv aside libs`, want: "contains no Kafka JARs"},
-		{name: "incomplete directory", damage: `mkdir aside; mv libs/kafka-raft-* aside`, repair: `mv aside/* libs; rmdir aside`, want: "is incomplete: java.lang.ClassNotFoundException"},
-		{name: "old JARs copied along", damage: `touch libs/kafka-clients-3.9.2.jar`, repair: `rm libs/kafka-clients-3.9.2.jar`, want: "several Kafka versions"},
-		{name: "real directory", damage: `mv "$1" "$1.link"; mkdir "$1"`, repair: `rmdir "$1"; mv "$1.link" "$1"`, want: "is a directory"},
-		{name: "previous version deleted", damage: `mv "$2/libs" "$2/aside"`, repair: `mv "$2/aside" "$2/libs"`, want: "a revert would fail"},
+	for _, tt := range []struct {
+		name, damage, repair, config string
+		want                         []string
+	}{
+		{name: "Java 11", want: []string{string(java), "11"}},
+		{name: "agent", damage: `mv agent.jar aside`, repair: `mv aside agent.jar`, want: []string{next.Home + "/agent.jar", "-javaagent"}},
+		{name: "JAAS file", damage: `mv config/jaas.conf aside`, repair: `mv aside config/jaas.conf`, want: []string{next.Home + "/config/jaas.conf", "-Djava.security.auth.login.config"}},
+		{name: "plugin", damage: `mv libs/plugins.jar aside`, repair: `mv aside libs/plugins.jar`, want: []string{"example.Reporter", "metric.reporters"}},
+		{name: "login module", damage: `mv libs/plugins.jar aside`, repair: `mv aside libs/plugins.jar`, want: []string{"example.Login"}},
+		{name: "plugin that extends a removed class", config: "create.topic.policy.class.name=example.Policy", want: []string{"example.Policy", "create.topic.policy.class.name", "NoClassDefFoundError"}},
+		{name: "OAuth URL", config: oauth + "oauthbearer.jwks.endpoint.url=https://idp.example.com/keys", want: []string{"allowed.urls"}},
+		{name: "OAuth handler", config: oauth + "server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerValidatorCallbackHandler", want: []string{oauth + "server.callback.handler.class", ".secured"}},
+		{name: "trailing comma", config: "ssl.enabled.protocols=TLSv1.3,", want: []string{"Configuration 'ssl.enabled.protocols'"}},
+		{name: "empty directory", damage: `mv libs aside`, repair: `mv aside libs`, want: []string{next.Home}},
+		{name: "incomplete directory", damage: `mkdir aside; mv libs/kafka-raft-* aside`, repair: `mv aside/* libs; rmdir aside`, want: []string{next.Home, "java.lang.ClassNotFoundException"}},
+		{name: "old JARs copied along", damage: `touch libs/kafka-clients-3.9.2.jar`, repair: `rm libs/kafka-clients-3.9.2.jar`, want: []string{next.Home, "3.9.2"}},
+		{name: "real directory", damage: `mv "$1" "$1.link"; mkdir "$1"`, repair: `rmdir "$1"; mv "$1.link" "$1"`, want: []string{link, "ln"}},
+		{name: "previous version deleted", damage: `mv "$2/libs" "$2/aside"`, repair: `mv "$2/aside" "$2/libs"`, want: []string{old.Home}},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			if tt.name == "Java 11" {
@@ -116,18 +123,18 @@ func TestStartCheck_NamesEachFaultBeforeANodeIsStopped(t *testing.T) {
 			runScript(t, `cd "$3"; `+tt.damage, link, old.Home, next.Home)
 			defer runScript(t, `cd "$3"; `+tt.repair, link, old.Home, next.Home)
 			found := upgradeFindings(t, yaml)
-			if t.Log(found); !strings.Contains(found, tt.want) || strings.Contains(found, "hunter2") {
+			if t.Log(found); !lineMentions(found, append(tt.want, failingStart)...) || strings.Contains(found, "hunter2") {
 				t.Errorf("want %q", tt.want)
 			}
 		})
 	}
-	for want, edit := range map[string][2]string{
-		"ZooKeeper runs from":        {"nodes/{id}/kafka", "nodes/zk1/kafka"},
-		"ln would not replace":       {`"-sfn"`, `"-sf"`},
-		"instead of 4.3.2":           {"version: " + release.Newest, "version: 4.3.2"},
-		"would restart with its pre": {"nodes/{id}/kafka", "elsewhere-{id}"},
+	for edit, want := range map[[2]string][]string{
+		{"nodes/{id}/kafka", "nodes/zk1/kafka"}:          {"nodes/zk1/kafka", "ZooKeeper"},
+		{`"-sfn"`, `"-sf"`}:                              {link, "ln -sfn"},
+		{"version: " + release.Newest, "version: 4.3.2"}: {next.Home, "4.3.2"},
+		{"nodes/{id}/kafka", "elsewhere-{id}"}:           {"libs", "elsewhere-1"},
 	} {
-		if found := upgradeFindings(t, strings.ReplaceAll(yaml, edit[0], edit[1])); !strings.Contains(found, want) {
+		if found := upgradeFindings(t, strings.ReplaceAll(yaml, edit[0], edit[1])); !lineMentions(found, append(want, failingStart)...) {
 			t.Errorf("want %q in:\n%s", want, found)
 		}
 	}

@@ -74,15 +74,15 @@ func TestAMigrationBegunByHandAndStuckIsExplained(t *testing.T) {
 			stalled = f.Evidence
 		}
 	}
-	for _, want := range []string{"PRE_MIGRATION", "broker 3", "UNSUPPORTED_VERSION", "level 14", "level 21"} {
-		if !strings.Contains(stalled, want) {
+	for _, want := range []string{"PRE_MIGRATION", brokerName(3), "UNSUPPORTED_VERSION", "14", "21"} {
+		if !mentionsAll(stalled, want) {
 			t.Errorf("what holds the copy back does not say %q: %q", want, stalled)
 		}
 	}
 	if t.Failed() {
 		t.Log(out)
 	}
-	if strings.Contains(stalled, "broker 1 ") || strings.Contains(stalled, "broker 2 ") {
+	if mentionsAll(stalled, brokerName(1)) || mentionsAll(stalled, brokerName(2)) {
 		t.Errorf("it accuses brokers that are ready: %s", stalled)
 	}
 }

@@ -1,6 +1,8 @@
 package lab_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,6 +11,8 @@ import (
 
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // migrator has only the required permissions here, so it may not use transactions or a group.
@@ -48,12 +52,17 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 		_, err := admin.ExpireDelegationToken(t.Context(), removed.HMAC, -time.Millisecond)
 		return err == nil
 	})
-	if exit, out, errs := op.ask("compare", op.name); exit != 0 || !strings.Contains(out, "2 delegation tokens") {
-		t.Errorf("compare exited %d: %s%s", exit, out, errs)
+	if exit, audit := op.compareMetadata(); exit != 0 || !slices.Contains(audit.Compared, gates.Count{What: "delegation tokens", Number: 2}) {
+		t.Errorf("compare exited %d: %+v", exit, audit)
 	}
 	op.drive(5*time.Minute, offers("finalize"))
-	if _, out, _ := op.ask("status", op.name, "--json"); !strings.Contains(out, "needs Write on the transactional ID") || !strings.Contains(out, "needs Read on the group") {
-		t.Errorf("the status does not name the skipped checks: %s", out)
+	probes, s := observedFact[facts.Canary](op, "CanaryStats").ProbeStates, op.status()
+	for _, operation := range []string{"Write", "Read"} {
+		if !slices.ContainsFunc(probes, func(p facts.ProbeState) bool {
+			return mentionsAll(p.Skipped, operation) && strings.Contains(fmt.Sprint(s.Gates), p.Skipped)
+		}) {
+			t.Errorf("the status does not name a check that lacks the %s permission: %+v, %+v", operation, probes, s.Gates)
+		}
 	}
 
 	zk := connectZooKeeper(t, op.c)
@@ -63,8 +72,8 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 	if _, err := zk.Set("/latest_producer_id_block", []byte(`{"version":1,"broker":1,"block_start":"900000","block_end":"900999"}`), -1); err != nil {
 		t.Fatal(err)
 	}
-	exit, out, errs := op.ask("compare", op.name)
-	if exit != 3 || !strings.Contains(out, migrated.TokenID[:8]+"... is only in the metadata log") || strings.Contains(out, migrated.TokenID) || !strings.Contains(out, "900000 to 900999") {
-		t.Errorf("compare after the edits exited %d: %s%s", exit, out, errs)
+	exit, audit := op.compareMetadata()
+	if d := audit.Differences; exit != 3 || !anyMentions(d, migrated.TokenID[:8]) || strings.Contains(fmt.Sprint(audit), migrated.TokenID) || !anyMentions(d, "900000", "900999") {
+		t.Errorf("compare after the edits exited %d: %q", exit, d)
 	}
 }

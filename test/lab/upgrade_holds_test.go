@@ -4,7 +4,6 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -19,6 +18,8 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kafkaadmin"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/upgrade"
 	"migrator/internal/rehearse/lab"
 )
@@ -73,12 +74,12 @@ func (op *operator) must(arguments ...string) string {
 }
 
 // blockedBy continues until a block, and logs what the operator then sees.
-func (op *operator) blockedBy(words string) {
+func (op *operator) blockedBy(step plan.StepKind, values ...string) {
 	op.t.Helper()
 	s := op.drive(10*time.Minute, func(s status.Status) bool { return s.Blocked != nil || finished(s) })
 	_, out, _ := op.run("status", op.name)
-	if op.t.Log(out); s.Blocked == nil || !strings.Contains(s.Blocked.What, words) {
-		op.t.Fatalf("want a block with %q: %+v", words, s.Blocked)
+	if op.t.Log(out); s.Blocked == nil || s.Step == nil || s.Step.Kind != step || !mentionsAll(s.Blocked.What, values...) {
+		op.t.Fatalf("want a blocked %s step with %q: %+v", step, values, s.Blocked)
 	}
 }
 
@@ -115,18 +116,18 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	before := tr.starts(tr.nodes())
 
 	java.use(t, "11")
-	tr.blockedBy("it would run on Java 11")
+	tr.blockedBy(plan.Check, string(java), "11")
 	java.use(t, "")
 	stopClient := oldCommitter(t, tr.c)
 	tr.must("retry", tr.name)
 
-	const client = `client "billing" of User:ANONYMOUS (old-library 1.40.1) at 127.0.0.1 sent OFFSET_COMMIT v1`
-	tr.isHeldBy(client)
+	client := []string{"billing", "User:ANONYMOUS", "old-library", "1.40.1", "127.0.0.1", "OFFSET_COMMIT", "v1"}
+	tr.isHeldBy(gates.NoOldClients, client...)
 	_, shown, _ := tr.run("status", tr.name)
 	t.Log(shown)
 	tr.kill()
 	tr.start()
-	tr.isHeldBy(client)
+	tr.isHeldBy(gates.NoOldClients, client...)
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"INFO"}) {
 		t.Errorf("during the watch, the levels are %v", levels)
 	}
@@ -135,13 +136,13 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 	if levels := tr.requestLogLevels(); !slices.Equal(levels, []string{"WARN"}) {
 		t.Errorf("after abandon, the levels are %v", levels)
 	}
-	tr.isHeldBy(client)
+	tr.isHeldBy(gates.NoOldClients, client...)
 	tr.startedSince(before, 0)
 
 	// The Java changes after the check, so a controller dies without a log line.
 	java.use(t, "11")
 	stopClient()
-	tr.blockedBy("UnsupportedClassVersionError")
+	tr.blockedBy(plan.Roll, "UnsupportedClassVersionError")
 	java.use(t, "")
 	if exit, out, errs := tr.run("abandon", tr.name); exit != 3 {
 		t.Errorf("abandon with a stopped node exited %d: %s%s", exit, out, errs)
@@ -155,7 +156,7 @@ func TestUpgradeHolds_EachHasAWayOn(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	tr.blockedBy("the former controller 3999 is still registered")
+	tr.blockedBy(plan.Raise, "3999", "node.id")
 	if conditions := tr.status().Conditions; !slices.ContainsFunc(conditions, func(c status.Condition) bool { return c.ID == status.ZooKeeperDown }) {
 		t.Errorf("the conditions are %+v", conditions)
 	}

@@ -148,7 +148,7 @@ func checkTree(ctx context.Context, t *testing.T, r *zkread.Reader) {
 
 func checkChroot(ctx context.Context, t *testing.T, c *lab.Cluster) {
 	_, err := openReader(t, strings.TrimSuffix(c.ZooKeeperConnect(), "/kafka")).ClusterID(ctx)
-	if !errors.Is(err, zkread.ErrNoClusterID) || !strings.Contains(err.Error(), "a cluster was found at /kafka") {
+	if !errors.Is(err, zkread.ErrNoClusterID) || !strings.Contains(err.Error(), "/kafka") {
 		t.Errorf("got %v", err)
 	}
 }
