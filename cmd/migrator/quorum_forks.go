@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/quorum"
+	"migrator/internal/quorum/quorumread"
 )
 
 // addForks reports brokers that hold a history which a recovery has dropped. One that
@@ -17,6 +18,10 @@ func (t quorumTarget) addForks(ctx context.Context, doc *healthDoc) {
 		doc.ToDo = append(doc.ToDo, "This quorum was recovered, and its brokers could not be checked for a forked history: "+err.Error()+".")
 		return
 	}
+	t.reportForks(doc, forks)
+}
+
+func (t quorumTarget) reportForks(doc *healthDoc, forks quorumread.Forks) {
 	command := "`migrator quorum rejoin " + t.which + "`"
 	var todo []string
 	var running []int32

@@ -26,7 +26,7 @@ func (r *repair) findService() (detect.Service, error) {
 // refuseRunningService keeps the service and a plan from restarting nodes at the same time.
 func (r *repair) refuseRunningService() error {
 	if evidence := r.service.DetectAfterExpiry(r.cmd.Context()); evidence != "" {
-		return recovery.Refuse("`migrator serve` is running: %s. It could restart nodes during this plan. Stop it and repeat this command, or add --emergency if it cannot be stopped", evidence)
+		return recovery.RefuseAs(recovery.ServiceRunning, "`migrator serve` is running: %s. It could restart nodes during this plan. Stop it and repeat this command, or add --emergency if it cannot be stopped", evidence)
 	}
 	return nil
 }

@@ -126,18 +126,28 @@ func TestQuorumRecover_PolicyAndAbort(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	q.run(q.args("recover"), 3, "locked the data directory", "--emergency")
+	q.run(q.args("recover"), 3, "`migrator serve` is running", "locked the data directory", "--emergency")
+	q.run(q.args("recover", "--json"), 3, `"code": "service-running"`)
 	q.run(q.args("recover", "--emergency"), 1, "EMERGENCY OVERRIDE", "start controller 1")
-	q.run(q.args("journal"), 0, "EMERGENCY OVERRIDE by")
+	q.run(q.args("journal"), 0, "EMERGENCY OVERRIDE by", "confirmed: lose an unknown number")
 	if err := service.Close(); err != nil {
 		t.Fatal(err)
 	}
 
-	q.run(q.approval(q.args("recover", "--abort"), "plan to abort recovery"), 0, "Plan again")
+	q.run(q.approval(q.args("recover", "--abort"), "plan to abort recovery"), 0, "Done.", "Plan again")
 	file, _ := os.ReadFile(q.properties)
 	segment, _ := os.ReadFile(filepath.Join(q.logs, kraftlog.Folder, kraftlog.SegmentName(0)))
 	if string(file) != q.originalContents || !bytes.Equal(segment, q.log.Bytes) || q.notified[len(q.notified)-1] != notify.QuorumPlanFinished {
 		t.Errorf("not restored, or not announced (%v):\n%s", q.notified, file)
 	}
 	q.approval(q.args("recover", "--emergency"), "at epoch 2000000", "2 is lost", "EMERGENCY OVERRIDE")
+}
+
+func TestQuorumRecover_JSON(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for real timeouts: runs in `make test`")
+	}
+	q := newLostQuorum(t)
+	q.run(q.args("recover", "--json"), 4, `"plan": {`, `"losses": [`, `"kind": "unknown"`)
+	q.run(q.args("recover", "--json", "--digest", "0123"), 3, `"refusal": {`, `"code": "plan-changed"`, "Nothing was started")
 }

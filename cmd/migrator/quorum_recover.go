@@ -99,6 +99,12 @@ type repairDoc struct {
 	Health *healthDoc    `json:"health"` // afterwards
 }
 
+// proposalDoc is the repairDoc of a plan that has not been approved yet.
+type proposalDoc struct {
+	repairDoc
+	Losses []recovery.Loss `json:"losses"`
+}
+
 func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (recovery.Plan, error), cmd *cobra.Command) *cobra.Command {
 	var f quorumFlags
 	r := repair{cmd: cmd, verb: verb, build: build}
@@ -117,12 +123,11 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 		if !cmd.Flags().Changed("with") {
 			r.wish.With = r.wish.Node
 		}
-		j, err := r.target.journal()
-		if err != nil {
-			return err
+		err = r.run()
+		if refusal, refused := errors.AsType[*recovery.Refusal](err); refused && r.asJSON {
+			return errors.Join(err, printJSON(cmd.OutOrStdout(), map[string]any{"refusal": refusal}))
 		}
-		defer j.Close()
-		return r.run(j)
+		return err
 	}
 	f.byName(cmd)
 	if verb == recovery.VerbReplace {
@@ -156,7 +161,12 @@ func (t quorumTarget) journal() (*recoveryrun.Journal, error) {
 	return j, err
 }
 
-func (r *repair) run(j *recoveryrun.Journal) error {
+func (r *repair) run() error {
+	j, err := r.target.journal()
+	if err != nil {
+		return err
+	}
+	defer j.Close()
 	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // one that is missing is told where a file needs it
 	last := j.Last()
 	switch {
@@ -259,7 +269,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 		}
 	}
 	if r.digest != p.Digest {
-		return p, recovery.Refuse("the plan is now %s, not %s, because something changed. Nothing was started. Run the command without --digest to review the new plan", p.Digest, r.digest)
+		return p, recovery.RefuseAs(recovery.PlanChanged, "the plan is now %s, not %s, because something changed. Nothing was started. Run the command without --digest to review the new plan", p.Digest, r.digest)
 	}
 	for _, sentence := range p.Sentences {
 		if !slices.ContainsFunc(r.confirmed, func(typed string) bool { return recovery.Confirms(typed, sentence) }) {
@@ -348,7 +358,7 @@ func (r *repair) goOn(j *recoveryrun.Journal) error {
 
 func (r *repair) show(p recovery.Plan) error {
 	if r.asJSON {
-		return printJSON(r.cmd.OutOrStdout(), repairDoc{Plan: p})
+		return printJSON(r.cmd.OutOrStdout(), proposalDoc{repairDoc{Plan: p}, append([]recovery.Loss{}, p.Losses...)})
 	}
 	var b strings.Builder
 	switch {

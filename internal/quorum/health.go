@@ -181,11 +181,13 @@ type Health struct {
 	Controllers  []Controller `json:"controllers"`
 	Blockers     []string     `json:"blockers,omitempty"`
 	Brokers      []Broker     `json:"brokers,omitempty"`
+	// Witnesses are brokers that receive new metadata although no single working leader was found.
+	Witnesses []int32 `json:"witnesses,omitempty"`
 }
 
 // Judge tells the cases apart. A majority counts as lost only where its logs were looked for and are gone.
 func Judge(o Observation) Health {
-	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: o.Blockers, Brokers: o.Brokers}
+	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: o.Blockers, Brokers: o.Brokers, Witnesses: o.Witnesses}
 	for i, c := range h.Controllers {
 		h.Controllers[i].Alive = c.Voter && c.Reach == Answers
 	}

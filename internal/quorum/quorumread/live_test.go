@@ -2,6 +2,7 @@ package quorumread
 
 import (
 	"net"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/config"
+	"migrator/internal/quorum"
 )
 
 // brokerThatApplies is a KRaft broker that has got so many records further at each question.
@@ -49,5 +51,15 @@ func TestBrokersAreHeardWhenTheFirstRoundUsesUpThePatience(t *testing.T) {
 				t.Errorf("witnesses %v, stalled %t, %v", o.Witnesses, o.Stalled, err)
 			}
 		})
+	}
+}
+
+func TestSample_RejectsABrokersListener(t *testing.T) {
+	r, err := ByAddress(config.Migration{}, brokerThatApplies(t, 0).Bootstrap)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if c := r.sample(t.Context()).Controllers[0]; c.Reach != quorum.Denied || !strings.Contains(c.Evidence, "a broker's listener") {
+		t.Errorf("%s: %s", c.Reach, c.Evidence)
 	}
 }

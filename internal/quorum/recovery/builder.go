@@ -57,9 +57,11 @@ func newBuilder(verb string, s Survey, w Options, source Host, voters []cluster.
 	return b
 }
 
-func (b *builder) refuse(format string, args ...any) {
+func (b *builder) refuse(format string, args ...any) { b.refuseAs(OtherRefusal, format, args...) }
+
+func (b *builder) refuseAs(code RefusalCode, format string, args ...any) {
 	if b.err == nil {
-		b.err = Refuse(format, args...)
+		b.err = RefuseAs(code, format, args...)
 	}
 }
 
@@ -88,7 +90,7 @@ func (b *builder) done() (Plan, error) {
 // off wants a person's word for a lost node, and nothing that contradicts it.
 func (b *builder) off(n cluster.Node, why string) {
 	if sign := b.survey.sign(n.ID); sign != "" {
-		b.refuse("%s would count as lost (%s), but %s. If it still has its metadata log, make its host reachable. Otherwise stop it permanently. Then repeat this command", n.Name(), why, sign)
+		b.refuseAs(LostNodeRunning, "%s would count as lost (%s), but %s. If it still has its metadata log, make its host reachable. Otherwise stop it permanently. Then repeat this command", n.Name(), why, sign)
 	}
 	b.Found = append(b.Found, fmt.Sprintf("%s is lost: %s.", n.Name(), why))
 	b.Off = append(b.Off, configgen.HostPort(n))

@@ -3,7 +3,6 @@ package recovery
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
@@ -99,8 +98,7 @@ func EpochReused(replica, atFork, current int32) bool {
 // raiseEpochs makes the Force step skip the leader epochs and producer IDs that the lost
 // voters may have handed out, and says what remains for brokers that are not in reach.
 func (b *builder) raiseEpochs() {
-	// A plan that can prove that nothing was committed unseen asks for no such confirmation.
-	if !slices.ContainsFunc(b.Sentences, func(s string) bool { return strings.HasPrefix(s, "lose ") }) {
+	if len(b.Losses) == 0 {
 		return
 	}
 	risk := "It can serve topics and leaders that no longer exist, and it deletes the records that only it holds."

@@ -117,6 +117,8 @@ type Plan struct {
 	// Left is what the plan cannot do.
 	Left []string `json:"left"`
 
+	// Losses are not journaled, because earlier releases reject unknown fields. Each has a sentence, which is.
+	Losses []Loss `json:"-"`
 	// Files are contents by hash. They may hold secrets.
 	Files map[string][]byte `json:"-"`
 
@@ -166,14 +168,6 @@ func (p *Plan) seal() {
 func Bound(n config.Node) string {
 	return planner.Hash(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
 }
-
-// Refusal is a guard's no: what is so, and what to do.
-type Refusal struct{ text string }
-
-func (r *Refusal) Error() string { return r.text }
-
-// Refuse makes a Refusal.
-func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
 
 // Options is what a person says beside migrations.yaml.
 type Options struct {

@@ -32,7 +32,7 @@ func Recover(s Survey, w Options) (Plan, error) {
 		return Plan{}, err
 	}
 	if leaders := s.Observation.Leaders(); len(leaders) > 0 {
-		return Plan{}, Refuse("controller %s is the leader, so there is nothing to recover: run `migrator quorum status` to see what is missing", leaders[0].Name())
+		return Plan{}, RefuseAs(HasLeader, "controller %s is the leader, so there is nothing to recover: run `migrator quorum status` to see what is missing", leaders[0].Name())
 	}
 	if witnesses := s.Observation.Witnesses; len(witnesses) > 0 {
 		return Plan{}, Refuse("broker %d still receives new metadata, so the quorum works and only this host cannot reach it: check the network from this host", witnesses[0])
@@ -100,7 +100,7 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 		}
 	}
 	if len(survivors) >= quorum.Majority(len(b.voters)) {
-		b.refuse("the majority is not lost: controllers %s of %d still have their metadata logs. Never force such a quorum. Run `migrator quorum status` for the next step, or list the controllers that can never run again in --lost", humanize.Numbers(idsOf(survivors)), len(b.voters))
+		b.refuseAs(MajorityIntact, "the majority is not lost: controllers %s of %d still have their metadata logs. Never force such a quorum. Run `migrator quorum status` for the next step, or list the controllers that can never run again in --lost", humanize.Numbers(idsOf(survivors)), len(b.voters))
 	}
 	candidates := survivors
 	if len(survivors) == 0 {
@@ -190,7 +190,7 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 	case floor.End > b.Position.End:
 		lost := floor.End - b.Position.End
 		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): %s saw them committed up to end offset %d. An idle quorum writes two empty records per second.%s", lost, floor.Source, floor.End, halts))
-		b.Sentences = append(b.Sentences, fmt.Sprintf("lose at least %d metadata records", lost))
+		b.addLoss(Loss{LossCommitted, lost}, fmt.Sprintf("lose at least %d metadata records", lost))
 	case !slices.ContainsFunc(sets, b.couldCommitUnseen):
 		if !dropsUnreplayable {
 			b.Price = append(b.Price, "Nothing is lost: every committed metadata record is in a log that was read.")
@@ -205,7 +205,7 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 			text += fmt.Sprintf(" The metadata logs of brokers %s were NOT read.%s", humanize.Numbers(unread), halts)
 		}
 		b.Price = append(b.Price, text)
-		b.Sentences = append(b.Sentences, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))
+		b.addLoss(Loss{Kind: LossUnknown}, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))
 	}
 }
 

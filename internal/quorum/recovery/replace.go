@@ -88,7 +88,7 @@ func checkReplaceable(s Survey, w Options, health quorum.Health) error {
 	case !slices.Contains(voters, w.Node):
 		return Refuse("node %d is not a voter. The voters are %s. Run %s to see which one has failed", w.Node, humanize.Numbers(voters), w.command("status"))
 	case health.IsAlive(w.Node):
-		return Refuse("controller %d is healthy. Run %s to see which controller has failed. To move a healthy controller to another host, check that all other voters are healthy, stop it, and repeat this command", w.Node, w.command("status"))
+		return RefuseAs(VoterHealthy, "controller %d is healthy. Run %s to see which controller has failed. To move a healthy controller to another host, check that all other voters are healthy, stop it, and repeat this command", w.Node, w.command("status"))
 	case w.With != w.Node && slices.Contains(voters, w.With):
 		return Refuse("controller %d is already a voter. Pass an unused ID to --with, or omit --with to keep ID %d", w.With, w.Node)
 	case !listed(w.With):
@@ -112,7 +112,7 @@ func (b *builder) retire(old cluster.Node, joiner Host) {
 		b.Found = append(b.Found, fmt.Sprintf("%s has failed: %s.", old.Name(), joiner.Unfit()))
 	default:
 		if slices.ContainsFunc(b.survey.Observation.Controllers, func(c quorum.Controller) bool { return strings.EqualFold(c.Address, address) && !c.Reach.Gone() }) {
-			b.refuse("%s still accepts connections at %s. Stop it and disable its service, then repeat this command", old.Name(), address)
+			b.refuseAs(LostNodeRunning, "%s still accepts connections at %s. Stop it and disable its service, then repeat this command", old.Name(), address)
 		}
 		b.Found = append(b.Found, fmt.Sprintf("%s at %s has failed. Its replacement is %s at %s.", old.Name(), address, joiner.Name(), joiner.Address()))
 		b.Off = append(b.Off, address)

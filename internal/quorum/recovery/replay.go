@@ -82,7 +82,7 @@ func (b *builder) assessReplay(source Host) (drops bool) {
 		}
 	}
 	if most > 0 {
-		b.Sentences = append(b.Sentences, fmt.Sprintf("lose up to %d metadata records that cannot be replayed", most))
+		b.addLoss(Loss{LossUnreplayable, most}, fmt.Sprintf("lose up to %d metadata records that cannot be replayed", most))
 	}
 	return most > 0
 }

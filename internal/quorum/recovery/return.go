@@ -85,7 +85,7 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		alive := health.IsAlive(v.ID)
 		switch lost := slices.Contains(b.wish.Lost, v.ID); {
 		case alive && lost:
-			b.refuse("%s is not lost: it follows the leader", v.Name())
+			b.refuseAs(VoterHealthy, "%s is not lost: it follows the leader", v.Name())
 		case alive && (m.Unread != "" || m.File == nil):
 			b.refuse("%s is a voter, but its host was not read (%s): check its entry in migrations.yaml", v.Name(), cmp.Or(m.Unread, "it has no "+m.Properties))
 		case alive:

@@ -25,21 +25,26 @@ func ExcludeWiped(machines []Host) {
 
 // Dropped is what shows that the controllers which run have lost the cluster's history; empty where nothing does.
 func (s Survey) Dropped() string {
+	_, evidence := s.findDropped()
+	return evidence
+}
+
+func (s Survey) findDropped() (code RefusalCode, evidence string) {
 	leaders := s.Observation.Leaders()
 	for _, m := range s.with(cluster.Controller) {
 		switch {
 		case m.Wiped != nil && (len(leaders) == 0 && m.Running || len(leaders) > 0 && leaders[0].ID == m.ID):
-			return m.Name() + " runs, and " + m.Folder.Damage
+			return QuorumWiped, m.Name() + " runs, and " + m.Folder.Damage
 		case len(leaders) > 0 && recoveredSince(leaders[0].Answer.Epoch, m.Folder.Position().Epoch): // the leader came back from the dead
-			return fmt.Sprintf("%s has the metadata log of a later recovery (%s) than the leader", m.Name(), m.Folder.Position())
+			return StaleLeader, fmt.Sprintf("%s has the metadata log of a later recovery (%s) than the leader", m.Name(), m.Folder.Position())
 		}
 	}
-	return ""
+	return "", ""
 }
 
 func (s Survey) guardHistory() error {
-	if dropped := s.Dropped(); dropped != "" {
-		return Refuse("%s. Do not start any node. Run `migrator quorum status` for the next step", dropped)
+	if code, dropped := s.findDropped(); dropped != "" {
+		return RefuseAs(code, "%s. Do not start any node. Run `migrator quorum status` for the next step", dropped)
 	}
 	return nil
 }
@@ -58,5 +63,5 @@ func (b *builder) assessWipe() {
 	b.Price = append(b.Price, fmt.Sprintf("THE QUORUM WAS WIPED. This plan restores the metadata from before the wipe, and drops all changes since then: %s has %s%s.", longest.Name(), longest.Wiped.Position, Content(longest.Wiped)),
 		"If a broker was started since the wipe, first stop it and move its "+kraftlog.Folder+" aside. Partitions that it has renamed to -stray are not restored.")
 	b.Held = append(b.Held, OnlyIn(longest.ID, longest.Wiped, b.log))
-	b.Sentences = append(b.Sentences, fmt.Sprintf("lose the %d metadata records since the wipe", longest.Wiped.End))
+	b.addLoss(Loss{LossSinceWipe, longest.Wiped.End}, fmt.Sprintf("lose the %d metadata records since the wipe", longest.Wiped.End))
 }
