@@ -1,13 +1,20 @@
 package hosts_test
 
 import (
+	"context"
 	"encoding/json"
-	"regexp"
-	"strings"
+	"errors"
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"migrator/internal/engine/status"
+	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
 )
 
@@ -20,7 +27,7 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 	m.serves()
 	m.drive(20*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
 	m.on("ops", "systemctl stop migrator")
-	m.quorumBecomes("HEALTHY")
+	m.quorumBecomes(quorum.Healthy)
 	if err := m.makesTopic("before"); err != nil {
 		t.Fatal(err)
 	}
@@ -29,44 +36,57 @@ func TestMachinesLoseTheirQuorum(t *testing.T) {
 
 	for _, host := range pair {
 		m.on(host, "systemctl stop kafka-controller", "cp -a "+folder+" /root/log", "mount -t tmpfs -o size=64m tmpfs "+folder, "cp -a /root/log/. "+folder, "systemctl start kafka-controller")
-		m.quorumBecomes("HEALTHY")
+		m.quorumBecomes(quorum.Healthy)
 	}
 	for _, host := range pair {
 		m.on(host, "cat /dev/zero > "+folder+"/filler || true")
 	}
-	m.quorumBecomes("MAJORITY STOPPED|WEDGED")
+	m.quorumBecomes(quorum.Stopped, quorum.Wedged)
 	m.quorum(3, "recover")
 	for _, host := range pair {
 		m.on(host, "systemctl stop kafka-controller", "rm -r /root/log "+folder+"/filler", "cp -a "+folder+" /root/log", "umount "+folder, "cp -a /root/log/. "+folder,
 			"systemctl reset-failed", "systemctl start kafka-controller")
 	}
-	m.quorumBecomes("HEALTHY")
+	m.quorumBecomes(quorum.Healthy)
 
 	for _, host := range pair {
 		m.do("network", "disconnect", wire, host)
 	}
-	m.quorumBecomes("MAJORITY SILENT")
+	m.quorumBecomes(quorum.OutOfReach)
 	for i, host := range pair {
 		m.do("network", "connect", "--ip", m.address(i+1), wire, host)
 	}
-	m.quorumBecomes("HEALTHY")
+	m.quorumBecomes(quorum.Healthy)
 
 	m.do("kill", "z2", "z3")
-	m.quorumBecomes("MAJORITY SILENT")
+	m.quorumBecomes(quorum.OutOfReach)
 	m.on("ops", `sed -i 's/id: 3003/id: 3004/; s/host: z3/host: k1/' `+config)
-	if said := m.approves("recover"); !strings.Contains(said, "topics: 1,") {
-		t.Error("the topic from before is not counted")
-	}
+	m.approves("recover")
 	m.until("a topic can be made", time.Minute, func() bool { return m.makesTopic("recovered") == nil })
+	m.until("the recovered quorum has the topic from before", time.Minute, func() bool { return m.controllerHasTopic("before") })
 
 	m.do("start", "z2") // its unit starts the controller with the old log and the old list
 	m.boots("z2")
-	m.quorumBecomes("DEGRADED")
+	m.quorumBecomes(quorum.Degraded)
 	m.approves("rejoin")
-	m.quorumBecomes("HEALTHY")
+	m.quorumBecomes(quorum.Healthy)
 	m.on("k1", "systemctl is-enabled kafka-controller")
 	m.do("kill", "z1")
 	m.until("a topic can be made after a second failure", 2*time.Minute, func() bool { return m.makesTopic("whole") == nil })
+}
+
+// controllerHasTopic uses a dry run of CreateTopics, which the active controller answers.
+// A broker's metadata could be from before the recovery.
+func (m *machines) controllerHasTopic(name string) bool {
+	client, err := kgo.NewClient(kgo.SeedBrokers(m.bootstrap...), kgo.Dialer(m.dial))
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(m.t.Context(), 20*time.Second)
+	defer cancel()
+	results, err := kadm.NewClient(client).ValidateCreateTopics(ctx, 1, 1, nil, name)
+	return err == nil && errors.Is(results[name].Err, kerr.TopicAlreadyExists)
 }
 
 func (m *machines) quorum(exit int, args ...string) string {
@@ -75,21 +95,25 @@ func (m *machines) quorum(exit int, args ...string) string {
 }
 
 // quorumBecomes waits for a verdict. No log is ever gone here, so none may say so.
-func (m *machines) quorumBecomes(verdicts string) {
+func (m *machines) quorumBecomes(verdicts ...quorum.Verdict) {
 	m.t.Helper()
 	var said string
 	defer func() { m.t.Log(said) }()
-	m.until("the quorum is "+verdicts, 4*time.Minute, func() bool {
-		said, _ = m.try("exec", "ops", "migrator", "quorum", "status", "--config", config)
-		if strings.Contains(said, "MAJORITY LOST") {
+	m.until(fmt.Sprint("the verdict is one of ", verdicts), 4*time.Minute, func() bool {
+		said, _ = m.try("exec", "ops", "migrator", "quorum", "status", "--json", "--config", config)
+		var health quorum.Summary
+		if json.Unmarshal([]byte(said), &health) != nil {
+			return false
+		}
+		if health.Verdict == quorum.Lost {
 			m.t.Fatal("it is taken for a lost majority")
 		}
-		return regexp.MustCompile("payments: (" + verdicts + ")").MatchString(said)
+		return slices.Contains(verdicts, health.Verdict)
 	})
 }
 
 // approves a plan as a script does.
-func (m *machines) approves(verb string) string {
+func (m *machines) approves(verb string) {
 	m.t.Helper()
 	var shown struct{ Plan recovery.Plan }
 	if err := json.Unmarshal([]byte(m.quorum(4, verb, "--json")), &shown); err != nil {
@@ -102,5 +126,4 @@ func (m *machines) approves(verb string) string {
 	begun := time.Now()
 	said := m.quorum(0, args...)
 	m.t.Log(shown.Plan.Found, said, time.Since(begun))
-	return said
 }

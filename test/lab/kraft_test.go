@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -184,18 +183,12 @@ func (k *kraft) args(more ...string) []string {
 	return append(append([]string{"quorum"}, more...), "--config", k.config, "--data", k.data)
 }
 
-// says runs migrator, and wants an exit code and some words.
-func (k *kraft) says(args []string, exit int, words ...string) string {
+// says requires an exit code, and values in the output: commands, flags or the test's own input.
+func (k *kraft) says(args []string, exit int, values ...string) string {
 	k.t.Helper()
-	got, out, errs := runMigrator(k.ctx, k.t, args...)
-	k.t.Logf("$ migrator %s\n%s%s", strings.Join(args, " "), out, errs)
-	if got != exit {
-		k.t.Fatalf("exit code %d, want %d", got, exit)
-	}
-	for _, word := range words {
-		if !strings.Contains(out+errs, word) {
-			k.t.Errorf("it does not say %q", word)
-		}
+	out, errs := k.run(args, exit)
+	for _, value := range values {
+		k.expect(strings.Contains(out+errs, value), value+" in the output")
 	}
 	return out + errs
 }
@@ -212,23 +205,13 @@ func (k *kraft) commandIn(said, verb string) []string {
 	return args
 }
 
-// approval asks for a plan that says some words, and is the command that it offers.
-func (k *kraft) approval(args []string, words ...string) []string {
-	k.t.Helper()
-	return k.commandIn(k.says(args, 4, words...), args[1])
-}
-
 // becomes waits for a verdict.
-func (k *kraft) becomes(want quorum.Verdict) (h quorum.Health) {
+func (k *kraft) becomes(want quorum.Verdict) (h quorumStatus) {
 	k.t.Helper()
 	ctx, cancel := within(k.ctx, 30*time.Second)
 	defer cancel()
 	poll(ctx, k.t, "the quorum is "+string(want), func() bool {
-		_, out, errs := runMigrator(k.ctx, k.t, k.args("status", "--json")...)
-		h = quorum.Health{}
-		if err := json.Unmarshal([]byte(out), &h); err != nil {
-			k.t.Fatalf("%v: %s%s", err, out, errs)
-		}
+		h, _ = k.pollStatus()
 		k.t.Log(h.Verdict, h.Counts(), h.Headline)
 		return h.Verdict == want
 	})

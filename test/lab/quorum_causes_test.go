@@ -11,15 +11,20 @@ import (
 	"migrator/internal/quorum"
 )
 
-// saysSoon polls status until it prints a text, and returns that output.
-func (k *kraft) saysSoon(text string) (out string) {
+// awaitStatus polls status until it is as wanted, and returns it with the complete output.
+func (k *kraft) awaitStatus(what string, wanted func(quorumStatus) bool) (s quorumStatus, output string) {
 	k.t.Helper()
-	poll(k.ctx, k.t, "status says "+text, func() bool {
-		_, out, _ = runMigrator(k.ctx, k.t, k.args("status")...)
-		k.t.Log(out)
-		return strings.Contains(out, text)
+	poll(k.ctx, k.t, "status shows "+what, func() bool {
+		s, output = k.pollStatus()
+		k.t.Log(output)
+		return wanted(s)
 	})
-	return out
+	return s, output
+}
+
+func (k *kraft) awaitFollowers(brokers ...int32) {
+	k.t.Helper()
+	k.awaitStatus(fmt.Sprint("that the leader is followed by brokers ", brokers), func(s quorumStatus) bool { return s.followedBy(brokers...) })
 }
 
 func TestQuorumStatus_NamesWhyAControllerDoesNotStart(t *testing.T) {
@@ -35,46 +40,56 @@ func TestQuorumStatus_NamesWhyAControllerDoesNotStart(t *testing.T) {
 		_ = k.Start(k.ctx, "3003") // it may have exited already
 		poll(k.ctx, t, "the controller exits", func() bool { running, err := k.Running(k.ctx, "3003"); return err == nil && !running })
 	}
-	neverStart := func(out string) {
+	const secret, foreignID = "hunter2", "b3RoZXItY2x1c3Rlci1pZA"
+	// The advice to start a controller quotes its start command from migrations.yaml.
+	advisesStart := func(s quorumStatus) bool { return anyEntryHas(s.Advice, k.Dir()+" start 3003") }
+	awaitObstacle := func(what string, found func(quorumStatus) bool) {
 		t.Helper()
-		if strings.Contains(out, "Start controller") || strings.Contains(out, "network") || strings.Contains(out, "hunter2") {
-			t.Errorf("status advises a start, blames the network or shows a config value:\n%s", out)
-		}
+		s, output := k.awaitStatus(what, found)
+		k.expect(!advisesStart(s), "no advice to start the controller")
+		k.expect(!strings.Contains(output, secret), "no config value in the output")
+	}
+	awaitCause := func(kind, logged string) {
+		t.Helper()
+		awaitObstacle(kind, func(s quorumStatus) bool {
+			cause := s.controller(3003).Cause
+			return cause != nil && cause.Kind == kind && anyEntryHas(s.Advice, "3003", logged)
+		})
 	}
 	k.topics("orders", 1)
 	k.each(k.Kill, 3003)
-	k.saysSoon("Start controller 3003")
+	k.awaitStatus("the start command", advisesStart)
 
 	holder, err := net.Listen("tcp", k.address(3003))
 	k.must(err)
 	startAndExit()
 	k.must(holder.Close())
-	neverStart(k.saysSoon("its port is in use"))
+	awaitCause("port-in-use", "Address already in use")
 
-	configure(k.properties(3003) + "num.io.threads=hunter2\n")
+	configure(k.properties(3003) + "num.io.threads=" + secret + "\n")
 	startAndExit()
-	neverStart(k.saysSoon("for configuration num.io.threads"))
+	awaitCause("invalid-config", "for configuration num.io.threads")
 
 	configure(strings.Replace(k.properties(3003), "3001@", "3004@", 1))
-	neverStart(k.saysSoon("Do not start controller 3003: controller.quorum.voters"))
+	awaitObstacle("the edited voter list", func(s quorumStatus) bool {
+		return s.hasProblem(3003, quorum.EditedVoters) && anyEntryHas(s.Advice, "3003", "controller.quorum.voters")
+	})
 	configure(k.properties(3003))
-	k.saysSoon("Start controller 3003") // the error in its log is older than the fix
+	k.awaitStatus("the start command", advisesStart) // the error in its log is older than the fix
 
 	// Controller 3003 runs with another cluster's ID, and the quorum needs its vote.
 	meta := filepath.Join(k.DataDir(3003), "meta.properties")
 	ours, err := os.ReadFile(meta)
 	k.must(err)
-	k.must(os.WriteFile(meta, []byte(strings.Replace(string(ours), kraftClusterID, "b3RoZXItY2x1c3Rlci1pZA", 1)), 0o600))
+	k.must(os.WriteFile(meta, []byte(strings.Replace(string(ours), kraftClusterID, foreignID, 1)), 0o600))
 	k.each(k.Start, 3003)
 	k.each(k.Kill, 3002)
-	out := k.saysSoon("INCONSISTENT_CLUSTER_ID")
-	if !strings.Contains(out, "belongs to cluster b3RoZXItY2x1c3Rlci1pZA") || strings.Contains(out, "network") {
-		t.Errorf("status does not name the foreign cluster ID, or blames the network:\n%s", out)
-	}
+	s, _ := k.awaitStatus("Kafka's error", func(s quorumStatus) bool { return anyEntryHas(s.Advice, "INCONSISTENT_CLUSTER_ID") })
+	k.expect(s.hasProblem(3003, quorum.ForeignCluster) && anyEntryHas(s.Advice, "3003", foreignID), "the foreign cluster ID as the cause")
 	k.each(k.Kill, 3003)
 	k.must(os.WriteFile(meta, ours, 0o600))
 	k.each(k.Start, 3002, 3003)
-	k.saysSoon("2 of 2 running KRaft brokers follow")
+	k.awaitFollowers(1, 2)
 }
 
 // The controllers advertise a host name that only they can resolve.
@@ -83,7 +98,7 @@ func TestQuorumStatus_SeesBrokersCutOffFromTheLeader(t *testing.T) {
 	t.Setenv("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=hosts") // relative to each node's directory
 	k := startKRaft(t, kraftShape{version: "4.4.0", dynamic: true, voters: 3})
 	k.topics("orders", 1)
-	k.says(k.args("status"), 0, "2 of 2 running KRaft brokers follow")
+	k.expect(k.status(0, quorum.Healthy).followedBy(1, 2), "both brokers to follow the leader")
 	k.says(k.args("probe"), 0)
 	name, err := os.Hostname()
 	k.must(err)
@@ -100,12 +115,12 @@ func TestQuorumStatus_SeesBrokersCutOffFromTheLeader(t *testing.T) {
 		k.each(k.Start, id)
 		k.each(k.Ready, id)
 	}
-	k.saysSoon("The quorum commits, but broker")
+	k.awaitStatus("a broker that does not follow", func(s quorumStatus) bool { return s.Verdict == quorum.Degraded && len(quorum.Straying(s.Brokers)) > 0 })
 	k.says(k.args("probe"), 0) // brokers wait for ready controllers, so readiness must not wait for brokers
 
 	resolve(k.brokers()...)
-	k.saysSoon("2 of 2 running KRaft brokers follow")
+	k.awaitFollowers(1, 2)
 	k.each(k.Kill, 2)
-	k.saysSoon("1 of 1 running KRaft brokers follow")
+	k.awaitFollowers(1)
 	k.becomes(quorum.Healthy)
 }

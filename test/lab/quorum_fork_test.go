@@ -6,8 +6,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -18,8 +18,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"migrator/internal/base/sleep"
+	"migrator/internal/config"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/quorum/recovery"
 )
 
 // twoSites has controllers 3001 and 3002 with brokers 1 and 4 at site A, and controller
@@ -204,7 +206,9 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			s.burn(siteA...)
 			s.each(s.Resume, siteB...)
 			s.becomes(quorum.Lost)
-			s.says(s.approval(s.args("recover"), "leader epoch", "must not start before"), 0)
+			p := s.plan(s.args("recover"))
+			s.expect(p.RaiseEpochs, "the plan to raise the leader epochs")
+			s.apply(p)
 			s.awaitShared(2, "site B leads", func(p kmsg.MetadataResponseTopicPartition) bool {
 				return len(p.ISR) == 2 && p.LeaderEpoch >= kraftlog.LeaderEpochMargin
 			})
@@ -216,13 +220,8 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 
 			s.unearth(siteA...)
 			s.each(s.Start, 4)
-			want := []string{"Do not start broker 1"}
-			if snapshots {
-				want = append(want, "Broker 4 runs on a forked history", "it serves")
-			}
 			s.each(s.Ready, 4)
-			said := s.says(s.args("status"), 10, want...)
-			s.says(s.approval(s.commandIn(said, "rejoin"), "topic ghost", "/1-0 is set aside"), 0, "HEALTHY", "Start broker 1")
+			s.rejoinSiteA(snapshots)
 			s.each(s.Start, 1)
 			s.awaitShared(2, "every replica is in sync", func(p kmsg.MetadataResponseTopicPartition) bool { return len(p.ISR) == len(p.Replicas) })
 			acked := stop()
@@ -235,11 +234,29 @@ func TestQuorumReturn_BrokersOfTheLostSiteLoseNothing(t *testing.T) {
 			}
 			s.keepsWhatForked()
 			s.allServeTheSame()
-			if said := s.says(s.args("status"), 0); strings.Contains(said, "fork") {
-				t.Error("a fork is still reported")
-			}
+			// A failed check for forks shows only as advice beyond that for the verdict.
+			final := s.status(0, quorum.Healthy)
+			s.expect(len(final.ForkedBrokers) == 0 && len(final.Advice) == len(final.ToDo("payments", config.Migration{})), "a complete check that finds no fork")
 		})
 	}
+}
+
+// rejoinSiteA follows the advice of status while broker 1 is stopped and broker 4 is running.
+func (s twoSites) rejoinSiteA(snapshots bool) {
+	status := s.status(10, quorum.Degraded)
+	stopped, found := status.fork(1)
+	s.expect(found && !stopped.Running, "a fork on the stopped broker 1")
+	if snapshots {
+		running, _ := status.fork(4)
+		topicOrPartition := regexp.MustCompile(`ghost|only-at-a|\b[12]-\d\b`)
+		s.expect(running.Running && topicOrPartition.MatchString(running.Evidence), "broker 4 to serve forked metadata")
+	}
+	p := s.plan(s.advised(status, "rejoin"))
+	changes := p.held(1).Changes
+	s.expect(p.step(recovery.SetForkAside, 1) >= 0 && anyEntryHas(changes, "/1-0"), "the plan to set aside partition 1-0 of broker 1")
+	s.expect(slices.ContainsFunc(p.Held, func(h recovery.Held) bool { return anyEntryHas(h.Changes, "ghost", "min.insync.replicas") }), "the plan to list the dropped topic")
+	s.heal(p)
+	s.expect(!s.isRunning(1), "the plan to leave the start of broker 1 to the operator")
 }
 
 // forkAtSiteA cuts site B off and lets site A go on. It returns the last producer ID there.

@@ -5,10 +5,13 @@ import (
 	"io"
 	"net/http"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
+	"migrator/internal/configgen"
 	"migrator/internal/quorum"
+	"migrator/internal/quorum/recovery"
 )
 
 // TestQuorumLookAlikesAreNeverForced pauses, stops and hides controllers that are not lost.
@@ -19,13 +22,19 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.topics("orders", 3)
 	all := strings.Join(k.ControllerAddresses()[:3], ",")
 	voters := k.leaderFirst()
-	k.says([]string{"quorum", "status", "--controllers", k.address(voters[1])}, 0, "3 alive / 2 needed / 3 configured", "dynamic")
-	k.says([]string{"quorum", "status", "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost")}, 0, "3 alive")
-	k.says([]string{"quorum", "status", "--controllers", k.Bootstrap()[0]}, 30, "a broker's listener")
-	k.says(k.args("recover"), 3, "nothing to recover")
-	k.says(k.args("rejoin"), 0, "no controller to add")
+	s := k.status(0, quorum.Healthy, "--controllers", k.address(voters[1]))
+	k.expect(s.hasThreeLiveVoters() && s.Kind == configgen.DynamicQuorum, "one address to reveal the dynamic quorum")
+	s = k.status(0, quorum.Healthy, "--controllers", strings.ReplaceAll(all, "127.0.0.1", "localhost"))
+	k.expect(s.Alive == 3, "each voter to count once under another host name")
+	s = k.status(30, quorum.Unknown, "--controllers", k.Bootstrap()[0])
+	k.expect(s.Leader == nil && s.Controllers[0].Reach == quorum.Denied, "a broker not to count as a controller")
+	k.refuses(k.args("recover"), recovery.HasLeader)
+	var idle quorumResult
+	k.runJSON(k.args("rejoin"), 0, &idle)
+	k.expect(idle.Plan.Verb == recovery.VerbReturn && len(idle.Plan.Steps) == 0, "a plan without steps")
 	// From here no controller answers, and the brokers know better.
-	k.says([]string{"quorum", "status", "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0]}, 30, "the quorum is committing")
+	s = k.status(30, quorum.Unknown, "--controllers", strings.Join(k.ControllerAddresses()[3:], ","), "--brokers", k.Bootstrap()[0])
+	k.expect(len(s.Witnesses) > 0, "a broker to show that the quorum commits")
 	metrics := k.watched()
 	metrics(`migrator_quorum_headroom{migration="payments"} 1`)
 
@@ -35,26 +44,34 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 	k.says(k.args("probe", "--node", fmt.Sprint(voters[0])), 1)
 	k.each(k.Pause, voters[1])
 	metrics(`migrator_quorum_state{migration="payments",state="wedged"} 1`)
-	k.says(k.args("status"), 20, "Never force")
-	k.says([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1, "not ready")
-	k.says(k.args("recover"), 3, "the majority is not lost")
-	k.says(k.args("recover", "--lost", fmt.Sprintf("%d,%d", voters[0], voters[1])), 3, "would count as lost")
+	k.expect(!anyEntryHas(k.status(20, quorum.Wedged).Advice, "migrator quorum recover"), "no offer of a recovery")
+	probed := k.says([]string{"quorum", "probe", "--controllers", all, "--within", "1s"}, 1)
+	k.expect(slices.ContainsFunc(quorum.Verdicts(), func(v quorum.Verdict) bool { return !v.Commits() && strings.Contains(probed, string(v)) }), "the probe to fail with a verdict")
+	k.refuses(k.args("recover"), recovery.MajorityIntact)
+	k.refuses(k.args("recover", "--lost", fmt.Sprintf("%d,%d", voters[0], voters[1])), recovery.LostNodeRunning)
 
 	k.each(k.Kill, voters[:2]...)
-	k.says(k.args("status"), 24, "nothing is lost", "MiB free")
-	k.says([]string{"quorum", "status", "--controllers", all}, 22, "MAJORITY DOWN", "First try to bring back")
-	k.says(k.args("recover"), 3, "the majority is not lost")
+	s = k.status(24, quorum.Stopped)
+	for _, id := range voters[:2] {
+		c := s.controller(id)
+		k.expect(c.Disk == quorum.HasLog && s.mayStart(id) && strings.Contains(c.Evidence, k.DataDir(id)), fmt.Sprint("an intact log and the free space of controller ", id))
+	}
+	s = k.status(22, quorum.Down, "--controllers", all)
+	k.expect(s.Alive == 1, "one live voter")
+	k.refuses(k.args("recover"), recovery.MajorityIntact)
 	k.each(k.Start, voters[:2]...)
 	metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
 
 	// A minority: one gets a new disk, and then one is replaced.
 	k.burn(voters[0])
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
+	k.heal(k.plan(k.args("rejoin")))
 	k.burn(voters[1])
 	k.describe(voters[0], voters[2], k.ids[3])
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("rejoin"), "is off and stays off"), 0, "3 alive / 2 needed / 3 configured")
+	p := k.plan(k.args("rejoin"))
+	k.expectConfirmedOff(p, voters[1])
+	k.expect(k.apply(p).Health.hasThreeLiveVoters(), "three live voters")
 	k.holdsAll()
 }
 

@@ -49,9 +49,9 @@ func TestQuorumWithLargeMetadata(t *testing.T) {
 	t.Logf("figure: %d MiB of segments, %d MiB of snapshots", sizes[".log"]>>20, sizes[".checkpoint"]>>20)
 
 	k.measured([]string{"quorum", "inspect", k.DataDir(3001), k.DataDir(3002) + ".burnt", k.DataDir(1)})
-	k.measured(k.approval(k.args("recover"), "the metadata log of broker"))
+	k.measured(k.planFromBroker(k.args("recover")).approval)
 	k.unearth(3002, 3003)
-	k.measured(k.approval(k.args("rejoin")))
+	k.measured(k.plan(k.args("rejoin")).approval)
 	k.each(k.Kill, 3001)
 	k.holdsAll()
 	found, err := k.admin.DescribeACLs(k.ctx, kadm.NewACLs().Topics().ResourcePatternType(kadm.ACLPatternAny).Allow().AllowHosts().Operations())

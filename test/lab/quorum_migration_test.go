@@ -3,6 +3,7 @@ package lab_test
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
+	"migrator/internal/quorum/recovery"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -41,9 +43,11 @@ func TestQuorumLostInAMigration(t *testing.T) {
 			if name == "replaced" {
 				k.must(os.WriteFile(k.config, []byte(without("3002|3003")), 0o600))
 			}
-			k.says(k.approval(k.args("recover"), "the service is stopped"), 0)
+			p := k.plan(k.args("recover"))
+			k.expect(slices.Contains(p.Sentences, recovery.ServiceStopped), "a confirmation about the service")
+			k.apply(p)
 			if name == "repaired" {
-				k.says(k.approval(k.args("rejoin")), 0)
+				k.apply(k.plan(k.args("rejoin")))
 			}
 			k.holdsAll()
 			op.start()

@@ -1,15 +1,22 @@
 package lab_test
 
 import (
+	"fmt"
+	"html"
 	"io"
 	"net/http"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/quorum"
+	"migrator/web"
 )
 
 func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
@@ -20,11 +27,11 @@ func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
 	serve := exec.CommandContext(t.Context(), migratorBinary(), "serve", "--config", k.config, "--data", t.TempDir(), "--listen", listen)
 	serve.Stderr = os.Stderr
 	k.must(serve.Start())
-	shows := func(path string, parts ...string) {
+	shows := func(path string, patterns ...string) {
 		t.Helper()
 		ctx, cancel := within(k.ctx, time.Minute)
 		defer cancel()
-		poll(ctx, t, path+" shows "+strings.Join(parts, ", "), func() bool {
+		poll(ctx, t, path+" shows "+strings.Join(patterns, ", "), func() bool {
 			request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+listen+path, http.NoBody)
 			k.must(err)
 			response, err := http.DefaultClient.Do(request)
@@ -33,18 +40,22 @@ func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
 			}
 			defer response.Body.Close()
 			page, err := io.ReadAll(response.Body)
-			return err == nil && !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(string(page), part) })
+			return err == nil && !slices.ContainsFunc(patterns, func(pattern string) bool { return !regexp.MustCompile(pattern).Match(page) })
 		})
 	}
 	const page = "/quorum?name=payments"
-	shows(page, ">healthy<", "3 of 3", "2 of 2 running brokers follow the leader")
-	shows("/", "KRaft clusters", page, ">healthy<")
+	const actions = "<ol><li>"
+	alive := func(n int) string { return fmt.Sprintf(`class="value">%d[^<\d]+3<`, n) }
+	bothFollow := quorum.Health{Brokers: []quorum.Broker{{ID: 1, State: quorum.Follows}, {ID: 2, State: quorum.Follows}}}
+	brokers := web.NewKRaftClusterPage(quorum.Report{Health: bothFollow}, time.Now()).Brokers
+	shows(page, ">healthy<", alive(3), ">"+regexp.QuoteMeta(html.EscapeString(brokers))+"<")
+	shows("/", `id="kraft"`, regexp.QuoteMeta(page), ">healthy<")
 
 	k.each(k.Kill, k.ids[0])
-	shows(page, ">degraded<", "2 of 3", "<h2>Action</h2>")
+	shows(page, ">degraded<", alive(2), actions)
 	k.burn(k.ids[1])
-	shows(page, "banner critical", "1 of 3", "<h2>Action</h2>")
-	shows("/", "<title>Critical")
+	shows(page, "banner critical", alive(1), actions)
+	shows("/", "<title>"+status.LabelCritical)
 
 	k.must(serve.Process.Signal(syscall.SIGTERM))
 	k.must(serve.Wait())

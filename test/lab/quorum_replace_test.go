@@ -5,14 +5,17 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"migrator/internal/configgen"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/recovery"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -23,12 +26,16 @@ func TestQuorumReplace_StaticThenDynamic(t *testing.T) {
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "4.4.0", voters: 3, spares: 1, wildcard: true})
 	serves, end := k.load()
-	k.says(k.args("replace", "--node", "3003"), 3, "is healthy")
+	k.refuses(k.args("replace", "--node", "3003"), recovery.VoterHealthy)
 	k.burn(3003)
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("replace", "--node", "3003")), 0, "HEALTHY")
+	k.heal(k.plan(k.args("replace", "--node", "3003")))
 
-	k.says(k.approval(k.args("rejoin", "--dynamic"), "advertised.listeners=CONTROLLER://"+k.address(3001)), 0, "; dynamic")
+	p := k.plan(k.args("rejoin", "--dynamic"))
+	k.expect(slices.ContainsFunc(p.Steps, func(s recovery.Step) bool {
+		return s.Node == 3001 && strings.Contains(s.Diff, "advertised.listeners=CONTROLLER://"+k.address(3001))
+	}), "controller 3001 to get an advertised address")
+	k.expect(k.apply(p).Health.Kind == configgen.DynamicQuorum, "a dynamic quorum")
 	for _, id := range k.ids[:3] {
 		k.each(k.Stop, id)
 		k.each(k.Start, id)
@@ -40,7 +47,9 @@ func TestQuorumReplace_StaticThenDynamic(t *testing.T) {
 	k.burn(3001)
 	k.describe(3002, 3003, 3004)
 	k.becomes(quorum.Degraded)
-	k.says(k.approval(k.args("replace", "--node", "3001", "--with", "3004"), "leaves controller 3001 registered", "unregister-controller"), 0, "HEALTHY")
+	p = k.plan(k.args("replace", "--node", "3001", "--with", "3004"))
+	k.expect(anyEntryHas(p.Price, "3001", "unregister-controller"), "the command that unregisters the old ID")
+	k.heal(p)
 	k.checkVoterAddresses(3004)
 
 	// The brokers were started before 3004 existed, and must find it as the leader.
@@ -79,16 +88,19 @@ func TestQuorumReplace_InAMigration(t *testing.T) {
 	text := strings.Replace(without("3003"), "    gates: {", hooks+"    gates: {command: "+record("gate {ids}")+", ", 1)
 	k.must(os.WriteFile(k.config, []byte(text), 0o600))
 	// With another data directory and no API, only the driver lock shows the service.
-	k.says(append(k.args("replace", "--node", "3003", "--with", "3004"), "--data", t.TempDir(), "--server", "http://"+k.address(3003)), 4, "holds /migrator/driver")
-	approval := k.approval(k.args("replace", "--node", "3003", "--with", "3004"), "the service is stopped", "MIGRATOR_LAST_PLAN=false")
-	k.says(approval, 3, "`migrator serve` is running")
+	k.says(append(k.args("replace", "--node", "3003", "--with", "3004"), "--data", t.TempDir(), "--server", "http://"+k.address(3003)), 4, "/migrator/driver")
+	p := k.plan(k.args("replace", "--node", "3003", "--with", "3004"))
+	k.expect(slices.Contains(p.Sentences, recovery.ServiceStopped), "a confirmation about the service")
+	k.expect(p.hasStep(recovery.Thaw) && !p.LastPlan, "a thaw hook that is told of the unfinished migration")
+	k.refuses(p.approval, recovery.ServiceRunning)
 	op.kill()
-	k.says(approval, 0, "HEALTHY")
-	want := "freeze\n"
+	k.heal(p)
+	want := "^freeze\n"
 	for _, id := range c.BrokerIDs() {
-		want += fmt.Sprintf("gate %d\nbefore %[1]d\nafter %[1]d\n", id)
+		// The gate runs again if its result expires before the stop.
+		want += fmt.Sprintf("gate %d\nbefore %[1]d\n(gate %[1]d\n)*after %[1]d\n", id)
 	}
-	if got, err := os.ReadFile(calls); string(got) != want+"thaw\n" {
+	if got, err := os.ReadFile(calls); !regexp.MustCompile(want + "thaw\n$").Match(got) {
 		t.Errorf("the policy ran as %q (%v)", got, err)
 	}
 	k.holdsAll()
@@ -106,14 +118,18 @@ func TestQuorumAbort_AfterTheSeedDies(t *testing.T) {
 	k.becomes(quorum.Lost)
 	broken := k.properties(3001) + "authorizer.class.name=no.such.Authorizer\n"
 	k.must(os.WriteFile(k.PropertiesPath(3001), []byte(broken), 0o600))
-	k.says(k.approval(k.args("recover")), 3, "exited after it was started", "--abort")
+	p := k.plan(k.args("recover"))
+	k.says(p.approval, 3, "--abort")
+	run := k.lastRun()
+	k.expect(run.Open() && len(run.Details) == p.step(recovery.Await, 3001) && strings.Contains(run.Failure, "3001") && !k.isRunning(3001), "the plan to stop at the wait for controller 3001, which has exited")
 	k.says(k.args("recover", "--anew"), 3, "--abort")
-	k.says(k.approval(k.args("recover", "--abort")), 0, "Plan again")
+	aborted := k.apply(k.plan(k.args("recover", "--abort"))).Plan
+	k.expect(aborted.Aborts == p.Digest && anyEntryHas(aborted.Left, "migrator quorum recover payments"), "an abort that leads to a new recovery")
 	if got, err := os.ReadFile(k.PropertiesPath(3001)); string(got) != broken {
 		t.Fatalf("the file was not restored (%v):\n%s", err, got)
 	}
 	k.must(os.WriteFile(k.PropertiesPath(3001), []byte(k.properties(3001)), 0o600))
-	k.says(k.approval(k.args("recover")), 0)
+	k.apply(k.plan(k.args("recover")))
 	k.holdsAll()
 }
 

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/recovery"
 )
 
 // TestQuorumOfTheLostSiteLeadsAgain: after a recovery the two lost controllers start as they were, and elect each other.
@@ -24,7 +26,7 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 			k.holdsAll()
 			k.burn(3002, 3003)
 			k.becomes(quorum.Lost)
-			k.says(k.approval(k.args("recover")), 0)
+			k.apply(k.plan(k.args("recover")))
 			k.topics("since", 3)
 
 			// As behind a cut network, nobody tells the two of the new epoch. In a static quorum a wrong port makes that last.
@@ -35,13 +37,13 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 			k.unearth(3002, 3003)
 			k.each(k.Start, 3002, 3003)
 			k.each(k.Ready, 3002, 3003)
-			k.says(k.args("status"), 23, "HISTORY CUT")
-			k.says(k.args("rejoin"), 3, "has the metadata log of a later recovery")
+			k.status(23, quorum.HistoryCut)
+			k.refuses(k.args("rejoin"), recovery.StaleLeader)
 			k.each(k.Resume, 1, 2, 3001)
 			if !shape.dynamic {
-				k.says(k.args("status"), 23, "TWO LEADERS", "migrator quorum rejoin")
+				k.expect(anyEntryHas(k.status(23, quorum.TwoLeaders).Advice, "migrator quorum rejoin"), "an offer of rejoin")
 			}
-			k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
+			k.heal(k.plan(k.args("rejoin")))
 			k.holdsAll()
 		})
 	}
@@ -67,14 +69,17 @@ func TestQuorumThatWasWipedGetsItsTopicsBack(t *testing.T) {
 			if source == "broker" {
 				k.survivorFollows()
 			}
-			k.says(k.args("status"), 23, "seen.json")
+			s := k.status(23, quorum.HistoryCut)
+			k.expect(s.BeforeCut != nil && anyEntryHas(s.Advice, "seen.json"), "the offset that watch recorded, and its file")
 			k.data = t.TempDir() // from here on without the notes of watch
-			k.says(k.args("status"), 23, "Do not start or restart any controller", "stop all controllers")
-			k.says(k.args("rejoin"), 3, "started again from empty")
+			k.expect(k.status(23, quorum.HistoryCut).BeforeCut == nil, "the disks alone to show the wipe")
+			k.refuses(k.args("rejoin"), recovery.QuorumWiped)
 
 			k.each(k.Kill, k.ids...)
-			said := k.says(k.approval(k.commandIn(k.says(k.args("status"), 22, "MAJORITY LOST"), "recover"), "topics: 40,", "records since the wipe"), 0)
-			k.says(k.approval(k.commandIn(said, "rejoin")), 0, "HEALTHY")
+			p := k.plan(k.advised(k.status(22, quorum.Lost), "recover"))
+			k.expect(p.loses(recovery.LossSinceWipe), "the loss of the records since the wipe")
+			k.expectSourceTopics(p, 40)
+			k.heal(k.plan(k.advised(k.apply(p).Health, "rejoin")))
 			metrics(`migrator_quorum_state{migration="payments",state="healthy"} 1`)
 			k.each(k.Start, k.BrokerIDs()...)
 			k.holdsAll()
@@ -107,14 +112,28 @@ func TestQuorumAfterTheObviousEdit(t *testing.T) {
 
 	k.each(k.Kill, edited...)
 	k.each(k.Resume, 1)
-	said := k.says(k.args("status"), 22, "bring back controllers 3002, 3003:")
-	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.approval(k.commandIn(said, "recover"), "the metadata log of broker", "topics: 28,")...)
+	s := k.status(22, quorum.Down)
+	for _, id := range []int32{3002, 3003} {
+		k.expect(s.controller(id).Voter && s.hasProblem(id, quorum.NotInspected), fmt.Sprint("status to miss the original voter ", id))
+	}
+	k.expect(s.Configured == 3, "the new nodes not to count as voters")
+	p := k.planFromBroker(k.advised(s, "recover"))
+	k.expectSourceTopics(p, 28)
+	restart := p.step(recovery.Restart, 1)
+	if restart < 0 {
+		t.Fatal("the plan does not restart broker 1")
+	}
+	cmd := exec.CommandContext(k.ctx, migratorBinary(), p.approval...)
 	out, err := cmd.StdoutPipe()
 	k.must(err)
 	cmd.Stderr = cmd.Stdout
 	k.must(cmd.Start())
+	// While the restart waits, it names a partition that cannot spare broker 1.
+	partition, restarting := regexp.MustCompile(`\b(orders|load)-\d+-0\b`), false
 	for lines := bufio.NewScanner(out); lines.Scan(); {
-		if t.Log(lines.Text()); strings.Contains(lines.Text(), "restore brokers 2") {
+		t.Log(lines.Text())
+		restarting = restarting || lines.Text() == p.progressLine(restart)
+		if restarting && partition.MatchString(lines.Text()) && !k.isRunning(2) {
 			k.each(k.Start, 2)
 		}
 	}

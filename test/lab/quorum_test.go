@@ -18,9 +18,12 @@ import (
 
 	"github.com/creack/pty"
 
+	"migrator/internal/configgen"
 	"migrator/internal/engine/recoveryrun"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/quorum"
+	"migrator/internal/quorum/quorumread"
+	"migrator/internal/quorum/recovery"
 	"migrator/test/docgen"
 )
 
@@ -83,15 +86,20 @@ func loseAndRecover(k *kraft, turn int) []string {
 	k.becomes(quorum.Lost)
 	serves()
 
-	exit, price := 22, "lose an unknown number of metadata records"
+	exit, losses := 22, []recovery.Loss{{Kind: recovery.LossUnknown}}
 	if k.voters%2 == 0 {
-		exit, price = 21, "Nothing is lost"
+		exit, losses = 21, nil
 	}
 	k.describe(slices.Concat(left, k.ids[k.voters:])...)
 	status := k.says(k.args("status"), exit)
-	plan := k.says(k.commandIn(status, "recover"), 4, price, fmt.Sprintf("%d is off and stays off", lost[0]))
+	p := k.plan(k.commandIn(status, "recover"))
+	k.expect(slices.Equal(p.Losses, losses), fmt.Sprint("the losses ", losses))
+	k.expectConfirmedOff(p, lost[0])
+	plan := k.says(k.commandIn(status, "recover"), 4, p.Sentences...)
 	begun := time.Now()
-	done := k.says(k.commandIn(plan, "recover"), 0, "Done.")
+	done := k.says(k.commandIn(plan, "recover"), 0)
+	run := k.lastRun()
+	k.expect(run != nil && len(run.Details) == len(p.Steps), "every step in the journal")
 	k.t.Logf("figure: whole again after %s", time.Since(begun).Round(time.Second))
 	k.holdsAll()
 
@@ -146,15 +154,25 @@ func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
 			k.topics("missed", 8)
 			k.holdsAll()
 			k.burn(voters[:2]...)
-			k.says([]string{"quorum", "inspect", k.DataDir(voters[2]), k.DataDir(1)}, 0, "The newest log: "+k.DataDir(1), "IN USE", "lacks: topic missed-7", "lacks: config of topic missed-7: retention.ms="+kraftRetention)
+			in := k.inspect(k.DataDir(voters[2]), k.DataDir(1))
+			k.expect(in.Newest == k.DataDir(1) && slices.Contains(in.InUse, in.Newest), "the running broker to have the newest metadata log")
+			k.expect(listsTopicAndConfig(in.Folders[1].Lacks, "missed-7"), "the survivor to lack missed-7")
 
-			k.killedInEveryStep(k.approval(k.args("recover"), "the metadata log of broker"))
+			k.killedInEveryStep(k.planFromBroker(k.args("recover")))
 			k.holdsAll()
 			k.unearth(voters[0]) // the other comes back with a new disk
 			if shape.spares > 0 {
 				k.describe(k.ids...)
 			}
-			k.killedInEveryStep(k.approval(k.commandIn(k.says(k.args("status"), 10, "cannot vote"), "rejoin"), "has no topic or config that the cluster lacks"))
+			s := k.status(10, quorum.Degraded)
+			k.expect(slices.Equal(s.VoterIDs(), voters[2:]) && len(s.Controllers) == len(k.ids), "all controllers to be listed, and only the survivor to vote")
+			rejoin := k.plan(k.advised(s, "rejoin"))
+			old, _, err := quorumread.Local(k.ctx, k.DataDir(voters[0]))
+			k.must(err)
+			// A failed comparison lists no changes either, so the note must be that of two equal logs.
+			held, equal := rejoin.held(voters[0]), recovery.OnlyIn(voters[0], old.Log, old.Log)
+			k.expect(len(held.Changes) == 0 && held.Note == equal.Note, "no change that only the old metadata log has")
+			k.killedInEveryStep(rejoin)
 			k.each(k.Kill, k.leaderFirst()[0])
 			k.holdsAll()
 			if starts, _ := k.Starts(1); starts != 1+min(1, shape.spares) {
@@ -165,28 +183,27 @@ func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
 }
 
 // killedInEveryStep gives the same command until it has done all, and kills it soon after each step begins for the first time.
-func (k *kraft) killedInEveryStep(args []string) {
+func (k *kraft) killedInEveryStep(p quorumPlan) {
 	k.t.Helper()
-	seen := map[string]bool{}
+	next := 0 // the first step that has not begun
 	for kills := 0; ; kills++ {
-		cmd := exec.CommandContext(k.ctx, migratorBinary(), args...)
+		cmd := exec.CommandContext(k.ctx, migratorBinary(), p.approval...)
 		out, err := cmd.StdoutPipe()
 		k.must(err)
 		cmd.Stderr = cmd.Stdout
 		k.must(cmd.Start())
 		for lines := bufio.NewScanner(out); lines.Scan(); {
 			line := lines.Text()
-			if k.t.Log(line); strings.HasPrefix(line, "[") && !seen[line] {
-				seen[line] = true
+			if k.t.Log(line); next < len(p.Steps) && line == p.progressLine(next) {
+				next++
 				time.AfterFunc(time.Duration(kills%4*5)*time.Millisecond, func() { _ = cmd.Process.Kill() })
 			}
 		}
 		if err := cmd.Wait(); cmd.ProcessState.ExitCode() > 0 {
 			k.t.Fatal(err)
 		}
-		run, err := recoveryrun.Peek(recoveryrun.Dir(k.data, "payments"))
-		k.must(err)
-		if !run.Open() {
+		if run := k.lastRun(); !run.Open() {
+			k.expect(next == len(p.Steps), "a kill in every step")
 			k.t.Logf("figure: killed %d times in %d steps", kills, len(run.Plan.Steps))
 			return
 		}
@@ -209,21 +226,30 @@ func TestQuorumCountsALossAndReturnNamesIt(t *testing.T) {
 	for _, id := range k.BrokerIDs() {
 		k.must(os.RemoveAll(filepath.Join(k.DataDir(id), kraftlog.Folder)))
 	}
-	approval := k.approval(k.args("recover"), "COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): `quorum watch`")
-	k.says(approval[:len(approval)-2], 4, "lose at least")
-	k.says(k.args("recover", "--digest", "0123"), 3, "Nothing was started")
-	k.says(approval, 0)
+	p := k.plan(k.args("recover"))
+	k.expect(p.loses(recovery.LossCommitted) && anyEntryHas(p.Price, "quorum watch"), "a loss of records that watch saw committed")
+	acceptLoss := p.Sentences[len(p.Sentences)-1]
+	k.says(p.approval[:len(p.approval)-2], 4, acceptLoss)
+	k.refuses(k.args("recover", "--digest", "0123"), recovery.PlanChanged)
+	k.expect(k.lastRun() == nil, "no plan to start without a complete approval")
+	k.apply(p)
 	k.each(k.Start, k.BrokerIDs()...)
 	k.made = kept
 	k.holdsAll()
-	k.says([]string{"quorum", "inspect", k.DataDir(voters[0]) + ".burnt", k.DataDir(voters[2])}, 0, "FORK at offset", "only here: topic missed-1")
+	old := k.inspect(k.DataDir(voters[0])+".burnt", k.DataDir(voters[2])).Folders[1]
+	k.expect(old.Relation == kraftlog.Forked && listsTopicAndConfig(old.Only, "missed-1"), "a fork that has missed-1")
 
 	k.unearth(voters[:2]...)
-	said := k.says(k.approval(k.args("rejoin", "--dynamic"), "topic missed-0 (", "config of topic missed-1: retention.ms"), 0, "topic missed-1 (", "; dynamic")
-	if strings.Contains(said, "orders-") || strings.Contains(said, "proof") {
-		t.Error("topics that were not lost are listed")
+	rejoin := k.plan(k.args("rejoin", "--dynamic"))
+	result := k.apply(rejoin)
+	k.expect(result.Health.Kind == configgen.DynamicQuorum, "a dynamic quorum")
+	for where, changes := range map[string][]string{"plan": rejoin.held(voters[0]).Changes, "result": strings.Split(strings.Join(result.Done, "\n"), "\n")} {
+		k.expect(listsTopicAndConfig(changes, "missed-0") && listsTopicAndConfig(changes, "missed-1"), "the lost topics in the "+where)
+		for _, topic := range k.made {
+			k.expect(!anyEntryHas(changes, topic), "no "+topic+" in the "+where)
+		}
 	}
-	k.says(k.args("journal"), 0, "confirmed: lose at least", "topic missed-0 (")
+	k.says(k.args("journal"), 0, acceptLoss, "missed-0")
 	leader := k.leaderFirst()[0]
 	k.each(k.Kill, leader)
 	k.holdsAll()
@@ -239,8 +265,8 @@ func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
 	k.topics("orders", 5)
 	k.holdsAll()
 	k.burn(k.ids...)
-	k.says(k.approval(k.args("recover"), "the metadata log of broker"), 0)
-	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
+	k.apply(k.planFromBroker(k.args("recover")))
+	k.heal(k.plan(k.args("rejoin")))
 	k.holdsAll()
 
 	voters := k.leaderFirst()
@@ -251,7 +277,9 @@ func TestQuorumComesBackFromBrokersAlone(t *testing.T) {
 	last, err := os.ReadFile(segments[len(segments)-1])
 	k.must(err)
 	k.must(os.WriteFile(segments[len(segments)-1], append(last, last[:30]...), 0o600))
-	k.says(k.approval(k.args("recover"), fmt.Sprintf("controller %d has the newest metadata log", voters[0])), 0)
+	p := k.plan(k.args("recover"))
+	k.expect(p.Source == voters[0], "the survivor's torn log to be the source")
+	k.apply(p)
 	k.holdsAll()
 }
 
@@ -263,9 +291,11 @@ func TestQuorumOfNodesThatAreBrokersToo(t *testing.T) {
 	_, end := k.load()
 	voters := k.leaderFirst()
 	k.burn(voters[:2]...)
-	k.says(k.approval(k.args("recover"), "is also a broker"), 0)
+	p := k.plan(k.args("recover"))
+	k.expect(p.Places[voters[2]].Combined && p.step(recovery.Stop, voters[2]) >= 0, "the survivor to be stopped as a combined node")
+	k.apply(p)
 	k.unearth(voters[0])
-	k.says(k.approval(k.args("rejoin")), 0, "HEALTHY")
+	k.heal(k.plan(k.args("rejoin")))
 	k.holdsAll()
 	end()
 }
@@ -334,7 +364,8 @@ func TestQuorumKeepsItsIDsOnNewMachines(t *testing.T) {
 			k.ids = []int32{3001, 3004, 3005, 3002, 3003} // which gives them the spares' ports
 			k.describe(3001, 3002, 3003)
 			k.becomes(quorum.Lost)
-			k.says(k.approval(k.commandIn(k.says(k.approval(k.args("recover")), 0), "rejoin")), 0, "HEALTHY")
+			recovered := k.apply(k.plan(k.args("recover")))
+			k.heal(k.plan(k.advised(recovered.Health, "rejoin")))
 			k.each(k.Kill, 3001)
 			k.holdsAll()
 		})
