@@ -35,6 +35,7 @@ type kraftShape struct {
 	combined bool
 	wildcard bool     // controllers have listeners=CONTROLLER://:PORT and no advertised address
 	heap     string   // of every node; empty: the lab's
+	jvm      []string // further options of every node
 	extra    []string // lines for every node
 	login    string   // `quorum` of migrations.yaml
 }
@@ -68,7 +69,7 @@ func personAt(t *testing.T, c *lab.Cluster) *kraft {
 // startKRaft formats with Kafka's own tool and starts all but the spares.
 func startKRaft(t *testing.T, shape kraftShape) *kraft {
 	t.Helper()
-	o := lab.Options{Bare: true, Heap: shape.heap, Version: shape.version, Brokers: 2 + shape.moreBrokers, Controllers: shape.voters + shape.spares}
+	o := lab.Options{Bare: true, Heap: shape.heap, JVM: shape.jvm, Version: shape.version, Brokers: 2 + shape.moreBrokers, Controllers: shape.voters + shape.spares}
 	if shape.combined {
 		o.Brokers = shape.voters // for their ports
 	}

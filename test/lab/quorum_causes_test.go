@@ -95,8 +95,9 @@ func TestQuorumStatus_NamesWhyAControllerDoesNotStart(t *testing.T) {
 // The controllers advertise a host name that only they can resolve.
 func TestQuorumStatus_SeesBrokersCutOffFromTheLeader(t *testing.T) {
 	nightly(t)
-	t.Setenv("JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=hosts") // relative to each node's directory
-	k := startKRaft(t, kraftShape{version: "4.4.0", dynamic: true, voters: 3})
+	t.Parallel()
+	ownHosts := []string{"-Djdk.net.hosts.file=hosts"} // relative to each node's directory
+	k := startKRaft(t, kraftShape{version: "4.4.0", dynamic: true, voters: 3, jvm: ownHosts})
 	k.topics("orders", 1)
 	k.expect(k.status(0, quorum.Healthy).followedBy(1, 2), "both brokers to follow the leader")
 	k.says(k.args("probe"), 0)
