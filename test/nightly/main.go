@@ -13,6 +13,7 @@ import (
 	"os/signal"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"text/tabwriter"
 	"time"
@@ -69,37 +70,61 @@ func (sel selection) choose(states []state) ([]state, error) {
 
 var errFailed = errors.New("not every suite passed")
 
-// runAll continues after a failure. The first suite runs whatever it costs, so that repeated
-// runs with a small budget still get through all of them.
+// runAll continues after a failure. Background suites run beside the others, except
+// under a budget, because their duration then depends on what else runs.
 func (r runner) runAll(ctx context.Context, states []state, sel selection) error {
 	chosen, err := sel.choose(states)
 	if err != nil {
 		return err
 	}
-	var summary strings.Builder
-	var left []string
-	deadline := r.now().Add(sel.budget)
-	for i, s := range chosen {
-		if ctx.Err() != nil || i > 0 && sel.budget > 0 && r.now().Add(s.cost()).After(deadline) {
-			left = append(left, s.Name)
+	if len(chosen) == 0 {
+		fmt.Fprintln(r.out, "No suite needs to run.")
+		return nil
+	}
+	var foreground, background queue
+	for _, s := range chosen {
+		if s.Background && sel.budget == 0 {
+			background.suites = append(background.suites, s)
+		} else {
+			foreground.suites = append(foreground.suites, s)
+		}
+	}
+	var running sync.WaitGroup
+	running.Go(func() { r.runQueue(ctx, &background, 0) })
+	r.runQueue(ctx, &foreground, sel.budget)
+	running.Wait()
+	fmt.Fprint(r.out, "\n", foreground.summary, background.summary)
+	if left := slices.Concat(foreground.left, background.left); len(left) > 0 {
+		fmt.Fprintf(r.out, "Not run: %s\n", strings.Join(left, " "))
+	}
+	return cmp.Or(foreground.err, background.err, ctx.Err())
+}
+
+// queue is a sequence of suites and its outcome.
+type queue struct {
+	suites  []state
+	summary string
+	left    []string
+	err     error
+}
+
+// runQueue runs the first suite whatever it costs, so that repeated runs with a small
+// budget still get through all of them.
+func (r runner) runQueue(ctx context.Context, q *queue, budget time.Duration) {
+	deadline := r.now().Add(budget)
+	for i, s := range q.suites {
+		if ctx.Err() != nil || i > 0 && budget > 0 && r.now().Add(s.cost()).After(deadline) {
+			q.left = append(q.left, s.Name)
 			continue
 		}
 		fmt.Fprintf(r.out, "=== suite %s: %s\n", s.Name, cmp.Or(s.outdated, "its last pass still holds"))
 		line, passed := r.run(ctx, s.suite)
 		fmt.Fprintf(r.out, "=== suite %s %s\n", s.Name, line)
-		fmt.Fprintf(&summary, "%-14s%s\n", s.Name, line)
+		q.summary += fmt.Sprintf("%-14s%s\n", s.Name, line)
 		if !passed {
-			err = errFailed
+			q.err = errFailed
 		}
 	}
-	switch {
-	case len(chosen) == 0:
-		summary.WriteString("No suite needs to run.\n")
-	case len(left) > 0:
-		fmt.Fprintf(&summary, "Not run: %s\n", strings.Join(left, " "))
-	}
-	fmt.Fprint(r.out, "\n", summary.String())
-	return cmp.Or(err, ctx.Err())
 }
 
 func printStates(out io.Writer, states []state) error {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"migrator/internal/base/atomicfile"
@@ -54,8 +55,13 @@ func loadResults(root string) (map[string]result, error) {
 	return results, nil
 }
 
+// updating serializes the results of suites that end together.
+var updating sync.Mutex
+
 // updateResult reads the file again first, so that it keeps what another run has written meanwhile.
 func updateResult(root, name string, update func(*result)) error {
+	updating.Lock()
+	defer updating.Unlock()
 	results, err := loadResults(root)
 	if err != nil {
 		return err

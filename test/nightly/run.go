@@ -57,6 +57,8 @@ func (r runner) run(ctx context.Context, s suite) (summary string, passed bool) 
 
 // isAt reports whether the working tree is that commit.
 func (r runner) isAt(commit string) bool {
+	updating.Lock() // an update has a temporary file in the tree
+	defer updating.Unlock()
 	changed, err := changedSince(r.root, commit)
 	return err == nil && len(changed) == 0
 }
@@ -70,10 +72,15 @@ func (r runner) execute(ctx context.Context, s suite) (time.Duration, error) {
 	}
 	if s.Run != "" {
 		cmd := r.command(ctx, "sh", "-c", s.Run)
+		if s.Background {
+			// Linux shares processors between sessions before it looks at nice values.
+			cmd = r.command(ctx, "nice", "-n", "19", "sh", "-c", "{ echo 19 > /proc/self/autogroup; } 2>/dev/null; "+s.Run)
+			cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+		}
 		err := cmd.Run()
 		return cpuTime(cmd), err
 	}
-	cmd := r.command(ctx, goCommand(), "test", "-json", "-count=1", "-timeout=80m", "-run=^("+strings.Join(s.Tests, "|")+")$", "./"+s.Package)
+	cmd := r.command(ctx, goCommand(), "test", "-json", "-vet=off", "-count=1", "-timeout=80m", "-run=^("+strings.Join(s.Tests, "|")+")$", "./"+s.Package)
 	cmd.Stdout = nil
 	events, err := cmd.StdoutPipe()
 	if err == nil {

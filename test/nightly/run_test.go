@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 )
@@ -221,4 +222,20 @@ func TestLoad_RejectsBadInput(t *testing.T) {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}
+}
+
+// Each suite opens one end of a named pipe, so neither can finish alone.
+func TestBackground_RunsBesideOtherSuitesAtTheLowestPriority(t *testing.T) {
+	pipe := filepath.Join(t.TempDir(), "pipe")
+	if err := syscall.Mkfifo(pipe, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PIPE", pipe)
+	c := newCheckout(t, `
+suites:
+  - {name: alpha, covers: [a], background: true, run: 'nice | timeout 120 tee "$PIPE"'}
+  - {name: beta, covers: [b], run: 'timeout 120 cat "$PIPE" >> ran'}
+`)
+	c.passes(affected, "19")
+	c.passes(affected, "")
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,9 @@ const unknownCost = 40 * time.Minute
 func (s state) cost() time.Duration {
 	if s.Passed.IsZero() {
 		return unknownCost
+	}
+	if s.Background { // its elapsed time depends on what ran beside it
+		return time.Duration(min(s.Seconds, s.CPUSeconds/runtime.NumCPU())) * time.Second
 	}
 	return time.Duration(s.Seconds) * time.Second
 }

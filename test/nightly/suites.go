@@ -23,6 +23,8 @@ type suite struct {
 	Package string   `yaml:"package"`
 	Tests   []string `yaml:"tests"`
 	Run     string   `yaml:"run"`
+	// Background marks a command without real-time deadlines, which can use idle CPU time.
+	Background bool `yaml:"background"`
 }
 
 // loadSuites reads the suites of the checkout at root, with their areas replaced by paths.
@@ -65,6 +67,8 @@ func (s suite) validate(root string, earlier []suite) error {
 		return errors.New("give it a unique name of lowercase letters and hyphens")
 	case !listsTests && !runsCommand:
 		return errors.New("set either package and tests, or run")
+	case s.Background && !runsCommand:
+		return errors.New("set background only together with run")
 	case len(s.Covers) == 0:
 		return errors.New("list the paths that it covers")
 	}

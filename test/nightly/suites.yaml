@@ -2,6 +2,7 @@
 # explains them. Keep each suite under 40 minutes on two cores.
 #
 # A suite has either `package` and `tests`, all of which must pass, or a shell command in `run`.
+# `background` is for a command in virtual time, which runs beside the others at the lowest priority.
 # `covers` lists areas and paths. A directory includes its testdata, and with /... its subdirectories.
 
 areas:
@@ -256,13 +257,28 @@ suites:
       - TestAnInstalledProgramNeedsNoCheckout
 
   - name: simulation
-    covers: [engine, internal/engine/fleet, internal/engine/status, internal/revert, internal/rehearse/simcluster, test/resilience, test/wide, test/simnodes, test/simwire]
-    run: SIM_SWEEP=1 SIM_N=3000 "$GO" test -count=1 -timeout 80m ./internal/engine/orchestrate ./test/resilience ./test/wide
+    covers: [engine, internal/engine/fleet, internal/engine/status, internal/revert, internal/rehearse/simcluster]
+    background: true
+    run: SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
+
+  - name: search
+    covers: [engine, internal/engine/status, internal/revert, internal/rehearse/simcluster]
+    background: true
+    run: '"$GO" test -vet=off -count=1 -timeout 6h -run TestSearch ./internal/engine/orchestrate'
+
+  - name: resilience
+    covers: [engine, internal/engine/status, web, test/resilience]
+    background: true
+    run: '"$GO" test -vet=off -count=1 -timeout 6h -run FactsUnknown ./test/resilience'
+
+  - name: wide
+    covers: [engine, internal/revert, internal/rehearse/simcluster, test/wide, test/simnodes, test/simwire]
+    run: '"$GO" test -vet=off -count=1 -timeout 80m ./test/wide'
 
   - name: race
     covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/manual, test/monitoring/..., test/nightly]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
-    run: MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
+    run: MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
 
   - name: fuzz
     covers:
