@@ -105,3 +105,11 @@ func TestProseMarksCommandsAndEscapesTheRest(t *testing.T) {
 		}
 	}
 }
+
+func TestBanner_AcknowledgesARequestedPause(t *testing.T) {
+	s := rolling()
+	s.Pausing = true
+	if page := draw(t, NewView(&s, Recent{}, nil, now)); !strings.Contains(page, `<span class="pill paused">Pause requested</span>`) {
+		t.Errorf("the banner does not show the pause:\n%s", page)
+	}
+}

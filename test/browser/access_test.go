@@ -31,7 +31,7 @@ func TestEveryPageIsAccessibleInLightAndDark(t *testing.T) {
 	}
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "a plan is offered", headline+`.startsWith("Ready")`)
+	until(t, tab, "a plan is offered", offered("initial"))
 	for _, scheme := range []string{"light", "dark"} {
 		if _, err := chromedp.Call(tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}); err != nil {
 			t.Fatal(err)

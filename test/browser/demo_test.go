@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync"
 	"testing"
@@ -42,18 +43,26 @@ func serveDemo(t *testing.T, o demo.Options) (*demo.Demo, string) {
 
 func TestTheDemoPanelInjectsAndRepairsAFault(t *testing.T) {
 	t.Parallel()
-	_, url := serveDemo(t, demo.Options{Clusters: 1, Speed: 10})
+	d, url := serveDemo(t, demo.Options{Clusters: 1, Speed: 10})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(url))
-	until(t, tab, "a plan is offered", first("Ready to provision"))
+	until(t, tab, "a plan is offered", offered("initial"))
 	do(t, tab, chromedp.Click(`#simulated summary`))
 	submit(t, tab, `button[value=crash-broker]`)
-	until(t, tab, "the fault is acknowledged and seen", `document.getElementById("simulated").innerText.includes("Broker 3 has crashed") && `+first("Broker 3 is down"))
+	injected := d.Panel(demo.Name).Injected
+	if len(injected) != 1 {
+		t.Fatalf("injected %q, want one fault", injected)
+	}
+	until(t, tab, "the fault is acknowledged and seen", fmt.Sprintf(`document.getElementById("simulated").innerText.includes(%q) && %s`, injected[0], brokerDown(3)))
 	do(t, tab, chromedp.Click(`#simulated summary`))
 	submit(t, tab, `button[value=lose-quorum]`)
-	until(t, tab, "a fault that cannot apply is explained", `document.querySelector("section.notice").innerText.includes("no controller is running")`)
+	reason := d.Inject(demo.Name, "lose-quorum")
+	if reason == nil {
+		t.Fatal("a cluster without controllers has lost its quorum")
+	}
+	until(t, tab, "a fault that cannot apply is explained", fmt.Sprintf(`document.querySelector("section.notice").innerText.includes(%q)`, reason))
 	submit(t, tab, `button[value=repair]`)
-	until(t, tab, "the plan is offered again", first("Ready to provision"))
+	until(t, tab, "the plan is offered again", offered("initial"))
 	do(t, tab, chromedp.Navigate(url+"/node?id=3"))
 	until(t, tab, "the log shows both starts", `document.getElementById("log").innerText.split("started (kafka.server.KafkaServer)").length === 3`)
 }

@@ -2,6 +2,7 @@ package browser
 
 import (
 	"context"
+	"strconv"
 	"testing"
 
 	"github.com/chromedp/chromedp"
@@ -9,11 +10,11 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// approveNext waits for the plan whose headline begins so, and approves it.
+// approveNext waits for the named plan, and approves it.
 func approveNext(t *testing.T, tab context.Context, s *served, offer string) {
 	t.Helper()
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, offer, first(offer))
+	until(t, tab, offer, offered(offer))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
 	submit(t, tab, `form.approve button`)
 }
@@ -24,9 +25,9 @@ const countUpdates = `window.updates = 0, document.addEventListener("migrator:fe
 func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
 	s := serve(t, simcluster.Options{Brokers: 60, Speed: 3})
 	tab := browse(t, 1200, 900)
-	approveNext(t, tab, s, "Ready to provision")
-	approveNext(t, tab, s, "Ready to migrate the metadata")
-	until(t, tab, "the rolling restart has begun", first("Restarting broker"))
+	approveNext(t, tab, s, "initial")
+	approveNext(t, tab, s, "load")
+	until(t, tab, "the rolling restart has begun", rolling)
 
 	// The clicks are counted instead of sent, because the first would pause the plan.
 	seen[bool](t, tab, countUpdates+`, window.clicks = 0, window.count = (e) => { e.preventDefault(); if (e.target.id === "pause") window.clicks++ }, addEventListener("submit", count, true), true`)
@@ -44,24 +45,23 @@ func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
 	}
 
 	selected := seen[string](t, tab, `getSelection().selectAllChildren(document.querySelector(".headline")), getSelection().toString()`)
-	until(t, tab, "the plan moves on while updates are held", `document.getElementById("news").textContent !== `+headline+` && document.getElementById("hold").textContent.includes("selected")`)
+	until(t, tab, "the plan moves on while updates are held", `document.getElementById("news").textContent !== `+headline+` && document.getElementById("hold").classList.contains("off") && document.getElementById("lost").hidden`)
 	if now := seen[string](t, tab, `getSelection().toString()`); now != selected {
 		t.Errorf("the selection changed from %q to %q", selected, now)
 	}
 
 	seen[bool](t, tab, `getSelection().removeAllRanges(), removeEventListener("submit", count, true), true`)
 	submit(t, tab, `#pause button`)
-	until(t, tab, "the pause is acknowledged", `/Paus(e requested|ed)/.test(document.getElementById("banner").innerText) && !document.getElementById("pause")`)
+	until(t, tab, "the pause is acknowledged", `!!document.querySelector("#banner .pill.paused") && !document.getElementById("pause")`)
 }
 
 func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	tab := browse(t, 1200, 900)
-	approveNext(t, tab, s, "Ready to provision")
-	until(t, tab, "the second plan is offered", first("Ready to migrate the metadata"))
+	approveNext(t, tab, s, "initial")
+	until(t, tab, "the second plan is offered", offered("load"))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
-	const digest = `document.querySelector("input[name=digest]")?.value ?? ""`
-	read := seen[string](t, tab, digest)
+	read := seen[string](t, tab, formDigest)
 	seen[bool](t, tab, countUpdates+`, document.querySelector("main details").open = true`)
 	until(t, tab, "an update arrives", `updates > 0`)
 	if !seen[bool](t, tab, `document.querySelector("main details").open`) {
@@ -70,9 +70,9 @@ func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
 
 	// The plan is replaced by the next one, as it is when somebody else approves it.
 	other := browse(t, 1200, 900)
-	approveNext(t, other, s, "Ready to migrate the metadata")
+	approveNext(t, other, s, "load")
 	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
-	if shown := seen[string](t, tab, digest); shown != "" && shown != read {
+	if shown := seen[string](t, tab, formDigest); shown != "" && shown != read {
 		t.Errorf("the form now approves %s, but %s was read", shown, read)
 	}
 }
@@ -82,7 +82,8 @@ func TestTenWindowsStayLive(t *testing.T) {
 	s := serve(t, simcluster.Options{})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "a plan is offered", first("Ready"))
+	until(t, tab, "a plan is offered", offered("initial"))
+	title := seen[string](t, tab, `document.title`)
 	windows := []context.Context{tab}
 	for range 9 {
 		window, closeWindow := chromedp.NewContext(tab)
@@ -92,7 +93,7 @@ func TestTenWindowsStayLive(t *testing.T) {
 	}
 	s.sim.Crash(2, true)
 	for _, window := range windows {
-		until(t, window, "the dead broker is named", headline+`.includes("roker 2") && !document.title.startsWith("Needs approval")`)
+		until(t, window, "the dead broker is named", brokerDown(2)+` && document.title !== `+strconv.Quote(title))
 	}
 }
 
@@ -101,20 +102,20 @@ func TestTheClusterListAnnouncesADeadService(t *testing.T) {
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/all")))
 	s.kill()
-	until(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title.startsWith("Stale")`)
+	until(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title !== document.getElementById("regions").dataset.title`)
 }
 
 func TestAStalePlanShowsWhatChanged(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the first plan is offered", first("Ready to provision"))
+	until(t, tab, "the first plan is offered", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
 	for id := range int32(3) {
 		s.sim.EditLine(id+1, "num.partitions=6") // which the controllers inherit
 	}
 	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
-	const named = `!!document.getElementById("delta")?.innerText.includes("Now: +num.partitions=6")`
+	const named = `[...document.querySelectorAll("#delta .added")].some((line) => line.innerText.includes("+num.partitions=6"))`
 	link := seen[string](t, tab, `document.querySelector("#changed a").href`)
 
 	submit(t, tab, `form.approve button`)

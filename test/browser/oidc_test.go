@@ -136,9 +136,12 @@ func TestOIDC_SessionsAtRealProvider(t *testing.T) {
 		return v.get(n.url + apiPath).status
 	}
 
-	for account, reason := range map[string]string{"unverified": "not verified", "guest": "none of the values"} {
+	// The unverified account is in the right group, so only its address can be the cause.
+	for account, lacksRole := range map[string]bool{"unverified": false, "guest": true} {
+		email := accounts[account].(object)["email"].(string)
 		v := n.visit(t, "127.0.0.2")
-		if r := v.logIn(v.get(n.url+"/"), account); r.status != http.StatusForbidden || !strings.Contains(r.body, reason) || apiStatus(v) != http.StatusUnauthorized {
+		if r := v.logIn(v.get(n.url+"/"), account); r.status != http.StatusForbidden || !strings.Contains(r.body, email) ||
+			strings.Contains(r.body, "service.login.roles") != lacksRole || apiStatus(v) != http.StatusUnauthorized {
 			t.Errorf("%s: HTTP %d\n%s", account, r.status, r.body)
 		}
 	}
@@ -171,7 +174,8 @@ func TestOIDC_SessionsAtRealProvider(t *testing.T) {
 	events := bufio.NewReader(stream.Body)
 	awaitEvent(t, events, "event: news")
 	v.post(n.url+"/logout", url.Values{})
-	awaitEvent(t, events, "the session has ended")
+	awaitEvent(t, events, "event: end")
+	awaitEvent(t, events, "data: ")
 	if rest, err := io.ReadAll(events); err != nil || len(rest) > 1 {
 		t.Errorf("after the logout the stream sent %q, %v", rest, err)
 	}
@@ -191,15 +195,15 @@ func TestChromium_LogsInAndApprovesBehindNginx(t *testing.T) {
 	do(t, tab, chromedp.Navigate(n.url), chromedp.SendKeys(`input[name=login]`, "admin"), chromedp.SendKeys(`input[name=password]`, "any"))
 	submit(t, tab, `button[type=submit]`)
 	submit(t, tab, `button[type=submit]`) // consent
-	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to provision")`)
+	until(t, tab, "a plan is offered", offered("initial"))
 	if !seen[bool](t, tab, `document.styleSheets[0].cssRules.length > 0`) {
 		t.Error("the stylesheet was not loaded")
 	}
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the next plan is offered", headline+`.startsWith("Ready to migrate the metadata")`)
+	until(t, tab, "the next plan is offered", offered("load"))
 	s.sim.Crash(2, true)
-	until(t, tab, "a live event arrives", headline+`.includes("roker 2")`)
+	until(t, tab, "a live event arrives", brokerDown(2))
 
 	// As if another tab had logged out.
 	seen[bool](t, tab, `fetch(document.querySelector("#logout").action, {method: "POST"}), true`)
@@ -208,8 +212,8 @@ func TestChromium_LogsInAndApprovesBehindNginx(t *testing.T) {
 	until(t, tab, "the user is logged in again", `document.getElementById("logged-out")?.hidden === true`)
 
 	do(t, tab, chromedp.Navigate(n.url+"/all"))
-	seen[bool](t, tab, `document.querySelector("h1").textContent = "outdated", true`)
-	until(t, tab, "the cluster list refreshes", `document.querySelector("h1").textContent === "Clusters"`)
+	seen[bool](t, tab, `window.heading = document.querySelector("h1").textContent, document.querySelector("h1").textContent = "outdated", true`)
+	until(t, tab, "the cluster list refreshes", `document.querySelector("h1").textContent === heading`)
 }
 
 // follow opens a link. A click could hit a node that a live update has just replaced.
@@ -226,7 +230,7 @@ func TestChromium_SubmitsFormOverPlainHTTP(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20}, func(s *served) { s.pages.URL = "https://" + publicHost })
 	tab := browse(t, 1200, 900, onlyPublicHost)
 	do(t, tab, chromedp.Navigate(strings.Replace(s.url("/"), "127.0.0.1", publicHost, 1)))
-	until(t, tab, "a plan is offered", headline+`.startsWith("Ready to provision")`)
+	until(t, tab, "a plan is offered", offered("initial"))
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
 	if path := seen[string](t, tab, `location.pathname`); path != "/" {

@@ -41,14 +41,14 @@ func TestPictures(t *testing.T) {
 
 	open("/plan?name="+demo.Name, 700)
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the second plan is offered", first("Ready to migrate the metadata"))
+	until(t, tab, "the second plan is offered", offered("load"))
 	open("/plan?name="+demo.Name, 700)
 	screenshot(t, tab, filepath.Join(dir, "your-turn.png"))
 
 	open("/?name=demo-payments", 1100)
 	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
 	until(t, tab, "the second roll has begun", hybrid)
-	until(t, tab, "some brokers are done", first("Restarting broker")+` && document.querySelectorAll(".tile.todo").length < 53`)
+	until(t, tab, "some brokers are done", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
 	open("/all", 520)
 	screenshot(t, tab, filepath.Join(dir, "clusters.png"))
@@ -64,16 +64,16 @@ func TestGallery(t *testing.T) {
 		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
 			d, url := serveDemo(t, demo.Options{Clusters: 1, Brokers: brokers, Speed: 2})
 			tab := browse(t, 1440, 980)
-			for _, offer := range []string{"Ready to provision", "Ready to migrate the metadata"} {
+			for _, offer := range []string{"initial", "load"} {
 				do(t, tab, chromedp.Navigate(url))
-				until(t, tab, offer, first(offer))
-				if offer != "Ready to provision" {
+				until(t, tab, offer, offered(offer))
+				if offer != "initial" {
 					savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers, "-offered")), "/plan /back")
 				}
 				do(t, tab, chromedp.Navigate(url+"/plan"))
 				submit(t, tab, `form.approve button`)
 			}
-			until(t, tab, "the roll is under way", first("Restarting")+` && !`+headline+`.includes("(1 ")`)
+			until(t, tab, "the roll is under way", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
 			for _, fault := range []string{"lag-broker", "crash-broker", "lose-quorum"} {
 				if err := d.Inject(demo.Name, fault); err != nil {
 					t.Fatal(err)

@@ -114,13 +114,14 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 			awaitEvent(t, events, `"run_status":"needs-approval"`)
 
 			plan := v.get(n.url + "/plan?name=" + name)
-			if r := v.submit(plan, url.Values{"reason": {strings.Repeat("x", 100<<10)}}); r.status != http.StatusRequestEntityTooLarge || !strings.Contains(r.body, "nothing was executed") {
+			if r := v.submit(plan, url.Values{"reason": {strings.Repeat("x", 100<<10)}}); r.status != http.StatusRequestEntityTooLarge || !strings.Contains(r.body, "too-large") {
 				t.Errorf("an oversized form: HTTP %d\n%s", r.status, r.body)
 			}
 			if r := v.submit(plan, url.Values{}); r.status != http.StatusOK || r.url.String() != n.url+"/?name="+name {
 				t.Fatalf("the approval: HTTP %d at %s\n%s", r.status, r.url, r.body)
 			}
-			awaitEvent(t, events, "Ready to migrate the metadata")
+			awaitEvent(t, events, `"run_status":"executing"`)
+			awaitEvent(t, events, `"run_status":"needs-approval"`)
 
 			paths := v.crawl(n.url)
 			for _, want := range []string{"/", "/checks", "/nodes", "/node", "/plan", "/journal", "/proof", "/back", "/report",

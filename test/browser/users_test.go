@@ -13,6 +13,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/auth"
+	"migrator/internal/server/client"
 )
 
 // crew has tokens of its own.
@@ -44,15 +45,19 @@ func TestRightsOnThePage(t *testing.T) {
 	tokens := map[string]string{}
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second}, crew(t, tokens))
 	viewer := enter(t, s, tokens["vera"])
-	until(t, viewer, "a plan is offered", headline+`.startsWith("Ready")`)
+	until(t, viewer, "a plan is offered", offered("initial"))
 	do(t, viewer, chromedp.Navigate(s.url("/plan?name="+name)))
-	if said := seen[string](t, viewer, `document.body.innerText`); seen[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(said, "vera has the read-only role viewer") {
+	if said := seen[string](t, viewer, `document.querySelector("#banner .notice")?.innerText ?? ""`); seen[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(said, "vera") || !strings.Contains(said, string(config.Viewer)) {
 		t.Errorf("a viewer's page of the plan:\n%s", said)
 	}
 
 	ann, bob := enter(t, s, tokens["ann"]), enter(t, s, tokens["bob"])
+	api := client.New(s.url(""), config.NewSecret(tokens["vera"]))
 	steer(t, ann, s, func() bool {
-		return seen[bool](t, ann, `document.body.innerText.includes("ann approved the plan finalize")`)
+		st, err := api.Status(t.Context(), name)
+		check(t, err)
+		return st.Approvals.Pending() && st.Plan != nil && st.Plan.Name == "finalize" &&
+			strings.Contains(seen[string](t, ann, `document.body.innerText`), st.Approvals.Text())
 	})
 	if s.sim.End().State == cluster.StatePostMigration {
 		t.Fatal("one person left ZooKeeper alone")
@@ -65,11 +70,11 @@ func TestAPlanThatChangedWhileItWasReadIsNotStarted(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the first plan is offered", headline+`.startsWith("Ready to provision")`)
+	until(t, tab, "the first plan is offered", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	submit(t, tab, `form.approve button`)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the second plan is offered", headline+`.startsWith("Ready to migrate the metadata")`)
+	until(t, tab, "the second plan is offered", offered("load"))
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	s.sim.EditLine(2, "num.io.threads=9")
 	submit(t, tab, `form.approve button`)

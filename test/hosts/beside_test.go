@@ -2,7 +2,7 @@ package hosts_test
 
 import (
 	"encoding/json"
-	"strings"
+	"regexp"
 	"testing"
 	"time"
 
@@ -13,6 +13,8 @@ import (
 // stopsAll ends every Kafka of its machine, as the stop script does that comes
 // with Kafka.
 const stopsAll = "#!/bin/sh\nkill -s TERM $(ps ax | grep ' kafka\\.Kafka ' | grep java | grep -v grep | awk '{print $1}')\n"
+
+var dropInCommand = regexp.MustCompile(`printf .* daemon-reload`)
 
 // TestControllersBesideBrokers: the brokers' machines get the controllers too, and
 // the stop of either unit ends both. Preflight says so and what to type; whoever
@@ -33,8 +35,8 @@ func TestControllersBesideBrokers(t *testing.T) {
 	}
 	for _, f := range found {
 		t.Log(f)
-		_, typed, ok := strings.Cut(f.Fix, "On its host: ")
-		if f.code != "MIG394" || !ok {
+		typed := dropInCommand.FindString(f.Fix)
+		if f.code != "MIG394" || typed == "" {
 			t.Fatalf("%+v, want only stops that end others, with what to type", f)
 		}
 		m.on("k"+f.Where[len(f.Where)-1:], typed)

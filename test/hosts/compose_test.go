@@ -13,6 +13,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/preflight"
 )
 
 // quickGates are appended to the manual's examples, whose defaults soak for days.
@@ -32,9 +33,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 
 	m.put("ops", config, example+quickGates)
 	m.on("ops", "sed -i.whole '/^min.insync/d' "+dir+"/kafka-2/server.properties")
-	if report := m.migrator(3, "preflight", "--config", config); !strings.Contains(report, "lacks the configs of KAFKA_MIN_INSYNC_REPLICAS") {
-		t.Errorf("preflight does not name the variable that the copy lacks:\n%s", report)
-	}
+	m.expectFindings(config, map[string]preflight.Item{"MIG374": {Where: "kafka-2/server.properties", Seen: "KAFKA_MIN_INSYNC_REPLICAS"}})
 	m.on("ops", "cd "+dir+"/kafka-2", "mv server.properties.whole server.properties")
 	t.Log(m.migrator(0, "preflight", "--config", config))
 	m.servesBesideEngine()

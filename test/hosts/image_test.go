@@ -1,6 +1,7 @@
 package hosts_test
 
 import (
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -37,7 +38,8 @@ func TestImage_Serves(t *testing.T) {
 		e.do("rmi", "migrator", goBase)
 		e.do("image", "prune", "-f")
 	})
-	if _, err := e.try("run", "--rm", "--network", "none", "migrator"); err == nil || !strings.Contains(err.Error(), "the file is empty") {
+	var exit *exec.ExitError
+	if _, err := e.try("run", "--rm", "--network", "none", "migrator"); !errors.As(err, &exit) || exit.ExitCode() != 2 || !strings.Contains(err.Error(), emptyConfigPosition) {
 		t.Errorf("without a configuration: %v", err)
 	}
 

@@ -3,6 +3,8 @@ package hosts_test
 import (
 	"strings"
 	"testing"
+
+	"migrator/internal/preflight/draft"
 )
 
 // TestInitFillsInWhatMachinesTell: a stranger with a login gets a migrations.yaml that
@@ -16,8 +18,11 @@ func TestInitFillsInWhatMachinesTell(t *testing.T) {
 		m.on(host, "rm /etc/systemd/system/kafka-controller.service", "systemctl daemon-reload")
 	}
 	said := m.migrator(0, "init", "--zookeeper", "z1:2181,z2:2181,z3:2181/kafka", "--name", "payments", "--ssh", "deploy", "--key", "/root/key", "--out", config)
-	if !strings.Contains(said, " 0 values to fill in") || !strings.Contains(said, "kafka-controller.service") {
+	if !strings.Contains(said, "kafka-controller.service") {
 		t.Errorf("init says %s", said)
+	}
+	if text := m.on("ops", "cat "+config); strings.Contains(text, ": "+draft.Mark) {
+		t.Errorf("init left values to fill in:\n%s", text)
 	}
 	m.migrator(0, "validate", "--config", config)
 	found := m.blocking()

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/preflight"
 )
 
 const podConfig = "/etc/migrator/migrations.yaml"
@@ -44,7 +45,7 @@ func migrateChart(t *testing.T, chart, properties string) {
 	r.checkPreflight()
 
 	r.driveEvicting(atRest(cluster.DualWrite))
-	if _, err := r.cli(r.podCommand("node-release")...); err == nil || !strings.Contains(err.Error(), "do not set process.roles") {
+	if _, err := r.cli(r.podCommand("node-release")...); err == nil || !strings.Contains(err.Error(), "process.roles") {
 		t.Fatalf("node-release before the chart is updated: %v", err)
 	}
 	r.restartService() // the journal is on its volume
@@ -92,12 +93,12 @@ func (r chartRun) checkPreflight() {
 	r.kubectl("wait", "--for=condition=established", "crd/applications.argoproj.io")
 	r.apply("{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: streaming}, spec: {syncPolicy: {automated: {}}}, " +
 		"status: {resources: [{kind: StatefulSet, namespace: kafka, name: kafka-broker}]}}")
-	report := r.migrator(3, "preflight", "--config", podConfig)
-	for _, want := range []string{"not allowed to delete pods", "MIG377", "Argo CD Application streaming", "Helm release kafka", "killed after 30 s"} {
-		if !strings.Contains(report, want) {
-			r.t.Errorf("preflight does not report %q:\n%s", want, report)
-		}
-	}
+	r.expectFindings(podConfig, map[string]preflight.Item{
+		"MIG375": {Where: "kafka", Seen: "delete pods"},
+		"MIG377": {Where: "kafka-broker", Seen: "streaming"}, // the Argo CD Application
+		"MIG378": {Where: "kafka-broker", Seen: "kafka"},     // the Helm release
+		"MIG361": {Where: "kafka-broker", Seen: "30"},        // the default grace period, in seconds
+	})
 	role(`["get","patch","delete"]`)
 	r.kubectl("delete", "application", "streaming")
 	r.t.Log(r.migrator(0, "preflight", "--config", podConfig))

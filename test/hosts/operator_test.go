@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/preflight/draft"
 )
 
 const config = "/root/migrations.yaml"
@@ -33,19 +34,21 @@ var filledIn = map[string]map[string]string{
 
 const access = "ssh\n        user: deploy\n        key_file: /root/key\n        become: [sudo, -n]"
 
+var markedValue = regexp.MustCompile(`^( *(?:- )?)([a-z_]+): (?:` + draft.Mark + `|"z\d"  # ` + draft.Check + `).*$`)
+
 // describes lets migrator draft the cluster's migrations.yaml and fills it in.
 // Controllers get the hosts named, in their order.
 func (m *machines) describes(controllers ...string) {
 	m.t.Helper()
 	draft := m.migrator(0, "init", "--zookeeper", "z1:2181,z2:2181,z3:2181/kafka", "--name", "payments", "--out", "-")
-	section, marked := "", regexp.MustCompile(`^( *(?:- )?)([a-z_]+): (?:# FILL IN:|"z\d"  # CHECK:).*$`)
+	section := ""
 	var out strings.Builder
 	for line := range strings.Lines(draft) {
 		line = strings.TrimSuffix(line, "\n")
 		if name, _, ok := strings.Cut(strings.TrimSpace(line), ":"); ok && strings.HasPrefix(line, "    ") && !strings.HasPrefix(line, "     ") {
 			section = name
 		}
-		if found := marked.FindStringSubmatch(line); found != nil {
+		if found := markedValue.FindStringSubmatch(line); found != nil {
 			value, ok := filledIn[section][found[2]]
 			if section == "controllers" && len(controllers) > 0 {
 				value, controllers, ok = controllers[0], controllers[1:], true

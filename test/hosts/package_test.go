@@ -1,8 +1,10 @@
 package hosts_test
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -61,6 +63,21 @@ func installed(t *testing.T) *machines {
 
 const install = "dpkg -i /migrator.deb 2>&1"
 
+// emptyConfigPosition starts the error about the shipped file, which has only comments.
+const emptyConfigPosition = "/etc/migrator/migrations.yaml:1:1: "
+
+// restartNotice returns the line that the package's script prints before it restarts the service.
+func restartNotice(t *testing.T) string {
+	t.Helper()
+	script, err := os.ReadFile("../../deploy/package/installed.sh")
+	must(t, err)
+	found := regexp.MustCompile(`echo "(.+)"\s+systemctl restart migrator`).FindSubmatch(script)
+	if found == nil {
+		t.Fatal("installed.sh does not announce the restart")
+	}
+	return string(found[1])
+}
+
 // TestAPackageServesAMachine: nothing runs before a cluster is described, an upgrade
 // goes on with the service, and a removal leaves what it knew.
 func TestAPackageServesAMachine(t *testing.T) {
@@ -69,13 +86,14 @@ func TestAPackageServesAMachine(t *testing.T) {
 	m.on("ops", "systemctl start migrator")
 	m.until("a service without a cluster gives up and says what is missing", time.Minute, func() bool {
 		return strings.Contains(m.on("ops", "systemctl is-failed migrator || true"), "failed") &&
-			strings.Contains(m.on("ops", "journalctl -u migrator"), "the file is empty")
+			strings.Contains(m.on("ops", "journalctl -u migrator"), emptyConfigPosition)
 	})
+	m.on("ops", "test $(systemctl show --value -p ExecMainStatus migrator) = 78")
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere)
 	m.on("ops", "systemctl enable --now migrator")
 	m.answers()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
-	if said := m.on("ops", install); !strings.Contains(said, "restarting the service") {
+	if said := m.on("ops", install); !strings.Contains(said, restartNotice(t)) {
 		t.Errorf("an upgrade does not say that it restarts the service:\n%s", said)
 	}
 	m.answers()
@@ -90,7 +108,7 @@ func TestAPackageServesAMachine(t *testing.T) {
 	m.on("ops", "grep -q 'NoNewPrivs:[[:space:]]*0' /proc/$(systemctl show -p MainPID --value migrator)/status")
 
 	const kept = "grep -q payments /etc/migrator/migrations.yaml; test -s /var/lib/migrator/journal.db"
-	m.on("ops", kept, "dpkg -r migrator", "! systemctl is-active -q migrator", kept, "dpkg -P migrator", "test ! -e /var/lib/migrator")
+	m.on("ops", kept, "dpkg -r migrator", "if systemctl is-active -q migrator; then exit 1; fi", kept, "dpkg -P migrator", "test ! -e /var/lib/migrator")
 }
 
 // TestAPackageMigratesItsMachine: the unit, with its user and its walls, lets a whole
@@ -127,7 +145,12 @@ func builtPackage(t *testing.T, kind string) string {
 func (m *machines) answers() {
 	m.t.Helper()
 	m.until("the page answers", time.Minute, func() bool {
-		said, err := m.try("exec", "ops", "bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8420 && printf 'GET / HTTP/1.0\r\nHost: 127.0.0.1:8420\r\n\r\n' >&3 && cat <&3`)
+		said, err := m.httpGet("/")
 		return err == nil && strings.Contains(said, "payments")
 	})
+}
+
+// httpGet returns the raw response of the service on ops.
+func (m *machines) httpGet(path string) (string, error) {
+	return m.try("exec", "ops", "bash", "-c", `exec 3<>/dev/tcp/127.0.0.1/8420 && printf 'GET `+path+` HTTP/1.0\r\nHost: 127.0.0.1:8420\r\n\r\n' >&3 && cat <&3`)
 }

@@ -43,17 +43,21 @@ func TestUnit_RestartsAfterCrash(t *testing.T) {
 	}
 
 	pid := show("MainPID")
-	logs := func(text string) {
+	awaitReload := func(successful string) {
 		t.Helper()
-		m.until("the log says "+text, 30*time.Second, func() bool { return strings.Contains(m.on("ops", "journalctl -u migrator"), text) })
+		sample := "migrator_config_last_reload_successful " + successful
+		m.until("the metrics have the added cluster and "+sample, 30*time.Second, func() bool {
+			metrics, err := m.httpGet("/metrics")
+			return err == nil && strings.Contains(metrics, `migration="added-payments"`) && strings.Contains(metrics, "\n"+sample+"\n")
+		})
 	}
 	added := strings.NewReplacer("migrations:\n", "", "name: payments", "name: added-payments", ":2181", ":2182", "909", "919", "/kafka/", "/added/").Replace(somewhere)
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+added)
 	m.on("ops", "systemctl reload migrator")
-	logs(`msg="configuration reloaded" added=added-`)
+	awaitReload("1")
 	m.put("ops", "/etc/migrator/migrations.yaml", somewhere+"no_such_key: 1\n")
 	m.on("ops", "if systemctl reload migrator; then exit 1; fi", "kill -HUP "+pid)
-	logs("the previous one is still in use")
+	awaitReload("0")
 	if listed := m.on("ops", "migrator status"); show("MainPID") != pid || !strings.Contains(listed, "added-") {
 		t.Errorf("after the reloads, the PID is %s instead of %s, and the status is:\n%s", show("MainPID"), pid, listed)
 	} else {

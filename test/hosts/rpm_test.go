@@ -30,7 +30,7 @@ func TestRPM_Lifecycle(t *testing.T) {
 	m.on("ops", "systemctl enable --now migrator")
 	m.answers()
 	before := m.on("ops", "systemctl show -p MainPID migrator")
-	expect(run+"-U --replacepkgs /migrator.rpm", "restarting the service")
+	expect(run+"-U --replacepkgs /migrator.rpm", restartNotice(t))
 	m.answers()
 	if after := m.on("ops", "systemctl show -p MainPID migrator"); after == before {
 		t.Errorf("the old process still runs after the upgrade: %s", after)

@@ -112,7 +112,7 @@ func debComesAndGoes(t *testing.T, deb string) {
 			t.Errorf("after an upgrade and a removal %s holds %q, %v", path, text, err)
 		}
 	}
-	if said := dpkg("--purge", "migrator"); !strings.Contains(said, "deleting /var/lib/migrator: journals") || !strings.Contains(said, "purged /etc/migrator/migrations.yaml") {
+	if said := dpkg("--purge", "migrator"); !strings.Contains(said, " /var/lib/migrator") || !strings.Contains(said, " /etc/migrator/migrations.yaml") {
 		t.Errorf("a purge does not say what it takes:\n%s", said)
 	}
 	for _, path := range []string{mine, journal} {

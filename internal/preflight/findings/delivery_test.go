@@ -42,7 +42,7 @@ func TestGeneratedFiles(t *testing.T) {
 		{"the same file, mounted", running(mounted, nil), "MIG370", Clear, ""},
 		{"with runs_with", running(image, delivered), "MIG370", Clear, ""},
 		{"a failing delivery", delivery(Delivery{Failure: "no such service"}), "MIG374", Found, "no such service"},
-		{"an incomplete copy", delivery(Delivery{Dropped: []string{"KAFKA_LOG_DIRS"}}), "MIG374", Found, "KAFKA_LOG_DIRS"},
+		{"an incomplete copy", delivery(Delivery{Dropped: []string{"KAFKA_LOG_DIRS"}}), "MIG374", Found, "lacks the configs of KAFKA_LOG_DIRS"},
 	})
 }
 
@@ -77,13 +77,13 @@ func TestStatefulSets(t *testing.T) {
 	}
 	judgeAll(t, []seen{
 		{"suitable", set(func(*Survey, *facts.StatefulSet) {}), "MIG376", Clear, ""},
-		{"a permission", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Denied = known([]string{"delete pods"}) }), "MIG375", Found, "delete pods"},
+		{"a permission", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Denied = known([]string{"delete pods"}) }), "MIG375", Found, "not allowed to delete pods"},
 		{"no volume", set(func(_ *Survey, r *facts.StatefulSet) { r.Ephemeral = []string{"/data"} }), "MIG376", Found, "not on a persistent volume"},
 		{"an unlisted pod", set(func(_ *Survey, r *facts.StatefulSet) { r.Pods = append(r.Pods, "kafka-1") }), "MIG376", Found, "it has 2 pods"},
 		{"racks in order", set(func(s *Survey, _ *facts.StatefulSet) { s.Migration.Roll.Batch = "rack" }), "MIG376", Found, "OrderedReady"},
-		{"a short grace period", set(func(_ *Survey, r *facts.StatefulSet) { r.GraceSeconds = 30 }), "MIG361", Found, "after 30 s"},
-		{"automated sync blocks", owned(facts.Owner{Kind: facts.ArgoCD, Name: "a", Automatic: true}), "MIG377", Found, "Application a"},
+		{"a short grace period", set(func(_ *Survey, r *facts.StatefulSet) { r.GraceSeconds = 30 }), "MIG361", Found, "killed after 30 s"},
+		{"automated sync blocks", owned(facts.Owner{Kind: facts.ArgoCD, Name: "a", Automatic: true}), "MIG377", Found, "Argo CD Application a"},
 		{"Helm does not", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG377", Clear, ""},
-		{"but warns", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG378", Found, "release r"},
+		{"but warns", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG378", Found, "Helm release r"},
 	})
 }

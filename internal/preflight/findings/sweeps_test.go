@@ -37,7 +37,7 @@ func TestAStopThatEndsOthers(t *testing.T) {
 		{"one whose unit takes 143 for success", with(Sweep{}, nil, restart("on-failure", "143")), "MIG394", Found, "does not restart it"},
 		{"one that is always started", with(Sweep{}, nil, restart("always", "143")), "MIG395", Found, "Restart=always"},
 		{"one of which nothing is known", unasked, "MIG394", Found, "nothing is known to restart it"},
-		{"the lines to write", with(Sweep{}, nil, nil), "MIG395", Found, `printf '[Service]\nExecStop=\n' | sudo -n install -D -m 644 /dev/stdin /etc/systemd/system/kafka.service.d/own-stop.conf && sudo -n systemctl daemon-reload`},
+		{"the lines to write", with(Sweep{}, nil, nil), "MIG395", Found, `On its host: printf '[Service]\nExecStop=\n' | sudo -n install -D -m 644 /dev/stdin /etc/systemd/system/kafka.service.d/own-stop.conf && sudo -n systemctl daemon-reload`},
 		{"each on a machine of its own", alone, "MIG395", Clear, ""},
 		{"by role, and the other has another", with(Sweep{Role: "broker"}, nil, nil), "MIG395", Clear, ""},
 		{"by role, and the other has it too", with(Sweep{Role: "controller"}, nil, nil), "MIG395", Found, "controller 3001"},

@@ -171,3 +171,13 @@ func TestAFaultThatCannotApplyIsRejected(t *testing.T) {
 		}
 	})
 }
+
+func TestPanel_NamesTheCrashedBroker(t *testing.T) {
+	play(t, Options{}, func(t *testing.T, d *Demo) {
+		awaitHeadline(t, d, Name, "Ready to provision")
+		inject(t, d, "crash-broker")
+		if got := d.Panel(Name).Injected; !slices.Equal(got, []string{"Broker 3 has crashed."}) {
+			t.Errorf("injected: %q", got)
+		}
+	})
+}

@@ -51,6 +51,13 @@ func TestPost_RejectsBadBodyAndExecutesNothing(t *testing.T) {
 	}
 }
 
+func TestPost_ExplainsAnOversizedBody(t *testing.T) {
+	w := post(newServer(t, waiting(), nil), pausePath, strings.Repeat(" ", maxBody+1), withContentType("application/json"))
+	if p := problemIn(t, w); p.Code != "too-large" || !strings.Contains(p.Detail, "nothing was executed") {
+		t.Errorf("got %+v", p)
+	}
+}
+
 func TestPost_RejectsInterruptedBody(t *testing.T) {
 	m := waiting()
 	w := post(newServer(t, m, nil), "/api/v1/migrations/payments/pause", "", func(r *http.Request) {

@@ -175,7 +175,7 @@ func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
 		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "started in another browser"},
 		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "different login attempt"},
 		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
-		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role"},
+		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role: none of the values of the claim &#34;groups&#34; is listed in service.login.roles"},
 		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
 		"a name of the service's own":   {func(p *provider) { p.claims["email"] = "migrator" }, http.StatusForbidden, "not a valid user name"},
 	} {
