@@ -46,12 +46,13 @@ func proved() evidence.Pack {
 }
 
 func TestTheReportSaysWhileItIsUnfinished(t *testing.T) {
+	const unfinished = "Not finished."
 	p := proved()
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); !strings.Contains(page, "Not finished.") {
+	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); !strings.Contains(page, unfinished) {
 		t.Error("a report of work under way looks finished")
 	}
 	p.Finished = ptr(minute(50))
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); strings.Contains(page, "Not finished.") || !strings.Contains(page, "took 50 min") {
+	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); strings.Contains(page, unfinished) || !strings.Contains(page, "took 50 min") {
 		t.Errorf("a finished one:\n%s", page)
 	}
 }

@@ -119,7 +119,7 @@ func TestAnEncryptedBackupIsOneDocumentAndIsProvenWithItsIdentity(t *testing.T) 
 	if code != 0 || !json.Valid([]byte(out)) || !strings.Contains(out, `"encrypted": true`) || !strings.Contains(out, `"proven": false`) {
 		t.Fatalf("exit %d: %s%s", code, out, errs)
 	}
-	if raw, err := os.ReadFile(file); err != nil || bytes.Contains(raw, []byte("orders")) {
+	if raw, err := os.ReadFile(file); err != nil || !bytes.HasPrefix(raw, []byte("age-encryption.org/")) || bytes.Contains(raw, []byte("orders")) {
 		t.Errorf("the file shows its content, or %v", err)
 	}
 	if code, out, errs := say(t, "backup", "verify", file, "--identity", key); code != 0 || !strings.Contains(out, ": whole: ") {
@@ -136,7 +136,7 @@ func TestAnEncryptedBackupIsOneDocumentAndIsProvenWithItsIdentity(t *testing.T) 
 func TestARestoreShowsItsPlanAndWritesOnlyByDigest(t *testing.T) {
 	s, config := kept(t)
 	file := backedUp(t, config)
-	s.Put("/kafka/config/topics/orders", []byte(`{"version":1,"config":{"retention.ms":"7"}}`))
+	s.Put("/kafka/config/topics/orders", []byte(`{"version":1,"config":{"retention.ms":"s3cret"}}`)) // the plan shows no value
 	s.Delete("/kafka/kafka-acl/Topic/orders")
 	args := []string{"backup", "restore", file, "payments", "--config", config, "--select", "topics,configs,acls"}
 	code, out, errs := say(t, args...)

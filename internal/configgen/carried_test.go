@@ -135,7 +135,8 @@ func TestTLSBetweenControllersAsksForItsStores(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(bare.Notes, "\n"); !strings.Contains(notes, "no ssl.keystore") || !strings.Contains(notes, "no ssl.truststore") {
+	const note = "the controller listener uses TLS"
+	if notes := strings.Join(bare.Notes, "\n"); strings.Count(notes, note) != 2 || !strings.Contains(notes, "no ssl.keystore") || !strings.Contains(notes, "no ssl.truststore") {
 		t.Errorf("notes: %s", notes)
 	}
 	whole, err := Render(controller1(), cluster.KRaftMigrating, nil, s, []Setting{{"log.dirs", "/m"},
@@ -143,7 +144,7 @@ func TestTLSBetweenControllersAsksForItsStores(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if notes := strings.Join(whole.Notes, "\n"); strings.Contains(notes, "the controller listener uses TLS") {
+	if notes := strings.Join(whole.Notes, "\n"); strings.Contains(notes, note) {
 		t.Errorf("notes: %s", notes)
 	}
 }

@@ -128,7 +128,7 @@ func TestApplyRefusesAnEntryThatDoesNotFit(t *testing.T) {
 		body record.Body
 		want string
 	}{
-		{"a kind of a newer version", nil, "rewound", record.Body{}, "unknown kind"},
+		{"a kind of a newer version", nil, "rewound", record.Body{}, unknownKind},
 		{"an approval without its plan", nil, record.KindApproved, record.Body{}, "has no body"},
 		{"a step while no plan runs", nil, record.KindOpened, record.Body{Opened: &record.Opened{Step: "roll-broker-1"}}, "no plan is running"},
 		{"an outcome while no plan runs", nil, record.KindOutcome, record.Body{Outcome: &record.Outcome{}}, "no plan is running"},
@@ -157,9 +157,12 @@ func TestApplyRefusesAnEntryThatDoesNotFit(t *testing.T) {
 	}
 }
 
+// unknownKind is the error for an entry that a newer release wrote.
+const unknownKind = "unknown kind"
+
 func TestEveryKindIsUnderstood(t *testing.T) {
 	for _, kind := range record.Kinds() {
-		if _, err := record.Apply(record.New(), record.Event{Kind: kind}); err != nil && strings.Contains(err.Error(), "unknown kind") {
+		if _, err := record.Apply(record.New(), record.Event{Kind: kind}); err != nil && strings.Contains(err.Error(), unknownKind) {
 			t.Errorf("kind %s is listed and not understood: a journal of our own would be refused", kind)
 		}
 	}

@@ -1,6 +1,7 @@
 package phases
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -314,7 +315,7 @@ func TestSecretsReachNeitherTheDiffNorTheDigestedPlan(t *testing.T) {
 	file := append(brokerFile(1), "ssl.keystore.password=hunter2\n"...)
 	snap.Files[1] = known(facts.File{Exists: true, SHA256: sum(file), Content: file, Mode: cluster.ZK})
 	for _, s := range built(t, cluster.Load, snap).Plan.Steps {
-		if text := cmp.Diff(plan.Step{}, s); strings.Contains(text, "hunter2") {
+		if text := fmt.Sprintf("%+v", s); strings.Contains(text, "hunter2") {
 			t.Errorf("step %s shows the password", s.ID)
 		}
 	}

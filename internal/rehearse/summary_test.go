@@ -147,7 +147,7 @@ func TestEveryPromiseIsBrokenByWhatBreaksIt(t *testing.T) {
 				t.Errorf("broken: %+v, want one with %q", broken, c.want)
 			}
 			text := Summary(s, Judge(s), "/out")
-			if strings.Contains(text, "All checks passed") || !strings.Contains(text, "BROKEN  "+broken[0].Text) {
+			if strings.Contains(text, verdict(nil)) || !strings.Contains(text, "BROKEN  "+broken[0].Text) {
 				t.Errorf("the summary hides it:\n%s", text)
 			}
 		})

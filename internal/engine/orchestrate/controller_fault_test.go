@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -21,7 +22,7 @@ func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
 		d.c.FailLeaders(unreadable)
 		d.says("; waiting: no-controller-fault fail: controller 300")
 		st := d.r.m.Status()
-		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, "caught-up") || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
+		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, gates.CaughtUp) || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
 			t.Errorf("headline %q\nnext %q", st.Headline, st.Next)
 		}
 		st = d.blocked(30 * time.Minute)

@@ -247,16 +247,45 @@ func brokenBannerRules(s status.Status) []string {
 	}
 	story := s.Story
 	trouble := s.Severity != status.SeverityNone || story.State == status.StoryStopped
-	calm := story.ToDo == "nothing" || strings.HasPrefix(story.ToDo, "No action")
 	rule(len(word.FindAllString(strings.TrimPrefix(story.Headline, "Reverting: "), -1)) > 12, "the headline has more than 12 words")
 	rule(story.ToDo == "", "there is no action")
 	rule(trouble && story.Why == "", "trouble has no cause")
-	rule(trouble && calm, "trouble needs no action")
+	rule(trouble && needsNoAction(story.ToDo), "trouble needs no action")
 	rule(internals.MatchString(story.Headline+" "+story.Why), "a hash, an offset or a znode is shown")
-	rule(strings.Contains(story.Headline, "restarted node") || strings.Contains(story.Headline, "restarted broker"), "the node is not named")
+	rule(unnamedNode.MatchString(story.Headline), "the node is not named")
 	for _, g := range gates.All() {
-		named := []string{g.Name + ": cannot", g.Name + " unknown:", g.Name + " fail:", "gate " + g.Name}
-		rule(strings.HasPrefix(story.Why, g.Name+":") || slices.ContainsFunc(named, func(text string) bool { return strings.Contains(story.Why, text) }), "the cause names a gate")
+		rule(namesGate(story.Why, g.Name), "the cause names a gate")
 	}
 	return broken
+}
+
+var unnamedNode = regexp.MustCompile(`restarted (node|broker)`)
+
+func needsNoAction(todo string) bool {
+	return todo == "nothing" || strings.HasPrefix(todo, "No action")
+}
+
+func namesGate(text, gate string) bool {
+	forms := []string{gate + ": cannot", gate + " unknown:", gate + " fail:", "gate " + gate}
+	return strings.HasPrefix(text, gate+":") || slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
+}
+
+// The rules forbid phrases, so a rewording would otherwise disable them silently.
+func TestBannerRules_MatchTheCurrentWording(t *testing.T) {
+	batchGates := []string{gates.Running, gates.Restarted, gates.ModeReached, gates.CaughtUp, gates.NoFatal, gates.SettingsInForce,
+		gates.ISRAsBefore, gates.ScramLoaded, gates.SettingsPlanned, gates.VersionReached}
+	for _, g := range gates.All() {
+		if unnamedNode.MatchString(g.Fault) != slices.Contains(batchGates, g.Name) {
+			t.Errorf("%s: unnamedNode and batchGates disagree about %q", g.Name, g.Fault)
+		}
+	}
+	at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == "load roll" })]
+	strike(t, at, "no broker catches up", []time.Duration{8 * time.Second}, func(s status.Status) {
+		if !needsNoAction(s.Story.ToDo) {
+			t.Errorf("needsNoAction does not match %q", s.Story.ToDo)
+		}
+		if !slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return namesGate(s.Headline, g.Name) }) {
+			t.Errorf("namesGate does not match %q", s.Headline)
+		}
+	})
 }

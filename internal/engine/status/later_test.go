@@ -80,11 +80,12 @@ func TestABrokerThatDiedAtRestIsTheNews(t *testing.T) {
 	in := three(cluster.Initial)
 	in.Snapshot.Running[2] = known(false)
 	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Gate: gates.Inventory, What: "inventory: in migrations.yaml but not in /brokers/ids: 2", ToDo: "correct migrations.yaml"}}
-	if got := Build(in).Story; got.State != StoryStopped || got.Headline != "Broker 2 is down." || got.ToDo != "Start broker 2." || got.Act.Verb != "retry" {
+	const down = "Broker 2 is down."
+	if got := Build(in).Story; got.State != StoryStopped || got.Headline != down || got.ToDo != "Start broker 2." || got.Act.Verb != "retry" {
 		t.Errorf("%+v", got)
 	}
 	in.State.Blocked.Gate = gates.ClusterID
-	if got := Build(in).Story; got.Headline == "Broker 2 is down." {
+	if got := Build(in).Story; got.Headline == down {
 		t.Error("what really stops it is hidden behind a broker that is down")
 	}
 }

@@ -21,9 +21,10 @@ func TestEveryPhaseHasItsRowAndThePlanOfItsName(t *testing.T) {
 		if p, ok := To(row.Phase); !ok || p.To != row.Phase || p.OnDemand {
 			t.Errorf("no plan leads into %s", row.Phase)
 		}
-		if strings.Contains(row.WayBack, "point of no return") {
+		none, final := strings.HasPrefix(row.WayBack, "none"), strings.Contains(row.WayBack, "point of no return")
+		if none && final {
 			walls = append(walls, row.Phase)
-		} else if row.WayBack == "" || strings.HasPrefix(row.WayBack, "none") {
+		} else if row.WayBack == "" || none || final {
 			t.Errorf("phase %s has no way back before the point of no return", row.Phase)
 		}
 	}

@@ -50,12 +50,12 @@ func TestWhoHoldsTheCopyBackIsNamedWithTheReason(t *testing.T) {
 		}, []string{"broker 8 is in /brokers/ids but not in migrations.yaml"}},
 		{"a retired broker that assignments still name (FR-004)", func(v *View) {
 			partition(v, 0, func(p *facts.Partition) { p.Replicas = []int32{9, 1} })
-		}, []string{"broker 9 is not registered, but", "orders-0"}},
+		}, []string{"broker 9 " + notRegistered + ", but", "orders-0"}},
 		{"a controller without the flag in its file (FR-003)", func(v *View) {
 			v.Snapshot.Files[3001] = known(facts.File{Exists: true, Mode: cluster.KRaft}, v.Now)
 		}, []string{"controller 3001 does not have zookeeper.metadata.migration.enable=true"}},
 		{"a /migration without data (FR-001)", func(v *View) { v.Snapshot.Migration = known(facts.MigrationZnode{Present: true, Null: true}, v.Now) }, []string{"/migration has no data", "KAFKA-19480"}},
-		{"nobody", func(*View) {}, []string{"all controllers are ready and all brokers are registered", "KAFKA-17506"}},
+		{"nobody", func(*View) {}, []string{"all controllers are ready and " + allRegistered, "KAFKA-17506"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := waiting(c.edit)
@@ -72,9 +72,15 @@ func TestWhoHoldsTheCopyBackIsNamedWithTheReason(t *testing.T) {
 	}
 }
 
+// Only a known /brokers/ids supports these two diagnoses.
+const (
+	allRegistered = "all brokers are registered"
+	notRegistered = "is not registered"
+)
+
 func TestAnUnknownLogInventsNoReasonForTheStall(t *testing.T) {
 	v := waiting(func(v *View) { v.Snapshot.Registered = unknown[[]facts.Registration]() })
-	if got := judgeOne(&v, StateMigration, &round{}); strings.Contains(got.Evidence, "all brokers are registered") || strings.Contains(got.Evidence, "is not registered") {
+	if got := judgeOne(&v, StateMigration, &round{}); strings.Contains(got.Evidence, allRegistered) || strings.Contains(got.Evidence, notRegistered) {
 		t.Errorf("without /brokers/ids it says: %s", got.Evidence)
 	}
 }

@@ -67,11 +67,16 @@ func TestNoRunbookShowsASecret(t *testing.T) {
 }
 
 func TestEveryActionOfAPlanStandsInItsRunbook(t *testing.T) {
+	const unsupported = "no instructions for this action"
+	w := &writer{}
+	if w.topicAction(plan.Action{Kind: "invented"}); !strings.Contains(w.b.String(), unsupported) {
+		t.Fatalf("an unknown action is rendered as %q", w.b.String())
+	}
 	for _, s := range scenes() {
 		t.Run(s.name, func(t *testing.T) {
 			in := s.input(t, "/root/files")
 			text := Render(in)
-			if strings.Contains(text, "no instructions for this action") {
+			if strings.Contains(text, unsupported) {
 				t.Error("an action has no words")
 			}
 			for _, step := range in.Plan.Steps {
@@ -238,7 +243,12 @@ func TestFilesOfTwoMachinesAreNotTakenForOneByTheirPath(t *testing.T) {
 			s.Actions[i].Path = "/etc/kafka/server.properties"
 		}
 	}
-	if strings.Contains(Render(in), "has replaced the file since") {
+	const replaced = "has replaced the file since"
+	twice := scenes()[slices.IndexFunc(scenes(), func(s scene) bool { return s.name == "revert-e" })].input(t, "")
+	if !strings.Contains(Render(twice), replaced) {
+		t.Error("a plan that writes a file twice does not mention the first write")
+	}
+	if strings.Contains(Render(in), replaced) {
 		t.Error("a broker's file is said to be replaced by the step of another broker")
 	}
 }

@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -152,7 +153,9 @@ func onlyBash(t *testing.T) remote.Node {
 // A node that ssh did not reach was said to lack nc and python3.
 func TestANodeThatIsNotReachedLacksNoTool(t *testing.T) {
 	machine := remote.NewSSH(config.Access{Kind: "ssh", Host: "127.0.0.1", SSH: config.SSH{Port: 1, User: "kafka", KeyFile: filepath.Join(t.TempDir(), "absent")}})
-	if _, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093", map[string]bool{}); err == nil || strings.Contains(err.Error(), "no tool") || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
+	missingTools := map[string]bool{}
+	var notStarted *remote.NotStartedError
+	if _, err := fromAfar(t.Context(), looker{machine: machine}, "127.0.0.1:9093", missingTools); !errors.As(err, &notStarted) || len(missingTools) > 0 || !strings.Contains(err.Error(), "ssh kafka@127.0.0.1:1") {
 		t.Errorf("error %v, want why ssh does not reach it", err)
 	}
 }

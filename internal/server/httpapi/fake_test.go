@@ -50,7 +50,7 @@ func (s *stub) Status() status.Status {
 }
 
 func (s *stub) Facts() facts.Snapshot {
-	return facts.Snapshot{Files: map[int32]facts.Fact[facts.File]{1: facts.Known(facts.File{Exists: true, SHA256: "ab", Content: []byte("sasl.jaas.config=hunter2")}, "file", epoch)}}
+	return facts.Snapshot{Files: map[int32]facts.Fact[facts.File]{1: facts.Known(facts.File{Exists: true, SHA256: "ab", Content: []byte(secretFile)}, "file", epoch)}}
 }
 
 func (s *stub) PlannedFile(sha string) ([]byte, bool) {
@@ -136,3 +136,6 @@ func newServer(t *testing.T, m *stub, change func(*Options)) *Server {
 }
 
 func withToken(o *Options) { o.Token = config.NewSecret("s3cret") }
+
+// secretFile is the properties file of broker 1.
+const secretFile = "sasl.jaas.config=hunter2"

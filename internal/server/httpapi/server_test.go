@@ -3,6 +3,7 @@ package httpapi
 import (
 	"bufio"
 	"context"
+	"encoding/base64"
 	"errors"
 	"io"
 	"net/http"
@@ -156,8 +157,9 @@ func TestThePageShowsWhatNodesSayAsText(t *testing.T) {
 }
 
 func TestTheFactsHoldNoFileContent(t *testing.T) {
+	encoded := base64.StdEncoding.EncodeToString([]byte(secretFile)) // how JSON represents bytes
 	w := get(newServer(t, waiting(), nil), "/api/v1/migrations/payments/facts")
-	if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), `"SHA256":"ab"`) || strings.Contains(w.Body.String(), "hunter2") {
+	if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), `"SHA256":"ab"`) || strings.Contains(w.Body.String(), "hunter2") || strings.Contains(w.Body.String(), encoded) {
 		t.Errorf("HTTP %d: %s", w.Code, w.Body)
 	}
 }

@@ -145,6 +145,10 @@ func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
 		return nil
 	}
 	s := newServer(t, m, users)
+	const form = `action="` + advancePath + `"`
+	if shown := page(s, "/leave", tokens[config.Approver]); !strings.Contains(shown, form) {
+		t.Fatalf("no form before the approval:\n%s", shown)
+	}
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
 		w := post(s, advancePath, `{"digest":"d1","confirm":"payments"}`, bearer(tokens[config.Approver]))
@@ -152,8 +156,10 @@ func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
 			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(begun), w.Body)
 		}
 	})
-	if shown := page(s, "/", tokens[config.Approver]); strings.Contains(shown, "Approve and start") || !strings.Contains(shown, "ann approved the plan finalize; it still needs approval by bob") {
-		t.Errorf("the page of who has approved:\n%s", shown)
+	for _, path := range []string{"/", "/leave"} {
+		if shown := page(s, path, tokens[config.Approver]); strings.Contains(shown, form) || !strings.Contains(shown, "ann approved the plan finalize; it still needs approval by bob") {
+			t.Errorf("%s for the user who has approved:\n%s", path, shown)
+		}
 	}
 }
 
