@@ -97,6 +97,20 @@ func (op *operator) overrideFrozenISRs(s status.Status) {
 	}
 }
 
+// electionsWithoutCandidate counts the failed elections in a log that an override explains:
+// it lets the revert restart a partition's last in-sync replica.
+func (op *operator) electionsWithoutCandidate(path string) int {
+	op.t.Helper()
+	if op.overrides == 0 {
+		return 0
+	}
+	log, err := os.ReadFile(path)
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	return bytes.Count(log, []byte("StateChangeFailedException: Failed to elect leader for partition"))
+}
+
 // orphanAgent builds testdata/Orphan.java.
 func orphanAgent(t *testing.T) string {
 	t.Helper()

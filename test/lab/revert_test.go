@@ -215,7 +215,7 @@ func (op *operator) isPlainZooKeeper(originals map[int32]string) {
 		op.t.Errorf("/migration is %+v, %v; want none", m, err)
 	}
 	for path, n := range refusedElections(op.c) {
-		if n > op.refused[path] {
+		if n -= op.electionsWithoutCandidate(path); n > op.refused[path] {
 			op.t.Errorf("%d refused elections in %s", n-op.refused[path], path)
 		}
 	}

@@ -3,12 +3,15 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.apache.kafka.common.MetricName;
 import org.apache.kafka.common.metrics.KafkaMetric;
 import org.apache.kafka.common.metrics.Measurable;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.metrics.Sensor;
+
+import scala.Function1;
 
 /**
  * A Java agent that brings a broker, once a file named orphan stands in its folder, into the state that two of its
@@ -40,11 +43,29 @@ public class Orphan {
             if (t.getName().endsWith("-alter-partition-channel-manager")) {
                 Object selector = get(get(t, "networkClient"), "selector");
                 String broker = t.getName().replaceAll("^zk-broker-(\\d+)-.*", "$1");
-                orphan((Metrics) get(get(selector, "sensors"), "metrics"), broker);
+                arm(t, (Metrics) get(get(selector, "sensors"), "metrics"), broker);
                 return true;
             }
         }
         return false;
+    }
+
+    /** Orphans the metric just before the thread builds its next client, so that no other thread can undo it. */
+    @SuppressWarnings("unchecked")
+    private static void arm(Thread t, Metrics metrics, String broker) throws Exception {
+        Function1<Object, Object> factory = (Function1<Object, Object>) get(t, "networkClientFactory");
+        Function1<Object, Object> armed = controller -> {
+            try {
+                orphan(metrics, broker);
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+            return factory.apply(controller);
+        };
+        // A thread that has sent nothing to the quorum still has its first client, and would keep it.
+        field(t, "isNetworkClientForZkController").set(t, false);
+        ((AtomicReference<?>) get(t, "activeController")).set(null);
+        field(t, "networkClientFactory").set(t, armed);
     }
 
     private static void orphan(Metrics metrics, String broker) throws Exception {
@@ -70,12 +91,16 @@ public class Orphan {
         }
     }
 
-    private static Object get(Object of, String field) throws Exception {
+    private static Object get(Object of, String name) throws Exception {
+        return field(of, name).get(of);
+    }
+
+    private static Field field(Object of, String field) throws Exception {
         for (Class<?> c = of.getClass(); c != null; c = c.getSuperclass()) {
             for (Field f : c.getDeclaredFields()) {
                 if (f.getName().equals(field)) {
                     f.setAccessible(true);
-                    return f.get(of);
+                    return f;
                 }
             }
         }
