@@ -56,6 +56,7 @@ func serveUntil(die string, args []string) error {
 // twice for it, and the way back ends where the way forward began, although one
 // partition's state lies beyond what the next ZooKeeper controller would reach.
 func TestServiceDiesAtEveryKindOfBoundary(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	const before, intent, effect, outcome = orchestrate.BeforeIntent, orchestrate.AfterIntent, orchestrate.AfterEffect, orchestrate.AfterOutcome
 	c := startCluster(t, lab.Options{})

@@ -139,13 +139,11 @@ func snapshotsOften() []string {
 
 // TestQuorumTakesABrokersLogAndSurvivesKills: the only survivor is behind, and migrator is killed in every step.
 func TestQuorumTakesABrokersLogAndSurvivesKills(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	for _, shape := range []kraftShape{{version: "3.9.2", dynamic: true, voters: 3}, {version: "4.1.1", voters: 3, spares: 2}} {
 		t.Run(shape.String(), func(t *testing.T) {
 			t.Parallel()
-			if !shape.dynamic {
-				nightly(t)
-			}
 			shape.extra = snapshotsOften()
 			k := startKRaft(t, shape)
 			k.topics("orders", 20)

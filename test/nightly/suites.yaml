@@ -124,6 +124,7 @@ suites:
     package: test/lab
     tests:
       - TestRevertFromLoadAndFromDualWrite
+      - TestServiceDiesAtEveryKindOfBoundary
       - TestRevertBeforeTheCopy
       - TestRevertFromACopyThatFailed
       - TestRevertBesideABrokerThatDiesAtItsStart
