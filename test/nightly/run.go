@@ -102,11 +102,15 @@ func (r runner) execute(ctx context.Context, s suite) (time.Duration, error) {
 func (r runner) follow(events io.Reader) (map[string]bool, error) {
 	passed := map[string]bool{}
 	lines := bufio.NewReader(events)
-	for {
+	for current := ""; ; {
 		line, err := lines.ReadBytes('\n')
 		var e struct{ Action, Test, Output string }
 		if json.Unmarshal(line, &e) != nil {
 			e.Output = string(line)
+		}
+		if e.Output != "" && e.Test != "" && e.Test != current {
+			current = e.Test
+			fmt.Fprintln(r.out, "=== NAME ", current) // as go test -v does for parallel tests
 		}
 		fmt.Fprint(r.out, e.Output)
 		if e.Action == "pass" {
