@@ -86,7 +86,7 @@ func sideBySide() error {
 	}
 	most := runtime.NumCPU()
 	if isNightly() { // no other tests use the time in which a cluster waits
-		most *= 2
+		most += (most + 1) / 2
 	}
 	return flag.Set("test.parallel", strconv.Itoa(max(1, min(most, available/cluster))))
 }

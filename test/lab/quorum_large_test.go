@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"migrator/internal/kafka/kraftlog"
 )
@@ -54,7 +55,11 @@ func TestQuorumWithLargeMetadata(t *testing.T) {
 	k.measured(k.plan(k.args("rejoin")).approval)
 	k.each(k.Kill, 3001)
 	k.holdsAll()
-	found, err := k.admin.DescribeACLs(k.ctx, kadm.NewACLs().Topics().ResourcePatternType(kadm.ACLPatternAny).Allow().AllowHosts().Operations())
+	// The response has about 40 MB, which takes longer than the default timeout on a busy host.
+	patient, err := kadm.NewOptClient(kgo.SeedBrokers(k.Bootstrap()...), kgo.RequestTimeoutOverhead(slower*time.Minute))
+	k.must(err)
+	defer patient.Close()
+	found, err := patient.DescribeACLs(k.ctx, kadm.NewACLs().Topics().ResourcePatternType(kadm.ACLPatternAny).Allow().AllowHosts().Operations())
 	if k.must(err); len(found[0].Described) != batches*perBatch {
 		t.Errorf("%d of %d ACLs are left (%v)", len(found[0].Described), batches*perBatch, found[0].Err)
 	}
