@@ -1,9 +1,6 @@
 package status
 
 import (
-	"fmt"
-	"slices"
-
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -18,17 +15,7 @@ func hasFrozenISR(in *Input, p facts.Partition) bool {
 // restart, and its description. No order of restarts keeps those partitions available.
 func frozenISROverride(in *Input) (override *Act, action string) {
 	v, _ := in.Judgement.Verdict(gates.ISRWithout)
-	if v.Result != gates.Fail || len(v.Subjects) == 0 || len(unreachable(in, in.Inventory.Brokers)) > 0 {
-		return nil, ""
-	}
-	frozen := map[string]bool{}
-	partitions, _ := in.Snapshot.Partitions().Get()
-	for _, p := range partitions {
-		if hasFrozenISR(in, p) {
-			frozen[fmt.Sprintf("%s-%d", p.Topic, p.Partition)] = true
-		}
-	}
-	if slices.ContainsFunc(v.Subjects, func(name string) bool { return !frozen[name] }) {
+	if v.Result != gates.Fail || !v.FrozenISRs || len(unreachable(in, in.Inventory.Brokers)) > 0 {
 		return nil, ""
 	}
 	override = overrideAct(in.Name, gates.ISRWithout)

@@ -77,6 +77,7 @@ func (l *look) tooFew(p facts.Partition, need int) {
 	}
 	l.bad(name, "%s", text)
 	if _, frozen := l.frozen(p); frozen {
+		l.frozenISRs++
 		l.todo = fmt.Sprintf("Broker %d leads these partitions and cannot expand their ISR until it is restarted (a Kafka bug that is triggered by a controller change), so waiting does not help. "+
 			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers, and are offline while their last in-sync replica restarts.", p.Leader)
 	}

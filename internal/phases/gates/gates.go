@@ -57,6 +57,8 @@ type Verdict struct {
 	WaitsFor string
 	// Lagging: dual write fails only by its lag, and is still advancing.
 	Lagging bool
+	// FrozenISRs: every subject is a partition whose leader cannot change its ISR, so waiting does not help.
+	FrozenISRs bool
 	// Machines are those on which all rests that is not known; empty where there is more.
 	Machines []int32
 }

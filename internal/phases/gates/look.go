@@ -14,18 +14,19 @@ import (
 // look is one gate looking at one view. It notes what was read, from where and
 // how old, so that no verdict can forget a missing fact.
 type look struct {
-	v        *View
-	round    *round
-	sources  []string
-	oldest   time.Time
-	missing  []string
-	noted    map[string]bool // the texts in missing, of which there can be one for each node
-	machines []int32         // of whose facts one is in missing
-	problems []problem
-	passed   string
-	notes    []string
-	todo     string
-	lagging  bool // one of the problems is lag
+	v          *View
+	round      *round
+	sources    []string
+	oldest     time.Time
+	missing    []string
+	noted      map[string]bool // the texts in missing, of which there can be one for each node
+	machines   []int32         // of whose facts one is in missing
+	problems   []problem
+	passed     string
+	notes      []string
+	todo       string
+	lagging    bool // one of the problems is lag
+	frozenISRs int  // problems that a frozen ISR causes
 }
 
 // problem is one reason to fail. subject names what a person could accept;
@@ -140,6 +141,7 @@ func (l *look) fail(out *Verdict) {
 		}
 	}
 	out.Lagging = l.lagging && len(l.problems) == 1
+	out.FrozenISRs = l.frozenISRs == len(l.problems)
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
 	if len(l.missing) > 0 {
 		out.Evidence += "; " + undetermined + listed(l.missing, "; ")
