@@ -46,19 +46,14 @@ func overridesInRevert(t *testing.T, brokers int, frozen []int32, delay time.Dur
 	c := simcluster.New(simcluster.Options{Seed: 1, Brokers: brokers, Topics: []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}}})
 	r := begin(t, c, simcluster.NewStore(), afterEntry, nil)
 	defer r.end()
-	rests := func(s status.Status, in cluster.Phase) bool {
-		return s.RunStatus == status.NeedsApproval && s.Phase != nil && *s.Phase == in
-	}
-	if ok, last := r.attend(30*time.Minute, func(s status.Status) bool { return rests(s, cluster.Load) && s.PhaseComplete }, r.onward); !ok {
-		t.Fatalf("%s %q", last.RunStatus, last.Headline)
-	}
+	r.completeLoad(t)
 	c.Freeze(frozen...)
 	if err := turnBack(t.Context(), r.m, r.m.Status().Name, cluster.Initial); err != nil {
 		t.Fatal(err)
 	}
 	asks := func(s status.Status) bool { return strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout) }
 	for overrides := 0; ; overrides++ {
-		ok, s := r.attend(30*time.Minute, func(s status.Status) bool { return asks(s) || rests(s, cluster.Initial) }, func(status.Status) deed { return nil })
+		ok, s := r.attend(30*time.Minute, func(s status.Status) bool { return asks(s) || awaitsApprovalIn(s, cluster.Initial) }, func(status.Status) deed { return nil })
 		if !ok {
 			t.Fatalf("the revert is stalled: %+v", s.Story)
 		}

@@ -44,12 +44,7 @@ func revertWithFrozenISR(t *testing.T, frozen []int32, killAfter record.Kind) {
 	}
 	r := begin(t, c, s, afterEntry, dies)
 	defer func() { r.end() }()
-	loaded := func(st status.Status) bool {
-		return st.RunStatus == status.NeedsApproval && st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
-	}
-	if ok, last := r.attend(30*time.Minute, loaded, r.onward); !ok {
-		t.Fatalf("%s %q", last.RunStatus, last.Headline)
-	}
+	r.completeLoad(t)
 	c.Freeze(frozen...)
 	reverting = true
 	if err := turnBack(t.Context(), r.m, r.m.Status().Name, cluster.Initial); err != nil {

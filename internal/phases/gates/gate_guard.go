@@ -52,7 +52,7 @@ func judgeControllerFree(l *look) {
 		l.pass("no revert has stopped the controllers")
 	case !h.KRaft():
 		l.pass("no KRaft controller holds /controller")
-	case l.beforeZnodes():
+	case l.v.Znodes.DeletionPending:
 		l.pass("KRaft controller %d still holds /controller; the running plan deletes it", h.ID)
 	case l.afterZnodes() || l.v.Memory.guard.freed || !m.Present:
 		l.bad("", "/controller was released after all controllers had stopped, but KRaft controller %d holds it again at epoch %d%s", h.ID, *h.KRaftEpoch, l.awake())
@@ -61,12 +61,6 @@ func judgeControllerFree(l *look) {
 	default:
 		l.pass("KRaft controller %d still holds /controller, because the revert was interrupted before it deleted the znode", h.ID)
 	}
-}
-
-// beforeZnodes: the step under way or next does not lie behind the transaction
-// that deletes /controller.
-func (l *look) beforeZnodes() bool {
-	return l.v.Step != nil && slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, l.v.Step.Kind)
 }
 
 // afterZnodes: the journal alone says that the transaction was made. A revert

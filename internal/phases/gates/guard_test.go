@@ -19,6 +19,7 @@ func onStep(kind plan.StepKind) func(*View) {
 	return func(v *View) {
 		heldAgain(v)
 		v.Step = &Step{ID: "s", Kind: kind, Opened: true}
+		v.Znodes.DeletionPending = kind != plan.Follow
 	}
 }
 

@@ -14,6 +14,8 @@ type ZnodeHistory struct {
 	Foreign bool
 	// Released: the brokers have had a controller of their own since the quorum last served them.
 	Released bool
+	// DeletionPending: the running plan has yet to complete the step that deletes both znodes.
+	DeletionPending bool
 }
 
 // kraftOwnsMetadata reports whether the metadata log may have changes that ZooKeeper lacks.

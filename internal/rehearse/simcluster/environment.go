@@ -183,3 +183,17 @@ func (c *Cluster) Restore() {
 		}
 	}
 }
+
+// BackUpQuorum returns a function for use after a revert. It leaves the cluster as if the controllers
+// and /migration had been restored from this moment, had claimed /controller, and were stopped again.
+func (c *Cluster) BackUpQuorum() (restore func()) {
+	old := c.Orphan()
+	return func() {
+		defer c.hold()()
+		for _, n := range c.controllers() {
+			n.meta, n.aside = old.nodes[n.ID].meta, old.nodes[n.ID].aside
+		}
+		c.quorum, c.zk.holder, c.zk.migration = old.quorum, old.zk.holder, old.zk.migration
+		c.quorum.leader, c.quorum.leading = 0, nil
+	}
+}
