@@ -60,6 +60,7 @@ func TestServiceDiesAtEveryKindOfBoundary(t *testing.T) {
 	t.Parallel()
 	const before, intent, effect, outcome = orchestrate.BeforeIntent, orchestrate.AfterIntent, orchestrate.AfterEffect, orchestrate.AfterOutcome
 	c := startCluster(t, lab.Options{})
+	raiseControllerEpoch(t, c, 100) // keeps the margin positive, however many elections the new quorum needs
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
 	originals, started := op.files(c.BrokerIDs()), op.starts(c.BrokerIDs())
 

@@ -264,6 +264,18 @@ func (l *epochLab) refusals() map[partition]int {
 	return out
 }
 
+// raiseControllerEpoch makes the brokers elect a controller with an epoch above the given one.
+func raiseControllerEpoch(t *testing.T, c *lab.Cluster, epoch int32) {
+	t.Helper()
+	ctx, cancel := within(t.Context(), time.Minute)
+	defer cancel()
+	l := &epochLab{Cluster: c, t: t, ctx: ctx, reader: openReader(t, c.ZooKeeperConnect()), conn: connectZooKeeper(t, c)}
+	if _, err := l.conn.Multi(&zk.SetDataRequest{Path: "/controller_epoch", Data: fmt.Append(nil, epoch), Version: -1}, &zk.DeleteRequest{Path: "/controller", Version: -1}); err != nil {
+		t.Fatal(err)
+	}
+	poll(ctx, t, "a broker holds /controller again", func() bool { return l.holder().Present && l.epoch() > epoch })
+}
+
 // showsTheEdge lets a partition state carry the epochs of margin 0 and of -1:
 // the first way back is safe, the second with one more step. It answers the
 // /controller_epoch that stood before that step.
