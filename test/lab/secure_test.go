@@ -142,6 +142,7 @@ func quick() lab.YAMLOptions {
 // TestTLSBetweenAllWithDeniedClients takes the first of the secured clusters through
 // the whole migration, and checks its certificates once every broker has changed its authorizer.
 func TestTLSBetweenAllWithDeniedClients(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	op, r := tlsBetweenAll(t).start(t)
 	op.drive(4*time.Minute, func(s status.Status) bool {

@@ -152,6 +152,7 @@ suites:
     package: test/lab
     tests:
       - TestSecuredClustersThereAndBack
+      - TestTLSBetweenAllWithDeniedClients
 
   - name: sasl
     covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/secrets]

@@ -2,6 +2,9 @@ package orchestrate_test
 
 import (
 	"fmt"
+	"maps"
+	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -59,8 +62,13 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 			faults[fmt.Sprint(name, " rejects ", kind)] = fault{config.Express, name, func(c *simcluster.Cluster) { c.Reject(kind) }}
 		}
 	}
-	for name, f := range faults {
-		for _, command := range []string{"skip", "abandon", "revert"} {
+	commands := []string{"skip", "abandon", "revert"}
+	for i, name := range slices.Sorted(maps.Keys(faults)) {
+		f := faults[name]
+		for j, command := range commands {
+			if j != i%len(commands) && os.Getenv("MIGRATOR_NIGHTLY") == "" {
+				continue // each fault is still checked for a dead end
+			}
 			t.Run(name+", "+command, func(t *testing.T) {
 				travel(t, simcluster.Options{Route: f.route, Hooks: true}, nil, func(tr *trip) {
 					tr.to(offers(f.plan))

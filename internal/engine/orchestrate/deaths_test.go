@@ -36,7 +36,7 @@ func sampled() int {
 	case testing.Short():
 		return 40
 	case os.Getenv("MIGRATOR_NIGHTLY") == "":
-		return 4
+		return 11
 	}
 	return 1
 }

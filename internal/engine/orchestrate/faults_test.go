@@ -216,7 +216,10 @@ func defaultSeeds() int {
 	if testing.Short() {
 		return 8
 	}
-	return 150
+	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
+		return 500
+	}
+	return 50
 }
 
 var availability = []string{gates.NoOtherDown, gates.ISRFull, gates.ISRWithout, gates.QuorumHeadroom, gates.NoOffline, gates.BrokersRegistered}
