@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight/draft"
 )
 
@@ -125,6 +126,8 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 		switch {
 		case done(s):
 			return true
+		case strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout): // a race in Kafka can cause this in any revert
+			m.t.Log(m.tryMigrator("advance", "payments", "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
 		case s.RunStatus == status.Blocked:
 			blocked(s)
 		case s.RunStatus == status.NeedsApproval:

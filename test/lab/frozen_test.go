@@ -25,7 +25,7 @@ func TestAWayBackWhereABrokerFreezesItsISR(t *testing.T) {
 	revertWithFrozenISRs(t, 1)
 }
 
-// The procedure of docs/revert.md, for two brokers that both lose that thread.
+// The procedure of docs/troubleshooting.md, for two brokers that both lose that thread.
 func TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing(t *testing.T) {
 	nightly(t)
 	t.Parallel()
