@@ -181,7 +181,7 @@ suites:
       - TestLogsByCommand
 
   - name: outages
-    covers: [internal/engine/orchestrate, internal/engine/status, internal/datadir/..., internal/server/..., deploy/prometheus]
+    covers: [engine, internal/revert, internal/engine/status, internal/datadir/..., internal/server/..., deploy/prometheus]
     package: test/lab
     tests:
       - TestOnCall_OutagesAreReportedAndResolved
