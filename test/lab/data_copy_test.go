@@ -183,10 +183,7 @@ func (op *operator) polls(n int) {
 // znode returns the zero value for a path that does not exist.
 func (op *operator) znode(path string) zkread.Znode {
 	op.t.Helper()
-	r, err := zkread.Open(op.c.ZooKeeperConnect(), 10*time.Second, zkread.Login{})
-	if err != nil {
-		op.t.Fatal(err)
-	}
+	r := op.openZooKeeper()
 	defer r.Close()
 	found, err := r.Znodes(op.t.Context(), []string{path})
 	if err != nil {

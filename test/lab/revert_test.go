@@ -189,6 +189,22 @@ func (op *operator) wayBack(to cluster.Phase) *status.Plan {
 	return doc.Plan
 }
 
+// openZooKeeper logs in as the service does, but bypasses any proxy in migrations.yaml.
+func (op *operator) openZooKeeper() *zkread.Reader {
+	op.t.Helper()
+	file, err := config.Load(op.config)
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	ensemble := file.Migrations[0].ZooKeeper
+	ensemble.Connect = op.c.ZooKeeperConnect()
+	zk, err := connect.Reader(ensemble, 10*time.Second)
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	return zk
+}
+
 func (op *operator) isPlainZooKeeper(originals map[int32]string) {
 	op.t.Helper()
 	for id, content := range op.files(slices.Sorted(maps.Keys(originals))) {
@@ -196,14 +212,7 @@ func (op *operator) isPlainZooKeeper(originals map[int32]string) {
 			op.t.Errorf("broker %d's file is not what it was:\n%s", id, content)
 		}
 	}
-	file, err := config.Load(op.config)
-	if err != nil {
-		op.t.Fatal(err)
-	}
-	zk, err := connect.Reader(file.Migrations[0].ZooKeeper, 10*time.Second)
-	if err != nil {
-		op.t.Fatal(err)
-	}
+	zk := op.openZooKeeper()
 	defer zk.Close()
 	ctx, cancel := within(op.t.Context(), 20*time.Second)
 	defer cancel()
