@@ -2,6 +2,7 @@ package lab_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,6 +36,30 @@ func TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing(t *testing.T) {
 	}
 }
 
+// With a lost broker, one frozen ISR is enough to leave a partition with a single in-sync replica.
+func TestRevert_AFrozenISRBesideALostBroker(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + orphanAgent(t)}})
+	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
+	live := []int32{1, 2}
+	originals := op.files(live)
+	op.drive(4*time.Minute, complete(cluster.Load))
+	if err := c.Kill(t.Context(), "3"); err != nil {
+		t.Fatal(err)
+	}
+	op.until("broker 3 is accepted as lost", time.Minute, func() bool {
+		exit, _, _ := op.run("advance", op.name, "--accept", "broker-3", "--reason", "its host has failed")
+		return exit == 0
+	})
+	op.armFrozenISRs(live)
+	op.whileReverting = op.attendBesideLostBroker
+	op.goesBack(cluster.Initial, originals)
+	if s := op.status(); len(op.thawed) == 0 || s.Canary == nil || s.Canary.Lost != 0 || s.Canary.Acked == 0 {
+		t.Errorf("restarted %v by hand, with canary %+v; want a restart, and records with none lost", op.thawed, s.Canary)
+	}
+}
+
 // revertWithFrozenISRs injects the defect into the last brokers of the revert's roll.
 func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + orphanAgent(t)}})
@@ -49,13 +74,7 @@ func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 		}
 	}
 	// The new ZooKeeper controller is restarted last, so either of the first two may go first.
-	for _, victim := range order[len(order)-brokers:] {
-		wish := filepath.Join(filepath.Dir(c.PropertiesPath(victim)), "orphan")
-		if err := os.WriteFile(wish, nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		op.until("the broker is prepared", 10*time.Second, func() bool { _, err := os.Stat(wish); return os.IsNotExist(err) })
-	}
+	op.armFrozenISRs(order[len(order)-brokers:])
 	op.goesBack(cluster.Initial, originals)
 	if frozen, last := op.frozenBrokers(), order[len(order)-1]; !slices.Contains(frozen, last) {
 		t.Errorf("brokers %v lost their thread, want broker %d among them", frozen, last)
@@ -65,6 +84,16 @@ func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 		t.Errorf("canary %+v, want records and none lost", s.Canary)
 	}
 	return op
+}
+
+// armFrozenISRs makes the running processes of brokers with the orphanAgent lose the thread in the next revert.
+func (op *operator) armFrozenISRs(brokers []int32) {
+	op.t.Helper()
+	for _, id := range brokers {
+		trigger := filepath.Join(filepath.Dir(op.c.PropertiesPath(id)), "orphan")
+		write(op.t, trigger, "")
+		op.until("the broker is prepared", 10*time.Second, func() bool { _, err := os.Stat(trigger); return os.IsNotExist(err) })
+	}
 }
 
 // frozenBrokers have logged the death of their alter-partition thread.
@@ -97,11 +126,35 @@ func (op *operator) overrideFrozenISRs(s status.Status) {
 	}
 }
 
-// electionsWithoutCandidate counts the failed elections in a log that an override explains:
-// it lets the revert restart a partition's last in-sync replica.
+// attendBesideLostBroker follows the manual. migrator leaves the restart of a frozen leader
+// to the operator here, because that leader is the last in-sync replica.
+func (op *operator) attendBesideLostBroker(s status.Status) {
+	op.t.Helper()
+	op.acceptsUnavailable(s)
+	for _, id := range op.frozenBrokers() {
+		channel := fmt.Sprintf("zk-broker-%d-to-controller-alter-partition", id)
+		advised := slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
+			return (g.Name == gates.ISRAsBefore || g.Name == gates.ISRFull) && g.Verdict == "fail" && mentionsAll(g.ToDo, channel)
+		})
+		if !advised || slices.Contains(op.thawed, id) {
+			continue
+		}
+		op.t.Logf("restarting broker %d: %+v", id, s.Story)
+		op.thawed = append(op.thawed, id)
+		op.stopsAll([]int32{id})
+		op.startsAll([]int32{id})
+		if err := op.c.Ready(op.t.Context(), fmt.Sprint(id)); err != nil {
+			op.t.Fatal(err)
+		}
+		op.until("the revert continues", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+	}
+}
+
+// electionsWithoutCandidate counts the failed elections in a log that frozen ISRs explain:
+// their remedy restarts a partition's last in-sync replica.
 func (op *operator) electionsWithoutCandidate(path string) int {
 	op.t.Helper()
-	if op.overrides == 0 {
+	if op.overrides+len(op.thawed) == 0 {
 		return 0
 	}
 	log, err := os.ReadFile(path)

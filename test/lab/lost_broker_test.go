@@ -54,7 +54,7 @@ func TestForwardAndBackWithABrokerLostForGood(t *testing.T) {
 		t.Fatalf("brokers %v run in KRaft mode, want %v", got, live)
 	}
 
-	op.whileReverting = op.acceptsUnavailable
+	op.whileReverting = op.attendBesideLostBroker
 	of := maps.Clone(originals)
 	delete(of, dead)
 	op.goesBack(cluster.Initial, of)

@@ -46,6 +46,8 @@ type operator struct {
 	pardons int
 	// overrides counts those that frozen ISRs have needed.
 	overrides int
+	// thawed are the brokers with a frozen ISR that the test has restarted itself.
+	thawed []int32
 	// refused counts the elections refused before migrator was there, by log file.
 	refused map[string]int
 }

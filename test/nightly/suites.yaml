@@ -132,6 +132,7 @@ suites:
       - TestRevertAfterAFlagWasTakenAwayAndAfterTheDataFolderIsLost
       - TestAWayBackWhereABrokerFreezesItsISR
       - TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing
+      - TestRevert_AFrozenISRBesideALostBroker
       - TestPreflightNamesWhatWouldHinderAWayBack
       - TestForwardAndBackWithABrokerLostForGood
       - TestAWayBackAsInContainers

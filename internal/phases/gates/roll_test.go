@@ -162,6 +162,8 @@ func TestPartitionsStayAvailable(t *testing.T) {
 
 		{name: "their leader can no longer ask for a change of the ISR", from: rolling, gate: ISRAsBefore, want: Fail, says: "orders-0", doing: "Restart broker 2 with its current configuration",
 			edit: both(isr(0, 2, 3), frozen(0, 2))},
+		{name: "that leader is the last in-sync replica", from: rolling, gate: ISRAsBefore, want: Fail, says: "orders-0", doing: "unclean.leader.election.enable",
+			edit: both(isr(0, 2), frozen(0, 2))},
 
 		{name: "such a leader is restarted later in the plan", from: rolling, gate: ISRAsBefore, want: Pass, says: "1 stays under-replicated until this plan restarts a leader",
 			edit: both(isr(0, 2, 3), frozen(0, 2), func(v *View) { v.Step.Later = []int32{2, 3} })},
