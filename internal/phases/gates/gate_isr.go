@@ -248,10 +248,8 @@ func (l *look) sayFrozen(p facts.Partition) {
 		return
 	}
 	l.todo = fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted. "+
-		"Restart broker %d with its current configuration, and the step continues. Waiting does not help.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
-	if len(p.ISR) == 1 {
-		l.todo += " It is their last in-sync replica, so they are offline during the restart: first check that unclean.leader.election.enable is false for their topics."
-	}
+		"Restart broker %d with its current configuration, and the step continues. Waiting does not help. "+
+		"Partitions with no other in-sync replica are offline during the restart: first check that unclean.leader.election.enable is false for their topics.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
 }
 
 const ISRWhole = "isr-whole"
