@@ -95,7 +95,7 @@ func describeOfflinePartitions(in *Input, subjects []subject) Condition {
 
 func describeUnderMinISR(in *Input, subjects []subject) Condition {
 	c := describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
-	if override, action := frozenISROverride(in); override != nil {
+	if _, action := frozenISRRemedy(in); action != "" {
 		c.Cause, c.Action = c.Cause+"; a Kafka bug keeps their leaders from changing any ISR until a restart", action
 	}
 	return c
@@ -152,6 +152,8 @@ func describeCanaryStall(in *Input, _ []subject) Condition {
 		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + "."}
 	if len(c.Nodes) > 0 {
 		c.Action = "Bring " + nodeList(*in, c.Nodes) + " back. Do not restart other brokers."
+	} else if _, action := frozenISRRemedy(in); action != "" {
+		c.Action = action
 	}
 	return c
 }

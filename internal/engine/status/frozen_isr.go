@@ -1,6 +1,8 @@
 package status
 
 import (
+	"fmt"
+
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
@@ -11,16 +13,28 @@ func hasFrozenISR(in *Input, p facts.Partition) bool {
 	return p.HasLeader && lines.FreezesISR()
 }
 
-// frozenISROverride returns the override that the roll needs if frozen ISRs alone hold the next
-// restart, and its description. No order of restarts keeps those partitions available.
-func frozenISROverride(in *Input) (override *Act, action string) {
-	v, _ := in.Judgement.Verdict(gates.ISRWithout)
-	if v.Result != gates.Fail || !v.FrozenISRs || len(unreachable(in, in.Inventory.Brokers)) > 0 {
+// frozenISRRemedy returns what the operator must do if frozen ISRs hold the roll: override the
+// gate that holds the next restart, or restart a leader that the plan cannot get to.
+func frozenISRRemedy(in *Input) (button *Act, action string) {
+	if len(unreachable(in, in.Inventory.Brokers)) > 0 {
 		return nil, ""
 	}
-	override = overrideAct(in.Name, gates.ISRWithout)
-	return override, "Override the gate " + gates.ISRWithout + "; waiting does not help: `" + override.CLI +
-		"`. The partitions are unavailable until the plan has restarted their leaders."
+	if v, _ := in.Judgement.Verdict(gates.ISRWithout); v.Result == gates.Fail && v.FrozenISRs {
+		button = overrideAct(in.Name, gates.ISRWithout)
+		return button, "Override the gate " + gates.ISRWithout + "; waiting does not help: `" + button.CLI +
+			"`. The partitions are unavailable until the plan has restarted their leaders."
+	}
+	for _, v := range in.Judgement.Verdicts {
+		if v.Result == gates.Fail && len(v.FrozenLeaders) > 0 && matters(*in, v) {
+			return nil, restartFrozenLeader(v.FrozenLeaders[0])
+		}
+	}
+	return nil, ""
+}
+
+func restartFrozenLeader(id int32) string {
+	return fmt.Sprintf("Restart broker %d with its current configuration; waiting does not help. "+
+		"Partitions with no other in-sync replica are offline meanwhile, so first check that unclean.leader.election.enable is false.", id)
 }
 
 func overrideAct(migration, gate string) *Act {

@@ -26,15 +26,17 @@ type Cause struct {
 	Gates    []string `json:"gates"`
 	Hides    []string `json:"hides"` // gates that know nothing for this reason
 	urgent   bool     // said before anything else
-	act      *Act     // set if only an operator can end the wait
+
+	needsOperator bool // waiting does not end it
+	act           *Act // the command that does, if migrator has one
 }
 
 func (c Cause) story(in Input) Story {
 	out := Story{State: StoryWaiting, Headline: c.Headline, Why: c.reason(), ToDo: c.ToDo, Since: c.onset(in)}
 	if c.ID == "preflight" {
-		c.act = act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
+		c.needsOperator, c.act = true, act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))
 	}
-	if c.act != nil {
+	if c.needsOperator {
 		out.State, out.Act = StoryYourTurn, c.act
 	}
 	return out
@@ -122,8 +124,8 @@ func clientImpact(in Input, lagging Cause) Cause {
 		why = lagging.Headline
 	}
 	out := Cause{ID: "clients", urgent: true, Headline: "Producers have been unable to write for " + long(c.Stall) + ".", Why: why, ToDo: "Bring the missing brokers back."}
-	if lagging.act != nil {
-		out.act, out.ToDo = lagging.act, lagging.ToDo
+	if lagging.needsOperator {
+		out.needsOperator, out.act, out.ToDo = true, lagging.act, lagging.ToDo
 	}
 	return out
 }

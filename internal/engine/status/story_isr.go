@@ -34,7 +34,8 @@ func laggingBrokers(in Input) Cause {
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
 		c.ToDo = fmt.Sprintf("Wait while the under-replicated partitions decrease. If they do not, check the server log: `migrator logs %s --node %d`.", in.Name, behind[0])
 	}
-	if down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) }); len(down) > 0 {
+	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
+	if len(down) > 0 {
 		c.ToDo = "Bring " + nodeList(in, down) + " back. Replicas then catch up automatically."
 	}
 	holdsRestart := slices.Contains(held, gates.ISRWithout)
@@ -45,12 +46,12 @@ func laggingBrokers(in Input) Cause {
 		return c
 	}
 	c.Why += "; a Kafka bug keeps " + nodeList(in, frozen) + " from changing any ISR until a restart"
-	switch override, action := frozenISROverride(&in); {
-	case override != nil:
-		c.act, c.ToDo = override, action
-	case holdsRestart: // another cause holds the restart too, and its advice comes first
+	switch button, action := frozenISRRemedy(&in); {
+	case action != "":
+		c.needsOperator, c.act, c.ToDo = true, button, action
+	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
 	case overdue:
-		c.ToDo = "Restart " + nodeList(in, frozen) + " with the current configuration, one broker at a time. Waiting does not help."
+		c.ToDo = restartFrozenLeader(frozen[0])
 	default:
 		c.ToDo = "No action is needed yet. migrator restarts such a broker first if that is safe."
 	}

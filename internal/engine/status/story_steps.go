@@ -17,7 +17,7 @@ func expected(in Input, step plan.Step, c Cause) bool {
 	case plan.Roll:
 		_, _, slow := tooLong(in, step)
 		others := slices.ContainsFunc(c.Nodes, func(id int32) bool { return !slices.Contains(step.Batch, id) })
-		return c.ID == "lagging" && !slow && !others
+		return c.ID == "lagging" && !slow && !others && !c.needsOperator
 	case plan.DrillStep:
 		quorum := []string{gates.QuorumFormed, gates.QuorumHeadroom}
 		return slices.Contains(quorum, c.ID) && in.drillActing(step) && drillOnTime(in, step)

@@ -244,12 +244,28 @@ func (l *look) restartedOut(p facts.Partition) int {
 // sayFrozen says why waiting does not help.
 func (l *look) sayFrozen(p facts.Partition) {
 	lines, frozen := l.frozen(p)
-	if !frozen {
+	if !frozen || !l.replicasRun(p) {
 		return
+	}
+	if !slices.Contains(l.frozenLeaders, p.Leader) {
+		l.frozenLeaders = append(l.frozenLeaders, p.Leader)
 	}
 	l.todo = fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted. "+
 		"Restart broker %d with its current configuration, and the step continues. Waiting does not help. "+
 		"Partitions with no other in-sync replica are offline during the restart: first check that unclean.leader.election.enable is false for their topics.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
+}
+
+// replicasRun reports whether every replica outside the ISR is on a live broker or a lost one.
+// Otherwise, a restart of the leader would take down a second broker.
+func (l *look) replicasRun(p facts.Partition) bool {
+	md, _ := peek(l, l.v.Snapshot.Metadata)
+	lost := cluster.IDs(l.v.Settings.Inventory.Lost)
+	for _, id := range p.OutOfSync() {
+		if !slices.Contains(lost, id) && !slices.ContainsFunc(md.Brokers, func(b facts.MetadataBroker) bool { return b.ID == id }) {
+			return false
+		}
+	}
+	return true
 }
 
 const ISRWhole = "isr-whole"

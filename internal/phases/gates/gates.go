@@ -59,6 +59,8 @@ type Verdict struct {
 	Lagging bool
 	// FrozenISRs: every subject is a partition whose leader cannot change its ISR, so waiting does not help.
 	FrozenISRs bool
+	// FrozenLeaders keep running replicas out of the ISR until an operator restarts them.
+	FrozenLeaders []int32
 	// Machines are those on which all rests that is not known; empty where there is more.
 	Machines []int32
 }

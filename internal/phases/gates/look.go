@@ -27,6 +27,8 @@ type look struct {
 	todo       string
 	lagging    bool // one of the problems is lag
 	frozenISRs int  // problems that a frozen ISR causes
+
+	frozenLeaders []int32 // see Verdict.FrozenLeaders
 }
 
 // problem is one reason to fail. subject names what a person could accept;
@@ -142,6 +144,7 @@ func (l *look) fail(out *Verdict) {
 	}
 	out.Lagging = l.lagging && len(l.problems) == 1
 	out.FrozenISRs = l.frozenISRs == len(l.problems)
+	out.FrozenLeaders = l.frozenLeaders
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
 	if len(l.missing) > 0 {
 		out.Evidence += "; " + undetermined + listed(l.missing, "; ")

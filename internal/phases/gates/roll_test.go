@@ -167,7 +167,7 @@ func TestPartitionsStayAvailable(t *testing.T) {
 
 		{name: "such a leader is restarted later in the plan", from: rolling, gate: ISRAsBefore, want: Pass, says: "1 stays under-replicated until this plan restarts a leader",
 			edit: both(isr(0, 2, 3), frozen(0, 2), func(v *View) { v.Step.Later = []int32{2, 3} })},
-		{name: "but the missing replica's broker is down", from: rolling, gate: ISRAsBefore, want: Fail, says: "orders-0",
+		{name: "but the missing replica's broker is down", from: rolling, gate: ISRAsBefore, want: Fail, says: "orders-0", doing: "replica fetcher errors",
 			edit: both(isr(0, 2, 3), frozen(0, 2), down(1), func(v *View) { v.Step.Later = []int32{2, 3} })},
 		{name: "such a leader goes: others take the replica back", from: rolling, gate: ISRWithout, want: Pass, edit: both(isr(0, 1, 3), frozen(0, 1), rolled(2))},
 		{name: "the next leader cannot change the ISR either", from: rolling, gate: ISRWithout, want: Fail, says: "orders-0", edit: both(isr(0, 1, 3), frozen(0, 3), frozen(0, 1), rolled(2))},
