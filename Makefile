@@ -9,7 +9,9 @@ COMMIT = $(shell git -c safe.directory='*' describe --always --dirty --abbrev=40
 # The binary must not depend on this host's C library. Tests use the same settings, so
 # that they run what is shipped and share one build cache with it.
 export CGO_ENABLED = 0
-export GOFLAGS := $(GOFLAGS) -trimpath
+# DWARF slows the build, and stack traces and profiles do not need it.
+export BUILD_FLAGS = -trimpath -gcflags=all=-dwarf=false -ldflags=-w
+export GOFLAGS := $(GOFLAGS) $(BUILD_FLAGS)
 # The compiler and the linters spend much of their time on garbage collection.
 lint check test: export GOGC = 400
 
@@ -19,7 +21,7 @@ help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 build: go ## build bin/migrator
-	$(GO) build -trimpath -buildvcs=false -ldflags "-X migrator/internal/base/buildinfo.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
+	$(GO) build -trimpath -buildvcs=false -ldflags "-w -X migrator/internal/base/buildinfo.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
 
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)

@@ -8,7 +8,11 @@ go=${GO:-go}
 work=$(mktemp -d)
 cp test/cputime.sh "$work" # -exec cannot take a path with spaces
 export CPU_LOG="$work/cpu" CPU_ROOT="$PWD"
-run="$go test -count=1 -vet=off -timeout 60m -exec $work/cputime.sh"
+# Compilers and linkers are short-lived, so they collect garbage only near a limit. Tests run as usual.
+uncollected='env GOGC=off GOMEMLIMIT=1GiB'
+printf '#!/bin/sh\nexec env -u GOMEMLIMIT GOGC="${TEST_GOGC:-400}" %s "$@"\n' "$work/cputime.sh" > "$work/exec"
+chmod +x "$work/exec"
+run="$uncollected $go test -count=1 -vet=off -timeout 60m -exec $work/exec"
 slowest='./test/browser ./internal/remote' # started first
 others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
@@ -16,22 +20,23 @@ background=
 trap '[ -z "$background" ] || kill -TERM "-$background" 2>/dev/null || true; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
-CPU_NAME='(go build)' "$work/cputime.sh" "$go" build ./... # once, instead of in both branches
+CPU_NAME='(go build)' "$work/cputime.sh" $uncollected "$go" build ./... # once, instead of in both branches
 
 # Linux shares processors between sessions before it looks at nice values, and each
 # node of the lab has a session. So the background work gets one with a low priority.
 setsid nice -n 19 sh -c "
 	{ echo 19 > /proc/self/autogroup; } 2>/dev/null
 	status=0
+	$run -cpu 1 ./internal/engine/orchestrate & # virtual time costs less on one thread
 	CPU_NAME='(make lint)' $work/cputime.sh ${MAKE:-make} --no-print-directory lint || status=1
-	$run ./internal/engine/orchestrate || status=1
+	wait \$! || status=1
 	exit \$status
 " > "$work/background" 2>&1 &
 background=$!
 
 status=0
 $run -p 4 $slowest $others || status=1
-GOGC=100 $run ./test/lab || status=1
+TEST_GOGC=100 $run ./test/lab || status=1
 wait "$background" || status=1
 cat "$work/background"
 

@@ -8,7 +8,7 @@ trap 'rm -rf "$work"' EXIT
 
 sh deploy/package/tool.sh "$work" "$staticcheck"
 # It exits 1 for findings. Error texts may begin with a capital: Kafka is a name.
-PATH="$("${GO:-go}" env GOROOT)/bin:$PATH" GOFLAGS=-trimpath "$work/staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
+PATH="$("${GO:-go}" env GOROOT)/bin:$PATH" GOFLAGS="${BUILD_FLAGS:--trimpath}" "$work/staticcheck" -checks inherit,-ST1005 ./... > "$work/found" 2> "$work/said" || [ -s "$work/found" ] || {
 	cat "$work/said" >&2
 	exit 1
 }

@@ -16,8 +16,9 @@ import (
 )
 
 // TestQuorumInspectAgreesWithKafka damages a real log, of two epochs and with a snapshot, and lets
-// Kafka's own code open each copy: at every byte in `make nightly`, else at every 37th.
+// Kafka's own code open each copy, at every byte.
 func TestQuorumInspectAgreesWithKafka(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "3.9.2", dynamic: true, voters: 1, combined: true, extra: append(snapshotsOften(), "metadata.max.idle.interval.ms=5000")})
 	k.topics("orders", 8)
@@ -32,12 +33,9 @@ func TestQuorumInspectAgreesWithKafka(t *testing.T) {
 	if len(snapshots) < 2 {
 		t.Fatalf("no snapshot beside that of format: %v", snapshots)
 	}
-	kafkaOpens, stride := k.opener(), 37
-	if isNightly() {
-		stride = 1
-	}
+	kafkaOpens := k.opener()
 	dir, agreed, refused := filepath.Join(k.Dir(), kraftlog.Folder), 0, 0
-	for at := 0; at < len(segment); at += stride {
+	for at := range segment {
 		flipped := slices.Clone(segment)
 		flipped[at] ^= 0x10
 		for how, data := range map[string][]byte{"cut": segment[:at], "zeroed": slices.Concat(segment[:at], make([]byte, 100)), "flipped": flipped} {

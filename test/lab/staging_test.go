@@ -14,18 +14,16 @@ import (
 )
 
 // The script that CI jobs call rehearses on a real cluster that was there
-// before, and leaves what the jobs keep: to the end of initial and back here, the
-// whole procedure in `make nightly`, and next week's job too, which finds what
+// before, and leaves what the jobs keep: to the end of initial and back,
+// and next week's job too, which finds what
 // this one left on the nodes, and a data folder that is new.
 func TestTheJobsScriptRehearses(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	c := startCluster(t, lab.Options{})
 	before := properties(t, c)
 	var out string
-	weeks := 1
-	if isNightly() {
-		weeks = 2
-	}
+	const weeks = 2
 	for range weeks {
 		out = runJob(t, c, "--to", "initial", "--then-revert")
 	}
