@@ -11,7 +11,6 @@ import (
 
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -56,13 +55,8 @@ func TestTokens_AreComparedAndDeniedProbesDoNotBlock(t *testing.T) {
 		t.Errorf("compare exited %d: %+v", exit, audit)
 	}
 	op.drive(5*time.Minute, offers("finalize"))
-	probes, s := observedFact[facts.Canary](op, "CanaryStats").ProbeStates, op.status()
-	for _, operation := range []string{"Write", "Read"} {
-		if !slices.ContainsFunc(probes, func(p facts.ProbeState) bool {
-			return mentionsAll(p.Skipped, operation) && strings.Contains(fmt.Sprint(s.Gates), p.Skipped)
-		}) {
-			t.Errorf("the status does not name a check that lacks the %s permission: %+v, %+v", operation, probes, s.Gates)
-		}
+	if s := op.status(); !gateMentions(s, "canary", "pass", "Write", "Read", "__migrator_canary") {
+		t.Errorf("the canary's gate does not name the permissions that its checks lack: %+v", s.Gates)
 	}
 
 	zk := connectZooKeeper(t, op.c)
