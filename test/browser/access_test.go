@@ -32,7 +32,11 @@ func TestEveryPageIsAccessibleInLightAndDark(t *testing.T) {
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
 	until(t, tab, "a plan is offered", offered("initial"))
-	for _, scheme := range []string{"light", "dark"} {
+	schemes := []string{"light"}
+	if isNightly() {
+		schemes = append(schemes, "dark")
+	}
+	for _, scheme := range schemes {
 		if _, err := chromedp.Call(tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}); err != nil {
 			t.Fatal(err)
 		}

@@ -79,6 +79,7 @@ func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
 
 // HTTP/1.1 allows a browser six connections to a host.
 func TestTenWindowsStayLive(t *testing.T) {
+	nightly(t)
 	s := serve(t, simcluster.Options{})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))

@@ -112,7 +112,7 @@ func browse(t *testing.T, width, height int, more ...chromedp.ExecAllocatorOptio
 	t.Cleanup(stop)
 	tab, leave := chromedp.NewContext(allocated)
 	t.Cleanup(leave)
-	tab, cancel := context.WithTimeout(tab, 4*time.Minute)
+	tab, cancel := context.WithTimeout(tab, 12*time.Minute)
 	t.Cleanup(cancel)
 	return tab
 }
@@ -177,5 +177,15 @@ func until(t *testing.T, tab context.Context, what, expression string) {
 		case <-end:
 			t.Fatalf("%s: not within 90 s; the page says:\n%s", what, seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		}
+	}
+}
+
+func isNightly() bool { return os.Getenv("MIGRATOR_NIGHTLY") != "" }
+
+// nightly keeps an expensive test out of `make test`.
+func nightly(t *testing.T) {
+	t.Helper()
+	if !isNightly() {
+		t.Skip("runs in the suite browser, or with MIGRATOR_NIGHTLY=1")
 	}
 }

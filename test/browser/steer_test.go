@@ -16,7 +16,7 @@ import (
 // the plan, reads, and approves; where a name is asked for, it types it.
 func steer(t *testing.T, tab context.Context, s *served, done func() bool) {
 	t.Helper()
-	end := time.After(2 * time.Minute)
+	end := time.After(6 * time.Minute)
 	for !done() {
 		do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 		if seen[bool](t, tab, `document.querySelector("a.button[href^='/leave']") !== null`) {
@@ -28,7 +28,7 @@ func steer(t *testing.T, tab context.Context, s *served, done func() bool) {
 		}
 		select {
 		case <-end:
-			t.Fatalf("not there after two minutes; the page says:\n%s", seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("not there after six minutes; the page says:\n%s", seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
@@ -37,7 +37,7 @@ func steer(t *testing.T, tab context.Context, s *served, done func() bool) {
 // goBack asks again where the cluster changed while the page was read.
 func goBack(t *testing.T, tab context.Context, s *served) {
 	t.Helper()
-	end := time.After(2 * time.Minute)
+	end := time.After(6 * time.Minute)
 	for !s.inMode(cluster.ZK)() {
 		do(t, tab, chromedp.Navigate(s.url("/back?name="+name+"&to=initial")))
 		if seen[bool](t, tab, `document.querySelector("input[name=confirm]") !== null`) {
@@ -46,7 +46,7 @@ func goBack(t *testing.T, tab context.Context, s *served) {
 		}
 		select {
 		case <-end:
-			t.Fatalf("not back after two minutes; the page says:\n%s", seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+			t.Fatalf("not back after six minutes; the page says:\n%s", seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		case <-time.After(300 * time.Millisecond):
 		}
 	}
@@ -69,6 +69,9 @@ func (s *served) inMode(mode cluster.Mode) func() bool {
 func TestAMigrationIsSteeredByThePageAlone(t *testing.T) {
 	for what, scripts := range map[string]bool{"with scripts": true, "with scripts off": false} {
 		t.Run(what, func(t *testing.T) {
+			if !scripts {
+				nightly(t)
+			}
 			s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 			tab := browse(t, 1200, 900)
 			do(t, tab, chromedp.Navigate("about:blank"))

@@ -21,9 +21,9 @@ import (
 	"migrator/internal/zkread"
 )
 
-// TestRevertFromLoadAndFromDualWrite goes back from all brokers in KRaft mode
-// (route e); in `make nightly` from the copy before (route c), to load on the way
-// back, and to the end of load once more. Files come back byte for byte, nothing
+// TestRevertFromLoadAndFromDualWrite reverts from load (route c). In `make nightly`
+// it then reverts from dual-write (route e), first to load and then to initial,
+// and migrates to load again. Files come back byte for byte, nothing
 // acknowledged is lost, elections work.
 func TestRevertFromLoadAndFromDualWrite(t *testing.T) {
 	t.Parallel()
@@ -36,25 +36,20 @@ func TestRevertFromLoadAndFromDualWrite(t *testing.T) {
 	op.nothingInTheWay()
 	op.drive(4*time.Minute, complete(cluster.Load))
 	op.nothingInTheWay()
-	if isNightly() {
-		op.goesBack(cluster.Initial, originals)
-		op.nothingInTheWay()
-	}
-
-	op.drive(6*time.Minute, atRest(cluster.DualWrite))
-	k.holdsAll("in KRaft mode")
+	op.goesBack(cluster.Initial, originals)
 	op.nothingInTheWay()
+
 	if isNightly() {
+		op.drive(6*time.Minute, atRest(cluster.DualWrite))
+		k.holdsAll("in KRaft mode")
+		op.nothingInTheWay()
 		op.goesBack(cluster.Load, nil)
 		op.until("load is complete again", time.Minute, func() bool { return complete(cluster.Load)(op.status()) })
 		op.keptZnodes("revert-to-load")
-	}
-	op.statesFallBehind()
-	op.goesBack(cluster.Initial, originals)
-	op.keptZnodes("load", "hybrid", "revert-to-initial")
-	k.holdsAll("after the way back")
-
-	if isNightly() {
+		op.statesFallBehind()
+		op.goesBack(cluster.Initial, originals)
+		op.keptZnodes("load", "hybrid", "revert-to-initial")
+		k.holdsAll("after the way back")
 		op.drive(4*time.Minute, complete(cluster.Load))
 	}
 	if s := op.status(); s.Canary == nil || s.Canary.Lost != 0 {

@@ -34,6 +34,7 @@ func secret(n int) string { return fmt.Sprintf("pl4nted-%02d-s3cret", n) }
 // TestNoneOfTwentySecretsIsEverShown goes to load with a hook that fails and
 // tells, and looks through everything that came out of the program.
 func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	dir := t.TempDir()
 	env := []string{"MIGRATOR_TOKEN=" + secret(1), "ZK_DIGEST=" + secret(2), "KEY_PASSWORD=" + secret(3), "STORE_COMMAND=" + secret(5)}

@@ -252,6 +252,20 @@ suites:
       - TestZooKeeperReads
       - TestTheSettingsAreKafkasOwn
 
+  - name: secrets
+    covers: [cmd/..., internal/..., web/...]
+    package: test/lab
+    tests:
+      - TestNoneOfTwentySecretsIsEverShown
+
+  - name: browser
+    covers: [web/..., internal/engine/status, internal/server/...]
+    package: test/browser
+    tests:
+      - TestAMigrationIsSteeredByThePageAlone
+      - TestEveryPageIsAccessibleInLightAndDark
+      - TestTenWindowsStayLive
+
   - name: install
     covers: [deploy/package, Makefile, internal/base/buildinfo]
     package: test/install

@@ -3,7 +3,6 @@ package orchestrate_test
 import (
 	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -66,7 +65,7 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 	for i, name := range slices.Sorted(maps.Keys(faults)) {
 		f := faults[name]
 		for j, command := range commands {
-			if j != i%len(commands) && os.Getenv("MIGRATOR_NIGHTLY") == "" {
+			if j != i%len(commands) && !isNightly() {
 				continue // each fault is still checked for a dead end
 			}
 			t.Run(name+", "+command, func(t *testing.T) {

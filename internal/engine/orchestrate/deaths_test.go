@@ -2,7 +2,6 @@ package orchestrate_test
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -35,7 +34,7 @@ func sampled() int {
 	switch {
 	case testing.Short():
 		return 40
-	case os.Getenv("MIGRATOR_NIGHTLY") == "":
+	case !isNightly():
 		return 11
 	}
 	return 1

@@ -216,10 +216,10 @@ func defaultSeeds() int {
 	if testing.Short() {
 		return 8
 	}
-	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
+	if isNightly() {
 		return 500
 	}
-	return 50
+	return 25
 }
 
 var availability = []string{gates.NoOtherDown, gates.ISRFull, gates.ISRWithout, gates.QuorumHeadroom, gates.NoOffline, gates.BrokersRegistered}

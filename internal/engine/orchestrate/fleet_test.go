@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -188,7 +187,7 @@ func (s *scheduling) history() (started, ended map[string]time.Time, spans []spa
 // Every two clusters share their hosts. The nightly run has 100 clusters of 30 brokers.
 func TestFleet_ThreeWavesBreakNoRule(t *testing.T) {
 	clusters, brokers, maxRolling := 6, 3, 2
-	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
+	if isNightly() {
 		clusters, brokers, maxRolling = 100, 30, 25
 	}
 	berlin, err := time.LoadLocation("Europe/Berlin")

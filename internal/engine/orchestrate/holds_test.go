@@ -135,6 +135,7 @@ func TestWindow_AnOverrunWaitsBetweenBatchesButARevertDoesNot(t *testing.T) {
 }
 
 func TestWindow_AFailedBrokerDoesNotReleaseItsRack(t *testing.T) {
+	nightly(t)
 	withWindows(t, simcluster.Options{Brokers: 6, ByRack: true, Restart: 70 * time.Second}, daily(true, 0, 3, 60, 90), func(s *scheduling) {
 		s.must(s.approve(time.Time{}))
 		s.must(s.approve(time.Time{}))

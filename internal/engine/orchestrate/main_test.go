@@ -19,3 +19,13 @@ func skipLong(t *testing.T) {
 		t.Skip("runs in `make test`")
 	}
 }
+
+func isNightly() bool { return os.Getenv("MIGRATOR_NIGHTLY") != "" }
+
+// nightly keeps an expensive test out of `make test`.
+func nightly(t *testing.T) {
+	t.Helper()
+	if !isNightly() {
+		t.Skip("runs in the suite simulation, or with MIGRATOR_NIGHTLY=1")
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -91,7 +90,7 @@ func TestBanner_FollowsItsRulesForEveryFaultAtEveryStage(t *testing.T) {
 	skipLong(t)
 	for i, at := range stages() {
 		for j, name := range slices.Sorted(maps.Keys(momentFaults())) {
-			if (i+j)%6 != 0 && os.Getenv("MIGRATOR_NIGHTLY") == "" {
+			if (i+j)%6 != 0 && !isNightly() {
 				continue // each fault still strikes at two stages
 			}
 			t.Run(at.name+"/"+name, func(t *testing.T) {

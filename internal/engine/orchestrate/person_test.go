@@ -195,7 +195,7 @@ func TestKilledWhileAPersonWorksTheMigrationEndsTheSame(t *testing.T) {
 	}
 	synctest.Test(t, func(t *testing.T) { want, _ = live(t, nil) })
 	stride := 7
-	if testing.Short() {
+	if !isNightly() {
 		stride = 41
 	}
 	for k := 3; k <= want.entries; k += stride {

@@ -49,7 +49,7 @@ func (a *managers) change(off int32, silent bool) (asked int) {
 // Controllers that an earlier release had provisioned were never enabled, and
 // nobody was told before the second reboot took the majority away.
 func TestWhoStaysOffAfterARebootIsNamedInEveryPhase(t *testing.T) {
-	skipLong(t)
+	nightly(t)
 	synctest.Test(t, func(t *testing.T) {
 		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
 		a := &managers{}

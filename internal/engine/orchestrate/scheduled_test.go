@@ -37,6 +37,7 @@ func TestPause_IsNotLiftedByADrill(t *testing.T) {
 }
 
 func TestScheduledFinalize_LastsOnlyAsLongAsASoakWould(t *testing.T) {
+	nightly(t)
 	elections := func(n int, restart bool) func(*scheduling) {
 		return func(s *scheduling) {
 			for range n {

@@ -21,7 +21,7 @@ func searchFilter() string { return os.Getenv("SEARCH") }
 // sampleRate is the number of cases of which one runs.
 func sampleRate(t *testing.T) uint32 {
 	rate := 100
-	if os.Getenv("MIGRATOR_NIGHTLY") != "" || searchFilter() != "" {
+	if isNightly() || searchFilter() != "" {
 		rate = 1
 	}
 	return uint32(fromEnv(t, "SEARCH_EVERY", rate))
@@ -150,7 +150,7 @@ func (y *tally) explore(t *testing.T, single searchCase, rate uint32) {
 func TestSearch_LongSequencesBySeed(t *testing.T) {
 	skipLong(t)
 	y, seeds := newTally(t), 3
-	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
+	if isNightly() {
 		seeds = 60
 	}
 	for i, s := range allScenarios {

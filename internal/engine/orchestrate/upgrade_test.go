@@ -2,7 +2,6 @@ package orchestrate_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -291,7 +290,7 @@ func TestTheRoutesSideBySide(t *testing.T) {
 		route, batch string
 		batches      int
 	}{{config.Documented, "node", 48}, {config.Express, "node", 24}, {config.Documented, "rack", 12}, {config.Express, "rack", 6}} {
-		if tt.batches > 6 && os.Getenv("MIGRATOR_NIGHTLY") == "" {
+		if tt.batches > 6 && !isNightly() {
 			continue
 		}
 		t.Run(tt.route+" by "+tt.batch, func(t *testing.T) {
