@@ -111,7 +111,8 @@ func TestKerberos_NamesClockSkew(t *testing.T) {
 	kdc, k := realm(t, time.Hour)
 	for _, offset := range []string{"+20m", "-20m"} {
 		kdc.Stop()
-		kdc.Resume("faketime", "-f", offset)
+		// A killed faketime command leaves a semaphore that fails the next one with its PID.
+		kdc.Resume("LD_PRELOAD=/usr/$LIB/faketime/libfaketime.so.1", "FAKETIME="+offset)
 		getsTicket(t, k, "localhost:9092", "synchronize the clocks")
 	}
 }

@@ -32,12 +32,8 @@ type KDC struct {
 // Start creates the realm and starts its KDC.
 func Start(t testing.TB) *KDC {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
-	k := &KDC{t: t, Dir: dir, Address: listener.Addr().String(), Conf: filepath.Join(dir, "krb5.conf")}
+	k := &KDC{t: t, Dir: dir, Address: reserveAddress(t), Conf: filepath.Join(dir, "krb5.conf")}
 	conf := fmt.Sprintf(`[libdefaults]
 default_realm = %[1]s
 dns_lookup_kdc = false
@@ -53,13 +49,32 @@ key_stash_file = %[3]s/stash
 supported_enctypes = aes256-cts-hmac-sha1-96:normal aes128-cts-hmac-sha1-96:normal
 }
 `, Realm, k.Address, dir)
-	if err := errors.Join(os.WriteFile(k.Conf, []byte(conf), 0o600), listener.Close()); err != nil {
+	if err := os.WriteFile(k.Conf, []byte(conf), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	k.run("/usr/sbin/kdb5_util", "create", "-s", "-r", Realm, "-P", "throwaway")
 	k.Resume()
 	t.Cleanup(k.Stop)
 	return k
+}
+
+// reserveAddress binds a port without listening on it, so that the kernel does
+// not assign it to another test while the KDC is stopped.
+func reserveAddress(t testing.TB) string {
+	t.Helper()
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	syscall.CloseOnExec(fd)
+	t.Cleanup(func() { _ = syscall.Close(fd) })
+	shared := syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1)
+	bound := syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}})
+	address, err := syscall.Getsockname(fd)
+	if err := errors.Join(shared, bound, err); err != nil {
+		t.Fatal(err)
+	}
+	return fmt.Sprintf("127.0.0.1:%d", address.(*syscall.SockaddrInet4).Port)
 }
 
 func (k *KDC) command(argv ...string) *exec.Cmd {
@@ -90,11 +105,12 @@ func (k *KDC) Add(principal, keytab string, lifetime time.Duration) string {
 	return path
 }
 
-// Resume starts a stopped KDC. prefix wraps its command, as faketime does.
-func (k *KDC) Resume(prefix ...string) {
+// Resume starts a stopped KDC, with additional environment variables.
+func (k *KDC) Resume(env ...string) {
 	k.t.Helper()
-	k.process = k.command(append(prefix, "/usr/sbin/krb5kdc", "-n")...)
-	k.process.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	k.process = k.command("/usr/sbin/krb5kdc", "-n")
+	k.process.Env = append(k.process.Env, env...)
+	k.process.Stderr = k.t.Output()
 	if err := k.process.Start(); err != nil {
 		k.t.Fatal(err)
 	}
@@ -104,8 +120,8 @@ func (k *KDC) Resume(prefix ...string) {
 // Stop ends the KDC, if it runs.
 func (k *KDC) Stop() {
 	if k.process != nil {
-		_ = syscall.Kill(-k.process.Process.Pid, syscall.SIGKILL)
-		_ = k.process.Wait() // it was killed
+		_ = k.process.Process.Signal(syscall.SIGTERM) // lets libfaketime remove its semaphore
+		_ = k.process.Wait()                          // the exit code does not matter
 		k.process = nil
 		k.await(false)
 	}
