@@ -67,11 +67,9 @@ func (s *served) inMode(mode cluster.Mode) func() bool {
 }
 
 func TestAMigrationIsSteeredByThePageAlone(t *testing.T) {
+	nightly(t)
 	for what, scripts := range map[string]bool{"with scripts": true, "with scripts off": false} {
 		t.Run(what, func(t *testing.T) {
-			if !scripts {
-				nightly(t)
-			}
 			s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 			tab := browse(t, 1200, 900)
 			do(t, tab, chromedp.Navigate("about:blank"))

@@ -20,13 +20,13 @@ import (
 // which refuses everything that is not the digest it shows and the name typed.
 func TestForwardByRacks(t *testing.T) {
 	t.Parallel()
-	racks := []string{"a", "b", "c"}
+	racks, drills := []string{"a", "b", "c"}, []string{"crash"}
 	if isNightly() {
-		racks = []string{"a", "b", "b", "c", "c"}
+		racks, drills = []string{"a", "b", "b", "c", "c"}, []string{"clean", "crash"}
 	}
 	c := startCluster(t, lab.Options{Brokers: len(racks), Racks: racks})
 	op := newOnCall(t, c, lab.YAMLOptions{Name: "payments", Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "4m",
-		RollBatch: "rack", Approve: []string{}, DrillKinds: []string{"clean", "crash"}}, time.Second)
+		RollBatch: "rack", Approve: []string{}, DrillKinds: drills}, time.Second)
 	before := op.starts(c.BrokerIDs())
 	var batches [][]int32
 	var soakDigest string
@@ -69,7 +69,9 @@ func TestForwardByRacks(t *testing.T) {
 	}
 	op.leavesEvidence()
 	op.sawNoTrouble()
-	op.survives("finished", controllersKilled(c))
+	if isNightly() {
+		op.survives("finished", controllersKilled(c))
+	}
 }
 
 // refusesFinalize tries every approval that must not be taken.

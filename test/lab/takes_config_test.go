@@ -17,6 +17,7 @@ import (
 // the originals of this package in each mode, and the expected files of
 // configgen. It takes seconds, and finds most of what a start would.
 func TestKafkaTakesEveryRenderedFile(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
 	if err != nil {

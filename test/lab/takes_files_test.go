@@ -17,6 +17,7 @@ import (
 // Kafka itself read each: one that it took before it must take afterwards.
 // MIGRATOR_PROPERTIES names a folder with further files.
 func TestKafkaTakesWhatItTookBefore(t *testing.T) {
+	nightly(t)
 	t.Parallel()
 	files, err := filepath.Glob("testdata/brokers/*.properties")
 	if err != nil || len(files) == 0 {

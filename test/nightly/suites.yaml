@@ -198,6 +198,8 @@ suites:
     package: test/lab
     tests:
       - TestOriginalFilesInEveryMode
+      - TestKafkaTakesEveryRenderedFile
+      - TestKafkaTakesWhatItTookBefore
       - TestOldRecordsOutliveTheMigration
       - TestAClientMetricsSubscription
       - TestDynamicSettingsThatStopABroker

@@ -78,12 +78,9 @@ func moment(s status.Status) string {
 // SIM_SEED is the first seed. Even seeds also upgrade Kafka.
 func TestService_RendersEveryPhaseWithArbitraryFactsUnknown(t *testing.T) {
 	first, _ := strconv.ParseUint(os.Getenv("SIM_SEED"), 10, 64)
-	seeds := uint64(2)
-	switch {
-	case os.Getenv("MIGRATOR_NIGHTLY") != "":
+	seeds := uint64(1)
+	if os.Getenv("MIGRATOR_NIGHTLY") != "" {
 		seeds = 40
-	case testing.Short():
-		seeds = 1
 	}
 	for seed := max(first, 1); seed < max(first, 1)+seeds; seed++ {
 		t.Run(fmt.Sprintf("SIM_SEED=%d", seed), func(t *testing.T) {

@@ -41,7 +41,7 @@ func (tr *trip) waysOn(s status.Status) map[string]func() error {
 // A fault that never goes away blocks a plan. Each command that the status then offers must
 // be accepted, and must lead to rest with every node running. One must be offered.
 func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
-	skipLong(t)
+	nightly(t)
 	type fault struct {
 		route, plan string
 		inject      func(*simcluster.Cluster)
@@ -62,12 +62,9 @@ func TestBlocked_SomeOfferedCommandLeadsOn(t *testing.T) {
 		}
 	}
 	commands := []string{"skip", "abandon", "revert"}
-	for i, name := range slices.Sorted(maps.Keys(faults)) {
+	for _, name := range slices.Sorted(maps.Keys(faults)) {
 		f := faults[name]
-		for j, command := range commands {
-			if j != i%len(commands) && !isNightly() {
-				continue // each fault is still checked for a dead end
-			}
+		for _, command := range commands {
 			t.Run(name+", "+command, func(t *testing.T) {
 				travel(t, simcluster.Options{Route: f.route, Hooks: true}, nil, func(tr *trip) {
 					tr.to(offers(f.plan))

@@ -31,13 +31,10 @@ type moment struct {
 // sampled is of how many worlds a run takes one: all are for `make sim` and
 // `make nightly`.
 func sampled() int {
-	switch {
-	case testing.Short():
-		return 40
-	case !isNightly():
-		return 11
+	if isNightly() {
+		return 1
 	}
-	return 1
+	return 40
 }
 
 type world struct {

@@ -207,19 +207,16 @@ func (tr *trial) state() record.State {
 	return tr.told
 }
 
-// defaultSeeds are as many as take half a minute, in a short run a second or
-// two, or the one that was named; `make sim` and `make nightly` try more.
+// defaultSeeds are as many as take a few seconds,
+// or the one that was named; `make sim` and `make nightly` try more.
 func defaultSeeds() int {
 	if os.Getenv("SIM_SEED") != "" {
 		return 1
 	}
-	if testing.Short() {
-		return 8
-	}
 	if isNightly() {
 		return 500
 	}
-	return 25
+	return 8
 }
 
 var availability = []string{gates.NoOtherDown, gates.ISRFull, gates.ISRWithout, gates.QuorumHeadroom, gates.NoOffline, gates.BrokersRegistered}

@@ -64,7 +64,7 @@ func mistakes() []mistake {
 // Each rule of the simulator is broken on purpose once: a service that makes
 // the mistake is caught, and the one that does not make it is not.
 func TestTheRulesCatchAServiceThatBreaksOne(t *testing.T) {
-	skipLong(t)
+	nightly(t)
 	for _, m := range mistakes() {
 		t.Run(m.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -53,7 +53,7 @@ func TestAJourneyDoesWhatItsOutlineSaid(t *testing.T) {
 }
 
 func TestAJourneyGoesBackFromTheMiddleOfEachPlan(t *testing.T) {
-	skipLong(t)
+	nightly(t)
 	for _, tt := range []struct {
 		route, plan  string
 		to           cluster.Phase
@@ -110,7 +110,7 @@ func TestWhatCannotBeTakenBackAsksForTheNameAndEndsTheWayBack(t *testing.T) {
 }
 
 func TestAJourneyKilledAtEveryEntryEndsTheSame(t *testing.T) {
-	skipLong(t)
+	nightly(t)
 	for route, restarts := range map[string]int{config.Documented: 5, config.Express: 3} {
 		for _, when := range []death{afterEntry, beforeEntry} {
 			t.Run(route+" "+when.String(), func(t *testing.T) {
