@@ -26,10 +26,8 @@ func (d *Document) Set(key, value string) error {
 		text = "=" + text
 	}
 	next := d.clone()
-	if err := next.splice(e.span.valueStart, e.span.valueEnd, text); err != nil {
-		return err
-	}
-	if got, _ := next.Value(key); got == value && len(next.entries) == len(d.entries) {
+	err := next.splice(e.span.valueStart, e.span.valueEnd, text)
+	if got, _ := next.Value(key); err == nil && got == value && len(next.entries) == len(d.entries) {
 		*d = *next
 		return nil
 	}

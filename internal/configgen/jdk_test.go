@@ -50,7 +50,8 @@ func TestTheJDKReadsWhatThisPackageReads(t *testing.T) {
 
 func randomSeed(t *testing.T) uint64 {
 	t.Helper()
-	seed := rand.Uint64()
+	// The default is fixed so that a commit always gets the same result.
+	seed := uint64(59206224276277627)
 	if text := os.Getenv(seedEnv); text != "" {
 		var err error
 		if seed, err = strconv.ParseUint(text, 10, 64); err != nil {
