@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
-	"net"
+	"fmt"
 	"net/http"
 	"os/exec"
 	"strconv"
@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"migrator/internal/rehearse/lab"
 )
 
 var update = flag.Bool("update", false, "rewrite the expected output in the scripts")
@@ -65,10 +67,10 @@ func oneDocument(ts *testscript.TestScript, _ bool, _ []string) {
 
 // freeport names a free port of this machine in MIGRATOR_LISTEN and MIGRATOR_SERVER.
 func freeport(ts *testscript.TestScript, _ bool, _ []string) {
-	socket, err := net.Listen("tcp", "127.0.0.1:0")
+	port, release, err := lab.ReservePort()
 	ts.Check(err)
-	address := socket.Addr().String()
-	ts.Check(socket.Close())
+	ts.Defer(func() { _ = release() })
+	address := fmt.Sprintf("127.0.0.1:%d", port)
 	ts.Setenv("MIGRATOR_LISTEN", address)
 	ts.Setenv("MIGRATOR_SERVER", "http://"+address)
 }

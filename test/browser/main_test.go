@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"net"
 	"os"
 	"testing"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/execute"
 	"migrator/internal/engine/orchestrate"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/service"
 	"migrator/internal/server/serving"
@@ -45,14 +45,7 @@ func serve(t *testing.T, o simcluster.Options, more ...func(*served)) *served {
 	}
 	t.Parallel()
 	o.Name, o.Seed = name, 1
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
-	s := &served{t: t, sim: simcluster.New(o), folder: t.TempDir(), listen: l.Addr().String()}
+	s := &served{t: t, sim: simcluster.New(o), folder: t.TempDir(), listen: porttest.Reserve(t)}
 	for _, change := range more {
 		change(s)
 	}

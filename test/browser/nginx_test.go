@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -21,6 +20,7 @@ import (
 	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // The host name and the path prefix in deploy/nginx/migrator.conf.
@@ -63,13 +63,13 @@ func startNginx(t *testing.T, upstream string, edits ...string) *nginx {
 		check(t, os.WriteFile(filepath.Join(dir, name), data, 0o600))
 		return filepath.Join(dir, name)
 	}
-	// This borrows a free port and httptest's certificate for *.example.com.
+	// This borrows httptest's certificate for *.example.com.
 	donor := httptest.NewTLSServer(nil)
 	donor.Close()
 	key, err := x509.MarshalPKCS8PrivateKey(donor.TLS.Certificates[0].PrivateKey)
 	check(t, err)
-	n := &nginx{address: donor.Listener.Addr().String(), roots: x509.NewCertPool()}
-	n.url = fmt.Sprintf("https://%s:%d%s", publicHost, donor.Listener.Addr().(*net.TCPAddr).Port, pathPrefix)
+	n := &nginx{address: porttest.Reserve(t), roots: x509.NewCertPool()}
+	n.url = "https://" + strings.Replace(n.address, "127.0.0.1", publicHost, 1) + pathPrefix
 	n.roots.AddCert(donor.Certificate())
 	n.caFile = write("cert.pem", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: donor.Certificate().Raw}))
 

@@ -97,6 +97,9 @@ func take(folder string, port int) (*os.File, bool) {
 }
 
 func bindable(port int) bool {
+	// A child that is forked now would keep the listener open until its exec.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	for _, host := range []string{"127.0.0.1", ""} {
 		listener, err := net.Listen("tcp", net.JoinHostPort(host, strconv.Itoa(port)))
 		if err != nil {

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -16,6 +15,8 @@ import (
 	"strconv"
 	"testing"
 	"time"
+
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // Options describe what Prometheus scrapes.
@@ -51,7 +52,7 @@ type Alert struct {
 // about 5 s plus one interval. A missing binary fails the test.
 func Start(t testing.TB, o Options) *Server {
 	t.Helper()
-	dir, address := t.TempDir(), freeAddress(t)
+	dir, address := t.TempDir(), porttest.Reserve(t)
 	o.Interval = cmp.Or(o.Interval, time.Second)
 	s := &Server{URL: "http://" + address, t: t, log: filepath.Join(dir, "prometheus.log"), started: time.Now(), exited: make(chan struct{})}
 	log, err := os.Create(s.log)
@@ -234,14 +235,4 @@ func binary(t testing.TB) string {
 func root() string {
 	dir, _ := filepath.Abs(filepath.Join("..", "..")) // without a working directory, nothing is found there
 	return dir
-}
-
-func freeAddress(t testing.TB) string {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
 }
