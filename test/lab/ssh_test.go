@@ -122,7 +122,7 @@ func TestOverSSHWithLinksThatBreak(t *testing.T) {
 			retries++
 		case complete(cluster.DualWrite)(s):
 			return true
-		case s.RunStatus == status.NeedsApproval:
+		case s.RunStatus == status.NeedsApproval && breaks.hangs == nil: // advance blocks this loop, which must resume the host
 			op.advance(s)
 		}
 		return false
