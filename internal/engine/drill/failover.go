@@ -77,6 +77,7 @@ func (f *failover) seeLeader(o observation) {
 	if epoch > f.epoch {
 		// A crash often takes two elections: dual write must move under the last leader.
 		f.named, f.dualAt = nil, time.Time{}
+		f.last.LastError = "" // errors during the election do not explain what follows it
 	}
 	f.leader, f.epoch = id, epoch
 	f.last.Leader, f.last.Epoch = &id, &epoch
@@ -114,6 +115,20 @@ func (f *failover) seeStores(o observation) {
 		f.named = &s.migration
 	case s.migration.Offset > f.named.Offset && s.migration.Version > f.named.Version && f.dualAt.IsZero():
 		f.dualAt = o.ended
+	}
+}
+
+// dualWriteStage says how far the new leader has come in ZooKeeper.
+func (f *failover) dualWriteStage() string {
+	switch {
+	case f.last.Holder == nil:
+		return "ZooKeeper could not be read"
+	case *f.last.Holder != f.leader:
+		return "it has not claimed /controller"
+	case f.named == nil:
+		return "it has claimed /controller, but has not written /migration"
+	default:
+		return "the offset in /migration has not advanced"
 	}
 }
 

@@ -93,7 +93,7 @@ func (d *run) overLimit(now time.Time) string {
 	case !f.writeAt.IsZero() && f.writeAt.Sub(f.begun) >= d.l.MaxUnavailable:
 		return fmt.Sprintf("metadata writes were unavailable for %v; the limit is %v", f.writeAt.Sub(f.begun), d.l.MaxUnavailable)
 	case !f.leaderAt.IsZero() && f.dualAt.IsZero() && now.Sub(f.leaderAt) >= d.l.DualWrite:
-		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader%s", d.l.DualWrite, f.leader, last)
+		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader: %s%s", d.l.DualWrite, f.leader, f.dualWriteStage(), last)
 	case !d.takeDone && f.done() && now.Sub(f.begun) >= d.l.Return:
 		return fmt.Sprintf("the command that stops the node has not finished after %v", d.l.Return)
 	}
