@@ -13,6 +13,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // TestBadDays lives through what goes wrong around a migration that begins:
@@ -57,7 +58,7 @@ func TestBadDays(t *testing.T) {
 	}
 
 	t.Run("a second service on the same data folder", func(t *testing.T) {
-		exit, out, errs := runMigrator(t.Context(), t, "serve", "--config", op.config, "--data", op.data, "--listen", freeAddress(t))
+		exit, out, errs := runMigrator(t.Context(), t, "serve", "--config", op.config, "--data", op.data, "--listen", porttest.Reserve(t))
 		if exit != 1 || !strings.Contains(out+errs, op.data) {
 			t.Errorf("exit %d, want 1 and the folder named:\n%s%s", exit, out, errs)
 		}

@@ -277,7 +277,8 @@ func TestChurn_ARehearsalOnStagingVerifiesAndCleansUp(t *testing.T) {
 	c := startCluster(t, lab.Options{})
 	dir := t.TempDir()
 	file := filepath.Join(dir, "staging.yaml")
-	write(t, file, c.MigrationsYAML(lab.YAMLOptions{Name: "staging", Rehearsal: true, Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"}))
+	// The rehearsal waits one step timeout for preflight, whose own limit is five minutes.
+	write(t, file, c.MigrationsYAML(lab.YAMLOptions{Name: "staging", Rehearsal: true, Soak: "5s", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "6m"}))
 	exit, out, errs := runMigrator(t.Context(), t, "rehearse", "--config", file, "--churn", "--to", "load", "--out", filepath.Join(dir, "out"))
 	if exit != 0 {
 		t.Fatalf("exit %d:\n%s%s", exit, out, errs)

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/server/client"
 	"migrator/internal/zkread"
 )
@@ -129,7 +130,7 @@ func (op *operator) awaitStaleJournal() {
 // copy returns a service, not yet started, on a crash-consistent copy of the data directory.
 func (op *operator) copy(release string) *operator {
 	op.t.Helper()
-	other := &operator{t: op.t, c: op.c, name: op.name, release: release, config: op.config, data: filepath.Join(op.t.TempDir(), "data"), listen: freeAddress(op.t)}
+	other := &operator{t: op.t, c: op.c, name: op.name, release: release, config: op.config, data: filepath.Join(op.t.TempDir(), "data"), listen: porttest.Reserve(op.t)}
 	other.client = client.New("http://"+other.listen, config.Secret{})
 	op.signal(syscall.SIGSTOP)
 	err := os.CopyFS(other.data, os.DirFS(op.data))

@@ -15,6 +15,7 @@ import (
 
 	"migrator/internal/base/sleep"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // network puts a TCP proxy in front of every port of a cluster, so that a test can
@@ -144,7 +145,7 @@ func (n *network) delayZooKeeper(delay time.Duration) (heal func()) {
 // listen starts a proxy for one port of a node and returns its address. The proxy
 // refuses connections while the node is not running, as the node's host would.
 func (n *network) listen(node, target string) string {
-	address := freeAddress(n.t)
+	address := porttest.Reserve(n.t)
 	n.public[target] = address
 	n.wg.Go(func() {
 		for n.awaitProcess(node, true) {

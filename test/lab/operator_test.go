@@ -18,6 +18,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/server/client"
 )
 
@@ -68,7 +69,7 @@ func newOperatorOf(t *testing.T, c *lab.Cluster, name, yaml string) *operator {
 func servedBy(t *testing.T, release string, c *lab.Cluster, name, yaml string) *operator {
 	t.Helper()
 	dir := t.TempDir()
-	op := &operator{t: t, c: c, name: name, release: release, config: filepath.Join(dir, "migrations.yaml"), data: filepath.Join(dir, "data"), listen: freeAddress(t), refused: refusedElections(c)}
+	op := &operator{t: t, c: c, name: name, release: release, config: filepath.Join(dir, "migrations.yaml"), data: filepath.Join(dir, "data"), listen: porttest.Reserve(t), refused: refusedElections(c)}
 	if err := os.WriteFile(op.config, []byte(yaml), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -80,21 +81,6 @@ func servedBy(t *testing.T, release string, c *lab.Cluster, name, yaml string) *
 		}
 	})
 	return op
-}
-
-// freeAddress is the test's own: a service that is killed finds it free again.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	port, release, err := lab.ReservePort()
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := release(); err != nil {
-			t.Error(err)
-		}
-	})
-	return fmt.Sprintf("127.0.0.1:%d", port)
 }
 
 // start runs the service and waits until it answers.

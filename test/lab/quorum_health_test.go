@@ -12,6 +12,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/recovery"
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // TestQuorumLookAlikesAreNeverForced pauses, stops and hides controllers that are not lost.
@@ -77,7 +78,7 @@ func TestQuorumLookAlikesAreNeverForced(t *testing.T) {
 
 // watched runs `quorum watch`; the result waits for a line of its metrics.
 func (k *kraft) watched() func(line string) {
-	address := freeAddress(k.t)
+	address := porttest.Reserve(k.t)
 	cmd := exec.CommandContext(k.ctx, migratorBinary(), k.args("watch", "--listen", address)...)
 	var said captured
 	cmd.Stdout, cmd.Stderr = &said, &said

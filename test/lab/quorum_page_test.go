@@ -16,6 +16,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/quorum"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/web"
 )
 
@@ -23,7 +24,7 @@ func TestQuorumPage_FollowsAClusterWithoutZooKeeper(t *testing.T) {
 	nightly(t)
 	t.Parallel()
 	k := startKRaft(t, kraftShape{version: "4.1.1", dynamic: true, voters: 3})
-	listen := freeAddress(t)
+	listen := porttest.Reserve(t)
 	serve := exec.CommandContext(t.Context(), migratorBinary(), "serve", "--config", k.config, "--data", t.TempDir(), "--listen", listen)
 	serve.Stderr = os.Stderr
 	k.must(serve.Start())

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/quorum"
 	"migrator/internal/quorum/quorumread"
 	"migrator/internal/quorum/recovery"
+	"migrator/internal/rehearse/lab/porttest"
 )
 
 // TestQuorumOfTheLostSiteLeadsAgain: after a recovery the two lost controllers start as they were, and elect each other.
@@ -32,7 +33,7 @@ func TestQuorumOfTheLostSiteLeadsAgain(t *testing.T) {
 			// As behind a cut network, nobody tells the two of the new epoch. In a static quorum a wrong port makes that last.
 			k.each(k.Pause, 1, 2, 3001)
 			for _, id := range k.ids[1:] {
-				k.must(os.WriteFile(k.PropertiesPath(id), []byte(strings.ReplaceAll(k.properties(id), k.address(3001), freeAddress(t))), 0o600))
+				k.must(os.WriteFile(k.PropertiesPath(id), []byte(strings.ReplaceAll(k.properties(id), k.address(3001), porttest.Reserve(t))), 0o600))
 			}
 			k.unearth(3002, 3003)
 			k.each(k.Start, 3002, 3003)

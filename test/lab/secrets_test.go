@@ -21,6 +21,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/preflight/draft"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/server/client"
 	"migrator/internal/zkread/znodebackup"
 )
@@ -69,7 +70,7 @@ func TestNoneOfTwentySecretsIsEverShown(t *testing.T) {
 	yaml += fmt.Sprintf("    rehearsal: true\n    hooks: {freeze: [sh, %q], thaw: [\"true\"], before_node: [sh, %q]}\n", script, script)
 	scram := base64.StdEncoding.EncodeToString([]byte(secret(15)))
 
-	op := &operator{t: t, c: c, name: "payments", config: file("migrations.yaml", yaml), data: filepath.Join(dir, "data"), listen: freeAddress(t), env: env}
+	op := &operator{t: t, c: c, name: "payments", config: file("migrations.yaml", yaml), data: filepath.Join(dir, "data"), listen: porttest.Reserve(t), env: env}
 	op.client = client.New("http://"+op.listen, config.NewSecret(secret(1)))
 	alice := `{"version":1,"config":{"SCRAM-SHA-256":"salt=` + scram + `,stored_key=` + scram + `,server_key=` + scram + `,iterations=4096"}}`
 	op.plant("/config/users/alice", alice)

@@ -18,6 +18,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/server/client"
 )
 
@@ -78,7 +79,7 @@ func TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak(t *testing.T) {
 
 // standby starts another service on the same mirror, with an empty data directory.
 func (op *operator) standby() *operator {
-	other := &operator{t: op.t, c: op.c, name: op.name, config: op.config, mirror: op.mirror, data: filepath.Join(op.t.TempDir(), "data"), listen: freeAddress(op.t)}
+	other := &operator{t: op.t, c: op.c, name: op.name, config: op.config, mirror: op.mirror, data: filepath.Join(op.t.TempDir(), "data"), listen: porttest.Reserve(op.t)}
 	other.client = client.New("http://"+other.listen, config.Secret{})
 	other.launch()
 	op.t.Cleanup(func() {
@@ -113,7 +114,7 @@ func (op *operator) standbyRefuses(mirror string) {
 	marker := decodeAs[struct{ Owner string }](op.t, string(op.znode("/migrator/journal").Data))
 	ctx, cancel := within(op.t.Context(), time.Minute)
 	defer cancel()
-	serve := exec.CommandContext(ctx, migratorBinary(), "serve", "--config", op.config, "--data", op.t.TempDir(), "--mirror", mirror, "--listen", freeAddress(op.t))
+	serve := exec.CommandContext(ctx, migratorBinary(), "serve", "--config", op.config, "--data", op.t.TempDir(), "--mirror", mirror, "--listen", porttest.Reserve(op.t))
 	log, err := serve.StderrPipe()
 	if err == nil {
 		err = serve.Start()

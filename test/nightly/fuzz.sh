@@ -8,4 +8,6 @@ status=0
 for target in $targets; do
 	"$go" test "./$(dirname "${target%:*}")" -run '^$' -fuzz "^${target#*:}\$" -fuzztime "${FUZZTIME:-60s}" -fuzzminimizetime 5x || status=1
 done
+# make test compares one fixed set of files with the JDK's parser.
+CONFIGGEN_SEED=$(date +%s) "$go" test -count=1 ./internal/configgen -run TestTheJDK || status=1
 exit "$status"

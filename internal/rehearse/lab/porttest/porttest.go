@@ -8,13 +8,23 @@ import (
 	"migrator/internal/rehearse/lab"
 )
 
-// Reserve returns a loopback address that no other test and no outgoing connection takes.
-func Reserve(t testing.TB) string {
+// Port returns a port that no other reservation and no outgoing connection takes until the test ends.
+func Port(t testing.TB) int {
 	t.Helper()
 	port, release, err := lab.ReservePort()
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = release() })
-	return fmt.Sprintf("127.0.0.1:%d", port)
+	t.Cleanup(func() {
+		if err := release(); err != nil {
+			t.Error(err)
+		}
+	})
+	return port
+}
+
+// Reserve returns a loopback address with such a port.
+func Reserve(t testing.TB) string {
+	t.Helper()
+	return fmt.Sprintf("127.0.0.1:%d", Port(t))
 }
