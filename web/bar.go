@@ -7,7 +7,7 @@ func (v *View) Bar(all, approval string) {
 		return
 	}
 	c := &v.M.Commands
-	c.CanAdvance, c.CanWithdraw = false, false
+	c.CanAdvance, c.Ask, c.CanWithdraw = false, false, false
 	c.Barred = approval
 	if all != "" {
 		c.Barred, c.CanPause, c.CanResume, c.CanRetry, c.CanDrill = all, false, false, false, false

@@ -55,7 +55,7 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		actions = append(actions, item)
 	}
 
-	out := &Checklist{ID: "step", Title: "Current step", Note: shortenIDs(st.Sentence)}
+	out := &Checklist{ID: "step", Title: "Current step", Note: st.Title()}
 	if len(st.Before) > 0 {
 		item := Item{State: "done", Text: "Gates before the step"}
 		if !begun {
@@ -64,6 +64,9 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		out.Items = append(out.Items, item)
 	}
 	out.Items = append(out.Items, actions...)
+	if slices.Contains(st.Done, gates.ISRAsBefore) {
+		out.Items = append(out.Items, isrItem(s, ended))
+	}
 	if len(st.Done) > 0 {
 		item := Item{State: "planned", Text: "Gates after the step"}
 		if ended {
@@ -72,6 +75,26 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		out.Items = append(out.Items, item)
 	}
 	return out
+}
+
+// isrItem counts the replicas of the open step's brokers, once they have been started.
+func isrItem(s status.Status, started bool) Item {
+	if !started {
+		return Item{State: "planned", Text: "Rejoin the ISR"}
+	}
+	item, inSync, total := Item{State: "running", Text: "Rejoining the ISR"}, 0, 0
+	for _, n := range s.Nodes {
+		if n.Replicas != nil && slices.Contains(s.Step.Batch, n.ID) {
+			inSync, total = inSync+n.Replicas.InSync, total+n.Replicas.Total
+			item.Detail = humanize.Thousands(inSync) + " of " + humanize.Thousands(total)
+		}
+	}
+	if slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.ISRAsBefore && g.Verdict == "pass" }) {
+		item.State, item.Text = "done", "Rejoined the ISR"
+	} else if s.Blocked != nil {
+		item.State, item.Text = "failed", "Rejoin the ISR"
+	}
+	return item
 }
 
 func actionItem(text string, actions []status.Action, now time.Time) Item {

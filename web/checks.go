@@ -21,7 +21,7 @@ type ChecksPage struct {
 
 // Hold is one cause with the gates that tell of it.
 type Hold struct {
-	status.Cause
+	status.Problem
 	Checks []Gate
 	Nodes  []NodeLink
 	Hidden []string // what cannot be told for this reason
@@ -37,8 +37,8 @@ type Ahead struct {
 func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
 	out := ChecksPage{Still: still(s, "/checks", notice, now)}
 	told := map[string]bool{}
-	for _, c := range s.Story.Causes {
-		h := Hold{Cause: c, Nodes: nodeLinks(s, c.Nodes)}
+	for _, c := range s.Problems {
+		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}
 		for _, g := range s.Gates {
 			if g.Verdict != "pass" && !told[g.Name] && slices.Contains(c.Gates, g.Name) {
 				told[g.Name] = true
@@ -86,7 +86,7 @@ func title(g status.Gate) string {
 	switch {
 	case !ok:
 		return g.Name
-	case g.Verdict == "fail":
+	case g.Verdict == "fail" && !g.Pending:
 		return info.Fault
 	default:
 		return info.Title

@@ -73,5 +73,5 @@ func roleOf(nodes []status.Node, id int32) cluster.Role {
 }
 
 func counted(n int, what string) string {
-	return grouped(n) + " " + humanize.Plural(n, what, what+"s")
+	return humanize.Thousands(n) + " " + humanize.Plural(n, what, what+"s")
 }

@@ -65,7 +65,6 @@ func NewJournalPage(s status.Status, did []timeline.Event, show string, page int
 }
 
 func line(name string, a timeline.Event) Line {
-	a.Text = shortenIDs(a.Text)
 	l := Line{Event: a, Time: a.At.UTC().Format("15:04:05"), Raw: fmt.Sprintf("/api/v1/migrations/%s/journal?after=%d", url.PathEscape(name), a.Seq-1)}
 	switch a.End {
 	case timeline.Done:

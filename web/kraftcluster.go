@@ -1,9 +1,9 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
-	"strings"
 	"time"
 
 	"migrator/internal/quorum"
@@ -12,8 +12,7 @@ import (
 // Verdict is a quorum's summary as the quorum pages and the cluster list show it.
 type Verdict struct {
 	quorum.Summary
-	Tone         string
-	Lead, Detail string // the headline's first sentence, and the rest
+	Tone string
 }
 
 func verdict(s quorum.Summary) *Verdict {
@@ -25,7 +24,7 @@ func verdict(s quorum.Summary) *Verdict {
 		out.Tone = "warning"
 	default:
 	}
-	out.Lead, out.Detail, _ = strings.Cut(s.Headline, ". ")
+	out.Lead = cmp.Or(s.Lead, s.Headline)
 	return out
 }
 

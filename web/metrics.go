@@ -5,7 +5,6 @@ import (
 	"net/url"
 	"strings"
 
-	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 )
@@ -71,21 +70,15 @@ func sparkline(points []series.Values, name series.Name, floor float64) string {
 }
 
 func revertCard(s status.Status) RevertCard {
-	page := "/back?name=" + url.QueryEscape(s.Name)
-	switch {
-	case s.Plan != nil && s.Plan.Revert && s.Plan.Running:
-		return RevertCard{Value: "In progress"}
-	case s.Revert.Possible && s.Revert.NeedsQuorum && s.Quorum != nil && s.Quorum.Alive < s.Quorum.Needed:
-		return RevertCard{Value: "On hold", Tone: "unknown", Note: "Restore the controller quorum first.", URL: page}
-	case s.Revert.Software != "":
-		return RevertCard{Value: "Available", Note: "To Kafka " + s.Revert.Software, URL: page + "&to=software"}
-	case s.Revert.Possible && s.Revert.Safe != nil && !*s.Revert.Safe:
-		return RevertCard{Value: "Needs review", Tone: "unknown", URL: page}
-	case s.Revert.Possible:
-		return RevertCard{Value: "Available", URL: page}
-	case s.Revert.Unknown:
-		return RevertCard{Value: "Unknown", Note: "It is checked again in the next poll."}
-	default:
-		return RevertCard{Value: "Not available", Note: humanize.Capitalize(s.Revert.Why)}
+	r := s.Revert
+	card := RevertCard{Value: r.Label(), Note: sentence(r.Note)}
+	if r.Discouraged() {
+		card.Tone = "unknown"
 	}
+	if r.Discouraged() || r.Availability == status.RevertAvailable || r.Availability == status.RevertAfterStep {
+		if card.URL = "/back?name=" + url.QueryEscape(s.Name); r.Software != "" {
+			card.URL += "&to=software"
+		}
+	}
+	return card
 }

@@ -9,8 +9,8 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/quorum"
 )
 
 func withBrokers(count int32) status.Status {
@@ -46,18 +46,26 @@ func TestAnUnknownValueIsNotShownAsZero(t *testing.T) {
 	}
 }
 
-func TestARevertIsOnHoldWithoutAQuorum(t *testing.T) {
-	s := asking()
-	s.Quorum = &quorum.Summary{Needed: 2, Configured: 3}
-	if got := revertCard(s).Value; got != "Available" {
-		t.Errorf("before the metadata migration: %q", got)
+func TestStepCard_CountsTheReplicasThatHaveRejoined(t *testing.T) {
+	s := withBrokers(2)
+	s.Nodes[0].Replicas, s.Nodes[1].Replicas = &status.Replicas{InSync: 9, Total: 9}, &status.Replicas{InSync: 1648, Total: 2060}
+	s.Step = &status.StepView{Step: plan.Step{Batch: []int32{1}, Done: []string{gates.ISRAsBefore}}}
+	if got := stepChecklist(s, now).Items[0]; got != (Item{"running", "Rejoining the ISR", "1,648 of 2,060"}) {
+		t.Errorf("%+v", got)
 	}
-	s.Revert.NeedsQuorum = true
-	for alive, want := range map[int]string{2: "Available", 1: "On hold"} {
-		s.Quorum = &quorum.Summary{Alive: alive, Needed: 2, Configured: 3}
-		if got := revertCard(s).Value; got != want {
-			t.Errorf("%d controllers alive: %q, want %q", alive, got, want)
+}
+
+func TestPlanPage_ListsEachDistinctCommand(t *testing.T) {
+	var steps []status.StepView
+	for id := range int32(5) {
+		argv := []string{"systemctl", "stop", fmt.Sprint("kafka@", id)}
+		if id == 3 {
+			argv = []string{"pkill", "java"}
 		}
+		steps = append(steps, status.StepView{Step: plan.Step{Actions: []plan.Action{{Kind: plan.Stop, Node: &id, Argv: argv}}}})
+	}
+	if got := hostCommands(steps, withBrokers(5).Nodes); len(got) != 2 || got[0].Others != 3 || got[1].Line != "pkill java" {
+		t.Errorf("%+v", got)
 	}
 }
 

@@ -33,7 +33,7 @@ func NewPlanPage(s status.Status, notice *Notice, now time.Time) PlanPage {
 	out := PlanPage{Still: still(s, "/plan", notice, now), Plan: planView(s.Plan, s.Nodes), Commands: commands(s), FirstApproval: firstApproval(s, false)}
 	out.PlanWord, out.PlanState = s.State(), status.WaitName(s.State())
 	out.Passing, out.Asked = countGates(s)
-	out.Alarming = out.Stale || len(s.Conditions) > 0 || len(s.Story.Causes) > 0
+	out.Alarming = out.Stale || len(s.Problems) > 0
 	if out.Commands.CanAdvance {
 		out.Digest = s.Plan.Digest
 	}

@@ -121,7 +121,7 @@ func done(steps []evidence.Step) []Did {
 		for steps[0].Kind == plan.Roll && n < len(steps) && steps[n].Kind == plan.Roll {
 			n++
 		}
-		d := Did{What: shortenIDs(steps[0].Sentence), At: moment(steps[0].Opened), Took: "not finished"}
+		d := Did{What: steps[0].Sentence, At: moment(steps[0].Opened), Took: "not finished"}
 		if n > 1 {
 			d.What = fmt.Sprintf("%s, and %s after it", d.What, counted(n-1, "more restart"))
 		}

@@ -19,13 +19,14 @@ type RevertPage struct {
 	Why           string    // there is none
 	Later         bool      // there may be one in a moment
 	Note          string    // on how safe it is
+	Revert        status.Revert
 	Command       string
 	FirstApproval string
 }
 
 // NewRevertPage shows the way to load, to initial, or to the former software.
 func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string, notice *Notice, now time.Time) RevertPage {
-	out := RevertPage{Still: still(s, "/back", notice, now), To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
+	out := RevertPage{Still: still(s, "/back", notice, now), Revert: s.Revert, To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
 	out.Again += "&to=" + url.QueryEscape(string(to))
 	for _, goal := range []struct {
 		to    cluster.Phase

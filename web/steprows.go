@@ -13,6 +13,7 @@ import (
 type StepRow struct {
 	Number, State, Sentence, Undo, Time string
 	Failures                            []string
+	Commands                            []HostCommand
 }
 
 // minFolded consecutive restarts become one row.
@@ -28,7 +29,7 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 		if count < minFolded {
 			count = 1
 		}
-		row := StepRow{Number: fmt.Sprint(i + 1), State: first.State, Sentence: shortenIDs(first.Sentence)}
+		row := StepRow{Number: fmt.Sprint(i + 1), State: first.State, Sentence: first.Title(), Commands: hostCommands(p.Steps[i:i+count], nodes)}
 		if !p.Revert && first.State == "planned" {
 			row.Undo = first.Undo
 		}

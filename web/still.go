@@ -9,16 +9,17 @@ import (
 // Still is a page other than the overview. A strip at its top has the migration's status.
 type Still struct {
 	Frame
-	AsOf   string // when its figures were seen
-	Stale  bool
-	Barred string // why the one who looks can do nothing here; empty: who may
+	AsOf     string // when its figures were seen
+	Stale    bool
+	Problems []status.Problem
+	Barred   string // why the one who looks can do nothing here; empty: who may
 }
 
 // Bar takes the forms away from who has no right to them, and says why.
 func (s *Still) Bar(why string) { s.Barred = why }
 
 func still(s status.Status, path string, notice *Notice, now time.Time) Still {
-	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now)}
+	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Problems}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/history/series"
 )
 
@@ -42,7 +43,7 @@ func formatMillis(v float64) string {
 	}
 }
 
-func plain(v float64) string { return grouped(int(math.Round(v))) }
+func plain(v float64) string { return humanize.Thousands(int(math.Round(v))) }
 
 func countOf(one, many string) func(float64) string {
 	return func(v float64) string {

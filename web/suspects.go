@@ -17,22 +17,23 @@ type NodeLink struct {
 // maxSuspects are named; the list of nodes has the rest.
 const maxSuspects = 3
 
-// suspects are the nodes to look at: those that the first cause names, or the ones of a
-// step that stopped.
-func suspects(s status.Status) []NodeLink {
-	var ids []int32
-	switch {
-	case s.Blocked != nil && s.Step != nil && len(s.Step.Batch) > 0 && s.Critical() && s.Story.Headline != s.Conditions[0].Headline:
-		ids = s.Step.Batch // the banner keeps the text of the block
-	case len(s.Conditions) > 0 && len(s.Conditions[0].Nodes) > 0:
-		ids = s.Conditions[0].Nodes
-	case s.Story.ToDo == "nothing":
-	case len(s.Story.Causes) > 0 && len(s.Story.Causes[0].Nodes) > 0:
-		ids = s.Story.Causes[0].Nodes
-	case s.Step != nil && (s.Blocked != nil || s.Story.Act != nil && s.Story.Act.Verb == "log"):
-		ids = s.Step.Batch
+// remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
+func remedyLink(s status.Status, p status.Problem) *NodeLink {
+	if p.Command == nil {
+		return nil
 	}
-	return nodeLinks(s, ids)
+	link := &NodeLink{Name: p.Command.Label}
+	if page, ok := map[string]string{"quorum": "/quorum", "gates": "/checks", "accept": "/checks", "compare": "/proof", "journal": "/journal", "preflight": "/preflight", "revert": "/back"}[p.Command.Verb]; ok {
+		link.URL = page + "?name=" + url.QueryEscape(s.Name)
+		return link
+	}
+	for _, n := range s.Nodes {
+		if p.Command.Verb == "file" && n.ID == p.Nodes[0] {
+			link.URL = n.Restore
+			return link
+		}
+	}
+	return nil
 }
 
 func nodeLinks(s status.Status, ids []int32) []NodeLink {

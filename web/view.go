@@ -36,12 +36,14 @@ type Migration struct {
 	Lasts  *Age // since the story is so
 	Stale  bool
 	NodeMap
-	Calm                string   // replaces cause and action while all is going as planned
-	CommandLines        []string // equal to the buttons
+	Calm                string       // replaces cause and action while all is going as planned
+	CommandLines        []status.Act // equal to the buttons
 	Metrics             []Metric
 	RevertCard          RevertCard
 	Checklist, Required *Checklist
 	Activity            []Line // newest first
+	Remedy              *NodeLink
+	Diff                []string
 	Suspects            []NodeLink
 	Clients             string
 	SoakLine            string
@@ -116,10 +118,13 @@ func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time)
 
 func migration(s status.Status, now time.Time) *Migration {
 	m := &Migration{Status: s, Ribbon: ribbon(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
-		NodeMap: nodeMap(s), Suspects: suspects(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Commands: commands(s),
+		NodeMap: nodeMap(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Commands: commands(s),
 		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
 	if s.Plan != nil {
 		m.Work = catalog.Title(s.Plan.Name)
+	}
+	if lead, ok := s.Lead(); ok && !lead.Recovering {
+		m.Suspects, m.Remedy, m.Diff = nodeLinks(s, lead.Nodes), remedyLink(s, lead), lead.Diff
 	}
 	m.Passing, m.Asked = countGates(s)
 	m.CommandLines = commandLines(s, m.Commands)
@@ -139,7 +144,7 @@ func countGates(s status.Status) (passing, asked int) {
 }
 
 func calm(s status.Status) string {
-	if s.Story.ToDo != "nothing" || s.Severity == status.SeverityWarning || s.Critical() {
+	if s.Story.ToDo != "nothing" {
 		return ""
 	}
 	parts := []string{sentence(s.Story.Why)}
@@ -149,17 +154,20 @@ func calm(s status.Status) string {
 	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
 }
 
-func commandLines(s status.Status, c Commands) []string {
-	out := commandsIn(s.Story.ToDo, s.Name) // what the action advises comes first
+func commandLines(s status.Status, c Commands) []status.Act {
+	var out []status.Act
+	if s.Story.Problem != "" {
+		out = s.Commands() // the remedy comes first
+	}
 	add := func(offered bool, line string) {
-		if offered && !slices.Contains(out, line) {
-			out = append(out, line)
+		if offered && !slices.ContainsFunc(out, func(a status.Act) bool { return a.CLI == line }) {
+			out = append(out, status.Act{CLI: line})
 		}
 	}
-	add(c.CanPause, c.Pause)
+	add(c.CanPause && s.Story.Problem == "", c.Pause)
 	add(c.CanResume, c.Resume)
-	add(c.CanRetry, c.Retry)
-	add(c.CanAdvance, "migrator advance "+s.Name)
+	add(c.CanRetry && s.Story.Problem == "", c.Retry)
+	add(c.CanAdvance && s.Story.Problem == "", "migrator advance "+s.Name)
 	add(c.CanWithdraw, "migrator withdraw "+s.Name)
 	add(s.Abandonable, "migrator abandon "+s.Name)
 	add(s.Skippable() != "", "migrator advance "+s.Name+" --skip "+s.Skippable())
@@ -210,7 +218,9 @@ func commands(s status.Status) Commands {
 
 func gate(g status.Gate, name string, now time.Time) Gate {
 	out := Gate{Gate: g, Of: name, Title: title(g), Icon: icon(g.Verdict), Since: ago(g.Since, now), Observed: ago(g.ObservedAt, now), Blocks: strings.Join(g.Blocks, ", ")}
-	if g.Kind == "availability" && g.Verdict == "fail" && len(g.Subjects) > 0 && !g.Accepted {
+	if g.Pending {
+		out.Verdict, out.Icon, out.ToDo = "waiting", icon("running"), ""
+	} else if g.Kind == "availability" && g.Verdict == "fail" && len(g.Subjects) > 0 && !g.Accepted {
 		out.Accept = fmt.Sprintf("migrator advance %s --accept %s --reason TEXT", name, g.Name)
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"io/fs"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/engine/status"
 )
 
 //go:embed templates/*.html
@@ -35,7 +36,7 @@ type Page struct {
 
 // New parses the templates; an error means the program was built wrong.
 func New() (*Page, error) {
-	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "shortenIDs": shortenIDs}).ParseFS(templates, "templates/*.html")
+	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "advice": status.Advice}).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}

@@ -42,7 +42,7 @@ func asking() status.Status {
 			{ID: 3001, Role: cluster.Controller, Host: "c1", Leader: true, Unknown: "ApiVersions at c1:9093: i/o timeout"}},
 		Soak:   &status.Soak{Phase: cluster.DualWrite, RequiredSeconds: 259200, ElapsedSeconds: 259200, RestartedBecause: ptr("parity: topic x differs")},
 		Drill:  &status.Drill{Verdict: "pass", Runs: []facts.Drill{{Kind: "clean", Node: 3001, UnavailableMS: ptr(int64(812)), LeaderMS: ptr(int64(640)), NewLeader: ptr(int32(3002)), EpochBefore: ptr(int32(4)), EpochAfter: ptr(int32(5)), Passed: true}}},
-		Revert: status.Revert{Possible: true, Routes: []string{"e"}, Why: "two rolls"},
+		Revert: status.Revert{Availability: status.RevertAvailable, Possible: true, Routes: []string{"e"}, Why: "two rolls"},
 		Epochs: &status.Epochs{ZooKeeper: 6, KRaft: ptr(5), Margin: ptr(2)},
 		Canary: &facts.Felt{Sent: 100, Acked: 100, LongestStallMS: 310.5},
 		Story:  status.Story{State: status.StoryYourTurn, Headline: "Ready to finalize the migration. This cannot be reverted.", Why: "the soak and the failover drills have passed", ToDo: "Review the plan, then confirm it with the name of the migration."},
@@ -71,7 +71,10 @@ func rolling() status.Status {
 
 func stuck() status.Status {
 	s := rolling()
-	s.Story = status.Story{State: status.StoryStopped, Headline: "The file of broker 1 could not be written.", Why: "no space left on <device>", ToDo: "free the disk, then retry", More: 1}
+	s.Story = status.Story{State: status.StoryStopped, Headline: "The file of broker 1 could not be written.", Why: "no space left on <device>", ToDo: "free the disk, then retry", Problem: status.StepBlocked,
+		Act: &status.Act{Verb: "retry", CLI: "migrator retry payments"}}
+	s.Problems = []status.Problem{{ID: status.StepBlocked, Nodes: []int32{1}, Headline: s.Story.Headline, Cause: s.Story.Why, Action: s.Story.ToDo, Diff: []string{"+key=<b>"}},
+		{ID: status.NodeDown, Severity: status.SeverityWarning, Headline: "Controller 3003 is down.", Action: "Check the quorum."}}
 	s.RunStatus, s.Blocked = status.Blocked, &status.Reason{What: "write-1: no space left", ToDo: "free the disk, then `migrator retry`", At: now}
 	s.ObservedAt = before(5 * time.Minute)
 	s.Quorum = &quorum.Summary{Verdict: quorum.Degraded, Headline: "The quorum works without controller 3003.", Alive: 2, Needed: 2, Configured: 3, Weak: quorum.Layout{{Name: "rack <a>", Voters: 2}, {Name: "rack b", Voters: 1}}.Weak()}

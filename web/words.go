@@ -10,7 +10,6 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
-	"migrator/internal/phases/gates"
 )
 
 const none = "—"
@@ -55,10 +54,10 @@ func soak(s *status.Soak) string {
 	}
 	line := fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
 	if s.PausedBecause != nil {
-		line += "; the clock is paused: " + gates.Explain(*s.PausedBecause)
+		line += "; the clock is paused: " + s.PausedBy.String()
 	}
 	if s.RestartedBecause != nil {
-		line += "; the soak was reset: " + gates.Explain(*s.RestartedBecause)
+		line += ", counted from its last reset"
 	}
 	return line
 }
@@ -123,7 +122,7 @@ func stateClass(s status.Status) string { return status.WaitName(stateWord(s)) }
 
 // tone is the color of a banner. Only a warning is amber: an expected wait is progress.
 func tone(s status.Status) string {
-	if s.Severity == status.SeverityWarning && s.State() != status.StateBlocked {
+	if s.Severity == status.SeverityWarning && s.State() != status.StateBlocked && stateWord(s) != status.LabelRecovering {
 		return "warning"
 	}
 	return stateClass(s)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -120,7 +121,7 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 		if err := sayPlanless(cmd.OutOrStdout(), s, f.json); err != nil {
 			return f.order, err
 		}
-		return f.order, &answered{code: exitRefused, text: "no plan is ready for approval: " + s.Headline}
+		return f.order, &answered{code: exitRefused, text: "no plan is ready for approval: " + cmp.Or(s.Detail, s.Headline)}
 	}
 	if f.json {
 		if err := printJSON(cmd.OutOrStdout(), planDoc{s.Plan}); err != nil {
@@ -130,6 +131,9 @@ func chooseDigest(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	}
 	if err := printPlan(cmd.OutOrStdout(), name, s.Plan, false); err != nil {
 		return f.order, err
+	}
+	for _, p := range s.Problems {
+		fmt.Fprintln(cmd.ErrOrStderr(), sanitize.Lines("Problem: "+p.Headline+" "+status.Instruction(p.Action, p.Command)))
 	}
 	f.order.Digest = s.Plan.Digest
 	switch {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
@@ -67,15 +68,15 @@ func oneLine(s status.Status, now time.Time) string {
 	if step := stepOf(s); step != "" {
 		line += ", " + step
 	}
-	if s.Critical() {
+	if label, _ := s.Label(); label == status.LabelCritical {
 		line += ", " + status.LabelCritical
 	}
 	line += ": " + headline(s)
 	if s.Critical() || s.Story.State == status.StoryWaiting || s.Story.State == status.StoryStopped {
 		if s.Story.Why != "" {
-			line += " " + strings.TrimSuffix(s.Story.Why, ".") + "."
+			line += " " + humanize.Capitalize(strings.TrimSuffix(s.Story.Why, ".")) + "."
 		}
-		line += " " + s.Story.ToDo
+		line += " " + status.Advice(s.Story.ToDo)
 	}
 	if s.ETASeconds != nil && s.RunStatus == status.Executing {
 		line += " (about " + seconds(*s.ETASeconds) + " left)"

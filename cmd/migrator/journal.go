@@ -46,7 +46,7 @@ func printJournal(w io.Writer, entries []journal.Entry) error {
 		var body record.Body
 		text := ""
 		if err := json.Unmarshal(e.Body, &body); err == nil {
-			text = summary(body)
+			text = entryText(body)
 		}
 		if body.From != "" {
 			text = strings.TrimSpace(text + " (from " + body.From + ")")
@@ -56,8 +56,8 @@ func printJournal(w io.Writer, entries []journal.Entry) error {
 	return printText(w, b.String())
 }
 
-// summary is the entry's body in one line.
-func summary(b record.Body) string {
+// entryText is the entry's body in one line.
+func entryText(b record.Body) string {
 	switch {
 	case b.Bound != nil:
 		return "cluster ID " + b.Bound.ClusterID

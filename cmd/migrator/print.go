@@ -32,6 +32,9 @@ func writeStatus(b *strings.Builder, s status.Status) {
 		complete = " (complete)"
 	}
 	fmt.Fprintf(b, "%s: %s%s, %s\n  %s\n  next: %s\n", s.Name, s.Position(), complete, s.State(), s.Headline, s.Next)
+	if s.Detail != "" && s.Blocked == nil {
+		fmt.Fprintf(b, "  detail: %s\n", s.Detail)
+	}
 	if s.ETASeconds != nil {
 		fmt.Fprintf(b, "  time left: about %s\n", seconds(*s.ETASeconds))
 	}
@@ -99,6 +102,8 @@ func writeReason(b *strings.Builder, lead string, why *string) {
 
 func wayBack(r status.Revert) string {
 	switch {
+	case r.Discouraged() || r.Availability == status.RevertInProgress || r.Availability == status.RevertAfterStep:
+		return strings.TrimSuffix(strings.ToLower(r.Label())+"; "+r.Note, "; ")
 	case r.Software != "" && !r.Possible:
 		return "possible, to Kafka " + r.Software
 	case r.Unknown:
@@ -107,9 +112,8 @@ func wayBack(r status.Revert) string {
 		return "not possible; " + r.Why
 	}
 	var ends []string
-	for _, route := range r.Routes {
-		_, end, _ := strings.Cut(route, " (")
-		ends = append(ends, strings.TrimSuffix(end, ")"))
+	for _, to := range r.Targets {
+		ends = append(ends, "to "+string(to))
 	}
 	return "possible, " + strings.Join(ends, " or ") + "; " + r.Why
 }
@@ -146,6 +150,9 @@ func writeGates(b *strings.Builder, gates []status.Gate) {
 		if g.Verdict == "pass" {
 			passing++
 			continue
+		}
+		if g.Pending {
+			g.Verdict, g.ToDo = "waiting", ""
 		}
 		fmt.Fprintf(b, "  gate %s: %s: %s\n", g.Name, strings.ToUpper(g.Verdict), g.Evidence)
 		if g.ToDo != "" {

@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/engine/status/summary"
 )
 
 // printFleet prints one line for each migration, by wave.
@@ -23,7 +24,7 @@ func printFleet(w io.Writer, all []status.Status) error {
 		if s.Severity == status.SeverityWarning {
 			label += " (warning)"
 		}
-		rows = append(rows, []string{strconv.Itoa(waves[s.Name]), s.Name, label, where(s), cmp.Or(s.Starts(), "-")})
+		rows = append(rows, []string{strconv.Itoa(waves[s.Name]), s.Name, label, summary.Progress(s), cmp.Or(s.Starts(), "-")})
 	}
 	if waves == nil {
 		for i := range rows {

@@ -38,6 +38,6 @@ func (t quorumTarget) reportForks(doc *healthDoc, forks quorumread.Forks) {
 	}
 	doc.ForkedBrokers, doc.ToDo = forks.Found, slices.Concat(todo, doc.ToDo)
 	if len(running) > 0 {
-		doc.Verdict, doc.Headline = quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", humanize.Numbers(running))
+		doc.Conclude(quorum.Degraded, fmt.Sprintf("The quorum works, but these brokers run on a forked history: %s.", humanize.Numbers(running)))
 	}
 }

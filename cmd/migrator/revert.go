@@ -6,6 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/sanitize"
+	"migrator/internal/engine/status"
+	"migrator/internal/engine/status/summary"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/server/client"
 )
@@ -44,10 +47,14 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 		return usagef("--to must be load, initial or (during an upgrade) software, not %q", f.order.To)
 	}
 	f.order.Actor = whoAmI()
-	err := c.Revert(cmd.Context(), name, f.order)
+	before, err := c.Status(cmd.Context(), name)
+	if err != nil {
+		return err
+	}
+	err = c.Revert(cmd.Context(), name, f.order)
 	var refusal *client.Refusal
 	if errors.As(err, &refusal) && refusal.Code == "no-digest" && refusal.Plan != nil {
-		if f.order, err = chooseBack(cmd, name, f, refusal); err == nil {
+		if f.order, err = chooseBack(cmd, name, f, refusal, before.Revert); err == nil {
 			err = c.Revert(cmd.Context(), name, f.order)
 		}
 	}
@@ -69,12 +76,15 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 }
 
 // chooseBack shows the way back; a person at a terminal may type the name.
-func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal) (client.Command, error) {
+func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refusal, now status.Revert) (client.Command, error) {
 	if f.json {
 		return f.order, errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
 	}
 	if err := printPlan(cmd.OutOrStdout(), name, r.Plan, false); err != nil {
 		return f.order, err
+	}
+	if now.Discouraged() {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Revert: "+sanitize.Cause(summary.Revert(now)))
 	}
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve the revert with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}

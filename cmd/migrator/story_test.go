@@ -13,9 +13,10 @@ import (
 func TestAStoryFitsAFewLines(t *testing.T) {
 	now := time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 	since, phase := now.Add(-4*time.Minute), cluster.Hybrid
-	s := status.Status{Name: "payments", Phase: &phase, Revert: status.Revert{Possible: true}, Story: status.Story{State: status.StoryStopped, Since: &since,
+	s := status.Status{Name: "payments", Phase: &phase, Revert: status.Revert{Availability: status.RevertAvailable}, Story: status.Story{State: status.StoryStopped, Since: &since,
 		Headline: "Broker 2 exited after it was started.", Why: "No space left on device\x1b[2J", ToDo: "Free the disk of broker 2, then:",
-		Act: &status.Act{CLI: "migrator retry payments"}, Progress: &status.Progress{Done: 1, Of: 3, Unit: "brokers"}, More: 2}}
+		Act: &status.Act{CLI: "migrator retry payments"}, Progress: &status.Progress{Done: 1, Of: 3, Unit: "brokers"}},
+		Problems: []status.Problem{{Severity: status.SeverityWarning, Headline: "Broker 3 is down.", Action: "Start it."}}}
 	var out strings.Builder
 	if err := printStories(&out, []status.Status{s}, now); err != nil {
 		t.Fatal(err)
@@ -23,11 +24,11 @@ func TestAStoryFitsAFewLines(t *testing.T) {
 	want := `payments  Blocked for 4 min
   Broker 2 exited after it was started.
   Reason:   No space left on device\x1b[2J
-  Also:     2 more causes; see ` + "`migrator status payments --all`" + `
   Action:   Free the disk of broker 2, then:
   Command:  migrator retry payments
+  Also:     warning: Broker 3 is down. Start it.
   Progress: phase hybrid, 1 of 3 brokers done
-  Revert:   possible
+  Revert:   Available
 `
 	if out.String() != want {
 		t.Errorf("got\n%s\nwant\n%s", &out, want)
@@ -64,12 +65,12 @@ func TestAnUpgradeThatCanBeRevertedDoesNotReadAsFinalize(t *testing.T) {
 	phase := cluster.Finalize
 	s := status.Status{Name: "payments", Phase: &phase, PhaseComplete: true, RunStatus: status.Executing, Story: status.Story{State: status.StoryWorking, ToDo: "nothing"},
 		Journey: []status.Leg{{Plan: "finalize", State: "done"}, {Plan: "upgrade", State: "here"}}, Plan: &status.Plan{Name: "upgrade", Running: true},
-		Revert: status.Revert{Software: "3.9.2", Why: "past the point of no return"}}
+		Revert: status.Revert{Availability: status.RevertAvailable, Note: "to Kafka 3.9.2", Software: "3.9.2", Why: "past the point of no return"}}
 	var out strings.Builder
 	if err := errors.Join(printStories(&out, []status.Status{s}, time.Now()), printStatuses(&out, []status.Status{s})); err != nil {
 		t.Fatal(err)
 	}
-	for text, want := range map[string]int{"phase finalize": 0, "no return": 0, "plan upgrade": 2, "possible, to Kafka 3.9.2": 2} {
+	for text, want := range map[string]int{"phase finalize": 0, "no return": 0, "plan upgrade": 2, "to Kafka 3.9.2": 2} {
 		if n := strings.Count(out.String(), text); n != want {
 			t.Errorf("%q occurs %d times, want %d:\n%s", text, n, want, &out)
 		}

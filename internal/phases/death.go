@@ -94,7 +94,11 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 	if len(dead) > 1 {
 		what = fmt.Sprintf("%s were started but have exited: %s. ", named(in, dead), lastWords(in, dead))
 	}
-	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: what + harm(in, dead),
+	var exited []string
+	for _, a := range dead {
+		exited = append(exited, a.ID)
+	}
+	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, Exited: exited, What: what + harm(in, dead),
 		ToDo: whereToRead(in, dead[0]) + " and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
 		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" exited after it was started.", lastWords(in, dead[:1]))}, true
 }

@@ -51,6 +51,8 @@ type Decision struct {
 	To      cluster.Phase
 	Offer   *plan.Plan
 	Blocked record.Blocked
+	// Awaits are the keys of the gate sets that Why is about.
+	Awaits []string
 	// Observing: not enough has been seen since the service started.
 	Observing bool
 }
@@ -138,7 +140,7 @@ func proceed(s record.State, step plan.Step, in Situation, now time.Time) Decisi
 		return Decision{Verb: Wait, Step: step, Why: asking(s, step)}
 	}
 	if why := admit(s, step, in, now); why != "" {
-		return Decision{Verb: Wait, Step: step, Why: why}
+		return Decision{Verb: Wait, Step: step, Why: why, Awaits: []string{WatchSet, gates.StepKey(step.ID, "before")}}
 	}
 	return Decision{Verb: Act, Step: step, Actions: next, Permit: true, Why: step.Sentence}
 }
@@ -161,13 +163,13 @@ func rest(s record.State, in Situation) Decision {
 	}
 	offered, ok := Offered(in.Course.Plans(), s, in.Judgement, in.SoakOfLoad)
 	if !ok {
-		return Decision{Verb: Wait, Why: notPassing(in, DoneKey(s.Phase))}
+		return Decision{Verb: Wait, Why: notPassing(in, DoneKey(s.Phase)), Awaits: []string{DoneKey(s.Phase)}}
 	}
 	if w := in.Judgement.Set(WatchSet); !w.Passing {
-		return Decision{Verb: Wait, Why: notPassing(in, WatchSet)}
+		return Decision{Verb: Wait, Why: notPassing(in, WatchSet), Awaits: []string{WatchSet}}
 	}
 	if e := in.Judgement.Set(EnterKey(offered.Name)); !e.Passed() {
-		return Decision{Verb: Wait, Why: notPassing(in, EnterKey(offered.Name))}
+		return Decision{Verb: Wait, Why: notPassing(in, EnterKey(offered.Name)), Awaits: []string{EnterKey(offered.Name)}}
 	}
 	if s.Paused {
 		return Decision{Verb: Wait, Why: whyPaused}
@@ -244,7 +246,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout && !in.Draining {
 		return Decision{Verb: Block, Step: step, Blocked: timedOut(in, step)}
 	}
-	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done"))}
+	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done")), Awaits: []string{gates.StepKey(step.ID, "done")}}
 }
 
 // closing ends a step, its after_node hooks first.

@@ -1,6 +1,7 @@
 package phases
 
 import (
+	"cmp"
 	"maps"
 	"time"
 
@@ -24,7 +25,7 @@ type Clock struct {
 // Entry is the body of a journal entry of one of the clock's two kinds.
 func (c Clock) Entry(kind record.Kind) record.Body {
 	if kind == record.KindSoakClock {
-		return record.Body{SoakClock: &record.SoakClock{Elapsed: c.Elapsed, PausedBecause: c.PausedBecause}}
+		return record.Body{SoakClock: &record.SoakClock{Elapsed: c.Elapsed, PausedBecause: c.PausedBecause, PausedBy: c.PausedBy}}
 	}
 	soak := c.Soak
 	return record.Body{Soak: &soak}
@@ -82,8 +83,10 @@ func Account(c Clock, s record.State, j gates.Judgement, snap facts.Snapshot, ma
 	if c.Interruption = ""; v.election && s.Run.Plan.Limits.TolerantSoak {
 		c.noteElection(now)
 	}
+	c.PausedBy = cmp.Or(v.first[interrupts], v.first[pauses])
 	switch {
 	case v.reset != "":
+		c.ResetBy, c.PausedBy = v.first[resets], gates.Reason{}
 		write = c.restart(last, v.reset, v.resetBy, snap, now)
 	case v.interruption != "":
 		c.stand(last, v.hold, now)

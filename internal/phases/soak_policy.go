@@ -35,6 +35,7 @@ type soakVerdict struct {
 	reset, hold, interruption string
 	resetBy                   string // the names of the gates in reset
 	election                  bool
+	first                     [resets + 1]gates.Reason // for each effect; a failing gate goes before an unknown one
 }
 
 // judgeSoak applies the policy that the plan was approved with.
@@ -56,6 +57,9 @@ func (c Clock) judgeSoak(j gates.Judgement, snap facts.Snapshot, limits plan.Lim
 			e = c.tolerate(v, snap, out.election, limits.StepTimeout, now)
 		default:
 			e = resets
+		}
+		if first := out.first[e]; first.Gate == "" || first.Unknown && v.Result == gates.Fail {
+			out.first[e] = v.Reason()
 		}
 		text := v.Gate + ": " + v.Evidence
 		if e == resets && limits.TolerantSoak && v.Gate == gates.SameLeader {

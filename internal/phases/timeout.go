@@ -1,9 +1,10 @@
 package phases
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -15,25 +16,13 @@ func timedOut(in Situation, step plan.Step) record.Blocked {
 	held := notPassingWhole(in, set)
 	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, held),
 		ToDo: "fix the cause, then run `migrator retry` to continue the step"}
-	v, known := failingGate(in, set)
-	if !known {
-		return blocking(b, "The step is stalled because the cluster state cannot be observed.", gates.Explain(held))
+	v, _ := in.Judgement.Holding(set)
+	if b.Awaited = v.Reason(); v.Result != gates.Fail {
+		return blocking(b, "The step is stalled because the cluster state cannot be observed.", cmp.Or(b.Awaited.String(), held))
 	}
 	if v.ToDo != "" {
-		b.ToDo = v.ToDo + " Then run `migrator retry` to continue the step"
+		const retry = " Then run `migrator retry` to continue the step"
+		b.ToDo, b.Action = v.ToDo+retry, v.Action+retry
 	}
-	return blocking(b, fault(v.Gate), fmt.Sprintf("%s (the step timed out after %s)", v.Plain(), in.StepTimeout))
-}
-
-// failingGate prefers a gate whose failure explains others.
-func failingGate(in Situation, set string) (gates.Judged, bool) {
-	if cause, ok := in.Judgement.Cause(set); ok {
-		return cause, true
-	}
-	for _, v := range in.Judgement.Verdicts {
-		if v.Result == gates.Fail && slices.Contains(v.Sets, set) {
-			return v, true
-		}
-	}
-	return gates.Judged{}, false
+	return blocking(b, fault(v.Gate), humanize.Sentences(fmt.Sprintf("%s (the step timed out after %s)", b.Awaited.Summary, in.StepTimeout), v.Impact))
 }

@@ -149,14 +149,16 @@ func (v Verdict) Commits() bool { return v == Healthy || v == Degraded }
 
 // Summary is the part of a Health that changes only when something happens.
 type Summary struct {
-	Verdict    Verdict  `json:"verdict"`
-	Headline   string   `json:"headline"`
-	Alive      int      `json:"alive"`
-	Needed     int      `json:"needed"`
-	Configured int      `json:"configured"`
-	Headroom   int      `json:"headroom"`           // how many more may fail
-	Recovery   Outcome  `json:"recovery,omitempty"` // if those that are gone stay so
-	Weak       []string `json:"weak"`
+	Verdict  Verdict `json:"verdict"`
+	Headline string  `json:"headline"`
+	// Lead and Detail are the first sentence of the headline, and the rest.
+	Lead, Detail string   `json:"-"`
+	Alive        int      `json:"alive"`
+	Needed       int      `json:"needed"`
+	Configured   int      `json:"configured"`
+	Headroom     int      `json:"headroom"`           // how many more may fail
+	Recovery     Outcome  `json:"recovery,omitempty"` // if those that are gone stay so
+	Weak         []string `json:"weak"`
 }
 
 // Counts is alive, needed and configured in words.
@@ -204,13 +206,13 @@ func Judge(o Observation) Health {
 	h.Headroom, h.Weak = h.Alive-h.Needed, h.Layout().Weak()
 	switch {
 	case len(leaders) > 1:
-		h.Verdict, h.Headline = TwoLeaders, fmt.Sprintf("Controllers %s each claim to be the leader: two metadata histories are being written.", names(leaders))
+		h.Conclude(TwoLeaders, fmt.Sprintf("Controllers %s each claim to be the leader: two metadata histories are being written.", names(leaders)))
 	case o.Dropped != "":
 		h = h.Cut(o.Dropped)
 	case len(leaders) == 1 && o.Moves:
 		h.working()
 	case len(o.Witnesses) > 0:
-		h.Verdict, h.Headline = Unknown, fmt.Sprintf("No working leader is reachable from this host, but broker %d still receives new metadata, so the quorum is committing.", o.Witnesses[0])
+		h.Conclude(Unknown, fmt.Sprintf("No working leader is reachable from this host, but broker %d still receives new metadata, so the quorum is committing.", o.Witnesses[0]))
 	default:
 		h.standing(o.Stalled)
 	}
@@ -219,7 +221,7 @@ func Judge(o Observation) Health {
 
 // Cut is the health of a quorum that has dropped its history, however well it works.
 func (h Health) Cut(evidence string) Health {
-	h.Verdict, h.Headline = HistoryCut, "The running controllers are missing committed metadata records, possibly every topic: "+evidence+"."
+	h.Conclude(HistoryCut, "The running controllers are missing committed metadata records, possibly every topic: "+evidence+".")
 	return h
 }
 
@@ -248,33 +250,37 @@ func (h *Health) hear(q facts.Quorum, o Observation) {
 }
 
 func (h *Health) working() {
-	h.Verdict, h.Headline = Degraded, "The quorum works"
+	verdict, lead := Degraded, "The quorum works"
+	var detail []string
 	switch missing, outside, straying, misadvertised := h.voters(absent), h.outsiders(), Straying(h.Brokers), h.misadvertised(); {
 	case len(straying) > 0:
-		h.Headline = "The quorum commits, but " + describeBrokers(straying) + ". Partitions may have no leader."
+		lead = "The quorum commits, but " + describeBrokers(straying) + "."
+		detail = append(detail, "Partitions may have no leader.")
 		if len(missing) > 0 {
-			h.Headline += " It works without " + called(missing) + "."
+			detail = append(detail, "It works without "+called(missing)+".")
 		}
 	case len(missing) > 0:
-		h.Headline += " without " + called(missing) + "."
+		lead += " without " + called(missing) + "."
 	case len(outside) > 0:
-		h.Headline += ", but " + called(outside) + " cannot vote."
+		lead += ", but " + called(outside) + " cannot vote."
 	case len(misadvertised) > 0:
 		c := misadvertised[0]
-		h.Headline += fmt.Sprintf(", but controller %s advertises %s, which %s. Brokers may lose contact with the quorum while it leads.", c.Name(), c.Advertised, c.AddressProblem)
+		lead += fmt.Sprintf(", but controller %s advertises %s, which %s.", c.Name(), c.Advertised, c.AddressProblem)
+		detail = append(detail, "Brokers may lose contact with the quorum while it leads.")
 	case h.Headroom == 0:
-		h.Headline += ", but has no voter to spare."
+		lead += ", but has no voter to spare."
 	default:
-		h.Verdict, h.Headline = Healthy, "The quorum works, and every voter follows."
+		verdict, lead = Healthy, "The quorum works, and every voter follows."
 	}
 	if h.Headroom <= 0 {
-		h.Headline += " The next controller failure or restart will stop it."
+		detail = append(detail, "The next controller failure or restart will stop it.")
 	}
+	h.Conclude(verdict, lead, detail...)
 }
 
 // standing judges a quorum that commits nothing.
 func (h *Health) standing(stalled bool) {
-	const cost = " Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
+	const cost = "Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
 	lost := h.voters(gone)
 	unproven := h.voters(func(c Controller) bool { return gone(c) && c.Disk != HasLog })
 	burnt := h.voters(func(c Controller) bool { return gone(c) && c.Disk == NoLog })
@@ -282,19 +288,19 @@ func (h *Health) standing(stalled bool) {
 	stops := func(some []Controller) bool { return Losing(len(some), h.Configured) != GoesOn }
 	switch {
 	case len(denied) > 0 && !stops(lost):
-		h.Verdict, h.Headline = Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", called(denied))
+		h.Conclude(Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", called(denied)))
 	case !stops(lost):
-		h.Verdict, h.Headline = Wedged, "A majority of the controllers is running, but no metadata is being committed."+cost
+		h.Conclude(Wedged, "A majority of the controllers is running, but no metadata is being committed.", cost)
 	case !stops(unproven):
-		h.Verdict, h.Headline = Stopped, "The quorum is stalled because controllers are not running. Enough metadata logs are intact: nothing is lost."+cost
+		h.Conclude(Stopped, "The quorum is stalled because controllers are not running.", "Enough metadata logs are intact: nothing is lost.", cost)
 	case stops(burnt):
-		h.Verdict, h.Headline = Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt))+cost
+		h.Conclude(Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt)), cost)
 	case !stalled && len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
-		h.Verdict, h.Headline = Unknown, "No controller is reachable from this host. Either all are down, the addresses are wrong, or this host has a network problem."
+		h.Conclude(Unknown, "No controller is reachable from this host.", "Either all are down, the addresses are wrong, or this host has a network problem.")
 	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
-		h.Verdict, h.Headline = OutOfReach, fmt.Sprintf("A majority is unreachable: there is no response from %s. A failed host, a network partition and a hung process cannot be told apart from here.", called(lost))+cost
+		h.Conclude(OutOfReach, fmt.Sprintf("A majority is unreachable: there is no response from %s.", called(lost)), "A failed host, a network partition and a hung process cannot be told apart from here.", cost)
 	default:
-		h.Verdict, h.Headline = Down, fmt.Sprintf("The majority is down: nothing listens on %s. Their metadata logs could not be verified.", called(lost))+cost
+		h.Conclude(Down, fmt.Sprintf("The majority is down: nothing listens on %s.", called(lost)), "Their metadata logs could not be verified.", cost)
 	}
 	if stops(unproven) && h.Verdict != Unknown {
 		h.Recovery = Losing(len(unproven), h.Configured)
@@ -354,4 +360,10 @@ func called(some []Controller) string {
 		return "controller " + names(some)
 	}
 	return "controllers " + names(some)
+}
+
+// Conclude sets the verdict and its sentences.
+func (s *Summary) Conclude(v Verdict, lead string, detail ...string) {
+	s.Verdict, s.Lead, s.Detail = v, lead, strings.Join(detail, " ")
+	s.Headline = strings.TrimSpace(s.Lead + " " + s.Detail)
 }

@@ -49,7 +49,7 @@ func (p Pulse) Judge(s facts.Snapshot, controllers []cluster.Node) Summary {
 	}
 	h := Judge(o)
 	if (h.Verdict == Wedged || h.Verdict == TwoLeaders) && (o.Moves || s.Begun.Sub(p.first) < Patience) {
-		h.Verdict, h.Headline = Unknown, "Waiting for a leader to commit metadata."
+		h.Conclude(Unknown, "Waiting for a leader to commit metadata.")
 	}
 	return h.Summary
 }

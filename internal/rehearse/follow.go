@@ -209,7 +209,7 @@ func inWords(to cluster.Phase) string {
 
 // blocked is the block with every gate that holds something up.
 func blocked(now status.Status) *BlockedError {
-	e := &BlockedError{What: now.Headline}
+	e := &BlockedError{What: now.Detail}
 	if now.Blocked != nil {
 		e.What, e.ToDo = now.Blocked.What, now.Blocked.ToDo
 	}
@@ -224,7 +224,7 @@ func blocked(now status.Status) *BlockedError {
 // held is a migration that stood for longer than the patience.
 func held(now status.Status, patience time.Duration) error {
 	e := blocked(now)
-	e.What = fmt.Sprintf("waited for %s: %s", patience, now.Headline)
+	e.What = fmt.Sprintf("waited for %s: %s", patience, now.Detail)
 	return e
 }
 

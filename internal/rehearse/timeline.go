@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 )
 
@@ -24,10 +25,11 @@ type timeline struct {
 
 // moment is what makes a new line.
 type moment struct {
-	phase string
-	run   status.RunStatus
-	step  string
-	words string // verbose only
+	phase   string
+	run     status.RunStatus
+	step    string
+	problem status.ConditionID
+	words   string // verbose only
 }
 
 func newTimeline(begun time.Time, verbose bool) *timeline {
@@ -45,10 +47,10 @@ func (t *timeline) next(s status.Status, now time.Time) []string {
 	before.phase = m.phase
 	lines = append(lines, t.drilled(now, s)...)
 	switch {
-	case m != before && (t.verbose || worthALine(s)):
-		lines = append(lines, t.say(now, s, headline(s)))
+	case m != before && (t.verbose || m.problem != "" || worthALine(s)):
+		lines = append(lines, t.say(now, s, t.banner(s)))
 	case now.Sub(t.said) >= quietFor:
-		lines = append(lines, t.say(now, s, still(s)))
+		lines = append(lines, t.say(now, s, t.banner(s)))
 	}
 	return lines
 }
@@ -78,7 +80,7 @@ func (t *timeline) drilled(now time.Time, s status.Status) []string {
 }
 
 func (t *timeline) moment(s status.Status) moment {
-	m := moment{run: s.RunStatus}
+	m := moment{run: s.RunStatus, problem: s.Story.Problem}
 	if s.Phase != nil {
 		m.phase = string(*s.Phase)
 	}
@@ -86,7 +88,7 @@ func (t *timeline) moment(s status.Status) moment {
 		m.step = s.Step.ID
 	}
 	if t.verbose {
-		m.words = s.Headline
+		m.words = s.Detail
 	}
 	return m
 }
@@ -95,7 +97,7 @@ func (t *timeline) moment(s status.Status) moment {
 // an offered plan is approved at once, which has a line of its own.
 func worthALine(s status.Status) bool {
 	switch s.RunStatus {
-	case status.Executing:
+	case status.Executing, status.Reverting:
 		return s.Step != nil
 	case status.Observing, status.Waiting, status.NeedsApproval:
 		return false
@@ -121,23 +123,16 @@ func (t *timeline) say(now time.Time, s status.Status, text string) string {
 	return fmt.Sprintf("%s  %-10s  %s%s", clock(now.Sub(t.begun)), phase, text, left(s))
 }
 
-// headline is the open step's sentence, else the status' own words.
-func headline(s status.Status) string {
-	if s.RunStatus == status.Executing && s.Step != nil {
-		return s.Step.Sentence
+// banner is the status in the sentences of the dashboard.
+func (t *timeline) banner(s status.Status) string {
+	text := s.Story.Headline
+	if s.Story.Why != "" {
+		text += " " + humanize.Capitalize(strings.TrimSuffix(s.Story.Why, ".")) + "."
 	}
-	return s.Headline
-}
-
-// still is what the open step does now, else the status' own words.
-func still(s status.Status) string {
-	switch {
-	case s.RunStatus != status.Executing || s.Step == nil || s.Step.Sentence == "":
-		return "still: " + strings.TrimSuffix(s.Headline, ": ")
-	case s.Step.Doing == "" || strings.HasPrefix(s.Step.Doing, "("):
-		return strings.TrimSpace("still " + s.Step.Doing)
+	if t.verbose {
+		text += " [" + s.Detail + "]"
 	}
-	return "still; " + s.Step.Doing
+	return text
 }
 
 // left is the estimate for the rest of the plan.

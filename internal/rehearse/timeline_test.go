@@ -16,7 +16,7 @@ func TestTheTimelineSaysEachChangeOnce(t *testing.T) {
 	load := cluster.Load
 	eta := 42.0
 	executing := func(step, sentence, doing string) status.Status {
-		s := status.Status{Phase: &load, RunStatus: status.Executing, Headline: sentence + doing, ETASeconds: &eta}
+		s := status.Status{Phase: &load, RunStatus: status.Executing, Story: status.Story{Headline: sentence + ".", Why: doing}, ETASeconds: &eta}
 		if step != "" {
 			s.Step = &status.StepView{Step: plan.Step{ID: step, Sentence: sentence}, Doing: doing}
 		}
@@ -42,7 +42,7 @@ func TestTheTimelineSaysEachChangeOnce(t *testing.T) {
 		{17 * time.Second, soaking},
 		{18 * time.Second, drilled},
 		{19 * time.Second, drilled},
-		{70 * time.Second, status.Status{Phase: &load, RunStatus: status.Blocked, Headline: "blocked: broker 1 does not come back"}},
+		{70 * time.Second, status.Status{Phase: &load, RunStatus: status.Blocked, Story: status.Story{Headline: "Broker 1 is down."}}},
 	}
 	timeline := newTimeline(start, false)
 	var got []string
@@ -51,11 +51,11 @@ func TestTheTimelineSaysEachChangeOnce(t *testing.T) {
 	}
 	want := []string{
 		"00:03  load        phase load  (about 00:42 left in this plan)",
-		"00:04  load        restart broker 1  (about 00:42 left in this plan)",
-		"00:14  load        still; waiting for isr-as-before  (about 00:42 left in this plan)",
-		"00:17  load        soak for 20s  (about 00:42 left in this plan)",
+		"00:04  load        restart broker 1.  (about 00:42 left in this plan)",
+		"00:14  load        restart broker 1. Waiting for isr-as-before.  (about 00:42 left in this plan)",
+		"00:17  load        soak for 20s. Waiting for all gates.  (about 00:42 left in this plan)",
 		"00:18  load        crash drill of controller 3001: new leader after 1.50s, metadata writes after 1.50s  (about 00:42 left in this plan)",
-		"01:10  load        blocked: broker 1 does not come back",
+		"01:10  load        Broker 1 is down.",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)

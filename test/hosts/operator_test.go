@@ -119,7 +119,7 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 		if s, err = m.status(); err != nil {
 			m.t.Fatal(err)
 		}
-		if line := fmt.Sprintf("%s: %s", s.RunStatus, s.Headline); line != last {
+		if line := fmt.Sprintf("%s: %s", s.RunStatus, s.Detail); line != last {
 			m.t.Log(time.Now().Format("15:04:05"), line)
 			last = line
 		}

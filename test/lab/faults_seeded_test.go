@@ -124,7 +124,7 @@ func (k *campaign) logf(format string, args ...any) {
 // observe reads the status and logs each change.
 func (k *campaign) observe() status.Status {
 	s := k.status()
-	if line := fmt.Sprintf("%s: %.160s", s.RunStatus, s.Headline); line != k.headline {
+	if line := fmt.Sprintf("%s: %.160s", s.RunStatus, s.Detail); line != k.headline {
 		k.headline = line
 		k.logf("%s", line)
 	}

@@ -221,7 +221,7 @@ func (op *operator) until(what string, limit time.Duration, holds func() bool) {
 	for !holds() {
 		if time.Now().After(deadline) {
 			s, err := op.client.Status(op.t.Context(), op.name)
-			op.t.Fatalf("not within %s: %s; the status (%v) is %s: %s", slower*limit, what, err, s.RunStatus, s.Headline)
+			op.t.Fatalf("not within %s: %s; the status (%v) is %s: %s", slower*limit, what, err, s.RunStatus, s.Detail)
 		}
 		op.pause(200 * time.Millisecond)
 	}
@@ -255,7 +255,7 @@ func (op *operator) drive(limit time.Duration, done func(status.Status) bool) st
 	last := ""
 	op.until("the migration gets where it should", limit, func() bool {
 		s = op.status()
-		if line := fmt.Sprintf("%s: %s", s.RunStatus, s.Headline); line != last {
+		if line := fmt.Sprintf("%s: %s", s.RunStatus, s.Detail); line != last {
 			op.t.Log(time.Now().Format("15:04:05.0"), line)
 			last = line
 		}

@@ -137,7 +137,7 @@ func (op *operator) goesBack(to cluster.Phase, originals map[int32]string) {
 	last := ""
 	op.until("the revert has ended", 6*time.Minute, func() bool {
 		s := op.status()
-		if line := string(s.RunStatus) + ": " + s.Headline; line != last {
+		if line := string(s.RunStatus) + ": " + s.Detail; line != last {
 			op.t.Log(time.Now().Format("15:04:05.0"), line)
 			last = line
 		}

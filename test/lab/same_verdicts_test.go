@@ -125,7 +125,7 @@ func (p *player) await(what string, holds func(status.Status) bool) status.Statu
 		}
 		p.pause(200 * time.Millisecond)
 	}
-	p.fail("never: %s; %s: %s", what, last.RunStatus, last.Headline)
+	p.fail("never: %s; %s: %s", what, last.RunStatus, last.Detail)
 	return last
 }
 

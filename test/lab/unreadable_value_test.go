@@ -35,11 +35,11 @@ func TestAValueThatControllersFailAt(t *testing.T) {
 	const mend = "--entity-name orders --alter --add-config min.insync.replicas=2"
 	op.until("the status names the value before the broker, and its cure", time.Minute, func() bool {
 		s := op.status()
-		return strings.Contains(s.Headline, "quorum controller fault") && slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
+		return strings.Contains(s.Detail, "quorum controller fault") && slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
 			return g.Name == "no-controller-fault" && strings.Contains(g.ToDo, mend)
 		})
 	})
-	t.Log(op.status().Headline)
+	t.Log(op.status().Detail)
 	two := "2"
 	poll(ctx, t, "a controller takes the right value", func() bool {
 		answers, err := admin.AlterTopicConfigs(ctx, []kadm.AlterConfig{{Op: kadm.SetConfig, Name: "min.insync.replicas", Value: &two}}, "orders")

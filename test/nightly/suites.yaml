@@ -182,7 +182,7 @@ suites:
       - TestLogsByCommand
 
   - name: outages
-    covers: [engine, internal/revert, internal/engine/status, internal/datadir/..., internal/server/..., deploy/prometheus]
+    covers: [engine, internal/revert, internal/engine/status/..., internal/datadir/..., internal/server/..., deploy/prometheus]
     package: test/lab
     tests:
       - TestOnCall_OutagesAreReportedAndResolved
@@ -261,7 +261,7 @@ suites:
       - TestNoneOfTwentySecretsIsEverShown
 
   - name: browser
-    covers: [web/..., internal/engine/status, internal/server/...]
+    covers: [web/..., internal/engine/status/..., internal/server/...]
     package: test/browser
     tests:
       - TestAMigrationIsSteeredByThePageAlone
@@ -276,17 +276,17 @@ suites:
       - TestAnInstalledProgramNeedsNoCheckout
 
   - name: simulation
-    covers: [engine, internal/engine/fleet, internal/engine/status, internal/revert, internal/rehearse/simcluster]
+    covers: [engine, internal/engine/fleet, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
     run: SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
 
   - name: search
-    covers: [engine, internal/engine/status, internal/revert, internal/rehearse/simcluster]
+    covers: [engine, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
     run: '"$GO" test -vet=off -count=1 -timeout 6h -run TestSearch ./internal/engine/orchestrate'
 
   - name: resilience
-    covers: [engine, internal/engine/status, web, test/resilience]
+    covers: [engine, internal/engine/status/..., web, test/resilience]
     background: true
     run: '"$GO" test -vet=off -count=1 -timeout 6h -run FactsUnknown ./test/resilience'
 
@@ -295,7 +295,7 @@ suites:
     run: '"$GO" test -vet=off -count=1 -timeout 80m ./test/wide'
 
   - name: race
-    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/manual, test/monitoring/..., test/nightly]
+    covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/headlines, test/manual, test/monitoring/..., test/nightly]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
     run: MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
 

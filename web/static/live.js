@@ -12,7 +12,7 @@
   let paused = false, pressed = false, leaving = false, busy = false, failed = false, heldBecause = "";
   let asked = Date.now(), heard = Date.now(), drawn = Date.now();
 
-  const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 172800 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
+  const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 864000 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
   const setText = (element, text) => { if (element.textContent !== text) element.textContent = text; };
   const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => field.value !== field.defaultValue || field.checked !== field.defaultChecked);
   const selecting = () => !getSelection().isCollapsed && getSelection().rangeCount > 0 && getSelection().getRangeAt(0).intersectsNode(main);

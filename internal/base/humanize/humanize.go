@@ -49,7 +49,7 @@ func Age(d time.Duration) string {
 		return fmt.Sprintf("%d s", max(d, 0)/time.Second)
 	case d < 2*time.Hour:
 		return fmt.Sprintf("%d min", d/time.Minute)
-	case d < 48*time.Hour:
+	case d < 10*24*time.Hour: // 71 hours must not read as 2 days
 		return fmt.Sprintf("%d h", d/time.Hour)
 	default:
 		return fmt.Sprintf("%d days", d/(24*time.Hour))
@@ -87,4 +87,20 @@ func Bytes(n float64) string {
 		return fmt.Sprintf("%.1f %s", n, unit)
 	}
 	return fmt.Sprintf("%.0f %s", n, unit)
+}
+
+// Sentences appends a sentence, which may be empty, to a clause.
+func Sentences(clause, next string) string {
+	if next == "" {
+		return clause
+	}
+	return strings.TrimSuffix(clause, ".") + ". " + next
+}
+
+// Thousands writes 41200 as 41,200.
+func Thousands[T int | uint64](n T) string {
+	if n < 1000 {
+		return fmt.Sprint(n)
+	}
+	return fmt.Sprintf("%s,%03d", Thousands(n/1000), n%1000)
 }

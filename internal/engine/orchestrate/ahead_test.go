@@ -26,13 +26,13 @@ func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
 		c.Lag(3, true)
 		told := false
 		ok, last := r.attend(30*time.Minute, func(st status.Status) bool {
-			return strings.Contains(st.Headline, "no other batch can be restarted in the meantime")
+			return strings.Contains(st.Detail, "no other batch can be restarted in the meantime")
 		}, func(st status.Status) deed {
-			told = told || strings.Contains(st.Headline, "restart broker 5") && strings.Contains(st.Headline, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Headline, "; broker 5 is restarted first")
+			told = told || strings.Contains(st.Detail, "restart broker 5") && strings.Contains(st.Detail, "broker 1 waits: isr-without-batch fail: ") && strings.HasSuffix(st.Detail, "; broker 5 is restarted first")
 			return r.onward(st)
 		})
 		if !ok || !told {
-			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Headline, told)
+			t.Errorf("%s %q; said who waits and who goes: %t", last.RunStatus, last.Detail, told)
 		}
 		if diff := cmp.Diff([]int32{5, 6, 7, 8, 9}, rolled(t, s)); diff != "" {
 			t.Errorf("restarted while broker 3 is behind (-want +got):\n%s", diff)
@@ -40,7 +40,7 @@ func TestBrokersThatASlowReplicaDoesNotConcernGoFirst(t *testing.T) {
 		c.Lag(3, false)
 		ok, last = r.forth(turn{offered: cluster.Hybrid})
 		if broken := c.Violations(); !ok || len(broken) > 0 {
-			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Headline, broken)
+			t.Errorf("%s %q, rules broken: %v", last.RunStatus, last.Detail, broken)
 		}
 		all := rolled(t, s)
 		slices.Sort(all)

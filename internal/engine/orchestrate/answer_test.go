@@ -18,7 +18,7 @@ func TestWhoAsksAfterACommandSeesWhatItDid(t *testing.T) {
 		r := begin(t, c, s, afterEntry, nil)
 		defer r.end()
 		if ok, last := r.until(status.NeedsApproval, time.Minute); !ok {
-			t.Fatalf("no plan is offered: %s", last.Headline)
+			t.Fatalf("no plan is offered: %s", last.Detail)
 		}
 		for range 200 {
 			for verb, paused := range map[orchestrate.Verb]bool{orchestrate.Pause: true, orchestrate.Resume: false} {

@@ -34,7 +34,7 @@ func atFinalize(t *testing.T, cfg func(*config.Migration)) (*run, *simcluster.St
 	ok, last := r.forth(turn{offered: cluster.Finalize})
 	if !ok {
 		r.end()
-		t.Fatalf("finalize is not offered: %s", last.Headline)
+		t.Fatalf("finalize is not offered: %s", last.Detail)
 	}
 	return r, s, last
 }

@@ -23,7 +23,7 @@ func TestAnAuditComparesBothStoresWhileTheMigrationRests(t *testing.T) {
 			return st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
 		}, r.onward)
 		if !ok {
-			t.Fatalf("%s %q", last.RunStatus, last.Headline)
+			t.Fatalf("%s %q", last.RunStatus, last.Detail)
 		}
 		if found := r.m.Audit(t.Context()); !found.Agree || len(found.Compared) == 0 {
 			t.Errorf("after the copy: %+v", found)

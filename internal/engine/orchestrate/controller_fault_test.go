@@ -22,8 +22,8 @@ func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
 		d.c.FailLeaders(unreadable)
 		d.says("; waiting: no-controller-fault fail: controller 300")
 		st := d.r.m.Status()
-		if !strings.Contains(st.Headline, `For input string: \"many\"`) || strings.Contains(st.Headline, gates.CaughtUp) || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
-			t.Errorf("headline %q\nnext %q", st.Headline, st.Next)
+		if !strings.Contains(st.Detail, `For input string: \"many\"`) || strings.Contains(st.Detail, gates.CaughtUp) || !strings.Contains(st.Next, "a number that Kafka cannot parse") {
+			t.Errorf("headline %q\nnext %q", st.Detail, st.Next)
 		}
 		st = d.blocked(30 * time.Minute)
 		if !strings.Contains(st.Blocked.What, ": no-controller-fault fail: controller 300") || !strings.Contains(st.Blocked.ToDo, "a number that Kafka cannot parse") {
@@ -32,7 +32,7 @@ func TestAFaultOfControllersIsSaidBeforeTheBrokerThatWaits(t *testing.T) {
 		d.c.FailLeaders("")
 		d.retry()
 		if ok, last := d.r.follow(30 * time.Minute); !ok {
-			t.Errorf("not finished after the setting was mended: %q", last.Headline)
+			t.Errorf("not finished after the setting was mended: %q", last.Detail)
 		}
 	})
 }

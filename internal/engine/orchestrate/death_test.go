@@ -46,7 +46,7 @@ func (d *dying) blocked(within time.Duration) status.Status {
 		}
 		time.Sleep(glance)
 	}
-	d.t.Fatalf("not blocked within %s: %s\njournal:\n%s", within, d.r.m.Status().Headline, tail(d.s, 20))
+	d.t.Fatalf("not blocked within %s: %s\njournal:\n%s", within, d.r.m.Status().Detail, tail(d.s, 20))
 	return status.Status{}
 }
 
@@ -55,7 +55,7 @@ func (d *dying) says(text string) {
 	d.t.Helper()
 	for range 1000 {
 		st := d.r.m.Status()
-		if strings.Contains(st.Headline, text) {
+		if strings.Contains(st.Detail, text) {
 			return
 		}
 		if st.RunStatus == status.NeedsApproval {
@@ -63,7 +63,7 @@ func (d *dying) says(text string) {
 		}
 		time.Sleep(glance)
 	}
-	d.t.Fatalf("the headline never said %q, last: %s", text, d.r.m.Status().Headline)
+	d.t.Fatalf("the headline never said %q, last: %s", text, d.r.m.Status().Detail)
 }
 
 func (d *dying) retry() {
@@ -81,7 +81,7 @@ func (d *dying) goesOn(until cluster.Phase, id int32, more int) {
 	time.Sleep(glance) // a command before this is in the status by now
 	for st := d.r.m.Status(); st.RunStatus != status.NeedsApproval || st.Plan.Phase != until; st = d.r.m.Status() {
 		if time.Now().After(deadline) || st.RunStatus == status.Blocked {
-			d.t.Fatalf("never offered %s: %s %q\njournal:\n%s", until, st.RunStatus, st.Headline, tail(d.s, 20))
+			d.t.Fatalf("never offered %s: %s %q\njournal:\n%s", until, st.RunStatus, st.Detail, tail(d.s, 20))
 		}
 		if st.RunStatus == status.NeedsApproval {
 			d.r.answer(st)

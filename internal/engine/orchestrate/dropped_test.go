@@ -24,8 +24,8 @@ func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
 		d := dies(t, func(c *simcluster.Cluster) { c.DropDynamic(2, mode, 1) })
 		defer d.r.end()
 		st := d.blocked(15 * time.Minute)
-		if !strings.Contains(st.Headline, "broker 2 discarded all its dynamic configs at startup") || !strings.Contains(st.Headline, "Cluster default configs could not be applied") {
-			t.Errorf("headline %q", st.Headline)
+		if !strings.Contains(st.Detail, "broker 2 discarded all its dynamic configs at startup") || !strings.Contains(st.Detail, "Cluster default configs could not be applied") {
+			t.Errorf("headline %q", st.Detail)
 		}
 		if n := d.performed("stop-2"); n != stops {
 			t.Errorf("broker 2 was stopped %d times, want %d: once for each roll and once more", n, stops)
@@ -36,7 +36,7 @@ func dropsIn(t *testing.T, mode cluster.Mode, stops int) {
 		}
 		d.retry()
 		if ok, last := d.r.follow(30 * time.Minute); !ok || d.c.Starts()[2] != 4 || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; starts %v; rules broken: %v", ok, last.Headline, d.c.Starts(), d.c.Violations())
+			t.Errorf("finished %t: %q; starts %v; rules broken: %v", ok, last.Detail, d.c.Starts(), d.c.Violations())
 		}
 	})
 }
@@ -57,13 +57,13 @@ func TestWhatAPlanWouldLoseIsOfferedAnew(t *testing.T) {
 			time.Sleep(glance)
 		}
 		d.c.SetDynamic("log.retention.ms", "-1")
-		if st := d.blocked(5 * time.Minute); !strings.Contains(st.Headline, "records could be deleted") {
-			t.Errorf("headline %q", st.Headline)
+		if st := d.blocked(5 * time.Minute); !strings.Contains(st.Detail, "records could be deleted") {
+			t.Errorf("headline %q", st.Detail)
 		}
 		d.retry()
 		ok, last := d.r.follow(30 * time.Minute)
 		if broken := d.c.Violations(); !ok || len(broken) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Headline, broken, tail(d.s, 20))
+			t.Errorf("finished %t: %q; rules broken: %v\n%s", ok, last.Detail, broken, tail(d.s, 20))
 		}
 		for _, id := range []int32{1, 2, 3} {
 			if file, err := d.s.Get(d.c.End().Files[id]); err != nil || !strings.Contains(string(file), "log.retention.ms=-1\n") {

@@ -53,14 +53,14 @@ func TestSomebodysEditDoesNotBarTheWayBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		if ok, last := r.until(status.Reverting, time.Minute); !ok {
-			t.Fatalf("not reverting: %s %q", last.RunStatus, last.Headline)
+			t.Fatalf("not reverting: %s %q", last.RunStatus, last.Detail)
 		}
 		c.Edit(3001)
 		blocked(t, r, "the properties file of controller 3001")
 		c.PutBack(3001, fold(t, s).Files[3001])
 		ok, last := r.until(status.NeedsApproval, 30*time.Minute)
 		if !ok || last.Phase == nil || *last.Phase != cluster.Initial {
-			t.Fatalf("never back in initial: %s %q\njournal:\n%s", last.RunStatus, last.Headline, tail(s, 20))
+			t.Fatalf("never back in initial: %s %q\njournal:\n%s", last.RunStatus, last.Detail, tail(s, 20))
 		}
 		for id, sha := range before.Files {
 			if c.End().Files[id] != sha {
@@ -77,6 +77,6 @@ func blocked(t *testing.T, r *run, why string) {
 	t.Helper()
 	ok, last := r.until(status.Blocked, 5*time.Minute)
 	if !ok || last.Blocked == nil || !strings.Contains(last.Blocked.What, why) {
-		t.Fatalf("not blocked by %s: %s %q", why, last.RunStatus, last.Headline)
+		t.Fatalf("not blocked by %s: %s %q", why, last.RunStatus, last.Detail)
 	}
 }

@@ -47,7 +47,7 @@ func TestARollStopsAtTheFirstBrokerThatLostASetting(t *testing.T) {
 		}
 		d.c.SetDynamic("log.retention.ms", "-1") // what the gate says to do
 		if ok, last := d.r.follow(30 * time.Minute); !ok || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Headline, d.c.Violations())
+			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Detail, d.c.Violations())
 		}
 	})
 }
@@ -65,7 +65,7 @@ func TestBrokersThatDoNotTellHoldTheRollUntilAPersonAcceptsIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		if ok, last := d.r.follow(30 * time.Minute); !ok {
-			t.Errorf("never finished: %q\n%s", last.Headline, notPassing(last))
+			t.Errorf("never finished: %q\n%s", last.Detail, notPassing(last))
 		}
 	})
 }

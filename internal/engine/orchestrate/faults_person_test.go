@@ -29,7 +29,7 @@ func (tr *trial) person() {
 	tr.thaw()
 	switch tr.last.RunStatus {
 	case status.Blocked:
-		if strings.Contains(tr.last.Headline, "journal: ") {
+		if strings.Contains(tr.last.Detail, "journal: ") {
 			tr.kill() // the disk is freed and the service restarted
 			return
 		}
@@ -65,7 +65,7 @@ func (tr *trial) restartOne() {
 // had fallen behind by itself: it is restarted as it is.
 func (tr *trial) thaw() {
 	for _, id := range tr.c.ChangeNoISR() {
-		if strings.Contains(tr.last.Headline, "isr-") && !slices.Contains(tr.state().Stopped(), id) {
+		if strings.Contains(tr.last.Detail, "isr-") && !slices.Contains(tr.state().Stopped(), id) {
 			tr.note("a person restarts broker %d, which changes no ISR", id)
 			tr.c.Crash(id, false)
 			tr.in(12*time.Second, func() { tr.comesBack(id) })

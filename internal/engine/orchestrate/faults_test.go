@@ -133,7 +133,7 @@ func (tr *trial) verdict() {
 	case tr.missing != "":
 		what = tr.missing
 	case tr.last.RunStatus != status.Finished:
-		what = fmt.Sprintf("never finished: %s %q\nnot passing:\n%s", tr.last.RunStatus, tr.last.Headline, notPassing(tr.last))
+		what = fmt.Sprintf("never finished: %s %q\nnot passing:\n%s", tr.last.RunStatus, tr.last.Detail, notPassing(tr.last))
 	default:
 		return
 	}
@@ -184,14 +184,14 @@ func (tr *trial) look() {
 	s := tr.r.m.Status()
 	tr.last = s
 	switch {
-	case strings.TrimSpace(s.Headline) == "":
+	case strings.TrimSpace(s.Detail) == "":
 		tr.missing = fmt.Sprintf("status %s has no headline", s.RunStatus)
 	case s.RunStatus == status.Blocked && (s.Blocked == nil || s.Blocked.What == "" || s.Blocked.ToDo == ""):
 		tr.missing = fmt.Sprintf("blocked without saying what and what to do: %+v", s.Blocked)
-	case strings.HasSuffix(strings.TrimSpace(s.Headline), ":"):
-		tr.missing = fmt.Sprintf("status %s gives no reason: %q", s.RunStatus, s.Headline)
+	case strings.HasSuffix(strings.TrimSpace(s.Detail), ":"):
+		tr.missing = fmt.Sprintf("status %s gives no reason: %q", s.RunStatus, s.Detail)
 	case s.RunStatus != status.Finished && strings.TrimSpace(s.Next) == "":
-		tr.missing = fmt.Sprintf("status %s does not say what comes next: %q", s.RunStatus, s.Headline)
+		tr.missing = fmt.Sprintf("status %s does not say what comes next: %q", s.RunStatus, s.Detail)
 	}
 }
 

@@ -102,11 +102,11 @@ func TestFleet_ASharedEnsembleIsRetiredLast(t *testing.T) {
 			return nil
 		})
 		if !ok || st.Hold.Reason != schedule.Ensemble || st.Scheduled.Plan != "retire" {
-			t.Fatalf("%s, %+v", st.Headline, st.Hold)
+			t.Fatalf("%s, %+v", st.Detail, st.Hold)
 		}
 		all[1].forth(turn{offered: cluster.Finalize})
 		if st := all[0].m.Status(); st.Hold == nil {
-			t.Fatalf("while c1 is in dual-write: %s", st.Headline)
+			t.Fatalf("while c1 is in dual-write: %s", st.Detail)
 		}
 		all[1].must(all[1].approve(time.Time{}))
 		all[0].await("the retirement", func(st status.Status) bool { return st.Scheduled == nil && st.Hold == nil && st.Canceled == nil })
@@ -262,7 +262,7 @@ func (s *scheduling) operate(random *rand.Rand) {
 			s.c.Heal()
 		}
 	}
-	s.t.Errorf("%s did not finish: %s", s.cfg.Name, s.m.Status().Headline)
+	s.t.Errorf("%s did not finish: %s", s.cfg.Name, s.m.Status().Detail)
 }
 
 func checkFleetRules(t *testing.T, all []*scheduling, maxRolling int, allowed []calendar.Window) {

@@ -61,7 +61,7 @@ func revertWithFrozenISR(t *testing.T, frozen []int32, killAfter record.Kind) {
 			continue
 		}
 		if !ok || last.RunStatus == status.Blocked {
-			t.Fatalf("%s %q\n%s", last.RunStatus, last.Headline, tail(s, 8))
+			t.Fatalf("%s %q\n%s", last.RunStatus, last.Detail, tail(s, 8))
 		}
 		break
 	}

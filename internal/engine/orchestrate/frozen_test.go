@@ -24,7 +24,7 @@ func TestAWayBackWhereSeveralBrokersCanChangeNoISRNeedsNobody(t *testing.T) {
 					return st.RunStatus == status.NeedsApproval && st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
 				}
 				if ok, last := r.attend(30*time.Minute, loaded, r.onward); !ok {
-					t.Fatalf("%s %q", last.RunStatus, last.Headline)
+					t.Fatalf("%s %q", last.RunStatus, last.Detail)
 				}
 				before := c.Starts()
 				c.Freeze(frozen...)
@@ -36,7 +36,7 @@ func TestAWayBackWhereSeveralBrokersCanChangeNoISRNeedsNobody(t *testing.T) {
 				}
 				ok, last := r.attend(30*time.Minute, ended, func(status.Status) deed { return nil })
 				if !ok || last.RunStatus == status.Blocked {
-					t.Fatalf("%s %q\n%s", last.RunStatus, last.Headline, tail(s, 25))
+					t.Fatalf("%s %q\n%s", last.RunStatus, last.Detail, tail(s, 25))
 				}
 				for id, n := range c.Starts() {
 					if id < 3000 && n-before[id] != 1 {

@@ -42,7 +42,7 @@ func TestTheOperatorsOwnCommandHoldsABatch(t *testing.T) {
 		}
 		exit.Store(0)
 		if ok, last := d.r.follow(30 * time.Minute); !ok || len(d.c.Violations()) > 0 {
-			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Headline, d.c.Violations())
+			t.Errorf("finished %t: %q; rules broken: %v", ok, last.Detail, d.c.Violations())
 		}
 		if !askedAboutController.Load() {
 			t.Error("the command was never asked about a controller")

@@ -56,7 +56,7 @@ func (s *scheduling) await(what string, good func(status.Status) bool) status.St
 	s.t.Helper()
 	ok, last := s.attend(2*time.Hour, good, func(status.Status) deed { return nil })
 	if !ok {
-		s.t.Fatalf("%s: still %s", what, last.Headline)
+		s.t.Fatalf("%s: still %s", what, last.Detail)
 	}
 	return last
 }
@@ -159,7 +159,7 @@ func TestWindow_AFailedBrokerDoesNotReleaseItsRack(t *testing.T) {
 func TestWindow_ADrillWaitsAndCanBeWithdrawn(t *testing.T) {
 	withWindows(t, simcluster.Options{Hooks: true}, daily(false, 0, 10, 30, 40), func(s *scheduling) {
 		if ok, last := s.forth(turn{offered: cluster.Finalize}); !ok {
-			s.t.Fatal(last.Headline)
+			s.t.Fatal(last.Detail)
 		}
 		time.Sleep(time.Until(minute(15)))
 		effects := len(s.c.Effects())
@@ -225,7 +225,7 @@ func TestAt_KeepsBothApprovers(t *testing.T) {
 		}
 		refusedAs(t, says(t, r, "bob", now), "scheduled")
 		if ok, last := r.until(status.Finished, time.Hour); !ok {
-			t.Fatal(last.Headline)
+			t.Fatal(last.Detail)
 		}
 		entries, _ := store.Read()
 		for _, e := range slices.Backward(entries) {

@@ -25,7 +25,7 @@ func TestAFailingHookHoldsThePlan(t *testing.T) {
 				r := begin(t, c, s, afterEntry, nil)
 				defer r.end()
 				if ok, last := r.forth(turn{offered: cluster.Load}); !ok {
-					t.Fatalf("never offered: %s %q", last.RunStatus, last.Headline)
+					t.Fatalf("never offered: %s %q", last.RunStatus, last.Detail)
 				}
 				c.FailHook(hook, 1)
 				_, last := r.attend(10*time.Minute, func(st status.Status) bool { return st.RunStatus == status.Blocked }, r.onward)
@@ -63,7 +63,7 @@ func TestAWayBackRunsTheHooksThatAHeldPlanStillOwes(t *testing.T) {
 		defer r.end()
 		_, last := r.attend(10*time.Minute, func(st status.Status) bool { return st.RunStatus == status.Blocked }, r.onward)
 		if frozen, aside := c.Frozen(); !frozen || len(aside) != 1 || aside[0] != 1 {
-			t.Fatalf("held with frozen %t and nodes aside %v, want true and 1: %q", frozen, aside, last.Headline)
+			t.Fatalf("held with frozen %t and nodes aside %v, want true and 1: %q", frozen, aside, last.Detail)
 		}
 		p := turn{to: cluster.Initial}
 		ok, last := r.turned(p, c.Migration().Name, "bob")

@@ -27,7 +27,7 @@ func TestZnodesAreKeptBeforeEachPlan(t *testing.T) {
 		})
 		defer r.end()
 		if finished, last := r.follow(2 * time.Hour); !finished {
-			t.Fatalf("not finished: %s", last.Headline)
+			t.Fatalf("not finished: %s", last.Detail)
 		}
 		if want := []string{"load", "hybrid", "dual-write", "finalize"}; !slices.Equal(kept, want) {
 			t.Errorf("kept before %v, want %v", kept, want)

@@ -118,7 +118,7 @@ func TestCanary_StopsWhenLockIsLostButNotInZooKeeperOutage(t *testing.T) {
 		r, lock, canary := openWithLock(t, simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore(), nil)
 		defer r.end()
 		if ok, last := r.forth(turn{offered: cluster.Load}); !ok {
-			t.Fatalf("load was never offered: %s", last.Headline)
+			t.Fatalf("load was never offered: %s", last.Detail)
 		}
 		for i, step := range []struct {
 			driver  *facts.Driver

@@ -60,7 +60,7 @@ func (r *run) approveUntil(t *testing.T, what string, holds func(status.Status) 
 			r.do(t, orchestrate.Command{Verb: orchestrate.Retry})
 		}
 	}
-	t.Fatalf("never: %s; %s: %s", what, last.RunStatus, last.Headline)
+	t.Fatalf("never: %s; %s: %s", what, last.RunStatus, last.Detail)
 	return last
 }
 
@@ -91,7 +91,7 @@ func TestForwardGoesOnWithoutABrokerThatAPersonAcceptedAsLost(t *testing.T) {
 		}
 		time.Sleep(20 * time.Second)
 		if st := r.m.Status(); len(st.BrokersIn(cluster.KRaft)) != 1 {
-			t.Fatalf("it went on without a person's word: %s", st.Headline)
+			t.Fatalf("it went on without a person's word: %s", st.Detail)
 		}
 		if why := r.accepts(t, nodeName(dead)); why != nil {
 			t.Fatalf("refused: %s", why.Message)
@@ -153,8 +153,8 @@ func TestBackGoesOnWithoutABrokerThatAPersonAcceptedAsLost(t *testing.T) {
 			t.Errorf("brokers in ZooKeeper mode: %v, want the two live ones", in)
 		}
 		time.Sleep(10 * time.Second)
-		if st = r.m.Status(); st.RunStatus == status.NeedsApproval || !strings.Contains(st.Headline, "reassign") {
-			t.Errorf("%s: %s; want a refusal to begin again while partitions name the lost broker", st.RunStatus, st.Headline)
+		if st = r.m.Status(); st.RunStatus == status.NeedsApproval || !strings.Contains(st.Detail, "reassign") {
+			t.Errorf("%s: %s; want a refusal to begin again while partitions name the lost broker", st.RunStatus, st.Detail)
 		}
 		if v := c.Violations(); len(v) > 0 {
 			t.Error(v)

@@ -65,7 +65,7 @@ func revertAndDie(t *testing.T, c *simcluster.Cluster, before simcluster.End) {
 	r := begin(t, c, s, afterEntry, func(_ uint64, _ string, b record.Body) bool { return b.Approved != nil })
 	if ok, last := r.until(status.NeedsApproval, 10*time.Minute); !ok {
 		r.end()
-		t.Fatalf("never offers to adopt: %s %q\nnot passing:\n%s", last.RunStatus, last.Headline, notPassing(last))
+		t.Fatalf("never offers to adopt: %s %q\nnot passing:\n%s", last.RunStatus, last.Detail, notPassing(last))
 	}
 	err := turnBack(t.Context(), r.m, c.Migration().Name, cluster.Initial)
 	r.end()
@@ -83,7 +83,7 @@ func revertAndDie(t *testing.T, c *simcluster.Cluster, before simcluster.End) {
 	defer r.end()
 	ok, last := r.until(status.NeedsApproval, 30*time.Minute)
 	if !ok || last.Phase == nil || *last.Phase != cluster.Initial {
-		t.Fatalf("never back in initial: %s %q\njournal:\n%s", last.RunStatus, last.Headline, tail(s, 20))
+		t.Fatalf("never back in initial: %s %q\njournal:\n%s", last.RunStatus, last.Detail, tail(s, 20))
 	}
 	if broken := c.Violations(); len(broken) > 0 {
 		t.Errorf("rules broken: %v", broken)

@@ -49,11 +49,11 @@ func TestALinkThatBreaksAsAStepBeginsIsWaitedFor(t *testing.T) {
 				defer r.end()
 				waited := false
 				ok, last := r.attend(30*time.Minute, func(st status.Status) bool {
-					waited = waited || st.RunStatus == status.Executing && strings.Contains(st.Headline, "ssh b1: the connection was lost")
+					waited = waited || st.RunStatus == status.Executing && strings.Contains(st.Detail, "ssh b1: the connection was lost")
 					return st.RunStatus == status.Blocked || st.Phase != nil && *st.Phase == cluster.Initial && st.PhaseComplete
 				}, r.onward)
 				if !ok || !waited || (last.RunStatus == status.Blocked) != tt.blocks {
-					t.Fatalf("%s %q, waited %v; want blocked %v", last.RunStatus, last.Headline, waited, tt.blocks)
+					t.Fatalf("%s %q, waited %v; want blocked %v", last.RunStatus, last.Detail, waited, tt.blocks)
 				}
 				if !tt.blocks {
 					return
@@ -105,7 +105,7 @@ func TestEachBreakAsAStepBeginsIsWaitedForAnew(t *testing.T) {
 			return st.RunStatus == status.Blocked || st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
 		}, r.onward)
 		if !ok || last.RunStatus == status.Blocked || len(way.fails) != 2 {
-			t.Fatalf("%s %q after breaks at %v", last.RunStatus, last.Headline, way.fails)
+			t.Fatalf("%s %q after breaks at %v", last.RunStatus, last.Detail, way.fails)
 		}
 		if apart := way.fails[1].Sub(way.fails[0]); apart < c.Migration().Gates.StepTimeout {
 			t.Errorf("the breaks are only %s apart", apart)

@@ -3,7 +3,6 @@ package orchestrate_test
 import (
 	"context"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -36,6 +35,10 @@ func stages() []stage {
 	return []stage{offered("initial"), running("initial", plan.Provision), offered("load"), running("load", plan.Roll), offered("hybrid"), running("hybrid", plan.Roll),
 		running("dual-write", plan.DrillStep), running("dual-write", plan.SoakEnd), offered("finalize"), running("finalize", plan.Roll), running("revert", plan.Roll),
 		{"finished", func(s status.Status) bool { return s.RunStatus == status.Finished }}}
+}
+
+func stageNamed(name string) stage {
+	return stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == name })]
 }
 
 // momentFaults are the simulator's faults. next is a broker that no open step restarts.
@@ -84,28 +87,6 @@ func momentFaults() map[string]func(c *simcluster.Cluster, next int32) {
 	return out
 }
 
-// In the nightly run, every fault strikes at every stage. The banner is checked soon after,
-// before the step timeout, and after it. With -v, the test prints each banner for reading.
-func TestBanner_FollowsItsRulesForEveryFaultAtEveryStage(t *testing.T) {
-	skipLong(t)
-	for i, at := range stages() {
-		for j, name := range slices.Sorted(maps.Keys(momentFaults())) {
-			if (i+j)%6 != 0 && !isNightly() {
-				continue // each fault still strikes at two stages
-			}
-			t.Run(at.name+"/"+name, func(t *testing.T) {
-				t.Parallel()
-				strike(t, at, name, []time.Duration{8 * time.Second, 82 * time.Second, 3 * time.Minute}, func(s status.Status) {
-					t.Log(banner(s))
-					for _, broken := range brokenBannerRules(s) {
-						t.Errorf("%s: %s", broken, banner(s))
-					}
-				})
-			})
-		}
-	}
-}
-
 func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 	for _, tt := range []struct {
 		stage, fault string
@@ -116,10 +97,15 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"load roll", "loses a config", 4 * time.Minute, `^\[Blocked, none\] Broker 1 has lost configs\. \| min.insync.replicas was "2"`},
 		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized \| Check`},
 		{"load roll", "dies at start", 90 * time.Second, `^\[Critical, critical\] Broker 1 exited after it was started`},
-		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*blocked \| Do not restart brokers.*migrator retry`},
-		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*blocked \| Restore the ZooKeeper ensemble`},
+		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| Do not restart brokers.*migrator retry.*revert: on-hold`},
+		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| Restore the ZooKeeper ensemble.*migrator retry.*revert: on-hold`},
 		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Waiting, none\] The migration is waiting for data that migrator cannot read`},
-		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `all gates pass, but the ZooKeeper server zk3:2181 is not serving`},
+		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `all gates pass, but a ZooKeeper server is down.*zk3:2181`},
+		{"load offered", "quorum lost", 30 * time.Second, `no majority.*revert: available`},
+		{"hybrid offered", "quorum lost", 30 * time.Second, `no majority.*revert: on-hold`},
+		{"finalize offered", "writes lost", 90 * time.Second, `Do not revert or finalize.*revert: unsafe`},
+		{"hybrid roll", "none", 2 * time.Second, `nothing \| revert: after-step`},
+		{"revert roll", "dies at start", 90 * time.Second, `exited after it was started.*revert: in-progress`},
 		{"hybrid offered", "controller crashes", 8 * time.Second, `Controller 3003 is down\. .*quorum status simulated. before you start`},
 		{"revert roll", "ISR freezes", 4 * time.Minute, `a Kafka bug keeps.*\| Override the gate isr-without-batch; waiting does not help`},
 		{"dual-write soak-end", "leaders fail", 4 * time.Minute, `controller 300\d has logged \d+ faults`},
@@ -128,7 +114,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 	} {
 		t.Run(tt.stage+"/"+tt.fault, func(t *testing.T) {
 			t.Parallel()
-			at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == tt.stage })]
+			at := stageNamed(tt.stage)
 			strike(t, at, tt.fault, []time.Duration{tt.after}, func(s status.Status) {
 				if !regexp.MustCompile(tt.want).MatchString(banner(s)) {
 					t.Errorf("got %s\nwant %s", banner(s), tt.want)
@@ -139,7 +125,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 }
 
 func TestStatus_ReportsTheQuorumWhileABrokerIsStopped(t *testing.T) {
-	at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == "hybrid roll" })]
+	at := stageNamed("hybrid roll")
 	strike(t, at, "does not stop", []time.Duration{30 * time.Second}, func(s status.Status) {
 		if s.Story.Why != "controlled shutdown is in progress" || s.Quorum == nil || s.Quorum.Alive != 3 {
 			t.Errorf("quorum %+v during %s", s.Quorum, banner(s))
@@ -211,7 +197,7 @@ func (r *run) reach(t *testing.T, at stage) status.Status {
 		}
 	})
 	if !ok {
-		t.Fatalf("%s was not reached: %s", at.name, s.Headline)
+		t.Fatalf("%s was not reached: %s", at.name, s.Detail)
 	}
 	return s
 }
@@ -226,10 +212,10 @@ func idleBroker(s status.Status) int32 {
 func banner(s status.Status) string {
 	label, _ := s.Label()
 	text := fmt.Sprintf("[%s, %s] %s | %s | %s", label, s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
-	for _, c := range s.OtherConditions() {
-		text += " | also: " + c.Headline
+	for _, c := range s.OtherProblems() {
+		text += " | also: " + c.Headline + " " + s.OwnAction(c)
 	}
-	return text
+	return text + " | revert: " + string(s.Revert.Availability)
 }
 
 var word = regexp.MustCompile(`\S*\pL\S*`)
@@ -245,7 +231,7 @@ func brokenBannerRules(s status.Status) []string {
 		}
 	}
 	story := s.Story
-	trouble := s.Severity != status.SeverityNone || story.State == status.StoryStopped
+	trouble := slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.Severity != status.SeverityNone && !p.Recovering }) || story.State == status.StoryStopped
 	rule(len(word.FindAllString(strings.TrimPrefix(story.Headline, "Reverting: "), -1)) > 12, "the headline has more than 12 words")
 	rule(story.ToDo == "", "there is no action")
 	rule(trouble && story.Why == "", "trouble has no cause")
@@ -278,13 +264,13 @@ func TestBannerRules_MatchTheCurrentWording(t *testing.T) {
 			t.Errorf("%s: unnamedNode and batchGates disagree about %q", g.Name, g.Fault)
 		}
 	}
-	at := stages()[slices.IndexFunc(stages(), func(s stage) bool { return s.name == "load roll" })]
+	at := stageNamed("load roll")
 	strike(t, at, "no broker catches up", []time.Duration{8 * time.Second}, func(s status.Status) {
 		if !needsNoAction(s.Story.ToDo) {
 			t.Errorf("needsNoAction does not match %q", s.Story.ToDo)
 		}
-		if !slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return namesGate(s.Headline, g.Name) }) {
-			t.Errorf("namesGate does not match %q", s.Headline)
+		if !slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return namesGate(s.Detail, g.Name) }) {
+			t.Errorf("namesGate does not match %q", s.Detail)
 		}
 	})
 }

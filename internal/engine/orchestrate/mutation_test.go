@@ -93,7 +93,7 @@ func (m mistake) live(t *testing.T, made bool) []string {
 	}
 	r := open(t, cfg, c, &book{Store: s, dies: m.dies}, wrap)
 	if ok, last := r.forth(m.until); !ok && !r.life.Killed() {
-		t.Fatalf("never got there: %s %q", last.RunStatus, last.Headline)
+		t.Fatalf("never got there: %s %q", last.RunStatus, last.Detail)
 	}
 	if m.matter != nil {
 		m.matter(c)

@@ -26,7 +26,7 @@ func TestOldQuorum_SecondRevertReleasesTheController(t *testing.T) {
 
 				restore()
 				if ok, s := r.until(status.Blocked, time.Minute); !ok || s.Blocked.Gate != gates.ControllerFree {
-					t.Fatalf("no alarm: %s %q", s.RunStatus, s.Headline)
+					t.Fatalf("no alarm: %s %q", s.RunStatus, s.Detail)
 				}
 				if restart {
 					r.end()
@@ -48,7 +48,7 @@ func awaitsApprovalIn(s status.Status, phase cluster.Phase) bool {
 func (r *run) completeLoad(t *testing.T) {
 	t.Helper()
 	if ok, s := r.attend(30*time.Minute, func(s status.Status) bool { return awaitsApprovalIn(s, cluster.Load) && s.PhaseComplete }, r.onward); !ok {
-		t.Fatalf("load is not complete: %s %q", s.RunStatus, s.Headline)
+		t.Fatalf("load is not complete: %s %q", s.RunStatus, s.Detail)
 	}
 }
 
@@ -58,6 +58,6 @@ func (r *run) revertToInitial(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, s := r.until(status.NeedsApproval, 30*time.Minute); !awaitsApprovalIn(s, cluster.Initial) {
-		t.Fatalf("the revert did not end: %s %q", s.RunStatus, s.Headline)
+		t.Fatalf("the revert did not end: %s %q", s.RunStatus, s.Detail)
 	}
 }

@@ -40,7 +40,7 @@ func TestPendingRevert_ReplacesTheForwardPlan(t *testing.T) {
 			refusedAs(t, says(t, r, "bob", forward), "revert-pending")
 		}
 		if err := says(t, r, "bob", revert); err != nil || r.m.Status().RunStatus != status.Reverting {
-			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Headline)
+			t.Errorf("after the second approval: %v, %s", err, r.m.Status().Detail)
 		}
 	})
 }
@@ -58,7 +58,7 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 		tr.end()
 		tr.start(automatic)
 		if moved, s := tr.await(10*time.Minute, func(s status.Status) bool { return s.Step != nil || !s.Approvals.Pending() }); moved {
-			t.Fatalf("the migration went on: %s", s.Headline)
+			t.Fatalf("the migration went on: %s", s.Detail)
 		}
 		withdraw := orchestrate.Command{Verb: orchestrate.Withdraw}
 		refusedAs(t, tr.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "otto", Role: config.Operator}), "role")
@@ -67,7 +67,7 @@ func TestPendingRevert_HoldsARollUntilItIsWithdrawn(t *testing.T) {
 		}
 		refusedAs(t, says(t, tr.run, "bob", withdraw), "nothing-pending")
 		if ok, s := tr.await(time.Hour, offers("finalize")); !ok {
-			t.Errorf("the migration did not continue: %s", s.Headline)
+			t.Errorf("the migration did not continue: %s", s.Detail)
 		}
 	})
 }

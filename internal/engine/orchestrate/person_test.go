@@ -148,7 +148,7 @@ func TestWaitingForAPersonHoldsNeitherTheServiceNorAWayBack(t *testing.T) {
 		r := begin(t, c, s, afterEntry, nil)
 		waits := func(st status.Status) bool { return len(st.Manual) > 0 && st.Manual[0].Now }
 		if ok, last := r.attend(30*time.Minute, waits, r.onward); !ok {
-			t.Fatalf("never waits for a person: %s %q", last.RunStatus, last.Headline)
+			t.Fatalf("never waits for a person: %s %q", last.RunStatus, last.Detail)
 		}
 		time.Sleep(2 * time.Hour) // many times what a step may take otherwise
 		if st := r.m.Status(); st.RunStatus != status.Executing || st.Manual[0].Seen != "it still responds" {
@@ -163,7 +163,7 @@ func TestWaitingForAPersonHoldsNeitherTheServiceNorAWayBack(t *testing.T) {
 		r = begin(t, c, s, afterEntry, nil)
 		defer r.end()
 		if ok, last := r.attend(time.Minute, waits, r.onward); !ok {
-			t.Fatalf("its successor does not wait: %s %q", last.RunStatus, last.Headline)
+			t.Fatalf("its successor does not wait: %s %q", last.RunStatus, last.Detail)
 		}
 		if err := turnBack(t.Context(), r.m, c.Migration().Name, cluster.Initial); err != nil {
 			t.Fatal(err)

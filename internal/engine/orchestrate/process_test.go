@@ -106,7 +106,7 @@ func (s *process) until(what string, good func(status.Status) bool) status.Statu
 					open = append(open, g.Name+" "+g.Verdict+": "+g.Evidence)
 				}
 			}
-			s.t.Fatalf("never %s: %s %q\njournal: %s\ndid: %v\nnot passing:\n%s", what, last.RunStatus, last.Headline, s.life.kinds(), s.life.all(), strings.Join(open, "\n"))
+			s.t.Fatalf("never %s: %s %q\njournal: %s\ndid: %v\nnot passing:\n%s", what, last.RunStatus, last.Detail, s.life.kinds(), s.life.all(), strings.Join(open, "\n"))
 		}
 	}
 }

@@ -60,10 +60,10 @@ func TestWhoStaysOffAfterARebootIsNamedInEveryPhase(t *testing.T) {
 		defer func() { r.end() }()
 		named := func() bool { return strings.Contains(r.m.Status().Next, "systemctl enable kafka") }
 		if ok, last := r.until(status.NeedsApproval, time.Hour); !ok || a.change(0, false) > 0 {
-			t.Fatalf("%s; asked %d times before there are controllers", last.Headline, a.change(0, false))
+			t.Fatalf("%s; asked %d times before there are controllers", last.Detail, a.change(0, false))
 		}
 		if finished, last := r.follow(2 * time.Hour); !finished {
-			t.Fatalf("not finished: %s", last.Headline)
+			t.Fatalf("not finished: %s", last.Detail)
 		}
 		time.Sleep(time.Minute)
 		if asked := a.change(0, false); asked != 5 {

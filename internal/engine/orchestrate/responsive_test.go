@@ -68,7 +68,7 @@ func pauseDuringHang(t *testing.T, hang *hangOnce, wrap func(*orchestrate.Deps))
 		}
 	}, r.onward)
 	if !hangs {
-		t.Fatalf("no status was published during the hang; the last one: %s", last.Headline)
+		t.Fatalf("no status was published during the hang; the last one: %s", last.Detail)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond) // virtual time
 	defer cancel()

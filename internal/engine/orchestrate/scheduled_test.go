@@ -31,7 +31,7 @@ func TestPause_IsNotLiftedByADrill(t *testing.T) {
 		s.do(orchestrate.Pause)
 		refusedAs(s.t, s.m.Do(s.t.Context(), orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}), "not-now")
 		if s.finalized() || s.m.Status().RunStatus != status.Paused {
-			s.t.Error(s.m.Status().Headline)
+			s.t.Error(s.m.Status().Detail)
 		}
 	})
 }
@@ -75,7 +75,7 @@ func TestScheduledFinalize_LastsOnlyAsLongAsASoakWould(t *testing.T) {
 				c.meanwhile(s)
 				s.c.Heal()
 				if s.finalized() == c.canceled || (s.m.Status().Canceled != nil) != c.canceled {
-					s.t.Fatalf("%s\n%s", s.m.Status().Headline, tail(s.store, 10))
+					s.t.Fatalf("%s\n%s", s.m.Status().Detail, tail(s.store, 10))
 				}
 				s.finishes() // a new approval is enough
 			})
@@ -110,7 +110,7 @@ func TestReconfigure_AnUnappliedChangeHoldsAScheduledPlan(t *testing.T) {
 		s.m.Reconfigure(nil, "a change needs a restart")
 		time.Sleep(time.Until(minute(20)))
 		if st := s.m.Status(); len(s.c.Effects()) > 0 || st.Hold == nil || st.Hold.Reason != schedule.Configuration {
-			s.t.Fatalf("%s, hold %+v", st.Headline, st.Hold)
+			s.t.Fatalf("%s, hold %+v", st.Detail, st.Hold)
 		}
 		s.m.Reconfigure(nil, "")
 		s.await("the start", executing)

@@ -186,7 +186,7 @@ func (r *searchRun) play(c searchCase) bool {
 			return false
 		}
 	case <-time.After(progressLimit):
-		r.c.Violate(simcluster.RuleProgress, "the step did not reach the position: %s", r.status().Headline)
+		r.c.Violate(simcluster.RuleProgress, "the step did not reach the position: %s", r.status().Detail)
 		return false
 	}
 	for i, e := range c.events {
@@ -244,9 +244,9 @@ func (r *searchRun) observe() {
 		}
 		st := r.status()
 		if len(before.Stopped) > 0 {
-			r.c.Violate(simcluster.RuleReturn, "migrator stopped %v and did not start it again: %s", before.Stopped, st.Headline)
+			r.c.Violate(simcluster.RuleReturn, "migrator stopped %v and did not start it again: %s", before.Stopped, st.Detail)
 		} else {
-			r.c.Violate(simcluster.RuleHandover, "the revert holds before ZooKeeper has taken over (%s, severity %s): %s", st.RunStatus, st.Severity, st.Headline)
+			r.c.Violate(simcluster.RuleHandover, "the revert holds before ZooKeeper has taken over (%s, severity %s): %s", st.RunStatus, st.Severity, st.Detail)
 		}
 	}
 }
@@ -287,7 +287,7 @@ func (r *searchRun) complete() {
 		case r.scenario.kind == "" && st.Scheduled == nil && (st.Plan == nil || !st.Plan.Running) && st.RunStatus != status.Blocked && r.calm():
 			return // the approval was canceled
 		case time.Now().After(end):
-			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Headline, notPassing(st))
+			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
 		case st.RunStatus == status.Blocked:
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
 		case st.RunStatus == status.NeedsApproval:

@@ -171,7 +171,7 @@ func TestRevert_ApprovedBeforeTheMetadataMigrationLosesNothing(t *testing.T) {
 				st := s.await("the end", func(st status.Status) bool { return st.Blocked != nil || back(cluster.Initial)(st) })
 				state := fold(s.t, s.store)
 				if c.lossy && (state.Run == nil || state.Run.Open != c.blockedIn || !s.c.End().Migration) || !c.lossy && st.Blocked != nil {
-					s.t.Errorf("%s\n%s", st.Headline, tail(s.store, 10))
+					s.t.Errorf("%s\n%s", st.Detail, tail(s.store, 10))
 				}
 			})
 		})

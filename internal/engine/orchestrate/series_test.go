@@ -38,7 +38,7 @@ func TestTheSeriesOutliveTheService(t *testing.T) {
 			}
 			return nil
 		}); !ok {
-			t.Fatalf("never soaked: %s", last.Headline)
+			t.Fatalf("never soaked: %s", last.Detail)
 		}
 		r.end()
 		for i := 1; i < len(kept.at)-1; i++ { // the last one is that of the end
@@ -49,7 +49,7 @@ func TestTheSeriesOutliveTheService(t *testing.T) {
 		first := r.m.Series()
 		r = open(t, c.Migration(), c, &book{Store: s}, keeps)
 		if ok, last := r.follow(time.Hour); !ok {
-			t.Fatalf("not finished: %s", last.Headline)
+			t.Fatalf("not finished: %s", last.Detail)
 		}
 		r.end()
 		whole := r.m.Series()

@@ -33,7 +33,7 @@ func (r *run) await(limit time.Duration, wanted func(status.Status) bool) (bool,
 func watchConditions(t *testing.T, r *run) {
 	go func() {
 		if raised, s := r.await(24*time.Hour, func(s status.Status) bool { return s.Severity != status.SeverityNone }); raised {
-			t.Errorf("%s during %q: %+v", s.Severity, s.Headline, s.Conditions)
+			t.Errorf("%s during %q: %+v", s.Severity, s.Detail, s.Conditions)
 		}
 	}()
 }
@@ -53,7 +53,7 @@ func TestSeverity_HealthyMigrationRaisesNothing(t *testing.T) {
 				defer r.end()
 				watchConditions(t, r)
 				if ok, last := r.follow(3 * time.Hour); !ok || last.Drill.Verdict != "pass" {
-					t.Fatalf("not finished with both drills: %s", last.Headline)
+					t.Fatalf("not finished with both drills: %s", last.Detail)
 				}
 				time.Sleep(5 * time.Minute) // the time after the end counts too
 			})
@@ -75,7 +75,7 @@ func TestSeverity_HealthyRevertRaisesNothing(t *testing.T) {
 				watchConditions(t, r)
 				_, last := r.forth(w.turns[0])
 				if ok, last := r.turned(w.turns[0], last.Name, "alice"); !ok {
-					t.Fatalf("not reverted: %s", last.Headline)
+					t.Fatalf("not reverted: %s", last.Detail)
 				}
 				time.Sleep(2 * time.Minute)
 			})
@@ -192,7 +192,7 @@ func TestSeverity_MigrationFaults(t *testing.T) {
 				tr.to(turn{offered: tc.at}.here)
 				tc.fault(tr)
 				if raised, s := tr.await(5*time.Minute, func(s status.Status) bool { return has(s, tc.want) }); !raised || s.Severity != wantedSeverity(tc.want) {
-					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions, tc.want, s.Headline)
+					t.Fatalf("severity %s with %+v, want %s (%s)", s.Severity, s.Conditions, tc.want, s.Detail)
 				}
 			})
 		})

@@ -202,7 +202,7 @@ func judge(t *testing.T, c *simcluster.Cluster, s *simcluster.Store, ok bool, la
 		t.Fatalf("rules broken:\n%s\njournal:\n%s", strings.Join(broken, "\n"), tail(s, 40))
 	}
 	if !ok {
-		t.Fatalf("never finished: %s %q\nnot passing:\n%s\njournal:\n%s", last.RunStatus, last.Headline, notPassing(last), tail(s, 25))
+		t.Fatalf("never finished: %s %q\nnot passing:\n%s\njournal:\n%s", last.RunStatus, last.Detail, notPassing(last), tail(s, 25))
 	}
 	entries, err := s.Read()
 	if err != nil {

@@ -232,8 +232,8 @@ func TestAPlanThatBecameVoidInHybridIsOfferedAgain(t *testing.T) {
 		r = beginWith(t, cfg, c, s, afterEntry, nil)
 		defer r.end()
 		blocked, last := r.until(status.Blocked, 10*time.Minute)
-		if !blocked || !strings.Contains(last.Headline, "changed since the approval") {
-			t.Fatalf("%s %q, want blocked by the change", last.RunStatus, last.Headline)
+		if !blocked || !strings.Contains(last.Detail, "changed since the approval") {
+			t.Fatalf("%s %q, want blocked by the change", last.RunStatus, last.Detail)
 		}
 		if err := r.m.Do(t.Context(), orchestrate.Command{Verb: orchestrate.Retry, Actor: "alice"}); err != nil {
 			t.Fatal(err)
@@ -288,8 +288,8 @@ func TestTheStatusExplainsItselfBeforeTheLoopRuns(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := m.Status(); got.RunStatus != status.Observing || got.Name != "simulated" || strings.TrimSpace(strings.TrimPrefix(got.Headline, "observing:")) == "" {
-			t.Errorf("status %q of %q with headline %q, want observing with a reason", got.RunStatus, got.Name, got.Headline)
+		if got := m.Status(); got.RunStatus != status.Observing || got.Name != "simulated" || strings.TrimSpace(strings.TrimPrefix(got.Detail, "observing:")) == "" {
+			t.Errorf("status %q of %q with headline %q, want observing with a reason", got.RunStatus, got.Name, got.Detail)
 		}
 	})
 }

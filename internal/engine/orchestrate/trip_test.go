@@ -58,7 +58,7 @@ func (tr *trip) to(good func(status.Status) bool) status.Status {
 		return nil
 	})
 	if broken := tr.c.Violations(); !ok || !good(last) || len(broken) > 0 {
-		tr.t.Fatalf("%s %q\nrules broken: %v\n%s\n%s", last.RunStatus, last.Headline, broken, notPassing(last), tail(tr.s, 8))
+		tr.t.Fatalf("%s %q\nrules broken: %v\n%s\n%s", last.RunStatus, last.Detail, broken, notPassing(last), tail(tr.s, 8))
 	}
 	return last
 }

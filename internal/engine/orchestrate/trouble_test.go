@@ -57,8 +57,8 @@ func TestAFullJournalBlocksAndNothingMoreIsExecuted(t *testing.T) {
 			for range box {
 				st := s.m.Status()
 				if st.RunStatus == status.Blocked {
-					if !strings.Contains(st.Headline, "journal") {
-						t.Errorf("headline %q does not name the journal", st.Headline)
+					if !strings.Contains(st.Detail, "journal") {
+						t.Errorf("headline %q does not name the journal", st.Detail)
 					}
 					break
 				}
@@ -276,7 +276,7 @@ func TestACommandBeforeTheFirstSnapshotDoesNotBlockAStepThatWaited(t *testing.T)
 		}
 		synctest.Wait()
 		if st := m.Status(); st.RunStatus == status.Blocked {
-			t.Errorf("blocked before anything was seen: %s", st.Headline)
+			t.Errorf("blocked before anything was seen: %s", st.Detail)
 		}
 		cancel()
 		<-ended
@@ -331,8 +331,8 @@ func TestASecondMigrationOfTheSameClusterIsRefused(t *testing.T) {
 		go func() { ended <- m.Run(ctx) }()
 		time.Sleep(time.Minute)
 		st := m.Status()
-		if st.RunStatus != status.Blocked || !strings.Contains(st.Headline, "billing") {
-			t.Errorf("status %s %q, want blocked and the other migration named", st.RunStatus, st.Headline)
+		if st.RunStatus != status.Blocked || !strings.Contains(st.Detail, "billing") {
+			t.Errorf("status %s %q, want blocked and the other migration named", st.RunStatus, st.Detail)
 		}
 		if len(w.entries) > 0 {
 			t.Errorf("journalled %s of a cluster that is another's", w.kinds())

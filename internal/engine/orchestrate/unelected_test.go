@@ -37,8 +37,8 @@ func TestABrokerThatWasBackBeforeAnybodyElectedIsRestartedOnceMore(t *testing.T)
 			}
 		}
 		ok, last := r.attend(10*time.Minute, turn{blocked: true}.here, r.onward)
-		if !ok || !strings.Contains(last.Headline, "have had no leader election") {
-			t.Fatalf("%s %q, want blocked by elections that nobody held", last.RunStatus, last.Headline)
+		if !ok || !strings.Contains(last.Detail, "have had no leader election") {
+			t.Fatalf("%s %q, want blocked by elections that nobody held", last.RunStatus, last.Detail)
 		}
 		for _, g := range last.Gates {
 			if g.Name == "elections" && !strings.Contains(g.ToDo, "restart the brokers of the batch again") {

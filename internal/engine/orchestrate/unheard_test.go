@@ -62,7 +62,7 @@ func TestAStopThatDidNotReachItsBrokerWaitsWhileAnotherIsDown(t *testing.T) {
 			return st.RunStatus == status.Blocked || st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
 		}, r.onward)
 		if !ok || last.RunStatus == status.Blocked || u.back.IsZero() || u.early {
-			t.Errorf("%s %q, a broker was stopped early %v\n%s", last.RunStatus, last.Headline, u.early, tail(s, 25))
+			t.Errorf("%s %q, a broker was stopped early %v\n%s", last.RunStatus, last.Detail, u.early, tail(s, 25))
 		}
 	})
 }
@@ -97,7 +97,7 @@ func TestAStopThatWasNeverGivenWaitsAfterARestartWhileAnotherIsDown(t *testing.T
 			return st.RunStatus == status.Blocked || st.Phase != nil && *st.Phase == cluster.Load && st.PhaseComplete
 		}, r.onward)
 		if !ok || last.RunStatus == status.Blocked {
-			t.Errorf("%s %q\n%s", last.RunStatus, last.Headline, tail(s, 25))
+			t.Errorf("%s %q\n%s", last.RunStatus, last.Detail, tail(s, 25))
 		}
 		for _, e := range c.Effects() {
 			if e.Action.Kind == plan.Stop && *e.Action.Node < 3000 && e.At.Before(back) {

@@ -219,7 +219,7 @@ func TestWithoutACommandAPersonStopsZooKeeperInTheirOwnTime(t *testing.T) {
 		tr.to(func(s status.Status) bool { return s.Story.Headline == "Stop ZooKeeper permanently." })
 		tr.c.ZooKeeper(1)
 		if ended, s := tr.until(status.Finished, 10*time.Minute); ended || s.Story.State != status.StoryYourTurn {
-			tr.t.Fatalf("with one server left: %s", s.Headline)
+			tr.t.Fatalf("with one server left: %s", s.Detail)
 		}
 		tr.c.ZooKeeper(0)
 		tr.arrives()

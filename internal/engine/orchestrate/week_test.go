@@ -30,7 +30,7 @@ func TestDaysInDualWriteGrowTheJournalByWhatHappened(t *testing.T) {
 			}
 			return nil
 		}); !ok {
-			t.Fatalf("never rested: %s %q", last.RunStatus, last.Headline)
+			t.Fatalf("never rested: %s %q", last.RunStatus, last.Detail)
 		}
 		r.end()
 		cfg.Gates.PollInterval, cfg.Gates.MaxFactAge = time.Minute, 5*time.Minute // so that a week takes seconds

@@ -106,17 +106,12 @@ func (s *Status) describeApprovals(in Input) {
 	case a == nil || in.Broken != "":
 	case a.Pending() && a.Revert && !manual:
 		why, command := a.Text(), a.Command(s.Name)
-		if t.State == StoryStopped {
-			why += ". The migration is blocked: " + within(t.Headline)
-		} else {
+		if t.State != StoryStopped {
 			t.State = StoryYourTurn
 		}
-		t.Headline, t.Why = "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
+		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
 		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
-		if s.RunStatus == NeedsApproval {
-			s.Headline = a.Text()
-		}
-		s.Next = "`" + command + "` shows the revert and prompts for approval"
+	case t.Problem != "":
 	case a.Pending() && s.RunStatus == NeedsApproval && t.State == StoryYourTurn:
 		t.Headline, t.Why = "The plan "+a.Plan+" needs a second approval. It cannot be reverted.", a.Text()
 	case t.Why != "":

@@ -25,8 +25,8 @@ const (
 	InternalError     FailureKind = "internal-error"
 )
 
-func (f Failure) condition() Condition {
-	c := Condition{ID: MigrationBroken, Severity: SeverityCritical, Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At}
+func (f Failure) problem() Problem {
+	c := Problem{ID: MigrationBroken, Severity: SeverityCritical, Cause: f.Detail, Nodes: sampleIDs(f.Stopped), Since: f.At, rank: halting}
 	switch f.Kind {
 	case JournalUnwritable:
 		c.Headline, c.Action = "migrator cannot write its journal and has stopped this migration.", "Fix the cause, such as a full disk under the data directory, then restart the service."
@@ -43,19 +43,23 @@ func (f Failure) condition() Condition {
 	return c
 }
 
-func (in Input) journalFailure() Failure {
-	return Failure{Kind: JournalUnwritable, Detail: in.Broken, At: in.BrokenAt, Stopped: in.State.StoppedByUs()}
+func brokenJournal(in *Input, _ []Problem) []Problem {
+	if in.Broken == "" {
+		return nil
+	}
+	return []Problem{Failure{Kind: JournalUnwritable, Detail: in.Broken, At: in.BrokenAt, Stopped: in.State.StoppedByUs()}.problem()}
 }
 
 // Broken is the status of a migration whose loop does not run. It uses no facts: they
 // may be what caused the failure. phase is empty when it is not known.
 func Broken(name string, phase cluster.Phase, seq uint64, f Failure) Status {
-	c := f.condition()
-	s := Status{Name: name, Seq: seq, RunStatus: Blocked, Severity: SeverityCritical, Conditions: []Condition{c}, Headline: "blocked: " + c.Cause, Next: c.Action, Since: stamp(f.At),
-		Story:   Story{State: StoryStopped, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At), Causes: []Cause{}},
+	c := f.problem()
+	s := Status{Name: name, Seq: seq, RunStatus: Blocked, Problems: []Problem{c}, Headline: c.Headline, Detail: "blocked: " + c.Cause, Next: c.Action, Since: stamp(f.At),
+		Story:   Story{State: StoryStopped, Problem: c.ID, Headline: c.Headline, Why: c.Cause, ToDo: c.Action, Since: stamp(f.At), Causes: []Cause{}},
 		Blocked: &Reason{What: c.Cause, ToDo: c.Action, At: f.At, Journal: true},
-		Revert:  Revert{Unknown: true, Why: "unknown until the service runs this migration again", Routes: []string{}},
+		Revert:  Revert{Availability: RevertUnknown, Unknown: true, Why: "unknown until the service runs this migration again", Routes: []string{}},
 		Manual:  []Errand{}, Gates: []Gate{}, Nodes: []Node{}}
+	s.Severity, s.Conditions = conditionsOf(s.Problems)
 	if phase != "" {
 		s.Phase = &phase
 	}

@@ -42,16 +42,19 @@ type Input struct {
 	BrokenAt      time.Time
 	CanaryRunning bool
 	MirrorBehind  error
+	Blobs         Blobs  // recorded file contents, which never change; may be nil
 	CanaryError   string // why the canary, which should run, could not be started
 
-	memory  gates.Memory // only while the monitor observes
 	leader  facts.Fact[facts.LeaderView]
 	stopped []int32
 	held    bool // a pause or a hold keeps the open step from beginning, so its nodes should be up
 
-	// Each of these scans all partitions, so Build derives them once.
-	behind  map[int32]bool
-	lagging Cause
+	lag *Problem // see lagging
+}
+
+// Blobs returns file contents by SHA-256.
+type Blobs interface {
+	Get(sha string) ([]byte, error)
 }
 
 // prepare derives what many parts of a status need.
@@ -80,8 +83,6 @@ func Build(in Input) Status {
 	s.RunStatus = runStatus(in)
 	s.Abandonable = abandonable(in)
 	s.Pausing = in.State.Paused && (s.RunStatus == Executing || s.RunStatus == Reverting)
-	s.Headline, s.Next = words(in, s.RunStatus)
-	s.Next += afterAReboot(in)
 	s.Since = since(in, s.RunStatus)
 	for _, v := range in.Judgement.Verdicts {
 		if matters(in, v) {
@@ -90,20 +91,23 @@ func Build(in Input) Status {
 			s.Gates = append(s.Gates, g)
 		}
 	}
-	in.behind, in.lagging = outOfSync(&in.Snapshot), laggingBrokers(in)
+	replicas := replicasOf(&in.Snapshot)
 	for _, n := range nodes {
-		s.Nodes = append(s.Nodes, nodeOf(&in, n, in.behind))
+		s.Nodes = append(s.Nodes, nodeOf(&in, n, replicas))
 	}
 	for _, n := range in.Inventory.Lost {
-		lost := nodeOf(&in, n, in.behind)
+		lost := nodeOf(&in, n, replicas)
 		lost.Lost = true
 		s.Nodes = append(s.Nodes, lost)
 	}
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
-	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)), epochsOf(in), canaryOf(in)
+	detected := detect(&in)
+	s.Problems = fold(&in, detected)
+	s.Severity, s.Conditions = conditionsOf(detected)
+	s.Revert, s.Epochs, s.Canary = upgradeRevert(in, revertOf(in)).judged(&in, detected), epochsOf(in), canaryOf(in)
 	s.ClientStall = clientStallOf(in)
 	s.Window = windowOf(in)
-	s.Quorum, s.ZooKeeper = quorumOf(in), zooKeeperOf(in)
+	s.Quorum, s.ZooKeeper = quorumOf(&in), zooKeeperOf(in)
 	s.Partitions = countPartitions(&in.Snapshot)
 	if catchUp, ok := in.Snapshot.CatchUp.Get(); ok {
 		s.CatchUp = &catchUp
@@ -118,11 +122,17 @@ func Build(in Input) Status {
 	if in.Broken != "" {
 		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}
 	}
-	s.Story = tell(in, s)
+	s.Story = tell(in, s, detected)
 	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
 	s.describeSchedule(in)
-	s.assess(in)
+	s.Reminders = afterAReboot(in)
+	s.Detail = detailOf(in, s)
+	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
+	for i, g := range s.Gates {
+		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.State == StoryWorking && s.Story.Problem == "" &&
+			!slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, g.Name) })
+	}
 	return s
 }
 
@@ -151,26 +161,27 @@ func runStatus(in Input) RunStatus {
 	}
 }
 
-func words(in Input, rs RunStatus) (headline, next string) {
-	switch rs {
-	case Finished:
-		return afterFinish(in)
-	case Blocked:
-		return "blocked: " + blockedWhat(in), "no action runs while blocked: fix the cause, then run `migrator retry " + in.Name + "`"
-	case NeedsApproval:
-		if in.State.RevertPending() {
-			return "", "" // tellApprovals has the words
-		}
-		return fmt.Sprintf("the plan %s is ready and needs approval", in.Decision.Offer.Goal()),
-			fmt.Sprintf("`migrator advance %s` shows the plan and prompts for approval", in.Name)
-	case Paused:
-		return "paused" + pausedFor(in), "`migrator resume " + in.Name + "` continues the migration"
-	case Executing, Reverting:
-		return executing(in)
-	case Observing:
-		return "observing: " + cmp.Or(in.Decision.Why, in.Located.Why), "the next step is chosen after the first complete poll"
+// Instruction is an action with its command, on one line.
+func Instruction(action string, command *Act) string {
+	switch {
+	case command == nil || action == nothing || strings.Contains(action, command.CLI):
+		return Advice(action)
+	case command.Host != "":
+		return action + " Command on " + command.Host + ": " + command.CLI
 	default:
-		return "waiting: " + in.Decision.Why, "the migration continues automatically when the named gates pass"
+		return action + " Command: " + command.CLI
+	}
+}
+
+// detailOf is the engine's decision, in terms of steps and gates.
+func detailOf(in Input, s Status) string {
+	switch {
+	case s.Blocked != nil:
+		return "blocked: " + s.Blocked.What
+	case s.Step != nil:
+		return s.Step.Sentence + doing(in, s.Step.Step)
+	default:
+		return cmp.Or(in.Decision.Why, in.Located.Why)
 	}
 }
 
@@ -178,41 +189,11 @@ func words(in Input, rs RunStatus) (headline, next string) {
 const namedAtOnce = 3
 
 // afterAReboot is said in every phase: nobody may look again before a machine reboots.
-func afterAReboot(in Input) string {
-	text := ""
-	for i, what := range in.StayOff {
-		if i == namedAtOnce {
-			return text + fmt.Sprintf("; %d more nodes do not start at boot (`migrator preflight %s` lists them)", len(in.StayOff)-i, in.Name)
-		}
-		text += "; " + what
+func afterAReboot(in Input) []string {
+	if more := len(in.StayOff) - namedAtOnce; more > 0 {
+		return append(slices.Clone(in.StayOff[:namedAtOnce]), fmt.Sprintf("%d more nodes do not start at boot (`migrator preflight %s` lists them)", more, in.Name))
 	}
-	return text
-}
-
-// executing names the step, what it waits for and what follows, or what to do
-// where one failure keeps all else waiting.
-func executing(in Input) (headline, next string) {
-	p := in.State.Run.Plan
-	headline = "plan " + p.Goal() + ": "
-	if p.Revert {
-		headline = "revert to " + p.Goal() + ": "
-	}
-	if step, ok := in.State.OpenStep(); ok {
-		headline += step.Sentence + doing(in, step)
-	} else {
-		headline += cmp.Or(in.Decision.Why, "between steps")
-	}
-	if cause, ok := in.Judgement.Cause(gates.StepKey(in.State.Run.Open, "done")); ok && in.Decision.Verb == phases.Wait {
-		return headline, cause.ToDo
-	}
-	left := undone(in.State)
-	if in.State.Run.Open != "" && len(left) > 0 {
-		left = left[1:]
-	}
-	if len(left) > 0 {
-		return headline, "then: " + left[0].Sentence
-	}
-	return headline, "the plan is then complete"
+	return in.StayOff
 }
 
 // doing goes on from the open step's sentence: what happens or is waited for now.
@@ -272,21 +253,6 @@ func undone(s record.State) []plan.Step {
 		}
 	}
 	return out
-}
-
-func blockedWhat(in Input) string {
-	if in.Broken != "" {
-		return "journal: " + in.Broken
-	}
-	return in.State.Blocked.What
-}
-
-func pausedFor(in Input) string {
-	age := in.Now.Sub(in.State.PausedAt).Round(time.Second)
-	if in.State.Phase == cluster.Hybrid {
-		return fmt.Sprintf(" for %s in hybrid: do not stay in this phase, because the brokers run in two different modes", age)
-	}
-	return fmt.Sprintf(" for %s", age)
 }
 
 func since(in Input, rs RunStatus) *time.Time {

@@ -60,22 +60,22 @@ func TestRunStatusIsTheFirstThatMatters(t *testing.T) {
 		want     RunStatus
 		headline string
 	}{
-		{"a plan on offer needs a person", func(*Input) {}, NeedsApproval, "plan hybrid is ready"},
+		{"a plan on offer needs a person", func(*Input) {}, NeedsApproval, "Ready to move the brokers"},
 		{"gates that do not pass are waited for", func(in *Input) { in.Decision = phases.Decision{Verb: phases.Wait, Why: "isr-full fail: short"} }, Waiting, "isr-full fail: short"},
 		{"nothing seen yet", func(in *Input) {
 			in.Seen = false
 			in.Decision = phases.Decision{Verb: phases.Wait, Why: "the cluster has not been polled yet"}
 		}, Observing, "the cluster has not been polled yet"},
-		{"a phase that nobody knows yet", func(in *Input) { in.State.Phase = "" }, Observing, "observing"},
-		{"a pause", func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused for 1m0s"},
-		{"a pause in hybrid warns", func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.Phase = true, moment, cluster.Hybrid }, Paused, "do not stay in this phase"},
+		{"a phase that nobody knows yet", func(in *Input) { in.State.Phase, in.Decision = "", phases.Decision{Verb: phases.Wait} }, Observing, "Checking the cluster"},
+		{"a pause", func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, Paused, "since 12:00 UTC"},
+		{"a pause in hybrid warns", func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.Phase = true, moment, cluster.Hybrid }, Paused, "two different modes"},
 		{"a plan that runs", func(in *Input) { executingPlan(in, "roll-broker-1") }, Executing, "restart broker 1; waiting: caught-up"},
 		{"a pause while an action runs still executes", func(in *Input) {
 			executingPlan(in, "roll-broker-1")
 			in.State.Paused, in.State.Run.Actions = true, map[string]record.ActionState{"stop-1": {Running: true}}
 		}, Executing, "restart broker 1"},
-		{"a pause holds an open step that has changed nothing", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Paused = true }, Paused, "paused"},
-		{"a pause between steps", func(in *Input) { executingPlan(in, ""); in.State.Paused, in.State.PausedAt = true, moment }, Paused, "paused"},
+		{"a pause holds an open step that has changed nothing", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Paused = true }, Paused, "Paused"},
+		{"a pause between steps", func(in *Input) { executingPlan(in, ""); in.State.Paused, in.State.PausedAt = true, moment }, Paused, "Paused"},
 		{"a block counts more than the plan", func(in *Input) { executingPlan(in, "roll-broker-1"); in.State.Blocked = blocked }, Blocked, "write failed"},
 		{"a journal that cannot be written counts more than anything", func(in *Input) { executingPlan(in, "roll-broker-1"); in.Broken = "disk full" }, Blocked, "journal: disk full"},
 		{"the end counts most", func(in *Input) { in.State.Finished, in.State.Blocked = true, blocked }, Finished, "without ZooKeeper"},
@@ -85,7 +85,7 @@ func TestRunStatusIsTheFirstThatMatters(t *testing.T) {
 			in := resting()
 			tt.change(&in)
 			s := Build(in)
-			if s.RunStatus != tt.want || !strings.Contains(s.Headline, tt.headline) {
+			if s.RunStatus != tt.want || !strings.Contains(s.Headline+" "+s.Detail, tt.headline) {
 				t.Errorf("%s %q, want %s and %q", s.RunStatus, s.Headline, tt.want, tt.headline)
 			}
 			if s.Next == "" {
@@ -181,7 +181,7 @@ func TestALongActionShowsHowFarItIs(t *testing.T) {
 	in := resting()
 	executingPlan(&in, "roll-broker-1")
 	in.Busy, in.Doing = []string{"save-znodes"}, "saved 1024 of 4000 znodes seen"
-	if h := Build(in).Headline; !strings.Contains(h, "save-znodes: saved 1024 of 4000 znodes seen") {
+	if h := Build(in).Detail; !strings.Contains(h, "save-znodes: saved 1024 of 4000 znodes seen") {
 		t.Errorf("headline %q", h)
 	}
 }
@@ -191,7 +191,7 @@ func TestADrillByHandSaysWhomItWaitsFor(t *testing.T) {
 	executingPlan(&in, "roll-broker-1")
 	in.Busy, in.Asked = []string{"drill-clean"}, &plan.Action{ID: "kill", Kind: plan.Kill, Node: ptr(int32(3001))}
 	s := Build(in)
-	if !strings.Contains(s.Headline, "manual action required: kill controller 3001") {
+	if !strings.Contains(s.Headline+" "+s.Detail, "manual action required: kill controller 3001") {
 		t.Errorf("headline %q", s.Headline)
 	}
 	if len(s.Manual) != 1 || !s.Manual[0].Now || s.Manual[0].Node != 3001 || s.Manual[0].Since == nil {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
@@ -89,19 +90,15 @@ func missingReplicas(p *facts.Partition) []int32 {
 	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.HasLeader && slices.Contains(p.ISR, id) })
 }
 
-func describeOfflinePartitions(in *Input, subjects []subject) Condition {
+func describeOfflinePartitions(in *Input, subjects []subject) Problem {
 	return describePartitions(in, subjects, "offline", "clients can neither read nor write")
 }
 
-func describeUnderMinISR(in *Input, subjects []subject) Condition {
-	c := describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
-	if _, action := frozenISRRemedy(in); action != "" {
-		c.Cause, c.Action = c.Cause+"; a Kafka bug keeps their leaders from changing any ISR until a restart", action
-	}
-	return c
+func describeUnderMinISR(in *Input, subjects []subject) Problem {
+	return describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
 }
 
-func describePartitions(in *Input, subjects []subject, state, effect string) Condition {
+func describePartitions(in *Input, subjects []subject, state, effect string) Problem {
 	wanted := make(map[subject]bool, len(subjects))
 	for _, s := range subjects {
 		wanted[s] = true
@@ -123,13 +120,26 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Con
 	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
 		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
 	}
-	c := Condition{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
+	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
 	if len(c.Nodes) > 0 {
 		c.Headline = fmt.Sprintf("%s %s; missing from the ISR: %s.", count, state, nodeList(*in, c.Nodes))
-		c.Action = fmt.Sprintf("Bring %s back into the ISR. Do not restart other brokers.", nodeList(*in, c.Nodes))
+		c = c.running("Do not restart other brokers. If the replicas do not catch up, check the server log: %s.", logsAct(in, c.Nodes[0]))
 	}
-	return c
+	return c.restoringWrites(in)
+}
+
+// restoringWrites replaces the action if the reason why clients cannot write is known.
+func (p Problem) restoringWrites(in *Input) Problem {
+	if down := unreachable(in, in.Inventory.Brokers); len(down) > 0 {
+		nodes := describeNodes(in, down)
+		p.Cause += "; " + strings.TrimSuffix(within(nodes.Headline), ".")
+		p.Action, p.Command = nodes.Action+" Do not restart other brokers.", nodes.Command
+	} else if command, action := frozenISRRemedy(in); action != "" {
+		p.Cause += "; a Kafka bug keeps partition leaders from changing any ISR until a restart"
+		p.Action, p.Command, p.needsOperator = action, command, true
+	}
+	return p
 }
 
 func findCanaryStall(in *Input) ([]subject, bool) {
@@ -145,23 +155,25 @@ func findCanaryStall(in *Input) ([]subject, bool) {
 	return when(c.Stall > gates.WriteLimit(in.Config.Drill.MaxUnavailable))
 }
 
-func describeCanaryStall(in *Input, _ []subject) Condition {
+// clientsWait is how long producers may wait before the banner says so.
+const clientsWait = 10 * time.Second
+
+func waitingProducers(in *Input) []subject {
+	c, ok := in.Snapshot.CanaryStats.Get()
+	return clusterIf(ok && c.Stall >= clientsWait && !c.LastAck.IsZero())
+}
+
+func describeCanaryStall(in *Input, _ []subject) Problem {
 	stats, _ := in.Snapshot.CanaryStats.Get()
-	c := Condition{Nodes: unreachable(in, in.Inventory.Brokers), Headline: "The canary cannot write.",
-		Cause:  "a produce request with acks=all has not been acknowledged for " + long(stats.Stall),
-		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + "."}
-	if len(c.Nodes) > 0 {
-		c.Action = "Bring " + nodeList(*in, c.Nodes) + " back. Do not restart other brokers."
-	} else if _, action := frozenISRRemedy(in); action != "" {
-		c.Action = action
-	}
-	return c
+	return Problem{causeID: "clients", rank: urgent, Nodes: unreachable(in, in.Inventory.Brokers), Since: in.Snapshot.CanaryStats.Begun().Add(-stats.Stall),
+		Headline: "Producers have been unable to write for " + long(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged",
+		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + ".", Command: gatesAct(in)}.restoringWrites(in)
 }
 
 // findCanaryStartFailure covers a service that starts in the middle of an outage.
 func findCanaryStartFailure(in *Input) ([]subject, bool) { return when(in.CanaryError != "") }
 
-func describeCanaryStartFailure(in *Input, _ []subject) Condition {
-	return Condition{Headline: "The canary cannot start.", Cause: clip(sanitize.Line(in.CanaryError)),
+func describeCanaryStartFailure(in *Input, _ []subject) Problem {
+	return Problem{Headline: "The canary cannot start.", Cause: clip(sanitize.Line(in.CanaryError)),
 		Action: "Check that the brokers are reachable and that the topic " + in.Config.Canary.Topic + " is available."}
 }

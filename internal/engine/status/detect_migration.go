@@ -1,7 +1,6 @@
 package status
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -55,11 +54,11 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 	return []subject{{id: znode.Version}}, true
 }
 
-func describeDualWriteStall(in *Input, _ []subject) Condition {
+func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
-	return Condition{Nodes: []int32{log.Leader}, Headline: fmt.Sprintf("Dual write has stopped on controller %d.", log.Leader),
-		Cause:  "metadata changes no longer reach ZooKeeper, so a revert would lose them",
-		Action: fmt.Sprintf("Check ZooKeeper and the active controller's server log: `migrator logs %s --node %d`.", in.Name, log.Leader)}
+	return Problem{Nodes: []int32{log.Leader}, Headline: fmt.Sprintf("Dual write has stopped on controller %d.", log.Leader),
+		Cause: "metadata changes no longer reach ZooKeeper, so a revert would lose them", Gates: []string{gates.DualWrite, gates.MetadataWrite}}.
+		running("Check ZooKeeper and the active controller's server log: %s.", logsAct(in, log.Leader))
 }
 
 func findDivergence(in *Input) ([]subject, bool) {
@@ -67,7 +66,7 @@ func findDivergence(in *Input) ([]subject, bool) {
 		return nil, known
 	}
 	var out []subject
-	for _, d := range in.memory.LastingDifferences(divergedAfter) {
+	for _, d := range in.Monitor.differences {
 		if !slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.Parity && slices.Contains(a.Subjects, d) }) {
 			out = append(out, subject{name: d})
 		}
@@ -75,10 +74,12 @@ func findDivergence(in *Input) ([]subject, bool) {
 	return out, true
 }
 
-func describeDivergence(in *Input, subjects []subject) Condition {
-	return Condition{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
-		Action: "Do not revert or finalize. List the differences with `migrator compare " + in.Name + "`."}
+func describeDivergence(in *Input, subjects []subject) Problem {
+	return Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
+		Gates: []string{gates.Parity, gates.MetadataWrite}}.running(listDifferences, compareAct(in))
 }
+
+const listDifferences = "Do not revert or finalize. List the differences and their remedy with %s."
 
 // Subjects of a safety alarm that are not gates.
 const (
@@ -114,26 +115,25 @@ func findSafetyAlarms(in *Input) ([]subject, bool) {
 	return out, true
 }
 
-func describeSafetyAlarms(in *Input, subjects []subject) Condition {
+func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 	switch name := subjects[0].name; name {
 	case lostRecords:
 		c, _ := in.Snapshot.CanaryStats.Get()
-		lost := Condition{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
+		lost := Problem{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
 			Action: "Do not approve another plan. Check the server logs for unclean leader elections and log truncation."}
 		if i := slices.IndexFunc(c.ProbeStates, func(p facts.ProbeState) bool { return p.Violation != "" }); i >= 0 && c.Lost == 0 {
 			lost.Headline, lost.Cause = "A guarantee of "+c.ProbeStates[i].Name+" was violated.", clip(c.ProbeStates[i].Violation)
 		}
 		return lost
 	case impossibleState:
-		return Condition{Headline: "The cluster is in a state that migrator cannot handle.", Cause: clip(in.Located.Emergency),
+		return Problem{Headline: "The cluster is in a state that migrator cannot handle.", Cause: clip(in.Located.Emergency),
 			Action: "Do not restart nodes. Check the named nodes, then run `migrator retry " + in.Name + "`."}
 	default:
 		v, _ := in.Judgement.Verdict(name)
-		if b := in.State.Blocked; v.Result != gates.Fail && b != nil {
-			v.Evidence, v.ToDo = cmp.Or(b.Why, b.What), b.ToDo
+		if v.Result != gates.Fail && in.State.Blocked != nil {
+			return recordedBlock(in)
 		}
-		c := Cause{Headline: faultOf(name), Why: clip(v.Plain()), ToDo: v.ToDo}.namingEdits(*in, name).withImperative()
-		return Condition{Headline: c.Headline, Cause: c.Why, Action: c.ToDo, Nodes: c.Nodes}
+		return gateProblem(in, v.Verdict)
 	}
 }
 
@@ -147,27 +147,25 @@ func findSlowStep(in *Input) ([]subject, bool) {
 	return when(slow)
 }
 
-func describeSlowStep(in *Input, _ []subject) Condition {
+// slowRestart includes a manual restart, which is shown but alerts nobody.
+func slowRestart(in *Input) []subject {
+	step, stepping := activeStep(in)
+	_, _, slow := tooLong(*in, step)
+	return clusterIf(stepping && slow && (step.Kind == plan.Roll || step.Kind == plan.FlagBack))
+}
+
+func describeSlowStep(in *Input, _ []subject) Problem {
 	step, _ := in.State.OpenStep()
 	spent, usual, _ := tooLong(*in, step)
-	c := Condition{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.",
-		Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual)), Action: "Check what it waits for: `migrator status " + in.Name + " --all`."}
-	if step.Kind == plan.Roll && len(step.Batch) > 0 {
-		c.Headline = "The restart of " + nodeList(*in, step.Batch) + " is taking longer than usual."
-		c.Action = fmt.Sprintf("Check the server log: `migrator logs %s --node %d`.", in.Name, step.Batch[0])
+	p := Problem{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.", Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual))}
+	if len(slowRestart(in)) == 0 {
+		return p.running("Check what it waits for: %s.", gatesAct(in))
 	}
-	if backlog, shrinking := describeCatchUp(*in); shrinking {
-		c.Cause, c.Action = "replicas are catching up,"+backlog, "Wait. The step does not time out while the backlog shrinks."
+	p.Headline = fmt.Sprintf("%s taking longer than usual to restart: %s instead of %s.", nodesAre(in, step.Batch), long(spent), long(usual))
+	p.Cause = waitingFor(*in)
+	if ids := stillStopping(*in, step); len(ids) > 0 {
+		p.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(*in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
+		p.Nodes, p.Cause, p.Gates, p.rank = ids, "controlled shutdown has not finished", step.Done, urgent
 	}
-	return c
-}
-
-func findStalledSoak(in *Input) ([]subject, bool) {
-	stalled, soaking := in.Clock.Stands(in.State, in.Now)
-	return when(soaking && stalled)
-}
-
-func describeStalledSoak(in *Input, _ []subject) Condition {
-	return Condition{Headline: "The soak clock has stopped.", Cause: clip(gates.Explain(cmp.Or(in.Clock.PausedBecause, in.Clock.RestartedBecause))),
-		Action: "Fix the gates that `migrator status " + in.Name + " --all` lists. The soak then continues automatically."}
+	return p.running("Check the server log: %s.", logsAct(in, p.Nodes[0]))
 }

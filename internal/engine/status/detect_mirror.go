@@ -3,13 +3,10 @@ package status
 import "migrator/internal/base/sanitize"
 
 func findMirrorBehind(in *Input) ([]subject, bool) {
-	if in.MirrorBehind == nil {
-		return nil, true
-	}
-	return []subject{{}}, true
+	return when(in.MirrorBehind != nil)
 }
 
-func describeMirrorBehind(in *Input, _ []subject) Condition {
-	return Condition{Headline: "The mirror of the data directory is behind.", Cause: sanitize.Line(in.MirrorBehind.Error()),
+func describeMirrorBehind(in *Input, _ []subject) Problem {
+	return Problem{rank: background, Headline: "The mirror of the data directory is behind.", Cause: sanitize.Line(in.MirrorBehind.Error()),
 		Action: "Repair the mirror's volume; the mirror then catches up by itself. Until then, a standby may be unable to take over."}
 }

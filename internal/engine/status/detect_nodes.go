@@ -1,17 +1,32 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/configgen"
+	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
-	"migrator/internal/quorum"
 )
+
+// watched are the nodes that should run now. Those that the open step restarts should not,
+// nor should controllers that do not exist yet or were stopped permanently.
+func watched(in *Input, n cluster.Node) bool {
+	if step, ok := in.State.OpenStep(); ok && !in.held && slices.Contains(step.Batch, n.ID) || slices.Contains(in.stopped, n.ID) || in.State.Lost[n.ID] {
+		return false
+	}
+	return n.Role == cluster.Broker || in.State.Phase.Index() >= cluster.Load.Index() || in.State.Did(string(cluster.Initial))
+}
+
+// stuck is a node of a blocked step.
+func stuck(in *Input, n cluster.Node) bool {
+	step, ok := in.State.OpenStep()
+	return ok && in.State.Blocked != nil && slices.Contains(step.Batch, n.ID)
+}
 
 // expectedUp: a node of a blocked step counts too, because nothing brings it back.
 func expectedUp(in *Input, n cluster.Node) bool { return watched(in, n) || stuck(in, n) }
@@ -40,101 +55,16 @@ func drilling(in *Input) bool {
 	return ok && step.Kind == plan.DrillStep && in.Now.Sub(in.State.Run.OpenedAt) < 2*patience
 }
 
-// quorumRequired is false before the controllers are provisioned, once a revert stops
-// them, and while the open step takes away the majority of a quorum of one or two.
-func quorumRequired(in *Input) bool {
-	controllers := in.Inventory.Controllers
-	if len(in.State.Down) > 0 {
-		return false
-	}
-	up := 0
-	for _, n := range controllers {
-		if expectedUp(in, n) {
-			up++
-		}
-	}
-	if drilling(in) {
-		up--
-	}
-	return up >= quorum.Majority(len(controllers))
-}
-
-func findQuorumOutage(in *Input) ([]subject, bool) {
-	if !quorumRequired(in) {
-		return nil, true
-	}
-	q := in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers)
-	return when(!q.Verdict.Commits() && !(q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)))
-}
-
-// idlesSilently: the leader is configured to write no no-op records, so its high
-// watermark stands still whenever the cluster is idle.
-func idlesSilently(in *Input) bool {
-	leader, ok := in.leader.Get()
-	file, read := in.Snapshot.Files[leader.ID].Get()
-	if !ok || !read {
-		return false
-	}
-	doc, err := configgen.Parse(file.Content)
-	if err != nil {
-		return false
-	}
-	interval, _ := doc.Value("metadata.max.idle.interval.ms")
-	return strings.TrimSpace(interval) == "0"
-}
-
-func describeQuorumOutage(in *Input, _ []subject) Condition {
-	controllers := in.Inventory.Controllers
-	c := Condition{Nodes: unreachable(in, controllers), Headline: "The controller quorum is not making progress.",
-		Action: "Do not restart brokers. Run `migrator quorum status " + in.Name + "` and follow its advice."}
-	up := len(controllers) - len(c.Nodes)
-	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in))
-	switch {
-	case up < quorum.Majority(len(controllers)):
-		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
-	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
-		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
-	}
-	return c
-}
-
-// withoutQuorum is the effect of a quorum that does not commit.
-func withoutQuorum(in *Input) string {
-	if in.State.Phase == cluster.Initial {
-		return "brokers do not use the quorum yet, but the migration cannot continue"
-	}
-	return "leader elections and metadata changes have stopped"
-}
-
-// zooKeeperRequired is true until the finalize plan has ended: its steps hold the lock there.
-func zooKeeperRequired(in *Input) bool {
-	return !in.State.Finished && !in.State.Onward && (in.State.Phase != cluster.Finalize || in.State.Run != nil)
-}
-
-func findZooKeeperOutage(in *Input) ([]subject, bool) {
-	s := &in.Snapshot
-	return when(zooKeeperRequired(in) && !s.Holder.Known() && !s.Migration.Known() && !s.Registered.Known())
-}
-
-func describeZooKeeperOutage(in *Input, _ []subject) Condition {
-	cause := clip(in.Snapshot.Holder.Cause())
-	if members, ok := in.Snapshot.Ensemble.Get(); ok && len(members) > 0 {
-		cause = fmt.Sprintf("%d of %d ZooKeeper servers are serving requests", serving(members), len(members))
-	}
-	return Condition{Headline: "ZooKeeper is unreachable.", Cause: cause,
-		Action: "Restore the ZooKeeper ensemble. Do not restart brokers or controllers until it is back."}
-}
-
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
 // stale or cannot be read.
 func findBrokerOutage(in *Input) ([]subject, bool) {
 	return when(2*len(unreachable(in, in.Inventory.Brokers)) > len(in.Inventory.Brokers))
 }
 
-func describeBrokerOutage(in *Input, _ []subject) Condition {
+func describeBrokerOutage(in *Input, _ []subject) Problem {
 	ids := unreachable(in, in.Inventory.Brokers)
 	c := describeNodes(in, ids)
-	c.Headline = "Most brokers are unavailable: " + nodeList(*in, ids) + "."
+	c.causeID, c.Headline = "", "Most brokers are unavailable: "+nodeList(*in, ids)+"."
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
 	return c
 }
@@ -151,7 +81,21 @@ func findDownNodes(in *Input) ([]subject, bool) {
 	return out, true
 }
 
-func describeDownNodes(in *Input, subjects []subject) Condition {
+// failedNodes have no process, or answer neither through Kafka nor through their host.
+func failedNodes(in *Input) []subject {
+	var out []subject
+	for _, n := range in.Inventory.Nodes() {
+		process := in.Snapshot.Running[n.ID]
+		running, known := process.Get()
+		silent := !known && !process.Begun().IsZero() && !in.Snapshot.API[n.ID].Known()
+		if (known && !running || silent) && watched(in, n) && !(n.Role == cluster.Controller && drillOnTime(in)) {
+			out = append(out, subject{id: n.ID})
+		}
+	}
+	return out
+}
+
+func describeDownNodes(in *Input, subjects []subject) Problem {
 	var ids []int32
 	for _, s := range subjects {
 		ids = append(ids, s.id)
@@ -160,32 +104,46 @@ func describeDownNodes(in *Input, subjects []subject) Condition {
 }
 
 // describeNodes tells a process that has exited from one that does not respond.
-func describeNodes(in *Input, ids []int32) Condition {
+func describeNodes(in *Input, ids []int32) Problem {
 	names := nodeList(*in, ids)
-	c := Condition{Nodes: ids, Headline: humanize.Capitalize(names) + " " + humanize.Plural(len(ids), "is", "are") + " unreachable.", Cause: clip(in.Snapshot.API[ids[0]].Cause()),
-		Action: fmt.Sprintf("Check the host, network and server log of %s: `migrator logs %s --node %d`.", names, in.Name, ids[0])}
-	exited := !slices.ContainsFunc(ids, func(id int32) bool {
-		running, known := in.Snapshot.Running[id].Get()
-		return running || !known
-	})
-	if !exited {
-		return c
+	p := Problem{causeID: "node-silent", rank: urgent, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory},
+		Headline: nodesAre(in, ids) + " unreachable.", Cause: cmp.Or(in.Snapshot.Running[ids[0]].Cause(), in.Snapshot.API[ids[0]].Cause()), Action: "Check the host and network of " + names + "."}
+	for _, id := range ids {
+		switch running, known := in.Snapshot.Running[id].Get(); {
+		case !known:
+			return p // its log cannot be read either
+		case running:
+			p.Cause = "the process is running but does not respond: " + clip(in.Snapshot.API[id].Cause())
+			return p.running("If it is not just starting, check its network and its server log: %s.", logsAct(in, id))
+		}
 	}
-	c.Headline, c.Cause, c.Action = humanize.Capitalize(names)+" "+humanize.Plural(len(ids), "is", "are")+" down.", "the process is not running", "Start "+names+"."
+	p.causeID, p.Headline, p.Cause = "node-down", nodesAre(in, ids)+" down.", "the process is not running"
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
-		c.Cause = clip(sanitize.Line(lines.Fatal[len(lines.Fatal)-1]))
+		p.Cause = sanitize.Line(lines.Fatal[len(lines.Fatal)-1])
 	}
-	if anyController(in, ids) {
-		c.Action = checkQuorumFirst(in)
+	n, _ := in.Config.Node(ids[0])
+	p.Action = "Start " + names + " without changing " + humanize.Plural(len(ids), "its", "their") + " configuration."
+	switch {
+	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
+		return p.running("Run %s before you start a controller.", quorumAct(in))
+	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
+		return p.running("Fix the cause that its server log shows: %s. A retry then starts it.", logsAct(in, n.ID))
+	case len(n.Commands.Start) > 0:
+		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
 	}
-	return c
+	return p
+}
+
+func nodesAre(in *Input, ids []int32) string {
+	return humanize.Capitalize(nodeList(*in, ids)) + humanize.Plural(len(ids), " is", " are")
 }
 
 func anyController(in *Input, ids []int32) bool {
 	return slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(ids, n.ID) })
 }
 
-// checkQuorumFirst: a controller that lost its log can form a second quorum when it is simply started.
-func checkQuorumFirst(in *Input) string {
-	return "Run `migrator quorum status " + in.Name + "` before you start a controller."
+func drillOnTime(in *Input) bool {
+	step, _ := activeStep(in)
+	_, _, slow := tooLong(*in, step)
+	return drilling(in) && !slow
 }

@@ -34,21 +34,21 @@ func failing(in *Input, gate string) bool {
 	return v.Result == gates.Fail
 }
 
-func describeInterruptedHandover(in *Input, _ []subject) Condition {
-	c := Condition{Nodes: in.stopped, Headline: "The revert is delayed while the cluster has no controller.",
+func describeInterruptedHandover(in *Input, _ []subject) Problem {
+	c := Problem{Nodes: in.stopped, Headline: "The revert is delayed while the cluster has no controller.",
 		Cause: "leader elections and metadata changes are stopped until the step follow is done"}
 	switch s := in.State; {
 	case failing(in, gates.StoresAgree): // nothing writes to ZooKeeper now, so waiting does not help
 		v, _ := in.Judgement.Verdict(gates.StoresAgree)
-		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+clip(v.Plain()), v.ToDo
+		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+clip(v.Summary), v.Action
 	case s.Blocked != nil:
-		c.Action = "Fix the cause of the block now: `migrator status " + in.Name + " --all`."
+		return c.running("Fix the cause of the block now: %s.", gatesAct(in))
 	case s.Run == nil || !s.Run.Plan.Revert:
-		c.Action = "Run `migrator revert " + in.Name + " --to initial` now."
+		return c.running("Run %s now.", revertAct(in))
 	case s.Paused && s.Section() == plan.NoSection:
-		c.Action = "Run `migrator resume " + in.Name + "` now."
+		return c.running("Run %s now.", paused(*in).Act)
 	default:
-		c.Action = "Keep one service running until it has completed the step follow. `migrator status " + in.Name + " --all` shows what it is waiting for."
+		return c.running("Keep one service running until it has completed the step follow. %s shows what it is waiting for.", gatesAct(in))
 	}
 	return c
 }

@@ -3,10 +3,12 @@ package status
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
 )
 
 // Two of three controllers stayed off after their machines were rebooted, no
@@ -25,12 +27,12 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 		want   string // what the headline begins with
 		next   string
 	}{
-		{"nothing", nil, "finished: ", "ZooKeeper; keep the"},
-		{"one controller", []func(*facts.Snapshot){refused(3002)}, "controller 3002 on c is down. ", "`systemctl start kafka` on c"},
-		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "the controller quorum has no majority (1 of 3 controllers are reachable)", "`systemctl enable kafka`"},
-		{"a broker", []func(*facts.Snapshot){refused(1)}, "broker 1 on c is down. ", "start broker 1"},
-		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { delete(s.Running, 1) }}, "broker 1 on c is unreachable. ", "start broker 1"},
-		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "there is no active controller", "logs"},
+		{"nothing", nil, "The cluster runs on KRaft", "Stop ZooKeeper"},
+		{"one controller", []func(*facts.Snapshot){refused(3002)}, "Controller 3002 is down.", "migrator quorum status"},
+		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "The controller quorum has no majority", "migrator quorum status"},
+		{"a broker", []func(*facts.Snapshot){refused(1)}, "Broker 1 is down.", "on c: systemctl start kafka"},
+		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
+		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "The controller quorum is not making progress", "migrator quorum status"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			in := resting()
@@ -49,8 +51,14 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 			for _, change := range tt.change {
 				change(&in.Snapshot)
 			}
+			in.State.Phase = cluster.Finalize
+			for i := 0; i < 20 && tt.name == "no leader"; i++ { // an election may take some seconds
+				in.Snapshot.Begun = in.Snapshot.Begun.Add(time.Second)
+				in.Pulse = in.Pulse.See(in.Snapshot, in.Config.Inventory().Controllers)
+				in.Monitor = in.Monitor.Observe(in, gates.Memory{})
+			}
 			s := Build(in)
-			if s.RunStatus != Finished || !strings.HasPrefix(s.Headline, tt.want) || !strings.Contains(s.Headline, "finished: the cluster runs without ZooKeeper") || !strings.Contains(s.Next, tt.next) {
+			if s.RunStatus != Finished || !strings.HasPrefix(s.Headline, tt.want) || !strings.Contains(s.Next, tt.next) {
 				t.Errorf("%s\n%q\n%q", s.RunStatus, s.Headline, s.Next)
 			}
 		})

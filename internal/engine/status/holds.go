@@ -41,7 +41,7 @@ func (s *Status) describeSchedule(in Input) {
 	}
 	if c := in.State.Canceled; c != nil {
 		s.Canceled = &Canceled{c.Plan, c.Why, c.At, afterCancellation(in.Name, c.Unscheduled)}
-		if s.RunStatus == NeedsApproval && !s.Approvals.Pending() && s.Story.State != StoryStopped {
+		if s.RunStatus == NeedsApproval && !s.Approvals.Pending() && s.Story.Problem == "" {
 			s.Story.State, s.Story.Why, s.Story.ToDo = StoryYourTurn, s.Canceled.Text(), s.Canceled.Action
 			if s.Story.Act == nil {
 				s.Story.Act = act("advance", "Approve", "migrator advance "+in.Name)
@@ -50,11 +50,6 @@ func (s *Status) describeSchedule(in Input) {
 	}
 	if a := in.State.Scheduled; a != nil {
 		s.Scheduled = &Scheduled{a.Plan, a.Digest, a.By, a.At, stamp(a.NotBefore)}
-		if s.RunStatus == Waiting {
-			s.Next = "the plan " + a.Plan + " is approved and starts automatically; `migrator withdraw " + in.Name + "` cancels it"
-		}
-	} else if in.Hold != nil {
-		s.Next = "the migration continues automatically"
 	}
 	if in.Hold != nil {
 		s.ETASeconds, s.Story.SecondsLeft = nil, nil

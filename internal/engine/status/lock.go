@@ -4,14 +4,14 @@ import "migrator/internal/phases/gates"
 
 // withoutLock outranks the other causes: a service without the driver lock acts on
 // none of them, and its journal may not describe the cluster.
-func withoutLock(in Input) Cause {
+func withoutLock(in *Input, _ []Problem) []Problem {
 	d, ok := in.Snapshot.Driver.Get()
 	if !ok || d.Held || in.State.Finished {
-		return Cause{}
+		return nil
 	}
-	c := Cause{ID: gates.OneDriver, urgent: true, Headline: faultOf(gates.OneDriver), Why: gates.WithoutLock(d), ToDo: gates.LockAction(d), Gates: []string{gates.OneDriver}}
+	c := Problem{ID: gates.OneDriver, causeID: gates.OneDriver, rank: urgent, Headline: faultOf(gates.OneDriver), Cause: gates.WithoutLock(d), Action: gates.LockAction(d), Gates: []string{gates.OneDriver}}
 	if d.Stale != "" {
-		c.Headline, c.Why = "The data directory is out of date.", d.Stale
+		c.Headline, c.Cause = "The data directory is out of date.", d.Stale
 	}
-	return c
+	return []Problem{c}
 }

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/diffgroup"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/schedule"
 	"migrator/internal/quorum"
@@ -41,7 +42,10 @@ type Status struct {
 	Pausing       bool              `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
 	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
 	Severity      Severity          `json:"severity"`
-	Conditions    []Condition       `json:"conditions"` // most severe first
+	Problems      []Problem         `json:"problems"`            // most important first
+	Reminders     []string          `json:"reminders,omitempty"` // about nodes that do not start at boot
+	Detail        string            `json:"detail"`              // the current decision, in terms of steps and gates
+	Conditions    []Condition       `json:"conditions"`          // most severe first
 	Headline      string            `json:"headline"`
 	Since         *time.Time        `json:"since"`
 	Next          string            `json:"next"`
@@ -103,7 +107,8 @@ type Gate struct {
 	Blocks     []string   `json:"blocks"`
 	Subjects   []string   `json:"subjects"`
 	Accepted   bool       `json:"accepted"`
-	Later      bool       `json:"later"` // only a plan after the next one needs it
+	Pending    bool       `json:"pending,omitempty"` // it does not pass yet, as is normal during the current step
+	Later      bool       `json:"later"`             // only a plan after the next one needs it
 }
 
 // Node is one node: how it runs, how it should.
@@ -117,6 +122,7 @@ type Node struct {
 	Kafka       string        `json:"kafka,omitempty"` // on a journey: the series that it runs, such as 3.9 or 4.x
 	Registered  *bool         `json:"registered"`
 	Lag         *int64        `json:"lag"` // records behind the metadata log's high watermark
+	Replicas    *Replicas     `json:"replicas,omitempty"`
 	ISRFull     *bool         `json:"isr_full"`
 	LastRestart *time.Time    `json:"last_restart"`
 	Leader      bool          `json:"leader"` // active controller, or holder of /controller
@@ -125,6 +131,12 @@ type Node struct {
 	Lost        bool          `json:"lost"`              // a person accepted it as lost: nothing waits for it until it runs again
 	Restore     string        `json:"restore,omitempty"` // somebody changed its file: where the service offers what it was
 	Idle        bool          `json:"idle"`              // it need not run now: not set up yet, being restarted, or stopped for good
+}
+
+// Replicas counts the partition replicas of a broker.
+type Replicas struct {
+	InSync int `json:"in_sync"`
+	Total  int `json:"total"`
 }
 
 // BrokersIn are the ids of the brokers that are known to run in a mode, ascending.
@@ -146,6 +158,8 @@ type Soak struct {
 	ElapsedSeconds   float64       `json:"elapsed_seconds"`
 	RestartedBecause *string       `json:"restarted_because"`
 	PausedBecause    *string       `json:"paused_because"`
+	ResetBy          gates.Reason  `json:"reset_by,omitzero"`
+	PausedBy         gates.Reason  `json:"paused_by,omitzero"`
 }
 
 // Drill is the failover drill of this attempt. Verdict: pass | fail | pending.
@@ -156,6 +170,11 @@ type Drill struct {
 
 // Revert says whether the way back exists now.
 type Revert struct {
+	Availability Availability    `json:"availability"`
+	Note         string          `json:"note,omitempty"`
+	Problem      ConditionID     `json:"problem,omitempty"` // that puts it on hold or makes it unsafe
+	Targets      []cluster.Phase `json:"targets,omitempty"`
+
 	Possible bool     `json:"possible"`
 	Unknown  bool     `json:"unknown"` // not known at this moment, such as while a node restarts
 	Safe     *bool    `json:"safe"`

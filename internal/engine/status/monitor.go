@@ -2,7 +2,6 @@ package status
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"migrator/internal/phases/gates"
@@ -16,46 +15,6 @@ const (
 	clearAfter = 5 * time.Second
 )
 
-// subject is what a condition is about: a node (id), a partition (name and id) or a gate (name).
-type subject struct {
-	name string
-	id   int32
-}
-
-// detector finds one kind of condition in a snapshot.
-type detector struct {
-	id ConditionID
-	// delay is how long one and the same subject must be affected. On a busy cluster some
-	// partition is always being created, and that adds up to no outage.
-	delay time.Duration
-	// find returns the affected subjects. known is false when the facts do not tell.
-	find func(in *Input) (subjects []subject, known bool)
-	// describe fills in the text and nodes for subjects that have outlasted the delay.
-	describe func(in *Input, subjects []subject) Condition
-}
-
-// detectors are in the order of ConditionIDs.
-func detectors() []detector {
-	return []detector{
-		{SectionInterrupted, 0, findInterruptedHandover, describeInterruptedHandover},
-		{QuorumUnavailable, raiseAfter, findQuorumOutage, describeQuorumOutage},
-		{ZooKeeperUnavailable, raiseAfter, findZooKeeperOutage, describeZooKeeperOutage},
-		{BrokersUnavailable, raiseAfter, findBrokerOutage, describeBrokerOutage},
-		{PartitionsOffline, raiseAfter, findOfflinePartitions, describeOfflinePartitions},
-		{UnderMinISR, raiseAfter, findUnderMinISR, describeUnderMinISR},
-		{CanaryCannotWrite, 0, findCanaryStall, describeCanaryStall},
-		{CanaryCannotWrite, raiseAfter, findCanaryStartFailure, describeCanaryStartFailure},
-		{DualWriteStopped, raiseAfter, findDualWriteStall, describeDualWriteStall},
-		{MetadataDiverged, 0, findDivergence, describeDivergence},
-		{SafetyAlarm, 0, findSafetyAlarms, describeSafetyAlarms},
-		{NodeDown, raiseAfter, findDownNodes, describeDownNodes},
-		{ZooKeeperDown, raiseAfter, findStoppedZooKeeper, describeStoppedZooKeeper},
-		{StepSlow, 0, findSlowStep, describeSlowStep},
-		{SoakStalled, 2 * time.Minute, findStalledSoak, describeStalledSoak},
-		{MirrorBehind, 0, findMirrorBehind, describeMirrorBehind},
-	}
-}
-
 // Monitor turns a series of snapshots into conditions. It is a fold that starts empty;
 // Observe never changes its receiver, so a published Monitor is safe to read.
 type Monitor struct {
@@ -63,12 +22,15 @@ type Monitor struct {
 	// minISR is the last known min.insync.replicas by topic. Brokers stop reporting it
 	// in the very outage in which it is needed.
 	minISR map[string]int
+	// differences have lasted for divergedAfter.
+	differences []string
 }
 
 // track is what one detector has found so far.
 type track struct {
 	since    map[subject]time.Time
-	active   *Condition
+	absent   bool // the facts were known, and showed no subject
+	active   *Problem
 	clearing time.Time // since when the active condition has been absent
 }
 
@@ -76,19 +38,26 @@ type track struct {
 func (m Monitor) Observe(in Input, memory gates.Memory) Monitor {
 	in.prepare()
 	at := in.Snapshot.Begun
-	next := Monitor{minISR: m.minISR}
+	next := Monitor{minISR: m.minISR, differences: memory.LastingDifferences(divergedAfter)}
 	if minISR, ok := in.Snapshot.MinISR.Get(); ok {
 		next.minISR = minISR
 	}
-	in.Monitor, in.memory = next, memory
+	in.Monitor = next
 	for i, d := range detectors() {
-		var t track
-		if i < len(m.tracks) {
-			t = m.tracks[i]
+		t := m.track(i)
+		if d.find != nil {
+			t = t.observe(&in, d, at)
 		}
-		next.tracks = append(next.tracks, t.observe(&in, d, at))
+		next.tracks = append(next.tracks, t)
 	}
 	return next
+}
+
+func (m Monitor) track(i int) track {
+	if i >= len(m.tracks) {
+		return track{}
+	}
+	return m.tracks[i]
 }
 
 func (t track) observe(in *Input, d detector, at time.Time) track {
@@ -96,7 +65,7 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 	if !known {
 		return t // unknown neither raises nor resolves
 	}
-	next := track{since: make(map[subject]time.Time, len(subjects))}
+	next := track{since: make(map[subject]time.Time, len(subjects)), absent: len(subjects) == 0}
 	var lasting []subject
 	began := at
 	for _, s := range subjects {
@@ -112,7 +81,7 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 	switch {
 	case len(lasting) > 0:
 		c := d.describe(in, lasting)
-		c.ID, c.Severity, c.Nodes, c.Since = d.id, d.id.Severity(), sampleIDs(c.Nodes), began
+		c.ID, c.Severity, c.Nodes, c.Since = d.id, d.id.Severity(), sampleIDs(c.Nodes), cmp.Or(c.Since, began)
 		if t.active != nil {
 			c.Since = t.active.Since
 		}
@@ -125,30 +94,76 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 	return next
 }
 
-// conditions are the active ones, each kind once.
-func (m Monitor) conditions() []Condition {
-	out := []Condition{}
+// problem evaluates the detector again, because a command can change the state between two snapshots.
+func (t track) problem(in *Input, d detector) (Problem, bool) {
+	var subjects []subject
+	if d.early != nil && in.Seen {
+		subjects = d.early(in)
+	}
+	if t.active == nil {
+		if len(subjects) == 0 {
+			return Problem{}, false
+		}
+		p := d.describe(in, subjects)
+		p.ID, p.Since = d.id, cmp.Or(p.Since, t.since[subjects[0]])
+		return p, true
+	}
+	p := *t.active
+	current, known := d.find(in)
+	if known && t.clearing.IsZero() && len(current) > 0 {
+		subjects = current
+	}
+	switch {
+	case len(subjects) > 0:
+		p = d.describe(in, subjects)
+		p.ID, p.Severity, p.Since = d.id, d.id.Severity(), t.active.Since
+	case known:
+		return recovering(in, d, p), true
+	}
+	if p.Severity == SeverityCritical {
+		p.rank = outage
+	}
+	return p, true
+}
+
+func recovering(in *Input, d detector, was Problem) Problem {
+	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
+		Headline: "Recovering from " + d.title + ".", Cause: "the latest poll no longer shows the problem", Action: nothing}
+	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && len(without(was.Nodes, step.Batch)) == 0 {
+		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes)
+	}
+	if was.rank >= holding && was.Severity != SeverityCritical {
+		p.rank = background
+	}
+	return p
+}
+
+// Raised returns a condition as it was last observed, and since when it has been clearing.
+func (m Monitor) Raised(id ConditionID) (p Problem, clearing time.Time, ok bool) {
 	for _, t := range m.tracks {
-		if t.active != nil && !slices.ContainsFunc(out, func(c Condition) bool { return c.ID == t.active.ID }) {
-			out = append(out, *t.active)
+		if t.active != nil && t.active.ID == id {
+			return *t.active, t.clearing, true
 		}
 	}
-	return out
+	return Problem{}, time.Time{}, false
+}
+
+// RuledOut says that the facts have shown a condition to be absent.
+func (m Monitor) RuledOut(id ConditionID) bool {
+	for i, d := range detectors() {
+		if d.id == id && !m.track(i).absent {
+			return false
+		}
+	}
+	return true
 }
 
 // Critical returns the most important critical condition.
-func (m Monitor) Critical() (Condition, bool) {
-	all := m.conditions()
-	if len(all) == 0 || all[0].Severity != SeverityCritical {
-		return Condition{}, false
+func (m Monitor) Critical() (Problem, bool) {
+	for _, t := range m.tracks {
+		if t.active != nil && t.active.Severity == SeverityCritical {
+			return *t.active, true
+		}
 	}
-	return all[0], true
-}
-
-// when is the answer of a detector whose only subject is the cluster.
-func when(affected bool) ([]subject, bool) {
-	if affected {
-		return []subject{{}}, true
-	}
-	return nil, true
+	return Problem{}, false
 }

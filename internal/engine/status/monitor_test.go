@@ -33,8 +33,8 @@ func (o *observing) over(d time.Duration, change func(in *Input, second int)) []
 		o.monitor = o.monitor.Observe(in, gates.Memory{})
 	}
 	var ids []ConditionID
-	for _, c := range o.monitor.conditions() {
-		if c.ID != QuorumUnavailable { // these snapshots have no quorum; the simulator's tests have
+	for _, id := range ConditionIDs() {
+		if c, _, raised := o.monitor.Raised(id); raised && id != QuorumUnavailable { // these snapshots have no quorum; the simulator's tests have
 			ids = append(ids, c.ID)
 		}
 	}
@@ -124,12 +124,14 @@ func TestMonitor_UnknownNeitherRaisesNorResolves(t *testing.T) {
 	}
 }
 
-func TestDetectors_FollowTheOrderOfConditionIDs(t *testing.T) {
+func TestDetectors_CoverEveryCondition(t *testing.T) {
 	ids := []ConditionID{MigrationBroken}
 	for _, d := range detectors() {
-		ids = append(ids, d.id)
+		if d.find != nil {
+			ids = append(ids, d.id)
+		}
 	}
-	if got := slices.Compact(ids); !slices.Equal(got, ConditionIDs()) {
-		t.Errorf("detectors %v, ConditionIDs %v", got, ConditionIDs())
+	if odd := slices.Concat(without(ids, ConditionIDs()), without(ConditionIDs(), ids)); len(odd) > 0 {
+		t.Errorf("only one of detectors and ConditionIDs has %v", odd)
 	}
 }

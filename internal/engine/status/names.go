@@ -21,6 +21,8 @@ const (
 	StateFinished       = "Finished"
 	// LabelCritical is a severity. It replaces the state in a label.
 	LabelCritical = "Critical"
+	// LabelRecovering replaces it while the problem is clearing.
+	LabelRecovering = "Recovering"
 )
 
 // Name is the displayed state. It is empty for a service that sends no story.
@@ -48,8 +50,12 @@ func (s Status) State() string {
 // Label is the displayed state, and since when it has applied. A critical severity takes
 // the place of the state: an outage must not read as "Waiting".
 func (s Status) Label() (label string, since *time.Time) {
+	lead, _ := s.Lead()
+	worst := slices.IndexFunc(s.Problems, func(p Problem) bool { return p.Severity == SeverityCritical })
 	switch {
-	case s.Critical() && len(s.Conditions) > 0:
+	case lead.Recovering:
+		return LabelRecovering, nil
+	case s.Critical() && len(s.Conditions) > 0 && (worst < 0 || !s.Problems[worst].Recovering):
 		return LabelCritical, stamp(s.Conditions[0].Since)
 	case s.Approvals.Pending():
 		return StateNeedsApproval, stamp(s.Approvals.Given[0].At)

@@ -1,6 +1,7 @@
 package status
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,7 +15,7 @@ import (
 	"migrator/internal/revert"
 )
 
-func nodeOf(in *Input, n cluster.Node, behind map[int32]bool) Node {
+func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
 	out := Node{ID: n.ID, Role: n.Role, Host: n.Host, Rack: n.Rack, WantedMode: wanted(in, n), LastRestart: stamp(in.State.Restarts[n.ID]), Idle: !watched(in, n) && !stuck(in, n)}
 	if sha, changed := in.changedFile(n.ID); changed {
 		out.Restore = fileAt(in.Name, sha)
@@ -40,11 +41,8 @@ func nodeOf(in *Input, n cluster.Node, behind map[int32]bool) Node {
 	if h, ok := in.Snapshot.Holder.Get(); ok && h.Present && !h.KRaft() && h.ID == n.ID {
 		out.Leader = true
 	}
-	if n.Role == cluster.Broker {
-		if behind != nil {
-			full := !behind[n.ID]
-			out.ISRFull = &full
-		}
+	if r := replicas[n.ID]; n.Role == cluster.Broker && replicas != nil {
+		out.Replicas, out.ISRFull = &r, new(r.InSync == r.Total)
 	}
 	return out
 }
@@ -103,19 +101,24 @@ func lag(leader facts.LeaderView, n cluster.Node) *int64 {
 	return nil
 }
 
-// outOfSync are the brokers that an ISR lacks; nil when the partitions are unknown.
-func outOfSync(s *facts.Snapshot) map[int32]bool {
+// replicasOf counts the replicas of each broker; nil when the partitions are unknown.
+func replicasOf(s *facts.Snapshot) map[int32]Replicas {
 	partitions, ok := s.Partitions().Get()
 	if !ok {
 		return nil
 	}
-	behind := map[int32]bool{}
+	out := map[int32]Replicas{}
 	for _, p := range partitions {
-		for _, id := range p.OutOfSync() {
-			behind[id] = true
+		behind := p.OutOfSync()
+		for _, id := range p.Replicas {
+			r := out[id]
+			if r.Total++; !slices.Contains(behind, id) {
+				r.InSync++
+			}
+			out[id] = r
 		}
 	}
-	return behind
+	return out
 }
 
 func soakOf(in Input) *Soak {
@@ -125,11 +128,11 @@ func soakOf(in Input) *Soak {
 	}
 	out := &Soak{Phase: k.Phase, RequiredSeconds: k.Required.Seconds(), ElapsedSeconds: max(k.Elapsed, in.Clock.Elapsed).Seconds()}
 	if in.Clock.RestartedBecause != "" {
-		out.RestartedBecause = &in.Clock.RestartedBecause
+		out.RestartedBecause, out.ResetBy = &in.Clock.RestartedBecause, in.Clock.ResetReason()
 		out.ElapsedSeconds = in.Clock.Elapsed.Seconds()
 	}
 	if in.Clock.PausedBecause != "" {
-		out.PausedBecause = &in.Clock.PausedBecause
+		out.PausedBecause, out.PausedBy = &in.Clock.PausedBecause, in.Clock.PauseReason()
 	}
 	return out
 }
@@ -167,7 +170,7 @@ func revertOf(in Input) Revert {
 	for _, to := range []cluster.Phase{cluster.Load, cluster.Initial} {
 		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State.Stopped())
 		if c.Refused == "" && len(c.Steps) > 0 {
-			r.Possible = true
+			r.Possible, r.Targets = true, append(r.Targets, to)
 			r.NeedsQuorum = r.NeedsQuorum || c.NeedsQuorum
 			r.Routes = append(r.Routes, fmt.Sprintf("%s (to %s)", c.Route, to))
 		} else {
@@ -176,10 +179,10 @@ func revertOf(in Input) Revert {
 	}
 	if in.State.Finished || !r.Possible {
 		no := false
-		r.Possible, r.Routes, r.Safe, r.Unknown = false, []string{}, &no, unknown && !in.State.Finished
+		r.Possible, r.Targets, r.Routes, r.Safe, r.Unknown = false, nil, []string{}, &no, unknown && !in.State.Finished
 		// After the end the facts may still show a route, when the quorum cannot be read.
 		if r.Why = "the migration is past the point of no return"; len(why) > 0 && !in.State.Finished {
-			r.Why = why[len(why)-1]
+			r.Why = cmp.Or(why[len(why)-1], "the cluster is in ZooKeeper mode, so there is nothing to revert")
 		}
 		return r
 	}

@@ -2,7 +2,6 @@ package status
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -57,7 +56,7 @@ func (id ConditionID) Severity() Severity {
 	}
 }
 
-// Condition is one thing that is wrong and that the current step does not do on purpose.
+// Condition is a problem that has lasted long enough to alert.
 type Condition struct {
 	ID       ConditionID `json:"id"`
 	Severity Severity    `json:"severity"`
@@ -71,49 +70,20 @@ type Condition struct {
 // Critical says that the cluster, or migrator's hold on it, needs an operator now.
 func (s Status) Critical() bool { return s.Severity == SeverityCritical }
 
-// OtherConditions are those that the story does not already state.
-func (s Status) OtherConditions() []Condition {
-	return slices.DeleteFunc(slices.Clone(s.Conditions), func(c Condition) bool {
-		switch {
-		case strings.EqualFold(c.Headline, strings.TrimPrefix(s.Story.Headline, reverting)):
-			return true
-		case c.ID == StepSlow: // the story says why, unless it is about an outage
-			return !s.Critical() && s.Story.State == StoryWaiting
-		case c.ID == SoakStalled:
-			return strings.HasPrefix(s.Story.Headline, "The soak ")
-		default:
-			first := s.Conditions[0]
-			return c.ID == NodeDown && first.Headline == s.Story.Headline && slices.Equal(first.Nodes, c.Nodes)
-		}
-	})
+// or returns the worse of two severities.
+func (s Severity) or(other Severity) Severity {
+	all := Severities()
+	return all[max(slices.Index(all, s), slices.Index(all, other))]
 }
 
-// assess sets the severity, and lets a condition lead a story that says less.
-func (s *Status) assess(in Input) {
-	s.Severity, s.Conditions = SeverityNone, in.Monitor.conditions()
-	if in.Broken != "" {
-		s.Conditions = slices.Insert(s.Conditions, 0, in.journalFailure().condition())
-	}
-	if len(s.Conditions) == 0 {
-		return
-	}
-	c := s.Conditions[0]
-	s.Severity = c.Severity
-	// A block, a manual action and a pending revert keep their text: each may be the cure.
-	_, manual := errandNow(s.Manual)
-	switch {
-	case manual || in.State.RevertPending():
-	case s.Story.State == StoryStopped:
-		if outranksBlock(in, s.Conditions) {
-			s.Story.Headline, s.Story.Why, s.Story.More = c.Headline, c.Cause+"; the migration is blocked", 0
-			if s.Story.ToDo = c.Action; in.State.Blocked.Gate == "" { // a gate's block ends when the gate passes
-				s.Story.ToDo = thenRetry(in, c.Action)
-			}
+// conditionsOf formats the problems that alert, each kind once.
+func conditionsOf(problems []Problem) (Severity, []Condition) {
+	worst, out := SeverityNone, []Condition{}
+	for _, id := range ConditionIDs() {
+		if i := slices.IndexFunc(problems, func(p Problem) bool { return p.ID == id && p.Severity != SeverityNone }); i >= 0 {
+			p := problems[i]
+			worst, out = worst.or(p.Severity), append(out, Condition{id, p.Severity, p.Headline, p.Cause, Advice(p.Action), p.Nodes, p.Since})
 		}
-	case s.Critical():
-		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
-		s.Story.Act, s.Story.More = nil, 0 // the other conditions are listed instead
-	case s.Story.ToDo == nothing && !s.Pausing && c.ID != ZooKeeperDown && c.ID != MirrorBehind:
-		s.Story.Headline, s.Story.Why, s.Story.ToDo = c.Headline, c.Cause, c.Action
 	}
+	return worst, out
 }

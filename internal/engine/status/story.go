@@ -11,6 +11,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -35,13 +36,14 @@ func StoryStates() []StoryState {
 // Story is the status as one reads it once: what happens, why, and what to do. CLI,
 // page and messages show it as it is.
 type Story struct {
-	State    StoryState `json:"state"`
-	Back     bool       `json:"back"` // the cluster goes back to ZooKeeper
-	Headline string     `json:"headline"`
-	Why      string     `json:"why"`
-	ToDo     string     `json:"todo"`
-	Act      *Act       `json:"act"`
-	Skip     *Act       `json:"skip,omitempty"` // the alternative to Act if the plan is optional or can be abandoned
+	State    StoryState  `json:"state"`
+	Problem  ConditionID `json:"problem,omitempty"` // set if the story states the first of the problems
+	Back     bool        `json:"back"`              // the cluster goes back to ZooKeeper
+	Headline string      `json:"headline"`
+	Why      string      `json:"why"`
+	ToDo     string      `json:"todo"`
+	Act      *Act        `json:"act"`
+	Skip     *Act        `json:"skip,omitempty"` // the alternative to Act if the plan is optional or can be abandoned
 	// Progress counts what the plan does to nodes; null where it does nothing to them.
 	Progress    *Progress  `json:"progress"`
 	Since       *time.Time `json:"since"`
@@ -55,6 +57,18 @@ type Act struct {
 	Verb  string `json:"verb"`
 	Label string `json:"label"`
 	CLI   string `json:"cli"`
+	Host  string `json:"host,omitempty"` // where to run a command that is not migrator's
+}
+
+// Cause is a problem that holds the migration, in the format of earlier releases.
+type Cause struct {
+	ID       string   `json:"id"`
+	Headline string   `json:"headline"`
+	Why      string   `json:"why"`
+	ToDo     string   `json:"todo"`
+	Nodes    []int32  `json:"nodes"`
+	Gates    []string `json:"gates"`
+	Hides    []string `json:"hides"`
 }
 
 // Progress is how far a plan is.
@@ -69,10 +83,26 @@ const (
 	reverting = "Reverting: "
 )
 
+// Advice is an action as a sentence.
+func Advice(action string) string {
+	if action == nothing {
+		return "No action needed."
+	}
+	return action
+}
+
 // tell makes the story of a status that is whole otherwise.
-func tell(in Input, s Status) Story {
-	causes := unexpected(in, causesOf(in, s.Quorum))
-	out := firstCause(in, s, causes)
+func tell(in Input, s Status, detected []Problem) Story {
+	causes := []Cause{}
+	for _, p := range detected {
+		if p.causeID != "" {
+			causes = append(causes, Cause{p.causeID, p.Headline, p.Cause, p.Action, p.Nodes, list(p.Gates), list(p.Hides)})
+		}
+	}
+	out := activity(in, s)
+	if len(s.Problems) > 0 && leads(in, s, out) {
+		out = s.Problems[0].story(in, out.State, len(causes) > 0)
+	}
 	out.Causes, out.SecondsLeft, out.Progress = causes, s.ETASeconds, progressOf(in)
 	// After finalize, the time in the phase says nothing about the age of a problem.
 	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
@@ -90,23 +120,50 @@ func tell(in Input, s Status) Story {
 	return out
 }
 
-// firstCause is the most important thing to say.
-func firstCause(in Input, s Status, causes []Cause) Story {
-	switch {
-	case in.Broken != "":
-		c := in.journalFailure().condition()
-		return Story{State: StoryStopped, Headline: c.Headline, Why: c.Cause, ToDo: c.Action}
+// leads says whether the first problem matters more than what migrator is doing.
+func leads(in Input, s Status, doing Story) bool {
+	p := s.Problems[0]
+	_, open := in.State.OpenStep()
+	switch errand, manual := errandNow(s.Manual); {
+	case in.Broken != "" || in.State.Blocked != nil:
+		return true
+	case manual: // it may be the cure, unless it takes down another node
+		return p.rank <= urgent && p.ID != SectionInterrupted && p.ID != StepSlow && errand.Action.Disruptive()
+	case p.rank != holding:
+		return p.rank < holding
 	case in.State.Finished:
-		return atTheLast(in, causes)
-	case in.State.Blocked != nil:
-		return blocked(in, causes)
+		return true
+	default:
+		waits := !open || in.Decision.Verb == phases.Wait || inSoakStep(&in) || p.ID == StepSlow || p.Severity != SeverityNone
+		return waits && doing.ToDo == nothing && in.Hold == nil && in.Decision.Verb != phases.Ask
+	}
+}
+
+// story formats a problem. state is that of migrator's activity, which holds says is interrupted.
+func (p Problem) story(in Input, state StoryState, holds bool) Story {
+	out := Story{State: state, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Act: p.Command, Skip: abandonAct(in), Since: stamp(p.Since)}
+	switch b := in.State.Blocked; {
+	case in.Broken != "" || b != nil:
+		if out.State = StoryStopped; p.ID == StepBlocked && (b.Gate == "" || p.Command == nil && b.Gate != gates.OneDriver) { // a gate's block also ends when the gate passes
+			out.Act = retryAct(&in)
+		}
+	case p.needsOperator || in.State.Finished && holds && !p.Recovering:
+		out.State = StoryYourTurn
+	case holds || p.Recovering || p.ID == StepSlow || p.ID == SoakStalled:
+		out.State = StoryWaiting
+	}
+	return out
+}
+
+// activity is what migrator is doing, or asks for.
+func activity(in Input, s Status) Story {
+	switch {
+	case in.State.Finished:
+		return atTheLast(in)
 	case !in.Seen && in.State.Seq > 1:
 		return Story{State: StoryLooking, Headline: "migrator has just started and is checking the cluster.", ToDo: nothing}
 	case !in.Seen:
 		return Story{State: StoryLooking, Headline: "Checking the cluster before the next plan is offered.", ToDo: nothing}
-	}
-	if len(causes) > 0 && causes[0].urgent {
-		return causes[0].story(in)
 	}
 	if e, ok := errandNow(s.Manual); ok {
 		return Story{State: StoryYourTurn, Headline: e.short(in), Why: "this node is operated manually", ToDo: "Perform the action. migrator detects when it is done.", Act: command(e)}
@@ -118,11 +175,7 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	case in.Hold != nil:
 		return held(in)
 	case in.Decision.Verb == phases.Ask && in.Decision.Offer != nil:
-		return offered(in, *in.Decision.Offer, causes)
-	case isOpen && len(stillStopping(in, open)) > 0:
-		return pausing(in, open, working(in, open))
-	case len(causes) > 0 && (!isOpen || in.Decision.Verb == phases.Wait && open.Kind != plan.SoakEnd && !open.Untimed()):
-		return causes[0].story(in)
+		return offered(in, *in.Decision.Offer, s.Problems)
 	case isOpen:
 		return pausing(in, open, working(in, open))
 	case in.State.Run != nil:
@@ -136,16 +189,15 @@ func firstCause(in Input, s Status, causes []Cause) Story {
 	}
 }
 
-func atTheLast(in Input, causes []Cause) Story {
-	if len(causes) > 0 {
-		out := causes[0].story(in)
-		out.State, out.Why = StoryYourTurn, strings.TrimSuffix("the migration is finished; "+out.Why, "; ")
-		return out
-	}
+func atTheLast(in Input) Story {
+	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 	if retired(in) {
-		return Story{State: StoryDone, Headline: "The cluster runs on KRaft, and ZooKeeper is stopped.", Why: "`migrator plan --journey` lists the changes that remain outside Kafka", ToDo: "Keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "`migrator plan --journey` lists the changes that remain outside Kafka", "Keep the evidence report."
 	}
-	return Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+	if len(in.Config.Pods()) > 0 {
+		out.ToDo += " Before the next helm upgrade, apply the values from `migrator export " + in.Name + " --format helm`."
+	}
+	return out
 }
 
 func paused(in Input) Story {

@@ -2,6 +2,7 @@ package status
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -59,7 +60,7 @@ func starting(ago time.Duration) func(*Input) {
 		runs(in, plan.Plan{Phase: cluster.Initial, Steps: []plan.Step{{ID: "provision", Kind: plan.Provision, Expected: ptr(12.0)}}}, "provision")
 		in.State.Run.OpenedAt, in.State.Run.LastEffect = in.Now.Add(-ago-time.Hour), in.Now.Add(-ago)
 		in.Decision.Verb = phases.Wait
-		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", ToDo: "Check their logs."}, Sets: []string{gates.StepKey("provision", "done")}})
+		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", Action: "Check their logs."}, Sets: []string{gates.StepKey("provision", "done")}})
 	}
 }
 
@@ -68,7 +69,7 @@ func offers(in *Input, p plan.Plan) {
 }
 
 func fails(in *Input, gate, evidence string, hides ...string) {
-	in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: evidence}, Sets: []string{phases.WatchSet}})
+	in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: evidence, Action: "Fix it."}, Sets: []string{phases.WatchSet}})
 	for _, other := range hides {
 		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: other, WaitsFor: gate}, Sets: []string{phases.WatchSet}})
 	}
@@ -115,7 +116,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			offers(in, rollOf(cluster.Hybrid, 1, 2, 3))
 			lags(in, 3)
 			fails(in, gates.ISRFull, "short")
-		}, StoryYourTurn, "The plan is ready, but its first restart would have to wait.", "Waiting for broker 3 to rejoin the ISR."},
+		}, StoryYourTurn, "Ready to move the brokers to KRaft mode: 3 broker restarts, about 30 s.", "waiting for broker 3 to rejoin the ISR, so the first restart may have to wait"},
 		{"controllers that are being made have not written /migration yet", cluster.Initial, starting(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
 		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent"},
 		{"a roll", cluster.Hybrid, func(in *Input) { runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
@@ -168,7 +169,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Snapshot.Files = map[int32]facts.Fact[facts.File]{2: known(facts.File{Exists: true, SHA256: "bb"})}
 		}, StoryStopped, "The properties file of broker 2 was modified outside migrator.", "the content differs from what migrator recorded, in b:/etc/server.properties"},
 		{"a drill has stopped its controller", cluster.DualWrite, func(in *Input) {
-			runs(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
+			runs(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Done: []string{gates.QuorumFormed}, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
 			in.Decision.Verb, in.State.Run.Actions["drill"] = phases.Wait, record.ActionState{Running: true, Begun: moment}
 			fails(in, gates.QuorumFormed, "2 of 3")
 		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
@@ -185,7 +186,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"no ZooKeeper", cluster.Load, func(in *Input) {
 			in.Snapshot.ClusterID, in.Snapshot.Holder = facts.Unknown[string]("timeout", "test", moment), facts.Unknown[facts.Holder]("timeout", "test", moment)
 			in.Snapshot.Ensemble = known([]facts.ZKMember{{Serving: ptr(false)}, {Serving: ptr(false)}, {}})
-		}, StoryWaiting, "ZooKeeper is unreachable. No changes are made until it is back.", "0 of 3 servers are serving requests"},
+		}, StoryWaiting, "ZooKeeper is unreachable.", "0 of 3 ZooKeeper servers are serving requests"},
 		{"clients cannot write", cluster.Load, func(in *Input) {
 			in.Snapshot.CanaryStats = known(facts.Canary{Stall: 25 * time.Second, LastAck: moment})
 			offers(in, rollOf(cluster.Hybrid, 1))
@@ -202,12 +203,13 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"a soak", cluster.DualWrite, func(in *Input) { runs(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 hours of 24 hours. All gates pass.", ""},
 		{"a soak whose clock stands", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "soak-end")
-			in.Clock.PausedBecause, in.Clock.Held = "zookeeper-ensemble unknown", moment
-		}, StoryWaiting, "The soak clock has been paused since 12:00 UTC.", "zookeeper-ensemble unknown"},
+			in.Clock.PausedBecause, in.Clock.Held = "canary: stalled", moment
+			fails(in, gates.CanaryHealthy, "stalled")
+		}, StoryWaiting, "The soak clock has been paused since 12:00 UTC.", strings.TrimSuffix(faultOf(gates.CanaryHealthy), ".") + ": stalled"},
 		{"a soak that started over", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
-		}, StoryWorking, "The soak was reset at 12:00 UTC.", "broker 1 restarted unexpectedly"},
+		}, StoryWorking, "The soak was reset at 12:00 UTC.", "the cause has cleared (broker 1 restarted unexpectedly)"},
 		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
 		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "drill-clean")
@@ -217,7 +219,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, soak, "drill-clean")
 			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
 			in.Snapshot.Running[3002] = known(false)
-		}, StoryWaiting, "Failover drill: controller 3002 has not come back.", "the process is not running"},
+		}, StoryWaiting, "Controller 3002 is down.", "the process is not running"},
 		{"finalize on offer", cluster.DualWrite, func(in *Input) { offers(in, rollOf(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
 		{"finalizing", cluster.DualWrite, func(in *Input) { runs(in, rollOf(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Finalizing: restarting controller 2 of 3.", ""},
 		{"a pause", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
@@ -234,7 +236,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		}, StoryStopped, "Reverting: broker 2 exited after it was started.", "No space left on device"},
 		{"a journal that cannot be written", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
 		{"done", cluster.Finalize, func(in *Input) { in.State.Finished = true }, StoryDone, "The cluster runs on KRaft, without ZooKeeper.", ""},
-		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the migration is finished; the process is not running"},
+		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the process is not running"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			in := three(tt.at)

@@ -2,11 +2,9 @@ package status
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -16,7 +14,7 @@ import (
 const allPass = "all gates pass"
 
 // offered says what the plan that waits for a person would do.
-func offered(in Input, p plan.Plan, causes []Cause) Story {
+func offered(in Input, p plan.Plan, problems []Problem) Story {
 	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
 	if !phases.NeedsApproval(in.Config, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
@@ -40,23 +38,17 @@ func offered(in Input, p plan.Plan, causes []Cause) Story {
 	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = upgradeOffer(in, row, restarts+took, out)
 	}
-	if len(causes) > 0 && restarts != "" {
-		out.Headline, out.Why = "The plan is ready, but its first restart would have to wait.", causes[0].Headline
-		out.ToDo = "Approve the plan now, or after the cluster has recovered."
-		return out
-	}
-	out = afterRevert(in, out)
-	if behind := outOfISR(in); behind != "" && restarts != "" {
-		if p.Called() == string(cluster.Finalize) {
-			out.Why += ", but " + behind
-			return out
+	if len(problems) > 0 && !problems[0].Recovering {
+		if problem := strings.TrimSuffix(within(problems[0].Headline), "."); problems[0].ID == lagging && out.Why == allPass && restarts != "" {
+			out.Why = problem + ", so the first restart may have to wait"
+		} else {
+			out.Why += ", but " + problem
 		}
-		out.Why = behind + ", so the first restart may have to wait"
+		if out.Act != nil {
+			out.ToDo = "Resolve that problem first if you can. " + out.ToDo
+		}
 	}
-	if down := slices.DeleteFunc(zooKeeperOf(in), func(z ZooKeeperServer) bool { return z.Serving == nil || *z.Serving }); len(down) > 0 && out.Why == allPass {
-		out.Why += ", but the ZooKeeper server " + down[0].Address + " is not serving requests"
-	}
-	return out
+	return afterRevert(in, out)
 }
 
 func restartsOf(in Input, p plan.Plan) string {
@@ -118,20 +110,6 @@ func working(in Input, step plan.Step) Story {
 	switch step.Kind {
 	case plan.Roll, plan.FlagBack:
 		out.Headline, out.Why, out.Act = restarting(in, step), restartDetail(in, step), pause
-		if spent, usual, slow := tooLong(in, step); slow {
-			out.State, out.Headline = StoryWaiting, fmt.Sprintf("%s is taking longer than usual to restart: %s instead of %s.", humanize.Capitalize(nodeList(in, step.Batch)), long(spent), long(usual))
-			out.Why, out.ToDo = waitingFor(in), "Check the node's server log."
-			if ids := stillStopping(in, step); len(ids) > 0 {
-				out.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
-				out.Why = "controlled shutdown has not finished"
-			}
-			if backlog, shrinking := describeCatchUp(in); backlog != "" && in.lagging.Why != "" {
-				if out.Why = in.lagging.Why; shrinking {
-					out.ToDo = "No action is needed. The step does not time out while the backlog shrinks."
-				}
-			}
-			out.Act = act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, step.Batch[0]))
-		}
 	case plan.Check, plan.Watch, plan.Edit, plan.Raise, plan.Retire:
 		return upgradeProgress(in, step)
 	case plan.Provision:
@@ -143,7 +121,10 @@ func working(in Input, step plan.Step) Story {
 	case plan.Elect:
 		out.Headline = "Electing the preferred partition leaders."
 	case plan.SoakBegin, plan.SoakEnd:
-		return soaking(in)
+		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", long(in.Clock.Elapsed), long(in.State.Run.Plan.Limits.Soak))
+		if in.Clock.PausedBecause == "" {
+			out.Headline += " All gates pass."
+		}
 	case plan.DrillStep:
 		out.Headline = "Failover drill: migrator is stopping the active controller on purpose."
 	case plan.Drain:
@@ -195,7 +176,7 @@ func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 	if step.Expected == nil {
 		return 0, 0, false
 	}
-	spent, usual = in.Now.Sub(in.State.Run.OpenedAt), time.Duration(*step.Expected*float64(time.Second))
+	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(*step.Expected*float64(time.Second))
 	return spent, usual, usual > 0 && spent > max(2*usual, patience)
 }
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
-	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/upgrade"
 	"migrator/internal/revert"
@@ -79,7 +79,7 @@ func upgradeRevert(in Input, r Revert) Revert {
 	case run != nil && run.Plan.Of != "" && c.Refused != "":
 		return Revert{Routes: []string{}, Unknown: c.Unknown, Why: c.Refused}
 	case run != nil && run.Plan.Of != "":
-		return Revert{Possible: true, Routes: []string{fmt.Sprintf("%s (to %s)", c.Route, c.To)}, Why: c.Why, Software: r.Software}
+		return Revert{Possible: true, Targets: []cluster.Phase{c.To}, Routes: []string{fmt.Sprintf("%s (to %s)", c.Route, c.To)}, Why: c.Why, Software: r.Software}
 	default:
 		return r
 	}
@@ -118,7 +118,8 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	case step.AwaitsPerson():
 		return Story{State: StoryYourTurn, Headline: "Stop ZooKeeper permanently.", Why: "zookeeper.retire.stop is not set", ToDo: "Stop every server of " + in.Config.ZooKeeper.Connect + ". migrator detects when they are stopped."}
 	case step.Kind == plan.Watch:
-		return watchStory(in)
+		out.Headline = "Watching for clients that Kafka 4.x would drop. No node has been stopped."
+		out.Why = waitingFor(in)
 	case step.Kind == plan.Retire:
 		out.Headline = "Stopping ZooKeeper."
 	case step.Kind == plan.Raise:
@@ -133,28 +134,15 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	return out
 }
 
-// watchStory asks for the operator once a client or a silent log has been found.
-func watchStory(in Input) Story {
-	v, _ := in.Judgement.Verdict(gates.NoOldClients)
-	seen, _ := in.Snapshot.OldClients.Get()
-	out := Story{State: StoryWorking, Headline: "Watching for clients that Kafka 4.x would drop. No node has been stopped.", ToDo: nothing}
-	if v.Result != gates.Fail {
-		return out
-	}
-	out.Why = Cause{Why: v.Plain()}.reason()
-	switch {
+// aboutOldClients asks for the operator once a client or a silent log has been found.
+func (p Problem) aboutOldClients(in *Input) Problem {
+	switch seen, _ := in.Snapshot.OldClients.Get(); {
 	case len(seen.Clients) > 0:
-		out.Headline = humanize.Count(len(seen.Clients), "client uses", "clients use") + " requests that Kafka 4.x rejects."
+		p.Headline, p.needsOperator = humanize.Count(len(seen.Clients), "client uses", "clients use")+" requests that Kafka 4.x rejects.", true
 	case len(seen.Blind) > 0:
-		out.Headline = "The request log of " + nodeList(in, slices.Sorted(maps.Keys(seen.Blind))) + " cannot be watched."
-	default:
-		return out
+		p.Headline, p.needsOperator = "The request log of "+nodeList(*in, slices.Sorted(maps.Keys(seen.Blind)))+" cannot be watched.", true
 	}
-	out.State, out.ToDo, out.Skip = StoryYourTurn, v.ToDo, abandonAct(in)
-	if len(v.Subjects) > 0 {
-		out.Act = overrideAct(in.Name, gates.NoOldClients)
-	}
-	return out
+	return p
 }
 
 // unplannable is a plan whose gates pass and that cannot be made.

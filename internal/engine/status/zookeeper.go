@@ -1,9 +1,15 @@
 package status
 
 import (
+	"fmt"
+	"slices"
+
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
 )
 
 // ZooKeeperServer is a member of the ensemble.
@@ -47,7 +53,42 @@ func stoppedEarly(in *Input) []string {
 
 func findStoppedZooKeeper(in *Input) ([]subject, bool) { return when(len(stoppedEarly(in)) > 0) }
 
-func describeStoppedZooKeeper(in *Input, _ []subject) Condition {
-	return Condition{Headline: "ZooKeeper is down before the plan retire.", Cause: "no connection is accepted at " + humanize.List(stoppedEarly(in), 5) + "; Kafka no longer needs ZooKeeper",
+func describeStoppedZooKeeper(in *Input, _ []subject) Problem {
+	return Problem{rank: background, Headline: "ZooKeeper is down before the plan retire.", Cause: "no connection is accepted at " + humanize.List(stoppedEarly(in), 5) + "; Kafka no longer needs ZooKeeper",
 		Action: "If other systems use the ensemble, or you want a final backup, start it again from a Kafka 3.x or ZooKeeper installation. Otherwise, continue."}
+}
+
+func degradedZooKeeper(in *Input, _ []Problem) []Problem {
+	for _, z := range zooKeeperOf(*in) {
+		if z.Serving != nil && !*z.Serving {
+			return []Problem{{ID: zooKeeperDegraded, rank: background, Gates: []string{gates.EnsembleWhole, gates.Ensemble}, Headline: faultOf(gates.EnsembleWhole),
+				Cause: sanitize.Line(z.Address) + " is not serving requests", Action: "Bring " + sanitize.Line(z.Address) + " back, because another failure could stop the ensemble."}}
+		}
+	}
+	return nil
+}
+
+// zooKeeperRequired is true until the finalize plan has ended: its steps hold the lock there.
+func zooKeeperRequired(in *Input) bool {
+	return !in.State.Finished && !in.State.Onward && (in.State.Phase != cluster.Finalize || in.State.Run != nil)
+}
+
+func findZooKeeperOutage(in *Input) ([]subject, bool) {
+	s := &in.Snapshot
+	return when(zooKeeperRequired(in) && !s.Holder.Known() && !s.Migration.Known() && !s.Registered.Known())
+}
+
+func silentZooKeeper(in *Input) []subject {
+	s := &in.Snapshot
+	return clusterIf(!in.State.Finished && !in.State.Onward && !s.ClusterID.Known() && !s.Holder.Known() && !s.ClusterID.Begun().IsZero())
+}
+
+func describeZooKeeperOutage(in *Input, _ []subject) Problem {
+	cause := clip(in.Snapshot.Holder.Cause())
+	if members, ok := in.Snapshot.Ensemble.Get(); ok && len(members) > 0 {
+		serving := slices.DeleteFunc(slices.Clone(members), func(m facts.ZKMember) bool { return m.Serving == nil || !*m.Serving })
+		cause = fmt.Sprintf("%d of %d ZooKeeper servers are serving requests", len(serving), len(members))
+	}
+	return Problem{causeID: "zookeeper", rank: urgent, Headline: "ZooKeeper is unreachable.", Cause: cause,
+		Action: "Restore the ZooKeeper ensemble. Do not restart brokers or controllers until it is back."}
 }

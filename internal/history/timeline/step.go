@@ -52,7 +52,7 @@ func (t *builder) begin(e record.Event, id string) {
 	if !ok {
 		of = plan.Step{ID: id, Sentence: "step " + id}
 	}
-	t.say(e, Running, "", "%s", of.Sentence)
+	t.say(e, Running, "", "%s", of.Title())
 	t.acts[len(t.acts)-1].Nodes = of.Batch
 	t.open = &step{act: len(t.acts) - 1, of: of, begun: map[string]time.Time{}, took: map[plan.ActionKind]time.Duration{}}
 }

@@ -177,11 +177,11 @@ func (t *builder) soak(e record.Event) {
 	s := e.Body.Soak
 	switch {
 	case s.Interruption != "":
-		t.say(e, Said, gates.Explain(s.Interruption), "the soak clock is paused")
+		t.say(e, Said, s.PauseReason().String(), "the soak clock is paused")
 	case s.Elapsed >= s.Required:
 		t.say(e, Done, "", "completed a soak of %s", took(s.Elapsed))
 	case s.RestartedBecause != "":
-		t.say(e, Said, gates.Explain(s.RestartedBecause), "the soak was reset")
+		t.say(e, Said, s.ResetReason().String(), "the soak was reset")
 	case s.Elapsed == 0:
 		t.say(e, Said, "", "the soak started: %s required", took(s.Required))
 	}
@@ -194,7 +194,7 @@ func (t *builder) clock(e record.Event) {
 	switch {
 	case c.PausedBecause == t.pause:
 	case c.PausedBecause != "" && t.pause == "":
-		t.say(e, Said, gates.Explain(c.PausedBecause), "the soak clock is paused")
+		t.say(e, Said, c.PausedBy.OrRecorded(c.PausedBecause).String(), "the soak clock is paused")
 	case c.PausedBecause == "":
 		t.say(e, Said, "", "the soak clock has resumed")
 	}

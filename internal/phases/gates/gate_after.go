@@ -11,11 +11,12 @@ import (
 
 const Running = "running"
 
-var runningGate = safety(Running, "MIG151", "The processes of the batch are running.",
-	"A restarted node is not running.", judgeRunning)
+var runningGate = aboutBatch("node", safety(Running, "MIG151", "The processes of the batch are running.",
+	"is not running.", judgeRunning))
 
 func judgeRunning(l *look) {
-	l.todo = "The node was started, but its process has exited. Check its server log; the previous properties file is kept next to the new one. Fix the cause and run `migrator retry` to start the node again, or revert."
+	l.todo = advice{"The node was started, but its process has exited.",
+		"Check its server log; the previous properties file is kept next to the new one. Fix the cause and run `migrator retry` to start the node again, or revert."}
 	if !l.needStep() {
 		return
 	}
@@ -36,13 +37,14 @@ func running(ids []int32) string {
 
 const Restarted = "restarted"
 
-var restartedGate = safety(Restarted, "MIG152", "The nodes of the batch have restarted and registered.",
-	"A restarted node has not registered yet.", judgeRestarted, Running, NoControllerFault)
+var restartedGate = aboutBatch("node", safety(Restarted, "MIG152", "The nodes of the batch have restarted and registered.",
+	"has not registered yet.", judgeRestarted, Running, NoControllerFault))
 
 // judgeRestarted takes nobody's word: a new registration and the node's own
 // start line say that the process is a new one.
 func judgeRestarted(l *look) {
-	l.todo = "The start command finished, but no new process has joined the cluster. Wait for the node to register. If it does not, check its server log."
+	l.todo = advice{"The start command finished, but no new process has joined the cluster.",
+		"Wait for the node to register. If it does not, check its server log."}
 	if !l.needStep() {
 		return
 	}
@@ -200,11 +202,12 @@ func (l *look) unregisteredController(n cluster.Node) {
 
 const ModeReached = "mode-reached"
 
-var modeReachedGate = safety(ModeReached, "MIG153", "The batch is running in the planned mode.",
-	"A restarted node is running in the wrong mode.", judgeModeReached, Running)
+var modeReachedGate = aboutBatch("node", safety(ModeReached, "MIG153", "The batch is running in the planned mode.",
+	"is running in the wrong mode.", judgeModeReached, Running))
 
 func judgeModeReached(l *look) {
-	l.todo = "The node did not start with the properties file that migrator wrote. Check whether its start command reads a different file, or whether another tool rewrote the file before the start."
+	l.todo = advice{"The node did not start with the properties file that migrator wrote.",
+		"Check whether its start command reads a different file, or whether another tool rewrote the file before the start."}
 	if !l.needStep() {
 		return
 	}
@@ -222,11 +225,12 @@ func judgeModeReached(l *look) {
 
 const CaughtUp = "caught-up"
 
-var caughtUpGate = safety(CaughtUp, "MIG154", "The batch has caught up with the metadata log.",
-	"A restarted node has not caught up with the metadata log.", judgeCaughtUp, Running, NoControllerFault, Restarted)
+var caughtUpGate = aboutBatch("node", safety(CaughtUp, "MIG154", "The batch has caught up with the metadata log.",
+	"has not caught up with the metadata log.", judgeCaughtUp, Running, NoControllerFault, Restarted))
 
 func judgeCaughtUp(l *look) {
-	l.todo = "The node is behind the metadata log and uses outdated metadata. Wait for it to catch up. If it makes no progress, check its connection to the active controller."
+	l.todo = advice{"The node is behind the metadata log and uses outdated metadata.",
+		"Wait for it to catch up. If it makes no progress, check its connection to the active controller."}
 	if !l.needStep() {
 		return
 	}
@@ -274,7 +278,8 @@ var electionsGate = safety(Elections, "MIG156", "The partitions that the batch l
 // judgeElections proves that leaders can still be elected: with a bad epoch
 // metadata showed full ISRs while no election succeeded (KAFKA-20488).
 func judgeElections(l *look) {
-	l.todo = "The partitions that the batch led have had no leader election since the restart. If their leader epoch does not change, the controller's elections are being rejected: do not restart more nodes, and search the controller's log for 'Aborted leader election' (KAFKA-20488). If there is no such line and the controller changed during the restart, no controller was available to run the elections: restart the brokers of the batch again, one at a time, and the step continues."
+	l.todo = advice{"The partitions that the batch led have had no leader election since the restart.",
+		"If their leader epoch does not change, the controller's elections are being rejected: do not restart more nodes, and search the controller's log for 'Aborted leader election' (KAFKA-20488). If there is no such line and the controller changed during the restart, no controller was available to run the elections: restart the brokers of the batch again, one at a time, and the step continues."}
 	if !l.needStep() {
 		return
 	}
@@ -334,11 +339,12 @@ func (l *look) compareEpochs(partitions []facts.Partition, led int) {
 
 const NoFatal = "no-fatal-line"
 
-var noFatalGate = safety(NoFatal, "MIG157", "The batch has logged no fatal error.",
-	"A restarted node logged a fatal error.", judgeNoFatal)
+var noFatalGate = aboutBatch("node", safety(NoFatal, "MIG157", "The batch has logged no fatal error.",
+	"logged a fatal error.", judgeNoFatal))
 
 func judgeNoFatal(l *look) {
-	l.todo = "A node does not recover from this error automatically. Read the server log around this line before you restart another node."
+	l.todo = advice{"A node does not recover from this error automatically.",
+		"Read the server log around this line before you restart another node."}
 	if !l.needStep() {
 		return
 	}
@@ -349,7 +355,8 @@ func judgeNoFatal(l *look) {
 		case n.Role == cluster.Broker && lines.Dropped != "":
 			l.bad("", "%s discarded its dynamic configs: %q", n.Name(), sanitize.Line(lines.Dropped))
 		case n.Role == cluster.Broker && lines.Unapplied != "":
-			l.todo = "The broker keeps its previous configs while it runs, but at its next start it would discard all dynamic configs, including retention. The next lines of its server log name the config that Kafka rejected. Correct or delete it with kafka-configs.sh, then restart this broker manually, and the step continues."
+			l.todo = advice{"The broker keeps its previous configs while it runs, but at its next start it would discard all dynamic configs, including retention. The next lines of its server log name the config that Kafka rejected.",
+				"Correct or delete it with kafka-configs.sh, then restart this broker manually, and the step continues."}
 			l.bad("", "%s rejected a dynamic config change: %q", n.Name(), sanitize.Line(lines.Unapplied))
 		case len(lines.Fatal) > 0: // also when other lines are missing
 			l.bad("", "%s logged %q (%s in total)", n.Name(), sanitize.Line(lines.Fatal[len(lines.Fatal)-1]), humanize.Count(len(lines.Fatal), "line", "lines"))

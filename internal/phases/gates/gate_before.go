@@ -14,7 +14,8 @@ var noOtherDownGate = availability(NoOtherDown, "MIG141", "No node outside the b
 	"Another node is down.", judgeNoOtherDown)
 
 func judgeNoOtherDown(l *look) {
-	l.todo = "A node is already down, so restarting the batch would take down a second one. Bring the named nodes back first, or override this gate."
+	l.todo = advice{"A node is already down, so restarting the batch would take down a second one.",
+		"Bring the named nodes back first, or override this gate."}
 	brokers := l.brokers()
 	if md, ok := use(l, "live brokers", l.v.Snapshot.Metadata); ok {
 		live := map[int32]bool{}
@@ -72,7 +73,8 @@ var batchFileGate = safety(BatchFile, "MIG146", "The properties files of the bat
 	"The properties file of the next node has been modified.", judgeBatchFile)
 
 func judgeBatchFile(l *look) {
-	l.todo = "The plan was built from different content, so the reviewed diff no longer applies. Restore the previous content, or review a new plan."
+	l.todo = advice{"The plan was built from different content, so the reviewed diff no longer applies.",
+		"Restore the previous content, or review a new plan."}
 	if !l.needStep() {
 		return
 	}

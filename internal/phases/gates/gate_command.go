@@ -10,7 +10,8 @@ var ownCommandGate = availability(OwnCommand, "MIG148", "gates.command allows th
 // judgeOwnCommand holds a batch back for reasons that only the operator knows. Anything
 // but a clear yes or no is unknown.
 func judgeOwnCommand(l *look) {
-	l.todo = "The command in gates.command of migrations.yaml rejected the restart. Fix the cause that it reports, and the rolling restart continues automatically."
+	l.todo = advice{"The command in gates.command of migrations.yaml rejected the restart.",
+		"Fix the cause that it reports, and the rolling restart continues automatically."}
 	said, ok := use(l, "the result of gates.command", l.v.Snapshot.Own)
 	switch {
 	case !l.needStep() || !ok:

@@ -20,7 +20,8 @@ var nothingDeletingGate = safety(NothingDeleting, "MIG117", "No topic deletion i
 	"A topic deletion is stuck.", judgeNothingDeleting)
 
 func judgeNothingDeleting(l *look) {
-	l.todo = "The metadata migration skips a topic that is pending deletion, so its data would stay on the brokers. Bring back the brokers that hold its replicas, and wait for the deletion to finish."
+	l.todo = advice{"The metadata migration skips a topic that is pending deletion, so its data would stay on the brokers.",
+		"Bring back the brokers that hold its replicas, and wait for the deletion to finish."}
 	topics, ok := use(l, "/admin/delete_topics", l.v.Snapshot.Deleting)
 	if !ok {
 		return
@@ -45,7 +46,8 @@ var noRevivedTopicGate = availability(NoRevivedTopic, "MIG197", "No deleted topi
 	"A deleted topic has come back.", judgeNoRevivedTopic)
 
 func judgeNoRevivedTopic(l *look) {
-	l.todo = "The topic has its old topic ID, so no client created it again, and some of its data may be gone. If it should not exist, delete it again. To keep it, override the gate."
+	l.todo = advice{"The topic has its old topic ID, so no client created it again, and some of its data may be gone.",
+		"If it should not exist, delete it again. To keep it, override the gate."}
 	if _, ok := l.partitions(); !ok {
 		return
 	}

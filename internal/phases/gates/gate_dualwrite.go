@@ -31,7 +31,8 @@ var dualWriteGate = safety(DualWrite, "MIG135", "Dual write to ZooKeeper is acti
 	"Dual write to ZooKeeper has stopped or is lagging.", judgeDualWrite, StateMigration, NoControllerFault)
 
 func judgeDualWrite(l *look) {
-	l.todo = "New metadata changes exist only in KRaft, so a revert would lose them. Check ZooKeeper, and search the active controller's server log for a migration fault. If its migration driver hangs, restart the active controller; its successor compares everything again."
+	l.todo = advice{"New metadata changes exist only in KRaft, so a revert would lose them.",
+		"Check ZooKeeper, and search the active controller's server log for a migration fault. If its migration driver hangs, restart the active controller; its successor compares everything again."}
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
 	leader, okLeader := l.leader()
 	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {
@@ -90,7 +91,8 @@ var migrationStillGate = safety(MigrationStill, "MIG175", "/migration is no long
 	"A controller is still writing to ZooKeeper.", judgeMigrationStill)
 
 func judgeMigrationStill(l *look) {
-	l.todo = "A controller with the old configuration is still writing to ZooKeeper. Find the controller that /migration names, and check its properties file and server log."
+	l.todo = advice{"A controller with the old configuration is still writing to ZooKeeper.",
+		"Find the controller that /migration names, and check its properties file and server log."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	if !ok {
 		return
@@ -121,7 +123,8 @@ var metadataWriteGate = served(safety(MetadataWrite, "MIG136", "The canary's met
 // judgeMetadataWrite looks for the canary's newest metadata write in both
 // stores; before the copy ZooKeeper is the only one, after finalize the log is.
 func judgeMetadataWrite(l *look) {
-	l.todo = "Metadata writes are accepted but do not reach the named store, so a revert would not restore the metadata that clients see. Check the active controller's server log and the dual-write gate."
+	l.todo = advice{"Metadata writes are accepted but do not reach the named store, so a revert would not restore the metadata that clients see.",
+		"Check the active controller's server log and the dual-write gate."}
 	c, ok := l.client()
 	if !ok {
 		return
@@ -132,7 +135,8 @@ func judgeMetadataWrite(l *look) {
 	}
 	newest := marker{key: c.MarkerKey, value: c.MarkerValue, at: c.MarkerAt}
 	if age := l.v.Snapshot.CanaryStats.Begun().Sub(c.MarkerAt); age > markerMaxAge+c.MarkerEvery {
-		l.todo = "Metadata writes are failing, so topics cannot be created or changed. Check which node holds /controller, and check the active controller's server log."
+		l.todo = advice{"Metadata writes are failing, so topics cannot be created or changed.",
+			"Check which node holds /controller, and check the active controller's server log."}
 		l.bad("", "the last accepted metadata write was %s ago", humanize.Duration(age))
 	}
 	inZK, inLog, ok := l.storesInUse()

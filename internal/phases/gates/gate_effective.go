@@ -28,7 +28,8 @@ var settingsKnownGate = availability(SettingsKnown, "MIG147", "The effective con
 // after it. A broker that answers nothing has nothing to be compared with, and its
 // restart may be what it needs.
 func judgeSettingsKnown(l *look) {
-	l.todo = "Without them, migrator cannot verify that the restart loses no config. Grant its user DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."
+	l.todo = advice{"Without them, migrator cannot verify that the restart loses no config.",
+		"Grant its user DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."}
 	if !l.needStep() {
 		return
 	}
@@ -55,13 +56,13 @@ func judgeSettingsKnown(l *look) {
 
 const SettingsInForce = "settings-in-force" // what brokers run with is as before, but for what the plan or people changed
 
-var settingsInForceGate = availability(SettingsInForce, "MIG159", "The restarted brokers have the same effective configs as before.",
-	"A restarted broker has lost configs.", judgeSettingsInForce, ModeReached)
+var settingsInForceGate = aboutBatch("broker", availability(SettingsInForce, "MIG159", "The restarted brokers have the same effective configs as before.",
+	"has lost configs.", judgeSettingsInForce, ModeReached))
 
 // judgeSettingsInForce finds what a restart changed silently: a broker in another
 // mode can drop dynamic settings, or read what its earlier process did not.
 func judgeSettingsInForce(l *look) {
-	l.todo = "Restore the previous value with the command that this gate shows. It takes effect without a restart, and the rolling restart continues automatically. If the new value is correct, override the gate."
+	l.todo = advice{action: "Restore the previous value with the command that this gate shows. It takes effect without a restart, and the rolling restart continues automatically. If the new value is correct, override the gate."}
 	if !l.needStep() {
 		return
 	}
@@ -146,7 +147,7 @@ func (l *look) blame(lost map[loss][]int32) {
 		}
 		l.bad(c.String(), "%s on %s%s", c, brokers(lost[c]), still)
 		if i == 0 {
-			l.todo = c.remedy(lost[c])
+			l.todo = advice{action: c.remedy(lost[c])}
 		}
 	}
 }

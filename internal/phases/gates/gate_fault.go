@@ -46,14 +46,14 @@ func observeFaults(old map[int32]faultMemory, v *View) map[int32]faultMemory {
 // NoControllerFault: no controller goes on failing, for which every broker waits.
 const NoControllerFault = "no-controller-fault"
 
-var noControllerFaultGate = safety(NoControllerFault, "MIG195", "No controller is failing repeatedly.",
-	"The controllers are failing repeatedly.", judgeNoControllerFault)
+var noControllerFaultGate = permanent(safety(NoControllerFault, "MIG195", "No controller is failing repeatedly.",
+	"The controllers are failing repeatedly.", judgeNoControllerFault))
 
 // judgeNoControllerFault: while controllers fail one after the other nobody
 // elects leaders or takes registrations, and each broker that waits for that
 // looks as if the cause were its own. Where no log can be read it knows of none.
 func judgeNoControllerFault(l *look) {
-	l.todo = faultAdvice
+	l.todo = advice{action: faultAdvice}
 	_, leads := l.leader()
 	newest, failing := l.newestFault()
 	lines, _ := peek(l, l.v.Snapshot.Lines[newest.ID])
@@ -65,7 +65,7 @@ func judgeNoControllerFault(l *look) {
 		l.pass("there is an active controller, and no fault has been logged since %s", clock(seen.last))
 		l.note("%s previously logged %s", newest.Name(), quoted(lines.Fault))
 	default:
-		l.todo = l.afterFault(lines.Fault)
+		l.todo = advice{action: l.afterFault(lines.Fault)}
 		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), humanize.Count(seen.count, "fault", "faults"), clock(seen.last))
 	}
 }

@@ -43,7 +43,8 @@ var controllerFreeGate = safety(ControllerFree, "MIG191", "No old KRaft controll
 // judgeControllerFree: a revert deleted /controller with every controller
 // stopped; a KRaft id there afterwards is an old controller come back.
 func judgeControllerFree(l *look) {
-	l.todo = "An old controller was started. While it holds /controller, the ZooKeeper-mode brokers have no controller. Stop and disable it, then run `migrator revert --to initial` to release /controller again."
+	l.todo = advice{"An old controller was started. While it holds /controller, the ZooKeeper-mode brokers have no controller.",
+		"Stop and disable it, then run `migrator revert --to initial` to release /controller again."}
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
@@ -96,7 +97,7 @@ var someoneActsGate = safety(SomeoneActs, "MIG192", "There is an active controll
 // KRaft controller refuses every write and no broker is controller. A copy that
 // failed or stands still leaves it so for ever.
 func judgeSomeoneActs(l *look) {
-	l.todo = "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run `migrator revert --to initial` to return the controller role to a broker."
+	l.todo = advice{action: "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run `migrator revert --to initial` to return the controller role to a broker."}
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	down := stoppedForGood(l.v)
@@ -141,8 +142,9 @@ func (l *look) copying(h facts.Holder) {
 	_, known := peek(l, l.v.Snapshot.Log)
 	switch {
 	case limit > 0 && total > limit, known && still > copyStill, still > copyStill && l.noMajority():
-		l.bad("", "no active controller since %s (%s): KRaft controller %d holds /controller at epoch %d, /migration has no offset, and the metadata migration has been stalled for %s%s",
-			clock(g.since), humanize.Duration(total), h.ID, *h.KRaftEpoch, humanize.Duration(still), l.fatalLine())
+		l.bad("", "no active controller since %s (%s): the metadata migration has been stalled for %s%s",
+			clock(g.since), humanize.Duration(total), humanize.Duration(still), l.fatalLine())
+		l.detail("KRaft controller %d holds /controller at epoch %d, /migration has no offset", h.ID, *h.KRaftEpoch)
 	case !known && still > copyStill:
 		_, _ = use(l, "metadata log", l.v.Snapshot.Log)
 		l.unsure("whether the metadata migration is making progress; no active controller since %s (%s)", clock(g.since), humanize.Duration(total))
@@ -186,7 +188,7 @@ var migrationOursGate = safety(MigrationOurs, "MIG193", "/migration is not left 
 // skips the copy then, and deletes from ZooKeeper what its own log lacks, every
 // topic, as soon as its log's offset has passed the stored one.
 func judgeMigrationOurs(l *look) {
-	l.todo = "Stop all controllers now. Nothing is lost until this quorum's metadata log passes the offset in /migration; after that, every topic is deleted. Then run `migrator revert --to initial`, which deletes /migration while the controllers are stopped."
+	l.todo = advice{action: "Stop all controllers now. Nothing is lost until this quorum's metadata log passes the offset in /migration; after that, every topic is deleted. Then run `migrator revert --to initial`, which deletes /migration while the controllers are stopped."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:

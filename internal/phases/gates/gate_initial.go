@@ -22,7 +22,8 @@ var brokersZKGate = safety(BrokersZK, "MIG111", "Every broker is registered and 
 	"Not every broker is running in ZooKeeper mode.", judgeBrokersZK)
 
 func judgeBrokersZK(l *look) {
-	l.todo = "Controllers can be provisioned only while all brokers are in ZooKeeper mode with migration disabled. Start the named brokers in that mode, or let migrator adopt the cluster in its actual phase."
+	l.todo = advice{"Controllers can be provisioned only while all brokers are in ZooKeeper mode with migration disabled.",
+		"Start the named brokers in that mode, or let migrator adopt the cluster in its actual phase."}
 	ids, okIDs := l.registered()
 	for _, n := range l.brokers() {
 		if mode, ok := l.mode(n); ok && mode != cluster.ZK {
@@ -42,7 +43,8 @@ var holderBrokerGate = safety(HolderBroker, "MIG112", "A broker holds /controlle
 	"No broker is the controller.", judgeHolderBroker)
 
 func judgeHolderBroker(l *look) {
-	l.todo = "The quorum must take over /controller from a working ZooKeeper-mode controller. A stale entry of a KRaft controller makes the takeover fail (ControllerMovedException). Check which node holds /controller, and wait until a broker does."
+	l.todo = advice{"The quorum must take over /controller from a working ZooKeeper-mode controller. A stale entry of a KRaft controller makes the takeover fail (ControllerMovedException).",
+		"Check which node holds /controller, and wait until a broker does."}
 	h, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	switch {
 	case !ok:
@@ -65,17 +67,19 @@ var noMigrationGate = safety(NoMigration, "MIG113", "No /migration znode is left
 	"ZooKeeper contains the /migration znode of an earlier migration.", judgeNoMigration)
 
 func judgeNoMigration(l *look) {
-	l.todo = "Make sure that no controller is running, save the content of /migration, and delete the znode before a controller starts."
+	l.todo = advice{action: "Make sure that no controller is running, save the content of /migration, and delete the znode before a controller starts."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:
 	case !m.Present:
 		l.pass("/migration is absent")
 	case m.Null:
-		l.todo = "A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2). zookeeper-security-migration.sh creates such a znode. Delete /migration before any controller starts."
+		l.todo = advice{"A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2). zookeeper-security-migration.sh creates such a znode.",
+			"Delete /migration before any controller starts."}
 		l.bad("", "/migration exists without data")
 	case m.Offset != nil && *m.Offset > 0:
-		l.todo = "A new quorum would skip the metadata migration and overwrite ZooKeeper with its empty metadata, which deletes every topic. Do not start any controller. Make sure that no controller of the old quorum is running, save the content of /migration, and delete the znode."
+		l.todo = advice{"A new quorum would skip the metadata migration and overwrite ZooKeeper with its empty metadata, which deletes every topic.",
+			"Do not start any controller. Make sure that no controller of the old quorum is running, save the content of /migration, and delete the znode."}
 		l.bad("", "/migration is left over from an earlier migration, at offset %d of controller %s", *m.Offset, optional(m.ControllerID))
 	default:
 		l.pass("/migration exists but has no offset, which is harmless")
@@ -98,7 +102,8 @@ var sameIBPGate = safety(SameIBP, "MIG114", "All brokers use the same inter.brok
 // register with exactly their own, and a quorum finalized at another refuses
 // them for ever (UNSUPPORTED_VERSION).
 func judgeSameIBP(l *look) {
-	l.todo = "The controllers are formatted with the brokers' inter.broker.protocol.version, and a broker with a different version can never register. Set the same version, 3.6-IV1 or newer, on all brokers before the migration."
+	l.todo = advice{"The controllers are formatted with the brokers' inter.broker.protocol.version, and a broker with a different version can never register.",
+		"Set the same version, 3.6-IV1 or newer, on all brokers before the migration."}
 	oldest, err := configgen.FeatureLevel(oldestForMigration)
 	if err != nil {
 		l.unsure("the oldest version that supports migration: %v", err)
@@ -152,7 +157,8 @@ var foldersFreeGate = safety(FoldersFree, "MIG115", "The controllers' log direct
 	"A controller's log directory is already in use.", judgeFoldersFree)
 
 func judgeFoldersFree(l *look) {
-	l.todo = "Kafka refuses to start with a directory of another cluster or node, and formatting it would destroy its data. A controller that has joined a quorum must not be reformatted, because it would forget its vote and its log. Configure a different directory, or move the old one away."
+	l.todo = advice{"Kafka refuses to start with a directory of another cluster or node, and formatting it would destroy its data. A controller that has joined a quorum must not be reformatted, because it would forget its vote and its log.",
+		"Configure a different directory, or move the old one away."}
 	id, ok := l.clusterID()
 	if !ok {
 		return
@@ -205,7 +211,8 @@ var controllersOffGate = safety(ControllersOff, "MIG116", "No unexpected control
 	"An unexpected controller is running.", judgeControllersOff)
 
 func judgeControllersOff(l *look) {
-	l.todo = "Provisioning writes files and formats directories, which is ineffective or destructive while the process runs. A controller that first started with migration disabled can never take part in a migration (KIP-866). Stop it, and use an empty log directory."
+	l.todo = advice{"Provisioning writes files and formats directories, which is ineffective or destructive while the process runs. A controller that first started with migration disabled can never take part in a migration (KIP-866).",
+		"Stop it, and use an empty log directory."}
 	off := 0
 	for _, n := range l.controllers() {
 		running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running)

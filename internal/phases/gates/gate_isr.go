@@ -22,7 +22,8 @@ var isrWithoutGate = availability(ISRWithout, "MIG143", "All partitions stay ava
 // judgeISRWithout asks what clients with acks=all need while the batch is
 // down: as many in sync replicas as min.insync.replicas wants.
 func judgeISRWithout(l *look) {
-	l.todo = "These partitions would reject writes while the batch is down. Wait for the ISR to recover, add replicas, or override the gate for the named partitions. If a batch holds too many replicas of one partition, use smaller batches (roll.batch: node)."
+	l.todo = advice{"These partitions would reject writes while the batch is down.",
+		"Wait for the ISR to recover, add replicas, or override the gate for the named partitions. If a batch holds too many replicas of one partition, use smaller batches (roll.batch: node)."}
 	hosted, ok := l.hosted()
 	if !ok {
 		return
@@ -78,8 +79,8 @@ func (l *look) tooFew(p facts.Partition, need int) {
 	l.bad(name, "%s", text)
 	if _, frozen := l.frozen(p); frozen {
 		l.frozenISRs++
-		l.todo = fmt.Sprintf("Broker %d leads these partitions and cannot expand their ISR until it is restarted (a Kafka bug that is triggered by a controller change), so waiting does not help. "+
-			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers, and are offline while their last in-sync replica restarts.", p.Leader)
+		l.todo = advice{fmt.Sprintf("Broker %d leads these partitions and cannot expand their ISR until it is restarted (a Kafka bug that is triggered by a controller change), so waiting does not help.", p.Leader),
+			"Override the gate for these partitions. They reject writes with acks=all until the plan has restarted their brokers, and are offline while their last in-sync replica restarts."}
 	}
 }
 
@@ -132,17 +133,19 @@ var isrFullGate = availability(ISRFull, "MIG144", "No partition on the batch is 
 	"Some partitions are still under-replicated.", judgeISRFull)
 
 func judgeISRFull(l *look) {
-	l.todo = "One replica is already out of the ISR, and restarting the batch would remove a second one. Wait for it to catch up, or bring back its broker."
+	l.todo = advice{"One replica is already out of the ISR, and restarting the batch would remove a second one.",
+		"Wait for it to catch up, or bring back its broker."}
 	l.wholeISR()
 }
 
 const ISRAsBefore = "isr-as-before"
 
-var isrAsBeforeGate = availability(ISRAsBefore, "MIG155", "The ISR of the batch's partitions has recovered.",
-	"The restarted broker has not rejoined the ISR yet.", judgeISRAsBefore, Running, NoControllerFault, Restarted)
+var isrAsBeforeGate = aboutBatch("broker", availability(ISRAsBefore, "MIG155", "The ISR of the batch's partitions has recovered.",
+	"has not rejoined the ISR yet.", judgeISRAsBefore, Running, NoControllerFault, Restarted))
 
 func judgeISRAsBefore(l *look) {
-	l.todo = "The batch is running, but its replicas have not caught up, so the next batch would remove a second replica. Wait. If there is no progress, check the broker's server log for replica fetcher errors."
+	l.todo = advice{"The batch is running, but its replicas have not caught up, so the next batch would remove a second replica.",
+		"Wait. If there is no progress, check the broker's server log for replica fetcher errors."}
 	l.wholeISR()
 }
 
@@ -250,9 +253,9 @@ func (l *look) sayFrozen(p facts.Partition) {
 	if !slices.Contains(l.frozenLeaders, p.Leader) {
 		l.frozenLeaders = append(l.frozenLeaders, p.Leader)
 	}
-	l.todo = fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted. "+
-		"Restart broker %d with its current configuration, and the step continues. Waiting does not help. "+
-		"Partitions with no other in-sync replica are offline during the restart: first check that unclean.leader.election.enable is false for their topics.", p.Leader, listed(lines.DeadChannels, ", "), p.Leader)
+	l.todo = advice{fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted.", p.Leader, listed(lines.DeadChannels, ", ")),
+		fmt.Sprintf("Restart broker %d with its current configuration, and the step continues. Waiting does not help. "+
+			"Partitions with no other in-sync replica are offline during the restart: first check that unclean.leader.election.enable is false for their topics.", p.Leader)}
 }
 
 // replicasRun reports whether every replica outside the ISR is on a live broker or a lost one.
@@ -274,7 +277,8 @@ var isrWholeGate = availability(ISRWhole, "MIG169", "No partition has been under
 	"A partition has been under-replicated for a minute or more.", judgeISRWhole)
 
 func judgeISRWhole(l *look) {
-	l.todo = "The soak clock is paused while partitions are under-replicated, because the soak must test a healthy cluster. Bring back the brokers of the missing replicas."
+	l.todo = advice{"The soak clock is paused while partitions are under-replicated, because the soak must test a healthy cluster.",
+		"Bring back the brokers of the missing replicas."}
 	partitions, ok := l.partitions()
 	if !ok {
 		return
@@ -305,7 +309,8 @@ var noOfflineGate = availability(NoOffline, "MIG165", "Every partition has a lea
 	"A partition is offline.", judgeNoOffline)
 
 func judgeNoOffline(l *look) {
-	l.todo = "Clients can neither read nor write these partitions. Bring back a broker from their ISR, and do not restart other brokers in the meantime."
+	l.todo = advice{"Clients can neither read nor write these partitions.",
+		"Bring back a broker from their ISR, and do not restart other brokers in the meantime."}
 	partitions, ok := l.partitions()
 	if !ok {
 		return

@@ -17,7 +17,8 @@ var oldKindsGate = safety(OldKinds, "MIG194", "The metadata log contains only co
 // ZooKeeper first. It gives up at settings of a kind that ZooKeeper never had
 // (`Unknown config resource type`), and dual write ends with the next failover.
 func judgeOldKinds(l *look) {
-	l.todo = "At the next controller failover, dual write would stop and a revert would become impossible. Delete the config before you restart any controller. You can create it again after the migration."
+	l.todo = advice{"At the next controller failover, dual write would stop and a revert would become impossible.",
+		"Delete the config before you restart any controller. You can create it again after the migration."}
 	lg, ok := peek(l, l.v.Snapshot.Log)
 	if !ok && !l.v.Revert && l.quorumInUse() {
 		lg, ok = use(l, "metadata log", l.v.Snapshot.Log)

@@ -16,7 +16,8 @@ var preferredLedGate = availability(PreferredLed, "MIG196", "Partitions that had
 // judgePreferredLed looks at what the election has done: a request that Kafka
 // refuses, or half of it, leaves brokers with more leaders than they had.
 func judgePreferredLed(l *look) {
-	l.todo = "The service repeats the election up to ten times. If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and check its output. You can also override the gate for these partitions; the only effect is uneven load."
+	l.todo = advice{"The service repeats the election up to ten times.",
+		"If the leaders do not move, run kafka-leader-election.sh --election-type PREFERRED --all-topic-partitions and check its output. You can also override the gate for these partitions; the only effect is uneven load."}
 	if l.v.Step == nil { // an election has no batch, so needStep would want too much
 		l.unsure("there is no current or next step")
 		return

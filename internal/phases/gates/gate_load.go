@@ -11,7 +11,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-const brokersToDo = "Kafka does not start the metadata migration until every broker in a replica assignment has registered. On the named brokers, check zookeeper.metadata.migration.enable and the quorum configs, check that inter.broker.protocol.version equals the finalized metadata.version, and check the connection to the controllers."
+var brokersToDo = advice{"Kafka does not start the metadata migration until every broker in a replica assignment has registered.",
+	"On the named brokers, check zookeeper.metadata.migration.enable and the quorum configs, check that inter.broker.protocol.version equals the finalized metadata.version, and check the connection to the controllers."}
 
 const BrokersRegistered = "brokers-registered" // every broker, in migration mode, in both registries
 
@@ -134,10 +135,11 @@ var stateMigrationGate = safety(StateMigration, "MIG133", "The metadata migratio
 // judgeStateMigration wants two signals: the record in the log and the offset
 // that the copy leaves in ZooKeeper.
 func judgeStateMigration(l *look) {
-	l.todo = "The metadata migration starts automatically when the last broker has registered in migration mode. If it does not start, the active controller's server log shows what it is waiting for. If its migration driver stays INACTIVE, restart that controller (KAFKA-17506)."
+	l.todo = advice{"The metadata migration starts automatically when the last broker has registered in migration mode.",
+		"If it does not start, the active controller's server log shows what it is waiting for. If its migration driver stays INACTIVE, restart that controller (KAFKA-17506)."}
 	if state, ok := l.state(); ok && state != cluster.StateMigration {
 		if state == cluster.StatePostMigration {
-			l.todo = "The migration has been finalized. It cannot be reverted, and Kafka no longer writes to ZooKeeper."
+			l.todo = advice{action: "The migration has been finalized. It cannot be reverted, and Kafka no longer writes to ZooKeeper."}
 		}
 		l.bad("", "the state in the metadata log is %s", state)
 		if state == cluster.StatePreMigration {
@@ -166,7 +168,8 @@ var holderKRaftGate = safety(HolderKRaft, "MIG134", "The active controller holds
 	"The active controller has not claimed its role in ZooKeeper.", judgeHolderKRaft, StateMigration, NoControllerFault)
 
 func judgeHolderKRaft(l *look) {
-	l.todo = "Until it does, two controllers could be active at once. Check the active controller's server log for the attempt to claim /controller. If a broker has claimed it, the only safe action is a revert."
+	l.todo = advice{"Until it does, two controllers could be active at once.",
+		"Check the active controller's server log for the attempt to claim /controller. If a broker has claimed it, the only safe action is a revert."}
 	leader, okLeader := l.leader()
 	h, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	switch {

@@ -20,7 +20,7 @@ var noOldClientsGate = served(availability(NoOldClients, "MIG188", "No client ha
 const oldClientsMaxAge = 2 * time.Minute
 
 func judgeNoOldClients(l *look) {
-	l.todo = "Upgrade the named clients, or configure a newer Kafka version in them, as with Sarama's Version setting. To let them fail, override this gate."
+	l.todo = advice{action: "Upgrade the named clients, or configure a newer Kafka version in them, as with Sarama's Version setting. To let them fail, override this gate."}
 	seen, ok := useAged(l, "the clients' request versions", l.v.Snapshot.OldClients, ageRule{limit: max(l.v.Settings.MaxFactAge, oldClientsMaxAge), afterEffect: true})
 	if !ok {
 		return
@@ -40,13 +40,13 @@ func judgeNoOldClients(l *look) {
 		case api.Series != cluster.Series4:
 			l.bad(n.Name(), "the request log of %s shows nothing: %s", n.Name(), cmp.Or(seen.Blind[n.ID], "the broker is not running"))
 			if len(seen.Clients) == 0 {
-				l.todo = "Add the file to which kafka.request.logger writes to the broker's `logs`, and grant migrator DescribeConfigs and AlterConfigs on the cluster. If the broker has restarted, run `migrator abandon` and approve the plan again. To continue without the check, override this gate."
+				l.todo = advice{action: "Add the file to which kafka.request.logger writes to the broker's `logs`, and grant migrator DescribeConfigs and AlterConfigs on the cluster. If the broker has restarted, run `migrator abandon` and approve the plan again. To continue without the check, override this gate."}
 			}
 		}
 	}
 	if watched < want {
 		if len(l.problems) == 0 {
-			l.todo = "No action is needed. The gate passes when no such request has been seen for upgrade.watch_clients."
+			l.todo = advice{action: "No action is needed. The gate passes when no such request has been seen for upgrade.watch_clients."}
 		}
 		l.bad("", "the request logs have been watched for %s of the required %s", humanize.Duration(watched.Truncate(time.Second)), humanize.Duration(want))
 	}

@@ -27,7 +27,8 @@ var quorumFormedGate = safety(QuorumFormed, "MIG121", "The quorum has a leader, 
 	"The controller quorum is degraded.", judgeQuorumFormed, NoControllerFault)
 
 func judgeQuorumFormed(l *look) {
-	l.todo = "While the quorum is degraded, the loss of another controller can stop all metadata writes. Check the server logs of the named controllers for connection errors, a wrong voter list, or a log directory from another cluster."
+	l.todo = advice{"While the quorum is degraded, the loss of another controller can stop all metadata writes.",
+		"Check the server logs of the named controllers for connection errors, a wrong voter list, or a log directory from another cluster."}
 	controllers := l.controllers()
 	leaders, highest := l.askControllers(controllers)
 	if len(leaders) > 1 {
@@ -83,7 +84,8 @@ func (l *look) judgeVoters(leader facts.LeaderView, controllers []cluster.Node) 
 	for _, n := range controllers {
 		r, ok := voters[n.ID]
 		if ok && !HealthyVoter(leader, r) {
-			l.bad("", "%s is behind: log end offset %d, high watermark %d%s", n.Name(), r.LogEndOffset, leader.HighWatermark, silence(leader, r))
+			l.bad("", "%s is behind%s", n.Name(), silence(leader, r))
+			l.detail("log end offset %d, high watermark %d", r.LogEndOffset, leader.HighWatermark)
 		}
 	}
 }
@@ -137,7 +139,8 @@ var controllersRegGate = safety(ControllersReg, "MIG122", "Every controller has 
 	"Not every controller is ready to migrate.", judgeControllersReg)
 
 func judgeControllersReg(l *look) {
-	l.todo = "The quorum does not start the migration until every controller has registered as ready (KIP-919). Check that the named controllers are running, can reach the active controller, and have zookeeper.metadata.migration.enable=true."
+	l.todo = advice{"The quorum does not start the migration until every controller has registered as ready (KIP-919).",
+		"Check that the named controllers are running, can reach the active controller, and have zookeeper.metadata.migration.enable=true."}
 	controllers := l.controllers()
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	if okLog {
@@ -171,7 +174,7 @@ var metadataVersionGate = safety(MetadataVersion, "MIG123", "The finalized metad
 	"The controllers' metadata.version does not match the brokers.", judgeMetadataVersion)
 
 func judgeMetadataVersion(l *look) {
-	l.todo = "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: stop the controllers, move their log directories away, delete /migration, and provision them again with the correct version."
+	l.todo = advice{action: "Brokers can register only if the finalized metadata.version equals their inter.broker.protocol.version. No metadata has been migrated yet: stop the controllers, move their log directories away, delete /migration, and provision them again with the correct version."}
 	want := l.v.Settings.MetadataVersion
 	if want == nil {
 		l.unsure("the brokers' inter.broker.protocol.version")
@@ -205,7 +208,7 @@ var preMigrationGate = safety(PreMigration, "MIG124", "ZkMigrationState is PRE_M
 	"The controllers are not ready to migrate the metadata.", judgePreMigration)
 
 func judgePreMigration(l *look) {
-	l.todo = "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: stop the controllers, move their log directories away, delete /migration, and provision them again."
+	l.todo = advice{action: "The metadata migration can start only from PRE_MIGRATION. NONE means that a controller first started with migration disabled: stop the controllers, move their log directories away, delete /migration, and provision them again."}
 	if state, ok := l.state(); ok && state != cluster.StatePreMigration {
 		l.bad("", "the state in the metadata log is %s", state)
 	}
@@ -234,15 +237,17 @@ var migrationFreshGate = safety(MigrationFresh, "MIG125", "/migration exists, an
 	"The /migration znode is missing or not in its initial state.", judgeMigrationFresh)
 
 func judgeMigrationFresh(l *look) {
-	l.todo = "If /migration has an offset, a new quorum skips the metadata migration and overwrites ZooKeeper with its empty metadata, which deletes every topic. Stop all controllers now, before their metadata log passes that offset (about three minutes). Then save and delete /migration."
+	l.todo = advice{action: "If /migration has an offset, a new quorum skips the metadata migration and overwrites ZooKeeper with its empty metadata, which deletes every topic. Stop all controllers now, before their metadata log passes that offset (about three minutes). Then save and delete /migration."}
 	m, ok := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
 	case !ok:
 	case !m.Present:
-		l.todo = "The first controller with migration enabled creates /migration, so no controller has reached ZooKeeper. Check zookeeper.connect and zookeeper.metadata.migration.enable in the controllers' properties files."
+		l.todo = advice{"The first controller with migration enabled creates /migration, so no controller has reached ZooKeeper.",
+			"Check zookeeper.connect and zookeeper.metadata.migration.enable in the controllers' properties files."}
 		l.bad("", "/migration is absent")
 	case m.Null:
-		l.todo = "A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2). Stop the controllers, delete /migration, and start them again."
+		l.todo = advice{"A controller hangs when it reads an empty /migration (KAFKA-19480, fixed in 3.9.2).",
+			"Stop the controllers, delete /migration, and start them again."}
 		l.bad("", "/migration exists without data")
 	case m.Offset != nil && *m.Offset > 0:
 		l.bad("", "/migration is at offset %d, although this quorum has not migrated any metadata", *m.Offset)
@@ -260,7 +265,8 @@ var quorumHeadroomGate = availability(QuorumHeadroom, "MIG142", "The quorum can 
 // a batch of controllers a majority must be left, and while brokers restart
 // one more controller may fail.
 func judgeQuorumHeadroom(l *look) {
-	l.todo = "Losing another controller now would stop all metadata writes. Bring the named controllers back and wait for them to catch up."
+	l.todo = advice{"Losing another controller now would stop all metadata writes.",
+		"Bring the named controllers back and wait for them to catch up."}
 	if !l.quorumInUse() {
 		l.pass("the quorum is not in use yet")
 		return

@@ -18,7 +18,7 @@ var noReassignGate = availability(NoReassign, "MIG145", "No partition reassignme
 // KAFKA-16120, and Kafka carries a reassignment through the migration and through a revert.
 // The ISR gates check today's replicas; this one checks those that remain afterward.
 func judgeNoReassign(l *look) {
-	l.todo = "If the reassignment finished while the batch is down, the partition would fall below min.insync.replicas. Wait for it to finish, or cancel it with kafka-reassign-partitions.sh --cancel."
+	l.todo = advice{action: "If the reassignment finished while the batch is down, the partition would fall below min.insync.replicas. Wait for it to finish, or cancel it with kafka-reassign-partitions.sh --cancel."}
 	running, ok := use(l, "reassignments in progress", l.v.Snapshot.Reassigning)
 	if !ok {
 		return

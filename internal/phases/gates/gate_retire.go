@@ -52,14 +52,14 @@ var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKee
 	"ZooKeeper may still have clients.", judgeZooKeeperUnused))
 
 func judgeZooKeeperUnused(l *look) {
-	l.todo = "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator advance --skip retire`."
+	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator advance --skip retire`."}
 	if l.zooKeeperEnded() {
 		l.provenOff()
 		return
 	}
 	f, seen, quiet := l.v.Snapshot.Sessions, l.v.Memory.sessions, l.v.Settings.Quiet
 	if _, answers := peek(l, l.v.Snapshot.Ensemble); answers && !f.Known() && !f.Begun().IsZero() {
-		l.todo = "Make sure that every ZooKeeper server is reachable and has cons in 4lw.commands.whitelist. Alternatively, check the connections yourself and override this gate."
+		l.todo = advice{action: "Make sure that every ZooKeeper server is reachable and has cons in 4lw.commands.whitelist. Alternatively, check the connections yourself and override this gate."}
 		l.bad("clients that are not listed", "%s", sanitize.Cause(f.Cause()))
 		return
 	}
@@ -72,7 +72,7 @@ func judgeZooKeeperUnused(l *look) {
 	}
 	if seen.watched < quiet {
 		if len(l.problems) == 0 {
-			l.todo = "No action is needed. The gate passes when ZooKeeper has had no clients for zookeeper.retire.quiet."
+			l.todo = advice{action: "No action is needed. The gate passes when ZooKeeper has had no clients for zookeeper.retire.quiet."}
 		}
 		l.bad("", "ZooKeeper's clients have been observed for %s of the required %s", humanize.Duration(seen.watched), humanize.Duration(quiet))
 	}
@@ -81,7 +81,7 @@ func judgeZooKeeperUnused(l *look) {
 
 // provenOff wants a person's word for each server whose machine does not even refuse.
 func (l *look) provenOff() {
-	l.todo = "Restore connectivity to the named servers. If their hosts are permanently shut down, override this gate."
+	l.todo = advice{action: "Restore connectivity to the named servers. If their hosts are permanently shut down, override this gate."}
 	members, _ := peek(l, l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if m.Silent {
@@ -104,7 +104,7 @@ var zooKeeperOffGate = safety(ZooKeeperOff, "MIG139", "No ZooKeeper server accep
 	"A ZooKeeper server is still running.", judgeZooKeeperOff)
 
 func judgeZooKeeperOff(l *look) {
-	l.todo = "Stop the named servers, and disable them so that they do not start at boot."
+	l.todo = advice{action: "Stop the named servers, and disable them so that they do not start at boot."}
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	for _, m := range members {
 		if !m.Down {

@@ -16,7 +16,8 @@ var drainedGate = safety(Drained, "MIG181", "Dual write has caught up with the l
 // /migration must be at or past the last record that changed anything; what
 // is written after that are no-ops.
 func judgeDrained(l *look) {
-	l.todo = "A revert would lose the changes that have not reached ZooKeeper. Wait. If there is no progress, check the dual-write gate."
+	l.todo = advice{"A revert would lose the changes that have not reached ZooKeeper.",
+		"Wait. If there is no progress, check the dual-write gate."}
 	m, okM := use(l, "/migration", l.v.Snapshot.Migration)
 	current := l.v.Snapshot
 	current.Holder, current.Migration, current.Log = fresh(l.v, current.Holder), fresh(l.v, current.Migration), fresh(l.v, current.Log)
@@ -70,7 +71,8 @@ var controllersDownGate = safety(ControllersDown, "MIG182", "No controller is ru
 // nobody answers on its listener. One that lives would take /controller back
 // at the next election.
 func judgeControllersDown(l *look) {
-	l.todo = "A running controller would claim /controller again. Stop and disable it."
+	l.todo = advice{"A running controller would claim /controller again.",
+		"Stop and disable it."}
 	for _, n := range l.controllers() {
 		if running, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok && running {
 			l.bad("", "%s is running", n.Name())
@@ -94,7 +96,8 @@ var storesAgreeGate = safety(StoresAgree, "MIG183", "ZooKeeper matches the last 
 // judgeStoresAgree compares what the log held as the controllers stopped with
 // ZooKeeper. Nobody writes either store now, so one look is enough.
 func judgeStoresAgree(l *look) {
-	l.todo = "A committed metadata change is not in ZooKeeper and would be lost. Move the archived log directories back, start the controllers, wait for dual write to catch up, and repeat the revert."
+	l.todo = advice{"A committed metadata change is not in ZooKeeper and would be lost.",
+		"Move the archived log directories back, start the controllers, wait for dual write to catch up, and repeat the revert."}
 	holder, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	migration, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
 	switch {
@@ -135,7 +138,8 @@ var followsGate = safety(Follows, "MIG184", "Every live broker follows the ZooKe
 // in each answer, so equal answers in a row are the ZooKeeper controller. A
 // broker stopped before it follows hangs in controlled shutdown.
 func judgeFollows(l *look) {
-	l.todo = "A broker's controlled shutdown hangs until it follows the new controller. Wait for the next metadata update to reach it."
+	l.todo = advice{"A broker's controlled shutdown hangs until it follows the new controller.",
+		"Wait for the next metadata update to reach it."}
 	holder, ok := use(l, "/controller", l.v.Snapshot.Holder)
 	if !ok {
 		return

@@ -13,8 +13,8 @@ import (
 // creation and the deletion of a credential in one batch can drop all credentials of that mechanism.
 const ScramLoaded = "scram-loaded"
 
-var scramLoadedGate = permanent(availability(ScramLoaded, "MIG198", "The restarted brokers have loaded the SCRAM credentials of the metadata log.",
-	"A restarted broker is missing SCRAM credentials.", judgeScramLoaded, Running, NoControllerFault, Restarted, CaughtUp))
+var scramLoadedGate = aboutBatch("broker", permanent(availability(ScramLoaded, "MIG198", "The restarted brokers have loaded the SCRAM credentials of the metadata log.",
+	"is missing SCRAM credentials.", judgeScramLoaded, Running, NoControllerFault, Restarted, CaughtUp)))
 
 // scramSampleSize is per mechanism. The defect drops a whole mechanism, so a few users show it.
 const scramSampleSize = 5
@@ -85,11 +85,11 @@ func (l *look) compareScram(n cluster.Node, sample []string, image kraftlog.Imag
 	}
 }
 
-func scramAdvice(deleted []string) string {
+func scramAdvice(deleted []string) advice {
 	users := ""
 	if len(deleted) > 0 {
 		users = " (users: " + listed(deleted, ", ") + ")"
 	}
-	return "The broker rejects these logins. Kafka can drop all credentials of a mechanism when it replays the deletion of one. " +
-		"First create each deleted credential again with a random password" + users + ". Then restart the broker with its current configuration."
+	return advice{"The broker rejects these logins. Kafka can drop all credentials of a mechanism when it replays the deletion of one.",
+		"First create each deleted credential again with a random password" + users + ". Then restart the broker with its current configuration."}
 }

@@ -11,14 +11,15 @@ import (
 
 const SettingsPlanned = "settings-planned"
 
-var settingsPlannedGate = safety(SettingsPlanned, "MIG158", "The effective configs of the batch match its properties files.",
-	"A restarted node has configs that differ from the plan.", judgeSettingsPlanned, ModeReached)
+var settingsPlannedGate = aboutBatch("node", safety(SettingsPlanned, "MIG158", "The effective configs of the batch match its properties files.",
+	"has configs that differ from the plan.", judgeSettingsPlanned, ModeReached))
 
 // judgeSettingsPlanned compares what brokers say they run with to the planned
 // file, of which a person gave us only a copy: the file on the node may be
 // another one. What is dynamic, secret or from a config provider cannot be compared.
 func judgeSettingsPlanned(l *look) {
-	l.todo = "The node was started with a different properties file, or something overrides the file. Install the planned file, or correct its delivery, and restart the node."
+	l.todo = advice{"The node was started with a different properties file, or something overrides the file.",
+		"Install the planned file, or correct its delivery, and restart the node."}
 	if !l.needStep() {
 		return
 	}

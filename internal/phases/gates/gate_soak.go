@@ -25,7 +25,8 @@ var allKRaftGate = availability(AllKRaft, "MIG161", "Every broker is running in 
 	"Not every broker is running in KRaft mode.", judgeAllKRaft)
 
 func judgeAllKRaft(l *look) {
-	l.todo = "A broker that still depends on ZooKeeper is cut off when the migration is finalized, and Kafka does not check this (KAFKA-20960). Restart it in KRaft mode. If it is permanently lost, unregister it first."
+	l.todo = advice{"A broker that still depends on ZooKeeper is cut off when the migration is finalized, and Kafka does not check this (KAFKA-20960).",
+		"Restart it in KRaft mode. If it is permanently lost, unregister it first."}
 	lg, okLog := use(l, "metadata log", l.v.Snapshot.Log)
 	for _, n := range l.brokers() {
 		reg, present := lg.Image.Brokers[n.ID]
@@ -71,7 +72,8 @@ var idsEmptyGate = safety(IDsEmpty, "MIG162", "No broker is registered in ZooKee
 	"A broker is still registered in ZooKeeper.", judgeIDsEmpty)
 
 func judgeIDsEmpty(l *look) {
-	l.todo = "These brokers still use ZooKeeper and would be cut off when the migration is finalized. Restart them in KRaft mode."
+	l.todo = advice{"These brokers still use ZooKeeper and would be cut off when the migration is finalized.",
+		"Restart them in KRaft mode."}
 	if ids, ok := l.registered(); ok {
 		if len(ids) > 0 {
 			l.bad("", "still in /brokers/ids: %s", idList(keys(ids)))
@@ -86,7 +88,7 @@ var flagOnGate = safety(FlagOn, "MIG163", "Every controller has migration enable
 	"A controller has migration disabled.", judgeFlagOn)
 
 func judgeFlagOn(l *look) {
-	l.todo = "If a controller without zookeeper.metadata.migration.enable=true becomes active, it finalizes the migration permanently. First restore the property in its file, then restart it unless it is the active controller. Do not cause a failover until then."
+	l.todo = advice{action: "If a controller without zookeeper.metadata.migration.enable=true becomes active, it finalizes the migration permanently. First restore the property in its file, then restart it unless it is the active controller. Do not cause a failover until then."}
 	l.flags(cluster.KRaftMigrating)
 	l.pass("%s migration enabled, both at runtime and in the properties file", humanize.Count(len(l.v.Settings.Inventory.Controllers), "controller has", "controllers have"))
 }
@@ -97,7 +99,8 @@ var flagOffGate = safety(FlagOff, "MIG176", "No controller has migration enabled
 	"A controller still has migration enabled.", judgeFlagOff)
 
 func judgeFlagOff(l *look) {
-	l.todo = "After finalization, zookeeper.metadata.migration.enable only causes log noise and keeps a ZooKeeper client open, and Kafka 4.x rejects it. Restart the named controllers with their finalized properties file."
+	l.todo = advice{"After finalization, zookeeper.metadata.migration.enable only causes log noise and keeps a ZooKeeper client open, and Kafka 4.x rejects it.",
+		"Restart the named controllers with their finalized properties file."}
 	l.flags(cluster.KRaft)
 	l.pass("no controller has migration enabled, at runtime or in its properties file")
 }
@@ -127,7 +130,8 @@ var ensembleGate = safety(Ensemble, "MIG164", "ZooKeeper has a quorum and accept
 	"ZooKeeper has lost its quorum.", judgeEnsemble)
 
 func judgeEnsemble(l *look) {
-	l.todo = "ZooKeeper must accept writes until the migration is finalized, because dual write and every revert depend on it. Bring the named servers back."
+	l.todo = advice{"ZooKeeper must accept writes until the migration is finalized, because dual write and every revert depend on it.",
+		"Bring the named servers back."}
 	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {
 		l.bad("", "ZooKeeper does not accept writes")
 	}
@@ -174,7 +178,8 @@ var ensembleWholeGate = availability(EnsembleWhole, "MIG187", "Every configured 
 // judgeEnsembleWhole holds the soak while ZooKeeper has only a majority: one
 // more lost server would stop dual write and every way back.
 func judgeEnsembleWhole(l *look) {
-	l.todo = "ZooKeeper is still available, but another failure could cost it its quorum. The soak clock is paused. Bring the named servers back."
+	l.todo = advice{"ZooKeeper is still available, but another failure could cost it its quorum. The soak clock is paused.",
+		"Bring the named servers back."}
 	members, ok := use(l, "ZooKeeper's servers", l.v.Snapshot.Ensemble)
 	if !ok {
 		return
@@ -209,7 +214,8 @@ var canaryHealthyGate = served(safety(CanaryHealthy, "MIG166", "The canary can p
 	"The canary is stalled or has lost records.", judgeCanaryHealthy))
 
 func judgeCanaryHealthy(l *look) {
-	l.todo = "Other clients are probably affected too. Check for offline partitions and unreachable brokers before the next step."
+	l.todo = advice{"Other clients are probably affected too.",
+		"Check for offline partitions and unreachable brokers before the next step."}
 	c, ok := l.client()
 	if !ok {
 		return
@@ -237,7 +243,8 @@ var clientsServedGate = served(availability(ClientsServed, "MIG149", "Producers 
 
 // judgeClientsServed holds what only goes forward: a way back or a start may be the cure.
 func judgeClientsServed(l *look) {
-	l.todo = "Clients are already affected, and another restart would make it worse. Check for offline partitions, partitions below min.insync.replicas, and unreachable brokers."
+	l.todo = advice{"Clients are already affected, and another restart would make it worse.",
+		"Check for offline partitions, partitions below min.insync.replicas, and unreachable brokers."}
 	c, ok := l.client()
 	if !ok {
 		return
@@ -260,7 +267,8 @@ var sameLeaderGate = safety(SameLeader, "MIG167", "The active controller has not
 	"The active controller changed unexpectedly.", judgeSameLeader)
 
 func judgeSameLeader(l *look) {
-	l.todo = "An unplanned election means that a controller crashed, paused or lost its network connection. Check the server log of the previous active controller for the cause."
+	l.todo = advice{"An unplanned election means that a controller crashed, paused or lost its network connection.",
+		"Check the server log of the previous active controller for the cause."}
 	if !l.v.Soak.HasLeader {
 		l.unsure("the active controller at the start of the soak")
 		return
@@ -284,7 +292,8 @@ var brokersSteadyGate = safety(BrokersSteady, "MIG168", "No broker restarted dur
 	"A broker restarted unexpectedly.", judgeBrokersSteady)
 
 func judgeBrokersSteady(l *look) {
-	l.todo = "A broker restarted outside any plan. Check the broker's server log for the cause."
+	l.todo = advice{"A broker restarted outside any plan.",
+		"Check the broker's server log for the cause."}
 	if l.v.Soak.Incarnations == nil {
 		l.unsure("the broker registrations at the start of the soak")
 		return
@@ -311,7 +320,8 @@ var soakWholeGate = safety(SoakWhole, "MIG171", "The soak is complete.",
 	"The soak is not complete.", judgeSoakWhole)
 
 func judgeSoakWhole(l *look) {
-	l.todo = "The soak shows that dual write is stable over time. Wait for it to complete. `migrator status` shows anything that pauses the clock."
+	l.todo = advice{"The soak shows that dual write is stable over time.",
+		"Wait for it to complete. `migrator status` shows anything that pauses the clock."}
 	s := l.v.Soak
 	switch {
 	case s.Required <= 0 && l.v.Phase == cluster.Load:
@@ -331,7 +341,8 @@ var drillPassedGate = safety(DrillPassed, "MIG172", "Every configured drill has 
 	"A drill has not passed.", judgeDrillPassed)
 
 func judgeDrillPassed(l *look) {
-	l.todo = "A controller failover must succeed before the migration becomes irreversible. Wait for the planned drill, or start one with `migrator drill`."
+	l.todo = advice{"A controller failover must succeed before the migration becomes irreversible.",
+		"Wait for the planned drill, or start one with `migrator drill`."}
 	wanted := l.v.DrillsWanted
 	if len(wanted) == 0 {
 		l.unsure("the configured drills; at least one is required")
@@ -353,7 +364,8 @@ var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
 // judgeWayBack looks for what would make a revert crash: a broker's folder
 // formatted during the migration (KAFKA-20762), or no epoch to build on.
 func judgeWayBack(l *look) {
-	l.todo = "A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762). One broker at a time, stop it and rewrite the file as version 0 with broker.id, cluster.id and directory.id."
+	l.todo = advice{"A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762).",
+		"One broker at a time, stop it and rewrite the file as version 0 with broker.id, cluster.id and directory.id."}
 	for _, n := range l.brokers() {
 		dirs, ok := l.folders(n)
 		for _, d := range dirs {
@@ -390,7 +402,8 @@ func (l *look) listsNotices() {
 	switch {
 	case ok && n > tooManyNotices:
 		if len(l.problems) == 0 {
-			l.todo = "migrator deletes change notifications after it has seen them for 15 minutes. If their number does not fall, grant it delete permission on /config/changes, or delete the old ones with zookeeper-shell.sh; they are no longer read."
+			l.todo = advice{"migrator deletes change notifications after it has seen them for 15 minutes.",
+				"If their number does not fall, grant it delete permission on /config/changes, or delete the old ones with zookeeper-shell.sh; they are no longer read."}
 		}
 		l.bad("", "/config/changes has %d change notifications; at 150,000 or more, no broker can start in ZooKeeper mode", n)
 	case ok && n > manyNotices:
@@ -410,7 +423,8 @@ func (l *look) mayGoBack() {
 		return
 	}
 	if len(l.problems) == 0 {
-		l.todo = "A revert would fail after all controllers have been stopped. Give migrator the brokers' ZooKeeper credentials, or use setAcl to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted."
+		l.todo = advice{"A revert would fail after all controllers have been stopped.",
+			"Give migrator the brokers' ZooKeeper credentials, or use setAcl to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted."}
 	}
 	l.bad("", "ZooKeeper rejects the writes that a revert needs: %s", sanitize.Line(listed(writes, ", ")))
 }
@@ -421,7 +435,8 @@ var postMigrationGate = safety(PostMigration, "MIG174", "ZkMigrationState is POS
 	"The migration is not finalized.", judgePostMigration)
 
 func judgePostMigration(l *look) {
-	l.todo = "The migration is finalized when a controller with migration disabled becomes active. If all controllers have restarted and the state is still MIGRATION, the active controller still has migration enabled: check its properties file."
+	l.todo = advice{"The migration is finalized when a controller with migration disabled becomes active.",
+		"If all controllers have restarted and the state is still MIGRATION, the active controller still has migration enabled: check its properties file."}
 	if state, ok := l.state(); ok && state != cluster.StatePostMigration {
 		l.bad("", "the state in the metadata log is %s", state)
 	}

@@ -17,13 +17,14 @@ import (
 // VersionReached holds a step that installs software.
 const VersionReached = "version-reached"
 
-var versionReachedGate = safety(VersionReached, "MIG126", "The batch is running the Kafka version that was installed.",
-	"A restarted node is running the wrong Kafka version.", judgeVersionReached, Running)
+var versionReachedGate = aboutBatch("node", safety(VersionReached, "MIG126", "The batch is running the Kafka version that was installed.",
+	"is running the wrong Kafka version.", judgeVersionReached, Running))
 
 // judgeVersionReached takes the series from the requests that a node serves, and the
 // rest from its log. A vendor's build logs a number of its own, which says nothing.
 func judgeVersionReached(l *look) {
-	l.todo = "The install command succeeded, but the node starts from a different location. Install the version there and restart the node, or revert (`migrator revert`) and correct the command."
+	l.todo = advice{"The install command succeeded, but the node starts from a different location.",
+		"Install the version there and restart the node, or revert (`migrator revert`) and correct the command."}
 	if !l.needStep() {
 		return
 	}
@@ -55,7 +56,7 @@ var onBridgeGate = safety(OnBridge, "MIG127", "The nodes are running Kafka 3.9."
 	"A node is not running Kafka 3.9.", judgeOnBridge, Running)
 
 func judgeOnBridge(l *look) {
-	l.todo = "Install Kafka 3.9 on the named nodes and restart them. Older brokers do not support its protocol version, and older controllers lose changes during the migration. For controllers, an entry in controller_defaults.software automates this."
+	l.todo = advice{action: "Install Kafka 3.9 on the named nodes and restart them. Older brokers do not support its protocol version, and older controllers lose changes during the migration. For controllers, an entry in controller_defaults.software automates this."}
 	nodes := l.batch()
 	if len(nodes) == 0 {
 		nodes = l.brokers()
@@ -92,7 +93,7 @@ var takenBy4Gate = safety(TakenBy4, "MIG128", "Kafka 4.x accepts all topic confi
 	"Kafka 4.x would reject a config.", judgeTakenBy4)
 
 func judgeTakenBy4(l *look) {
-	l.todo = "Change or delete each named config with kafka-configs.sh. A 4.x broker cannot open a topic with an invalid config, and it discards all its dynamic configs if it rejects one of them."
+	l.todo = advice{action: "Change or delete each named config with kafka-configs.sh. A 4.x broker cannot open a topic with an invalid config, and it discards all its dynamic configs if it rejects one of them."}
 	lg, ok := use(l, "metadata log", l.v.Snapshot.Log)
 	if !ok {
 		return
@@ -139,7 +140,8 @@ var featuresRaisedGate = safety(FeaturesRaised, "MIG129", "Every node has applie
 	"A node has not applied the new feature levels yet.", judgeFeaturesRaised)
 
 func judgeFeaturesRaised(l *look) {
-	l.todo = "The active controller accepted the change, and each node learns it from the metadata log. Wait. If a node stays behind, check its server log."
+	l.todo = advice{"The active controller accepted the change, and each node learns it from the metadata log.",
+		"Wait. If a node stays behind, check its server log."}
 	if l.v.Step == nil || len(l.v.Step.Raises) == 0 {
 		l.unsure("which features are being raised")
 		return

@@ -17,7 +17,8 @@ var clusterIDGate = safety(ClusterID, "MIG101", "ZooKeeper contains the cluster 
 	"ZooKeeper contains a different cluster than before.", judgeClusterID)
 
 func judgeClusterID(l *look) {
-	l.todo = "These znodes do not belong to the cluster that this migration started with, so further steps would affect the wrong cluster. Correct zookeeper.connect (host, port and chroot) in migrations.yaml."
+	l.todo = advice{"These znodes do not belong to the cluster that this migration started with, so further steps would affect the wrong cluster.",
+		"Correct zookeeper.connect (host, port and chroot) in migrations.yaml."}
 	id, ok := use(l, "/cluster/id", l.v.Snapshot.ClusterID)
 	want := l.v.Settings.ClusterID
 	switch {
@@ -50,12 +51,13 @@ func judgeOneDriver(l *look) {
 	case d.Held:
 		l.pass("this service holds the driver lock")
 	default:
-		l.todo = LockAction(d)
+		l.todo = advice{action: LockAction(d)}
 		l.bad("", "%s", WithoutLock(d))
 	}
 }
 
-const otherDriverAction = "Two services that manage one cluster could restart nodes at the same time. Stop the other one if this service should take over. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."
+var otherDriverAction = advice{"Two services that manage one cluster could restart nodes at the same time.",
+	"Stop the other one if this service should take over. The lock of a dead service is released when its ZooKeeper session expires, after about 10 seconds."}
 
 // StaleJournalAction tells the operator what to do about an out-of-date data directory.
 const StaleJournalAction = "Stop this service and use the newest data directory. If that directory is lost, start the service with an empty data directory to adopt the cluster."
@@ -79,7 +81,7 @@ func LockAction(d facts.Driver) string {
 	if d.Stale != "" {
 		return StaleJournalAction
 	}
-	return otherDriverAction
+	return otherDriverAction.String()
 }
 
 const Inventory = "inventory" // registered nodes are those of migrations.yaml
@@ -88,7 +90,8 @@ var inventoryGate = safety(Inventory, "MIG103", "The registered nodes match migr
 	"The registered nodes do not match migrations.yaml.", judgeInventory)
 
 func judgeInventory(l *look) {
-	l.todo = "A node that is missing from migrations.yaml would never be restarted, and Kafka waits indefinitely for an absent broker that has replicas assigned. Correct migrations.yaml, or start or unregister the node."
+	l.todo = advice{"A node that is missing from migrations.yaml would never be restarted, and Kafka waits indefinitely for an absent broker that has replicas assigned.",
+		"Correct migrations.yaml, or start or unregister the node."}
 	inv := l.v.Settings.Inventory
 	brokers, controllers := cluster.IDs(slices.Concat(l.brokers(), inv.Lost)), cluster.IDs(inv.Controllers)
 	if ids, ok := l.registered(); ok {
@@ -165,7 +168,8 @@ var filesOursGate = safety(FilesOurs, "MIG104", "Every node's properties file ha
 	"A node's properties file was modified outside migrator.", judgeFilesOurs)
 
 func judgeFilesOurs(l *look) {
-	l.todo = "Another tool, such as configuration management, changed the file, so the node could restart in the wrong mode. Disable that tool and restore the content (`migrator file --node ID` prints it). Alternatively, accept the change by planning again; `migrator revert` shows which parts of it a revert would undo."
+	l.todo = advice{"Another tool, such as configuration management, changed the file, so the node could restart in the wrong mode.",
+		"Disable that tool and restore the content (`migrator file --node ID` prints it). Alternatively, accept the change by planning again; `migrator revert` shows which parts of it a revert would undo."}
 	count := 0
 	for _, n := range l.v.Settings.Inventory.Nodes() {
 		want, ok := l.v.Expected[n.ID]
@@ -206,7 +210,7 @@ var flagGuardGate = safety(FlagGuard, "MIG105", "No controller can finalize the 
 // the first controller without the flag that becomes active writes
 // POST_MIGRATION, with brokers still on ZooKeeper or not (KIP-866, KAFKA-20960).
 func judgeFlagGuard(l *look) {
-	l.todo = "Do not restart or fail over any controller now. If a controller without zookeeper.metadata.migration.enable becomes active, it finalizes the migration permanently: brokers that still use ZooKeeper are cut off, and no revert is possible. First restore the property in the file of each named controller. Then restart each one that is running without it, but never the active controller."
+	l.todo = advice{action: "Do not restart or fail over any controller now. If a controller without zookeeper.metadata.migration.enable becomes active, it finalizes the migration permanently: brokers that still use ZooKeeper are cut off, and no revert is possible. First restore the property in the file of each named controller. Then restart each one that is running without it, but never the active controller."}
 	state, known := migrationState(l.v)
 	switch {
 	case l.v.Plan == cluster.Finalize:

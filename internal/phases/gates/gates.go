@@ -53,6 +53,8 @@ type Verdict struct {
 	ObservedAt time.Time
 	Subjects   []string
 	Accepted   bool // failed, and a person accepted exactly these subjects
+	// Summary is the evidence without znodes, epochs and offsets. Impact and Action are the two parts of ToDo.
+	Summary, Impact, Action string
 	// WaitsFor names the failing gate that explains this one, which was not judged by itself.
 	WaitsFor string
 	// Lagging: dual write fails only by its lag, and is still advancing.

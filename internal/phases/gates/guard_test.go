@@ -92,7 +92,7 @@ func TestACopyThatStandsStillIsAnAlarmWithARunningClock(t *testing.T) {
 	}{
 		{"a copy that just began", []View{copying(0, 0)}, Pass, "metadata changes are paused until it finishes"},
 		{"a copy without progress", []View{copying(45*time.Second, 200), copying(20*time.Second, 200), copying(0, 200)}, Fail,
-			"no active controller since 11:59:15 UTC (45s): KRaft controller 3002 holds /controller at epoch 7, /migration has no offset, and the metadata migration has been stalled for 45s"},
+			"no active controller since 11:59:15 UTC (45s): the metadata migration has been stalled for 45s: KRaft controller 3002 holds /controller at epoch 7, /migration has no offset"},
 		{"a large copy that moves", []View{copying(5*time.Minute, 200), copying(2*time.Minute, 90_000), copying(0, 200_000)}, Pass, "has been migrating the metadata since 11:55:00 UTC (5m0s)"},
 		{"a copy that fails and begins again for ever", []View{copying(11*time.Minute, 5), copying(5*time.Minute, 0), copying(0, 5)}, Fail, "no active controller since 11:49:00 UTC"},
 		{"the fatal line is quoted", []View{copying(time.Minute, 1), edited(copying(0, 1), func(v *View) {

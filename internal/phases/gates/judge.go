@@ -116,6 +116,7 @@ func judgeOne(v *View, name string, shared *round) Verdict {
 func waitsFor(v, cause Verdict) Verdict {
 	v.Result, v.Accepted, v.Subjects = Unknown, false, nil
 	v.Evidence = fmt.Sprintf("depends on gate %s, which is failing: %s", cause.Gate, cause.Evidence)
+	v.Summary, v.Impact, v.Action = cause.Summary, cause.Impact, cause.Action
 	v.ToDo, v.WaitsFor = "See gate "+cause.Gate+".", cause.Gate
 	return v
 }

@@ -170,7 +170,7 @@ func TestAnAcceptedFailureKeepsItsText(t *testing.T) {
 	got := judged(t, ISRFull, v)
 	want := Verdict{Gate: ISRFull, Kind: Availability, Result: Pass, Accepted: true, Subjects: []string{"orders-1"},
 		Evidence: "overridden by an operator: orders-1: ISR 1, 2 of replicas 1, 2, 3"}
-	if diff := cmp.Diff(want, got.Verdict, cmpopts.IgnoreFields(Verdict{}, "ToDo", "Source", "ObservedAt")); diff != "" {
+	if diff := cmp.Diff(want, got.Verdict, cmpopts.IgnoreFields(Verdict{}, "ToDo", "Summary", "Impact", "Action", "Source", "ObservedAt")); diff != "" {
 		t.Error(diff)
 	}
 }

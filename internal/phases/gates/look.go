@@ -1,7 +1,9 @@
 package gates
 
 import (
+	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -14,19 +16,20 @@ import (
 // look is one gate looking at one view. It notes what was read, from where and
 // how old, so that no verdict can forget a missing fact.
 type look struct {
-	v          *View
-	round      *round
-	sources    []string
-	oldest     time.Time
-	missing    []string
-	noted      map[string]bool // the texts in missing, of which there can be one for each node
-	machines   []int32         // of whose facts one is in missing
-	problems   []problem
-	passed     string
-	notes      []string
-	todo       string
-	lagging    bool // one of the problems is lag
-	frozenISRs int  // problems that a frozen ISR causes
+	v            *View
+	round        *round
+	sources      []string
+	oldest       time.Time
+	missing      []string
+	noted        map[string]bool // the texts in missing, of which there can be one for each node
+	machines     []int32         // of whose facts one is in missing
+	problems     []problem
+	passed       string
+	notes        []string
+	todo         advice
+	firstMissing string // the summary of missing[0]
+	lagging      bool   // one of the problems is lag
+	frozenISRs   int    // problems that a frozen ISR causes
 
 	frozenLeaders []int32 // see Verdict.FrozenLeaders
 }
@@ -36,11 +39,17 @@ type look struct {
 type problem struct {
 	subject string
 	text    string
+	detail  string // offsets and epochs, which a summary leaves out
 }
 
 // bad notes a reason to fail.
 func (l *look) bad(subject, format string, args ...any) {
 	l.problems = append(l.problems, problem{subject: subject, text: fmt.Sprintf(format, args...)})
+}
+
+// detail adds internals to the problem that was noted last.
+func (l *look) detail(format string, args ...any) {
+	l.problems[len(l.problems)-1].detail = ": " + fmt.Sprintf(format, args...)
 }
 
 // unsure notes, once, something that must be known and is not.
@@ -93,6 +102,9 @@ func useAged[T any](l *look, what string, f facts.Fact[T], rule ageRule) (T, boo
 	value, ok := f.Get()
 	l.saw(f.Source(), f.Begun())
 	if !ok {
+		if len(l.missing) == 0 && path.IsAbs(what) { // a znode
+			l.firstMissing = "ZooKeeper: " + sanitize.Cause(f.Cause())
+		}
 		l.unsure("%s: %s", what, sanitize.Cause(f.Cause()))
 	}
 	return value, ok
@@ -115,7 +127,7 @@ func (l *look) verdict(info Info) Verdict {
 	case len(l.problems) > 0:
 		l.fail(&out)
 	case len(l.missing) > 0:
-		out.Evidence = undetermined + listed(l.missing, "; ")
+		out.Evidence, out.Summary = undetermined+listed(l.missing, "; "), cmp.Or(l.firstMissing, l.missing[0])
 		if len(l.machines) == len(l.missing) {
 			out.Machines = l.machines
 		}
@@ -131,11 +143,11 @@ func (l *look) verdict(info Info) Verdict {
 // fail states the problems, and whether a person accepted all of them. What is
 // unknown beside them cannot have been accepted.
 func (l *look) fail(out *Verdict) {
-	var texts []string
+	var texts, summaries []string
 	acceptable := out.Kind == Availability
 	seen := map[string]bool{"": true} // a large cluster has thousands of subjects
 	for _, p := range l.problems {
-		texts = append(texts, p.text)
+		texts, summaries = append(texts, p.text+p.detail), append(summaries, p.text)
 		acceptable = acceptable && p.subject != ""
 		if !seen[p.subject] {
 			seen[p.subject] = true
@@ -145,7 +157,8 @@ func (l *look) fail(out *Verdict) {
 	out.Lagging = l.lagging && len(l.problems) == 1
 	out.FrozenISRs = l.frozenISRs == len(l.problems)
 	out.FrozenLeaders = l.frozenLeaders
-	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo
+	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo.String()
+	out.Summary, out.Impact, out.Action = cmp.Or(fixedSummaries[out.Gate], listed(summaries, "; ")), l.todo.impact, l.todo.action
 	if len(l.missing) > 0 {
 		out.Evidence += "; " + undetermined + listed(l.missing, "; ")
 	}

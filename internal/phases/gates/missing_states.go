@@ -9,10 +9,11 @@ import (
 
 const (
 	noState = "no state in ZooKeeper"
-
-	missingStateToDo = "A topic was being created when the KRaft controller took over, and dual write fails on every change of these partitions. Do not restart any node. " +
-		"The plan load creates the missing znodes. Otherwise, create /brokers/topics/TOPIC/partitions/N/state with the partition's leader and ISR, or delete the topic."
 )
+
+var missingStateToDo = advice{"A topic was being created when the KRaft controller took over, and dual write fails on every change of these partitions.",
+	"Do not restart any node. " +
+		"The plan load creates the missing znodes. Otherwise, create /brokers/topics/TOPIC/partitions/N/state with the partition's leader and ISR, or delete the topic."}
 
 // MissingState is a partition of the metadata log that has no state znode.
 type MissingState struct {

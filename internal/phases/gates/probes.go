@@ -26,7 +26,7 @@ func (l *look) checkProbesWork(c facts.Canary, writeLimit time.Duration) {
 	for _, p := range c.ProbeStates {
 		if failing := l.v.Now.Sub(p.Failing); !p.Failing.IsZero() && failing > max(writeLimit, probeStall) {
 			if len(l.problems) == 0 {
-				l.todo = "Applications that use " + p.Name + " are probably affected too. Check the coordinator's server log and the partitions of __transaction_state and __consumer_offsets."
+				l.todo = advice{"Applications that use " + p.Name + " are probably affected too.", "Check the coordinator's server log and the partitions of __transaction_state and __consumer_offsets."}
 			}
 			l.bad(p.Name, "%s have been failing for %s: %s", p.Name, humanize.Duration(failing), p.Error)
 		}

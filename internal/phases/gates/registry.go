@@ -8,6 +8,8 @@ type Info struct {
 	Kind  Kind
 	Title string // a sentence that is true when the gate passes
 	Fault string // a short one that is true when it fails
+	// BatchFault is Fault without its subject, if the gate checks the nodes of a step.
+	BatchFault string
 	// DependsOn names gates whose failure explains this one's: it then reads unknown and names them.
 	DependsOn []string
 	// Served: it rests on what only a running service has, its lock and its client, or
@@ -46,7 +48,7 @@ func Remedy(name string) string {
 	}
 	l := &look{v: &View{}, round: &round{}} // nothing is known: only the advice is there
 	g.judge(l)
-	return l.todo
+	return l.todo.String()
 }
 
 func find(name string) (gate, bool) {
@@ -64,6 +66,12 @@ func availability(name, code, title, fault string, judge func(*look), dependsOn 
 
 func served(g gate) gate {
 	g.Served = true
+	return g
+}
+
+// aboutBatch takes a gate whose fault has no subject, so that the status can name the nodes.
+func aboutBatch(role string, g gate) gate {
+	g.BatchFault, g.Fault = g.Fault, "A restarted "+role+" "+g.Fault
 	return g
 }
 

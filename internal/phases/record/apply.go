@@ -175,7 +175,7 @@ func (s *State) soakWentOn(k SoakClock) error {
 		return fmt.Errorf("no soak has started")
 	}
 	soak := *s.Soak
-	soak.Elapsed, soak.PausedBecause = k.Elapsed, k.PausedBecause
+	soak.Elapsed, soak.PausedBecause, soak.PausedBy = k.Elapsed, k.PausedBecause, k.PausedBy
 	s.Soak = &soak
 	return nil
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -232,13 +233,21 @@ type Blocked struct {
 	// Headline says it in a dozen words, Why gives the cause. Entries of earlier releases have neither.
 	Headline string `json:"headline,omitempty"`
 	Why      string `json:"why,omitempty"`
+	// Action is ToDo without its explanation, if that is part of Why.
+	Action string `json:"action,omitempty"`
+	// Awaited is the gate that the step timed out on.
+	Awaited gates.Reason `json:"awaited,omitzero"`
+	// Exited are the start actions whose processes exited.
+	Exited []string `json:"exited,omitempty"`
 }
 
-// TimeoutPrefix begins the What of a step that timed out, in every release.
+// TimeoutPrefix begins the What of a step that timed out. Older journals have no other sign of it.
 const TimeoutPrefix = "no progress for "
 
 // TimedOut says that the step waited in vain, and that none of its actions failed.
-func (b Blocked) TimedOut() bool { return strings.HasPrefix(b.What, TimeoutPrefix) }
+func (b Blocked) TimedOut() bool {
+	return b.Awaited.Gate != "" || strings.HasPrefix(b.What, TimeoutPrefix)
+}
 
 // Retried goes on at the first action not done.
 type Retried struct {
@@ -286,8 +295,19 @@ type Soak struct {
 	PausedBecause    string           `json:"paused_because,omitempty"`
 	// Interruption is the restart or election for which this entry was written, if the soak goes on.
 	Interruption string `json:"interruption,omitempty"`
+	// ResetBy and PausedBy are the first gates of RestartedBecause and PausedBecause.
+	ResetBy  gates.Reason `json:"reset_by,omitzero"`
+	PausedBy gates.Reason `json:"paused_by,omitzero"`
 	// Elections are the newest ones that no drill caused.
 	Elections []time.Time `json:"elections,omitempty"`
+}
+
+// ResetReason is why the soak was last reset.
+func (s Soak) ResetReason() gates.Reason { return s.ResetBy.OrRecorded(s.RestartedBecause) }
+
+// PauseReason is why the clock is paused.
+func (s Soak) PauseReason() gates.Reason {
+	return s.PausedBy.OrRecorded(cmp.Or(s.Interruption, s.PausedBecause))
 }
 
 // SoakClock is what changes of a Soak while nothing happens. It is small: hundreds
@@ -295,6 +315,7 @@ type Soak struct {
 type SoakClock struct {
 	Elapsed       time.Duration `json:"elapsed"`
 	PausedBecause string        `json:"paused_because,omitempty"`
+	PausedBy      gates.Reason  `json:"paused_by,omitzero"`
 }
 
 // Canary is what one run of our own client saw so far. A run ends with the

@@ -3,7 +3,6 @@ package restartorder
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
@@ -102,6 +101,5 @@ const maxEvidence = 160
 // firstFailure is the first gate of a set that fails, with the first of what it found.
 func firstFailure(j gates.Judgement, set string) string {
 	i := slices.IndexFunc(j.Verdicts, func(v gates.Judged) bool { return v.Result == gates.Fail && slices.Contains(v.Sets, set) })
-	found, _, _ := strings.Cut(j.Verdicts[i].Evidence, "; ")
-	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Truncate(found, maxEvidence))
+	return fmt.Sprintf("%s %s: %s", j.Verdicts[i].Gate, j.Verdicts[i].Result, sanitize.Truncate(j.Verdicts[i].Reason().Summary, maxEvidence))
 }

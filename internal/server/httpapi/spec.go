@@ -35,6 +35,7 @@ const specPath = "/api/v1/openapi.json"
 // releasedSchemaNames keeps the names of schemas whose Go type or package was renamed.
 // Generated clients name their types after them.
 var releasedSchemaNames = map[string]string{
+	"StatusProblem":        "ClusterProblem", // Problem is the error document
 	"HttpapiCommandParams": "Commanded", "HttpapiRevertResponse": "WayBack", "FactsDrill": "MeasuredDrill", "FactsFelt": "MeasuredFelt",
 }
 

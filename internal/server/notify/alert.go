@@ -99,8 +99,8 @@ func (e *entry) resolution(s status.Status) event {
 	what := map[Kind]string{Critical: "critical alert", Warning: "warning", Stopped: "block"}[e.Kind]
 	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, todo: "No action needed.",
 		why: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
-	if len(s.Conditions) > 0 {
-		n.todo = s.Conditions[0].Action
+	if len(s.Problems) > 0 {
+		n.todo = status.Instruction(s.Problems[0].Action, s.Problems[0].Command)
 	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
 		n.todo = toDo(s.Story)
 	}

@@ -24,6 +24,7 @@ func with(ids ...status.ConditionID) status.Status {
 		for _, id := range ids {
 			s.Severity = ids[0].Severity()
 			s.Conditions = append(s.Conditions, status.Condition{ID: id, Severity: id.Severity(), Headline: string(id), Cause: "a cause", Action: "An action."})
+			s.Problems = append(s.Problems, status.Problem{ID: id, Severity: id.Severity(), Headline: string(id), Cause: "a cause", Action: "An action."})
 		}
 	})
 }

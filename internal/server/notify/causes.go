@@ -3,7 +3,6 @@ package notify
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/engine/status"
@@ -79,10 +78,9 @@ func eventsIn(s status.Status) (all []event, known bool) {
 		all = append(all, turn)
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
-		gate, _, _ := strings.Cut(*k.RestartedBecause, ":") // the rest changes with every look
-		all = append(all, event{kind: SoakRestarted, cause: gate, headline: soakRestarted, why: *k.RestartedBecause, todo: "Check the history for the cause: migrator history " + s.Name, later: outage})
+		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakRestarted, why: k.ResetBy.String(), todo: "Check the history for the cause: migrator history " + s.Name, later: outage})
 	}
-	if open, known := s.WayBackOpen(); known && !open && s.Phase.Index() > 0 { // before the first restart nobody needs one
+	if open, known := s.WayBackOpen(); known && !open && s.Revert.Problem == "" && s.Revert.Availability != status.RevertInProgress && s.Phase.Index() > 0 { // before the first restart nobody needs one
 		all = append(all, event{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
 	}
 	if s.RunStatus == status.Finished {
@@ -93,18 +91,16 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	return all, true
 }
 
-// severityEvent is one piece of news for each severity, with the text of its first condition.
+// severityEvent is one piece of news for each severity, with the text of its first problem.
 func severityEvent(s status.Status) []event {
 	of := func(kind Kind, severity status.Severity) event {
 		n := event{kind: kind}
 		for _, c := range s.Conditions {
-			if c.Severity != severity {
-				continue
-			}
-			if n.conditions = append(n.conditions, c.ID); len(n.conditions) == 1 {
-				n.headline, n.why, n.todo = c.Headline, c.Cause, c.Action
+			if c.Severity == severity {
+				n.conditions = append(n.conditions, c.ID)
 			}
 		}
+		n.headline, n.why, n.todo = AlertText(s)
 		return n
 	}
 	switch s.Severity {
@@ -116,6 +112,15 @@ func severityEvent(s status.Status) []event {
 	default:
 		return nil
 	}
+}
+
+// AlertText formats the first problem that has the status's severity.
+func AlertText(s status.Status) (headline, why, todo string) {
+	if len(s.Problems) == 0 {
+		return s.Story.Headline, s.Story.Why, toDo(s.Story)
+	}
+	p := s.Problems[max(slices.IndexFunc(s.Problems, func(p status.Problem) bool { return p.Severity == s.Severity }), 0)]
+	return p.Headline, p.Cause, status.Instruction(p.Action, p.Command)
 }
 
 // approvalEvent does not use the story, which may describe something more urgent: the second
@@ -159,9 +164,4 @@ func actionRequired(s status.Status) string {
 // seconds: one that starts over again and again is told every ten minutes or so.
 func freshSoak(required float64) float64 { return min(required/10, (10 * time.Minute).Seconds()) }
 
-func toDo(t status.Story) string {
-	if t.Act == nil || t.ToDo == "" {
-		return t.ToDo
-	}
-	return t.ToDo + " Command: " + t.Act.CLI
-}
+func toDo(t status.Story) string { return status.Instruction(t.ToDo, t.Act) }

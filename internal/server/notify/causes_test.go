@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 )
 
 var noon = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
@@ -30,7 +31,7 @@ func offers(plan string) func(*status.Status) {
 
 func soakBecause(why string, elapsed time.Duration) func(*status.Status) {
 	return func(s *status.Status) {
-		s.Soak = &status.Soak{RequiredSeconds: (72 * time.Hour).Seconds(), ElapsedSeconds: elapsed.Seconds(), RestartedBecause: &why}
+		s.Soak = &status.Soak{RequiredSeconds: (72 * time.Hour).Seconds(), ElapsedSeconds: elapsed.Seconds(), RestartedBecause: &why, ResetBy: gates.Reason{}.OrRecorded(why)}
 	}
 }
 

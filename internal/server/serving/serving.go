@@ -112,7 +112,7 @@ func (s *serving) sayWaiting() {
 			continue
 		}
 		if st := m.Status(); (st.RunStatus == status.Executing || st.RunStatus == status.Reverting) && st.Step != nil {
-			s.log.Info("stopping: waiting", "cluster", name, "step", st.Step.ID, "for", st.Headline)
+			s.log.Info("stopping: waiting", "cluster", name, "step", st.Step.ID, "for", st.Detail)
 		}
 	}
 }

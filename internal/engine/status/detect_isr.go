@@ -7,53 +7,82 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 )
 
-// laggingBrokers counts partitions and names brokers.
-func laggingBrokers(in Input) Cause {
+// laggingBrokers leaves out the brokers of a restart that is on time.
+func laggingBrokers(in *Input, _ []Problem) []Problem {
+	p := in.lagging()
+	step, stepping := activeStep(in)
+	_, _, slow := tooLong(*in, step)
+	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(without(p.Nodes, step.Batch)) == 0 {
+		return nil
+	}
+	return []Problem{p}
+}
+
+// lagging scans all partitions, so it does that only once.
+func (in *Input) lagging() Problem {
+	if in.lag == nil {
+		in.lag = new(describeLagging(*in))
+	}
+	return *in.lag
+}
+
+// describeLagging counts partitions and names brokers, if they hold a step or would hold the offered plan.
+func describeLagging(in Input) Problem {
 	held, waited := failingISRGates(in)
-	if len(held) == 0 {
-		return Cause{}
+	if len(held) == 0 && in.Decision.Verb != phases.Ask {
+		return Problem{}
 	}
 	short, behind, frozen := underReplicated(in)
-	if short == 0 {
-		return Cause{}
+	if len(behind) == 0 {
+		return Problem{}
 	}
 	names := nodeList(in, behind)
-	c := Cause{ID: "lagging", Nodes: behind, Gates: held, Headline: "Waiting for " + names + " to rejoin the ISR.",
-		Why: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), ToDo: "No action is needed yet. Replicas catch up automatically."}
+	c := Problem{ID: lagging, causeID: "lagging", Nodes: behind, Gates: held, Headline: "Waiting for " + names + " to rejoin the ISR.",
+		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically."}
 	backlog, shrinking := describeCatchUp(in)
-	c.Why += backlog
+	c.Cause += backlog
 	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	if len(held) == 0 {
+		c.Headline, c.causeID = nodesAre(&in, behind)+" out of the ISR.", ""
+	}
+	if shrinking {
+		c.Action = "Wait. A step does not time out while the backlog shrinks."
+	}
+	if overdue || len(held) == 0 {
+		c = c.running("Wait while the under-replicated partitions decrease. If they do not, check the server log: %s.", logsAct(&in, behind[0]))
+	}
 	if overdue {
 		after := ""
 		if waited > patience {
 			after = " after " + long(waited)
 		}
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
-		c.ToDo = fmt.Sprintf("Wait while the under-replicated partitions decrease. If they do not, check the server log: `migrator logs %s --node %d`.", in.Name, behind[0])
 	}
 	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
 	if len(down) > 0 {
-		c.ToDo = "Bring " + nodeList(in, down) + " back. Replicas then catch up automatically."
+		c.Action = "Bring " + nodeList(in, down) + " back. Replicas then catch up automatically."
 	}
 	holdsRestart := slices.Contains(held, gates.ISRWithout)
 	if holdsRestart {
-		c.Why += ", so another restart now would stop writes"
+		c.Cause += ", so another restart now would stop writes"
 	}
 	if len(frozen) == 0 {
 		return c
 	}
-	c.Why += "; a Kafka bug keeps " + nodeList(in, frozen) + " from changing any ISR until a restart"
+	c.Cause += "; a Kafka bug keeps " + nodeList(in, frozen) + " from changing any ISR until a restart"
 	switch button, action := frozenISRRemedy(&in); {
 	case action != "":
-		c.needsOperator, c.act, c.ToDo = true, button, action
+		c.needsOperator, c.Command, c.Action = true, button, action
 	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
 	case overdue:
-		c.ToDo = restartFrozenLeader(frozen[0])
+		c.Action = restartFrozenLeader(frozen[0])
 	default:
-		c.ToDo = "No action is needed yet. migrator restarts such a broker first if that is safe."
+		c.Action = "No action is needed yet. migrator restarts such a broker first if that is safe."
 	}
 	return c
 }
@@ -96,14 +125,15 @@ func underReplicated(in Input) (count int, behind, frozen []int32) {
 	partitions, _ := in.Snapshot.Partitions().Get()
 	missing, stuck := map[int32]bool{}, map[int32]bool{}
 	for _, p := range partitions {
-		if !p.UnderReplicated() {
+		awaited := slices.DeleteFunc(p.OutOfSync(), func(id int32) bool { return in.State.Lost[id] })
+		if !p.UnderReplicated() || len(awaited) == 0 {
 			continue
 		}
 		count++
 		if hasFrozenISR(&in, p) {
 			stuck[p.Leader] = true
 		}
-		for _, id := range p.OutOfSync() {
+		for _, id := range awaited {
 			missing[id] = true
 		}
 	}

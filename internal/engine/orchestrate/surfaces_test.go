@@ -1,0 +1,232 @@
+package orchestrate_test
+
+import (
+	"bytes"
+	"fmt"
+	"html"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/engine/status/summary"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
+	"migrator/internal/server/notify"
+	"migrator/test/headlines"
+	"migrator/web"
+)
+
+// In the nightly run, every fault strikes at every stage. The surfaces are compared soon after,
+// around the step timeout, and in the minute after the repair. With -v, each banner is printed.
+func TestSurfaces_AgreeForEveryFaultAtEveryStage(t *testing.T) {
+	skipLong(t)
+	for i, at := range stages() {
+		for j, fault := range slices.Sorted(maps.Keys(momentFaults())) {
+			if (i+j)%len(stages()) != 0 && !isNightly() {
+				continue // each fault still strikes once
+			}
+			t.Run(at.name+"/"+fault, func(t *testing.T) {
+				t.Parallel()
+				synctest.Test(t, func(t *testing.T) { sweepMoment(t, at, fault) })
+			})
+		}
+	}
+}
+
+func sweepMoment(t *testing.T, at stage, fault string) {
+	c := simcluster.New(simcluster.Options{Seed: 1, Soak: soakFor(at)})
+	r := begin(t, c, simcluster.NewStore(), afterEntry, nil)
+	defer r.end()
+	momentFaults()[fault](c, idleBroker(r.reach(t, at)))
+	struck, last := time.Now(), ""
+	look := func(after time.Duration) status.Status {
+		time.Sleep(after)
+		synctest.Wait()
+		s := r.m.Status()
+		if banner(s) != last {
+			last = banner(s)
+			t.Logf("%3.0f s: %s", time.Since(struck).Seconds(), last)
+			for _, broken := range slices.Concat(brokenBannerRules(s), contradictions(s), disagreements(t, s), r.uselessCommands(s)) {
+				t.Errorf("%s: %s", broken, last)
+			}
+			saveMoment(t, r, time.Since(struck))
+		}
+		return s
+	}
+	for _, wait := range []time.Duration{8 * time.Second, 82 * time.Second, 3 * time.Minute} {
+		look(wait)
+	}
+	c.Heal()
+	c.FailCopy(false)
+	c.TellNoSettings(false)
+	c.FailLeaders("")
+	for second := 2; second <= 90; second += 2 {
+		if s := look(2 * time.Second); second%20 == 0 && r.obey(t, s) {
+			look(0)
+		} else if second%20 == 0 && s.Story.Problem == status.NodeDown {
+			c.Repair(s.Problems[0].Nodes[0])
+		}
+	}
+	// The simulator cannot repair these, so the problem must stay.
+	lasting := slices.Contains([]string{"loses a config", "drops dynamic configs", "ISR freezes", "writes lost"}, fault)
+	if s := look(0); !lasting && (s.Severity != status.SeverityNone || s.Blocked != nil) {
+		t.Errorf("the repair and the offered commands did not help: %s", banner(s))
+	}
+}
+
+// obey gives the command that a problem offers, if it changes anything.
+func (r *run) obey(t *testing.T, s status.Status) bool {
+	if s.Story.Problem == "" || s.Story.Act == nil {
+		return false
+	}
+	command := orchestrate.Command{Actor: "alice"}
+	switch argv := strings.Fields(s.Story.Act.CLI); s.Story.Act.Verb {
+	case "retry":
+		command.Verb = orchestrate.Retry
+	case "revert":
+		if err := turnBack(t.Context(), r.m, s.Name, cluster.Initial); err != nil {
+			t.Errorf("the revert was offered and rejected: %v", err)
+		}
+		return true
+	case "accept":
+		command.Verb, command.Accept, command.Reason = orchestrate.Advance, argv[slices.Index(argv, "--accept")+1], "as advised"
+	default:
+		return false
+	}
+	if err := r.m.Do(t.Context(), command); err != nil {
+		t.Errorf("%s was offered and rejected: %v", s.Story.Act.CLI, err)
+	}
+	return true
+}
+
+// uselessCommands checks the offered commands that read something or run on a host.
+func (r *run) uselessCommands(s status.Status) (out []string) {
+	for _, c := range s.Commands() {
+		node := slices.IndexFunc(s.Nodes, func(n status.Node) bool { return strings.HasSuffix(c.CLI, fmt.Sprint(" ", n.ID)) })
+		useful := true
+		switch c.Verb {
+		case "copy":
+			useful = node >= 0 && s.Nodes[node].Role == cluster.Broker && !s.Nodes[node].Idle && !*s.Nodes[node].Running
+		case "file":
+			_, useful = r.m.PlannedFile(filepath.Base(s.Nodes[node].Restore))
+			useful = useful && len(s.Problems[0].Diff) > 0
+		case "log":
+			useful = node >= 0
+		case "pause":
+			useful = false
+		}
+		if !useful {
+			out = append(out, c.CLI+" does not help")
+		}
+	}
+	return out
+}
+
+// contradictions compares the problems with the rest of the status.
+func contradictions(s status.Status) (out []string) {
+	rule := func(broken bool, text string) {
+		if broken {
+			out = append(out, text)
+		}
+	}
+	for _, p := range s.Problems {
+		rule(p.Recovering && (p.Command != nil || !needsNoAction(p.Action)), "a recovering problem asks for something")
+		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
+		for _, n := range s.Nodes {
+			rule(p.ID == status.NodeDown && !p.Recovering && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
+		}
+		outage := p.ID == status.ZooKeeperUnavailable || p.ID == status.DualWriteStopped || p.ID == status.MetadataDiverged
+		rule(outage && !p.Recovering && s.Revert.Availability == status.RevertAvailable, "a revert is offered although it would fail")
+	}
+	rule(!headlines.Documented(s.Story.Headline), "docs/troubleshooting.md lacks "+s.Story.Headline)
+	rule(s.Story.Back != (s.Revert.Availability == status.RevertInProgress), "only one of banner and revert is in progress")
+	rule(s.Revert.Note == "" && (s.Revert.Discouraged() || s.Revert.Availability == status.RevertUnavailable), "the revert has no reason")
+	for _, g := range s.Gates {
+		rule(len(s.Problems) == 0 && s.Story.State == status.StoryWorking && g.Verdict == "fail" && !g.Pending, "a gate fails although nothing is wrong")
+	}
+	return out
+}
+
+var (
+	dashboard = sync.OnceValues(web.New)
+	markup    = regexp.MustCompile("<[^>]*>")
+)
+
+func rendered(t *testing.T, template string, data any) string {
+	page, err := dashboard()
+	var out bytes.Buffer
+	if err == nil {
+		err = page.Draw(&out, template, data)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+// disagreements renders every surface, and looks in each for the same sentences.
+func disagreements(t *testing.T, s status.Status) (out []string) {
+	plain := func(text string) string { return strings.ToLower(strings.ReplaceAll(text, "`", "")) }
+	shows := func(surface, text string, sentences ...string) {
+		for _, want := range sentences {
+			if !strings.Contains(plain(text), plain(want)) {
+				out = append(out, fmt.Sprintf("%s lacks %q", surface, want))
+			}
+		}
+	}
+	page := func(template string, data any) string {
+		return html.UnescapeString(markup.ReplaceAllString(rendered(t, template, data), ""))
+	}
+	now := time.Now()
+	label, _ := s.Label()
+	overview, terminal := page("page", web.NewView(&s, web.Recent{}, nil, now)), s.Story.Headline+fmt.Sprint(summary.Lines(s))
+	shows("the overview", overview, label, s.Story.Headline, "Revert"+s.Revert.Label(), s.Revert.Note)
+	shows("the terminal", terminal, "Revert "+s.Revert.Label(), s.Revert.Note)
+	if len(s.Problems) == 0 {
+		return out
+	}
+	p := s.Problems[0]
+	action := status.Advice(p.Action)
+	shows("the gates page", page("checks-page", web.NewChecksPage(s, nil, now)), label, p.Headline, p.Cause, action)
+	shows("the finalize page", page("leave-page", web.NewFinalizePage(s, nil, now)), label, p.Headline, p.Cause, action)
+	shows("the revert page", page("back-page", web.NewRevertPage(s, cluster.Initial, nil, "", nil, now)), label, p.Headline, p.Cause, action)
+	if s.Plan != nil {
+		shows("the plan page", page("plan-page", web.NewPlanPage(s, nil, now)), label, p.Headline, p.Cause, action)
+	}
+	if p.Recovering {
+		return out
+	}
+	said := []string{p.Headline, action}
+	if s.Story.Problem != "" {
+		shows("headline and next", s.Headline+s.Next, said...)
+		if said = append(append(said, p.Cause), p.Diff...); p.Command != nil {
+			said = append(said, p.Command.CLI)
+		}
+	}
+	shows("the overview", overview, said...)
+	shows("the terminal", terminal, said...)
+	if slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.Severity == status.SeverityCritical && !p.Recovering }) || p.Severity == s.Severity {
+		shows("the notification", fmt.Sprint(notify.AlertText(s)), p.Headline, p.Cause, action)
+	}
+	return out
+}
+
+// saveMoment writes the overview into MIGRATOR_MOMENTS, for a review by a reader.
+func saveMoment(t *testing.T, r *run, after time.Duration) {
+	if dir := os.Getenv("MIGRATOR_MOMENTS"); dir != "" {
+		name := fmt.Sprintf("%s-%03.0f.html", strings.Join(strings.Split(t.Name(), "/")[1:], "-"), after.Seconds())
+		page := rendered(t, "page", web.NewView(new(r.m.Status()), web.Recent{Curves: r.m.Series()}, nil, time.Now()))
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(page), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package status
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"migrator/internal/phases/gates"
+)
+
+// blockedStep prefers what is wrong now to what was recorded when the block began.
+func blockedStep(in *Input, found []Problem) []Problem {
+	b := in.State.Blocked
+	if b == nil || in.State.Finished {
+		return nil
+	}
+	p := recordedBlock(in)
+	// A broker that died also fails the gate inventory, which is no fault of migrations.yaml.
+	if i := slices.IndexFunc(found, func(c Problem) bool {
+		return c.causeID != "" && (b.TimedOut() || c.rank <= urgent && slices.Contains(c.Gates, b.Gate))
+	}); i >= 0 {
+		p = found[i]
+		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut() {
+			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + long(in.StepTimeout)
+			p.Action += " Then run `" + retryAct(in).CLI + "`."
+		}
+	}
+	p.ID, p.Since, p.rank = StepBlocked, b.At, halting
+	// An alarm keeps the lead: its advice may forbid what would otherwise end an outage.
+	alarm := slices.ContainsFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering })
+	if alarm || !slices.ContainsFunc(found, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
+		return []Problem{p}
+	}
+	if p.rank = secondary; b.TimedOut() {
+		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + long(in.StepTimeout)}.
+			running("After the outage, run %s.", retryAct(in))
+	}
+	return []Problem{p}
+}
+
+func recordedBlock(in *Input) Problem {
+	b := in.State.Blocked
+	if b.TimedOut() && in.Judgement.Set(gates.StepKey(b.Step, "done")).Passing {
+		return Problem{Headline: "The step timed out, but its gates pass now.", Cause: "a step does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
+	}
+	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
+	if step, _ := in.State.OpenStep(); b.Step != "" && len(step.Batch) > 0 {
+		p.Nodes, p.Command, p.Gates = step.Batch, logsAct(in, step.Batch[0]), step.Done
+	}
+	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {
+		return p.aboutGate(in, gate)
+	}
+	return p
+}
+
+// independentOfBlock says that an outage is not merely the effect of the blocked step, so that
+// the block's advice would not end it.
+func independentOfBlock(in *Input, p Problem) bool {
+	step, _ := in.State.OpenStep()
+	switch p.ID {
+	case ZooKeeperUnavailable, DualWriteStopped, MetadataDiverged:
+		return true
+	case QuorumUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR:
+		// An offline partition names all its replicas, although it waits only for those that are down.
+		if down := unreachable(in, in.Inventory.Brokers); p.ID == PartitionsOffline && len(down) > 0 {
+			p.Nodes = down
+		}
+		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
+	case SafetyAlarm:
+		return !slices.Contains(p.Gates, in.State.Blocked.Gate) && (len(p.Gates) > 0 || in.Located.Emergency == "")
+	default:
+		return false
+	}
+}

@@ -1,0 +1,214 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/phases/diffgroup"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// notReady counts the blocking findings of preflight.
+func notReady(in *Input, _ []Problem) []Problem {
+	p, ok := in.Snapshot.Preflight.Get()
+	if !ok || in.State.Run != nil || in.State.Phase != cluster.Initial || len(p.Blocks) == 0 || in.State.Did(string(cluster.Initial)) {
+		return nil
+	}
+	blocks := p.Causes()
+	return []Problem{{ID: "preflight", causeID: "preflight", needsOperator: true, Gates: []string{gates.Preflight, gates.PreflightUse},
+		Headline: "Not ready to migrate: " + humanize.Count(len(blocks), "blocking finding", "blocking findings") + ".", Cause: blocks[0].Text,
+		Action: "Run preflight. Each finding includes its remedy.", Command: act("preflight", "Show findings", preflightCommand(in.Name, in.Config.Source))}}
+}
+
+// failingGates are the gates that fail although no node or service is known to be down.
+func failingGates(in *Input, found []Problem) []Problem {
+	if slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" && p.ID != lagging }) {
+		return nil
+	}
+	var out []Problem
+	for _, v := range in.Judgement.Verdicts {
+		starting := in.State.Finished && in.Now.Sub(v.Since) < patience // after the migration, operators restart nodes as they like
+		if v.Result != gates.Fail || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
+			continue
+		}
+		p := gateProblem(in, v.Verdict)
+		p.ID, p.causeID = ConditionID(v.Gate), v.Gate
+		for _, other := range in.Judgement.Verdicts {
+			if other.WaitsFor == v.Gate {
+				p.Hides = append(p.Hides, other.Gate)
+			}
+		}
+		out = append(out, p)
+	}
+	slices.SortStableFunc(out, func(a, b Problem) int { return len(b.Hides) - len(a.Hides) })
+	return out
+}
+
+// underWay says that the open step makes this gate fail on purpose, and is on time.
+func underWay(in *Input, v gates.Judged) bool {
+	step, ok := in.State.OpenStep()
+	begun := slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Begun.IsZero() })
+	if drillOnTime(in) && begun && (slices.Contains(step.Done, v.Gate) || v.Gate == gates.QuorumHeadroom || len(in.Busy) > 0) {
+		return true
+	}
+	if !ok || slices.ContainsFunc(v.Sets, func(key string) bool { return key != gates.StepKey(step.ID, "done") }) {
+		return false
+	}
+	switch step.Kind {
+	case plan.SoakBegin, plan.SoakEnd:
+		return false // they only watch these gates
+	case plan.Watch:
+		seen, _ := in.Snapshot.OldClients.Get()
+		return len(seen.Clients)+len(seen.Blind) == 0
+	case plan.Roll:
+		_, _, slow := tooLong(*in, step)
+		info, _ := gates.Describe(v.Gate)
+		return !slow && !(info.Permanent && v.Result == gates.Fail)
+	default: // the effects of an action take a while to show
+		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
+		return acting || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience
+	}
+}
+
+func gateProblem(in *Input, v gates.Verdict) Problem {
+	p := Problem{Headline: faultOf(v.Gate), Cause: v.Reason().Summary, Action: v.Action}
+	if v.Gate == gates.HolderKRaft || v.Gate == gates.DualWrite {
+		p.Cause += loggedFaults(in)
+	}
+	if v.Impact != "" {
+		p.Cause = humanize.Sentences(sanitize.Brief(p.Cause, 2*maxWhyBytes), v.Impact)
+	}
+	if v.Gate == gates.NoOldClients && len(v.Subjects) > 0 {
+		p.Command = overrideAct(in.Name, v.Gate)
+	}
+	return p.aboutGate(in, v.Gate)
+}
+
+// aboutGate adds the nodes and the command that belong to a failing gate.
+func (p Problem) aboutGate(in *Input, gate string) Problem {
+	p.Gates = []string{gate}
+	info, _ := gates.Describe(gate)
+	switch step, _ := in.State.OpenStep(); {
+	case info.BatchFault != "" && len(step.Batch) > 0:
+		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
+		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
+	case gate == gates.QuorumFormed && !in.leader.Known():
+		p.Headline, p.Cause = "The controller quorum has no leader.", "no controller has won an election; "+withoutQuorum(in)
+		return p.running(followQuorumAdvice, quorumAct(in))
+	case gate == gates.Parity:
+		p.Command = compareAct(in)
+	case gate == gates.SomeoneActs:
+		p.Command = revertAct(in)
+	case gate == gates.NoOldClients:
+		return p.aboutOldClients(in)
+	case gate == gates.FilesOurs || gate == gates.BatchFile:
+		return p.aboutEdits(in)
+	}
+	return p
+}
+
+// maxDiffLines of a changed file are shown.
+const maxDiffLines = 6
+
+// aboutEdits names the nodes, files and lines in place of the hashes that a gate compares.
+func (p Problem) aboutEdits(in *Input) Problem {
+	var ids []int32
+	var paths []string
+	for _, n := range in.Config.Nodes {
+		if _, changed := in.changedFile(n.ID); changed {
+			ids, paths = append(ids, n.ID), append(paths, n.Host+":"+n.Properties)
+		}
+	}
+	if len(ids) == 0 {
+		return p
+	}
+	p.Nodes, p.Headline = ids, "The properties file of "+nodeList(*in, ids)+" was modified outside migrator."
+	p.Cause = "the content differs from what migrator recorded, in " + humanize.List(paths, namedAtOnce)
+	if in.Blobs != nil {
+		if recorded, err := in.Blobs.Get(in.State.Files[ids[0]]); err == nil {
+			file, _ := in.Snapshot.Files[ids[0]].Get()
+			lines := diffgroup.ChangedLines(plan.Diff{Unified: configgen.Diff("", recorded, file.Content)})
+			for _, line := range lines[:min(len(lines), maxDiffLines)] {
+				p.Diff = append(p.Diff, sanitize.Line(line))
+			}
+			if more := len(lines) - maxDiffLines; more > 0 {
+				p.Diff = append(p.Diff, fmt.Sprintf("and %d more", more))
+			}
+		}
+	}
+	action := "Disable the tool that changed it, and restore the content that %s prints. Do not restart the node until then."
+	if in.State.Finished {
+		action = "Check that the change is intended before the node restarts. %s prints the recorded content."
+	}
+	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator file %s --node %d", in.Name, ids[0])))
+}
+
+// loggedFaults names a controller that has resigned repeatedly, which explains gates that
+// only see the elections. It is empty if there is none.
+func loggedFaults(in *Input) string {
+	for _, n := range in.Inventory.Controllers {
+		if lines, _ := in.Snapshot.Lines[n.ID].Get(); lines.Faults > 1 {
+			return fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault))
+		}
+	}
+	return ""
+}
+
+// unknownFor is how long a gate may be unknown before that is news. Some gates read all of
+// ZooKeeper first, which takes minutes on a large cluster.
+func unknownFor(gate string) time.Duration {
+	if slices.Contains([]string{gates.Preflight, gates.PreflightUse, gates.Parity, gates.StoresAgree}, gate) {
+		return 10 * time.Minute
+	}
+	return 45 * time.Second
+}
+
+// unobserved is a fact that the migration has been waiting for in vain.
+func unobserved(in *Input, found []Problem) []Problem {
+	step, _ := in.State.OpenStep()
+	if in.State.Finished || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" }) {
+		return nil
+	}
+	for _, v := range in.Judgement.Verdicts {
+		awaited := len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.WatchSet && key != phases.RevertSet })
+		if v.Result == gates.Unknown && v.WaitsFor == "" && awaited && in.Now.Sub(v.Since) >= unknownFor(v.Gate) && !later(in, v) && !underWay(in, v) {
+			return []Problem{{ID: "unobserved", causeID: "unobserved", Nodes: v.Machines, Gates: []string{v.Gate},
+				Headline: "The migration is waiting for data that migrator cannot read.", Cause: v.Reason().Summary, Action: restoreAccess, Command: gatesAct(in)}}
+		}
+	}
+	return nil
+}
+
+const restoreAccess = "Check migrator's connection and permissions for this source."
+
+// waitingFor is the cause of a wait that is no problem yet.
+func waitingFor(in Input) string {
+	for _, set := range in.Decision.Awaits {
+		if v, ok := in.Judgement.Holding(set); ok {
+			return clip(v.Reason().Summary)
+		}
+	}
+	return clip(in.Decision.Why)
+}
+
+// failingSince is when the first of these gates stopped passing; zero if none did.
+func failingSince(in *Input, names []string) (since time.Time) {
+	for _, v := range in.Judgement.Verdicts {
+		if v.Result != gates.Pass && !v.Since.IsZero() && slices.Contains(names, v.Gate) && (since.IsZero() || v.Since.Before(since)) {
+			since = v.Since
+		}
+	}
+	return since
+}
+
+func faultOf(gate string) string {
+	info, _ := gates.Describe(gate)
+	return info.Fault
+}

@@ -1,0 +1,102 @@
+package status
+
+import (
+	"fmt"
+	"strings"
+
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/quorum"
+)
+
+// quorumRequired is false before the controllers are provisioned, once a revert stops
+// them, and while the open step takes away the majority of a quorum of one or two.
+func quorumRequired(in *Input) bool {
+	controllers := in.Inventory.Controllers
+	if len(in.State.Down) > 0 {
+		return false
+	}
+	up := 0
+	for _, n := range controllers {
+		if expectedUp(in, n) {
+			up++
+		}
+	}
+	if drilling(in) {
+		up--
+	}
+	return up >= quorum.Majority(len(controllers))
+}
+
+func findQuorumOutage(in *Input) ([]subject, bool) {
+	if !quorumRequired(in) {
+		return nil, true
+	}
+	q := in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers)
+	return when(!q.Verdict.Commits() && !(q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)))
+}
+
+// idlesSilently: the leader is configured to write no no-op records, so its high
+// watermark stands still whenever the cluster is idle.
+func idlesSilently(in *Input) bool {
+	leader, ok := in.leader.Get()
+	file, read := in.Snapshot.Files[leader.ID].Get()
+	if !ok || !read {
+		return false
+	}
+	doc, err := configgen.Parse(file.Content)
+	if err != nil {
+		return false
+	}
+	interval, _ := doc.Value("metadata.max.idle.interval.ms")
+	return strings.TrimSpace(interval) == "0"
+}
+
+// quorumOf is nil before brokers use the quorum, and while a plan has a controller stopped.
+func quorumOf(in *Input) *quorum.Summary {
+	if !in.Seen || len(in.Snapshot.Quorum) == 0 || in.State.Phase.Index() <= cluster.Initial.Index() || anyController(in, in.stopped) {
+		return nil
+	}
+	return new(in.Pulse.Judge(in.Snapshot, in.Inventory.Controllers))
+}
+
+func lostMajority(in *Input) []subject {
+	q := quorumOf(in)
+	return clusterIf(q != nil && q.Recovery != "")
+}
+
+// missingVoters goes before the nodes that are down: after a recovery, starting them is the wrong advice.
+func missingVoters(in *Input, _ []Problem) []Problem {
+	q, all := quorumOf(in), in.Inventory.Controllers
+	if q == nil || !q.Verdict.Commits() || q.Configured >= len(all) {
+		return nil
+	}
+	return []Problem{Problem{ID: "voters-missing", causeID: "quorum", rank: urgent, Nodes: unreachable(in, all), Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed, gates.FilesOurs},
+		Headline: "Not every controller is a voter.", Cause: fmt.Sprintf("only %d of %d controllers are voters", q.Configured, len(all))}.running("Do not start a controller manually. Run %s.", quorumAct(in))}
+}
+
+const followQuorumAdvice = "Do not restart brokers. Run %s and follow its advice."
+
+func describeQuorumOutage(in *Input, _ []subject) Problem {
+	controllers := in.Inventory.Controllers
+	c := Problem{causeID: "quorum", rank: urgent, Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed}, Nodes: unreachable(in, controllers),
+		Headline: "The controller quorum is not making progress."}.running(followQuorumAdvice, quorumAct(in))
+	up := len(controllers) - len(c.Nodes)
+	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in)) + loggedFaults(in)
+	switch {
+	case up < quorum.Majority(len(controllers)):
+		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
+	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
+		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
+	}
+	return c
+}
+
+// withoutQuorum is the effect of a quorum that does not commit.
+func withoutQuorum(in *Input) string {
+	if in.State.Phase == cluster.Initial {
+		return "brokers do not use the quorum yet, but the migration cannot continue"
+	}
+	return "leader elections and metadata changes have stopped"
+}

@@ -1,0 +1,78 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// resetIsNews is for how long a reset replaces the progress of a long soak.
+const resetIsNews = time.Hour
+
+func inSoakStep(in *Input) bool {
+	step, _ := in.State.OpenStep()
+	return step.Kind == plan.SoakBegin || step.Kind == plan.SoakEnd
+}
+
+func findStalledSoak(in *Input) ([]subject, bool) {
+	stalled, soaking := in.Clock.Stands(in.State, in.Now)
+	return when(soaking && stalled)
+}
+
+func pausedSoak(in *Input) []subject {
+	brief := in.Clock.PausedBy.Unknown && in.Now.Sub(in.Clock.Held) < raiseAfter // as after each drill
+	return clusterIf(inSoakStep(in) && !brief && in.Clock.PausedBecause != "" && !in.Clock.Held.IsZero())
+}
+
+func describeStalledSoak(in *Input, _ []subject) Problem {
+	if in.Clock.Held.IsZero() {
+		return describeSoakReset(in)
+	}
+	p := soakCause(in, in.Clock.PauseReason())
+	p.Headline, p.Since = "The soak clock has been paused since "+clock(in.Clock.Held)+".", in.Clock.Held
+	p.Action += " The clock resumes automatically."
+	return p
+}
+
+func recentSoakReset(in *Input, _ []Problem) []Problem {
+	c := in.Clock
+	if !inSoakStep(in) || c.RestartedBecause == "" || c.Begun.IsZero() || c.Elapsed >= min(in.State.Run.Plan.Limits.Soak/10, resetIsNews) {
+		return nil
+	}
+	return []Problem{describeSoakReset(in)}
+}
+
+func describeSoakReset(in *Input) Problem {
+	reason := in.Clock.ResetReason()
+	p := soakCause(in, reason)
+	p.ID, p.Headline = soakReset, "The soak was reset at "+clock(in.Clock.Begun)+"."
+	if v, _ := in.Judgement.Verdict(gates.Parity); v.Result == gates.Fail {
+		p.Headline, p.Cause, p.Gates = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}
+		return p.running(listDifferences, compareAct(in))
+	}
+	p.Action += " The soak starts again automatically."
+	return p
+}
+
+// soakCause explains the gate that has paused or reset the clock.
+func soakCause(in *Input, reason gates.Reason) Problem {
+	switch v, judged := in.Judgement.Verdict(reason.Gate); {
+	case !judged || v.Result == gates.Pass:
+		return Problem{Cause: "the cause has cleared (" + clip(within(reason.String())) + ")" + loggedFaults(in),
+			Action: "If you do not know why it happened, check the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
+	case v.Result == gates.Unknown && !in.leader.Known():
+		return Problem{Cause: "no controller reports that it is the leader" + loggedFaults(in), Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
+	case v.Result == gates.Unknown:
+		return Problem{Cause: clip(v.Reason().String()), Gates: []string{v.Gate}, Action: restoreAccess, Command: gatesAct(in)}
+	default:
+		p := in.lagging()
+		if !slices.Contains(p.Gates, v.Gate) {
+			p = gateProblem(in, v.Verdict)
+		}
+		p.Cause, p.causeID = strings.TrimSuffix(p.Headline, ".")+": "+p.Cause, ""
+		return p
+	}
+}

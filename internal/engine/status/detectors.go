@@ -1,0 +1,77 @@
+package status
+
+import "time"
+
+// The problems that never become conditions. A failing gate has its own name as the ID.
+const (
+	StepBlocked       ConditionID = "blocked"
+	lagging           ConditionID = "lagging"
+	soakReset         ConditionID = "soak-reset"
+	zooKeeperDegraded ConditionID = "zookeeper-degraded"
+)
+
+// subject is what a condition is about: a node (id), a partition (name and id) or a gate (name).
+type subject struct {
+	name string
+	id   int32
+}
+
+// detector finds one kind of problem. It has either check, or the fields of a condition.
+type detector struct {
+	// check reads the current facts, and what the detectors before it have found.
+	check func(in *Input, found []Problem) []Problem
+
+	id ConditionID
+	// title completes "Recovering from".
+	title string
+	// delay is how long one and the same subject must be affected. On a busy cluster some
+	// partition is always being created, and that adds up to no outage.
+	delay time.Duration
+	// find returns the affected subjects. known is false when the facts do not tell.
+	find func(in *Input) (subjects []subject, known bool)
+	// early returns the subjects that are certain enough to be shown before anybody is alerted.
+	early    func(in *Input) []subject
+	describe func(in *Input, subjects []subject) Problem
+}
+
+// detectors lists a cause before its effects.
+func detectors() []detector {
+	return []detector{
+		{check: brokenJournal},
+		{check: withoutLock},
+		{id: SectionInterrupted, title: "a delayed controller handover", find: findInterruptedHandover, describe: describeInterruptedHandover},
+		{id: QuorumUnavailable, title: "a controller quorum outage", delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
+		{id: ZooKeeperUnavailable, title: "a ZooKeeper outage", delay: raiseAfter, find: findZooKeeperOutage, early: silentZooKeeper, describe: describeZooKeeperOutage},
+		{id: BrokersUnavailable, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, describe: describeBrokerOutage},
+		{id: PartitionsOffline, title: "offline partitions", delay: raiseAfter, find: findOfflinePartitions, describe: describeOfflinePartitions},
+		{id: UnderMinISR, title: "partitions below min ISR", delay: raiseAfter, find: findUnderMinISR, describe: describeUnderMinISR},
+		{id: CanaryCannotWrite, title: "a write outage", find: findCanaryStall, early: waitingProducers, describe: describeCanaryStall},
+		{id: CanaryCannotWrite, title: "a canary failure", delay: raiseAfter, find: findCanaryStartFailure, describe: describeCanaryStartFailure},
+		{id: DualWriteStopped, title: "a stop of dual write", delay: raiseAfter, find: findDualWriteStall, describe: describeDualWriteStall},
+		{id: MetadataDiverged, title: "diverged metadata", find: findDivergence, describe: describeDivergence},
+		{id: SafetyAlarm, title: "a safety alarm", find: findSafetyAlarms, describe: describeSafetyAlarms},
+		{check: missingVoters},
+		{id: NodeDown, title: "a node failure", delay: raiseAfter, find: findDownNodes, early: failedNodes, describe: describeDownNodes},
+		{id: SoakStalled, title: "a stalled soak", delay: 2 * time.Minute, find: findStalledSoak, early: pausedSoak, describe: describeStalledSoak},
+		{check: recentSoakReset},
+		{check: notReady},
+		{check: laggingBrokers},
+		{check: failingGates},
+		{check: unobserved},
+		{id: StepSlow, title: "a slow step", find: findSlowStep, early: slowRestart, describe: describeSlowStep},
+		{id: ZooKeeperDown, title: "stopped ZooKeeper servers", delay: raiseAfter, find: findStoppedZooKeeper, describe: describeStoppedZooKeeper},
+		{id: MirrorBehind, title: "a lagging mirror", find: findMirrorBehind, describe: describeMirrorBehind},
+		{check: degradedZooKeeper},
+		{check: blockedStep}, // last, because any of the others may be its cause
+	}
+}
+
+// when is the answer of a detector whose only subject is the cluster.
+func when(affected bool) ([]subject, bool) { return clusterIf(affected), true }
+
+func clusterIf(affected bool) []subject {
+	if affected {
+		return []subject{{}}
+	}
+	return nil
+}

@@ -1,0 +1,194 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/phases/gates"
+)
+
+// Problem is one thing that is wrong and that the current step does not do on purpose.
+// Every surface formats the same ranked list of them.
+type Problem struct {
+	ID ConditionID `json:"id"`
+	// Severity is none until the problem, or one that it explains, has become a condition.
+	Severity Severity      `json:"severity"`
+	Nodes    []int32       `json:"nodes"`
+	Since    time.Time     `json:"since,omitzero"`
+	Headline string        `json:"headline"`
+	Cause    string        `json:"cause"`
+	Action   string        `json:"action"`
+	Command  *Act          `json:"command"`
+	Diff     []string      `json:"diff,omitempty"` // redacted lines of a file that was changed
+	Gates    []string      `json:"gates,omitempty"`
+	Hides    []string      `json:"hides,omitempty"` // gates that are unknown for this reason
+	Explains []ConditionID `json:"explains,omitempty"`
+	// Recovering: it is no longer observed, but has not been gone for long enough to be resolved.
+	Recovering bool `json:"recovering,omitempty"`
+
+	rank          rank
+	causeID       string // its ID in story.causes, if it is listed there
+	needsOperator bool   // waiting does not end it
+}
+
+// rank orders the problems, and decides whether the first one takes over the banner.
+type rank int
+
+const (
+	halting    rank = iota - 5 // migrator has stopped
+	outage                     // a critical condition
+	secondary                  // a block that an outage has caused
+	urgent                     // shown whatever migrator is doing
+	clearing                   // an outage or an urgent problem that is recovering
+	holding                    // shown while migrator waits; the default
+	background                 // only listed
+)
+
+// detect runs every detector and ranks the results.
+func detect(in *Input) []Problem {
+	var found []Problem
+	for i, d := range detectors() {
+		if d.check != nil {
+			found = append(found, d.check(in, found)...)
+		} else if p, ok := in.Monitor.track(i).problem(in, d); ok {
+			found = append(found, p)
+		}
+	}
+	for i := range found {
+		p := &found[i]
+		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
+		// There is room for an error that ends with its remedy, and for the place that it names.
+		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
+		if p.Since.IsZero() {
+			p.Since = failingSince(in, p.Gates)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b Problem) int { return cmp.Compare(a.rank, b.rank) })
+	return found
+}
+
+// fold leaves out the problems that a higher one explains. An outage stays, because it says what clients see.
+func fold(in *Input, ranked []Problem) []Problem {
+	out := []Problem{}
+	for _, p := range ranked {
+		i := slices.IndexFunc(out, func(cause Problem) bool { return explains(in, cause, p) })
+		if i < 0 {
+			out = append(out, p)
+			continue
+		}
+		cause := &out[i]
+		restated := slices.Contains(cause.Explains, p.ID)
+		if !restated {
+			cause.Explains = append(slices.Clip(cause.Explains), p.ID)
+		}
+		if cause.Recovering || !p.Recovering {
+			cause.Severity = cause.Severity.or(p.Severity)
+		}
+		cause.Gates = slices.Concat(cause.Gates, without(p.Gates, cause.Gates))
+		if p.rank == outage && p.ID != SafetyAlarm && !restated {
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// explains reports whether effect, which ranks lower, follows from cause.
+func explains(in *Input, cause, effect Problem) bool {
+	sameNodes := len(effect.Nodes) > 0 && len(without(effect.Nodes, cause.Nodes)) == 0
+	sameGate := len(without(effect.Gates, cause.Gates)) < len(effect.Gates)
+	switch {
+	case slices.Contains(cause.Explains, effect.ID):
+		return true
+	case effect.Recovering:
+		return cause.Recovering || effect.rank == background
+	case cause.ID == StepBlocked && effect.rank == outage:
+		return !independentOfBlock(in, effect)
+	}
+	switch effect.ID {
+	case StepSlow, SoakStalled, soakReset:
+		return cause.rank < background
+	case NodeDown, PartitionsOffline, UnderMinISR, lagging:
+		return sameNodes || effect.ID == lagging && sameGate
+	case CanaryCannotWrite:
+		return slices.Contains([]ConditionID{QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR}, cause.ID)
+	case StepBlocked:
+		return sameNodes && in.State.Blocked.Gate == gates.Inventory
+	case DualWriteStopped:
+		return cause.ID == QuorumUnavailable || cause.ID == ZooKeeperUnavailable
+	case zooKeeperDegraded:
+		return cause.ID == ZooKeeperUnavailable || sameGate
+	default:
+		return effect.rank == holding && (sameGate || cause.Recovering)
+	}
+}
+
+func without[T comparable](all, some []T) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(t T) bool { return slices.Contains(some, t) })
+}
+
+func sampleIDs(ids []int32) []int32 { return append([]int32{}, ids...) }
+
+// Lead is the problem that the story states.
+func (s Status) Lead() (Problem, bool) {
+	if s.Story.Problem == "" || len(s.Problems) == 0 {
+		return Problem{}, false
+	}
+	return s.Problems[0], true
+}
+
+// OtherProblems are those that the story does not state.
+func (s Status) OtherProblems() []Problem {
+	if _, stated := s.Lead(); stated {
+		return s.Problems[1:]
+	}
+	return s.Problems
+}
+
+// OwnAction is the action of one of the other problems, unless the story's action covers it.
+func (s Status) OwnAction(p Problem) string {
+	if lead, _ := s.Lead(); p.Recovering || p.Action == lead.Action || slices.Contains(lead.Explains, p.ID) {
+		return ""
+	}
+	return p.Action
+}
+
+// Commands are what the story's action asks for, in order.
+func (s Status) Commands() []Act {
+	var out []Act
+	lead, _ := s.Lead()
+	for _, a := range []*Act{lead.Command, s.Story.Act} {
+		if a != nil && s.Story.ToDo != nothing && !slices.Contains(out, *a) {
+			out = append(out, *a)
+		}
+	}
+	return out
+}
+
+// running sets the command of an action that quotes it in place of %s.
+func (p Problem) running(action string, command *Act) Problem {
+	p.Action, p.Command = fmt.Sprintf(action, "`"+command.CLI+"`"), command
+	return p
+}
+
+func logsAct(in *Input, id int32) *Act {
+	return act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, id))
+}
+
+func quorumAct(in *Input) *Act {
+	return act("quorum", "Check the quorum", "migrator quorum status "+in.Name)
+}
+
+func compareAct(in *Input) *Act { return act("compare", "Compare", "migrator compare "+in.Name) }
+
+func gatesAct(in *Input) *Act {
+	return act("gates", "Show the gates", "migrator status "+in.Name+" --all")
+}
+
+func retryAct(in *Input) *Act { return act("retry", "Retry", "migrator retry "+in.Name) }
+
+func revertAct(in *Input) *Act {
+	return act("revert", "Review the revert", "migrator revert "+in.Name+" --to initial")
+}

@@ -1,0 +1,73 @@
+package gates
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+const undetermined = "cannot determine: "
+
+// fixedSummaries replace evidence that consists of znodes, epochs or offsets.
+var fixedSummaries = map[string]string{
+	DualWrite:   "the active controller has not recorded its recent progress in ZooKeeper",
+	HolderKRaft: "ZooKeeper names a different controller than the quorum does",
+	SameLeader:  "the quorum elected a leader outside a drill",
+	CaughtUp:    "it has not fetched all committed metadata records",
+}
+
+// advice is why a failure matters, and what to do about it.
+type advice struct{ impact, action string }
+
+func (a advice) String() string { return strings.TrimSpace(a.impact + " " + a.action) }
+
+// Reason is what the journal keeps of a gate that did not pass.
+type Reason struct {
+	Gate    string `json:"gate"`
+	Unknown bool   `json:"unknown,omitempty"`
+	Summary string `json:"summary"`
+}
+
+// Reason returns why the gate does not pass.
+func (v Verdict) Reason() Reason {
+	return Reason{Gate: v.Gate, Unknown: v.Result == Unknown, Summary: cmp.Or(v.Summary, v.Evidence)}
+}
+
+func (r Reason) String() string {
+	g, isGate := find(r.Gate)
+	switch {
+	case !isGate:
+		return r.Summary
+	case r.Unknown:
+		return "a fact is unknown (" + r.Summary + ")"
+	default:
+		return strings.TrimSuffix(g.Fault, ".") + ": " + r.Summary
+	}
+}
+
+// OrRecorded falls back to the text of an older journal entry, which has the form "gate: evidence".
+func (r Reason) OrRecorded(text string) Reason {
+	if r != (Reason{}) {
+		return r
+	}
+	name, evidence, _ := strings.Cut(text, ": ")
+	if _, isGate := find(name); !isGate {
+		return Reason{Summary: text}
+	}
+	if missing, unknown := strings.CutPrefix(evidence, undetermined); unknown {
+		return Reason{Gate: name, Unknown: true, Summary: missing}
+	}
+	return Reason{Gate: name, Summary: cmp.Or(fixedSummaries[name], evidence)}
+}
+
+// Holding returns the gate that best explains why a set does not pass: a failing gate before an unknown one.
+func (j Judgement) Holding(set string) (Judged, bool) {
+	for _, result := range []Result{Fail, Unknown} {
+		for _, v := range j.Verdicts {
+			if v.Result == result && slices.Contains(v.Sets, set) {
+				return v, true
+			}
+		}
+	}
+	return Judged{}, false
+}
