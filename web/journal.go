@@ -43,7 +43,7 @@ func NewJournalPage(s status.Status, did []timeline.Event, show string, page int
 	}{
 		{"", "all", func(timeline.Event) bool { return true }},
 		{"people", "by operators", func(a timeline.Event) bool { return a.Who != "" }},
-		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed }},
+		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed || a.Incident }},
 	} {
 		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Event) bool { return !f.of(a) })
 		out.Filters = append(out.Filters, Filter{f.title, address(f.key, 1), len(found), f.key == show})
@@ -71,6 +71,8 @@ func line(name string, a timeline.Event) Line {
 		l.Icon, l.Word = "✓", "done"
 	case timeline.Failed:
 		l.Icon, l.Word = "✗", "failed"
+	case timeline.Warned:
+		l.Icon, l.Word = "!", "warning"
 	case timeline.Running:
 		l.Icon, l.Word = "▶", "running"
 	case timeline.Said:

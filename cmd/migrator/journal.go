@@ -9,18 +9,23 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/history/evidence"
+	"migrator/internal/history/timeline"
 	"migrator/internal/phases/record"
 	"migrator/internal/server/client"
 )
 
 func newJournalCommand() *cobra.Command {
-	var asJSON bool
+	var asJSON, raw bool
 	var after uint64
 	cmd := &cobra.Command{
-		Use:     "history [NAME]",
-		Short:   "print the journal of a migration, oldest entry first",
+		Use:   "history [NAME]",
+		Short: "print the approvals, steps and incidents of a migration, oldest first",
+		Long: `history prints one line for each event, as on the dashboard's History page.
+--raw, --after and the alias journal print one row for each journal entry instead.`,
 		Example: "  migrator history payments\n  migrator history payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
@@ -31,13 +36,41 @@ func newJournalCommand() *cobra.Command {
 			if asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"name": name, "entries": entries})
 			}
-			return printJournal(cmd.OutOrStdout(), entries)
+			if raw || cmd.Flags().Changed("after") || cmd.CalledAs() == "journal" {
+				return printJournal(cmd.OutOrStdout(), entries)
+			}
+			return printHistory(cmd.OutOrStdout(), entries)
 		}),
 	}
 	serverFlag(cmd)
 	jsonFlag(cmd, &asJSON)
+	cmd.Flags().BoolVar(&raw, "raw", false, "print one row for each journal entry")
 	cmd.Flags().Uint64Var(&after, "after", 0, "print only entries after this sequence number")
 	return cmd
+}
+
+func printHistory(w io.Writer, entries []journal.Entry) error {
+	events, err := evidence.Events(entries)
+	if err != nil {
+		return err
+	}
+	var b strings.Builder
+	for _, e := range timeline.List(events) {
+		text := humanize.Capitalize(e.Text)
+		if e.Who != "" {
+			text = e.Who + " " + e.Text
+		}
+		if !e.Incident && (e.End == timeline.Failed || e.End == timeline.Running) {
+			text += " [" + string(e.End) + "]"
+		}
+		for _, more := range []string{e.Detail, e.Why} {
+			if more != "" {
+				text += " (" + more + ")"
+			}
+		}
+		fmt.Fprintf(&b, "%6d  %s  %s\n", e.Seq, utc(e.At), text)
+	}
+	return printText(w, b.String())
 }
 
 func printJournal(w io.Writer, entries []journal.Entry) error {
@@ -95,6 +128,8 @@ func entryText(b record.Body) string {
 		return strings.TrimSpace(fmt.Sprintf("plan %s %s", cmp.Or(b.Plan.Of, string(b.Plan.Phase)), b.Plan.Why))
 	case b.Blocked != nil:
 		return b.Blocked.What
+	case b.Condition != nil:
+		return b.Condition.ID + ": " + b.Condition.Headline
 	case b.Accepted != nil:
 		return fmt.Sprintf("gate %s for %s: %s", b.Accepted.Gate, strings.Join(b.Accepted.Subjects, ", "), b.Accepted.Reason)
 	case b.Soak != nil && b.Soak.Interruption != "":

@@ -12,8 +12,10 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/server/notify"
 	"migrator/test/monitoring/promtest"
@@ -140,6 +142,11 @@ func (oc *onCall) survives(where string, o outage) {
 		"webhook": func() bool { return oc.received(notify.Resolved) > resolved },
 		"alert":   func() bool { return len(oc.prometheus.Firing("critical")) == 0 },
 	})
+	if incidents := oc.evidence().Incidents; !slices.ContainsFunc(incidents, func(i evidence.Incident) bool {
+		return slices.ContainsFunc(i.Conditions, func(c record.Condition) bool { return c.ID == string(o.want) && c.Until.After(c.Since) })
+	}) {
+		oc.t.Errorf("the evidence has no resolved %s: %+v", o.want, incidents)
+	}
 	if exit, out, errs := oc.ask("status", oc.name, "--exit-code"); exit != 0 && exit != 4 {
 		oc.t.Errorf("after the outage, status exited %d:\n%s%s", exit, out, errs)
 	}

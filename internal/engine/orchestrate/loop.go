@@ -20,6 +20,7 @@ func (m *Machine) loop(ctx context.Context) error {
 		<-done
 		m.run.endBusy()
 		m.rec.stopClock()
+		m.incidents.flush()
 		m.canary.close()
 		m.saveSeries()
 		m.cmds.refusePending()
@@ -71,6 +72,7 @@ func (m *Machine) take(s facts.Snapshot) {
 	m.rec.account(m.eval.Snapshot, m.eval.Judgement, now)
 	m.monitor = m.monitor.Observe(m.statusInput(), m.eval.memory)
 	m.run.watchSchedule(m.monitor)
+	m.incidents.observe(m.monitor, now)
 }
 
 // turn takes the consequences of one event. Actions get ctx, which outlives the loop.

@@ -137,10 +137,11 @@ type Machine struct {
 	cmds    *commander    // answers operator commands
 	reboots *rebootCheck  // finds nodes that would not start after a reboot
 
-	monitor status.Monitor
-	board   board
-	chart   chart
-	failure failure
+	monitor   status.Monitor
+	incidents incidentLog
+	board     board
+	chart     chart
+	failure   failure
 
 	approvers atomic.Pointer[[]string] // nil until a reload
 
@@ -191,6 +192,7 @@ func New(cfg config.Migration, deps Deps) (*Machine, error) {
 		}
 	}
 	m.run.inherited = state.Section() == plan.HandoverSection
+	m.incidents = newIncidentLog(m.rec)
 	m.loadSeries()
 	// Who asks before the loop runs gets an answer that explains itself.
 	m.run.decision = phases.Decide(state, m.run.situation(), deps.Now())

@@ -77,6 +77,8 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 		log.Warn("blocked", "what", b.Blocked.What)
 	case b.Retried != nil && b.Retried.Why != "":
 		log.Warn("retrying automatically", "why", b.Retried.Why)
+	case b.Condition != nil:
+		log.Info("condition "+string(kind), "condition", b.Condition.ID, "what", b.Condition.Headline)
 	case b.Drill != nil:
 		log.Info("drill measured", "kind", b.Drill.Kind, "node", b.Drill.Node, "passed", b.Drill.Passed)
 	case kind == record.KindPlanDone || kind == record.KindPlanVoid || kind == record.KindFinished || kind == record.KindLifted:

@@ -1,8 +1,6 @@
 package evidence
 
 import (
-	"encoding/json"
-	"fmt"
 	"time"
 
 	"migrator/internal/base/buildinfo"
@@ -21,13 +19,11 @@ func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
 	state := record.New()
-	for _, entry := range entries {
-		e := record.Event{Seq: entry.Seq, Time: entry.Time, Attempt: entry.Attempt, Actor: entry.Actor, Kind: record.Kind(entry.Kind)}
-		if len(entry.Body) > 0 {
-			if err := json.Unmarshal(entry.Body, &e.Body); err != nil {
-				return Pack{}, fmt.Errorf("journal entry %d (%s): %w", entry.Seq, entry.Kind, err)
-			}
-		}
+	events, err := Events(entries)
+	if err != nil {
+		return Pack{}, err
+	}
+	for _, e := range events {
 		b.take(state, e)
 		next, err := record.Apply(state, e)
 		if err != nil {
@@ -54,6 +50,7 @@ func waivers(cfg config.Migration) []Waiver {
 // toolVersion is the version this program was built as.
 
 type builder struct {
+	conditions    []record.Condition
 	interruptions []Interruption
 	pack          Pack
 	// canary has every run's newest figures: the fold forgets those of earlier attempts.
@@ -93,8 +90,11 @@ func (b *builder) take(before record.State, e record.Event) {
 	case body.Opened != nil, body.Intent != nil, body.Outcome != nil, body.StepDone != nil:
 		b.takeStep(before, e)
 	case body.Blocked != nil:
-		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, What: body.Blocked.What, ToDo: body.Blocked.ToDo})
-	case e.Kind == record.KindRetried:
+		b.liftBlock(e) // a new block replaces the previous one
+		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, Headline: body.Blocked.Headline, What: body.Blocked.What, ToDo: body.Blocked.ToDo})
+	case body.Condition != nil:
+		b.takeCondition(*body.Condition)
+	case e.Kind == record.KindRetried, e.Kind == record.KindLifted:
 		b.liftBlock(e)
 	case body.Accepted != nil:
 		a := body.Accepted
@@ -160,7 +160,7 @@ func (b *builder) finish(s record.State, files []FileSums) Pack {
 		}
 	}
 	p.Rolls = rolls(p.Steps)
-	p.Files = files
+	p.Files, p.Incidents = files, incidents(b.conditions, p.Blocked)
 	p.Canary = record.State{Canary: b.canary}.CanaryTotals().Shown()
 	return p
 }

@@ -32,6 +32,7 @@ type Pack struct {
 	Accepted     []Accepted  `json:"accepted"`
 	Waivers      []Waiver    `json:"waivers"`
 	Blocked      []Blocked   `json:"blocked"`
+	Incidents    []Incident  `json:"incidents"`
 	Files        []FileSums  `json:"files"`
 	Shape        plan.Shape  `json:"shape"`      // what was changed on the way forward
 	Rehearsals   []Rehearsed `json:"rehearsals"` // that were registered for this migration
@@ -154,11 +155,12 @@ type Accepted struct {
 
 // Blocked is one stop that waited for a person.
 type Blocked struct {
-	At    time.Time  `json:"at"`
-	What  string     `json:"what"`
-	ToDo  string     `json:"to_do"`
-	Until *time.Time `json:"until"`
-	By    string     `json:"by"` // who lifted it
+	At       time.Time  `json:"at"`
+	Headline string     `json:"headline,omitempty"`
+	What     string     `json:"what"`
+	ToDo     string     `json:"to_do"`
+	Until    *time.Time `json:"until"`
+	By       string     `json:"by"` // who lifted it
 }
 
 // Rehearsed is one rehearsal that was registered.

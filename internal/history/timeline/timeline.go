@@ -26,6 +26,7 @@ const (
 	Running End = "running"
 	Done    End = "done"
 	Failed  End = "failed"
+	Warned  End = "warning"
 )
 
 // Event is one line.
@@ -40,6 +41,7 @@ type Event struct {
 	Nodes  []int32
 
 	Phase     cluster.Phase // that the cluster entered; empty for other events
+	Incident  bool          // a condition was raised or cleared
 	SoakClock bool          // the soak started, paused, resumed, was reset or ended
 }
 
@@ -105,6 +107,8 @@ func (t *builder) take(e record.Event) {
 		t.say(e, Failed, b.Plan.Why, "%q was canceled", catalog.Title(t.plan.Called()))
 	case record.KindBlocked:
 		t.blocked(e)
+	case record.KindRaised, record.KindCleared:
+		t.condition(e)
 	case record.KindDrill:
 		t.say(e, endOf(b.Drill.Passed), b.Drill.Why, "%s", drill(*b.Drill))
 	case record.KindSoak:

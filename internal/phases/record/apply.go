@@ -97,6 +97,8 @@ func (s *State) apply(e Event) error {
 		return s.unschedule(e)
 	case KindWatched:
 		return with(e.Body.Watched, s.watched)
+	case KindRaised, KindCleared:
+		return s.applyCondition(e)
 	case KindOnward:
 		s.Onward, s.Finished, s.Adopt = true, false, false
 		return nil

@@ -49,13 +49,16 @@ const (
 	KindScheduled   Kind = "scheduled"   // a plan was approved, and starts later
 	KindUnscheduled Kind = "unscheduled" // that approval no longer counts
 	KindWatched     Kind = "watched"     // the leader, brokers and elections that a scheduled finalize is compared with
+
+	KindRaised  Kind = "raised"  // a condition began
+	KindCleared Kind = "cleared" // it ended
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
 		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
-		KindScheduled, KindUnscheduled, KindWatched}
+		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -97,6 +100,7 @@ type Body struct {
 	Scheduled   *Scheduled   `json:"scheduled,omitempty"`
 	Unscheduled *Unscheduled `json:"unscheduled,omitempty"`
 	Watched     *Soak        `json:"watched,omitempty"`
+	Condition   *Condition   `json:"condition,omitempty"`
 }
 
 // Bound ties the migration's name to a cluster.

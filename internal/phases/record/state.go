@@ -39,6 +39,8 @@ type State struct {
 	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.
 	Scheduled *Schedule
 	Canceled  *Cancellation
+	// Raised are the conditions that have not been cleared.
+	Raised []Condition
 	// Rehearsals that were registered, in any attempt.
 	Rehearsals []gates.Rehearsal
 	// Turns are what was changed in this attempt.

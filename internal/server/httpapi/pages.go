@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -11,10 +10,9 @@ import (
 	"github.com/labstack/echo/v4"
 
 	"migrator/internal/base/sanitize"
-	"migrator/internal/datadir/journal"
 	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
 	"migrator/internal/history/timeline"
-	"migrator/internal/phases/record"
 	"migrator/web"
 )
 
@@ -175,26 +173,8 @@ func (s *Server) did(name string) ([]timeline.Event, error) {
 	if err != nil {
 		return nil, err
 	}
-	events := make([]record.Event, 0, len(entries))
-	for _, e := range entries {
-		ev, err := event(e)
-		if err != nil {
-			return nil, err
-		}
-		events = append(events, ev)
-	}
-	return timeline.List(events), nil
-}
-
-func event(e journal.Entry) (record.Event, error) {
-	ev := record.Event{Seq: e.Seq, Time: e.Time, Attempt: e.Attempt, Actor: e.Actor, Kind: record.Kind(e.Kind)}
-	if len(e.Body) == 0 {
-		return ev, nil
-	}
-	if err := json.Unmarshal(e.Body, &ev.Body); err != nil {
-		return ev, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
-	}
-	return ev, nil
+	events, err := evidence.Events(entries)
+	return timeline.List(events), err
 }
 
 // pageOf is 1 for whatever is no number: an address typed by hand shows something.

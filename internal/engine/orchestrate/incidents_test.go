@@ -1,0 +1,103 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+func packOf(t *testing.T, c *simcluster.Cluster, s *simcluster.Store) evidence.Pack {
+	t.Helper()
+	entries, err := s.Read()
+	if err != nil {
+		t.Fatal(err)
+	}
+	pack, err := evidence.Build(entries, c.Migration())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return pack
+}
+
+func TestIncidents_AnOutageIsRecordedOnceWithItsDuration(t *testing.T) {
+	for fault, want := range map[string]status.ConditionID{"quorum lost": status.QuorumUnavailable, "ZooKeeper down": status.ZooKeeperUnavailable, "all brokers crash": status.CanaryCannotWrite} {
+		t.Run(fault, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
+				r := begin(t, c, s, afterEntry, nil)
+				defer r.end()
+				r.reach(t, stageNamed("finalize offered"))
+				momentFaults()[fault](c, 3)
+				time.Sleep(37 * time.Second)
+				if open := packOf(t, c, s).Incidents; len(open) != 1 || open[0].Ended != nil {
+					t.Fatalf("during the outage: %+v", open)
+				}
+				c.Heal()
+				time.Sleep(2 * time.Minute)
+				got := packOf(t, c, s).Incidents
+				i := slices.IndexFunc(got[0].Conditions, func(c record.Condition) bool { return c.ID == string(want) })
+				if len(got) != 1 || !got[0].Critical || got[0].Ended == nil || i < 0 {
+					t.Fatalf("after it: %+v", got)
+				}
+				if lasted := got[0].Conditions[i].Until.Sub(got[0].Conditions[i].Since); lasted < 32*time.Second || lasted > 50*time.Second {
+					t.Errorf("an outage of 37 s is recorded as %s", lasted)
+				}
+			})
+		})
+	}
+}
+
+func TestIncidents_SurviveARestartOfTheService(t *testing.T) {
+	for _, healedMeanwhile := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
+			r := begin(t, c, s, afterEntry, nil)
+			r.reach(t, stageNamed("hybrid offered"))
+			c.Crash(3003, true)
+			time.Sleep(time.Minute)
+			if r.end(); healedMeanwhile {
+				c.Heal()
+				time.Sleep(time.Minute)
+			}
+			defer begin(t, c, s, afterEntry, nil).end()
+			time.Sleep(2 * time.Minute)
+			c.Heal()
+			time.Sleep(time.Minute)
+			got := packOf(t, c, s).Incidents
+			if len(got) != 1 || len(got[0].Conditions) != 1 || got[0].Ended == nil || got[0].Conditions[0].Unobserved != healedMeanwhile {
+				t.Errorf("healed while no service ran: %t; %+v", healedMeanwhile, got)
+			}
+		})
+	}
+}
+
+func TestIncidents_FlappingIsCountedInFewEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const flaps = 30
+		c, s := simcluster.New(simcluster.Options{Seed: 1}), simcluster.NewStore()
+		r := begin(t, c, s, afterEntry, nil)
+		r.reach(t, stageNamed("initial offered"))
+		for range flaps {
+			c.ZooKeeper(1)
+			time.Sleep(30 * time.Second)
+			c.Heal()
+			time.Sleep(30 * time.Second)
+		}
+		r.m.Drain()
+		<-r.ended
+		r.end()
+		got, counted := packOf(t, c, s).Incidents, 0
+		for _, incident := range got {
+			counted += 1 + incident.Conditions[0].Recurrences
+		}
+		if len(got) != 4 || counted != flaps {
+			t.Errorf("%d incidents count %d of %d outages", len(got), counted, flaps)
+		}
+	})
+}

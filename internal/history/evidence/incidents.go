@@ -1,0 +1,60 @@
+package evidence
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"migrator/internal/phases/record"
+)
+
+// BlockID marks a blocked step among the conditions of an incident.
+const BlockID = "blocked"
+
+// Incident is the conditions and blocks that belong together in time.
+type Incident struct {
+	Began      time.Time          `json:"began"`
+	Ended      *time.Time         `json:"ended"`
+	Critical   bool               `json:"critical"`
+	Conditions []record.Condition `json:"conditions"` // oldest first
+}
+
+// sameIncident keeps a warning that lasts for days from absorbing every later outage.
+const sameIncident = 15 * time.Minute
+
+func (b *builder) takeCondition(c record.Condition) {
+	for i, open := range slices.Backward(b.conditions) {
+		if open.ID == c.ID && open.Until.IsZero() {
+			b.conditions[i] = c
+			return
+		}
+	}
+	b.conditions = append(b.conditions, c)
+}
+
+func incidents(conditions []record.Condition, blocks []Blocked) []Incident {
+	for _, b := range blocks {
+		conditions = append(conditions, record.Condition{ID: BlockID, Headline: cmp.Or(b.Headline, "A step was blocked."), Cause: b.What, Since: b.At, Until: *cmp.Or(b.Until, new(time.Time))})
+	}
+	slices.SortStableFunc(conditions, func(a, b record.Condition) int { return a.Since.Compare(b.Since) })
+	out := []Incident{}
+	for _, c := range conditions {
+		if len(out) == 0 || !out[len(out)-1].includes(c) {
+			out = append(out, Incident{Began: c.Since, Ended: &c.Since})
+		}
+		last := &out[len(out)-1]
+		last.Conditions, last.Critical = append(last.Conditions, c), last.Critical || c.Critical
+		if c.Until.IsZero() {
+			last.Ended = nil
+		} else if last.Ended != nil && c.Until.After(*last.Ended) {
+			last.Ended = &c.Until
+		}
+	}
+	return out
+}
+
+func (i Incident) includes(next record.Condition) bool {
+	return slices.ContainsFunc(i.Conditions, func(c record.Condition) bool {
+		return (c.Until.IsZero() || !next.Since.After(c.Until)) && (c.Critical || next.Since.Sub(c.Since) <= sameIncident)
+	})
+}
