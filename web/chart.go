@@ -42,19 +42,21 @@ func level(y float64, text string) Level { return Level{number(y), text, y} }
 type Row struct {
 	From, Worst string
 	X, Width    string // of the area that shows it on hover
+	Zoom        string
 }
 
 // axis places moments.
 type axis struct {
 	from time.Time
 	span time.Duration
+	page string // the URL without a time range
 }
 
 func newAxis(c series.Curves) axis {
 	if c.From == nil || c.Until == nil {
 		return axis{span: time.Second}
 	}
-	return axis{*c.From, max(c.Until.Sub(*c.From), time.Second)}
+	return axis{from: *c.From, span: max(c.Until.Sub(*c.From), time.Second)}
 }
 
 // at is a moment as a part of the whole.
@@ -100,9 +102,9 @@ func (t subject) summary(s series.Series) (sign, text string) {
 	case t.name == series.SoakStopped && s.Worst.Value > 0:
 		return "!", "First paused at " + when + "."
 	case t.name == series.SoakStopped:
-		return "✓", "Never paused during a soak."
+		return "✓", "Not paused in this time range."
 	case s.Worst.Value == 0:
-		return "✓", "None at any time."
+		return "✓", "None in this time range."
 	case s.Limit == nil:
 		return "", fmt.Sprintf("Maximum %s, at %s.", t.say(s.Worst.Value), when)
 	case s.Worst.Value > *s.Limit:
@@ -175,7 +177,7 @@ func (t subject) table(c series.Curves, s series.Series, a axis) []Row {
 		if next := from + each; next < len(c.Times) {
 			right = a.at(c.Times[next])
 		}
-		row := Row{moment(c.Times[from]), "unknown", percent(left), percent(right - left)}
+		row := Row{moment(c.Times[from]), "unknown", percent(left), percent(right - left), a.zoom((left + right) / 2)}
 		if worst >= 0 {
 			row.Worst = t.say(worst)
 		}

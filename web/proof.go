@@ -14,6 +14,8 @@ import (
 // Proof is the page that shows how a migration went over time.
 type Proof struct {
 	Still
+	Range    TimeRange
+	Ranges   []Filter
 	Charts   []Chart
 	Marks    []MarkRow // in all charts
 	Bands    []Band
@@ -30,14 +32,20 @@ type Proof struct {
 type MarkRow struct{ Sign, Kind, X, When, What string }
 
 // NewProof puts a status and its series into words and curves.
-func NewProof(s status.Status, c series.Curves, events []timeline.Event, now time.Time) Proof {
+func NewProof(s status.Status, c series.Curves, events []timeline.Event, shown TimeRange, now time.Time) Proof {
 	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, Over: s.RunStatus == status.Finished}
+	c = shown.apply(c, now)
 	a := newAxis(c)
+	a.page, p.Range, p.Ranges = p.Again, shown, rangeFilters(p.Again, shown, events)
+	p.Again += shown.query()
 	p.Bands, p.Clock = bands(events, a), clockEvents(s.Name, events)
 	for _, m := range series.Joined(c.Marks, a.span/marksAcross) {
 		p.Marks = append(p.Marks, markRow(m, a))
 	}
 	for _, t := range subjects() {
+		if shown != (TimeRange{}) {
+			t.empty = "Not measured in this time range."
+		}
 		p.Charts = append(p.Charts, t.chart(c, a))
 	}
 	last := len(p.Charts) - 1

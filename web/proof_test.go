@@ -51,12 +51,12 @@ func provenStatus() status.Status {
 // Who reads that it took a second at most must not be told so of one that never ended.
 func TestFailoversAreComparedOnceAllHaveEnded(t *testing.T) {
 	s := provenStatus()
-	if c := NewProof(s, soaked(), nil, now).Failover.Compare; c != "" {
+	if c := NewProof(s, soaked(), nil, TimeRange{}, now).Failover.Compare; c != "" {
 		t.Errorf("with a drill that was not seen to end: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
 	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
-	if c := NewProof(s, soaked(), nil, now).Failover.Compare; c != want {
+	if c := NewProof(s, soaked(), nil, TimeRange{}, now).Failover.Compare; c != want {
 		t.Errorf("%q, want %q", c, want)
 	}
 }
@@ -68,7 +68,7 @@ func drawProof(t *testing.T, s status.Status, c series.Curves) string {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := page.Draw(&out, "proof", NewProof(s, c, nil, now)); err != nil {
+	if err := page.Draw(&out, "proof", NewProof(s, c, nil, TimeRange{}, now)); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -98,7 +98,7 @@ func TestTheProofIsTheGoldenOne(t *testing.T) {
 
 func TestACurveEndsWhereNobodyLooked(t *testing.T) {
 	c := soaked()
-	d := NewProof(provenStatus(), c, nil, now).Charts[0].Curve
+	d := NewProof(provenStatus(), c, nil, TimeRange{}, now).Charts[0].Curve
 	if n := strings.Count(d, "M"); n != 2 {
 		t.Errorf("%d lines for an hour with one gap: %s", n, d)
 	}
@@ -117,12 +117,12 @@ func TestTheProofNeedsNoInlineStyleAndNoScript(t *testing.T) {
 }
 
 func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
-	p := NewProof(provenStatus(), soaked(), nil, now)
+	p := NewProof(provenStatus(), soaked(), nil, TimeRange{}, now)
 	for i, want := range []string{
 		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
 		" ", // its metadata writes were never seen
 		"✓ Maximum 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
-		"✓ None at any time.",
+		"✓ None in this time range.",
 		"! First paused at 2027-01-02 02:34:05.",
 	} {
 		if got := p.Charts[i].Sign + " " + p.Charts[i].Summary; got != want {
@@ -149,7 +149,7 @@ func TestProofShowsPhasesAndWhatStoppedTheClock(t *testing.T) {
 		{At: half, Text: "the soak started", SoakClock: true},
 		{At: half, Text: "paused"},
 		{At: *c.Until, Text: "the soak was reset", SoakClock: true},
-	}, now)
+	}, TimeRange{}, now)
 	if want := []Band{{"0%", "50%", "hybrid", false}, {"50%", "50%", "dual-write", true}}; !slices.Equal(p.Bands, want) {
 		t.Errorf("bands %v, want %v", p.Bands, want)
 	}

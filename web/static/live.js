@@ -106,3 +106,9 @@
   });
   setInterval(tick, 250);
 })();
+
+// A chart is one image to assistive technology, so its parts are no links. The form above it does the same.
+document.addEventListener("click", (event) => {
+  const part = event.target.closest("[data-zoom]");
+  if (part) location.assign(part.dataset.zoom);
+});

@@ -1,7 +1,6 @@
 package orchestrate
 
 import (
-	"encoding/json"
 	"sync"
 	"time"
 
@@ -49,7 +48,7 @@ func (m *Machine) loadSeries() {
 		}
 	}
 	now := m.deps.Now()
-	begun := series.Sample{At: now, Marks: []series.Mark{{At: now, Kind: series.Started}}}
+	begun := series.Sample{At: now, Plan: series.PlanOf(m.rec.state), Marks: []series.Mark{{At: now, Kind: series.Started}}}
 	if before := c.recorder.Until(); !before.IsZero() {
 		c.kept = before
 		begun.Marks = append(begun.Marks, series.Marks(m.rec.state, before)...)
@@ -81,7 +80,7 @@ func (m *Machine) saveSeries() {
 		return
 	}
 	m.chart.kept = m.deps.Now()
-	data, err := json.Marshal(m.Series())
+	data, err := m.Series().Encode()
 	if err == nil {
 		err = m.deps.Series.Save(data)
 	}

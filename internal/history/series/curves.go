@@ -19,6 +19,9 @@ type Curves struct {
 
 	Latest Values   `json:"-"` // the newest sample
 	Recent []Values `json:"-"` // the last minutes, oldest first
+
+	segments []segment
+	limits   Values
 }
 
 // Series is one curve: the worst value within each point, null where it is not known.
@@ -47,6 +50,7 @@ func (c Curves) Of(name Name) Series {
 // Curves shows what was kept. Nothing in the answer changes later.
 func (r *Recorder) Curves(limits Values) Curves {
 	out := Curves{StepSeconds: max(r.step, finest).Seconds(), Times: []time.Time{}, Marks: append([]Mark{}, r.marks.all...)}
+	out.segments, out.limits = r.copySegments(), limits
 	out.Latest, out.Recent = r.recent.latest, slices.Clone(r.recent.points)
 	for _, p := range r.points {
 		out.Times = append(out.Times, p.at)
@@ -77,7 +81,7 @@ func pointer[K comparable, V any](m map[K]V, key K) *V {
 // program does not know are left out. An error: it is no such thing, and the
 // zero Recorder begins anew.
 func Load(kept []byte) (Recorder, error) {
-	var c Curves
+	var c stored
 	if err := json.Unmarshal(kept, &c); err != nil {
 		return Recorder{}, fmt.Errorf("read the saved chart history: %w", err)
 	}
@@ -85,7 +89,7 @@ func Load(kept []byte) (Recorder, error) {
 	if !sized || c.Until == nil || !slices.IsSortedFunc(c.Times, time.Time.Compare) {
 		return Recorder{}, errors.New("read the saved chart history: it is inconsistent")
 	}
-	r := Recorder{step: time.Duration(c.StepSeconds * float64(time.Second)), until: *c.Until, worst: map[Name]Moment{}, marks: marks{all: c.Marks}}
+	r := Recorder{segment: segment{step: time.Duration(c.StepSeconds * float64(time.Second)), from: c.Began, until: *c.Until}, worst: map[Name]Moment{}, marks: marks{all: c.Marks}}
 	for _, at := range c.Times {
 		r.points = append(r.points, point{at, Values{}})
 	}
@@ -103,5 +107,6 @@ func Load(kept []byte) (Recorder, error) {
 			}
 		}
 	}
+	r.loadSegments(c.Segments)
 	return r, nil
 }

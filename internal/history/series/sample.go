@@ -33,7 +33,7 @@ func Limits(maxUnavailable time.Duration) Values {
 
 // Take reads the figures of one look. Marks are those from since on.
 func Take(l Input, since time.Time) Sample {
-	out := Sample{At: l.Now, Values: Values{}, Marks: Marks(l.State, since)}
+	out := Sample{At: l.Now, Plan: PlanOf(l.State), Values: Values{}, Marks: Marks(l.State, since)}
 	if c, ok := l.Snapshot.CanaryStats.Get(); ok && l.Client {
 		out.Values[Write] = ms(longest(c.Waits, c.Stall, l.Before))
 		out.Values[MetadataWrite] = ms(longest(c.MetadataWaits, c.MetadataStall, l.Before))
@@ -111,3 +111,11 @@ func Marks(s record.State, since time.Time) []Mark {
 
 // ms has one decimal: more is noise.
 func ms(d time.Duration) float64 { return math.Round(float64(d.Microseconds())/100) / 10 }
+
+// PlanOf names the running plan; it is empty between plans.
+func PlanOf(s record.State) string {
+	if s.Run == nil {
+		return ""
+	}
+	return s.Run.Plan.Called()
+}

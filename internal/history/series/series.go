@@ -51,6 +51,7 @@ func (v Values) worst(other Values) Values {
 // Sample is what was seen at one moment, and what happened since the one before.
 type Sample struct {
 	At     time.Time
+	Plan   string // the running plan, if any
 	Values Values
 	Marks  []Mark
 }
@@ -63,12 +64,12 @@ type point struct {
 
 // Recorder folds samples into series. The zero Recorder has seen nothing.
 type Recorder struct {
-	step   time.Duration // that one point covers
-	points []point
-	worst  map[Name]Moment
-	marks  marks
-	until  time.Time
-	recent recent
+	segment // the whole migration
+	hour    segment
+	plans   []segment
+	worst   map[Name]Moment
+	marks   marks
+	recent  recent
 }
 
 // Until is the time of the newest sample; zero: there is none.
@@ -76,35 +77,20 @@ func (r *Recorder) Until() time.Time { return r.until }
 
 // See takes a sample in.
 func (r *Recorder) See(s Sample) {
-	r.until = s.At
 	r.recent.add(s)
 	if r.worst == nil {
-		r.step, r.worst = finest, map[Name]Moment{}
+		r.worst, r.from = map[Name]Moment{}, s.At
 	}
-	for name, v := range s.Values {
-		if old, ok := r.worst[name]; !ok || v > old.Value {
-			r.worst[name] = Moment{At: s.At.UTC(), Value: v}
-		}
-	}
-	r.add(point{s.At.UTC(), s.Values})
-	for len(r.points) > Most {
-		r.step *= 2
-		all := r.points
-		r.points = nil
-		for _, p := range all {
-			r.add(p)
-		}
-	}
+	r.noteWorst(s.At, s.Values)
+	r.see(s, Most)
+	r.seeDetail(s)
 	r.marks.add(s.Marks)
 }
 
-// add appends a point, or makes it one with those of the same span. Points that
-// come later lie there too: somebody has put the clock back.
-func (r *Recorder) add(p point) {
-	p.at = p.at.Truncate(r.step)
-	for n := len(r.points); n > 0 && !r.points[n-1].at.Before(p.at); n-- {
-		p.values = p.values.worst(r.points[n-1].values)
-		r.points = r.points[:n-1]
+func (r *Recorder) noteWorst(at time.Time, values Values) {
+	for name, v := range values {
+		if old, ok := r.worst[name]; !ok || v > old.Value {
+			r.worst[name] = Moment{At: at.UTC(), Value: v}
+		}
 	}
-	r.points = append(r.points, p)
 }

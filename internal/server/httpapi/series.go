@@ -21,11 +21,15 @@ func (s *Server) series(c echo.Context) error {
 }
 
 // proof is the page of the same. It has no form, so no notice comes back to it.
-func (s *Server) proof(_ echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
+func (s *Server) proof(c echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
+	shown, err := web.ParseTimeRange(c.QueryParams())
+	if err != nil {
+		return "", nil, usage("%v", err)
+	}
 	now := m.Status()
 	events, err := s.did(now.Name)
 	if err != nil { // the charts do not depend on the journal, and the status reports its failure
 		s.opts.Log.Debug("read the events of the soak", "cluster", now.Name, "error", err.Error())
 	}
-	return "proof", new(web.NewProof(now, m.Series(), events, s.opts.Now())), nil
+	return "proof", new(web.NewProof(now, m.Series(), events, shown, s.opts.Now())), nil
 }
