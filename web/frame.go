@@ -9,11 +9,12 @@ import (
 
 // Frame is what every page shows around its own part. Pages embed it.
 type Frame struct {
-	Title  string
-	Name   string // of the migration; empty: the page is of none
-	Pages  []PageLink
-	About  string // the cluster's version and size
-	Notice *Notice
+	Stylesheet string // in addition to the dashboard's own
+	Title      string
+	Name       string // of the migration; empty: the page is of none
+	Pages      []PageLink
+	About      string // the cluster's version and size
+	Notice     *Notice
 	Reader
 
 	State string // CSS class of the migration's state

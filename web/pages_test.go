@@ -128,7 +128,7 @@ func pagesOf(t *testing.T) map[string]string {
 		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
 		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),
 		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, "", now)),
-		"report":        drawn(t, "report-page", NewReportPage(copying, proved(), nil, now)),
+		"report":        drawn(t, "report-page", reportPage(t, copying)),
 		"quorum":        drawn(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
 		"drill":         drawn(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
+	"migrator/internal/history/report"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
@@ -29,7 +31,7 @@ func restarted(id int32, at int, failed bool) evidence.Step {
 
 func proved() evidence.Pack {
 	first := int32(3001)
-	return evidence.Pack{Name: "payments", KafkaVersion: "3.9.2", ClusterID: "A43R", Started: ptr(minute(0)), ToolVersion: "1.0",
+	return evidence.Pack{Name: "payments", KafkaVersion: "3.9.2", ClusterID: "A43R", Started: ptr(minute(0)), ToolVersion: "1.0", Generated: now, Brokers: []int32{1, 2},
 		Plans: []evidence.Plan{
 			{Name: "load", ApprovedBy: "anna", ApprovedAt: minute(1), Ended: ptr(minute(20))},
 			{Name: "back-to-initial", Revert: true, ApprovedBy: "ben <b>", ApprovedAt: minute(30), Confirmed: "payments"}},
@@ -45,26 +47,17 @@ func proved() evidence.Pack {
 		Blocked:  []evidence.Blocked{{At: minute(4), What: "no space left", Until: ptr(minute(5)), By: "ben"}}}
 }
 
-func TestTheReportSaysWhileItIsUnfinished(t *testing.T) {
-	const unfinished = "Not finished."
-	p := proved()
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); !strings.Contains(page, unfinished) {
-		t.Error("a report of work under way looks finished")
+func reportPage(t *testing.T, s status.Status) ReportPage {
+	page, err := NewReportPage(s, proved(), nil, now)
+	if err != nil {
+		t.Fatal(err)
 	}
-	p.Finished = ptr(minute(50))
-	if page := drawn(t, "report-page", NewReportPage(asking(), p, nil, now)); strings.Contains(page, unfinished) || !strings.Contains(page, "took 50 min") {
-		t.Errorf("a finished one:\n%s", page)
-	}
+	return page
 }
 
-// Starting a new controller restarts nothing, and a start in vain is no restart.
-func TestTheReportCountsTheRestartsOfEachNode(t *testing.T) {
-	got := NewReportPage(asking(), proved(), nil, now)
-	want := []Restarts{{ID: 1, Name: "broker 1", Count: 2, Each: "9 s, 9 s"}, {ID: 2, Name: "broker 2", Count: 1, Each: "40 s", Failed: 1}}
-	if len(got.Restarts) != 2 || got.Restarts[0] != want[0] || got.Restarts[1] != want[1] {
-		t.Errorf("%+v, want %+v", got.Restarts, want)
-	}
-	if len(got.Works) != 2 || len(got.Works[0].Steps) != 2 || len(got.Works[1].Steps) != 2 || got.Backs != 1 {
-		t.Errorf("steps stand below another plan: %+v", got.Works)
+func TestReportPage_IsTheDocumentOfTheEvidence(t *testing.T) {
+	file, err := report.Render(proved())
+	if page := reportPage(t, asking()); err != nil || page.Report == "" || !strings.Contains(string(file), string(page.Report)) {
+		t.Errorf("the file does not contain the page (%v)", err)
 	}
 }

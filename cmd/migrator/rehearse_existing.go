@@ -56,5 +56,8 @@ func printReport(w io.Writer, r rehearse.Report) error {
 		fmt.Fprintf(&b, "Evidence: %s (SHA-256 of its SHA256SUMS: %s)\n", r.Folder, r.SHA256)
 	}
 	fmt.Fprintf(&b, "JUnit:    %s\n", r.JUnit)
+	if r.Folder != "" {
+		b.WriteString(rehearse.ReportLine(r.Folder))
+	}
 	return printText(w, b.String())
 }

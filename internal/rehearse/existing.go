@@ -142,8 +142,7 @@ func (o Existing) keep(ctx context.Context, h *hosted, cfg config.Migration, r *
 		return fmt.Errorf("write the evidence: %w", err)
 	}
 	r.Folder = dir
-	r.SHA256, err = evidence.Checksum(dir)
-	return err
+	return nil
 }
 
 // conclude judges how it ended and writes the report's files.
@@ -154,6 +153,15 @@ func (o Existing) conclude(ctx context.Context, r Report, cause, ended error) (R
 	}
 	o.rebuilt(cause, r.Status)
 	err := r.judge(ctx, cause, ended)
+	if r.Folder != "" {
+		failed := recordVerdict(r.Folder, r.Why, r.Promises)
+		if failed == nil {
+			r.SHA256, failed = evidence.Checksum(r.Folder)
+		}
+		if failed != nil {
+			err = r.judge(ctx, cause, errors.Join(ended, failed))
+		}
+	}
 	if unwritten := r.write(o.Out, o.JUnit); unwritten != nil {
 		return r, errors.Join(err, unwritten)
 	}

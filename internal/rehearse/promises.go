@@ -13,11 +13,7 @@ import (
 )
 
 // Promise is one thing that must hold at the end, and what was seen.
-type Promise struct {
-	Text string `json:"text"`
-	Kept bool   `json:"kept"`
-	Seen string `json:"seen"`
-}
+type Promise = evidence.Check
 
 // Broken are the promises that do not hold.
 func Broken(all []Promise) []Promise {

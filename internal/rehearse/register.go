@@ -31,6 +31,9 @@ func Registration(dir string) (gates.Rehearsal, error) {
 	if broken := Broken(Whole(pack)); len(broken) > 0 {
 		return r, &RefusedError{"the evidence does not show a successful rehearsal of the whole procedure:\n" + strings.TrimSuffix(Promises(broken), "\n")}
 	}
+	if o := pack.Outcome; o != nil && !o.Passed {
+		return r, &RefusedError{"the rehearsal did not pass: " + o.Why}
+	}
 	sum, err := evidence.Checksum(dir)
 	if err != nil {
 		return r, err

@@ -139,7 +139,11 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if err := s.client.Evidence(ctx, Name, o.Out); err != nil {
 		return fmt.Errorf("write the evidence: %w", err)
 	}
-	return conclude(o, seen)
+	promises, failure := Judge(seen), ""
+	if broken := Broken(promises); len(broken) > 0 {
+		failure = (&BrokenError{broken}).Error()
+	}
+	return errors.Join(recordVerdict(o.Out, failure, promises), conclude(o, seen))
 }
 
 // withEvidence leaves what there is of a migration that did not get to its end.
@@ -148,20 +152,20 @@ func (s *stage) withEvidence(ctx context.Context, o Options, cause error) error 
 	if ctx.Err() != nil {
 		return cause
 	}
-	return errors.Join(cause, s.writeSoFar(ctx, o))
+	return errors.Join(cause, s.writeSoFar(ctx, o, cause.Error()))
 }
 
 // evidenceLimit bounds writing the pack while everything ends.
 const evidenceLimit = 10 * time.Second
 
-func (s *stage) writeSoFar(ctx context.Context, o Options) error {
+func (s *stage) writeSoFar(ctx context.Context, o Options, failure string) error {
 	writing, cancel := context.WithTimeout(context.WithoutCancel(ctx), evidenceLimit)
 	defer cancel()
 	if err := s.client.Evidence(writing, Name, o.Out); err != nil {
 		return fmt.Errorf("write the evidence: %w", err)
 	}
-	fmt.Fprintf(o.Stdout, "\nEvidence so far: %s\n", o.Out)
-	return nil
+	fmt.Fprintf(o.Stdout, "\nEvidence so far: %s\n%s", o.Out, ReportLine(o.Out))
+	return recordVerdict(o.Out, failure, nil)
 }
 
 // conclude prints the summary and leaves it beside the evidence.

@@ -160,7 +160,7 @@ func (s *stage) takeDown(ctx context.Context, o Options, cause error) error {
 			if !early {
 				return nil
 			}
-			return s.writeSoFar(ctx, o)
+			return s.writeSoFar(ctx, o, "it was interrupted")
 		}))
 	}
 	if s.witness != nil {

@@ -27,7 +27,7 @@ func Summary(s Seen, promises []Promise, out string) string {
 	failovers(&b, s.Pack)
 	records(&b, s)
 	b.WriteString("Promises\n" + Promises(promises))
-	fmt.Fprintf(&b, "\nEvidence: %s\n", out)
+	fmt.Fprintf(&b, "\nEvidence: %s\n%s", out, ReportLine(out))
 	return b.String()
 }
 

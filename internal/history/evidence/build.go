@@ -6,6 +6,7 @@ import (
 	"migrator/internal/base/buildinfo"
 	"migrator/internal/config"
 	"migrator/internal/datadir/journal"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -15,7 +16,7 @@ import (
 // does not fit together is an error: half evidence is none.
 func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
-		Drill: Drill{Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.Current().String()}}
+		Drill: Drill{Kinds: cfg.Drill.Kinds, Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.Current().String()}}
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
 	b.pack.Shape = plan.Shape{KafkaVersion: cfg.Kafka.Version, Batch: cfg.Roll.Batch, Turns: []plan.Turn{}}
 	state := record.New()
@@ -36,6 +37,7 @@ func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 	if err != nil {
 		return Pack{}, err
 	}
+	b.pack.Brokers, b.pack.KafkaVersions = cluster.IDs(cfg.Inventory().Brokers), versions(state, cfg)
 	return b.finish(state, list), nil
 }
 
@@ -60,6 +62,8 @@ type builder struct {
 // take notes one event; before is the state without it.
 func (b *builder) take(before record.State, e record.Event) {
 	body := e.Body
+	b.pack.Generated = e.Time
+	b.noteExits(before, body)
 	switch {
 	case e.Kind == record.KindAdopted:
 		b.pack.Drill.Runs = []facts.Drill{} // a new attempt: drills count within one
@@ -98,7 +102,7 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.liftBlock(e)
 	case body.Accepted != nil:
 		a := body.Accepted
-		b.pack.Accepted = append(b.pack.Accepted, Accepted{At: e.Time, By: e.Actor, Gate: a.Gate, Subjects: a.Subjects, Reason: a.Reason})
+		b.pack.Accepted = append(b.pack.Accepted, Accepted{At: e.Time, By: e.Actor, Gate: a.Gate, Subjects: a.Subjects, Reason: a.Reason, Attempt: e.Attempt})
 	case body.Drill != nil:
 		shown := body.Drill.Shown()
 		shown.At = e.Time

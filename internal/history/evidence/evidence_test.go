@@ -119,6 +119,8 @@ func TestTheEvidenceTellsWhatTheJournalHolds(t *testing.T) {
 		Files:       []FileSums{{Node: 1, Path: "/etc/kafka/server.properties", Before: "sha-old", After: "sha-new"}},
 		ToolVersion: got.ToolVersion,
 	}
+	want.Accepted[0].Attempt, want.Generated, want.Brokers = 1, at(16), []int32{}
+	want.Incidents = []Incident{{Began: at(10), Ended: ptr(at(11)), Conditions: []record.Condition{{ID: BlockID, Headline: "A step was blocked.", Cause: "no progress", Since: at(10), Until: at(11)}}}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("pack (-want +got):\n%s", diff)
 	}
@@ -129,7 +131,7 @@ func TestAnEmptyJournalIsAnEmptyPackWithNothingMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := Files(pack, nil, fetch)
+	files, err := Files(pack, nil, fetch, dump)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +164,7 @@ func TestNoSecretLeavesWithThePack(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := Files(pack, entries, fetch)
+	files, err := Files(pack, entries, fetch, dump)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -186,7 +188,7 @@ func TestAFileThatCannotBeHadIsAnError(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = Files(pack, entries, func(string) ([]byte, error) { return nil, os.ErrNotExist })
+	_, err = Files(pack, entries, func(string) ([]byte, error) { return nil, os.ErrNotExist }, dump)
 	if !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("files without contents: %v", err)
 	}
@@ -220,7 +222,7 @@ func TestAPackThatWasAlteredByAByteIsNoneAnyMore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := Files(pack, entries, fetch)
+	files, err := Files(pack, entries, fetch, dump)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -311,8 +313,5 @@ func TestThePackHasTheTimeWithoutAController(t *testing.T) {
 	}
 	if diff := cmp.Diff([]Window{{Begun: at(2), Ended: ptr(at(5)), Seconds: ptr(180.0), Written: true}}, whole.Windows); diff != "" {
 		t.Errorf("at the end (-want +got):\n%s", diff)
-	}
-	if page, err := Report(whole); err != nil || !bytes.Contains(page, []byte("180 s")) {
-		t.Errorf("the report does not show it: %v", err)
 	}
 }

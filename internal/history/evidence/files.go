@@ -31,7 +31,7 @@ const packFile = "evidence.json"
 const readme = `Evidence of one migration from ZooKeeper to KRaft.
 
 evidence.json   the steps, their times, their approvals, and the gate results
-report.html     the same information for reading and printing
+report.html     the result, checks, incidents and client impact, for reading and printing
 journal.jsonl   every journal entry, one JSON document per line
 files/          each node's properties file before and after. Values that may be
                 secret are replaced by [redacted]. The originals are in the
@@ -41,12 +41,8 @@ SHA256SUMS      checksums for sha256sum --check
 
 // Files makes every file of the pack. fetch gives a properties file by its
 // SHA-256; one that cannot be had is an error.
-func Files(p Pack, entries []journal.Entry, fetch func(sha string) ([]byte, error)) ([]File, error) {
-	doc, err := json.MarshalIndent(p, "", "  ")
-	if err != nil {
-		return nil, fmt.Errorf("encode evidence.json: %w", err)
-	}
-	report, err := Report(p)
+func Files(p Pack, entries []journal.Entry, fetch func(sha string) ([]byte, error), render Renderer) ([]File, error) {
+	docs, err := documents(p, render)
 	if err != nil {
 		return nil, err
 	}
@@ -54,7 +50,7 @@ func Files(p Pack, entries []journal.Entry, fetch func(sha string) ([]byte, erro
 	if err != nil {
 		return nil, err
 	}
-	out := []File{{"README.txt", []byte(readme)}, {packFile, append(doc, '\n')}, {"report.html", report}, {"journal.jsonl", lines}}
+	out := slices.Concat([]File{{"README.txt", []byte(readme)}}, docs, []File{{"journal.jsonl", lines}})
 	properties, err := propertiesFiles(entries, fetch)
 	if err != nil {
 		return nil, err

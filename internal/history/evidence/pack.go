@@ -37,6 +37,13 @@ type Pack struct {
 	Shape        plan.Shape  `json:"shape"`      // what was changed on the way forward
 	Rehearsals   []Rehearsed `json:"rehearsals"` // that were registered for this migration
 	ToolVersion  string      `json:"tool_version"`
+
+	Generated     time.Time `json:"generated,omitzero"`
+	Brokers       []int32   `json:"brokers,omitempty"`
+	Partitions    *int      `json:"partitions,omitempty"`
+	KafkaVersions []string  `json:"kafka_versions,omitempty"` // of the brokers now
+	ProduceWaits  []Wait    `json:"produce_waits,omitempty"`
+	Outcome       *Outcome  `json:"rehearsal_outcome,omitempty"`
 }
 
 // Phase is one stay in a phase.
@@ -111,6 +118,7 @@ type Try struct {
 	Detail  string          `json:"detail"`
 	Records *record.Records `json:"records,omitempty"` // of the canary, read back
 	Probed  bool            `json:"found_done"`        // seen done after a restart of the service, not repeated
+	Exited  bool            `json:"exited,omitempty"`  // the start command succeeded, but the process exited
 	Restore bool            `json:"restore"`
 }
 
@@ -126,7 +134,8 @@ type Verdict struct {
 
 // Drill is every drill of the present attempt.
 type Drill struct {
-	Runs []facts.Drill `json:"runs"`
+	Kinds []string      `json:"kinds,omitempty"` // that must pass
+	Runs  []facts.Drill `json:"runs"`
 }
 
 // Soak is the last state of the soak clock.
@@ -151,6 +160,7 @@ type Accepted struct {
 	Gate     string    `json:"gate"`
 	Subjects []string  `json:"subjects"`
 	Reason   string    `json:"reason"`
+	Attempt  int       `json:"attempt,omitempty"`
 }
 
 // Blocked is one stop that waited for a person.

@@ -1,6 +1,7 @@
 package evidence
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -94,4 +95,14 @@ func verdicts(seen []record.Seen) []Verdict {
 		out = append(out, Verdict{Gate: s.Gate, Verdict: s.Verdict, Evidence: s.Evidence, Source: s.Source, ObservedAt: s.ObservedAt, Since: s.Since})
 	}
 	return out
+}
+
+// noteExits marks the starts whose processes exited. Older journals name them only at the retry.
+func (b *builder) noteExits(before record.State, body record.Body) {
+	step, _ := before.OpenStep()
+	for _, id := range slices.Concat(cmp.Or(body.Blocked, new(record.Blocked)).Exited, cmp.Or(body.Retried, new(record.Retried)).Starts) {
+		if a := b.action(step.ID, id); a != nil && len(a.Tries) > 0 {
+			a.Tries[len(a.Tries)-1].Exited = true
+		}
+	}
 }

@@ -93,7 +93,11 @@ func (s *Server) quorum(_ echo.Context, m Machine, n *web.Notice) (string, frame
 func (s *Server) report(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	now := m.Status()
 	pack, err := s.service.Pack(now.Name)
-	return "report-page", new(web.NewReportPage(now, pack, n, s.opts.Now())), err
+	if err != nil {
+		return "", nil, err
+	}
+	page, err := web.NewReportPage(now, pack, n, s.opts.Now())
+	return "report-page", &page, err
 }
 
 func (s *Server) plan(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {

@@ -49,6 +49,7 @@ func (s *Server) routes() *echo.Echo {
 	}
 	get("/quorum", s.orKRaftCluster(s.still(s.quorum)))
 	static := http.StripPrefix("/static/", http.FileServerFS(web.Static()))
+	get(web.ReportStylesheet, reportStyle)
 	get("/static/:file", echo.WrapHandler(static))
 	s.routeRoots = map[string]bool{}
 	for _, r := range e.Routes() {
@@ -78,6 +79,7 @@ func (s *Server) operations() []operation {
 		{http.MethodGet, one + "/back", "preview a revert without starting it", s.revertPlan, revertQuery{}, revertResponse{}, "", "getRevertPlan", []int{304, 400}},
 		{http.MethodGet, one + "/series", "get the time series for the charts", s.series, nameParams{}, curves{}, "", "getSeries", []int{304}},
 		{http.MethodGet, one + "/nodes/:id/log", "get the latest lines of a node's server logs", s.log, logQuery{}, logTail{}, "", "getNodeLog", []int{304, 400, 422, 503}},
+		{http.MethodGet, one + "/report", "download the report as one HTML file", s.reportFile, nameParams{}, nil, "text/html", "getReport", nil},
 		{http.MethodGet, one + "/evidence", "download the evidence pack", s.evidence, nameParams{}, nil, "application/x-tar", "getEvidence", nil},
 		{http.MethodGet, one + "/files/:sha", "download a file for a pending manual action", requireOperator(s.file), planned{}, nil, "text/plain", "getPlannedFile", []int{422}},
 		{http.MethodPost, one + "/audit", "compare ZooKeeper with the KRaft metadata log now", requireOperator(s.audit), nameParams{}, gates.Audit{}, "", "audit", nil},

@@ -3,9 +3,11 @@ package httpapi
 import (
 	"fmt"
 	"io"
+	"time"
 
 	"migrator/internal/datadir/journal"
 	"migrator/internal/history/evidence"
+	"migrator/internal/history/report"
 	"migrator/internal/server/service"
 )
 
@@ -32,7 +34,7 @@ func (s served) Evidence(name string, w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	files, err := evidence.Files(pack, found, s.Blob)
+	files, err := evidence.Files(pack, found, s.Blob, report.Render)
 	if err != nil {
 		return fmt.Errorf("evidence of %s: %w", name, err)
 	}
@@ -52,6 +54,10 @@ func (s served) pack(name string) (evidence.Pack, []journal.Entry, error) {
 	pack, err := evidence.Build(found, cfg)
 	if err != nil {
 		return evidence.Pack{}, nil, fmt.Errorf("evidence of %s: %w", name, err)
+	}
+	if m, ok := s.Machine(name); ok {
+		now := m.Status()
+		pack.Observe(m.Series(), now.Partitions, now.Canary, time.Now())
 	}
 	return pack, found, nil
 }
