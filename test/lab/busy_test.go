@@ -27,8 +27,7 @@ import (
 
 // The quiet cluster has the same clients, so that only the metadata changes differ.
 func TestChurn_ForwardRevertForwardAndFinalize(t *testing.T) {
-	nightly(t)
-	t.Parallel()
+	nightly(t) // not parallel: beside another cluster, dual write cannot keep up with the churn on two cores
 	var quiet time.Duration
 	t.Run("quiet", func(t *testing.T) {
 		op, _ := withApplications(t)

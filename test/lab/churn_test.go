@@ -47,8 +47,7 @@ func churn(t *testing.T, admin *kadm.Client, interval time.Duration) (stop func(
 }
 
 func TestSoak_FinishesUnderChurnAndRestartsAndFindsAnEditedZnode(t *testing.T) {
-	nightly(t)
-	t.Parallel()
+	nightly(t) // not parallel: beside another cluster, dual write cannot keep up with the churn on two cores
 	c := startCluster(t, lab.Options{})
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "90s", PollInterval: "500ms", GoodPolls: 1, StepTimeout: "3m"})
 	admin := adminOf(t, c)
