@@ -63,8 +63,8 @@ func TestSeverity_HealthyMigrationRaisesNothing(t *testing.T) {
 
 func TestSeverity_HealthyRevertRaisesNothing(t *testing.T) {
 	skipLong(t)
-	for _, w := range ways() {
-		if w.copyFails || len(w.turns) > 1 {
+	for i, w := range ways() {
+		if w.copyFails || len(w.turns) > 1 || i%3 != 0 && !isNightly() {
 			continue
 		}
 		t.Run(w.name, func(t *testing.T) {
@@ -125,6 +125,9 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 		"hybrid, paused": stands(status.Paused), "finished": stands(status.Finished),
 		"soak": func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd },
 	} {
+		if name != "load" && name != "finished" && !isNightly() {
+			continue
+		}
 		for _, o := range outages() {
 			t.Run(name+"/"+o.name, func(t *testing.T) {
 				t.Parallel()
