@@ -281,7 +281,7 @@ func NewKey(t testing.TB, path string, passphrase ...string) ssh.PublicKey {
 // connection from this machine cannot take it before sshd listens.
 func freePort(t testing.TB, address string) int {
 	t.Helper()
-	start := 20000 + os.Getpid()%9000
+	start := 10240 + os.Getpid()%8000 // below the ports that the lab reserves
 	for port := start; port < start+2000; port++ {
 		l, err := net.Listen("tcp", net.JoinHostPort(address, strconv.Itoa(port)))
 		if err == nil {
