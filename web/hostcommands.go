@@ -19,6 +19,9 @@ type HostCommand struct {
 	node        plan.Diff
 }
 
+// maxHostCommands bounds the work and the page if every node has its own commands.
+const maxHostCommands = 20
+
 // hostCommands lists each distinct command once, so that a node with a different one stands out.
 func hostCommands(steps []status.StepView, nodes []status.Node) []HostCommand {
 	var out []HostCommand
@@ -37,6 +40,9 @@ func hostCommands(steps []status.StepView, nodes []status.Node) []HostCommand {
 			if same >= 0 {
 				out[same].Others++
 				continue
+			}
+			if len(out) == maxHostCommands {
+				return append(out, HostCommand{Kind: "to list the others", Line: "migrator plan --json"})
 			}
 			out = append(out, HostCommand{Kind: a.Kind, Where: cmp.Or(node.Host, a.Server), Line: shellquote.Join(a.Argv), argv: a.Argv, node: node})
 		}

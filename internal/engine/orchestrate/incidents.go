@@ -30,7 +30,7 @@ type incidentLog struct {
 type episode struct {
 	record.Condition // zero while none is open
 	active           bool
-	raises           int
+	raises, extent   int
 	lastSeen         time.Time
 }
 
@@ -55,7 +55,7 @@ func (l incidentLog) observe(monitor status.Monitor, now time.Time) {
 			l.raise(e, p, now)
 			e.Until = clearing
 		case e.ID == "":
-		case e.Unobserved && !monitor.RuledOut(id):
+		case e.Unobserved && !monitor.Knows(id):
 			e.Until = time.Time{}
 		default:
 			if e.Until = cmp.Or(e.Until, now); now.Sub(e.Until) >= e.holdDown() {
@@ -76,7 +76,8 @@ func (l incidentLog) raise(e *episode, p status.Problem, now time.Time) {
 			e.Recurrences++
 		}
 	}
-	if len(p.Nodes) >= len(e.Nodes) { // the last entry describes it at its widest
+	if opens || cmp.Or(cmp.Compare(p.Extent, e.extent), cmp.Compare(len(p.Nodes), len(e.Nodes))) >= 0 { // the last entry describes it at its worst
+		e.extent = p.Extent
 		e.Headline, e.Cause, e.Nodes = sanitize.Line(p.Headline), sanitize.Cause(p.Cause), slices.Clone(p.Nodes)
 	}
 	if e.lastSeen, e.Unobserved = now, false; opens {
@@ -90,12 +91,20 @@ func (l incidentLog) clear(e *episode) {
 	e.Condition = record.Condition{}
 }
 
-// flush records the ends that are being held down, before the service stops.
-func (l incidentLog) flush() {
+// heldDown returns the conditions that have ended, but whose end is not recorded yet.
+func (l incidentLog) heldDown() (ended []record.Condition) {
 	for _, id := range status.ConditionIDs() {
-		if e := l.episodes[id]; e.ID != "" && !e.active && !e.Unobserved {
-			l.clear(e)
+		if e := l.episodes[id]; e != nil && e.ID != "" && !e.active && !e.Unobserved {
+			ended = append(ended, e.Condition)
 		}
+	}
+	return ended
+}
+
+// flush records those ends before the service stops.
+func (l incidentLog) flush() {
+	for _, c := range l.heldDown() {
+		l.clear(l.episodes[status.ConditionID(c.ID)])
 	}
 }
 

@@ -89,6 +89,10 @@ func TestIncidents_FlappingIsCountedInFewEntries(t *testing.T) {
 			c.Heal()
 			time.Sleep(30 * time.Second)
 		}
+		entries, _ := s.Read()
+		if live, err := evidence.Build(entries, c.Migration(), r.m.Status().Ended...); err != nil || live.Incidents[len(live.Incidents)-1].Ended == nil {
+			t.Errorf("during the hold-down, the evidence shows an open incident (%v)", err)
+		}
 		r.m.Drain()
 		<-r.ended
 		r.end()

@@ -12,6 +12,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/history/evidence"
 	"migrator/internal/history/report"
+	"migrator/internal/phases/gates"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -76,6 +77,9 @@ func TestReport_FollowsAMigrationWithIncidents(t *testing.T) {
 		p.Canary.Transactions, p.Canary.OffsetCommits = 1, 1 // the simulated canary has no probes
 		reportSays(t, p, "good", "runs on KRaft. All checks passed.", "Broker restarts 6", "2 failed starts", "during incident 3", "3 · Critical", "alice cleared the block")
 
+		overridden := p
+		overridden.Accepted = []evidence.Accepted{{Gate: gates.PreflightUse, Attempt: 1}}
+		reportSays(t, overridden, "warning", "! Preflight had no blocking finding overridden")
 		for want, spoil := range map[string]func(*evidence.Pack){
 			"1 lost":           func(p *evidence.Pack) { p.Canary.Lost = 1 },
 			"1 violation":      func(p *evidence.Pack) { p.Canary.Violations = 1 },

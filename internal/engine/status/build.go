@@ -38,6 +38,7 @@ type Input struct {
 	Now        time.Time
 
 	Monitor       Monitor
+	Ended         []record.Condition
 	Inherited     bool // the service started in the middle of the controller handover
 	BrokenAt      time.Time
 	CanaryRunning bool
@@ -68,7 +69,7 @@ func (in *Input) prepare() {
 func Build(in Input) Status {
 	in.prepare()
 	nodes := in.Inventory.Nodes()
-	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq, After: in.Config.After,
+	s := Status{Name: in.Name, Simulated: in.Config.Simulated, ConfigPath: in.Config.Source, KafkaVersion: in.Config.Kafka.Version, Attempt: in.State.Attempt, Seq: in.State.Seq, After: in.Config.After, Ended: in.Ended,
 		Gates: make([]Gate, 0, len(in.Judgement.Verdicts)), Nodes: make([]Node, 0, len(nodes))}
 	if in.State.ClusterID != "" {
 		s.ClusterID = &in.State.ClusterID

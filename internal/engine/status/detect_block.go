@@ -27,13 +27,15 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	}
 	p.ID, p.Since, p.rank = StepBlocked, b.At, halting
 	// An alarm keeps the lead: its advice may forbid what would otherwise end an outage.
-	alarm := slices.ContainsFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering })
-	if alarm || !slices.ContainsFunc(found, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
+	alarm := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering })
+	if alarm >= 0 && independentOfBlock(in, found[alarm]) {
+		found[alarm].rank = halting
+	} else if alarm >= 0 || !slices.ContainsFunc(found, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
 		return []Problem{p}
 	}
 	if p.rank = secondary; b.TimedOut() {
 		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + long(in.StepTimeout)}.
-			running("After the outage, run %s.", retryAct(in))
+			running("When the problem above is fixed, run %s.", retryAct(in))
 	}
 	return []Problem{p}
 }
@@ -66,8 +68,10 @@ func independentOfBlock(in *Input, p Problem) bool {
 			p.Nodes = down
 		}
 		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
-	case SafetyAlarm:
-		return !slices.Contains(p.Gates, in.State.Blocked.Gate) && (len(p.Gates) > 0 || in.Located.Emergency == "")
+	case CanaryCannotWrite:
+		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))
+	case SafetyAlarm: // a node that the step left down fails the gate inventory
+		return !slices.Contains(p.Gates, gates.Inventory) && !slices.Contains(p.Gates, in.State.Blocked.Gate) && (len(p.Gates) > 0 || in.Located.Emergency == "")
 	default:
 		return false
 	}

@@ -146,7 +146,7 @@ func findCanaryStall(in *Input) ([]subject, bool) {
 	step, stepping := activeStep(in)
 	announced := stepping && slices.ContainsFunc(step.Impact, func(name string) bool { return strings.HasPrefix(name, in.Config.Canary.Topic+"-") })
 	if !in.CanaryRunning || announced {
-		return nil, true
+		return nil, announced || !in.State.CanaryTopic // a canary that has stopped proves nothing
 	}
 	c, ok := in.Snapshot.CanaryStats.Get()
 	if !ok {

@@ -92,7 +92,7 @@ func findSafetyAlarms(in *Input) ([]subject, bool) {
 		return nil, true // files and nodes are the operator's again
 	}
 	var out []subject
-	if c, ok := in.Snapshot.CanaryStats.Get(); ok && in.CanaryRunning && c.Lost+c.Violations > 0 {
+	if c := canaryOf(*in); c != nil && (in.CanaryRunning || in.State.CanaryTopic) && c.Lost+c.Violations > 0 {
 		out = append(out, subject{name: lostRecords})
 	}
 	if in.Located.Emergency != "" {
@@ -119,6 +119,7 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 	switch name := subjects[0].name; name {
 	case lostRecords:
 		c, _ := in.Snapshot.CanaryStats.Get()
+		c.Lost = canaryOf(*in).Lost
 		lost := Problem{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
 			Action: "Do not approve another plan. Check the server logs for unclean leader elections and log truncation."}
 		if i := slices.IndexFunc(c.ProbeStates, func(p facts.ProbeState) bool { return p.Violation != "" }); i >= 0 && c.Lost == 0 {

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 	"migrator/internal/phases/schedule"
 	"migrator/internal/quorum"
 )
@@ -78,6 +79,8 @@ type Status struct {
 	ObservedAt    *time.Time        `json:"observed_at"`
 	Seq           uint64            `json:"seq"` // last journal entry
 
+	// Ended are conditions that flapped, and whose end the journal does not have yet.
+	Ended []record.Condition `json:"-"`
 	// Edition tells what one service published apart: the same number, the same status.
 	// 0 is of no service.
 	Edition uint64 `json:"-"`

@@ -2,6 +2,7 @@ package status
 
 import (
 	"cmp"
+	"maps"
 	"time"
 
 	"migrator/internal/phases/gates"
@@ -29,7 +30,7 @@ type Monitor struct {
 // track is what one detector has found so far.
 type track struct {
 	since    map[subject]time.Time
-	absent   bool // the facts were known, and showed no subject
+	known    bool // the facts of the last snapshot were known
 	active   *Problem
 	clearing time.Time // since when the active condition has been absent
 }
@@ -63,9 +64,10 @@ func (m Monitor) track(i int) track {
 func (t track) observe(in *Input, d detector, at time.Time) track {
 	subjects, known := d.find(in)
 	if !known {
+		t.known = false
 		return t // unknown neither raises nor resolves
 	}
-	next := track{since: make(map[subject]time.Time, len(subjects)), absent: len(subjects) == 0}
+	next := track{since: make(map[subject]time.Time, len(subjects)), known: true}
 	var lasting []subject
 	began := at
 	for _, s := range subjects {
@@ -85,10 +87,11 @@ func (t track) observe(in *Input, d detector, at time.Time) track {
 		if t.active != nil {
 			c.Since = t.active.Since
 		}
-		next.active = &c
+		c.Extent, next.active = len(lasting), &c
 	case t.active != nil:
 		if clearing := cmp.Or(t.clearing, at); at.Sub(clearing) < clearAfter {
 			next.active, next.clearing = t.active, clearing
+			maps.Copy(next.since, t.since) // a relapse does not wait for the delay again
 		}
 	}
 	return next
@@ -148,10 +151,10 @@ func (m Monitor) Raised(id ConditionID) (p Problem, clearing time.Time, ok bool)
 	return Problem{}, time.Time{}, false
 }
 
-// RuledOut says that the facts have shown a condition to be absent.
-func (m Monitor) RuledOut(id ConditionID) bool {
+// Knows says that the last snapshot had the facts that decide a condition.
+func (m Monitor) Knows(id ConditionID) bool {
 	for i, d := range detectors() {
-		if d.id == id && !m.track(i).absent {
+		if d.id == id && !m.track(i).known {
 			return false
 		}
 	}

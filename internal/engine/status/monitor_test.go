@@ -11,6 +11,7 @@ import (
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // observing feeds a monitor one snapshot of a healthy cluster in dual-write each second.
@@ -133,5 +134,38 @@ func TestDetectors_CoverEveryCondition(t *testing.T) {
 	}
 	if odd := slices.Concat(without(ids, ConditionIDs()), without(ConditionIDs(), ids)); len(odd) > 0 {
 		t.Errorf("only one of detectors and ConditionIDs has %v", odd)
+	}
+}
+
+func TestMonitor_ARelapseIsNotRecovering(t *testing.T) {
+	var o observing
+	o.over(time.Minute, offline)
+	o.over(2*time.Second, func(*Input, int) {})
+	o.over(time.Second, offline)
+	if _, clearing, raised := o.monitor.Raised(PartitionsOffline); !raised || !clearing.IsZero() {
+		t.Errorf("raised %t, clearing since %s", raised, clearing)
+	}
+}
+
+func TestMonitor_AStoppedCanaryResolvesNothing(t *testing.T) {
+	var o observing
+	seen := facts.Canary{Client: facts.Client{Lost: 1}, Stall: time.Hour}
+	o.over(time.Second, func(in *Input, _ int) { in.CanaryRunning, in.Snapshot.CanaryStats = true, known(seen) })
+	got := o.over(time.Minute, func(in *Input, _ int) {
+		in.State.CanaryTopic, in.State.Canary = true, map[string]record.Canary{"run": {Client: seen.Client}}
+	})
+	if !slices.Equal(got, []ConditionID{CanaryCannotWrite, SafetyAlarm}) {
+		t.Errorf("got %v", got)
+	}
+}
+
+// The block's advice may be to restart a controller, which would now finalize the migration.
+func TestProblems_ALaterAlarmOutranksABlock(t *testing.T) {
+	in := three(cluster.DualWrite)
+	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Step: "drill", Headline: "The failover drill failed."}}
+	fails(&in, gates.FlagGuard, "the flag is missing")
+	in.Monitor = in.Monitor.Observe(in, gates.Memory{})
+	if s := Build(in); s.Story.Problem != SafetyAlarm || s.Story.Act != nil {
+		t.Errorf("%+v", s.Story)
 	}
 }

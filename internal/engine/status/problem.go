@@ -29,6 +29,7 @@ type Problem struct {
 	// Recovering: it is no longer observed, but has not been gone for long enough to be resolved.
 	Recovering bool `json:"recovering,omitempty"`
 
+	Extent        int `json:"-"` // how many nodes, partitions or entities it affects
 	rank          rank
 	causeID       string // its ID in story.causes, if it is listed there
 	needsOperator bool   // waiting does not end it

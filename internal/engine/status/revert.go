@@ -42,6 +42,10 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		r.Availability = RevertInProgress
 		return r
 	}
+	if r.Possible && r.Safe != nil && !*r.Safe {
+		r.Availability, r.Note = RevertUnsafe, clip(r.Why)
+		return r
+	}
 	for _, p := range problems {
 		if availability, note := r.obstacle(in, p); expected && availability != "" && !p.Recovering {
 			if r.Availability, r.Note, r.Why, r.Problem = availability, note, note, p.ID; availability == RevertUnsafe {
@@ -51,8 +55,6 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		}
 	}
 	switch {
-	case r.Possible && r.Safe != nil && !*r.Safe:
-		r.Availability, r.Note = RevertUnsafe, clip(r.Why)
 	case expected && stepping && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
 		r.Availability = RevertAfterStep
 	case r.Software != "":

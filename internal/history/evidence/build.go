@@ -13,8 +13,9 @@ import (
 )
 
 // Build folds a migration's whole journal into its evidence. A journal that
-// does not fit together is an error: half evidence is none.
-func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
+// does not fit together is an error: half evidence is none. ended are conditions
+// whose end is still to be journaled.
+func Build(entries []journal.Entry, cfg config.Migration, ended ...record.Condition) (Pack, error) {
 	b := builder{canary: map[string]record.Canary{}, pack: Pack{Name: cfg.Name, Rehearsal: cfg.Rehearsal, KafkaVersion: cfg.Kafka.Version, Phases: []Phase{}, Plans: []Plan{}, Steps: []Step{}, Windows: []Window{},
 		Drill: Drill{Kinds: cfg.Drill.Kinds, Runs: []facts.Drill{}}, Accepted: []Accepted{}, Blocked: []Blocked{}, ToolVersion: buildinfo.Current().String()}}
 	b.pack.Waivers, b.pack.Rehearsals = waivers(cfg), []Rehearsed{}
@@ -30,8 +31,13 @@ func Build(entries []journal.Entry, cfg config.Migration) (Pack, error) {
 		if err != nil {
 			return Pack{}, err
 		}
-		state = next
+		if state = next; state.Blocked == nil {
+			b.liftBlock(e)
+		}
 		b.takeWindow(state.Window)
+	}
+	for _, c := range ended {
+		b.takeCondition(c)
 	}
 	list, err := writes(entries)
 	if err != nil {
@@ -76,7 +82,6 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.pack.Phases = append(b.pack.Phases, Phase{Phase: body.Moved.To, Entered: e.Time, Why: body.Moved.Why})
 	case body.Approved != nil:
 		a := body.Approved
-		b.liftBlock(e)
 		by := e.Actor
 		if a.First != nil {
 			by = a.First.By + " and " + by
@@ -88,9 +93,6 @@ func (b *builder) take(before record.State, e record.Event) {
 			Confirmed: a.Confirmed, Verdicts: verdicts(a.Verdicts), Attempt: e.Attempt, Planned: planned(a.Plan)})
 	case e.Kind == record.KindPlanDone, e.Kind == record.KindPlanVoid:
 		b.endPlan(e)
-		if body.Plan != nil && body.Plan.Abandoned {
-			b.liftBlock(e)
-		}
 	case body.Opened != nil, body.Intent != nil, body.Outcome != nil, body.StepDone != nil:
 		b.takeStep(before, e)
 	case body.Blocked != nil:
@@ -98,8 +100,6 @@ func (b *builder) take(before record.State, e record.Event) {
 		b.pack.Blocked = append(b.pack.Blocked, Blocked{At: e.Time, Headline: body.Blocked.Headline, What: body.Blocked.What, ToDo: body.Blocked.ToDo})
 	case body.Condition != nil:
 		b.takeCondition(*body.Condition)
-	case e.Kind == record.KindRetried, e.Kind == record.KindLifted:
-		b.liftBlock(e)
 	case body.Accepted != nil:
 		a := body.Accepted
 		b.pack.Accepted = append(b.pack.Accepted, Accepted{At: e.Time, By: e.Actor, Gate: a.Gate, Subjects: a.Subjects, Reason: a.Reason, Attempt: e.Attempt})

@@ -24,7 +24,7 @@ const sameIncident = 15 * time.Minute
 
 func (b *builder) takeCondition(c record.Condition) {
 	for i, open := range slices.Backward(b.conditions) {
-		if open.ID == c.ID && open.Until.IsZero() {
+		if open.ID == c.ID && open.Since.Equal(c.Since) {
 			b.conditions[i] = c
 			return
 		}

@@ -114,7 +114,7 @@ func gateCheck(p evidence.Pack, planName, gate, text string) check {
 
 func overridden(p evidence.Pack, gate string, attempt int) bool {
 	return slices.ContainsFunc(p.Accepted, func(a evidence.Accepted) bool {
-		return a.Attempt == attempt && (a.Gate == gate || a.Gate == gates.Parity && gate == gates.StoresAgree)
+		return a.Attempt == attempt && (a.Gate == gate || a.Gate == gates.Parity && gate == gates.StoresAgree || a.Gate == gates.PreflightUse && gate == gates.Preflight)
 	})
 }
 
@@ -195,7 +195,7 @@ func recordsCheck(p evidence.Pack) check {
 	case last == nil:
 		return check{neutral, text, "none so far"}
 	default:
-		return check{good, text, humanize.Thousands(last.ReadBack) + " in the final read"}
+		return check{good, text, "read back at the end"}
 	}
 }
 

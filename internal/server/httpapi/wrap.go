@@ -44,20 +44,19 @@ func (s served) Evidence(name string, w io.Writer) error {
 // pack comes with the entries that it was made of.
 func (s served) pack(name string) (evidence.Pack, []journal.Entry, error) {
 	cfg, ok := s.Config(name)
-	if !ok {
+	m, served := s.Machine(name)
+	if !ok || !served {
 		return evidence.Pack{}, nil, unknownName(name)
 	}
+	now := m.Status()
 	found, err := s.Journal(name, 0)
 	if err != nil {
 		return evidence.Pack{}, nil, err
 	}
-	pack, err := evidence.Build(found, cfg)
+	pack, err := evidence.Build(found, cfg, now.Ended...)
 	if err != nil {
 		return evidence.Pack{}, nil, fmt.Errorf("evidence of %s: %w", name, err)
 	}
-	if m, ok := s.Machine(name); ok {
-		now := m.Status()
-		pack.Observe(m.Series(), now.Partitions, now.Canary, time.Now())
-	}
+	pack.Observe(m.Series(), now.Partitions, now.Canary, time.Now())
 	return pack, found, nil
 }
