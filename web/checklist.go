@@ -92,7 +92,7 @@ func isrItem(s status.Status, started bool) Item {
 	if slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.ISRAsBefore && g.Verdict == "pass" }) {
 		item.State, item.Text = "done", "Rejoined the ISR"
 	} else if s.Blocked != nil {
-		item.State, item.Text = "failed", "Rejoin the ISR"
+		item = Item{State: "planned", Text: "Rejoin the ISR"}
 	}
 	return item
 }
@@ -129,7 +129,9 @@ func gatesItem(s status.Status, text string, names []string) Item {
 		}
 	}
 	item := Item{State: "running", Text: text, Detail: fmt.Sprintf("%d of %d pass", passing, len(names))}
-	if s.Blocked != nil {
+	if passing == len(names) && s.Blocked != nil {
+		item.State = "done"
+	} else if s.Blocked != nil {
 		item.State = "failed"
 	}
 	return item
@@ -137,7 +139,7 @@ func gatesItem(s status.Status, text string, names []string) Item {
 
 // finalizeChecklist is nil once finalizing has begun.
 func finalizeChecklist(s status.Status) *Checklist {
-	if s.Phase == nil || *s.Phase == cluster.Finalize || s.RunStatus == status.Finished || s.Plan != nil && s.Plan.Running && s.Plan.Phase == cluster.Finalize {
+	if s.Phase == nil || s.Story.Back || *s.Phase == cluster.Finalize || s.RunStatus == status.Finished || s.Plan != nil && s.Plan.Running && s.Plan.Phase == cluster.Finalize {
 		return nil
 	}
 	soak := Item{State: "planned", Text: "Dual-write soak"}
@@ -153,7 +155,9 @@ func finalizeChecklist(s status.Status) *Checklist {
 		}
 	}
 	drills := Item{State: "planned", Text: "Controller failover drills"}
-	if s.Drill != nil && s.Drill.Verdict != "pending" {
+	if s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil {
+		drills.State = "running"
+	} else if s.Drill != nil && s.Drill.Verdict != "pending" {
 		drills.State = s.Drill.Verdict
 	}
 	parity := Item{State: "planned", Text: "ZooKeeper matches KRaft"}

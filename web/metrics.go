@@ -3,10 +3,12 @@ package web
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
+	"migrator/internal/kafka/cluster"
 )
 
 // Metric is a current value with a sparkline of the last minutes.
@@ -30,6 +32,9 @@ func metrics(s status.Status, c series.Curves) []Metric {
 	} {
 		card := Metric{Title: m.title, Value: m.absent, Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
 		value, known := c.Latest[m.name]
+		if m.name == series.Offline || m.name == series.OutOfSync { // the metadata is outdated until dead brokers are fenced
+			known = known && (value > 0 || slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }))
+		}
 		limit := c.Of(m.name).Limit
 		switch {
 		case !known:

@@ -65,6 +65,8 @@ func newStop(s status.Status, name, mark string) Stop {
 		if soak.PausedBecause != nil {
 			stop.Detail += ", paused"
 		}
+	case s.Plan == nil && name == phaseOf(s):
+		stop.Detail = "checking"
 	case s.Plan == nil || !s.Plan.Running:
 		stop.Detail = "next"
 	default:

@@ -112,6 +112,10 @@ func tile(s status.Status, n status.Node) Tile {
 		is("✗", "dead", "accepted as lost")
 	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil:
 		is("↻", "restarting", "restarting")
+	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && n.Mode == nil:
+		is("↻", "restarting", "starting")
+	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Story.ToDo == "nothing" && (stopped || n.Mode == nil):
+		is("↻", "restarting", "restarting for the drill")
 	case n.Idle && (stopped || n.Mode == nil):
 		is("", "todo", "not running, as planned")
 	case stopped:
@@ -122,6 +126,8 @@ func tile(s status.Status, n status.Node) Tile {
 		is("!", "behind", "out of the ISR")
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
 		is("", "todo", "pending, in "+modeName(*n.Mode))
+	case n.Leader && n.Role == cluster.Controller && slices.ContainsFunc(s.Nodes, func(b status.Node) bool { return b.Leader && b.Role == cluster.Broker }):
+		is("✓", "done", "quorum leader, not yet in charge of the brokers")
 	case n.Leader:
 		is("★", "leads", "active controller")
 	default:

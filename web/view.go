@@ -1,6 +1,7 @@
 package web
 
 import (
+	"cmp"
 	"fmt"
 	"net/url"
 	"slices"
@@ -48,8 +49,7 @@ type Migration struct {
 	Clients             string
 	SoakLine            string
 	Work                string // of the plan that is offered or runs
-	Passing             int    // checks
-	Asked               int
+	GateLine            string
 	Commands            Commands
 }
 
@@ -126,7 +126,7 @@ func migration(s status.Status, now time.Time) *Migration {
 	if lead, ok := s.Lead(); ok && !lead.Recovering {
 		m.Suspects, m.Remedy, m.Diff = nodeLinks(s, lead.Nodes), remedyLink(s, lead), lead.Diff
 	}
-	m.Passing, m.Asked = countGates(s)
+	m.GateLine = gateLine(s)
 	m.CommandLines = commandLines(s, m.Commands)
 	return m
 }
@@ -143,13 +143,37 @@ func countGates(s status.Status) (passing, asked int) {
 	return passing, asked
 }
 
+// gateLine tells the gates that migrator is waiting for from those that are in trouble.
+func gateLine(s status.Status) string {
+	count := map[string]int{}
+	for _, g := range s.Gates {
+		switch {
+		case g.Later && g.Verdict != "pass":
+		case g.Pending:
+			count["being checked"]++
+		default:
+			count[g.Verdict]++
+		}
+	}
+	var parts []string
+	for _, word := range []string{"pass", "being checked", "fail", "unknown"} {
+		if count[word] > 0 {
+			parts = append(parts, fmt.Sprint(count[word], " ", word))
+		}
+	}
+	return cmp.Or(strings.Join(parts, ", "), "none evaluated yet")
+}
+
 func calm(s status.Status) string {
 	if s.Story.ToDo != "nothing" {
 		return ""
 	}
 	parts := []string{sentence(s.Story.Why)}
-	if eta := left(s.ETASeconds); eta != "" {
-		parts = append(parts, "About "+eta+" left.")
+	if eta := left(s.ETASeconds); eta != "" && s.Story.State == status.StoryWorking {
+		parts = append(parts, "About "+eta+" left in this plan.")
+	}
+	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {
+		return strings.TrimSpace(strings.Join(append(parts, "migrator continues, but see below."), " "))
 	}
 	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
 }
@@ -190,11 +214,12 @@ func commands(s status.Status) Commands {
 	case status.Executing:
 		c.CanPause, c.PauseWhen = !s.Pausing, "Pause at the next safe point"
 	case status.Waiting:
-		c.CanPause, c.PauseWhen = true, "Pause before the next plan"
+		c.CanPause, c.PauseWhen = phaseOf(s) != string(cluster.Finalize) || len(s.Journey) > 0, "Pause before the next plan"
 	default:
 	}
 	c.CanResume = s.RunStatus == status.Paused
-	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal)
+	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&
+		!slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == s.Blocked.Gate && g.Verdict == "fail" })) // it would block again
 	c.CanWithdraw, c.WithdrawWhat = s.Approvals.Pending(), "Withdraw the first approval"
 	if !c.CanWithdraw && s.Scheduled != nil {
 		c.CanWithdraw, c.WithdrawWhat = true, "Cancel the scheduled plan"

@@ -131,7 +131,7 @@ func Build(in Input) Status {
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {
-		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.State == StoryWorking && s.Story.Problem == "" &&
+		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.ToDo == nothing &&
 			!slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, g.Name) })
 	}
 	return s

@@ -25,6 +25,9 @@ func blockedStep(in *Input, found []Problem) []Problem {
 			p.Action += " Then run `" + retryAct(in).CLI + "`."
 		}
 	}
+	if b.Gate != "" && b.Gate != gates.OneDriver {
+		p.Action += " The block then ends automatically."
+	}
 	p.ID, p.Since, p.rank = StepBlocked, b.At, halting
 	// An alarm keeps the lead: its advice may forbid what would otherwise end an outage.
 	alarm := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering })

@@ -124,10 +124,12 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Pro
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
 	if len(c.Nodes) > 0 {
 		c.Headline = fmt.Sprintf("%s %s; missing from the ISR: %s.", count, state, nodeList(*in, c.Nodes))
-		c = c.running("Do not restart other brokers. If the replicas do not catch up, check the server log: %s.", logsAct(in, c.Nodes[0]))
+		c = c.running(awaitReplicas, logsAct(in, c.Nodes[0]))
 	}
 	return c.restoringWrites(in)
 }
+
+const awaitReplicas = "Do not restart any broker. Unless the under-replicated partitions are decreasing, check the server log: %s."
 
 // restoringWrites replaces the action if the reason why clients cannot write is known.
 func (p Problem) restoringWrites(in *Input) Problem {
@@ -138,6 +140,9 @@ func (p Problem) restoringWrites(in *Input) Problem {
 	} else if command, action := frozenISRRemedy(in); action != "" {
 		p.Cause += "; a Kafka bug keeps partition leaders from changing any ISR until a restart"
 		p.Action, p.Command, p.needsOperator = action, command, true
+	} else if _, behind, _ := underReplicated(*in); len(p.Nodes) == 0 && len(behind) > 0 {
+		p.Nodes, p.Cause = behind, p.Cause+"; "+within(nodesAre(in, behind))+" running but out of the ISR"
+		return p.running(awaitReplicas, logsAct(in, behind[0]))
 	}
 	return p
 }

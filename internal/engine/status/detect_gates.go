@@ -104,6 +104,10 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		return p.running(followQuorumAdvice, quorumAct(in))
 	case gate == gates.Parity:
 		p.Command = compareAct(in)
+	case gate == gates.NoControllerFault:
+		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
+			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
+		}
 	case gate == gates.SomeoneActs:
 		p.Command = revertAct(in)
 	case gate == gates.NoOldClients:

@@ -43,7 +43,7 @@ func describeLagging(in Input) Problem {
 	}
 	names := nodeList(in, behind)
 	c := Problem{ID: lagging, causeID: "lagging", Nodes: behind, Gates: held, Headline: "Waiting for " + names + " to rejoin the ISR.",
-		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically."}
+		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
 	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking || in.State.Blocked != nil && in.State.Blocked.TimedOut()

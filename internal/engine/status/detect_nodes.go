@@ -111,6 +111,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 	for _, id := range ids {
 		switch running, known := in.Snapshot.Running[id].Get(); {
 		case !known:
+			p.Cause = "neither Kafka nor the host responds: " + p.Cause
 			return p // its log cannot be read either
 		case running:
 			p.Cause = "the process is running but does not respond: " + clip(in.Snapshot.API[id].Cause())
@@ -130,6 +131,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 		return p.running("Fix the cause that its server log shows: %s. A retry then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:
 		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
+		p.Action += humanize.Plural(len(ids), "", " The command is for "+n.Name()+"; do the same for the others.")
 	}
 	return p
 }

@@ -81,7 +81,7 @@ func TestABrokerThatDiedAtRestIsTheNews(t *testing.T) {
 	in.Snapshot.Running[2] = known(false)
 	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Gate: gates.Inventory, What: "inventory: in migrations.yaml but not in /brokers/ids: 2", ToDo: "correct migrations.yaml"}}
 	const down = "Broker 2 is down."
-	if got := Build(in).Story; got.State != StoryStopped || got.Headline != down || got.ToDo != "Start broker 2 without changing its configuration." || got.Act.Verb != "retry" {
+	if got := Build(in).Story; got.State != StoryStopped || got.Headline != down || got.ToDo != "Start broker 2 without changing its configuration. The block then ends automatically." || got.Act.Verb != "retry" {
 		t.Errorf("%+v", got)
 	}
 	in.State.Blocked.Gate = gates.ClusterID

@@ -51,10 +51,16 @@ func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
 // node, else the mode it has by its file.
 func wanted(in *Input, n cluster.Node) *cluster.Mode {
 	if run := in.State.Run; run != nil {
+		var mode *cluster.Mode
 		for i := range run.Plan.Steps { // for each node: a thousand steps are not copied a thousand times
 			if st := &run.Plan.Steps[i]; st.Mode != "" && slices.Contains(st.Batch, n.ID) {
-				return new(st.Mode)
+				if mode = new(st.Mode); run.Done[st.ID].IsZero() {
+					break
+				}
 			}
+		}
+		if mode != nil {
+			return mode
 		}
 	}
 	if f, ok := in.Snapshot.Files[n.ID].Get(); ok && f.Mode != "" {

@@ -37,7 +37,8 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 	run := in.State.Run
 	exists := r.Possible || r.Software != ""
 	// While finalize runs, an unknown route may be one that has just closed.
-	expected := exists || r.Unknown && in.State.Phase != cluster.Finalize && (run == nil || run.Plan.Called() != string(cluster.Finalize))
+	finalizing := in.State.Phase == cluster.Finalize || run != nil && run.Plan.Called() == string(cluster.Finalize)
+	expected := exists || r.Unknown && !finalizing
 	if run != nil && run.Plan.Revert {
 		r.Availability = RevertInProgress
 		return r
@@ -54,6 +55,9 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 			return r
 		}
 	}
+	if finalizing && r.Possible && !in.State.Onward {
+		r.Note = "only until a restarted controller becomes the active one, which any election can cause"
+	}
 	switch {
 	case expected && stepping && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
 		r.Availability = RevertAfterStep
@@ -61,8 +65,10 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		r.Availability, r.Note = RevertAvailable, "to Kafka "+r.Software
 	case exists:
 		r.Availability = RevertAvailable
+	case expected:
+		r.Availability, r.Note = RevertUnknown, "finalize has not been approved, but a revert can be planned only when all nodes and ZooKeeper can be read"
 	case r.Unknown || !in.Seen || in.State.Phase == "":
-		r.Availability, r.Note = RevertUnknown, "the state of the cluster cannot be read completely"
+		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"
 	default:
 		r.Availability, r.Note = RevertUnavailable, r.Why
 	}

@@ -181,7 +181,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions, so another restart now would stop writes"},
 		{"a silent node", cluster.Load, func(in *Input) {
 			in.Snapshot.API[2], in.Snapshot.Running[2] = facts.Unknown[facts.API]("connection refused", "test", moment), facts.Unknown[bool]("connection refused", "test", moment)
-		}, StoryWaiting, "Broker 2 is unreachable.", "connection refused"},
+		}, StoryWaiting, "Broker 2 is unreachable.", "neither Kafka nor the host responds: connection refused"},
 		{"a dead node", cluster.Load, func(in *Input) { in.Snapshot.Running[2] = known(false) }, StoryWaiting, "Broker 2 is down.", "the process is not running"},
 		{"no ZooKeeper", cluster.Load, func(in *Input) {
 			in.Snapshot.ClusterID, in.Snapshot.Holder = facts.Unknown[string]("timeout", "test", moment), facts.Unknown[facts.Holder]("timeout", "test", moment)

@@ -92,7 +92,7 @@ func long(d time.Duration) string {
 		return fmt.Sprintf("%d days", d/(24*time.Hour))
 	case d >= 2*time.Hour:
 		return fmt.Sprintf("%d hours", d.Round(time.Hour)/time.Hour)
-	case d >= 90*time.Second:
+	case d >= 2*time.Minute:
 		return fmt.Sprintf("%d min", d.Round(time.Minute)/time.Minute)
 	default:
 		return fmt.Sprintf("%d s", max(d.Round(time.Second)/time.Second, 1))

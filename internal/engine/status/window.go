@@ -34,7 +34,7 @@ func windowOf(in Input) *Window {
 	default:
 		out.Open = true
 		out.take(in.Now.Sub(w.Begun))
-		out.Text = fmt.Sprintf("no active controller for %s: topic creation and leader elections are stopped until a metadata write is accepted, after the steps znodes and follow",
+		out.Text = fmt.Sprintf("no active controller for %s: topic creation and leader elections are stopped until a broker has taken over",
 			round(in.Now.Sub(w.Begun)))
 	}
 	return out

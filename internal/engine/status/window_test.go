@@ -20,7 +20,7 @@ func TestHowLongThereWasNoController(t *testing.T) {
 	}{
 		{name: "none", window: nil},
 		{name: "open", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "no active controller for 1m0s"},
-		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "elections are stopped until a metadata write is accepted"},
+		{name: "it says what ends it", window: &record.Window{Begun: moment}, open: true, seconds: ptr(60.0), says: "elections are stopped until a broker has taken over"},
 		{name: "over by a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second), Written: true}, seconds: ptr(9.0), says: "a metadata write was accepted"},
 		{name: "over without a write", window: &record.Window{Begun: moment, Ended: moment.Add(9 * time.Second)}, seconds: ptr(9.0), says: "no metadata write was attempted)"},
 		{name: "a person started a controller: no time is made up", window: &record.Window{Begun: moment}, leads: true, says: "took over is unknown"},

@@ -65,7 +65,7 @@ func judgeNoControllerFault(l *look) {
 		l.pass("there is an active controller, and no fault has been logged since %s", clock(seen.last))
 		l.note("%s previously logged %s", newest.Name(), quoted(lines.Fault))
 	default:
-		l.todo = advice{action: l.afterFault(lines.Fault)}
+		l.todo, l.nodes = advice{action: l.afterFault(lines.Fault)}, []int32{newest.ID}
 		l.bad("", "%s logged %s (%s, the last at %s)", newest.Name(), quoted(lines.Fault), humanize.Count(seen.count, "fault", "faults"), clock(seen.last))
 	}
 }

@@ -63,6 +63,8 @@ type Verdict struct {
 	FrozenISRs bool
 	// FrozenLeaders keep running replicas out of the ISR until an operator restarts them.
 	FrozenLeaders []int32
+	// Nodes are those whose server logs explain a failure, if the gate knows.
+	Nodes []int32
 	// Machines are those on which all rests that is not known; empty where there is more.
 	Machines []int32
 }

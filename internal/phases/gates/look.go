@@ -31,6 +31,7 @@ type look struct {
 	lagging      bool   // one of the problems is lag
 	frozenISRs   int    // problems that a frozen ISR causes
 
+	nodes         []int32 // see Verdict.Nodes
 	frozenLeaders []int32 // see Verdict.FrozenLeaders
 }
 
@@ -156,7 +157,7 @@ func (l *look) fail(out *Verdict) {
 	}
 	out.Lagging = l.lagging && len(l.problems) == 1
 	out.FrozenISRs = l.frozenISRs == len(l.problems)
-	out.FrozenLeaders = l.frozenLeaders
+	out.FrozenLeaders, out.Nodes = l.frozenLeaders, l.nodes
 	out.Result, out.Evidence, out.ToDo = Fail, listed(texts, "; "), l.todo.String()
 	out.Summary, out.Impact, out.Action = cmp.Or(fixedSummaries[out.Gate], listed(summaries, "; ")), l.todo.impact, l.todo.action
 	if len(l.missing) > 0 {

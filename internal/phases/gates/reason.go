@@ -39,7 +39,7 @@ func (r Reason) String() string {
 	case !isGate:
 		return r.Summary
 	case r.Unknown:
-		return "a fact is unknown (" + r.Summary + ")"
+		return "migrator has no current data (" + r.Summary + ")"
 	default:
 		return strings.TrimSuffix(g.Fault, ".") + ": " + r.Summary
 	}

@@ -11,7 +11,7 @@ func TestReason_OfAnOlderJournal(t *testing.T) {
 	for text, want := range map[string]string{
 		"no-unplanned-election: controller 3 is the leader at epoch 6": "The active controller changed unexpectedly: the quorum elected a leader outside a drill",
 		"zookeeper-whole: zk2: timeout; zk3: timeout":                  "A ZooKeeper server is down: zk2: timeout; zk3: timeout",
-		"parity: cannot determine: connection loss":                    "a fact is unknown (connection loss)",
+		"parity: cannot determine: connection loss":                    "migrator has no current data (connection loss)",
 		"retired-gate: something":                                      "retired-gate: something",
 		"":                                                             "",
 	} {
