@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/engine/dryrun"
+	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight/findings"
@@ -58,17 +59,18 @@ type Item struct {
 
 // Report is one preflight.
 type Report struct {
-	Name      string         `json:"name"`
-	ClusterID *string        `json:"cluster_id"`
-	Phase     *cluster.Phase `json:"phase"`
-	Plan      cluster.Phase  `json:"plan"` // whose gates were judged
-	Passed    bool           `json:"passed"`
-	Findings  []Finding      `json:"findings"`
+	Name      string           `json:"name"`
+	ClusterID *string          `json:"cluster_id"`
+	Phase     *cluster.Phase   `json:"phase"`
+	Plan      cluster.Phase    `json:"plan"` // whose gates were judged
+	Passed    bool             `json:"passed"`
+	Findings  []Finding        `json:"findings"`
+	Problems  []status.Problem `json:"problems,omitempty"` // outages, as the status reports them
 }
 
 // Of is what the gates say of a cluster, and where it is.
 func Of(s dryrun.Seen, m config.Migration) Report {
-	doc := Report{Name: m.Name, Plan: s.Offered, Passed: true}
+	doc := Report{Name: m.Name, Plan: s.Offered, Passed: true, Problems: status.Outages(m, s.Located.Phase, s.Snapshot)}
 	doc.put(whereabouts(s))
 	if s.ClusterID != "" {
 		doc.ClusterID = &s.ClusterID

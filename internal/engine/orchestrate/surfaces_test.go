@@ -15,10 +15,14 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/engine/dryrun"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/engine/status/summary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
+	"migrator/internal/preflight"
+	"migrator/internal/preflight/readiness"
 	"migrator/internal/rehearse/simcluster"
 	"migrator/internal/server/notify"
 	"migrator/test/headlines"
@@ -228,5 +232,25 @@ func saveMoment(t *testing.T, r *run, after time.Duration) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(page), 0o600); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestSurfaces_TheReadinessReportNamesTheSameOutage(t *testing.T) {
+	for _, fault := range []string{"none", "quorum lost", "ZooKeeper down", "broker crashes", "controller crashes"} {
+		synctest.Test(t, func(t *testing.T) {
+			c := simcluster.New(simcluster.Options{Seed: 1})
+			r := begin(t, c, simcluster.NewStore(), afterEntry, nil)
+			defer r.end()
+			r.reach(t, stageNamed("finalize offered"))
+			momentFaults()[fault](c, 3)
+			time.Sleep(8 * time.Second)
+			synctest.Wait()
+			m, snapshot := c.Migration(), r.m.Facts()
+			report := preflight.Of(dryrun.Seen{Snapshot: snapshot, Located: phases.Locate(snapshot, m.Inventory())}, m)
+			got := readiness.Of([]readiness.Result{{Migration: m, Report: report}}, time.Now()).Clusters[0].Summary()
+			if lead, _ := r.m.Status().Lead(); got != lead.Headline || (got == "") != (fault == "none") {
+				t.Errorf("%s: the report says %q, and the status %q", fault, got, lead.Headline)
+			}
+		})
 	}
 }

@@ -7,7 +7,11 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/record"
 )
 
 // Problem is one thing that is wrong and that the current step does not do on purpose.
@@ -69,6 +73,17 @@ func detect(in *Input) []Problem {
 	}
 	slices.SortStableFunc(found, func(a, b Problem) int { return cmp.Compare(a.rank, b.rank) })
 	return found
+}
+
+// Outages are the problems that one snapshot proves, for a caller without a journal.
+func Outages(m config.Migration, phase cluster.Phase, s facts.Snapshot) []Problem {
+	in := Input{Name: m.Name, Config: m, Seen: true, Now: s.Begun, State: record.State{Phase: phase, Finished: phase == cluster.Finalize}}
+	if holder, _ := s.Holder.Get(); phase == "" && holder.KRaft() {
+		in.State.Phase = cluster.Load // or later: the brokers depend on the quorum
+	}
+	in.Snapshot = s
+	in.prepare()
+	return slices.DeleteFunc(fold(&in, detect(&in)), func(p Problem) bool { return p.rank > urgent })
 }
 
 // fold leaves out the problems that a higher one explains. An outage stays, because it says what clients see.

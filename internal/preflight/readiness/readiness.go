@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/config/secrets"
+	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
 )
@@ -39,6 +40,7 @@ type Cluster struct {
 	Brokers      int                 `json:"brokers"`       // as configured
 	Blockers     []preflight.Finding `json:"blockers"`      // without those that only follow from another
 	Warnings     []preflight.Finding `json:"warnings"`      // failing checks that do not block
+	Problems     []status.Problem    `json:"problems,omitempty"`
 	Error        string              `json:"error,omitempty"`
 }
 
@@ -72,7 +74,7 @@ func Of(results []Result, at time.Time) Report {
 func clusterOf(r Result) Cluster {
 	m := r.Migration
 	c := Cluster{Name: m.Name, Verdict: Unknown, KafkaVersion: m.Kafka.Version, Brokers: len(m.Inventory().Brokers),
-		Blockers: []preflight.Finding{}, Warnings: []preflight.Finding{}}
+		Problems: r.Report.Problems, Blockers: []preflight.Finding{}, Warnings: []preflight.Finding{}}
 	if r.Err != nil {
 		c.Error = sanitize.Line(secrets.Redact(r.Err.Error()))
 		return c
@@ -102,6 +104,9 @@ func clusterOf(r Result) Cluster {
 
 // Summary names the first thing that keeps the cluster from being ready.
 func (c Cluster) Summary() string {
+	if len(c.Problems) > 0 {
+		return c.Problems[0].Headline
+	}
 	if len(c.Blockers) == 0 {
 		return c.Error
 	}
