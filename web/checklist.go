@@ -25,6 +25,7 @@ type Item struct{ State, Text, Detail string }
 var actionNames = map[plan.ActionKind]string{
 	plan.Stop: "Stop", plan.Write: "Write the properties file", plan.FormatDirs: "Format the storage", plan.Start: "Start", plan.Install: "Install Kafka",
 	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
+	plan.MetadataWrite: "Test a metadata write", plan.CreateStates: "Create missing partition states", plan.RevertZnodes: "Release the controller role in ZooKeeper",
 	plan.RunDrill: "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
 }
 
@@ -129,7 +130,7 @@ func gatesItem(s status.Status, text string, names []string) Item {
 		}
 	}
 	item := Item{State: "running", Text: text, Detail: fmt.Sprintf("%d of %d pass", passing, len(names))}
-	if passing == len(names) && s.Blocked != nil {
+	if passing == len(names) {
 		item.State = "done"
 	} else if s.Blocked != nil {
 		item.State = "failed"

@@ -118,8 +118,11 @@ func NewView(shown *status.Status, recent Recent, notice *Notice, now time.Time)
 
 func migration(s status.Status, now time.Time) *Migration {
 	m := &Migration{Status: s, Ribbon: ribbon(s), Seen: age(s.ObservedAt, now), Lasts: stateAge(s, now), Stale: stale(s, now),
-		NodeMap: nodeMap(s), Clients: clients(s.Canary), SoakLine: soak(s.Soak), Commands: commands(s),
+		NodeMap: nodeMap(s), Clients: clients(s.Canary), Commands: commands(s),
 		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
+	if s.Soak != nil { // the banner explains a pause
+		m.SoakLine = status.Lasting(s.Soak.ElapsedSeconds) + " of " + status.Lasting(s.Soak.RequiredSeconds) + " completed in " + string(s.Soak.Phase)
+	}
 	if s.Plan != nil {
 		m.Work = catalog.Title(s.Plan.Name)
 	}

@@ -38,7 +38,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 			}
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),
 				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run `migrator retry`"},
-				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), "it discarded all its dynamic configs")}, true
+				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), droppedConfigs)}, true
 		}
 		stops, line = append(stops, stop), lines.Dropped
 	}
@@ -57,7 +57,7 @@ func dynamicConfigRemedy(in Situation, id int32, line string) string {
 		}
 		how = fmt.Sprintf("with kafka-configs.sh %s --entity-type brokers --entity-name %d", through, id)
 	}
-	return "The following lines of the broker's server log name the config that Kafka rejected: correct or delete it " + how
+	return "The broker's server log names the config that Kafka rejected: correct or delete it " + how
 }
 
 func stopOf(step plan.Step, node int32) (plan.Action, bool) {
@@ -84,7 +84,9 @@ func halted(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 			What: fmt.Sprintf("broker %d discarded all its dynamic configs at startup%s, and was stopped before it could delete records according to the retention in its properties file", *start.Node, said),
 			ToDo: dynamicConfigRemedy(in, *start.Node, lines.Dropped) + "; then run `migrator retry` to start this broker"},
-			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), "it discarded all its dynamic configs")}, true
+			fmt.Sprintf("Broker %d was stopped before it could delete records.", *start.Node), droppedConfigs+". migrator stopped it; do not start it manually")}, true
 	}
 	return Decision{}, false
 }
+
+const droppedConfigs = "it discarded all its dynamic configs, so the retention in its properties file would apply, which may be shorter"

@@ -21,6 +21,7 @@ import (
 	"migrator/internal/engine/status/summary"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
 	"migrator/internal/preflight/readiness"
 	"migrator/internal/rehearse/simcluster"
@@ -79,6 +80,12 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 		} else if second%20 == 0 && s.Story.Problem == status.NodeDown {
 			c.Repair(s.Problems[0].Nodes[0])
 		}
+	}
+	if s := look(0); s.Story.Problem == gates.Elections { // no controller saw the restart, and the advice is to repeat it
+		c.Crash(s.Step.Batch[0], false)
+		time.Sleep(12 * time.Second)
+		c.Repair(s.Step.Batch[0])
+		look(time.Minute)
 	}
 	// The simulator cannot repair these, so the problem must stay.
 	lasting := slices.Contains([]string{"loses a config", "drops dynamic configs", "ISR freezes", "writes lost"}, fault)
@@ -247,6 +254,7 @@ func TestSurfaces_TheReadinessReportNamesTheSameOutage(t *testing.T) {
 			synctest.Wait()
 			m, snapshot := c.Migration(), r.m.Facts()
 			report := preflight.Of(dryrun.Seen{Snapshot: snapshot, Located: phases.Locate(snapshot, m.Inventory())}, m)
+			report.Findings = nil // no gates were evaluated here
 			got := readiness.Of([]readiness.Result{{Migration: m, Report: report}}, time.Now()).Clusters[0].Summary()
 			if lead, _ := r.m.Status().Lead(); got != lead.Headline || (got == "") != (fault == "none") {
 				t.Errorf("%s: the report says %q, and the status %q", fault, got, lead.Headline)

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 )
 
 // blockedStep prefers what is wrong now to what was recorded when the block began.
@@ -49,7 +51,15 @@ func recordedBlock(in *Input) Problem {
 		return Problem{Headline: "The step timed out, but its gates pass now.", Cause: "a step does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
 	}
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
-	if step, _ := in.State.OpenStep(); b.Step != "" && len(step.Batch) > 0 {
+	step, _ := in.State.OpenStep()
+	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK }) {
+		p.Cause = humanize.Sentences(p.Cause, "Since then, migrator has started the nodes of the step that were down.")
+	}
+	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
+		p.Cause = "at " + clock(b.At) + ", " + p.Cause
+		return p.running("Run %s, and check the controllers' server logs. Then retry: the drill is repeated only when all controllers are healthy.", quorumAct(in))
+	}
+	if b.Step != "" && len(step.Batch) > 0 {
 		p.Nodes, p.Command, p.Gates = step.Batch, logsAct(in, step.Batch[0]), step.Done
 	}
 	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {

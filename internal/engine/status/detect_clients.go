@@ -129,7 +129,7 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Pro
 	return c.restoringWrites(in)
 }
 
-const awaitReplicas = "Do not restart any broker. Unless the under-replicated partitions are decreasing, check the server log: %s."
+const awaitReplicas = "Do not restart any broker. Check in the server log whether the replicas are catching up: %s."
 
 // restoringWrites replaces the action if the reason why clients cannot write is known.
 func (p Problem) restoringWrites(in *Input) Problem {

@@ -40,6 +40,9 @@ func failingGates(in *Input, found []Problem) []Problem {
 		}
 		p := gateProblem(in, v.Verdict)
 		p.ID, p.causeID = ConditionID(v.Gate), v.Gate
+		if step, stepping := activeStep(in); stepping && step.Kind == plan.Roll && slices.Contains(step.Done, v.Gate) {
+			p.Cause = humanize.Sentences(p.Cause, "migrator holds the next restart.")
+		}
 		for _, other := range in.Judgement.Verdicts {
 			if other.WaitsFor == v.Gate {
 				p.Hides = append(p.Hides, other.Gate)
@@ -101,6 +104,8 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
 	case gate == gates.QuorumFormed && !in.leader.Known():
 		p.Headline, p.Cause = "The controller quorum has no leader.", "no controller has won an election; "+withoutQuorum(in)
+		return p.running(followQuorumAdvice, quorumAct(in))
+	case gate == gates.QuorumFormed || gate == gates.QuorumHeadroom:
 		return p.running(followQuorumAdvice, quorumAct(in))
 	case gate == gates.Parity:
 		p.Command = compareAct(in)
@@ -190,7 +195,7 @@ func unobserved(in *Input, found []Problem) []Problem {
 	return nil
 }
 
-const restoreAccess = "Check migrator's connection and permissions for this source."
+const restoreAccess = "Check migrator's connection and permissions for the data that the cause names."
 
 // waitingFor is the cause of a wait that is no problem yet.
 func waitingFor(in Input) string {

@@ -57,7 +57,7 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
 	return Problem{Nodes: []int32{log.Leader}, Headline: fmt.Sprintf("Dual write has stopped on controller %d.", log.Leader),
-		Cause: "metadata changes no longer reach ZooKeeper, so a revert would lose them", Gates: []string{gates.DualWrite, gates.MetadataWrite}}.
+		Cause: "metadata changes are kept in KRaft but no longer reach ZooKeeper, which needs them for a revert", Gates: []string{gates.DualWrite, gates.MetadataWrite}}.
 		running("Check ZooKeeper and the active controller's server log: %s.", logsAct(in, log.Leader))
 }
 

@@ -66,6 +66,9 @@ func describeBrokerOutage(in *Input, _ []subject) Problem {
 	c := describeNodes(in, ids)
 	c.causeID, c.Headline = "", "Most brokers are unavailable: "+nodeList(*in, ids)+"."
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
+	if canary, ok := in.Snapshot.CanaryStats.Get(); ok && in.CanaryRunning && !canary.LastAck.IsZero() && canary.Stall < clientsWait {
+		c.Action = "The canary can still write, so first check migrator's own connections. " + c.Action
+	}
 	return c
 }
 

@@ -61,7 +61,7 @@ func describeSoakReset(in *Input) Problem {
 func soakCause(in *Input, reason gates.Reason) Problem {
 	switch v, judged := in.Judgement.Verdict(reason.Gate); {
 	case !judged || v.Result == gates.Pass:
-		return Problem{Cause: "the cause has cleared (" + clip(within(reason.String())) + ")" + loggedFaults(in),
+		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + loggedFaults(in),
 			Action: "If you do not know why it happened, check the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + loggedFaults(in), Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))

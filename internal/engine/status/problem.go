@@ -119,7 +119,7 @@ func explains(in *Input, cause, effect Problem) bool {
 	case slices.Contains(cause.Explains, effect.ID):
 		return true
 	case effect.Recovering:
-		return cause.Recovering || effect.rank == background
+		return cause.Recovering || cause.rank == outage || effect.rank == background
 	case cause.ID == StepBlocked && effect.rank == outage:
 		return !independentOfBlock(in, effect)
 	}
@@ -137,7 +137,7 @@ func explains(in *Input, cause, effect Problem) bool {
 	case zooKeeperDegraded:
 		return cause.ID == ZooKeeperUnavailable || sameGate
 	default:
-		return effect.rank == holding && (sameGate || cause.Recovering)
+		return effect.rank == holding && (sameGate || cause.Recovering || effect.ID == "unobserved" && cause.rank == outage)
 	}
 }
 

@@ -40,7 +40,13 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 	finalizing := in.State.Phase == cluster.Finalize || run != nil && run.Plan.Called() == string(cluster.Finalize)
 	expected := exists || r.Unknown && !finalizing
 	if run != nil && run.Plan.Revert {
-		r.Availability = RevertInProgress
+		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal(); in.State.Blocked != nil {
+			r.Note += "; it is blocked until the problem is fixed"
+		}
+		return r
+	}
+	if znode, read := in.Snapshot.Migration.Get(); read && !znode.Present && in.State.Phase == cluster.Initial && in.State.Reached == "" && in.State.Attempt == 1 && r.Software == "" && run == nil {
+		r.Availability, r.Note = RevertUnavailable, "the migration has not begun"
 		return r
 	}
 	if r.Possible && r.Safe != nil && !*r.Safe {
@@ -54,6 +60,9 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 			}
 			return r
 		}
+	}
+	if len(problems) > 0 && problems[0].rank < background && !problems[0].Recovering && in.State.Phase != cluster.Initial {
+		r.Note = "it restarts nodes too, and may have to wait for the same problem"
 	}
 	if finalizing && r.Possible && !in.State.Onward {
 		r.Note = "only until a restarted controller becomes the active one, which any election can cause"

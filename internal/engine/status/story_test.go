@@ -209,7 +209,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"a soak that started over", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
-		}, StoryWorking, "The soak was reset at 12:00 UTC.", "the cause has cleared (broker 1 restarted unexpectedly)"},
+		}, StoryWorking, "The soak was reset at 12:00 UTC.", "a fault that has since ended (broker 1 restarted unexpectedly)"},
 		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
 		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "drill-clean")

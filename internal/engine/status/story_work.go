@@ -45,7 +45,7 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 			out.Why += ", but " + problem
 		}
 		if out.Act != nil {
-			out.ToDo = "Resolve that problem first if you can. " + out.ToDo
+			out.ToDo = "Resolve the problem first. After that: " + within(out.ToDo)
 		}
 	}
 	return afterRevert(in, out)
@@ -124,6 +124,8 @@ func working(in Input, step plan.Step) Story {
 		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", long(in.Clock.Elapsed), long(in.State.Run.Plan.Limits.Soak))
 		if in.Clock.PausedBecause == "" {
 			out.Headline += " All gates pass."
+		} else {
+			out.Why = "the clock is paused until the next complete poll"
 		}
 	case plan.DrillStep:
 		out.Headline = "Failover drill: migrator is stopping the active controller on purpose."
