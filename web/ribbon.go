@@ -69,6 +69,8 @@ func newStop(s status.Status, name, mark string) Stop {
 		stop.Detail = "checking"
 	case s.Plan == nil || !s.Plan.Running:
 		stop.Detail = "next"
+	case s.Blocked != nil:
+		stop.Detail = "blocked"
 	default:
 		stop.Detail = "running"
 	}

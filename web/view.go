@@ -172,7 +172,7 @@ func calm(s status.Status) string {
 		return ""
 	}
 	parts := []string{sentence(s.Story.Why)}
-	if eta := left(s.ETASeconds); eta != "" && s.Story.State == status.StoryWorking {
+	if eta := left(s.ETASeconds); eta != "" && *s.ETASeconds >= 1 && s.Story.State == status.StoryWorking {
 		parts = append(parts, "About "+eta+" left in this plan.")
 	}
 	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {

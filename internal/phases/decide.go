@@ -232,7 +232,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 				What: fmt.Sprintf("a clean shutdown of %s could not be confirmed (%s)", id, s.Run.Actions[id].Detail),
 				ToDo: "the broker is back in the ISR. Find out why the shutdown was not clean (a container may need a longer stop timeout). `migrator retry` continues, and tolerates the same condition on the other nodes of this plan"},
-				"A node did not shut down cleanly. It is running again.", id+": "+s.Run.Actions[id].Detail)}
+				"A node did not shut down cleanly. It is running again.", "migrator found no sign of a completed shutdown after the action "+id+" ("+s.Run.Actions[id].Detail+")")}
 		}
 		return closing(s, step, in)
 	}

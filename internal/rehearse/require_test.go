@@ -85,6 +85,12 @@ func TestProductionWaitsForARehearsalOfTheSameShape(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if err := recordVerdict(r.Folder, "a topic was lost", nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Registration(r.Folder); exitOf(err) != 3 {
+		t.Errorf("a rehearsal that failed a check outside the journal: %v", err)
+	}
 	h := production(t)
 	var block *BlockedError
 	if err := drive(t, h); !errors.As(err, &block) || !strings.Contains(err.Error(), "no rehearsal is registered") {

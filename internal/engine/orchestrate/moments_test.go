@@ -104,6 +104,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"load offered", "quorum lost", 30 * time.Second, `no majority.*revert: available`},
 		{"hybrid offered", "quorum lost", 30 * time.Second, `no majority.*revert: on-hold`},
 		{"finalize offered", "writes lost", 90 * time.Second, `Do not revert or finalize.*revert: unsafe`},
+		{"finalize roll", "none", 100 * time.Millisecond, `revert: unknown`},
 		{"hybrid roll", "none", 2 * time.Second, `nothing \| revert: after-step`},
 		{"revert roll", "dies at start", 90 * time.Second, `exited after it was started.*revert: in-progress`},
 		{"hybrid offered", "controller crashes", 8 * time.Second, `Controller 3003 is down\. .*quorum status simulated. before you start`},

@@ -118,7 +118,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 			return p // its log cannot be read either
 		case running:
 			p.Cause = "the process is running but does not respond: " + clip(in.Snapshot.API[id].Cause())
-			return p.running("If it is not just starting, check its network and its server log: %s.", logsAct(in, id))
+			return p.running("Check the network and the server log of "+names+": %s.", logsAct(in, id))
 		}
 	}
 	p.causeID, p.Headline, p.Cause = "node-down", nodesAre(in, ids)+" down.", "the process is not running"

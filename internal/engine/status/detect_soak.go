@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -47,13 +48,16 @@ func recentSoakReset(in *Input, _ []Problem) []Problem {
 
 func describeSoakReset(in *Input) Problem {
 	reason := in.Clock.ResetReason()
+	if v, ok := in.Judgement.Holding(phases.SoakSet); ok && v.Result == gates.Fail {
+		reason = v.Reason() // what is wrong now matters more
+	}
 	p := soakCause(in, reason)
 	p.ID, p.Headline = soakReset, "The soak was reset at "+clock(in.Clock.Begun)+"."
 	if v, _ := in.Judgement.Verdict(gates.Parity); v.Result == gates.Fail {
 		p.Headline, p.Cause, p.Gates = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}
 		return p.running(listDifferences, compareAct(in))
 	}
-	p.Action += " The soak starts again automatically."
+	p.Action += " The soak starts again when all its gates pass."
 	return p
 }
 

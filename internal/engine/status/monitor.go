@@ -131,7 +131,7 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 
 func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
-		Headline: "Recovering from " + d.title + ".", Cause: "this has just ended, and migrator is confirming that: “" + was.Headline + "”", Action: nothing}
+		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and migrator is checking that it does not return. It was: “" + was.Headline + "”", Action: nothing}
 	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && len(without(was.Nodes, step.Batch)) == 0 {
 		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem; the step blocks if it does not"
 	}

@@ -65,17 +65,19 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		r.Note = "it restarts nodes too, and may have to wait for the same problem"
 	}
 	if finalizing && r.Possible && !in.State.Onward {
-		r.Note = "only until a restarted controller becomes the active one, which any election can cause"
+		r.Note = "finalize is under way: the next controller election can end the possibility"
 	}
 	switch {
 	case expected && stepping && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
-		r.Availability = RevertAfterStep
+		if r.Availability = RevertAfterStep; finalizing && !in.State.Onward {
+			r.Availability = RevertUnknown // this restart may be the point of no return
+		}
 	case r.Software != "":
 		r.Availability, r.Note = RevertAvailable, "to Kafka "+r.Software
 	case exists:
 		r.Availability = RevertAvailable
 	case expected:
-		r.Availability, r.Note = RevertUnknown, "finalize has not been approved, but a revert can be planned only when all nodes and ZooKeeper can be read"
+		r.Availability, r.Note = RevertUnknown, "not finalized, but planning a revert needs data from every node"
 	case r.Unknown || !in.Seen || in.State.Phase == "":
 		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"
 	default:

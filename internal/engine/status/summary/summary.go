@@ -58,7 +58,7 @@ func Progress(s status.Status) string {
 	if p := s.Story.Progress; p != nil {
 		out += fmt.Sprintf(", %d of %d %s done", p.Done, p.Of, p.Unit)
 	}
-	if s.Story.SecondsLeft != nil {
+	if s.Story.SecondsLeft != nil && s.Story.Problem == "" {
 		out += ", about " + status.Lasting(*s.Story.SecondsLeft) + " left"
 	}
 	return out
