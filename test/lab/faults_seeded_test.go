@@ -218,6 +218,10 @@ func (k *campaign) repair(s status.Status) {
 	case restartedLongAgo(s.Step) && keepsFailing(s, gates.ModeReached, gates.Elections):
 		// The broker was started with its old file, or while no controller could elect leaders.
 		k.restartManually(s.Step.Batch...)
+	case s.Story.Act != nil && s.Story.Act.Verb == "accept" && keepsFailing(s, gates.ISRWithout):
+		// A race in Kafka can freeze a leader's ISRs in any revert, and the status then asks for this.
+		k.command("advance", "--accept", gates.ISRWithout, "--reason", "a leader cannot change its ISRs")
+		k.lastRepair = time.Now()
 	case s.RunStatus == status.Blocked:
 		k.retries++
 		k.logf("blocked: %+v", *s.Blocked)
