@@ -4,8 +4,10 @@ import (
 	"archive/zip"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,19 +15,22 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/history/evidence"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
 )
 
-// The data directories in testdata/datadirs-6685811.zip were written by commit 6685811:
+// The data directories in testdata/datadirs-COMMIT.zip were written by that commit:
 // each by pauseInRoll with these options, and "large" by resting with 400 brokers.
+// In "incidents", ZooKeeper was then down for 40 s, and the service stopped while a controller was down.
 var pausedFixtures = []struct {
-	dir, plan string
-	options   simcluster.Options
+	commit, dir, plan string
+	options           simcluster.Options
 }{
-	{"migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
-	{"upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
+	{"6685811", "migration", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
+	{"4da5cd6d", "incidents", "hybrid", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second}},
+	{"6685811", "upgrade", "upgrade", simcluster.Options{Name: "payments", Seed: 1, Soak: time.Second, From: "3.7.2", To: "4.1.1", Route: config.Express}},
 }
 
 // serveUntil runs the service on a simulated cluster, approving every plan, until react
@@ -71,9 +76,9 @@ func pauseInRoll(t *testing.T, sim *simcluster.Cluster, dir, name string) status
 	})
 }
 
-func unpackFixture(t *testing.T, name string) string {
+func unpackFixture(t *testing.T, commit, name string) string {
 	t.Helper()
-	archive, err := zip.OpenReader("testdata/datadirs-6685811.zip")
+	archive, err := zip.OpenReader("testdata/datadirs-" + commit + ".zip")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +94,7 @@ func unpackFixture(t *testing.T, name string) string {
 	return dir
 }
 
-func TestDataDirectoryOf6685811_ContinuesToTheEnd(t *testing.T) {
+func TestReleasedDataDirectory_ContinuesToTheEnd(t *testing.T) {
 	for _, f := range pausedFixtures {
 		t.Run(f.dir, func(t *testing.T) {
 			t.Parallel()
@@ -101,7 +106,7 @@ func TestDataDirectoryOf6685811_ContinuesToTheEnd(t *testing.T) {
 				time.Sleep(time.Hour) // virtual: past the fixture's last entry
 
 				first := true
-				serveUntil(t, sim, unpackFixture(t, f.dir), func(m *orchestrate.Machine, st status.Status) bool {
+				serveUntil(t, sim, unpackFixture(t, f.commit, f.dir), func(m *orchestrate.Machine, st status.Status) bool {
 					if first {
 						if first = false; st.Plan == nil || st.Plan.Name != f.plan || !st.Plan.Running {
 							t.Fatalf("the plan %s is not running: %s", f.plan, st.Headline)
@@ -121,12 +126,33 @@ func TestDataDirectoryOf6685811_ContinuesToTheEnd(t *testing.T) {
 }
 
 func TestDataDirectoryOf6685811_ReadsALargeBody(t *testing.T) {
-	entries, err := start(t, unpackFixture(t, "large"), "large").Journal("large", 2)
+	entries, err := start(t, unpackFixture(t, "6685811", "large"), "large").Journal("large", 2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var body record.Body
 	if err := json.Unmarshal(entries[0].Body, &body); err != nil || len(entries[0].Body) < 1<<20 || len(body.Approved.Plan.Steps[0].Diffs) != 400 {
 		t.Errorf("the approval has %d bytes: %v", len(entries[0].Body), err)
+	}
+}
+
+func TestDataDirectoryOf4da5cd6d_KeepsItsIncidents(t *testing.T) {
+	entries, err := start(t, unpackFixture(t, "4da5cd6d", "incidents"), "payments").Journal("payments", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	events, err := evidence.Events(entries)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, e := range events {
+		if c := e.Body.Condition; c != nil {
+			got = append(got, fmt.Sprintf("%s %s %v critical=%t %s", e.Kind, c.ID, c.Nodes, c.Critical, max(c.Until.Sub(c.Since), 0)))
+		}
+	}
+	want := []string{"raised zookeeper-unavailable [] critical=true 0s", "cleared zookeeper-unavailable [] critical=true 40s", "raised node-down [3003] critical=false 0s"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
