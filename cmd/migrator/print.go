@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -101,21 +102,22 @@ func writeReason(b *strings.Builder, lead string, why *string) {
 }
 
 func wayBack(r status.Revert) string {
+	older := r.Availability == "" // the service of an earlier release
 	switch {
-	case r.Discouraged() || r.Availability == status.RevertInProgress || r.Availability == status.RevertAfterStep:
-		return strings.TrimSuffix(strings.ToLower(r.Label())+"; "+r.Note, "; ")
-	case r.Software != "" && !r.Possible:
+	case r.Software != "" && !r.Possible && (older || r.Availability == status.RevertAvailable):
 		return "possible, to Kafka " + r.Software
-	case r.Unknown:
-		return "currently unknown; " + r.Why
-	case !r.Possible:
-		return "not possible; " + r.Why
+	case r.Availability == status.RevertUnknown || older && r.Unknown:
+		return "currently unknown; " + cmp.Or(r.Note, r.Why)
+	case r.Availability == status.RevertUnavailable || older && !r.Possible:
+		return "not possible; " + cmp.Or(r.Note, r.Why)
+	case !older && r.Availability != status.RevertAvailable:
+		return strings.TrimSuffix(strings.ToLower(r.Label())+"; "+r.Note, "; ")
 	}
 	var ends []string
 	for _, to := range r.Targets {
 		ends = append(ends, "to "+string(to))
 	}
-	return "possible, " + strings.Join(ends, " or ") + "; " + r.Why
+	return "possible, " + strings.Join(ends, " or ") + "; " + cmp.Or(r.Note, r.Why)
 }
 
 // drillText tells what a failover cost. ZooKeeper's own is measured as a broker restarts.

@@ -51,6 +51,9 @@ func goBack(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) e
 	if err != nil {
 		return err
 	}
+	if f.order.Digest != "" || f.json { // otherwise it follows the plan, where it is not scrolled away
+		warnAboutRevert(cmd, before.Revert)
+	}
 	err = c.Revert(cmd.Context(), name, f.order)
 	var refusal *client.Refusal
 	if errors.As(err, &refusal) && refusal.Code == "no-digest" && refusal.Plan != nil {
@@ -83,9 +86,7 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	if err := printPlan(cmd.OutOrStdout(), name, r.Plan, false); err != nil {
 		return f.order, err
 	}
-	if now.Discouraged() {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Revert: "+sanitize.Cause(summary.Revert(now)))
-	}
+	warnAboutRevert(cmd, now)
 	if !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
 		return f.order, &answered{code: exitWaiting, text: fmt.Sprintf("not started: approve the revert with --to %s --digest %s --confirm %s", f.order.To, r.Plan.Digest, name)}
 	}
@@ -98,4 +99,10 @@ func chooseBack(cmd *cobra.Command, name string, f advanceFlags, r *client.Refus
 	}
 	f.order.Digest, f.order.Confirm = r.Plan.Digest, name
 	return f.order, nil
+}
+
+func warnAboutRevert(cmd *cobra.Command, r status.Revert) {
+	if r.Discouraged() {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Revert: "+sanitize.Cause(summary.Revert(r)))
+	}
 }
