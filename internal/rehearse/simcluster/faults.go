@@ -50,9 +50,9 @@ func (c *Cluster) unreachable(id int32) bool {
 func (c *Cluster) distort(s *facts.Snapshot, last facts.Snapshot) {
 	c.faults = slices.DeleteFunc(c.faults, func(f fault) bool { return !f.until.After(c.now) })
 	for _, f := range c.faults {
-		from := facts.Snapshot{}
-		if f.stale {
-			from = last
+		from := last
+		if !f.stale {
+			from = timedOut(s)
 		}
 		switch f.kind {
 		case NoZooKeeper:
