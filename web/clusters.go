@@ -41,10 +41,6 @@ type Cluster struct {
 	Stale, Warning           bool
 }
 
-// urgency orders the displayed states. The first four need an operator.
-var urgency = []string{status.LabelCritical, status.StateBlocked, status.StateActionRequired, status.StateNeedsApproval,
-	status.StatePaused, status.StateWaiting, status.StateObserving, status.StateRunning, status.StateFinished}
-
 // NewClusterListPage lists the clusters in a state, or all, the most urgent first. The title
 // counts those that need an operator, so that a tab in the background shows it.
 func NewClusterListPage(all []status.Status, show string, now time.Time) ClusterListPage {
@@ -57,7 +53,7 @@ func NewClusterListPage(all []status.Status, show string, now time.Time) Cluster
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
 	out.HasWaves, out.HasHolds = waves != nil, slices.ContainsFunc(all, func(s status.Status) bool { return s.Hold != nil })
-	waiting := 0
+	waiting, urgency := 0, status.Labels()
 	for rank, word := range urgency {
 		state := status.WaitName(word)
 		found := slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool { return stateWord(s) != word })

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/kafka/cluster"
@@ -76,7 +77,7 @@ func sparkline(points []series.Values, name series.Name, floor float64) string {
 
 func revertCard(s status.Status) RevertCard {
 	r := s.Revert
-	card := RevertCard{Value: r.Label(), Note: sentence(r.Note)}
+	card := RevertCard{Value: r.Label(), Note: humanize.Sentence(r.Note)}
 	if r.Discouraged() {
 		card.Tone = "unknown"
 	}

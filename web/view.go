@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/history/timeline"
@@ -121,7 +122,7 @@ func migration(s status.Status, now time.Time) *Migration {
 		NodeMap: nodeMap(s), Clients: clients(s.Canary), Commands: commands(s),
 		Calm: calm(s), RevertCard: revertCard(s), Checklist: stepChecklist(s, now), Required: finalizeChecklist(s)}
 	if s.Soak != nil { // the banner explains a pause
-		m.SoakLine = status.Lasting(s.Soak.ElapsedSeconds) + " of " + status.Lasting(s.Soak.RequiredSeconds) + " completed in " + string(s.Soak.Phase)
+		m.SoakLine = soakProgress(*s.Soak)
 	}
 	if s.Plan != nil {
 		m.Work = catalog.Title(s.Plan.Name)
@@ -148,19 +149,23 @@ func countGates(s status.Status) (passing, asked int) {
 
 // gateLine tells the gates that migrator is waiting for from those that are in trouble.
 func gateLine(s status.Status) string {
-	count := map[string]int{}
+	count, first := map[string]int{}, map[string]string{}
 	for _, g := range s.Gates {
 		switch {
 		case g.Later && g.Verdict != "pass":
 		case g.Pending:
 			count["being checked"]++
 		default:
-			count[g.Verdict]++
+			if count[g.Verdict]++; g.Verdict != "pass" {
+				first[g.Verdict] = cmp.Or(first[g.Verdict], g.Name)
+			}
 		}
 	}
 	var parts []string
 	for _, word := range []string{"pass", "being checked", "fail", "unknown"} {
-		if count[word] > 0 {
+		if name := first[word]; name != "" {
+			parts = append(parts, fmt.Sprintf("%d %s (%s)", count[word], word, humanize.Sample([]string{name}, count[word])))
+		} else if count[word] > 0 {
 			parts = append(parts, fmt.Sprint(count[word], " ", word))
 		}
 	}
@@ -171,12 +176,12 @@ func calm(s status.Status) string {
 	if s.Story.ToDo != "nothing" {
 		return ""
 	}
-	parts := []string{sentence(s.Story.Why)}
+	parts := []string{humanize.Sentence(s.Story.Why)}
 	if eta := left(s.ETASeconds); eta != "" && *s.ETASeconds >= 1 && s.Story.State == status.StoryWorking {
 		parts = append(parts, "About "+eta+" left in this plan.")
 	}
 	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {
-		return strings.TrimSpace(strings.Join(append(parts, "migrator continues, but see below."), " "))
+		return strings.TrimSpace(strings.Join(append(parts, "The following problem needs your attention, but does not stop the plan."), " "))
 	}
 	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
 }

@@ -52,7 +52,7 @@ func soak(s *status.Soak) string {
 	if s == nil {
 		return ""
 	}
-	line := fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
+	line := soakProgress(*s)
 	if s.PausedBecause != nil {
 		line += "; the clock is paused: " + s.PausedBy.String()
 	}
@@ -60,6 +60,10 @@ func soak(s *status.Soak) string {
 		line += ", counted from its last reset"
 	}
 	return line
+}
+
+func soakProgress(s status.Soak) string {
+	return fmt.Sprintf("%s of %s completed in %s", status.Lasting(s.ElapsedSeconds), status.Lasting(s.RequiredSeconds), s.Phase)
 }
 
 func drill(d facts.Drill) Drill {

@@ -74,7 +74,7 @@ func oneLine(s status.Status, now time.Time) string {
 	line += ": " + headline(s)
 	if s.Critical() || s.Story.State == status.StoryWaiting || s.Story.State == status.StoryStopped {
 		if s.Story.Why != "" {
-			line += " " + humanize.Capitalize(strings.TrimSuffix(s.Story.Why, ".")) + "."
+			line += " " + humanize.Sentence(strings.TrimSuffix(s.Story.Why, ".")+".")
 		}
 		line += " " + status.Advice(s.Story.ToDo)
 	}

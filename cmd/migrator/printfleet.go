@@ -45,6 +45,6 @@ func printTable(w io.Writer, rows [][]string) error {
 // needingOperator leaves out the migrations whose line in the table says enough.
 func needingOperator(all []status.Status) []status.Status {
 	return slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool {
-		return len(s.Conditions) == 0 && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn
+		return len(s.Conditions) == 0 && s.Story.Problem == "" && s.Story.State != status.StoryStopped && s.Story.State != status.StoryYourTurn
 	})
 }

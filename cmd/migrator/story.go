@@ -29,7 +29,7 @@ func writeStory(out *screen, s status.Status, now time.Time) {
 	if since != nil {
 		out.printf(" for %s", status.Lasting(now.Sub(*since).Seconds()))
 	}
-	if label == status.LabelCritical {
+	if label == status.LabelCritical || label == status.StateActionRequired && label != s.State() {
 		out.printf(" (migration state: %s)", s.State())
 	}
 	out.printf("\n  %s\n", t.Headline)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -228,11 +229,13 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	}
 	done := in.Judgement.Set(gates.StepKey(step.ID, "done"))
 	if done.Passed() && ready(s, step) {
-		if id := unclean(s, step); id != "" {
+		if stop, ok := unclean(s, step); ok {
+			id := stop.ID
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID,
 				What: fmt.Sprintf("a clean shutdown of %s could not be confirmed (%s)", id, s.Run.Actions[id].Detail),
-				ToDo: "the broker is back in the ISR. Find out why the shutdown was not clean (a container may need a longer stop timeout). `migrator retry` continues, and tolerates the same condition on the other nodes of this plan"},
-				"A node did not shut down cleanly. It is running again.", "migrator found no sign of a completed shutdown after the action "+id+" ("+s.Run.Actions[id].Detail+")")}
+				ToDo: "the node has caught up. Check in its server log why the shutdown was not clean (a container may need a longer stop timeout). Then run `migrator retry`, which also tolerates unclean shutdowns of the other nodes of this plan"},
+				humanize.Capitalize(called(in.Inventory, *stop.Node))+" did not shut down cleanly. It is running again.",
+				"migrator found no sign that the shutdown completed, so the process may have crashed or been killed (the stop reported: "+s.Run.Actions[id].Detail+")")}
 		}
 		return closing(s, step, in)
 	}
@@ -270,16 +273,16 @@ func ready(s record.State, step plan.Step) bool {
 // unclean names a stop of the step that was not clean. Controllers that a revert
 // stops for good do not count: a failed copy has halted some before, and what
 // they held is compared with ZooKeeper anyway.
-func unclean(s record.State, step plan.Step) string {
+func unclean(s record.State, step plan.Step) (plan.Action, bool) {
 	if step.Kind == plan.StopControllers || s.Run.UncleanToo {
-		return ""
+		return plan.Action{}, false
 	}
 	for _, a := range s.Work(step) {
 		if s.Run.Actions[a.ID].Unclean && !diedOfSoftware(s, step, a) {
-			return a.ID
+			return a, true
 		}
 	}
-	return ""
+	return plan.Action{}, false
 }
 
 // diedOfSoftware says that a way back found the node down: how it ended is why a person went back.

@@ -140,7 +140,7 @@ func TestControllersThatHaltedBeforeARevertStopsThemHoldNothing(t *testing.T) {
 	for _, a := range step.Actions {
 		b.intent(a.ID).ended(a.ID, record.Outcome{OK: true, Unclean: a.Kind == plan.Stop})
 	}
-	if id := unclean(b.s, step); id != "" {
-		t.Errorf("%s holds the way back", id)
+	if stop, found := unclean(b.s, step); found {
+		t.Errorf("%s holds the way back", stop.ID)
 	}
 }

@@ -143,7 +143,7 @@ func (s *stage) migrate(ctx context.Context, o Options, begun time.Time) error {
 	if broken := Broken(promises); len(broken) > 0 {
 		failure = (&BrokenError{broken}).Error()
 	}
-	return errors.Join(recordVerdict(o.Out, failure, promises), conclude(o, seen))
+	return errors.Join(recordVerdict(o.Out, failure, promises), conclude(o, seen, promises))
 }
 
 // withEvidence leaves what there is of a migration that did not get to its end.
@@ -169,8 +169,7 @@ func (s *stage) writeSoFar(ctx context.Context, o Options, failure string) error
 }
 
 // conclude prints the summary and leaves it beside the evidence.
-func conclude(o Options, seen Seen) error {
-	promises := Judge(seen)
+func conclude(o Options, seen Seen, promises []Promise) error {
 	text := Summary(seen, promises, o.Out)
 	if _, err := io.WriteString(o.Stdout, "\n"+text); err != nil {
 		return fmt.Errorf("print the summary: %w", err)

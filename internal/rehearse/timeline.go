@@ -127,7 +127,7 @@ func (t *timeline) say(now time.Time, s status.Status, text string) string {
 func (t *timeline) banner(s status.Status) string {
 	text := s.Story.Headline
 	if s.Story.Why != "" {
-		text += " " + humanize.Capitalize(strings.TrimSuffix(s.Story.Why, ".")) + "."
+		text += " " + humanize.Sentence(strings.TrimSuffix(s.Story.Why, ".")+".")
 	}
 	if t.verbose {
 		text += " [" + s.Detail + "]"

@@ -89,6 +89,19 @@ func Bytes(n float64) string {
 	return fmt.Sprintf("%.0f %s", n, unit)
 }
 
+// Sentence adds the capital and the period that a clause lacks. A first word that is a
+// name, such as migrator or min.insync.replicas, keeps its case.
+func Sentence(text string) string {
+	if first, _, _ := strings.Cut(text, " "); strings.TrimSuffix(first, "'s") != "migrator" && !strings.ContainsAny(first, ".-_/0123456789") {
+		text = Capitalize(text)
+	}
+	// A colon may introduce a command or a path, and a period would be copied with it.
+	if text == "" || strings.HasSuffix(text, ".") || strings.Contains(text, ": ") {
+		return text
+	}
+	return text + "."
+}
+
 // Sentences appends a sentence, which may be empty, to a clause.
 func Sentences(clause, next string) string {
 	if next == "" {

@@ -95,11 +95,18 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 	}{
 		{"load roll", "broker lags", 4 * time.Minute, `^\[Blocked, none\] Broker 3 has not rejoined the ISR after 4 min\. .*timed out.*logs simulated --node 3.*migrator retry`},
 		{"load roll", "loses a config", 4 * time.Minute, `^\[Blocked, none\] Broker 1 has lost configs\. \| min.insync.replicas was "2"`},
-		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized \| Check`},
+		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized.* \| Check`},
 		{"load roll", "dies at start", 90 * time.Second, `^\[Critical, critical\] Broker 1 exited after it was started`},
 		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| Do not restart brokers.*migrator retry.*revert: on-hold`},
 		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| Restore the ZooKeeper ensemble.*migrator retry.*revert: on-hold`},
-		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Waiting, none\] The migration is waiting for data that migrator cannot read`},
+		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Action required, none\] The migration is waiting for data that migrator cannot read.*for the hosts of`},
+		{"hybrid offered", "all brokers crash", 8 * time.Second, `^\[Action required, none\] Brokers 1, 2 and 3 are down`},
+		{"hybrid offered", "all brokers crash", 30 * time.Second, `^\[Critical, critical\] All brokers are unavailable`},
+		{"hybrid offered", "no broker facts", 30 * time.Second, `migrator cannot reach brokers.*writes are still acknowledged`},
+		{"hybrid offered", "no quorum facts", 30 * time.Second, `No controller reports the state of the quorum`},
+		{"load roll", "broker lags", 8 * time.Second, `^\[Waiting, none\] Waiting for broker 3`},
+		{"hybrid roll", "drops dynamic configs", 90 * time.Second, `migrator stopped it; do not start it manually \|`},
+		{"dual-write drill", "controller crashes", 90 * time.Second, `A failover drill.*has not finished`},
 		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `all gates pass, but a ZooKeeper server is down.*zk3:2181`},
 		{"load offered", "quorum lost", 30 * time.Second, `no majority.*revert: available`},
 		{"hybrid offered", "quorum lost", 30 * time.Second, `no majority.*revert: on-hold`},
@@ -201,6 +208,14 @@ func (r *run) reach(t *testing.T, at stage) status.Status {
 		t.Fatalf("%s was not reached: %s", at.name, s.Detail)
 	}
 	return s
+}
+
+func TestBanner_OffersTheLogOfTheNodeThatFailed(t *testing.T) {
+	strike(t, stageNamed("initial provision"), "controller crashes", []time.Duration{90 * time.Second}, func(s status.Status) {
+		if got := s.Commands()[0].CLI; got != "migrator logs simulated --node 3003" {
+			t.Errorf("%s is offered for %s", got, banner(s))
+		}
+	})
 }
 
 func idleBroker(s status.Status) int32 {

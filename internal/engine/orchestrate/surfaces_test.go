@@ -152,6 +152,9 @@ func contradictions(s status.Status) (out []string) {
 	for _, p := range s.Problems {
 		rule(p.Recovering && (p.Command != nil || !needsNoAction(p.Action)), "a recovering problem asks for something")
 		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
+		for _, command := range quotedCommand.FindAllString(p.Action, -1) {
+			rule(!strings.Contains(command, " "+s.Name), command+" lacks the migration's name")
+		}
 		for _, n := range s.Nodes {
 			rule(p.ID == status.NodeDown && !p.Recovering && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
 		}
@@ -168,8 +171,9 @@ func contradictions(s status.Status) (out []string) {
 }
 
 var (
-	dashboard = sync.OnceValues(web.New)
-	markup    = regexp.MustCompile("<[^>]*>")
+	dashboard     = sync.OnceValues(web.New)
+	quotedCommand = regexp.MustCompile("`migrator [^`]*`")
+	markup        = regexp.MustCompile("<[^>]*>")
 )
 
 func rendered(t *testing.T, template string, data any) string {
@@ -201,6 +205,7 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	label, _ := s.Label()
 	overview, terminal := page("page", web.NewView(&s, web.Recent{}, nil, now)), s.Story.Headline+fmt.Sprint(summary.Lines(s))
 	shows("the overview", overview, label, s.Story.Headline, "Revert"+s.Revert.Label(), s.Revert.Note)
+	shows("the list of clusters", fmt.Sprint(web.NewClusterListPage([]status.Status{s}, "", now).Clusters), label, s.Story.Headline)
 	shows("the terminal", terminal, "Revert "+s.Revert.Label(), s.Revert.Note)
 	if len(s.Problems) == 0 {
 		return out

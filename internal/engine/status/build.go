@@ -131,7 +131,9 @@ func Build(in Input) Status {
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {
-		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.ToDo == nothing &&
+		v, _ := in.Judgement.Verdict(g.Name)
+		endangersRevert := s.Revert.Discouraged() && v.Result == gates.Fail && slices.Contains(v.Sets, phases.RevertSet)
+		s.Gates[i].Pending = g.Verdict != "pass" && s.Story.ToDo == nothing && !endangersRevert &&
 			!slices.ContainsFunc(s.Problems, func(p Problem) bool { return slices.Contains(p.Gates, g.Name) })
 	}
 	return s

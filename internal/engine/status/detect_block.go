@@ -30,12 +30,13 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b.Gate != "" && b.Gate != gates.OneDriver {
 		p.Action += " The block then ends automatically."
 	}
-	p.ID, p.Since, p.rank = StepBlocked, b.At, halting
-	// An alarm keeps the lead: its advice may forbid what would otherwise end an outage.
-	alarm := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering })
-	if alarm >= 0 && independentOfBlock(in, found[alarm]) {
-		found[alarm].rank = halting
-	} else if alarm >= 0 || !slices.ContainsFunc(found, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
+	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
+	// A block that is itself an alarm keeps the lead over every outage.
+	rivals := found
+	if i := slices.IndexFunc(found, func(c Problem) bool { return c.ID == SafetyAlarm && !c.Recovering }); i >= 0 {
+		rivals = found[i : i+1]
+	}
+	if !slices.ContainsFunc(rivals, func(c Problem) bool { return c.rank == outage && independentOfBlock(in, c) }) {
 		return []Problem{p}
 	}
 	if p.rank = secondary; b.TimedOut() {
@@ -52,15 +53,22 @@ func recordedBlock(in *Input) Problem {
 	}
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
 	step, _ := in.State.OpenStep()
-	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK }) {
-		p.Cause = humanize.Sentences(p.Cause, "Since then, migrator has started the nodes of the step that were down.")
+	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Start && in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK
+	}) {
+		p.Cause = humanize.Sentences(p.Cause, "migrator has since started any node that this step had stopped.")
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
-		p.Cause = "at " + clock(b.At) + ", " + p.Cause
-		return p.running("Run %s, and check the controllers' server logs. Then retry: the drill is repeated only when all controllers are healthy.", quorumAct(in))
+		p.Cause = "at " + clock(b.At) + ", " + p.Cause + currentLeader(in)
+		return p.running("Run %s and follow its advice. When all controllers are healthy, run `migrator retry` to repeat the drill.", quorumAct(in))
 	}
 	if b.Step != "" && len(step.Batch) > 0 {
 		p.Nodes, p.Command, p.Gates = step.Batch, logsAct(in, step.Batch[0]), step.Done
+		for _, a := range slices.Backward(step.Actions) {
+			if result := in.State.Run.Actions[a.ID]; a.Node != nil && (result.Failed || result.Unclean || slices.Contains(b.Exited, a.ID)) {
+				p.Command = logsAct(in, *a.Node)
+			}
+		}
 	}
 	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {
 		return p.aboutGate(in, gate)

@@ -129,7 +129,7 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Pro
 	return c.restoringWrites(in)
 }
 
-const awaitReplicas = "Do not restart any broker. Check in the server log whether the replicas are catching up: %s."
+const awaitReplicas = "Do not restart any broker. This ends when the replicas have caught up; if they do not, look for replica fetcher, disk or network errors with %s."
 
 // restoringWrites replaces the action if the reason why clients cannot write is known.
 func (p Problem) restoringWrites(in *Input) Problem {
@@ -140,7 +140,9 @@ func (p Problem) restoringWrites(in *Input) Problem {
 	} else if command, action := frozenISRRemedy(in); action != "" {
 		p.Cause += "; a Kafka bug keeps partition leaders from changing any ISR until a restart"
 		p.Action, p.Command, p.needsOperator = action, command, true
-	} else if _, behind, _ := underReplicated(*in); len(p.Nodes) == 0 && len(behind) > 0 {
+	} else if len(p.Nodes) > 0 {
+		return p
+	} else if _, behind, _ := underReplicated(*in); len(behind) > 0 {
 		p.Nodes, p.Cause = behind, p.Cause+"; "+within(nodesAre(in, behind))+" running but out of the ISR"
 		return p.running(awaitReplicas, logsAct(in, behind[0]))
 	}
@@ -162,6 +164,15 @@ func findCanaryStall(in *Input) ([]subject, bool) {
 
 // clientsWait is how long producers may wait before the banner says so.
 const clientsWait = 10 * time.Second
+
+// canaryWrites tells a problem that producers do not feel yet from one that they do.
+func canaryWrites(in *Input) string {
+	c, ok := in.Snapshot.CanaryStats.Get()
+	if !ok || !in.CanaryRunning || c.LastAck.IsZero() || c.Stall+in.Snapshot.Begun.Sub(in.Snapshot.CanaryStats.Begun()) >= clientsWait/2 {
+		return ""
+	}
+	return "The canary's writes are still acknowledged."
+}
 
 func waitingProducers(in *Input) []subject {
 	c, ok := in.Snapshot.CanaryStats.Get()

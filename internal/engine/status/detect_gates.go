@@ -82,8 +82,8 @@ func underWay(in *Input, v gates.Judged) bool {
 
 func gateProblem(in *Input, v gates.Verdict) Problem {
 	p := Problem{Headline: faultOf(v.Gate), Cause: v.Reason().Summary, Action: v.Action}
-	if v.Gate == gates.HolderKRaft || v.Gate == gates.DualWrite {
-		p.Cause += loggedFaults(in)
+	if faults, _ := loggedFaults(in); v.Gate == gates.HolderKRaft || v.Gate == gates.DualWrite {
+		p.Cause += faults
 	}
 	if v.Impact != "" {
 		p.Cause = humanize.Sentences(sanitize.Brief(p.Cause, 2*maxWhyBytes), v.Impact)
@@ -102,10 +102,11 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 	case info.BatchFault != "" && len(step.Batch) > 0:
 		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
 		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
-	case gate == gates.QuorumFormed && !in.leader.Known():
-		p.Headline, p.Cause = "The controller quorum has no leader.", "no controller has won an election; "+withoutQuorum(in)
-		return p.running(followQuorumAdvice, quorumAct(in))
 	case gate == gates.QuorumFormed || gate == gates.QuorumHeadroom:
+		if gate == gates.QuorumFormed && !in.leader.Known() {
+			p.Headline, p.Cause = "The controller quorum has no leader.", "no controller has won an election; "+withoutQuorum(in)
+		}
+		p.Cause = humanize.Sentences(p.Cause, duringDrill(in))
 		return p.running(followQuorumAdvice, quorumAct(in))
 	case gate == gates.Parity:
 		p.Command = compareAct(in)
@@ -161,13 +162,13 @@ func (p Problem) aboutEdits(in *Input) Problem {
 
 // loggedFaults names a controller that has resigned repeatedly, which explains gates that
 // only see the elections. It is empty if there is none.
-func loggedFaults(in *Input) string {
+func loggedFaults(in *Input) (text string, id int32) {
 	for _, n := range in.Inventory.Controllers {
 		if lines, _ := in.Snapshot.Lines[n.ID].Get(); lines.Faults > 1 {
-			return fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault))
+			return fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault)), n.ID
 		}
 	}
-	return ""
+	return "", 0
 }
 
 // unknownFor is how long a gate may be unknown before that is news. Some gates read all of
@@ -188,14 +189,24 @@ func unobserved(in *Input, found []Problem) []Problem {
 	for _, v := range in.Judgement.Verdicts {
 		awaited := len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.WatchSet && key != phases.RevertSet })
 		if v.Result == gates.Unknown && v.WaitsFor == "" && awaited && in.Now.Sub(v.Since) >= unknownFor(v.Gate) && !later(in, v) && !underWay(in, v) {
-			return []Problem{{ID: "unobserved", causeID: "unobserved", Nodes: v.Machines, Gates: []string{v.Gate},
-				Headline: "The migration is waiting for data that migrator cannot read.", Cause: v.Reason().Summary, Action: restoreAccess, Command: gatesAct(in)}}
+			p := unknownGate(in, v.Verdict)
+			p.ID, p.causeID, p.Headline = "unobserved", "unobserved", "The migration is waiting for data that migrator cannot read."
+			return []Problem{p}
 		}
 	}
 	return nil
 }
 
-const restoreAccess = "Check migrator's connection and permissions for the data that the cause names."
+func unknownGate(in *Input, v gates.Verdict) Problem {
+	target := "the service that the cause names"
+	if len(v.Machines) > 0 {
+		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
+	} else if v.Unread != "" {
+		target = "this source: " + sanitize.Line(v.Unread)
+	}
+	return Problem{Nodes: v.Machines, Gates: []string{v.Gate}, Cause: humanize.Sentences(v.Reason().Summary, canaryWrites(in)),
+		Action: "Check migrator's connection and permissions for " + target + ".", Command: gatesAct(in)}
+}
 
 // waitingFor is the cause of a wait that is no problem yet.
 func waitingFor(in Input) string {

@@ -54,7 +54,7 @@ func describeLagging(in Input) Problem {
 		c.Action = "Wait. A step does not time out while the backlog shrinks."
 	}
 	if overdue || len(held) == 0 {
-		c = c.running("Wait while the under-replicated partitions decrease. If they do not, check the server log: %s.", logsAct(&in, behind[0]))
+		c = c.running("Watch the under-replicated partitions. If their number does not fall, look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))
 	}
 	if overdue {
 		after := ""
@@ -64,7 +64,7 @@ func describeLagging(in Input) Problem {
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
 	}
 	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
-	if len(down) > 0 {
+	if c.Transient = !overdue && len(down) == 0; len(down) > 0 {
 		c.Action = "Bring " + nodeList(in, down) + " back. Replicas then catch up automatically."
 	}
 	holdsRestart := slices.Contains(held, gates.ISRWithout)
@@ -77,7 +77,7 @@ func describeLagging(in Input) Problem {
 	c.Cause += "; a Kafka bug keeps " + nodeList(in, frozen) + " from changing any ISR until a restart"
 	switch button, action := frozenISRRemedy(&in); {
 	case action != "":
-		c.needsOperator, c.Command, c.Action = true, button, action
+		c.needsOperator, c.Transient, c.Command, c.Action = true, false, button, action
 	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
 	case overdue:
 		c.Action = restartFrozenLeader(frozen[0])

@@ -128,7 +128,7 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 		return lost
 	case impossibleState:
 		return Problem{Headline: "The cluster is in a state that migrator cannot handle.", Cause: clip(in.Located.Emergency),
-			Action: "Do not restart nodes. Check the named nodes, then run `migrator retry " + in.Name + "`."}
+			Action: "Do not restart nodes. Check the named nodes, then run `migrator retry`."}
 	default:
 		v, _ := in.Judgement.Verdict(name)
 		if v.Result != gates.Fail && in.State.Blocked != nil {

@@ -64,10 +64,15 @@ func findBrokerOutage(in *Input) ([]subject, bool) {
 func describeBrokerOutage(in *Input, _ []subject) Problem {
 	ids := unreachable(in, in.Inventory.Brokers)
 	c := describeNodes(in, ids)
+	exited := c.causeID == string(NodeDown)
 	c.causeID, c.Headline = "", "Most brokers are unavailable: "+nodeList(*in, ids)+"."
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
-	if canary, ok := in.Snapshot.CanaryStats.Get(); ok && in.CanaryRunning && !canary.LastAck.IsZero() && canary.Stall < clientsWait {
-		c.Action = "The canary can still write, so first check migrator's own connections. " + c.Action
+	switch {
+	case !exited && canaryWrites(in) != "":
+		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, canaryWrites(in))
+		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + within(c.Action)
+	case len(ids) == len(in.Inventory.Brokers):
+		c.Headline = "All brokers are unavailable."
 	}
 	return c
 }
@@ -129,7 +134,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 	p.Action = "Start " + names + " without changing " + humanize.Plural(len(ids), "its", "their") + " configuration."
 	switch {
 	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
-		return p.running("Run %s before you start a controller.", quorumAct(in))
+		return p.running("Run %s before you start a controller: it tells you whether that is safe.", quorumAct(in))
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
 		return p.running("Fix the cause that its server log shows: %s. A retry then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:

@@ -2,11 +2,14 @@ package status
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
 
@@ -83,14 +86,37 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 	c := Problem{causeID: "quorum", rank: urgent, Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed}, Nodes: unreachable(in, controllers),
 		Headline: "The controller quorum is not making progress."}.running(followQuorumAdvice, quorumAct(in))
 	up := len(controllers) - len(c.Nodes)
-	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in)) + loggedFaults(in)
+	faults, _ := loggedFaults(in)
+	c.Cause = fmt.Sprintf("%d of %d controllers are reachable; %s", up, len(controllers), withoutQuorum(in)) + faults
 	switch {
 	case up < quorum.Majority(len(controllers)):
 		c.Headline = "The controller quorum has no majority: " + nodeList(*in, c.Nodes) + " unreachable."
 	case in.Pulse.Judge(in.Snapshot, controllers).Verdict == quorum.TwoLeaders:
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
+	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return in.Snapshot.Quorum[n.ID].Known() }):
+		c.Headline = "No controller reports the state of the quorum."
+		c.Cause = fmt.Sprintf("%d of %d controllers respond, but not to DescribeQuorum (%s), so migrator must assume that %s",
+			up, len(controllers), clip(in.leader.Cause()), withoutQuorum(in))
 	}
+	c.Cause = humanize.Sentences(humanize.Sentences(c.Cause, duringDrill(in)), canaryWrites(in))
 	return c
+}
+
+// duringDrill says that migrator itself has stopped a controller.
+func duringDrill(in *Input) string {
+	step, ok := activeStep(in)
+	if !ok || step.Kind != plan.DrillStep || len(in.Busy) == 0 {
+		return ""
+	}
+	return "A failover drill, which stops the active controller, has not finished; migrator starts that controller again itself."
+}
+
+// currentLeader brings the cause of a failed drill up to date.
+func currentLeader(in *Input) string {
+	if leader, ok := in.leader.Get(); ok {
+		return fmt.Sprintf(". Controller %d is the active controller now", leader.ID)
+	}
+	return ""
 }
 
 // withoutQuorum is the effect of a quorum that does not commit.

@@ -34,7 +34,7 @@ func describeStalledSoak(in *Input, _ []subject) Problem {
 	}
 	p := soakCause(in, in.Clock.PauseReason())
 	p.Headline, p.Since = "The soak clock has been paused since "+clock(in.Clock.Held)+".", in.Clock.Held
-	p.Action += " The clock resumes automatically."
+	p.Action += " The clock resumes when all its gates pass."
 	return p
 }
 
@@ -54,7 +54,7 @@ func describeSoakReset(in *Input) Problem {
 	p := soakCause(in, reason)
 	p.ID, p.Headline = soakReset, "The soak was reset at "+clock(in.Clock.Begun)+"."
 	if v, _ := in.Judgement.Verdict(gates.Parity); v.Result == gates.Fail {
-		p.Headline, p.Cause, p.Gates = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}
+		p.Headline, p.Cause, p.Gates, p.Transient = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}, false
 		return p.running(listDifferences, compareAct(in))
 	}
 	p.Action += " The soak starts again when all its gates pass."
@@ -63,14 +63,20 @@ func describeSoakReset(in *Input) Problem {
 
 // soakCause explains the gate that has paused or reset the clock.
 func soakCause(in *Input, reason gates.Reason) Problem {
+	faults, faulty := loggedFaults(in)
 	switch v, judged := in.Judgement.Verdict(reason.Gate); {
+	case faults != "" && reason.Gate == gates.SameLeader:
+		return Problem{Cause: clip(reason.String()) + faults, Nodes: []int32{faulty}, Gates: []string{gates.SameLeader, gates.DualWrite, gates.HolderKRaft}}.
+			running("Find the exception behind these faults with %s. Do not restart nodes while the count rises.", logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
-		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + loggedFaults(in),
+		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + faults, Transient: true,
 			Action: "If you do not know why it happened, check the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
-		return Problem{Cause: "no controller reports that it is the leader" + loggedFaults(in), Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
+		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:
-		return Problem{Cause: clip(v.Reason().String()), Gates: []string{v.Gate}, Action: restoreAccess, Command: gatesAct(in)}
+		p := unknownGate(in, v.Verdict)
+		p.Cause = clip(v.Reason().String())
+		return p
 	default:
 		p := in.lagging()
 		if !slices.Contains(p.Gates, v.Gate) {

@@ -25,6 +25,11 @@ const (
 	LabelRecovering = "Recovering"
 )
 
+// Labels lists every result of Label, the most urgent first.
+func Labels() []string {
+	return []string{LabelCritical, StateBlocked, StateActionRequired, StateNeedsApproval, LabelRecovering, StatePaused, StateWaiting, StateObserving, StateRunning, StateFinished}
+}
+
 // Name is the displayed state. It is empty for a service that sends no story.
 func (t Story) Name() string {
 	if t.State == StoryYourTurn && t.Act != nil && (t.Act.Verb == "advance" || t.Act.Verb == "revert") {
@@ -48,9 +53,9 @@ func (s Status) State() string {
 }
 
 // Label is the displayed state, and since when it has applied. A critical severity takes
-// the place of the state: an outage must not read as "Waiting".
+// the place of the state: an outage must not read as "Waiting". Nor must a problem that asks for an action.
 func (s Status) Label() (label string, since *time.Time) {
-	lead, _ := s.Lead()
+	lead, troubled := s.Lead()
 	worst := slices.IndexFunc(s.Problems, func(p Problem) bool { return p.Severity == SeverityCritical })
 	switch {
 	case lead.Recovering:
@@ -59,6 +64,8 @@ func (s Status) Label() (label string, since *time.Time) {
 		return LabelCritical, stamp(s.Conditions[0].Since)
 	case s.Approvals.Pending():
 		return StateNeedsApproval, stamp(s.Approvals.Given[0].At)
+	case troubled && !lead.Transient && slices.Contains([]StoryState{StoryLooking, StoryWorking, StoryWaiting}, s.Story.State):
+		return StateActionRequired, s.Story.Since
 	default:
 		return s.State(), s.Story.Since
 	}

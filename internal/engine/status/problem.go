@@ -3,7 +3,9 @@ package status
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"migrator/internal/base/sanitize"
@@ -32,6 +34,8 @@ type Problem struct {
 	Explains []ConditionID `json:"explains,omitempty"`
 	// Recovering: it is no longer observed, but has not been gone for long enough to be resolved.
 	Recovering bool `json:"recovering,omitempty"`
+	// Transient: it is expected to end without an operator.
+	Transient bool `json:"transient,omitempty"`
 
 	Extent        int `json:"-"` // how many nodes, partitions or entities it affects
 	rank          rank
@@ -67,12 +71,24 @@ func detect(in *Input) []Problem {
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
+		p.Action = withName(p.Action, in.Name)
+		if p.ID == SafetyAlarm && in.State.Blocked != nil && !p.Recovering && independentOfBlock(in, *p) {
+			p.rank = halting // its advice may forbid what would otherwise end an outage
+		}
 		if p.Since.IsZero() {
 			p.Since = failingSince(in, p.Gates)
 		}
 	}
 	slices.SortStableFunc(found, func(a, b Problem) int { return cmp.Compare(a.rank, b.rank) })
 	return found
+}
+
+var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|quorum status))(`| --)")
+
+// withName completes the commands in advice from a gate or the journal, which do not know
+// the migration's name. A service with several migrations rejects a command without it.
+func withName(action, name string) string {
+	return unnamedCommand.ReplaceAllString(action, "$1 "+name+"$2")
 }
 
 // Outages are the problems that one snapshot proves, for a caller without a journal.
@@ -165,7 +181,7 @@ func (s Status) OtherProblems() []Problem {
 
 // OwnAction is the action of one of the other problems, unless the story's action covers it.
 func (s Status) OwnAction(p Problem) string {
-	if lead, _ := s.Lead(); p.Recovering || p.Action == lead.Action || slices.Contains(lead.Explains, p.ID) {
+	if lead, _ := s.Lead(); p.Recovering || strings.HasPrefix(s.Story.ToDo, p.Action) || slices.Contains(lead.Explains, p.ID) {
 		return ""
 	}
 	return p.Action

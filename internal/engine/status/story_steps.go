@@ -54,7 +54,7 @@ func afterRevert(in Input, out Story) Story {
 	if in.State.Phase == cluster.Initial {
 		to = "ZooKeeper"
 	}
-	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, clock(in.State.RevertedAt)), "the revert is complete. "+out.Headline
-	out.ToDo = "No action is needed. To migrate again, review the plan, then approve it."
+	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, clock(in.State.RevertedAt)), "the revert is complete"
+	out.ToDo = "Review and approve the next plan only if you want to migrate again."
 	return out
 }

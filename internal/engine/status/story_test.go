@@ -162,7 +162,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"a finished revert", cluster.Initial, func(in *Input) {
 			offers(in, plan.Plan{Phase: cluster.Initial})
 			in.State.RevertedAt = moment
-		}, StoryYourTurn, "Reverted to ZooKeeper at 12:00 UTC.", "the revert is complete. Ready to provision the KRaft controllers. No broker is restarted."},
+		}, StoryYourTurn, "Reverted to ZooKeeper at 12:00 UTC.", "the revert is complete"},
 		{"a file was edited", cluster.Hybrid, func(in *Input) {
 			blocked(record.Blocked{What: "files: two hashes", Gate: gates.FilesOurs})(in)
 			in.Config.Nodes[1].Properties, in.State.Files = "/etc/server.properties", map[int32]string{2: "aa"}
@@ -172,7 +172,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Done: []string{gates.QuorumFormed}, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
 			in.Decision.Verb, in.State.Run.Actions["drill"] = phases.Wait, record.ActionState{Running: true, Begun: moment}
 			fails(in, gates.QuorumFormed, "2 of 3")
-		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
+		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"another restart would stop writes", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "", "roll-1")
 			lags(in, 3)
@@ -210,11 +210,11 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
 		}, StoryWorking, "The soak was reset at 12:00 UTC.", "a fault that has since ended (broker 1 restarted unexpectedly)"},
-		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
+		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "drill-clean")
 			in.Snapshot.Running[3002] = known(false)
-		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", ""},
+		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"one that stays away for minutes", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "drill-clean")
 			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
@@ -229,7 +229,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			runs(in, back(""), "follow", "drain", "stop-controllers")
 			in.State.Window = &record.Window{Begun: moment.Add(51 * time.Second)}
 			in.Snapshot.Quorum = nil
-		}, StoryWorking, "Reverting: no active controller for 9 s.", "topic creation and leader elections are stopped until there is one"},
+		}, StoryWorking, "Reverting: no active controller for 9 s.", "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"},
 		{"going back, stopped", cluster.Load, func(in *Input) {
 			runs(in, back(""), "drain")
 			blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device"})(in)

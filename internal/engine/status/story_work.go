@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
@@ -38,17 +39,18 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = upgradeOffer(in, row, restarts+took, out)
 	}
+	out = afterRevert(in, out)
 	if len(problems) > 0 && !problems[0].Recovering {
 		if problem := strings.TrimSuffix(within(problems[0].Headline), "."); problems[0].ID == lagging && out.Why == allPass && restarts != "" {
 			out.Why = problem + ", so the first restart may have to wait"
 		} else {
-			out.Why += ", but " + problem
+			out.Why = strings.TrimSuffix(out.Why, ".") + ", but " + problem
 		}
 		if out.Act != nil {
-			out.ToDo = "Resolve the problem first. After that: " + within(out.ToDo)
+			out.ToDo = humanize.Sentences(problems[0].Action, "When that is resolved: "+within(out.ToDo))
 		}
 	}
-	return afterRevert(in, out)
+	return out
 }
 
 func restartsOf(in Input, p plan.Plan) string {
@@ -104,7 +106,7 @@ func working(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
 	pause := act("pause", "Pause", "migrator pause "+in.Name)
 	if w := windowOf(in); w != nil && w.Open {
-		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", long(in.Now.Sub(w.Begun))), "topic creation and leader elections are stopped until there is one"
+		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", long(in.Now.Sub(w.Begun))), "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"
 		return out
 	}
 	switch step.Kind {
@@ -128,7 +130,7 @@ func working(in Input, step plan.Step) Story {
 			out.Why = "the clock is paused until the next complete poll"
 		}
 	case plan.DrillStep:
-		out.Headline = "Failover drill: migrator is stopping the active controller on purpose."
+		out.Headline, out.Why = "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"
 	case plan.Drain:
 		out.Headline = "Waiting for ZooKeeper to catch up with the KRaft metadata log."
 	case plan.StopControllers:

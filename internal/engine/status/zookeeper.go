@@ -84,11 +84,15 @@ func silentZooKeeper(in *Input) []subject {
 }
 
 func describeZooKeeperOutage(in *Input, _ []subject) Problem {
-	cause := clip(in.Snapshot.Holder.Cause())
+	cause, action := "migrator's reads fail ("+clip(in.Snapshot.Holder.Cause())+")", "Check the ZooKeeper ensemble and migrator's connection to it, and restore whichever is down."
 	if members, ok := in.Snapshot.Ensemble.Get(); ok && len(members) > 0 {
 		serving := slices.DeleteFunc(slices.Clone(members), func(m facts.ZKMember) bool { return m.Serving == nil || !*m.Serving })
-		cause = fmt.Sprintf("%d of %d ZooKeeper servers are serving requests", len(serving), len(members))
+		if count := fmt.Sprintf("%d of %d ZooKeeper servers are serving requests", len(serving), len(members)); 2*len(serving) > len(members) {
+			cause, action = count+", but "+cause, "Check migrator's connection and login to ZooKeeper."
+		} else {
+			cause, action = count, "Restore the ZooKeeper ensemble."
+		}
 	}
-	return Problem{causeID: "zookeeper", rank: urgent, Headline: "ZooKeeper is unreachable.", Cause: cause,
-		Action: "Restore the ZooKeeper ensemble. Do not restart brokers or controllers until it is back."}
+	return Problem{causeID: "zookeeper", rank: urgent, Headline: "ZooKeeper is unreachable.", Cause: humanize.Sentences(cause, canaryWrites(in)),
+		Action: action + " Do not restart brokers or controllers until it is back."}
 }

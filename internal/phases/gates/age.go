@@ -39,7 +39,7 @@ func aged[T any](v *View, f facts.Fact[T], rule ageRule) facts.Fact[T] {
 	age := v.Now.Sub(f.Begun())
 	switch {
 	case age > rule.limit:
-		return facts.Unknown[T](fmt.Sprintf("read %s ago, but valid for only %s", humanize.Duration(age), humanize.Duration(rule.limit)), f.Source(), f.Begun())
+		return facts.Unknown[T](fmt.Sprintf("last read %s ago, and a gate needs data from the last %s", humanize.Duration(age), humanize.Duration(rule.limit)), f.Source(), f.Begun())
 	case -age > rule.limit:
 		// The clock was set back; such a fact would count for ever.
 		return facts.Unknown[T](fmt.Sprintf("read %s in the future", humanize.Duration(-age)), f.Source(), f.Begun())

@@ -79,7 +79,7 @@ func TestWhatABrokerWaitsForIsNotSaidBesideTheCause(t *testing.T) {
 			t.Errorf("%s %s waits for %q: %s", j.Gate, j.Result, j.WaitsFor, j.Evidence)
 		}
 	}
-	if cause, ok := out.Cause("done"); !ok || cause.Gate != NoControllerFault {
+	if cause, ok := out.Holding("done"); !ok || cause.Gate != NoControllerFault {
 		t.Errorf("the cause is %q", cause.Gate)
 	}
 }

@@ -177,5 +177,5 @@ func (l loss) remedy(ids []int32) string {
 	if strings.Contains(value, ",") {
 		value = "'[" + value + "]'"
 	}
-	return fmt.Sprintf("Restore the previous value now on each named broker: `kafka-configs.sh --bootstrap-server ... --entity-type brokers --entity-name %d --alter --add-config %s=%s`. The rolling restart continues when the value is effective; if the migration is blocked, also run `migrator retry`.", ids[0], l.key, value) + harmless
+	return fmt.Sprintf("Restore the previous value now on each named broker: `kafka-configs.sh --bootstrap-server HOST:PORT --entity-type brokers --entity-name %d --alter --add-config %s=%s`. It takes effect without a restart.", ids[0], l.key, value) + harmless
 }

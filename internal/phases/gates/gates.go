@@ -5,7 +5,6 @@
 package gates
 
 import (
-	"slices"
 	"time"
 
 	"migrator/internal/kafka/cluster"
@@ -67,6 +66,8 @@ type Verdict struct {
 	Nodes []int32
 	// Machines are those on which all rests that is not known; empty where there is more.
 	Machines []int32
+	// Unread is the source of the first fact that is unknown.
+	Unread string
 }
 
 // Settings are the parts of migrations.yaml that gates judge by.
@@ -229,20 +230,6 @@ type Judgement struct {
 	At       time.Time
 	Verdicts []Judged // those that do not pass first, causes before what they explain, then by name
 	Sets     map[string]SetState
-}
-
-// Cause is the gate of a set whose failure explains others of it.
-func (j Judgement) Cause(set string) (Judged, bool) {
-	for _, v := range j.Verdicts {
-		if v.Result == Fail && slices.Contains(v.Sets, set) && j.explains(v.Gate) {
-			return v, true
-		}
-	}
-	return Judged{}, false
-}
-
-func (j Judgement) explains(gate string) bool {
-	return slices.ContainsFunc(j.Verdicts, func(v Judged) bool { return v.WaitsFor == gate })
 }
 
 // Set returns the state of a set; the zero state (not passing) if it was not judged.

@@ -28,6 +28,7 @@ type look struct {
 	notes        []string
 	todo         advice
 	firstMissing string // the summary of missing[0]
+	unread       string // see Verdict.Unread
 	lagging      bool   // one of the problems is lag
 	frozenISRs   int    // problems that a frozen ISR causes
 
@@ -103,6 +104,9 @@ func useAged[T any](l *look, what string, f facts.Fact[T], rule ageRule) (T, boo
 	value, ok := f.Get()
 	l.saw(f.Source(), f.Begun())
 	if !ok {
+		if len(l.missing) == 0 {
+			l.unread = f.Source()
+		}
 		if len(l.missing) == 0 && path.IsAbs(what) { // a znode
 			l.firstMissing = "ZooKeeper: " + sanitize.Cause(f.Cause())
 		}
@@ -129,6 +133,7 @@ func (l *look) verdict(info Info) Verdict {
 		l.fail(&out)
 	case len(l.missing) > 0:
 		out.Evidence, out.Summary = undetermined+listed(l.missing, "; "), cmp.Or(l.firstMissing, l.missing[0])
+		out.Unread = l.unread
 		if len(l.machines) == len(l.missing) {
 			out.Machines = l.machines
 		}
