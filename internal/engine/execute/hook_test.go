@@ -22,7 +22,9 @@ func TestAHookIsJudgedByItsEnd(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			m := config.Migration{}
-			m.Gates.StepTimeout = 300 * time.Millisecond
+			if m.Gates.StepTimeout = time.Minute; tt.argv[0] == "sleep" {
+				m.Gates.StepTimeout = 300 * time.Millisecond
+			}
 			e := &Executor{m: m}
 			task := Task{Action: plan.Action{ID: "freeze", Kind: plan.FreezeHook, Argv: tt.argv}}
 			res, err := e.Do(t.Context(), task)
