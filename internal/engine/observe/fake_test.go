@@ -92,6 +92,7 @@ func healthy() sources {
 			metadata: says(facts.Metadata{ClusterID: "abc", Brokers: []facts.MetadataBroker{
 				{ID: 1, Host: "h", Port: 9001}, {ID: 2, Host: "h", Port: 9002}, {ID: 3, Host: "h", Port: 9003},
 			}}),
+			absentAt:    func(context.Context, string, int, []string) ([]string, error) { return nil, nil },
 			minISR:      says(map[string]int{"orders": 2}),
 			minISROf:    func(context.Context, []string) (map[string]int, error) { return nil, errors.New("not authorized") },
 			reassigning: says([]facts.Reassignment{}),

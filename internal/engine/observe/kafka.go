@@ -18,6 +18,7 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 	return brokersSource{
 		metadata: b.Metadata,
 		hidden:   b.Hidden,
+		absentAt: b.AbsentAt,
 		minISR: func(ctx context.Context) (map[string]int, error) {
 			md, err := b.Metadata(ctx)
 			if err != nil {

@@ -108,6 +108,7 @@ type Observer struct {
 	// ownAbout is the batch that the operator's own command was asked about.
 	ownAbout []int32
 	absent   map[string]time.Time // since when brokers do not know a topic that exists
+	deleted  map[topicKey]bool    // topics that remain only in a broker's metadata cache
 }
 
 // New describes the cluster to read and waits for no connection: a cluster that
@@ -190,6 +191,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	if want.Log {
 		s.Log = logOfLeader(s, o.m.Inventory().Controllers)
 	}
+	o.dropDeletedTopics(ctx, &s, r)
 	o.wholeMetadata(ctx, &s, r)
 	o.learnTopics(ctx, &s)
 	o.dateDeletions(ctx, &s)

@@ -42,6 +42,7 @@ type zookeeperSource struct {
 type brokersSource struct {
 	metadata       func(context.Context) (facts.Metadata, error)
 	hidden         func(ctx context.Context, topics []string) (hidden, absent []string, err error)
+	absentAt       func(ctx context.Context, host string, port int, topics []string) ([]string, error)
 	minISR         func(context.Context) (map[string]int, error)
 	minISROf       func(ctx context.Context, topics []string) (map[string]int, error)
 	reassigning    func(context.Context) ([]facts.Reassignment, error)

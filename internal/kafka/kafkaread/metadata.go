@@ -47,6 +47,31 @@ func (b *Brokers) Metadata(ctx context.Context) (facts.Metadata, error) {
 // Hidden asks about topics by name, which a broker answers one by one: hidden
 // are those that we may not describe, absent those that it does not know.
 func (b *Brokers) Hidden(ctx context.Context, topics []string) (hidden, absent []string, err error) {
+	resp, err := first(ctx, b, func(ctx context.Context, n *node) (*kmsg.MetadataResponse, error) {
+		return ask[*kmsg.MetadataResponse](ctx, n, metadataByName(topics))
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	hidden, absent = rejectedTopics(resp)
+	return hidden, absent, nil
+}
+
+// AbsentAt returns those of the topics that one broker does not know.
+func (b *Brokers) AbsentAt(ctx context.Context, host string, port int, topics []string) ([]string, error) {
+	n, err := b.node(net.JoinHostPort(host, strconv.Itoa(port)))
+	if err != nil {
+		return nil, err
+	}
+	resp, err := ask[*kmsg.MetadataResponse](ctx, n, metadataByName(topics))
+	if err != nil || len(resp.Brokers) == 0 { // a broker that has just started knows no topic
+		return nil, err
+	}
+	_, absent := rejectedTopics(resp)
+	return absent, nil
+}
+
+func metadataByName(topics []string) *kmsg.MetadataRequest {
 	req := kmsg.NewPtrMetadataRequest()
 	req.AllowAutoTopicCreation = false
 	for _, name := range topics {
@@ -54,12 +79,10 @@ func (b *Brokers) Hidden(ctx context.Context, topics []string) (hidden, absent [
 		topic.Topic = kmsg.StringPtr(name)
 		req.Topics = append(req.Topics, topic)
 	}
-	resp, err := first(ctx, b, func(ctx context.Context, n *node) (*kmsg.MetadataResponse, error) {
-		return ask[*kmsg.MetadataResponse](ctx, n, req)
-	})
-	if err != nil {
-		return nil, nil, err
-	}
+	return req
+}
+
+func rejectedTopics(resp *kmsg.MetadataResponse) (hidden, absent []string) {
 	for _, t := range resp.Topics {
 		if t.Topic == nil {
 			continue
@@ -71,7 +94,7 @@ func (b *Brokers) Hidden(ctx context.Context, topics []string) (hidden, absent [
 			absent = append(absent, *t.Topic)
 		}
 	}
-	return hidden, absent, nil
+	return hidden, absent
 }
 
 func metadataOf(resp *kmsg.MetadataResponse) (facts.Metadata, error) {
