@@ -3,6 +3,7 @@
 #
 # A suite has either `package` and `tests`, all of which must pass, or a shell command in `run`.
 # `background` is for a command in virtual time, which runs beside the others at the lowest priority.
+# Virtual time costs less on one thread, hence -cpu 1.
 # `covers` lists areas and paths. A directory includes its testdata, and with /... its subdirectories.
 
 areas:
@@ -145,6 +146,7 @@ suites:
     tests:
       - TestEarlyRevert_KeepsTopicsCreatedAfterALateMetadataMigration
       - TestInterruptedStop_LeavesTheClusterAvailable
+      - TestMissedDeletion_LeavesNoPartitionForTheGates
       - TestScramLoaded_StopsTheRollAtABrokerThatLostItsCredentials
       - TestSeededFaults_MigrationAndRevertLoseNothing
 
@@ -278,12 +280,12 @@ suites:
   - name: simulation
     covers: [engine, internal/engine/fleet, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
+    run: GOGC=400 SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -cpu 1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
 
   - name: search
     covers: [engine, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: '"$GO" test -vet=off -count=1 -timeout 6h -run TestSearch ./internal/engine/orchestrate'
+    run: GOGC=400 "$GO" test -vet=off -count=1 -cpu 1 -timeout 6h -run TestSearch ./internal/engine/orchestrate
 
   - name: resilience
     covers: [engine, internal/engine/status/..., web, test/resilience]
@@ -297,7 +299,7 @@ suites:
   - name: race
     covers: [cmd/..., internal/..., web/..., test/architecture, test/browser, test/docgen, test/headlines, test/manual, test/monitoring/..., test/nightly]
     prepare: sh test/nightly/tools.sh "gcc:gcc libc6-dev"
-    run: MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
+    run: GOGC=400 MIGRATOR_NIGHTLY= CGO_ENABLED=1 "$GO" test -vet=off -count=1 -short -race -timeout 80m $("$GO" list ./... | grep -v /test/lab)
 
   - name: fuzz
     covers:
