@@ -26,7 +26,8 @@ var actionNames = map[plan.ActionKind]string{
 	plan.Stop: "Stop", plan.Write: "Write the properties file", plan.FormatDirs: "Format the storage", plan.Start: "Start", plan.Install: "Install Kafka",
 	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
 	plan.MetadataWrite: "Test a metadata write", plan.CreateStates: "Create missing partition states", plan.RevertZnodes: "Release the controller role in ZooKeeper",
-	plan.RunDrill: "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
+	plan.AwaitDualWrite: "Wait for dual write",
+	plan.RunDrill:       "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
 }
 
 // stepChecklist shows the open step, with one item for each kind of action in its batch.

@@ -48,6 +48,9 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if known {
 			card.Value = m.format(value)
 		}
+		if m.name == series.Write && card.Tone == "fail" && s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000 {
+			card.Value += ", ended"
+		}
 		out = append(out, card)
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/quorum"
 )
 
 // Tile is one node at a glance. Its mark differs with its state, not only its color.
@@ -114,16 +115,24 @@ func tile(s status.Status, n status.Node) Tile {
 		is("↻", "restarting", "restarting")
 	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && n.Mode == nil:
 		is("↻", "restarting", "starting")
-	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Story.ToDo == "nothing" && (stopped || n.Mode == nil):
+	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (s.Story.ToDo == "nothing" || n.Idle) && (stopped || n.Mode == nil):
 		is("↻", "restarting", "restarting for the drill")
 	case n.Idle && (stopped || n.Mode == nil):
 		is("", "todo", "not running, as planned")
 	case stopped:
 		is("✗", "dead", "down")
+	case n.Mode == nil && n.Role == cluster.Controller && s.Quorum != nil && s.Quorum.Verdict == quorum.Healthy:
+		is("?", "unknown", "in the quorum, mode unknown")
 	case n.Mode == nil:
 		is("?", "unknown", "unreachable")
 	case n.ISRFull != nil && !*n.ISRFull:
 		is("!", "behind", "out of the ISR")
+	case slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return !p.Recovering && slices.Contains(p.Nodes, n.ID) }):
+		is("!", "behind", "running, named in a problem")
+	case n.Role == cluster.Controller && s.Quorum != nil && !s.Quorum.Verdict.Commits() && (len(s.Problems) > 0 || s.Revert.Discouraged()):
+		is("!", "behind", "running, quorum not confirmed")
+	case n.WantedMode != nil && *n.WantedMode != *n.Mode && n.Leader && n.Role == cluster.Controller:
+		is("★", "todo", "active controller, restart pending")
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
 		is("", "todo", "pending, in "+modeName(*n.Mode))
 	case n.Leader && n.Role == cluster.Controller && slices.ContainsFunc(s.Nodes, func(b status.Node) bool { return b.Leader && b.Role == cluster.Broker }):

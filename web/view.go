@@ -176,12 +176,16 @@ func calm(s status.Status) string {
 	if s.Story.ToDo != "nothing" {
 		return ""
 	}
-	parts := []string{humanize.Sentence(s.Story.Why)}
+	why := humanize.Sentence(s.Story.Why)
+	if why != "" && !strings.HasSuffix(strings.TrimSuffix(why, "”"), ".") {
+		why += "."
+	}
+	parts := []string{why}
 	if eta := left(s.ETASeconds); eta != "" && *s.ETASeconds >= 1 && s.Story.State == status.StoryWorking {
 		parts = append(parts, "About "+eta+" left in this plan.")
 	}
 	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {
-		return strings.TrimSpace(strings.Join(append(parts, "The following problem needs your attention, but does not stop the plan."), " "))
+		return strings.TrimSpace(strings.Join(append(parts, "The plan continues while its gates pass, but note the following."), " "))
 	}
 	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
 }

@@ -152,7 +152,7 @@ func clients(c *facts.Felt) string {
 	if c == nil {
 		return "no records written yet"
 	}
-	text := fmt.Sprintf("%d records acknowledged, %d lost, longest stall so far %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
+	text := fmt.Sprintf("%d records acknowledged, %d lost, longest stall of the whole migration %s", c.Acked, c.Lost, millisInWords(c.LongestStallMS))
 	if probes := c.Describe(); probes != "" {
 		text += "; " + probes
 	}

@@ -52,28 +52,41 @@ func recordedBlock(in *Input) Problem {
 		return Problem{Headline: "The step timed out, but its gates pass now.", Cause: "a step does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
 	}
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
+	if v, _ := in.Judgement.Verdict(b.Gate); b.Gate == gates.SomeoneActs && v.Result == gates.Fail {
+		p.Cause = v.Reason().Summary // it has a duration
+	}
 	step, _ := in.State.OpenStep()
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Start && in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK
 	}) {
-		p.Cause = humanize.Sentences(p.Cause, "migrator has since started any node that this step had stopped.")
+		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, so that the step leaves no node down.")
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
 		p.Cause = "at " + clock(b.At) + ", " + p.Cause + currentLeader(in)
 		return p.running("Run %s and follow its advice. When all controllers are healthy, run `migrator retry` to repeat the drill.", quorumAct(in))
 	}
 	if b.Step != "" && len(step.Batch) > 0 {
-		p.Nodes, p.Command, p.Gates = step.Batch, logsAct(in, step.Batch[0]), step.Done
-		for _, a := range slices.Backward(step.Actions) {
-			if result := in.State.Run.Actions[a.ID]; a.Node != nil && (result.Failed || result.Unclean || slices.Contains(b.Exited, a.ID)) {
-				p.Command = logsAct(in, *a.Node)
-			}
-		}
+		p.Nodes, p.Gates = failedInBatch(in, step), step.Done
+		p.Command = logsAct(in, p.Nodes[0])
 	}
 	if gate := cmp.Or(b.Gate, b.Awaited.Gate); gate != "" && !b.Awaited.Unknown {
 		return p.aboutGate(in, gate)
 	}
 	return p
+}
+
+// failedInBatch are the nodes whose actions went wrong, or else the whole batch.
+func failedInBatch(in *Input, step plan.Step) (ids []int32) {
+	for _, a := range step.Actions {
+		result := in.State.Run.Actions[a.ID]
+		if a.Node != nil && !slices.Contains(ids, *a.Node) && (result.Failed || result.Unclean || slices.Contains(in.State.Blocked.Exited, a.ID)) {
+			ids = append(ids, *a.Node)
+		}
+	}
+	if len(ids) == 0 {
+		return step.Batch
+	}
+	return ids
 }
 
 // independentOfBlock says that an outage is not merely the effect of the blocked step, so that

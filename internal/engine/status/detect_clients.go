@@ -90,15 +90,24 @@ func missingReplicas(p *facts.Partition) []int32 {
 	return slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return p.HasLeader && slices.Contains(p.ISR, id) })
 }
 
+// partitionFault is the wording for one state of partitions.
+type partitionFault struct{ state, brokers, effect, action string }
+
+var (
+	withoutLeader = partitionFault{"offline", "not served by", "clients can neither read nor write",
+		"A partition gets a leader when one of its last in-sync replicas has finished starting, so do not restart them again. If that takes more than a minute, look for log recovery or errors with %s."}
+	belowMinISR = partitionFault{"below min ISR", "missing from the ISR:", "producers with acks=all cannot write to", awaitReplicas}
+)
+
 func describeOfflinePartitions(in *Input, subjects []subject) Problem {
-	return describePartitions(in, subjects, "offline", "clients can neither read nor write")
+	return describePartitions(in, subjects, withoutLeader)
 }
 
 func describeUnderMinISR(in *Input, subjects []subject) Problem {
-	return describePartitions(in, subjects, "below min ISR", "producers with acks=all cannot write to")
+	return describePartitions(in, subjects, belowMinISR)
 }
 
-func describePartitions(in *Input, subjects []subject, state, effect string) Problem {
+func describePartitions(in *Input, subjects []subject, fault partitionFault) Problem {
 	wanted := make(map[subject]bool, len(subjects))
 	for _, s := range subjects {
 		wanted[s] = true
@@ -120,11 +129,14 @@ func describePartitions(in *Input, subjects []subject, state, effect string) Pro
 	for _, s := range subjects[:min(len(subjects), namedAtOnce)] {
 		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(s.name), s.id))
 	}
-	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + state + ".", Cause: effect + " " + humanize.Sample(names, len(subjects)),
+	c := Problem{Nodes: slices.Sorted(maps.Keys(missing)), Headline: count + " " + fault.state + ".", Cause: fault.effect + " " + humanize.Sample(names, len(subjects)),
 		Action: "Check the replicas with `kafka-topics.sh --describe`. Do not restart brokers."}
+	if step, stepping := activeStep(in); stepping && len(step.Impact) > 0 {
+		c.Cause += " (not counting " + humanize.Count(len(step.Impact), "partition", "partitions") + " that the approved plan expects to be unavailable)"
+	}
 	if len(c.Nodes) > 0 {
-		c.Headline = fmt.Sprintf("%s %s; missing from the ISR: %s.", count, state, nodeList(*in, c.Nodes))
-		c = c.running(awaitReplicas, logsAct(in, c.Nodes[0]))
+		c.Headline = fmt.Sprintf("%s %s; %s %s.", count, fault.state, fault.brokers, nodeList(*in, c.Nodes))
+		c = c.running(fault.action, logsAct(in, c.Nodes[0]))
 	}
 	return c.restoringWrites(in)
 }
@@ -171,7 +183,7 @@ func canaryWrites(in *Input) string {
 	if !ok || !in.CanaryRunning || c.LastAck.IsZero() || c.Stall+in.Snapshot.Begun.Sub(in.Snapshot.CanaryStats.Begun()) >= clientsWait/2 {
 		return ""
 	}
-	return "The canary's writes are still acknowledged."
+	return "The canary can write at the moment."
 }
 
 func waitingProducers(in *Input) []subject {

@@ -3,6 +3,7 @@ package status
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"migrator/internal/base/humanize"
@@ -40,9 +41,6 @@ func failingGates(in *Input, found []Problem) []Problem {
 		}
 		p := gateProblem(in, v.Verdict)
 		p.ID, p.causeID = ConditionID(v.Gate), v.Gate
-		if step, stepping := activeStep(in); stepping && step.Kind == plan.Roll && slices.Contains(step.Done, v.Gate) {
-			p.Cause = humanize.Sentences(p.Cause, "migrator holds the next restart.")
-		}
 		for _, other := range in.Judgement.Verdicts {
 			if other.WaitsFor == v.Gate {
 				p.Hides = append(p.Hides, other.Gate)
@@ -82,22 +80,25 @@ func underWay(in *Input, v gates.Judged) bool {
 
 func gateProblem(in *Input, v gates.Verdict) Problem {
 	p := Problem{Headline: faultOf(v.Gate), Cause: v.Reason().Summary, Action: v.Action}
-	if faults, _ := loggedFaults(in); v.Gate == gates.HolderKRaft || v.Gate == gates.DualWrite {
-		p.Cause += faults
-	}
 	if v.Impact != "" {
 		p.Cause = humanize.Sentences(sanitize.Brief(p.Cause, 2*maxWhyBytes), v.Impact)
 	}
 	if v.Gate == gates.NoOldClients && len(v.Subjects) > 0 {
 		p.Command = overrideAct(in.Name, v.Gate)
 	}
-	return p.aboutGate(in, v.Gate)
+	p = p.aboutGate(in, v.Gate)
+	if faults, _ := loggedFaults(in); faults != "" && slices.Contains(p.Gates, gates.DualWrite) {
+		p.Cause = strings.TrimSuffix(p.Cause, ".") + faults
+	}
+	return p
 }
 
 // aboutGate adds the nodes and the command that belong to a failing gate.
 func (p Problem) aboutGate(in *Input, gate string) Problem {
 	p.Gates = []string{gate}
 	info, _ := gates.Describe(gate)
+	leader, hasLeader := in.leader.Get()
+	holder, _ := in.Snapshot.Holder.Get()
 	switch step, _ := in.State.OpenStep(); {
 	case info.BatchFault != "" && len(step.Batch) > 0:
 		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
@@ -108,14 +109,27 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		}
 		p.Cause = humanize.Sentences(p.Cause, duringDrill(in))
 		return p.running(followQuorumAdvice, quorumAct(in))
-	case gate == gates.Parity:
+	case gate == gates.Parity || gate == gates.MetadataWrite && failing(in, gates.Parity):
+		p.Gates = []string{gates.Parity, gates.MetadataWrite}
+		if len(in.State.Down) == 0 { // once a revert has stopped the controllers, only the gate's own advice applies
+			return p.aboutDifferences(in)
+		}
 		p.Command = compareAct(in)
+	case gate == gates.HolderKRaft && hasLeader && holder.KRaft():
+		p.Nodes, p.Gates = []int32{leader.ID}, []string{gate, gates.DualWrite}
+		p.Cause = fmt.Sprintf("controller %d was elected, but ZooKeeper still has the earlier claim of controller %d; dual write resumes when it is replaced", leader.ID, holder.ID)
+		return p.running("This takes a few seconds after an election. If it lasts, look for a migration fault with %s.", logsAct(in, leader.ID))
 	case gate == gates.NoControllerFault:
+		p.Cause = strings.TrimSuffix(p.Cause, ".") + "; " + withoutQuorum(in)
+		p.Action += " Then fix what the exception names."
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
 		}
 	case gate == gates.SomeoneActs:
-		p.Command = revertAct(in)
+		if p.Command = revertAct(in); hasLeader {
+			p.Nodes = []int32{leader.ID}
+			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers; its server log is the one to read.", leader.ID))
+		}
 	case gate == gates.NoOldClients:
 		return p.aboutOldClients(in)
 	case gate == gates.FilesOurs || gate == gates.BatchFile:
@@ -201,6 +215,8 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 	target := "the service that the cause names"
 	if len(v.Machines) > 0 {
 		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
+	} else if v.Unread != "" && v.Unread == in.Snapshot.CanaryStats.Source() {
+		target = "the topic " + in.Config.Canary.Topic
 	} else if v.Unread != "" {
 		target = "this source: " + sanitize.Line(v.Unread)
 	}
@@ -211,7 +227,9 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 // waitingFor is the cause of a wait that is no problem yet.
 func waitingFor(in Input) string {
 	for _, set := range in.Decision.Awaits {
-		if v, ok := in.Judgement.Holding(set); ok {
+		if v, ok := in.Judgement.Holding(set); ok && v.Result == gates.Unknown {
+			return clip(v.Reason().String()) + ". It keeps polling, and reports a problem after " + long(unknownFor(v.Gate))
+		} else if ok {
 			return clip(v.Reason().Summary)
 		}
 	}

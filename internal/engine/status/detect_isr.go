@@ -78,6 +78,9 @@ func describeLagging(in Input) Problem {
 	switch button, action := frozenISRRemedy(&in); {
 	case action != "":
 		c.needsOperator, c.Transient, c.Command, c.Action = true, false, button, action
+		if !overdue {
+			c.Headline = nodesAre(&in, behind) + " out of the ISR."
+		}
 	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
 	case overdue:
 		c.Action = restartFrozenLeader(frozen[0])

@@ -76,10 +76,16 @@ func findDivergence(in *Input) ([]subject, bool) {
 
 func describeDivergence(in *Input, subjects []subject) Problem {
 	return Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
-		Gates: []string{gates.Parity, gates.MetadataWrite}}.running(listDifferences, compareAct(in))
+		Gates: []string{gates.Parity, gates.MetadataWrite}}.aboutDifferences(in)
 }
 
-const listDifferences = "Do not revert or finalize. List the differences and their remedy with %s."
+func (p Problem) aboutDifferences(in *Input) Problem {
+	caution := "Do not revert or finalize."
+	if run := in.State.Run; run != nil && run.Plan.Revert {
+		caution = "You need not stop the revert: it leaves the controllers running while the two differ."
+	}
+	return p.running(caution+" List the differences and their remedy with %s.", compareAct(in))
+}
 
 // Subjects of a safety alarm that are not gates.
 const (

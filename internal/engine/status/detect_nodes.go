@@ -9,6 +9,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -52,7 +53,14 @@ func activeStep(in *Input) (plan.Step, bool) {
 // drilling: a drill has one controller down on purpose, and starts it again itself.
 func drilling(in *Input) bool {
 	step, ok := activeStep(in)
-	return ok && step.Kind == plan.DrillStep && in.Now.Sub(in.State.Run.OpenedAt) < 2*patience
+	if !ok || step.Kind != plan.DrillStep {
+		return false
+	}
+	begun := in.State.Run.OpenedAt
+	for _, a := range step.Actions { // a retry may have repeated it
+		begun = phases.Latest(begun, in.State.Run.Actions[a.ID].Begun)
+	}
+	return in.Now.Sub(begun) < 2*patience
 }
 
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
@@ -69,7 +77,7 @@ func describeBrokerOutage(in *Input, _ []subject) Problem {
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
 	switch {
 	case !exited && canaryWrites(in) != "":
-		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, canaryWrites(in))
+		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, "The canary can write, so the fault is probably in migrator's own connection.")
 		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + within(c.Action)
 	case len(ids) == len(in.Inventory.Brokers):
 		c.Headline = "All brokers are unavailable."
@@ -113,6 +121,16 @@ func describeDownNodes(in *Input, subjects []subject) Problem {
 
 // describeNodes tells a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Problem {
+	silent := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
+		running, known := in.Snapshot.Running[id].Get()
+		return known && !running
+	})
+	if exited := without(ids, silent); len(exited) > 0 && len(silent) > 0 { // the certain remedy comes first
+		p, rest := describeNodes(in, exited), describeNodes(in, silent)
+		p.Cause = fmt.Sprintf("%s down (%s), and %s unreachable (%s)", within(nodesAre(in, exited)), p.Cause, within(nodesAre(in, silent)), rest.Cause)
+		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" "+rest.Action
+		return p
+	}
 	names := nodeList(*in, ids)
 	p := Problem{causeID: "node-silent", rank: urgent, Nodes: ids, Gates: []string{gates.NoOtherDown, gates.Inventory},
 		Headline: nodesAre(in, ids) + " unreachable.", Cause: cmp.Or(in.Snapshot.Running[ids[0]].Cause(), in.Snapshot.API[ids[0]].Cause()), Action: "Check the host and network of " + names + "."}
@@ -136,10 +154,10 @@ func describeNodes(in *Input, ids []int32) Problem {
 	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
 		return p.running("Run %s before you start a controller: it tells you whether that is safe.", quorumAct(in))
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
-		return p.running("Fix the cause that its server log shows: %s. A retry then starts it.", logsAct(in, n.ID))
+		return p.running("Fix the cause that the server log of "+names+" shows: %s. A retry then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:
 		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
-		p.Action += humanize.Plural(len(ids), "", " The command is for "+n.Name()+"; do the same for the others.")
+		p.Action += humanize.Plural(len(ids), "", " For "+n.Name()+", run `"+p.Command.CLI+"` on "+n.Host+".")
 	}
 	return p
 }

@@ -95,8 +95,8 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 		c.Headline, c.Cause = "Two controllers claim to be the active controller.", "the metadata log may have forked"
 	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return in.Snapshot.Quorum[n.ID].Known() }):
 		c.Headline = "No controller reports the state of the quorum."
-		c.Cause = fmt.Sprintf("%d of %d controllers respond, but not to DescribeQuorum (%s), so migrator must assume that %s",
-			up, len(controllers), clip(in.leader.Cause()), withoutQuorum(in))
+		c.Cause = fmt.Sprintf("%d of %d controllers respond, but their DescribeQuorum fails (%s). Assume that the quorum is down: %s",
+			up, len(controllers), clip(in.Snapshot.Quorum[controllers[0].ID].Cause()), withoutQuorum(in))
 	}
 	c.Cause = humanize.Sentences(humanize.Sentences(c.Cause, duringDrill(in)), canaryWrites(in))
 	return c
@@ -108,7 +108,7 @@ func duringDrill(in *Input) string {
 	if !ok || step.Kind != plan.DrillStep || len(in.Busy) == 0 {
 		return ""
 	}
-	return "A failover drill, which stops the active controller, has not finished; migrator starts that controller again itself."
+	return "A failover drill, which stops the active controller, has not finished; migrator starts that controller again, stops no other, and blocks if the drill times out."
 }
 
 // currentLeader brings the cause of a failed drill up to date.
@@ -121,7 +121,7 @@ func currentLeader(in *Input) string {
 
 // withoutQuorum is the effect of a quorum that does not commit.
 func withoutQuorum(in *Input) string {
-	if in.State.Phase == cluster.Initial {
+	if holder, _ := in.Snapshot.Holder.Get(); in.State.Phase == cluster.Initial || holder.Present && !holder.KRaft() {
 		return "brokers do not use the quorum yet, but the migration cannot continue"
 	}
 	return "leader elections and metadata changes have stopped"

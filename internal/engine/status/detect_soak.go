@@ -34,7 +34,7 @@ func describeStalledSoak(in *Input, _ []subject) Problem {
 	}
 	p := soakCause(in, in.Clock.PauseReason())
 	p.Headline, p.Since = "The soak clock has been paused since "+clock(in.Clock.Held)+".", in.Clock.Held
-	p.Action += " The clock resumes when all its gates pass."
+	p.Action += " The clock resumes after its gates have passed in consecutive polls."
 	return p
 }
 
@@ -55,9 +55,13 @@ func describeSoakReset(in *Input) Problem {
 	p.ID, p.Headline = soakReset, "The soak was reset at "+clock(in.Clock.Begun)+"."
 	if v, _ := in.Judgement.Verdict(gates.Parity); v.Result == gates.Fail {
 		p.Headline, p.Cause, p.Gates, p.Transient = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}, false
-		return p.running(listDifferences, compareAct(in))
+		return p.aboutDifferences(in)
 	}
-	p.Action += " The soak starts again when all its gates pass."
+	if in.Judgement.Set(phases.SoakSet).Passing {
+		p.Action = "Nothing is urgent: the soak is running again from zero. " + p.Action
+	} else {
+		p.Action += " The soak starts again when all its gates pass."
+	}
 	return p
 }
 
@@ -70,7 +74,7 @@ func soakCause(in *Input, reason gates.Reason) Problem {
 			running("Find the exception behind these faults with %s. Do not restart nodes while the count rises.", logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
 		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + faults, Transient: true,
-			Action: "If you do not know why it happened, check the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
+			Action: "Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:

@@ -62,6 +62,7 @@ func detectors() []detector {
 		{id: ZooKeeperDown, title: "stopped ZooKeeper servers", delay: raiseAfter, find: findStoppedZooKeeper, describe: describeStoppedZooKeeper},
 		{id: MirrorBehind, title: "a lagging mirror", find: findMirrorBehind, describe: describeMirrorBehind},
 		{check: degradedZooKeeper},
+		{check: unconfirmed},
 		{check: blockedStep}, // last, because any of the others may be its cause
 	}
 }

@@ -3,8 +3,10 @@ package status
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
 )
 
@@ -12,6 +14,8 @@ const (
 	// raiseAfter outlasts a controller election and a broker's fencing, which the cluster
 	// gets over by itself, and leaves Prometheus time to alert within a minute.
 	raiseAfter = 15 * time.Second
+	// noticeAfter outlasts one failed poll and a clean election.
+	noticeAfter = 4 * time.Second
 	// clearAfter keeps a condition that flaps from being resolved and raised again.
 	clearAfter = 5 * time.Second
 )
@@ -131,14 +135,47 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 
 func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
-		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and migrator is checking that it does not return. It was: “" + was.Headline + "”", Action: nothing}
+		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + long(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
 	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && len(without(was.Nodes, step.Batch)) == 0 {
 		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem; the step blocks if it does not"
+	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
+		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
+	}
+	if _, behind, _ := underReplicated(*in); len(behind) > 0 {
+		p.Cause = nodeList(*in, behind) + " must still rejoin the ISR, and migrator reports it if that takes too long. " + humanize.Sentence(p.Cause)
+	}
+	if writes := canaryWrites(in); writes != "" && was.Severity == SeverityCritical {
+		p.Cause = writes + " " + humanize.Sentence(p.Cause)
 	}
 	if was.rank >= holding && was.Severity != SeverityCritical {
 		p.rank = background
 	}
 	return p
+}
+
+// unconfirmed is the first condition that is still within its delay. Without it, the
+// status would look healthy in the first seconds of an outage that nothing else proves.
+func unconfirmed(in *Input, found []Problem) []Problem {
+	if drillOnTime(in) || slices.ContainsFunc(found, func(p Problem) bool { return p.rank < background && !p.Transient }) {
+		return nil
+	}
+	for i, d := range detectors() {
+		t := in.Monitor.track(i)
+		if t.active != nil || !t.known || len(t.since) == 0 || d.delay != raiseAfter {
+			continue
+		}
+		since := slices.MinFunc(slices.Collect(maps.Values(t.since)), time.Time.Compare)
+		if in.Snapshot.Begun.Sub(since) < noticeAfter {
+			continue
+		}
+		if subjects, _ := d.find(in); len(subjects) > 0 {
+			p := d.describe(in, subjects)
+			return []Problem{{ID: "unconfirmed", Transient: true, Since: since, Nodes: p.Nodes, Headline: "There are first signs of " + d.title + ".",
+				Cause:  humanize.Sentences(p.Headline, humanize.Sentence(p.Cause)),
+				Action: "No action is needed yet. Kafka often recovers within seconds; if this lasts " + long(d.delay) + ", migrator alerts and says what to do."}}
+		}
+	}
+	return nil
 }
 
 // Raised returns a condition as it was last observed, and since when it has been clearing.

@@ -135,7 +135,7 @@ func explains(in *Input, cause, effect Problem) bool {
 	case slices.Contains(cause.Explains, effect.ID):
 		return true
 	case effect.Recovering:
-		return cause.Recovering || cause.rank == outage || effect.rank == background
+		return cause.Recovering || cause.rank == outage || effect.ID == MetadataDiverged && slices.Contains(cause.Gates, gates.Parity) || effect.rank == background
 	case cause.ID == StepBlocked && effect.rank == outage:
 		return !independentOfBlock(in, effect)
 	}

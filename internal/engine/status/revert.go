@@ -5,6 +5,7 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 )
 
 // Availability says whether a revert can start now, and would succeed.
@@ -33,14 +34,34 @@ func (r Revert) Discouraged() bool {
 
 // judged combines the routes that exist with the problems that are in their way.
 func (r Revert) judged(in *Input, problems []Problem) Revert {
-	_, stepping := activeStep(in)
 	run := in.State.Run
-	exists := r.Possible || r.Software != ""
 	// While finalize runs, an unknown route may be one that has just closed.
 	finalizing := in.State.Phase == cluster.Finalize || run != nil && run.Plan.Called() == string(cluster.Finalize)
+	r = r.withAvailability(in, problems, finalizing)
+	if !finalizing || in.State.Onward {
+		return r
+	}
+	const lastChance = "finalize has begun, and becomes irreversible when a restarted controller is elected, even during a pause"
+	switch r.Availability {
+	case RevertAvailable:
+		r.Note = "only for the moment: " + lastChance
+	case RevertOnHold:
+		r.Note += ", but assume that it will not become possible again: " + lastChance
+	case RevertUnknown:
+		r.Note = "assume that it is no longer possible: " + lastChance
+	default:
+	}
+	return r
+}
+
+func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool) Revert {
+	step, stepping := activeStep(in)
+	run := in.State.Run
+	exists := r.Possible || r.Software != ""
 	expected := exists || r.Unknown && !finalizing
 	if run != nil && run.Plan.Revert {
-		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal(); in.State.Blocked != nil {
+		mode := map[string]string{string(cluster.Initial): " (ZooKeeper mode)", string(cluster.Load): " (migration mode)"}[run.Plan.Goal()]
+		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal()+mode; in.State.Blocked != nil {
 			r.Note += "; it is blocked until the problem is fixed"
 		}
 		return r
@@ -61,11 +82,16 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 			return r
 		}
 	}
-	if len(problems) > 0 && problems[0].rank < background && !problems[0].Recovering && in.State.Phase != cluster.Initial {
-		r.Note = "it restarts nodes too, and may have to wait for the same problem"
+	plannedElection := stepping && (step.Kind == plan.DrillStep || anyController(in, step.Batch)) && !slices.ContainsFunc(problems, Problem.mayHoldRevert)
+	if expected && r.needsQuorum(in) && len(in.Snapshot.Quorum) > 0 && !in.leader.Known() && !plannedElection {
+		r.Availability, r.Note = RevertOnHold, "it needs an active controller, and migrator sees none at the moment"
+		return r
 	}
-	if finalizing && r.Possible && !in.State.Onward {
-		r.Note = "finalize is under way: the next controller election can end the possibility"
+	if in.Decision.Offer != nil && in.Decision.Offer.Called() == string(cluster.Finalize) {
+		r.Note = "until you approve finalize"
+	}
+	if len(problems) > 0 && problems[0].mayHoldRevert() && (in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load) {
+		r.Note = "its restarts pass the same gates, so it may have to wait until the problem is fixed"
 	}
 	switch {
 	case expected && stepping && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
@@ -77,7 +103,10 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 	case exists:
 		r.Availability = RevertAvailable
 	case expected:
-		r.Availability, r.Note = RevertUnknown, "not finalized, but planning a revert needs data from every node"
+		r.Availability, r.Note = RevertUnknown, "not until migrator has current data from ZooKeeper and Kafka; nothing is finalized"
+		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
+			r.Note = "not while " + within(nodesAre(in, silent)) + " unreachable; nothing is finalized"
+		}
 	case r.Unknown || !in.Seen || in.State.Phase == "":
 		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"
 	default:
@@ -92,11 +121,20 @@ func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
 		return RevertOnHold, "this service cannot change the cluster"
 	case p.ID == ZooKeeperUnavailable:
 		return RevertOnHold, "restore ZooKeeper first"
-	case p.ID == QuorumUnavailable && (r.NeedsQuorum || in.State.Did(string(cluster.Load)) || in.State.Phase.Index() > cluster.Load.Index()):
+	case p.ID == QuorumUnavailable && r.needsQuorum(in):
 		return RevertOnHold, "restore the controller quorum first"
 	case p.ID == DualWriteStopped || p.ID == MetadataDiverged || slices.Contains(p.Gates, gates.Parity) && failing(in, gates.Parity):
 		return RevertUnsafe, "ZooKeeper is missing metadata changes"
 	default:
 		return "", ""
 	}
+}
+
+func (r Revert) needsQuorum(in *Input) bool {
+	return r.NeedsQuorum || in.State.Did(string(cluster.Load)) || in.State.Phase.Index() > cluster.Load.Index()
+}
+
+// mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
+func (p Problem) mayHoldRevert() bool {
+	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || p.Command.Verb != "revert")
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
@@ -80,6 +81,7 @@ type Progress struct {
 
 const (
 	nothing   = "nothing"
+	planWaits = "The plan restarts no further node until its gates pass."
 	reverting = "Reverting: "
 )
 
@@ -152,6 +154,12 @@ func (p Problem) story(in Input, state StoryState, holds bool) Story {
 	case holds || p.Recovering || p.ID == StepSlow || p.ID == SoakStalled:
 		out.State = StoryWaiting
 	}
+	if in.State.Run != nil && out.State != StoryStopped && in.Decision.Verb == phases.Wait && !in.held && !inSoakStep(&in) && !p.Recovering {
+		if len(in.Busy) > 0 {
+			out.Why = humanize.Sentences(out.Why, "migrator completes the action that it has begun.")
+		}
+		out.Why = humanize.Sentences(out.Why, planWaits)
+	}
 	return out
 }
 
@@ -193,6 +201,9 @@ func atTheLast(in Input) Story {
 	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
 	if retired(in) {
 		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "`migrator plan --journey` lists the changes that remain outside Kafka", "Keep the evidence report."
+	}
+	if len(in.Snapshot.Quorum) > 0 && !in.leader.Known() {
+		out.ToDo = "Wait for an active controller: migrator sees none at the moment, and alerts if that lasts. After that: " + within(out.ToDo)
 	}
 	if len(in.Config.Pods()) > 0 {
 		out.ToDo += " Before the next helm upgrade, apply the values from `migrator export " + in.Name + " --format helm`."

@@ -118,7 +118,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			fails(in, gates.ISRFull, "short")
 		}, StoryYourTurn, "Ready to move the brokers to KRaft mode: 3 broker restarts, about 30 s.", "waiting for broker 3 to rejoin the ISR, so the first restart may have to wait"},
 		{"controllers that are being made have not written /migration yet", cluster.Initial, starting(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
-		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent"},
+		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaits},
 		{"a roll", cluster.Hybrid, func(in *Input) { runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
 		{"a slow restart", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
@@ -142,7 +142,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Decision.Verb = phases.Wait
 			lags(in, 3)
 			fails(in, gates.ISRAsBefore, "short")
-		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions"},
+		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions. " + planWaits},
 		{"a broker does not stop", cluster.Hybrid, func(in *Input) {
 			p := rollOf(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: ptr(int32(2))}}
@@ -150,7 +150,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Decision.Verb, in.State.Run.OpenedAt = phases.Wait, in.Now.Add(-3*time.Minute)
 			in.State.Run.Actions["stop-2"] = record.ActionState{Running: true, Begun: in.State.Run.OpenedAt}
 			fails(in, gates.Restarted, "not registered")
-		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished"},
+		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. " + planWaits},
 		{"an accepted pause", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Paused = true
@@ -200,7 +200,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.State.Run.Actions["start-2"] = record.ActionState{Running: true, Begun: moment}
 			in.Snapshot.Running[2] = known(false)
 		}, StoryYourTurn, "Manual action: start broker 2 on b.", "this node is operated manually"},
-		{"a soak", cluster.DualWrite, func(in *Input) { runs(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 hours of 24 hours. All gates pass.", ""},
+		{"a soak", cluster.DualWrite, func(in *Input) { runs(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 h of 24 h. All gates pass.", ""},
 		{"a soak whose clock stands", cluster.DualWrite, func(in *Input) {
 			runs(in, soak, "soak-end")
 			in.Clock.PausedBecause, in.Clock.Held = "canary: stalled", moment

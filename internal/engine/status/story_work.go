@@ -47,7 +47,7 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 			out.Why = strings.TrimSuffix(out.Why, ".") + ", but " + problem
 		}
 		if out.Act != nil {
-			out.ToDo = humanize.Sentences(problems[0].Action, "When that is resolved: "+within(out.ToDo))
+			out.ToDo = humanize.Sentences(problems[0].Action, "Do not approve the plan until this is resolved.")
 		}
 	}
 	return out
@@ -123,11 +123,11 @@ func working(in Input, step plan.Step) Story {
 	case plan.Elect:
 		out.Headline = "Electing the preferred partition leaders."
 	case plan.SoakBegin, plan.SoakEnd:
-		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", long(in.Clock.Elapsed), long(in.State.Run.Plan.Limits.Soak))
+		out.Headline = fmt.Sprintf("Soak in progress: %s of %s.", humanize.Age(in.Clock.Elapsed), humanize.Age(in.State.Run.Plan.Limits.Soak))
 		if in.Clock.PausedBecause == "" {
 			out.Headline += " All gates pass."
 		} else {
-			out.Why = "the clock is paused until the next complete poll"
+			out.Why = "the clock is paused: " + clip(within(in.Clock.PauseReason().String())) + ". It keeps polling, and reports a problem if this lasts"
 		}
 	case plan.DrillStep:
 		out.Headline, out.Why = "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"

@@ -72,7 +72,7 @@ func resolveExample(ctx context.Context, r config.Receiver, to []string, m Messa
 // example returns a test message of a kind, and the message that would resolve it.
 func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Message) {
 	healthy := status.Status{Name: m.Name, Severity: status.SeverityNone,
-		Story: status.Story{State: status.StoryWorking, Headline: "Soak in progress: 4 hours of 72 hours. All gates pass.", ToDo: "nothing", Causes: []status.Cause{}}}
+		Story: status.Story{State: status.StoryWorking, Headline: "Soak in progress: 4 h of 72 h. All gates pass.", ToDo: "nothing", Causes: []status.Cause{}}}
 	s, n := healthy, event{kind: kind}
 	condition := func(id status.ConditionID, headline, cause, action string, nodes ...int32) {
 		s.Severity = id.Severity()
