@@ -204,16 +204,17 @@ func (k *campaign) approve(s status.Status) {
 	}
 }
 
-// repair does what the status asks of an operator. It never overrides a gate.
+// repair does what the status asks of an operator.
 func (k *campaign) repair(s status.Status) {
 	const patience = 5 * time.Second
 	if time.Since(k.lastRepair) < patience {
 		return
 	}
 	switch {
-	case k.leaderOf(s) != 0 && dualWriteStaysStopped(s):
+	case k.leaderOf(s) != 0 && dualWriteNeedsFailover(s):
 		// If the response to a write is lost with a ZooKeeper connection, Kafka 3.9 keeps an
 		// old version of /migration. Dual write then fails until another controller is active.
+		// A write that meets an expired session is skipped, and only the next controller repeats it.
 		k.restartManually(k.leaderOf(s))
 	case restartedLongAgo(s.Step) && keepsFailing(s, gates.ModeReached, gates.Elections):
 		// The broker was started with its old file, or while no controller could elect leaders.
@@ -246,9 +247,9 @@ func restartedLongAgo(step *status.StepView) bool {
 	})
 }
 
-func dualWriteStaysStopped(s status.Status) bool {
-	return keepsFailing(s, gates.DualWrite) || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool {
-		return c.ID == status.DualWriteStopped && time.Since(c.Since) > outlastsFaults
+func dualWriteNeedsFailover(s status.Status) bool {
+	return keepsFailing(s, gates.DualWrite, gates.Parity) || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool {
+		return (c.ID == status.DualWriteStopped || c.ID == status.MetadataDiverged) && time.Since(c.Since) > outlastsFaults
 	})
 }
 
