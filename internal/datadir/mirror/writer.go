@@ -205,6 +205,11 @@ func (w *Writer) own() (generation, error) {
 	if err != nil {
 		return g, err
 	}
+	return w.ownFrom(g)
+}
+
+// ownFrom continues from the newest generation that was seen, which may be outdated.
+func (w *Writer) ownFrom(g generation) (generation, error) {
 	if g.number == 0 {
 		text, _ := json.Marshal(manifest{format, w.store.ID()}) // a number and a string always marshal
 		if err := atomicfile.Write(filepath.Join(w.dir, "mirror.json"), text, fileMode); err != nil {
@@ -216,7 +221,13 @@ func (w *Writer) own() (generation, error) {
 			token = []byte(rand.Text())
 		}
 		w.ends = nil
-		return generation{w.dir, 1}, g.succeed(w.store, w.data, string(token))
+		if err := g.succeed(w.store, w.data, string(token)); !errors.Is(err, ErrTakenOver) {
+			return generation{w.dir, 1}, err
+		}
+		// The volume may have returned meanwhile, with this service's own generation.
+		if g, err = newest(w.dir); err != nil {
+			return g, err
+		}
 	}
 	owned, err := g.ownedBy(w.data)
 	if err == nil && !owned {
