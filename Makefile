@@ -37,7 +37,7 @@ lint: ## gofmt, go vet, and staticcheck
 check: lint ## lint and the short tests, without Kafka; only what changed runs again
 	$(GO) test -short -vet=off -p 8 $$($(GO) list ./... | grep -v /test/lab)
 
-test: jars sshd kdc chromium promtool ## run the tests that CI runs, including those on real Kafka
+test: ## run the tests that CI runs, including those on real Kafka
 	GO="$(GO)" MAKE="$(MAKE)" sh test/run.sh
 
 NIGHTLY = GO="$(GO)" $(GO) run ./test/nightly $(if $(BUDGET),-budget $(BUDGET))

@@ -14,20 +14,24 @@ printf '#!/bin/sh\nexec env -u GOMEMLIMIT GOGC="${TEST_GOGC:-400}" %s "$@"\n' "$
 chmod +x "$work/exec"
 run="$uncollected $go test -count=1 -vet=off -timeout 60m -exec $work/exec"
 slowest='./test/browser ./internal/remote' # started first
-others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
 background=
 trap '[ -z "$background" ] || kill -TERM "-$background" 2>/dev/null || true; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
 
-CPU_NAME='(go build)' "$work/cputime.sh" $uncollected "$go" build ./... # once, instead of in both branches
+# The build, which both branches below need, uses the time that downloads leave idle.
+CPU_NAME='(go build)' setsid "$work/cputime.sh" $uncollected "$go" build ./... &
+background=$!
+${MAKE:-make} --no-print-directory jars sshd kdc chromium promtool
+wait "$background"
+others=$("$go" list ./... | grep -Ev '/(test/(lab|install|wide|browser)|internal/remote|engine/orchestrate)$')
 
 # Linux shares processors between sessions before it looks at nice values, and each
 # node of the lab has a session. So the background work gets one with a low priority.
 setsid nice -n 19 sh -c "
 	{ echo 19 > /proc/self/autogroup; } 2>/dev/null
 	status=0
-	$run -cpu 1 ./internal/engine/orchestrate & # virtual time costs less on one thread
+	$run ./internal/engine/orchestrate &
 	CPU_NAME='(make lint)' $work/cputime.sh ${MAKE:-make} --no-print-directory lint || status=1
 	wait \$! || status=1
 	exit \$status
@@ -45,5 +49,5 @@ printf '\n%7s %7s  %s\n' 'CPU s' 'wall s' 'package'
 sort -rn "$CPU_LOG"
 awk -F '[ms ]+' 'NR == FNR { split($0, field, " "); listed += field[1]; next }
 	FNR == 2 { total = $1 * 60 + $2 + $3 * 60 + $4
-		printf "%7.0f %7s  (compiling and linking tests)\n%7.0f %7s  total\n", total - listed, "", total, "" }' "$CPU_LOG" "$work/total"
+		printf "%7.0f %7s  (installing tools, compiling and linking tests)\n%7.0f %7s  total\n", total - listed, "", total, "" }' "$CPU_LOG" "$work/total"
 exit "$status"

@@ -3,7 +3,6 @@
 #
 # A suite has either `package` and `tests`, all of which must pass, or a shell command in `run`.
 # `background` is for a command in virtual time, which runs beside the others at the lowest priority.
-# Virtual time costs less on one thread, hence -cpu 1.
 # `covers` lists areas and paths. A directory includes its testdata, and with /... its subdirectories.
 
 areas:
@@ -280,12 +279,12 @@ suites:
   - name: simulation
     covers: [engine, internal/engine/fleet, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: GOGC=400 SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -cpu 1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
+    run: GOGC=400 SIM_SWEEP=1 SIM_N=3000 "$GO" test -vet=off -count=1 -timeout 6h -skip TestSearch ./internal/engine/orchestrate
 
   - name: search
     covers: [engine, internal/engine/status/..., internal/revert, internal/rehearse/simcluster]
     background: true
-    run: GOGC=400 "$GO" test -vet=off -count=1 -cpu 1 -timeout 6h -run TestSearch ./internal/engine/orchestrate
+    run: GOGC=400 "$GO" test -vet=off -count=1 -timeout 6h -run TestSearch ./internal/engine/orchestrate
 
   - name: resilience
     covers: [engine, internal/engine/status/..., web, test/resilience]
