@@ -1,12 +1,14 @@
 package execute
 
 import (
+	"context"
 	"errors"
 	"net"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -149,11 +151,19 @@ func TestQuorumStop_ChecksTheCurrentQuorum(t *testing.T) {
 			if q.Index = tt.index; tt.edit != nil {
 				tt.edit(t, q)
 			}
-			if tt.err == "" {
-				q.Cluster.Gates.StepTimeout = 20 * time.Second
+			// A check that fails is repeated until the timeout. Counting polls ends that at any machine speed.
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			var polls atomic.Int32
+			q.Cluster.Gates.StepTimeout = time.Minute
+			q.observer = func(config.Migration) quorum.Observation {
+				if polls.Add(1) > 3 && tt.err != "" {
+					cancel()
+				}
+				return tt.now
 			}
 			step := q.Plan.Steps[q.Index]
-			_, err := q.Do(t.Context(), step)
+			_, err := q.Do(ctx, step)
 			if runs := nodeHas(q, step.Node, "alive"); runs != tt.runs || (err == nil) != (tt.err == "") || err != nil && !strings.Contains(err.Error(), tt.err) {
 				t.Errorf("running %t, error %v; want %t, %q", runs, err, tt.runs, tt.err)
 			}
