@@ -95,6 +95,8 @@ func isrItem(s status.Status, started bool) Item {
 		item.State, item.Text = "done", "Rejoined the ISR"
 	} else if s.Blocked != nil {
 		item = Item{State: "planned", Text: "Rejoin the ISR"}
+	} else if inSync == total { // the last replica stays in the ISR even while its broker is down
+		item.Detail = "not confirmed yet"
 	}
 	return item
 }
@@ -115,7 +117,7 @@ func actionItem(text string, actions []status.Action, now time.Time) Item {
 	if done == len(actions) {
 		item.State = "done"
 	}
-	if first := actions[0]; len(actions) > 1 {
+	if first := actions[0]; len(actions) > 1 && item.State != "planned" {
 		item.Detail = fmt.Sprintf("%d of %d", done, len(actions))
 	} else if first.Begun != nil {
 		item.Detail = status.Lasting(cmp.Or(first.Ended, &now).Sub(*first.Begun).Seconds())

@@ -13,7 +13,7 @@ import (
 )
 
 // Metric is a current value with a sparkline of the last minutes.
-type Metric struct{ Title, Value, Tone, Path string }
+type Metric struct{ Title, Value, Note, Tone, Path string }
 
 // RevertCard says whether a revert can start now.
 type RevertCard struct{ Value, Note, Tone, URL string }
@@ -36,6 +36,12 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if m.name == series.Offline || m.name == series.OutOfSync { // the metadata is outdated until dead brokers are fenced
 			known = known && (value > 0 || slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }))
 		}
+		if m.name == series.OutOfSync && value == 0 && slices.ContainsFunc(s.Nodes, downButInSync) {
+			known = false
+		}
+		if m.name == series.Offline && known && value > 0 && s.Step != nil && int(value) <= len(s.Step.Impact) && !s.Critical() {
+			card.Note = "The plan announced " + humanize.Count(len(s.Step.Impact), "unavailable partition", "unavailable partitions") + " for this step."
+		}
 		limit := c.Of(m.name).Limit
 		switch {
 		case !known:
@@ -54,6 +60,11 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		out = append(out, card)
 	}
 	return out
+}
+
+// downButInSync is a failed broker that Kafka has not fenced yet.
+func downButInSync(n status.Node) bool {
+	return !n.Idle && n.Running != nil && !*n.Running && n.Replicas != nil && n.Replicas.InSync > 0
 }
 
 // sparkline is an SVG path in a box of 100 by 20. An unknown value leaves a gap.

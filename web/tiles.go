@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
@@ -107,6 +108,7 @@ func countBrokers(s status.Status) int {
 func tile(s status.Status, n status.Node) Tile {
 	t := Tile{ID: n.ID, InBatch: s.Step != nil && slices.Contains(s.Step.Batch, n.ID)}
 	stopped := n.Running != nil && !*n.Running
+	troubled := slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return !p.Recovering && slices.Contains(p.Nodes, n.ID) })
 	is := func(mark, state, word string) { t.Mark, t.State, t.Word = mark, state, word }
 	switch {
 	case n.Lost:
@@ -115,7 +117,7 @@ func tile(s status.Status, n status.Node) Tile {
 		is("↻", "restarting", "restarting")
 	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && n.Mode == nil:
 		is("↻", "restarting", "starting")
-	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (s.Story.ToDo == "nothing" || n.Idle) && (stopped || n.Mode == nil):
+	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (!troubled && !quorumInTrouble(s) || n.Idle) && (stopped || n.Mode == nil):
 		is("↻", "restarting", "restarting for the drill")
 	case n.Idle && (stopped || n.Mode == nil):
 		is("", "todo", "not running, as planned")
@@ -127,10 +129,12 @@ func tile(s status.Status, n status.Node) Tile {
 		is("?", "unknown", "unreachable")
 	case n.ISRFull != nil && !*n.ISRFull:
 		is("!", "behind", "out of the ISR")
-	case slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return !p.Recovering && slices.Contains(p.Nodes, n.ID) }):
-		is("!", "behind", "running, named in a problem")
-	case n.Role == cluster.Controller && s.Quorum != nil && !s.Quorum.Verdict.Commits() && (len(s.Problems) > 0 || s.Revert.Discouraged()):
+	case troubled:
+		is("!", "behind", "running, with a problem")
+	case n.Role == cluster.Controller && (s.Quorum == nil && quorumInTrouble(s) || s.Quorum != nil && !s.Quorum.Verdict.Commits() && (s.Story.ToDo != "nothing" && len(s.Problems) > 0 || s.Revert.Discouraged())):
 		is("!", "behind", "running, quorum not confirmed")
+	case t.InBatch && s.Blocked != nil && s.Step.StoppedNode() && n.WantedMode != nil && *n.WantedMode != *n.Mode:
+		is("!", "behind", "restarted, new mode not confirmed")
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode && n.Leader && n.Role == cluster.Controller:
 		is("★", "todo", "active controller, restart pending")
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
@@ -147,6 +151,10 @@ func tile(s status.Status, n status.Node) Tile {
 		t.Title += ": " + n.Unknown
 	}
 	return t
+}
+
+func quorumInTrouble(s status.Status) bool {
+	return slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return slices.Contains(p.Gates, gates.QuorumFormed) })
 }
 
 func zooKeeperTile(z status.ZooKeeperServer) Tile {

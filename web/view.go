@@ -185,7 +185,7 @@ func calm(s status.Status) string {
 		parts = append(parts, "About "+eta+" left in this plan.")
 	}
 	if slices.ContainsFunc(s.OtherProblems(), func(p status.Problem) bool { return s.OwnAction(p) != "" }) {
-		return strings.TrimSpace(strings.Join(append(parts, "The plan continues while its gates pass, but note the following."), " "))
+		return strings.TrimSpace(strings.Join(append(parts, "The plan continues, and waits by itself if a gate fails. Meanwhile, attend to the following."), " "))
 	}
 	return strings.TrimSpace(strings.Join(append(parts, "No action needed."), " "))
 }
@@ -200,7 +200,7 @@ func commandLines(s status.Status, c Commands) []status.Act {
 			out = append(out, status.Act{CLI: line})
 		}
 	}
-	add(c.CanPause && s.Story.Problem == "", c.Pause)
+	add(c.CanPause && len(s.Problems) == 0, c.Pause)
 	add(c.CanResume, c.Resume)
 	add(c.CanRetry && s.Story.Problem == "", c.Retry)
 	add(c.CanAdvance && s.Story.Problem == "", "migrator advance "+s.Name)

@@ -151,7 +151,8 @@ func TestSeverity_OutageIsReportedAndResolvedInEveryPhase(t *testing.T) {
 					if severity := wantedSeverity(o.want); !raised || s.Severity != severity {
 						t.Fatalf("severity %s, want %s with %s: %+v", s.Severity, severity, o.want, s.Conditions)
 					}
-					if s.Critical() && s.Story.State != status.StoryStopped && s.Story.Headline != s.Conditions[0].Headline {
+					lead, _ := s.Lead() // a certain cause leads before its own delay has passed
+					if s.Critical() && s.Story.State != status.StoryStopped && s.Story.Headline != s.Conditions[0].Headline && !slices.Contains(lead.Explains, s.Conditions[0].ID) {
 						t.Errorf("the headline is %q during the outage", s.Story.Headline)
 					}
 					o.end(c)

@@ -132,6 +132,8 @@ func (r *run) uselessCommands(s status.Status) (out []string) {
 			useful = useful && len(s.Problems[0].Diff) > 0
 		case "log":
 			useful = node >= 0
+		case "advance":
+			useful = s.Story.Problem == ""
 		case "pause":
 			useful = false
 		}

@@ -59,7 +59,10 @@ func recordedBlock(in *Input) Problem {
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {
 		return a.Kind == plan.Start && in.State.Run.Actions[a.ID].Restore && in.State.Run.Actions[a.ID].OK
 	}) {
-		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, so that the step leaves no node down.")
+		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, as it does for every node that it has tried to stop.")
+		if silent := unreachable(in, in.Inventory.Nodes()); len(silent) > 0 {
+			p.Cause += " " + nodesAre(in, silent) + " not responding yet."
+		}
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
 		p.Cause = "at " + clock(b.At) + ", " + p.Cause + currentLeader(in)

@@ -95,7 +95,7 @@ type partitionFault struct{ state, brokers, effect, action string }
 
 var (
 	withoutLeader = partitionFault{"offline", "not served by", "clients can neither read nor write",
-		"A partition gets a leader when one of its last in-sync replicas has finished starting, so do not restart them again. If that takes more than a minute, look for log recovery or errors with %s."}
+		"Check now with %s whether that broker is still starting, or has errors. Do not restart it: these partitions need it as their leader."}
 	belowMinISR = partitionFault{"below min ISR", "missing from the ISR:", "producers with acks=all cannot write to", awaitReplicas}
 )
 
@@ -112,12 +112,15 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 	for _, s := range subjects {
 		wanted[s] = true
 	}
-	missing := map[int32]bool{}
+	missing, awaited := map[int32]bool{}, map[int32]bool{}
 	partitions, _ := in.Snapshot.Partitions().Get()
 	for i := range partitions {
 		if p := &partitions[i]; wanted[subject{p.Topic, p.Partition}] {
 			for _, id := range missingReplicas(p) {
 				missing[id] = true
+				if p.HasLeader || len(p.ISR) == 0 || slices.Contains(p.ISR, id) { // only these can lead an offline partition
+					awaited[id] = true
+				}
 			}
 		}
 	}
@@ -134,14 +137,14 @@ func describePartitions(in *Input, subjects []subject, fault partitionFault) Pro
 	if step, stepping := activeStep(in); stepping && len(step.Impact) > 0 {
 		c.Cause += " (not counting " + humanize.Count(len(step.Impact), "partition", "partitions") + " that the approved plan expects to be unavailable)"
 	}
-	if len(c.Nodes) > 0 {
-		c.Headline = fmt.Sprintf("%s %s; %s %s.", count, fault.state, fault.brokers, nodeList(*in, c.Nodes))
-		c = c.running(fault.action, logsAct(in, c.Nodes[0]))
+	if ids := slices.Sorted(maps.Keys(awaited)); len(ids) > 0 {
+		c.Headline = fmt.Sprintf("%s %s; %s %s.", count, fault.state, fault.brokers, nodeList(*in, ids))
+		c = c.running(fault.action, logsAct(in, ids[0]))
 	}
 	return c.restoringWrites(in)
 }
 
-const awaitReplicas = "Do not restart any broker. This ends when the replicas have caught up; if they do not, look for replica fetcher, disk or network errors with %s."
+const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s. Do not restart any broker; writes resume when the replicas have caught up."
 
 // restoringWrites replaces the action if the reason why clients cannot write is known.
 func (p Problem) restoringWrites(in *Input) Problem {
@@ -155,7 +158,8 @@ func (p Problem) restoringWrites(in *Input) Problem {
 	} else if len(p.Nodes) > 0 {
 		return p
 	} else if _, behind, _ := underReplicated(*in); len(behind) > 0 {
-		p.Nodes, p.Cause = behind, p.Cause+"; "+within(nodesAre(in, behind))+" running but out of the ISR"
+		backlog, _ := describeCatchUp(*in)
+		p.Nodes, p.Cause = behind, p.Cause+"; "+within(nodesAre(in, behind))+" running but out of the ISR"+backlog
 		return p.running(awaitReplicas, logsAct(in, behind[0]))
 	}
 	return p
@@ -195,7 +199,18 @@ func describeCanaryStall(in *Input, _ []subject) Problem {
 	stats, _ := in.Snapshot.CanaryStats.Get()
 	return Problem{causeID: "clients", rank: urgent, Nodes: unreachable(in, in.Inventory.Brokers), Since: in.Snapshot.CanaryStats.Begun().Add(-stats.Stall),
 		Headline: "Producers have been unable to write for " + long(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged",
-		Action: "Check the brokers' server logs and the ACLs of the topic " + in.Config.Canary.Topic + ".", Command: gatesAct(in)}.restoringWrites(in)
+	}.
+		running("Check the ACLs of the topic "+in.Config.Canary.Topic+" and the brokers' server logs, beginning with %s.", logsAct(in, latestRestart(in))).restoringWrites(in)
+}
+
+// latestRestart is the broker that migrator has restarted last, or else the first one.
+func latestRestart(in *Input) (id int32) {
+	for i, n := range in.Inventory.Brokers {
+		if i == 0 || in.State.Restarts[n.ID].After(in.State.Restarts[id]) {
+			id = n.ID
+		}
+	}
+	return id
 }
 
 // findCanaryStartFailure covers a service that starts in the middle of an outage.

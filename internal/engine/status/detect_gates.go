@@ -87,8 +87,9 @@ func gateProblem(in *Input, v gates.Verdict) Problem {
 		p.Command = overrideAct(in.Name, v.Gate)
 	}
 	p = p.aboutGate(in, v.Gate)
-	if faults, _ := loggedFaults(in); faults != "" && slices.Contains(p.Gates, gates.DualWrite) {
-		p.Cause = strings.TrimSuffix(p.Cause, ".") + faults
+	if faults, id := loggedFaults(in); faults != "" && slices.Contains(p.Gates, gates.DualWrite) {
+		p.Cause, p.Nodes = strings.TrimSuffix(p.Cause, ".")+faults, []int32{id}
+		return p.running(findFault, logsAct(in, id))
 	}
 	return p
 }
@@ -103,15 +104,19 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 	case info.BatchFault != "" && len(step.Batch) > 0:
 		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
 		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
+		if gate == gates.SettingsInForce {
+			p.Action += " To override: `" + overrideAct(in.Name, gate).CLI + "`."
+		}
 	case gate == gates.QuorumFormed || gate == gates.QuorumHeadroom:
 		if gate == gates.QuorumFormed && !in.leader.Known() {
 			p.Headline, p.Cause = "The controller quorum has no leader.", "no controller has won an election; "+withoutQuorum(in)
 		}
-		p.Cause = humanize.Sentences(p.Cause, duringDrill(in))
+		p.Gates = []string{gates.QuorumFormed, gates.QuorumHeadroom}
 		return p.running(followQuorumAdvice, quorumAct(in))
 	case gate == gates.Parity || gate == gates.MetadataWrite && failing(in, gates.Parity):
 		p.Gates = []string{gates.Parity, gates.MetadataWrite}
 		if len(in.State.Down) == 0 { // once a revert has stopped the controllers, only the gate's own advice applies
+			p.Cause = sanitize.Brief(p.Cause, 2*maxWhyBytes/3) // the command lists them all
 			return p.aboutDifferences(in)
 		}
 		p.Command = compareAct(in)
@@ -128,7 +133,9 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 	case gate == gates.SomeoneActs:
 		if p.Command = revertAct(in); hasLeader {
 			p.Nodes = []int32{leader.ID}
-			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers; its server log is the one to read.", leader.ID))
+			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers.", leader.ID))
+			p.Action = "Topic creation and leader elections have stopped, so do not stop any broker. Look for a migration fault with `" + logsAct(in, leader.ID).CLI +
+				"`. Unless it shows a quick fix, return the controller role to a broker with `" + p.Command.CLI + "`."
 		}
 	case gate == gates.NoOldClients:
 		return p.aboutOldClients(in)
@@ -173,6 +180,8 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	}
 	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator file %s --node %d", in.Name, ids[0])))
 }
+
+const findFault = "Find the exception behind these faults with %s, and fix its cause before you continue or revert."
 
 // loggedFaults names a controller that has resigned repeatedly, which explains gates that
 // only see the elections. It is empty if there is none.

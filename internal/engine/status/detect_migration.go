@@ -80,11 +80,11 @@ func describeDivergence(in *Input, subjects []subject) Problem {
 }
 
 func (p Problem) aboutDifferences(in *Input) Problem {
-	caution := "Do not revert or finalize."
+	const remedy = "List the differences with %s, and apply the remedy that it prints."
 	if run := in.State.Run; run != nil && run.Plan.Revert {
-		caution = "You need not stop the revert: it leaves the controllers running while the two differ."
+		return p.running(remedy+" Nothing is lost meanwhile: the revert waits before it stops the controllers.", compareAct(in))
 	}
-	return p.running(caution+" List the differences and their remedy with %s.", compareAct(in))
+	return p.running("Do not revert or finalize. "+remedy, compareAct(in))
 }
 
 // Subjects of a safety alarm that are not gates.

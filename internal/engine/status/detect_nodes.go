@@ -69,18 +69,29 @@ func findBrokerOutage(in *Input) ([]subject, bool) {
 	return when(2*len(unreachable(in, in.Inventory.Brokers)) > len(in.Inventory.Brokers))
 }
 
+func mostBrokersExited(in *Input) []subject {
+	return clusterIf(2*len(exited(in, unreachable(in, in.Inventory.Brokers))) > len(in.Inventory.Brokers))
+}
+
+// exited are those of the nodes that are known to have no process.
+func exited(in *Input, ids []int32) []int32 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
+		running, known := in.Snapshot.Running[id].Get()
+		return running || !known
+	})
+}
+
 func describeBrokerOutage(in *Input, _ []subject) Problem {
 	ids := unreachable(in, in.Inventory.Brokers)
 	c := describeNodes(in, ids)
-	exited := c.causeID == string(NodeDown)
-	c.causeID, c.Headline = "", "Most brokers are unavailable: "+nodeList(*in, ids)+"."
+	c.causeID, c.rank, c.Headline = "", outage, "Most brokers are unavailable: "+nodeList(*in, ids)+"."
 	c.Cause = fmt.Sprintf("%d of %d brokers do not respond; %s", len(ids), len(in.Inventory.Brokers), c.Cause)
 	switch {
-	case !exited && canaryWrites(in) != "":
+	case len(exited(in, ids)) == 0 && canaryWrites(in) != "":
 		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, "The canary can write, so the fault is probably in migrator's own connection.")
 		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + within(c.Action)
 	case len(ids) == len(in.Inventory.Brokers):
-		c.Headline = "All brokers are unavailable."
+		c.Headline, c.Cause = "All brokers are unavailable.", humanize.Sentences(c.Cause, "Expect every client request to fail.")
 	}
 	return c
 }
@@ -121,14 +132,15 @@ func describeDownNodes(in *Input, subjects []subject) Problem {
 
 // describeNodes tells a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Problem {
-	silent := slices.DeleteFunc(slices.Clone(ids), func(id int32) bool {
-		running, known := in.Snapshot.Running[id].Get()
-		return known && !running
-	})
-	if exited := without(ids, silent); len(exited) > 0 && len(silent) > 0 { // the certain remedy comes first
-		p, rest := describeNodes(in, exited), describeNodes(in, silent)
-		p.Cause = fmt.Sprintf("%s down (%s), and %s unreachable (%s)", within(nodesAre(in, exited)), p.Cause, within(nodesAre(in, silent)), rest.Cause)
-		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" "+rest.Action
+	// The certain remedy comes first: a start, and then the repair of a node that failed to start.
+	first := exited(in, ids)
+	if step, _ := in.State.OpenStep(); len(without(first, step.Batch)) > 0 {
+		first = without(first, step.Batch)
+	}
+	if others := without(ids, first); len(first) > 0 && len(others) > 0 {
+		p, rest := describeNodes(in, first), describeNodes(in, others)
+		p.Cause = fmt.Sprintf("%s: %s; %s: %s", nodeList(*in, first), p.Cause, nodeList(*in, others), rest.Cause)
+		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" After that, "+within(rest.Action)
 		return p
 	}
 	names := nodeList(*in, ids)
@@ -146,15 +158,15 @@ func describeNodes(in *Input, ids []int32) Problem {
 	}
 	p.causeID, p.Headline, p.Cause = "node-down", nodesAre(in, ids)+" down.", "the process is not running"
 	if lines, ok := in.Snapshot.Lines[ids[0]].Get(); ok && len(lines.Fatal) > 0 {
-		p.Cause = sanitize.Line(lines.Fatal[len(lines.Fatal)-1])
+		p.Cause = "the process has exited, and its last fatal log line is “" + sanitize.Line(lines.Fatal[len(lines.Fatal)-1]) + "”"
 	}
 	n, _ := in.Config.Node(ids[0])
 	p.Action = "Start " + names + " without changing " + humanize.Plural(len(ids), "its", "their") + " configuration."
 	switch {
 	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
-		return p.running("Run %s before you start a controller: it tells you whether that is safe.", quorumAct(in))
+		return p.running("Run %s and follow its advice: it says whether a start is safe, and what to fix first.", quorumAct(in))
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
-		return p.running("Fix the cause that the server log of "+names+" shows: %s. A retry then starts it.", logsAct(in, n.ID))
+		return p.running("Fix the cause that the server log of "+names+" shows: %s. `migrator retry` then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:
 		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
 		p.Action += humanize.Plural(len(ids), "", " For "+n.Name()+", run `"+p.Command.CLI+"` on "+n.Host+".")

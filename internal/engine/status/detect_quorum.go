@@ -9,7 +9,6 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
-	"migrator/internal/phases/plan"
 	"migrator/internal/quorum"
 )
 
@@ -98,17 +97,8 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 		c.Cause = fmt.Sprintf("%d of %d controllers respond, but their DescribeQuorum fails (%s). Assume that the quorum is down: %s",
 			up, len(controllers), clip(in.Snapshot.Quorum[controllers[0].ID].Cause()), withoutQuorum(in))
 	}
-	c.Cause = humanize.Sentences(humanize.Sentences(c.Cause, duringDrill(in)), canaryWrites(in))
+	c.Cause = humanize.Sentences(c.Cause, canaryWrites(in))
 	return c
-}
-
-// duringDrill says that migrator itself has stopped a controller.
-func duringDrill(in *Input) string {
-	step, ok := activeStep(in)
-	if !ok || step.Kind != plan.DrillStep || len(in.Busy) == 0 {
-		return ""
-	}
-	return "A failover drill, which stops the active controller, has not finished; migrator starts that controller again, stops no other, and blocks if the drill times out."
 }
 
 // currentLeader brings the cause of a failed drill up to date.

@@ -58,7 +58,7 @@ func describeSoakReset(in *Input) Problem {
 		return p.aboutDifferences(in)
 	}
 	if in.Judgement.Set(phases.SoakSet).Passing {
-		p.Action = "Nothing is urgent: the soak is running again from zero. " + p.Action
+		p.Action += " The soak is running again from zero."
 	} else {
 		p.Action += " The soak starts again when all its gates pass."
 	}
@@ -71,10 +71,10 @@ func soakCause(in *Input, reason gates.Reason) Problem {
 	switch v, judged := in.Judgement.Verdict(reason.Gate); {
 	case faults != "" && reason.Gate == gates.SameLeader:
 		return Problem{Cause: clip(reason.String()) + faults, Nodes: []int32{faulty}, Gates: []string{gates.SameLeader, gates.DualWrite, gates.HolderKRaft}}.
-			running("Find the exception behind these faults with %s. Do not restart nodes while the count rises.", logsAct(in, faulty))
+			running(findFault, logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
 		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + faults, Transient: true,
-			Action: "Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
+			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:

@@ -6,6 +6,7 @@ import "time"
 const (
 	StepBlocked       ConditionID = "blocked"
 	lagging           ConditionID = "lagging"
+	notConfirmed      ConditionID = "unconfirmed"
 	soakReset         ConditionID = "soak-reset"
 	zooKeeperDegraded ConditionID = "zookeeper-degraded"
 )
@@ -42,7 +43,7 @@ func detectors() []detector {
 		{id: SectionInterrupted, title: "a delayed controller handover", find: findInterruptedHandover, describe: describeInterruptedHandover},
 		{id: QuorumUnavailable, title: "a controller quorum outage", delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
 		{id: ZooKeeperUnavailable, title: "a ZooKeeper outage", delay: raiseAfter, find: findZooKeeperOutage, early: silentZooKeeper, describe: describeZooKeeperOutage},
-		{id: BrokersUnavailable, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, describe: describeBrokerOutage},
+		{id: BrokersUnavailable, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, early: mostBrokersExited, describe: describeBrokerOutage},
 		{id: PartitionsOffline, title: "offline partitions", delay: raiseAfter, find: findOfflinePartitions, describe: describeOfflinePartitions},
 		{id: UnderMinISR, title: "partitions below min ISR", delay: raiseAfter, find: findUnderMinISR, describe: describeUnderMinISR},
 		{id: CanaryCannotWrite, title: "a write outage", find: findCanaryStall, early: waitingProducers, describe: describeCanaryStall},

@@ -30,7 +30,7 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 		{"nothing", nil, "The cluster runs on KRaft", "Stop ZooKeeper"},
 		{"one controller", []func(*facts.Snapshot){refused(3002)}, "Controller 3002 is down.", "migrator quorum status"},
 		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "The controller quorum has no majority", "migrator quorum status"},
-		{"a broker", []func(*facts.Snapshot){refused(1)}, "Broker 1 is down.", "on c: systemctl start kafka"},
+		{"the only broker", []func(*facts.Snapshot){refused(1)}, "All brokers are unavailable.", "on c: systemctl start kafka"},
 		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
 		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "The controller quorum is not making progress", "migrator quorum status"},
 	} {

@@ -46,6 +46,8 @@ func (s *Status) describeSchedule(in Input) {
 			if s.Story.Act == nil {
 				s.Story.Act = act("advance", "Approve", "migrator advance "+in.Name)
 			}
+		} else if s.Story.DiscouragesApproval() {
+			s.Story.Why += "; " + s.Canceled.Text()
 		}
 	}
 	if a := in.State.Scheduled; a != nil {

@@ -136,7 +136,7 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
 		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + long(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
-	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && len(without(was.Nodes, step.Batch)) == 0 {
+	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
 		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem; the step blocks if it does not"
 	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
@@ -170,9 +170,9 @@ func unconfirmed(in *Input, found []Problem) []Problem {
 		}
 		if subjects, _ := d.find(in); len(subjects) > 0 {
 			p := d.describe(in, subjects)
-			return []Problem{{ID: "unconfirmed", Transient: true, Since: since, Nodes: p.Nodes, Headline: "There are first signs of " + d.title + ".",
-				Cause:  humanize.Sentences(p.Headline, humanize.Sentence(p.Cause)),
-				Action: "No action is needed yet. Kafka often recovers within seconds; if this lasts " + long(d.delay) + ", migrator alerts and says what to do."}}
+			return []Problem{{ID: notConfirmed, Transient: true, Since: since, Nodes: p.Nodes, Headline: "There are first signs of " + d.title + ".",
+				Cause:  humanize.Sentences("the latest polls suggest this, but a short election or a slow response looks the same: “"+p.Headline+"”", canaryWrites(in)),
+				Action: "No action is needed yet, but keep watching and restart nothing. If it lasts another " + long(d.delay-in.Snapshot.Begun.Sub(since)) + ", migrator alerts and says what to do."}}
 		}
 	}
 	return nil

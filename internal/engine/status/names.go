@@ -41,6 +41,11 @@ func (t Story) Name() string {
 	}[t.State]
 }
 
+// DiscouragesApproval says that a plan can be approved, but that a problem should be fixed first.
+func (t Story) DiscouragesApproval() bool {
+	return t.Problem != "" && t.Act != nil && t.Act.Verb == "advance"
+}
+
 // State is the displayed state.
 func (s Status) State() string {
 	if name := s.Story.Name(); name != "" {
@@ -64,7 +69,11 @@ func (s Status) Label() (label string, since *time.Time) {
 		return LabelCritical, stamp(s.Conditions[0].Since)
 	case s.Approvals.Pending():
 		return StateNeedsApproval, stamp(s.Approvals.Given[0].At)
-	case troubled && !lead.Transient && slices.Contains([]StoryState{StoryLooking, StoryWorking, StoryWaiting}, s.Story.State):
+	case lead.ID == notConfirmed:
+		return StateObserving, s.Story.Since
+	case s.Story.DiscouragesApproval() && lead.Transient:
+		return StateWaiting, s.Story.Since
+	case s.Story.DiscouragesApproval(), troubled && !lead.Transient && slices.Contains([]StoryState{StoryLooking, StoryWorking, StoryWaiting}, s.Story.State):
 		return StateActionRequired, s.Story.Since
 	default:
 		return s.State(), s.Story.Since

@@ -143,11 +143,11 @@ func explains(in *Input, cause, effect Problem) bool {
 	case StepSlow, SoakStalled, soakReset:
 		return cause.rank < background
 	case NodeDown, PartitionsOffline, UnderMinISR, lagging:
-		return sameNodes || effect.ID == lagging && sameGate
+		return sameNodes || cause.ID == BrokersUnavailable && effect.ID != NodeDown || effect.ID == lagging && sameGate
 	case CanaryCannotWrite:
 		return slices.Contains([]ConditionID{QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR}, cause.ID)
 	case StepBlocked:
-		return sameNodes && in.State.Blocked.Gate == gates.Inventory
+		return sameNodes && (in.State.Blocked.Gate == gates.Inventory || cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1)
 	case DualWriteStopped:
 		return cause.ID == QuorumUnavailable || cause.ID == ZooKeeperUnavailable
 	case zooKeeperDegraded:
@@ -181,10 +181,16 @@ func (s Status) OtherProblems() []Problem {
 
 // OwnAction is the action of one of the other problems, unless the story's action covers it.
 func (s Status) OwnAction(p Problem) string {
-	if lead, _ := s.Lead(); p.Recovering || strings.HasPrefix(s.Story.ToDo, p.Action) || slices.Contains(lead.Explains, p.ID) {
+	switch lead, _ := s.Lead(); {
+	case p.Recovering:
 		return ""
+	case p.Severity == SeverityCritical && slices.Contains(lead.Explains, p.ID):
+		return "This follows from the problem above."
+	case strings.HasPrefix(s.Story.ToDo, p.Action) || slices.Contains(lead.Explains, p.ID):
+		return ""
+	default:
+		return p.Action
 	}
-	return p.Action
 }
 
 // Commands are what the story's action asks for, in order.
@@ -192,7 +198,7 @@ func (s Status) Commands() []Act {
 	var out []Act
 	lead, _ := s.Lead()
 	for _, a := range []*Act{lead.Command, s.Story.Act} {
-		if a != nil && s.Story.ToDo != nothing && !slices.Contains(out, *a) {
+		if a != nil && s.Story.ToDo != nothing && !slices.Contains(out, *a) && (a != s.Story.Act || !s.Story.DiscouragesApproval()) {
 			out = append(out, *a)
 		}
 	}

@@ -46,9 +46,9 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 	case RevertAvailable:
 		r.Note = "only for the moment: " + lastChance
 	case RevertOnHold:
-		r.Note += ", but assume that it will not become possible again: " + lastChance
+		r.Note = "do not count on a revert: finalize has begun, and the repair may complete it by electing a restarted controller"
 	case RevertUnknown:
-		r.Note = "assume that it is no longer possible: " + lastChance
+		r.Note = "do not count on a revert: finalize has begun, and migrator cannot tell at the moment whether it is already irreversible"
 	default:
 	}
 	return r
@@ -103,7 +103,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	case exists:
 		r.Availability = RevertAvailable
 	case expected:
-		r.Availability, r.Note = RevertUnknown, "not until migrator has current data from ZooKeeper and Kafka; nothing is finalized"
+		r.Availability, r.Note = RevertUnknown, "nothing is finalized, but migrator needs newer data from ZooKeeper and Kafka to plan a revert"
 		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
 			r.Note = "not while " + within(nodesAre(in, silent)) + " unreachable; nothing is finalized"
 		}
@@ -136,5 +136,5 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
-	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || p.Command.Verb != "revert")
+	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || p.Command.Verb != "revert" && p.Command.Verb != "retry")
 }

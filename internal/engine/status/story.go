@@ -154,13 +154,29 @@ func (p Problem) story(in Input, state StoryState, holds bool) Story {
 	case holds || p.Recovering || p.ID == StepSlow || p.ID == SoakStalled:
 		out.State = StoryWaiting
 	}
-	if in.State.Run != nil && out.State != StoryStopped && in.Decision.Verb == phases.Wait && !in.held && !inSoakStep(&in) && !p.Recovering {
-		if len(in.Busy) > 0 {
-			out.Why = humanize.Sentences(out.Why, "migrator completes the action that it has begun.")
-		}
-		out.Why = humanize.Sentences(out.Why, planWaits)
+	if in.State.Run != nil && out.State != StoryStopped && in.Decision.Verb == phases.Wait && !in.held && !inSoakStep(&in) {
+		out.Why = humanize.Sentences(out.Why, p.effectOnPlan(&in))
 	}
 	return out
+}
+
+// effectOnPlan says what the running plan does meanwhile. Not every problem fails one of its gates.
+func (p Problem) effectOnPlan(in *Input) string {
+	gated := len(in.Decision.Awaits) == 0 || slices.ContainsFunc(in.Decision.Awaits, func(set string) bool { _, holding := in.Judgement.Holding(set); return holding })
+	switch {
+	case in.State.Drilling():
+		return "Meanwhile, a failover drill stops the active controller on purpose; migrator starts it again itself."
+	case p.Recovering:
+		return ""
+	case len(in.Busy) > 0:
+		return "migrator completes the action that it has begun. " + planWaits
+	case gated:
+		return planWaits
+	case slices.Contains(p.Gates, gates.NoOtherDown) && len(exited(in, p.Nodes)) > 0:
+		return "The next restart has a gate that holds it while a node is down."
+	default:
+		return "The plan is not held at the moment: its next step begins if the gates pass."
+	}
 }
 
 // activity is what migrator is doing, or asks for.

@@ -116,7 +116,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			offers(in, rollOf(cluster.Hybrid, 1, 2, 3))
 			lags(in, 3)
 			fails(in, gates.ISRFull, "short")
-		}, StoryYourTurn, "Ready to move the brokers to KRaft mode: 3 broker restarts, about 30 s.", "waiting for broker 3 to rejoin the ISR, so the first restart may have to wait"},
+		}, StoryYourTurn, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions"},
 		{"controllers that are being made have not written /migration yet", cluster.Initial, starting(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
 		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaits},
 		{"a roll", cluster.Hybrid, func(in *Input) { runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
@@ -158,7 +158,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"a plan is offered while a broker is out of the ISR", cluster.Initial, func(in *Input) {
 			offers(in, rollOf(cluster.Load, 1, 2, 3))
 			lags(in, 3)
-		}, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "broker 3 is out of the ISR, so the first restart may have to wait"},
+		}, StoryYourTurn, "Broker 3 is out of the ISR.", "3 under-replicated partitions"},
 		{"a finished revert", cluster.Initial, func(in *Input) {
 			offers(in, plan.Plan{Phase: cluster.Initial})
 			in.State.RevertedAt = moment

@@ -39,18 +39,13 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = upgradeOffer(in, row, restarts+took, out)
 	}
-	out = afterRevert(in, out)
-	if len(problems) > 0 && !problems[0].Recovering {
-		if problem := strings.TrimSuffix(within(problems[0].Headline), "."); problems[0].ID == lagging && out.Why == allPass && restarts != "" {
-			out.Why = problem + ", so the first restart may have to wait"
-		} else {
-			out.Why = strings.TrimSuffix(out.Why, ".") + ", but " + problem
-		}
-		if out.Act != nil {
-			out.ToDo = humanize.Sentences(problems[0].Action, "Do not approve the plan until this is resolved.")
-		}
+	// Kafka no longer needs a ZooKeeper that is down after finalize, so that is no reason to wait.
+	if len(problems) > 0 && !problems[0].Recovering && problems[0].ID != ZooKeeperDown && out.Act != nil && in.State.RevertedAt.IsZero() {
+		first := problems[0]
+		out.Problem, out.Headline, out.Why, out.Since = first.ID, first.Headline, first.Cause, stamp(first.Since)
+		out.ToDo = humanize.Sentences(first.Action, "Do not approve the next plan, "+p.Called()+", until this is resolved.")
 	}
-	return out
+	return afterRevert(in, out)
 }
 
 func restartsOf(in Input, p plan.Plan) string {
