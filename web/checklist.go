@@ -166,7 +166,9 @@ func finalizeChecklist(s status.Status) *Checklist {
 	}
 	parity := Item{State: "planned", Text: "ZooKeeper matches KRaft"}
 	if i := slices.IndexFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.Parity }); i >= 0 && *s.Phase == cluster.DualWrite {
-		parity.State = s.Gates[i].Verdict
+		if parity.State = s.Gates[i].Verdict; parity.State == "pass" && dualWriteFails(s) {
+			parity.State, parity.Detail = "warning", "at the last comparison"
+		}
 	}
 	return &Checklist{ID: "required", Title: "Required before finalize", Items: []Item{soak, drills, parity}}
 }

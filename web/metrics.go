@@ -10,6 +10,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/history/series"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 )
 
 // Metric is a current value with a sparkline of the last minutes.
@@ -54,12 +55,21 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if known {
 			card.Value = m.format(value)
 		}
+		if m.name == series.Behind && dualWriteFails(s) {
+			card.Tone, card.Note = "fail", "Dual write is not keeping up."
+		}
 		if m.name == series.Write && card.Tone == "fail" && s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000 {
 			card.Value += ", ended"
 		}
 		out = append(out, card)
 	}
 	return out
+}
+
+func dualWriteFails(s status.Status) bool {
+	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
+		return g.Name == gates.DualWrite && g.Verdict == "fail" && !g.Pending && !g.Later
+	})
 }
 
 // downButInSync is a failed broker that Kafka has not fenced yet.

@@ -115,15 +115,15 @@ func tile(s status.Status, n status.Node) Tile {
 		is("✗", "dead", "accepted as lost")
 	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil:
 		is("↻", "restarting", "restarting")
-	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && n.Mode == nil:
+	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && (stopped || n.Mode == nil):
 		is("↻", "restarting", "starting")
-	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (!troubled && !quorumInTrouble(s) || n.Idle) && (stopped || n.Mode == nil):
+	case n.Role == cluster.Controller && s.Step != nil && s.Step.Kind == plan.DrillStep && s.Blocked == nil && (!troubled && !quorumInTrouble(s) || n.Idle) && (stopped || n.Mode == nil && (s.Quorum == nil || s.Quorum.Verdict != quorum.Healthy)):
 		is("↻", "restarting", "restarting for the drill")
 	case n.Idle && (stopped || n.Mode == nil):
 		is("", "todo", "not running, as planned")
 	case stopped:
 		is("✗", "dead", "down")
-	case n.Mode == nil && n.Role == cluster.Controller && s.Quorum != nil && s.Quorum.Verdict == quorum.Healthy:
+	case n.Mode == nil && n.Role == cluster.Controller && (s.Quorum != nil && s.Quorum.Verdict == quorum.Healthy || s.Quorum == nil && !troubled && n.Lag != nil && *n.Lag == 0):
 		is("?", "unknown", "in the quorum, mode unknown")
 	case n.Mode == nil:
 		is("?", "unknown", "unreachable")
@@ -139,7 +139,7 @@ func tile(s status.Status, n status.Node) Tile {
 		is("★", "todo", "active controller, restart pending")
 	case n.WantedMode != nil && *n.WantedMode != *n.Mode:
 		is("", "todo", "pending, in "+modeName(*n.Mode))
-	case n.Leader && n.Role == cluster.Controller && slices.ContainsFunc(s.Nodes, func(b status.Node) bool { return b.Leader && b.Role == cluster.Broker }):
+	case n.Leader && n.Role == cluster.Controller && (phaseOf(s) == string(cluster.Initial) || slices.ContainsFunc(s.Nodes, func(b status.Node) bool { return b.Leader && b.Role == cluster.Broker })):
 		is("✓", "done", "quorum leader, not yet in charge of the brokers")
 	case n.Leader:
 		is("★", "leads", "active controller")

@@ -117,7 +117,10 @@ func stateWord(s status.Status) string {
 
 // stateAge is for how long stateWord has applied.
 func stateAge(s status.Status, now time.Time) *Age {
-	_, since := s.Label()
+	label, since := s.Label()
+	if label == status.LabelRecovering { // it lasts seconds, and any other age would be that of the problem
+		return nil
+	}
 	return age(cmp.Or(since, s.Since), now)
 }
 

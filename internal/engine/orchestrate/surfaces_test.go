@@ -161,6 +161,7 @@ func contradictions(s status.Status) (out []string) {
 			rule(p.ID == status.NodeDown && !p.Recovering && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
 		}
 		outage := p.ID == status.ZooKeeperUnavailable || p.ID == status.DualWriteStopped || p.ID == status.MetadataDiverged
+		outage = outage || slices.Contains(p.Gates, gates.DualWrite) && slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.DualWrite && g.Verdict == "fail" })
 		rule(outage && !p.Recovering && s.Revert.Availability == status.RevertAvailable, "a revert is offered although it would fail")
 	}
 	rule(!headlines.Documented(s.Story.Headline), "docs/troubleshooting.md lacks "+s.Story.Headline)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -29,6 +30,9 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	}
 	if b.Gate != "" && b.Gate != gates.OneDriver {
 		p.Action += " The block then ends automatically."
+	}
+	if run := in.State.Run; run != nil && b.Gate == "" && run.Plan.Called() == string(cluster.Finalize) {
+		p.Action += " The retry continues finalize, which cannot be undone."
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
 	// A block that is itself an alarm keeps the lead over every outage.
@@ -61,7 +65,7 @@ func recordedBlock(in *Input) Problem {
 	}) {
 		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, as it does for every node that it has tried to stop.")
 		if silent := unreachable(in, in.Inventory.Nodes()); len(silent) > 0 {
-			p.Cause += " " + nodesAre(in, silent) + " not responding yet."
+			p.Cause += " Now, " + within(describeNodes(in, silent).Headline)
 		}
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {

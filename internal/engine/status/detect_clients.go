@@ -95,7 +95,7 @@ type partitionFault struct{ state, brokers, effect, action string }
 
 var (
 	withoutLeader = partitionFault{"offline", "not served by", "clients can neither read nor write",
-		"Check now with %s whether that broker is still starting, or has errors. Do not restart it: these partitions need it as their leader."}
+		"Read %s now. If it shows a start or log recovery in progress, wait, because a restart would repeat that; if it shows errors, fix them. Only an in-sync replica can take over."}
 	belowMinISR = partitionFault{"below min ISR", "missing from the ISR:", "producers with acks=all cannot write to", awaitReplicas}
 )
 

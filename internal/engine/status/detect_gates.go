@@ -122,7 +122,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		p.Command = compareAct(in)
 	case gate == gates.HolderKRaft && hasLeader && holder.KRaft():
 		p.Nodes, p.Gates = []int32{leader.ID}, []string{gate, gates.DualWrite}
-		p.Cause = fmt.Sprintf("controller %d was elected, but ZooKeeper still has the earlier claim of controller %d; dual write resumes when it is replaced", leader.ID, holder.ID)
+		p.Cause = fmt.Sprintf("dual write has stopped: controller %d was elected, but ZooKeeper still has the earlier claim of controller %d", leader.ID, holder.ID)
 		return p.running("This takes a few seconds after an election. If it lasts, look for a migration fault with %s.", logsAct(in, leader.ID))
 	case gate == gates.NoControllerFault:
 		p.Cause = strings.TrimSuffix(p.Cause, ".") + "; " + withoutQuorum(in)
@@ -134,8 +134,10 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		if p.Command = revertAct(in); hasLeader {
 			p.Nodes = []int32{leader.ID}
 			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers.", leader.ID))
+		}
+		if hasLeader && in.State.Phase.Index() <= cluster.Load.Index() { // a later revert begins with a roll
 			p.Action = "Topic creation and leader elections have stopped, so do not stop any broker. Look for a migration fault with `" + logsAct(in, leader.ID).CLI +
-				"`. Unless it shows a quick fix, return the controller role to a broker with `" + p.Command.CLI + "`."
+				"`. Unless it shows a quick fix, run `" + p.Command.CLI + "`, which returns the controller role to a broker before it restarts any."
 		}
 	case gate == gates.NoOldClients:
 		return p.aboutOldClients(in)
@@ -181,7 +183,7 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator file %s --node %d", in.Name, ids[0])))
 }
 
-const findFault = "Find the exception behind these faults with %s, and fix its cause before you continue or revert."
+const findFault = "Find the exception behind these faults with %s, and fix its cause."
 
 // loggedFaults names a controller that has resigned repeatedly, which explains gates that
 // only see the elections. It is empty if there is none.
@@ -226,6 +228,8 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 		target = humanize.Plural(len(v.Machines), "the host of ", "the hosts of ") + nodeList(*in, v.Machines)
 	} else if v.Unread != "" && v.Unread == in.Snapshot.CanaryStats.Source() {
 		target = "the topic " + in.Config.Canary.Topic
+	} else if s := &in.Snapshot; v.Unread != "" && slices.Contains([]string{s.ClusterID.Source(), s.Holder.Source(), s.Migration.Source(), s.Registered.Source()}, v.Unread) {
+		target = "ZooKeeper, where it reads " + sanitize.Line(v.Unread)
 	} else if v.Unread != "" {
 		target = "this source: " + sanitize.Line(v.Unread)
 	}

@@ -20,6 +20,12 @@ func laggingBrokers(in *Input, _ []Problem) []Problem {
 	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(without(p.Nodes, step.Batch)) == 0 {
 		return nil
 	}
+	if stall := clientStallOf(*in); in.CanaryRunning && stall != nil && *stall >= clientsWait.Seconds()/2 && p.Transient {
+		p.Cause = humanize.Sentences(p.Cause, "The canary's writes have been waiting for "+Lasting(*stall)+".")
+		p.Action = "No action is needed yet, but keep watching and restart nothing. migrator says what to do if writes wait for " + long(clientsWait) + "."
+	} else {
+		p.Cause = humanize.Sentences(p.Cause, canaryWrites(in))
+	}
 	return []Problem{p}
 }
 
@@ -53,15 +59,19 @@ func describeLagging(in Input) Problem {
 	if shrinking {
 		c.Action = "Wait. A step does not time out while the backlog shrinks."
 	}
-	if overdue || len(held) == 0 {
-		c = c.running("Watch the under-replicated partitions. If their number does not fall, look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))
+	if len(held) == 0 {
+		c = c.running("Give the replicas a minute to catch up. If they take longer, look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))
 	}
 	if overdue {
+		c = c.running("Look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))
 		after := ""
 		if waited > patience {
 			after = " after " + long(waited)
 		}
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
+	}
+	if step, _ := in.State.OpenStep(); len(step.Batch) > 0 && len(without(behind, step.Batch)) > 0 {
+		c.Cause += " (this step does not restart " + nodeList(in, without(behind, step.Batch)) + ")"
 	}
 	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
 	if c.Transient = !overdue && len(down) == 0; len(down) > 0 {

@@ -82,7 +82,7 @@ const followQuorumAdvice = "Do not restart brokers. Run %s and follow its advice
 
 func describeQuorumOutage(in *Input, _ []subject) Problem {
 	controllers := in.Inventory.Controllers
-	c := Problem{causeID: "quorum", rank: urgent, Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed}, Nodes: unreachable(in, controllers),
+	c := Problem{causeID: "quorum", rank: outage, Gates: []string{gates.Inventory, gates.NoOtherDown, gates.QuorumFormed}, Nodes: unreachable(in, controllers),
 		Headline: "The controller quorum is not making progress."}.running(followQuorumAdvice, quorumAct(in))
 	up := len(controllers) - len(c.Nodes)
 	faults, _ := loggedFaults(in)

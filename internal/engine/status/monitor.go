@@ -142,7 +142,7 @@ func recovering(in *Input, d detector, was Problem) Problem {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
 	}
 	if _, behind, _ := underReplicated(*in); len(behind) > 0 {
-		p.Cause = nodeList(*in, behind) + " must still rejoin the ISR, and migrator reports it if that takes too long. " + humanize.Sentence(p.Cause)
+		p.Cause = humanize.Sentence(p.Cause) + " " + humanize.Capitalize(nodeList(*in, behind)) + " must still rejoin the ISR, and migrator reports it if that takes too long."
 	}
 	if writes := canaryWrites(in); writes != "" && was.Severity == SeverityCritical {
 		p.Cause = writes + " " + humanize.Sentence(p.Cause)
@@ -171,7 +171,7 @@ func unconfirmed(in *Input, found []Problem) []Problem {
 		if subjects, _ := d.find(in); len(subjects) > 0 {
 			p := d.describe(in, subjects)
 			return []Problem{{ID: notConfirmed, Transient: true, Since: since, Nodes: p.Nodes, Headline: "There are first signs of " + d.title + ".",
-				Cause:  humanize.Sentences("the latest polls suggest this, but a short election or a slow response looks the same: “"+p.Headline+"”", canaryWrites(in)),
+				Cause:  humanize.Sentences("not confirmed yet, because a short election or a slow response looks the same: "+within(p.Headline), canaryWrites(in)),
 				Action: "No action is needed yet, but keep watching and restart nothing. If it lasts another " + long(d.delay-in.Snapshot.Begun.Sub(since)) + ", migrator alerts and says what to do."}}
 		}
 	}

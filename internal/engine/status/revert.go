@@ -45,10 +45,13 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 	switch r.Availability {
 	case RevertAvailable:
 		r.Note = "only for the moment: " + lastChance
+		if down := unreachable(in, in.Inventory.Controllers); len(down) > 0 && len(problems) > 0 { // the revert restarts controllers
+			r.Availability, r.Note = RevertOnHold, "bring "+nodeList(*in, down)+" back first. Do not restart the active controller: an election can make finalize irreversible"
+		}
 	case RevertOnHold:
-		r.Note = "do not count on a revert: finalize has begun, and the repair may complete it by electing a restarted controller"
+		r.Note = "not possible now, and perhaps never again. Fix the problem regardless, although an election may then make finalize irreversible"
 	case RevertUnknown:
-		r.Note = "do not count on a revert: finalize has begun, and migrator cannot tell at the moment whether it is already irreversible"
+		r.Note = "treat it as no longer possible: finalize is restarting the controllers, and any election now can be the point of no return"
 	default:
 	}
 	return r
@@ -62,7 +65,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	if run != nil && run.Plan.Revert {
 		mode := map[string]string{string(cluster.Initial): " (ZooKeeper mode)", string(cluster.Load): " (migration mode)"}[run.Plan.Goal()]
 		if r.Availability, r.Note = RevertInProgress, "to "+run.Plan.Goal()+mode; in.State.Blocked != nil {
-			r.Note += "; it is blocked until the problem is fixed"
+			r.Note += "; it is blocked and needs your action"
 		}
 		return r
 	}
@@ -94,7 +97,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		r.Note = "its restarts pass the same gates, so it may have to wait until the problem is fixed"
 	}
 	switch {
-	case expected && stepping && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
+	case expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
 		if r.Availability = RevertAfterStep; finalizing && !in.State.Onward {
 			r.Availability = RevertUnknown // this restart may be the point of no return
 		}
@@ -103,7 +106,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	case exists:
 		r.Availability = RevertAvailable
 	case expected:
-		r.Availability, r.Note = RevertUnknown, "nothing is finalized, but migrator needs newer data from ZooKeeper and Kafka to plan a revert"
+		r.Availability, r.Note = RevertUnknown, "not right now. Nothing is finalized, so expect it to be available as soon as migrator has current data from ZooKeeper and every node"
 		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
 			r.Note = "not while " + within(nodesAre(in, silent)) + " unreachable; nothing is finalized"
 		}
@@ -125,6 +128,10 @@ func (r Revert) obstacle(in *Input, p Problem) (Availability, string) {
 		return RevertOnHold, "restore the controller quorum first"
 	case p.ID == DualWriteStopped || p.ID == MetadataDiverged || slices.Contains(p.Gates, gates.Parity) && failing(in, gates.Parity):
 		return RevertUnsafe, "ZooKeeper is missing metadata changes"
+	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.DualWrite) && failing(in, gates.DualWrite):
+		return RevertOnHold, "it cannot finish until dual write works again"
+	case r.needsQuorum(in) && slices.Contains(p.Gates, gates.NoControllerFault):
+		return RevertOnHold, "fix the controllers first"
 	default:
 		return "", ""
 	}
@@ -136,5 +143,5 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
-	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || p.Command.Verb != "revert" && p.Command.Verb != "retry")
+	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || !slices.Contains([]string{"revert", "retry", "journal"}, p.Command.Verb))
 }

@@ -110,7 +110,7 @@ func tell(in Input, s Status, detected []Problem) Story {
 	if finalized := in.State.Finished || in.State.Onward; out.Since == nil && (!finalized || len(causes) == 0 || in.State.Run != nil) {
 		out.Since = s.Since
 	}
-	if run := in.State.Run; run != nil && out.State == StoryWorking {
+	if run := in.State.Run; run != nil && out.State == StoryWorking && out.Problem == "" {
 		out.Since = stamp(phases.Latest(run.Approved, run.ResumedAt, in.State.UnpausedAt))
 	}
 	if len(causes) > 0 {
@@ -131,6 +131,8 @@ func leads(in Input, s Status, doing Story) bool {
 		return true
 	case manual: // it may be the cure, unless it takes down another node
 		return p.rank <= urgent && p.ID != SectionInterrupted && p.ID != StepSlow && errand.Action.Disruptive()
+	case p.ID == zooKeeperDegraded: // it never alerts, so only the banner can ask for the repair
+		return doing.ToDo == nothing && in.Hold == nil
 	case p.rank != holding:
 		return p.rank < holding
 	case in.State.Finished:
@@ -165,17 +167,23 @@ func (p Problem) effectOnPlan(in *Input) string {
 	gated := len(in.Decision.Awaits) == 0 || slices.ContainsFunc(in.Decision.Awaits, func(set string) bool { _, holding := in.Judgement.Holding(set); return holding })
 	switch {
 	case in.State.Drilling():
-		return "Meanwhile, a failover drill stops the active controller on purpose; migrator starts it again itself."
+		return "Meanwhile, a failover drill is finishing: migrator restarts the previous active controller, and stops no other."
 	case p.Recovering:
 		return ""
+	case p.rank == background:
+		return "The plan continues while its gates pass, so you need not pause it."
+	case len(in.State.StoppedByUs()) > 0:
+		return "migrator finishes the restart of " + nodeList(*in, in.State.StoppedByUs()) + " that it has begun. " + planWaits
 	case len(in.Busy) > 0:
 		return "migrator completes the action that it has begun. " + planWaits
 	case gated:
 		return planWaits
 	case slices.Contains(p.Gates, gates.NoOtherDown) && len(exited(in, p.Nodes)) > 0:
 		return "The next restart has a gate that holds it while a node is down."
+	case in.State.Run.Plan.Called() == string(cluster.Finalize):
+		return "Finalize continues while its own gates pass. Let it finish, unless you intend to revert: in that case, pause now."
 	default:
-		return "The plan is not held at the moment: its next step begins if the gates pass."
+		return "The plan is not held at the moment, but it checks the nodes and the ISR again before each broker restart."
 	}
 }
 

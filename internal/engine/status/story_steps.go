@@ -2,8 +2,10 @@ package status
 
 import (
 	"fmt"
+	"slices"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
 
@@ -14,6 +16,9 @@ func restartDetail(in Input, step plan.Step) string {
 	}
 	if c := in.lagging(); c.ID != "" && len(in.Busy) == 0 {
 		return "replicas are rejoining the ISR (" + c.Cause + ")"
+	}
+	if slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.ISRWithout }) {
+		return "an operator has overridden the ISR gate, so the accepted partitions may be offline or reject writes until this restart ends"
 	}
 	return ""
 }

@@ -142,7 +142,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Decision.Verb = phases.Wait
 			lags(in, 3)
 			fails(in, gates.ISRAsBefore, "short")
-		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions. " + planWaits},
+		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions (this step does not restart broker 3). " + planWaits},
 		{"a broker does not stop", cluster.Hybrid, func(in *Input) {
 			p := rollOf(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: ptr(int32(2))}}
@@ -150,7 +150,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Decision.Verb, in.State.Run.OpenedAt = phases.Wait, in.Now.Add(-3*time.Minute)
 			in.State.Run.Actions["stop-2"] = record.ActionState{Running: true, Begun: in.State.Run.OpenedAt}
 			fails(in, gates.Restarted, "not registered")
-		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. " + planWaits},
+		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. migrator finishes the restart of broker 2 that it has begun. " + planWaits},
 		{"an accepted pause", cluster.Hybrid, func(in *Input) {
 			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Paused = true

@@ -39,13 +39,20 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 	if row, _ := catalog.Named(p.Called()); row.Journey {
 		out = upgradeOffer(in, row, restarts+took, out)
 	}
+	out = afterRevert(in, out)
 	// Kafka no longer needs a ZooKeeper that is down after finalize, so that is no reason to wait.
-	if len(problems) > 0 && !problems[0].Recovering && problems[0].ID != ZooKeeperDown && out.Act != nil && in.State.RevertedAt.IsZero() {
+	if len(problems) > 0 && !problems[0].Recovering && problems[0].ID != ZooKeeperDown && out.Act != nil {
 		first := problems[0]
+		if !in.State.RevertedAt.IsZero() {
+			if first.Transient {
+				return out
+			}
+			first.Cause = humanize.Sentences(first.Cause, "The revert is complete.")
+		}
 		out.Problem, out.Headline, out.Why, out.Since = first.ID, first.Headline, first.Cause, stamp(first.Since)
-		out.ToDo = humanize.Sentences(first.Action, "Do not approve the next plan, "+p.Called()+", until this is resolved.")
+		out.ToDo = humanize.Sentences(first.Action, "Do not approve the next plan, "+p.Called()+", until this is resolved, even though its entry gates pass.")
 	}
-	return afterRevert(in, out)
+	return out
 }
 
 func restartsOf(in Input, p plan.Plan) string {
@@ -122,7 +129,7 @@ func working(in Input, step plan.Step) Story {
 		if in.Clock.PausedBecause == "" {
 			out.Headline += " All gates pass."
 		} else {
-			out.Why = "the clock is paused: " + clip(within(in.Clock.PauseReason().String())) + ". It keeps polling, and reports a problem if this lasts"
+			out.Why = "the last seconds do not count, because " + clip(within(in.Clock.PauseReason().String())) + ". A short gap is normal; migrator reports a problem after " + long(raiseAfter)
 		}
 	case plan.DrillStep:
 		out.Headline, out.Why = "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"
