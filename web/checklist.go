@@ -166,7 +166,7 @@ func finalizeChecklist(s status.Status) *Checklist {
 	}
 	parity := Item{State: "planned", Text: "ZooKeeper matches KRaft"}
 	if i := slices.IndexFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.Parity }); i >= 0 && *s.Phase == cluster.DualWrite {
-		if parity.State = s.Gates[i].Verdict; parity.State == "pass" && dualWriteFails(s) {
+		if parity.State = s.Gates[i].Verdict; parity.State == "pass" && gateIs(s, gates.DualWrite, "fail") {
 			parity.State, parity.Detail = "warning", "at the last comparison"
 		}
 	}

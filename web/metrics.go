@@ -37,10 +37,11 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if m.name == series.Offline || m.name == series.OutOfSync { // the metadata is outdated until dead brokers are fenced
 			known = known && (value > 0 || slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Role == cluster.Broker && n.Mode != nil }))
 		}
-		if m.name == series.OutOfSync && value == 0 && slices.ContainsFunc(s.Nodes, downButInSync) {
+		if m.name == series.OutOfSync && value == 0 && slices.ContainsFunc(s.Nodes, downButInSync) || m.name == series.Write && !s.Critical() && gateIs(s, gates.CanaryHealthy, "unknown") {
 			known = false
 		}
-		if m.name == series.Offline && known && value > 0 && s.Step != nil && int(value) <= len(s.Step.Impact) && !s.Critical() {
+		if m.name == series.Offline && known && value > 0 && s.Step != nil && int(value) <= len(s.Step.Impact) &&
+			!slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return p.ID == status.PartitionsOffline && !p.Recovering }) {
 			card.Note = "The plan announced " + humanize.Count(len(s.Step.Impact), "unavailable partition", "unavailable partitions") + " for this step."
 		}
 		limit := c.Of(m.name).Limit
@@ -55,8 +56,8 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		if known {
 			card.Value = m.format(value)
 		}
-		if m.name == series.Behind && dualWriteFails(s) {
-			card.Tone, card.Note = "fail", "Dual write is not keeping up."
+		if m.name == series.Behind && gateIs(s, gates.DualWrite, "fail") {
+			card.Tone, card.Note = "fail", "Dual write has stopped or is lagging."
 		}
 		if m.name == series.Write && card.Tone == "fail" && s.ClientStall != nil && *s.ClientStall < 1 && value >= 1000 {
 			card.Value += ", ended"
@@ -66,10 +67,9 @@ func metrics(s status.Status, c series.Curves) []Metric {
 	return out
 }
 
-func dualWriteFails(s status.Status) bool {
-	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
-		return g.Name == gates.DualWrite && g.Verdict == "fail" && !g.Pending && !g.Later
-	})
+// gateIs ignores a verdict that is normal for the current step.
+func gateIs(s status.Status, name, verdict string) bool {
+	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == name && g.Verdict == verdict && !g.Pending && !g.Later })
 }
 
 // downButInSync is a failed broker that Kafka has not fenced yet.

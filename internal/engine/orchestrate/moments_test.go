@@ -110,7 +110,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"hybrid offered", "no quorum facts", 30 * time.Second, `No controller reports the state of the quorum`},
 		{"load roll", "broker lags", 8 * time.Second, `^\[Waiting, none\] Waiting for broker 3`},
 		{"hybrid roll", "drops dynamic configs", 90 * time.Second, `migrator stopped it; do not start it manually \|`},
-		{"dual-write drill", "controller crashes", 90 * time.Second, `a failover drill.*stops no other`},
+		{"dual-write drill", "controller crashes", 90 * time.Second, `drill is overdue.*stops no further controller`},
 		{"hybrid offered", "one ZooKeeper down", 8 * time.Second, `^\[Action required, none\] A ZooKeeper server is down.*zk3:2181.*Do not approve`},
 		{"load offered", "quorum lost", 30 * time.Second, `no majority.*revert: available`},
 		{"hybrid offered", "quorum lost", 30 * time.Second, `no majority.*revert: on-hold`},

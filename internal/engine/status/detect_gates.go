@@ -188,12 +188,13 @@ const findFault = "Find the exception behind these faults with %s, and fix its c
 // loggedFaults names a controller that has resigned repeatedly, which explains gates that
 // only see the elections. It is empty if there is none.
 func loggedFaults(in *Input) (text string, id int32) {
+	leader, _ := in.leader.Get()
 	for _, n := range in.Inventory.Controllers {
-		if lines, _ := in.Snapshot.Lines[n.ID].Get(); lines.Faults > 1 {
-			return fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault)), n.ID
+		if lines, _ := in.Snapshot.Lines[n.ID].Get(); lines.Faults > 1 && (text == "" || n.ID == leader.ID) {
+			text, id = fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault)), n.ID
 		}
 	}
-	return "", 0
+	return text, id
 }
 
 // unknownFor is how long a gate may be unknown before that is news. Some gates read all of

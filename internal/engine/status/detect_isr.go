@@ -48,13 +48,15 @@ func describeLagging(in Input) Problem {
 		return Problem{}
 	}
 	names := nodeList(in, behind)
+	// With several brokers, each may lead the partitions that the others miss.
+	outOfISR := humanize.Plural(len(behind), nodesAre(&in, behind), "Replicas on "+names+" are") + " out of the ISR."
 	c := Problem{ID: lagging, causeID: "lagging", Nodes: behind, Gates: held, Headline: "Waiting for " + names + " to rejoin the ISR.",
 		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
 	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if len(held) == 0 {
-		c.Headline, c.causeID = nodesAre(&in, behind)+" out of the ISR.", ""
+		c.Headline, c.causeID = outOfISR, ""
 	}
 	if shrinking {
 		c.Action = "Wait. A step does not time out while the backlog shrinks."
@@ -89,7 +91,7 @@ func describeLagging(in Input) Problem {
 	case action != "":
 		c.needsOperator, c.Transient, c.Command, c.Action = true, false, button, action
 		if !overdue {
-			c.Headline = nodesAre(&in, behind) + " out of the ISR."
+			c.Headline = outOfISR
 		}
 	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
 	case overdue:

@@ -182,7 +182,7 @@ func (s Status) OtherProblems() []Problem {
 // OwnAction is the action of one of the other problems, unless the story's action covers it.
 func (s Status) OwnAction(p Problem) string {
 	switch lead, _ := s.Lead(); {
-	case p.Recovering:
+	case p.Recovering || p.Transient && lead.Transient:
 		return ""
 	case p.Severity == SeverityCritical && slices.Contains(lead.Explains, p.ID):
 		return "This follows from the problem above."

@@ -166,6 +166,8 @@ func (p Problem) story(in Input, state StoryState, holds bool) Story {
 func (p Problem) effectOnPlan(in *Input) string {
 	gated := len(in.Decision.Awaits) == 0 || slices.ContainsFunc(in.Decision.Awaits, func(set string) bool { _, holding := in.Judgement.Holding(set); return holding })
 	switch {
+	case in.State.Drilling() && !drillOnTime(in) && !p.Recovering:
+		return "The failover drill is overdue. It stops no further controller, so you need not pause it, and it blocks when it times out."
 	case in.State.Drilling():
 		return "Meanwhile, a failover drill is finishing: migrator restarts the previous active controller, and stops no other."
 	case p.Recovering:

@@ -1,0 +1,27 @@
+package web
+
+import (
+	"testing"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/history/series"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+)
+
+func TestMetrics_AnOutdatedValueDoesNotLookHealthy(t *testing.T) {
+	const produceWait, underReplicated, lag = 0, 1, 3
+	curves := series.Curves{Latest: series.Values{series.Write: 0, series.OutOfSync: 0, series.Behind: 0}}
+	up := status.Node{Role: cluster.Broker, Mode: new(cluster.KRaft)}
+	unfenced := status.Node{Role: cluster.Broker, Running: new(false), Replicas: &status.Replicas{InSync: 4, Total: 4}}
+	for card, s := range map[int]status.Status{
+		produceWait:     {Gates: []status.Gate{{Name: gates.CanaryHealthy, Verdict: "unknown"}}},
+		underReplicated: {Nodes: []status.Node{up, unfenced}},
+		lag:             {Gates: []status.Gate{{Name: gates.DualWrite, Verdict: "fail"}}},
+	} {
+		healthy, got := metrics(status.Status{Nodes: []status.Node{up}}, curves)[card], metrics(s, curves)[card]
+		if healthy.Tone != "pass" || got.Tone == "pass" {
+			t.Errorf("healthy: %+v, outdated: %+v", healthy, got)
+		}
+	}
+}
