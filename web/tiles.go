@@ -113,7 +113,7 @@ func tile(s status.Status, n status.Node) Tile {
 	switch {
 	case n.Lost:
 		is("✗", "dead", "accepted as lost")
-	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil:
+	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil && !(troubled && gateIs(s, gates.Restarted, "pass") && gateIs(s, gates.ModeReached, "pass") && gateIs(s, gates.ISRAsBefore, "pass")):
 		is("↻", "restarting", "restarting")
 	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && (stopped || n.Mode == nil):
 		is("↻", "restarting", "starting")
@@ -131,7 +131,7 @@ func tile(s status.Status, n status.Node) Tile {
 		is("!", "behind", "out of the ISR")
 	case troubled:
 		is("!", "behind", "running, with a problem")
-	case n.Role == cluster.Controller && (s.Quorum == nil && quorumInTrouble(s) || s.Quorum != nil && !s.Quorum.Verdict.Commits() && (s.Story.ToDo != "nothing" && len(s.Problems) > 0 || s.Revert.Discouraged())):
+	case n.Role == cluster.Controller && quorumUnconfirmed(s):
 		is("!", "behind", "running, quorum not confirmed")
 	case t.InBatch && s.Blocked != nil && s.Step.StoppedNode() && n.WantedMode != nil && *n.WantedMode != *n.Mode:
 		is("!", "behind", "restarted, new mode not confirmed")
@@ -155,6 +155,14 @@ func tile(s status.Status, n status.Node) Tile {
 
 func quorumInTrouble(s status.Status) bool {
 	return slices.ContainsFunc(s.Problems, func(p status.Problem) bool { return slices.Contains(p.Gates, gates.QuorumFormed) })
+}
+
+// quorumUnconfirmed is false during an election that the plan has caused.
+func quorumUnconfirmed(s status.Status) bool {
+	if s.Quorum == nil || !slices.ContainsFunc(s.Nodes, func(n status.Node) bool { return n.Leader }) && quorumInTrouble(s) {
+		return quorumInTrouble(s)
+	}
+	return !s.Quorum.Verdict.Commits() && (s.Story.ToDo != "nothing" && len(s.Problems) > 0 || s.Revert.Discouraged())
 }
 
 func zooKeeperTile(z status.ZooKeeperServer) Tile {

@@ -31,8 +31,8 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b.Gate != "" && b.Gate != gates.OneDriver {
 		p.Action += " The block then ends automatically."
 	}
-	if run := in.State.Run; run != nil && b.Gate == "" && run.Plan.Called() == string(cluster.Finalize) {
-		p.Action += " The retry continues finalize, which cannot be undone."
+	if run := in.State.Run; run != nil && revertOf(*in).Possible && b.Gate != gates.OneDriver && run.Plan.Called() == string(cluster.Finalize) {
+		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false
 	// A block that is itself an alarm keeps the lead over every outage.

@@ -35,13 +35,15 @@ type detector struct {
 	describe func(in *Input, subjects []subject) Problem
 }
 
+const quorumOutage = "a controller quorum outage"
+
 // detectors lists a cause before its effects.
 func detectors() []detector {
 	return []detector{
 		{check: brokenJournal},
 		{check: withoutLock},
 		{id: SectionInterrupted, title: "a delayed controller handover", find: findInterruptedHandover, describe: describeInterruptedHandover},
-		{id: QuorumUnavailable, title: "a controller quorum outage", delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
+		{id: QuorumUnavailable, title: quorumOutage, delay: raiseAfter, find: findQuorumOutage, early: lostMajority, describe: describeQuorumOutage},
 		{id: ZooKeeperUnavailable, title: "a ZooKeeper outage", delay: raiseAfter, find: findZooKeeperOutage, early: silentZooKeeper, describe: describeZooKeeperOutage},
 		{id: BrokersUnavailable, title: "a broker outage", delay: raiseAfter, find: findBrokerOutage, early: mostBrokersExited, describe: describeBrokerOutage},
 		{id: PartitionsOffline, title: "offline partitions", delay: raiseAfter, find: findOfflinePartitions, describe: describeOfflinePartitions},

@@ -175,7 +175,8 @@ type Drill struct {
 type Revert struct {
 	Availability Availability    `json:"availability"`
 	Note         string          `json:"note,omitempty"`
-	Problem      ConditionID     `json:"problem,omitempty"` // that puts it on hold or makes it unsafe
+	Problem      ConditionID     `json:"problem,omitempty"`   // that puts it on hold or makes it unsafe
+	Temporary    bool            `json:"temporary,omitempty"` // unknown, but nothing has made the migration irreversible
 	Targets      []cluster.Phase `json:"targets,omitempty"`
 
 	Possible bool     `json:"possible"`

@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/phases/gates"
+	"migrator/internal/quorum"
 )
 
 const (
@@ -137,7 +138,7 @@ func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
 		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + long(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
 	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
-		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem; the step blocks if it does not"
+		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + long(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + long(in.StepTimeout) + ", the step blocks and migrator alerts"
 	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
 	}
@@ -170,12 +171,20 @@ func unconfirmed(in *Input, found []Problem) []Problem {
 		}
 		if subjects, _ := d.find(in); len(subjects) > 0 {
 			p := d.describe(in, subjects)
-			return []Problem{{ID: notConfirmed, Transient: true, Since: since, Nodes: p.Nodes, Headline: "There are first signs of " + d.title + ".",
-				Cause:  humanize.Sentences("not confirmed yet, because a short election or a slow response looks the same: "+within(p.Headline), canaryWrites(in)),
-				Action: "No action is needed yet, but keep watching and restart nothing. If it lasts another " + long(d.delay-in.Snapshot.Begun.Sub(since)) + ", migrator alerts and says what to do."}}
+			p.Since = since
+			return firstSigns(in, d.title, p, "another "+long(d.delay-in.Snapshot.Begun.Sub(since)))
 		}
 	}
+	if in.State.Finished && len(in.Snapshot.Quorum) > 0 && !in.leader.Known() { // no plan waits for the election
+		return firstSigns(in, quorumOutage, Problem{Headline: "No controller is active.", Gates: []string{gates.QuorumFormed}}, long(quorum.Patience+raiseAfter))
+	}
 	return nil
+}
+
+func firstSigns(in *Input, title string, p Problem, alertAfter string) []Problem {
+	return []Problem{{ID: notConfirmed, Transient: true, Since: p.Since, Nodes: p.Nodes, Gates: p.Gates, Headline: "There are first signs of " + title + ".",
+		Cause:  humanize.Sentences("it appears that "+within(p.Headline)+" A short election or a slow response looks the same.", canaryWrites(in)),
+		Action: "No action is needed yet, but keep watching and restart nothing. If it lasts " + alertAfter + ", migrator alerts and says what to do."}}
 }
 
 // Raised returns a condition as it was last observed, and since when it has been clearing.

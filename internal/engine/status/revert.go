@@ -23,6 +23,9 @@ const (
 
 // Label is the availability as it is displayed.
 func (r Revert) Label() string {
+	if r.Temporary {
+		return "Not right now"
+	}
 	return map[Availability]string{RevertAvailable: "Available", RevertAfterStep: "After this step", RevertInProgress: "In progress", RevertOnHold: "On hold",
 		RevertUnsafe: "Not safe", RevertUnknown: "Unknown", RevertUnavailable: "Not available"}[r.Availability]
 }
@@ -49,7 +52,7 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 			r.Availability, r.Note = RevertOnHold, "bring "+nodeList(*in, down)+" back first. Do not restart the active controller: an election can make finalize irreversible"
 		}
 	case RevertOnHold:
-		r.Note = "not possible now, and perhaps never again. Fix the problem regardless, although an election may then make finalize irreversible"
+		r.Note = "it cannot run now. Do not count on it later, because the next election can make finalize irreversible"
 	case RevertUnknown:
 		r.Note = "treat it as no longer possible: finalize is restarting the controllers, and any election now can be the point of no return"
 	default:
@@ -106,9 +109,11 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	case exists:
 		r.Availability = RevertAvailable
 	case expected:
-		r.Availability, r.Note = RevertUnknown, "not right now. Nothing is finalized, so expect it to be available as soon as migrator has current data from ZooKeeper and every node"
+		r.Availability, r.Temporary, r.Note = RevertUnknown, !finalizing, "nothing is finalized, but migrator must first read ZooKeeper and every node again"
 		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
-			r.Note = "not while " + within(nodesAre(in, silent)) + " unreachable; nothing is finalized"
+			r.Note = "nothing is finalized, but " + nodeList(*in, silent) + " must respond first"
+		} else if age := in.Snapshot.Begun.Sub(in.Snapshot.Holder.Begun()); in.Snapshot.Holder.Known() && age >= noticeAfter {
+			r.Note = "nothing is finalized, but migrator's last read of ZooKeeper is " + long(age) + " old, and it needs a new one"
 		}
 	case r.Unknown || !in.Seen || in.State.Phase == "":
 		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"

@@ -228,9 +228,6 @@ func atTheLast(in Input) Story {
 	if retired(in) {
 		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "`migrator plan --journey` lists the changes that remain outside Kafka", "Keep the evidence report."
 	}
-	if len(in.Snapshot.Quorum) > 0 && !in.leader.Known() {
-		out.ToDo = "Wait for an active controller: migrator sees none at the moment, and alerts if that lasts. After that: " + within(out.ToDo)
-	}
 	if len(in.Config.Pods()) > 0 {
 		out.ToDo += " Before the next helm upgrade, apply the values from `migrator export " + in.Name + " --format helm`."
 	}
