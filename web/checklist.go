@@ -26,8 +26,8 @@ var actionNames = map[plan.ActionKind]string{
 	plan.Stop: "Stop", plan.Write: "Write the properties file", plan.FormatDirs: "Format the storage", plan.Start: "Start", plan.Install: "Install Kafka",
 	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
 	plan.MetadataWrite: "Test a metadata write", plan.CreateStates: "Create missing partition states", plan.RevertZnodes: "Release the controller role in ZooKeeper",
-	plan.AwaitDualWrite: "Wait for dual write",
-	plan.RunDrill:       "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
+	plan.AwaitDualWrite: "Wait for dual write before the last stop", plan.SaveImage: "Save the metadata", plan.SaveFinalImage: "Save the final metadata",
+	plan.RunDrill: "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
 }
 
 // stepChecklist shows the open step, with one item for each kind of action in its batch.
@@ -38,7 +38,7 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 	}
 	var kinds []plan.ActionKind
 	progress := map[plan.ActionKind][]status.Action{}
-	for _, a := range st.Step.Actions {
+	for _, a := range slices.SortedStableFunc(slices.Values(st.Step.Actions), func(a, b plan.Action) int { return a.Stage - b.Stage }) {
 		if len(progress[a.Kind]) == 0 {
 			kinds = append(kinds, a.Kind)
 		}

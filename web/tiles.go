@@ -130,7 +130,7 @@ func tile(s status.Status, n status.Node) Tile {
 	case n.ISRFull != nil && !*n.ISRFull:
 		is("!", "behind", "out of the ISR")
 	case troubled:
-		is("!", "behind", "running, with a problem")
+		is("!", "behind", "running, see the banner")
 	case n.Role == cluster.Controller && quorumUnconfirmed(s):
 		is("!", "behind", "running, quorum not confirmed")
 	case t.InBatch && s.Blocked != nil && s.Step.StoppedNode() && n.WantedMode != nil && *n.WantedMode != *n.Mode:

@@ -50,9 +50,15 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	return []Problem{p}
 }
 
+// awaitsOnlyRetry says that the blocked step has reached its goal after all.
+func awaitsOnlyRetry(in *Input) bool {
+	b := in.State.Blocked
+	return b != nil && b.Gate == "" && in.Judgement.Set(gates.StepKey(b.Step, "done")).Passing
+}
+
 func recordedBlock(in *Input) Problem {
 	b := in.State.Blocked
-	if b.TimedOut() && in.Judgement.Set(gates.StepKey(b.Step, "done")).Passing {
+	if b.TimedOut() && awaitsOnlyRetry(in) {
 		return Problem{Headline: "The step timed out, but its gates pass now.", Cause: "a step does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
 	}
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}

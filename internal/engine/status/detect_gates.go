@@ -126,7 +126,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		p.Cause = fmt.Sprintf("dual write has stopped: controller %d was elected, but ZooKeeper still has the earlier claim of controller %d", leader.ID, holder.ID)
 		return p.running("This takes a few seconds after an election. If it lasts, look for a migration fault with %s.", logsAct(in, leader.ID))
 	case gate == gates.NoControllerFault:
-		p.Cause = strings.TrimSuffix(p.Cause, ".") + "; " + withoutQuorum(in)
+		p.Cause = strings.TrimSuffix(p.Cause, ".") + ". A fault can make a controller resign, so the active one may keep changing; " + withoutQuorum(in)
 		p.Action += " Then fix what the exception names."
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])

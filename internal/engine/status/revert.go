@@ -50,6 +50,8 @@ func (r Revert) judged(in *Input, problems []Problem) Revert {
 		r.Note = "only for the moment: " + lastChance
 		if down := unreachable(in, in.Inventory.Controllers); len(down) > 0 && len(problems) > 0 { // the revert restarts controllers
 			r.Availability, r.Note = RevertOnHold, "bring "+nodeList(*in, down)+" back first. Do not restart the active controller: an election can make finalize irreversible"
+		} else if slices.ContainsFunc(problems, func(p Problem) bool { return p.mayHoldRevert() && !p.Transient }) {
+			r.Note = "its restarts may have to wait until the problem is fixed. Decide soon: " + lastChance
 		}
 	case RevertOnHold:
 		r.Note = "it cannot run now. Do not count on it later, because the next election can make finalize irreversible"
@@ -96,8 +98,8 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 	if in.Decision.Offer != nil && in.Decision.Offer.Called() == string(cluster.Finalize) {
 		r.Note = "until you approve finalize"
 	}
-	if len(problems) > 0 && problems[0].mayHoldRevert() && (in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load) {
-		r.Note = "its restarts pass the same gates, so it may have to wait until the problem is fixed"
+	if len(problems) > 0 && problems[0].mayHoldRevert() && !(len(problems) == 1 && awaitsOnlyRetry(in)) && (in.State.Phase != cluster.Initial || run != nil && run.Plan.Phase == cluster.Load) {
+		r.Note = "its restarts may have to wait until the problem is fixed"
 	}
 	switch {
 	case expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
@@ -148,5 +150,5 @@ func (r Revert) needsQuorum(in *Input) bool {
 
 // mayHoldRevert is false for a problem that is over, and for one whose remedy is the revert.
 func (p Problem) mayHoldRevert() bool {
-	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || !slices.Contains([]string{"revert", "retry", "journal"}, p.Command.Verb))
+	return p.rank < background && !p.Recovering && p.ID != soakReset && (p.Command == nil || !slices.Contains([]string{"revert", "journal"}, p.Command.Verb))
 }

@@ -174,6 +174,8 @@ func (p Problem) effectOnPlan(in *Input) string {
 		return ""
 	case p.rank == background:
 		return "The plan continues while its gates pass, so you need not pause it."
+	case in.State.Run.Plan.Called() == string(cluster.Finalize) && revertOf(*in).Possible:
+		return "Finalize continues whenever its gates pass. Let it finish, unless you intend to revert: in that case, pause first."
 	case len(in.State.StoppedByUs()) > 0:
 		return "migrator finishes the restart of " + nodeList(*in, in.State.StoppedByUs()) + " that it has begun. " + planWaits
 	case len(in.Busy) > 0:
@@ -182,8 +184,6 @@ func (p Problem) effectOnPlan(in *Input) string {
 		return planWaits
 	case slices.Contains(p.Gates, gates.NoOtherDown) && len(exited(in, p.Nodes)) > 0:
 		return "The next restart has a gate that holds it while a node is down."
-	case in.State.Run.Plan.Called() == string(cluster.Finalize):
-		return "Finalize continues while its own gates pass. Let it finish, unless you intend to revert: in that case, pause now."
 	default:
 		return "The plan is not held at the moment, but it checks the nodes and the ISR again before each broker restart."
 	}
