@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -253,16 +254,21 @@ func TestAPIRefusedIsNotAMissingFlag(t *testing.T) {
 
 func TestAPIReconnectsToANodeThatHungUp(t *testing.T) {
 	c := fakeCluster(t, kfake.NumBrokers(1))
-	asked := 0
+	var hangUp atomic.Bool
 	control(c, keyApiVersions, func(req *kmsg.ApiVersionsRequest) (kmsg.Response, error) {
-		if asked++; asked == 2 {
+		if hangUp.Swap(false) {
 			return nil, errors.New("hang up")
 		}
 		return versions(req, map[int16]int16{3: 12, 18: 4}), nil
 	})
 	host, port := hostPort(t, c.ListenAddrs()[0])
-	if _, err := openBrokers(t, c.ListenAddrs()...).API(withTimeout(t), host, port); err != nil {
-		t.Error(err)
+	brokers := openBrokers(t, c.ListenAddrs()...)
+	// The retry rarely overtakes the client's cleanup of the connection, so repeat.
+	for i := range 500 {
+		if _, err := brokers.API(withTimeout(t), host, port); err != nil {
+			t.Fatalf("after %d disconnects: %v", i, err)
+		}
+		hangUp.Store(true)
 	}
 }
 

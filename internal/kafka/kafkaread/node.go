@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -96,6 +97,10 @@ func ask[R kmsg.Response](ctx context.Context, n *node, req kmsg.Request) (R, er
 	resp, err := n.client.SeedBrokers()[0].Request(ctx, req)
 	if err != nil && ctx.Err() == nil && !isDial(err) {
 		resp, err = n.client.SeedBrokers()[0].Request(ctx, req)
+		// franz-go reports a failure before it discards the connection, so the second try can use the dead one.
+		if ctx.Err() == nil && isDisconnect(err) {
+			resp, err = n.client.SeedBrokers()[0].Request(ctx, req)
+		}
 	}
 	if err != nil {
 		return zero, fmt.Errorf("%s at %s: %w", kmsg.NameForKey(req.Key()), n.addr, err)
@@ -105,6 +110,11 @@ func ask[R kmsg.Response](ctx context.Context, n *node, req kmsg.Request) (R, er
 		return zero, fmt.Errorf("%s at %s: unexpected response type %T", kmsg.NameForKey(req.Key()), n.addr, resp)
 	}
 	return typed, nil
+}
+
+// isDisconnect excludes timeouts and rejected logins, which another try would only repeat.
+func isDisconnect(err error) bool {
+	return kgo.IsRetryableBrokerErr(err) && !isDial(err) && !errors.Is(err, os.ErrDeadlineExceeded)
 }
 
 func isDial(err error) bool {
