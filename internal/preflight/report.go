@@ -164,7 +164,7 @@ func judgedRow(f findings.Finding) Finding {
 		out.Verdict = "unknown"
 	}
 	for _, i := range f.Items {
-		out.Items = append(out.Items, Item(i))
+		out.Items = append(out.Items, Item{Where: i.Where, Seen: i.Seen, Fix: i.Fix})
 	}
 	for n, g := range f.Missing {
 		if n == 0 && out.Verdict == "unknown" {

@@ -44,9 +44,9 @@ func checkBoundToLoopback(l *look) {
 		if name == "" || l.unreachable(n) {
 			continue
 		}
-		address, ok := need(l, "the address that "+name+" resolves to on the host of "+n.Name(), l.s.Machines[n.ID].Leads, "Run getent ahosts "+name+" on that host. The first address must not be a loopback address.")
+		address, ok := need(l.about(n), "the address that "+name+" resolves to on the host of "+n.Name(), l.s.Machines[n.ID].Leads, "Run getent ahosts "+name+" on that host. The first address must not be a loopback address.")
 		if ok && configgen.Loopback(address) {
-			l.found(n.Name()+" "+n.Properties, "it listens only on "+name+", which resolves to "+address+" on its own host",
+			l.about(n).found(n.Name()+" "+n.Properties, "it listens only on "+name+", which resolves to "+address+" on its own host",
 				"Set listeners: "+l.s.Migration.Quorum.Listener.Name+"://:PORT in this node's `settings` in migrations.yaml, or remove the line from its properties file so that the plan generates it. Alternatively, correct /etc/hosts on that host.")
 		}
 	}

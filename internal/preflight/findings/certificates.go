@@ -142,7 +142,7 @@ func checkUntrustedCertificates(l *look) {
 		}
 		who, whom := l.node(t.Who), l.node(t.Whom)
 		if ok && why != "" {
-			l.found(who.Name()+" "+t.Store, fmt.Sprintf("%s at %s presents a certificate that is not signed by a CA in this truststore: %s", whom.Name(), t.Address, why),
+			l.about(who).found(who.Name()+" "+t.Store, fmt.Sprintf("%s at %s presents a certificate that is not signed by a CA in this truststore: %s", whom.Name(), t.Address, why),
 				"Add the issuing CA to this truststore. A node loads its truststore at startup.")
 		}
 	}
@@ -166,7 +166,7 @@ func checkUntoldCertificates(l *look) {
 	}
 	for _, t := range l.s.Trusts {
 		if !t.Doubt.Known() && !l.unreachable(l.node(t.Who)) {
-			l.unsure(l.node(t.Who).Name()+" "+t.Store+": "+t.Doubt.Cause(), "Give migrator read access to the truststore, and set the correct password in the node's `settings`. Alternatively, compare the truststore with the certificates manually.")
+			l.about(l.node(t.Who)).unsure(l.node(t.Who).Name()+" "+t.Store+": "+t.Doubt.Cause(), "Give migrator read access to the truststore, and set the correct password in the node's `settings`. Alternatively, compare the truststore with the certificates manually.")
 		}
 	}
 }

@@ -18,10 +18,14 @@ type Command struct {
 	Argv []string
 }
 
+// processCommands are those under the key `commands`.
+func processCommands(c config.Commands) []Command {
+	return []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
+}
+
 // CommandsOf are the commands that migrations.yaml gives a node.
 func CommandsOf(n config.Node) []Command {
-	c := n.Commands
-	all := []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
+	all := processCommands(n.Commands)
 	for _, s := range n.Software {
 		all = append(all, Command{"install of software " + s.Version, s.Install}, Command{"back of software " + s.Version, s.Back})
 	}
@@ -61,9 +65,9 @@ var commandsThatFail = row{Row{Code: unworkable, Severity: Block, Kind: gates.Av
 type commandFault struct{ seen, fix string }
 
 func checkCommandsThatFail(l *look) {
-	names := map[commandFault][]string{}
+	nodes := map[commandFault][]config.Node{}
 	units := map[commandFault][]string{}
-	untried := map[string][]string{}
+	untried := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		if l.unreachable(n) {
 			continue
@@ -71,7 +75,7 @@ func checkCommandsThatFail(l *look) {
 		programs := l.s.Machines[n.ID].Unusable
 		unusable, known := programs.Get()
 		if !known && !programs.Begun().IsZero() {
-			untried[programs.Cause()] = append(untried[programs.Cause()], n.Name())
+			untried[programs.Cause()] = append(untried[programs.Cause()], n)
 		}
 		keys := map[Unusable][]string{}
 		for _, u := range unusable {
@@ -79,7 +83,7 @@ func checkCommandsThatFail(l *look) {
 				continue // another finding's
 			}
 			key := u.Key
-			if !strings.Contains(key, " of software ") {
+			if slices.ContainsFunc(processCommands(n.Commands), func(c Command) bool { return c.Key == key }) {
 				key = "commands." + key
 			}
 			u.Key = ""
@@ -87,25 +91,25 @@ func checkCommandsThatFail(l *look) {
 		}
 		for u, of := range keys {
 			f := u.fault(strings.Join(of, ", "))
-			names[f] = append(names[f], n.Name())
+			nodes[f] = append(nodes[f], n)
 		}
 		if f, unit := l.nothingToStart(n); unit != "" {
-			names[f], units[f] = append(names[f], n.Name()), append(units[f], unit)
+			nodes[f], units[f] = append(nodes[f], n), append(units[f], unit)
 		}
 		if f := l.startedWithAnother(n); f.seen != "" {
-			names[f] = append(names[f], n.Name())
+			nodes[f] = append(nodes[f], n)
 		}
 	}
-	for _, f := range slices.SortedFunc(maps.Keys(names), func(a, b commandFault) int { return strings.Compare(a.seen, b.seen) }) {
+	for _, f := range slices.SortedFunc(maps.Keys(nodes), func(a, b commandFault) int { return strings.Compare(a.seen, b.seen) }) {
 		seen := f.seen
 		if len(units[f]) > 0 {
 			slices.Sort(units[f])
 			seen += ": " + some(slices.Compact(units[f]))
 		}
-		l.found(strings.Join(names[f], ", "), seen, f.fix)
+		l.about(nodes[f]...).found(nodeNames(nodes[f]), seen, f.fix)
 	}
 	for _, cause := range slices.Sorted(maps.Keys(untried)) {
-		l.unsure("the programs of "+strings.Join(untried[cause], ", ")+": "+cause, "Allow migrator to run sh on the node, which it uses to find them.")
+		l.about(untried[cause]...).unsure("the programs of "+nodeNames(untried[cause])+": "+cause, "Allow migrator to run sh on the node, which it uses to find them.")
 	}
 }
 
@@ -131,15 +135,15 @@ var unverifiedPermissions = row{Row{Code: "MIG369", Severity: Warn, Title: "syst
 // checkUnverifiedPermissions: only root may ask polkit about a single unit, so that a rule for
 // it is seen by nobody else.
 func checkUnverifiedPermissions(l *look) {
-	var names []string
+	var nodes []config.Node
 	for _, n := range l.s.Migration.Nodes {
 		unusable, _ := l.s.Machines[n.ID].Unusable.Get()
 		if slices.ContainsFunc(unusable, func(u Unusable) bool { return u.Why == Doubtful }) {
-			names = append(names, n.Name())
+			nodes = append(nodes, n)
 		}
 	}
-	if len(names) > 0 {
-		l.found(strings.Join(names, ", "), "migrator is not root on that host, and polkit does not allow its user to manage all units", throughSudo+" If a polkit rule allows these units, waive this finding.")
+	if len(nodes) > 0 {
+		l.about(nodes...).found(nodeNames(nodes), "migrator is not root on that host, and polkit does not allow its user to manage all units", throughSudo+" If a polkit rule allows these units, waive this finding.")
 	}
 }
 
@@ -193,14 +197,14 @@ var wrongRunningCommand = row{Row{Code: "MIG388", Severity: Block, Kind: gates.A
 // checkWrongRunningCommand compares the command with what is known without it: a broker
 // that answered surely runs, and a controller without its file does not.
 func checkWrongRunningCommand(l *look) {
-	nodes := map[string][]string{}
+	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		said, asked := l.s.Snapshot.Running[n.ID]
 		if !asked || n.Access.IsManual() || l.unreachable(n) {
 			continue
 		}
 		if seen := l.runningErrs(n, said); seen != "" {
-			nodes[seen] = append(nodes[seen], n.Name())
+			nodes[seen] = append(nodes[seen], n)
 		}
 	}
 	l.foundOnNodes(nodes, "Run the command on the node as the user in `access`. It must exit with code 0 while this node's process exists, and with a code from 1 to 4 otherwise.")

@@ -38,9 +38,9 @@ func checkOtherProcessFile(l *look) {
 		p, found := m.kafkaProcess().Get()
 		switch {
 		case !found:
-			l.found(n.Name(), "no Kafka process with "+n.StartedWith()+" was found", fix)
+			l.about(n).found(n.Name(), "no Kafka process with "+n.StartedWith()+" was found", fix)
 		case p.File != n.StartedWith() && !m.mounts(n.Properties, p.File) && !(n.Composed() && n.RunsWith == ""):
-			l.found(n.Name(), "its process runs with "+p.File+", not with "+n.StartedWith(), fix)
+			l.about(n).found(n.Name(), "its process runs with "+p.File+", not with "+n.StartedWith(), fix)
 		}
 	}
 }

@@ -3,8 +3,9 @@ package findings
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
+
+	"migrator/internal/config"
 )
 
 // twoTries is how long a broker may try to reach a controller whose address is gone,
@@ -21,14 +22,14 @@ func checkVanishingControllers(l *look) {
 	if !slices.Contains(d.Kinds, "crash") || d.MaxUnavailable >= twoTries {
 		return
 	}
-	var names []string
+	var nodes []config.Node
 	for _, n := range l.controllerNodes() {
 		if m, _ := l.s.Machines[n.ID].Managed.Get(); m.Container != nil && m.Container.OwnAddress {
-			names = append(names, n.Name())
+			nodes = append(nodes, n)
 		}
 	}
-	if len(names) > 0 {
-		l.found(strings.Join(names, ", "), fmt.Sprintf("these containers have their own IP addresses, and drill.max_unavailable is %s", d.MaxUnavailable),
+	if len(nodes) > 0 {
+		l.about(nodes...).found(nodeNames(nodes), fmt.Sprintf("these containers have their own IP addresses, and drill.max_unavailable is %s", d.MaxUnavailable),
 			fmt.Sprintf("Set drill: {phase: %s, max_unavailable: 30s} in migrations.yaml, or set socket.connection.setup.timeout.ms=3000 on the brokers.", d.Phase))
 	}
 }

@@ -2,7 +2,6 @@ package findings
 
 import (
 	"slices"
-	"strings"
 )
 
 // differsInForce is the finding of a file that says something else than its
@@ -14,30 +13,24 @@ const differsInForce = "MIG281"
 // the same node. MIG281 leaves out each line that another one blocks at: a wrong line
 // that was written after the broker's start differs from what is in force as well.
 func explained(list []Finding) []Finding {
-	nodes := said(list, func(f Finding) bool { return f.Plan }, nodeOf)
-	hide(list, []string{refusedNow, refusedToCome}, func(i Item) string { return nodes[nodeOf(i)] })
-	lines := said(list, func(f Finding) bool { return f.Code != differsInForce }, lineOf)
-	hide(list, []string{differsInForce}, func(i Item) string { return lines[lineOf(i)] })
+	nodes := said(list, func(f Finding) bool { return f.Plan }, func(i Item) []int32 { return i.nodes })
+	hide(list, []string{refusedNow, refusedToCome}, func(i Item) string { return nodes[i.nodes[0]] })
+	lines := said(list, func(f Finding) bool { return f.Code != differsInForce }, func(i Item) []string { return []string{i.Where} })
+	hide(list, []string{differsInForce}, func(i Item) string { return lines[i.Where] })
 	return list
 }
 
-func lineOf(i Item) string { return i.Where }
-
-// nodeOf is a node's name, such as broker 1, at the beginning of a place.
-func nodeOf(i Item) string {
-	words := strings.SplitN(i.Where, " ", 3)
-	return strings.Join(words[:min(2, len(words))], " ")
-}
-
 // said are the codes of blocks that were found, by place.
-func said(list []Finding, which func(Finding) bool, place func(Item) string) map[string]string {
-	out := map[string]string{}
+func said[P comparable](list []Finding, which func(Finding) bool, places func(Item) []P) map[P]string {
+	out := map[P]string{}
 	for _, f := range list {
 		if f.Severity != Block || f.Verdict != Found || !which(f) {
 			continue
 		}
 		for _, i := range f.Items {
-			out[place(i)] = f.Code
+			for _, place := range places(i) {
+				out[place] = f.Code
+			}
 		}
 	}
 	return out

@@ -98,7 +98,7 @@ func checkOpenFiles(l *look) {
 	for _, n := range l.s.Migration.Nodes {
 		i := slices.IndexFunc(n.Settings, func(s config.Setting) bool { return configgen.Secret(s.Key) })
 		if open, _ := l.s.Machines[n.ID].ReadByAll.Get(); open && i >= 0 {
-			l.found(n.Name()+" "+n.Properties, "the file is world-readable and will contain "+n.Settings[i].Key, "Remove the permission on the node (chmod o-r), and make sure that the Kafka user can still read the file.")
+			l.about(n).found(n.Name()+" "+n.Properties, "the file is world-readable and will contain "+n.Settings[i].Key, "Remove the permission on the node (chmod o-r), and make sure that the Kafka user can still read the file.")
 		}
 	}
 }
@@ -120,7 +120,7 @@ func checkUnreadableFiles(l *look) {
 		case !f.Known():
 			l.unsure(where+": "+err, "Give migrator read access to the file: correct `properties` and `access` in migrations.yaml, or the file's permissions.")
 		default:
-			l.found(where, err, "In migrations.yaml, specify the file that the node starts with, and make sure that it is a valid Java properties file.")
+			l.about(n).found(where, err, "In migrations.yaml, specify the file that the node starts with, and make sure that it is a valid Java properties file.")
 		}
 	}
 }

@@ -66,6 +66,7 @@ type Item struct {
 	Where string // node with file and line, or znode, or topic and partition
 	Seen  string // bounded, and free of secrets
 	Fix   string
+	nodes []int32
 }
 
 // Finding is a row judged.
@@ -76,6 +77,8 @@ type Finding struct {
 	// Missing says what could not be seen and how to make it visible. Beside
 	// items it means that there may be more.
 	Missing []Gap
+	// Nodes are those whose hosts must be inspected again to see the finding change.
+	Nodes []int32
 	// Behind is the code of the finding that explains why not everything could be
 	// looked at; that one blocks, not this one.
 	Behind string

@@ -31,13 +31,13 @@ func (l *look) eachBrokerFolder(say bool, look func(config.Node, string, Folder)
 		}
 		slices.Sort(dirs)
 		if say && (!looked || len(dirs) == 0) {
-			l.unsure("the log directories of "+n.Name()+" were not inspected", readableFolders)
+			l.about(n).unsure("the log directories of "+n.Name()+" were not inspected", readableFolders)
 		}
 		for _, dir := range dirs {
 			f := m.Folders[dir]
 			folder, ok := f.Get()
 			if !ok && say {
-				l.unsure(n.Name()+" "+dir+": "+f.Cause(), readableFolders)
+				l.about(n).unsure(n.Name()+" "+dir+": "+f.Cause(), readableFolders)
 			}
 			if ok {
 				look(n, dir, folder)
@@ -54,7 +54,7 @@ var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log director
 func checkUnseenFolders(l *look) {
 	l.eachBrokerFolder(true, func(n config.Node, dir string, f Folder) {
 		if !f.Whole {
-			l.unsure(n.Name()+" "+dir+": too many partitions to compare every topic ID", "If the disks were ever restored or repaired, compare topic_id in each partition.metadata with /brokers/topics manually.")
+			l.about(n).unsure(n.Name()+" "+dir+": too many partitions to compare every topic ID", "If the disks were ever restored or repaired, compare topic_id in each partition.metadata with /brokers/topics manually.")
 		}
 	})
 }
@@ -86,7 +86,7 @@ var oldMetadataLogs = row{Row{Code: "MIG355", Severity: Block, Kind: gates.Safet
 func checkOldMetadataLogs(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		if slices.Contains(f.Odd, metadataFolder) && dir != l.metadataDir(n) {
-			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata log directory", "Find out which node it belongs to, then move it away while the broker is stopped.")
+			l.about(n).found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata log directory", "Find out which node it belongs to, then move it away while the broker is stopped.")
 		}
 	})
 }
@@ -97,7 +97,7 @@ var leftMetadataLogs = row{Row{Code: "MIG356", Severity: Info, Start: true, Titl
 func checkLeftMetadataLogs(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		if slices.Contains(f.Odd, metadataFolder) && dir == l.metadataDir(n) {
-			l.found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log from an earlier attempt", "No action is needed. The broker deletes it when it starts in migration mode.")
+			l.about(n).found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log from an earlier attempt", "No action is needed. The broker deletes it when it starts in migration mode.")
 		}
 	})
 }
@@ -109,7 +109,7 @@ func checkStrayFolders(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		for _, name := range f.Odd {
 			if strings.HasSuffix(name, "-stray") {
-				l.found(n.Name()+" "+dir+"/"+name, "a partition that Kafka marked as stray", "Check whether its topic exists and whether you need the data. Kafka does not remove it.")
+				l.about(n).found(n.Name()+" "+dir+"/"+name, "a partition that Kafka marked as stray", "Check whether its topic exists and whether you need the data. Kafka does not remove it.")
 			}
 		}
 	})
@@ -125,7 +125,7 @@ func checkPartitionsWithoutID(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		for _, name := range f.Bare {
 			if !assigned {
-				l.found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
+				l.about(n).found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
 			}
 		}
 		for name, id := range f.TopicIDs {
@@ -136,9 +136,9 @@ func checkPartitionsWithoutID(l *look) {
 			want, exists := ids[name[:at]]
 			switch {
 			case id == facts.NoTopicID || id == "":
-				l.found(n.Name()+" "+dir+"/"+name, "partition.metadata has no topic ID", fix)
+				l.about(n).found(n.Name()+" "+dir+"/"+name, "partition.metadata has no topic ID", fix)
 			case exists && want != id:
-				l.found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic ID %s, but /brokers/topics/%s has %s", id, name[:at], want), fix)
+				l.about(n).found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic ID %s, but /brokers/topics/%s has %s", id, name[:at], want), fix)
 			}
 		}
 	})

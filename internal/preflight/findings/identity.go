@@ -25,13 +25,13 @@ func checkIdsDiffer(l *look) {
 		want := strconv.Itoa(int(f.node.ID))
 		for _, key := range []string{"broker.id", "node.id"} {
 			if v := f.value(key); v != "" && v != "-1" && v != want && !strings.Contains(v, "${") {
-				l.found(f.at(key), fmt.Sprintf("%s is %s, but migrations.yaml has %s", key, v, want), fix)
+				l.about(f.node).found(f.at(key), fmt.Sprintf("%s is %s, but migrations.yaml has %s", key, v, want), fix)
 			}
 		}
 	}
 	l.eachFolder(cluster.Broker, func(n config.Node, d facts.MetaProperties) {
 		if want := strconv.Itoa(int(n.ID)); d.Exists && d.NodeID != "" && d.NodeID != want {
-			l.found(metaOf(n, d), fmt.Sprintf("the directory belongs to broker %s, but migrations.yaml has %s", d.NodeID, want), fix)
+			l.about(n).found(metaOf(n, d), fmt.Sprintf("the directory belongs to broker %s, but migrations.yaml has %s", d.NodeID, want), fix)
 		}
 	})
 }
@@ -81,9 +81,9 @@ func checkFoldersWithoutMeta(l *look) {
 				continue
 			}
 			if folders := l.mounted(n); folders != "" {
-				l.found(metaOf(n, d), "missing, because the directory has a different path inside the broker's container", "Add this to the broker's entry in migrations.yaml: "+folders)
+				l.about(n).found(metaOf(n, d), "missing, because the directory has a different path inside the broker's container", "Add this to the broker's entry in migrations.yaml: "+folders)
 			} else {
-				l.found(metaOf(n, d), "missing", "Check that the disk is mounted. Restart the broker in ZooKeeper mode, which creates the file in a new directory; a KRaft broker does not start without it.")
+				l.about(n).found(metaOf(n, d), "missing", "Check that the disk is mounted. Restart the broker in ZooKeeper mode, which creates the file in a new directory; a KRaft broker does not start without it.")
 			}
 		}
 	}

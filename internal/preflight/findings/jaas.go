@@ -61,7 +61,7 @@ func checkOtherZooKeeperLogin(l *look) {
 	brokers, _ := l.jaasLogin(f.node, zooKeeperSection)
 	for _, n := range l.s.Migration.Nodes {
 		if own, _ := l.jaasLogin(n, zooKeeperSection); n.Role == cluster.Controller && own.name() != "" && brokers.name() != "" && own.name() != brokers.name() {
-			l.found(n.Name()+" JAAS file", fmt.Sprintf("its Client section authenticates as %s, and that of %s as %s", own.name(), f.node.Name(), brokers.name()), Remedy("MIG340"))
+			l.about(n, f.node).found(n.Name()+" JAAS file", fmt.Sprintf("its Client section authenticates as %s, and that of %s as %s", own.name(), f.node.Name(), brokers.name()), Remedy("MIG340"))
 		}
 	}
 }

@@ -171,11 +171,11 @@ func checkEarlyKRaft(l *look) {
 		flag := strings.EqualFold(f.value(migrationFlag), "true")
 		switch roles := f.value("process.roles"); {
 		case roles != "":
-			l.found(f.at("process.roles"), "process.roles="+roles, "Remove the line. Otherwise, the broker restarts in KRaft mode without any metadata.")
+			l.about(f.node).found(f.at("process.roles"), "process.roles="+roles, "Remove the line. Otherwise, the broker restarts in KRaft mode without any metadata.")
 		case flag:
-			l.found(f.at(migrationFlag), migrationFlag+"=true", "Remove the line. migrator adds it when the controllers are running.")
+			l.about(f.node).found(f.at(migrationFlag), migrationFlag+"=true", "Remove the line. migrator adds it when the controllers are running.")
 		case f.value("controller.listener.names") != "":
-			l.found(f.at("controller.listener.names"), "controller.listener.names is set, but migration is not enabled", "Remove the line. A ZooKeeper-mode broker does not start with it.")
+			l.about(f.node).found(f.at("controller.listener.names"), "controller.listener.names is set, but migration is not enabled", "Remove the line. A ZooKeeper-mode broker does not start with it.")
 		}
 	}
 }
@@ -199,9 +199,9 @@ func checkPlaceholders(l *look) {
 			switch provided := configgen.Provided(f.doc, v); {
 			case !strings.Contains(v, "${") || provided && strings.HasSuffix(key, ".id"):
 			case provided:
-				l.found(f.at(key), key+" gets its value from a config provider", "Write the actual value into the file, because the plan depends on it. Other configs can keep their placeholders.")
+				l.about(f.node).found(f.at(key), key+" gets its value from a config provider", "Write the actual value into the file, because the plan depends on it. Other configs can keep their placeholders.")
 			default:
-				l.found(f.at(key), key+" has a placeholder that another tool replaces", "Write the actual value into the file. If a container image generates the file at each start, its environment variables are the real source.")
+				l.about(f.node).found(f.at(key), key+" has a placeholder that another tool replaces", "Write the actual value into the file. If a container image generates the file at each start, its environment variables are the real source.")
 			}
 		}
 	}

@@ -56,26 +56,26 @@ func checkContradictoryListeners(l *look) {
 		}
 		var open *configgen.PlaceholderError
 		if _, err := configgen.FromBroker(f.file.Content); err != nil && !errors.As(err, &open) {
-			l.found(f.at("inter.broker.listener.name"), err.Error(), fix)
+			l.about(f.node).found(f.at("inter.broker.listener.name"), err.Error(), fix)
 		}
 		protocols := f.protocols()
 		for _, e := range listenersOf(f.value("listeners")) {
 			if _, ok := protocols[strings.ToUpper(e.name)]; !ok && !strings.Contains(e.name, "${") {
-				l.found(f.at("listeners"), "listener "+e.name+" is not in listener.security.protocol.map", fix)
+				l.about(f.node).found(f.at("listeners"), "listener "+e.name+" is not in listener.security.protocol.map", fix)
 			}
 		}
 		for _, e := range listenersOf(f.value("advertised.listeners")) {
 			if e.host == "0.0.0.0" {
-				l.found(f.at("advertised.listeners"), e.name+" is advertised as 0.0.0.0", fix)
+				l.about(f.node).found(f.at("advertised.listeners"), e.name+" is advertised as 0.0.0.0", fix)
 			}
 		}
 		if twice := samePort(listenersOf(f.value("listeners"))); twice != "" {
-			l.found(f.at("listeners"), "two listeners use port "+twice, fix)
+			l.about(f.node).found(f.at("listeners"), "two listeners use port "+twice, fix)
 		}
 		l.unadvertised(f, fix)
 		same := func(name string) bool { return strings.EqualFold(name, f.value("control.plane.listener.name")) }
 		if plane := f.value("control.plane.listener.name"); plane != "" && !slices.ContainsFunc(listenerNames(f.value("listeners")), same) {
-			l.found(f.at("control.plane.listener.name"), plane+" is not among the listeners", fix)
+			l.about(f.node).found(f.at("control.plane.listener.name"), plane+" is not among the listeners", fix)
 		}
 	}
 }
@@ -108,7 +108,7 @@ func (l *look) unadvertised(f propertiesFile, fix string) {
 	name, _, ok := interBroker(f)
 	names := listenerNames(f.value(key))
 	if ok && len(names) > 0 && !slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) || strings.Contains(n, "${") }) {
-		l.found(f.at(key), "the inter-broker listener "+name+" is not in "+key, fix)
+		l.about(f.node).found(f.at(key), "the inter-broker listener "+name+" is not in "+key, fix)
 	}
 }
 
@@ -155,7 +155,7 @@ func checkTakenListenerNames(l *look) {
 		for _, key := range []string{"listeners", "advertised.listeners", "control.plane.listener.name"} {
 			names := append(listenerNames(f.value(key)), f.value(key))
 			if slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
-				l.found(f.at(key), name+" is both a broker listener and the controller listener", "Choose a different name for quorum.listener in migrations.yaml.")
+				l.about(f.node).found(f.at(key), name+" is both a broker listener and the controller listener", "Choose a different name for quorum.listener in migrations.yaml.")
 				break
 			}
 		}

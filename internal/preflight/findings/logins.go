@@ -11,6 +11,7 @@ import (
 func (s *superUsers) login(caller config.Node, listener string) (principal string, ok bool) {
 	user, why := s.loginOf(caller, listener)
 	if why != "" {
+		s.l.concerns(caller)
 		return s.unsure(fmt.Sprintf("the principal that %s uses to connect to the brokers: %s", caller.Name(), why))
 	}
 	return "User:" + user, true

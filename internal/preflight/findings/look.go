@@ -16,6 +16,7 @@ type look struct {
 	s     *Survey
 	items []Item
 	gaps  []Gap
+	nodes []int32
 	cause string // the code of the finding that explains why not all could be seen
 }
 
@@ -36,7 +37,7 @@ func (l *look) unsure(cause, how string) {
 func (l *look) behind(code string) { l.cause = code }
 
 // need reads a fact that the check cannot do without.
-func need[T any](l *look, what string, f facts.Fact[T], how string) (T, bool) {
+func need[T any](l interface{ unsure(cause, how string) }, what string, f facts.Fact[T], how string) (T, bool) {
 	v, ok := f.Get()
 	if !ok {
 		l.unsure(fmt.Sprintf("%s: %s", what, f.Cause()), how)
@@ -93,6 +94,9 @@ func (l *look) znode(path string) (z Znode, present, ok bool) {
 func (l *look) finding(r Row) Finding {
 	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause}
 	slices.SortStableFunc(out.Items, func(a, b Item) int { return cmp.Compare(a.Where, b.Where) })
+	if len(l.items)+len(l.gaps) > 0 {
+		out.Nodes = slices.Compact(slices.Sorted(slices.Values(l.nodes)))
+	}
 	switch {
 	case len(l.items) > 0:
 		out.Verdict = Found

@@ -70,7 +70,7 @@ func typed(m config.Manager, arguments ...string) string {
 // eachManaged goes over the nodes whose manager is known and answered. With how,
 // those that did not answer are noted: often one cause for all.
 func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.Node, config.Manager, Managed)) {
-	unseen := map[string][]string{}
+	unseen := map[string][]config.Node{}
 	for _, n := range nodes {
 		m, ok := ManagerOf(n)
 		if !ok {
@@ -80,11 +80,11 @@ func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.No
 		if managed, ok := f.Get(); ok {
 			judge(n, m, managed)
 		} else if how != "" && !l.unreachable(n) {
-			unseen[f.Cause()] = append(unseen[f.Cause()], n.Name())
+			unseen[f.Cause()] = append(unseen[f.Cause()], n)
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.unsure("the service manager of "+strings.Join(unseen[cause], ", ")+": "+cause, how)
+		l.about(unseen[cause]...).unsure("the service manager of "+nodeNames(unseen[cause])+": "+cause, how)
 	}
 }
 

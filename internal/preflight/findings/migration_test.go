@@ -23,6 +23,7 @@ func judged(t *testing.T, s Survey, code string) Finding {
 	phase := cluster.Initial
 	for _, f := range Judge(s, &phase) {
 		if f.Code == code {
+			checkAttribution(t, s, f)
 			return f
 		}
 	}

@@ -200,7 +200,7 @@ func checkNoLogin(l *look) {
 		if inJAAS || slices.ContainsFunc(n.Settings, func(s config.Setting) bool { return in(s.Key) }) || doc != nil && slices.ContainsFunc(doc.Keys(), in) {
 			continue
 		}
-		l.found(n.Name()+" settings in migrations.yaml", "no "+prefix+mechanism+".sasl.jaas.config",
+		l.about(n).found(n.Name()+" settings in migrations.yaml", "no "+prefix+mechanism+".sasl.jaas.config",
 			"Add it to the node's `settings`. A node authenticates to the controllers with username and password, and a controller accepts the users in its user_NAME entries. If a JAAS file provides the credentials (section controller.KafkaServer or KafkaServer), name it in the node's jaas_file.")
 	}
 }

@@ -110,6 +110,7 @@ func (s *superUsers) onBroker(f propertiesFile, listener string, login bool, rul
 		}
 		action := right{kind: "Cluster", name: "kafka-cluster", operation: "ClusterAction"}
 		if ok && !slices.Contains(principals(users), principal) && !rules.allow(principal, action, strings.EqualFold(f.value("allow.everyone.if.no.acl.found"), "true")) {
+			s.l.concerns(caller)
 			s.found(f.at("super.users"), fmt.Sprintf(says+", no ACL grants it ClusterAction, and %s", caller.Name(), principal, nearest(principal, users)),
 				"Put "+principal+" into super.users on every broker, or run "+action.command(principal))
 		}
@@ -168,7 +169,7 @@ func (s *superUsers) unsure(cause string) (string, bool) {
 // found notes a place once, however many controllers it is the same for.
 func (s *superUsers) found(where, seen, fix string) {
 	i := Item{Where: sanitize.Line(where), Seen: sanitize.Line(seen), Fix: sanitize.Line(fix)}
-	if !slices.Contains(s.items, i) {
+	if !slices.ContainsFunc(s.items, func(o Item) bool { return o.Where == i.Where && o.Seen == i.Seen && o.Fix == i.Fix }) {
 		s.items = append(s.items, i)
 	}
 }

@@ -105,7 +105,7 @@ func checkBrokenWays(l *look) {
 			if !ok || result == Open || result == Refused && r.Quiet || r.Quiet && unborn[r.For] || l.notCreatedYet(r) {
 				continue
 			}
-			l.found(n.Name()+" to "+r.To, r.For+": "+string(result), "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.")
+			l.about(n).found(n.Name()+" to "+r.To, r.For+": "+string(result), "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.")
 		}
 	}
 }
@@ -148,19 +148,19 @@ func checkUntriedWays(l *look) {
 		}
 		reach := l.s.Machines[n.ID].Reach
 		if len(reach) == 0 {
-			l.unsure("no connection was tested from "+n.Name(), "Make sure that migrator can reach the node.")
+			l.about(n).unsure("no connection was tested from "+n.Name(), "Make sure that migrator can reach the node.")
 			continue
 		}
 		if why := reach[0].Result; !slices.ContainsFunc(reach, func(r Reach) bool { return r.Result.Known() || r.Result.Cause() != why.Cause() }) {
-			l.unsure("no connection could be tested from "+n.Name()+": "+why.Cause(), "Make sure that migrator can reach the node, and install nc, python3 or bash on it. Alternatively, test the connections manually.")
+			l.about(n).unsure("no connection could be tested from "+n.Name()+": "+why.Cause(), "Make sure that migrator can reach the node, and install nc, python3 or bash on it. Alternatively, test the connections manually.")
 			continue
 		}
 		for _, r := range reach {
 			if l.notCreatedYet(r) && !l.unborn()[r.For] {
-				l.unsure("connections to "+r.To+": the container of "+r.For+" is not running yet", "Make sure that it will be on the same network as the brokers, under this name.")
+				l.about(l.controllerNodes()...).unsure("connections to "+r.To+": the container of "+r.For+" is not running yet", "Make sure that it will be on the same network as the brokers, under this name.")
 			}
 			if !r.Result.Known() {
-				l.unsure(n.Name()+" to "+r.To+": "+r.Result.Cause(), "Install nc, python3 or bash on the node, or test the connection manually.")
+				l.about(n).unsure(n.Name()+" to "+r.To+": "+r.Result.Cause(), "Install nc, python3 or bash on the node, or test the connection manually.")
 			}
 		}
 	}

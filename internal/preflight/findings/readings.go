@@ -26,7 +26,7 @@ var refusedFiles = row{Row{Code: refusedNow, Severity: Block, Kind: gates.Safety
 func checkRefusedFiles(l *look) {
 	l.refusals(func(n config.Node, r Reading, said string) {
 		if r.Mode == "" {
-			l.found(l.lineOf(n, said), said, "Correct the file. migrator validates it with Kafka again when it changes.")
+			l.about(n).found(l.lineOf(n, said), said, "Correct the file. migrator validates it with Kafka again when it changes.")
 		}
 	})
 }
@@ -37,7 +37,7 @@ var refusedRenderings = row{Row{Code: refusedToCome, Severity: Block, Kind: gate
 func checkRefusedRenderings(l *look) {
 	l.refusals(func(n config.Node, r Reading, said string) {
 		if r.Mode != "" {
-			l.found(fmt.Sprintf("%s (the file planned for %s)", n.Name(), spoken(r.Mode)), said, l.generatedFix(n, said))
+			l.about(n).found(fmt.Sprintf("%s (the file planned for %s)", n.Name(), spoken(r.Mode)), said, l.generatedFix(n, said))
 		}
 	})
 }
@@ -111,16 +111,16 @@ var unreadFiles = row{Row{Code: unread, Severity: Info, Title: "A properties fil
 
 // checkUnreadFiles tells why, since a person may want to change it.
 func checkUnreadFiles(l *look) {
-	unseen := map[string][]string{}
+	unseen := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		for _, r := range l.s.Readings[n.ID] {
 			if !r.Refusal.Known() && !l.unreachable(n) {
-				unseen[r.Refusal.Cause()] = append(unseen[r.Refusal.Cause()], n.Name())
+				unseen[r.Refusal.Cause()] = append(unseen[r.Refusal.Cause()], n)
 			}
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.unsure("the properties files of "+strings.Join(unseen[cause], ", ")+": "+cause, "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.")
+		l.about(unseen[cause]...).unsure("the properties files of "+nodeNames(unseen[cause])+": "+cause, "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.")
 	}
 }
 

@@ -25,7 +25,7 @@ func (l *look) staysOff(n config.Node, _ config.Manager, seen Managed) {
 		return
 	}
 	if why, fix := StaysOff(n, seen); why != "" {
-		l.found(n.Name(), why, "On its host: "+fix)
+		l.about(n).found(n.Name(), why, "On its host: "+fix)
 	}
 }
 

@@ -13,7 +13,7 @@ var refusedValues = row{Row{Code: "MIG348", Severity: Block, Kind: gates.Safety,
 func checkRefusedValues(l *look) {
 	for _, f := range l.brokerFiles() {
 		for _, seen := range configgen.Refused(f.doc) {
-			l.found(f.at(seen.Key), seen.Text, "Correct the line. A comment must be on its own line.")
+			l.about(f.node).found(f.at(seen.Key), seen.Text, "Correct the line. A comment must be on its own line.")
 		}
 	}
 }

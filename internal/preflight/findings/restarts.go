@@ -34,7 +34,7 @@ func checkStopBypassesManager(l *look) {
 		default:
 			return
 		}
-		l.found(n.Name(), fmt.Sprintf("commands.stop runs %s, which bypasses the node's service manager: %s", n.Commands.Stop[0], why),
+		l.about(n).found(n.Name(), fmt.Sprintf("commands.stop runs %s, which bypasses the node's service manager: %s", n.Commands.Stop[0], why),
 			fmt.Sprintf("In migrations.yaml, set stop: [%s]", strings.Join(m.Command("stop", m.Unit), ", ")))
 	})
 }

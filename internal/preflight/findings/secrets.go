@@ -92,12 +92,12 @@ func checkScramControllers(l *look) {
 	const key, fix = "sasl.mechanism.controller.protocol", "Use mTLS, PLAIN over TLS or GSSAPI on the controller listener, for both controllers and brokers."
 	for _, n := range l.s.Migration.Nodes {
 		if v, ok := setting(n, key); ok && strings.HasPrefix(strings.ToUpper(v), "SCRAM") {
-			l.found(n.Name()+" settings in migrations.yaml", key+"="+v, fix)
+			l.about(n).found(n.Name()+" settings in migrations.yaml", key+"="+v, fix)
 		}
 	}
 	for _, f := range slices.Concat(l.brokerFiles(), l.controllerFiles()) {
 		if v := f.value(key); strings.HasPrefix(strings.ToUpper(v), "SCRAM") {
-			l.found(f.at(key), key+"="+v, fix)
+			l.about(f.node).found(f.at(key), key+"="+v, fix)
 		}
 	}
 }
@@ -113,17 +113,17 @@ func checkOutsideLogins(l *look) {
 	}
 	name, protocol, ok := interBroker(f)
 	if ok && strings.HasPrefix(protocol, "SASL_") && !l.hasJAAS(f, name) && !l.controllersHave(serverSections(name)...) {
-		l.found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("the brokers authenticate to %s with a JAAS file", name),
+		l.about(l.controllerNodes()...).found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("the brokers authenticate to %s with a JAAS file", name),
 			"Give every controller the same credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`. If they have a JAAS file already, name it in controller_defaults.jaas_file.")
 	}
 	jvm, seen := l.s.Machines[f.node.ID].Process.Get()
 	byCertificate := strings.EqualFold(f.value("zookeeper.ssl.client.enable"), "true") && seen && !slices.Contains(jvm.Options, jaasFile)
 	if strings.EqualFold(f.value("zookeeper.set.acl"), "true") && !byCertificate && !l.controllersHave(zooKeeperSection) {
-		l.found(f.at("zookeeper.set.acl"), "the brokers authenticate to ZooKeeper with the Client section of a JAAS file",
+		l.about(append(l.controllerNodes(), f.node)...).found(f.at("zookeeper.set.acl"), "the brokers authenticate to ZooKeeper with the Client section of a JAAS file",
 			"Give every controller the same JAAS file and principal, even if ZooKeeper uses TLS. Without them, the migration cannot read /config/users or write /migration. Waive this finding if the brokers authenticate with a certificate only.")
 	}
 	if options := slices.DeleteFunc(slices.Clone(jvm.Options), func(name string) bool { return !forZooKeeper(name) }); len(options) > 0 {
-		l.found(f.node.Name(), "its JVM connects to ZooKeeper with the options "+someOf(options),
+		l.about(f.node).found(f.node.Name(), "its JVM connects to ZooKeeper with the options "+someOf(options),
 			"Give every controller's JVM the same -D options (KAFKA_OPTS). Controllers also connect to ZooKeeper, and these options are not in the properties file.")
 	}
 }

@@ -96,7 +96,7 @@ func (l *look) denied(which func(Use) bool, fix func(user string, t Tried) strin
 		tried, _ := m.Tried.Get()
 		for _, t := range tried {
 			if t.Denied != "" && which(t.Use) {
-				l.found(n.Name()+" "+t.Path, fmt.Sprintf("its user %s has no permission to %s %s (%s)", user, t.Use, t.Denied, t.For), fix(user, t))
+				l.about(n).found(n.Name()+" "+t.Path, fmt.Sprintf("its user %s has no permission to %s %s (%s)", user, t.Use, t.Denied, t.For), fix(user, t))
 			}
 		}
 	}
@@ -108,15 +108,15 @@ var untriedUses = row{Row{Code: "MIG399", Severity: Warn, Title: "The file permi
 // checkUntriedUses is a warning of its own: a node that lacks a tool is not kept from
 // migrating. Root may do everything, and of other managers nobody knows the user.
 func checkUntriedUses(l *look) {
-	unseen := map[string][]string{}
+	unseen := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		m := l.s.Machines[n.ID]
 		if _, ok := m.RunsAs(); ok && !m.Tried.Known() {
-			unseen[m.Tried.Cause()] = append(unseen[m.Tried.Cause()], n.Name())
+			unseen[m.Tried.Cause()] = append(unseen[m.Tried.Cause()], n)
 		}
 	}
 	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.unsure("the service user of "+strings.Join(unseen[cause], ", ")+": "+cause,
+		l.about(unseen[cause]...).unsure("the service user of "+nodeNames(unseen[cause])+": "+cause,
 			"Allow migrator to run commands as that user (become: [sudo, -n] in `access`, and runuser, setpriv, su or sudo on the node). Alternatively, check manually that the user can read the node's keystores and write to its log directories.")
 	}
 }

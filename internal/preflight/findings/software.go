@@ -35,31 +35,31 @@ func (l *look) assignsTopicIDs() bool {
 }
 
 // foundOnNodes notes each thing that was seen once, with the names of its nodes.
-func (l *look) foundOnNodes(names map[string][]string, fix string) {
-	for _, seen := range sortedKeys(names) {
-		l.found(strings.Join(names[seen], ", "), seen, fix)
+func (l *look) foundOnNodes(nodes map[string][]config.Node, fix string) {
+	for _, seen := range sortedKeys(nodes) {
+		l.about(nodes[seen]...).found(nodeNames(nodes[seen]), seen, fix)
 	}
 }
 
 // eachSoftware notes what see says of the versions that nodes get, each cause once.
-func (l *look) eachSoftware(fix string, see func(config.Software, facts.Fact[facts.Present]) string) {
-	names := map[string][]string{}
+func (l *look) eachSoftware(fix string, see func(config.Node, config.Software, facts.Fact[facts.Present]) string) {
+	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		for i, f := range l.s.Machines[n.ID].Software {
-			if seen := see(n.Software[i], f); seen != "" && len(n.Software[i].Install) > 0 {
-				names[seen] = append(names[seen], n.Name())
+			if seen := see(n, n.Software[i], f); seen != "" && len(n.Software[i].Install) > 0 {
+				nodes[seen] = append(nodes[seen], n)
 			}
 		}
 	}
-	l.foundOnNodes(names, fix)
+	l.foundOnNodes(nodes, fix)
 }
 
 var missingSoftware = row{Row{Code: "MIG441", Severity: Block, Kind: gates.Availability, Title: "A Kafka version from `software` is missing on a node.",
 	Why: "The node would be stopped and then fail to start.", Reference: "migrations.yaml, software"}, checkMissingSoftware}
 
 func checkMissingSoftware(l *look) {
-	l.eachSoftware(Remedy("MIG441"), func(s config.Software, f facts.Fact[facts.Present]) string {
-		if p, _ := need(l, "whether Kafka "+s.Version+" is available", f, "Allow migrator to run the command on the node, or specify a different `present` command."); p.Missing != "" {
+	l.eachSoftware(Remedy("MIG441"), func(n config.Node, s config.Software, f facts.Fact[facts.Present]) string {
+		if p, _ := need(l.about(n), "whether Kafka "+s.Version+" is available", f, "Allow migrator to run the command on the node, or specify a different `present` command."); p.Missing != "" {
 			return "Kafka " + s.Version + ": " + p.Missing
 		}
 		return ""
@@ -70,7 +70,7 @@ var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "migrator 
 	Why: "A missing version would show only after the node has been stopped.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
 
 func checkUnprovenSoftware(l *look) {
-	l.eachSoftware(Remedy("MIG442"), func(s config.Software, f facts.Fact[facts.Present]) string {
+	l.eachSoftware(Remedy("MIG442"), func(_ config.Node, s config.Software, f facts.Fact[facts.Present]) string {
 		if p, ok := f.Get(); ok && !p.Asked {
 			return "the install command of Kafka " + s.Version + " does not show which files it needs"
 		}
@@ -98,15 +98,15 @@ func checkSharedSoftware(l *look) {
 // eachSetting goes through the brokers' files, their dynamic settings and those of
 // topics, and notes what see says, each cause once.
 func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, value string) string) {
-	names := map[string][]string{}
+	nodes := map[string][]config.Node{}
 	for _, f := range l.brokerFiles() {
 		for _, key := range f.doc.Keys() {
 			if seen := see(configdef.Broker, key, f.value(key)); seen != "" {
-				names[seen] = append(names[seen], f.node.Name())
+				nodes[seen] = append(nodes[seen], f.node)
 			}
 		}
 	}
-	l.foundOnNodes(names, fix)
+	l.foundOnNodes(nodes, fix)
 	for _, scope := range []configdef.Scope{configdef.Broker, configdef.Topic} {
 		for _, e := range l.entities(string(scope) + "s") {
 			for _, key := range sortedKeys(e.values) {

@@ -9,16 +9,16 @@ import (
 
 // eachStart notes what see says of the start checks, each cause once.
 func (l *look) eachStart(fix string, see func(n config.Node, version string, f facts.Fact[facts.StartCheck]) []string) {
-	names := map[string][]string{}
+	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		for version, f := range l.s.Starts[n.ID] {
 			for _, seen := range see(n, version, f) {
 				seen = "Kafka " + version + ": " + seen
-				names[seen] = append(names[seen], n.Name())
+				nodes[seen] = append(nodes[seen], n)
 			}
 		}
 	}
-	l.foundOnNodes(names, fix)
+	l.foundOnNodes(nodes, fix)
 }
 
 // javaMustWait says that the cluster started from a Kafka that does not support Java 17.
@@ -33,7 +33,7 @@ var failingStarts = row{Row{Code: "MIG448", Severity: Block, Kind: gates.Availab
 
 func checkFailingStarts(l *look) {
 	l.eachStart(Remedy("MIG448"), func(n config.Node, version string, f facts.Fact[facts.StartCheck]) []string {
-		found, _ := need(l, "whether "+n.Name()+" would start with Kafka "+version, f, "Allow migrator to run commands on the node, or set verify: false in the `software` entry.")
+		found, _ := need(l.about(n), "whether "+n.Name()+" would start with Kafka "+version, f, "Allow migrator to run commands on the node, or set verify: false in the `software` entry.")
 		if l.javaMustWait() {
 			return found.Faults
 		}

@@ -48,7 +48,7 @@ func (f Finding) blocking() facts.Blocking {
 func (f Finding) whole() facts.Finding {
 	out := facts.Finding{Code: f.Code, Severity: string(f.Severity), Title: f.Title, Why: f.Why, Waived: f.Waived, Blocks: f.Blocks(), Safety: f.Kind != gates.Availability, Unknown: f.Verdict != Found}
 	for _, i := range f.Items[:min(len(f.Items), fewPlaces)] {
-		out.Places = append(out.Places, facts.Place(i))
+		out.Places = append(out.Places, facts.Place{Where: i.Where, Seen: i.Seen, Fix: i.Fix})
 	}
 	out.More = len(f.Items) - len(out.Places)
 	for _, g := range f.Missing[:min(len(f.Missing), fewPlaces)] {

@@ -66,7 +66,7 @@ func (l *look) swept(comesBack bool) {
 			}
 		}
 		if len(others) > 0 {
-			l.found(n.Name(), fmt.Sprintf("its stop command runs %s, which also stops %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
+			l.about(append(Neighbors(l.s.Migration, n), n)...).found(n.Name(), fmt.Sprintf("its stop command runs %s, which also stops %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
 		}
 	}
 }
@@ -141,7 +141,7 @@ func checkStopMissesNode(l *look) {
 			key, given = "node.id", sweep.ID
 		}
 		if given != "" && f.value(key) != given && f.node.Role == cluster.Broker {
-			l.found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, given),
+			l.about(f.node).found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, given),
 				"Set commands.stop in migrations.yaml to a command that stops this node in every mode, preferably [systemctl, stop, UNIT] for a unit without ExecStop.")
 		}
 	}

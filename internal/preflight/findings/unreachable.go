@@ -1,9 +1,6 @@
 package findings
 
 import (
-	"strings"
-
-	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/phases/gates"
 )
@@ -21,16 +18,16 @@ var unreachedMachines = row{Row{Code: Unreached, Severity: Block, Kind: gates.Sa
 // checkUnreachableHosts has one item for each cause: where a key is refused, twenty
 // nodes have one fault.
 func checkUnreachableHosts(l *look) {
-	nodes := map[string][]string{}
+	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		if m := l.s.Machines[n.ID]; m.OutOfReach() {
-			nodes[m.Way.Cause()] = append(nodes[m.Way.Cause()], n.Name())
+			nodes[m.Way.Cause()] = append(nodes[m.Way.Cause()], n)
 		}
 	}
-	for cause, names := range nodes {
+	for cause, affected := range nodes {
 		// Its end is the command that helps.
-		l.items = append(l.items, Item{Where: sanitize.Line(strings.Join(names, ", ")), Seen: sanitize.Cause(cause),
-			Fix: "Fix the connection that `access` describes in migrations.yaml. No other check of these nodes can run until then."})
+		l.about(affected...).found(nodeNames(affected), cause,
+			"Fix the connection that `access` describes in migrations.yaml. No other check of these nodes can run until then.")
 	}
 }
 

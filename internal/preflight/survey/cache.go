@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/x509"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -133,7 +132,7 @@ func (k *Cache) doubts(m config.Migration, list []findings.Finding) (any bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, n := range m.Nodes {
-		last, found := k.nodes[n.ID], strings.Join(codes[n.Name()], " ")
+		last, found := k.nodes[n.ID], strings.Join(codes[n.ID], " ")
 		if last == nil || last.found == found {
 			continue
 		}
@@ -148,25 +147,12 @@ func (k *Cache) doubts(m config.Migration, list []findings.Finding) (any bool) {
 	return any
 }
 
-var nodeName = regexp.MustCompile(`(?:broker|controller) \d+`)
-
 // codesByNode are the findings that name a node, found or not to be ruled out.
-func codesByNode(list []findings.Finding) map[string][]string {
-	out := map[string][]string{}
+func codesByNode(list []findings.Finding) map[int32][]string {
+	out := map[int32][]string{}
 	for _, f := range list {
-		note := func(text string) {
-			for _, node := range nodeName.FindAllString(text, -1) {
-				if !slices.Contains(out[node], f.Code) {
-					out[node] = append(out[node], f.Code)
-				}
-			}
-		}
-		for _, i := range f.Items {
-			note(i.Where)
-			note(i.Seen)
-		}
-		for _, g := range f.Missing {
-			note(g.Cause)
+		for _, id := range f.Nodes {
+			out[id] = append(out[id], f.Code)
 		}
 	}
 	return out

@@ -57,7 +57,7 @@ func TestAWaitingMigrationLeavesMachinesAlone(t *testing.T) {
 	}
 	w.surveys(24 * time.Hour)
 
-	blocks := []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Items: []findings.Item{{Where: "broker 1"}}}}
+	blocks := []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Nodes: []int32{1}}}
 	w.list = blocks
 	if n := w.surveys(time.Second); n != 1 {
 		t.Errorf("what is found by an old look was not made sure of: asked %d times", n)
@@ -69,7 +69,7 @@ func TestAWaitingMigrationLeavesMachinesAlone(t *testing.T) {
 	if n := w.surveys(24 * time.Hour); n != 144 {
 		t.Errorf("nobody mends it, and the machine is asked %d times in a day", n)
 	}
-	w.list = []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Items: []findings.Item{{Where: "broker 12"}}}}
+	w.list = []findings.Finding{{Row: findings.Row{Code: "MIG391"}, Nodes: []int32{12}}}
 	w.surveys(6 * time.Hour)
 	if n := w.surveys(24 * time.Hour); n != 24 {
 		t.Errorf("what was found on another node has this one asked %d times in a day", n)
