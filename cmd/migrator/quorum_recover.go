@@ -257,10 +257,14 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approval(p)}
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
-		for _, sentence := range append(slices.Clone(p.Sentences), r.finalVerb()+" "+r.target.cluster.Name) {
-			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return confirmsAtPrompt(typed, sentence) }); err != nil {
+		for _, sentence := range p.Sentences {
+			if err := promptLine(r.cmd, "\n  "+sentence+"\n> ", func(typed string) bool { return recovery.Confirms(typed, sentence) }); err != nil {
 				return p, err
 			}
+		}
+		verb, name := r.finalVerb(), r.target.cluster.Name
+		if err := promptLine(r.cmd, "\n  "+verb+" "+name+"\n> ", func(typed string) bool { return confirmsVerb(typed, verb, name) }); err != nil {
+			return p, err
 		}
 		r.digest, r.confirmed = p.Digest, p.Sentences
 		var err error
@@ -279,10 +283,9 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 	return p, nil
 }
 
-// confirmsAtPrompt also accepts the last sentence with the older name of rejoin.
-func confirmsAtPrompt(typed, sentence string) bool {
-	name, isRejoin := strings.CutPrefix(sentence, "rejoin ")
-	return recovery.Confirms(typed, sentence) || isRejoin && recovery.Confirms(typed, recovery.VerbReturn+" "+name)
+// confirmsVerb also accepts the older name of rejoin.
+func confirmsVerb(typed, verb, name string) bool {
+	return recovery.Confirms(typed, verb+" "+name) || verb == recovery.Command(recovery.VerbReturn) && recovery.Confirms(typed, recovery.VerbReturn+" "+name)
 }
 
 // finalVerb is the verb that an operator types last.

@@ -65,12 +65,12 @@ func (a adviser) command(verb string, more ...string) string {
 func (a adviser) plan(offer string) []string {
 	if len(a.Blockers) > 0 {
 		// Those of controllers that do not follow have been named already.
-		todo := slices.DeleteFunc(slices.Clone(a.Blockers), func(text string) bool {
+		todo := slices.DeleteFunc(slices.Clone(a.blockers), func(b Blocker) bool {
 			return slices.ContainsFunc(a.Controllers, func(c Controller) bool {
-				return (!c.Alive || a.Verdict == Wedged) && c.Assessment != nil && c.Assessment.Remedy != "" && strings.HasPrefix(text, "controller "+c.Name()+": "+c.Assessment.Reason)
+				return (!c.Alive || a.Verdict == Wedged) && c.Assessment != nil && c.Assessment.Remedy != "" && c.ID == b.Node && c.Assessment.Problem == b.Problem
 			})
 		})
-		return append(todo, "No plan can be made until this is corrected. Then run "+a.command("status")+" again.")
+		return append(BlockerTexts(todo), "No plan can be made until this is corrected. Then run "+a.command("status")+" again.")
 	}
 	if len(a.cluster.Nodes) > 0 && !a.cluster.QuorumOnly {
 		return []string{offer, "Stop `migrator serve` before you approve that plan, because both restart nodes. Start it again when the plan has finished and every controller follows the leader."}

@@ -86,7 +86,7 @@ type Observation struct {
 	// Dropped is what shows on disk that the controllers which run have lost the cluster's history.
 	Dropped string
 	// Blockers are findings on disk for which every plan is refused.
-	Blockers []string
+	Blockers []Blocker
 	// Brokers are the running KRaft brokers; nil if they were not checked.
 	Brokers []Broker
 	Kind    string // static or dynamic; empty: not known
@@ -185,11 +185,13 @@ type Health struct {
 	Brokers      []Broker     `json:"brokers,omitempty"`
 	// Witnesses are brokers that receive new metadata although no single working leader was found.
 	Witnesses []int32 `json:"witnesses,omitempty"`
+
+	blockers []Blocker
 }
 
 // Judge tells the cases apart. A majority counts as lost only where its logs were looked for and are gone.
 func Judge(o Observation) Health {
-	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: o.Blockers, Brokers: o.Brokers, Witnesses: o.Witnesses}
+	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: BlockerTexts(o.Blockers), blockers: o.Blockers, Brokers: o.Brokers, Witnesses: o.Witnesses}
 	for i, c := range h.Controllers {
 		h.Controllers[i].Alive = c.Voter && c.Reach == Answers
 	}

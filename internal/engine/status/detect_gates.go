@@ -232,6 +232,8 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 		target = "the topic " + in.Config.Canary.Topic
 	} else if s := &in.Snapshot; v.Unread != "" && slices.Contains([]string{s.ClusterID.Source(), s.Holder.Source(), s.Migration.Source(), s.Registered.Source()}, v.Unread) {
 		target = "ZooKeeper, where it reads " + sanitize.Line(v.Unread)
+	} else if v.Unread != "" && slices.Contains([]string{s.Metadata.Source(), s.MinISR.Source(), s.Reassigning.Source()}, v.Unread) {
+		target = "the brokers"
 	} else if v.Unread != "" {
 		target = "this source: " + sanitize.Line(v.Unread)
 	}

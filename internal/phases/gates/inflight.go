@@ -36,6 +36,7 @@ type difference struct {
 	text    string // with the values of both sides; overrides in journals refer to it
 	inZK    string // the value in ZooKeeper, only to detect that it has changed
 	setting bool   // it is not about a topic or partition
+	noState bool   // the partition has no state znode
 	pending bool
 }
 

@@ -7,10 +7,6 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-const (
-	noState = "no state in ZooKeeper"
-)
-
 var missingStateToDo = advice{"A topic was being created when the KRaft controller took over, and dual write fails on every change of these partitions.",
 	"Do not restart any node. " +
 		"The plan load creates the missing znodes. Otherwise, create /brokers/topics/TOPIC/partitions/N/state with the partition's leader and ISR, or delete the topic."}

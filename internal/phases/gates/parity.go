@@ -80,7 +80,7 @@ func judgeParity(l *look) {
 	}
 	confirmed := p.streaks.texts(func(s streak) bool { return s.confirmed && !s.setting })
 	once := p.streaks.texts(func(s streak) bool { return !s.confirmed && !s.pending })
-	if slices.ContainsFunc(confirmed, func(d string) bool { return strings.HasSuffix(d, noState) }) {
+	if slices.ContainsFunc(p.streaks, func(s streak) bool { return s.confirmed && s.noState }) {
 		l.todo = missingStateToDo
 	}
 	if len(confirmed) > 0 {
@@ -155,7 +155,7 @@ func (c *Comparison) compareTopic(name string, zk facts.ZKTopic, log kraftlog.To
 		}
 		if d := partitionDifference(zk.Partitions[number], p); d != "" {
 			c.triage(difference{id: differenceID{subject: kraftlog.PartitionSubject(name, number)}, inZK: fmt.Sprint(zk.ID, zk.Partitions[number]),
-				text: partitionName(name, number) + ": " + d}, kraftlog.TopicSubject(name))
+				text: partitionName(name, number) + ": " + d, noState: !zk.Partitions[number].HasState}, kraftlog.TopicSubject(name))
 		}
 	}
 	for _, number := range keys(log.Partitions) {
@@ -171,7 +171,7 @@ func partitionDifference(zk facts.ZKPartition, log kraftlog.Partition) string {
 		out = append(out, fmt.Sprintf("replicas %v in ZooKeeper, %v in the metadata log", zk.Replicas, log.Replicas))
 	}
 	if !zk.HasState {
-		return strings.Join(append(out, noState), ", ")
+		return strings.Join(append(out, "no state in ZooKeeper"), ", ")
 	}
 	if !slices.Equal(zk.ISR, log.ISR) && !slices.Equal(sorted(zk.ISR), sorted(log.ISR)) {
 		out = append(out, fmt.Sprintf("ISR %v in ZooKeeper, %v in the metadata log", sorted(zk.ISR), sorted(log.ISR)))

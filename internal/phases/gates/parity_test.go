@@ -56,6 +56,9 @@ func TestParityNamesWhatDiffersTwice(t *testing.T) {
 			if v := judged(t, Parity, first, second); v.Result != Fail || !strings.Contains(v.Evidence, c.says) {
 				t.Errorf("second look: %s: %s", v.Result, v.Evidence)
 			}
+			if v := judged(t, Parity, first, second); strings.Contains(v.Action, "/partitions/N/state") != strings.Contains(c.says, "no state") {
+				t.Errorf("wrong remedy: %s", v.Action)
+			}
 			if v := judged(t, Parity, first, loaded(moment)); v.Result != Pass {
 				t.Errorf("when it is gone at the second look: %s: %s", v.Result, v.Evidence)
 			}

@@ -34,12 +34,12 @@ func (s Survey) Assess(id int32) quorum.Assessment {
 }
 
 // Blockers are the findings for which every plan is refused, each with its remedy.
-func (s Survey) Blockers() []string {
-	var out []string
+func (s Survey) Blockers() []quorum.Blocker {
+	var out []quorum.Blocker
 	checkIdentity := s.identityCheck()
 	for _, m := range s.Machines {
 		if a := checkIdentity(m); !a.MayStart() {
-			out = append(out, describe(m, a))
+			out = append(out, blockerOf(m, a))
 		}
 	}
 	source, found := s.reference()
@@ -51,19 +51,23 @@ func (s Survey) Blockers() []string {
 		_, err = s.Voters()
 	} else if source.ID == leaders[0].ID {
 		if a := s.checkVoterList(source); !a.MayStart() {
-			return []string{describe(source, a)}
+			return []quorum.Blocker{blockerOf(source, a)}
 		}
 		_, err = source.voters()
 	}
 	if err != nil {
-		out = append(out, err.Error()+".")
+		out = append(out, quorum.Blocker{Text: err.Error() + "."})
 	}
 	return out
 }
 
+func blockerOf(m Host, a quorum.Assessment) quorum.Blocker {
+	return quorum.Blocker{Text: describe(m, a), Problem: a.Problem, Node: m.ID}
+}
+
 func (s Survey) guardBlockers() error {
 	if blockers := s.Blockers(); len(blockers) > 0 {
-		return Refuse("%s", strings.TrimSuffix(strings.Join(blockers, "\n"), "."))
+		return Refuse("%s", strings.TrimSuffix(strings.Join(quorum.BlockerTexts(blockers), "\n"), "."))
 	}
 	return nil
 }

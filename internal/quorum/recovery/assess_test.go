@@ -64,6 +64,19 @@ func (s *scene) advice() string {
 	return strings.Join(quorum.Judge(s.WithoutUnreplayable().Assessed()).ToDo("x", config.Migration{}), "\n")
 }
 
+func TestAdvice_StatesEachBlockerOnce(t *testing.T) {
+	s, _ := stoppedScene(t, 3)
+	foreign := map[int32]string{1: "controllers-cluster", broker: "brokers-cluster"}
+	for id, clusterID := range foreign {
+		s.node(id).Folder.ClusterID = clusterID
+	}
+	for _, clusterID := range foreign {
+		if advice := s.advice(); strings.Count(advice, clusterID) != 1 {
+			t.Errorf("want %s once in:\n%s", clusterID, advice)
+		}
+	}
+}
+
 func TestAssess_FindsEachProblem(t *testing.T) {
 	for i, fault := range controllerFaults {
 		s, _ := stoppedScene(t, 3)
