@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -25,6 +27,7 @@ import (
 type onCall struct {
 	*operator
 	prometheus *promtest.Server
+	nodes      *lab.Cluster
 
 	mu       sync.Mutex
 	messages []notify.Message
@@ -32,7 +35,7 @@ type onCall struct {
 
 func newOnCall(t *testing.T, c *lab.Cluster, o lab.YAMLOptions, scrape time.Duration) *onCall {
 	t.Helper()
-	oc := &onCall{}
+	oc := &onCall{nodes: c}
 	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var m notify.Message
 		if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
@@ -86,6 +89,42 @@ func brokersFrozen(c *lab.Cluster) outage {
 	return outage{"two brokers frozen", status.BrokersUnavailable, []string{"1", "2"}, c.Pause, c.Resume}
 }
 
+// migrationVersionOutdated has the effect of a write to /migration whose response was lost. It
+// ends only through the remedy that the status advises.
+func migrationVersionOutdated(t *testing.T, c *lab.Cluster) outage {
+	rewrite := func(_ context.Context, path string) error {
+		conn := connectZooKeeper(t, c)
+		data, _, err := conn.Get(path)
+		if err == nil {
+			_, err = conn.Set(path, data, -1)
+		}
+		return err
+	}
+	return outage{"outdated version of /migration", status.DualWriteStopped, []string{"/migration"}, rewrite, func(context.Context, string) error { return nil }}
+}
+
+// failsOverIfAdvised follows the status for an outdated version of /migration, which any
+// ZooKeeper outage can cause. It reports whether it has restarted the controller.
+func (oc *onCall) failsOverIfAdvised() bool {
+	oc.t.Helper()
+	const kafkaLine = "KRaft Migration ZNode failed"
+	for _, c := range oc.status().Conditions {
+		if c.ID != status.DualWriteStopped || !strings.Contains(c.Action, kafkaLine) {
+			continue
+		}
+		log, err := os.ReadFile(oc.nodes.LogPath(c.Nodes[0], "server.log"))
+		if err != nil {
+			oc.t.Fatal(err)
+		}
+		if active := []string{fmt.Sprint(c.Nodes[0])}; strings.Count(string(log), kafkaLine) > 1 {
+			oc.apply(active, oc.nodes.Stop)
+			oc.apply(active, oc.nodes.Start)
+			return true
+		}
+	}
+	return false
+}
+
 func (oc *onCall) apply(nodes []string, do func(context.Context, string) error) {
 	oc.t.Helper()
 	for _, name := range nodes {
@@ -134,13 +173,17 @@ func (oc *onCall) survives(where string, o outage) {
 		}
 	}
 	oc.apply(o.nodes, o.end)
+	failedOver := false
 	oc.awaitAll(where+", "+o.name+", resolved", 2*time.Minute, map[string]func() bool{
 		"status": func() bool {
 			s := oc.status()
 			return s.Severity == status.SeverityNone && s.RunStatus != status.Blocked
 		},
-		"webhook": func() bool { return oc.received(notify.Resolved) > resolved },
-		"alert":   func() bool { return len(oc.prometheus.Firing("critical")) == 0 },
+		"webhook": func() bool {
+			failedOver = failedOver || oc.failsOverIfAdvised()
+			return oc.received(notify.Resolved) > resolved
+		},
+		"alert": func() bool { return len(oc.prometheus.Firing("critical")) == 0 },
 	})
 	if incidents := oc.evidence().Incidents; !slices.ContainsFunc(incidents, func(i evidence.Incident) bool {
 		return slices.ContainsFunc(i.Conditions, func(c record.Condition) bool { return c.ID == string(o.want) && c.Until.After(c.Since) })
@@ -207,6 +250,9 @@ func TestOnCall_OutagesAreReportedAndResolved(t *testing.T) {
 				oc.survives(where, zooKeeperStopped(c))
 			}
 			oc.survives(where, brokersFrozen(c))
+			if where == "load" {
+				oc.survives(where, migrationVersionOutdated(t, c))
+			}
 		})
 	}
 }

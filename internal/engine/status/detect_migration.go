@@ -56,9 +56,29 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 
 func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
+	action := "Check ZooKeeper and the active controller's server log: %s."
+	if mayFailOver(in) { // Kafka 3.9 rereads the version of /migration only after an election
+		action += fmt.Sprintf(" If it repeats “%s” and no controller from an earlier attempt is running, restart controller %d.", staleMigrationVersion, log.Leader)
+	}
 	return Problem{Nodes: []int32{log.Leader}, Headline: fmt.Sprintf("Dual write has stopped on controller %d.", log.Leader),
 		Cause: "metadata changes are kept in KRaft but no longer reach ZooKeeper, which needs them for a revert", Gates: []string{gates.DualWrite, gates.MetadataWrite}}.
-		running("Check ZooKeeper and the active controller's server log: %s.", logsAct(in, log.Leader))
+		running(action, logsAct(in, log.Leader))
+}
+
+// staleMigrationVersion is from Kafka's log, after the response to a ZooKeeper write was lost.
+const staleMigrationVersion = "KRaft Migration ZNode failed"
+
+// mayFailOver reports whether a restart of the active controller keeps the majority and cannot
+// finalize the migration, as the election of a controller without the migration flag would.
+func mayFailOver(in *Input) bool {
+	if run := in.State.Run; run != nil && run.Plan.Called() == string(cluster.Finalize) {
+		return false
+	}
+	return len(in.Inventory.Controllers) >= 3 && !slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool {
+		api, _ := in.Snapshot.API[n.ID].Get()
+		_, edited := in.changedFile(n.ID)
+		return !api.ZkMigrationReady || edited || !in.Snapshot.Files[n.ID].Known()
+	})
 }
 
 func findDivergence(in *Input) ([]subject, bool) {
