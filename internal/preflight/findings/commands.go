@@ -108,9 +108,7 @@ func checkCommandsThatFail(l *look) {
 		}
 		l.about(nodes[f]...).found(nodeNames(nodes[f]), seen, f.fix)
 	}
-	for _, cause := range slices.Sorted(maps.Keys(untried)) {
-		l.about(untried[cause]...).unsure("the programs of "+nodeNames(untried[cause])+": "+cause, "Allow migrator to run sh on the node, which it uses to find them.")
-	}
+	l.unsureOnNodes("the programs", untried, "Allow migrator to run sh on the node, which it uses to find them.")
 }
 
 func (u Unusable) fault(keys string) commandFault {

@@ -2,7 +2,6 @@ package findings
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -83,9 +82,7 @@ func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.No
 			unseen[f.Cause()] = append(unseen[f.Cause()], n)
 		}
 	}
-	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.about(unseen[cause]...).unsure("the service manager of "+nodeNames(unseen[cause])+": "+cause, how)
-	}
+	l.unsureOnNodes("the service manager", unseen, how)
 }
 
 // wanted says whether something that starts with the machine may start the unit.

@@ -2,7 +2,6 @@ package findings
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -85,9 +84,7 @@ func checkShortStops(l *look) {
 			l.about(n).found(n.Name(), fmt.Sprintf("killed after %g s", float64(*limit)/1000), longerStop(n))
 		}
 	}
-	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.about(unseen[cause]...).unsure("the stop timeout of "+nodeNames(unseen[cause])+": "+cause, "Check that the node's service manager waits five minutes before it kills the process.")
-	}
+	l.unsureOnNodes("the stop timeout", unseen, "Check that the node's service manager waits five minutes before it kills the process.")
 }
 
 func longerStop(n config.Node) string {
@@ -125,9 +122,7 @@ func checkOtherClocks(l *look) {
 			l.about(n).found(n.Name(), fmt.Sprintf("its clock is %s behind", -time.Duration(ahead)*time.Millisecond), setClocks)
 		}
 	}
-	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.about(unseen[cause]...).unsure("the clocks of "+nodeNames(unseen[cause])+": "+cause, "Compare the output of `date -u` on that host and on this one.")
-	}
+	l.unsureOnNodes("the clocks", unseen, "Compare the output of `date -u` on that host and on this one.")
 }
 
 const setClocks = "Synchronize the clocks of that host and this one with a time service such as chrony or systemd-timesyncd."

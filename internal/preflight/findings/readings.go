@@ -2,7 +2,6 @@ package findings
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -119,9 +118,7 @@ func checkUnreadFiles(l *look) {
 			}
 		}
 	}
-	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.about(unseen[cause]...).unsure("the properties files of "+nodeNames(unseen[cause])+": "+cause, "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.")
-	}
+	l.unsureOnNodes("the properties files", unseen, "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.")
 }
 
 func spoken(m cluster.Mode) string {

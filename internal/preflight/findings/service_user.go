@@ -2,7 +2,6 @@ package findings
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -115,10 +114,8 @@ func checkUntriedUses(l *look) {
 			unseen[m.Tried.Cause()] = append(unseen[m.Tried.Cause()], n)
 		}
 	}
-	for _, cause := range slices.Sorted(maps.Keys(unseen)) {
-		l.about(unseen[cause]...).unsure("the service user of "+nodeNames(unseen[cause])+": "+cause,
-			"Allow migrator to run commands as that user (become: [sudo, -n] in `access`, and runuser, setpriv, su or sudo on the node). Alternatively, check manually that the user can read the node's keystores and write to its log directories.")
-	}
+	l.unsureOnNodes("the service user", unseen,
+		"Allow migrator to run commands as that user (become: [sudo, -n] in `access`, and runuser, setpriv, su or sudo on the node). Alternatively, check manually that the user can read the node's keystores and write to its log directories.")
 }
 
 func (u Unit) asRoot() bool { return u.User == "" || u.User == "root" || u.User == "0" }

@@ -41,6 +41,13 @@ func (l *look) foundOnNodes(nodes map[string][]config.Node, fix string) {
 	}
 }
 
+// unsureOnNodes reports what could not be inspected, once for each cause.
+func (l *look) unsureOnNodes(what string, nodes map[string][]config.Node, fix string) {
+	for _, cause := range sortedKeys(nodes) {
+		l.about(nodes[cause]...).unsure(what+" of "+nodeNames(nodes[cause])+": "+cause, fix)
+	}
+}
+
 // eachSoftware notes what see says of the versions that nodes get, each cause once.
 func (l *look) eachSoftware(fix string, see func(config.Node, config.Software, facts.Fact[facts.Present]) string) {
 	nodes := map[string][]config.Node{}
