@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -31,7 +30,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if b.Gate != "" && b.Gate != gates.OneDriver {
 		p.Action += " The block then ends automatically."
 	}
-	if run := in.State.Run; run != nil && revertOf(*in).Possible && b.Gate != gates.OneDriver && run.Plan.Called() == string(cluster.Finalize) {
+	if in.finalizeRuns() && revertOf(*in).Possible && b.Gate != gates.OneDriver {
 		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
 	}
 	p.ID, p.Since, p.rank, p.Transient = StepBlocked, b.At, halting, false

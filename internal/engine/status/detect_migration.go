@@ -71,7 +71,8 @@ const staleMigrationVersion = "KRaft Migration ZNode failed"
 // mayFailOver reports whether a restart of the active controller keeps the majority and cannot
 // finalize the migration, as the election of a controller without the migration flag would.
 func mayFailOver(in *Input) bool {
-	if run := in.State.Run; run != nil && run.Plan.Called() == string(cluster.Finalize) {
+	leader, known := in.leader.Get()
+	if !known || in.finalizeRuns() || slices.ContainsFunc(leader.Voters, func(r facts.Replica) bool { return !gates.HealthyVoter(leader, r) }) {
 		return false
 	}
 	return len(in.Inventory.Controllers) >= 3 && !slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool {

@@ -35,11 +35,14 @@ func (r Revert) Discouraged() bool {
 	return r.Availability == RevertOnHold || r.Availability == RevertUnsafe
 }
 
+func (in *Input) finalizeRuns() bool {
+	return in.State.Run != nil && in.State.Run.Plan.Called() == string(cluster.Finalize)
+}
+
 // judged combines the routes that exist with the problems that are in their way.
 func (r Revert) judged(in *Input, problems []Problem) Revert {
-	run := in.State.Run
 	// While finalize runs, an unknown route may be one that has just closed.
-	finalizing := in.State.Phase == cluster.Finalize || run != nil && run.Plan.Called() == string(cluster.Finalize)
+	finalizing := in.State.Phase == cluster.Finalize || in.finalizeRuns()
 	r = r.withAvailability(in, problems, finalizing)
 	if !finalizing || in.State.Onward {
 		return r

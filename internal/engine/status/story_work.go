@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
-	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/plan"
@@ -164,7 +163,7 @@ func restarting(in Input, step plan.Step) string {
 	if len(step.Batch) > 1 {
 		at = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), of)
 	}
-	if p := in.State.Run.Plan; p.Called() == string(cluster.Finalize) {
+	if in.finalizeRuns() {
 		return "Finalizing: restarting controller " + at + "."
 	}
 	if version := step.Installs()[step.Batch[0]]; version != "" {

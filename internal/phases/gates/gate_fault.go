@@ -95,10 +95,10 @@ func quoted(text string) string {
 // that a command cures, and the line tells the value but not whose it is.
 func (l *look) afterFault(line string) string {
 	if strings.Contains(line, "ClientQuotaImage.quotaMap()") {
-		return "Stop removing the last quota of client IDs or IP addresses; set a high value instead. Kafka 3.9 fails to write such a removal to ZooKeeper. Then restart the active controller, so that its successor writes the missing changes."
+		return "Stop removing the last quota of client IDs or IP addresses; set a high value instead. Kafka 3.9 fails to write such a removal to ZooKeeper. " + failoverAdvice
 	}
 	if strings.Contains(line, "on KRaft Migration ZNode failed") {
-		return "The controller has an outdated version of /migration, so all its writes to ZooKeeper fail. This can follow a lost ZooKeeper connection. Stop any controllers from an earlier attempt. If there are none, restart the active controller, so that its successor writes the missing changes."
+		return "The controller has an outdated version of /migration, so all its writes to ZooKeeper fail. This can follow a lost ZooKeeper connection. Stop any controllers from an earlier attempt. " + failoverAdvice
 	}
 	if strings.Contains(line, "NumberFormatException") {
 		if found := l.unreadable(line); len(found) > 0 {
@@ -108,6 +108,10 @@ func (l *look) afterFault(line string) string {
 	}
 	return faultAdvice
 }
+
+// failoverAdvice names its conditions, because a successor without the flag finalizes the migration.
+const failoverAdvice = "Then check that every controller is running, has caught up and has zookeeper.metadata.migration.enable=true. " +
+	"Only if so, restart the active controller, so that its successor writes the missing changes."
 
 const faultAdvice = "Read that controller's server log from this line on; the exception shows what failed. Do not restart any node in the meantime, because the next active controller may fail in the same way."
 
