@@ -40,7 +40,7 @@ func TestRevert_TwoFrozenISRsNeedAnOverrideAndLoseNothing(t *testing.T) {
 func TestRevert_AFrozenISRBesideALostBroker(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + orphanAgent(t)}})
+	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + javaAgent(t, "Orphan")}})
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "3m"})
 	live := []int32{1, 2}
 	originals := op.files(live)
@@ -62,7 +62,7 @@ func TestRevert_AFrozenISRBesideALostBroker(t *testing.T) {
 
 // revertWithFrozenISRs injects the defect into the last brokers of the revert's roll.
 func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
-	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + orphanAgent(t)}})
+	c := startCluster(t, lab.Options{JVM: []string{"-javaagent:" + javaAgent(t, "Orphan")}})
 	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "2m"})
 	originals := op.files(c.BrokerIDs())
 	op.drive(5*time.Minute, complete(cluster.Load))
@@ -86,7 +86,7 @@ func revertWithFrozenISRs(t *testing.T, brokers int) *operator {
 	return op
 }
 
-// armFrozenISRs makes the running processes of brokers with the orphanAgent lose the thread in the next revert.
+// armFrozenISRs makes the running processes of brokers with the Orphan agent lose the thread in the next revert.
 func (op *operator) armFrozenISRs(brokers []int32) {
 	op.t.Helper()
 	for _, id := range brokers {
@@ -96,16 +96,25 @@ func (op *operator) armFrozenISRs(brokers []int32) {
 	}
 }
 
-// frozenBrokers have logged the death of their alter-partition thread.
+// refusedISRChange is what a leader logs at every fetch of a follower while a request is lost.
+const refusedISRChange = "OPERATION_NOT_ATTEMPTED"
+
+// frozenBrokers have logged the death of their alter-partition thread, or a lost request.
 func (op *operator) frozenBrokers() []int32 {
 	op.t.Helper()
 	return slices.DeleteFunc(op.c.BrokerIDs(), func(id int32) bool {
-		log, err := os.ReadFile(op.c.LogPath(id, "server.log"))
-		if err != nil {
-			op.t.Fatal(err)
-		}
-		return !bytes.Contains(log, []byte("alter-partition-channel-manager]: Error due to"))
+		return op.logged(id, "server.log", "alter-partition-channel-manager]: Error due to") == 0 && op.logged(id, "server.log", refusedISRChange) < 40
 	})
+}
+
+// logged counts the occurrences of text in a node's log file.
+func (op *operator) logged(id int32, file, text string) int {
+	op.t.Helper()
+	log, err := os.ReadFile(op.c.LogPath(id, file))
+	if err != nil {
+		op.t.Fatal(err)
+	}
+	return bytes.Count(log, []byte(text))
 }
 
 // overrideFrozenISRs gives the override when the status asks for it. Kafka's race can hit
@@ -131,13 +140,22 @@ func (op *operator) overrideFrozenISRs(s status.Status) {
 func (op *operator) attendBesideLostBroker(s status.Status) {
 	op.t.Helper()
 	op.acceptsUnavailable(s)
-	for _, id := range op.frozenBrokers() {
-		channel := fmt.Sprintf("zk-broker-%d-to-controller-alter-partition", id)
+	op.restartFrozenLeaders(s)
+}
+
+// restartFrozenLeaders follows the gates' advice, once for each broker.
+func (op *operator) restartFrozenLeaders(s status.Status) {
+	op.t.Helper()
+	for _, id := range op.c.BrokerIDs() {
+		channel := fmt.Sprintf("broker-%d-to-controller-alter-partition", id)
 		advised := slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
-			return (g.Name == gates.ISRAsBefore || g.Name == gates.ISRFull) && g.Verdict == "fail" && mentionsAll(g.ToDo, channel)
+			return (g.Name == gates.ISRAsBefore || g.Name == gates.ISRFull) && g.Verdict == "fail" && strings.Contains(g.ToDo, channel)
 		})
 		if !advised || slices.Contains(op.thawed, id) {
 			continue
+		}
+		if !slices.Contains(op.frozenBrokers(), id) {
+			op.t.Fatalf("the status asks for a restart of broker %d, whose log shows no fault: %+v", id, s.Story)
 		}
 		op.t.Logf("restarting broker %d: %+v", id, s.Story)
 		op.thawed = append(op.thawed, id)
@@ -146,7 +164,7 @@ func (op *operator) attendBesideLostBroker(s status.Status) {
 		if err := op.c.Ready(op.t.Context(), fmt.Sprint(id)); err != nil {
 			op.t.Fatal(err)
 		}
-		op.until("the revert continues", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
+		op.until("the plan continues", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	}
 }
 
@@ -164,20 +182,20 @@ func (op *operator) electionsWithoutCandidate(path string) int {
 	return bytes.Count(log, []byte("StateChangeFailedException: Failed to elect leader for partition"))
 }
 
-// orphanAgent builds testdata/Orphan.java.
-func orphanAgent(t *testing.T) string {
+// javaAgent builds a class of testdata as an agent.
+func javaAgent(t *testing.T, class string) string {
 	t.Helper()
 	jars, err := lab.EnsureJars(t.Context(), "", os.Stderr)
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	manifest, agent := filepath.Join(dir, "manifest"), filepath.Join(dir, "orphan.jar")
-	if err := os.WriteFile(manifest, []byte("Premain-Class: Orphan\n"), 0o600); err != nil {
+	manifest, agent := filepath.Join(dir, "manifest"), filepath.Join(dir, "agent.jar")
+	if err := os.WriteFile(manifest, []byte("Premain-Class: "+class+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, argv := range [][]string{
-		{"javac", "-cp", filepath.Join(jars.Home, "libs", "*"), "-d", filepath.Join(dir, "classes"), "testdata/Orphan.java"},
+		{"javac", "-cp", filepath.Join(jars.Home, "libs", "*"), "-d", filepath.Join(dir, "classes"), "testdata/" + class + ".java"},
 		{"jar", "cfm", agent, manifest, "-C", filepath.Join(dir, "classes"), "."},
 	} {
 		if said, err := exec.CommandContext(t.Context(), argv[0], argv[1:]...).CombinedOutput(); err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -27,7 +26,6 @@ import (
 type onCall struct {
 	*operator
 	prometheus *promtest.Server
-	nodes      *lab.Cluster
 
 	mu       sync.Mutex
 	messages []notify.Message
@@ -35,7 +33,7 @@ type onCall struct {
 
 func newOnCall(t *testing.T, c *lab.Cluster, o lab.YAMLOptions, scrape time.Duration) *onCall {
 	t.Helper()
-	oc := &onCall{nodes: c}
+	oc := &onCall{}
 	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var m notify.Message
 		if err := json.NewDecoder(r.Body).Decode(&m); err != nil {
@@ -93,12 +91,8 @@ func brokersFrozen(c *lab.Cluster) outage {
 // ends only through the remedy that the status advises.
 func migrationVersionOutdated(t *testing.T, c *lab.Cluster) outage {
 	rewrite := func(_ context.Context, path string) error {
-		conn := connectZooKeeper(t, c)
-		data, _, err := conn.Get(path)
-		if err == nil {
-			_, err = conn.Set(path, data, -1)
-		}
-		return err
+		put(t, connectZooKeeper(t, c), path, func(now string) []byte { return []byte(now) })
+		return nil
 	}
 	return outage{"outdated version of /migration", status.DualWriteStopped, []string{"/migration"}, rewrite, func(context.Context, string) error { return nil }}
 }
@@ -112,13 +106,9 @@ func (oc *onCall) failsOverIfAdvised() bool {
 		if c.ID != status.DualWriteStopped || !strings.Contains(c.Action, kafkaLine) {
 			continue
 		}
-		log, err := os.ReadFile(oc.nodes.LogPath(c.Nodes[0], "server.log"))
-		if err != nil {
-			oc.t.Fatal(err)
-		}
-		if active := []string{fmt.Sprint(c.Nodes[0])}; strings.Count(string(log), kafkaLine) > 1 {
-			oc.apply(active, oc.nodes.Stop)
-			oc.apply(active, oc.nodes.Start)
+		if active := []string{fmt.Sprint(c.Nodes[0])}; oc.logged(c.Nodes[0], "server.log", kafkaLine) > 1 {
+			oc.apply(active, oc.c.Stop)
+			oc.apply(active, oc.c.Start)
 			return true
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/rehearse/lab/porttest"
@@ -260,6 +261,9 @@ func (op *operator) drive(limit time.Duration, done func(status.Status) bool) st
 			last = line
 		}
 		op.overrideFrozenISRs(s)
+		if s.Plan != nil && s.Plan.Name == string(cluster.Load) { // Kafka can lose an ISR change at any takeover
+			op.restartFrozenLeaders(s)
+		}
 		switch {
 		case done(s):
 			return true
@@ -284,6 +288,9 @@ func (op *operator) starts(ids []int32) map[int32]int {
 		n, err := op.c.Starts(id)
 		if err != nil {
 			op.t.Fatal(err)
+		}
+		if slices.Contains(op.thawed, id) {
+			n-- // the test's own restart
 		}
 		out[id] = n
 	}

@@ -217,6 +217,7 @@ suites:
       - TestAPersonMigratesByHand
       - TestAPersonMigratesByHandToTheEnd
       - TestAQuietGuest
+      - TestLoad_ALostISRChangeAsksForTheLeadersRestart
       - TestTheJobsScriptRehearses
       - TestTheJobsScriptRehearsesTheWholeProcedure
 

@@ -254,3 +254,22 @@ func TestAMarkTakesNoLongerThanItMay(t *testing.T) {
 		closed(t, o)
 	})
 }
+
+func TestResume_StartsAnEndedLogCommandAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o, taps := tapped(1)
+		if _, err := o.MarkLogs(t.Context(), []int32{1}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(2 * unheardLimit)
+		o.Round(t.Context(), Want{})
+		if taps.running() != 0 {
+			t.Fatal("the command was not ended")
+		}
+		taps.says("broker 1", noderead.Polled{Events: []noderead.Event{{Kind: noderead.ChannelDied, Fields: map[string]string{"channel": "alter-partition"}}}})
+		if got, _ := o.Round(t.Context(), Want{Lines: []int32{1}, Resume: []int32{1}}).Lines[1].Get(); !got.FreezesISR() || !got.Unsupported {
+			t.Errorf("%+v, want the new line, and the earlier ones marked as missing", got)
+		}
+		closed(t, o)
+	})
+}

@@ -67,7 +67,7 @@ func (o *Observer) lineReads(want Want) []read {
 		}
 		source := fmt.Sprintf("server log of %s %d", l.node.Role, id)
 		reads = append(reads, o.onNode(l.node, question(o, source, byID(lines, id), func(ctx context.Context) (facts.Lines, error) {
-			lines, err := o.pollLines(ctx, l)
+			lines, err := o.pollLines(ctx, l, slices.Contains(want.Resume, id))
 			if err == nil && (lines.Silent || lines.Unsupported) && slices.Contains(want.Console, id) {
 				lines.Console = o.console(ctx, l.node)
 			}
@@ -89,7 +89,7 @@ func (o *Observer) console(ctx context.Context, n config.Node) string {
 
 // pollLines adds new events where they are read, not where the round collects:
 // a poll that comes back too late for its round loses nothing.
-func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, error) {
+func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (facts.Lines, error) {
 	if !l.readable() {
 		return facts.Lines{Unsupported: true}, nil
 	}
@@ -102,6 +102,8 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog) (facts.Lines, erro
 		return missing(facts.Lines{}, errUnmarked.Error()), nil
 	case !l.marked:
 		return facts.Lines{}, errUnmarked
+	case resume && l.byCommand():
+		l.left = false
 	case l.left:
 		return l.heard.lines(), nil
 	}

@@ -74,6 +74,8 @@ type Want struct {
 	// Headless: the cluster has no controller, on purpose and for as short as can
 	// be. What brokers hand on to one is not asked: they would let the round wait.
 	Headless bool
+	// Resume are those of Lines whose log command is started again if it was ended. The lines in between stay missing.
+	Resume []int32
 }
 
 // Observer reads one cluster. It opens what it needs when it needs it and

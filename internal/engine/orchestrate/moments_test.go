@@ -75,6 +75,7 @@ func momentFaults() map[string]func(c *simcluster.Cluster, next int32) {
 		"loses a config":        everyBroker(func(c *simcluster.Cluster, id int32) { c.LoseSetting(id, "min.insync.replicas") }),
 		"drops dynamic configs": everyBroker(func(c *simcluster.Cluster, id int32) { c.DropDynamic(id, cluster.KRaft, 99) }),
 		"ISR freezes":           everyBroker(func(c *simcluster.Cluster, id int32) { c.Freeze(id) }),
+		"ISR change lost":       func(c *simcluster.Cluster, id int32) { c.LoseISRChange(id) },
 		"writes lost": func(c *simcluster.Cluster, _ int32) {
 			c.LoseWrites()
 			c.CreateTopic(simcluster.Topic{Name: "refunds", Partitions: 1, Replicas: 3, MinISR: 2}, nil)

@@ -88,7 +88,7 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 		look(time.Minute)
 	}
 	// The simulator cannot repair these, so the problem must stay.
-	lasting := slices.Contains([]string{"loses a config", "drops dynamic configs", "ISR freezes", "writes lost"}, fault)
+	lasting := slices.Contains([]string{"loses a config", "drops dynamic configs", "ISR freezes", "ISR change lost", "writes lost"}, fault)
 	if s := look(0); !lasting && (s.Severity != status.SeverityNone || s.Blocked != nil) {
 		t.Errorf("the repair and the offered commands did not help: %s", banner(s))
 	}

@@ -136,9 +136,10 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	if e.rec.state.Run != nil && e.rec.state.Run.Plan.Revert {
 		heard = append(heard, e.rec.inv.Brokers...)
 	}
-	for _, n := range heard {
-		if !slices.Contains(w.Lines, n.ID) {
-			w.Lines = append(w.Lines, n.ID)
+	w.Resume = e.suspectLeaders()
+	for _, id := range append(cluster.IDs(heard), w.Resume...) {
+		if !slices.Contains(w.Lines, id) {
+			w.Lines = append(w.Lines, id)
 		}
 	}
 	return w

@@ -7,7 +7,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// hasFrozenISR reports whether the partition's leader has lost the thread that changes ISRs.
+// hasFrozenISR reports whether the partition's leader can no longer change its ISRs.
 func hasFrozenISR(in *Input, p facts.Partition) bool {
 	lines, _ := in.Snapshot.Lines[p.Leader].Get()
 	return p.HasLeader && lines.FreezesISR()

@@ -371,7 +371,7 @@ type Lines struct {
 	Notes       []string // other known lines, newest last
 	Refused     string   // why registration was refused, last
 	StrayCount  int
-	// DeadChannels name the threads to the controller that ended in this process:
+	// DeadChannels name the threads to the controller that ended or stalled in this process:
 	// what a broker sends by them (changes of the ISR, forwarded requests) is
 	// never sent until it is restarted.
 	DeadChannels []string

@@ -253,7 +253,7 @@ func (l *look) sayFrozen(p facts.Partition) {
 	if !slices.Contains(l.frozenLeaders, p.Leader) {
 		l.frozenLeaders = append(l.frozenLeaders, p.Leader)
 	}
-	l.todo = advice{fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has died (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted.", p.Leader, listed(lines.DeadChannels, ", ")),
+	l.todo = advice{fmt.Sprintf("Broker %d leads these partitions, and its channel to the controller has stopped working (%s; a Kafka bug that is triggered by a controller change). It cannot change any ISR until it is restarted.", p.Leader, listed(lines.DeadChannels, ", ")),
 		fmt.Sprintf("Restart broker %d with its current configuration, and the step continues. Waiting does not help. "+
 			"Partitions with no other in-sync replica are offline during the restart: first check that unclean.leader.election.enable is false for their topics.", p.Leader)}
 }

@@ -124,6 +124,22 @@ func (c *Cluster) Freeze(ids ...int32) {
 	}
 }
 
+// LoseISRChange makes a running broker lose its next AlterPartition request, as Kafka 3.9 can when
+// the KRaft controller takes over. Its log shows that only after 45 s.
+func (c *Cluster) LoseISRChange(id int32) {
+	defer c.hold()()
+	if c.nodes[id].proc == nil {
+		return
+	}
+	serial := c.nodes[id].proc.serial
+	c.nodes[id].frozen = true
+	c.in(45*time.Second, func(c *Cluster) {
+		if n := c.nodes[id]; n.proc != nil && n.proc.serial == serial {
+			n.say(c, lineFrozen, "broker-to-controller-alter-partition")
+		}
+	})
+}
+
 // ChangeNoISR are the brokers whose leaders take no replica back until their restart.
 func (c *Cluster) ChangeNoISR() []int32 {
 	defer c.hold()()

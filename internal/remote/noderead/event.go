@@ -67,6 +67,12 @@ const (
 	ControllerFault Kind = "controller-fault"
 )
 
+// ISR changes on a partition's leader.
+const (
+	ISRChanged       Kind = "isr-changed"
+	ISRChangeRefused Kind = "isr-change-refused" // an earlier change still awaits its response. Fields: broker
+)
+
 // The fatal list: after one of these the node, or the migration, does not
 // recover by itself.
 const (

@@ -22,12 +22,16 @@ const (
 type Summary struct {
 	lines  facts.Lines
 	behind int // ImageBehind since the driver last moved
+	stall  isrStall
 }
 
 // Add takes the events of one more poll.
 func (s *Summary) Add(events []Event) {
 	for _, e := range events {
+		s.stall.add(e)
 		switch {
+		case e.aboutISR():
+			continue // one line per partition would displace every other note
 		case e.Kind == DriverMoved:
 			s.behind = 0
 		case e.Kind == ImageBehind:
@@ -46,6 +50,9 @@ func (s *Summary) Add(events []Event) {
 func (s *Summary) Lines() facts.Lines {
 	l := s.lines
 	l.Fatal, l.Notes, l.DeadChannels = slices.Clone(l.Fatal), slices.Clone(l.Notes), slices.Clone(l.DeadChannels)
+	if s.stall.channel != "" && !l.FreezesISR() {
+		l.DeadChannels = append(l.DeadChannels, s.stall.channel)
+	}
 	return l
 }
 

@@ -54,6 +54,8 @@ func Lines() []Line {
 			"The broker discarded its per-broker dynamic configs, with the same risk of deleting records.", "migrator stops the broker. Correct the named config, then run `migrator retry`."},
 		{ChannelDied, "[zk-broker-2-to-controller-alter-partition-channel-manager]: Error due to",
 			"Together with `A metric named ... already exists`: the broker no longer reports ISR changes to the controller. This is a race condition in Kafka 3.9.", "Restart this broker, not the one whose replicas are out of the ISR."},
+		{ISRChangeRefused, "[Partition orders-2 broker=3] Failed to alter partition to PendingExpandIsr(...) since the controller rejected the request with OPERATION_NOT_ATTEMPTED",
+			"The leader still awaits the response to an earlier ISR change. Kafka 3.9 can lose that request when the broker switches between ZooKeeper and KRaft controllers.", "If it repeats for a minute while the controller is healthy, restart this broker, not the one that is out of the ISR."},
 		{ShutdownTimedOut, "Proceeding to do an unclean shutdown as all the controlled shutdown attempts failed",
 			"The broker stopped without handing over its partition leadership.", "Find out why no controller responded. The broker's next start may be slow."},
 		{SessionLeft, "Error while creating ephemeral at /brokers/ids/3, node already exists",

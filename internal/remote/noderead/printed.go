@@ -230,7 +230,7 @@ func (p *parser) line(events []Event, line []byte, file string) []Event {
 	}
 	e, ok := Parse(line)
 	p.explained = ok && e.explained()
-	if ok {
+	if ok && !e.repeats(events) {
 		e.File = file
 		events = append(events, e)
 	}

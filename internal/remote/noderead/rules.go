@@ -75,6 +75,8 @@ var rules = []rule{
 	// The thread that carries a broker's requests to the controller ends as it
 	// changes from one kind of controller to the other, and nothing starts it again.
 	match(Watch, ChannelDied, "-channel-manager]: error due to", `\[(?P<channel>[\w-]+)-channel-manager\]: Error due to`),
+	match(Normal, ISRChanged, "] isr updated to ", `\[Partition [^\[\]]+\] ISR updated to `),
+	match(Watch, ISRChangeRefused, "with operation_not_attempted", `\[Partition \S+ broker=(?P<broker>\d+)\] Failed to alter partition`),
 
 	// QuorumController (controller.log). The activation summary is one line.
 	match(Normal, StateChanged, "zkmigrationstaterecord changing", ident+`Replayed a ZkMigrationStateRecord changing the migration state from (?P<from>\w+) to (?P<to>\w+)`),
