@@ -91,7 +91,7 @@ func (c *checker) access(s source, n *Node) {
 	r := accessReader{c: c, ownAt: s.nodeAt + ".access", commonAt: s.defaultsAt + ".access", in: filler{c: c, node: n, nodeAt: s.nodeAt}}
 	switch {
 	case own == nil && common == nil:
-		c.add(r.ownAt, "missing: specify how to access the node, such as {kind: %s}", Local)
+		c.addMissing(r.ownAt, "specify how to access the node, such as {kind: %s}", Local)
 		return
 	case own == nil:
 		r.raw = *common
@@ -152,7 +152,7 @@ func (r accessReader) at(key string) string {
 
 func (r accessReader) wrapper(to *Access) {
 	if !r.raw.Argv.set {
-		r.c.add(r.at("argv"), "missing: the prefix of every command, such as [kubectl, exec, -i, kafka-0, --]")
+		r.c.addMissing(r.at("argv"), "the prefix of every command, such as [kubectl, exec, -i, kafka-0, --]")
 		return
 	}
 	to.Argv = r.c.argv(r.at("argv"), r.raw.Argv, r.in)

@@ -28,10 +28,16 @@ type checker struct {
 	owners   map[string]string   // of the faults in *_defaults: the node that met them first
 	nodesAt  map[string][]string // by a migration's path: those of its nodes, in their order
 	ranges   []string            // paths of entries that stand for several nodes
+	missing  []string            // paths of required keys without a value
 }
 
 func (c *checker) add(path, format string, args ...any) {
 	c.note(&c.problems, path, fmt.Sprintf(format, args...))
+}
+
+func (c *checker) addMissing(path, format string, args ...any) {
+	c.missing = append(c.missing, path)
+	c.add(path, "missing: "+format, args...)
 }
 
 // warn is add for what is accepted all the same.
@@ -107,7 +113,7 @@ func (c *checker) required(path string, t text, say string) (string, bool) {
 		return v, true
 	}
 	if t.not == "" {
-		c.add(path, "missing: %s", say)
+		c.addMissing(path, "%s", say)
 	}
 	return "", false
 }

@@ -35,7 +35,7 @@ func (c *checker) commands(s source, in filler, n *Node, m Migration) {
 		at, raw := s.texts("commands."+cmd.key, func(r rawSettings) texts { return cmd.of(r.Commands) })
 		if !raw.set {
 			if cmd.needed && *cmd.to == nil && !n.Access.IsManual() { // a person knows how
-				c.add(at, "missing: the command (argument list) that %s", cmd.why)
+				c.addMissing(at, "the command (argument list) that %s", cmd.why)
 			}
 			continue
 		}
@@ -183,7 +183,7 @@ func (f filler) fill(at, s string) string {
 			return f.node.Host
 		case "{rack}":
 			if f.node.Rack == "" {
-				f.c.add(f.nodeAt+".rack", "missing: %s uses {rack}", at)
+				f.c.addMissing(f.nodeAt+".rack", "%s uses {rack}", at)
 			}
 			return f.node.Rack
 		case "{port}":

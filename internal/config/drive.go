@@ -80,7 +80,7 @@ func (c *checker) logs(s source, in filler, n *Node, m Migration) {
 		n.Logs.None = true
 		return
 	case !raw.set:
-		c.add(at, "missing: %s", say)
+		c.addMissing(at, "%s", say)
 		return
 	case raw.one != nil && (folded(raw.one.value) == "none" || no(raw.one.value)):
 		n.Logs.None = true
@@ -123,7 +123,7 @@ func (c *checker) logDirs(s source, in filler, n *Node, m Migration) {
 	at, raw := s.texts("log_dirs", func(r rawSettings) texts { return r.LogDirs })
 	dirs, ok := c.list(at, raw.listed(), "[/var/lib/kafka/metadata]")
 	if n.Role == cluster.Controller && !m.QuorumOnly && (!raw.set || ok && len(dirs) == 0) {
-		c.add(at, "missing: the directories that `format` writes to and a revert archives")
+		c.addMissing(at, "the directories that `format` writes to and a revert archives")
 	}
 	for i, d := range in.fillAll(at, dirs) {
 		here := fmt.Sprintf("%s[%d]", at, i)

@@ -59,7 +59,7 @@ func (c *checker) common(group []Problem) []Problem {
 	switch {
 	case shareable && c.isSpoilt(defaults):
 		return nil
-	case shareable && strings.HasPrefix(p.Message, "missing") && (empty || all):
+	case shareable && slices.Contains(c.missing, p.Path) && (empty || all):
 		p.Path, p.Line, p.Column = defaults, at.line, at.column
 		if len(group) > 1 {
 			p.Message += fmt.Sprintf(" (%d %ss)", len(group), m[2])

@@ -49,7 +49,7 @@ func (c *checker) login(at string, raw rawLoginPage) *Login {
 	}
 	l.Scopes, _ = c.list(at+".scopes", raw.Scopes.listed(), "[groups], if the provider returns groups only on request")
 	if len(raw.Roles) == 0 {
-		c.add(at+".roles", "missing: a list such as [{value: kafka-admins, role: approver}]; users with none of the values are denied access")
+		c.addMissing(at+".roles", "a list such as [{value: kafka-admins, role: approver}]; users with none of the values are denied access")
 	}
 	for i, r := range raw.Roles {
 		here := fmt.Sprintf("%s.roles[%d]", at, i)

@@ -102,7 +102,7 @@ func (f *File) read(parts []configFile) []described {
 		}
 	}
 	if whole && len(all) == 0 {
-		parts[0].c.add("migrations", "missing: a list with one entry per cluster")
+		parts[0].c.addMissing("migrations", "a list with one entry per cluster")
 	}
 	for _, d := range all {
 		if whole && d.Approvals > 1 && !f.Service.IdentifiesUsers() {

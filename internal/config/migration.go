@@ -85,7 +85,7 @@ func (c *checker) kafka(at string, raw rawMigration, m *Migration) {
 		servers, _ = c.list(at+".bootstrap", texts{set: true, one: &text{value: joined, set: true}}.listed(), "")
 	}
 	if !raw.Kafka.Bootstrap.set || ok && len(servers) == 0 {
-		c.add(at+".bootstrap", "missing: at least one broker as host:port")
+		c.addMissing(at+".bootstrap", "at least one broker as host:port")
 	}
 	for i, s := range servers {
 		host, port, err := net.SplitHostPort(s)
@@ -276,7 +276,7 @@ func (c *checker) hooks(at string, raw rawMigration, m *Migration) {
 		*h.to = c.command(at+"."+h.key, h.raw, h.known, "before_node and after_node support {id}, {host} and {rack}; the other hooks have no placeholders")
 	}
 	if len(m.Hooks.Freeze) > 0 && len(m.Hooks.Thaw) == 0 {
-		c.add(at+".thaw", "missing: `freeze` requires a `thaw` command that resumes what it pauses")
+		c.addMissing(at+".thaw", "`freeze` requires a `thaw` command that resumes what it pauses")
 	}
 }
 

@@ -40,12 +40,12 @@ func (c *checker) nodes(at string, raw rawMigration, m *Migration) {
 	brokers, _ := c.nodesOf(at+".brokers", raw.Brokers)
 	controllers, whole := c.nodesOf(at+".controllers", raw.Controllers)
 	if len(raw.Brokers) == 0 && !m.QuorumOnly { // where every node may be both
-		c.add(at+".brokers", "missing: the list of brokers")
+		c.addMissing(at+".brokers", "the list of brokers")
 	}
 	switch n := len(controllers); {
 	case !whole: // how many there are is not known
 	case n == 0:
-		c.add(at+".controllers", "missing: an odd number of controllers, three or five")
+		c.addMissing(at+".controllers", "an odd number of controllers, three or five")
 	case m.QuorumOnly: // it is as it is
 	case n == 1:
 		c.add(at+".controllers", "a single controller cannot fail over: list three or five")
@@ -119,7 +119,7 @@ func (c *checker) id(at string, raw text) int32 {
 func (c *checker) racks(at string, nodes []Node) {
 	for i, n := range nodes {
 		if n.Role == cluster.Broker && n.Rack == "" {
-			c.add(c.nodesAt[at][i]+".rack", "missing: roll.batch is rack, so every broker needs a rack")
+			c.addMissing(c.nodesAt[at][i]+".rack", "roll.batch is rack, so every broker needs a rack")
 		}
 	}
 }

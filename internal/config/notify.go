@@ -145,7 +145,7 @@ func (c *checker) hook(at string, raw rawReceiver, out *Receiver) {
 	case raw.URL.secret.set:
 		out.Hidden = c.secret(at+".url", raw.URL.secret)
 	case !raw.URL.text.set:
-		c.add(at+".url", "missing: the URL to post to, or where it is stored: %s", sources)
+		c.addMissing(at+".url", "the URL to post to, or where it is stored: %s", sources)
 	case out.Kind == Slack:
 		c.add(at+".url", "a Slack URL is a secret and must not be written in this file: specify where it is stored: %s", sources)
 	default:
@@ -157,7 +157,7 @@ func (c *checker) hook(at string, raw rawReceiver, out *Receiver) {
 // pagerDuty reads the integration key, and the endpoint if it is not the default.
 func (c *checker) pagerDuty(at string, raw rawReceiver, out *Receiver) {
 	if !raw.RoutingKey.set {
-		c.add(at+".routing_key", "missing: specify where the Events API v2 integration key is stored: %s", sources)
+		c.addMissing(at+".routing_key", "specify where the Events API v2 integration key is stored: %s", sources)
 	}
 	out.RoutingKey = c.secret(at+".routing_key", raw.RoutingKey)
 	if raw.URL.text.set || raw.URL.secret.set {
@@ -192,7 +192,7 @@ func (c *checker) mail(at string, raw rawReceiver, out *Receiver) {
 	}
 	to, ok := c.list(at+".to", raw.To.listed(), "[ops@example.org]")
 	if !raw.To.set || ok && len(to) == 0 {
-		c.add(at+".to", "missing: at least one address")
+		c.addMissing(at+".to", "at least one address")
 	}
 	for i, v := range to {
 		out.To = append(out.To, c.mailbox(fmt.Sprintf("%s.to[%d]", at, i), v))

@@ -145,7 +145,7 @@ func (c *checker) counted(at string, raw texts, say string) ([]text, bool) {
 		}
 	}
 	if len(out) == 0 {
-		c.add(at, "missing: %s", say)
+		c.addMissing(at, "%s", say)
 	}
 	return out, len(out) > 0
 }

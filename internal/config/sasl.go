@@ -106,7 +106,7 @@ func (c *checker) credentials(at string, raw *rawSASL, out *SASL, service string
 		out.Password = c.secret(at+".password", raw.Password)
 		out.User, _ = c.required(at+".user", raw.User, "the user to authenticate as")
 		if !raw.Password.set {
-			c.add(at+".password", "missing: specify where it is stored, such as {env: KAFKA_PASSWORD}")
+			c.addMissing(at+".password", "specify where it is stored, such as {env: KAFKA_PASSWORD}")
 		}
 	}
 	for _, key := range []struct {
@@ -177,7 +177,7 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 	}
 	out.ClientID, _ = c.required(at+".client_id", raw.ClientID, "migrator's client ID at the identity provider")
 	if !raw.ClientSecret.set {
-		c.add(at+".client_secret", "missing: specify where it is stored, such as {env: OAUTH_CLIENT_SECRET}")
+		c.addMissing(at+".client_secret", "specify where it is stored, such as {env: OAUTH_CLIENT_SECRET}")
 	}
 	out.Scope, _ = c.scalar(at+".scope", raw.Scope)
 	if v, ok := c.scalar(at+".token_ca", raw.TokenCA); ok {

@@ -116,7 +116,7 @@ func (c *checker) digest(at string, raw *rawDigest) *Digest {
 	out := &Digest{Password: c.secret(at+".password", raw.Password)}
 	out.User, _ = c.required(at+".user", raw.User, "the user of ZooKeeper's digest scheme")
 	if !raw.Password.set {
-		c.add(at+".password", "missing: specify where it is stored, such as {env: ZK_PASSWORD}")
+		c.addMissing(at+".password", "specify where it is stored, such as {env: ZK_PASSWORD}")
 	}
 	return out
 }
@@ -152,13 +152,13 @@ func (c *checker) clients(at string, raw rawMigration, m *Migration) {
 	case secure && m.Quorum.TLS == nil && m.Kafka.TLS != nil:
 		m.Quorum.TLS = m.Kafka.TLS
 	case secure && m.Quorum.TLS == nil:
-		c.add(at+".quorum.tls", "missing: the controller listener uses %s, so migrator needs the CA to trust, such as {ca: /path/ca.pem}", protocol)
+		c.addMissing(at+".quorum.tls", "the controller listener uses %s, so migrator needs the CA to trust, such as {ca: /path/ca.pem}", protocol)
 	case !secure && m.Quorum.TLS != nil:
 		c.add(at+".quorum.tls", "the controller listener is %s, which does not use TLS", protocol)
 	}
 	switch {
 	case named && m.Quorum.SASL == nil && raw.Quorum.Login.SASL == nil:
-		c.add(at+".quorum.sasl", "missing: the controller listener uses %s, so migrator needs credentials, such as {mechanism: PLAIN, user: migrator, password: {env: KAFKA_PASSWORD}}", protocol)
+		c.addMissing(at+".quorum.sasl", "the controller listener uses %s, so migrator needs credentials, such as {mechanism: PLAIN, user: migrator, password: {env: KAFKA_PASSWORD}}", protocol)
 	case !named && raw.Quorum.Login.SASL != nil:
 		c.add(at+".quorum.sasl", "the controller listener is %s, which does not use SASL", protocol)
 	}

@@ -39,7 +39,7 @@ func (c *checker) properties(at string, raw []rawSetting, except map[string]bool
 		secret := c.secret(here+".value", r.Value.secret)
 		value, _ := c.scalar(here+".value", r.Value.text.joined())
 		if !r.Value.text.set && !r.Value.secret.set {
-			c.add(here+".value", "missing: write \"\" for an empty value")
+			c.addMissing(here+".value", "write \"\" for an empty value")
 		}
 		if !ok {
 			continue

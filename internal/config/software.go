@@ -93,7 +93,7 @@ func (c *checker) software(s source, in filler, n *Node, m Migration) {
 				return c.argv(here+"."+key, raw, in)
 			}
 			if needed && version != m.Kafka.Version && !n.Access.IsManual() { // a person knows how
-				c.add(here+"."+key, "missing: the command (argument list) that %s", why)
+				c.addMissing(here+"."+key, "the command (argument list) that %s", why)
 			}
 			return nil
 		}

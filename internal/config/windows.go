@@ -61,7 +61,7 @@ func (c *checker) windows(at string, raw *rawWindows, m *Migration) {
 		w.Freezes = append(w.Freezes, dates)
 	}
 	if len(raw.Open) == 0 && len(freezes) == 0 {
-		c.add(at+".open", "missing: the weekly hours, such as [{days: Mon-Thu, hours: 22:00-04:00}], or else dates in `freeze`")
+		c.addMissing(at+".open", "the weekly hours, such as [{days: Mon-Thu, hours: 22:00-04:00}], or else dates in `freeze`")
 	}
 	overrun := "finish"
 	c.word(at+".overrun", raw.Overrun, []string{"finish", "wait"}, &overrun)
