@@ -273,3 +273,17 @@ func TestResume_StartsAnEndedLogCommandAgain(t *testing.T) {
 		closed(t, o)
 	})
 }
+
+func TestHeard_AnISRStallExpiresOnlyIfLinesAreMissing(t *testing.T) {
+	for _, lost := range []string{"", "the log command was restarted"} {
+		var h heard
+		now := time.Unix(1, 0)
+		for range 60 {
+			now = now.Add(time.Second)
+			h.add(noderead.Polled{Lost: lost, Events: []noderead.Event{{Kind: noderead.ISRChangeRefused, Time: now}}}, now)
+		}
+		if during, after := h.lines(now).FreezesISR(), h.lines(now.Add(time.Minute)).FreezesISR(); !during || after != (lost == "") {
+			t.Errorf("lost %q: frozen during the refusals = %t, and a minute later = %t", lost, during, after)
+		}
+	}
+}

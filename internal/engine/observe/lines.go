@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"time"
 
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote/noderead"
@@ -17,11 +18,12 @@ type heard struct {
 	started  bool
 	shutDown bool
 	starting bool
-	gaps     []string // files of which lines may have been missed
-	lost     string   // why lines are missing for certain
+	gaps     []string  // files of which lines may have been missed
+	lost     string    // why lines are missing for certain
+	refused  time.Time // when the last refused ISR change was read
 }
 
-func (h *heard) add(p noderead.Polled) {
+func (h *heard) add(p noderead.Polled, now time.Time) {
 	h.summary.Add(p.Events)
 	for _, e := range p.Events {
 		switch e.Kind {
@@ -31,6 +33,8 @@ func (h *heard) add(p noderead.Polled) {
 			h.starting = true
 		case noderead.ShutDown:
 			h.shutDown = true
+		case noderead.ISRChangeRefused:
+			h.refused = now
 		}
 	}
 	if p.Lost != "" {
@@ -43,7 +47,10 @@ func (h *heard) add(p noderead.Polled) {
 	}
 }
 
-func (h *heard) lines() facts.Lines {
+func (h *heard) lines(now time.Time) facts.Lines {
+	if h.lost != "" || len(h.gaps) > 0 {
+		h.summary.ExpireISRStall(now.Sub(h.refused))
+	}
 	l := h.summary.Lines()
 	l.Started, l.ShutDown = h.started, h.shutDown
 	l.Silent = !h.starting && !h.started

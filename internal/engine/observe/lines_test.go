@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -122,8 +123,8 @@ func TestStartAndShutdownLinesDoNotTakeEachOtherBack(t *testing.T) {
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			var h heard
-			h.add(noderead.Polled{Events: test.events})
-			if l := h.lines(); l.Started != test.started || l.ShutDown != test.shutDown {
+			h.add(noderead.Polled{Events: test.events}, time.Time{})
+			if l := h.lines(time.Time{}); l.Started != test.started || l.ShutDown != test.shutDown {
 				t.Errorf("started %t, shut down %t; want %t, %t", l.Started, l.ShutDown, test.started, test.shutDown)
 			}
 		})

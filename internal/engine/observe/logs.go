@@ -105,7 +105,7 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (fact
 	case resume && l.byCommand():
 		l.left = false
 	case l.left:
-		return l.heard.lines(), nil
+		return l.heard.lines(o.deps.Now()), nil
 	}
 	if l.follow == nil {
 		f, err := o.openLogs(l.node, l.from)
@@ -119,14 +119,14 @@ func (o *Observer) pollLines(ctx context.Context, l *nodeLog, resume bool) (fact
 	if polled.Lost != "" && l.heard.lost == "" {
 		o.deps.Log.Warn("a node's server log is not followed until the next step records its position", "cluster", o.m.Name, "node", l.node.ID, "error", sanitize.Truncate(polled.Lost, maxCause))
 	}
-	l.heard.add(polled)
+	l.heard.add(polled, o.deps.Now())
 	if err == nil && polled.More {
 		err = errors.New("the log has more new lines than one poll can read; still reading")
 	}
 	if err != nil {
 		return facts.Lines{}, err
 	}
-	return l.heard.lines(), nil
+	return l.heard.lines(o.deps.Now()), nil
 }
 
 var errUnmarked = errors.New("no step has recorded a position in its server log")

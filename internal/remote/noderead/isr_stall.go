@@ -42,6 +42,14 @@ func (s *isrStall) add(e Event) {
 	}
 }
 
+// ExpireISRStall forgets a stall after a silence. It is for a log with missing lines, which may
+// include the restart that ended the stall.
+func (s *Summary) ExpireISRStall(sinceLastRefusal time.Duration) {
+	if sinceLastRefusal > maxRefusalGap {
+		s.stall = isrStall{}
+	}
+}
+
 func (e Event) aboutISR() bool { return e.Kind == ISRChanged || e.Kind == ISRChangeRefused }
 
 // repeats thins ISR events to one of each kind per second. A leader logs one for every
