@@ -1,6 +1,7 @@
 package lab_test
 
 import (
+	"context"
 	"maps"
 	"os"
 	"path/filepath"
@@ -86,9 +87,7 @@ func (op *operator) losesARight(s secured) {
 	admin := s.admin(op.t, op.c)
 	defer admin.Close()
 	right := describeTopics(s.names("migrator"))
-	if _, err := admin.DeleteACLs(op.t.Context(), right); err != nil {
-		op.t.Fatal(err)
-	}
+	changeACLs(op, admin.DeleteACLs, right)
 	op.until("a gate says which right is missing", time.Minute, func() bool {
 		return slices.ContainsFunc(op.status().Gates, func(g status.Gate) bool {
 			return g.Verdict == "unknown" && strings.Contains(g.Evidence, "MIG337")
@@ -101,9 +100,19 @@ func (op *operator) losesARight(s secured) {
 	if after := op.starts(others); !maps.Equal(before, after) {
 		op.t.Errorf("brokers were started while partitions could not be seen: %v, then %v", before, after)
 	}
-	if _, err := admin.CreateACLs(op.t.Context(), right); err != nil {
-		op.t.Fatal(err)
-	}
+	changeACLs(op, admin.CreateACLs, right)
+}
+
+// changeACLs retries, because during a roll the request can reach a broker that is stopping.
+func changeACLs[R any](op *operator, change func(context.Context, *kadm.ACLBuilder) (R, error), acls *kadm.ACLBuilder) {
+	op.t.Helper()
+	op.until("a broker answers the ACL change", time.Minute, func() bool {
+		_, err := change(op.t.Context(), acls)
+		if err != nil {
+			op.t.Logf("retrying the ACL change: %v", err)
+		}
+		return err == nil
+	})
 }
 
 func describeTopics(principal string) *kadm.ACLBuilder {
@@ -246,9 +255,7 @@ func TestARightLostUntilTheStepBlocks(t *testing.T) {
 	admin := kind.admin(t, op.c)
 	defer admin.Close()
 	right := describeTopics(kind.names("migrator"))
-	if _, err := admin.DeleteACLs(t.Context(), right); err != nil {
-		t.Fatal(err)
-	}
+	changeACLs(op, admin.DeleteACLs, right)
 	op.until("the step blocks", 2*time.Minute, func() bool { return op.status().RunStatus == status.Blocked })
 	if what := op.status().Blocked.What; !strings.Contains(what, "MIG337") {
 		t.Errorf("the missing right is not named: %s", what)
@@ -261,9 +268,7 @@ func TestARightLostUntilTheStepBlocks(t *testing.T) {
 	if after := op.starts(op.c.BrokerIDs()); !maps.Equal(before, after) {
 		t.Errorf("brokers were started while partitions could not be seen: %v, then %v", before, after)
 	}
-	if _, err := admin.CreateACLs(t.Context(), right); err != nil {
-		t.Fatal(err)
-	}
+	changeACLs(op, admin.CreateACLs, right)
 	if exit, out, errs := op.run("retry", op.name); exit != 0 {
 		t.Fatalf("retry exited %d: %s%s", exit, out, errs)
 	}
