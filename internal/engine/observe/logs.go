@@ -32,7 +32,7 @@ type nodeLog struct {
 	marked bool
 	from   []noderead.FileCursor // where a follower begins, while there is none
 	follow follower
-	left   bool // not followed until the next mark
+	left   bool // not followed until the next mark or Want.Resume
 	heard  heard
 }
 

@@ -8,8 +8,10 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -31,11 +33,7 @@ func TestFrozenISR_AtTheTakeoverAsksForTheLeadersRestart(t *testing.T) {
 		r.approveUntil(t, "the status asks for the restart", func(s status.Status) bool {
 			return strings.HasPrefix(s.Story.ToDo, fmt.Sprint("Restart broker ", leader))
 		})
-		c.StopByHand(leader)
-		time.Sleep(30 * time.Second)
-		if !c.StartByHand() {
-			t.Fatalf("broker %d was not down", leader)
-		}
+		restartByHand(t, c, leader)
 		r.completeLoad(t)
 	})
 }
@@ -56,5 +54,34 @@ func TestFrozenISR_AfterTheTakeoverNeedsNoOperator(t *testing.T) {
 				return len(s.BrokersIn(cluster.KRaft)) == 3
 			})
 		})
+	}
+}
+
+// A soak in load runs on the processes that saw the takeover, so the fault can first show there.
+func TestFrozenISR_InTheSoakAsksForTheLeadersRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := simcluster.New(simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}}})
+		cfg := c.Migration()
+		cfg.Soaks = append(cfg.Soaks, config.Soak{Phase: cluster.Load, Duration: 10 * time.Minute})
+		r := beginWith(t, cfg, c, simcluster.NewStore(), afterEntry, nil)
+		defer r.end()
+		r.approveUntil(t, "the drills are over", func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd })
+		c.LoseISRChange(1)
+		restartByHand(t, c, 2)
+		s := r.approveUntil(t, "the status asks for the restart", func(s status.Status) bool { return strings.HasPrefix(s.Story.ToDo, "Restart broker 1") })
+		if s.Story.State != status.StoryYourTurn {
+			t.Errorf("the story is %+v; want the operator's turn", s.Story)
+		}
+		restartByHand(t, c, 1)
+		r.completeLoad(t)
+	})
+}
+
+func restartByHand(t *testing.T, c *simcluster.Cluster, id int32) {
+	t.Helper()
+	c.StopByHand(id)
+	time.Sleep(30 * time.Second)
+	if !c.StartByHand() {
+		t.Fatalf("broker %d was not down", id)
 	}
 }

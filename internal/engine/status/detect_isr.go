@@ -122,9 +122,8 @@ func describeCatchUp(in Input) (text string, shrinking bool) {
 
 // failingISRGates also returns for how long the first of them has failed.
 func failingISRGates(in Input) (names []string, waited time.Duration) {
-	aboutISR := []string{gates.ISRWithout, gates.ISRFull, gates.ISRAsBefore, gates.ISRWhole}
 	for _, v := range in.Judgement.Verdicts {
-		if v.Result != gates.Fail || !slices.Contains(aboutISR, v.Gate) || !matters(in, v) {
+		if v.Result != gates.Fail || !slices.Contains(gates.AboutISR(), v.Gate) || !matters(in, v) {
 			continue
 		}
 		if names = append(names, v.Gate); !v.Since.IsZero() {

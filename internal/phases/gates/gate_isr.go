@@ -14,6 +14,9 @@ import (
 // isrGapLimit is how long a partition may be short before the soak waits for it.
 const isrGapLimit = time.Minute
 
+// AboutISR lists the gates that fail while a replica is out of the ISR.
+func AboutISR() []string { return []string{ISRWithout, ISRFull, ISRAsBefore, ISRWhole} }
+
 const ISRWithout = "isr-without-batch"
 
 var isrWithoutGate = availability(ISRWithout, "MIG143", "All partitions stay available while the batch is down.",
@@ -295,6 +298,7 @@ func judgeISRWhole(l *look) {
 			brief++
 		default:
 			l.bad(name, "%s: ISR %s of replicas %s for %s", name, idList(p.ISR), idList(p.Replicas), humanize.Duration(l.oldest.Sub(since)))
+			l.sayFrozen(p)
 		}
 	}
 	l.pass("%d of %d partitions have a complete ISR", len(partitions)-brief, len(partitions))
