@@ -103,14 +103,14 @@ const refusedISRChange = "OPERATION_NOT_ATTEMPTED"
 func (op *operator) frozenBrokers() []int32 {
 	op.t.Helper()
 	return slices.DeleteFunc(op.c.BrokerIDs(), func(id int32) bool {
-		return op.logged(id, "server.log", "alter-partition-channel-manager]: Error due to") == 0 && op.logged(id, "server.log", refusedISRChange) < 40
+		return op.logged(id, "alter-partition-channel-manager]: Error due to") == 0 && op.logged(id, refusedISRChange) < 40
 	})
 }
 
-// logged counts the occurrences of text in a node's log file.
-func (op *operator) logged(id int32, file, text string) int {
+// logged counts the occurrences of text in a node's server log.
+func (op *operator) logged(id int32, text string) int {
 	op.t.Helper()
-	log, err := os.ReadFile(op.c.LogPath(id, file))
+	log, err := os.ReadFile(op.c.LogPath(id, "server.log"))
 	if err != nil {
 		op.t.Fatal(err)
 	}
@@ -149,7 +149,7 @@ func (op *operator) restartFrozenLeaders(s status.Status) {
 	for _, id := range op.c.BrokerIDs() {
 		channel := fmt.Sprintf("broker-%d-to-controller-alter-partition", id)
 		advised := slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
-			return (g.Name == gates.ISRAsBefore || g.Name == gates.ISRFull) && g.Verdict == "fail" && strings.Contains(g.ToDo, channel)
+			return slices.Contains(gates.AboutISR(), g.Name) && g.Verdict == "fail" && strings.Contains(g.ToDo, channel)
 		})
 		if !advised || slices.Contains(op.thawed, id) {
 			continue

@@ -64,7 +64,7 @@ func TestLoad_ALostISRChangeAsksForTheLeadersRestart(t *testing.T) {
 	await := func(text string, count int) {
 		t.Helper()
 		line := fmt.Sprintf("[Partition held-0 broker=%d] %s", leader, text)
-		op.until(line, 30*time.Second, func() bool { return op.logged(leader, "server.log", line) >= count })
+		op.until(line, 30*time.Second, func() bool { return op.logged(leader, line) >= count })
 	}
 	// The paused controller is also a follower, so the leader asks it to shrink the ISR.
 	requestShrink := func(count int) {

@@ -106,7 +106,7 @@ func (oc *onCall) failsOverIfAdvised() bool {
 		if c.ID != status.DualWriteStopped || !strings.Contains(c.Action, kafkaLine) {
 			continue
 		}
-		if active := []string{fmt.Sprint(c.Nodes[0])}; oc.logged(c.Nodes[0], "server.log", kafkaLine) > 1 {
+		if active := []string{fmt.Sprint(c.Nodes[0])}; oc.logged(c.Nodes[0], kafkaLine) > 1 {
 			oc.apply(active, oc.c.Stop)
 			oc.apply(active, oc.c.Start)
 			return true

@@ -102,7 +102,7 @@ func (op *operator) launch() {
 		op.serve.Env = append(os.Environ(), deathEnv+"="+op.deaths[0].String())
 	}
 	op.serve.Stdout, op.serve.Stderr = os.Stderr, os.Stderr
-	op.serve.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	op.serve.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 	if err := op.serve.Start(); err != nil {
 		op.t.Fatal(err)
 	}
