@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -17,18 +18,23 @@ import (
 // (MAX_RECORDS_PER_USER_OP, 3.4 to 3.9).
 const maxPartitionsPerElection = 2000
 
+// electionTimeout is how long a broker may wait for the new leaders. It is well below the
+// caller's deadline, so that there is time to check the result.
+const electionTimeout = 20 * time.Second
+
 // Election is what became of an election of preferred leaders.
 type Election struct {
-	Elected int // partitions with another leader than before
-	Away    int // those whose preferred leader is not in sync, as on a lost broker: they keep the leader they have
-	refused int
-	first   error // of the refused ones
+	Elected  int                // partitions with another leader than before
+	Away     int                // those whose preferred leader is not in sync, as on a lost broker: they keep the leader they have
+	timedOut map[partition]bool // they may have been elected nevertheless
+	refused  int
+	first    error // of the refused ones
 }
 
 // ElectPreferred elects the preferred leader of every partition but those in
 // except ("topic-partition", such as were led by another replica on purpose).
 func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Election, error) {
-	var e Election
+	e := Election{timedOut: map[partition]bool{}}
 	client, err := cluster.NewClient()
 	if err != nil {
 		return e, err
@@ -42,6 +48,9 @@ func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Elec
 		if err := e.elect(ctx, client, part); err != nil {
 			return e, fmt.Errorf("elect preferred leaders of %d partitions, after %d were elected: %w", len(part), e.Elected, err)
 		}
+	}
+	if err := e.checkTimedOut(ctx, client); err != nil {
+		return e, fmt.Errorf("check the leaders after an election timed out: %w", err)
 	}
 	if e.refused > 0 {
 		return e, fmt.Errorf("elect preferred leaders: %d of %d partitions failed, such as %w", e.refused, e.refused+e.Elected, e.first)
@@ -58,7 +67,7 @@ type partition struct {
 // a whole, which then reads like an election that nobody needed.
 func (e *Election) elect(ctx context.Context, client *kgo.Client, part []partition) error {
 	req := kmsg.NewPtrElectLeadersRequest()
-	req.ElectionType = int8(kadm.ElectPreferredReplica)
+	req.ElectionType, req.TimeoutMillis = int8(kadm.ElectPreferredReplica), int32(electionTimeout.Milliseconds())
 	for _, p := range part { // in the order of topics
 		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.topic {
 			topic := kmsg.NewElectLeadersRequestTopic()
@@ -71,6 +80,12 @@ func (e *Election) elect(ctx context.Context, client *kgo.Client, part []partiti
 	resp, err := req.RequestWith(ctx, client)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
+	}
+	if errors.Is(err, kerr.RequestTimedOut) {
+		for _, p := range part {
+			e.timedOut[p] = true
+		}
+		return nil
 	}
 	if err != nil {
 		return err
@@ -90,6 +105,8 @@ func (e *Election) count(topic string, number int32, err error) {
 	case errors.Is(err, kerr.ElectionNotNeeded), errors.Is(err, kerr.UnknownTopicOrPartition): // deleted meanwhile
 	case errors.Is(err, kerr.PreferredLeaderNotAvailable):
 		e.Away++
+	case errors.Is(err, kerr.RequestTimedOut):
+		e.timedOut[partition{topic, number}] = true
 	default:
 		e.refused++
 		if e.first == nil {
@@ -97,6 +114,33 @@ func (e *Election) count(topic string, number int32, err error) {
 		}
 	}
 }
+
+// checkTimedOut counts the partitions without an answer by the leader that they have now.
+func (e *Election) checkTimedOut(ctx context.Context, client *kgo.Client) error {
+	if len(e.timedOut) == 0 {
+		return nil
+	}
+	md, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, client) // kadm would answer from its cache
+	if err != nil {
+		return err
+	}
+	for _, t := range md.Topics {
+		for _, p := range t.Partitions {
+			switch {
+			case t.Topic == nil || len(p.Replicas) == 0 || !e.timedOut[partition{*t.Topic, p.Partition}]:
+			case p.Leader == p.Replicas[0]:
+				e.Elected++
+			case !slices.Contains(p.ISR, p.Replicas[0]):
+				e.Away++
+			default:
+				e.count(*t.Topic, p.Partition, errNotElected)
+			}
+		}
+	}
+	return nil
+}
+
+var errNotElected = errors.New("the election timed out, and the leader has not changed")
 
 // partitionsExcept lists every partition without the excepted ones, by topic.
 func partitionsExcept(ctx context.Context, client *kgo.Client, except []string) ([]partition, error) {
