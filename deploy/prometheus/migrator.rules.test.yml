@@ -18,7 +18,7 @@ tests:
           - exp_labels: {severity: critical, migration: payments, state: stopped}
             exp_annotations:
               summary: 'Migration payments is blocked.'
-              description: 'migrator does not continue automatically. Run `migrator status payments` for the cause, fix it, and then run `migrator retry payments`.'
+              description: 'Run `migrator status payments` for the cause, and fix it. If the status asks for it, then run `migrator retry payments`.'
       - {eval_time: 20m, alertname: MigratorYourTurn}
       - eval_time: 30m
         alertname: MigratorYourTurn

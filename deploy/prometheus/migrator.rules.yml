@@ -49,7 +49,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Migration {{ $labels.migration }} is blocked.'
-          description: 'migrator does not continue automatically. Run `migrator status {{ $labels.migration }}` for the cause, fix it, and then run `migrator retry {{ $labels.migration }}`.'
+          description: 'Run `migrator status {{ $labels.migration }}` for the cause, and fix it. If the status asks for it, then run `migrator retry {{ $labels.migration }}`.'
 
       - alert: MigratorYourTurn
         expr: migrator_story_state{state="your-turn"} == 1

@@ -146,11 +146,14 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 	if len(starts) > 0 {
 		return Decision{Verb: Act, Step: step, Actions: starts, Restore: true, Why: "an action failed; starting the nodes that were stopped"}, true
 	}
-	if s.Blocked != nil {
-		return Decision{}, false
-	}
-	if why := spared(s, step); why != "" && s.Run.Spared < mostSpared {
+	ends := endingOfFailure(s, step)
+	switch b, why := s.Blocked, spared(s, step); {
+	case b == nil && why != "" && s.Run.Spared < mostSpared:
 		return Decision{Verb: Again, Step: step, Why: why}, true
+	case b == nil && failsBriefly(s, step, in), b != nil && b.Ends == "":
+		return Decision{}, false
+	case b != nil && b.Ends == ends: // otherwise a repeat has failed in another way, and the block is replaced
+		return repeatOnNodes(s, step, in, now)
 	}
 	var what []string
 	headline, why, todo := "", "", "fix the cause"
@@ -161,10 +164,16 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 		}
 		if what = append(what, a.ID+": "+st.Detail); headline == "" {
 			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, in.Inventory)
+			if st.Disconnected && a.Node != nil {
+				todo = "restore the connection to the host of " + called(in.Inventory, *a.Node)
+			}
 		}
 	}
-	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: strings.Join(what, "; "),
-		ToDo: todo + ", then run `migrator retry`; the step continues with the first unfinished action"}, headline, why)}, true
+	b := record.Blocked{Step: step.ID, What: strings.Join(what, "; "), Ends: ends}
+	if b.ToDo = thenRetry(b, todo); !b.Automatic() {
+		b.ToDo += "; the step continues with the first unfinished action"
+	}
+	return Decision{Verb: Block, Step: step, Blocked: blocking(b, headline, why)}, true
 }
 
 // mostSpared is how often one step is tried again by itself.

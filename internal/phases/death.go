@@ -98,7 +98,7 @@ func fell(s record.State, step plan.Step, in Situation, now time.Time) (Decision
 	for _, a := range dead {
 		exited = append(exited, a.ID)
 	}
-	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, Exited: exited, What: what + harm(in, dead),
+	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, Exited: exited, Ends: ending(s, record.EndsWithGates), What: what + harm(in, dead),
 		ToDo: whereToRead(in, dead[0]) + " and fix the cause, then run `migrator retry`. Retry starts the stopped nodes; running nodes are not restarted"},
 		humanize.Capitalize(called(in.Inventory, *dead[0].Node))+" exited after it was started.", lastWords(in, dead[:1]))}, true
 }

@@ -75,6 +75,7 @@ type Situation struct {
 	Draining bool
 	// Progress is when something last moved (offset, recovery, ISR).
 	Progress    time.Time
+	LogsLoaded  time.Time // the last progress of the batch with its log directories
 	StepTimeout time.Duration
 	SoakOfLoad  time.Duration
 	// Deaths of nodes that the open step started. A node is dead when readings at
@@ -104,10 +105,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 		}
 	}
 	if s.Blocked != nil {
-		if v, ok := in.Judgement.Verdict(s.Blocked.Gate); ok && v.Result == gates.Pass {
-			return Decision{Verb: Lift, Why: v.Evidence}
-		}
-		return Decision{Verb: Wait, Why: s.Blocked.What}
+		return whileBlocked(s, in, now)
 	}
 	if d, ok := alarm(s, in); ok {
 		return d
@@ -127,6 +125,8 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 		return rest(s, in)
 	case !ok:
 		return between(s, in, now)
+	case len(failedActions(s, step)) > 0:
+		return repeatRequests(s, step, in, now)
 	case !unfinished(s, step):
 		return await(s, step, in, now)
 	default:
@@ -247,7 +247,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	}
 	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout && !in.Draining {
-		return Decision{Verb: Block, Step: step, Blocked: timedOut(in, step)}
+		return Decision{Verb: Block, Step: step, Blocked: timedOut(s, in, step)}
 	}
 	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done")), Awaits: []string{gates.StepKey(step.ID, "done")}}
 }

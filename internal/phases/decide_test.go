@@ -255,7 +255,11 @@ func TestAFailedActionBringsStoppedNodesBackThenBlocks(t *testing.T) {
 			return b.opened("roll-broker-1-2").done("stop-1", "stop-2", "write-1", "write-2", "start-1").failed("start-2")
 		}, []told{{Verb: Block, Step: "roll-broker-1-2"}}},
 		{"nothing is down", func(b *story) *story {
-			return b.closed("roll-broker-3", "roll-broker-1-2", "copy").opened("elect").failed("elect-preferred")
+			b.closed("roll-broker-3", "roll-broker-1-2", "copy").opened("elect")
+			for range maxFailures {
+				b.failed("elect-preferred")
+			}
+			return b
 		}, []told{{Verb: Block, Step: "elect"}}},
 	}
 	for _, tt := range tests {

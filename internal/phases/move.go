@@ -75,8 +75,8 @@ func move(s record.State, in Situation) (Decision, bool) {
 		return Decision{}, false // the last batch of the plan is through; its gates come first
 	default:
 		what := fmt.Sprintf("the journal records phase %s, but the cluster is in %s (%s)", s.Phase, l.Phase, l.Why)
-		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what,
-			ToDo: "nodes were changed outside this migration: undo those changes, or run `migrator retry` to adopt the cluster in its current state"}, outside, what)}, true
+		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, Ends: ending(s, record.EndsWithPhase),
+			ToDo: "nodes were changed outside this migration: run `migrator retry` to adopt the cluster in its current state, or undo those changes"}, outside, what)}, true
 	}
 }
 
@@ -92,7 +92,7 @@ func moveBack(s record.State, l Located) (Decision, bool) {
 		return Decision{Verb: Advance, To: l.Phase, Why: l.Why}, true
 	case at > s.Phase.Index():
 		what := fmt.Sprintf("a revert is running, but the cluster is in phase %s, which is past the recorded phase %s (%s)", l.Phase, s.Phase, l.Why)
-		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, ToDo: "nodes were changed outside this migration: undo those changes, then run `migrator retry`"}, outside, what)}, true
+		return Decision{Verb: Drift, Why: what, Blocked: blocking(record.Blocked{What: what, Ends: record.EndsWithPhase, ToDo: "nodes were changed outside this migration: undo those changes"}, outside, what)}, true
 	default:
 		return Decision{}, false
 	}

@@ -81,7 +81,7 @@ func asks(s record.State, step plan.Step, in Situation, asked []plan.Action) (De
 		case w.done:
 			return Decision{Verb: Witness, Step: step, Actions: []plan.Action{a}, Why: w.saw}, true
 		case w.wrong && s.Blocked == nil:
-			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: w.saw,
+			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: w.saw, Ends: ending(s, record.EndsWithActions),
 				ToDo: "install the planned file on the node and in its `access.files` directory, restart the node, then run `migrator retry`"},
 				humanize.Capitalize(called(in.Inventory, *a.Node))+" was not restarted with the planned file.", w.saw)}, true
 		}

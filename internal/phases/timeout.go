@@ -11,17 +11,21 @@ import (
 )
 
 // timedOut blocks a step with the diagnosis and the remedy of the gate that held it.
-func timedOut(in Situation, step plan.Step) record.Blocked {
+func timedOut(s record.State, in Situation, step plan.Step) record.Blocked {
 	set := gates.StepKey(step.ID, "done")
 	held := notPassingWhole(in, set)
 	b := record.Blocked{Step: step.ID, What: fmt.Sprintf("%s%s: %s", record.TimeoutPrefix, in.StepTimeout, held),
-		ToDo: "fix the cause, then run `migrator retry` to continue the step"}
+		Ends: ending(s, record.EndsWithGates)}
+	b.ToDo = thenRetry(b, "fix the cause")
 	v, _ := in.Judgement.Holding(set)
 	if b.Awaited = v.Reason(); v.Result != gates.Fail {
 		return blocking(b, "The step is stalled because the cluster state cannot be observed.", cmp.Or(b.Awaited.String(), held))
 	}
 	if v.ToDo != "" {
-		const retry = " Then run `migrator retry` to continue the step"
+		retry := " Then run `migrator retry` to continue the step"
+		if b.Automatic() {
+			retry = ""
+		}
 		b.ToDo, b.Action = v.ToDo+retry, v.Action+retry
 	}
 	return blocking(b, fault(v.Gate), humanize.Sentences(fmt.Sprintf("%s (the step timed out after %s)", b.Awaited.Summary, in.StepTimeout), v.Impact))

@@ -223,7 +223,11 @@ func (k *campaign) repair(s status.Status) {
 		// A race in Kafka can freeze a leader's ISRs in any revert, and the status then asks for this.
 		k.command("advance", "--accept", gates.ISRWithout, "--reason", "a leader cannot change its ISRs")
 		k.lastRepair = time.Now()
-	case s.RunStatus == status.Blocked:
+	case s.RunStatus == status.Blocked && !s.Blocked.Automatic:
+		// Every fault here heals. What is left for an operator is a stop or a drill that the fault has spoiled.
+		if kind := failedAction(s).Kind; kind != plan.RunDrill && kind != plan.Stop && !k.blockedByUncleanStop(s) {
+			return
+		}
 		k.retries++
 		k.logf("blocked: %+v", *s.Blocked)
 		k.command("retry")

@@ -269,9 +269,7 @@ func TestARightLostUntilTheStepBlocks(t *testing.T) {
 		t.Errorf("brokers were started while partitions could not be seen: %v, then %v", before, after)
 	}
 	changeACLs(op, admin.CreateACLs, right)
-	if exit, out, errs := op.run("retry", op.name); exit != 0 {
-		t.Fatalf("retry exited %d: %s%s", exit, out, errs)
-	}
+	op.until("the block ends without a retry", 2*time.Minute, func() bool { return op.status().Blocked == nil })
 	op.drive(4*time.Minute, func(s status.Status) bool {
 		r.at(s)
 		return complete(cluster.Load)(s)

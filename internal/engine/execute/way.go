@@ -85,3 +85,9 @@ func wayBroke(err error) bool {
 		return errors.Is(err, remote.ErrLost) || errors.Is(err, remote.ErrNoAnswer) || errors.Is(err, context.DeadlineExceeded)
 	}
 }
+
+// Disconnected reports that an action failed because of the connection to its node. A deadline
+// alone does not show that: it also ends the wait for a process that never starts.
+func Disconnected(err error) bool {
+	return wayBroke(err) && (errors.As(err, new(*remote.NotStartedError)) || errors.Is(err, remote.ErrLost) || errors.Is(err, remote.ErrNoAnswer))
+}

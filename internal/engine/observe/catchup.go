@@ -48,10 +48,9 @@ func (o *Observer) measureCatchUp(ctx context.Context, s *facts.Snapshot, want W
 	previous := o.catchUp.answer(catchUpSource, now)
 	s.CatchUp = previous
 	o.catchUp.refresh(ctx, o, catchUpSource, catchUpEvery, scanLimit, func(ctx context.Context) (facts.CatchUp, error) {
-		left, err := o.bytesBehind(ctx, behind, live)
-		out := facts.CatchUp{Replicas: len(behind), BytesLeft: left}
+		out, err := o.bytesBehind(ctx, behind, live)
 		if before, ok := previous.Get(); ok && now.After(previous.Begun()) {
-			out.BytesPerSecond = new(float64(before.BytesLeft-left) / now.Sub(previous.Begun()).Seconds())
+			out.BytesPerSecond = new(float64(before.BytesLeft-out.BytesLeft) / now.Sub(previous.Begun()).Seconds())
 		}
 		return out, err
 	})
@@ -71,7 +70,7 @@ func laggards(partitions []facts.Partition, live map[int32]facts.MetadataBroker)
 	return out
 }
 
-func (o *Observer) bytesBehind(ctx context.Context, behind []laggard, live map[int32]facts.MetadataBroker) (int64, error) {
+func (o *Observer) bytesBehind(ctx context.Context, behind []laggard, live map[int32]facts.MetadataBroker) (facts.CatchUp, error) {
 	wanted := map[int32]map[string][]int32{}
 	for _, l := range behind {
 		for _, id := range []int32{l.broker, l.leader} {
@@ -101,16 +100,18 @@ func (o *Observer) bytesBehind(ctx context.Context, behind []laggard, live map[i
 	}
 	wg.Wait()
 	if err := errors.Join(errs...); err != nil {
-		return 0, err
+		return facts.CatchUp{}, err
 	}
-	var left int64
+	out := facts.CatchUp{Replicas: len(behind), ByBroker: map[int32]facts.Backlog{}}
 	for _, l := range behind {
 		// A missing size would look like progress.
 		full, ok := sizes[l.leader][l.topic][l.partition]
 		if !ok {
-			return 0, fmt.Errorf("broker %d did not report the size of a partition that it leads", l.leader)
+			return facts.CatchUp{}, fmt.Errorf("broker %d did not report the size of a partition that it leads", l.leader)
 		}
-		left += max(0, full-sizes[l.broker][l.topic][l.partition])
+		left, others := max(0, full-sizes[l.broker][l.topic][l.partition]), out.ByBroker[l.broker]
+		out.BytesLeft += left
+		out.ByBroker[l.broker] = facts.Backlog{Replicas: others.Replicas + 1, BytesLeft: others.BytesLeft + left}
 	}
-	return left, nil
+	return out, nil
 }

@@ -27,7 +27,7 @@ func TestCatchUp_CountsOnlyReplicasThatFellBehindOnLiveBrokers(t *testing.T) {
 			got, _ := o.Round(t.Context(), Want{CatchUp: true}).CatchUp.Get()
 			return got
 		}
-		if got := measure(); got != (facts.CatchUp{Replicas: 1, BytesLeft: 1000}) {
+		if got := measure(); got.Of(nil) != (facts.Backlog{Replicas: 1, BytesLeft: 1000}) || got.Of([]int32{1, 2, 3}) != got.Of(nil) || got.BytesPerSecond != nil {
 			t.Errorf("first: %+v", got)
 		}
 		copied.Store(400)

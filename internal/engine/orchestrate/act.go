@@ -29,6 +29,8 @@ type performed struct {
 	probe   execute.Probed
 	detail  string
 	cursors map[int32]string // where the log of a node that died ends, before it is started again
+
+	disconnected bool // the look did not reach the node
 }
 
 // act journals the intent of each action and lets it happen. Actions in doubt
@@ -143,7 +145,7 @@ func (x *runner) spawnProbe(ctx context.Context, step plan.Step, a plan.Action, 
 				found, detail = execute.ProbedUnknown, "cannot read the node's server log before starting it again: "+err.Error()
 			}
 		}
-		x.deliver(ctx, performed{action: a, step: step.ID, restore: t.Restore, looked: true, probe: found, detail: detail, cursors: cursors})
+		x.deliver(ctx, performed{action: a, step: step.ID, restore: t.Restore, looked: true, probe: found, detail: detail, cursors: cursors, disconnected: execute.Disconnected(err)})
 	}()
 }
 
@@ -173,7 +175,7 @@ func (x *runner) record(ctx context.Context, p performed) {
 	switch {
 	case !p.looked:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: p.err == nil, Detail: detailOf(p), Unclean: p.result.Unclean, Blob: p.result.Blob,
-			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun), MayArrive: p.result.MayArrive})
+			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun), Disconnected: execute.Disconnected(p.err), MayArrive: p.result.MayArrive})
 	case p.probe == execute.ProbedDone:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: true, Detail: "already done: " + p.detail, Probed: true})
 	case p.probe == execute.ProbedNotDone:
@@ -201,7 +203,7 @@ func (x *runner) notDone(ctx context.Context, step plan.Step, p performed) {
 func (x *runner) unknownProbe(ctx context.Context, step plan.Step, p performed) {
 	begun := x.rec.state.Run.Actions[p.action.ID].Begun
 	if x.deps.Now().Sub(phases.Latest(begun, x.rec.state.Run.ResumedAt, x.eval.progress.latest(x.deps.Now()))) > x.cfg.Gates.StepTimeout {
-		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "the outcome is unknown after a service restart, and checking the node was inconclusive: " + p.detail})
+		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Disconnected: p.disconnected, Detail: "the outcome is unknown after a service restart, and checking the node was inconclusive: " + p.detail})
 		return
 	}
 	x.spawnProbe(ctx, step, p.action, time.Second)

@@ -55,7 +55,13 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.lock = e.lock.See(s)
 	e.Deaths = e.Deaths.See(e.rec.state, s)
 	e.pulse = e.pulse.See(s, e.rec.inv.Controllers)
+	if step, open := e.rec.state.OpenStep(); open {
+		e.progress.follow(step.Batch, e.rec.state.Run.LastEffect)
+	} else {
+		e.progress.follow(nil, time.Time{})
+	}
 	e.progress.see(s, now)
+	e.LogsLoaded = e.progress.batch.loadedAt
 	e.checkPlanFit(s)
 	e.keep(s)
 }

@@ -145,16 +145,18 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 	}
 	if ready && marks.err == nil {
 		x.markRetry = markRetry{}
+		if x.rec.state.Blocked != nil {
+			return nil, false, x.rec.append(record.KindLifted, service, record.Body{})
+		}
 		return marks.cursors, true, false
 	}
 	if ready {
 		// Nothing was done yet, and a broken connection is often back in a moment.
 		why := "cannot read the server logs of the next batch before it starts: " + marks.err.Error()
 		x.markRetry = markRetry{step: step.ID, since: cmp.Or(x.markRetry.since, now), next: now.Add(max(minMarkRetry, marks.took)), why: why}
-		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout {
+		if now.Sub(x.markRetry.since) > x.cfg.Gates.StepTimeout && x.rec.state.Blocked == nil {
 			x.markRetry = markRetry{}
-			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{Step: step.ID, What: why,
-				ToDo: "make the server logs readable, then run `migrator retry`", Headline: "The server logs of the next nodes cannot be read.", Why: why}})
+			return nil, false, x.rec.append(record.KindBlocked, service, record.Body{Blocked: new(phases.UnreadableLogs(x.rec.state, step, why))})
 		}
 	}
 	if x.markRetry.why != "" {

@@ -94,12 +94,12 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		after        time.Duration
 		want         string // a regular expression
 	}{
-		{"load roll", "broker lags", 4 * time.Minute, `^\[Blocked, none\] Broker 3 has not rejoined the ISR after 4 min\. .*timed out.*logs simulated --node 3.*migrator retry`},
+		{"load roll", "broker lags", 4 * time.Minute, `^\[Blocked, none\] Broker 3 has not rejoined the ISR after 4 min\. .*timed out.*logs simulated --node 3.*ends automatically`},
 		{"load roll", "loses a config", 4 * time.Minute, `^\[Blocked, none\] Broker 1 has lost configs\. \| min.insync.replicas was "2"`},
 		{"load roll", "configs hidden", 90 * time.Second, `data that migrator cannot read\. \| broker 1's configs: not authorized.* \| Check`},
 		{"load roll", "dies at start", 90 * time.Second, `^\[Critical, critical\] Broker 1 exited after it was started`},
-		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| Do not restart brokers.*migrator retry.*revert: on-hold`},
-		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| Restore the ZooKeeper ensemble.*migrator retry.*revert: on-hold`},
+		{"hybrid roll", "quorum lost", 4 * time.Minute, `^\[Critical, critical\] The controller quorum has no majority.*\| Do not restart brokers.*ends automatically.*revert: on-hold`},
+		{"hybrid roll", "ZooKeeper down", 4 * time.Minute, `^\[Critical, critical\] ZooKeeper is unreachable\. .*\| Restore the ZooKeeper ensemble.*ends automatically.*revert: on-hold`},
 		{"hybrid offered", "no machine facts", 90 * time.Second, `^\[Action required, none\] The migration is waiting for data that migrator cannot read.*for the hosts of`},
 		{"hybrid offered", "all brokers crash", 8 * time.Second, `^\[Action required, none\] All brokers are unavailable.*every client request`},
 		{"hybrid roll", "all brokers crash", 8 * time.Second, `All brokers are unavailable.*\| Start brokers 2 and 3 .*After that, .*log of broker 1`},

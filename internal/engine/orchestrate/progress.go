@@ -15,7 +15,8 @@ type progress struct {
 	lines   map[int32]int
 	topics  map[topicKey]replication
 	// leastLeft is the smallest backlog since replicas fell behind; nil while none is.
-	leastLeft *facts.CatchUp
+	leastLeft *facts.Backlog
+	batch     batchProgress
 }
 
 // frozenAfter is a gap between polls that only a frozen process explains. Like the time in which
@@ -44,14 +45,20 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	if l, ok := s.Log.Get(); ok {
 		next.notes = len(l.Image.Brokers)
 	}
-	replicated, caughtUp := p.seeTopics(s, now), p.seeCatchUp(s)
+	var replicated bool
+	if len(p.batch.nodes) > 0 {
+		replicated, p.topics = p.batch.seeISR(s), nil
+	} else {
+		replicated = p.seeTopics(s, now)
+	}
+	caughtUp, loaded := p.seeCatchUp(s), p.batch.seeLoading(s, now)
 	if z, ok := s.Migration.Get(); ok && z.Offset != nil {
 		next.migrated = min(*z.Offset, 1) // the first offset is progress; its noise afterwards is not
 	}
 	if p.running == nil {
 		p.running, p.lines = map[int32]int{}, map[int32]int{}
 	}
-	started := note(p.running, s.Running, func(running bool) int {
+	started := note(p.running, s.Running, p.batch.covers, func(running bool) int {
 		if running {
 			return 1
 		}
@@ -59,8 +66,8 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 	})
 	// Notes are all lines since the step began, so their number says whether
 	// there are new ones.
-	logged := note(p.lines, s.Lines, func(l facts.Lines) int { return len(l.Notes) })
-	if next != p.last || replicated || caughtUp || started || logged || p.frozen(now) {
+	logged := note(p.lines, s.Lines, p.batch.covers, func(l facts.Lines) int { return len(l.Notes) })
+	if next != p.last || replicated || caughtUp || loaded || started || logged || p.frozen(now) {
 		p.at = now
 	}
 	p.last, p.polled = next, now
@@ -69,7 +76,8 @@ func (p *progress) see(s facts.Snapshot, now time.Time) {
 // seeCatchUp says whether the backlog has reached a new low. A replica that copies data but
 // never gains on its leader must time out.
 func (p *progress) seeCatchUp(s facts.Snapshot) bool {
-	now, ok := s.CatchUp.Get()
+	all, ok := s.CatchUp.Get()
+	now := all.Of(p.batch.nodes)
 	switch {
 	case !ok && s.CatchUp.Begun().IsZero() && s.Metadata.Known():
 		p.leastLeft = nil
@@ -131,7 +139,7 @@ func (p *progress) seeTopics(s facts.Snapshot, at time.Time) (changed bool) {
 }
 
 // note keeps each node's count where it is known, and says whether one changed.
-func note[T any](last map[int32]int, now map[int32]facts.Fact[T], count func(T) int) (changed bool) {
+func note[T any](last map[int32]int, now map[int32]facts.Fact[T], covers func(int32) bool, count func(T) int) (changed bool) {
 	for id, f := range now {
 		v, ok := f.Get()
 		if !ok {
@@ -139,7 +147,7 @@ func note[T any](last map[int32]int, now map[int32]facts.Fact[T], count func(T) 
 		}
 		n := count(v)
 		before, seen := last[id]
-		changed = changed || !seen || n != before
+		changed = changed || covers(id) && (!seen || n != before)
 		last[id] = n
 	}
 	return changed

@@ -113,3 +113,35 @@ func TestTheNextBrokerStartsANewBacklogBesideAReplicaThatNeverCatchesUp(t *testi
 		t.Errorf("the last progress was at poll %d", p.at.Unix())
 	}
 }
+
+func TestProgress_CountsEachAchievementOfTheBatchOnce(t *testing.T) {
+	var p progress
+	p.follow([]int32{1}, time.Time{})
+	for i, c := range []struct {
+		name         string
+		isr          []int32
+		logs         int
+		own, foreign int64 // bytes to copy
+		moved        bool
+	}{
+		{"the first poll", []int32{3}, 0, 900, 900, true},
+		{"logs are loaded", []int32{3}, 5, 900, 900, true},
+		{"a new process loads them again", []int32{3}, 4, 900, 900, false},
+		{"another broker catches up", []int32{3}, 0, 900, 100, false},
+		{"it rejoins", []int32{3, 2}, 0, 900, 0, false},
+		{"the batch catches up", []int32{3, 2}, 0, 800, 500, true},
+		{"it rejoins", []int32{3, 2, 1}, 0, 800, 0, true},
+		{"it drops out", []int32{3, 2}, 0, 800, 0, false},
+		{"it rejoins again", []int32{3, 2, 1}, 0, 800, 0, false},
+	} {
+		now := time.Unix(int64(i), 0)
+		p.see(facts.Snapshot{
+			Metadata: known(facts.Metadata{Partitions: []facts.Partition{{Topic: "orders", Replicas: []int32{1, 2, 3}, ISR: c.isr}}}),
+			Lines:    map[int32]facts.Fact[facts.Lines]{1: known(facts.Lines{Loading: facts.Loading{Logs: c.logs}})},
+			CatchUp:  known(facts.CatchUp{BytesLeft: c.own + c.foreign, ByBroker: map[int32]facts.Backlog{1: {BytesLeft: c.own}, 2: {BytesLeft: c.foreign}}}),
+		}, now)
+		if p.at.Equal(now) != c.moved {
+			t.Errorf("poll %d, %s: moved is not %v", i, c.name, c.moved)
+		}
+	}
+}

@@ -8,6 +8,9 @@ import (
 // retry lifts a block. After drift it takes the cluster over as it stands: the
 // person has seen the difference and says so.
 func (c *commander) retry(r request) error {
+	if c.rec.state.Blocked == nil && c.rec.state.Healed {
+		return nil // a script that fixes the cause and then retries must not fail because it was slower
+	}
 	if c.rec.state.Blocked == nil {
 		return refuse("not-blocked", 3, "the migration is not blocked")
 	}

@@ -288,7 +288,7 @@ func (r *searchRun) complete() {
 			return // the approval was canceled
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
-		case st.RunStatus == status.Blocked:
+		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
 		case st.RunStatus == status.NeedsApproval:
 			r.approve(st.Plan.Name, st.Plan.Digest, time.Time{})

@@ -72,6 +72,16 @@ var searchEvents = []event{
 
 	{name: "stop-lost", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithoutEffect) }},
 	{name: "stop-unconfirmed", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithEffect) }},
+	{name: "requests-time-out", class: otherEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble / 2)
+		r.c.TimeOutRequests(lastingTrouble / 2)
+		return len(r.step.Batch) == 0
+	}},
+	{name: "host-unreachable", class: nodeEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble / 2)
+		r.c.Hide(simcluster.Unreachable, r.subject(), false, lastingTrouble/2)
+		return len(r.step.Batch) > 0
+	}},
 	{name: "slow-dual-write", class: otherEvent, apply: func(r *searchRun) bool {
 		r.delayRepair(lastingTrouble / 2)
 		r.c.CreateTopicsSlowly()

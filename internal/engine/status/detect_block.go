@@ -24,11 +24,13 @@ func blockedStep(in *Input, found []Problem) []Problem {
 		p = found[i]
 		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut() {
 			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + long(in.StepTimeout)
-			p.Action += " Then run `" + retryAct(in).CLI + "`."
+			if !b.Automatic() {
+				p.Action += " Then run `" + retryAct(in).CLI + "`."
+			}
 		}
 	}
-	if b.Gate != "" && b.Gate != gates.OneDriver {
-		p.Action += " The block then ends automatically."
+	if b.Automatic() && b.Gate != gates.OneDriver {
+		p.Action = humanize.Sentences(p.Action, "The block then ends automatically.")
 	}
 	if in.finalizeRuns() && revertOf(*in).Possible && b.Gate != gates.OneDriver {
 		p.Action += " Finalize then continues and cannot be undone, so decide on a revert before that."
@@ -45,6 +47,9 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	if p.rank = secondary; b.TimedOut() {
 		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + long(in.StepTimeout)}.
 			running("When the problem above is fixed, run %s.", retryAct(in))
+		if b.Automatic() {
+			p.Action, p.Command = "Fix the problem above. The block then ends automatically.", nil
+		}
 	}
 	return []Problem{p}
 }
@@ -58,7 +63,11 @@ func awaitsOnlyRetry(in *Input) bool {
 func recordedBlock(in *Input) Problem {
 	b := in.State.Blocked
 	if b.TimedOut() && awaitsOnlyRetry(in) {
-		return Problem{Headline: "The step timed out, but its gates pass now.", Cause: "a step does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
+		const headline = "The step timed out, but its gates pass now."
+		if b.Automatic() {
+			return Problem{Headline: headline, Cause: "they must pass in several polls in a row", Action: "Wait for the next polls."}
+		}
+		return Problem{Headline: headline, Cause: "this plan does not continue automatically after a timeout"}.running("Run %s.", retryAct(in))
 	}
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
 	if v, _ := in.Judgement.Verdict(b.Gate); b.Gate == gates.SomeoneActs && v.Result == gates.Fail {

@@ -54,12 +54,12 @@ func describeLagging(in Input) Problem {
 		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
-	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking && !stillLoading(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if len(held) == 0 {
 		c.Headline, c.causeID = outOfISR, ""
 	}
 	if shrinking {
-		c.Action = "Wait. A step does not time out while the backlog shrinks."
+		c.Action = "Wait. A step does not time out while the backlog of its brokers shrinks."
 	}
 	if len(held) == 0 {
 		c = c.running("Give the replicas a minute to catch up. If they take longer, look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))

@@ -95,6 +95,8 @@ type Reason struct {
 	Step string    `json:"step,omitempty"` // the ID of the step that failed or timed out
 	// Journal: it takes no entries, or the migration is broken, so this service can do nothing.
 	Journal bool `json:"journal,omitempty"`
+	// Automatic: the block ends without a retry once its cause is fixed.
+	Automatic bool `json:"automatic,omitempty"`
 }
 
 // Gate is one judged gate.

@@ -148,7 +148,7 @@ func (p Problem) story(in Input, state StoryState, holds bool) Story {
 	out := Story{State: state, Problem: p.ID, Headline: p.Headline, Why: p.Cause, ToDo: p.Action, Act: p.Command, Skip: abandonAct(in), Since: stamp(p.Since)}
 	switch b := in.State.Blocked; {
 	case in.Broken != "" || b != nil:
-		if out.State = StoryStopped; p.ID == StepBlocked && (b.Gate == "" || p.Command == nil && b.Gate != gates.OneDriver) { // a gate's block also ends when the gate passes
+		if out.State = StoryStopped; p.ID == StepBlocked && (!b.Automatic() || p.Command == nil && b.Gate != gates.OneDriver) {
 			out.Act = retryAct(&in)
 		}
 	case p.needsOperator || in.State.Finished && holds && !p.Recovering:

@@ -14,6 +14,9 @@ func restartDetail(in Input, step plan.Step) string {
 	if len(stillStopping(in, step)) > 0 {
 		return "controlled shutdown is in progress"
 	}
+	if text := loadingLogs(&in); text != "" {
+		return text
+	}
 	if c := in.lagging(); c.ID != "" && len(in.Busy) == 0 {
 		return "replicas are rejoining the ISR (" + c.Cause + ")"
 	}

@@ -147,6 +147,9 @@ func working(in Input, step plan.Step) Story {
 	default:
 		out.Headline = "Setting up the canary and its topic."
 	}
+	if try, failed := phases.RepeatedRequest(in.State); failed {
+		out.Why = "migrator is repeating a request that has failed: " + clip(try.Detail)
+	}
 	return out
 }
 
@@ -182,7 +185,7 @@ func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 		return 0, 0, false
 	}
 	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(*step.Expected*float64(time.Second))
-	return spent, usual, usual > 0 && spent > max(2*usual, patience)
+	return spent, usual, usual > 0 && spent > max(2*usual, patience) && !stillLoading(&in)
 }
 
 // nodeList names up to three nodes, and counts more.

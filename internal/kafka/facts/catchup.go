@@ -8,4 +8,23 @@ type CatchUp struct {
 	// BytesPerSecond is how fast BytesLeft shrinks. It is negative while the replicas fall
 	// further behind, and nil until the second measurement.
 	BytesPerSecond *float64 `json:"bytes_per_second"`
+	// ByBroker splits Replicas and BytesLeft by the broker that is behind.
+	ByBroker map[int32]Backlog `json:"-"`
+}
+
+// Backlog is what some out-of-sync replicas have to copy.
+type Backlog struct {
+	Replicas  int
+	BytesLeft int64
+}
+
+// Of returns the backlog of the brokers, or of all if none is given.
+func (c CatchUp) Of(brokers []int32) (sum Backlog) {
+	if len(brokers) == 0 {
+		return Backlog{c.Replicas, c.BytesLeft}
+	}
+	for _, id := range brokers {
+		sum = Backlog{sum.Replicas + c.ByBroker[id].Replicas, sum.BytesLeft + c.ByBroker[id].BytesLeft}
+	}
+	return sum
 }

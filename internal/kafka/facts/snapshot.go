@@ -371,6 +371,7 @@ type Lines struct {
 	Notes       []string // other known lines, newest last
 	Refused     string   // why registration was refused, last
 	StrayCount  int
+	Loading     Loading
 	// DeadChannels name the threads to the controller that ended or stalled in this process:
 	// what a broker sends by them (changes of the ISR, forwarded requests) is
 	// never sent until it is restarted.

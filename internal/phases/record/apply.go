@@ -48,7 +48,7 @@ func (s *State) apply(e Event) error {
 	case KindBlocked:
 		return with(e.Body.Blocked, func(b Blocked) error { s.Blocked = &BlockedState{b, e.Time}; return nil })
 	case KindLifted:
-		s.Blocked = nil
+		s.Blocked, s.Healed = nil, s.Healed || s.Blocked != nil && s.Blocked.Ends != ""
 		if s.Run != nil {
 			s.Run.ResumedAt = e.Time
 		}
@@ -196,7 +196,7 @@ func (s *State) newAttempt() {
 func (s *State) approve(a Approved, e Event) {
 	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
-	s.Blocked, s.Agreed, s.Finished, s.RevertedAt = nil, nil, false, time.Time{}
+	s.Blocked, s.Healed, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
 		s.Scheduled, s.Canceled, s.Paused = nil, nil, false
 	}
@@ -270,7 +270,10 @@ func (s *State) end(o Outcome, e Event) error {
 	}
 	a := s.Run.Actions[o.Action]
 	a.Running, a.OK, a.Failed, a.Ended, a.Detail = false, o.OK, !o.OK, e.Time, o.Detail
-	a.Spared = o.NotBegun
+	a.Spared, a.Disconnected = o.NotBegun, o.Disconnected
+	if a.Failures++; o.OK {
+		a.Failures = 0
+	}
 	if o.MayArrive {
 		s.Run.Unanswered[o.Action] = e.Time
 	}

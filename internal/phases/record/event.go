@@ -175,6 +175,8 @@ type Outcome struct {
 	Unclean bool `json:"unclean,omitempty"`
 	// NotBegun: the way to the node broke before anything was begun there.
 	NotBegun bool `json:"not_begun,omitempty"`
+	// Disconnected: the action failed because the connection to its node did.
+	Disconnected bool `json:"disconnected,omitempty"`
 	// MayArrive: a stop command may have been sent. It has had no effect so far.
 	MayArrive bool `json:"may_arrive,omitempty"`
 	// Probed: found done after a restart of the service, not performed again.
@@ -227,7 +229,7 @@ type PlanRef struct {
 	Abandoned bool `json:"abandoned,omitempty"`
 }
 
-// Blocked is a state that only retry, revert or a corrected file ends.
+// Blocked lasts until a retry, a revert, or what Gate or Ends names.
 type Blocked struct {
 	Step string `json:"step"`
 	What string `json:"what"`
@@ -243,6 +245,7 @@ type Blocked struct {
 	Awaited gates.Reason `json:"awaited,omitzero"`
 	// Exited are the start actions whose processes exited.
 	Exited []string `json:"exited,omitempty"`
+	Ends   Ending   `json:"ends,omitempty"`
 }
 
 // TimeoutPrefix begins the What of a step that timed out. Older journals have no other sign of it.

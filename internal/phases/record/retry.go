@@ -34,6 +34,7 @@ func (s *State) retried(e Event) error {
 		}
 		again = append(again, step.Actions[i])
 	}
+	s.Healed = r.Why != "" && (s.Healed || s.Blocked != nil)
 	s.retry(e.Time, again)
 	if r.Why == "" {
 		s.entrustAgain()

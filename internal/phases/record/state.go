@@ -25,6 +25,7 @@ type State struct {
 	Run       *Run                 // the approved plan under way
 	Completed map[string]Completed // plans done in this attempt, by name
 	Blocked   *BlockedState
+	Healed    bool // the last block has ended by itself, and no plan was approved since
 	Paused    bool
 	// Reached is the phase of the furthest plan approved in this attempt: what a
 	// voided plan already did is no drift.
@@ -132,6 +133,9 @@ type ActionState struct {
 	Died    bool   // a start to be performed again: its node died after it
 	Ran     bool   // a start that a person is to do: the node ran as it was asked for
 	BySelf  string // why the service itself performed a start again, which it does once
+
+	Failures     int  // in a row
+	Disconnected bool // the last one was a failure of the connection
 }
 
 // Completed is the end of a plan: the phase that it leads to, and when.

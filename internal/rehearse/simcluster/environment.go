@@ -16,6 +16,7 @@ type environment struct {
 	nextWrite   time.Time // of the slow dual write
 	created     int
 	electionsTo time.Time
+	timeoutsTo  time.Time
 }
 
 // LostCommand is what happens to the next stop or kill command whose connection breaks.

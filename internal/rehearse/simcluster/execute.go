@@ -12,6 +12,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
+	"migrator/internal/remote"
 )
 
 const (
@@ -39,6 +40,9 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 		return execute.Result{}, err
 	}
 	if err := l.check(t); err != nil {
+		return execute.Result{}, err
+	}
+	if err := l.timesOut(t.Action.Kind); err != nil {
 		return execute.Result{}, err
 	}
 	switch t.Action.Kind {
@@ -104,7 +108,7 @@ func (l *Life) target(t execute.Task) (*node, error) {
 	case !ok:
 		return nil, fmt.Errorf("no node %d", *t.Action.Node)
 	case l.c.unreachable(n.ID):
-		return nil, fmt.Errorf("node %d: connection timed out", n.ID)
+		return nil, fmt.Errorf("node %d: %w", n.ID, remote.ErrNoAnswer)
 	default:
 		return n, nil
 	}

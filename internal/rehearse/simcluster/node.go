@@ -33,6 +33,7 @@ type node struct {
 	dropsIn          cluster.Mode
 	loses            string        // a setting that its next process does not have
 	stopsIn          time.Duration // so long its next stop takes; 0: as usual
+	logsToLoad       int           // at its next start
 	freezes          bool          // as the quorum gives /controller back
 	frozen           bool          // its newest process lost the thread that asks for changes of an ISR
 
@@ -100,6 +101,7 @@ const (
 	lineFrozen
 	lineDropped // all dynamic settings, at its start
 	lineFault   // of a controller that gives up the lead
+	lineLoaded  // one partition log
 )
 
 type line struct {
@@ -196,7 +198,7 @@ func (n *node) launch(c *Cluster) {
 		low = c.restart - c.restart/10
 		high = low + time.Millisecond
 	}
-	c.later(c.between(low, high), n, func(_ *Cluster, n *node) { n.proc.booted = true })
+	c.later(c.between(low, high)+n.loadLogs(c), n, func(_ *Cluster, n *node) { n.proc.booted = true })
 }
 
 // startCommand is what the start command does; a node that runs is left alone.

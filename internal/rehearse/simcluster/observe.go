@@ -119,8 +119,11 @@ func said(lines []line) facts.Lines {
 		switch ln.kind {
 		case lineStarting:
 			out.Fatal, out.StartRace, out.DeadChannels, out.Dropped, out.Unapplied = nil, false, nil, "", ""
+			out.Loading = facts.Loading{}
+		case lineLoaded:
+			out.Loading.Logs++
 		case lineStarted:
-			out.Started = true
+			out.Started, out.Loading = true, facts.Loading{}
 		case lineShutDown:
 			out.ShutDown = true
 		case lineState:

@@ -50,6 +50,8 @@ func (ln line) printed(n *node) []string {
 		return one("INFO [BrokerLifecycleManager id=%d isZkBroker=true] Unable to register broker %d because the controller returned error %s (kafka.server.BrokerLifecycleManager)", n.ID, n.ID, ln.text)
 	case lineFrozen:
 		return one("ERROR [%s-channel-manager]: Error due to (kafka.server.NodeToControllerRequestThread)", ln.text)
+	case lineLoaded:
+		return one("INFO Completed load of Log(dir=/data/orders-0, topic=orders, partition=0) with 1 segments in 20000ms (kafka.log.LogManager)")
 	case lineDropped:
 		return one("ERROR %s (kafka.server.DynamicBrokerConfig)", ln.text)
 	case lineFault:

@@ -67,6 +67,12 @@ const (
 	ControllerFault Kind = "controller-fault"
 )
 
+// Loading of the log directories at a broker's start.
+const (
+	LogLoaded         Kind = "log-loaded" // Fields: total and dir, where Kafka logs them
+	SegmentRecovering Kind = "segment-recovering"
+)
+
 // ISR changes on a partition's leader.
 const (
 	ISRChanged       Kind = "isr-changed"
@@ -120,6 +126,7 @@ type Event struct {
 	Text     string            `json:"text"` // the message, at most 500 bytes, without control characters
 	Fields   map[string]string `json:"fields,omitempty"`
 	File     string            `json:"file,omitempty"` // set by the Follower
+	Merged   int               `json:"-"`              // later lines that this event also stands for
 }
 
 // explained: the exception in the line after it says what it is about.

@@ -20,9 +20,10 @@ const (
 // Summary folds the events after a step's cursor, poll by poll, into what
 // gates ask for. The zero Summary has seen nothing.
 type Summary struct {
-	lines  facts.Lines
-	behind int // ImageBehind since the driver last moved
-	stall  isrStall
+	lines   facts.Lines
+	behind  int // ImageBehind since the driver last moved
+	stall   isrStall
+	loading logLoading
 }
 
 // Add takes the events of one more poll.
@@ -32,6 +33,11 @@ func (s *Summary) Add(events []Event) {
 		switch {
 		case e.aboutISR():
 			continue // one line per partition would displace every other note
+		case e.aboutLoading():
+			s.loading.add(e)
+			continue
+		case e.Kind == Starting:
+			s.loading = logLoading{}
 		case e.Kind == DriverMoved:
 			s.behind = 0
 		case e.Kind == ImageBehind:
@@ -50,6 +56,9 @@ func (s *Summary) Add(events []Event) {
 func (s *Summary) Lines() facts.Lines {
 	l := s.lines
 	l.Fatal, l.Notes, l.DeadChannels = slices.Clone(l.Fatal), slices.Clone(l.Notes), slices.Clone(l.DeadChannels)
+	if !l.Started {
+		l.Loading = s.loading.Loading
+	}
 	if s.stall.channel != "" && !l.FreezesISR() {
 		l.DeadChannels = append(l.DeadChannels, s.stall.channel)
 	}

@@ -230,7 +230,7 @@ func (p *parser) line(events []Event, line []byte, file string) []Event {
 	}
 	e, ok := Parse(line)
 	p.explained = ok && e.explained()
-	if ok && !e.repeats(events) {
+	if ok && !e.repeats(events) && !mergeLoading(events, e) {
 		e.File = file
 		events = append(events, e)
 	}

@@ -53,6 +53,10 @@ var rules = []rule{
 	// A KRaft controller has no line of its own at the end; this is the last thing KafkaRaftServer does.
 	exactly(Normal, ShutDown, "app info kafka.server for", `App info kafka\.server for (?P<node>\d+) unregistered`),
 
+	// LogManager and LogLoader.
+	match(Normal, LogLoaded, "completed load of log", ident+`Completed load of log(?:.*\(\d+/(?P<total>\d+) (?:loaded|completed) in (?P<dir>[^)]+)\))?`),
+	match(Normal, SegmentRecovering, "recovering unflushed segment", ident+`Recovering unflushed segment \d`),
+
 	// Controlled shutdown.
 	match(Normal, ShutdownWaits, "still waiting for the active controller", ident+`The broker is in PENDING_CONTROLLED_SHUTDOWN state, still waiting for the active controller`),
 	match(Normal, ShutdownAgreed, "asked us to exit controlled shutdown", ident+`The controller has asked us to exit controlled shutdown`),

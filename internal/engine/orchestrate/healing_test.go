@@ -1,0 +1,206 @@
+package orchestrate_test
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// healing is a migration whose operator approves plans and never retries.
+type healing struct {
+	*run
+	t     *testing.T
+	c     *simcluster.Cluster
+	store *simcluster.Store
+}
+
+// injectBefore runs a test with a fault that begins right before the first try of an action.
+func injectBefore(t *testing.T, action string, fault func(*simcluster.Cluster), test func(healing)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h := healing{t: t, c: simcluster.New(simcluster.Options{Seed: 1}), store: simcluster.NewStore()}
+		var once sync.Once
+		h.run = begin(t, h.c, h.store, afterEntry, func(_ uint64, _ string, b record.Body) bool {
+			if b.Intent != nil && strings.HasPrefix(b.Intent.Action, action) {
+				once.Do(func() { fault(h.c) })
+			}
+			return false
+		})
+		defer h.end()
+		test(h)
+		if broken := h.c.Violations(); len(broken) > 0 {
+			t.Errorf("rules were broken: %v", broken)
+		}
+	})
+}
+
+func (h healing) reach(good func(status.Status) bool) status.Status {
+	h.t.Helper()
+	ok, last := h.attend(2*time.Hour, good, func(s status.Status) deed {
+		if s.RunStatus == status.NeedsApproval {
+			return h.advance(s)
+		}
+		return nil
+	})
+	if !ok {
+		h.t.Fatalf("%s: %+v\n%s", last.RunStatus, last.Story, tail(h.store, 12))
+	}
+	return last
+}
+
+func (h healing) entries(kind record.Kind) (count int) {
+	h.t.Helper()
+	all, err := h.store.Read()
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	for _, e := range all {
+		if e.Kind == string(kind) {
+			count++
+		}
+	}
+	return count
+}
+
+func (h healing) blocksWithoutAskingForRetry() {
+	h.t.Helper()
+	if s := h.reach(stands(status.Blocked)); strings.Contains(s.Story.ToDo+s.Blocked.ToDo, "migrator retry") {
+		h.t.Errorf("the block asks for a retry: %+v", s.Story)
+	}
+}
+
+func (h healing) completesLoad(blocks int) {
+	h.t.Helper()
+	h.reach(offers("hybrid"))
+	if got := h.entries(record.KindBlocked); got != blocks {
+		h.t.Errorf("%d blocks, want %d:\n%s", got, blocks, tail(h.store, 60))
+	}
+}
+
+func TestHealing_ABriefRequestFailureBlocksNothing(t *testing.T) {
+	injectBefore(t, "elect", func(c *simcluster.Cluster) { c.TimeOutRequests(30 * time.Second) }, func(h healing) {
+		h.reach(func(s status.Status) bool { return strings.Contains(s.Story.Why, "the request timed out") })
+		h.completesLoad(0)
+	})
+}
+
+func TestHealing_ALastingRequestFailureBlocksOnceAndBacksOff(t *testing.T) {
+	injectBefore(t, "elect", func(c *simcluster.Cluster) { c.TimeOutRequests(30 * time.Minute) }, func(h healing) {
+		h.blocksWithoutAskingForRetry()
+		before := h.entries(record.KindIntent)
+		h.completesLoad(1)
+		if tries := h.entries(record.KindIntent) - before; tries > 10 {
+			h.t.Errorf("%d tries in 30 minutes", tries)
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry}) // as a script would, too late
+	})
+}
+
+func TestHealing_APauseHoldsTheRepeats(t *testing.T) {
+	injectBefore(t, "elect", func(c *simcluster.Cluster) { c.TimeOutRequests(3 * time.Minute) }, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		before := h.entries(record.KindIntent)
+		if time.Sleep(10 * time.Minute); h.entries(record.KindIntent) != before {
+			h.t.Error("a request was sent during the pause")
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.completesLoad(1)
+	})
+}
+
+func TestHealing_LoadingLogsIsProgressAndAlertsNobody(t *testing.T) {
+	injectBefore(t, "stop-1", func(c *simcluster.Cluster) { c.LoadSlowly(1, 3*c.Migration().Gates.StepTimeout) }, func(h healing) {
+		s := h.reach(func(s status.Status) bool {
+			return strings.Contains(s.Story.Why, "broker 1 has loaded 10 partition logs") || s.Severity != status.SeverityNone
+		})
+		if s.Story.State != status.StoryWorking || len(s.Problems) > 0 {
+			h.t.Errorf("the story is %+v, with %+v", s.Story, s.Problems)
+		}
+		if h.completesLoad(0); h.entries(record.KindRaised) > 0 {
+			h.t.Error("a condition was raised")
+		}
+	})
+}
+
+func TestHealing_ATimeoutLiftsWhenItsGatesPass(t *testing.T) {
+	injectBefore(t, "start-1", func(c *simcluster.Cluster) { c.Lag(1, true) }, func(h healing) {
+		h.blocksWithoutAskingForRetry()
+		h.c.Lag(1, false)
+		h.completesLoad(1)
+	})
+}
+
+func TestHealing_AFlappingISRElsewhereIsNotProgress(t *testing.T) {
+	injectBefore(t, "start-1", func(c *simcluster.Cluster) { c.Lag(1, true) }, func(h healing) {
+		h.reach(func(s status.Status) bool {
+			return s.Step != nil && slices.Contains(s.Step.Batch, 1) && s.Step.StoppedNode()
+		})
+		for i := range (h.c.Migration().Gates.StepTimeout + time.Minute) / (10 * time.Second) {
+			time.Sleep(10 * time.Second)
+			h.c.Lag(2, i%2 == 0)
+		}
+		if s := h.m.Status(); s.Blocked == nil {
+			h.t.Errorf("the step has not timed out: %s", s.Detail)
+		}
+	})
+}
+
+func TestHealing_AnExitLiftsWhenASupervisorStartsTheNode(t *testing.T) {
+	injectBefore(t, "stop-1", func(c *simcluster.Cluster) { c.DieAfterStart(1, 1, time.Second, "Address already in use") }, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.c.Repair(1)
+		h.completesLoad(1)
+	})
+}
+
+func loseHost(c *simcluster.Cluster) { c.Hide(simcluster.Unreachable, 1, false, 10*time.Minute) }
+
+func TestHealing_AStoppedBrokerIsStartedWhenItsHostIsBack(t *testing.T) {
+	for _, action := range []string{"write-1", "start-1"} {
+		t.Run(action, func(t *testing.T) {
+			injectBefore(t, action, loseHost, func(h healing) {
+				h.blocksWithoutAskingForRetry()
+				h.completesLoad(1)
+			})
+		})
+	}
+}
+
+func TestHealing_AFileThatChangedMeanwhileIsNotStarted(t *testing.T) {
+	injectBefore(t, "start-1", loseHost, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.c.Edit(1)
+		starts := h.c.Starts()[1]
+		if time.Sleep(15 * time.Minute); h.c.Starts()[1] != starts {
+			h.t.Error("the broker was started")
+		}
+		if s := h.m.Status(); !strings.Contains(s.Story.Why, "properties file of broker 1 was changed") {
+			h.t.Errorf("the story does not name the change: %+v", s.Story)
+		}
+		h.c.Heal()
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.reach(offers("hybrid"))
+	})
+}
+
+func TestHealing_FinalizeWaitsForTheOperator(t *testing.T) {
+	hide := func(c *simcluster.Cluster) { c.Hide(simcluster.NoQuorum, 0, false, 2*c.Migration().Gates.StepTimeout) }
+	injectBefore(t, "stop-300", hide, func(h healing) {
+		h.reach(stands(status.Blocked))
+		time.Sleep(3 * h.c.Migration().Gates.StepTimeout)
+		if s := h.m.Status(); s.Blocked == nil || s.Story.Act.Verb != "retry" {
+			h.t.Fatalf("finalize does not wait for a retry: %+v", s.Story)
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.reach(stands(status.Finished))
+	})
+}

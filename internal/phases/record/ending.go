@@ -1,0 +1,19 @@
+package record
+
+// Ending is what ends a block without `migrator retry`. A block that needs an operator's
+// decision has none, and neither has one that an earlier release wrote.
+type Ending string
+
+const (
+	EndsWithGates   Ending = "gates"   // the gates after the step pass
+	EndsWithActions Ending = "actions" // an operator achieves what the step's actions did not
+	EndsWithRepeat  Ending = "repeat"  // migrator repeats the failed actions, and they succeed
+	EndsWithPhase   Ending = "phase"   // the cluster is in the recorded phase again
+	EndsWithLogs    Ending = "logs"    // the server logs of the next batch can be read
+)
+
+// Automatic reports that fixing the cause is enough. A node that has exited also needs a start,
+// which is what a retry does.
+func (b Blocked) Automatic() bool {
+	return b.Gate != "" || b.Ends != "" && b.Ends != EndsWithActions && len(b.Exited) == 0
+}

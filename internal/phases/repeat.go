@@ -1,0 +1,134 @@
+package phases
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+const (
+	firstBackoff = 5 * time.Second
+	maxBackoff   = 5 * time.Minute
+	// maxFailures in a row block a request, which is still repeated, and end the repeats of a start.
+	maxFailures = 5
+)
+
+// isRequest reports that an action only sends idempotent requests to Kafka or ZooKeeper. A check
+// is none, because its failure is a result.
+func isRequest(a plan.Action) bool {
+	return slices.Contains([]plan.ActionKind{plan.ElectPreferred, plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.LastBackup,
+		plan.CreateStates, plan.MetadataWrite, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels}, a.Kind)
+}
+
+// checksItsEffect reports that an action on a node finds out what an earlier try has done.
+func checksItsEffect(a plan.Action) bool {
+	return slices.Contains([]plan.ActionKind{plan.Write, plan.FormatDirs, plan.Enable, plan.Disable, plan.Archive}, a.Kind)
+}
+
+func failedActions(s record.State, step plan.Step) []plan.Action {
+	return slices.DeleteFunc(s.Work(step), func(a plan.Action) bool { return !s.Run.Actions[a.ID].Failed })
+}
+
+func backoffEnd(st record.ActionState) time.Time {
+	return st.Ended.Add(min(firstBackoff<<min(max(st.Failures-1, 0), 10), maxBackoff))
+}
+
+// endingOfFailure returns what can end the failures of the open step without a retry.
+func endingOfFailure(s record.State, step plan.Step) record.Ending {
+	e := record.EndsWithRepeat
+	for _, a := range failedActions(s, step) {
+		switch st := s.Run.Actions[a.ID]; {
+		case isRequest(a):
+		case a.Kind == plan.Start && st.Failures < maxFailures:
+			if !st.Disconnected {
+				e = record.EndsWithActions
+			}
+		case !st.Spared && !(st.Disconnected && checksItsEffect(a)), s.Run.Spared >= mostSpared, stoppedUncleanly(s):
+			return ""
+		}
+	}
+	return ending(s, e)
+}
+
+// stoppedUncleanly rules out an automatic retry of the step, which would accept that stop.
+func stoppedUncleanly(s record.State) bool {
+	for _, st := range s.Run.Actions {
+		if st.Unclean {
+			return true
+		}
+	}
+	return false
+}
+
+// RepeatedRequest returns a request of the open step whose last try has failed.
+func RepeatedRequest(s record.State) (record.ActionState, bool) {
+	step, _ := s.OpenStep()
+	for _, a := range step.Actions {
+		if st := s.Run.Actions[a.ID]; isRequest(a) && st.Failures > 0 {
+			return st, true
+		}
+	}
+	return record.ActionState{}, false
+}
+
+// failsBriefly reports that only requests have failed, and not for long enough to tell an operator.
+func failsBriefly(s record.State, step plan.Step, in Situation) bool {
+	return !slices.ContainsFunc(failedActions(s, step), func(a plan.Action) bool {
+		st := s.Run.Actions[a.ID]
+		return !isRequest(a) || st.Failures >= maxFailures || st.Ended.Sub(st.Begun) >= in.StepTimeout
+	})
+}
+
+// repeatRequests repeats the failed requests whose backoff has ended, under the conditions of their first try.
+func repeatRequests(s record.State, step plan.Step, in Situation, now time.Time) Decision {
+	d := Decision{Verb: Wait, Step: step}
+	for _, a := range failedActions(s, step) {
+		st := s.Run.Actions[a.ID]
+		d.Why = fmt.Sprintf("%s has failed and will be repeated: %s", a.ID, st.Detail)
+		if isRequest(a) && !now.Before(backoffEnd(st)) {
+			d.Actions = append(d.Actions, a)
+		}
+	}
+	if why := admit(s, step, in, now); why != "" && (in.Draining || awaitsBefore(s, step)) {
+		return Decision{Verb: Wait, Step: step, Why: why}
+	}
+	if len(d.Actions) > 0 {
+		d.Verb = Act
+	}
+	return d
+}
+
+// repeatOnNodes continues a blocked step when the hosts that it had lost are back. Stopped nodes
+// are started first, and then the step begins again with its gates.
+func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
+	again := true
+	for _, a := range failedActions(s, step) {
+		if a.Node == nil {
+			again = false
+			continue
+		}
+		st := s.Run.Actions[a.ID]
+		running, known := in.Snapshot.Running[*a.Node].Fresh(st.Ended).Get()
+		file, read := in.Snapshot.Files[*a.Node].Fresh(st.Ended).Get()
+		if read && file.SHA256 != s.Files[*a.Node] && !(file.Exists && file.SHA256 == step.Writes(*a.Node)) {
+			return editedMeanwhile(s, step, called(in.Inventory, *a.Node)), true
+		}
+		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
+		// For a node that runs, the start only records that. One that could not start is left to the operator.
+		if ready && a.Kind == plan.Start && (running || st.Disconnected) {
+			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Restore: st.Restore, Why: "repeating " + a.ID}, true
+		}
+		again = again && ready && a.Kind != plan.Start
+	}
+	return Decision{Verb: Again, Step: step, Why: "the hosts of the step are reachable again"}, again
+}
+
+// editedMeanwhile leaves a blocked step to the operator: a node must not be started with an unknown file.
+func editedMeanwhile(s record.State, step plan.Step, node string) Decision {
+	why := "the properties file of " + node + " was changed while the step was blocked"
+	return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: s.Blocked.What + "; " + why,
+		ToDo: "restore the planned file, then run `migrator retry`"}, s.Blocked.Headline, why)}
+}

@@ -1,0 +1,73 @@
+package phases
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// ending returns how a new block may end. Within an irreversible plan, it returns none: after
+// trouble, an operator decides whether that plan continues.
+func ending(s record.State, e record.Ending) record.Ending {
+	if s.Run == nil || s.Run.Plan.Revert {
+		return e
+	}
+	if row, _ := catalog.Named(s.Run.Plan.Called()); row.Confirm {
+		return ""
+	}
+	return e
+}
+
+// whileBlocked lifts a block whose cause is gone, or continues the work that can end it.
+func whileBlocked(s record.State, in Situation, now time.Time) Decision {
+	if causeIsGone(s, in) {
+		return Decision{Verb: Lift}
+	}
+	var d Decision
+	switch step, open := s.OpenStep(); {
+	case s.Blocked.Ends == record.EndsWithRepeat && open:
+		d = repeatRequests(s, step, in, now)
+	case s.Blocked.Ends == record.EndsWithLogs && s.Run != nil && !open:
+		d = between(s, in, now) // opening a step begins with reading its logs
+	}
+	if d.Verb == Act || d.Verb == Open {
+		return d
+	}
+	return Decision{Verb: Wait, Why: s.Blocked.What}
+}
+
+func causeIsGone(s record.State, in Situation) bool {
+	step, open := s.OpenStep()
+	switch s.Blocked.Ends {
+	case record.EndsWithGates:
+		return open && in.Judgement.Set(gates.StepKey(step.ID, "done")).Passed() && len(in.Deaths) == 0
+	case record.EndsWithActions, record.EndsWithRepeat:
+		return open && !slices.ContainsFunc(s.Work(step), func(a plan.Action) bool {
+			return s.Run.Actions[a.ID].Failed || s.Run.Actions[a.ID].Running
+		})
+	case record.EndsWithPhase:
+		return in.Located.OK && in.Located.Phase == s.Phase
+	default:
+		v, ok := in.Judgement.Verdict(s.Blocked.Gate)
+		return ok && v.Result == gates.Pass
+	}
+}
+
+// UnreadableLogs is the block of a step that cannot start without the server logs of its batch.
+func UnreadableLogs(s record.State, step plan.Step, why string) record.Blocked {
+	b := record.Blocked{Step: step.ID, What: why, Ends: ending(s, record.EndsWithLogs)}
+	b.ToDo = thenRetry(b, "make the server logs readable")
+	return blocking(b, "The server logs of the next nodes cannot be read.", why)
+}
+
+// thenRetry completes a remedy with the command that the block needs after it, if any.
+func thenRetry(b record.Blocked, remedy string) string {
+	if b.Automatic() {
+		return remedy
+	}
+	return remedy + ", then run `migrator retry`"
+}
