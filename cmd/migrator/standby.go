@@ -53,17 +53,17 @@ func standBy(cmd *cobra.Command, o service.Options) (proceed bool, err error) {
 }
 
 func newTakeOverCommand() *cobra.Command {
-	var mirrorDir string
+	var path, mirrorDir string
 	cmd := &cobra.Command{
-		Use:   "take-over --data DIR --mirror DIR",
-		Short: "restore a data directory from its mirror, without the lock in ZooKeeper",
+		Use:   "take-over --data DIR --mirror DIR [--config FILE]",
+		Short: "restore a data directory from its mirror, when a standby cannot take over",
 		Long: `take-over restores the mirror into the data directory, and makes that directory the mirror's
 owner. A standby that is waiting on it then starts. Use it when a standby cannot take over by
 itself, such as after ZooKeeper was retired.
 
 Make sure first that the previous service cannot come back. take-over watches the mirror for
-10 seconds, and exits 3 if that service still writes to it. An existing journal in the data
-directory is renamed, not deleted.`,
+10 seconds, and exits 3 if that service still writes to it, or if ZooKeeper shows a lock holder
+for a cluster of migrations.yaml. An existing journal in the data directory is renamed, not deleted.`,
 		Example: "  migrator take-over --data /var/lib/migrator --mirror /mnt/shared/migrator",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -80,8 +80,15 @@ directory is renamed, not deleted.`,
 			if !mirror.Is(mirrorDir) {
 				return usagef("--mirror %s is not a mirror: check that its volume is mounted", mirrorDir)
 			}
+			file, err := loadSelectedConfig(cmd, path)
+			if err != nil && path != "" {
+				return err
+			} else if err != nil {
+				fmt.Fprintln(cmd.ErrOrStderr(), "warning: the locks in ZooKeeper are not checked, because no valid migrations.yaml was found. Press Ctrl-C and specify it with --config.")
+				file.Migrations = nil
+			}
 			done := startActivity(cmd.ErrOrStderr(), "Watching the mirror").stop
-			restored, err := service.TakeOver(cmd.Context(), mirrorDir, p.DataDir)
+			restored, err := service.TakeOver(cmd.Context(), mirrorDir, p.DataDir, file.Migrations)
 			done()
 			switch {
 			case errors.Is(err, service.ErrStillActive):
@@ -96,5 +103,6 @@ directory is renamed, not deleted.`,
 	}
 	pathVar(cmd.Flags(), new(string), "data", "", "data directory to restore into (MIGRATOR_DATA)")
 	mirrorFlag(cmd, &mirrorDir)
+	configFlag(cmd, &path)
 	return cmd
 }

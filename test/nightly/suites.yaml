@@ -194,6 +194,12 @@ suites:
       - TestAMigrationBegunByHandAndStuckIsExplained
       - TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak
 
+  - name: standby
+    covers: [internal/datadir/..., internal/server/service, internal/server/notify, internal/engine/orchestrate, internal/remote/noderead]
+    package: test/lab
+    tests:
+      - TestStandby_ReplacesAServiceThatCannotAct
+
   - name: configs
     covers: [internal/config/..., internal/configgen, internal/preflight/..., internal/zkread/...]
     package: test/lab

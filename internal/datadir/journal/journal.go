@@ -54,12 +54,23 @@ func (s *Store) Append(migration, kind, actor string, attempt int, body any, now
 func (s *Store) AppendIf(migration, kind, actor string, attempt int, body any, now time.Time, accept func(Entry) error) (Entry, error) {
 	entry, err := s.append(migration, Entry{V: version, Time: now.UTC(), Attempt: attempt, Kind: kind, Actor: actor}, body, accept)
 	if err != nil {
+		if s.unreadable[migration] == nil && s.known(kind) && !errors.Is(err, ErrRejected) {
+			s.unwritable.Store(&err)
+		}
 		return Entry{}, &AppendError{Migration: migration, Kind: kind, Err: err}
 	}
 	if s.afterAppend != nil {
 		s.afterAppend()
 	}
 	return entry, nil
+}
+
+// Unwritable returns the last error of an append that failed although its entry was valid.
+func (s *Store) Unwritable() error {
+	if err := s.unwritable.Load(); err != nil {
+		return *err
+	}
+	return nil
 }
 
 func (s *Store) append(migration string, entry Entry, body any, accept func(Entry) error) (Entry, error) {

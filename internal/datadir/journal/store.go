@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/base/atomicfile"
@@ -47,6 +48,7 @@ type Store struct {
 	// unreadable is why a migration's entries cannot be trusted. Only load writes it.
 	unreadable  map[string]error
 	afterAppend func() // may be nil
+	unwritable  atomic.Pointer[error]
 }
 
 // Open opens or creates the journal in a data folder, compares every entry with

@@ -7,7 +7,9 @@
 //	mirror.json          the format and the ID of the journal
 //	journal/N/owner      the token of the data directory that writes generation N
 //	journal/N/alive      changes while that service runs
+//	journal/N/starts     how often it has started since it was last stable
 //	journal/N/NAME.log   one line for each entry: its checksum in hex, then its JSON
+//	standby              changes while a standby is ready
 //	blobs/, files/       the other files of the data directory
 //
 // A takeover renames a complete generation N+1 into place, so only one standby succeeds.
@@ -219,4 +221,20 @@ func (g generation) succeed(store *journal.Store, data, token string) error {
 	}
 	_ = os.RemoveAll(g.path("")) // nothing reads an old generation, so a leftover only uses space
 	return nil
+}
+
+// inherit makes this generation the next one, which needs no free space. succeed is safer, because
+// a frozen owner that wakes up in the middle of an append cannot reach a copy.
+func (g generation) inherit(data, token string) error {
+	if err := atomicfile.Write(filepath.Join(data, tokenFile), []byte(token), fileMode); err != nil {
+		return err
+	}
+	next := generation{g.mirror, g.number + 1}
+	if err := os.Rename(g.path(""), next.path("")); errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist) {
+		return ErrTakenOver
+	} else if err != nil {
+		return err
+	}
+	_ = next.setStarts(0) // it fails if the file is missing, which also reads as 0
+	return errors.Join(overwrite(next.path("owner"), token, os.O_SYNC), atomicfile.SyncDir(filepath.Dir(next.path(""))))
 }

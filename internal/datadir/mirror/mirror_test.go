@@ -226,3 +226,34 @@ func TestRestore_OpensFormat1(t *testing.T) {
 		t.Errorf("store %s has %+v", a.store.ID(), entries)
 	}
 }
+
+func TestClaim_KeepsOneRedundantJournalAndEveryOtherOne(t *testing.T) {
+	a := serve(t, t.TempDir(), t.TempDir())
+	a.add(t, "mirrored")
+	a.current(t)
+	a.writer.Close()
+	a.add(t, "only here")
+	a.stop()
+	for range 4 {
+		takeOver(t, a.Mirror, a.Data)
+	}
+	if kept := must(filepath.Glob(journal.File(a.Data) + ".replaced-*"))(t); len(kept) != 2 {
+		t.Errorf("the replaced journals: %v", kept)
+	}
+}
+
+func TestInherit_HasOneWinnerAndEndsTheOldOwner(t *testing.T) {
+	a := serve(t, t.TempDir(), t.TempDir())
+	a.add(t, "one")
+	a.current(t)
+	check(t, a.CountStart())
+	g, winner := generation{a.Mirror, 1}, t.TempDir()
+	check(t, g.inherit(winner, "first"))
+	if err := g.inherit(t.TempDir(), "second"); !errors.Is(err, ErrTakenOver) {
+		t.Errorf("the second standby: %v", err)
+	}
+	<-a.writer.TakenOver()
+	if !must(generation{a.Mirror, 2}.ownedBy(winner))(t) || a.Starts() != 0 {
+		t.Errorf("the winner does not own the mirror, or has inherited %d starts", a.Starts())
+	}
+}

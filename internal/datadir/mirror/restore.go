@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"migrator/internal/datadir/journal"
@@ -140,12 +141,38 @@ func (c *Candidate) Claim() error {
 		if journal.InUse(data) {
 			return journal.ErrLocked
 		}
-		if err := os.Rename(target, target+".replaced-"+time.Now().UTC().Format("20060102-150405.000")); err != nil {
+		suffix := time.Now().UTC().Format("20060102-150405.000")
+		if c.contains(data) {
+			suffix = "last" // one is enough, however often a takeover fails
+		}
+		if err := os.Rename(target, target+".replaced-"+suffix); err != nil {
 			return err
 		}
 	}
 	if err := copyFile(journal.File(c.dir), target); err != nil { // a rename would keep it locked
 		return err
 	}
-	return c.from.succeed(c.Store, data, rand.Text())
+	err := c.from.succeed(c.Store, data, rand.Text())
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
+		return c.from.inherit(data, rand.Text())
+	}
+	return err
+}
+
+// contains reports that the candidate is known to have every entry of the journal in a data directory.
+func (c *Candidate) contains(data string) bool {
+	other, err := journal.OpenShared(data, c.pair.Known)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = other.Close() }() // only read
+	heads, err := other.Heads()
+	for name, seq := range heads {
+		theirs, errTheirs := other.PositionAt(name, seq)
+		ours, errOurs := c.Store.PositionAt(name, seq)
+		if errTheirs != nil || errOurs != nil || theirs.Digest != ours.Digest {
+			return false
+		}
+	}
+	return err == nil
 }

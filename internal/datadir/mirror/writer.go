@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"migrator/internal/base/atomicfile"
@@ -36,6 +37,9 @@ type Writer struct {
 	stopped   chan struct{}
 	stop      context.CancelFunc
 
+	offers atomic.Uint64
+	starts atomic.Pointer[int] // to be written
+
 	mu      sync.Mutex
 	waiting chan struct{} // closed by the next sync; nil if nothing was appended since the last one began
 	behind  error
@@ -44,6 +48,7 @@ type Writer struct {
 	// These belong to the goroutine that syncs.
 	ends       map[string]position // nil: the mirror must be read first
 	blobWrites uint64
+	offer      string
 }
 
 // Start mirrors the store in data to dir from now on.
@@ -164,7 +169,7 @@ func (w *Writer) sync() error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(g.path("alive"), []byte(rand.Text()), fileMode); err != nil {
+	if err := w.signal(g); err != nil {
 		return err
 	}
 	reread := w.ends == nil

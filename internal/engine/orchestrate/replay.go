@@ -13,19 +13,31 @@ import (
 // start folds hardly more than these, however old the migration is.
 const checkpointEvery = 100
 
-// restore folds the journal, from the stored state on where there is one.
-func (j *recorder) restore() error {
-	if seq, kept := j.deps.Journal.Checkpoint(); seq > 0 {
-		var state record.State
-		if err := json.Unmarshal(kept, &state); err == nil && state.Seq == seq {
-			j.state, j.stored = state, seq
-		} // else the entries tell everything
+// StateOf returns what a journal folds into.
+func StateOf(j Journal) (record.State, error) { return foldFrom(checkpointOf(j), j) }
+
+// checkpointOf returns the stored state, or the initial one if there is none.
+func checkpointOf(j Journal) record.State {
+	var state record.State
+	if seq, kept := j.Checkpoint(); seq == 0 || json.Unmarshal(kept, &state) != nil || state.Seq != seq {
+		return record.New()
 	}
-	err := j.deps.Journal.Each(j.state.Seq, func(e journal.Entry) (err error) {
-		j.state, err = replay(j.state, e)
+	return state
+}
+
+func foldFrom(state record.State, j Journal) (record.State, error) {
+	err := j.Each(state.Seq, func(e journal.Entry) (err error) {
+		state, err = replay(state, e)
 		return err
 	})
-	if err != nil {
+	return state, err
+}
+
+// restore folds the journal, from the stored state on where there is one.
+func (j *recorder) restore() (err error) {
+	stored := checkpointOf(j.deps.Journal)
+	j.stored = stored.Seq
+	if j.state, err = foldFrom(stored, j.deps.Journal); err != nil {
 		return err
 	}
 	j.leaveOut()

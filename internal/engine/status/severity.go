@@ -22,6 +22,7 @@ type ConditionID string
 
 const (
 	MigrationBroken      ConditionID = "migration-broken"
+	ClusterUnmanaged     ConditionID = "cluster-unmanaged"
 	SectionInterrupted   ConditionID = "section-interrupted"
 	QuorumUnavailable    ConditionID = "quorum-unavailable"
 	ZooKeeperUnavailable ConditionID = "zookeeper-unavailable"
@@ -37,19 +38,20 @@ const (
 	StepSlow             ConditionID = "step-slow"
 	SoakStalled          ConditionID = "soak-stalled"
 	MirrorBehind         ConditionID = "mirror-behind"
+	ServiceDown          ConditionID = "service-down"
 )
 
 // ConditionIDs lists them in the order in which a status reports them: critical before
 // warning, and a cause before its effects.
 func ConditionIDs() []ConditionID {
-	return []ConditionID{MigrationBroken, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
-		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind}
+	return []ConditionID{MigrationBroken, ClusterUnmanaged, SectionInterrupted, QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR,
+		CanaryCannotWrite, DualWriteStopped, MetadataDiverged, SafetyAlarm, NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown}
 }
 
 // Severity is fixed for each kind of condition.
 func (id ConditionID) Severity() Severity {
 	switch id {
-	case NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind:
+	case NodeDown, ZooKeeperDown, StepSlow, SoakStalled, MirrorBehind, ServiceDown:
 		return SeverityWarning
 	default:
 		return SeverityCritical

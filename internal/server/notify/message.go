@@ -27,6 +27,8 @@ type Message struct {
 	Severity   status.Severity    `json:"severity"` // of the cluster, when the message is sent
 	Conditions []status.Condition `json:"conditions"`
 	Resolves   *Kind              `json:"resolves"` // the kind of alert that a resolved message ends
+	// Incident separates an alert from the migration's own alert of the same kind.
+	Incident string `json:"incident,omitempty"`
 }
 
 // messageOf tells an entry of the ledger, with the story as it is now.

@@ -19,6 +19,7 @@ type Notifier struct {
 	name      string
 	notify    config.Notify
 	statePath file
+	incident  string // see Message
 	log       *slog.Logger
 
 	mu     sync.Mutex
@@ -98,6 +99,7 @@ func (t *Notifier) Run(ctx context.Context, news <-chan struct{}, read func() st
 		}
 		for _, d := range starting {
 			m := messageOf(d.entry, now, t.notify.Page, time.Now())
+			m.Incident = t.incident
 			wg.Go(func() {
 				defer panics.Contain(ctx)
 				_, accepted, err := send(ctx, d.receiver, d.to, m)

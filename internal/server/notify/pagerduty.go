@@ -93,6 +93,9 @@ func dedupKey(m Message) string {
 		kind = *m.Resolves
 	}
 	key := "migrator/" + m.Migration + "/" + string(kind)
+	if m.Incident != "" {
+		key += "/" + m.Incident
+	}
 	if m.Test {
 		key += "/test"
 	}

@@ -94,6 +94,8 @@ func (s *Service) reload(l *life, file *config.File) reloaded {
 	for _, r := range added {
 		s.start(l, r)
 	}
+	l.unmanaged.Stop()
+	l.unmanaged.File = *file
 	s.quorums.add(quorums)
 	l.helpers = append(l.helpers, s.quorums.watch(l.ctx, quorums))
 	for _, r := range existing {

@@ -112,7 +112,7 @@ func TestMirror_IsReportedWhileBehindAndItsTakeoverEndsTheService(t *testing.T) 
 		t.Fatal(err)
 	}
 	await(t, s, "a", func(s status.Status) bool { return !behind(s) })
-	if _, err := TakeOver(t.Context(), dir, data); !errors.Is(err, ErrStillActive) {
+	if _, err := TakeOver(t.Context(), dir, data, nil); !errors.Is(err, ErrStillActive) {
 		t.Errorf("a takeover from the running service: %v", err)
 	}
 	c, err := mirror.Pair{Mirror: dir, Data: data, Known: known}.Restore()
@@ -161,7 +161,7 @@ func TestStandby_WithoutZooKeeperWaitsForTheCommand(t *testing.T) {
 			t.Fatalf("the standby did not wait: %v", err)
 		}
 	}
-	if restored, err := TakeOver(ctx, dir, o.DataDir); err != nil || !restored {
+	if restored, err := TakeOver(ctx, dir, o.DataDir, o.File.Migrations); err != nil || !restored {
 		t.Fatal(restored, err)
 	}
 	if err := <-ended; err != nil {

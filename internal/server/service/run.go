@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"migrator/internal/datadir/mirror"
+	"migrator/internal/server/notify"
 )
 
 // Run runs every machine until ctx ends. drain asks them to bring open batches
@@ -14,7 +16,11 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	defer close(s.ended)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &life{ctx: ctx, results: make(chan error)}
+	l := &life{ctx: ctx, results: make(chan error), fitness: fitness{started: time.Now()}, unlisted: map[string]work{},
+		unmanaged: notify.Unmanaged{File: s.opts.File, DataDir: s.dataDir, Log: s.log}}
+	defer l.unmanaged.Stop()
+	checks := time.NewTicker(checkInterval)
+	defer checks.Stop()
 	defer l.stopHelpers()
 	for _, r := range s.all() {
 		s.start(l, r)
@@ -22,7 +28,7 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	l.helpers = append(l.helpers, s.quorums.watch(ctx, s.opts.File.Quorums))
 	var takenOver <-chan struct{}
 	if s.mirror != nil {
-		takenOver = s.mirror.TakenOver()
+		takenOver, l.fitness.offers = s.mirror.TakenOver(), s.mirror.Offers()
 	}
 	var errs []error
 	// A service that only watches quorums has no machine whose end would be its own.
@@ -34,8 +40,12 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 			done, ending = nil, true
 		case <-drain:
 			drain, ending = nil, true
-			for _, r := range s.all() {
-				r.machine.Drain()
+			s.drain()
+		case <-checks.C:
+			if err := s.check(l); err != nil {
+				errs = append(errs, err)
+				checks.Stop()
+				cancel()
 			}
 		case <-takenOver: // the other service continues the open batches
 			errs, takenOver = append(errs, fmt.Errorf("%w %s: start this service again to make it the standby", mirror.ErrTakenOver, s.opts.Mirror)), nil
@@ -51,12 +61,38 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	return errors.Join(errs...)
 }
 
+const checkInterval = 2 * time.Second
+
+// check looks for work that this service cannot do. An error ends the service.
+func (s *Service) check(l *life) error {
+	if time.Since(l.fitness.started) >= alertAfter { // a renamed migration has claimed its cluster by then
+		l.unmanaged.Report(l.ctx, s.unlisted(l.unlisted))
+	}
+	if s.mirror == nil {
+		return nil
+	}
+	return l.fitness.check(s.store, s.mirror)
+}
+
+func (s *Service) drain() {
+	for _, r := range s.all() {
+		r.machine.Drain()
+	}
+	if s.mirror != nil {
+		s.mirror.SetStable(true) // an ordered stop is no crash
+	}
+}
+
 // life is the state of one Run.
 type life struct {
 	ctx     context.Context
 	results chan error // of the machines
 	active  int
 	helpers []func() // each stops a goroutine and waits for it
+
+	fitness   fitness
+	unlisted  map[string]work
+	unmanaged notify.Unmanaged
 }
 
 func (l *life) stopHelpers() {

@@ -14,7 +14,7 @@ func TestWording_StandbyRejectsAStaleMirror(t *testing.T) {
 	live := openLockClient(t, startZooKeeper(t), t.TempDir())
 	live.write(record.KindBound, record.KindApproved)
 	s := standby{candidate: &mirror.Candidate{Store: live.clone().journal.store},
-		migrations: []config.Migration{{Name: "payments", ZooKeeper: config.ZooKeeper{Connect: live.zk.Addr()}}}}
+		file: config.File{Migrations: []config.Migration{{Name: "payments", ZooKeeper: config.ZooKeeper{Connect: live.zk.Addr()}}}}}
 	live.write(record.KindIntent)
 	if err := live.Confirm(t.Context()); err != nil {
 		t.Fatal(err)

@@ -1,69 +1,101 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"sync"
 	"time"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/base/sleep"
 	"migrator/internal/config"
-	"migrator/internal/datadir/journal"
 	"migrator/internal/datadir/mirror"
-	"migrator/internal/engine/execute"
-	"migrator/internal/phases/record"
-	"migrator/internal/remote/connect"
+	"migrator/internal/engine/status"
+	"migrator/internal/server/notify"
 )
 
 const (
 	standbyPoll = time.Second
-	lockLookup  = 3 * time.Second
+	// alertAfter is how long a takeover must have been impossible before that is reported.
+	alertAfter = 10 * time.Second
+	// unfitFor is how long a process that has failed, as the owner or at a takeover, makes no offer.
+	unfitFor = 5 * time.Minute
+	// crashLoop is the number of short runs in a row that a standby reports.
+	crashLoop = 3
 )
 
-// Standby returns when the data directory can be served with its mirror: at once if it owns
-// the mirror, and otherwise after a takeover. That needs two signs that the owner is gone:
+// Standby returns when the data directory can be served with its mirror: if it owns
+// the mirror, or after a takeover. That needs two signs that the owner is gone:
 // its heartbeat in the mirror has stopped, and its locks in ZooKeeper are free.
 func Standby(ctx context.Context, o Options) error {
-	s := &standby{pair: mirror.Pair{Mirror: o.Mirror, Data: o.DataDir, Known: known}, migrations: o.File.Migrations}
-	if active, err := s.pair.Active(); active || err != nil {
-		return err
-	}
-	if err := s.pair.Check(); err != nil {
-		return err
-	}
+	s := &standby{pair: mirror.Pair{Mirror: o.Mirror, Data: o.DataDir, Known: known}, file: o.File}
+	alerts := &notify.Unmanaged{File: o.File, DataDir: o.DataDir, Log: o.Log}
+	defer alerts.Stop()
 	defer s.discard()
-	for logged := ""; ; {
-		waiting := s.try(ctx)
-		if waiting == nil {
-			o.Log.Info("standby: took over", "mirror", o.Mirror)
-			return nil
-		}
-		if ctx.Err() == nil && waiting.Error() != logged {
-			logged = waiting.Error()
+	logged := ""
+	s.wait = func(why error) error {
+		if ctx.Err() == nil && why.Error() != logged {
+			logged = why.Error()
 			o.Log.Info("standby: waiting", "mirror", o.Mirror, "why", logged)
 		}
-		if err := sleep.For(ctx, standbyPoll); err != nil {
-			return err
+		alerts.Report(ctx, s.unmanaged(why))
+		return sleep.For(ctx, standbyPoll)
+	}
+	owner, err := s.resume(ctx)
+	if err == nil && !owner {
+		if err = s.follow(ctx); err == nil {
+			o.Log.Info("standby: took over", "mirror", o.Mirror)
 		}
 	}
+	if err == nil {
+		_ = s.pair.CountStart() // the status reports a mirror that cannot be written
+	}
+	return err
 }
 
 type standby struct {
-	pair       mirror.Pair
-	migrations []config.Migration
-	beat       string
-	beatAt     time.Time
-	candidate  *mirror.Candidate // restored since the last heartbeat
+	pair mirror.Pair
+	file config.File
+	wait func(why error) error // for the next poll
+
+	beat      string
+	beatAt    time.Time
+	candidate *mirror.Candidate // restored since the last heartbeat
+	work      map[string]work   // of the candidate, as far as it was needed
+	stuckAt   time.Time         // since when the takeover has been impossible
+	failedAt  time.Time
 }
+
+// stuckError means that the owner seems to be gone, and that this process cannot replace it.
+type stuckError struct {
+	cause, remedy string
+	stale         map[string]string
+}
+
+func (e *stuckError) Error() string { return e.cause + "; " + e.remedy }
 
 func (s *standby) discard() {
 	if s.candidate != nil {
 		_ = s.candidate.Close() // a leftover only uses space
-		s.candidate = nil
+		s.candidate, s.work = nil, nil
 	}
+}
+
+// follow returns after a takeover.
+func (s *standby) follow(ctx context.Context) error {
+	err := s.pair.Check()
+	for err == nil {
+		why := s.try(ctx)
+		if why == nil {
+			break
+		}
+		err = s.wait(why)
+	}
+	return err
 }
 
 // try takes over, or returns why it has not.
@@ -77,111 +109,106 @@ func (s *standby) try(ctx context.Context) error {
 		s.beat, s.beatAt = beat, time.Now()
 		s.discard()
 	}
-	if active, _ := s.pair.Active(); active { // by `migrator take-over`; after an error, the next try asks again
+	if active, _ := s.pair.Active(); active && !s.pair.Missing() { // by `migrator take-over`; after an error, the next try asks again
 		return nil
 	}
 	if time.Since(s.beatAt) < mirror.Silence {
-		if err := s.pair.Prefetch(); err != nil {
-			return err
-		}
-		return fmt.Errorf("the active service has not been silent for %s", mirror.Silence)
+		return cmp.Or(s.prepare(), fmt.Errorf("the active service has not been silent for %s", mirror.Silence))
 	}
 	if s.candidate == nil {
 		if s.candidate, err = s.pair.Restore(); err != nil {
-			return err
+			return takeoverFailed(err)
 		}
 	}
 	if err := s.locksAreFree(ctx); err != nil {
 		return err
 	}
 	defer s.discard()
-	return s.candidate.Claim()
+	if err := s.candidate.Claim(); err != nil {
+		return takeoverFailed(err)
+	}
+	return nil
+}
+
+func takeoverFailed(err error) error {
+	return &stuckError{cause: "the takeover has failed: " + err.Error(), remedy: "fix that on the standby's host"}
+}
+
+// prepare runs while the owner has a heartbeat.
+func (s *standby) prepare() error {
+	err := s.pair.Prefetch()
+	if err == nil && time.Since(s.failedAt) > unfitFor {
+		err = s.pair.Offer()
+	}
+	if s.pair.Starts() >= crashLoop {
+		return &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can take over"}
+	}
+	return err
 }
 
 // locksAreFree needs one free lock and no held one. A cluster whose ZooKeeper does not answer
 // holds up no other, because its machine waits for the lock anyway. That is not so after
 // its migration, when it acts without a lock.
 func (s *standby) locksAreFree(ctx context.Context) error {
-	answers := make([]error, len(s.migrations))
-	var wg sync.WaitGroup
-	for i, m := range s.migrations {
-		wg.Go(func() { answers[i] = lockAvailable(ctx, m.ZooKeeper, book{s.candidate.Store, m.Name}) })
+	l := readLocks(ctx, s.file.Migrations, s.candidate.Store)
+	if l.held != nil {
+		return l.held
 	}
-	wg.Wait()
-	manually := "if the other service is gone for good, run: " + shellquote.Join([]string{"migrator", "take-over", "--data", s.pair.Data, "--mirror", s.pair.Mirror})
-	for i, err := range answers {
-		name := s.migrations[i].Name
-		var held *execute.HeldError
-		var stale *execute.StaleError
-		switch {
-		case errors.As(err, &held):
-			return fmt.Errorf("%s holds the lock of %s", held.Owner, name)
-		case errors.As(err, &stale):
-			return fmt.Errorf("the mirror of %s is out of date: %s; %s", name, stale.Reason, manually)
-		case err != nil && (book{s.candidate.Store, name}).actsWithoutLock():
-			return fmt.Errorf("%s no longer has a lock in ZooKeeper; %s", name, manually)
-		}
+	stuck := &stuckError{stale: l.stale, remedy: "if the other service is gone for good, run: " +
+		shellquote.Join([]string{"migrator", "take-over", "--data", s.pair.Data, "--mirror", s.pair.Mirror, "--config", s.file.Path})}
+	switch i := slices.IndexFunc(l.silent, func(name string) bool { return book{s.candidate.Store, name}.actsWithoutLock() }); {
+	case i >= 0:
+		stuck.cause = l.silent[i] + " no longer has a lock in ZooKeeper"
+	// A takeover gives up the journal of an outdated cluster. Only an interrupted step elsewhere is worth that.
+	case len(l.stale) > 0 && !slices.ContainsFunc(l.free, func(name string) bool { return s.workOf(name).interrupted }):
+		name := slices.Min(slices.Collect(maps.Keys(l.stale)))
+		stuck.cause = "the mirror of " + name + " is out of date: " + l.stale[name]
+	case len(l.free) == 0:
+		stuck.cause = "no ZooKeeper answers"
+	default:
+		return nil
 	}
-	if !slices.Contains(answers, nil) {
-		return errors.New("no ZooKeeper answers; " + manually)
-	}
-	return nil
+	return stuck
 }
 
-func lockAvailable(ctx context.Context, zk config.ZooKeeper, b book) error {
-	z, err := execute.OpenZNodes(zk.Connect, driverSession, connect.ZooKeeper(zk), "")
-	if err != nil {
-		return err
+func (s *standby) workOf(name string) work {
+	if s.candidate == nil {
+		return work{unknown: true}
 	}
-	defer z.Close()
-	z.RequireMarker(b.checkMarker)
-	ctx, cancel := context.WithTimeout(ctx, lockLookup)
-	defer cancel()
-	return z.Available(ctx)
+	if s.work == nil {
+		s.work = map[string]work{}
+	}
+	if _, read := s.work[name]; !read {
+		s.work[name] = book{s.candidate.Store, name}.work()
+	}
+	return s.work[name]
 }
 
-// actsWithoutLock reports whether the migration has gone on after finalize and has not finished since.
-func (b book) actsWithoutLock() bool {
-	onward, err := b.store.LastPosition(b.name, 0, func(kind string) bool { return kind == string(record.KindOnward) })
-	if err != nil || onward.Seq == 0 {
-		return err != nil
+// unmanaged returns the clusters to alert about, given why this process waits.
+func (s *standby) unmanaged(why error) map[string]status.Unmanaged {
+	var stuck *stuckError
+	if !errors.As(why, &stuck) {
+		s.stuckAt = time.Time{}
+		return nil
 	}
-	finished, err := b.store.LastPosition(b.name, onward.Seq, func(kind string) bool { return kind == string(record.KindFinished) })
-	return err != nil || finished.Seq == 0
-}
-
-// ErrStillActive rejects a takeover from a service that is running.
-var ErrStillActive = errors.New("the active service is still writing to the mirror: stop it first")
-
-// TakeOver restores the mirror into the data directory without asking ZooKeeper. It watches
-// the heartbeat first. The result is false if the directory already owned the mirror.
-func TakeOver(ctx context.Context, dir, data string) (bool, error) {
-	pair := mirror.Pair{Mirror: dir, Data: data, Known: known}
-	if err := pair.Check(); errors.Is(err, journal.ErrLocked) {
-		return false, fmt.Errorf("a service is running on %s: %w", data, ErrStillActive)
-	} else if err != nil {
-		return false, err
+	if s.stuckAt = cmp.Or(s.stuckAt, time.Now()); time.Since(s.stuckAt) < alertAfter {
+		return nil
 	}
-	if active, err := pair.Active(); active || err != nil {
-		return false, err
+	s.failedAt = time.Now()
+	var names []string
+	if s.candidate != nil {
+		names, _ = s.candidate.Store.Migrations() // after an error, those of the file remain
+		names = slices.DeleteFunc(names, func(name string) bool { return s.workOf(name).step == "" })
 	}
-	first, err := pair.Heartbeat()
-	if err != nil {
-		return false, err
+	for _, m := range s.file.Migrations {
+		names = append(names, m.Name)
 	}
-	for range mirror.Silence / standbyPoll {
-		if err := sleep.For(ctx, standbyPoll); err != nil {
-			return false, err
-		}
-		if beat, err := pair.Heartbeat(); err != nil {
-			return false, err
-		} else if beat != first {
-			return false, ErrStillActive
+	found := map[string]status.Unmanaged{}
+	for _, name := range names {
+		if w, stale := s.workOf(name), stuck.stale[name] != ""; stale || !w.finished {
+			found[name] = status.Unmanaged{Cause: sanitize.Cause("the standby (" + owner() + ") cannot take over, because " + stuck.cause),
+				Action: "Repair the active service, or " + stuck.remedy, Urgent: w.interrupted || w.unknown || stale, Stopped: w.stopped}
 		}
 	}
-	candidate, err := pair.Restore()
-	if err != nil {
-		return false, err
-	}
-	return true, errors.Join(candidate.Claim(), candidate.Close())
+	return found
 }
