@@ -27,7 +27,7 @@ On SIGTERM or Ctrl-C, serve brings the nodes of the current batch back and then 
 second signal exits immediately. After a crash, it resumes where it stopped when you start
 it with the same data directory.
 
-On SIGHUP, serve reloads the configuration: added clusters, users and receivers. If the file
+On SIGHUP, serve reloads the configuration without interrupting a plan. If the file
 is invalid, it logs the errors and continues with the previous one.
 
 With --mirror, serve keeps a copy of the data directory on another volume. If another

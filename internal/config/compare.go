@@ -3,11 +3,51 @@ package config
 import (
 	"reflect"
 	"slices"
+	"strings"
 )
 
-// SameCluster reports whether two loads of a migration differ only in what a reload applies.
-func (m Migration) SameCluster(other Migration) bool {
-	return reflect.DeepEqual(m.fixedPart(), other.fixedPart())
+// Changes names the keys in which next differs, apart from those that a running migration can
+// replace at any moment: notify, windows and the approvers.
+func (m Migration) Changes(next Migration) []string {
+	var keys []string
+	a, b := reflect.ValueOf(m.fixedPart()), reflect.ValueOf(next.fixedPart())
+	for i := range a.NumField() {
+		if !reflect.DeepEqual(a.Field(i).Interface(), b.Field(i).Interface()) {
+			keys = append(keys, keyOfField(a.Type().Field(i).Name))
+		}
+	}
+	if m.hasRotatedSecret(next) {
+		keys = append(keys, "a secret in settings")
+	}
+	return slices.Compact(keys)
+}
+
+func keyOfField(name string) string {
+	if key, ok := map[string]string{"QuorumOnly": "zookeeper", "Soaks": "soak", "Nodes": "brokers or controllers", "WatchClients": "upgrade", "RequireRehearsal": "require_rehearsal"}[name]; ok {
+		return key
+	}
+	return strings.ToLower(name)
+}
+
+// hasRotatedSecret compares the values that both have read.
+func (m Migration) hasRotatedSecret(next Migration) bool {
+	for _, n := range m.Nodes {
+		for i, s := range n.Settings {
+			if s.Secret == nil {
+				continue
+			}
+			other, _ := next.Node(n.ID)
+			if i >= len(other.Settings) || other.Settings[i].Key != s.Key {
+				continue // the nodes differ anyway
+			}
+			was, errWas := s.Text()
+			now, errNow := other.Settings[i].Text()
+			if errWas == nil && errNow == nil && was != now {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (m Migration) fixedPart() Migration {

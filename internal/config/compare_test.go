@@ -8,7 +8,7 @@ import (
 )
 
 // An added cluster moves the lines of the others, which is no change to them.
-func TestSameCluster_IgnoresWhereAMigrationIsWritten(t *testing.T) {
+func TestChanges_IgnoresWhereAMigrationIsWritten(t *testing.T) {
 	paths, _ := filepath.Glob("testdata/*.good.yaml")
 	compared := 0
 	for _, path := range paths {
@@ -26,10 +26,10 @@ func TestSameCluster_IgnoresWhereAMigrationIsWritten(t *testing.T) {
 		}
 		for i, m := range before.Migrations {
 			other := after.Migrations[i]
-			if compared++; !m.SameCluster(other) {
+			if compared++; len(m.Changes(other)) > 0 {
 				t.Errorf("%s: %s differs from itself", path, m.Name)
 			}
-			if other.Nodes[0].Host += "x"; m.SameCluster(other) {
+			if other.Nodes[0].Host += "x"; len(m.Changes(other)) == 0 {
 				t.Errorf("%s: another host is no change", path)
 			}
 		}

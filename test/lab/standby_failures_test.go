@@ -47,10 +47,7 @@ func TestStandby_ReplacesAServiceThatCannotAct(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.surviveWithoutTheCluster()
-	f.drive(5*time.Minute, func(s status.Status) bool {
-		write(t, f.release, "")
-		return offers("dual-write")(s)
-	})
+	f.reloadsInARoll()
 	f.alert(notify.Resolved)
 	f.readsLogLoading()
 }
@@ -69,7 +66,7 @@ func startFailover(t *testing.T) *failover {
 		t.Fatalf("mount a small volume, which needs root: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(mirror, syscall.MNT_DETACH) }) // TempDir reports a failure
-	yaml := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "5m", CanaryInterval: "500ms"})
+	yaml := c.MigrationsYAML(lab.YAMLOptions{Name: "payments", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "5m", Soak: "77h", CanaryInterval: "500ms"})
 	yaml = strings.ReplaceAll(yaml, "stop: [", `stop: [sh, -c, '"$@" && while [ -d "$(dirname "$0")" ] && ! rm "$0" 2>/dev/null; do sleep 0.2; done', `+f.release+", ")
 	f.operator = newOperatorOf(t, c, "payments", yaml+fmt.Sprintf("    notify: {receivers: [{name: pager, kind: webhook, url: %q}]}\n", hook.URL))
 	f.drive(3*time.Minute, complete(cluster.Initial))
@@ -85,13 +82,7 @@ func (f *failover) survive(what, config string, fail func() (meanwhile func(stan
 	template := *f.operator
 	template.config = config
 	next := template.standby()
-	f.drive(4*time.Minute, func(s status.Status) bool {
-		if s.Step == nil || len(s.Step.Batch) != 1 || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.MirrorBehind }) {
-			return false
-		}
-		f.stopped = s.Step.Batch[0]
-		return !f.brokerRuns(f.stopped)
-	})
+	f.awaitStop()
 	failed, meanwhile := time.Now(), fail()
 	write(f.t, f.release, "")
 	next.until("the standby starts the broker when "+what, time.Minute, func() bool {
@@ -106,6 +97,16 @@ func (f *failover) survive(what, config string, fail func() (meanwhile func(stan
 	if f.operator = next; len(f.alerts) > 0 {
 		f.t.Errorf("an alert was sent without need: %+v", <-f.alerts)
 	}
+}
+
+func (f *failover) awaitStop() {
+	f.drive(4*time.Minute, func(s status.Status) bool {
+		if s.Step == nil || len(s.Step.Batch) != 1 || slices.ContainsFunc(s.Conditions, func(c status.Condition) bool { return c.ID == status.MirrorBehind }) {
+			return false
+		}
+		f.stopped = s.Step.Batch[0]
+		return !f.brokerRuns(f.stopped)
+	})
 }
 
 // supervise starts the service again when it has exited, as systemd does.
@@ -167,6 +168,27 @@ func (f *failover) surviveWithoutTheCluster() {
 			reloaded = true
 		}
 	})
+}
+
+// reloadsInARoll changes a gate and the soak while a broker is stopped, and completes the plan hybrid.
+func (f *failover) reloadsInARoll() {
+	f.awaitStop()
+	yaml, err := os.ReadFile(f.config)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	write(f.t, f.config, replaceText(f.t, replaceText(f.t, string(yaml), "gates: {", "gates: {max_fact_age: 40s, "), "77h", "78h"))
+	f.signal(syscall.SIGHUP)
+	f.until("the status names the changes", time.Minute, func() bool { return len(f.status().Unapplied) == 1 })
+	_, shown, _ := f.ask("status", f.name)
+	f.t.Log(shown)
+	s := f.drive(5*time.Minute, func(s status.Status) bool {
+		write(f.t, f.release, "")
+		return offers("dual-write")(s)
+	})
+	if len(s.Unapplied) > 0 || !strings.Contains(s.Headline, "78") {
+		f.t.Errorf("the offer is %q, and not applied are: %v", s.Headline, s.Unapplied)
+	}
 }
 
 func (f *failover) alert(kind notify.Kind) notify.Message {

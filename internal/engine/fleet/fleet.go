@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
@@ -28,11 +29,9 @@ type Fleet struct {
 // Member is one migration.
 type Member struct {
 	fleet     *Fleet
-	cfg       config.Migration
-	hosts     map[int32]string
+	config    atomic.Pointer[config.Migration]
 	after     []*Member // those that it names
 	ancestors []*Member // and those that they follow in turn
-	sharesZK  []*Member
 
 	status     func() status.Status // nil until its machine exists
 	reported   bool
@@ -45,32 +44,26 @@ type Member struct {
 func Members(migrations []config.Migration, f *Fleet) []*Member {
 	var members []*Member
 	for _, cfg := range migrations {
-		m := &Member{fleet: f, cfg: cfg, hosts: map[int32]string{}}
-		for _, n := range cfg.Nodes {
-			if !n.Access.IsPod() { // the same name in two Kubernetes clusters is not one host
-				m.hosts[n.ID] = strings.ToLower(n.Machine())
-			}
-		}
+		m := &Member{fleet: f}
+		m.Configure(cfg)
 		members = append(members, m)
 	}
 	return members
 }
+
+// Configure replaces the member's configuration, except for `after`.
+func (m *Member) Configure(cfg config.Migration) { m.config.Store(&cfg) }
+
+func (m *Member) cfg() *config.Migration { return m.config.Load() }
 
 // Join links members whose machines do not run yet, and sets the limit. Their `after` has been validated.
 func (f *Fleet) Join(members []*Member, maxRolling int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.maxRolling = maxRolling
+	f.members = append(f.members, members...)
 	for _, m := range members {
-		for _, other := range f.members {
-			if shareServer(m.cfg.ZooKeeper.Connect, other.cfg.ZooKeeper.Connect) {
-				m.sharesZK, other.sharesZK = append(m.sharesZK, other), append(other.sharesZK, m)
-			}
-		}
-		f.members = append(f.members, m)
-	}
-	for _, m := range members {
-		m.after = slices.DeleteFunc(slices.Clone(f.members), func(other *Member) bool { return !slices.Contains(m.cfg.After, other.cfg.Name) })
+		m.after = slices.DeleteFunc(slices.Clone(f.members), func(other *Member) bool { return !slices.Contains(m.cfg().After, other.cfg().Name) })
 	}
 	for _, m := range members {
 		m.addAncestors(m.after)
@@ -119,12 +112,12 @@ func (m *Member) Report(s record.State, idle, waiting bool) {
 func (m *Member) hostsOf(step plan.Step) []string {
 	ids := step.Batch
 	if step.Kind == plan.DrillStep {
-		ids = cluster.IDs(m.cfg.Inventory().Controllers)
+		ids = cluster.IDs(m.cfg().Inventory().Controllers)
 	}
 	var hosts []string
-	for _, id := range ids {
-		if host := m.hosts[id]; host != "" {
-			hosts = append(hosts, host)
+	for _, n := range m.cfg().Nodes {
+		if slices.Contains(ids, n.ID) && !n.Access.IsPod() && n.Machine() != "" { // the same name in two Kubernetes clusters is not one host
+			hosts = append(hosts, strings.ToLower(n.Machine()))
 		}
 	}
 	return hosts
@@ -173,7 +166,7 @@ func (m *Member) StartPlan(p plan.Plan) *schedule.Hold {
 }
 
 func (m *Member) holdsPlan(p plan.Plan) *schedule.Hold {
-	seen, name := m.view(), m.cfg.Name
+	seen, name := m.view(), m.cfg().Name
 	switch {
 	case !seen.known:
 		return hold(schedule.Wave, "the state of %s is not known yet", name)
@@ -200,16 +193,16 @@ func (m *Member) completed(s record.State, p plan.Plan) bool {
 		return s.Onward
 	}
 	// The phase's own plan comes after the upgrades that begin in it, except in finalize.
-	return p.Phase != cluster.Finalize && s.Phase == p.Phase && (!m.cfg.Journey() || p.Phase == cluster.Initial && s.Did(string(cluster.Initial)))
+	return p.Phase != cluster.Finalize && s.Phase == p.Phase && (!m.cfg().Journey() || p.Phase == cluster.Initial && s.Did(string(cluster.Initial)))
 }
 
 func (m *Member) criticalAncestor() *schedule.Hold {
 	for _, other := range m.ancestors {
 		switch seen := other.view(); {
 		case seen.status.Critical():
-			return hold(schedule.Wave, "%s, which this cluster follows, is critical", other.cfg.Name)
+			return hold(schedule.Wave, "%s, which this cluster follows, is critical", other.cfg().Name)
 		case !seen.known:
-			return hold(schedule.Wave, "the state of %s is not known yet", other.cfg.Name)
+			return hold(schedule.Wave, "the state of %s is not known yet", other.cfg().Name)
 		}
 	}
 	return nil
@@ -218,9 +211,9 @@ func (m *Member) criticalAncestor() *schedule.Hold {
 func (m *Member) ensembleInUse() *schedule.Hold {
 	m.fleet.mu.Lock()
 	defer m.fleet.mu.Unlock()
-	for _, other := range m.sharesZK {
-		if !other.state.Finished && !other.state.Onward {
-			return hold(schedule.Ensemble, "%s still uses the same ZooKeeper ensemble", other.cfg.Name)
+	for _, other := range m.fleet.members {
+		if other != m && !other.state.Finished && !other.state.Onward && shareServer(m.cfg().ZooKeeper.Connect, other.cfg().ZooKeeper.Connect) {
+			return hold(schedule.Ensemble, "%s still uses the same ZooKeeper ensemble", other.cfg().Name)
 		}
 	}
 	return nil
@@ -253,11 +246,11 @@ func (m *Member) claim(hosts []string, limited, passesBlocked bool) *schedule.Ho
 			continue
 		}
 		if other.rolling {
-			rolling = append(rolling, other.cfg.Name)
+			rolling = append(rolling, other.cfg().Name)
 		}
 		i := slices.IndexFunc(hosts, func(host string) bool { return slices.Contains(other.restarting, host) })
 		if i >= 0 && !(passesBlocked && other.state.Blocked != nil) {
-			return hold(schedule.Host, "%s is restarting a node on %s", other.cfg.Name, hosts[i])
+			return hold(schedule.Host, "%s is restarting a node on %s", other.cfg().Name, hosts[i])
 		}
 	}
 	if most := m.fleet.maxRolling; limited && !m.rolling && most > 0 && len(rolling) >= most {

@@ -56,6 +56,9 @@ func (m *Machine) loop(ctx context.Context) error {
 		if m.run.draining && m.run.safe() {
 			return m.run.leftUnfinished()
 		}
+		if m.replaceable() {
+			return ErrReplace
+		}
 	}
 }
 

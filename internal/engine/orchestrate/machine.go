@@ -101,6 +101,8 @@ type Deps struct {
 	// TryAgain is told of a retry, before anything is tried: what was refused a
 	// moment ago may go now. Nil is told nothing.
 	TryAgain func()
+	// Predecessor has ended with ErrReplace, or is nil. Its subscribers and commands reach this machine.
+	Predecessor *Machine
 	// Series keeps the series over a restart; nil: each start begins them anew.
 	Series SeriesStore
 	// Failpoint is called at each boundary of an action; tests end the process there.
@@ -139,9 +141,11 @@ type Machine struct {
 
 	monitor   status.Monitor
 	incidents incidentLog
-	board     board
+	board     *board
 	chart     chart
-	failure   failure
+	failure   *failure
+	proposal  atomic.Pointer[Proposal]
+	fit       proposalFit
 
 	approvers atomic.Pointer[[]string] // nil until a reload
 
@@ -157,7 +161,11 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 		deps.Fleet = alone{}
 	}
 	m := &Machine{env: &env{cfg: cfg, deps: deps}, commands: make(chan request), drain: make(chan struct{}),
-		failure: failure{broken: make(chan struct{}), halted: make(chan struct{})}}
+		board: &board{}, failure: &failure{broken: make(chan struct{}), halted: make(chan struct{})}}
+	if old := deps.Predecessor; old != nil {
+		m.commands, m.drain, m.board, m.failure, m.deps.Predecessor = old.commands, old.drain, old.board, old.failure, nil
+	}
+	m.Propose(Proposal{})
 	m.Reconfigure(cfg.Windows, "")
 	m.poll = &poller{env: m.env, snapshots: make(chan facts.Snapshot), kick: make(chan struct{}, 1)}
 	m.rec = &recorder{env: m.env, state: record.New(), halted: m.failure.halted}

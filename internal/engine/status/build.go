@@ -35,6 +35,7 @@ type Input struct {
 	Broken     string
 	Asked      *plan.Action // what a person is to do within an action of ours
 	StayOff    []string     // of each node that stays off after a reboot: what to type
+	Unapplied  []string     // sentences about changes to migrations.yaml
 	Now        time.Time
 
 	Monitor       Monitor
@@ -127,7 +128,7 @@ func Build(in Input) Status {
 	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
 	s.describeSchedule(in)
-	s.Reminders = afterAReboot(in)
+	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, afterAReboot(in)), in.Unapplied
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {

@@ -44,7 +44,8 @@ type Status struct {
 	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
 	Severity      Severity          `json:"severity"`
 	Problems      []Problem         `json:"problems"`            // most important first
-	Reminders     []string          `json:"reminders,omitempty"` // about nodes that do not start at boot
+	Reminders     []string          `json:"reminders,omitempty"` // Unapplied, and nodes that do not start at boot
+	Unapplied     []string          `json:"unapplied,omitempty"` // changes to migrations.yaml that are not in effect
 	Detail        string            `json:"detail"`              // the current decision, in terms of steps and gates
 	Conditions    []Condition       `json:"conditions"`          // most severe first
 	Headline      string            `json:"headline"`

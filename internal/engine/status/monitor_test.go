@@ -126,7 +126,7 @@ func TestMonitor_UnknownNeitherRaisesNorResolves(t *testing.T) {
 }
 
 func TestDetectors_CoverEveryCondition(t *testing.T) {
-	ids := []ConditionID{MigrationBroken}
+	ids := []ConditionID{MigrationBroken, ServiceDown} // reported without facts
 	for _, d := range detectors() {
 		if d.find != nil {
 			ids = append(ids, d.id)

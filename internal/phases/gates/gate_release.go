@@ -18,7 +18,7 @@ var releaseSecureGate = safety(ReleaseSecure, "MIG185", "The target Kafka versio
 	"The target Kafka version has a vulnerability that affects this cluster.", judgeReleaseSecure)
 
 func judgeReleaseSecure(l *look) {
-	l.todo = advice{action: "Set a version that has the fix under `software` in migrations.yaml, and restart the service."}
+	l.todo = advice{action: "Set a version that has the fix under `software` in migrations.yaml, and reload the service."}
 	var exposed release.Exposure
 	for _, n := range slices.Concat(l.controllers(), l.brokers()) {
 		file, _ := on(l, n, n.Name()+"'s properties file", l.v.Snapshot.Files)
@@ -33,7 +33,7 @@ var releaseSoundGate = availability(ReleaseSound, "MIG186", "migrator knows the 
 	"The target Kafka version is unknown or has a known bug.", judgeReleaseSound)
 
 func judgeReleaseSound(l *look) {
-	l.todo = advice{action: "Set another version under `software` in migrations.yaml, and restart the service. To continue with this version, read its upgrade notes and override the gate."}
+	l.todo = advice{action: "Set another version under `software` in migrations.yaml, and reload the service. To continue with this version, read its upgrade notes and override the gate."}
 	if version := l.v.Settings.Kafka4; version != "" && !release.Known(version) {
 		l.bad(version, "%s", release.Unknown(version))
 	}

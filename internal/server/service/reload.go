@@ -1,12 +1,22 @@
 package service
 
 import (
+	"context"
 	"errors"
 	"reflect"
 	"slices"
+	"strings"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/config"
+	"migrator/internal/config/secrets"
+	"migrator/internal/engine/orchestrate"
 	"migrator/internal/server/notify"
+)
+
+const (
+	afterRestart = " takes effect only after a restart of the service"
+	rejectedNote = "The last reload of migrations.yaml was rejected; the service log has the errors."
 )
 
 var errStopping = errors.New("the service is stopping")
@@ -29,8 +39,13 @@ type reloaded struct {
 }
 
 // Reload adds clusters, and replaces the receivers, the approvers, the change windows and max_rolling
-// of a service that is running. No machine is interrupted. After an error, nothing has changed.
-func (s *Service) Reload(file config.File) (Changes, error) { return s.request(&file) }
+// at once. A migration applies its other changes between two steps. After an error, nothing has changed.
+func (s *Service) Reload(file config.File) (Changes, error) {
+	for _, m := range file.Migrations {
+		_ = secrets.Fill(context.Background(), m) // a secret that cannot be read counts as unchanged
+	}
+	return s.request(&file)
+}
 
 // ReloadRejected holds every scheduled plan until the next reload succeeds: the rejected file
 // may have had a freeze date for any of them.
@@ -52,7 +67,8 @@ func (s *Service) request(file *config.File) (Changes, error) {
 func (s *Service) reload(l *life, file *config.File) reloaded {
 	if file == nil {
 		for _, r := range s.all() {
-			r.machine.Reconfigure(r.windows, "the last reload of migrations.yaml was rejected")
+			r.hold, r.proposal.Others = "the last reload of migrations.yaml was rejected", []string{rejectedNote}
+			r.configure()
 		}
 		return reloaded{}
 	}
@@ -69,7 +85,7 @@ func (s *Service) reload(l *life, file *config.File) reloaded {
 		old, exists := present[m.Name]
 		delete(present, m.Name)
 		switch {
-		case exists && !old.SameCluster(m):
+		case exists && (!slices.Equal(old.After, m.After) || (old.QuorumOnly || m.QuorumOnly) && len(old.Changes(m)) > 0):
 			c.Pending = append(c.Pending, "the changes to "+m.Name)
 		case exists:
 		case m.QuorumOnly:
@@ -81,8 +97,10 @@ func (s *Service) reload(l *life, file *config.File) reloaded {
 	for name := range present {
 		c.Pending = append(c.Pending, "the removal of "+name)
 	}
+	var shared []string
 	if was, now := s.opts.File.Service, file.Service; was.URL != now.URL || !reflect.DeepEqual(was.Login, now.Login) || !slices.Equal(was.TrustedProxies, now.TrustedProxies) {
-		c.Pending = append(c.Pending, "service.url, service.login or service.trusted_proxies")
+		const keys = "service.url, service.login or service.trusted_proxies"
+		c.Pending, shared = append(c.Pending, keys), []string{"The change to " + keys + afterRestart + "."}
 	}
 	slices.Sort(c.Pending)
 
@@ -99,23 +117,42 @@ func (s *Service) reload(l *life, file *config.File) reloaded {
 	s.quorums.add(quorums)
 	l.helpers = append(l.helpers, s.quorums.watch(l.ctx, quorums))
 	for _, r := range existing {
+		r.hold, r.proposal = "", orchestrate.Proposal{Others: shared}
 		if i := slices.IndexFunc(file.Migrations, func(m config.Migration) bool { return m.Name == r.cfg.Name }); i >= 0 {
 			s.update(l, r, file.WithDefaultPage(file.Migrations[i]))
 		} else {
-			r.machine.Reconfigure(r.windows, "this cluster was removed from migrations.yaml, which takes effect only after a restart of the service")
+			r.needsRestart("the removal of this migration from migrations.yaml")
 		}
+		r.configure()
 	}
 	return reloaded{Changes: c}
 }
 
-func (s *Service) update(l *life, r *running, m config.Migration) {
-	unapplied := ""
-	if !r.cfg.SameCluster(m) {
-		unapplied = "migrations.yaml has changes to this cluster that take effect only after a restart of the service"
+// configure passes what the reloads have found to the machine.
+func (r *running) configure() {
+	hold := r.hold
+	if hold == "" && r.proposal.Next != nil {
+		hold = "migrations.yaml has changes to this cluster that are not in effect yet"
 	}
-	r.windows = m.Windows
-	r.machine.Reconfigure(r.windows, unapplied)
-	r.machine.SetApprovers(m.Approvers)
+	r.machine.Reconfigure(r.windows, hold)
+	r.machine.SetApprovers(r.approvers)
+	r.machine.Propose(r.proposal)
+}
+
+// needsRestart holds the migration's unattended plans for a change that a reload cannot apply.
+func (r *running) needsRestart(change string) {
+	r.hold = change + afterRestart
+	r.proposal.Others = append(slices.Clip(r.proposal.Others), humanize.Capitalize(r.hold)+".")
+}
+
+func (s *Service) update(l *life, r *running, m config.Migration) {
+	if !slices.Equal(r.cfg.After, m.After) {
+		r.needsRestart("the change to `after` in migrations.yaml")
+	}
+	m.After, r.windows, r.approvers = r.cfg.After, m.Windows, m.Approvers
+	if changes := r.cfg.Changes(m); len(changes) > 0 {
+		r.proposal.Next, r.proposal.Changes = &m, strings.Join(changes, ", ")
+	}
 	if reflect.DeepEqual(r.receivers, m.Notify) {
 		return
 	}

@@ -91,7 +91,7 @@ func TestReload_AddsClustersAndReceiversAndInterruptsNothing(t *testing.T) {
 	if now, _ := s.Machine("a"); now != machine || <-notified != "a" {
 		t.Error("the first cluster has another machine, or its new receiver got another cluster's message")
 	}
-	first.Gates.StepTimeout++
+	first.After = []string{"bb"}
 	if changes, err = s.Reload(config.File{Migrations: []config.Migration{first}}); err != nil || !slices.Contains(changes.Pending, "the changes to a") {
 		t.Errorf("%+v, %v", changes, err)
 	}
@@ -206,7 +206,7 @@ func TestReload_AppliesWindowsAndHoldsScheduledPlansForOtherChanges(t *testing.T
 	reload(m, 0)
 	held(schedule.Window)
 
-	m.Gates.StepTimeout++
+	m.After = []string{"other"}
 	reload(m, 1)
 	held(schedule.Configuration)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/datadir/mirror"
+	"migrator/internal/engine/orchestrate"
 	"migrator/internal/server/notify"
 )
 
@@ -16,12 +17,12 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	defer close(s.ended)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &life{ctx: ctx, results: make(chan error), fitness: fitness{started: time.Now()}, unlisted: map[string]work{},
+	l := &life{ctx: ctx, results: make(chan result), fitness: fitness{started: time.Now()}, unlisted: map[string]work{},
 		unmanaged: notify.Unmanaged{File: s.opts.File, DataDir: s.dataDir, Log: s.log}}
 	defer l.unmanaged.Stop()
 	checks := time.NewTicker(checkInterval)
 	defer checks.Stop()
-	defer l.stopHelpers()
+	defer s.stopHelpers(l)
 	for _, r := range s.all() {
 		s.start(l, r)
 	}
@@ -34,8 +35,13 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	// A service that only watches quorums has no machine whose end would be its own.
 	for done, ending := ctx.Done(), false; l.active > 0 || !ending && len(s.all()) == 0; {
 		select {
-		case err := <-l.results:
-			errs, l.active = append(errs, err), l.active-1
+		case r := <-l.results:
+			if errors.Is(r.err, orchestrate.ErrReplace) {
+				if r.err = s.replace(l, r.of); r.err != nil {
+					cancel() // a restart or a standby is better than a migration that nothing runs
+				}
+			}
+			errs, l.active = append(errs, r.err), l.active-1
 		case <-done:
 			done, ending = nil, true
 		case <-drain:
@@ -86,7 +92,7 @@ func (s *Service) drain() {
 // life is the state of one Run.
 type life struct {
 	ctx     context.Context
-	results chan error // of the machines
+	results chan result // of the machines
 	active  int
 	helpers []func() // each stops a goroutine and waits for it
 
@@ -95,7 +101,20 @@ type life struct {
 	unmanaged notify.Unmanaged
 }
 
-func (l *life) stopHelpers() {
+type result struct {
+	of  *running
+	err error
+}
+
+func (r *running) stopHelpers() {
+	r.stopFill()
+	r.stopNotifier()
+}
+
+func (s *Service) stopHelpers(l *life) {
+	for _, r := range s.all() {
+		r.stopHelpers()
+	}
 	for _, stop := range l.helpers {
 		stop()
 	}
@@ -103,13 +122,13 @@ func (l *life) stopHelpers() {
 
 func (s *Service) start(l *life, r *running) {
 	r.startNotifier(l.ctx)
-	l.helpers = append(l.helpers, s.fill(l.ctx, r), func() { r.stopNotifier() })
+	r.stopFill = s.fill(l.ctx, r)
 	l.active++
 	go func() {
 		if err := r.machine.Run(l.ctx); err != nil && !errors.Is(err, context.Canceled) {
-			l.results <- fmt.Errorf("migration %s: %w", r.cfg.Name, err)
+			l.results <- result{r, fmt.Errorf("migration %s: %w", r.cfg.Name, err)}
 		} else {
-			l.results <- nil
+			l.results <- result{of: r}
 		}
 	}()
 }

@@ -75,7 +75,12 @@ type running struct {
 	// These belong to Run.
 	receivers    config.Notify
 	windows      *config.Windows
+	approvers    []string
+	member       *fleet.Member
+	proposal     orchestrate.Proposal
+	hold         string // why no plan starts unattended, apart from the proposal
 	stopNotifier func()
+	stopFill     func()
 }
 
 // Open opens the store and replays every migration's journal. Nothing runs yet.
@@ -87,7 +92,7 @@ func (s *Service) add(file config.File, migrations []config.Migration) ([]*runni
 	var added []*running
 	members := fleet.Members(migrations, s.fleet)
 	for i, m := range migrations {
-		r, err := s.open(m, members[i])
+		r, err := s.open(m, members[i], nil)
 		if err != nil {
 			for _, r := range added {
 				err = errors.Join(err, r.close())
@@ -100,7 +105,7 @@ func (s *Service) add(file config.File, migrations []config.Migration) ([]*runni
 			return nil, err
 		}
 		m = file.WithDefaultPage(m)
-		r.receivers, r.windows = m.Notify, m.Windows
+		r.receivers, r.windows, r.approvers = m.Notify, m.Windows, m.Approvers
 		r.teller.Store(notify.New(m, s.dataDir, s.log))
 		added = append(added, r)
 	}
@@ -120,12 +125,12 @@ func (s *Service) all() []*running {
 
 func known(kind string) bool { return slices.Contains(record.Kinds(), record.Kind(kind)) }
 
-func (s *Service) open(m config.Migration, member *fleet.Member) (*running, error) {
+func (s *Service) open(m config.Migration, member *fleet.Member, predecessor *orchestrate.Machine) (*running, error) {
 	if s.connect != nil {
-		return s.openConnected(m)
+		return s.openConnected(m, member, predecessor)
 	}
 	o := s.opts
-	r := &running{cfg: m, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name})}
+	r := &running{cfg: m, member: member, canary: newWorkload(m), driver: newDriver(m, book{s.store, m.Name})}
 	var err error
 	backup := func(ctx context.Context, plan string) (string, error) { return keepZnodes(ctx, m, o.DataDir, plan) }
 	if r.executor, err = execute.New(m, s.store.Blobs(), execute.Deps{Client: r.canary, ZNodes: r.driver.session, Backup: backup}); err != nil {
@@ -138,12 +143,13 @@ func (s *Service) open(m config.Migration, member *fleet.Member) (*running, erro
 	}
 	r.machine, err = orchestrate.NewOrBroken(m, orchestrate.Deps{Observer: r.observer, Executor: r.executor, Journal: book{s.store, m.Name},
 		Blobs: s.store.Blobs(), Canary: r.canary, Log: o.Log, Now: time.Now, Failpoint: o.Failpoint, TryAgain: remote.TryAgain, StaysOff: survey.StaysOff,
-		Series:     seriesStore{s.store, m.Name},
-		Claim:      func(id string) error { return s.claim(id, m.Name) },
-		Lock:       r.driver,
-		Fleet:      member,
-		Mirror:     s.mirrorBehind,
-		KeepZnodes: backup})
+		Series:      seriesStore{s.store, m.Name},
+		Claim:       func(id string) error { return s.claim(id, m.Name) },
+		Lock:        r.driver,
+		Fleet:       member,
+		Predecessor: predecessor,
+		Mirror:      s.mirrorBehind,
+		KeepZnodes:  backup})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("migration %s: %w", m.Name, err), r.close())
 	}

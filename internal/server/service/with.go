@@ -37,14 +37,15 @@ func OpenWith(o Options, connect Connect) (*Service, error) {
 	return s, nil
 }
 
-func (s *Service) openConnected(m config.Migration) (*running, error) {
+func (s *Service) openConnected(m config.Migration, member *fleet.Member, predecessor *orchestrate.Machine) (*running, error) {
 	b := book{s.store, m.Name}
 	deps := s.connect(m, b.Read, s.store.Blobs())
 	deps.Journal, deps.Series, deps.Blobs, deps.Log, deps.Now, deps.Failpoint = b, seriesStore{s.store, m.Name}, s.store.Blobs(), cmp.Or(deps.Log, s.log), time.Now, s.opts.Failpoint
 	deps.Claim, deps.Mirror = func(id string) error { return s.claim(id, m.Name) }, s.mirrorBehind
+	deps.Predecessor = predecessor
 	machine, err := orchestrate.NewOrBroken(m, deps)
 	if err != nil {
 		return nil, fmt.Errorf("migration %s: %w", m.Name, err)
 	}
-	return &running{cfg: m, machine: machine}, nil
+	return &running{cfg: m, member: member, machine: machine}, nil
 }

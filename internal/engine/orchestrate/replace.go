@@ -1,0 +1,63 @@
+package orchestrate
+
+import (
+	"errors"
+
+	"migrator/internal/config"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
+)
+
+// ErrReplace ends Run when a machine with the proposed configuration can take over. That one
+// resumes from the journal, so a reload has no other path than a restart of the service.
+var ErrReplace = errors.New("the configuration has changed")
+
+// Proposal is what a reload has found, and has not applied.
+type Proposal struct {
+	Next    *config.Migration // nil: this machine continues
+	Changes string            // names what differs in Next
+	Others  []string          // sentences about changes that no new machine applies
+}
+
+// Propose replaces the last proposal.
+func (m *Machine) Propose(p Proposal) { m.proposal.Store(&p) }
+
+// proposalFit caches whether a proposal would cancel the running plan.
+type proposalFit struct {
+	proposal *Proposal
+	digest   string
+	cancels  bool
+}
+
+// replaceable reports that a new machine would interrupt nothing. A blocked plan takes any change,
+// because the change may be its remedy.
+func (m *Machine) replaceable() bool {
+	p, s := m.proposal.Load(), m.rec.state
+	switch {
+	case p.Next == nil, m.run.draining, m.rec.broken != nil, len(m.run.busy) > 0, len(m.cmds.pending) > 0:
+		return false
+	case s.Run == nil, s.Blocked != nil:
+		return true
+	case s.Section() != plan.NoSection, len(s.Starts()) > 0: // a starting broker must stay under watch
+		return false
+	}
+	if m.fit.proposal != p || m.fit.digest != s.Run.Plan.Digest {
+		// If the files cannot be read, the change may be what makes them readable. The next machine compares again.
+		files, _ := planner.Rerendered(s, p.Next.Without(s.LostNodes()), m.eval.Snapshot, m.deps.Blobs.Get, new(planner.Memo))
+		m.fit = proposalFit{p, s.Run.Plan.Digest, len(files)+len(planner.Conflicts(s, *p.Next)) > 0}
+	}
+	return !m.fit.cancels
+}
+
+// unapplied describes each change that is not in effect.
+func (m *Machine) unapplied() []string {
+	p := m.proposal.Load()
+	if p.Next == nil {
+		return p.Others
+	}
+	when := "after the current step."
+	if m.fit.proposal == p && m.fit.cancels {
+		when = "after the running plan, because they would cancel it."
+	}
+	return append([]string{"The changes to " + p.Changes + " in migrations.yaml take effect " + when}, p.Others...)
+}
