@@ -112,7 +112,7 @@ func tile(s status.Status, n status.Node) Tile {
 	is := func(mark, state, word string) { t.Mark, t.State, t.Word = mark, state, word }
 	switch {
 	case n.Lost:
-		is("✗", "dead", "accepted as lost")
+		is("✗", "dead", n.Excluded())
 	case t.InBatch && s.Step.Kind == plan.Roll && s.Blocked == nil && !(troubled && gateIs(s, gates.Restarted, "pass") && gateIs(s, gates.ModeReached, "pass") && gateIs(s, gates.ISRAsBefore, "pass")):
 		is("↻", "restarting", "restarting")
 	case t.InBatch && s.Step.Kind == plan.Provision && s.Blocked == nil && (stopped || n.Mode == nil):

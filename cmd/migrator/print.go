@@ -181,7 +181,7 @@ func writeNodes(b *strings.Builder, nodes []status.Node) {
 			mode += ", planned: " + string(*n.WantedMode)
 		}
 		if n.Lost {
-			mode += ", accepted as lost"
+			mode += ", " + n.Excluded()
 		}
 		leads := ""
 		if n.Leader {

@@ -20,6 +20,13 @@ func WhyNotAbandon(s record.State, snap facts.Snapshot) string {
 	if s.Run == nil {
 		return "no plan is running"
 	}
+	if s.Member() != nil { // the same command plans what is left
+		step, _ := s.OpenStep()
+		if len(s.StoppedByUs())+len(s.Starts()) > 0 && s.Blocked == nil || slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return s.Run.Actions[a.ID].Running }) {
+			return "its step is in progress"
+		}
+		return ""
+	}
 	// What is left of an upgrade plan follows from the facts. Half a migration needs a revert.
 	p := s.Run.Plan
 	if row, _ := catalog.Named(p.Called()); (!row.Journey || p.Revert) && slices.ContainsFunc(p.Steps, func(step plan.Step) bool {

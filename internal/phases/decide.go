@@ -110,11 +110,19 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 	if d, ok := alarm(s, in); ok {
 		return d
 	}
+	if in.Located.Unlisted {
+		b := record.Blocked{What: in.Located.Emergency, Ends: ending(s, record.EndsWithPhase)}
+		b.ToDo = thenRetry(b, "list the node in migrations.yaml and reload the service, or stop and unregister it")
+		return Decision{Verb: Block, Why: b.What, Blocked: blocking(b, fault(gates.Inventory), b.What)}
+	}
 	if in.Located.Emergency != "" {
 		return Decision{Verb: Block, Why: in.Located.Emergency, Blocked: blocking(record.Blocked{What: in.Located.Emergency, ToDo: "no action runs automatically; check the named nodes, then run `migrator retry`"},
 			"The cluster is in a state that migrator cannot handle.", in.Located.Emergency)}
 	}
-	if d, ok := move(s, in); ok {
+	if strays := Strays(s, in.Snapshot, in.Inventory); len(strays) > 0 {
+		return strayBlock(strays[0])
+	}
+	if d, ok := move(s, in); ok && s.Member() == nil {
 		return d
 	}
 	step, ok := s.OpenStep()
@@ -274,7 +282,7 @@ func ready(s record.State, step plan.Step) bool {
 // stops for good do not count: a failed copy has halted some before, and what
 // they held is compared with ZooKeeper anyway.
 func unclean(s record.State, step plan.Step) (plan.Action, bool) {
-	if step.Kind == plan.StopControllers || s.Run.UncleanToo {
+	if step.Kind == plan.StopControllers || step.Kind == plan.Membership || s.Run.UncleanToo {
 		return plan.Action{}, false
 	}
 	for _, a := range s.Work(step) {

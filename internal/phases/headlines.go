@@ -49,7 +49,9 @@ func failedTo(a plan.Action, inv cluster.Inventory) string {
 		return "The level of kafka.request.logger could not be changed."
 	case plan.StopZooKeeper:
 		return "A ZooKeeper server did not stop."
-	case plan.FormatDirs:
+	case plan.Unregister:
+		return "The broker could not be unregistered."
+	case plan.FormatDirs, plan.CreateMeta, plan.ConvertMeta:
 		return "The log directories of " + node + " could not be formatted."
 	case plan.Archive:
 		return "The log directories of " + node + " could not be archived."

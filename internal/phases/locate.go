@@ -19,13 +19,14 @@ type Located struct {
 	Refused string
 	// Emergency is a state that nothing but a person may touch.
 	Emergency string
+	Unlisted  bool // the emergency is a node that migrations.yaml lacks
 }
 
 // Locate answers from the facts alone, or "cannot tell" unless every broker's mode is known.
 func Locate(s facts.Snapshot, inv cluster.Inventory) Located {
 	out, doubt := strangers(s, inv)
 	if out != "" {
-		return Located{Why: out, Emergency: out}
+		return Located{Why: out, Emergency: out, Unlisted: true}
 	}
 	if doubt != "" {
 		return Located{Why: "cannot determine the phase: " + doubt}

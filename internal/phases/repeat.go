@@ -20,12 +20,12 @@ const (
 // is none, because its failure is a result.
 func isRequest(a plan.Action) bool {
 	return slices.Contains([]plan.ActionKind{plan.ElectPreferred, plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.LastBackup,
-		plan.CreateStates, plan.MetadataWrite, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels}, a.Kind)
+		plan.Unregister, plan.CreateStates, plan.MetadataWrite, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels}, a.Kind)
 }
 
 // checksItsEffect reports that an action on a node finds out what an earlier try has done.
 func checksItsEffect(a plan.Action) bool {
-	return slices.Contains([]plan.ActionKind{plan.Write, plan.FormatDirs, plan.Enable, plan.Disable, plan.Archive}, a.Kind)
+	return slices.Contains([]plan.ActionKind{plan.Write, plan.CreateMeta, plan.ConvertMeta, plan.FormatDirs, plan.Enable, plan.Disable, plan.Archive}, a.Kind)
 }
 
 func failedActions(s record.State, step plan.Step) []plan.Action {
@@ -113,7 +113,7 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 		st := s.Run.Actions[a.ID]
 		running, known := in.Snapshot.Running[*a.Node].Fresh(st.Ended).Get()
 		file, read := in.Snapshot.Files[*a.Node].Fresh(st.Ended).Get()
-		if read && file.SHA256 != s.Files[*a.Node] && !(file.Exists && file.SHA256 == step.Writes(*a.Node)) {
+		if read && file.SHA256 != s.Expected()[*a.Node] && !(file.Exists && file.SHA256 == step.Writes(*a.Node)) {
 			return editedMeanwhile(s, step, called(in.Inventory, *a.Node)), true
 		}
 		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))

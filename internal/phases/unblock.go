@@ -50,7 +50,10 @@ func causeIsGone(s record.State, in Situation) bool {
 			return s.Run.Actions[a.ID].Failed || s.Run.Actions[a.ID].Running
 		})
 	case record.EndsWithPhase:
-		return in.Located.OK && in.Located.Phase == s.Phase
+		d, _ := move(s, in)
+		return in.Located.OK && (d.Verb != Drift || len(Strays(s, in.Snapshot, in.Inventory)) > 0) // strays have their own block
+	case record.EndsWithMembers:
+		return in.Located.OK && len(Strays(s, in.Snapshot, in.Inventory)) == 0
 	default:
 		v, ok := in.Judgement.Verdict(s.Blocked.Gate)
 		return ok && v.Result == gates.Pass

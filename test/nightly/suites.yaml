@@ -194,6 +194,12 @@ suites:
       - TestAMigrationBegunByHandAndStuckIsExplained
       - TestStandby_RestartsTheStoppedBrokerAndKeepsTheSoak
 
+  - name: members
+    covers: [engine, internal/revert, internal/configgen, internal/kafka/kafkaadmin, internal/server/service]
+    package: test/lab
+    tests:
+      - TestMembers_AddReplaceAndRemoveInEveryPhase
+
   - name: standby
     covers: [internal/datadir/..., internal/server/service, internal/server/notify, internal/engine/orchestrate, internal/remote/noderead]
     package: test/lab

@@ -38,6 +38,7 @@ type Task struct {
 	Step      plan.Step
 	Action    plan.Action
 	ClusterID string
+	Member    *plan.Member // of the running plan
 	Try       int
 	Restore   bool // a start that brings a node back after another action failed
 	// Permit allows a disruptive action. Without one, the action only completes what an earlier try began.
@@ -161,6 +162,10 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.format(ctx, t)
 	case plan.Start:
 		return e.start(ctx, t)
+	case plan.CreateMeta, plan.ConvertMeta:
+		return e.writeMeta(ctx, t)
+	case plan.Unregister:
+		return e.unregister(ctx, t)
 	case plan.FindSoftware:
 		return e.findSoftware(ctx, t)
 	case plan.Install:
@@ -233,7 +238,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 		return e.probeZnodes(ctx)
 	case plan.RunDrill:
 		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated when its gates pass", nil
-	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary,
+	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary, plan.CreateMeta, plan.ConvertMeta, plan.Unregister,
 		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,

@@ -35,7 +35,7 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	}
 	limited, cancel := context.WithTimeout(ctx, e.m.Gates.StepTimeout)
 	defer cancel()
-	if downAlready(limited, n, node) {
+	if (n.Role == cluster.Controller || t.Member != nil) && downAlready(limited, n, node) {
 		return Result{Detail: "the node was not running, so nothing was stopped"}, nil
 	}
 	if t.Step.Kind == plan.StopControllers && t.Permit != nil {
@@ -84,9 +84,6 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 // downAlready: somebody stopped the controller before us, as the alarms ask for.
 // How it ended is not ours to prove, and a controller loses nothing by it.
 func downAlready(ctx context.Context, n config.Node, node remote.Node) bool {
-	if n.Role != cluster.Controller {
-		return false
-	}
 	running, err := mayRun(ctx, n, node)
 	return err == nil && !running
 }

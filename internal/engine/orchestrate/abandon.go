@@ -24,10 +24,9 @@ func (c *commander) abandon(r request) error {
 		return err
 	}
 	ref := record.PlanRef{Of: p.Of, Phase: p.Phase, Digest: p.Digest, Why: strings.TrimSuffix("abandoned by an operator: "+r.Reason, ": "), Abandoned: true}
-	if err := c.note(r, record.KindPlanVoid, record.Body{Plan: &ref}); err != nil {
-		return err
+	if !c.run.endPlan(record.KindPlanVoid, r.Actor, record.Body{From: r.From, Plan: &ref}) {
+		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
 	}
-	c.eval.conflicts, c.eval.lost.why = nil, nil
 	if r.Verb == Advance {
 		if err := c.note(r, record.KindSkipped, record.Body{Plan: &record.PlanRef{Of: p.Called(), Phase: p.Phase}}); err != nil {
 			return err

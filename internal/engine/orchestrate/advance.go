@@ -54,7 +54,7 @@ func (c *commander) early(r request) (error, bool) {
 	if run == nil {
 		return nil, false
 	}
-	if r.Verb == Revert {
+	if r.Verb == Revert || r.Verb == Node {
 		if r.Digest != "" && r.Digest == run.Plan.Digest {
 			return c.liftHolds(r), true
 		}
@@ -135,6 +135,9 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	if w.Verb == Retry {
 		return c.retry(w.request), false
+	}
+	if w.Verb == Node {
+		return c.changeMember(w.request), false
 	}
 	if w.Verb == Drill {
 		return c.startDrill(w.request), false

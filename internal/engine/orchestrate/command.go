@@ -24,6 +24,7 @@ const (
 	Revert    Verb = "revert"
 	Withdraw  Verb = "withdraw"  // the first of two approvals
 	Abandon   Verb = "abandon"   // the running plan
+	Node      Verb = "node"      // add, replace or remove a broker
 	Rehearsal Verb = "rehearsal" // register a green one
 )
 
@@ -37,8 +38,9 @@ type Command struct {
 	Confirm   string // the migration's name, typed
 	Accept    string // availability gate accepted with Reason
 	Reason    string
-	Skip      string        // advance: an optional plan that is done without
-	Kind      string        // drill: clean | crash
+	Skip      string // advance: an optional plan that is done without
+	Kind      string // drill: clean | crash; node: add | replace | remove
+	Node      *int32
 	To        cluster.Phase // revert: load | initial | software
 	Rehearsal *gates.Rehearsal
 	At        time.Time // advance: when the plan is to start; zero: as soon as it may
@@ -126,7 +128,7 @@ func (c *commander) command(r request) {
 		return
 	}
 	switch r.Verb {
-	case Advance, Drill, Revert, Abandon:
+	case Advance, Drill, Revert, Abandon, Node:
 		c.wait(r)
 	case Pause:
 		c.answer(r, c.pause(r))

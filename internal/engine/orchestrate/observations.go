@@ -7,6 +7,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -16,6 +17,9 @@ func (j *recorder) recordObservations(s facts.Snapshot) {
 	j.recordRelisted(s)
 	j.bind(s)
 	j.noteReturned(s)
+	for _, id := range phases.NotAdded(j.state, s, j.inv) {
+		j.append(record.KindListed, service, record.Body{Listed: &id})
+	}
 }
 
 // recordRelisted accepts files that `migrator quorum` has changed: the known file with the

@@ -71,9 +71,14 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 	short, notPreferred := dataBaseline(x.eval.Snapshot)
 	files := map[int32]string{}
 	for id, f := range x.eval.Snapshot.Files {
-		if v, ok := f.Get(); ok && v.Exists {
+		if v, ok := f.Get(); ok && v.Exists && x.rec.state.Absent[id] == "" {
 			files[id] = v.SHA256
 		}
+	}
+	if m := built.Plan.Member; m != nil { // this approval accepts neither an edit elsewhere nor a short ISR
+		expected := x.rec.state.Expected()
+		maps.DeleteFunc(files, func(id int32, _ string) bool { return id == m.Node || expected[id] != "" })
+		short = x.rec.state.Short
 	}
 	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstApproval(built.Plan, by),
 		ForeignOffset: built.Plan.Revert && gates.ForeignOffset(x.eval.Snapshot), Short: short, NotPreferred: notPreferred, Files: files, Verdicts: x.eval.seenVerdicts(phases.EnterKey(built.Plan.Called()))}})

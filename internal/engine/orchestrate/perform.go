@@ -48,7 +48,7 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 		return x.closeStep(d.Step)
 	case phases.ClosePlan:
 		run := x.rec.state.Run.Plan
-		return x.rec.append(record.KindPlanDone, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest}})
+		return x.endPlan(record.KindPlanDone, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest}})
 	case phases.Onward:
 		return x.rec.append(record.KindOnward, service, record.Body{})
 	case phases.Finish:
@@ -111,10 +111,9 @@ func (x *runner) closeStep(step plan.Step) bool {
 func (x *runner) void() bool {
 	run := x.rec.state.Run.Plan
 	why := x.eval.planConflict()
-	if !x.rec.append(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
+	if !x.endPlan(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
-	x.eval.conflicts, x.eval.lost.why = nil, nil
 	return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{What: why,
 		ToDo: "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest", Headline: "The approved plan no longer matches the configuration.", Why: why}})
 }

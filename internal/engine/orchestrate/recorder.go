@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"time"
 
 	"migrator/internal/config"
@@ -44,8 +45,8 @@ func (j *recorder) append(kind record.Kind, actor string, body record.Body) bool
 		j.fail(fmt.Errorf("append to the journal: %w", err))
 		return false
 	}
-	j.state = next
-	if kind == record.KindAccepted || kind == record.KindReturned {
+	same := maps.Equal(j.state.Lost, next.Lost)
+	if j.state = next; !same {
 		j.leaveOut()
 	}
 	j.tell(kind, e.Seq, body)

@@ -38,7 +38,7 @@ func (m *Machine) replaceable() bool {
 		return false
 	case s.Run == nil, s.Blocked != nil:
 		return true
-	case s.Section() != plan.NoSection, len(s.Starts()) > 0: // a starting broker must stay under watch
+	case s.Section() != plan.NoSection, s.Member() != nil, len(s.Starts()) > 0: // a starting broker must stay under watch
 		return false
 	}
 	if m.fit.proposal != p || m.fit.digest != s.Run.Plan.Digest {

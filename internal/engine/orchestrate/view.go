@@ -28,6 +28,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		return v
 	}
 	v.Plan, v.Revert = e.rec.state.Run.Plan.Phase, e.rec.state.Run.Plan.Revert
+	v.Member = e.rec.state.Member()
 	step, opened := e.rec.state.OpenStep()
 	if !opened {
 		next := restartorder.NextStep(e.rec.state, e.Snapshot, e.rec.inv, e.Ahead)

@@ -99,7 +99,7 @@ func Build(in Input) Status {
 	}
 	for _, n := range in.Inventory.Lost {
 		lost := nodeOf(&in, n, replicas)
-		lost.Lost = true
+		lost.Lost, lost.Absent = true, in.State.Absent[n.ID]
 		s.Nodes = append(s.Nodes, lost)
 	}
 	s.Soak, s.Drill = soakOf(in), drillOf(in)
@@ -128,7 +128,7 @@ func Build(in Input) Status {
 	s.Approvals = approvalsOf(in)
 	s.describeApprovals(in)
 	s.describeSchedule(in)
-	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, afterAReboot(in)), in.Unapplied
+	s.Reminders, s.Unapplied = slices.Concat(in.Unapplied, absentBrokers(&in), afterAReboot(in)), in.Unapplied
 	s.Detail = detailOf(in, s)
 	s.Headline, s.Next = s.Story.Headline, strings.Join(append([]string{Instruction(s.Story.ToDo, s.Story.Act)}, s.Reminders...), "; ")
 	for i, g := range s.Gates {

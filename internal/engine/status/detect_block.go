@@ -6,8 +6,10 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // blockedStep prefers what is wrong now to what was recorded when the block began.
@@ -72,6 +74,10 @@ func recordedBlock(in *Input) Problem {
 	p := Problem{Headline: cmp.Or(b.Headline, faultOf(b.Gate), "A step is blocked and needs your attention."), Cause: cmp.Or(b.Why, b.What), Action: cmp.Or(b.Action, b.ToDo)}
 	if v, _ := in.Judgement.Verdict(b.Gate); b.Gate == gates.SomeoneActs && v.Result == gates.Fail {
 		p.Cause = v.Reason().Summary // it has a duration
+	}
+	if strays := phases.Strays(in.State, in.Snapshot, in.Inventory); b.Ends == record.EndsWithMembers && len(strays) > 0 {
+		p.Nodes = strays
+		return p.running("Run %s, and approve its plan.", nodeAct(in, "add", strays[0]))
 	}
 	step, _ := in.State.OpenStep()
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {

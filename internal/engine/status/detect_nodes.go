@@ -17,6 +17,9 @@ import (
 // watched are the nodes that should run now. Those that the open step restarts should not,
 // nor should controllers that do not exist yet or were stopped permanently.
 func watched(in *Input, n cluster.Node) bool {
+	if m := in.State.Member(); m != nil && m.Node == n.ID && !in.Snapshot.API[n.ID].Known() {
+		return false // the advice to start it would bypass the plan's gates
+	}
 	if step, ok := in.State.OpenStep(); ok && !in.held && slices.Contains(step.Batch, n.ID) || slices.Contains(in.stopped, n.ID) || in.State.Lost[n.ID] {
 		return false
 	}
@@ -165,6 +168,9 @@ func describeNodes(in *Input, ids []int32) Problem {
 	switch {
 	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
 		return p.running("Run %s and follow its advice: it says whether a start is safe, and what to fix first.", quorumAct(in))
+	case emptied(in, n.ID):
+		p.Cause += "; a log directory of " + n.Name() + " has no meta.properties"
+		return p.running("Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", nodeAct(in, "replace", n.ID))
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
 		return p.running("Fix the cause that the server log of "+names+" shows: %s. `migrator retry` then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:

@@ -119,24 +119,25 @@ type Gate struct {
 
 // Node is one node: how it runs, how it should.
 type Node struct {
-	ID          int32         `json:"id"`
-	Role        cluster.Role  `json:"role"`
-	Host        string        `json:"host"`
-	Rack        string        `json:"rack"`
-	Mode        *cluster.Mode `json:"mode"`
-	WantedMode  *cluster.Mode `json:"wanted_mode"`
-	Kafka       string        `json:"kafka,omitempty"` // on a journey: the series that it runs, such as 3.9 or 4.x
-	Registered  *bool         `json:"registered"`
-	Lag         *int64        `json:"lag"` // records behind the metadata log's high watermark
-	Replicas    *Replicas     `json:"replicas,omitempty"`
-	ISRFull     *bool         `json:"isr_full"`
-	LastRestart *time.Time    `json:"last_restart"`
-	Leader      bool          `json:"leader"` // active controller, or holder of /controller
-	Running     *bool         `json:"running"`
-	Unknown     string        `json:"unknown"`           // why mode is unknown
-	Lost        bool          `json:"lost"`              // a person accepted it as lost: nothing waits for it until it runs again
-	Restore     string        `json:"restore,omitempty"` // somebody changed its file: where the service offers what it was
-	Idle        bool          `json:"idle"`              // it need not run now: not set up yet, being restarted, or stopped for good
+	ID          int32          `json:"id"`
+	Role        cluster.Role   `json:"role"`
+	Host        string         `json:"host"`
+	Rack        string         `json:"rack"`
+	Mode        *cluster.Mode  `json:"mode"`
+	WantedMode  *cluster.Mode  `json:"wanted_mode"`
+	Kafka       string         `json:"kafka,omitempty"` // on a journey: the series that it runs, such as 3.9 or 4.x
+	Registered  *bool          `json:"registered"`
+	Lag         *int64         `json:"lag"` // records behind the metadata log's high watermark
+	Replicas    *Replicas      `json:"replicas,omitempty"`
+	ISRFull     *bool          `json:"isr_full"`
+	LastRestart *time.Time     `json:"last_restart"`
+	Leader      bool           `json:"leader"` // active controller, or holder of /controller
+	Running     *bool          `json:"running"`
+	Unknown     string         `json:"unknown"`           // why mode is unknown
+	Lost        bool           `json:"lost"`              // a person accepted it as lost: nothing waits for it until it runs again
+	Absent      record.Absence `json:"absent,omitempty"`  // set with Lost, if the broker was not added yet or was removed
+	Restore     string         `json:"restore,omitempty"` // somebody changed its file: where the service offers what it was
+	Idle        bool           `json:"idle"`              // it need not run now: not set up yet, being restarted, or stopped for good
 }
 
 // Replicas counts the partition replicas of a broker.

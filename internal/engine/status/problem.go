@@ -83,7 +83,7 @@ func detect(in *Input) []Problem {
 	return found
 }
 
-var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|quorum status))(`| --)")
+var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|quorum status|node add))(`| --)")
 
 // withName completes the commands in advice from a gate or the journal, which do not know
 // the migration's name. A service with several migrations rejects a command without it.

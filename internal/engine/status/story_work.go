@@ -115,6 +115,8 @@ func working(in Input, step plan.Step) Story {
 		out.Headline, out.Why, out.Act = restarting(in, step), restartDetail(in, step), pause
 	case plan.Check, plan.Watch, plan.Edit, plan.Raise, plan.Retire:
 		return upgradeProgress(in, step)
+	case plan.Membership:
+		out.Headline = restarting(in, step)
 	case plan.Provision:
 		out.Headline = "Provisioning the KRaft controllers."
 	case plan.Backup:
@@ -154,6 +156,9 @@ func working(in Input, step plan.Step) Story {
 }
 
 func restarting(in Input, step plan.Step) string {
+	if m := in.State.Member(); m != nil {
+		return fmt.Sprintf(map[string]string{plan.NodeAdd: "Adding broker %d.", plan.NodeReplace: "Replacing broker %d.", plan.NodeRemove: "Removing broker %d."}[in.State.Run.Plan.Of], m.Node)
+	}
 	done, of := 0, 0
 	for _, st := range in.State.Run.Plan.Steps {
 		if st.Kind == plan.Roll && st.Mode == step.Mode {

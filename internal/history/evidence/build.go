@@ -86,8 +86,10 @@ func (b *builder) take(before record.State, e record.Event) {
 		if a.First != nil {
 			by = a.First.By + " and " + by
 		}
-		if n := len(b.pack.Plans); n > 0 && b.pack.Plans[n-1].Ended == nil {
-			b.pack.Plans[n-1].Ended, b.pack.Plans[n-1].Void = &e.Time, "the plan "+a.Plan.Called()+" replaced it"
+		for i := range b.pack.Plans {
+			if p := &b.pack.Plans[i]; p.Ended == nil && a.Plan.Member == nil { // that one only suspends
+				p.Ended, p.Void = &e.Time, "the plan "+a.Plan.Called()+" replaced it"
+			}
 		}
 		b.pack.Plans = append(b.pack.Plans, Plan{Name: a.Plan.Called(), Phase: a.Plan.Phase, Revert: a.Plan.Revert, Digest: a.Plan.Digest, ApprovedBy: by, ApprovedAt: e.Time,
 			Confirmed: a.Confirmed, Verdicts: verdicts(a.Verdicts), Attempt: e.Attempt, Planned: planned(a.Plan)})
@@ -133,6 +135,9 @@ func (b *builder) leavePhase(at time.Time) {
 
 func (b *builder) endPlan(e record.Event) {
 	n := len(b.pack.Plans)
+	for n > 0 && b.pack.Plans[n-1].Ended != nil { // later plans may have suspended it
+		n--
+	}
 	if n == 0 {
 		return
 	}

@@ -78,6 +78,11 @@ func lastPlan(p evidence.Pack) evidence.Plan {
 	if len(p.Plans) == 0 {
 		return evidence.Plan{}
 	}
+	for _, plan := range slices.Backward(p.Plans) {
+		if plan.Ended == nil { // later plans may only have suspended it
+			return plan
+		}
+	}
 	return p.Plans[len(p.Plans)-1]
 }
 

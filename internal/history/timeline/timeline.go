@@ -47,10 +47,11 @@ type Event struct {
 
 // builder folds entries into acts.
 type builder struct {
-	acts  []Event
-	plan  plan.Plan
-	open  *step
-	pause string // why the soak clock stood
+	acts      []Event
+	plan      plan.Plan
+	open      *step
+	suspended *builder // plan and open, during a plan for one broker
+	pause     string   // why the soak clock stood
 }
 
 // List tells the entries, oldest first.
@@ -64,6 +65,9 @@ func List(events []record.Event) []Event {
 			e.Body.Plan = &record.PlanRef{}
 		}
 		t.take(e)
+		if was := t.suspended; was != nil && (e.Kind == record.KindPlanDone || e.Kind == record.KindPlanVoid) {
+			t.plan, t.open, t.suspended = was.plan, was.open, nil
+		}
 	}
 	return t.acts
 }
@@ -92,6 +96,9 @@ func (t *builder) take(e record.Event) {
 	case record.KindMoved:
 		t.say(e, Said, b.Moved.Why, "the cluster is in phase %s", b.Moved.To)
 	case record.KindApproved:
+		if t.suspended = nil; b.Approved.Plan.Member != nil {
+			t.suspended, t.open = &builder{plan: t.plan, open: t.open}, nil
+		}
 		t.plan = b.Approved.Plan
 		t.say(e, Said, "", "approved %q (digest %.8s)", catalog.Title(t.plan.Called()), t.plan.Digest)
 	case record.KindOpened, record.KindIntent, record.KindOutcome, record.KindStepDone:
@@ -124,6 +131,8 @@ func (t *builder) take(e record.Event) {
 func (t *builder) word(e record.Event) {
 	b := e.Body
 	switch e.Kind {
+	case record.KindListed:
+		t.say(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
 	case record.KindLifted:
 		t.say(e, Said, "", "the blocking condition has cleared; continuing")
 	case record.KindRetried:

@@ -100,7 +100,7 @@ func (l *look) loglessStart(n cluster.Node, lines facts.Lines) {
 		_, _ = use(l, n.Name()+"'s ApiVersions", l.v.Snapshot.API[n.ID])
 		_, hadCzxid := l.v.Step.Baseline.Czxid[n.ID]
 		_, hadIncarnation := l.v.Step.Baseline.Incarnation[n.ID]
-		if !hadCzxid && !hadIncarnation {
+		if !hadCzxid && !hadIncarnation && l.v.Member == nil {
 			l.unsure("%s %s, and there is no earlier registration to compare with", n.Name(), logless(lines))
 		}
 	}

@@ -365,7 +365,7 @@ var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
 // formatted during the migration (KAFKA-20762), or no epoch to build on.
 func judgeWayBack(l *look) {
 	l.todo = advice{"A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762).",
-		"One broker at a time, stop it and rewrite the file as version 0 with broker.id, cluster.id and directory.id."}
+		"Run `migrator node add --node ID` for each named broker. It rewrites the file as version 0, with broker.id, cluster.id and directory.id."}
 	for _, n := range l.brokers() {
 		dirs, ok := l.folders(n)
 		for _, d := range dirs {

@@ -91,7 +91,7 @@ var inventoryGate = safety(Inventory, "MIG103", "The registered nodes match migr
 
 func judgeInventory(l *look) {
 	l.todo = advice{"A node that is missing from migrations.yaml would never be restarted, and Kafka waits indefinitely for an absent broker that has replicas assigned.",
-		"Correct migrations.yaml, or start or unregister the node."}
+		"Correct migrations.yaml and reload the service, or start or unregister the node."}
 	inv := l.v.Settings.Inventory
 	brokers, controllers := cluster.IDs(slices.Concat(l.brokers(), inv.Lost)), cluster.IDs(inv.Controllers)
 	if ids, ok := l.registered(); ok {

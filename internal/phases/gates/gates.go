@@ -166,7 +166,8 @@ type View struct {
 	Onward   bool          // the migration has ended: ZooKeeper counts no more, and may be off
 	// Plan is the phase of the running plan, empty when none runs.
 	Plan   cluster.Phase
-	Revert bool // it is a way back
+	Revert bool         // it is a way back
+	Member *plan.Member // the broker that it adds, replaces or removes
 	Step   *Step
 	// Expected is the SHA-256 each node's file must have, as far as we know it.
 	Expected map[int32]string

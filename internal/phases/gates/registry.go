@@ -91,7 +91,7 @@ var byName = func() map[string]gate {
 
 // table is every gate; each stands beside its judgement.
 var table = []gate{
-	clusterIDGate, oneDriverGate, inventoryGate, filesOursGate, flagGuardGate,
+	clusterIDGate, oneDriverGate, inventoryGate, filesOursGate, flagGuardGate, notInISRGate, noReplicasGate, brokerGoneGate, unregisteredGate,
 
 	brokersZKGate, holderBrokerGate, noMigrationGate, sameIBPGate, foldersFreeGate, controllersOffGate, preflightGate, preflightUseGate,
 	nothingDeletingGate, noRevivedTopicGate,

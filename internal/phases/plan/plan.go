@@ -243,8 +243,9 @@ type Plan struct {
 	// AdHoc plans (a drill on demand, or a cleanup) do not complete their phase.
 	AdHoc bool `json:"ad_hoc,omitempty"`
 	// Of is its name in the list of plans where the fields above do not tell it.
-	Of     string `json:"of,omitempty"`
-	Digest string `json:"digest"`
+	Of     string  `json:"of,omitempty"`
+	Member *Member `json:"member,omitempty"`
+	Digest string  `json:"digest"`
 }
 
 // Called is its name in the list of plans.
@@ -262,7 +263,7 @@ func (p Plan) Called() string {
 }
 
 // CleansUp says that the plan has only the closing steps of the abandoned plan whose name it bears.
-func (p Plan) CleansUp() bool { return p.AdHoc && p.Of != "" }
+func (p Plan) CleansUp() bool { return p.AdHoc && p.Of != "" && p.Member == nil }
 
 // FormerSoftware is where a way back leads that moves no phase.
 const FormerSoftware cluster.Phase = "software"
@@ -332,9 +333,10 @@ func (p Plan) Seal() (Plan, error) {
 		Phase     cluster.Phase
 		Steps     []digestStep
 		Limits    Limits
-		Revert    bool   `json:",omitempty"`
-		Of        string `json:",omitempty"`
-	}{Format, p.Name, p.ClusterID, p.Phase, steps, p.Limits, p.Revert, p.Of})
+		Revert    bool    `json:",omitempty"`
+		Of        string  `json:",omitempty"`
+		Member    *Member `json:",omitempty"`
+	}{Format, p.Name, p.ClusterID, p.Phase, steps, p.Limits, p.Revert, p.Of, p.Member})
 	if err != nil {
 		return Plan{}, fmt.Errorf("digest of plan %s: %w", p.Phase, err)
 	}

@@ -13,7 +13,7 @@ import (
 // abandoned. It has only steps that were approved with it, and none if nothing is left to do.
 func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 	p := s.Run.Plan
-	if p.CleansUp() {
+	if p.CleansUp() || s.Suspended != nil && s.Suspended.Run != nil { // that one continues, and thaws
 		return plan.Plan{}, nil
 	}
 	row, _ := catalog.Named(p.Called())
@@ -26,6 +26,6 @@ func Cleanup(s record.State, m config.Migration) (plan.Plan, error) {
 	if owed := b.owed(); len(owed) > 0 {
 		steps = slices.Insert(steps, 0, b.afterNodes(owed))
 	}
-	p.Of, p.Phase, p.AdHoc, p.Revert, p.Steps = p.Called(), s.Phase, true, false, steps
+	p.Of, p.Phase, p.AdHoc, p.Revert, p.Member, p.Steps = p.Called(), s.Phase, true, false, nil, steps
 	return p.Seal()
 }

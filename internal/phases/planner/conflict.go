@@ -25,7 +25,7 @@ func Conflicts(s record.State, m config.Migration) []string {
 			continue
 		}
 		for _, a := range step.Actions {
-			if step.ID == s.Run.Open && s.Run.Actions[a.ID].OK {
+			if step.ID == s.Run.Open && s.Run.Actions[a.ID].OK || a.Node != nil && s.Absent[*a.Node] == record.Removed {
 				continue
 			}
 			if why := conflict(a, m); why != "" {
@@ -94,10 +94,10 @@ func differs(a plan.Action, now []string) string {
 // every rendering): that says nothing about the configuration, and the
 // comparison must be made again.
 func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, contents Contents, k *Memo) (out []string, sure bool) {
-	if s.Run == nil || s.Run.Plan.Revert {
+	if s.Run == nil || s.Run.Plan.Revert || s.Member() != nil {
 		return nil, true // the way back puts kept files in place, it renders nothing
 	}
-	if !asKnown(s, m, snap) {
+	if m = m.Without(newcomers(s, m)); !asKnown(s, m, snap) {
 		return nil, false
 	}
 	b := Builder{In: Inputs{Migration: m, Snapshot: snap, ClusterID: s.ClusterID, Memo: k}, Contents: map[string][]byte{}}

@@ -72,7 +72,9 @@ func (s *State) apply(e Event) error {
 	case KindRelisted:
 		return with(e.Body.Relisted, s.relisted)
 	case KindReturned:
-		return with(e.Body.Returned, func(r Returned) error { delete(s.Lost, r.Node); return nil })
+		return with(e.Body.Returned, func(r Returned) error { s.include(r.Node); return nil })
+	case KindListed:
+		return with(e.Body.Listed, func(id int32) error { s.exclude(id, NotAdded); return nil })
 	case KindSoak:
 		return with(e.Body.Soak, func(k Soak) error { s.Soak = &k; return nil })
 	case KindSoakClock:
@@ -131,11 +133,13 @@ func (s *State) applyToRun(e Event) error {
 		return with(e.Body.StepDone, func(d StepDone) error { return s.stepDone(d, e) })
 	case KindPlanDone:
 		s.planDone(e)
+		s.resume(e.Time)
 		return nil
 	case KindPlanVoid:
 		if s.Run = nil; e.Body.Plan != nil && e.Body.Plan.Abandoned {
 			s.Blocked = nil
 		}
+		s.resume(e.Time)
 		return nil
 	default:
 		return fmt.Errorf("the entry does not belong to a plan")
@@ -151,6 +155,8 @@ func (s *State) planDone(e Event) {
 		s.RevertedAt = e.Time
 	}
 	switch {
+	case p.Member != nil:
+		s.memberDone(p)
 	case p.Of == catalog.BackFromSoftware:
 		delete(s.Completed, catalog.Software)
 	case p.Of == catalog.BackFromUpgrade:
@@ -194,13 +200,16 @@ func (s *State) newAttempt() {
 }
 
 func (s *State) approve(a Approved, e Event) {
+	if s.Suspended = nil; a.Plan.Member != nil {
+		s.suspend(a)
+	}
 	s.Run = &Run{Plan: a.Plan.WithSections(), Approved: e.Time, Actor: e.Actor, NotPreferred: a.NotPreferred,
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
 	s.Blocked, s.Healed, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
 		s.Scheduled, s.Canceled, s.Paused = nil, nil, false
 	}
-	if !a.Plan.Revert && a.Plan.Phase.Index() > s.Reached.Index() {
+	if !a.Plan.Revert && a.Plan.Member == nil && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase
 	}
 	s.Znodes.Foreign = s.Znodes.Foreign || a.ForeignOffset
@@ -337,7 +346,10 @@ func (s *State) effect(step plan.Step, a plan.Action, at time.Time) {
 func (s *State) wrote(step plan.Step, a plan.Action) {
 	id := *a.Node
 	s.Files[id] = a.After
-	s.Wrote[id] = true
+	s.Wrote[id], s.Run.Rewritten = true, true
+	if s.Member() != nil { // its approval has named the earlier files
+		return
+	}
 	if s.Run.Plan.Of == catalog.Software && a.After != a.Before {
 		s.Unpinned[a.After] = a.Before
 	}
@@ -368,6 +380,9 @@ func (s *State) stepDone(d StepDone, e Event) error {
 	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
 	if step.Kind == plan.Compare {
 		s.Run.Compared = cmp.Or(d.Compared, new(AnyOffset))
+	}
+	if step.Kind == plan.Membership && len(step.Batch) > 0 {
+		s.exclude(step.Batch[0], Removed)
 	}
 	if step.Kind == plan.Follow {
 		s.finish(e.Time, false)

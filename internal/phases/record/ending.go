@@ -10,6 +10,7 @@ const (
 	EndsWithRepeat  Ending = "repeat"  // migrator repeats the failed actions, and they succeed
 	EndsWithPhase   Ending = "phase"   // the cluster is in the recorded phase again
 	EndsWithLogs    Ending = "logs"    // the server logs of the next batch can be read
+	EndsWithMembers Ending = "members" // every broker is in a mode that the plans expect
 )
 
 // Automatic reports that fixing the cause is enough. A node that has exited also needs a start,

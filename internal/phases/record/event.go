@@ -52,13 +52,15 @@ const (
 
 	KindRaised  Kind = "raised"  // a condition began
 	KindCleared Kind = "cleared" // it ended
+
+	KindListed Kind = "listed" // migrations.yaml has a new broker that is not running
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
 		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
-		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared}
+		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -101,6 +103,7 @@ type Body struct {
 	Unscheduled *Unscheduled `json:"unscheduled,omitempty"`
 	Watched     *Soak        `json:"watched,omitempty"`
 	Condition   *Condition   `json:"condition,omitempty"`
+	Listed      *int32       `json:"listed,omitempty"`
 }
 
 // Bound ties the migration's name to a cluster.

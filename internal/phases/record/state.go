@@ -47,10 +47,12 @@ type State struct {
 	// Turns are what was changed in this attempt.
 	Turns []plan.Turn
 	// Lost are brokers that a person accepted as lost and that have not run since.
-	Lost     map[int32]bool
-	Soak     *Soak
-	Drills   []facts.Drill
-	Finished bool
+	Lost      map[int32]bool
+	Absent    map[int32]Absence // those of Lost that are excluded for another reason
+	Suspended *Suspended        // set while Member is
+	Soak      *Soak
+	Drills    []facts.Drill
+	Finished  bool
 	// RevertedAt is when a revert of the migration ended, until the next plan is approved.
 	RevertedAt time.Time
 	UnpausedAt time.Time
@@ -92,6 +94,8 @@ type State struct {
 type Run struct {
 	// Relisted: files that the plan is still to write were made for other controllers.
 	Relisted bool
+	// Rewritten: the plan has written a file.
+	Rewritten bool
 
 	Plan         plan.Plan
 	Approved     time.Time
@@ -154,7 +158,7 @@ type BlockedState struct {
 // New is the state before the first entry.
 func New() State {
 	return State{Attempt: 1, Software: map[int32]string{}, Unpinned: map[string]string{}, Completed: map[string]Completed{}, Files: map[int32]string{}, Short: map[string]int{},
-		Canary: map[string]Canary{}, Originals: map[int32]string{}, Wrote: map[int32]bool{}, Migrating: map[int32]string{}, Down: map[int32]bool{}, Hooked: map[int32]bool{}, Lost: map[int32]bool{}, Restarts: map[int32]time.Time{}, Took: map[plan.StepKind][]time.Duration{}}
+		Canary: map[string]Canary{}, Originals: map[int32]string{}, Wrote: map[int32]bool{}, Migrating: map[int32]string{}, Down: map[int32]bool{}, Hooked: map[int32]bool{}, Lost: map[int32]bool{}, Absent: map[int32]Absence{}, Restarts: map[int32]time.Time{}, Took: map[plan.StepKind][]time.Duration{}}
 }
 
 // Clone copies the state so that Apply never changes its argument.
@@ -165,7 +169,7 @@ func (s State) clone() State {
 	s.Accepted = slices.Clone(s.Accepted)
 	s.Rehearsals = slices.Clone(s.Rehearsals)
 	s.Drills = slices.Clone(s.Drills)
-	s.Lost = maps.Clone(s.Lost)
+	s.Lost, s.Absent = maps.Clone(s.Lost), maps.Clone(s.Absent)
 	s.Restarts = maps.Clone(s.Restarts)
 	s.Canary = maps.Clone(s.Canary)
 	s.Originals = maps.Clone(s.Originals)
@@ -191,6 +195,11 @@ func (s State) clone() State {
 // it was approved with; at rest, of those we wrote. A broker that no plan
 // touched yet belongs to its operator, who may edit it between plans.
 func (s State) Expected() map[int32]string {
+	if m := s.Member(); m != nil && !s.Run.Rewritten {
+		files := maps.Clone(s.Files)
+		files[m.Node] = m.Found
+		return files
+	}
 	if s.Run != nil {
 		return s.Files
 	}
@@ -238,7 +247,7 @@ func (s State) Stopped() []int32 {
 // that no later start brought back: they must come back whatever happens.
 func (s State) StoppedByUs() []int32 {
 	step, ok := s.OpenStep()
-	if !ok || step.Kind == plan.StopControllers {
+	if !ok || step.Kind == plan.StopControllers || step.Kind == plan.Membership {
 		return nil
 	}
 	down := map[int32]bool{}

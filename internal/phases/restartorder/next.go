@@ -100,7 +100,7 @@ func GatesBefore(s record.State, step plan.Step) []string {
 	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
-	if step.Kind != plan.Roll || s.Run.Plan.Phase != cluster.Load {
+	if step.Kind != plan.Roll || s.Run.Plan.Phase != cluster.Load || s.Member() != nil {
 		return step.Before
 	}
 	for _, other := range s.Run.Plan.Steps {

@@ -96,6 +96,7 @@ type Command struct {
 	At        time.Time        `json:"at,omitzero"`
 	Reason    string           `json:"reason"`
 	Kind      string           `json:"kind"`
+	Node      *int32           `json:"node,omitempty"`
 	Actor     string           `json:"actor"`
 	To        string           `json:"to"`
 	Rehearsal *gates.Rehearsal `json:"rehearsal"`
@@ -166,6 +167,11 @@ func (c *Client) Pause(ctx context.Context, name string, order Command) error {
 // Resume goes on after a pause.
 func (c *Client) Resume(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "resume", order)
+}
+
+// Node adds, replaces or removes a broker. Without a digest, the refusal has the plan.
+func (c *Client) Node(ctx context.Context, name string, order Command) error {
+	return c.command(ctx, name, "node", order)
 }
 
 // Abandon ends the running plan at a step that has changed nothing.

@@ -34,7 +34,7 @@ const (
 )
 
 func verbs() []orchestrate.Verb {
-	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Withdraw, orchestrate.Rehearsal}
+	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Node, orchestrate.Withdraw, orchestrate.Rehearsal}
 }
 
 // approves reports whether a verb can be the first of two approvals.
@@ -44,13 +44,14 @@ func approves(verb orchestrate.Verb) bool {
 
 // order is the body of a command, as JSON or as a form of the page.
 type order struct {
-	Digest    string           `json:"digest" description:"advance, revert: the digest of the reviewed plan"`
+	Digest    string           `json:"digest" description:"advance, revert, node: the digest of the reviewed plan"`
 	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`
 	Skip      string           `json:"skip" description:"advance: an optional upgrade plan to skip"`
 	At        time.Time        `json:"at" description:"advance: when the plan is to start, in RFC 3339"`
-	Kind      string           `json:"kind" description:"drill: clean or crash"`
+	Kind      string           `json:"kind" description:"drill: clean or crash; node: add, replace or remove"`
+	Node      *int32           `json:"node" description:"node: the broker's ID"`
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 	To        string           `json:"to" description:"revert: load, initial or software"`
 	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator rehearsal add fills it in"`
@@ -80,7 +81,7 @@ func (s *Server) command(verb orchestrate.Verb) echo.HandlerFunc {
 		if err := unread(before, o); err != nil {
 			return err
 		}
-		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
+		err = m.Do(ctx, orchestrate.Command{Verb: verb, Actor: actor(c, o), From: from(c), Role: callerOf(c).role, Digest: o.Digest, Confirm: o.Confirm, Accept: o.Accept, Skip: o.Skip, Reason: o.Reason, Kind: o.Kind, Node: o.Node, To: cluster.Phase(o.To), Rehearsal: o.Rehearsal, At: o.At})
 		if err != nil {
 			return err
 		}

@@ -1,0 +1,28 @@
+package catalog
+
+import (
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+)
+
+// Join starts or restarts one broker in a mode. Only a serving broker takes something from the
+// cluster, and only an emptied one endangers records.
+func Join(mode cluster.Mode, serving, emptied bool) plan.Step {
+	before := []string{gates.BatchFile, gates.QuorumFormed, gates.Ensemble}
+	if serving {
+		before = and(before, gates.ISRWithout, gates.ISRFull, gates.SettingsKnown, gates.OwnCommand)
+	}
+	if emptied {
+		before = and(before, gates.NotInISR)
+	}
+	return roll("join", cluster.Broker, mode, plan.NoRule, before, "move its replicas away, and remove it with `migrator node remove`").Step
+}
+
+// Leave stops a broker permanently, and then unregisters it.
+func Leave() (stop, unregister plan.Step) {
+	const undo = "add the broker again with `migrator node add`"
+	before := []string{gates.NoReplicas, gates.QuorumFormed, gates.StateMigration}
+	return plan.Step{ID: "leave", Kind: plan.Membership, Before: before, Done: []string{gates.BrokerGone}, Undo: undo},
+		plan.Step{ID: "unregister", Kind: plan.Membership, Before: and(before, gates.BrokerGone), Done: []string{gates.Unregistered}, Undo: undo}
+}

@@ -1,0 +1,109 @@
+package gates
+
+import (
+	"slices"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
+)
+
+// member is the broker that the running plan adds, replaces or removes.
+func (l *look) member() (int32, bool) {
+	if l.v.Member == nil {
+		l.unsure("which broker the plan changes")
+		return 0, false
+	}
+	return l.v.Member.Node, true
+}
+
+const NotInISR = "not-in-isr"
+
+var notInISRGate = availability(NotInISR, "MIG106", "No partition depends on the data of the emptied broker.",
+	"The emptied broker is still an in-sync replica.", judgeNotInISR)
+
+func judgeNotInISR(l *look) {
+	l.todo = advice{"If an empty broker becomes a partition's leader, the other replicas delete their records to match it.",
+		"For each offline partition, restore the broker's disk, or elect a surviving replica with kafka-leader-election.sh --election-type unclean. Override this gate only for partitions that have no other replica."}
+	id, named := l.member()
+	partitions, ok := use(l, "partitions", l.v.Snapshot.Partitions())
+	if !named || !ok {
+		return
+	}
+	for _, p := range partitions {
+		switch name := partitionName(p.Topic, p.Partition); {
+		case !slices.Contains(p.Replicas, id):
+		case len(p.Replicas) == 1:
+			l.bad(name, "%s has no other replica, so it would come back empty", name)
+		case !p.HasLeader:
+			l.bad("", "%s is offline", name)
+		case slices.Contains(p.ISR, id):
+			l.bad("", "broker %d is still in the ISR of %s", id, name)
+		}
+	}
+	l.pass("broker %d is in no ISR, and each of its partitions has a leader", id)
+}
+
+const NoReplicas = "no-replicas"
+
+var noReplicasGate = safety(NoReplicas, "MIG107", "No partition has a replica on the broker to remove.",
+	"The broker to remove still has replicas.", judgeNoReplicas)
+
+func judgeNoReplicas(l *look) {
+	l.todo = advice{"These partitions would stay under-replicated.",
+		"Move the replicas to other brokers with kafka-reassign-partitions.sh, including those of internal topics and of the canary's topic."}
+	id, named := l.member()
+	md, okBrokers := use(l, "assignments", l.v.Snapshot.Metadata)
+	log, okLog := use(l, "metadata log", l.v.Snapshot.Log)
+	if !named || !okBrokers || !okLog {
+		return
+	}
+	names := OnBroker(md, id)
+	for topic, t := range log.Image.Topics { // the brokers may not know the newest topics
+		for number, p := range t.Partitions {
+			if slices.Contains(p.Replicas, id) {
+				names = append(names, partitionName(topic, number))
+			}
+		}
+	}
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) > 0 {
+		l.bad("", "broker %d has %s: %s", id, humanize.Count(len(names), "replica", "replicas"), listed(names, ", "))
+	}
+	l.pass("broker %d has no replicas", id)
+}
+
+const BrokerGone = "broker-gone"
+
+var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to remove has left the cluster.",
+	"The broker to remove is still live.", judgeBrokerGone)
+
+func judgeBrokerGone(l *look) {
+	l.todo = advice{"A running broker registers again.", "Wait for its session to expire. If a supervisor has started it again, stop and disable it."}
+	id, named := l.member()
+	_, okZK := l.registered()
+	_, okLog := use(l, "metadata log", l.v.Snapshot.Log)
+	if !named || !okZK || !okLog {
+		return
+	}
+	if gone, why := Gone(l.v.Snapshot, cluster.Node{ID: id, Role: cluster.Broker}); gone {
+		l.pass("%s", why)
+	} else {
+		l.bad("", "%s", why)
+	}
+}
+
+const Unregistered = "unregistered"
+
+var unregisteredGate = safety(Unregistered, "MIG109", "The removed broker is not registered in the metadata log.",
+	"The removed broker is still registered.", judgeUnregistered)
+
+func judgeUnregistered(l *look) {
+	l.todo = advice{"Kafka can assign replicas to a registered broker.", "Stop and disable the broker. Then run `migrator abandon`, and remove it again."}
+	id, named := l.member()
+	if log, ok := use(l, "metadata log", l.v.Snapshot.Log); named && ok {
+		if _, registered := log.Image.Brokers[id]; registered {
+			l.bad("", "broker %d is registered", id)
+		}
+		l.pass("broker %d is not registered", id)
+	}
+}

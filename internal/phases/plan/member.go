@@ -1,0 +1,29 @@
+package plan
+
+// The plans that change the set of brokers. Each suspends the running plan until it ends.
+const (
+	NodeAdd     = "node-add"
+	NodeReplace = "node-replace"
+	NodeRemove  = "node-remove"
+)
+
+// Membership is a step of such a plan that restarts no broker.
+const Membership StepKind = "membership"
+
+const (
+	// CreateMeta gives a log directory a meta.properties that works in every mode.
+	// ConvertMeta only rewrites an existing one.
+	CreateMeta  ActionKind = "create-meta"
+	ConvertMeta ActionKind = "convert-meta"
+	Unregister  ActionKind = "unregister"
+)
+
+// Member is the broker that a plan adds, replaces or removes. Its files are named by SHA-256.
+type Member struct {
+	Node  int32  `json:"node"`
+	Found string `json:"found,omitempty"` // when the plan was built; empty: there was none
+	File  string `json:"file,omitempty"`  // after the plan
+	// Original and Migrating are what a revert restores. They are empty if they do not change.
+	Original  string `json:"original,omitempty"`
+	Migrating string `json:"migrating,omitempty"`
+}

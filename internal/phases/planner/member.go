@@ -1,0 +1,204 @@
+package planner
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+)
+
+// WillRestart reports that a remaining step of the running plan restarts the node.
+func WillRestart(s record.State, id int32) bool {
+	return s.Run != nil && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return s.Run.Done[step.ID].IsZero() && step.Stops(id) })
+}
+
+// newcomers are the brokers that were listed after the last approval. No plan has read their files.
+func newcomers(s record.State, m config.Migration) []int32 {
+	all := cluster.IDs(m.Inventory().Brokers)
+	if ids := slices.DeleteFunc(slices.Clone(all), func(id int32) bool { return s.Files[id] != "" }); len(ids) < len(all) {
+		return ids
+	}
+	return nil
+}
+
+type memberBuilder struct {
+	*Builder
+	state  record.State
+	stored Contents
+	node   config.Node
+	member plan.Member
+}
+
+// BuildMember makes the named plan for one broker. m includes the lost and the absent brokers.
+func BuildMember(name string, id int32, m config.Migration, s record.State, snap facts.Snapshot, stored Contents) (Built, error) {
+	n, listed := m.Node(id)
+	switch {
+	case !listed:
+		return Built{}, fmt.Errorf("the service does not know node %d: list it in migrations.yaml, and reload the service", id)
+	case n.Role != cluster.Broker:
+		return Built{}, fmt.Errorf("node %d is a controller: use `migrator quorum replace`", id)
+	case (n.Access.IsManual() || n.Access.IsPod() || n.Deliver != nil) && (name != plan.NodeRemove || !s.Lost[id]):
+		return Built{}, fmt.Errorf("broker %d is operated manually, is a pod, or uses `deliver`, which this command does not support", id)
+	}
+	in := Inputs{Migration: m, Snapshot: snap, ClusterID: s.ClusterID, Plan: catalog.Plan{Name: name, From: s.Phase, To: s.Phase, OnDemand: true}}
+	b := memberBuilder{Builder: &Builder{In: in, Contents: map[string][]byte{}}, state: s, stored: stored, node: n, member: plan.Member{Node: id}}
+	build := b.join
+	if name == plan.NodeRemove {
+		build = b.leave
+	}
+	if err := build(); err != nil {
+		return Built{}, err
+	}
+	if s.Run == nil { // otherwise the suspended plan has frozen, and will thaw
+		b.Freeze()
+	}
+	b.keepFiles()
+	p, err := b.Sealed()
+	if p.Member = &b.member; err == nil {
+		p, err = p.Seal()
+	}
+	return Built{Plan: p, Contents: b.Contents}, err
+}
+
+func (b *memberBuilder) action(kind plan.ActionKind, stage int, argv []string) plan.Action {
+	return plan.Action{ID: fmt.Sprintf("%s-%d", kind, b.node.ID), Kind: kind, Stage: stage, Node: &b.node.ID, Argv: argv}
+}
+
+func (b *memberBuilder) leave() error {
+	n := b.node
+	md, _ := b.In.Snapshot.Metadata.Get() // the gates wait for what is unknown
+	switch log, known := b.In.Snapshot.Log.Get(); {
+	case b.state.Absent[n.ID] != "" && known && log.Image.Brokers[n.ID].Incarnation == "":
+		return fmt.Errorf("broker %d is no part of the cluster: delete it from migrations.yaml, and reload the service", n.ID)
+	case known && log.Image.State != cluster.StateMigration:
+		return errors.New("a broker cannot be unregistered until Kafka has migrated the metadata: let the plan load restart all brokers first")
+	case len(gates.OnBroker(md, n.ID)) > 0:
+		on := gates.OnBroker(md, n.ID)
+		return fmt.Errorf("broker %d still has replicas (%d, such as %s). %s", n.ID, len(on), sanitize.Line(on[0]), gates.Remedy(gates.NoReplicas))
+	}
+	stop, unregister := catalog.Leave()
+	if !b.state.Lost[n.ID] {
+		file, read := b.In.Snapshot.Files[n.ID].Get()
+		if !read {
+			return fmt.Errorf("the host of broker %d cannot be read: if it is gone, first run `migrator advance --accept broker-%[1]d --reason TEXT`", n.ID)
+		}
+		b.member.Found = file.SHA256
+		stop.Sentence, stop.Batch, stop.Actions = "stop "+n.Name()+" permanently", []int32{n.ID}, []plan.Action{b.action(plan.Stop, 0, n.Commands.Stop)}
+		stop.Warnings = []string{"Disable the broker's service afterward: it registers again if it is started. Its data is not deleted."}
+		b.Add(stop)
+	}
+	unregister.Sentence, unregister.Actions = "unregister "+n.Name(), []plan.Action{{ID: "unregister", Kind: plan.Unregister}}
+	b.Add(unregister)
+	return nil
+}
+
+func (b *memberBuilder) join() error {
+	n, snap := b.node, b.In.Snapshot
+	found, read := snap.Files[n.ID].Get()
+	if !read {
+		return fmt.Errorf("%s of broker %d cannot be read: %s", n.Properties, n.ID, snap.Files[n.ID].Cause())
+	}
+	running, serving := snap.Mode(n.Node).Get()
+	file, notes, err := b.wantedFile(found, serving)
+	if err != nil {
+		return err
+	}
+	mode, err := configgen.Mode(file, n.Role)
+	if err != nil {
+		return err
+	}
+	b.member.Found, b.member.File = found.SHA256, b.keep(file)
+	metas, err := b.metaActions(file)
+	if err != nil {
+		return err
+	}
+	emptied := slices.ContainsFunc(metas, func(a plan.Action) bool { return a.Kind == plan.CreateMeta })
+	switch {
+	case serving && emptied:
+		return fmt.Errorf("broker %d is running, but the meta.properties of a log directory is missing or unreadable: stop the broker first", n.ID)
+	case serving && running == mode && b.member.Found == b.member.File:
+		b.Add(plan.Step{ID: "convert", Kind: plan.Membership, Sentence: "make " + n.Name() + " revertible, without a restart", Actions: metas, Warnings: notes, Undo: "nothing to undo"})
+		return nil
+	}
+	step := catalog.Join(mode, serving, emptied)
+	if len(b.In.Migration.Gates.Command) == 0 {
+		step.Before = slices.DeleteFunc(step.Before, func(g string) bool { return g == gates.OwnCommand })
+	}
+	verb := "start"
+	if serving {
+		verb = "restart"
+		if step.Impact, err = b.impact([]int32{n.ID}); err != nil {
+			return err
+		}
+	}
+	if emptied {
+		notes = append(notes, "Check that the broker's volumes are mounted. It copies its replicas into each directory that has no meta.properties.")
+	}
+	write := b.action(plan.Write, 2, nil)
+	write.Path, write.Before, write.After = n.Properties, b.member.Found, b.member.File
+	step.ID, step.Sentence, step.Batch, step.Warnings = fmt.Sprint("join-", n.ID), fmt.Sprintf("%s %s in %s mode", verb, n.Name(), mode), []int32{n.ID}, notes
+	step.Actions = slices.Concat([]plan.Action{b.action(plan.Stop, 0, n.Commands.Stop)}, metas, []plan.Action{write, b.action(plan.Start, 3, n.Commands.Start)})
+	step.Diffs = []plan.Diff{{Node: n.ID, Host: n.Host, Path: n.Properties, Unified: configgen.Diff(n.Properties, found.Content, file), Reasons: []plan.Reason{}, Notes: []string{}}}
+	b.Add(step)
+	return nil
+}
+
+func (b *memberBuilder) wantedFile(found facts.File, serving bool) (file []byte, notes []string, err error) {
+	id := b.node.ID
+	known := b.state.Files[id] != "" && b.state.Absent[id] == ""
+	switch {
+	case b.In.Plan.Name == plan.NodeAdd && WillRestart(b.state, id):
+		return nil, nil, fmt.Errorf("the running plan already includes broker %d: if its disk is empty, use `migrator node replace`", id)
+	case b.In.Plan.Name == plan.NodeAdd:
+		return b.deriveFiles(found)
+	case !known:
+		return nil, nil, fmt.Errorf("broker %d is new to this migration: use `migrator node add`", id)
+	case serving:
+		return nil, nil, fmt.Errorf("broker %d is running: stop it, replace its disk, and repeat the command", id)
+	}
+	if file = found.Content; b.state.Expected()[id] != "" || !found.Exists {
+		file, err = b.stored(cmp.Or(b.state.Expected()[id], b.state.Files[id]))
+	}
+	if err == nil && b.state.Lost[id] && !WillRestart(b.state, id) { // its peers may have moved on without it
+		return b.deriveFiles(facts.File{Exists: true, Content: file})
+	}
+	return file, nil, err
+}
+
+func (b *memberBuilder) keep(file []byte) string {
+	b.Contents[Hash(file)] = file
+	return Hash(file)
+}
+
+// metaActions treat a directory as empty unless its meta.properties was seen.
+func (b *memberBuilder) metaActions(file []byte) (actions []plan.Action, err error) {
+	dirs := b.node.LogDirs
+	if len(dirs) == 0 {
+		if dirs, err = configgen.LogDirs(file); err != nil {
+			return nil, err
+		}
+	}
+	seen, _ := b.In.Snapshot.Meta[b.node.ID].Get()
+	for i, dir := range dirs {
+		a := b.action(plan.CreateMeta, 1, nil)
+		if at := slices.IndexFunc(seen, func(m facts.MetaProperties) bool { return m.Dir == dir && m.Exists }); at >= 0 {
+			if m := seen[at]; m.ClusterID != b.state.ClusterID || m.NodeID != fmt.Sprint(b.node.ID) {
+				return nil, fmt.Errorf("%s belongs to node %s of cluster %s: check the host and its volumes", sanitize.Line(dir), m.NodeID, sanitize.Line(m.ClusterID))
+			}
+			a = b.action(plan.ConvertMeta, 1, nil)
+		}
+		a.ID, a.Path = fmt.Sprint(a.ID, "-", i), dir
+		actions = append(actions, a)
+	}
+	return actions, nil
+}

@@ -1,0 +1,79 @@
+package record
+
+import (
+	"time"
+
+	"migrator/internal/phases/plan"
+)
+
+// Absence is why a listed broker is excluded like a lost one, although nobody has lost it.
+type Absence string
+
+const (
+	NotAdded Absence = "not-added"
+	Removed  Absence = "removed"
+)
+
+// Suspended is what a plan for one broker has interrupted. It is never changed.
+type Suspended struct {
+	Run     *Run // nil: no plan was running
+	Blocked *BlockedState
+	Paused  bool
+}
+
+// Member is the broker that the running plan adds, replaces or removes, or nil.
+func (s State) Member() *plan.Member {
+	if s.Run == nil {
+		return nil
+	}
+	return s.Run.Plan.Member
+}
+
+// suspend precedes the approval of a plan for one broker.
+func (s *State) suspend(a Approved) {
+	s.Suspended = &Suspended{Run: s.Run, Paused: s.Paused}
+	// The other blocks follow from the facts, and are raised again if they still apply.
+	if b := s.Blocked; b != nil && b.Gate == "" && b.Ends != EndsWithPhase && b.Ends != EndsWithMembers {
+		s.Suspended.Blocked = b
+	}
+	s.Paused = false
+	m := a.Plan.Member
+	if a.Plan.Of != plan.NodeRemove {
+		s.include(m.Node)
+	}
+	if m.Original != "" {
+		s.Originals[m.Node], s.Migrating[m.Node] = m.Original, m.Migrating
+	}
+}
+
+// resume follows the end of any plan, and continues the one that it had suspended.
+func (s *State) resume(at time.Time) {
+	was := s.Suspended
+	if was == nil {
+		return
+	}
+	s.Suspended, s.Run, s.Blocked, s.Paused = nil, was.Run, was.Blocked, s.Paused || was.Paused
+	if *s = s.clone(); s.Run != nil {
+		s.Run.ResumedAt, s.Run.LastEffect = at, at // its gates need facts from after the interruption
+	}
+}
+
+func (s *State) memberDone(p plan.Plan) {
+	id := p.Member.Node
+	if p.Of != plan.NodeRemove {
+		s.Files[id], s.Wrote[id] = p.Member.File, true
+		return
+	}
+	s.exclude(id, Removed)
+	for _, files := range []map[int32]string{s.Files, s.Originals, s.Migrating, s.Software} { // another broker may get its ID
+		delete(files, id)
+	}
+	delete(s.Wrote, id)
+}
+
+func (s *State) exclude(id int32, why Absence) { s.Lost[id], s.Absent[id] = true, why }
+
+func (s *State) include(id int32) {
+	delete(s.Lost, id)
+	delete(s.Absent, id)
+}
