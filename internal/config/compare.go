@@ -22,6 +22,16 @@ func (m Migration) Changes(next Migration) []string {
 	return slices.Compact(keys)
 }
 
+// RendersOtherwise reports that next may give other properties files to the nodes that both list.
+func (m Migration) RendersOtherwise(next Migration) bool {
+	a, b := m.fixedPart(), next.fixedPart()
+	return a.ZooKeeper.Connect != b.ZooKeeper.Connect || a.Quorum.Mode != b.Quorum.Mode || a.Quorum.Listener != b.Quorum.Listener || m.hasRotatedSecret(next) ||
+		slices.ContainsFunc(a.Nodes, func(n Node) bool {
+			other, listed := b.Node(n.ID)
+			return listed && !reflect.DeepEqual(n.Settings, other.Settings)
+		})
+}
+
 func keyOfField(name string) string {
 	if key, ok := map[string]string{"QuorumOnly": "zookeeper", "Soaks": "soak", "Nodes": "brokers or controllers", "WatchClients": "upgrade", "RequireRehearsal": "require_rehearsal"}[name]; ok {
 		return key

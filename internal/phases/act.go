@@ -146,7 +146,7 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 	if len(starts) > 0 {
 		return Decision{Verb: Act, Step: step, Actions: starts, Restore: true, Why: "an action failed; starting the nodes that were stopped"}, true
 	}
-	ends := endingOfFailure(s, step)
+	ends := endingOfFailure(s, step, in)
 	switch b, why := s.Blocked, spared(s, step); {
 	case b == nil && why != "" && s.Run.Spared < mostSpared:
 		return Decision{Verb: Again, Step: step, Why: why}, true

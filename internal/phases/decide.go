@@ -100,6 +100,9 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 		if d, ok := drops(s, step, in); ok {
 			return d
 		}
+		if d, ok := halted(s, step, in); ok && s.Blocked != nil && s.Blocked.Ends != "" {
+			return d // the block that it replaces would ask for a start
+		}
 		if d, urgent := actions(s, step, in, now); urgent {
 			return d
 		}

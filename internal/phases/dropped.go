@@ -33,7 +33,7 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 			continue // it is being stopped, or was
 		}
 		if stop.Manual {
-			if s.Blocked != nil {
+			if s.Blocked != nil && s.Blocked.Ends == "" {
 				continue
 			}
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),

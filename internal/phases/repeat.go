@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -37,13 +38,16 @@ func backoffEnd(st record.ActionState) time.Time {
 }
 
 // endingOfFailure returns what can end the failures of the open step without a retry.
-func endingOfFailure(s record.State, step plan.Step) record.Ending {
+func endingOfFailure(s record.State, step plan.Step, in Situation) record.Ending {
+	if len(in.Deaths) > 0 {
+		return "" // a node that was brought back has exited
+	}
 	e := record.EndsWithRepeat
 	for _, a := range failedActions(s, step) {
 		switch st := s.Run.Actions[a.ID]; {
 		case isRequest(a):
 		case a.Kind == plan.Start && st.Failures < maxFailures:
-			if !st.Disconnected {
+			if !startsAgain(s, a, in) {
 				e = record.EndsWithActions
 			}
 		case !st.Spared && !(st.Disconnected && checksItsEffect(a)), s.Run.Spared >= mostSpared, stoppedUncleanly(s):
@@ -51,6 +55,13 @@ func endingOfFailure(s record.State, step plan.Step) record.Ending {
 		}
 	}
 	return ending(s, e)
+}
+
+// startsAgain reports that a failed start is repeated when its host is back. That of a controller
+// is not: after a quorum recovery, its old metadata log could form a second quorum.
+func startsAgain(s record.State, start plan.Action, in Situation) bool {
+	n, _ := in.Inventory.Node(*start.Node)
+	return s.Run.Actions[start.ID].Disconnected && n.Role == cluster.Broker
 }
 
 // stoppedUncleanly rules out an automatic retry of the step, which would accept that stop.
@@ -104,7 +115,11 @@ func repeatRequests(s record.State, step plan.Step, in Situation, now time.Time)
 // repeatOnNodes continues a blocked step when the hosts that it had lost are back. Stopped nodes
 // are started first, and then the step begins again with its gates.
 func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) (Decision, bool) {
-	again := true
+	// Beginning again forgets the starts, so those nodes must be past the checks of their startup.
+	again := !s.Paused && !slices.ContainsFunc(s.Starts(), func(start plan.Action) bool {
+		lines, _ := in.Snapshot.Lines[*start.Node].Get()
+		return lines.Dropped != "" || !in.Snapshot.API[*start.Node].Fresh(s.Run.Actions[start.ID].Ended).Known()
+	})
 	for _, a := range failedActions(s, step) {
 		if a.Node == nil {
 			again = false
@@ -118,7 +133,7 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 		}
 		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
 		// For a node that runs, the start only records that. One that could not start is left to the operator.
-		if ready && a.Kind == plan.Start && (running || st.Disconnected) {
+		if ready && a.Kind == plan.Start && (running || startsAgain(s, a, in) && !s.Paused) {
 			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Restore: st.Restore, Why: "repeating " + a.ID}, true
 		}
 		again = again && ready && a.Kind != plan.Start

@@ -10,6 +10,7 @@ import (
 
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
 )
@@ -202,5 +203,42 @@ func TestHealing_FinalizeWaitsForTheOperator(t *testing.T) {
 		}
 		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
 		h.reach(stands(status.Finished))
+	})
+}
+
+func TestHealing_APauseHoldsTheStartOnAReturningHost(t *testing.T) {
+	injectBefore(t, "start-1", loseHost, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		starts := h.c.Starts()[1]
+		if time.Sleep(15 * time.Minute); h.c.Starts()[1] != starts {
+			h.t.Error("the broker was started")
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
+		h.completesLoad(1)
+	})
+}
+
+func TestHealing_AControllerIsNotStartedOnAReturningHost(t *testing.T) {
+	injectBefore(t, "start-3001", func(c *simcluster.Cluster) { c.Hide(simcluster.Unreachable, 3001, false, time.Minute) }, func(h healing) {
+		s := h.reach(stands(status.Blocked))
+		if time.Sleep(5 * time.Minute); s.Blocked.Automatic || h.c.Starts()[3001] > 0 {
+			h.t.Errorf("the controller has %d starts, and the block is %+v", h.c.Starts()[3001], s.Blocked)
+		}
+	})
+}
+
+func TestHealing_DiscardedConfigsReplaceAnyBlock(t *testing.T) {
+	injectBefore(t, "write-1", func(c *simcluster.Cluster) { loseHost(c); c.DropDynamic(1, cluster.ZK, 1) }, func(h healing) {
+		h.reach(func(s status.Status) bool { return s.Blocked != nil && strings.Contains(s.Blocked.What, "discarded") })
+		time.Sleep(time.Minute) // a broker that still runs would delete records
+	})
+}
+
+func TestHealing_AnExitReplacesATimeout(t *testing.T) {
+	injectBefore(t, "start-1", func(c *simcluster.Cluster) { c.Lag(1, true) }, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.c.Crash(1, false)
+		h.reach(func(s status.Status) bool { return !s.Blocked.Automatic })
 	})
 }

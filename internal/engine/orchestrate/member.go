@@ -35,7 +35,6 @@ func (c *commander) changeMember(r request) error {
 	if c.rec.stopClock(); !c.run.approve(&built, r.Command) {
 		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
 	}
-	c.eval.planFit = planFit{}
 	return nil
 }
 

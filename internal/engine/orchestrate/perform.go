@@ -25,7 +25,7 @@ func (x *runner) perform(ctx context.Context, d phases.Decision) bool {
 	case phases.Advance:
 		return x.rec.append(record.KindMoved, service, record.Body{Moved: &record.Moved{From: x.rec.state.Phase, To: d.To, Why: d.Why}})
 	case phases.Drift, phases.Block:
-		if b := x.rec.state.Blocked; b != nil && b.Ends == d.Blocked.Ends {
+		if b := x.rec.state.Blocked; b != nil && b.Ends == d.Blocked.Ends && b.Automatic() == d.Blocked.Automatic() {
 			return false
 		}
 		b := d.Blocked

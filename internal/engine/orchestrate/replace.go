@@ -29,21 +29,24 @@ type proposalFit struct {
 	cancels  bool
 }
 
-// replaceable reports that a new machine would interrupt nothing. A blocked plan takes any change,
-// because the change may be its remedy.
+// replaceable reports that a new machine would interrupt nothing. A plan that waits for a retry
+// takes any change, because the change may be its remedy.
 func (m *Machine) replaceable() bool {
 	p, s := m.proposal.Load(), m.rec.state
 	switch {
 	case p.Next == nil, m.run.draining, m.rec.broken != nil, len(m.run.busy) > 0, len(m.cmds.pending) > 0:
 		return false
-	case s.Run == nil, s.Blocked != nil:
+	case s.Run == nil, s.Blocked != nil && !s.Blocked.Automatic() && !s.Section().SpansSteps():
 		return true
+	case s.Blocked != nil:
 	case s.Section() != plan.NoSection, s.Member() != nil, len(s.Starts()) > 0: // a starting broker must stay under watch
 		return false
 	}
 	if m.fit.proposal != p || m.fit.digest != s.Run.Plan.Digest {
-		// If the files cannot be read, the change may be what makes them readable. The next machine compares again.
-		files, _ := planner.Rerendered(s, p.Next.Without(s.LostNodes()), m.eval.Snapshot, m.deps.Blobs.Get, new(planner.Memo))
+		files, sure := planner.Rerendered(s, p.Next.Without(s.LostNodes()), m.eval.Snapshot, m.deps.Blobs.Get, new(planner.Memo))
+		if !sure && m.cfg.RendersOtherwise(*p.Next) { // any other change may be what makes the files readable
+			return false
+		}
 		m.fit = proposalFit{p, s.Run.Plan.Digest, len(files)+len(planner.Conflicts(s, *p.Next)) > 0}
 	}
 	return !m.fit.cancels

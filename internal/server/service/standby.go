@@ -76,6 +76,8 @@ type stuckError struct {
 	stale         map[string]string
 }
 
+var errCrashLoop = &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can take over"}
+
 func (e *stuckError) Error() string { return e.cause + "; " + e.remedy }
 
 func (s *standby) discard() {
@@ -103,6 +105,9 @@ func (s *standby) try(ctx context.Context) error {
 	beat, err := s.pair.Heartbeat()
 	if err != nil {
 		s.beat = "" // an unreadable mirror is no silence
+		if l := readLocks(ctx, s.file.Migrations, nil); l.held == nil && (len(l.free) > 0 || !s.stuckAt.IsZero()) {
+			return &stuckError{cause: "the mirror cannot be read: " + err.Error(), remedy: "repair the mirror's volume"}
+		}
 		return err
 	}
 	if beat != s.beat {
@@ -141,7 +146,7 @@ func (s *standby) prepare() error {
 		err = s.pair.Offer()
 	}
 	if s.pair.Starts() >= crashLoop {
-		return &stuckError{cause: "the active service exits soon after each start", remedy: "stop it, so that the standby can take over"}
+		return errCrashLoop
 	}
 	return err
 }
@@ -154,7 +159,7 @@ func (s *standby) locksAreFree(ctx context.Context) error {
 	if l.held != nil {
 		return l.held
 	}
-	stuck := &stuckError{stale: l.stale, remedy: "if the other service is gone for good, run: " +
+	stuck := &stuckError{stale: l.stale, remedy: "if the other service is permanently gone, run: " +
 		shellquote.Join([]string{"migrator", "take-over", "--data", s.pair.Data, "--mirror", s.pair.Mirror, "--config", s.file.Path})}
 	switch i := slices.IndexFunc(l.silent, func(name string) bool { return book{s.candidate.Store, name}.actsWithoutLock() }); {
 	case i >= 0:
@@ -194,7 +199,9 @@ func (s *standby) unmanaged(why error) map[string]status.Unmanaged {
 	if s.stuckAt = cmp.Or(s.stuckAt, time.Now()); time.Since(s.stuckAt) < alertAfter {
 		return nil
 	}
-	s.failedAt = time.Now()
+	if stuck != errCrashLoop { // a takeover is its remedy
+		s.failedAt = time.Now()
+	}
 	var names []string
 	if s.candidate != nil {
 		names, _ = s.candidate.Store.Migrations() // after an error, those of the file remain

@@ -83,3 +83,23 @@ func TestUnlisted_IsReportedUnlessTheClusterHasAnotherName(t *testing.T) {
 		t.Errorf("after a rename: %+v", got)
 	}
 }
+
+func TestStandby_WithoutItsMirrorNeverAdoptsTheCluster(t *testing.T) {
+	live := openLockClient(t, startZooKeeper(t), t.TempDir())
+	live.mustHold()
+	s := &standby{pair: mirror.Pair{Mirror: t.TempDir(), Data: t.TempDir(), Known: known},
+		file: config.File{Migrations: []config.Migration{{Name: "payments", ZooKeeper: config.ZooKeeper{Connect: live.zk.Addr()}}}}}
+	s.wait = func(why error) error {
+		if errors.Is(why, errHeld) {
+			live.Close()
+			return nil
+		}
+		return why
+	}
+	if owner, err := s.resume(t.Context()); owner || !errors.As(err, new(*stuckError)) {
+		t.Errorf("at its start: %v, %v", owner, err)
+	}
+	if err := s.try(t.Context()); !errors.As(err, new(*stuckError)) {
+		t.Errorf("while it follows: %v", err)
+	}
+}

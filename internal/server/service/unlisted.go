@@ -20,7 +20,10 @@ func (b book) work() work {
 	if err != nil {
 		return work{unknown: true}
 	}
-	step, _ := s.OpenStep()
+	step, open := s.OpenStep()
+	if !open { // a section continues between its steps
+		step.ID = string(s.Section())
+	}
 	return work{clusterID: s.ClusterID, step: step.ID, stopped: s.StoppedByUs(), interrupted: s.Section() != plan.NoSection, finished: s.Finished}
 }
 

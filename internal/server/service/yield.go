@@ -31,7 +31,7 @@ func (s *standby) resume(ctx context.Context) (bool, error) {
 		var why error
 		switch waited := time.Since(begun); {
 		case s.pair.Missing():
-			if why = s.findRival(ctx); why != nil {
+			if why = s.findRival(ctx, !rivalSeen.IsZero()); why != nil {
 				rivalSeen = time.Now()
 			} else if time.Since(rivalSeen) < mirror.Silence {
 				why = errors.New("the mirror is missing, and the last lock holder may be restarting")
@@ -50,7 +50,7 @@ func (s *standby) resume(ctx context.Context) (bool, error) {
 }
 
 // findRival asks ZooKeeper whether another service has taken over, because the mirror cannot tell.
-func (s *standby) findRival(ctx context.Context) error {
+func (s *standby) findRival(ctx context.Context, seen bool) error {
 	var store *journal.Store
 	if _, err := os.Stat(journal.File(s.pair.Data)); err == nil {
 		if store, _ = journal.OpenShared(s.pair.Data, known); store == nil {
@@ -59,11 +59,10 @@ func (s *standby) findRival(ctx context.Context) error {
 		defer func() { _ = store.Close() }() // only read
 	}
 	switch l := readLocks(ctx, s.file.Migrations, store); {
-	case len(l.free) > 0:
 	case l.held != nil:
 		return fmt.Errorf("the mirror is missing, and %w", l.held)
-	case len(l.stale) > 0:
-		return &stuckError{cause: "the mirror is missing, and its own journal is out of date", remedy: "mount " + s.pair.Mirror + " on the standby's host"}
+	case len(l.stale) > 0 && (seen || len(l.free) == 0), seen && (store == nil || len(l.free) == 0):
+		return &stuckError{cause: "the mirror is missing, and its own journal is not known to be current", remedy: "mount " + s.pair.Mirror + " on the standby's host"}
 	}
 	return nil
 }
