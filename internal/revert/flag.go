@@ -1,8 +1,13 @@
 package revert
 
 import (
+	"fmt"
+	"slices"
+
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
 )
 
 // Lack says where a controller lacks the migration flag.
@@ -29,4 +34,17 @@ func FlagOf(s facts.Snapshot, n cluster.Node) Lack {
 		return LacksInFile
 	}
 	return LacksRunning
+}
+
+// unknownFlag names a controller that cannot be read while the running plan changes its flag. A
+// revert without a step for it would leave a controller that finalizes the migration if elected.
+func unknownFlag(s record.State, snap facts.Snapshot, inv cluster.Inventory) string {
+	for _, n := range inv.Controllers {
+		if f := snap.Files[n.ID]; s.Run != nil && !f.Known() && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool {
+			return step.Writes(n.ID) != "" && (step.Kind == plan.FlagBack && s.Pending(step) || step.Kind == plan.Roll && !s.Run.OpenedAtOf[step.ID].IsZero())
+		}) {
+			return fmt.Sprintf("it is unknown whether controller %d has migration enabled (%s): run `migrator pause`, and restore the connection to its host", n.ID, f.Cause())
+		}
+	}
+	return ""
 }

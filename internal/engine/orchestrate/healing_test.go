@@ -242,3 +242,12 @@ func TestHealing_AnExitReplacesATimeout(t *testing.T) {
 		h.reach(func(s status.Status) bool { return !s.Blocked.Automatic })
 	})
 }
+
+func TestRetry_StartsABrokerWhoseWriteAndStartBothFailed(t *testing.T) {
+	injectBefore(t, "write-1", loseHost, func(h healing) {
+		h.reach(stands(status.Blocked))
+		h.c.Heal()
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Retry})
+		h.completesLoad(1)
+	})
+}

@@ -67,6 +67,7 @@ type caseResult struct {
 
 // searchRun is one case in progress.
 type searchRun struct {
+	hostLost bool
 	hosts
 	scenario     *scenario
 	step         plan.Step
@@ -243,6 +244,9 @@ func (r *searchRun) observe() {
 			continue
 		}
 		st := r.status()
+		if r.hostLost && len(before.Stopped) > 0 && st.Blocked != nil && (!st.Blocked.Automatic || !r.orders().PausedAt.IsZero()) {
+			return // no start could reach the node, and the operator must allow the next one
+		}
 		if len(before.Stopped) > 0 {
 			r.c.Violate(simcluster.RuleReturn, "migrator stopped %v and did not start it again: %s", before.Stopped, st.Detail)
 		} else {

@@ -79,6 +79,7 @@ var searchEvents = []event{
 	}},
 	{name: "host-unreachable", class: nodeEvent, apply: func(r *searchRun) bool {
 		r.delayRepair(lastingTrouble / 2)
+		r.hostLost = true
 		r.c.Hide(simcluster.Unreachable, r.subject(), false, lastingTrouble/2)
 		return len(r.step.Batch) > 0
 	}},

@@ -65,6 +65,7 @@ func (s *State) retry(at time.Time, again []plan.Action) {
 	if !ok {
 		return
 	}
+	down := s.StoppedByUs()
 	written := map[int32]bool{}
 	failed := map[int32]bool{}
 	for _, a := range step.Actions {
@@ -100,6 +101,11 @@ func (s *State) retry(at time.Time, again []plan.Action) {
 		case st.Died:
 			s.Run.Actions[a.ID] = st.again("")
 		case st.OK && a.Manual && a.Kind == plan.Stop: // whoever has started it since is told so
+		case a.Kind == plan.Stop && !a.Manual && slices.Contains(down, *a.Node):
+			// The node has not been started since, and the gates of another stop would wait for it forever.
+			if !st.OK {
+				s.Run.Actions[a.ID] = ActionState{Begun: at, Tries: st.Tries, Running: true}
+			}
 		case !st.OK || !written[*a.Node]:
 			delete(s.Run.Actions, a.ID)
 		}
