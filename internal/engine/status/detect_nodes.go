@@ -168,9 +168,8 @@ func describeNodes(in *Input, ids []int32) Problem {
 	switch {
 	case anyController(in, ids): // one that lost its log can form a second quorum when it is simply started
 		return p.running("Run %s and follow its advice: it says whether a start is safe, and what to fix first.", quorumAct(in))
-	case emptied(in, n.ID):
-		p.Cause += "; a log directory of " + n.Name() + " has no meta.properties"
-		return p.running("Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", nodeAct(in, "replace", n.ID))
+	case emptied(in, n.ID) && in.State.Member() == nil:
+		return p.askingForReplacement(in, n.ID)
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
 		return p.running("Fix the cause that the server log of "+names+" shows: %s. `migrator retry` then starts it.", logsAct(in, n.ID))
 	case len(n.Commands.Start) > 0:

@@ -67,6 +67,7 @@ func detectors() []detector {
 		{id: MirrorBehind, title: "a lagging mirror", find: findMirrorBehind, describe: describeMirrorBehind},
 		{check: degradedZooKeeper},
 		{check: unconfirmed},
+		{check: emptiedBroker},
 		{check: blockedStep}, // last, because any of the others may be its cause
 	}
 }

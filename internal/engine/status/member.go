@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
 )
 
@@ -27,10 +30,44 @@ func absentBrokers(in *Input) (out []string) {
 	return out
 }
 
-// emptied reports that a log directory of a broker has lost its meta.properties during the migration.
+// emptied reports that a stopped broker has lost a meta.properties, or its properties file.
 func emptied(in *Input, id int32) bool {
+	if running, known := in.Snapshot.Running[id].Get(); running || !known || !phases.ManagesMembers(in.State) || in.State.Files[id] == "" {
+		return false
+	}
 	dirs, _ := in.Snapshot.Meta[id].Get()
-	return phases.ManagesMembers(in.State) && in.State.Member() == nil && slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists })
+	file, read := in.Snapshot.Files[id].Get()
+	return read && !file.Exists || slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists })
+}
+
+func (p Problem) askingForReplacement(in *Input, id int32) Problem {
+	return p.running("Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", nodeAct(in, "replace", id))
+}
+
+// emptiedBroker leads the problems that it causes, because their usual remedy, a start, can lose records.
+func emptiedBroker(in *Input, found []Problem) []Problem {
+	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return emptied(in, n.ID) })
+	gate, _ := in.Judgement.Verdict(gates.NotInISR)
+	if i < 0 || in.State.Member() != nil && gate.Result != gates.Fail || in.State.Run != nil && in.State.Run.Plan.Revert {
+		return nil
+	}
+	n := in.Inventory.Brokers[i]
+	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d has an empty disk.", n.ID),
+		Cause: "it is not running, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
+	if in.State.Member() != nil {
+		if !slices.ContainsFunc(found, func(other Problem) bool { return other.ID == PartitionsOffline }) {
+			return nil // the controller is about to take it out of the ISRs
+		}
+		p.Cause, p.Action, p.Command, p.Gates = humanize.Sentences(gate.Summary, gate.Impact), gate.Action, nil, []string{gate.Gate}
+	}
+	if slices.ContainsFunc(found, func(other Problem) bool {
+		return other.ID == QuorumUnavailable || other.ID == ZooKeeperUnavailable || other.ID == SafetyAlarm && !other.Recovering && !slices.Contains(other.Gates, gates.FilesOurs)
+	}) {
+		p.rank = urgent
+	} else if b := in.State.Blocked; b != nil && (b.Gate == gates.FilesOurs || stuck(in, n)) {
+		p.Explains = []ConditionID{StepBlocked, SafetyAlarm}
+	}
+	return []Problem{p}
 }
 
 // Excluded says why nothing waits for a lost or absent broker.

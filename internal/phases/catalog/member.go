@@ -12,6 +12,8 @@ func Join(mode cluster.Mode, serving, emptied bool) plan.Step {
 	before := []string{gates.BatchFile, gates.QuorumFormed, gates.Ensemble}
 	if serving {
 		before = and(before, gates.ISRWithout, gates.ISRFull, gates.SettingsKnown, gates.OwnCommand)
+	} else {
+		before = and(before, gates.BrokerGone) // it may serve clients although migrator gets no answer
 	}
 	if emptied {
 		before = and(before, gates.NotInISR)

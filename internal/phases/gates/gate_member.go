@@ -74,11 +74,11 @@ func judgeNoReplicas(l *look) {
 
 const BrokerGone = "broker-gone"
 
-var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to remove has left the cluster.",
-	"The broker to remove is still live.", judgeBrokerGone)
+var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to change is stopped, and its session has ended.",
+	"The broker to change is still live.", judgeBrokerGone)
 
 func judgeBrokerGone(l *look) {
-	l.todo = advice{"A running broker registers again.", "Wait for its session to expire. If a supervisor has started it again, stop and disable it."}
+	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it."}
 	id, named := l.member()
 	_, okZK := l.registered()
 	_, okLog := use(l, "metadata log", l.v.Snapshot.Log)

@@ -28,6 +28,9 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	if l.AwaitRunning() != nil || l.Killed() || ctx.Err() != nil {
 		return execute.Result{}, errKilled
 	}
+	if t.Action.Kind == plan.Stop && t.Member != nil && l.c.isDown(t.Member.Node) {
+		return execute.Result{Detail: "the node was not running"}, nil
+	}
 	if t.Action.Kind.Disruptive() && t.Permit == nil {
 		return l.recover(ctx, t)
 	}
@@ -60,6 +63,8 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels:
 		return l.upgrading(ctx, t)
+	case plan.CreateMeta, plan.ConvertMeta, plan.Unregister:
+		return execute.Result{Detail: "done"}, l.within(func() error { return l.changeMember(t) })
 	case plan.CreateTopic:
 		return l.createTopic(ctx, t)
 	case plan.DeleteTopic:

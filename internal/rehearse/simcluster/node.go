@@ -33,6 +33,7 @@ type node struct {
 	dropsIn          cluster.Mode
 	loses            string        // a setting that its next process does not have
 	stopsIn          time.Duration // so long its next stop takes; 0: as usual
+	removed          bool          // it was unregistered
 	logsToLoad       int           // at its next start
 	freezes          bool          // as the quorum gives /controller back
 	frozen           bool          // its newest process lost the thread that asks for changes of an ISR
@@ -157,7 +158,7 @@ func (n *node) launch(c *Cluster) {
 		p.mode, p.level, p.file, err = n.file.mode, n.file.level, n.file.data, n.file.bad
 	}
 	n.say(c, lineStarting, "starting")
-	if err == nil && n.Role == cluster.Controller && n.meta == nil {
+	if err == nil && (n.Role == cluster.Controller || p.mode == cluster.KRaft) && n.meta == nil {
 		err = errors.New("no meta.properties in /data/meta")
 	}
 	if err == nil && c.cfg.Journey() {

@@ -59,12 +59,13 @@ func (c *Cluster) Effects() []Effect {
 
 // story is what the journal says of the approved plan and its actions.
 type story struct {
-	read     int // entries
-	approved record.Approved
-	actions  map[string]told // by step and action
-	drills   []facts.Drill
-	soak     *record.Soak
-	accepted bool // a person took an availability gate upon himself
+	read      int // entries
+	approved  record.Approved
+	suspended *record.Approved
+	actions   map[string]told // by step and action
+	drills    []facts.Drill
+	soak      *record.Soak
+	accepted  bool // a person took an availability gate upon himself
 }
 
 // told is what it says of one action since the approval.
@@ -85,7 +86,14 @@ func (s *story) hear(entries []journal.Entry) error {
 		}
 		switch record.Kind(e.Kind) {
 		case record.KindApproved:
+			if s.suspended = nil; b.Approved.Plan.Member != nil {
+				s.suspended = new(s.approved)
+			}
 			s.approved, s.actions = *b.Approved, map[string]told{}
+		case record.KindPlanDone, record.KindPlanVoid:
+			if s.suspended != nil {
+				s.approved, s.suspended = *s.suspended, nil
+			}
 		case record.KindAdopted:
 			s.drills, s.soak = nil, nil
 		case record.KindIntent:
@@ -304,7 +312,7 @@ func (r *rules) brokerStop(c *Cluster, t execute.Task, what string) {
 		r.disaster(what + ": stops a broker while nobody elects leaders")
 	}
 	for _, n := range c.brokers() {
-		if !slices.Contains(t.Step.Batch, n.ID) && !n.serves() && r.weakFor(c, n.Host) {
+		if !slices.Contains(t.Step.Batch, n.ID) && !n.serves() && !n.removed && r.weakFor(c, n.Host) {
 			r.disaster(fmt.Sprintf("%s: broker %d is down already", what, n.ID))
 		}
 	}

@@ -1,0 +1,161 @@
+package orchestrate_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/phases/record"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// withFourBrokers runs a test on four brokers whose soak has lasted for a minute.
+func withFourBrokers(t *testing.T, test func(*healing)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		h := &healing{t: t, store: simcluster.NewStore(),
+			c: simcluster.New(simcluster.Options{Seed: 1, Brokers: 4, Soak: 4 * time.Minute, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 2}}})}
+		h.run = begin(t, h.c, h.store, afterEntry, nil)
+		defer func() { h.end() }()
+		h.reach(func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 60 })
+		test(h)
+		if broken := h.c.Violations(); len(broken) > 0 {
+			t.Errorf("rules were broken: %v", broken)
+		}
+	})
+}
+
+func (h *healing) approveNode(kind string, id int32) (*status.Plan, error) {
+	c := orchestrate.Command{Verb: orchestrate.Node, Kind: kind, Node: &id}
+	var shown *orchestrate.Refusal
+	if err := h.m.Do(h.t.Context(), c); !errors.As(err, &shown) || shown.Plan == nil {
+		return nil, err
+	}
+	c.Digest = shown.Plan.Digest
+	return shown.Plan, h.m.Do(h.t.Context(), c)
+}
+
+func (h *healing) node(kind string, id int32) *status.Plan {
+	h.t.Helper()
+	p, err := h.approveNode(kind, id)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	return p
+}
+
+func soaks(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.SoakEnd }
+
+func (h *healing) keepsSoaking() {
+	h.t.Helper()
+	h.reach(soaks)
+	if time.Sleep(10 * time.Second); h.m.Status().Soak.ElapsedSeconds <= 60 || h.m.Status().Blocked != nil {
+		h.t.Fatalf("the soak is %+v: %s", h.m.Status().Soak, h.m.Status().Detail)
+	}
+}
+
+// crashThroughPlan restarts the service after each entry of the running plan.
+func (h *healing) crashThroughPlan() {
+	seen := map[string]bool{}
+	for range 100 {
+		h.life.Kill()
+		h.end()
+		if fold(h.t, h.store).Member() == nil {
+			break
+		}
+		h.run = begin(h.t, h.c, h.store, afterEntry, func(_ uint64, kind string, b record.Body) bool {
+			first := !seen[identity(kind, b)]
+			seen[identity(kind, b)] = true
+			return first
+		})
+		h.until(status.Finished, time.Minute)
+	}
+	h.run = begin(h.t, h.c, h.store, afterEntry, nil)
+}
+
+func TestMember_EachPlanSurvivesCrashesAndKeepsTheRevert(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.Reinstall(2)
+		h.node("replace", 2)
+		h.crashThroughPlan()
+		h.keepsSoaking()
+
+		h.c.Evacuate(4)
+		h.node("remove", 4)
+		h.crashThroughPlan()
+		h.keepsSoaking()
+
+		h.c.Reinstall(4)
+		if notes := h.node("add", 4).Steps[0].Warnings; !strings.Contains(notes[0], "brokers 1, 2, 3") {
+			t.Errorf("the plan does not show the derivation: %q", notes)
+		}
+		h.crashThroughPlan()
+		h.keepsSoaking()
+		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Initial); err != nil {
+			h.t.Fatal(err)
+		}
+		if s := h.reach(offers("initial")); len(s.BrokersIn(cluster.ZK)) != 4 {
+			t.Errorf("in ZooKeeper mode are %v", s.BrokersIn(cluster.ZK))
+		}
+	})
+}
+
+func TestMember_TheLastInSyncReplicaIsNotStartedEmpty(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.Lag(2, true)
+		h.c.Lag(3, true)
+		h.c.Reinstall(1)
+		starts := h.c.Starts()[1]
+		h.node("replace", 1)
+		time.Sleep(5 * time.Minute)
+		s := h.m.Status()
+		if h.c.Starts()[1] != starts || !slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gates.NotInISR && g.Verdict == "fail" }) {
+			h.t.Fatalf("the gate does not hold the broker: %s", s.Detail)
+		}
+		if !strings.Contains(s.Story.ToDo, "elect a surviving replica") {
+			t.Errorf("the advice is %+v", s.Story)
+		}
+		if err := h.m.Do(h.t.Context(), orchestrate.Command{Verb: orchestrate.Advance, Accept: gates.NotInISR, Reason: "hurry"}); err == nil {
+			t.Error("the gate was overridden")
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Abandon})
+		h.reach(soaks)
+	})
+}
+
+func TestMember_RejectsWhatDoesNotFit(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		for _, c := range []struct {
+			kind string
+			id   int32
+			want string
+		}{{"add", 9, "list it in migrations.yaml"}, {"replace", 3001, "quorum replace"}, {"replace", 1, "is running"}, {"remove", 1, "still has replicas"}, {"move", 1, "add, replace or remove"}} {
+			if _, err := h.approveNode(c.kind, c.id); err == nil || !strings.Contains(err.Error(), c.want) {
+				t.Errorf("%s %d: %v", c.kind, c.id, err)
+			}
+		}
+	})
+}
+
+func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.Evacuate(4)
+		h.node("remove", 4)
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
+		if time.Sleep(time.Minute); h.m.Status().RunStatus != status.Paused || h.m.Status().Plan.Name != plan.NodeRemove {
+			h.t.Fatalf("not paused: %s", h.m.Status().Detail)
+		}
+		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
+			h.t.Fatal(err)
+		}
+		h.reach(offers("hybrid"))
+	})
+}

@@ -1,0 +1,65 @@
+package simcluster
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"migrator/internal/engine/execute"
+	"migrator/internal/phases/plan"
+)
+
+// Reinstall kills a broker, and leaves it without data and without a properties file.
+func (c *Cluster) Reinstall(id int32) {
+	c.Crash(id, false)
+	defer c.hold()()
+	c.nodes[id].meta, c.nodes[id].file = nil, nil
+}
+
+// Evacuate moves every replica of a broker to another one at once.
+func (c *Cluster) Evacuate(id int32) {
+	defer c.hold()()
+	for _, t := range c.topics {
+		for _, p := range t.partitions {
+			if !slices.Contains(p.replicas, id) {
+				continue
+			}
+			c.wrote(t, p)
+			heir := slices.IndexFunc(c.brokers(), func(n *node) bool { return !slices.Contains(p.replicas, n.ID) })
+			p.replicas = slices.Clone(p.replicas)
+			p.replicas[slices.Index(p.replicas, id)] = c.brokers()[heir].ID
+			p.isr, p.leader = slices.Clone(p.replicas), p.replicas[0]
+			p.epoch++
+		}
+	}
+}
+
+func (l *Life) changeMember(t execute.Task) error {
+	c, id := l.c, t.Member.Node
+	if t.Action.Kind == plan.Unregister {
+		if c.quorum.leader == 0 {
+			return errors.New("no active controller")
+		}
+		delete(c.quorum.brokers, id)
+		c.nodes[id].removed = true
+		c.rules.cameBack(id)
+		c.quorum.record()
+		return nil
+	}
+	n, err := l.target(t)
+	if err != nil {
+		return err
+	}
+	for _, topic := range c.topics {
+		if n.meta == nil && slices.ContainsFunc(topic.partitions, func(p *partition) bool { return len(p.replicas) > 1 && slices.Contains(p.isr, id) }) {
+			c.rules.disaster(fmt.Sprintf("the empty broker %d can become a leader of %s", id, topic.name))
+		}
+	}
+	n.meta, n.removed = &meta{clusterID: c.id, nodeID: id}, false
+	return nil
+}
+
+func (c *Cluster) isDown(id int32) bool {
+	defer c.still()()
+	return c.nodes[id].proc == nil
+}
