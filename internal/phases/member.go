@@ -18,7 +18,7 @@ func ManagesMembers(s record.State) bool {
 }
 
 // WhyNotSuspend says why no broker can be added, replaced or removed now. It is empty if one can.
-func WhyNotSuspend(s record.State, busy bool) string {
+func WhyNotSuspend(s record.State, id int32, busy bool) string {
 	switch {
 	case s.Adopt:
 		return "approve the plan that adopts the cluster first"
@@ -30,8 +30,10 @@ func WhyNotSuspend(s record.State, busy bool) string {
 		return ""
 	case s.Run.Plan.Revert || s.Run.Plan.AdHoc || s.Run.Plan.Phase == cluster.Finalize:
 		return "the plan " + s.Run.Plan.Called() + " must end first"
+	case !busy && s.Blocked != nil && slices.Equal(s.StoppedByUs(), []int32{id}):
+		return ""
 	case busy || s.Section() != plan.NoSection || len(s.Starts()) > 0 && s.Blocked == nil:
-		return "a step is in progress: run `migrator pause`, and repeat the command when the step has ended or is blocked"
+		return "a step is in progress: run `migrator pause`, and repeat the command when the step has ended, or is blocked with no other node stopped"
 	}
 	return ""
 }
@@ -81,4 +83,12 @@ func strayBlock(id int32) Decision {
 	why := fmt.Sprintf("broker %d is in an earlier mode than the migration requires, and no plan includes it", id)
 	return Decision{Verb: Block, Why: why, Blocked: blocking(record.Blocked{What: why, Ends: record.EndsWithMembers,
 		ToDo: fmt.Sprintf("run `migrator node add --node %d`, and approve its plan", id)}, fmt.Sprintf("Broker %d has not been added to the migration.", id), why)}
+}
+
+// Returned reports that an excluded broker counts again. Nobody has accepted the loss of an absent
+// one, so any sign of it is enough.
+func Returned(s record.State, snap facts.Snapshot, id int32) bool {
+	running, _ := snap.Running[id].Get()
+	md, _ := snap.Metadata.Get()
+	return running && snap.API[id].Known() || s.Absent[id] != "" && gates.Live(snap, id) || s.Absent[id] == record.NotAdded && len(gates.OnBroker(md, id)) > 0
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
@@ -133,7 +134,7 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 		}
 		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
 		// For a node that runs, the start only records that. One that could not start is left to the operator.
-		if ready && a.Kind == plan.Start && (running || startsAgain(s, a, in) && !s.Paused) {
+		if ready && a.Kind == plan.Start && (running || startsAgain(s, a, in) && !s.Paused && !gates.Emptied(in.Snapshot, *a.Node)) {
 			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Restore: st.Restore, Why: "repeating " + a.ID}, true
 		}
 		again = again && ready && a.Kind != plan.Start

@@ -202,7 +202,7 @@ func (m *members) startAsDocumented(id int32) {
 	}
 	m.startsAll([]int32{id})
 	m.until("the broker serves", time.Minute, func() bool {
-		return slices.ContainsFunc(m.status().Nodes, func(n status.Node) bool { return n.ID == id && !n.Lost })
+		return slices.ContainsFunc(m.status().Nodes, func(n status.Node) bool { return n.ID == id && !n.Lost && n.Mode != nil })
 	})
 }
 

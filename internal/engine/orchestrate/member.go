@@ -18,7 +18,7 @@ func (c *commander) changeMember(r request) error {
 	if !slices.Contains([]string{plan.NodeAdd, plan.NodeReplace, plan.NodeRemove}, name) || r.Node == nil {
 		return refuse("usage", 2, "specify a node, and the kind add, replace or remove")
 	}
-	if why := phases.WhyNotSuspend(c.rec.state, len(c.run.busy) > 0); why != "" {
+	if why := phases.WhyNotSuspend(c.rec.state, *r.Node, len(c.run.busy) > 0); why != "" {
 		return refuse("not-now", 3, "rejected: %s", why)
 	}
 	built, err := planner.BuildMember(name, *r.Node, c.cfg, c.rec.state, c.eval.Snapshot, c.deps.Blobs.Get)

@@ -159,3 +159,32 @@ func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
 		h.reach(offers("hybrid"))
 	})
 }
+
+func TestMember_ARevertDoesNotStartTheLastInSyncReplicaEmpty(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.Lag(2, true)
+		h.c.Lag(3, true)
+		h.c.WipeDisk(1)
+		starts := h.c.Starts()[1]
+		time.Sleep(time.Minute)
+		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
+			h.t.Fatal(err)
+		}
+		if time.Sleep(time.Minute); h.c.Starts()[1] != starts {
+			t.Error("the empty broker was started")
+		}
+	})
+}
+
+func TestMember_TwoReinstalledHostsAreReplacedInTurn(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.Reinstall(1)
+		h.c.Reinstall(2)
+		time.Sleep(time.Minute)
+		for id := int32(1); id <= 2; id++ {
+			h.node("replace", id)
+			h.reach(soaks)
+		}
+		h.reach(offers("finalize"))
+	})
+}

@@ -67,8 +67,7 @@ func (j *recorder) bind(s facts.Snapshot) {
 // from then on it is waited for, and rolled, like any other.
 func (j *recorder) noteReturned(s facts.Snapshot) {
 	for _, id := range j.state.LostNodes() {
-		running, ok := s.Running[id].Get()
-		if ok && running && s.API[id].Known() {
+		if phases.Returned(j.state, s, id) {
 			j.append(record.KindReturned, service, record.Body{Returned: &record.Returned{Node: id}})
 		}
 	}

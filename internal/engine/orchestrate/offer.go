@@ -75,10 +75,16 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 			files[id] = v.SHA256
 		}
 	}
-	if m := built.Plan.Member; m != nil { // this approval accepts neither an edit elsewhere nor a short ISR
+	if m := built.Plan.Member; m != nil { // this approval accepts no edit elsewhere, and no ISR without the broker
 		expected := x.rec.state.Expected()
 		maps.DeleteFunc(files, func(id int32, _ string) bool { return id == m.Node || expected[id] != "" })
-		short = x.rec.state.Short
+		partitions, _ := x.eval.Snapshot.Partitions().Get()
+		for _, p := range partitions {
+			name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
+			if _, is := short[name]; is && slices.Contains(p.Replicas, m.Node) && (!p.HasLeader || !slices.Contains(p.ISR, m.Node)) {
+				short[name] = min(max(short[name], 1)+1, len(p.Replicas))
+			}
+		}
 	}
 	x.eval.conflicts, x.eval.lost.why = nil, nil // they are about the plan that this one replaces
 	return x.rec.append(record.KindApproved, by.Actor, record.Body{From: by.From, Approved: &record.Approved{Plan: built.Plan, Confirmed: by.Confirm, First: x.rec.firstApproval(built.Plan, by),

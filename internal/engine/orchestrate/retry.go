@@ -15,7 +15,7 @@ func (c *commander) retry(r request) error {
 		return refuse("not-blocked", 3, "the migration is not blocked")
 	}
 	drifted := c.rec.state.Run == nil && c.eval.Located.OK && c.rec.state.Phase != "" && c.eval.Located.Phase != c.rec.state.Phase
-	if drifted {
+	if drifted && len(phases.Strays(c.rec.state, c.eval.Snapshot, c.rec.inv)) == 0 { // a new broker is no reason to give up the soak
 		from := c.rec.state.Phase
 		if err := c.note(r, record.KindAdopted, record.Body{}); err != nil {
 			return err

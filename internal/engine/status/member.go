@@ -6,7 +6,6 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/record"
@@ -24,7 +23,7 @@ func absentBrokers(in *Input) (out []string) {
 		case why == record.NotAdded && phases.ManagesMembers(in.State):
 			out = append(out, fmt.Sprintf("Broker %d is listed, but has not been added: run `%s`.", n.ID, nodeAct(in, "add", n.ID).CLI))
 		case why == record.Removed:
-			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service.", n.ID))
+			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service. To use it again, run `%s`.", n.ID, nodeAct(in, "add", n.ID).CLI))
 		}
 	}
 	return out
@@ -35,9 +34,8 @@ func emptied(in *Input, id int32) bool {
 	if running, known := in.Snapshot.Running[id].Get(); running || !known || !phases.ManagesMembers(in.State) || in.State.Files[id] == "" {
 		return false
 	}
-	dirs, _ := in.Snapshot.Meta[id].Get()
 	file, read := in.Snapshot.Files[id].Get()
-	return read && !file.Exists || slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists })
+	return read && !file.Exists || gates.Emptied(in.Snapshot, id)
 }
 
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
@@ -52,7 +50,7 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
-	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d has an empty disk.", n.ID),
+	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID),
 		Cause: "it is not running, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
 	if in.State.Member() != nil {
 		if !slices.ContainsFunc(found, func(other Problem) bool { return other.ID == PartitionsOffline }) {

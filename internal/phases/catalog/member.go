@@ -7,16 +7,13 @@ import (
 )
 
 // Join starts or restarts one broker in a mode. Only a serving broker takes something from the
-// cluster, and only an emptied one endangers records.
-func Join(mode cluster.Mode, serving, emptied bool) plan.Step {
+// cluster, and any other may be empty, even if its directories are formatted.
+func Join(mode cluster.Mode, serving bool) plan.Step {
 	before := []string{gates.BatchFile, gates.QuorumFormed, gates.Ensemble}
 	if serving {
 		before = and(before, gates.ISRWithout, gates.ISRFull, gates.SettingsKnown, gates.OwnCommand)
 	} else {
-		before = and(before, gates.BrokerGone) // it may serve clients although migrator gets no answer
-	}
-	if emptied {
-		before = and(before, gates.NotInISR)
+		before = and(before, gates.BrokerGone, gates.NotInISR) // it may serve clients although migrator gets no answer
 	}
 	return roll("join", cluster.Broker, mode, plan.NoRule, before, "move its replicas away, and remove it with `migrator node remove`").Step
 }

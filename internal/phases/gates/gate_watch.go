@@ -176,6 +176,11 @@ func judgeFilesOurs(l *look) {
 		if !ok || (l.inBatch(n.ID) && l.v.Step.Opened) {
 			continue // the open batch's files are being written
 		}
+		if l.v.Member != nil && n.Role == cluster.Broker {
+			if running, known := peek(l, l.v.Snapshot.Running[n.ID]); known && !running {
+				continue // it may be the next one to replace
+			}
+		}
 		count++
 		l.sameFile(n, want)
 	}

@@ -25,7 +25,7 @@ func Conflicts(s record.State, m config.Migration) []string {
 			continue
 		}
 		for _, a := range step.Actions {
-			if step.ID == s.Run.Open && s.Run.Actions[a.ID].OK || a.Node != nil && s.Absent[*a.Node] == record.Removed {
+			if step.ID == s.Run.Open && s.Run.Actions[a.ID].OK || a.Node != nil && slices.Contains(s.Run.Settled, *a.Node) {
 				continue
 			}
 			if why := conflict(a, m); why != "" {

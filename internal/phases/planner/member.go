@@ -1,7 +1,6 @@
 package planner
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -19,7 +18,7 @@ import (
 
 // WillRestart reports that a remaining step of the running plan restarts the node.
 func WillRestart(s record.State, id int32) bool {
-	return s.Run != nil && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return s.Run.Done[step.ID].IsZero() && step.Stops(id) })
+	return s.Run != nil && len(s.Left([]int32{id})) > 0 && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return s.Run.Done[step.ID].IsZero() && step.Stops(id) })
 }
 
 // newcomers are the brokers that were listed after the last approval. No plan has read their files.
@@ -130,7 +129,7 @@ func (b *memberBuilder) join() error {
 		b.Add(plan.Step{ID: "convert", Kind: plan.Membership, Sentence: "make " + n.Name() + " revertible, without a restart", Actions: metas, Warnings: notes, Undo: "nothing to undo"})
 		return nil
 	}
-	step := catalog.Join(mode, serving, emptied)
+	step := catalog.Join(mode, serving)
 	if len(b.In.Migration.Gates.Command) == 0 {
 		step.Before = slices.DeleteFunc(step.Before, func(g string) bool { return g == gates.OwnCommand })
 	}
@@ -166,10 +165,11 @@ func (b *memberBuilder) wantedFile(found facts.File, serving bool) (file []byte,
 	case serving:
 		return nil, nil, fmt.Errorf("broker %d is running: stop it, replace its disk, and repeat the command", id)
 	}
-	if file = found.Content; b.state.Expected()[id] != "" || !found.Exists {
-		file, err = b.stored(cmp.Or(b.state.Expected()[id], b.state.Files[id]))
+	file, err = b.stored(b.state.Files[id])
+	if mode, _ := configgen.Mode(file, cluster.Broker); b.state.Expected()[id] == "" && found.Mode == mode {
+		file = found.Content // no plan has written it, so its operator may have edited it
 	}
-	if err == nil && b.state.Lost[id] && !WillRestart(b.state, id) { // its peers may have moved on without it
+	if err == nil && b.state.Lost[id] { // its peers may have moved on without it
 		return b.deriveFiles(facts.File{Exists: true, Content: file})
 	}
 	return file, nil, err

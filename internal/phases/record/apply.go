@@ -133,9 +133,9 @@ func (s *State) applyToRun(e Event) error {
 		return with(e.Body.StepDone, func(d StepDone) error { return s.stepDone(d, e) })
 	case KindPlanDone:
 		s.planDone(e)
-		s.resume(e.Time)
 		return nil
 	case KindPlanVoid:
+		s.memberCanceled()
 		if s.Run = nil; e.Body.Plan != nil && e.Body.Plan.Abandoned {
 			s.Blocked = nil
 		}
@@ -156,7 +156,7 @@ func (s *State) planDone(e Event) {
 	}
 	switch {
 	case p.Member != nil:
-		s.memberDone(p)
+		s.memberDone(p, e.Time)
 	case p.Of == catalog.BackFromSoftware:
 		delete(s.Completed, catalog.Software)
 	case p.Of == catalog.BackFromUpgrade:
@@ -200,6 +200,7 @@ func (s *State) newAttempt() {
 }
 
 func (s *State) approve(a Approved, e Event) {
+	s.memberCanceled()
 	if s.Suspended = nil; a.Plan.Member != nil {
 		s.suspend(a)
 	}

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"time"
 
 	"migrator/internal/phases/plan"
@@ -19,6 +20,7 @@ type Suspended struct {
 	Run     *Run // nil: no plan was running
 	Blocked *BlockedState
 	Paused  bool
+	Short   map[string]int
 }
 
 // Member is the broker that the running plan adds, replaces or removes, or nil.
@@ -31,7 +33,7 @@ func (s State) Member() *plan.Member {
 
 // suspend precedes the approval of a plan for one broker.
 func (s *State) suspend(a Approved) {
-	s.Suspended = &Suspended{Run: s.Run, Paused: s.Paused}
+	s.Suspended = &Suspended{Run: s.Run, Paused: s.Paused, Short: s.Short}
 	// The other blocks follow from the facts, and are raised again if they still apply.
 	if b := s.Blocked; b != nil && b.Gate == "" && b.Ends != EndsWithPhase && b.Ends != EndsWithMembers {
 		s.Suspended.Blocked = b
@@ -53,13 +55,28 @@ func (s *State) resume(at time.Time) {
 		return
 	}
 	s.Suspended, s.Run, s.Blocked, s.Paused = nil, was.Run, was.Blocked, s.Paused || was.Paused
+	s.Short = was.Short
 	if *s = s.clone(); s.Run != nil {
 		s.Run.ResumedAt, s.Run.LastEffect = at, at // its gates need facts from after the interruption
 	}
 }
 
-func (s *State) memberDone(p plan.Plan) {
+func (s State) leavesOut(id int32) bool {
+	return s.Lost[id] || s.Run != nil && slices.Contains(s.Run.Settled, id)
+}
+
+// memberCanceled makes the broker of an unfinished removal count again: it may have got a replica.
+func (s *State) memberCanceled() {
+	if m := s.Member(); m != nil && s.Absent[m.Node] == Removed {
+		s.include(m.Node)
+	}
+}
+
+func (s *State) memberDone(p plan.Plan, at time.Time) {
 	id := p.Member.Node
+	if s.resume(at); s.Run != nil && (p.Of == plan.NodeRemove || p.Member.Original != "") {
+		s.Run.Settled = append(s.Run.Settled, id)
+	}
 	if p.Of != plan.NodeRemove {
 		s.Files[id], s.Wrote[id] = p.Member.File, true
 		return

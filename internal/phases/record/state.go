@@ -96,6 +96,8 @@ type Run struct {
 	Relisted bool
 	// Rewritten: the plan has written a file.
 	Rewritten bool
+	// Settled are brokers that another plan has removed, or has brought into this plan's mode.
+	Settled []int32
 
 	Plan         plan.Plan
 	Approved     time.Time
@@ -182,6 +184,7 @@ func (s State) clone() State {
 	s.Unpinned = maps.Clone(s.Unpinned)
 	if s.Run != nil {
 		r := *s.Run
+		r.Settled = slices.Clone(r.Settled)
 		r.Done = maps.Clone(r.Done)
 		r.OpenedAtOf = maps.Clone(r.OpenedAtOf)
 		r.Actions = maps.Clone(r.Actions)
@@ -247,14 +250,14 @@ func (s State) Stopped() []int32 {
 // that no later start brought back: they must come back whatever happens.
 func (s State) StoppedByUs() []int32 {
 	step, ok := s.OpenStep()
-	if !ok || step.Kind == plan.StopControllers || step.Kind == plan.Membership {
+	if !ok || step.Kind == plan.StopControllers || step.Kind == plan.Membership || slices.Contains(step.Before, gates.BrokerGone) { // that broker was down before
 		return nil
 	}
 	down := map[int32]bool{}
 	for _, a := range step.Actions {
 		st := s.Run.Actions[a.ID]
 		switch {
-		case a.Node == nil || s.Lost[*a.Node]:
+		case a.Node == nil || s.leavesOut(*a.Node):
 		case a.Kind == plan.Stop && a.Manual && !st.OK: // as long as nobody was seen to stop it
 		case a.Kind == plan.Stop && st.Spared:
 		case a.Kind == plan.Stop && (st.OK || st.Running || st.Failed) && !st.Begun.IsZero():

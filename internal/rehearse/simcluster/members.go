@@ -9,11 +9,18 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Reinstall kills a broker, and leaves it without data and without a properties file.
-func (c *Cluster) Reinstall(id int32) {
+// WipeDisk kills a broker, and leaves it without data.
+func (c *Cluster) WipeDisk(id int32) {
 	c.Crash(id, false)
 	defer c.hold()()
-	c.nodes[id].meta, c.nodes[id].file = nil, nil
+	c.nodes[id].meta = nil
+}
+
+// Reinstall also removes its properties file.
+func (c *Cluster) Reinstall(id int32) {
+	c.WipeDisk(id)
+	defer c.hold()()
+	c.nodes[id].file = nil
 }
 
 // Evacuate moves every replica of a broker to another one at once.

@@ -58,7 +58,7 @@ func (l *Life) requireStopped(t execute.Task) error {
 		return nil
 	}
 	n := l.c.nodes[*t.Action.Node]
-	if written := t.Action.Kind == plan.Write && t.Try > 1 && n.file.sha == t.Action.After; n.proc == nil || written {
+	if written := t.Action.Kind == plan.Write && t.Try > 1 && n.file != nil && n.file.sha == t.Action.After; n.proc == nil || written {
 		return nil
 	}
 	return fmt.Errorf("%w: node %d has been started again since its stop", execute.ErrNotBegun, n.ID)
