@@ -23,6 +23,7 @@ type Checklist struct {
 type Item struct{ State, Text, Detail string }
 
 var actionNames = map[plan.ActionKind]string{
+	plan.CreateMeta: "Create meta.properties", plan.ConvertMeta: "Convert meta.properties", plan.Unregister: "Unregister the broker",
 	plan.Stop: "Stop", plan.Write: "Write the properties file", plan.FormatDirs: "Format the storage", plan.Start: "Start", plan.Install: "Install Kafka",
 	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
 	plan.MetadataWrite: "Test a metadata write", plan.CreateStates: "Create missing partition states", plan.RevertZnodes: "Release the controller role in ZooKeeper",

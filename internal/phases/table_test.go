@@ -91,6 +91,11 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 	for _, s := range built(t, cluster.Load, provisioned(), func(in *planner.Inputs) { in.Migration.Nodes[0].Access.Kind = config.Manual }).Plan.Steps {
 		use("step "+s.ID+" by hand", s.Done)
 	}
+	stop, unregister := catalog.Leave()
+	for _, s := range []plan.Step{stop, unregister, catalog.Join(cluster.KRaft, false)} {
+		use("step "+s.ID, s.Before)
+		use("step "+s.ID, s.Done)
+	}
 	use("the soak", catalog.Soak())
 	use("the clock", restarting)
 	use("the alarms", Alarms())

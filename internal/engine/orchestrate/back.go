@@ -33,6 +33,8 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 		return refuse("in-the-middle", 3, "nodes of the current step are restarting (%s): repeat the command when they are back", c.run.decision.Why), choice.Unknown
 	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
 		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
+	case c.rec.state.Removing():
+		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after `migrator abandon`", c.rec.state.Member().Node), false
 	case err != nil:
 		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
 	default:

@@ -188,3 +188,14 @@ func TestMember_TwoReinstalledHostsAreReplacedInTurn(t *testing.T) {
 		h.reach(offers("finalize"))
 	})
 }
+
+func TestMember_AReplacedBrokerGetsTheCurrentRetention(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.SetDynamic("log.retention.ms", "9999999999")
+		h.c.WipeDisk(2)
+		if diff := h.node("replace", 2).Steps[0].Diffs[0].Unified; !strings.Contains(diff, "+log.retention.ms=9999999999") {
+			t.Errorf("the diff is:\n%s", diff)
+		}
+		h.reach(soaks)
+	})
+}

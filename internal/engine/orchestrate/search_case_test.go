@@ -244,7 +244,7 @@ func (r *searchRun) observe() {
 			continue
 		}
 		st := r.status()
-		if r.hostLost && len(before.Stopped) > 0 && st.Blocked != nil && (!st.Blocked.Automatic || !r.orders().PausedAt.IsZero()) {
+		if r.hostLost && len(before.Stopped) > 0 && r.asksForStart(st) {
 			return // no start could reach the node, and the operator must allow the next one
 		}
 		if len(before.Stopped) > 0 {
@@ -255,6 +255,21 @@ func (r *searchRun) observe() {
 	}
 }
 
+// asksForStart reports that the status leaves a stopped node to the operator.
+func (r *searchRun) asksForStart(st status.Status) bool {
+	if st.Blocked == nil { // a revert has replaced the blocked step
+		return r.orders().Revert && slices.ContainsFunc(st.Conditions, func(c status.Condition) bool { return c.ID == status.NodeDown })
+	}
+	return !st.Blocked.Automatic || !r.orders().PausedAt.IsZero()
+}
+
+// memberRunsAgain reports that the repair has started the broker that the plan needs stopped.
+func memberRunsAgain(st status.Status) bool {
+	return slices.ContainsFunc(st.Gates, func(g status.Gate) bool {
+		return g.Name == gates.BrokerGone && g.Verdict == "fail" && time.Since(*g.Since) > time.Minute
+	})
+}
+
 // repair ends the faults, then the operator's holds, and requires that the step completes.
 func (r *searchRun) repair() {
 	if r.over() {
@@ -262,6 +277,11 @@ func (r *searchRun) repair() {
 	}
 	r.note("repair")
 	r.c.Restore()
+	for _, id := range r.c.Obligations().Stopped {
+		if r.hostLost && r.orders().Revert { // no retry starts the node of a plan that was replaced
+			r.c.Repair(id)
+		}
+	}
 	o := r.orders()
 	held := !o.PausedAt.IsZero() || len(o.Windows.Freezes) > 0 || o.Unapplied
 	if held && r.faulty { // the gates pass again, and the hold must still apply
@@ -290,6 +310,8 @@ func (r *searchRun) complete() {
 			return // the revert must not continue, not even after a retry, and the status calls for an operator
 		case r.scenario.kind == "" && st.Scheduled == nil && (st.Plan == nil || !st.Plan.Running) && st.RunStatus != status.Blocked && r.calm():
 			return // the approval was canceled
+		case memberRunsAgain(st) && r.command(orchestrate.Command{Verb: orchestrate.Abandon}) == nil:
+			return // as the gate advises
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves

@@ -3,6 +3,7 @@ package orchestrate_test
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -24,6 +25,8 @@ type scenario struct {
 	// revertAt reports when the operator turns back on the way to the step.
 	revertAt     func(status.Status) bool
 	stopsNothing bool // no stop command follows, so none can be lost
+	// member prepares broker 4 for the scenario's plan, which then suspends the soak.
+	member func(*simcluster.Cluster, int32)
 
 	once    sync.Once
 	world   world
@@ -47,6 +50,8 @@ func searchScenarios() []*scenario {
 		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
 		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
 		{name: "soak", plan: "dual-write", kind: plan.SoakEnd, stopsNothing: true},
+		{name: "join", plan: plan.NodeReplace, kind: plan.Roll, options: simcluster.Options{Brokers: 4}, member: (*simcluster.Cluster).WipeDisk, stopsNothing: true},
+		{name: "leave", plan: plan.NodeRemove, kind: plan.Membership, options: simcluster.Options{Brokers: 4}, member: (*simcluster.Cluster).Evacuate},
 		{name: "scheduled", plan: "finalize"},
 		{name: "controller-roll", plan: "finalize", kind: plan.Roll},
 		{name: "freeze-hook", plan: backToInitial, kind: plan.Freeze, options: slowCopy, revertAt: copying},
@@ -97,6 +102,9 @@ func (s *scenario) prepare(t *testing.T) {
 		case s.revertAt != nil && !r.orders().Revert && s.revertAt(st):
 			r.pause()
 			r.waitUntil(time.Minute, func() bool { return r.revert(cluster.Initial) })
+		case s.member != nil && soaks(st):
+			s.member(c, 4)
+			(&healing{t: t, run: &run{m: r.active.m}}).node(strings.TrimPrefix(s.plan, "node-"), 4)
 		case s.kind == "" && offers(s.plan)(st):
 			capture()
 		case st.RunStatus == status.NeedsApproval:

@@ -140,6 +140,10 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 			p.Action = "Topic creation and leader elections have stopped, so do not stop any broker. Look for a migration fault with `" + logsAct(in, leader.ID).CLI +
 				"`. Unless it shows a quick fix, run `" + p.Command.CLI + "`, which returns the controller role to a broker before it restarts any."
 		}
+	case gate == gates.WayBack:
+		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
+			return p.running("Run %s, which rewrites that file as version 0.", nodeAct(in, "add", v.Nodes[0]))
+		}
 	case gate == gates.NoOldClients:
 		return p.aboutOldClients(in)
 	case gate == gates.FilesOurs || gate == gates.BatchFile:

@@ -105,7 +105,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		r.Note = "its restarts may have to wait until the problem is fixed"
 	}
 	switch {
-	case expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
+	case expected && in.State.Removing(), expected && stepping && !inSoakStep(in) && (len(in.Busy)+len(in.State.StoppedByUs()) > 0 || !exists && len(problems) == 0):
 		if r.Availability = RevertAfterStep; finalizing && !in.State.Onward {
 			r.Availability = RevertUnknown // this restart may be the point of no return
 		}

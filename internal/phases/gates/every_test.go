@@ -30,6 +30,7 @@ func healthy() map[string][]View {
 		Drained: at(loaded), ControllersDown: at(controllersGone), StoresAgree: at(controllersGone), Follows: at(handedBack),
 		ControllerFree: at(handedBack), SomeoneActs: at(loaded), MigrationOurs: at(loaded), OldKinds: at(loaded),
 		VersionReached: at(onward), OnBridge: at(onward), TakenBy4: at(onward), FeaturesRaised: at(onward), ZooKeeperOff: at(retired),
+		NotInISR: at(spareBroker), NoReplicas: at(spareBroker), BrokerGone: at(spareBroker), Unregistered: at(spareBroker),
 		ReleaseSecure: at(onward), ReleaseSound: at(onward), NoOldClients: at(onward),
 		ZooKeeperUnused: {onward(moment.Add(-5 * time.Second)), onward(moment)},
 		PostMigration:   at(finalized), MigrationStill: still, FlagOff: at(finalized), LostUnregistered: at(finalized),

@@ -106,7 +106,7 @@ var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to change is stopp
 	"The broker to change is still live.", judgeBrokerGone)
 
 func judgeBrokerGone(l *look) {
-	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it."}
+	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it, or run `migrator abandon` and repeat the command."}
 	id, named := l.member()
 	_, okZK := l.registered()
 	_, okLog := use(l, "metadata log", l.v.Snapshot.Log)

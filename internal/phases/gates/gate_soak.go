@@ -374,6 +374,7 @@ func judgeWayBack(l *look) {
 			case !d.Exists:
 				l.bad("", "revert unsafe on %s: directory %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
 			case d.Version != 0:
+				l.nodes = append(l.nodes, n.ID)
 				l.bad("", "revert unsafe on %s: directory %s has meta.properties version %d", n.Name(), sanitize.Line(d.Dir), d.Version)
 			}
 		}

@@ -116,10 +116,16 @@ func (b *memberBuilder) join() error {
 	if err != nil {
 		return err
 	}
+	if file, err = b.withDynamicConfigs(file, found.Mode, mode); err != nil {
+		return err
+	}
 	b.member.Found, b.member.File = found.SHA256, b.keep(file)
 	metas, err := b.metaActions(file)
 	if err != nil {
 		return err
+	}
+	for _, a := range metas {
+		notes = append(notes, sanitize.Line(a.Path)+" gets version 0 of meta.properties, which works in every mode.")
 	}
 	emptied := slices.ContainsFunc(metas, func(a plan.Action) bool { return a.Kind == plan.CreateMeta })
 	switch {

@@ -62,6 +62,23 @@ func (b *memberBuilder) deriveFiles(found facts.File) (file []byte, notes []stri
 	return files[target], notes, err
 }
 
+// withDynamicConfigs updates a KRaft file that would lose a config that was set since it was written.
+func (b *memberBuilder) withDynamicConfigs(file []byte, now, next cluster.Mode) ([]byte, error) {
+	all, known := b.In.Snapshot.Dynamic.Get()
+	if !known {
+		return nil, fmt.Errorf("the brokers' dynamic configs are unknown: %s", b.In.Snapshot.Dynamic.Cause())
+	}
+	dynamic := configgen.EffectiveDynamic(b.node.ID, all)
+	lost, err := configgen.Losses(file, dynamic)
+	if next == cluster.KRaft && len(lost) > 0 {
+		file, err = b.renderer(b.peers()).convert(b.node, file, next)
+	}
+	if why := unfit(file, now, next, dynamic, quorumOf(b.In.Migration)); err == nil && next != cluster.ZK && why != "" {
+		err = fmt.Errorf("the properties file of broker %d %s", b.node.ID, why)
+	}
+	return file, err
+}
+
 // recorded is nil unless the journal has the file, in that mode.
 func (b *memberBuilder) recorded(sha string, want cluster.Mode) []byte {
 	file, err := b.stored(sha)

@@ -190,7 +190,7 @@ func typical(kind plan.StepKind) (seconds float64, ok bool) {
 	switch kind {
 	case plan.Provision, plan.DrillStep:
 		return 12, true
-	case plan.Roll:
+	case plan.Roll, plan.Membership:
 		return 10, true
 	case plan.Copy, plan.Backup, plan.Raise, plan.Retire:
 		return 5, true

@@ -200,7 +200,6 @@ func (s *State) newAttempt() {
 }
 
 func (s *State) approve(a Approved, e Event) {
-	s.memberCanceled()
 	if s.Suspended = nil; a.Plan.Member != nil {
 		s.suspend(a)
 	}

@@ -94,3 +94,10 @@ func (s *State) include(id int32) {
 	delete(s.Lost, id)
 	delete(s.Absent, id)
 }
+
+// Removing reports that the running plan has begun to stop a broker permanently.
+func (s State) Removing() bool {
+	m := s.Member()
+	step, _ := s.OpenStep()
+	return m != nil && s.Run.Plan.Of == plan.NodeRemove && (s.Absent[m.Node] == Removed || s.disrupted(step))
+}

@@ -101,6 +101,8 @@ func (c *Cluster) noteEffect(t execute.Task, n *node) {
 	a.section = sectionOf(t.Step)
 	switch {
 	case n == nil:
+	case t.Step.Kind == plan.Membership:
+		n.removed = true
 	case t.Step.Kind == plan.StopControllers:
 		a.retired[n.ID] = true
 		delete(a.stopped, n.ID)
@@ -147,7 +149,7 @@ func (l *Life) auditAvailability(t execute.Task, n *node, what string) {
 	c := l.c
 	for _, cfg := range c.cfg.Nodes {
 		other := c.nodes[cfg.ID]
-		expected := other != n && other.starts > 0 && !c.audit.retired[other.ID] && !slices.Contains(t.Step.Batch, other.ID)
+		expected := other != n && other.starts > 0 && !other.removed && !c.audit.retired[other.ID] && !slices.Contains(t.Step.Batch, other.ID)
 		if t.Step.Kind == plan.FlagBack && other.broker() {
 			continue // until the flag is back, any election finalizes; that must not wait for a broker
 		}

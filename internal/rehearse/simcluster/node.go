@@ -33,7 +33,7 @@ type node struct {
 	dropsIn          cluster.Mode
 	loses            string        // a setting that its next process does not have
 	stopsIn          time.Duration // so long its next stop takes; 0: as usual
-	removed          bool          // it was unregistered
+	removed          bool          // a plan has stopped it permanently
 	logsToLoad       int           // at its next start
 	freezes          bool          // as the quorum gives /controller back
 	frozen           bool          // its newest process lost the thread that asks for changes of an ISR
