@@ -37,10 +37,7 @@ func Build(in Inputs) (planner.Built, Choice, error) {
 	if in.Plan.Journey {
 		return software(in)
 	}
-	choice := Choose(in.Snapshot, inv, to, in.State.Stopped())
-	if why := unknownFlag(in.State, in.Snapshot, inv); why != "" && choice.Refused == "" {
-		choice.Refused, choice.Unknown = why, true
-	}
+	choice := Choose(in.Snapshot, inv, to, in.State)
 	if choice.Refused != "" {
 		return planner.Built{}, choice, fmt.Errorf("revert to %s: %s", to, choice.Refused)
 	}

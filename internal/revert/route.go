@@ -11,6 +11,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/record"
 )
 
 // Route is a way back by its letter in the design.
@@ -48,9 +49,8 @@ type Choice struct {
 }
 
 // Choose answers the way from what the facts show to a phase: load (complete)
-// or initial (no controllers left). controllersDown are those that an approved
-// revert stopped for good.
-func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controllersDown []int32) Choice {
+// or initial (no controllers left).
+func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, state record.State) Choice {
 	c := Choice{To: to}
 	if to != cluster.Load && to != cluster.Initial {
 		c.Refused = fmt.Sprintf("the revert target must be load or initial, not %q", to)
@@ -65,8 +65,11 @@ func Choose(s facts.Snapshot, inv cluster.Inventory, to cluster.Phase, controlle
 	case to == cluster.Load:
 		c.toLoad(v)
 	default:
-		c.Down = len(controllersDown) == len(inv.Controllers)
+		c.Down = len(state.Stopped()) == len(inv.Controllers)
 		c.toInitial(v)
+	}
+	if why := unknownFlag(state, s, inv); why != "" && c.Refused == "" {
+		c.Refused, c.Unknown = why, true
 	}
 	c.migrated = v.copied || v.kraft > 0
 	c.NeedsQuorum = len(c.Steps) > 0 && (v.kraft > 0 || to == cluster.Initial && v.heldByKRaft && v.copied && !c.Down)

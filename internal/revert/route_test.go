@@ -11,6 +11,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/record"
 )
 
 var moment = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
@@ -120,7 +121,11 @@ func TestTheRouteFollowsTheFacts(t *testing.T) {
 		}(), cluster.Load, nil, D, []string{catalog.BackToMigration}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			got := Choose(test.s, inventory(), test.to, test.down)
+			state := record.State{Down: map[int32]bool{}}
+			for _, id := range test.down {
+				state.Down[id] = true
+			}
+			got := Choose(test.s, inventory(), test.to, state)
 			if got.Refused != "" || got.Route != test.route {
 				t.Fatalf("route %q, refused %q; want %q", got.Route, got.Refused, test.route)
 			}
@@ -157,7 +162,7 @@ func TestNoWayBack(t *testing.T) {
 		{"a phase nobody goes back to", world(true, true, kraft, kraft, kraft), cluster.Hybrid, "hybrid"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			got := Choose(test.s, inventory(), test.to, nil)
+			got := Choose(test.s, inventory(), test.to, record.State{})
 			if !strings.Contains(got.Refused, test.says) {
 				t.Errorf("refused %q, want %q in it", got.Refused, test.says)
 			}
@@ -182,7 +187,7 @@ func TestChoose_IgnoresFactsOfAnEarlierRound(t *testing.T) {
 			s.Begun = moment.Add(time.Second)
 			s.Log, s.Migration, s.Holder = readAt(s.Log, s.Begun), readAt(s.Migration, s.Begun), readAt(s.Holder, s.Begun)
 			tc.outdate(&s)
-			got := Choose(s, inventory(), cluster.Initial, nil)
+			got := Choose(s, inventory(), cluster.Initial, record.State{})
 			if got.Route != tc.want || got.Unknown != (tc.want == None) {
 				t.Errorf("route %q, unknown %t (%s); want route %q", got.Route, got.Unknown, got.Refused, tc.want)
 			}
@@ -224,11 +229,11 @@ func TestAControllerThatRunsWithTheFlagLacksItInItsFileAlone(t *testing.T) {
 func TestARefusalForWantOfFactsSaysSo(t *testing.T) {
 	s := world(true, true, kraft, kraft, kraft)
 	s.Holder = facts.Unknown[facts.Holder]("ZooKeeper is unreachable", "test", moment)
-	if c := Choose(s, inventory(), cluster.Initial, nil); c.Refused == "" || !c.Unknown {
+	if c := Choose(s, inventory(), cluster.Initial, record.State{}); c.Refused == "" || !c.Unknown {
 		t.Errorf("refused %q, unknown %t; want a refusal that the next look may lift", c.Refused, c.Unknown)
 	}
 	s = world(true, true, zk, zk, zk)
-	if c := Choose(s, inventory(), cluster.Load, nil); c.Refused == "" || c.Unknown {
+	if c := Choose(s, inventory(), cluster.Load, record.State{}); c.Refused == "" || c.Unknown {
 		t.Errorf("refused %q, unknown %t; want a refusal by what is known", c.Refused, c.Unknown)
 	}
 }

@@ -174,7 +174,7 @@ func revertOf(in Input) Revert {
 	var why []string
 	unknown := false
 	for _, to := range []cluster.Phase{cluster.Load, cluster.Initial} {
-		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State.Stopped())
+		c := revert.Choose(in.Snapshot, in.Inventory, to, in.State)
 		if c.Refused == "" && len(c.Steps) > 0 {
 			r.Possible, r.Targets = true, append(r.Targets, to)
 			r.NeedsQuorum = r.NeedsQuorum || c.NeedsQuorum
