@@ -72,6 +72,8 @@ func (j *recorder) tell(kind record.Kind, seq uint64, b record.Body) {
 		log.Info("step started", "step", b.Opened.Step)
 	case b.StepDone != nil:
 		log.Info("step done", "step", b.StepDone.Step)
+	case b.Outcome != nil && b.Outcome.OK && b.Outcome.Unclean:
+		log.Warn("unclean shutdown", "step", b.Outcome.Step, "action", b.Outcome.Action, "detail", b.Outcome.Detail)
 	case b.Outcome != nil && !b.Outcome.OK:
 		log.Warn("action failed", "step", b.Outcome.Step, "action", b.Outcome.Action, "error", b.Outcome.Detail)
 	case b.Blocked != nil:

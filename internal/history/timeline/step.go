@@ -14,12 +14,13 @@ import (
 
 // step is the act of a step that has not ended.
 type step struct {
-	act   int // its place in the list
-	of    plan.Step
-	begun map[string]time.Time // actions
-	kinds []plan.ActionKind    // in the order of their ends
-	took  map[plan.ActionKind]time.Duration
-	last  time.Time // when its newest action ended
+	unclean bool
+	act     int // its place in the list
+	of      plan.Step
+	begun   map[string]time.Time // actions
+	kinds   []plan.ActionKind    // in the order of their ends
+	took    map[plan.ActionKind]time.Duration
+	last    time.Time // when its newest action ended
 }
 
 // step pairs what was meant with what came of it.
@@ -67,7 +68,7 @@ func (t *builder) ended(e record.Event, o record.Outcome) {
 	if !ok {
 		return
 	}
-	s.last = e.Time
+	s.last, s.unclean = e.Time, s.unclean || o.Unclean
 	for _, a := range s.of.Actions {
 		if a.ID != o.Action {
 			continue
@@ -92,6 +93,9 @@ func (t *builder) tell(done time.Time) {
 	}
 	if len(parts) > 0 && !done.IsZero() {
 		parts = append(parts, "healthy after "+took(done.Sub(s.last)))
+	}
+	if s.unclean {
+		parts = append(parts, "unclean shutdown")
 	}
 	t.acts[s.act].Detail = strings.Join(parts, ", ")
 }

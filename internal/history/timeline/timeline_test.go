@@ -116,3 +116,11 @@ func TestEveryKindCanBeTold(t *testing.T) {
 		}
 	}
 }
+
+func TestStep_NamesAnUncleanShutdown(t *testing.T) {
+	stop := outcome(3, "stop-2", true)
+	stop.Body.Outcome.Unclean = true
+	if got := told(approved("anna"), intent(1, "stop-2"), stop); !strings.Contains(got[1], "unclean shutdown") {
+		t.Errorf("the history is %q", got)
+	}
+}
