@@ -157,11 +157,8 @@ func afterFailure(s record.State, step plan.Step, in Situation, now time.Time) (
 	}
 	var what []string
 	headline, why, todo := "", "", "fix the cause"
-	for _, a := range s.Work(step) {
+	for _, a := range failedActions(s, step) {
 		st := s.Run.Actions[a.ID]
-		if !st.Failed {
-			continue
-		}
 		if what = append(what, a.ID+": "+st.Detail); headline == "" {
 			headline, why, todo = failedTo(a, in.Inventory), st.Detail, whereToLook(a, in.Inventory)
 			if st.Disconnected && a.Node != nil {

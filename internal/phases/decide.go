@@ -104,7 +104,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 			return d // the block that it replaces would ask for a start
 		}
 		if d, urgent := actions(s, step, in, now); urgent {
-			return d
+			return withoutUnsafeStarts(d, s, in, now)
 		}
 	}
 	if s.Blocked != nil {
@@ -285,7 +285,7 @@ func ready(s record.State, step plan.Step) bool {
 // stops for good do not count: a failed copy has halted some before, and what
 // they held is compared with ZooKeeper anyway.
 func unclean(s record.State, step plan.Step) (plan.Action, bool) {
-	if step.Kind == plan.StopControllers || step.Kind == plan.Membership || s.Run.UncleanToo {
+	if step.Kind == plan.StopControllers || step.Kind == plan.Membership || s.Run.UncleanToo || isolatedUncleanStop(s) {
 		return plan.Action{}, false
 	}
 	for _, a := range s.Work(step) {

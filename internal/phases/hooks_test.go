@@ -71,6 +71,7 @@ func TestAfterNodeWaitsUntilTheNodesGatesPass(t *testing.T) {
 func TestAnUncleanStopIsAcceptedWhileAHookIsStillToCome(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, provisioned(), withHooks).Plan).closed("freeze").opened("roll-broker-1").
 		done("before-node-1").intent("stop-1").ended("stop-1", record.Outcome{OK: true, Unclean: true}).done("write-1", "start-1")
+	b.s.Run.UncleanStops++ // of an earlier step
 	in := Situation{Judgement: passing(gates.StepKey("roll-broker-1", "done")), StepTimeout: migration().Gates.StepTimeout}
 	if d := Decide(b.s, in, moment); d.Verb != Block {
 		t.Fatalf("decided %s, want block: the stop was not clean", d.Verb)

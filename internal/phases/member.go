@@ -63,8 +63,9 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 	passed := func(p cluster.Phase) bool {
 		return s.Did(string(p)) || s.Run != nil && s.Run.Plan.Called() == string(p)
 	}
+	planned := planner.ToRestart(s)
 	for _, n := range inv.Brokers {
-		if s.Wrote[n.ID] {
+		if s.Wrote[n.ID] || planned[n.ID] {
 			continue
 		}
 		mode, answers := snap.Mode(n).Get()
@@ -72,7 +73,7 @@ func Strays(s record.State, snap facts.Snapshot, inv cluster.Inventory) (ids []i
 			mode = file.Mode
 		}
 		behind := mode == cluster.ZK && passed(cluster.Load) || (mode == cluster.ZK || mode == cluster.ZKMigrating) && passed(cluster.Hybrid)
-		if behind && !planner.WillRestart(s, n.ID) {
+		if behind {
 			ids = append(ids, n.ID)
 		}
 	}

@@ -133,8 +133,9 @@ func repeatOnNodes(s record.State, step plan.Step, in Situation, now time.Time) 
 			return editedMeanwhile(s, step, called(in.Inventory, *a.Node)), true
 		}
 		ready := known && read && !in.Draining && !now.Before(backoffEnd(st))
+		emptied, _ := gates.Emptied(in.Snapshot, *a.Node)
 		// For a node that runs, the start only records that. One that could not start is left to the operator.
-		if ready && a.Kind == plan.Start && (running || startsAgain(s, a, in) && !s.Paused && !gates.Emptied(in.Snapshot, *a.Node)) {
+		if ready && a.Kind == plan.Start && !emptied && (running || startsAgain(s, a, in) && !s.Paused) {
 			return Decision{Verb: Act, Step: step, Actions: []plan.Action{a}, Restore: st.Restore, Why: "repeating " + a.ID}, true
 		}
 		again = again && ready && a.Kind != plan.Start

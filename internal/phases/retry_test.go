@@ -104,6 +104,7 @@ func TestARetryGivesFormattedFoldersToTheirControllersAgain(t *testing.T) {
 
 func TestAnAcceptedUncleanStopHoldsNothingAnyMore(t *testing.T) {
 	b := begin(t).at(cluster.Initial).approved(rackPlan(t)).opened("roll-broker-3").intent("stop-3").ended("stop-3", record.Outcome{OK: true, Unclean: true}).done("write-3", "start-3")
+	b.s.Run.UncleanStops++ // of an earlier step
 	in := Situation{Judgement: passing(gates.StepKey("roll-broker-3", "done")), StepTimeout: migration().Gates.StepTimeout}
 	if d := Decide(b.s, in, moment); d.Verb != Block {
 		t.Fatalf("decided %s, want block: the stop was not clean", d.Verb)

@@ -22,6 +22,12 @@ func ending(s record.State, e record.Ending) record.Ending {
 	return e
 }
 
+// isolatedUncleanStop reports that one node of a reversible plan has not stopped cleanly, as after
+// a crash. A second one suggests a cause that every node has, such as a short stop timeout.
+func isolatedUncleanStop(s record.State) bool {
+	return s.Run.UncleanStops == 1 && ending(s, record.EndsWithGates) != ""
+}
+
 // whileBlocked lifts a block whose cause is gone, or continues the work that can end it.
 func whileBlocked(s record.State, in Situation, now time.Time) Decision {
 	if causeIsGone(s, in) {
@@ -54,6 +60,8 @@ func causeIsGone(s record.State, in Situation) bool {
 		return open && !slices.ContainsFunc(s.Work(step), func(a plan.Action) bool {
 			return s.Run.Actions[a.ID].Failed || s.Run.Actions[a.ID].Running
 		})
+	case record.EndsWithData:
+		return !s.Paused && safeToStart(s, step, in)
 	case record.EndsWithPhase:
 		d, _ := move(s, in)
 		return in.Located.OK && (d.Verb != Drift || len(Strays(s, in.Snapshot, in.Inventory)) > 0) // strays have their own block

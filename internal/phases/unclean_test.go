@@ -6,14 +6,28 @@ import (
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
-func TestWording_UncleanStop(t *testing.T) {
-	const step = "roll-broker-3"
-	b := begin(t).at(cluster.Initial).approved(rackPlan(t)).opened(step).intent("stop-3").ended("stop-3", record.Outcome{OK: true, Unclean: true}).done("write-3", "start-3")
-	got := Decide(b.s, Situation{Judgement: passing(gates.StepKey(step, "done")), StepTimeout: migration().Gates.StepTimeout}, moment).Blocked
-	if got.Step != step || !strings.HasPrefix(got.What, "a clean shutdown of stop-3 could not be confirmed") {
-		t.Errorf("%+v", got)
+func TestUncleanStop_TheSecondOfAPlanBlocks(t *testing.T) {
+	b := begin(t).at(cluster.Initial).approved(built(t, cluster.Load, provisioned()).Plan)
+	restart := func(id string) Decision {
+		step := "roll-broker-" + id
+		b.opened(step).intent("stop-"+id).ended("stop-"+id, record.Outcome{OK: true, Unclean: true}).done("write-"+id, "start-"+id)
+		return Decide(b.s, Situation{Judgement: passing(gates.StepKey(step, "done")), StepTimeout: migration().Gates.StepTimeout}, moment)
+	}
+	if d := restart("1"); d.Verb != CloseStep {
+		t.Fatalf("the first: %+v", d.Blocked)
+	}
+	b.add(record.KindStepDone, record.Body{StepDone: &record.StepDone{Step: "roll-broker-1"}})
+	if got := restart("3").Blocked; got.Step != "roll-broker-3" || !strings.HasPrefix(got.What, "a clean shutdown of stop-3 could not be confirmed") {
+		t.Errorf("the second: %+v", got)
+	}
+}
+
+func TestUncleanStop_NoneIsToleratedInAnIrreversiblePlan(t *testing.T) {
+	if isolatedUncleanStop(record.State{Run: &record.Run{Plan: plan.Plan{Phase: cluster.Finalize}, UncleanStops: 1}}) {
+		t.Error("finalize would continue")
 	}
 }

@@ -160,22 +160,6 @@ func TestMember_APauseHoldsItsPlanAndARevertReplacesBothPlans(t *testing.T) {
 	})
 }
 
-func TestMember_ARevertDoesNotStartTheLastInSyncReplicaEmpty(t *testing.T) {
-	withFourBrokers(t, func(h *healing) {
-		h.c.Lag(2, true)
-		h.c.Lag(3, true)
-		h.c.WipeDisk(1)
-		starts := h.c.Starts()[1]
-		time.Sleep(time.Minute)
-		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
-			h.t.Fatal(err)
-		}
-		if time.Sleep(time.Minute); h.c.Starts()[1] != starts {
-			t.Error("the empty broker was started")
-		}
-	})
-}
-
 func TestMember_TwoReinstalledHostsAreReplacedInTurn(t *testing.T) {
 	withFourBrokers(t, func(h *healing) {
 		h.c.Reinstall(1)

@@ -114,6 +114,13 @@ func (x *runner) void() bool {
 	if !x.endPlan(record.KindPlanVoid, service, record.Body{Plan: &record.PlanRef{Of: run.Of, Phase: run.Phase, Digest: run.Digest, Why: why}}) {
 		return false
 	}
+	todo := "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest"
+	if run.Member != nil {
+		if x.rec.state.Blocked != nil {
+			return true // a retry must not lift the block of the resumed plan unseen
+		}
+		todo = "run `migrator retry`, and repeat the node command"
+	}
 	return x.rec.append(record.KindBlocked, service, record.Body{Blocked: &record.Blocked{What: why,
-		ToDo: "run `migrator retry`; the remaining steps are then offered as a new plan with a new digest", Headline: "The approved plan no longer matches the configuration.", Why: why}})
+		ToDo: todo, Headline: "The approved plan no longer matches the configuration.", Why: why}})
 }

@@ -50,7 +50,7 @@ func searchScenarios() []*scenario {
 		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
 		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
 		{name: "soak", plan: "dual-write", kind: plan.SoakEnd, stopsNothing: true},
-		{name: "join", plan: plan.NodeReplace, kind: plan.Roll, options: simcluster.Options{Brokers: 4}, member: (*simcluster.Cluster).WipeDisk, stopsNothing: true},
+		{name: "join", plan: plan.NodeReplace, kind: plan.Roll, options: simcluster.Options{Brokers: 4}, member: func(c *simcluster.Cluster, id int32) { c.WipeDisk(id) }, stopsNothing: true},
 		{name: "leave", plan: plan.NodeRemove, kind: plan.Membership, options: simcluster.Options{Brokers: 4}, member: (*simcluster.Cluster).Evacuate},
 		{name: "scheduled", plan: "finalize"},
 		{name: "controller-roll", plan: "finalize", kind: plan.Roll},

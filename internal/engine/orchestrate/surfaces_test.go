@@ -77,8 +77,8 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 	for second := 2; second <= 90; second += 2 {
 		if s := look(2 * time.Second); second%20 == 0 && r.obey(t, s) {
 			look(0)
-		} else if second%20 == 0 && s.Story.Problem == status.NodeDown {
-			c.Repair(s.Problems[0].Nodes[0])
+		} else if lead, _ := s.Lead(); second%20 == 0 && (lead.ID == status.NodeDown || slices.Contains(lead.Explains, status.NodeDown)) && len(lead.Nodes) > 0 {
+			c.Repair(lead.Nodes[0])
 		}
 	}
 	if s := look(0); s.Story.Problem == gates.Elections { // no controller saw the restart, and the advice is to repeat it

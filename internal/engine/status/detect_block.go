@@ -77,7 +77,7 @@ func recordedBlock(in *Input) Problem {
 	}
 	if strays := phases.Strays(in.State, in.Snapshot, in.Inventory); b.Ends == record.EndsWithMembers && len(strays) > 0 {
 		p.Nodes = strays
-		return p.running("Run %s, and approve its plan.", nodeAct(in, "add", strays[0]))
+		return p.joining(in, "Run %s, and approve its plan.", "add", strays[0])
 	}
 	step, _ := in.State.OpenStep()
 	if slices.ContainsFunc(step.Actions, func(a plan.Action) bool {

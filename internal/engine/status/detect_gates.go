@@ -142,7 +142,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		}
 	case gate == gates.WayBack:
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
-			return p.running("Run %s, which rewrites that file as version 0.", nodeAct(in, "add", v.Nodes[0]))
+			return p.joining(in, "Run %s, which rewrites that file as version 0.", "add", v.Nodes[0])
 		}
 	case gate == gates.NoOldClients:
 		return p.aboutOldClients(in)

@@ -8,6 +8,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
 
@@ -21,37 +22,61 @@ func absentBrokers(in *Input) (out []string) {
 		switch why := in.State.Absent[n.ID]; {
 		case in.State.Member() != nil || len(out) == namedAtOnce:
 		case why == record.NotAdded && phases.ManagesMembers(in.State):
-			out = append(out, fmt.Sprintf("Broker %d is listed, but has not been added: run `%s`.", n.ID, nodeAct(in, "add", n.ID).CLI))
+			out = append(out, fmt.Sprintf("Broker %d is listed, but has not been added. %s", n.ID, Problem{}.joining(in, "Run %s.", "add", n.ID).Action))
 		case why == record.Removed:
-			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service. To use it again, run `%s`.", n.ID, nodeAct(in, "add", n.ID).CLI))
+			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service.", n.ID))
 		}
 	}
 	return out
 }
 
-// emptied reports that a stopped broker has lost a meta.properties, or its properties file.
+// emptied reports that a broker is down, and has lost a meta.properties or its properties file.
 func emptied(in *Input, id int32) bool {
-	if running, known := in.Snapshot.Running[id].Get(); running || !known || !phases.ManagesMembers(in.State) || in.State.Files[id] == "" {
+	if !phases.ManagesMembers(in.State) || in.State.Files[id] == "" {
 		return false
 	}
+	running, known := in.Snapshot.Running[id].Get()
 	file, read := in.Snapshot.Files[id].Get()
-	return read && !file.Exists || gates.Emptied(in.Snapshot, id)
+	noMeta, _ := gates.Emptied(in.Snapshot, id)
+	return noMeta || known && !running && read && !file.Exists
+}
+
+// joining asks for a node command, or for the manual procedure if that command would reject the broker.
+func (p Problem) joining(in *Input, format, verb string, id int32) Problem {
+	if n, _ := in.Config.Node(id); !planner.CanJoin(n) {
+		p.Action, p.Command = joinManually(id), nil
+		return p
+	}
+	return p.running(format, nodeAct(in, verb, id))
+}
+
+func joinManually(id int32) string {
+	return fmt.Sprintf("Give broker %d a properties file in the mode of the other brokers, and version 0 of meta.properties. Start it only when each of its partitions has another leader.", id)
 }
 
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
-	return p.running("Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", nodeAct(in, "replace", id))
+	if in.State.Run != nil && in.State.Run.Plan.Revert { // the node commands are rejected
+		if p.Action = joinManually(id); gates.MayLead(in.Snapshot, id) {
+			p.Action = gates.EmptyLeaderAction
+		}
+		return p
+	}
+	return p.joining(in, "Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", "replace", id)
 }
 
 // emptiedBroker leads the problems that it causes, because their usual remedy, a start, can lose records.
 func emptiedBroker(in *Input, found []Problem) []Problem {
 	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return emptied(in, n.ID) })
 	gate, _ := in.Judgement.Verdict(gates.NotInISR)
-	if i < 0 || in.State.Member() != nil && gate.Result != gates.Fail || in.State.Run != nil && in.State.Run.Plan.Revert {
+	if i < 0 || in.State.Member() != nil && gate.Result != gates.Fail {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
+	if in.State.Run != nil && in.State.Run.Plan.Revert && !gates.MayLead(in.Snapshot, n.ID) {
+		return nil // the revert may start it
+	}
 	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID),
-		Cause: "it is not running, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
+		Cause: "it is down, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
 	if in.State.Member() != nil {
 		if !slices.ContainsFunc(found, func(other Problem) bool { return other.ID == PartitionsOffline }) {
 			return nil // the controller is about to take it out of the ISRs
@@ -62,7 +87,7 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		return other.ID == QuorumUnavailable || other.ID == ZooKeeperUnavailable || other.ID == SafetyAlarm && !other.Recovering && !slices.Contains(other.Gates, gates.FilesOurs)
 	}) {
 		p.rank = urgent
-	} else if b := in.State.Blocked; b != nil && (b.Gate == gates.FilesOurs || stuck(in, n)) {
+	} else if b := in.State.Blocked; b != nil && (b.Gate == gates.FilesOurs || b.Ends == record.EndsWithData || stuck(in, n)) {
 		p.Explains = []ConditionID{StepBlocked, SafetyAlarm}
 	}
 	return []Problem{p}

@@ -55,11 +55,7 @@ func judgeISRWithout(l *look) {
 		l.tooFew(p, need)
 	}
 	for _, id := range l.v.Step.Batch {
-		if Emptied(l.v.Snapshot, id) { // in a ZooKeeper mode, it would start all the same
-			for _, p := range hosted {
-				l.guardEmptyReplica(*p, id)
-			}
-		}
+		l.guardData(hosted, id)
 	}
 	l.pass("%s on the batch keep enough in-sync replicas without it", humanize.Count(len(hosted)-announced, "partition", "partitions"))
 	if announced > 0 {

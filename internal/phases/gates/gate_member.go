@@ -22,11 +22,8 @@ const NotInISR = "not-in-isr"
 var notInISRGate = availability(NotInISR, "MIG106", "No partition depends on the data of the emptied broker.",
 	"The emptied broker is still an in-sync replica.", judgeNotInISR)
 
-var emptyLeaderAdvice = advice{"If an empty broker becomes a partition's leader, the other replicas delete their records to match it.",
-	"If the broker's data still exists, mount it, restore its properties file, and start the broker. Otherwise, elect a surviving replica of each offline partition with kafka-leader-election.sh --election-type unclean."}
-
 func judgeNotInISR(l *look) {
-	l.todo = emptyLeaderAdvice
+	l.todo = advice{EmptyLeaderImpact, EmptyLeaderAction}
 	id, named := l.member()
 	partitions, ok := use(l, "partitions", l.v.Snapshot.Partitions())
 	if !named || !ok {
@@ -39,28 +36,6 @@ func judgeNotInISR(l *look) {
 		}
 	}
 	l.pass("broker %d is in no ISR, and each of its partitions has a leader", id)
-}
-
-// guardEmptyReplica fails if a broker without data could become the leader of a replicated partition.
-func (l *look) guardEmptyReplica(p facts.Partition, id int32) {
-	switch {
-	case len(p.Replicas) == 1 || !slices.Contains(p.Replicas, id):
-		return
-	case !p.HasLeader:
-		l.bad("", "%s is offline, and broker %d may have lost its data", partitionName(p.Topic, p.Partition), id)
-	case slices.Contains(p.ISR, id):
-		l.bad("", "broker %d is still in the ISR of %s", id, partitionName(p.Topic, p.Partition))
-	default:
-		return
-	}
-	l.todo = emptyLeaderAdvice
-}
-
-// Emptied reports that a broker is stopped, and that a log directory has no meta.properties.
-func Emptied(s facts.Snapshot, id int32) bool {
-	running, known := s.Running[id].Get()
-	dirs, _ := s.Meta[id].Get()
-	return known && !running && slices.ContainsFunc(dirs, func(d facts.MetaProperties) bool { return !d.Exists })
 }
 
 // Live reports that ZooKeeper or the metadata log is known to count a broker as live.

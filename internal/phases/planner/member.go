@@ -16,9 +16,23 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// WillRestart reports that a remaining step of the running plan restarts the node.
-func WillRestart(s record.State, id int32) bool {
-	return s.Run != nil && len(s.Left([]int32{id})) > 0 && slices.ContainsFunc(s.Run.Plan.Steps, func(step plan.Step) bool { return s.Run.Done[step.ID].IsZero() && step.Stops(id) })
+// ToRestart is the set of nodes that the remaining steps of the running plan restart.
+func ToRestart(s record.State) map[int32]bool {
+	if s.Run == nil {
+		return nil
+	}
+	ids := map[int32]bool{}
+	for _, step := range s.Run.Plan.Steps {
+		if !s.Run.Done[step.ID].IsZero() {
+			continue
+		}
+		for _, a := range step.Actions {
+			if a.Kind == plan.Stop && a.Node != nil && !s.LeavesOut(*a.Node) {
+				ids[*a.Node] = true
+			}
+		}
+	}
+	return ids
 }
 
 // newcomers are the brokers that were listed after the last approval. No plan has read their files.
@@ -28,6 +42,11 @@ func newcomers(s record.State, m config.Migration) []int32 {
 		return ids
 	}
 	return nil
+}
+
+// CanJoin reports that migrator can prepare the files of this broker while it is stopped.
+func CanJoin(n config.Node) bool {
+	return !n.Access.IsManual() && !n.Access.IsPod() && n.Deliver == nil
 }
 
 type memberBuilder struct {
@@ -46,7 +65,7 @@ func BuildMember(name string, id int32, m config.Migration, s record.State, snap
 		return Built{}, fmt.Errorf("the service does not know node %d: list it in migrations.yaml, and reload the service", id)
 	case n.Role != cluster.Broker:
 		return Built{}, fmt.Errorf("node %d is a controller: use `migrator quorum replace`", id)
-	case (n.Access.IsManual() || n.Access.IsPod() || n.Deliver != nil) && (name != plan.NodeRemove || !s.Lost[id]):
+	case !CanJoin(n) && (name != plan.NodeRemove || !s.Lost[id]):
 		return Built{}, fmt.Errorf("broker %d is operated manually, is a pod, or uses `deliver`, which this command does not support", id)
 	}
 	in := Inputs{Migration: m, Snapshot: snap, ClusterID: s.ClusterID, Plan: catalog.Plan{Name: name, From: s.Phase, To: s.Phase, OnDemand: true}}
@@ -76,13 +95,13 @@ func (b *memberBuilder) action(kind plan.ActionKind, stage int, argv []string) p
 func (b *memberBuilder) leave() error {
 	n := b.node
 	md, _ := b.In.Snapshot.Metadata.Get() // the gates wait for what is unknown
+	on := gates.OnBroker(md, n.ID)
 	switch log, known := b.In.Snapshot.Log.Get(); {
 	case b.state.Absent[n.ID] != "" && known && log.Image.Brokers[n.ID].Incarnation == "":
 		return fmt.Errorf("broker %d is no part of the cluster: delete it from migrations.yaml, and reload the service", n.ID)
 	case known && log.Image.State != cluster.StateMigration:
 		return errors.New("a broker cannot be unregistered until Kafka has migrated the metadata: let the plan load restart all brokers first")
-	case len(gates.OnBroker(md, n.ID)) > 0:
-		on := gates.OnBroker(md, n.ID)
+	case len(on) > 0:
 		return fmt.Errorf("broker %d still has replicas (%d, such as %s). %s", n.ID, len(on), sanitize.Line(on[0]), gates.Remedy(gates.NoReplicas))
 	}
 	stop, unregister := catalog.Leave()
@@ -162,7 +181,7 @@ func (b *memberBuilder) wantedFile(found facts.File, serving bool) (file []byte,
 	id := b.node.ID
 	known := b.state.Files[id] != "" && b.state.Absent[id] == ""
 	switch {
-	case b.In.Plan.Name == plan.NodeAdd && WillRestart(b.state, id):
+	case b.In.Plan.Name == plan.NodeAdd && ToRestart(b.state)[id]:
 		return nil, nil, fmt.Errorf("the running plan already includes broker %d: if its disk is empty, use `migrator node replace`", id)
 	case b.In.Plan.Name == plan.NodeAdd:
 		return b.deriveFiles(found)

@@ -286,6 +286,9 @@ func (s *State) end(o Outcome, e Event) error {
 	if o.MayArrive {
 		s.Run.Unanswered[o.Action] = e.Time
 	}
+	if o.Unclean && !a.Unclean {
+		s.Run.UncleanStops++
+	}
 	a.Unclean, a.Died = a.Unclean || o.Unclean, a.Died && !o.OK
 	s.Run.Actions[o.Action] = a
 	if !isAfterNode(step, o.Action) {

@@ -11,6 +11,7 @@ const (
 	EndsWithPhase   Ending = "phase"   // the cluster is in the recorded phase again
 	EndsWithLogs    Ending = "logs"    // the server logs of the next batch can be read
 	EndsWithMembers Ending = "members" // every broker is in a mode that the plans expect
+	EndsWithData    Ending = "data"    // an emptied broker has its data again, or no partition depends on it
 )
 
 // Automatic reports that fixing the cause is enough. A node that has exited also needs a start,

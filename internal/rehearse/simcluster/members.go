@@ -10,10 +10,15 @@ import (
 )
 
 // WipeDisk kills a broker, and leaves it without data.
-func (c *Cluster) WipeDisk(id int32) {
+func (c *Cluster) WipeDisk(id int32) (remount func()) {
 	c.Crash(id, false)
 	defer c.hold()()
+	was := c.nodes[id].meta
 	c.nodes[id].meta = nil
+	return func() {
+		defer c.hold()()
+		c.nodes[id].meta = was
+	}
 }
 
 // Reinstall also removes its properties file.
