@@ -200,6 +200,22 @@ suites:
     tests:
       - TestMembers_AddReplaceAndRemoveInEveryPhase
 
+  - name: disks
+    covers: [engine, internal/revert, internal/remote/noderead]
+    package: test/lab
+    tests:
+      - TestDisks_ARevertWaitsForTheDataOfTheLastInSyncReplica
+      - TestDisks_SlowLogLoadingOutlastsTheStepTimeout
+
+  - name: reload
+    covers: [internal/config/..., internal/remote/connect/..., internal/server/service, internal/zkread/zkconnect]
+    package: test/lab
+    tests:
+      - TestReload_OtherZooKeeperServers
+      - TestReload_RotatedCertificateAuthority
+      - TestReload_RotatedKeytab
+      - TestReload_RotatedPassword
+
   - name: standby
     covers: [internal/datadir/..., internal/server/service, internal/server/notify, internal/engine/orchestrate, internal/remote/noderead]
     package: test/lab
