@@ -69,6 +69,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 func startCompose(t *testing.T) (m *machines, dir string) {
 	t.Helper()
 	m = &machines{engine: startEngine(t)}
+	m.restartBroker = func(id int) { m.do("restart", "-t", "120", fmt.Sprintf("kafka-kafka-%d-1", id)) }
 	denyNames(t)
 	dir = filepath.Join(t.TempDir(), "kafka")
 	const standIn = "confluentinc/cp-kafka:7.9.2"

@@ -41,6 +41,7 @@ func startContainers(t testing.TB, binary string) *machines {
 	t.Helper()
 	m := &machines{engine: startEngine(t), names: []string{"z1", "kafka-1", "kafka-2", "kafka-3", "kafka-3001", "kafka-3002", "kafka-3003", "ops"},
 		bootstrap: []string{"kafka-1:9092", "kafka-2:9092", "kafka-3:9092"}}
+	m.restartBroker = func(id int) { m.do("restart", "-t", "120", fmt.Sprint("kafka-", id)) }
 	m.do("tag", image, kafkaImage)
 	m.wires()
 	srv, kafka := t.TempDir(), m.software()

@@ -93,7 +93,7 @@ func TestMachinesGoThroughBadDays(t *testing.T) {
 	m.during("load", func() { m.reboots("z2") })
 	m.during("load", func() { m.reboots("k3") })
 	m.goesOn(atRest(cluster.Load))
-	m.on("k2", "systemctl restart kafka")
+	m.restartBroker(2)
 	m.during("hybrid", func() {
 		m.do("pause", "k1")
 		m.waits(20 * time.Second)

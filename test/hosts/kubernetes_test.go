@@ -36,6 +36,7 @@ func migrateChart(t *testing.T, chart, properties string) {
 	wantsHosts(t)
 	t.Parallel() // each cluster has its own network namespace
 	r := chartRun{startKubernetes(t), "testdata/charts/" + chart, properties, map[string]int{}}
+	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
 	r.kubectl("apply", "-f", "testdata/zookeeper.yaml", "-f", "../../deploy/kubernetes/migrator.yaml")
 	r.awaitReady("zookeeper-0", "")
 	r.feed("", "helm", "install", "kafka", r.chart)

@@ -32,6 +32,9 @@ type machines struct {
 	bootstrap []string // of the brokers
 	// cli runs migrator somewhere else than on ops; it may be nil.
 	cli func(args ...string) (string, error)
+	// restartBroker is what an operator of this kind of cluster would run.
+	restartBroker func(id int)
+	restarted     []int
 }
 
 const log4j = `log4j.rootLogger=INFO, server
@@ -58,6 +61,7 @@ const storage = "#!/bin/sh\nexec java -Xmx128m " + quickStart + " -Dlog4j.rootLo
 func startMachines(t testing.TB, binary string) *machines {
 	t.Helper()
 	m := &machines{engine: startEngine(t), names: []string{"z1", "z2", "z3", "k1", "k2", "k3", "ops"}, bootstrap: []string{"k1:9092", "k2:9092", "k3:9092"}}
+	m.restartBroker = func(id int) { m.on(fmt.Sprint("k", id), "systemctl restart kafka") }
 	m.wires()
 	key := filepath.Join(t.TempDir(), "key")
 	if said, err := exec.CommandContext(t.Context(), "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", key).CombinedOutput(); err != nil {

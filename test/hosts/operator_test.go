@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -128,6 +130,7 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 			return true
 		case strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout): // a race in Kafka can cause this in any revert
 			m.t.Log(m.tryMigrator("advance", "payments", "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
+		case m.restartsFrozenLeader(s):
 		case s.RunStatus == status.Blocked:
 			blocked(s)
 		case s.RunStatus == status.NeedsApproval:
@@ -138,6 +141,29 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 		return false
 	})
 	return s
+}
+
+var isrChannel = regexp.MustCompile(`broker-(\d+)-to-controller-alter-partition`)
+
+// restartsFrozenLeader follows the gates' advice, once for each broker. Kafka can lose an ISR
+// change whenever a KRaft controller takes over.
+func (m *machines) restartsFrozenLeader(s status.Status) bool {
+	if s.Plan == nil || s.Plan.Name != string(cluster.Load) {
+		return false
+	}
+	for _, g := range s.Gates {
+		named := isrChannel.FindStringSubmatch(g.ToDo)
+		if g.Verdict != "fail" || named == nil {
+			continue
+		}
+		if id, err := strconv.Atoi(named[1]); err == nil && !slices.Contains(m.restarted, id) {
+			m.t.Logf("restarting broker %d: %s", id, g.Evidence)
+			m.restarted = append(m.restarted, id)
+			m.restartBroker(id)
+			return true
+		}
+	}
+	return false
 }
 
 func atRest(p cluster.Phase) func(status.Status) bool {
