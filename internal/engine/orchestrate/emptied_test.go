@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,8 +29,8 @@ func (h *healing) leavesBroker1Down(starts int) {
 	if h.c.Starts()[1] != starts {
 		h.t.Fatal("the empty broker was started")
 	}
-	if s := h.m.Status().Story; !strings.Contains(s.ToDo, "elect a surviving replica") {
-		h.t.Errorf("the advice is %+v", s)
+	if lead, _ := h.m.Status().Lead(); !strings.Contains(lead.Action, "elect a surviving replica") || !slices.Contains(lead.Explains, status.PartitionsOffline) {
+		h.t.Errorf("the first problem is %+v", lead)
 	}
 }
 

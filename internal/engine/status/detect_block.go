@@ -124,10 +124,7 @@ func independentOfBlock(in *Input, p Problem) bool {
 	case ZooKeeperUnavailable, DualWriteStopped, MetadataDiverged:
 		return true
 	case QuorumUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR:
-		// An offline partition names all its replicas, although it waits only for those that are down.
-		if down := unreachable(in, in.Inventory.Brokers); p.ID == PartitionsOffline && len(down) > 0 {
-			p.Nodes = down
-		}
+		p.Nodes = awaitedNodes(in, p)
 		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
 	case CanaryCannotWrite:
 		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))

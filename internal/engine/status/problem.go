@@ -129,7 +129,7 @@ func fold(in *Input, ranked []Problem) []Problem {
 
 // explains reports whether effect, which ranks lower, follows from cause.
 func explains(in *Input, cause, effect Problem) bool {
-	sameNodes := len(effect.Nodes) > 0 && len(without(effect.Nodes, cause.Nodes)) == 0
+	sameNodes := len(effect.Nodes) > 0 && len(without(awaitedNodes(in, effect), cause.Nodes)) == 0
 	sameGate := len(without(effect.Gates, cause.Gates)) < len(effect.Gates)
 	switch {
 	case slices.Contains(cause.Explains, effect.ID):
@@ -145,7 +145,8 @@ func explains(in *Input, cause, effect Problem) bool {
 	case NodeDown, PartitionsOffline, UnderMinISR, lagging:
 		return sameNodes || cause.ID == BrokersUnavailable && effect.ID != NodeDown || effect.ID == lagging && sameGate
 	case CanaryCannotWrite:
-		return slices.Contains([]ConditionID{QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR}, cause.ID)
+		return slices.Contains([]ConditionID{QuorumUnavailable, ZooKeeperUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR}, cause.ID) ||
+			slices.Contains(cause.Explains, PartitionsOffline)
 	case StepBlocked:
 		return sameNodes && (in.State.Blocked.Gate == gates.Inventory || cause.ID == BrokersUnavailable && len(in.State.Blocked.Exited) == 1)
 	case DualWriteStopped:
@@ -155,6 +156,17 @@ func explains(in *Input, cause, effect Problem) bool {
 	default:
 		return effect.rank == holding && (sameGate || cause.Recovering || effect.ID == "unobserved" && cause.rank == outage)
 	}
+}
+
+// awaitedNodes are those whose repair ends a problem. An offline partition names all its replicas,
+// although it waits only for those that are down.
+func awaitedNodes(in *Input, p Problem) []int32 {
+	if p.ID == PartitionsOffline {
+		if down := unreachable(in, in.Inventory.Brokers); len(down) > 0 {
+			return down
+		}
+	}
+	return p.Nodes
 }
 
 func without[T comparable](all, some []T) []T {
