@@ -219,13 +219,25 @@ func unobserved(in *Input, found []Problem) []Problem {
 	}
 	for _, v := range in.Judgement.Verdicts {
 		awaited := len(v.Blocks) > 0 && slices.ContainsFunc(v.Sets, func(key string) bool { return key != phases.WatchSet && key != phases.RevertSet })
-		if v.Result == gates.Unknown && v.WaitsFor == "" && awaited && in.Now.Sub(v.Since) >= unknownFor(v.Gate) && !later(in, v) && !underWay(in, v) {
+		if v.Result == gates.Unknown && v.WaitsFor == "" && awaited && in.Now.Sub(polledSince(in, v)) >= unknownFor(v.Gate) && !later(in, v) && !underWay(in, v) {
 			p := unknownGate(in, v.Verdict)
 			p.ID, p.causeID, p.Headline = "unobserved", "unobserved", "The migration is waiting for data that migrator cannot read."
 			return []Problem{p}
 		}
 	}
 	return nil
+}
+
+// polledSince leaves out a pause for the gates whose facts are read only for a step that can start.
+func polledSince(in *Input, v gates.Judged) time.Time {
+	switch {
+	case v.Gate != gates.SettingsKnown && v.Gate != gates.OwnCommand:
+		return v.Since
+	case phases.Paused(in.State):
+		return in.Now
+	default:
+		return phases.Latest(v.Since, in.State.UnpausedAt)
+	}
 }
 
 func unknownGate(in *Input, v gates.Verdict) Problem {

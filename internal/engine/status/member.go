@@ -24,7 +24,8 @@ func absentBrokers(in *Input) (out []string) {
 		case why == record.NotAdded && phases.ManagesMembers(in.State):
 			out = append(out, fmt.Sprintf("Broker %d is listed, but has not been added. %s", n.ID, Problem{}.joining(in, "Run %s.", "add", n.ID).Action))
 		case why == record.Removed:
-			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service.", n.ID))
+			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service. To use it again, %s", n.ID,
+				within(Problem{}.joining(in, "Run %s.", "add", n.ID).Action)))
 		}
 	}
 	return out
