@@ -56,7 +56,12 @@ func TestEmptied_ARetryWaitsUntilTheDataIsBack(t *testing.T) {
 		h.run = begin(h.t, h.c, h.store, afterEntry, nil)
 		h.leavesBroker1Down(starts)
 
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Pause})
 		remount()
+		if time.Sleep(time.Minute); h.c.Starts()[1] != starts {
+			h.t.Fatal("the broker was started during the pause")
+		}
+		h.do(h.t, orchestrate.Command{Verb: orchestrate.Resume})
 		h.c.Lag(2, false)
 		h.c.Lag(3, false)
 		h.reach(offers("hybrid"))
