@@ -1,13 +1,14 @@
 package gates
 
 import (
+	"fmt"
 	"slices"
 
 	"migrator/internal/kafka/facts"
 )
 
 const (
-	EmptyLeaderImpact = "If an empty broker becomes a partition's leader, the other replicas delete their records to match it."
+	emptyLeaderImpact = "If an empty broker becomes a partition's leader, the other replicas delete their records to match it."
 	EmptyLeaderAction = "If the broker's data still exists, mount it, restore its properties file, and start the broker. Otherwise, elect a surviving replica of each offline partition with kafka-leader-election.sh --election-type unclean."
 )
 
@@ -37,7 +38,7 @@ func (l *look) guardEmptyReplica(p facts.Partition, id int32) {
 	if !mayLead(p, id) {
 		return
 	}
-	if l.todo = (advice{EmptyLeaderImpact, EmptyLeaderAction}); p.HasLeader {
+	if l.todo = (advice{emptyLeaderImpact, EmptyLeaderAction}); p.HasLeader {
 		l.bad("", "broker %d is still in the ISR of %s", id, partitionName(p.Topic, p.Partition))
 	} else {
 		l.bad("", "%s is offline, and broker %d may have lost its data", partitionName(p.Topic, p.Partition), id)
@@ -56,8 +57,9 @@ func (l *look) guardData(hosted []*facts.Partition, id int32) {
 			l.guardEmptyReplica(*p, id)
 		} else if !p.HasLeader && mayLead(*p, id) {
 			name := partitionName(p.Topic, p.Partition)
-			l.bad(name, "%s is offline, and the log directories of broker %d cannot be read", name, id)
-			l.todo = advice{EmptyLeaderImpact, "Check that the broker still has its data. If it has, override the gate for these partitions."}
+			// Its own subject: an override that accepts an outage of the partition says nothing about the disks.
+			l.bad(fmt.Sprintf("%s on broker %d", name, id), "%s is offline, and the log directories of broker %d cannot be read", name, id)
+			l.todo = advice{emptyLeaderImpact, "Check that the broker still has its data. If it has, override the gate for these partitions."}
 		}
 	}
 }

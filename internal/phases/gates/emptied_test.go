@@ -31,8 +31,8 @@ func TestEmptied_ACrashLoopIsDownAndUnreadableDisksAreUnknown(t *testing.T) {
 func TestGuardData_OnlyUnreadableDisksCanBeOverridden(t *testing.T) {
 	hosted := []*facts.Partition{{Topic: "orders", Replicas: []int32{1, 2}}, {Topic: "served", Replicas: []int32{1, 2}, HasLeader: true, ISR: []int32{2}}}
 	for subject, meta := range map[string]facts.Fact[[]facts.MetaProperties]{
-		"orders-0": {},
-		"":         facts.Known([]facts.MetaProperties{{}}, "test", time.Now()),
+		"orders-0 on broker 1": {},
+		"":                     facts.Known([]facts.MetaProperties{{}}, "test", time.Now()),
 	} {
 		l := look{v: &View{Snapshot: facts.Snapshot{Meta: map[int32]facts.Fact[[]facts.MetaProperties]{1: meta}}}}
 		if l.guardData(hosted, 1); len(l.problems) != 1 || l.problems[0].subject != subject {

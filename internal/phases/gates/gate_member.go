@@ -23,7 +23,7 @@ var notInISRGate = availability(NotInISR, "MIG106", "No partition depends on the
 	"The emptied broker is still an in-sync replica.", judgeNotInISR)
 
 func judgeNotInISR(l *look) {
-	l.todo = advice{EmptyLeaderImpact, EmptyLeaderAction}
+	l.todo = advice{emptyLeaderImpact, EmptyLeaderAction}
 	id, named := l.member()
 	partitions, ok := use(l, "partitions", l.v.Snapshot.Partitions())
 	if !named || !ok {
