@@ -9,6 +9,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases/record"
 )
 
 // revertsWithoutTheLastReplica begins a revert while broker 1, the last in-sync replica, is down.
@@ -65,5 +66,55 @@ func TestEmptied_ARetryWaitsUntilTheDataIsBack(t *testing.T) {
 		h.c.Lag(2, false)
 		h.c.Lag(3, false)
 		h.reach(offers("hybrid"))
+	})
+}
+
+// The disk is replaced while no service runs, after the step's gates have passed.
+func TestEmptied_ANewServiceChecksTheDiskBeforeItsFirstStart(t *testing.T) {
+	for _, last := range []string{"intent stop-1", "outcome stop-1", "intent write-1", "outcome write-1", "intent start-1"} {
+		t.Run(last, func(t *testing.T) {
+			withFourBrokers(t, func(h *healing) {
+				starts := h.c.Starts()[1]
+				h.c.Lag(2, true)
+				h.c.Lag(3, true)
+				h.c.Crash(1, false)
+				h.life.Kill()
+				h.end()
+				r := &searchRun{hosts: hosts{t: h.t, c: h.c, cfg: h.c.Migration(), store: h.store}}
+				r.onEntry = func(kind record.Kind, b record.Body, written bool) {
+					if written && entryName(kind, b) == last {
+						r.all[0].kill()
+					}
+				}
+				r.start()
+				r.wait(time.Minute)
+				r.revert(cluster.Load)
+				reached := r.waitUntil(time.Minute, r.all[0].life.Killed)
+				if r.close(); !reached {
+					h.t.Fatalf("the revert did not reach the entry:\n%s", tail(h.store, 10))
+				}
+				h.c.WipeDisk(1)
+				h.run = begin(h.t, h.c, h.store, afterEntry, nil)
+				h.leavesBroker1Down(starts)
+			})
+		})
+	}
+}
+
+func TestEmptied_AHarmlessBrokerDoesNotHideTheLastInSyncReplica(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		h.c.WipeDisk(1)
+		time.Sleep(time.Minute)
+		h.c.Lag(3, true)
+		h.c.Lag(4, true)
+		h.c.Evacuate(1)
+		h.c.WipeDisk(2)
+		time.Sleep(time.Minute)
+		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
+			h.t.Fatal(err)
+		}
+		if lead, _ := h.m.Status().Lead(); lead.ID != "disk-empty" || !slices.Equal(lead.Nodes, []int32{2}) {
+			h.t.Errorf("the first problem is %+v", lead)
+		}
 	})
 }

@@ -67,15 +67,15 @@ func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 
 // emptiedBroker leads the problems that it causes, because their usual remedy, a start, can lose records.
 func emptiedBroker(in *Input, found []Problem) []Problem {
-	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool { return emptied(in, n.ID) })
+	reverting := in.State.Run != nil && in.State.Run.Plan.Revert // a revert starts a broker that cannot become a leader
+	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool {
+		return emptied(in, n.ID) && (!reverting || gates.MayLead(in.Snapshot, n.ID))
+	})
 	gate, _ := in.Judgement.Verdict(gates.NotInISR)
 	if i < 0 || in.State.Member() != nil && gate.Result != gates.Fail {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
-	if in.State.Run != nil && in.State.Run.Plan.Revert && !gates.MayLead(in.Snapshot, n.ID) {
-		return nil // the revert may start it
-	}
 	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID),
 		Cause: "it is down, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
 	if in.State.Member() != nil {
