@@ -183,7 +183,7 @@ func spared(s record.State, step plan.Step) string {
 	var out []string
 	for _, a := range s.Work(step) {
 		switch st := s.Run.Actions[a.ID]; {
-		case st.Unclean, st.Failed && !st.Spared:
+		case st.Unclean && !toleratesUncleanStops(s), st.Failed && !st.Spared:
 			return ""
 		case st.Failed:
 			out = append(out, a.ID+" is retried when its gates pass: "+st.Detail)

@@ -89,13 +89,17 @@ type Situation struct {
 
 // Decide answers what to do now.
 func Decide(s record.State, in Situation, now time.Time) Decision {
+	in.Draining = in.Draining && !s.Section().SpansSteps()
+	return withoutUnsafeStarts(nextDecision(s, in, now), s, in, now)
+}
+
+func nextDecision(s record.State, in Situation, now time.Time) Decision {
 	if s.Finished && in.Course.Due {
 		return Decision{Verb: Onward} // migrations.yaml has got software since
 	}
 	if s.Finished {
 		return Decision{Verb: Wait, Why: "finished: every broker and controller runs without ZooKeeper"}
 	}
-	in.Draining = in.Draining && !s.Section().SpansSteps()
 	if step, ok := s.OpenStep(); ok {
 		if d, ok := drops(s, step, in); ok {
 			return d
@@ -104,7 +108,7 @@ func Decide(s record.State, in Situation, now time.Time) Decision {
 			return d // the block that it replaces would ask for a start
 		}
 		if d, urgent := actions(s, step, in, now); urgent {
-			return withoutUnsafeStarts(d, s, in, now)
+			return d
 		}
 	}
 	if s.Blocked != nil {
@@ -285,7 +289,7 @@ func ready(s record.State, step plan.Step) bool {
 // stops for good do not count: a failed copy has halted some before, and what
 // they held is compared with ZooKeeper anyway.
 func unclean(s record.State, step plan.Step) (plan.Action, bool) {
-	if step.Kind == plan.StopControllers || step.Kind == plan.Membership || s.Run.UncleanToo || isolatedUncleanStop(s) {
+	if step.Kind == plan.StopControllers || step.Kind == plan.Membership || toleratesUncleanStops(s) {
 		return plan.Action{}, false
 	}
 	for _, a := range s.Work(step) {

@@ -65,11 +65,11 @@ func startsAgain(s record.State, start plan.Action, in Situation) bool {
 	return s.Run.Actions[start.ID].Disconnected && n.Role == cluster.Broker
 }
 
-// stoppedUncleanly rules out an automatic retry of the step, which would accept that stop.
+// stoppedUncleanly rules out an automatic retry of the step, which could forget that stop.
 func stoppedUncleanly(s record.State) bool {
 	for _, st := range s.Run.Actions {
 		if st.Unclean {
-			return true
+			return !toleratesUncleanStops(s)
 		}
 	}
 	return false

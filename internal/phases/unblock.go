@@ -22,10 +22,10 @@ func ending(s record.State, e record.Ending) record.Ending {
 	return e
 }
 
-// isolatedUncleanStop reports that one node of a reversible plan has not stopped cleanly, as after
-// a crash. A second one suggests a cause that every node has, such as a short stop timeout.
-func isolatedUncleanStop(s record.State) bool {
-	return s.Run.UncleanStops == 1 && ending(s, record.EndsWithGates) != ""
+// toleratesUncleanStops reports that an operator has accepted them, or that a reversible plan has had
+// only one, as after a crash. A second one suggests a common cause, such as a short stop timeout.
+func toleratesUncleanStops(s record.State) bool {
+	return s.Run.UncleanToo || s.Run.UncleanStops == 1 && ending(s, record.EndsWithGates) != ""
 }
 
 // whileBlocked lifts a block whose cause is gone, or continues the work that can end it.

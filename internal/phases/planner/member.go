@@ -26,8 +26,8 @@ func ToRestart(s record.State) map[int32]bool {
 		if !s.Run.Done[step.ID].IsZero() {
 			continue
 		}
-		for _, a := range step.Actions {
-			if a.Kind == plan.Stop && a.Node != nil && !s.LeavesOut(*a.Node) {
+		for _, a := range s.Work(step) {
+			if a.Kind == plan.Stop && a.Node != nil {
 				ids[*a.Node] = true
 			}
 		}

@@ -12,7 +12,7 @@ func (s State) LostNodes() []int32 { return slices.Sorted(maps.Keys(s.Lost)) }
 
 // Left are the nodes of a batch that are not lost.
 func (s State) Left(batch []int32) []int32 {
-	return slices.DeleteFunc(slices.Clone(batch), s.LeavesOut)
+	return slices.DeleteFunc(slices.Clone(batch), s.leavesOut)
 }
 
 // Skipped: every node of the step's batch is lost. There is nothing to do and
@@ -28,7 +28,7 @@ func (s State) Pending(step plan.Step) bool {
 
 // Work are the step's actions on nodes that are not lost.
 func (s State) Work(step plan.Step) []plan.Action {
-	return slices.DeleteFunc(slices.Clone(step.Actions), func(a plan.Action) bool { return a.Node != nil && s.LeavesOut(*a.Node) })
+	return slices.DeleteFunc(slices.Clone(step.Actions), func(a plan.Action) bool { return a.Node != nil && s.leavesOut(*a.Node) })
 }
 
 // Did says that the plan of that name was done in this attempt.

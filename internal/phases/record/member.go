@@ -61,8 +61,8 @@ func (s *State) resume(at time.Time) {
 	}
 }
 
-// LeavesOut reports that the running plan skips its actions on a broker.
-func (s State) LeavesOut(id int32) bool {
+// leavesOut reports that the running plan skips its actions on a broker.
+func (s State) leavesOut(id int32) bool {
 	return s.Lost[id] || s.Run != nil && slices.Contains(s.Run.Settled, id)
 }
 

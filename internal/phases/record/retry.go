@@ -35,7 +35,7 @@ func (s *State) retried(e Event) error {
 		again = append(again, step.Actions[i])
 	}
 	s.Healed = r.Why != "" && (s.Healed || s.Blocked != nil)
-	s.retry(e.Time, again)
+	s.retry(e.Time, again, r.Why == "")
 	if r.Why == "" {
 		s.entrustAgain()
 	}
@@ -55,7 +55,7 @@ func (a ActionState) again(why string) ActionState {
 // goes through stop, write, start again; one whose file is in place only starts.
 // An unclean stop counts as accepted by whoever asked, for the rest of the plan,
 // except of a node that died since: what was shown then was its death.
-func (s *State) retry(at time.Time, again []plan.Action) {
+func (s *State) retry(at time.Time, again []plan.Action, byOperator bool) {
 	s.Blocked = nil
 	if s.Run == nil {
 		return
@@ -94,7 +94,7 @@ func (s *State) retry(at time.Time, again []plan.Action) {
 			delete(s.Run.Actions, a.ID)
 		case a.Node == nil || !failed[*a.Node]:
 			died := slices.ContainsFunc(again, func(d plan.Action) bool { return a.Node != nil && *d.Node == *a.Node })
-			if st.Unclean && !died {
+			if st.Unclean && !died && byOperator {
 				st.Unclean = false
 				s.Run.Actions[a.ID], s.Run.UncleanToo = st, true
 			}

@@ -259,7 +259,7 @@ func (s State) StoppedByUs() []int32 {
 	for _, a := range step.Actions {
 		st := s.Run.Actions[a.ID]
 		switch {
-		case a.Node == nil || s.LeavesOut(*a.Node):
+		case a.Node == nil || s.leavesOut(*a.Node):
 		case a.Kind == plan.Stop && a.Manual && !st.OK: // as long as nobody was seen to stop it
 		case a.Kind == plan.Stop && st.Spared:
 		case a.Kind == plan.Stop && (st.OK || st.Running || st.Failed) && !st.Begun.IsZero():
