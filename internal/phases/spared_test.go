@@ -61,6 +61,7 @@ func TestWhatWantsAPersonAlthoughAStopNeverBegan(t *testing.T) {
 		},
 		"another action failed": func(b *story) { b.spared("stop-1").failed("stop-2").done("start-2") },
 		"another node stopped badly": func(b *story) {
+			b.s.Run.UncleanStops++ // of an earlier step
 			b.spared("stop-1").intent("stop-2").ended("stop-2", record.Outcome{OK: true, Unclean: true}).done("start-2")
 		},
 		"a person tried it as often, too": func(b *story) {
