@@ -183,11 +183,21 @@ func checkForeignClients(l *look) {
 		owners[z.EphemeralOwner] = true
 	}
 	service := driverOf(list, tree)
+	authorizers, sessions := l.authorizerSessions(list, tree), map[string]int{}
+	list = slices.DeleteFunc(slices.Clone(list), func(c ZKClient) bool {
+		return owners[c.Session] || service != "" && addressOf(c) == service || l.isRunningController(c)
+	})
 	for _, c := range list {
-		if owners[c.Session] || service != "" && addressOf(c) == service || l.isRunningController(c) {
+		sessions[addressOf(c)]++
+	}
+	for _, c := range list {
+		seen := "a session on ZooKeeper server " + c.Member + " that does not belong to a broker"
+		if all, own := sessions[addressOf(c)], authorizers[addressOf(c)]; all <= own {
 			continue
+		} else if own > 0 { // ZooKeeper does not show which is which
+			seen = fmt.Sprintf("one of %d further sessions from a broker's address, where authorizers account for only %d", all, own)
 		}
-		l.found("client "+c.Address, "a session on ZooKeeper server "+c.Member+" that does not belong to a broker", "Identify the client (monitoring, rebalancing, scripts). Its writes to ZooKeeper are overwritten during the migration, and it gets no current data afterward. Then waive this finding.")
+		l.found("client "+c.Address, seen, "Identify the client (monitoring, rebalancing, scripts). Its writes to ZooKeeper are overwritten during the migration, and it gets no current data afterward. Then waive this finding.")
 	}
 }
 
