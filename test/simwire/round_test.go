@@ -131,7 +131,7 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	}
 	// Records lie where there was room for them, and later ones say nothing.
 	same(t, "Log", want.Log, got.Log, cmpopts.IgnoreFields(facts.Log{}, "HighWatermark"),
-		cmpopts.IgnoreFields(kraftlog.Image{}, "Offset", "LastChange", "Recent", "Other"), cmpopts.IgnoreFields(kraftlog.Broker{}, "RegisteredAt"),
+		cmpopts.IgnoreFields(kraftlog.Image{}, "Offset", "StateOffset", "LastChange", "Recent", "Other"), cmpopts.IgnoreFields(kraftlog.Broker{}, "RegisteredAt"),
 		cmpopts.IgnoreFields(kraftlog.Controller{}, "Offset"))
 }
 

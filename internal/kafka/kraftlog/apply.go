@@ -151,7 +151,7 @@ func (s *state) migrationState(rec record) error {
 	if !ok {
 		return fmt.Errorf("metadata record at offset %d: unknown migration state %d", rec.offset, number)
 	}
-	s.migration, s.hasMigration = name, true
+	s.migration, s.hasMigration, s.migrationOffset = name, true, rec.offset
 	return nil
 }
 

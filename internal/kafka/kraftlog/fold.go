@@ -19,6 +19,7 @@ type Fold struct {
 	epoch   int32
 	open    bool
 	pending []record
+	noOps   int // among pending
 	broken  error
 	image   *Image
 }
@@ -38,7 +39,7 @@ func (f *Fold) Epoch() int32 { return f.epoch }
 func (f *Fold) Image() Image {
 	if f.image == nil {
 		image := f.state.share()
-		image.Offset, image.HasOffset, image.Epoch, image.Pending = f.decided-1, f.decided > 0, f.epoch, len(f.pending)
+		image.Offset, image.HasOffset, image.Epoch, image.Pending = f.decided-1, f.decided > 0, f.epoch, len(f.pending)-f.noOps
 		if !image.HasOffset {
 			image.Offset = 0
 		}
@@ -196,6 +197,9 @@ func (f *Fold) read(e entry) error {
 	}
 	if f.open {
 		f.pending = append(f.pending, rec)
+		if rec.kind == typeNoOp { // they continue while a metadata migration hangs
+			f.noOps++
+		}
 		return nil
 	}
 	return f.state.apply(rec)
@@ -208,7 +212,7 @@ func (f *Fold) closeTransaction(rec record) error {
 		return fmt.Errorf("record at offset %d: %s without a transaction", rec.offset, typeName(rec.kind))
 	}
 	held := f.pending
-	f.open, f.pending = false, nil
+	f.open, f.pending, f.noOps = false, nil, 0
 	if rec.kind == typeAbortTransaction {
 		return nil
 	}

@@ -119,7 +119,7 @@ func TestConfigsFeaturesControllersAndCounts(t *testing.T) {
 		registerController(3001, true), migrationState(2), empty(20), empty(20), empty(99),
 	).Image()
 	want := Image{
-		Offset: 18, HasOffset: true, LastChange: 18, HasChange: true, Epoch: 4, State: cluster.StatePreMigration, HasState: true,
+		Offset: 18, HasOffset: true, LastChange: 18, HasChange: true, Epoch: 4, State: cluster.StatePreMigration, HasState: true, StateOffset: 15,
 		Brokers:        map[int32]Broker{},
 		Controllers:    map[int32]Controller{3001: {ID: 3001, Incarnation: uuidText(id(3001 & 0xff)), ZkMigrationReady: true, Endpoints: []Endpoint{{Name: "CONTROLLER", Host: "kafka-c", Port: 9093}}, Offset: 14}},
 		Features:       map[string]int16{"metadata.version": 21},
@@ -156,7 +156,7 @@ func TestTransactionsCountOnlyWhenEnded(t *testing.T) {
 		topics  int
 	}{
 		{"while it is open nothing of it is a fact", nil, 0, 2, 0},
-		{"a new leader in the middle changes nothing", []rec{empty(20)}, 0, 3, 0},
+		{"a new leader in the middle changes nothing", []rec{empty(20)}, 0, 2, 0},
 		{"ended, all of it is", []rec{empty(24)}, 4, 0, 1},
 		{"aborted, none of it is", []rec{empty(25)}, 4, 0, 0},
 		{"records after the end count at once", []rec{empty(24), topic("b", 2)}, 5, 0, 2},

@@ -26,13 +26,15 @@ type Image struct {
 	Recent Changes `json:"-"`
 	// Epoch is the leader epoch under which the newest record was written.
 	Epoch int32
-	// Pending counts records read, but held back by an open transaction.
+	// Pending counts records read, but held back by an open transaction, except no-ops.
 	Pending int
 
 	// State is the ZkMigrationState by name; HasState is false while the log
 	// holds no such record.
 	State    cluster.MigrationState
 	HasState bool
+	// StateOffset is the offset of that record, or the end of the snapshot that has it.
+	StateOffset int64 `json:"-"`
 
 	Brokers     map[int32]Broker
 	Controllers map[int32]Controller

@@ -10,11 +10,12 @@ import (
 // state is the image being built. Inner maps that an Image handed out shares
 // are copied before their first change, the outer ones when an Image is taken.
 type state struct {
-	migration    cluster.MigrationState
-	hasMigration bool
-	lastChange   int64
-	hasChange    bool
-	changes      Changes
+	migration       cluster.MigrationState
+	hasMigration    bool
+	migrationOffset int64
+	lastChange      int64
+	hasChange       bool
+	changes         Changes
 
 	brokers     map[int32]Broker
 	controllers map[int32]Controller
@@ -69,7 +70,7 @@ func (s *state) share() Image {
 		brokers[id] = maps.Clone(config)
 	}
 	return Image{
-		State: s.migration, HasState: s.hasMigration, Recent: s.changes,
+		State: s.migration, HasState: s.hasMigration, StateOffset: s.migrationOffset, Recent: s.changes,
 		Brokers: maps.Clone(s.brokers), Controllers: maps.Clone(s.controllers),
 		Features: maps.Clone(s.features), Other: maps.Clone(s.other),
 		Topics: maps.Clone(s.topics), TopicConfigs: maps.Clone(s.configs.topics),
