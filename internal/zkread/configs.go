@@ -53,17 +53,11 @@ func (r *Reader) Configs(ctx context.Context, kind string) (map[string]map[strin
 	}
 	paths := below(root, names)
 	if kind == UserConfigs {
-		parents := make([]string, 0, len(names))
-		for _, path := range paths {
-			parents = append(parents, path+"/clients")
-		}
-		clients, err := r.childrenOf(ctx, parents)
+		pairs, err := r.clientsOfUsers(ctx, paths)
 		if err != nil {
 			return nil, err
 		}
-		for _, parent := range parents {
-			paths = append(paths, below(parent, clients[parent])...)
-		}
+		paths = append(paths, pairs...)
 	}
 	out := make(map[string]map[string]string, len(paths))
 	err = r.scan(ctx, paths, func(path string, n node) *NodeError {
@@ -74,6 +68,19 @@ func (r *Reader) Configs(ctx context.Context, kind string) (map[string]map[strin
 		return fault
 	})
 	return out, err
+}
+
+// clientsOfUsers returns the paths of the client IDs below these users' znodes.
+func (r *Reader) clientsOfUsers(ctx context.Context, users []string) (paths []string, err error) {
+	parents := make([]string, 0, len(users))
+	for _, path := range users {
+		parents = append(parents, path+"/clients")
+	}
+	clients, err := r.childrenOf(ctx, parents)
+	for _, parent := range parents {
+		paths = append(paths, below(parent, clients[parent])...)
+	}
+	return paths, err
 }
 
 // decodeConfig takes what Kafka takes: no data and no "config" mean no

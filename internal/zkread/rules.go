@@ -19,11 +19,8 @@ type Rule struct {
 // Rules reads all of Kafka's ACLs. A resource of a type that Kafka does not
 // know is left out, as Kafka leaves it out.
 func (r *Reader) Rules(ctx context.Context) ([]Rule, error) {
-	const literal, prefixed = "/kafka-acl", "/kafka-acl-extended/prefixed"
-	var types, paths []string
-	for _, root := range []string{literal, prefixed} {
-		types = append(types, below(root, []string{"Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"})...)
-	}
+	types := aclTypes()
+	var paths []string
 	names, err := r.childrenOf(ctx, types)
 	if err != nil {
 		return nil, err
@@ -47,9 +44,9 @@ func (r *Reader) Rules(ctx context.Context) ([]Rule, error) {
 		if fault := decode(path, n.data, &content); fault != nil {
 			return fault
 		}
-		rest, isPrefixed := strings.CutPrefix(path, prefixed+"/")
+		rest, isPrefixed := strings.CutPrefix(path, prefixedACLs+"/")
 		if !isPrefixed {
-			rest = strings.TrimPrefix(path, literal+"/")
+			rest = strings.TrimPrefix(path, literalACLs+"/")
 		}
 		kind, name, _ := strings.Cut(rest, "/")
 		for _, a := range content.ACLs {
@@ -58,4 +55,12 @@ func (r *Reader) Rules(ctx context.Context) ([]Rule, error) {
 		return nil
 	})
 	return out, err
+}
+
+const literalACLs, prefixedACLs = "/kafka-acl", "/kafka-acl-extended/prefixed"
+
+// aclTypes are the znodes whose children are ACL resources.
+func aclTypes() []string {
+	types := []string{"Topic", "Group", "Cluster", "TransactionalId", "DelegationToken", "User"}
+	return append(below(literalACLs, types), below(prefixedACLs, types)...)
 }

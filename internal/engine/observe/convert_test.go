@@ -50,7 +50,7 @@ func TestMigrationZnode(t *testing.T) {
 		{"before the copy, all -1", zkread.Migration{Present: true, ControllerID: -1, ControllerEpoch: -1, Offset: -1},
 			facts.MigrationZnode{Present: true}},
 		{"after the copy", zkread.Migration{Present: true, ControllerID: 3001, ControllerEpoch: 0, Offset: 0, ZnodeVersion: 7},
-			facts.MigrationZnode{Present: true, ControllerID: ptr(int32(3001)), ControllerEpoch: ptr(int32(0)), Offset: ptr(int64(0)), Version: 7}},
+			facts.MigrationZnode{Present: true, ControllerID: ptr(int32(3001)), ControllerEpoch: ptr(int32(0)), Offset: ptr(int64(0)), OffsetEpoch: ptr(int32(0)), Version: 7}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			if diff := cmp.Diff(test.want, migrationFact(test.in)); diff != "" {

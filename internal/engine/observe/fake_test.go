@@ -84,6 +84,7 @@ func healthy() sources {
 			names:         says([]string{}),
 			topics:        says(facts.ZKTopics{}),
 			dynamic:       says(map[string]map[string]*string{}),
+			size:          says(facts.ZKSize{Topics: 1}),
 			notices:       says(3),
 			sessions:      says([]string{}),
 			refused:       func(context.Context, facts.Snapshot) ([]string, error) { return []string{}, nil },

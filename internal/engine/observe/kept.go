@@ -129,6 +129,10 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 		first := o.dynamic.refresh(ctx, o, dynamicSource, dynamicEvery, scanLimit, o.sources.zk.dynamic)
 		reads = append(reads, taken(o, &o.dynamic, dynamicSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]map[string]*string]) { s.Dynamic = f }))
 	}
+	if want.Size {
+		first := o.size.refresh(ctx, o, sizeSource, sizeEvery, scanLimit, o.sources.zk.size)
+		reads = append(reads, taken(o, &o.size, sizeSource, first, func(s *facts.Snapshot, f facts.Fact[facts.ZKSize]) { s.ZKSize = f }))
+	}
 	if want.WayBack {
 		o.notices.refresh(ctx, o, noticesSource, wayBackEvery, scanLimit, o.sources.zk.notices)
 		reads = append(reads, taken(o, &o.notices, noticesSource, nil, func(s *facts.Snapshot, f facts.Fact[int]) { s.Notices = f }))

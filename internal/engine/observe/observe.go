@@ -49,6 +49,7 @@ type Want struct {
 	Meta       bool    // every node's meta.properties
 	Topics     bool    // the last whole reading of the topics in ZooKeeper
 	TopicsSoon bool    // as Topics, and a new reading each second instead of every ten
+	Size       bool    // the size of the metadata in ZooKeeper, at most some minutes old
 	Quorum     bool    // DescribeQuorum and ApiVersions of each controller
 	Log        bool    // the metadata log; implies Quorum. Without it what was read is forgotten: the quorum is gone
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
@@ -94,6 +95,7 @@ type Observer struct {
 	topics     kept[facts.ZKTopics]
 	minISR     kept[map[string]int]
 	dynamic    kept[map[string]map[string]*string]
+	size       kept[facts.ZKSize]
 	notices    kept[int]
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]

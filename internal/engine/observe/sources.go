@@ -34,6 +34,7 @@ type zookeeperSource struct {
 	topic         func(ctx context.Context, name string) (map[string]string, error) // its configuration
 	names         func(context.Context) ([]string, error)                           // of all topics
 	topics        func(context.Context) (facts.ZKTopics, error)
+	size          func(context.Context) (facts.ZKSize, error)
 	dynamic       func(context.Context) (map[string]map[string]*string, error) // settings of brokers
 	notices       func(context.Context) (int, error)                           // of changed settings
 	refused       func(context.Context, facts.Snapshot) ([]string, error)      // writes of a way back

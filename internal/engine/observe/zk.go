@@ -53,6 +53,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			config, _, err := r.TopicConfig(ctx, name) // no znode says the same as no overrides
 			return config, err
 		},
+		size:    (&sizeMeter{count: r.Counts, roundTrips: r.RoundTrips}).measure,
 		names:   r.TopicNames,
 		notices: r.Notices,
 		refused: func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
@@ -96,7 +97,7 @@ func migrationFact(m zkread.Migration) facts.MigrationZnode {
 		out.ControllerEpoch = &m.ControllerEpoch
 	}
 	if m.Offset >= 0 {
-		out.Offset = &m.Offset
+		out.Offset, out.OffsetEpoch = &m.Offset, &m.MetadataEpoch
 	}
 	return out
 }

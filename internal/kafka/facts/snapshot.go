@@ -27,6 +27,7 @@ type Snapshot struct {
 	// DeletingSince is when each of those that are still pending was requested; read only if there are any.
 	DeletingSince Fact[map[string]time.Time]
 	ZKTopics      Fact[ZKTopics]          // full scan; only where wanted
+	ZKSize        Fact[ZKSize]            // only where wanted
 	ZKMarker      Fact[map[string]string] // /config/topics/<canary topic>
 	OldClients    Fact[OldClients]        // only while the plan upgrade watches for them
 	Sessions      Fact[[]string]          // the address of each client that is not this process; only where wanted
@@ -153,7 +154,8 @@ type MigrationZnode struct {
 	ControllerID    *int32
 	ControllerEpoch *int32
 	Offset          *int64
-	Version         int32 // znode version, rises with each dual write
+	OffsetEpoch     *int32 // the leader epoch of the record at Offset
+	Version         int32  // znode version, rises with each dual write
 }
 
 // Behind is how many records of the metadata log are not in ZooKeeper yet; false before
