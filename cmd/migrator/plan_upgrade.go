@@ -23,18 +23,20 @@ import (
 
 // upgradeFlags ask `plan` for the whole way.
 type upgradeFlags struct {
-	wanted  bool
-	restart time.Duration
+	wanted       bool
+	restart      time.Duration
+	restartGiven bool
 }
 
 func (j *upgradeFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&j.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
-	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: time from a broker's stop until it is back in the ISR")
+	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
 }
 
 func (j *upgradeFlags) check(cmd *cobra.Command) error {
+	j.restartGiven = cmd.Flags().Changed("restart")
 	switch given := cmd.Flags().Changed; {
-	case given("restart") && !j.wanted:
+	case j.restartGiven && !j.wanted:
 		return usagef("--restart requires --journey")
 	case j.restart <= 0:
 		return usagef("--restart %s: specify a duration such as 90s", j.restart)
@@ -59,6 +61,9 @@ type upgradeDoc struct {
 func (j *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
 	if !s.Located.OK {
 		return &answered{code: exitRefused, text: fmt.Sprintf("cannot list the plans for %s: %s", m.Name, s.Located.Why)}
+	}
+	if !j.restartGiven {
+		j.restart = cmp.Or(m.Roll.RestartTime, j.restart)
 	}
 	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
 	var err error

@@ -131,6 +131,7 @@ func (c *checker) judging(at string, raw rawMigration, m *Migration) {
 	c.number(at+".gates.good_polls", g.GoodPolls, 1, noLimit, &m.Gates.GoodPolls)
 	c.positive(at+".gates.poll_interval", g.PollInterval, &m.Gates.PollInterval)
 	c.positive(at+".gates.step_timeout", g.StepTimeout, &m.Gates.StepTimeout)
+	c.positive(at+".gates.sync_stall_timeout", g.SyncTimeout, &m.Gates.SyncTimeout)
 	c.positive(at+".gates.max_fact_age", g.MaxFactAge, &m.Gates.MaxFactAge)
 	if g.Command.set {
 		m.Gates.Command = c.command(at+".gates.command", g.Command, []string{"{ids}"}, "gates.command supports only {ids}")
@@ -196,6 +197,7 @@ func (c *checker) roll(at string, raw rawMigration, m *Migration) {
 	c.word(at+".batch", raw.Roll.Batch, []string{"node", "rack"}, &m.Roll.Batch)
 	c.number(at+".max_nodes", raw.Roll.MaxNodes, 0, noLimit, &m.Roll.MaxNodes)
 	c.word(at+".first", raw.Roll.First, []string{"node", "rack"}, &m.Roll.First)
+	c.positive(at+".restart_time", raw.Roll.RestartTime, &m.Roll.RestartTime)
 }
 
 func (c *checker) canary(at string, raw rawMigration, m *Migration) {

@@ -41,6 +41,7 @@ type rawMigration struct {
 		GoodPolls    text  `yaml:"good_polls"`
 		PollInterval text  `yaml:"poll_interval"`
 		StepTimeout  text  `yaml:"step_timeout"`
+		SyncTimeout  text  `yaml:"sync_stall_timeout"`
 		MaxFactAge   text  `yaml:"max_fact_age"`
 		Command      texts `yaml:"command"`
 	} `yaml:"gates"`
@@ -55,9 +56,10 @@ type rawMigration struct {
 		MaxUnavailable text  `yaml:"max_unavailable"`
 	} `yaml:"drill"`
 	Roll struct {
-		Batch    text `yaml:"batch"`
-		MaxNodes text `yaml:"max_nodes"`
-		First    text `yaml:"first"`
+		Batch       text `yaml:"batch"`
+		MaxNodes    text `yaml:"max_nodes"`
+		First       text `yaml:"first"`
+		RestartTime text `yaml:"restart_time"`
 	} `yaml:"roll"`
 	Canary struct {
 		Topic    text `yaml:"topic"`

@@ -246,6 +246,7 @@ type Gates struct {
 	GoodPolls    int
 	PollInterval time.Duration
 	StepTimeout  time.Duration // without progress
+	SyncTimeout  time.Duration // of Kafka's full sync, without progress; 0: derived from the size of the metadata
 	MaxFactAge   time.Duration
 	// Command is the operator's own, on this machine, before each batch: 0 lets it go, 1
 	// holds it, anything else says nothing. {ids} are the nodes of the batch.
@@ -268,9 +269,10 @@ type Drill struct {
 
 // Roll says how many nodes a step takes at once.
 type Roll struct {
-	Batch    string // node | rack
-	MaxNodes int    // rack: at most so many; 0 = the whole rack
-	First    string // rack: node = the first batch is a single node
+	RestartTime time.Duration // of one batch, for estimates; 0: not configured
+	Batch       string        // node | rack
+	MaxNodes    int           // rack: at most so many; 0 = the whole rack
+	First       string        // rack: node = the first batch is a single node
 }
 
 // Canary is the client of our own.

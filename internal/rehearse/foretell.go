@@ -22,7 +22,7 @@ func foretell(ctx context.Context, cfg config.Migration, log *slog.Logger) (_ []
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, o.Close()) }()
-	snap := o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true})
+	snap := o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Size: true})
 	return preflight.Findings(ctx, cfg, snap)
 }
 

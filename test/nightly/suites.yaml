@@ -15,6 +15,7 @@ areas:
     - internal/engine/permit
     - internal/kafka/cluster
     - internal/kafka/facts
+    - internal/kafka/zksync
   remote: [internal/remote, internal/remote/noderead, internal/remote/sshlink, internal/remote/sshtest]
   quorum: [internal/quorum/..., internal/engine/recoveryrun, internal/kafka/kraftlog/...]
 
@@ -206,6 +207,18 @@ suites:
     tests:
       - TestDisks_ARevertWaitsForTheDataOfTheLastInSyncReplica
       - TestDisks_SlowLogLoadingOutlastsTheStepTimeout
+
+  - name: large-metadata
+    covers: [engine, internal/revert, internal/zkread]
+    package: test/lab
+    tests:
+      - TestLargeMetadata_MigratesDrillsComparesAndReverts
+
+  - name: full-sync
+    covers: [engine, internal/engine/status, internal/kafka/kraftlog]
+    package: test/lab
+    tests:
+      - TestFullSync_MeetsAServiceRestartAndANewTopic
 
   - name: reload
     covers: [internal/config/..., internal/remote/connect/..., internal/server/service, internal/zkread/zkconnect]

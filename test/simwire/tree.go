@@ -1,6 +1,7 @@
 package simwire
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -192,7 +193,7 @@ func migration(m facts.MigrationZnode) zkfake.Znode {
 		offset = *m.Offset
 	}
 	return zkfake.Znode{Version: m.Version, Data: text(map[string]any{"version": 0, "kraft_controller_id": controller,
-		"kraft_controller_epoch": epoch, "kraft_metadata_offset": offset, "kraft_metadata_epoch": epoch})}
+		"kraft_controller_epoch": epoch, "kraft_metadata_offset": offset, "kraft_metadata_epoch": *cmp.Or(m.OffsetEpoch, &epoch)})}
 }
 
 // text is JSON of values that always have one.

@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/zksync"
 )
 
 // ControllerView is what /controller says. KRaftEpoch is nil where the holder is no KRaft controller.
@@ -56,16 +57,8 @@ type Commands struct {
 // Limits of a drill; all must be positive.
 type Limits struct {
 	MaxUnavailable time.Duration // from the command to an accepted metadata write
-	DualWrite      time.Duration // from the new leader to dual write moving; see DualWriteLimit
+	Sync           zksync.Limits // of the new leader, until dual write moves
 	Return         time.Duration // from the start command to a full quorum, and from there to dual write moving
-}
-
-// DualWriteLimit is the time dual write may need to resume under a new leader,
-// which first compares all of ZooKeeper with its own state (SYNC_KRAFT_TO_ZK).
-// On Kafka 3.9.2, two cores and loopback, that took under 1 s at 303 partitions
-// and 4.8 s at 4,500: about 1.1 ms each. The limit allows four times that and 10 s.
-func DualWriteLimit(partitions int) time.Duration {
-	return 10*time.Second + time.Duration(max(0, partitions))*4*time.Millisecond
 }
 
 // Result of a drill. Spans are milliseconds from just before the command; nil
@@ -93,11 +86,14 @@ func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l L
 	if progress == nil {
 		progress = func(Sample) {}
 	}
-	d := run{p: p, c: c, l: l, progress: progress, seen: failover{from: node, epochBefore: *r.EpochBefore, begun: time.Now()}}
+	d := run{p: p, c: c, l: l, progress: progress, seen: failover{from: node, limits: l.Sync, epochBefore: *r.EpochBefore, begun: time.Now()}}
 	d.why, d.err = d.away(ctx)
 	backWhy, returnErr := d.bringBack(ctx)
 	if returnErr == nil && backWhy == "" && d.err == nil {
-		if backWhy = d.settle(ctx); backWhy != "" {
+		if backWhy = d.awaitSync(ctx); backWhy == "" {
+			backWhy = d.settle(ctx)
+		}
+		if backWhy != "" {
 			d.err = ctx.Err()
 		}
 	}
@@ -117,7 +113,7 @@ func Run(ctx context.Context, kind string, node int32, p Probes, c Commands, l L
 // before reads the values to compare with, and refuses a drill that would
 // take the wrong node or an already wounded quorum.
 func before(ctx context.Context, r *Result, p Probes, l Limits) error {
-	if l.MaxUnavailable <= 0 || l.DualWrite <= 0 || l.Return <= 0 {
+	if l.MaxUnavailable <= 0 || l.Sync.Silence <= 0 || l.Return <= 0 {
 		return fmt.Errorf("a limit is missing: %+v", l)
 	}
 	ctx, cancel := context.WithTimeout(ctx, beforeDeadline)

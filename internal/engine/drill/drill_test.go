@@ -9,9 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"migrator/internal/base/sleep"
+	"migrator/internal/kafka/zksync"
 )
 
 const (
@@ -19,7 +18,7 @@ const (
 	next int32 = 3002
 )
 
-var limits = Limits{MaxUnavailable: 15 * time.Second, DualWrite: 10 * time.Second, Return: 65 * time.Second}
+var limits = Limits{MaxUnavailable: 15 * time.Second, Sync: zksync.Limits{Silence: 10 * time.Second, Writes: 1000}, Return: 65 * time.Second}
 
 // quorum is a cluster in virtual time. Spans count from the take command; a
 // zero elects or dualWrite means never.
@@ -263,7 +262,7 @@ func TestDrillOutcomes(t *testing.T) {
 	}{
 		{name: "no metadata write by the limit: started at once", q: &quorum{elects: 0, hangWrites: true}, why: "no metadata write was accepted within 15s", starts: 1, startsBy: 15200 * time.Millisecond},
 		{name: "the old leader's last writes during a clean stop do not count", q: &quorum{stopTook: 3 * time.Second, elects: 20 * time.Second}, why: "no metadata write was accepted", starts: 1, startsBy: 15200 * time.Millisecond},
-		{name: "dual write never moves: claimed is not moving", q: &quorum{elects: time.Second}, why: "dual write did not resume within 10s after controller 3002", starts: 1, startsBy: 11300 * time.Millisecond},
+		{name: "dual write never moves: claimed is not moving", q: &quorum{elects: time.Second}, why: "the full sync of controller 3002 has made no progress for 10s", starts: 1, startsBy: 11300 * time.Millisecond},
 		{name: "a second election: dual write must move under the last leader", q: &quorum{elects: time.Second, elected2: 1500 * time.Millisecond, dualWrite: 3 * time.Second}, passed: true, starts: 1, startsBy: 4 * time.Second},
 		{name: "the stop command fails: the node is started all the same", q: &quorum{takeErr: errors.New("exit 5"), elects: time.Second, dualWrite: 2 * time.Second}, why: "exit 5", starts: 1, startsBy: time.Second},
 		{name: "the start command fails twice", q: &quorum{elects: time.Second, dualWrite: 2 * time.Second, startFails: 2}, passed: true, starts: 3, startsBy: 3 * time.Second},
@@ -402,12 +401,4 @@ func TestBaselineThatNeverComesIsAnErrorWithWhatWasSeen(t *testing.T) {
 			t.Errorf("%+v, %v", b, err)
 		}
 	})
-}
-
-func TestDualWriteLimitGrowsWithPartitions(t *testing.T) {
-	got := []time.Duration{DualWriteLimit(-1), DualWriteLimit(303), DualWriteLimit(4500)}
-	want := []time.Duration{10 * time.Second, 11212 * time.Millisecond, 28 * time.Second}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Error(diff)
-	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/zksync"
 )
 
 // Sample is what the sampler knew at one tick; nil means not seen.
@@ -48,6 +49,8 @@ type failover struct {
 	leaderAt      time.Time // when it ended; zero: none seen
 	writeAt       time.Time
 	named         *MigrationView // the first /migration that names the present leader and epoch
+	sync          zksync.Progress
+	limits        zksync.Limits
 	dualAt        time.Time
 	zkEpoch       *int
 	last          Sample
@@ -112,10 +115,11 @@ func (f *failover) seeStores(o observation) {
 	}
 	switch {
 	case f.named == nil:
-		f.named = &s.migration
+		f.named, f.sync = &s.migration, zksync.Progress{}
 	case s.migration.Offset > f.named.Offset && s.migration.Version > f.named.Version && f.dualAt.IsZero():
 		f.dualAt = o.ended
 	}
+	f.sync = f.sync.See(s.migration.Version, o.ended, f.limits)
 }
 
 // dualWriteStage says how far the new leader has come in ZooKeeper.

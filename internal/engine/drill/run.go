@@ -8,6 +8,7 @@ import (
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/sleep"
+	"migrator/internal/kafka/zksync"
 )
 
 const (
@@ -29,6 +30,9 @@ type run struct {
 	takeDone bool
 	why      string
 	err      error
+	// syncOutlasts: the controller is started before the sync has ended. sampled is its last sample.
+	syncOutlasts bool
+	sampled      time.Time
 }
 
 // away gives the command and samples until the failover is complete, a limit
@@ -76,6 +80,10 @@ func (d *run) away(ctx context.Context) (why string, err error) {
 		if why := d.overLimit(time.Now()); why != "" {
 			return why, nil
 		}
+		// The quorum must not stay without a spare voter for the minutes that a sync can take.
+		if d.syncOutlasts = d.syncing() && time.Since(d.seen.leaderAt) >= zksync.Noticeable; d.syncOutlasts {
+			break
+		}
 	}
 	return "", nil
 }
@@ -92,9 +100,9 @@ func (d *run) overLimit(now time.Time) string {
 		return fmt.Sprintf("no metadata write was accepted within %v of the command%s", d.l.MaxUnavailable, last)
 	case !f.writeAt.IsZero() && f.writeAt.Sub(f.begun) >= d.l.MaxUnavailable:
 		return fmt.Sprintf("metadata writes were unavailable for %v; the limit is %v", f.writeAt.Sub(f.begun), d.l.MaxUnavailable)
-	case !f.leaderAt.IsZero() && f.dualAt.IsZero() && now.Sub(f.leaderAt) >= d.l.DualWrite:
-		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader: %s%s", d.l.DualWrite, f.leader, f.dualWriteStage(), last)
-	case !d.takeDone && f.done() && now.Sub(f.begun) >= d.l.Return:
+	case !f.leaderAt.IsZero() && f.dualAt.IsZero() && now.Sub(f.leaderAt) >= d.l.Sync.Silence && now.After(f.sync.Deadline(d.l.Sync)):
+		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader: %s%s", d.l.Sync.Silence, f.leader, f.dualWriteStage(), last)
+	case !d.takeDone && !f.writeAt.IsZero() && now.Sub(f.begun) >= d.l.Return:
 		return fmt.Sprintf("the command that stops the node has not finished after %v", d.l.Return)
 	}
 	return ""
@@ -129,6 +137,7 @@ func (d *run) awaitQuorum(ctx context.Context) (why string) {
 	defer cancel()
 	lastStart, startErr := time.Now(), error(nil)
 	for {
+		d.followSync(ctx)
 		lacks := d.quorumLacks(ctx)
 		if lacks == "" {
 			return ""

@@ -76,14 +76,18 @@ func (s *sampler) stop() {
 	s.probes.Wait()
 }
 
-func (s *sampler) ask(ctx context.Context, ask probe, deadline time.Duration) {
+func timed(ctx context.Context, ask probe, deadline time.Duration) observation {
 	one, cancel := context.WithTimeout(ctx, deadline)
 	defer cancel()
 	begun := time.Now()
 	o := ask(one)
 	o.begun, o.ended = begun, time.Now()
+	return o
+}
+
+func (s *sampler) ask(ctx context.Context, ask probe, deadline time.Duration) {
 	select {
-	case s.seen <- o:
+	case s.seen <- timed(ctx, ask, deadline):
 	case <-ctx.Done():
 	}
 }

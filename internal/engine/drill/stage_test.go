@@ -5,11 +5,13 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"migrator/internal/kafka/zksync"
 )
 
 func TestOverLimit_NamesTheStageAndNoErrorOfTheElection(t *testing.T) {
 	at := time.Now()
-	d := run{l: Limits{MaxUnavailable: time.Hour, DualWrite: time.Second}, seen: failover{from: 1, begun: at}}
+	d := run{l: Limits{MaxUnavailable: time.Hour, Sync: zksync.Limits{Silence: time.Second}}, seen: failover{from: 1, begun: at}}
 	early := errors.New("nobody leads")
 	d.seen.see(observation{err: early})
 	d.seen.see(observation{begun: at, ended: at, leader: &leaderView{id: 2, epoch: 5}})

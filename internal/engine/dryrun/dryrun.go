@@ -58,7 +58,7 @@ func Look(ctx context.Context, m config.Migration, want cluster.Phase, kept []in
 				return Seen{}, err
 			}
 		}
-		out.Snapshot = o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Quorum: true, Log: true, Kept: kept})
+		out.Snapshot = o.Round(ctx, observe.Want{Files: true, Meta: true, MinISR: true, Topics: true, Size: true, Quorum: true, Log: true, Kept: kept})
 		if err := ctx.Err(); err != nil {
 			return Seen{}, err
 		}

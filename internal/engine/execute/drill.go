@@ -56,11 +56,7 @@ func (e *Executor) drill(ctx context.Context, t Task) (Result, error) {
 	if n.Access.IsManual() {
 		commands, limits.Return = e.byHand(t, n, take.Argv, &missed), personLimit
 	}
-	partitions := 0
-	if m, ok := t.Snapshot.Metadata.Get(); ok {
-		partitions = len(m.Partitions)
-	}
-	limits.DualWrite = drill.DualWriteLimit(partitions)
+	limits.Sync = t.Sync
 	r, err := drill.Run(ctx, t.Action.Drill, n.ID, e.probes(), commands, limits, nil)
 	if err == nil && !r.Passed && missed.Load() {
 		return Result{}, fmt.Errorf("%w: %s was not stopped, so the drill measured nothing: %s", ErrNotBegun, label(n), r.Why)

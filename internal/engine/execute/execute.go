@@ -17,6 +17,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/remote"
@@ -45,8 +46,9 @@ type Task struct {
 	Permit *permit.Permit
 	// Snapshot is the newest one: who leads, who holds /controller, how many partitions.
 	Snapshot     facts.Snapshot
-	Lost         []int32  // brokers that nothing waits for
-	NotPreferred []string // "topic-partition" the roll leaves alone
+	Sync         zksync.Limits // of the full sync that a drill causes
+	Lost         []int32       // brokers that nothing waits for
+	NotPreferred []string      // "topic-partition" the roll leaves alone
 	// Cursors are where the logs of the step's nodes ended as it began, as observe
 	// marked them.
 	Cursors map[int32]string

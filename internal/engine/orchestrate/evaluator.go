@@ -81,6 +81,9 @@ func (e *evaluator) judge() {
 	}
 	j.At = e.Snapshot.Begun
 	e.Judgement, e.memory, e.judged = j, memory, e.rec.state.Seq
+	if j.Sync.Running() && j.Sync.Writes > 0 {
+		e.progress.at = phases.Latest(e.progress.at, j.Sync.Moved)
+	}
 	e.Located = phases.Locate(e.Snapshot, e.rec.inv)
 	e.offer = e.makeOffer()
 }

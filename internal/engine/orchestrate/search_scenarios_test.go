@@ -11,6 +11,7 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/simcluster"
@@ -49,6 +50,7 @@ func searchScenarios() []*scenario {
 		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
 		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
 		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
+		{name: "long-sync", plan: "dual-write", kind: plan.DrillStep, options: simcluster.Options{Size: facts.ZKSize{Users: 1500, Read: time.Millisecond, Write: 2 * time.Millisecond}}},
 		{name: "soak", plan: "dual-write", kind: plan.SoakEnd, stopsNothing: true},
 		{name: "join", plan: plan.NodeReplace, kind: plan.Roll, options: simcluster.Options{Brokers: 4}, member: func(c *simcluster.Cluster, id int32) { c.WipeDisk(id) }, stopsNothing: true},
 		{name: "leave", plan: plan.NodeRemove, kind: plan.Membership, options: simcluster.Options{Brokers: 4}, member: (*simcluster.Cluster).Evacuate},

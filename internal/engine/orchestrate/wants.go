@@ -92,7 +92,7 @@ func (e *evaluator) eagerNow(commandWaits bool) bool {
 	if !e.seen || commandWaits {
 		return true
 	}
-	if e.rec.state.Run == nil || e.rec.state.Blocked != nil || phases.Asking(e.rec.state) || phases.Paused(e.rec.state) {
+	if e.rec.state.Run == nil || e.rec.state.Blocked != nil || phases.Asking(e.rec.state) || phases.Paused(e.rec.state) || e.Judgement.Sync.Noticeable() {
 		return false
 	}
 	if step, ok := e.rec.state.OpenStep(); ok {
@@ -130,6 +130,10 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	}
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
 		w.Topics = true // the setting that controllers fail at may stand there
+	}
+	w.Size = e.rec.state.Phase != cluster.Finalize
+	if e.Judgement.Sync.Noticeable() && !commandWaits { // a scan would compete with Kafka, and be outdated at once
+		w.Topics, w.TopicsSoon = false, false
 	}
 	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
 	heard := slices.Clone(e.rec.inv.Controllers)

@@ -199,7 +199,7 @@ func describeCanaryStall(in *Input, _ []subject) Problem {
 	stats, _ := in.Snapshot.CanaryStats.Get()
 	return Problem{causeID: "clients", rank: urgent, Nodes: unreachable(in, in.Inventory.Brokers), Since: in.Snapshot.CanaryStats.Begun().Add(-stats.Stall),
 		Headline: "Producers have been unable to write for " + long(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged"}.
-		running("Check the ACLs of the topic "+in.Config.Canary.Topic+" and the brokers' server logs, beginning with %s.", logsAct(in, latestRestart(in))).restoringWrites(in)
+		running("Check the ACLs of the topic "+in.Config.Canary.Topic+" and the brokers' server logs, beginning with %s.", logsAct(in, latestRestart(in))).restoringWrites(in).behindDualWrite(in)
 }
 
 // latestRestart is the broker that migrator has restarted last, or else the first one.

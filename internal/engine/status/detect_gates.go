@@ -74,7 +74,7 @@ func underWay(in *Input, v gates.Judged) bool {
 		return !slow && !(info.Permanent && v.Result == gates.Fail)
 	default: // the effects of an action take a while to show
 		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
-		return acting || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience
+		return acting || delayedBySync(in) || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience
 	}
 }
 
@@ -90,6 +90,9 @@ func gateProblem(in *Input, v gates.Verdict) Problem {
 	if faults, id := loggedFaults(in); faults != "" && slices.Contains(p.Gates, gates.DualWrite) {
 		p.Cause, p.Nodes = strings.TrimSuffix(p.Cause, ".")+faults, []int32{id}
 		return p.running(findFault, logsAct(in, id))
+	}
+	if backlog, ok := catchingUp(in); ok && v.Lagging {
+		return backlog
 	}
 	return p
 }
@@ -131,7 +134,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 		if v, _ := in.Judgement.Verdict(gate); len(v.Nodes) > 0 {
 			p.Nodes, p.Command = v.Nodes, logsAct(in, v.Nodes[0])
 		}
-	case gate == gates.SomeoneActs:
+	case gate == gates.SomeoneActs && in.Judgement.Sync.State != gates.SyncStalled:
 		if p.Command = revertAct(in); hasLeader {
 			p.Nodes = []int32{leader.ID}
 			p.Cause = humanize.Sentences(p.Cause, fmt.Sprintf("Controller %d leads the quorum, but has not taken over the brokers.", leader.ID))
@@ -214,7 +217,7 @@ func unknownFor(gate string) time.Duration {
 // unobserved is a fact that the migration has been waiting for in vain.
 func unobserved(in *Input, found []Problem) []Problem {
 	step, _ := in.State.OpenStep()
-	if in.State.Finished || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" }) {
+	if in.State.Finished || delayedBySync(in) || in.Decision.Verb == phases.Ask || step.Kind == plan.SoakEnd || step.Untimed() || slices.ContainsFunc(found, func(p Problem) bool { return p.causeID != "" }) {
 		return nil
 	}
 	for _, v := range in.Judgement.Verdicts {

@@ -54,7 +54,7 @@ func describeLagging(in Input) Problem {
 		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
-	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking && !stillLoading(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if len(held) == 0 {
 		c.Headline, c.causeID = outOfISR, ""
 	}

@@ -25,9 +25,11 @@ func dualWriting(in *Input) (writing, known bool) {
 	if !ok {
 		return false, false
 	}
-	if step, stepping := activeStep(in); stepping {
-		// After the metadata migration and after a failover, the active controller compares
-		// all of ZooKeeper before it writes again, which takes minutes on a large cluster.
+	if in.Judgement.Sync.Running() {
+		return false, false
+	}
+	if step, stepping := activeStep(in); stepping && in.Judgement.Sync.State != gates.SyncStalled {
+		// These steps change the active controller on purpose.
 		restartsController := slices.ContainsFunc(in.Inventory.Controllers, func(n cluster.Node) bool { return slices.Contains(step.Batch, n.ID) })
 		if step.Kind == plan.Copy || drilling(in) || restartsController {
 			return false, false
@@ -41,6 +43,9 @@ func dualWriting(in *Input) (writing, known bool) {
 func findDualWriteStall(in *Input) ([]subject, bool) {
 	if writing, known := dualWriting(in); !writing {
 		return nil, known
+	}
+	if in.Judgement.Sync.State == gates.SyncStalled {
+		return when(true)
 	}
 	znode, ok := in.Snapshot.Migration.Get()
 	if !ok {
@@ -57,6 +62,9 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
 	action := "Check ZooKeeper and the active controller's server log: %s."
+	if in.Judgement.Sync.State == gates.SyncStalled {
+		action += " Its full sync makes no progress. If ZooKeeper is only slow, raise gates.sync_stall_timeout."
+	}
 	if mayFailOver(in) { // Kafka 3.9 rereads the version of /migration only after an election
 		action += fmt.Sprintf(" If it repeats “%s” and no controller from an earlier attempt is running, restart controller %d.", staleMigrationVersion, log.Leader)
 	}

@@ -20,11 +20,14 @@ func inSoakStep(in *Input) bool {
 
 func findStalledSoak(in *Input) ([]subject, bool) {
 	stalled, soaking := in.Clock.Stands(in.State, in.Now)
+	if stalled && delayedBySync(in) {
+		return nil, false
+	}
 	return when(soaking && stalled)
 }
 
 func pausedSoak(in *Input) []subject {
-	brief := in.Clock.PausedBy.Unknown && in.Now.Sub(in.Clock.Held) < raiseAfter // as after each drill
+	brief := in.Clock.PausedBy.Unknown && (in.Now.Sub(in.Clock.Held) < raiseAfter || delayedBySync(in)) // as after each drill
 	return clusterIf(inSoakStep(in) && !brief && in.Clock.PausedBecause != "" && !in.Clock.Held.IsZero())
 }
 

@@ -38,7 +38,7 @@ func judgeDualWrite(l *look) {
 	if writable, ok := use(l, "whether ZooKeeper accepts writes", l.v.Snapshot.Writable); ok && !writable {
 		l.bad("", "ZooKeeper does not accept writes")
 	}
-	if !okM {
+	if !okM || l.duringSync() {
 		return
 	}
 	switch {
@@ -126,7 +126,7 @@ func judgeMetadataWrite(l *look) {
 	l.todo = advice{"Metadata writes are accepted but do not reach the named store, so a revert would not restore the metadata that clients see.",
 		"Check the active controller's server log and the dual-write gate."}
 	c, ok := l.client()
-	if !ok {
+	if !ok || l.duringSync() {
 		return
 	}
 	if c.MarkerKey == "" || c.MarkerAt.IsZero() {

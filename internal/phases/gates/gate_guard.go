@@ -100,9 +100,10 @@ func judgeSomeoneActs(l *look) {
 	l.todo = advice{action: "Topic creation and leader elections have stopped, so do not stop any broker. Search the active controller's server log for a migration fault. If you cannot fix it within minutes, run `migrator revert --to initial` to return the controller role to a broker."}
 	h, okHolder := use(l, "/controller", l.v.Snapshot.Holder)
 	m, okMigration := use(l, "/migration", l.v.Snapshot.Migration)
-	down := stoppedForGood(l.v)
+	down, s := stoppedForGood(l.v), l.v.Memory.sync
 	switch {
 	case !okHolder || !okMigration:
+	case s.ZKBrokers && !down && (s.State == Syncing || l.v.Plan != cluster.Initial) && l.duringSync():
 	case l.v.Plan == cluster.Initial:
 		l.pass("the running plan to initial leaves /controller with a broker")
 	case !h.KRaft():
@@ -138,10 +139,11 @@ func (l *look) idle(format string, id int32) {
 // cluster copies for minutes.
 func (l *look) copying(h facts.Holder) {
 	g := l.v.Memory.guard.idle
-	total, still, limit := g.last.Sub(g.since), g.last.Sub(g.moved), l.v.Settings.StepTimeout
+	total, still := g.last.Sub(g.since), g.last.Sub(g.moved)
 	_, known := peek(l, l.v.Snapshot.Log)
+	silence := l.v.Memory.sync.Limits.Silence
 	switch {
-	case limit > 0 && total > limit, known && still > copyStill, still > copyStill && l.noMajority():
+	case g.loops(l.v, silence), known && still > silence, still > copyStill && l.noMajority():
 		l.bad("", "no active controller since %s (%s): the metadata migration has been stalled for %s%s",
 			clock(g.since), humanize.Duration(total), humanize.Duration(still), l.fatalLine())
 		l.detail("KRaft controller %d holds /controller at epoch %d, /migration has no offset", h.ID, *h.KRaftEpoch)

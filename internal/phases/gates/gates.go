@@ -79,6 +79,7 @@ type Settings struct {
 	PollInterval   time.Duration
 	MaxFactAge     time.Duration
 	StepTimeout    time.Duration
+	SyncTimeout    time.Duration // 0: derived from the cost model
 	MaxUnavailable time.Duration
 	CanaryOff      bool
 	CanaryTopic    string
@@ -231,6 +232,8 @@ type Judgement struct {
 	At       time.Time
 	Verdicts []Judged // those that do not pass first, causes before what they explain, then by name
 	Sets     map[string]SetState
+	Sync     Sync
+	Backlog  Backlog
 }
 
 // Set returns the state of a set; the zero state (not passing) if it was not judged.

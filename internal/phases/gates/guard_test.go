@@ -61,6 +61,7 @@ func TestAnOldControllerThatComesBackAfterARevertIsAnAlarm(t *testing.T) {
 func copying(ago time.Duration, pending int) View {
 	v := loaded(moment.Add(-ago))
 	change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.Offset = nil })
+	v.Snapshot.ZKSize = known(facts.ZKSize{Topics: 1}, v.Now)
 	change(&v.Snapshot.Log, func(l *facts.Log) { l.Image.State, l.Image.Pending = cluster.StatePreMigration, pending })
 	v.Settings.StepTimeout = 10 * time.Minute
 	return v

@@ -18,7 +18,7 @@ func Judge(prev Memory, v View, sets []Set) (Judgement, Memory) {
 	verdicts := judgeAll(&v, named(sets), shared)
 	next.rememberResults(verdicts, v.Now)
 
-	out := Judgement{At: v.Now, Sets: make(map[string]SetState, len(sets)), Verdicts: make([]Judged, 0, len(verdicts))}
+	out := Judgement{At: v.Now, Sync: next.sync.Sync, Backlog: next.backlog, Sets: make(map[string]SetState, len(sets)), Verdicts: make([]Judged, 0, len(verdicts))}
 	passing, causes := make(map[string]bool, len(verdicts)), map[string]bool{}
 	for _, verdict := range verdicts {
 		causes[verdict.WaitsFor] = true

@@ -24,6 +24,8 @@ type Memory struct {
 	// short is since when each partition has been seen with an ISR that is not full.
 	short    map[string]time.Time
 	guard    guardMemory
+	sync     syncMemory
+	backlog  Backlog
 	sessions sessionMemory
 	// faults of controllers, by node.
 	faults map[int32]faultMemory
@@ -69,6 +71,8 @@ func (m Memory) observe(v *View, shared *round) Memory {
 	m.markers = observeMarkers(m.markers, v)
 	m.short = observeShort(m.short, v, shared)
 	m.guard = m.guard.observe(v)
+	m.sync = m.sync.observe(v, m.guard.idle)
+	m.backlog = m.backlog.observe(v, m.znode)
 	m.sessions = m.sessions.observe(v)
 	m.faults = observeFaults(m.faults, v)
 	return m

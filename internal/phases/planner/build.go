@@ -117,7 +117,7 @@ func (b *Builder) whole(s plan.Step) plan.Step {
 	if s.Diffs == nil {
 		s.Diffs = []plan.Diff{}
 	}
-	s.Expected = expected(s, b.In.Took)
+	b.estimate(&s)
 	return s
 }
 

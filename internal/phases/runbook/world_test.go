@@ -67,6 +67,7 @@ func file(content string, mode cluster.Mode) facts.Fact[facts.File] {
 // world is the cluster with its brokers in one mode, as a plan would find it.
 func world(brokers cluster.Mode, provisioned, copied bool) facts.Snapshot {
 	s := facts.Snapshot{Begun: moment, Dynamic: known(map[string]map[string]*string{}), ClusterID: known("abcDEFghiJKLmnoPQRstuA"), Holder: known(facts.Holder{Present: true, ID: 2, Ephemeral: true}),
+		ZKSize:  known(facts.ZKSize{Topics: 1}),
 		ZKEpoch: known(facts.ZKEpoch{Present: true, Value: 4}), Migration: known(facts.MigrationZnode{Present: provisioned}), MinISR: known(map[string]int{"orders": 2, "single": 1}),
 		Quorum: map[int32]facts.Fact[facts.Quorum]{}, API: map[int32]facts.Fact[facts.API]{}, Files: map[int32]facts.Fact[facts.File]{}, Kept: map[int32]facts.Fact[[]facts.KeptFile]{}}
 	md := facts.Metadata{Partitions: []facts.Partition{{Topic: "single", HasLeader: true, Leader: 1, Replicas: []int32{1}, ISR: []int32{1}}}}

@@ -59,6 +59,8 @@ func remedies() map[string]string {
 		"MIG242": "Correct the znode so that every value is a string, or delete it and set the values again with kafka-configs.sh.",
 		"MIG243": readNothing,
 		"MIG244": "Set a valid value with kafka-configs.sh, or delete the key.",
+		"MIG245": shortenMigration,
+		"MIG246": prepareForSlowStops,
 		"MIG249": "Delete the oldest notifications with zookeeper-shell.sh, and use the same -Djute.maxbuffer on the controllers as on the brokers.",
 		"MIG251": "Set the quota again with kafka-configs.sh as a plain number, or delete the key.",
 		"MIG252": setAgain,

@@ -41,6 +41,7 @@ type Options struct {
 	Seed        uint64        // of all durations and choices
 	Speed       float64       // how many times faster the nodes are; 0: once
 	CopyTime    time.Duration // of the metadata migration; 0: under a second
+	Size        facts.ZKSize  // gives the metadata migration and each full sync the time of the cost model; Topics is ignored
 	HookTime    time.Duration // of each hook; 0: under a second
 	Reading     time.Duration // what one round of reading takes; 0: twenty milliseconds
 }
@@ -62,6 +63,7 @@ type Cluster struct {
 	slow               time.Duration // a round of reading
 	restart            time.Duration // as Options has it
 	copyTime, hookTime time.Duration
+	size               facts.ZKSize
 	source             *rand.PCG
 	rng                *rand.Rand
 	now                time.Time
@@ -111,6 +113,7 @@ func New(o Options) *Cluster {
 	c := &Cluster{cfg: o.migration(), id: cmp.Or(o.ClusterID, defaultClusterID), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
 		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{}, recent: kraftlog.Changes{Tracked: true},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
+	c.size = o.Size
 	c.copyTime, c.hookTime = cmp.Or(o.CopyTime, copyTime), cmp.Or(o.HookTime, hookTime)
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()

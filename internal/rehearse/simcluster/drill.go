@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"migrator/internal/engine/drill"
 	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/plan"
 )
 
@@ -38,7 +38,7 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 	if err != nil {
 		return execute.Result{}, err
 	}
-	failed := l.measure(ctx, epoch, &r)
+	failed := l.measure(ctx, epoch, t.Sync, &r)
 	if ctx.Err() != nil {
 		return execute.Result{}, ctx.Err() // killed: the node stays down
 	}
@@ -58,10 +58,10 @@ func (l *Life) drill(ctx context.Context, t execute.Task) (execute.Result, error
 }
 
 // measure times the failover. An error says what did not come back in time.
-func (l *Life) measure(ctx context.Context, epoch int32, r *facts.Drill) error {
+func (l *Life) measure(ctx context.Context, epoch int32, sync zksync.Limits, r *facts.Drill) error {
 	c, begun := l.c, time.Now()
 	passed := func() *int64 { ms := time.Since(begun).Milliseconds(); return &ms }
-	limit := drill.DualWriteLimit(20) + c.cfg.Drill.MaxUnavailable
+	limit := zksync.Noticeable + c.cfg.Drill.MaxUnavailable
 	if err := l.await(ctx, limit, "no new leader", func() bool { return c.quorum.leader != 0 && c.quorum.epoch > epoch }); err != nil {
 		return err
 	}
@@ -70,7 +70,10 @@ func (l *Life) measure(ctx context.Context, epoch int32, r *facts.Drill) error {
 		return err
 	}
 	r.MetadataMS, r.UnavailableMS = passed(), passed()
-	if err := l.await(ctx, limit, "dual write did not resume", c.writesBoth); err != nil {
+	if err := l.await(ctx, limit, "dual write did not resume", func() bool { return c.writesBoth() || c.syncing() }); err != nil {
+		return err
+	}
+	if err := l.awaitSync(ctx, sync); err != nil {
 		return err
 	}
 	r.DualWriteMS = passed()

@@ -14,6 +14,7 @@ const copyTime = 900 * time.Millisecond
 type migrating struct {
 	claimed int32 // the quorum epoch for which it wrote its claim to ZooKeeper
 	waiting int32 // the epoch for which a claim is about to be made
+	sync    fullSync
 	copying bool
 	fails   bool // the copy never ends
 	loses   bool // dual write says it goes on and writes nothing
@@ -60,7 +61,7 @@ func (c *Cluster) prepare() {
 		}
 		c.claim()
 		c.zk.epoch++
-		c.in(c.copyTime, func(c *Cluster) { c.copied(leading, epoch) })
+		c.in(c.copyTime+c.silentReads(), func(c *Cluster) { c.copied(leading, epoch) })
 	})
 }
 
@@ -79,6 +80,9 @@ func (c *Cluster) copied(leading int, epoch int32) {
 	c.setState(cluster.StateMigration)
 	c.env.nextWrite = c.now // the migration itself records its offset
 	c.dualWrite()
+	if c.beginSync(); c.syncing() {
+		q.stateOffset = q.highWatermark - 1
+	}
 }
 
 // everybodyReady: all controllers registered with the flag, and every broker
@@ -124,6 +128,7 @@ func (c *Cluster) claimAgain() {
 		c.driver.waiting = 0
 		if c.quorum.epoch == epoch && c.quorum.leader != 0 && c.zk.writable() && c.zk.migration != nil { // a way back may have deleted it meanwhile
 			c.claim()
+			c.beginSync()
 			c.dualWrite()
 		}
 	})
@@ -143,7 +148,7 @@ func (c *Cluster) claim() {
 func (c *Cluster) writesBoth() bool {
 	q := &c.quorum
 	return q.leader != 0 && q.state == cluster.StateMigration && q.leading.mode == cluster.KRaftMigrating &&
-		c.driver.claimed == q.epoch && c.zk.writable() && c.zk.migration != nil
+		c.driver.claimed == q.epoch && !c.syncing() && c.zk.writable() && c.zk.migration != nil
 }
 
 func (c *Cluster) dualWrite() {
@@ -151,7 +156,7 @@ func (c *Cluster) dualWrite() {
 		return
 	}
 	offset := c.quorum.highWatermark
-	c.zk.migration.offset = &offset
+	c.zk.migration.offset, c.zk.migration.offsetEpoch = &offset, new(c.quorum.epoch)
 	c.zk.migration.version++
 	c.mirror(!c.driver.loses)
 }

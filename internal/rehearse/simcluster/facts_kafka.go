@@ -99,7 +99,7 @@ func (c *Cluster) followers() (voters, observers []facts.Replica) {
 // image is the metadata log folded.
 func (c *Cluster) image() kraftlog.Image {
 	q := &c.quorum
-	out := kraftlog.Image{Offset: q.highWatermark - 1, HasOffset: q.highWatermark > 0, Epoch: q.epoch, State: q.state, HasState: q.hasState,
+	out := kraftlog.Image{Offset: q.highWatermark - 1, HasOffset: q.highWatermark > 0, Epoch: q.epoch, State: q.state, HasState: q.hasState, StateOffset: q.stateOffset,
 		LastChange: q.lastChange, HasChange: q.lastChange > 0, Recent: c.recent,
 		Brokers: map[int32]kraftlog.Broker{}, Controllers: map[int32]kraftlog.Controller{}, Topics: map[string]kraftlog.Topic{},
 		Features: q.finalized(), TopicConfigs: map[string]map[string]string{}}

@@ -26,6 +26,7 @@ func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	s.Writable = zk(c, true, "our znode", begun)
 	s.Dynamic = zk(c, maps.Clone(c.dynamic), "/config/brokers", begun)
 	s.Refused = zk(c, []string{}, "writes", begun)
+	s.ZKSize = zk(c, c.cost().ZKSize, "count of znodes", begun)
 	s.Notices = zk(c, 0, "/config/changes", begun)
 	s.Driver = zk(c, facts.Driver{Held: true}, "our znode", begun)
 	s.Preflight = zk(c, c.preflight, "survey", begun)
@@ -56,7 +57,7 @@ func (z *zookeeper) migrationView() facts.MigrationZnode {
 	if m == nil {
 		return facts.MigrationZnode{}
 	}
-	return facts.MigrationZnode{Present: true, ControllerID: m.controller, ControllerEpoch: m.epoch, Offset: m.offset, Version: m.version}
+	return facts.MigrationZnode{Present: true, ControllerID: m.controller, ControllerEpoch: m.epoch, Offset: m.offset, OffsetEpoch: m.offsetEpoch, Version: m.version}
 }
 
 func (c *Cluster) registeredView() []facts.Registration {

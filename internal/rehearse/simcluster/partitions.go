@@ -22,7 +22,7 @@ func (c *Cluster) acting() actor {
 	q, h := &c.quorum, c.zk.holder
 	rules := q.hasState && (q.state == cluster.StateMigration || q.state == cluster.StatePostMigration)
 	switch {
-	case rules && q.leader != 0:
+	case rules && q.leader != 0 && !c.syncHoldsBrokers():
 		return byQuorum
 	case h != nil && h.owner != nil && c.nodes[h.id].proc == h.owner && c.zk.writable():
 		return byZooKeeper // before the copy, and after /controller was given back

@@ -22,6 +22,7 @@ type quorum struct {
 	fault         string // at which each leader gives up; empty: none
 
 	hasState    bool
+	stateOffset int64
 	state       cluster.MigrationState
 	level       int16            // metadata.version
 	features    map[string]int16 // the others

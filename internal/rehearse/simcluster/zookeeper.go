@@ -33,6 +33,7 @@ type holder struct {
 type migrationZnode struct {
 	controller, epoch *int32
 	offset            *int64
+	offsetEpoch       *int32
 	version           int32
 }
 

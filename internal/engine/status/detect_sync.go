@@ -1,0 +1,66 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/phases/gates"
+)
+
+// Work of Kafka that takes long, and makes progress.
+const (
+	MetadataMigration ConditionID = "metadata-migration"
+	MetadataSync      ConditionID = "metadata-sync"
+)
+
+func longSync(in *Input, _ []Problem) []Problem {
+	s := in.Judgement.Sync
+	spent := in.Now.Sub(s.Begun)
+	if !s.Noticeable() {
+		return nil
+	}
+	p := Problem{ID: MetadataSync, causeID: string(MetadataSync), Transient: true, Nodes: []int32{s.Controller}, Since: s.Begun,
+		Gates:    []string{gates.SomeoneActs, gates.DualWrite, gates.MetadataWrite, gates.Parity},
+		Headline: fmt.Sprintf("Controller %d is syncing all metadata to ZooKeeper.", s.Controller),
+		Cause: fmt.Sprintf("Kafka does this after the metadata migration and after each election. Progress: %s of up to %s writes in %s; the estimate is %s",
+			humanize.Thousands(s.Writes), humanize.Thousands(max(s.Cost.Writes(), s.Writes)), long(spent), long(s.Cost.Sync())),
+		Action: "Wait. Do not restart the controller, because its successor would start over. migrator alerts after " + long(s.Limits.Silence) + " without progress."}
+	if s.State == gates.Migrating {
+		p.ID, p.causeID = MetadataMigration, string(MetadataMigration)
+		p.Headline = fmt.Sprintf("Controller %d is migrating the metadata from ZooKeeper.", s.Controller)
+		p.Cause = fmt.Sprintf("it has written %s records in %s; the estimate is %s, including the full sync that follows", humanize.Thousands(s.Writes), long(spent), long(s.Cost.WithoutController()))
+	}
+	if s.ZKBrokers {
+		p.Gates = append(p.Gates, gates.AboutISR()...)
+		p.Action += " Do not stop a broker either: the ZooKeeper-mode brokers have no controller until this ends."
+	}
+	return []Problem{p}
+}
+
+// delayedBySync reports that whatever has waited for a long sync is not overdue yet.
+func delayedBySync(in *Input) bool {
+	s := in.Judgement.Sync
+	return s.State != gates.SyncStalled && in.Now.Sub(s.Noticed) < patience
+}
+
+// catchingUp describes a backlog that dual write is working off, as after a change of thousands of topics.
+func catchingUp(in *Input) (Problem, bool) {
+	b := in.Judgement.Backlog
+	if b.Records == 0 || in.Now.Sub(b.Since) > in.Config.Gates.StepTimeout {
+		return Problem{}, false
+	}
+	return Problem{Transient: true, Gates: []string{gates.DualWrite, gates.MetadataWrite}, Headline: "Dual write to ZooKeeper is catching up.",
+		Cause:  "the active controller is writing " + humanize.Thousands(int(b.Records)) + " metadata records to ZooKeeper, one topic at a time",
+		Action: "Wait, and do not restart the controller. migrator alerts if dual write stops."}, true
+}
+
+// behindDualWrite adds what may keep clients from their new leaders.
+func (p Problem) behindDualWrite(in *Input) Problem {
+	if backlog, ok := catchingUp(in); ok && in.Judgement.Sync.ZKBrokers {
+		p.Gates = slices.Concat(p.Gates, backlog.Gates)
+		p.Cause += "; " + backlog.Cause + ", and only then tells the ZooKeeper-mode brokers of new leaders"
+		p.Action = "Do not restart the controller. If writes do not resume when it has caught up: " + within(p.Action)
+	}
+	return p
+}

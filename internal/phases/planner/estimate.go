@@ -1,0 +1,74 @@
+package planner
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/zksync"
+	"migrator/internal/phases/plan"
+)
+
+// estimate sets a step's expected time, and warns of what that time means or rests on.
+func (b *Builder) estimate(s *plan.Step) {
+	switch s.Expected = expected(*s, b.In.Took); {
+	case s.Kind == plan.Copy:
+		b.estimateMigration(s)
+	case s.Kind == plan.DrillStep:
+		b.estimateDrill(s)
+	case b.restartsBrokers(*s):
+		b.estimateRestart(s)
+	}
+}
+
+func warn(s *plan.Step, format string, args ...any) {
+	s.Warnings = append(slices.Clip(s.Warnings), fmt.Sprintf(format, args...))
+}
+
+func (b *Builder) estimateMigration(s *plan.Step) {
+	cost, known := zksync.CostOf(b.In.Snapshot)
+	if gap := cost.WithoutController().Round(time.Second); !known {
+		warn(s, "The time without a controller is unknown, because the metadata could not be counted. It can be minutes on a large cluster.")
+	} else if gap >= zksync.Noticeable {
+		s.Expected = new(gap.Seconds())
+		warn(s, "From the start of the last broker, the brokers have no controller for about %s (%s). A broker failure in that time leaves its partitions without a leader.", gap, cost.Basis())
+	}
+}
+
+func (b *Builder) estimateDrill(s *plan.Step) {
+	cost, _ := zksync.CostOf(b.In.Snapshot)
+	if pause := cost.Sync().Round(time.Second); pause >= zksync.Noticeable {
+		warn(s, "Dual write pauses for about %s, while the new active controller syncs all metadata to ZooKeeper.", pause)
+		if len(b.In.Took[s.Kind]) == 0 {
+			s.Expected = new(*s.Expected + pause.Seconds())
+		}
+	}
+}
+
+func (b *Builder) estimateRestart(s *plan.Step) {
+	first := !slices.ContainsFunc(b.Steps, b.restartsBrokers)
+	switch m := &b.In.Migration; {
+	case len(b.In.Took[s.Kind]) > 0:
+	case m.Roll.RestartTime > 0:
+		s.Expected = new(m.Roll.RestartTime.Seconds())
+	case m.Windows != nil && first && !b.Back:
+		warn(s, "The change window is chosen by a guess of %.0f s for each restart, which is too little for most brokers. Set roll.restart_time.", *s.Expected)
+	}
+	if mixedModes := b.In.Plan.Name == string(cluster.Hybrid) || b.Back && s.Mode == cluster.ZKMigrating; !first || !mixedModes {
+		return
+	}
+	cost, _ := zksync.CostOf(b.In.Snapshot)
+	partitions, _ := b.In.Snapshot.Partitions().Get()
+	if delay := cost.StopDelay(zksync.MostTopics(partitions)); delay >= zksync.NoticeableStop {
+		warn(s, "At each stop in this rolling restart, the broker's partitions can be unavailable for about %s, or longer in a batch. Kafka writes each topic to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders.", delay)
+	}
+}
+
+func (b *Builder) restartsBrokers(s plan.Step) bool {
+	if s.Kind != plan.Roll || len(s.Batch) == 0 {
+		return false
+	}
+	n, _ := b.In.Migration.Node(s.Batch[0])
+	return n.Role == cluster.Broker
+}

@@ -1,0 +1,46 @@
+package findings
+
+import (
+	"fmt"
+	"time"
+
+	"migrator/internal/kafka/zksync"
+)
+
+var longMigration = row{Row{Code: "MIG245", Severity: Info, Copy: true, Title: "The brokers will have no controller for 10 seconds or more.",
+	Why:       "Kafka migrates the metadata, and then rewrites every topic and user in ZooKeeper, one request at a time. A broker failure in that time leaves its partitions without a leader.",
+	Reference: "Kafka 3.9, KRaftMigrationDriver"}, checkLongMigration}
+
+const shortenMigration = "Run the plan load at a quiet time. To shorten the gap, delete unused users, quotas, ACLs and topics, and place the controllers close to ZooKeeper."
+
+func checkLongMigration(l *look) {
+	if _, ok := l.tree(); !ok {
+		return
+	}
+	if _, ok := need(l, "the size of the metadata", l.s.Snapshot.ZKSize, readableZooKeeper); !ok {
+		return
+	}
+	// Without the brokers' partitions, which another finding reports, the estimate is a lower bound.
+	if cost, _ := zksync.CostOf(l.s.Snapshot); cost.WithoutController() >= zksync.Noticeable {
+		l.found("ZooKeeper", fmt.Sprintf("about %s without a controller, and %s without dual write after each controller election (%s)",
+			cost.WithoutController().Round(time.Second), cost.Sync().Round(time.Second), cost.Basis()), shortenMigration)
+	}
+}
+
+var slowLeaderChanges = row{Row{Code: "MIG246", Severity: Warn, Copy: true, Title: "Each broker stop in hybrid will interrupt clients.",
+	Why:       "The KRaft controller writes each of the broker's topics to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders. Controlled shutdown does not wait for that.",
+	Reference: "Kafka 3.9, KRaftMigrationDriver"}, checkSlowLeaderChanges}
+
+const prepareForSlowStops = "Check that the clients' timeouts, such as delivery.timeout.ms, are several times as long, and run the plan hybrid at a quiet time. Deleting unused topics shortens the interruption."
+
+// checkSlowLeaderChanges leaves missing facts to MIG245. Without a round trip, it finds a lower bound.
+func checkSlowLeaderChanges(l *look) {
+	cost, _ := zksync.CostOf(l.s.Snapshot)
+	partitions, _ := l.s.Snapshot.Partitions().Get()
+	topics := zksync.MostTopics(partitions)
+	if delay := cost.StopDelay(topics); delay >= zksync.NoticeableStop {
+		l.found("the broker with the most topics", fmt.Sprintf("the partitions of its %d topics are unavailable for about %s", topics, delay), prepareForSlowStops)
+	} else if !l.s.Snapshot.ZKSize.Known() {
+		l.behind(longMigration.Code)
+	}
+}

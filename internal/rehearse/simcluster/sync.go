@@ -1,0 +1,106 @@
+package simcluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/zksync"
+)
+
+// SyncFault is a way in which Kafka's full sync never ends.
+type SyncFault int
+
+const (
+	SyncHangs   SyncFault = iota + 1
+	SyncRepeats           // it throws an exception after some writes, and begins again
+)
+
+// fullSync is the active controller's work between its claim and dual write.
+type fullSync struct {
+	epoch    int32 // of the controller that syncs; 0: none does
+	slowdown float64
+	fault    SyncFault
+}
+
+// ImpairSync makes Kafka slower than the cost model by a factor, and sets or clears a fault.
+func (c *Cluster) ImpairSync(slowdown float64, fault SyncFault) {
+	defer c.hold()()
+	c.driver.sync.slowdown, c.driver.sync.fault = slowdown, fault
+}
+
+func (c *Cluster) cost() zksync.Cost {
+	cost := zksync.Cost{ZKSize: c.size}
+	for _, t := range c.topics {
+		cost.Topics, cost.Partitions = cost.Topics+1, cost.Partitions+len(t.partitions)
+	}
+	return cost
+}
+
+// silentReads is the time in which Kafka only reads ZooKeeper, here as long as a metadata migration. Without a round trip, it takes none.
+func (c *Cluster) silentReads() time.Duration {
+	if c.size.Read == 0 {
+		return 0
+	}
+	return c.cost().Migration()
+}
+
+// beginSync reads, and then spreads its writes over the rest of the time.
+func (c *Cluster) beginSync() {
+	if c.silentReads() == 0 {
+		return
+	}
+	cost, epoch := c.cost(), c.quorum.epoch
+	seconds := max(int((cost.Sync()-c.silentReads()).Seconds()*max(c.driver.sync.slowdown, 1)), 1)
+	c.driver.sync.epoch = epoch
+	c.in(c.silentReads(), func(c *Cluster) { c.continueSync(epoch, cost.Writes(), cost.Writes()/seconds+1) })
+}
+
+func (c *Cluster) continueSync(epoch int32, left, perSecond int) {
+	switch fault := c.driver.sync.fault; {
+	case c.quorum.epoch != epoch || c.quorum.leader == 0 || c.zk.migration == nil:
+		return
+	case fault == SyncHangs || !c.zk.writable():
+	case left <= 0 && fault != SyncRepeats:
+		c.driver.sync.epoch = 0
+		return
+	default:
+		c.zk.migration.version, left = c.zk.migration.version+int32(perSecond), left-perSecond
+	}
+	c.in(time.Second, func(c *Cluster) { c.continueSync(epoch, left, perSecond) })
+}
+
+func (c *Cluster) syncing() bool {
+	return c.quorum.leader != 0 && c.driver.sync.epoch == c.quorum.epoch
+}
+
+// syncHoldsBrokers reports that ZooKeeper-mode brokers get no requests from the controller.
+func (c *Cluster) syncHoldsBrokers() bool {
+	return c.syncing() && slices.ContainsFunc(c.brokers(), func(n *node) bool { return n.inMode(cluster.ZKMigrating) })
+}
+
+// awaitSync starts the controller of a drill, and waits for as long as the full sync makes progress.
+func (l *Life) awaitSync(ctx context.Context, limits zksync.Limits) error {
+	var p zksync.Progress
+	var syncing bool
+	over := func() bool {
+		if syncing = l.c.syncing(); syncing {
+			p = p.See(l.c.zk.migration.version, time.Now(), limits)
+		}
+		return !syncing || time.Now().After(p.Deadline(limits))
+	}
+	if l.await(ctx, zksync.Noticeable, "the full sync", over) != nil {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := l.bringBack(ctx); err != nil {
+			return err
+		}
+	}
+	if err := l.await(ctx, 24*time.Hour, "the full sync", over); err != nil || !syncing {
+		return err
+	}
+	return errors.New("dual write did not resume: the full sync makes no progress")
+}
