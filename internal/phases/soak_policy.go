@@ -54,7 +54,7 @@ func (c Clock) judgeSoak(j gates.Judgement, snap facts.Snapshot, limits plan.Lim
 		switch {
 		case v.Result != gates.Fail || !slices.Contains(restarting, v.Gate):
 		case limits.TolerantSoak:
-			e = c.tolerate(v, snap, out.election, limits.StepTimeout, now)
+			e = c.tolerate(v, snap, out.election || j.Sync.State == gates.SyncStalled, limits.StepTimeout, now)
 		default:
 			e = resets
 		}

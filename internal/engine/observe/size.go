@@ -2,6 +2,7 @@ package observe
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"migrator/internal/kafka/facts"
@@ -21,18 +22,22 @@ type sizeMeter struct {
 	count      func(context.Context) (zkread.Counts, error)
 	roundTrips func(context.Context) (zkread.RoundTrips, error)
 
-	counts  zkread.Counts
-	counted time.Time
-	recent  []zkread.RoundTrips
+	counts   zkread.Counts
+	countErr error
+	counted  time.Time
+	recent   []zkread.RoundTrips
 }
 
 func (m *sizeMeter) measure(ctx context.Context) (facts.ZKSize, error) {
 	if time.Since(m.counted) >= countEvery {
-		counts, err := m.count(ctx)
-		if err != nil {
-			return facts.ZKSize{}, err
+		m.counts, m.countErr = m.count(ctx)
+		// A denied znode stays denied, and each attempt lists all users.
+		if m.countErr == nil || errors.As(m.countErr, new(*zkread.PartialError)) {
+			m.counted = time.Now()
 		}
-		m.counts, m.counted = counts, time.Now()
+	}
+	if m.countErr != nil {
+		return facts.ZKSize{}, m.countErr
 	}
 	best, err := m.roundTrips(ctx)
 	if err != nil {

@@ -128,12 +128,12 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
+	w.Size = e.rec.state.Phase != cluster.Finalize
+	if e.yieldsToSync() && !commandWaits {
+		w.Topics, w.TopicsSoon = false, false
+	}
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
 		w.Topics = true // the setting that controllers fail at may stand there
-	}
-	w.Size = e.rec.state.Phase != cluster.Finalize
-	if e.Judgement.Sync.Noticeable() && !commandWaits { // a scan would compete with Kafka, and be outdated at once
-		w.Topics, w.TopicsSoon = false, false
 	}
 	w.Settings, w.Own = e.staleConfigBrokers(), e.gateCommandBatch()
 	heard := slices.Clone(e.rec.inv.Controllers)
@@ -147,6 +147,14 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		}
 	}
 	return w
+}
+
+// yieldsToSync reports that a scan of ZooKeeper would only compete with Kafka. A sync from a log
+// that lacks most topics deletes them, and the scan raises that alarm.
+func (e *evaluator) yieldsToSync() bool {
+	s := e.Judgement.Sync
+	log, _ := e.Snapshot.Log.Get()
+	return s.Noticeable() && (s.State == gates.Migrating || 2*len(log.Image.Topics) >= s.Cost.Topics)
 }
 
 // atTheBeginning: the plan whose steps make the first controller is still to be approved.

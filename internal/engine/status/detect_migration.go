@@ -63,7 +63,7 @@ func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
 	action := "Check ZooKeeper and the active controller's server log: %s."
 	if in.Judgement.Sync.State == gates.SyncStalled {
-		action += " Its full sync makes no progress. If ZooKeeper is only slow, raise gates.sync_stall_timeout."
+		action += " Its full sync makes no progress, or elections keep interrupting it. If ZooKeeper is only slow, raise gates.sync_stall_timeout."
 	}
 	if mayFailOver(in) { // Kafka 3.9 rereads the version of /migration only after an election
 		action += fmt.Sprintf(" If it repeats “%s” and no controller from an earlier attempt is running, restart controller %d.", staleMigrationVersion, log.Leader)

@@ -17,7 +17,7 @@ const (
 func longSync(in *Input, _ []Problem) []Problem {
 	s := in.Judgement.Sync
 	spent := in.Now.Sub(s.Begun)
-	if !s.Noticeable() {
+	if !s.Noticeable() || failing(in, gates.NoControllerFault) {
 		return nil
 	}
 	p := Problem{ID: MetadataSync, causeID: string(MetadataSync), Transient: true, Nodes: []int32{s.Controller}, Since: s.Begun,
@@ -29,7 +29,7 @@ func longSync(in *Input, _ []Problem) []Problem {
 	if s.State == gates.Migrating {
 		p.ID, p.causeID = MetadataMigration, string(MetadataMigration)
 		p.Headline = fmt.Sprintf("Controller %d is migrating the metadata from ZooKeeper.", s.Controller)
-		p.Cause = fmt.Sprintf("it has written %s records in %s; the estimate is %s, including the full sync that follows", humanize.Thousands(s.Writes), long(spent), long(s.Cost.WithoutController()))
+		p.Cause = fmt.Sprintf("it has written %s metadata records in %s; the estimate is %s, including the full sync that follows", humanize.Thousands(s.Writes), long(spent), long(s.Cost.WithoutController()))
 	}
 	if s.ZKBrokers {
 		p.Gates = append(p.Gates, gates.AboutISR()...)
@@ -41,7 +41,7 @@ func longSync(in *Input, _ []Problem) []Problem {
 // delayedBySync reports that whatever has waited for a long sync is not overdue yet.
 func delayedBySync(in *Input) bool {
 	s := in.Judgement.Sync
-	return s.State != gates.SyncStalled && in.Now.Sub(s.Noticed) < patience
+	return s.State != gates.SyncStalled && !failing(in, gates.NoControllerFault) && in.Now.Sub(s.Noticed) < patience
 }
 
 // catchingUp describes a backlog that dual write is working off, as after a change of thousands of topics.

@@ -2,10 +2,10 @@ package zksync
 
 import (
 	"cmp"
-	"math"
 	"time"
 
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
 )
 
 // Noticeable is the duration from which a sync is worth an operator's attention.
@@ -19,11 +19,14 @@ type Limits struct {
 }
 
 // Limits leaves time for Kafka's reads, which cannot be observed. A configured timeout replaces that time.
-func (c Cost) Limits(timeout time.Duration) Limits {
+func (c Cost) Limits(timeout time.Duration, image kraftlog.Image) Limits {
+	silence := 30*time.Second + (4 * c.reading()).Truncate(time.Second)
 	if c == (Cost{}) { // the cluster may have any size
-		return Limits{Silence: cmp.Or(timeout, 10*time.Minute), Writes: math.MaxInt}
+		silence = 10 * time.Minute
 	}
-	return Limits{Silence: cmp.Or(timeout, 30*time.Second+(4*c.reading()).Truncate(time.Second)), Writes: 2*c.Writes() + 100}
+	// The metadata log also has what could not be counted in ZooKeeper, or is missing there.
+	entities := 2*len(image.Topics) + len(image.Tokens) + len(image.Carried)
+	return Limits{Silence: cmp.Or(timeout, silence), Writes: 2*max(c.Writes(), entities) + 100}
 }
 
 // Pending reports that the active controller has claimed /migration, and has not recorded an offset
@@ -32,8 +35,16 @@ func Pending(m facts.MigrationZnode, log facts.Log) bool {
 	if m.Offset == nil || m.ControllerEpoch == nil || *m.ControllerEpoch != log.Epoch {
 		return false
 	}
+	if m.OffsetEpoch != nil && *m.OffsetEpoch < log.Epoch {
+		return true
+	}
+	for _, b := range log.Image.Brokers {
+		if !b.MigratingZK { // the first sync is over, and StateOffset may be that of a recent snapshot
+			return false
+		}
+	}
 	// The migration ends with the state record and the end of its transaction.
-	return m.OffsetEpoch != nil && *m.OffsetEpoch < log.Epoch || log.Image.StateOffset > 0 && *m.Offset <= log.Image.StateOffset+1
+	return log.Image.StateOffset > 0 && *m.Offset <= log.Image.StateOffset+1
 }
 
 // Progress follows one sync by the version of /migration, which each of its writes increments.

@@ -39,9 +39,14 @@ func (s Sync) Noticeable() bool { return s.Running() && !s.Noticed.Before(s.Begu
 // idleLog is how long the metadata log must stand still to show that its no-op records are disabled.
 const idleLog = 5 * time.Second
 
+// maxInterrupted allows for a rolling restart of three controllers.
+const maxInterrupted = 3
+
 type syncMemory struct {
 	Sync
-	epoch          int32
+	epoch          int32 // of the last sync, unless it has ended
+	interrupted    int   // syncs that an election has ended since dual write last worked
+	znodeRead      time.Time
 	highWatermark  int64
 	seen, appended time.Time // the last complete poll, and the last at which the log had grown
 }
@@ -57,45 +62,58 @@ func (m syncMemory) next(v *View, idle idleMemory) syncMemory {
 	if cost, known := zksync.CostOf(v.Snapshot); known {
 		m.Cost = cost
 	}
-	m.Limits = m.Cost.Limits(v.Settings.SyncTimeout)
 	znode, okZnode := fresh(v, v.Snapshot.Migration).Get()
 	log, okLog := fresh(v, v.Snapshot.Log).Get()
+	m.Limits = m.Cost.Limits(v.Settings.SyncTimeout, log.Image)
 	at := v.Snapshot.Migration.Begun()
+	if okZnode {
+		if gap := at.Sub(m.znodeRead); gap > v.Settings.MaxFactAge && m.epoch != 0 { // Kafka may not have reached ZooKeeper either
+			m.Moved = m.Moved.Add(gap)
+		}
+		m.znodeRead = at
+	}
 	if !okZnode || !okLog {
 		if v.Now.Sub(m.seen) > v.Settings.MaxFactAge {
 			m.State = NoSync
 		}
 		return m
 	}
-	next := syncMemory{Sync: Sync{Controller: log.Leader, Cost: m.Cost, Limits: m.Limits, Noticed: m.Noticed}, highWatermark: log.HighWatermark, seen: at, appended: m.appended}
 	if log.HighWatermark != m.highWatermark {
-		next.appended = at
+		m.highWatermark, m.appended = log.HighWatermark, at
 	}
-	if !idle.since.IsZero() && !copied(znode) && at.Sub(idle.moved) <= m.Limits.Silence && !idle.loops(v, m.Limits.Silence) {
-		next.State, next.ZKBrokers = Migrating, true
-		next.Progress = zksync.Progress{Begun: idle.since, Moved: idle.moved, Writes: log.Image.Pending}
-		return next
-	}
+	m.State, m.Controller, m.ZKBrokers, m.seen = NoSync, log.Leader, false, at
 	for _, b := range log.Image.Brokers {
-		next.ZKBrokers = next.ZKBrokers || b.MigratingZK && !b.Fenced
+		m.ZKBrokers = m.ZKBrokers || b.MigratingZK && !b.Fenced
 	}
-	if log.Image.State != cluster.StateMigration || !zksync.Pending(znode, log) {
-		return next
+	migrated := log.Image.State == cluster.StateMigration
+	switch {
+	case !idle.since.IsZero() && !copied(znode) && at.Sub(idle.moved) <= m.Limits.Silence && !idle.loops(v, m.Limits.Silence):
+		m.State, m.ZKBrokers = Migrating, true
+		m.Progress = zksync.Progress{Begun: idle.since, Moved: idle.moved, Writes: log.Image.Pending}
+	case migrated && zksync.Pending(znode, log):
+		return m.follow(znode.Version, log.Epoch, at)
+	case !migrated || equalPointers(znode.ControllerEpoch, &log.Epoch): // otherwise, the next claim is awaited
+		m.epoch, m.interrupted = 0, 0
 	}
-	if next.epoch = log.Epoch; m.epoch == log.Epoch {
-		next.Progress = m.Progress
-		if gap := at.Sub(m.seen); gap > v.Settings.MaxFactAge { // Kafka may not have reached ZooKeeper either
-			next.Moved = next.Moved.Add(gap)
+	return m
+}
+
+// follow adds a poll during the full sync of this leader epoch.
+func (m syncMemory) follow(version, epoch int32, at time.Time) syncMemory {
+	if m.epoch != epoch {
+		if m.epoch != 0 {
+			m.interrupted++
 		}
+		m.epoch, m.Progress = epoch, zksync.Progress{}
 	}
-	next.Progress = next.See(znode.Version, at, m.Limits)
+	m.Progress = m.See(version, at, m.Limits)
 	// The end of a sync shows only with the next record, and an idle log may have none.
-	if deadline := next.Deadline(m.Limits); next.appended.After(deadline) {
-		next.State = SyncStalled
+	if deadline := m.Deadline(m.Limits); m.appended.After(deadline) || m.interrupted > maxInterrupted {
+		m.State = SyncStalled
 	} else if at.Sub(deadline) <= idleLog {
-		next.State = Syncing
+		m.State = Syncing
 	}
-	return next
+	return m
 }
 
 // loops reports a metadata migration far beyond its estimate. One that fails and begins again always shows progress.
@@ -111,6 +129,10 @@ func (l *look) duringSync() bool {
 	case SyncStalled:
 		l.todo = advice{"Metadata changes reach neither ZooKeeper nor the ZooKeeper-mode brokers.",
 			"Do not stop any broker. Check ZooKeeper, and search the active controller's server log for a migration fault. If ZooKeeper is only slow, raise gates.sync_stall_timeout. A controller restart begins the sync again."}
+		if s.interrupted > maxInterrupted {
+			l.bad("", "controller elections have interrupted the full sync to ZooKeeper %d times in a row%s", s.interrupted, l.fatalLine())
+			break
+		}
 		l.bad("", "the full sync of controller %d to ZooKeeper has made no progress for %s%s", s.Controller, humanize.Duration(s.seen.Sub(s.Moved)), l.fatalLine())
 	default:
 		return false
