@@ -149,7 +149,7 @@ func KeySections() []KeySection {
 			{"gates.good_polls", "number", "`3`", "The number of consecutive successful polls that a step needs.", "5"},
 			{"gates.poll_interval", "time", "`2s`", "The interval between polls.", "5s"},
 			{"gates.step_timeout", "time", "`10m`", "A step that makes no progress for this long is blocked. Clusters with thousands of topics need a higher value.", "30m"},
-			{"gates.sync_stall_timeout", "time", "from `30s`, by the size of the metadata; `10m` if that is unknown", "How long Kafka's metadata migration or [full sync](../performance.md#time-without-a-controller) may show no progress. Set it if the controllers are much farther from ZooKeeper than migrator is.", "5m"},
+			{"gates.sync_stall_timeout", "time", "`30s` to `10m`, by the size of the metadata", "How long Kafka's metadata migration or [full sync](../performance.md#time-without-a-controller) may show no progress. Set it if the controllers are much farther from ZooKeeper than migrator is.", "5m"},
 			{"gates.max_fact_age", "time", "`15s`", "Observations older than this count as unknown.", "30s"},
 			{"gates.command", "argv", "", "A command on the service's host that runs before each batch is restarted, with the node IDs as `{ids}`. Exit code 0 allows the restart, 1 blocks it, and any other code counts as unknown and also blocks it.", `[/usr/local/bin/may-restart, "{ids}"]`},
 			{"soak", "list", "none in `load`, `72h` in `dual-write`", "How long the cluster must be healthy in a phase before the next plan is offered.", ""},

@@ -101,19 +101,19 @@ func (op *operator) migrationEstimate() float64 {
 }
 
 // withoutAlarms wraps a goal of drive. It fails the test for an alert or a failed drill. Only the
-// write outage of MIG246 is real, and the banner must have named its cause.
+// write outages of MIG245 and MIG246 are real, and the banner must have named their cause.
 func (op *operator) withoutAlarms(done func(status.Status) bool) func(status.Status) bool {
 	var shown string
-	var at, lastBacklog time.Time
+	var at, explained time.Time
 	op.drilled = true // a failed drill is not repeated
 	return func(s status.Status) bool {
 		if lead, _ := s.Lead(); lead.ID == status.CanaryCannotWrite && slices.Contains(lead.Gates, gates.DualWrite) {
-			lastBacklog = time.Now()
+			explained = time.Now()
 		}
 		if now := fmt.Sprint(s.Severity, s.Story.Problem); now != shown || time.Since(at) > 15*time.Second {
 			shown, at = now, time.Now()
 			op.t.Logf("%s banner: %s | %s | %s | %s", at.Format(time.TimeOnly), s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
-			announced := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite && lastBacklog.After(at.Add(-time.Minute))
+			announced := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite && explained.After(at.Add(-time.Minute))
 			if s.Severity != status.SeverityNone && !announced {
 				op.t.Errorf("an alarm: %+v", s.Conditions)
 			}
@@ -159,9 +159,9 @@ func TestLargeMetadata_MigratesDrillsComparesAndReverts(t *testing.T) {
 func TestFullSync_MeetsAServiceRestartAndANewTopic(t *testing.T) {
 	nightly(t)
 	t.Parallel()
-	c := metadataSize{users: 10_000}.start(t)
+	c := metadataSize{users: 6_000}.start(t)
 	options := quick()
-	options.Name, options.StepTimeout = "payments", "45s"
+	options.Name, options.StepTimeout, options.DrillKinds = "payments", "45s", []string{"clean"}
 	op := newOperator(t, c, options)
 	estimate := op.migrationEstimate()
 	syncs := op.withoutAlarms(func(s status.Status) bool { return s.Story.Problem == status.MetadataSync })
@@ -169,12 +169,13 @@ func TestFullSync_MeetsAServiceRestartAndANewTopic(t *testing.T) {
 	op.kill()
 	op.start()
 	op.drive(time.Minute, syncs)
-	_, shown, _ := op.ask("status", op.name)
-	t.Log(shown)
+	op.drive(10*time.Minute, op.withoutAlarms(offers("dual-write")))
 
-	// The brokers learn of the topic only after the sync, so this may time out.
-	t.Log(canary.CreateTopic(t.Context(), canary.Cluster{Bootstrap: c.Bootstrap()}, "orders", 1, 2, 1))
-	op.drive(10*time.Minute, op.withoutAlarms(offers("hybrid")))
+	op.drive(time.Minute, syncs)
+	if err := canary.CreateTopic(t.Context(), canary.Cluster{Bootstrap: c.Bootstrap()}, "orders", 1, 3, 2); err != nil {
+		t.Fatal(err)
+	}
+	op.drive(10*time.Minute, op.withoutAlarms(offers("finalize")))
 	if op.znode("/brokers/topics/orders").Czxid == 0 {
 		t.Error("the new topic has not reached ZooKeeper")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -55,9 +56,15 @@ func catchingUp(in *Input) (Problem, bool) {
 		Action: "Wait, and do not restart the controller. migrator alerts if dual write stops."}, true
 }
 
-// behindDualWrite adds what may keep clients from their new leaders.
+// behindDualWrite explains a write outage by the controller's work in ZooKeeper.
 func (p Problem) behindDualWrite(in *Input) Problem {
-	if backlog, ok := catchingUp(in); ok && in.Judgement.Sync.ZKBrokers {
+	if !in.Judgement.Sync.ZKBrokers {
+		return p
+	}
+	if sync := longSync(in, nil); len(sync) > 0 && len(exited(in, cluster.IDs(in.Inventory.Brokers))) == 0 {
+		p.Gates, p.Action, p.Command = slices.Concat(p.Gates, sync[0].Gates), sync[0].Action, nil
+		p.Cause = humanize.Sentences("the ZooKeeper-mode brokers have no controller, so they get no new leaders and may get no producer IDs", sync[0].Headline+" "+humanize.Capitalize(sync[0].Cause)+".")
+	} else if backlog, ok := catchingUp(in); ok {
 		p.Gates = slices.Concat(p.Gates, backlog.Gates)
 		p.Cause += "; " + backlog.Cause + ", and only then tells the ZooKeeper-mode brokers of new leaders"
 		p.Action = "Do not restart the controller. If writes do not resume when it has caught up: " + within(p.Action)

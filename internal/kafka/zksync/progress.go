@@ -11,6 +11,9 @@ import (
 // Noticeable is the duration from which a sync is worth an operator's attention.
 const Noticeable = 10 * time.Second
 
+// One round trip on a busy ZooKeeper must not postpone an alert for long.
+const minSilence, maxSilence = 30 * time.Second, 10 * time.Minute
+
 // Limits tell a slow sync from a stalled one.
 type Limits struct {
 	Silence time.Duration // without a write
@@ -20,9 +23,9 @@ type Limits struct {
 
 // Limits leaves time for Kafka's reads, which cannot be observed. A configured timeout replaces that time.
 func (c Cost) Limits(timeout time.Duration, image kraftlog.Image) Limits {
-	silence := 30*time.Second + (4 * c.reading()).Truncate(time.Second)
+	silence := min(minSilence+(4*c.reading()).Truncate(time.Second), maxSilence)
 	if c == (Cost{}) { // the cluster may have any size
-		silence = 10 * time.Minute
+		silence = maxSilence
 	}
 	// The metadata log also has what could not be counted in ZooKeeper, or is missing there.
 	entities := 2*len(image.Topics) + len(image.Tokens) + len(image.Carried)

@@ -32,7 +32,7 @@ func (b *Builder) estimateMigration(s *plan.Step) {
 		warn(s, "The time without a controller is unknown, because the metadata could not be counted. It can be minutes on a large cluster.")
 	} else if gap >= zksync.Noticeable {
 		s.Expected = new(gap.Seconds())
-		warn(s, "From the start of the last broker, the brokers have no controller for about %s (%s). A broker failure in that time leaves its partitions without a leader.", gap, cost.Basis())
+		warn(s, "From the start of the last broker, the brokers have no controller for about %s (%s). In that time, new producers may get no producer ID, and a broker failure leaves its partitions without a leader.", gap, cost.Basis())
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 var longMigration = row{Row{Code: "MIG245", Severity: Info, Copy: true, Title: "The brokers will have no controller for 10 seconds or more.",
-	Why:       "Kafka migrates the metadata, and then rewrites every topic and user in ZooKeeper, one request at a time. A broker failure in that time leaves its partitions without a leader.",
+	Why:       "Kafka migrates the metadata, and then rewrites every topic and user in ZooKeeper, one request at a time. In that time, new producers may get no producer ID, and a broker failure leaves its partitions without a leader.",
 	Reference: "Kafka 3.9, KRaftMigrationDriver"}, checkLongMigration}
 
 const shortenMigration = "Run the plan load at a quiet time. To shorten the gap, delete unused users, quotas, ACLs and topics, and place the controllers close to ZooKeeper."
