@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -19,6 +18,7 @@ import (
 	"github.com/creack/pty"
 
 	"migrator/internal/config"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/test/docgen"
 )
 
@@ -118,15 +118,7 @@ type session struct {
 }
 
 func begin(t *testing.T, program string) *session {
-	socket, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address := socket.Addr().String()
-	if err := socket.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return &session{t: t, cluster: stage(t), program: program, server: address, dir: t.TempDir()}
+	return &session{t: t, cluster: stage(t), program: program, server: porttest.Reserve(t), dir: t.TempDir()}
 }
 
 // at places a program where the session is.

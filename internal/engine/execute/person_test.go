@@ -8,6 +8,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/remote"
 )
 
@@ -15,7 +16,7 @@ import (
 // that a person drives refused the question, and the way back was blocked in the
 // middle of the time without a controller.
 func TestAControllerThatAPersonDrivesIsAskedByItsPort(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", porttest.Reserve(t))
 	if err != nil {
 		t.Fatal(err)
 	}

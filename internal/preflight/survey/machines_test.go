@@ -17,6 +17,7 @@ import (
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/preflight/findings"
+	"migrator/internal/rehearse/lab/porttest"
 	"migrator/internal/remote"
 )
 
@@ -95,7 +96,7 @@ func TestAConnectionIsOpenRefusedOrFailed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer open.Close()
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
+	closed, err := net.Listen("tcp", porttest.Reserve(t))
 	if err != nil {
 		t.Fatal(err)
 	}
