@@ -100,8 +100,8 @@ func (d *run) overLimit(now time.Time) string {
 		return fmt.Sprintf("no metadata write was accepted within %v of the command%s", d.l.MaxUnavailable, last)
 	case !f.writeAt.IsZero() && f.writeAt.Sub(f.begun) >= d.l.MaxUnavailable:
 		return fmt.Sprintf("metadata writes were unavailable for %v; the limit is %v", f.writeAt.Sub(f.begun), d.l.MaxUnavailable)
-	case !f.leaderAt.IsZero() && f.dualAt.IsZero() && now.Sub(f.leaderAt) >= d.l.Sync.Silence && now.After(f.sync.Deadline(d.l.Sync)):
-		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader: %s%s", d.l.Sync.Silence, f.leader, f.dualWriteStage(), last)
+	case !f.leaderAt.IsZero() && f.named == nil && now.Sub(f.leaderAt) >= claimTimeout:
+		return fmt.Sprintf("dual write did not resume within %v after controller %d became the leader: %s%s", claimTimeout, f.leader, f.dualWriteStage(), last)
 	case !d.takeDone && !f.writeAt.IsZero() && now.Sub(f.begun) >= d.l.Return:
 		return fmt.Sprintf("the command that stops the node has not finished after %v", d.l.Return)
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestOverLimit_NamesTheStageAndNoErrorOfTheElection(t *testing.T) {
 	at := time.Now()
-	d := run{l: Limits{MaxUnavailable: time.Hour, Sync: zksync.Limits{Silence: time.Second}}, seen: failover{from: 1, begun: at}}
+	d := run{l: Limits{MaxUnavailable: time.Hour, Sync: zksync.Limits{Silence: time.Hour}}, seen: failover{from: 1, begun: at}}
 	early := errors.New("nobody leads")
 	d.seen.see(observation{err: early})
 	d.seen.see(observation{begun: at, ended: at, leader: &leaderView{id: 2, epoch: 5}})
@@ -22,7 +22,6 @@ func TestOverLimit_NamesTheStageAndNoErrorOfTheElection(t *testing.T) {
 	}{
 		{storesView{holder: ControllerView{BrokerID: 1}}, "not claimed /controller"},
 		{storesView{holder: claimed}, "not written /migration"},
-		{storesView{holder: claimed, migration: MigrationView{ControllerID: 2, ControllerEpoch: 5}}, "has not advanced"},
 	} {
 		d.seen.see(observation{stores: &stage.stores})
 		if why := d.overLimit(at.Add(time.Minute)); !strings.Contains(why, stage.want) || strings.Contains(why, early.Error()) {

@@ -11,6 +11,10 @@ import (
 // syncEvery keeps the drill from competing with a long sync.
 const syncEvery = time.Second
 
+// claimTimeout is how long the old controller stays down while the new one has not claimed
+// ZooKeeper. A claim takes a few requests at any cluster size.
+const claimTimeout = 30 * time.Second
+
 // syncing reports that the failover is complete except for the new leader's full sync to ZooKeeper.
 func (d *run) syncing() bool {
 	return d.takeDone && !d.seen.writeAt.IsZero() && d.seen.named != nil && d.seen.dualAt.IsZero()

@@ -84,9 +84,14 @@ func (c *Cluster) syncHoldsBrokers() bool {
 // awaitSync starts the controller of a drill, and waits for as long as the full sync makes progress.
 func (l *Life) awaitSync(ctx context.Context, limits zksync.Limits) error {
 	var p zksync.Progress
-	var syncing bool
+	var syncing, interrupted bool
+	var epoch int32
 	over := func() bool {
+		if interrupted = epoch != 0 && (l.c.quorum.epoch != epoch || l.c.quorum.leader == 0); interrupted {
+			return true
+		}
 		if syncing = l.c.syncing(); syncing {
+			epoch = l.c.quorum.epoch
 			p = p.See(l.c.zk.migration.version, time.Now(), limits)
 		}
 		return !syncing || time.Now().After(p.Deadline(limits))
@@ -101,6 +106,9 @@ func (l *Life) awaitSync(ctx context.Context, limits zksync.Limits) error {
 	}
 	if err := l.await(ctx, 24*time.Hour, "the full sync", over); err != nil || !syncing {
 		return err
+	}
+	if interrupted {
+		return errors.New("a controller election interrupted the full sync to ZooKeeper")
 	}
 	return errors.New("dual write did not resume: the full sync makes no progress")
 }
