@@ -113,10 +113,10 @@ func (op *operator) withoutAlarms(done func(status.Status) bool) func(status.Sta
 		if now := fmt.Sprint(s.Severity, s.Story.Problem); now != shown || time.Since(at) > 15*time.Second {
 			shown, at = now, time.Now()
 			op.t.Logf("%s banner: %s | %s | %s | %s", at.Format(time.TimeOnly), s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
-			announced := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite && explained.After(at.Add(-time.Minute))
-			if s.Severity != status.SeverityNone && !announced {
-				op.t.Errorf("an alarm: %+v", s.Conditions)
-			}
+		}
+		announced := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite && explained.After(time.Now().Add(-time.Minute))
+		if s.Severity != status.SeverityNone && !announced && !op.t.Failed() {
+			op.t.Errorf("an alarm: %+v", s.Conditions)
 		}
 		op.pause(500 * time.Millisecond) // Kafka needs the CPU
 		return done(s)

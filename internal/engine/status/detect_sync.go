@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/gates"
 )
 
@@ -24,13 +25,17 @@ func longSync(in *Input, _ []Problem) []Problem {
 	p := Problem{ID: MetadataSync, causeID: string(MetadataSync), Transient: true, Nodes: []int32{s.Controller}, Since: s.Begun,
 		Gates:    []string{gates.SomeoneActs, gates.DualWrite, gates.MetadataWrite, gates.Parity},
 		Headline: fmt.Sprintf("Controller %d is syncing all metadata to ZooKeeper.", s.Controller),
-		Cause: fmt.Sprintf("Kafka does this after the metadata migration and after each election. Progress: %s of up to %s writes in %s; the estimate is %s",
-			humanize.Thousands(s.Writes), humanize.Thousands(max(s.Cost.Writes(), s.Writes)), long(spent), long(s.Cost.Sync())),
-		Action: "Wait. Do not restart the controller, because its successor would start over. migrator alerts after " + long(s.Limits.Silence) + " without progress."}
+		Cause:    fmt.Sprintf("Kafka does this after the metadata migration and after each election. Progress: %s writes in %s", humanize.Thousands(s.Writes), long(spent)),
+		Action:   "Wait. Do not restart the controller, because its successor would start over. migrator alerts after " + long(s.Limits.Silence) + " without progress."}
+	estimate := fmt.Sprintf("; the estimate is up to %s writes in %s", humanize.Thousands(s.Cost.Writes()), long(s.Cost.Sync()))
 	if s.State == gates.Migrating {
 		p.ID, p.causeID = MetadataMigration, string(MetadataMigration)
 		p.Headline = fmt.Sprintf("Controller %d is migrating the metadata from ZooKeeper.", s.Controller)
-		p.Cause = fmt.Sprintf("it has written %s metadata records in %s; the estimate is %s, including the full sync that follows", humanize.Thousands(s.Writes), long(spent), long(s.Cost.WithoutController()))
+		p.Cause = fmt.Sprintf("it has written %s metadata records in %s", humanize.Thousands(s.Writes), long(spent))
+		estimate = "; the estimate is " + long(s.Cost.WithoutController()) + ", including the full sync that follows"
+	}
+	if s.Cost != (zksync.Cost{}) { // otherwise, the size is unknown
+		p.Cause += estimate
 	}
 	if s.ZKBrokers {
 		p.Gates = append(p.Gates, gates.AboutISR()...)

@@ -33,14 +33,16 @@ var slowLeaderChanges = row{Row{Code: "MIG246", Severity: Warn, Copy: true, Titl
 
 const prepareForSlowStops = "Check that the clients' timeouts, such as delivery.timeout.ms, are several times as long, and run the plan hybrid at a quiet time. Deleting unused topics shortens the interruption."
 
-// checkSlowLeaderChanges leaves missing facts to MIG245. Without a round trip, it finds a lower bound.
+// checkSlowLeaderChanges leaves missing facts to MIG210 and MIG245. Without a round trip, it finds a lower bound.
 func checkSlowLeaderChanges(l *look) {
 	cost, _ := zksync.CostOf(l.s.Snapshot)
-	partitions, _ := l.s.Snapshot.Partitions().Get()
+	partitions, listed := l.s.Snapshot.Partitions().Get()
 	topics := zksync.MostTopics(partitions)
 	if delay := cost.StopDelay(topics); delay >= zksync.NoticeableStop {
 		l.found("the broker with the most topics", fmt.Sprintf("the partitions of its %d topics are unavailable for about %s", topics, delay), prepareForSlowStops)
 	} else if !l.s.Snapshot.ZKSize.Known() {
 		l.behind(longMigration.Code)
+	} else if !listed {
+		l.behind("MIG210")
 	}
 }
