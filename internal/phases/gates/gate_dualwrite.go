@@ -69,8 +69,7 @@ func judgeDualWrite(l *look) {
 // moving judges by memory: one reading cannot show movement.
 func (l *look) moving(leader facts.LeaderView) string {
 	z := l.v.Memory.znode
-	canary, _ := peek(l, l.v.Snapshot.CanaryStats)
-	limit := max(dualWriteStill, 2*l.v.Settings.PollInterval, 2*canary.MarkerEvery)
+	limit := max(dualWriteStill, 2*l.v.Settings.PollInterval)
 	still := z.last.Sub(z.since)
 	switch {
 	case !z.seen || (!z.changed && still <= limit):
@@ -79,6 +78,8 @@ func (l *look) moving(leader facts.LeaderView) string {
 		return "last advanced at most " + humanize.Duration(still) + " ago"
 	case z.highWatermark == nil:
 		l.unsure("/migration has not advanced for %s, and the high watermark at that time is unknown", humanize.Duration(still))
+	case leader.HighWatermark > *z.highWatermark && z.last.Sub(z.idle) <= limit:
+		return "with nothing to write until " + humanize.Duration(z.last.Sub(z.idle)) + " ago"
 	case leader.HighWatermark > *z.highWatermark:
 		l.bad("", "/migration has been stalled at version %d for %s while the high watermark rose from %d to %d", z.version, humanize.Duration(still), *z.highWatermark, leader.HighWatermark)
 	}

@@ -47,6 +47,7 @@ type znodeMemory struct {
 	had     time.Time // when that first reading had ended, at the latest
 	// highWatermark of the metadata log as since began.
 	highWatermark *int64
+	idle          time.Time // the last reading at which the log had not grown beyond it
 }
 
 // marker is one accepted metadata write of the canary.
@@ -92,11 +93,12 @@ func (z znodeMemory) observe(v *View) znodeMemory {
 	case !z.seen || m.Version < z.version: // a lower version is another znode
 	case m.Version == z.version && equalPointers(m.Offset, z.offset):
 		next.since, next.had, next.changed, next.highWatermark = z.since, z.had, z.changed, z.highWatermark
+		next.idle = z.idle
 	default:
 		next.changed = true
 	}
-	if leader, ok := freshLeader(v).Get(); ok && next.highWatermark == nil {
-		next.highWatermark = &leader.HighWatermark
+	if leader, ok := freshLeader(v).Get(); ok && (next.highWatermark == nil || *next.highWatermark == leader.HighWatermark) {
+		next.highWatermark, next.idle = &leader.HighWatermark, next.last
 	}
 	return next
 }
