@@ -49,7 +49,7 @@ func (idle) Start(context.Context) error       { return nil }
 func (idle) Stop(context.Context) error        { return nil }
 func (idle) Run() (string, canary.Stats, bool) { return "", canary.Stats{}, false }
 func (idle) Quiet(bool)                        {}
-func (idle) Rest(time.Duration)                {}
+func (idle) SetPace(canary.Pace)               {}
 
 // journalled is the size of all entries so far.
 func journalled(b *testing.B, store *simcluster.Store) (size int) {

@@ -23,7 +23,7 @@ func (e *Executor) createTopic(ctx context.Context, t Task) (Result, error) {
 	brokers := len(e.m.Inventory().Brokers)
 	replicas := min(3, brokers)
 	minISR := max(1, replicas-1)
-	if err := canary.CreateTopic(limited, e.cluster, t.Action.Topic, int32(min(brokers, 12)), int16(replicas), minISR); err != nil {
+	if err := canary.CreateTopic(limited, e.cluster, t.Action.Topic, int32(brokers), int16(replicas), minISR); err != nil {
 		return Result{}, err
 	}
 	return Result{Detail: fmt.Sprintf("topic %s, %d replicas", t.Action.Topic, replicas)}, nil

@@ -84,6 +84,7 @@ func healthy() sources {
 			names:         says([]string{}),
 			topics:        says(facts.ZKTopics{}),
 			dynamic:       says(map[string]map[string]*string{}),
+			topicConfigs:  says(topicConfigs{}),
 			size:          says(facts.ZKSize{Topics: 1}),
 			notices:       says(3),
 			sessions:      says([]string{}),
@@ -94,8 +95,7 @@ func healthy() sources {
 				{ID: 1, Host: "h", Port: 9001}, {ID: 2, Host: "h", Port: 9002}, {ID: 3, Host: "h", Port: 9003},
 			}}),
 			absentAt:    func(context.Context, string, int, []string) ([]string, error) { return nil, nil },
-			minISR:      says(map[string]int{"orders": 2}),
-			minISROf:    func(context.Context, []string) (map[string]int, error) { return nil, errors.New("not authorized") },
+			minISR:      forAnyTopics(says(map[string]int{"orders": 2})),
 			reassigning: says([]facts.Reassignment{}),
 			api: func(context.Context, int32, string) (facts.API, error) {
 				return facts.API{UpdateMetadata: true}, nil

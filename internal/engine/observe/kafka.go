@@ -16,17 +16,10 @@ import (
 
 func openBrokers(b *kafkaread.Brokers) brokersSource {
 	return brokersSource{
-		metadata: b.Metadata,
-		hidden:   b.Hidden,
-		absentAt: b.AbsentAt,
-		minISR: func(ctx context.Context) (map[string]int, error) {
-			md, err := b.Metadata(ctx)
-			if err != nil {
-				return nil, err
-			}
-			return b.MinISR(ctx, topicNames(md))
-		},
-		minISROf:       b.MinISR,
+		metadata:       b.Metadata,
+		hidden:         b.Hidden,
+		absentAt:       b.AbsentAt,
+		minISR:         b.MinISR,
 		logSizes:       b.LogSizes,
 		sendDeprecated: b.SendDeprecated,
 		reassigning:    b.Reassignments,
@@ -138,7 +131,7 @@ func judgeable(q facts.Quorum, err error) (facts.Quorum, error) {
 // canaryFact keeps of the canary's book what gates and pages look at.
 func canaryFact(s canary.Stats) facts.Canary {
 	return facts.Canary{
-		Client: s.Client, ProbeStates: s.ProbeStates,
+		Client: s.Client, ProbeStates: s.ProbeStates, Latency: s.Latency,
 		Stall: s.CurrentProduceStall, LastAck: s.LastAck, MetadataStall: s.CurrentMetadataStall, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits,
 		MarkerKey: s.LastMetadataWrite.Key, MarkerValue: s.LastMetadataWrite.Value, MarkerAt: s.LastMetadataWrite.At, MarkerEvery: s.MetadataEvery,
 	}

@@ -85,7 +85,6 @@ const (
 	topicsSeldom = 30 * time.Second
 	topicsPace   = 500
 	topicsSoon   = time.Second
-	minISREvery  = time.Minute
 	// What a KRaft broker's file must say changes with the dynamic settings.
 	dynamicEvery = 10 * time.Second
 	// A survey reads every znode and looks at every machine. While it finds
@@ -96,7 +95,6 @@ const (
 	retryEvery     = 2 * time.Second // after a failure, or when something is missing
 
 	topicsSource = "scan of /brokers/topics"
-	minISRSource = "min.insync.replicas through brokers"
 
 	dynamicSource = "znodes under /config/brokers"
 
@@ -144,10 +142,6 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 		}
 		o.topics.refresh(ctx, o, topicsSource, every, scanLimit, o.sources.zk.topics)
 		reads = append(reads, taken(o, &o.topics, topicsSource, nil, func(s *facts.Snapshot, f facts.Fact[facts.ZKTopics]) { s.ZKTopics = f }))
-	}
-	if want.MinISR {
-		first := o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, o.sources.brokers.minISR)
-		reads = append(reads, taken(o, &o.minISR, minISRSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]int]) { s.MinISR = f }))
 	}
 	return reads
 }

@@ -67,10 +67,10 @@ func (o *Observer) minISROf(ctx context.Context, topics []string) (map[string]in
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // the rest of the round is getting older
 	defer cancel()
-	found, err := o.sources.brokers.minISROf(ctx, topics)
+	found, err := o.sources.brokers.minISR(ctx, topics)
 	// A broker hears of a topic a moment after the metadata log has it.
 	if err == nil && len(found) < len(topics) && sleep.For(ctx, 100*time.Millisecond) == nil {
-		if again, err := o.sources.brokers.minISROf(ctx, topics); err == nil {
+		if again, err := o.sources.brokers.minISR(ctx, topics); err == nil {
 			found = again
 		}
 	}

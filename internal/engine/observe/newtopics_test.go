@@ -14,7 +14,10 @@ func TestMinISROfANewTopicIsKnownInTheSameRound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked []string
 		s := healthy()
-		s.brokers.minISROf = func(_ context.Context, topics []string) (map[string]int, error) {
+		s.brokers.minISR = func(_ context.Context, topics []string) (map[string]int, error) {
+			if len(topics) == 0 { // the full read
+				return map[string]int{"orders": 2}, nil
+			}
 			asked = append(asked, topics...)
 			return map[string]int{"new": 3}, nil
 		}
@@ -38,7 +41,7 @@ func TestATopicThatBrokersDoNotKnowIsAskedForLessOften(t *testing.T) {
 		asked := 0
 		s := healthy()
 		s.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "gone"}}})
-		s.brokers.minISROf = func(context.Context, []string) (map[string]int, error) {
+		s.brokers.minISR = func(context.Context, []string) (map[string]int, error) {
 			asked++
 			return map[string]int{}, nil
 		}

@@ -34,7 +34,7 @@ func (o *Observer) nodeReads(want Want) []read {
 		if !want.looksAt(n.ID) {
 			continue
 		}
-		reads = append(reads, o.onNode(n, o.runningRead(n, want.Rest, byID(running, n.ID))))
+		reads = append(reads, o.onNode(n, o.runningRead(n, want.Rest && !slices.Contains(want.Restarting, n.ID), byID(running, n.ID))))
 		if want.Files {
 			reads = append(reads, o.onNode(n, question(o, fmt.Sprintf("file %s of %s %d", n.Properties, n.Role, n.ID), byID(files, n.ID),
 				func(ctx context.Context) (facts.File, error) { return o.file(ctx, n) })))

@@ -69,9 +69,11 @@ type Want struct {
 	// Machines are the nodes whose machine is looked at again (running command,
 	// files); the others keep what an earlier round saw, with its time. Nil: all.
 	Machines []int32
-	// Rest: no step is open, so that a node's running command need not be run for
+	// Rest: a node's running command need not be run for
 	// an answer that is known otherwise, or a few seconds old.
 	Rest bool
+	// Restarting are the nodes to which Rest does not apply.
+	Restarting []int32
 	// Headless: the cluster has no controller, on purpose and for as short as can
 	// be. What brokers hand on to one is not asked: they would let the round wait.
 	Headless bool
@@ -196,6 +198,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 		s.Log = logOfLeader(s, o.m.Inventory().Controllers)
 	}
 	o.dropDeletedTopics(ctx, &s, r)
+	o.readMinISR(ctx, &s, want)
 	o.wholeMetadata(ctx, &s, r)
 	o.learnTopics(ctx, &s)
 	o.dateDeletions(ctx, &s)

@@ -321,7 +321,7 @@ func TestMinISRIsKeptForAMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var asked int
 		s := healthy()
-		s.brokers.minISR = slow(map[string]int{"orders": 2}, time.Second, &asked)
+		s.brokers.minISR = forAnyTopics(slow(map[string]int{"orders": 2}, time.Second, &asked))
 		o := newObserver(threeAndThree(), Deps{}, s)
 		for range 59 {
 			if f := o.Round(t.Context(), Want{MinISR: true}).MinISR; !f.Known() {
@@ -375,11 +375,11 @@ func TestDynamicSettingsComeWithTheFiles(t *testing.T) {
 func TestMinISRIsReadAgainSoonAfterAFailureOrForANewTopic(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := healthy()
-		s.brokers.minISR = fails[map[string]int]("all brokers refuse")
+		s.brokers.minISR = forAnyTopics(fails[map[string]int]("all brokers refuse"))
 		o := newObserver(threeAndThree(), Deps{}, s)
 		wantCause(t, o.Round(t.Context(), Want{MinISR: true}).MinISR.Cause(), "all brokers refuse")
 
-		o.sources.brokers.minISR = says(map[string]int{"orders": 2})
+		o.sources.brokers.minISR = forAnyTopics(says(map[string]int{"orders": 2}))
 		wait(t, retryEvery)
 		o.Round(t.Context(), Want{MinISR: true})
 		synctest.Wait()
@@ -388,7 +388,7 @@ func TestMinISRIsReadAgainSoonAfterAFailureOrForANewTopic(t *testing.T) {
 		}
 
 		o.sources.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "orders"}, {Topic: "new"}}})
-		o.sources.brokers.minISR = says(map[string]int{"orders": 2, "new": 1})
+		o.sources.brokers.minISR = forAnyTopics(says(map[string]int{"orders": 2, "new": 1}))
 		wait(t, retryEvery)
 		for range 2 { // the first sees the new topic, the second asks
 			o.Round(t.Context(), Want{MinISR: true})
@@ -396,24 +396,6 @@ func TestMinISRIsReadAgainSoonAfterAFailureOrForANewTopic(t *testing.T) {
 		}
 		if got, _ := o.Round(t.Context(), Want{MinISR: true}).MinISR.Get(); got["new"] != 1 {
 			t.Errorf("min.insync.replicas %v lack the new topic", got)
-		}
-		closed(t, o)
-	})
-}
-
-func TestATopicWhoseMinISRNobodyTellsIsNotAskedForInEveryRound(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var asked int
-		s := healthy()
-		s.brokers.metadata = says(facts.Metadata{Partitions: []facts.Partition{{Topic: "gone"}}})
-		s.brokers.minISR = slow(map[string]int{}, 0, &asked)
-		o := newObserver(threeAndThree(), Deps{}, s)
-		for range 20 {
-			o.Round(t.Context(), Want{MinISR: true})
-			wait(t, 200*time.Millisecond)
-		}
-		if asked > 3 {
-			t.Errorf("asked %d times in four seconds", asked)
 		}
 		closed(t, o)
 	})

@@ -34,6 +34,7 @@ type zookeeperSource struct {
 	topic         func(ctx context.Context, name string) (map[string]string, error) // its configuration
 	names         func(context.Context) ([]string, error)                           // of all topics
 	topics        func(context.Context) (facts.ZKTopics, error)
+	topicConfigs  func(context.Context) (topicConfigs, error)
 	size          func(context.Context) (facts.ZKSize, error)
 	dynamic       func(context.Context) (map[string]map[string]*string, error) // settings of brokers
 	notices       func(context.Context) (int, error)                           // of changed settings
@@ -44,8 +45,7 @@ type brokersSource struct {
 	metadata       func(context.Context) (facts.Metadata, error)
 	hidden         func(ctx context.Context, topics []string) (hidden, absent []string, err error)
 	absentAt       func(ctx context.Context, host string, port int, topics []string) ([]string, error)
-	minISR         func(context.Context) (map[string]int, error)
-	minISROf       func(ctx context.Context, topics []string) (map[string]int, error)
+	minISR         func(ctx context.Context, topics []string) (map[string]int, error)
 	reassigning    func(context.Context) ([]facts.Reassignment, error)
 	logSizes       func(ctx context.Context, host string, port int, partitions map[string][]int32) (map[string]map[int32]int64, error)
 	api            func(ctx context.Context, id int32, address string) (facts.API, error)

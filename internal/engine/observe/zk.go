@@ -53,11 +53,12 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			config, _, err := r.TopicConfig(ctx, name) // no znode says the same as no overrides
 			return config, err
 		},
-		size:    (&sizeMeter{count: r.Counts, roundTrips: r.RoundTrips}).measure,
-		names:   r.TopicNames,
-		notices: r.Notices,
-		refused: func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
-		dynamic: func(ctx context.Context) (map[string]map[string]*string, error) { return scanDynamic(ctx, r) },
+		topicConfigs: func(ctx context.Context) (topicConfigs, error) { return r.Configs(ctx, zkread.TopicConfigs) },
+		size:         (&sizeMeter{count: r.Counts, roundTrips: r.RoundTrips}).measure,
+		names:        r.TopicNames,
+		notices:      r.Notices,
+		refused:      func(ctx context.Context, seen facts.Snapshot) ([]string, error) { return DeniedWrites(ctx, r, seen) },
+		dynamic:      func(ctx context.Context) (map[string]map[string]*string, error) { return scanDynamic(ctx, r) },
 		topics: func(ctx context.Context) (facts.ZKTopics, error) {
 			reached, unread := r.Migration(ctx)
 			topics, err := scanTopics(ctx, r)

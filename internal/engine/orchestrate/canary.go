@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"migrator/internal/base/panics"
-	"migrator/internal/kafka/cluster"
-	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 )
 
@@ -31,7 +29,7 @@ type canaryRunner struct {
 func (c *canaryRunner) runCanary(ctx context.Context) {
 	state := c.rec.state
 	c.deps.Canary.Quiet(state.Run != nil && state.Run.Plan.Revert)
-	c.deps.Canary.Rest(c.rec.calm())
+	c.deps.Canary.SetPace(c.eval.canaryPace())
 	want := state.CanaryTopic && !state.Finished && !c.cfg.Canary.Off && !c.rec.removing() && c.eval.lock.Owned(state, c.eval.Judgement)
 	if !want {
 		c.startError = ""
@@ -88,30 +86,6 @@ func (c *canaryRunner) close() {
 		c.running, c.starting = false, false
 		c.finish(c.stop())
 	}
-}
-
-const (
-	// calmest is the time between metadata writes at rest in a small cluster.
-	calmest = 5 * time.Second
-	// calmPerBroker: each broker on ZooKeeper asks it about nine questions for each
-	// change of a setting, whosever it is: as the notice comes, and as it goes. So all
-	// of them together ask seven a second.
-	calmPerBroker = 1250 * time.Millisecond
-)
-
-// calm is the time between our client's metadata writes while the migration
-// rests, which can be for days; zero while something goes on.
-func (j *recorder) calm() time.Duration {
-	step, open := j.state.OpenStep()
-	switch {
-	case open && step.Kind == plan.SoakEnd, j.state.Run == nil:
-	default:
-		return 0
-	}
-	if j.state.Phase == cluster.DualWrite {
-		return calmest // no broker is left on ZooKeeper
-	}
-	return max(calmest, calmPerBroker*time.Duration(len(j.inv.Brokers)))
 }
 
 // removing: the step that deletes the topic is open.

@@ -34,6 +34,8 @@ type evaluator struct {
 	planned  planned
 	kept     *kraftlog.Image // what the metadata log held last, for a revert
 	memo     planner.Memo
+
+	partitionCount int // the last known one
 }
 
 func newEvaluator(shared *env, rec *recorder) *evaluator {
@@ -50,6 +52,9 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 	e.carryOverConfigs(&s)
 	s.KeepPartitions()
 	e.Snapshot, e.seen = s, true
+	if partitions, known := s.Partitions().Get(); known {
+		e.partitionCount = len(partitions)
+	}
 
 	// These depend only on the snapshot and their own past, so their order does not matter.
 	e.lock = e.lock.See(s)

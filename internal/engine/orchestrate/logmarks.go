@@ -123,7 +123,7 @@ type markRetry struct {
 }
 
 // minMarkRetry is the shortest time between two attempts. After a slow failure the wait is longer.
-const minMarkRetry = eager
+const minMarkRetry = 250 * time.Millisecond
 
 // markStep returns the log cursors with which a step starts. If they are not ready, changed
 // reports whether the state has changed, as for perform.

@@ -5,6 +5,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 )
 
 // loop runs until ctx ends (at once), or until it is drained or broken and the
@@ -99,5 +100,9 @@ func (m *Machine) ask() {
 	if m.eval.eagerNow(commandWaits) && (commandWaits || m.run.hold == nil) { // a hold may last for days
 		every = min(eager, every)
 	}
-	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, m.cfg.Gates.PollInterval)
+	gap := m.eval.pollGap()
+	if commandWaits || m.rec.state.Section() == plan.HandoverSection && m.rec.state.Blocked == nil { // both are brief and urgent
+		gap = 0
+	}
+	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, gap, m.cfg.Gates.PollInterval)
 }

@@ -62,8 +62,7 @@ type Canary interface {
 	Run() (id string, seen canary.Stats, ok bool)
 	// Quiet stops its metadata writes, not its records, while stores are compared.
 	Quiet(bool)
-	// Rest makes it write seldom, metadata so often; zero ends that.
-	Rest(metadata time.Duration)
+	SetPace(canary.Pace)
 }
 
 // Lock is the driver lock, which lets only one service change a cluster.

@@ -23,7 +23,7 @@ type noCanary struct{}
 func (noCanary) Start(context.Context) error       { return errors.New("switched off") }
 func (noCanary) Stop(context.Context) error        { return nil }
 func (noCanary) Quiet(bool)                        {}
-func (noCanary) Rest(time.Duration)                {}
+func (noCanary) SetPace(canary.Pace)               {}
 func (noCanary) Run() (string, canary.Stats, bool) { return "", canary.Stats{}, false }
 
 // process is one run of the machine on a world.

@@ -122,6 +122,9 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		parity, _ := e.Judgement.Verdict(gates.Parity)
 		settled := w.Rest && parity.Result == gates.Pass
 		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
+		if step.Kind == plan.Roll && !w.Rest && !commandWaits {
+			w.Rest, w.Restarting = true, step.Batch
+		}
 		w.OldClients = step.Kind == plan.Watch
 		w.Console = e.silentSinceStart()
 		w.Scram = observe.ScramQuery{Brokers: step.Batch, Users: phases.ScramSample(step, e.Snapshot)}

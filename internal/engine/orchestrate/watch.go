@@ -10,9 +10,6 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// eager is the time between rounds while something is about to become true.
-const eager = 250 * time.Millisecond
-
 // poller observes the cluster on its own goroutine. The loop tells it what to read.
 type poller struct {
 	*env
@@ -23,14 +20,15 @@ type poller struct {
 	mu    sync.Mutex
 	want  observe.Want
 	every time.Duration
+	gap   time.Duration // not even a kick starts a poll sooner
 	whole time.Duration // at least this often every machine is looked at
 	stale bool          // an effect ended: look at every machine
 }
 
-func (p *poller) set(w observe.Want, every, whole time.Duration) {
+func (p *poller) set(w observe.Want, every, gap, whole time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.want, p.every, p.whole = w, every, whole
+	p.want, p.every, p.gap, p.whole = w, every, gap, whole
 	if p.soon {
 		p.soon = false
 		p.look()
@@ -63,12 +61,18 @@ func (p *poller) interval() time.Duration {
 	return p.every
 }
 
+func (p *poller) minGap() time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.gap
+}
+
 // watch runs round after round until ctx ends. Rounds begin at the wanted
 // interval, or at once when kicked (an effect just ended).
 func (p *poller) watch(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
-	var lastWhole time.Time
+	var begun, lastWhole time.Time
 	for {
 		select {
 		case <-ctx.Done():
@@ -76,7 +80,11 @@ func (p *poller) watch(ctx context.Context) {
 		case <-p.kick:
 		case <-timer.C:
 		}
-		begun := time.Now()
+		if early := time.Until(begun.Add(p.minGap())); early > 0 {
+			timer.Reset(early)
+			continue
+		}
+		begun = time.Now()
 		want, whole := p.next(begun.Sub(lastWhole))
 		if whole {
 			lastWhole = begun

@@ -19,6 +19,8 @@ type Stats struct {
 
 	ProbeStates []facts.ProbeState // replaced, never changed in place
 
+	Latency map[int32]time.Duration // of produce requests, by broker
+
 	MetadataSent     uint64
 	MetadataAccepted uint64
 

@@ -36,7 +36,7 @@ type Options struct {
 	MetadataInterval time.Duration // between the begins of two metadata writes; default 1 s
 	MetadataDeadline time.Duration // of each metadata write; default 10 s
 	Probing          Probing       // of transactions and a consumer group, both named as Topic
-	Steady           bool          // Interval holds at rest too, see Canary.Rest
+	Steady           bool          // Interval holds at rest too, see Pace
 	DeliveryTimeout  time.Duration // after which a record counts as failed; default 2 min, as clients have it
 }
 
@@ -74,6 +74,7 @@ type Canary struct {
 	loops    sync.WaitGroup
 	stopOnce sync.Once
 	stopErr  error
+	latency  latencies
 
 	mu    sync.Mutex
 	book  book
@@ -113,7 +114,7 @@ func Start(ctx context.Context, opts Options) (*Canary, error) {
 	c := &Canary{opts: opts, run: newRunID(), writer: NewMetadataWriter(opts.Cluster, opts.Topic),
 		pace: pace{records: opts.Interval, metadata: opts.MetadataInterval}, paced: make(chan struct{})}
 	c.book = newBook(ends, time.Now())
-	if c.producer, err = newProducer(opts); err != nil {
+	if c.producer, err = newProducer(opts, &c.latency); err != nil {
 		return nil, fmt.Errorf("canary: create a producer: %w", err)
 	}
 	if c.consumer, err = newConsumer(opts.Cluster, ends); err != nil {
@@ -230,7 +231,7 @@ func (c *Canary) Stats() Stats {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := c.book.stats(now)
-	s.MetadataEvery = c.pace.metadata
+	s.MetadataEvery, s.Latency = c.pace.metadata, c.latency.medians(now)
 	return s
 }
 

@@ -274,14 +274,14 @@ func TestRecordsCutOffByStopAreUnknownNotFailed(t *testing.T) {
 func TestACalmClient(t *testing.T) {
 	c := started(t, fakeCluster(t), nil)
 	await(t, c, "writes", func(s Stats) bool { return s.MetadataAccepted >= 3 && s.Acked >= 10 })
-	c.Rest(time.Hour)
+	c.SetPace(Pace{Resting: true, Metadata: time.Hour})
 	calm := await(t, c, "what was on its way", func(s Stats) bool { return s.Unknown == 0 && s.MetadataSent == s.MetadataAccepted })
 	time.Sleep(300 * time.Millisecond) // sixty records and fifteen changes at the pace of before
 	s := c.Stats()
 	if s.Sent > calm.Sent+2 || s.MetadataSent > calm.MetadataSent+1 || s.CurrentMetadataStall != 0 || s.MetadataEvery != time.Hour {
 		t.Errorf("at rest %+v, after %+v", s, calm)
 	}
-	c.Rest(0)
+	c.SetPace(Pace{})
 	await(t, c, "writes as before", func(s Stats) bool { return s.MetadataAccepted >= calm.MetadataAccepted+3 && s.Acked >= calm.Acked+10 })
 }
 

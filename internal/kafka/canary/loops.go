@@ -16,8 +16,9 @@ import (
 // maxBuffered bounds the records in flight; beyond it a record fails at once.
 const maxBuffered = 20_000
 
-func newProducer(opts Options) (*kgo.Client, error) {
+func newProducer(opts Options, hooks ...kgo.Hook) (*kgo.Client, error) {
 	return kgo.NewClient(append(opts.Cluster.ClientOptions(),
+		kgo.WithHooks(hooks...),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.RecordDeliveryTimeout(opts.DeliveryTimeout),
@@ -30,7 +31,9 @@ func newProducer(opts Options) (*kgo.Client, error) {
 
 func newConsumer(cluster Cluster, from map[string]map[int32]int64) (*kgo.Client, error) {
 	at := make(map[string]map[int32]kgo.Offset, len(from))
+	wait := 500 * time.Millisecond
 	for topic, partitions := range from {
+		wait = max(wait, time.Duration(len(partitions))*5*time.Millisecond) // bounds the empty fetches from many brokers
 		at[topic] = make(map[int32]kgo.Offset, len(partitions))
 		for p, offset := range partitions {
 			at[topic][p] = kgo.NewOffset().At(offset)
@@ -39,11 +42,11 @@ func newConsumer(cluster Cluster, from map[string]map[int32]int64) (*kgo.Client,
 	return kgo.NewClient(append(cluster.ClientOptions(),
 		kgo.ConsumePartitions(at),
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
-		kgo.FetchMaxWait(500*time.Millisecond),
+		kgo.FetchMaxWait(wait),
 	)...)
 }
 
-// produce sends one record a topic each interval, to its partitions in turn.
+// produce writes to the partitions of each topic in turn, one or a few in each interval.
 func (c *Canary) produce(ctx context.Context) {
 	topics := c.book.topics()
 	parts := make(map[string][]int32, len(topics))
@@ -52,7 +55,10 @@ func (c *Canary) produce(ctx context.Context) {
 	}
 	for turn, last := 0, time.Now(); ; turn, last = turn+1, time.Now() {
 		for _, topic := range topics {
-			c.send(ctx, topicPartition{topic, parts[topic][turn%len(parts[topic])]})
+			all := parts[topic]
+			for i := turn % min(len(all), maxTurns); i < len(all); i += maxTurns {
+				c.send(ctx, topicPartition{topic, all[i]})
+			}
 		}
 		if !c.pause(ctx, last, nil, func(p pace) time.Duration { return p.records }) {
 			return
@@ -134,7 +140,9 @@ func (c *Canary) writeMetadata(ctx context.Context) {
 				}
 			})
 		}
-		if !c.pause(ctx, last, answered, func(p pace) time.Duration { return gap(p.metadata, unanswered.Load()) }) {
+		if !c.pause(ctx, last, answered, func(p pace) time.Duration {
+			return gap(afterFailure(p.metadata, c.book.metadataFrom, last), unanswered.Load())
+		}) {
 			return
 		}
 	}

@@ -8,6 +8,8 @@ import (
 const (
 	// restInterval is between two records of one topic at rest.
 	restInterval = time.Second
+	// maxTurns is the most intervals that a pass over all partitions takes.
+	maxTurns = 100
 	// longestGap bounds the time between two metadata writes while none is answered.
 	longestGap = 8 * time.Second
 )
@@ -16,25 +18,28 @@ const (
 // whatever a metadata write changes, so at rest there are few.
 type pace struct {
 	records, metadata time.Duration
+	resting           bool
 }
 
-// Rest makes the client calm: a record a second, and a metadata write each so
-// often. Zero is as the options say, for steps and drills. Either counts at once.
-func (c *Canary) Rest(metadata time.Duration) {
+// Pace slows the canary down. With the zero Pace, it writes as its options say.
+type Pace struct {
+	Resting  bool          // few records and probes
+	Metadata time.Duration // the shortest time between two metadata writes
+}
+
+// SetPace takes effect at once.
+func (c *Canary) SetPace(want Pace) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	p := pace{records: c.opts.Interval, metadata: c.opts.MetadataInterval}
-	if metadata > 0 {
-		p.metadata = max(p.metadata, metadata)
-		if !c.opts.Steady {
-			p.records = max(p.records, restInterval)
-		}
+	p := pace{records: c.opts.Interval, metadata: max(c.opts.MetadataInterval, want.Metadata), resting: want.Resting}
+	if p.resting && !c.opts.Steady {
+		p.records = max(p.records, restInterval)
 	}
 	if p == c.pace {
 		return
 	}
 	c.pace = p
-	c.book.rests(metadata > 0, time.Now())
+	c.book.rests(want.Metadata > 0, time.Now())
 	close(c.paced)
 	c.paced = make(chan struct{})
 }
@@ -67,4 +72,13 @@ func gap(interval time.Duration, unanswered int32) time.Duration {
 		interval *= 2
 	}
 	return interval
+}
+
+// afterFailure repeats a failed metadata write early, with a backoff. Otherwise, the stall would
+// seem to last until the next regular write, which is minutes later on a large cluster.
+func afterFailure(interval time.Duration, failingSince, last time.Time) time.Duration {
+	if failingSince.IsZero() {
+		return interval
+	}
+	return min(interval, max(longestGap, last.Sub(failingSince)))
 }

@@ -80,7 +80,7 @@ func (c *Canary) runProbe(ctx context.Context, i int, p *probe) {
 		c.noteProbe(i, p, begun, err)
 		// A denied request is not repeated: each one is a line in the cluster's audit log.
 		if denied(err) || !c.pause(ctx, begun, nil, func(now pace) time.Duration {
-			if atRest := now.metadata > c.opts.MetadataInterval; errors.Is(err, errUnused) || atRest && (err == nil || !p.worked) {
+			if errors.Is(err, errUnused) || now.resting && (err == nil || !p.worked) {
 				return probeAtRest
 			}
 			return probeEvery

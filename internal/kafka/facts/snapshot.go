@@ -329,6 +329,8 @@ type Canary struct {
 	MarkerAt               time.Time
 	MarkerEvery            time.Duration // how far apart such writes are made at present
 	ProbeStates            []ProbeState  `json:"-"`
+	// Latency is the median of the last produce requests to each broker that had any recently.
+	Latency map[int32]time.Duration `json:"-"`
 }
 
 // ProbeState is how the canary's check of transactions, or of a consumer group, fares.

@@ -165,5 +165,5 @@ func (l *Life) Quiet(on bool) {
 	}
 }
 
-// Rest: the simulated client writes as often as ever.
-func (*Life) Rest(time.Duration) {}
+// SetPace has no effect on the simulated canary.
+func (*Life) SetPace(canary.Pace) {}

@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"sync"
-	"time"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
@@ -76,10 +75,10 @@ func (w *workload) Quiet(on bool) {
 	}
 }
 
-// Rest makes the running client write seldom; zero ends that.
-func (w *workload) Rest(metadata time.Duration) {
+// SetPace sets how often the running canary writes.
+func (w *workload) SetPace(p canary.Pace) {
 	if c := w.newest(); c != nil {
-		c.Rest(metadata)
+		c.SetPace(p)
 	}
 }
 

@@ -1,0 +1,118 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/zkread"
+)
+
+const (
+	minISRSource = "min.insync.replicas through brokers"
+	minISREvery  = time.Minute
+	// minISRPatience lets an election pass before every topic is described. Gates accept two minutes.
+	minISRPatience = 90 * time.Second
+	// maxDescribed bounds DescribeConfigs, which costs a ZooKeeper-mode broker one ZooKeeper request for each topic.
+	maxDescribed = 100
+)
+
+// topicConfigs has the stored overrides of each topic for which they are known.
+type topicConfigs = map[string]map[string]string
+
+// readMinISR refreshes min.insync.replicas beside the rounds, for the topics that this round has seen.
+func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want) {
+	if !want.MinISR || ctx.Err() != nil {
+		return
+	}
+	metadata, stored, every := s.Metadata, o.configStore(s), minISREvery
+	if stored == nil {
+		every = minISRPatience
+	}
+	var first <-chan struct{}
+	if !want.Headless {
+		first = o.minISR.refresh(ctx, o, minISRSource, every, scanLimit, func(ctx context.Context) (map[string]int, error) {
+			md, known := metadata.Get()
+			if !known {
+				return nil, errors.New(metadata.Cause())
+			}
+			return o.effectiveMinISR(ctx, topicNames(md), stored)
+		})
+	}
+	o.collect(ctx, s, []read{taken(o, &o.minISR, minISRSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]int]) { s.MinISR = f })})
+}
+
+// configStore reads the source of truth for topic configs. It is nil if that source is unknown.
+func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicConfigs, error) {
+	log, readLog := s.Log.Get()
+	holder, _ := s.Holder.Get()
+	switch {
+	case log.Rules():
+		return func(context.Context) (topicConfigs, error) {
+			out := make(topicConfigs, len(log.Image.Topics))
+			for name := range log.Image.Topics {
+				out[name] = log.Image.TopicConfigs[name]
+			}
+			return out, nil
+		}
+	case readLog || holder.Present && !holder.KRaft():
+		return o.sources.zk.topicConfigs
+	default:
+		return nil
+	}
+}
+
+// effectiveMinISR takes the overrides of a large cluster from its store, and the default from a
+// sample of the other topics. The brokers are asked about whatever the store does not tell.
+func (o *Observer) effectiveMinISR(ctx context.Context, topics []string, stored func(context.Context) (topicConfigs, error)) (map[string]int, error) {
+	if len(topics) <= maxDescribed || stored == nil {
+		return o.sources.brokers.minISR(ctx, topics)
+	}
+	configs, err := stored(ctx)
+	if err != nil && !errors.As(err, new(*zkread.PartialError)) {
+		return nil, err
+	}
+	out := make(map[string]int, len(topics))
+	var defaulted, unclear []string
+	for _, topic := range topics {
+		config, known := configs[topic]
+		text, overridden := config["min.insync.replicas"]
+		if n, err := strconv.Atoi(strings.TrimSpace(text)); err == nil {
+			out[topic] = n
+		} else if known && !overridden {
+			defaulted = append(defaulted, topic)
+		} else {
+			unclear = append(unclear, topic)
+		}
+	}
+	sample := defaulted[:min(len(defaulted), maxDescribed)]
+	described, err := o.sources.brokers.minISR(ctx, slices.Concat(sample, unclear))
+	if err != nil {
+		return nil, err
+	}
+	if n, ok := majority(sample, described); ok {
+		for _, topic := range defaulted {
+			out[topic] = n
+		}
+	}
+	maps.Copy(out, described)
+	return out, nil
+}
+
+// majority tolerates topics that were changed or deleted since the store was read.
+func majority(topics []string, values map[string]int) (value int, ok bool) {
+	votes := map[int]int{}
+	for _, topic := range topics {
+		if n, known := values[topic]; known {
+			if votes[n]++; 2*votes[n] > len(topics) {
+				return n, true
+			}
+		}
+	}
+	return 0, false
+}

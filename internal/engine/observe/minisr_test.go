@@ -1,0 +1,71 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"testing"
+	"testing/synctest"
+
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kraftlog"
+)
+
+func forAnyTopics(read func(context.Context) (map[string]int, error)) func(context.Context, []string) (map[string]int, error) {
+	return func(ctx context.Context, _ []string) (map[string]int, error) { return read(ctx) }
+}
+
+func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
+	const topics = 1000
+	var md facts.Metadata
+	want, current, outdated := map[string]int{}, topicConfigs{}, topicConfigs{}
+	image := kraftlog.Image{HasState: true, State: cluster.StatePostMigration, Topics: map[string]kraftlog.Topic{}, TopicConfigs: current}
+	for i := range topics {
+		name := fmt.Sprintf("t%03d", i)
+		md.Partitions = append(md.Partitions, facts.Partition{Topic: name})
+		want[name], current[name], outdated[name], image.Topics[name] = 2, nil, nil, kraftlog.Topic{}
+	}
+	want["t000"] = 1 // changed after the store was read
+	want["t900"], current["t900"] = 3, map[string]string{"min.insync.replicas": " 3"}
+	want["t901"] = 4 // not in the store yet
+	delete(current, "t901")
+	delete(image.Topics, "t901")
+
+	kraft := facts.Holder{Present: true, ID: 3002, KRaftEpoch: new(int32(4))}
+	for name, c := range map[string]struct {
+		holder    facts.Holder
+		inZK      topicConfigs
+		logErr    error
+		described int
+	}{
+		"ZooKeeper":    {facts.Holder{Present: true, ID: 1, Ephemeral: true}, current, errors.New("no quorum"), maxDescribed + 1},
+		"metadata log": {kraft, outdated, nil, maxDescribed + 1},
+		"unknown":      {kraft, outdated, errors.New("no quorum"), topics},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, described := healthy(), 0
+				s.brokers.metadata, s.zk.holder, s.zk.topicConfigs = says(md), says(c.holder), says(c.inZK)
+				s.controllers.log = func(_ context.Context, leader int32, q facts.Quorum) (facts.Log, error) {
+					return facts.Log{Leader: leader, Epoch: q.Epoch, Image: image}, c.logErr
+				}
+				s.brokers.minISR = func(_ context.Context, names []string) (map[string]int, error) {
+					out := map[string]int{}
+					for _, name := range names {
+						out[name] = want[name]
+					}
+					described += len(names)
+					return out, nil
+				}
+				o := newObserver(threeAndThree(), Deps{}, s)
+				got, _ := o.Round(t.Context(), Want{MinISR: true, Log: true}).MinISR.Get()
+				if !maps.Equal(got, want) || described != c.described {
+					t.Errorf("described %d topics, want %d; %d values, of which t500=%d, t900=%d, t901=%d", described, c.described, len(got), got["t500"], got["t900"], got["t901"])
+				}
+				closed(t, o)
+			})
+		})
+	}
+}
