@@ -25,7 +25,6 @@ import (
 	"golang.org/x/crypto/ssh/knownhosts"
 
 	"migrator/internal/config"
-	"migrator/internal/rehearse/lab/porttest"
 )
 
 // Server is one running sshd.
@@ -77,7 +76,7 @@ func Start(t testing.TB, address string, options ...string) *Server {
 	}
 	s.public = NewKey(t, s.KeyFile)
 	s.Authorize(s.public)
-	s.Port = porttest.Port(t)
+	s.Port = freePort(t, address)
 	s.SetHostKey()
 	s.Up()
 	t.Cleanup(s.Down)
@@ -276,4 +275,20 @@ func NewKey(t testing.TB, path string, passphrase ...string) ssh.PublicKey {
 		t.Fatal(err)
 	}
 	return public
+}
+
+// freePort is a port of the address below the kernel's ephemeral range, where a
+// connection from this machine cannot take it before sshd listens.
+func freePort(t testing.TB, address string) int {
+	t.Helper()
+	start := 10240 + os.Getpid()%8000 // below the ports that the lab reserves
+	for port := start; port < start+2000; port++ {
+		l, err := net.Listen("tcp", net.JoinHostPort(address, strconv.Itoa(port)))
+		if err == nil {
+			_ = l.Close()
+			return port
+		}
+	}
+	t.Fatalf("no free port on %s", address)
+	return 0
 }
