@@ -118,7 +118,8 @@ migrations:                      # one entry per cluster
     drill: {phase: dual-write, kinds: [clean, crash], max_unavailable: 15s}
 
     # batch: node restarts one broker at a time. batch: rack restarts one rack, or max_nodes of
-    # it (0 means all). first: node makes the first batch a single broker.
+    # it (0 means all). first: node makes the first batch a single broker. batch: adaptive grows
+    # and shrinks the batches with the load, up to max_nodes.
     roll: {batch: node, max_nodes: 0, first: node}
 
     # When upgrading from before 3.9: documented (four rolling restarts) or express (two).

@@ -28,7 +28,8 @@ var actionNames = map[plan.ActionKind]string{
 	plan.CreateTopic: "Create the canary topic", plan.SaveZnodes: "Back up the znodes", plan.ElectPreferred: "Elect preferred leaders",
 	plan.MetadataWrite: "Test a metadata write", plan.CreateStates: "Create missing partition states", plan.RevertZnodes: "Release the controller role in ZooKeeper",
 	plan.AwaitDualWrite: "Wait for dual write before the last stop", plan.SaveImage: "Save the metadata", plan.SaveFinalImage: "Save the final metadata",
-	plan.RunDrill: "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
+	plan.ReturnLeaders: "Elect preferred leaders",
+	plan.RunDrill:      "Fail over the active controller", plan.BeforeNode: "Run the before_node hook", plan.AfterNode: "Run the after_node hook",
 }
 
 // stepChecklist shows the open step, with one item for each kind of action in its batch.
@@ -49,12 +50,16 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		}
 		progress[a.Kind] = append(progress[a.Kind], seen)
 	}
-	var actions []Item
+	var actions, closing []Item
 	begun, ended := len(kinds) == 0, true
 	for _, kind := range kinds {
 		item := actionItem(cmp.Or(actionNames[kind], humanize.Capitalize(string(kind))), progress[kind], now)
 		begun = begun || item.State != "planned"
-		ended = ended && (item.State == "done" || kind == plan.AfterNode)
+		if kind.Closing() {
+			closing = append(closing, item)
+			continue
+		}
+		ended = ended && item.State == "done"
 		actions = append(actions, item)
 	}
 
@@ -77,6 +82,7 @@ func stepChecklist(s status.Status, now time.Time) *Checklist {
 		}
 		out.Items = append(out.Items, item)
 	}
+	out.Items = append(out.Items, closing...)
 	return out
 }
 

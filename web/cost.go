@@ -32,7 +32,7 @@ func cost(p status.Plan, nodes []status.Node) Cost {
 			}
 		}
 		if st.Expected != nil {
-			seconds += *st.Expected
+			seconds += st.Share()
 		} else {
 			open = true
 		}

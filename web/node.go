@@ -18,6 +18,7 @@ import (
 type NodePage struct {
 	Still
 	Node     Node
+	Latency  string            // of the canary; empty if unknown
 	Steps    []status.StepView // of the plan that touch it, with its diffs alone
 	Acts     []Line            // newest first
 	Noticed  []string          // lines of its log that say something of a migration
@@ -53,6 +54,9 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 		return NodePage{}, false
 	}
 	out := NodePage{Still: still(s, "/nodes", notice, now), Node: node(s, s.Nodes[i], now), Noticed: noticed(log.Known), Log: log.Files, NoLog: log.None}
+	if ms := s.Nodes[i].CanaryLatencyMS; ms > 0 {
+		out.Latency = fmt.Sprintf("%.1f ms", ms)
+	}
 	out.Title = s.Name + ": " + out.Node.Name
 	out.Again, out.RefreshSeconds = out.Node.URL, 15 // each update reads the log on the node
 	out.Commands = []Command{{"server log", fmt.Sprintf("migrator logs %s --node %d", s.Name, id)}}

@@ -40,7 +40,7 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 			if st.Opened != nil && st.Finished != nil {
 				seconds += st.Finished.Sub(*st.Opened).Seconds()
 			} else if st.Expected != nil {
-				seconds += *st.Expected
+				seconds += st.Share()
 			}
 			for _, a := range st.Actions {
 				if a.Error != "" {
@@ -53,7 +53,7 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 		}
 		if count > 1 {
 			row.Number = fmt.Sprintf("%d-%d", i+1, i+count)
-			row.Sentence = foldedSentence(first.Step, count, ids, roleOf(nodes, ids[0]))
+			row.Sentence = foldedSentence(first, count, ids, roleOf(nodes, ids[0]))
 		}
 		out = append(out, row)
 		i += count
@@ -62,14 +62,14 @@ func stepRows(p status.Plan, nodes []status.Node) []StepRow {
 }
 
 func sameRestart(a, b status.StepView) bool {
-	return a.Kind == plan.Roll && b.Kind == plan.Roll && a.Mode == b.Mode && a.Rule == b.Rule && a.State == b.State && a.Undo == b.Undo &&
+	return a.Kind == plan.Roll && b.Kind == plan.Roll && a.Mode == b.Mode && a.Rule == b.Rule && a.State == b.State && a.Undo == b.Undo && a.MaxBatch == b.MaxBatch &&
 		len(a.Batch) > 0 && len(b.Batch) > 0 && a.Installs()[a.Batch[0]] == b.Installs()[b.Batch[0]]
 }
 
 // maxRanges of IDs are listed. The racks of a large cluster make hundreds.
 const maxRanges = 8
 
-func foldedSentence(first plan.Step, steps int, ids []int32, role cluster.Role) string {
+func foldedSentence(first status.StepView, steps int, ids []int32, role cluster.Role) string {
 	text := fmt.Sprintf("restart %ss %s", role, idRanges(ids))
 	if strings.Count(text, ",") > maxRanges {
 		text = "restart " + counted(len(ids), string(role))
@@ -79,6 +79,9 @@ func foldedSentence(first plan.Step, steps int, ids []int32, role cluster.Role) 
 	}
 	if version := first.Installs()[ids[0]]; version != "" {
 		text += " with Kafka " + version
+	}
+	if first.MaxBatch > 1 && first.State == "planned" {
+		return fmt.Sprintf("%s, up to %d at a time", text, first.MaxBatch)
 	}
 	if len(ids) == steps {
 		return text + ", one at a time"

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/schedule"
 	"migrator/internal/preflight"
 )
@@ -86,6 +87,7 @@ does not.`,
 			}
 			shown := status.Planned(built.Plan, phases.NeedsApproval(m, built.Plan))
 			shown.Timing = schedule.Describe(m.Windows, built.Plan, time.Now())
+			shown.Choices = planner.Choices(planner.Inputs{Migration: m, Snapshot: s.Snapshot}, built.Plan)
 			if asJSON {
 				err = printJSON(cmd.OutOrStdout(), planDoc{shown})
 			} else {

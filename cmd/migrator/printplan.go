@@ -33,6 +33,9 @@ func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
 	}
 	pp.printf("\n")
 	pp.printOutliers(p.Steps)
+	for _, c := range p.Choices {
+		pp.printf("with roll.batch: %-9s %s, about %s\n", c.Batch, humanize.Count(c.Batches, "batch", "batches"), seconds(c.Seconds))
+	}
 	if p.Timing != "" {
 		pp.printf("window: %s\n", p.Timing)
 	}
@@ -119,6 +122,9 @@ func (pp *planPrinter) printStep(number int, s status.StepView) {
 		if len(a.Argv) > 0 {
 			pp.printf("   %s: %s\n", a.ID, shellquote.Join(a.Argv))
 		}
+		if a.Kind == plan.ReturnLeaders {
+			pp.printf("   %s: elect preferred leaders when the gates pass; warm-up: %s\n", a.ID, a.Delay)
+		}
 		if a.Deliver != "" {
 			pp.printf("   %s: also delivered as %s\n", a.ID, a.Deliver)
 		}
@@ -191,7 +197,7 @@ func planTime(p *status.Plan) string {
 			open = true
 			continue
 		}
-		total += *s.Expected
+		total += s.Share()
 	}
 	switch {
 	case !open:

@@ -67,7 +67,7 @@ Exit codes: 0 all checks passed; 1 a check failed, or the rehearsal was interrup
 	f.IntVar(&o.Brokers, "brokers", o.Brokers, "number of brokers")
 	pathVar(f, &o.Out, "out", "", "directory for the evidence (default ./rehearsal-<time>, with --config ./rehearsal-<name>)")
 	f.DurationVar(&o.Soak, "soak", o.Soak, "required healthy time in dual-write")
-	f.StringVar(&o.Roll, "roll", o.Roll, "unit of a restart batch: node or rack")
+	f.StringVar(&o.Roll, "roll", o.Roll, "unit of a restart batch: node, rack or adaptive")
 	f.StringVar(&o.Kafka, "kafka", o.Kafka, "Kafka version, 3.9.x")
 	f.StringVar(&o.From, "from", "", "rehearse an upgrade from this Kafka version, 2.4 to 3.9")
 	f.StringVar(&o.Route, "route", "", "upgrade route: documented (default) or express")

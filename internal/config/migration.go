@@ -40,8 +40,8 @@ func (c *checker) migration(at string, raw rawMigration) Migration {
 	c.quorum(at+".quorum", raw, &m)
 	c.judging(at, raw, &m)
 	c.drill(at+".drill", raw, &m)
-	c.roll(at+".roll", raw, &m)
 	c.canary(at+".canary", raw, &m)
+	c.roll(at+".roll", raw, &m)
 	c.approve(at+".approve", raw.Approve, &m)
 	c.number(at+".approvals", raw.Approvals, 1, 2, &m.Approvals)
 	c.windows(at+".windows", raw.Windows, &m)
@@ -191,13 +191,6 @@ func (c *checker) drill(at string, raw rawMigration, m *Migration) {
 		}
 	}
 	m.Drill.Kinds = kinds
-}
-
-func (c *checker) roll(at string, raw rawMigration, m *Migration) {
-	c.word(at+".batch", raw.Roll.Batch, []string{"node", "rack"}, &m.Roll.Batch)
-	c.number(at+".max_nodes", raw.Roll.MaxNodes, 0, noLimit, &m.Roll.MaxNodes)
-	c.word(at+".first", raw.Roll.First, []string{"node", "rack"}, &m.Roll.First)
-	c.positive(at+".restart_time", raw.Roll.RestartTime, &m.Roll.RestartTime)
 }
 
 func (c *checker) canary(at string, raw rawMigration, m *Migration) {

@@ -60,6 +60,8 @@ type rawMigration struct {
 		MaxNodes    text `yaml:"max_nodes"`
 		First       text `yaml:"first"`
 		RestartTime text `yaml:"restart_time"`
+		Leaders     text `yaml:"leaders"`
+		WarmUp      text `yaml:"warm_up"`
 	} `yaml:"roll"`
 	Canary struct {
 		Topic    text `yaml:"topic"`

@@ -270,9 +270,11 @@ type Drill struct {
 // Roll says how many nodes a step takes at once.
 type Roll struct {
 	RestartTime time.Duration // of one batch, for estimates; 0: not configured
-	Batch       string        // node | rack
-	MaxNodes    int           // rack: at most so many; 0 = the whole rack
-	First       string        // rack: node = the first batch is a single node
+	Leaders     string        // empty: the default of Batch
+	WarmUp      time.Duration
+	Batch       string // node | rack | adaptive
+	MaxNodes    int    // rack: at most so many; 0 = the whole rack
+	First       string // rack: node = the first batch is a single node
 }
 
 // Canary is the client of our own.

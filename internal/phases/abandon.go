@@ -12,7 +12,7 @@ import (
 
 // harmless actions only read, or change what the cleanup restores or what Kafka changes by itself.
 var harmless = []plan.ActionKind{plan.FindSoftware, plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,
-	plan.SaveZnodes, plan.LastBackup, plan.CreateTopic, plan.VerifyCanary, plan.DeleteTopic, plan.ElectPreferred}
+	plan.SaveZnodes, plan.LastBackup, plan.CreateTopic, plan.VerifyCanary, plan.DeleteTopic, plan.ElectPreferred, plan.ReturnLeaders}
 
 // WhyNotAbandon says why the running plan cannot be abandoned; it is empty if it can. That
 // takes proof that the open step has changed nothing.

@@ -28,7 +28,7 @@ func workOf(s record.State, step plan.Step) openWork {
 			w.doubt = append(w.doubt, a)
 		case st.Failed:
 			w.failed = true
-		case !st.OK && a.Kind != plan.AfterNode: // those come once the step's gates pass
+		case !st.OK && !a.Kind.Closing(): // those come once the step's gates pass
 			undone = append(undone, a)
 		}
 	}
@@ -116,7 +116,7 @@ func untouched(s record.State, step plan.Step) bool {
 func awaitsBefore(s record.State, step plan.Step) bool {
 	var undone []plan.Action
 	for _, a := range s.Work(step) {
-		if !s.Run.Actions[a.ID].OK && a.Kind != plan.AfterNode {
+		if !s.Run.Actions[a.ID].OK && !a.Kind.Closing() {
 			undone = append(undone, a)
 		}
 	}
@@ -126,7 +126,7 @@ func awaitsBefore(s record.State, step plan.Step) bool {
 // unfinished: an action of the open step that its gates after it wait for is
 // still to be performed.
 func unfinished(s record.State, step plan.Step) bool {
-	return slices.ContainsFunc(s.Work(step), func(a plan.Action) bool { return !s.Run.Actions[a.ID].OK && a.Kind != plan.AfterNode })
+	return slices.ContainsFunc(s.Work(step), func(a plan.Action) bool { return !s.Run.Actions[a.ID].OK && !a.Kind.Closing() })
 }
 
 // afterFailure starts what we stopped with whatever whole file is on disk,
@@ -183,7 +183,7 @@ func spared(s record.State, step plan.Step) string {
 	var out []string
 	for _, a := range s.Work(step) {
 		switch st := s.Run.Actions[a.ID]; {
-		case st.Unclean && !toleratesUncleanStops(s), st.Failed && !st.Spared:
+		case st.Unclean && stoppedUncleanly(s), st.Failed && !st.Spared:
 			return ""
 		case st.Failed:
 			out = append(out, a.ID+" is retried when its gates pass: "+st.Detail)
@@ -203,9 +203,4 @@ func stoppedLate(s record.State, step plan.Step, in Situation, now time.Time) []
 		})
 		return !late || !st.Restore || st.Tries > 1
 	})
-}
-
-// owedAfter are the after_node hooks of the open step that are still to run.
-func owedAfter(s record.State, step plan.Step) []plan.Action {
-	return slices.DeleteFunc(s.Work(step), func(a plan.Action) bool { return a.Kind != plan.AfterNode || s.Run.Actions[a.ID].OK })
 }

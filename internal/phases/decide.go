@@ -56,6 +56,8 @@ type Decision struct {
 	Awaits []string
 	// Observing: not enough has been seen since the service started.
 	Observing bool
+	// WarmUp is the time until the open batch gets its leaders back.
+	WarmUp time.Duration
 }
 
 // Situation is all that Decide looks at beside the state.
@@ -242,6 +244,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if d, ok := fell(s, step, in, now); ok {
 		return d
 	}
+	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
 	done := in.Judgement.Set(gates.StepKey(step.ID, "done"))
 	if done.Passed() && ready(s, step) {
 		if stop, ok := unclean(s, step); ok {
@@ -252,7 +255,7 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 				humanize.Capitalize(called(in.Inventory, *stop.Node))+" did not shut down cleanly. It is running again.",
 				"migrator found no sign that the shutdown completed, so the process may have crashed or been killed (the stop reported: "+s.Run.Actions[id].Detail+")")}
 		}
-		return closing(s, step, in)
+		return closing(s, step, in, now.Sub(since))
 	}
 	if d, ok := electsAgain(s, step, in, now); ok {
 		return d
@@ -260,24 +263,10 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if d, ok := createsStates(s, step, in); ok {
 		return d
 	}
-	since := Latest(s.Run.OpenedAt, s.Run.LastEffect, s.Run.ResumedAt, in.Progress)
-	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout && !in.Draining {
+	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout+warmUp(s, step) && !in.Draining {
 		return Decision{Verb: Block, Step: step, Blocked: timedOut(s, in, step)}
 	}
 	return Decision{Verb: Wait, Step: step, Why: waitingFor(in, gates.StepKey(step.ID, "done")), Awaits: []string{gates.StepKey(step.ID, "done")}}
-}
-
-// closing ends a step, its after_node hooks first.
-func closing(s record.State, step plan.Step, in Situation) Decision {
-	owed := owedAfter(s, step)
-	switch {
-	case len(owed) == 0:
-		return Decision{Verb: CloseStep, Step: step}
-	case in.Draining:
-		return Decision{Verb: Wait, Step: step, Why: whyStopping}
-	default:
-		return Decision{Verb: Act, Step: step, Actions: owed, Why: "the node's gates pass; running its after_node hook"}
-	}
 }
 
 // ready: the end of a soak also needs its time.

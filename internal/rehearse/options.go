@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 )
 
@@ -41,8 +42,8 @@ func (o *Options) complete(now time.Time) error {
 		return usage("--churn needs at least %d brokers", fewestBrokers)
 	case o.Soak < time.Second || o.Soak > 24*time.Hour:
 		return usage("--soak %s: use 1s to 24h", o.Soak)
-	case o.Roll != "node" && o.Roll != "rack":
-		return usage("--roll %q: use node or rack", o.Roll)
+	case o.Roll != "node" && o.Roll != "rack" && o.Roll != config.Adaptive:
+		return usage("--roll %q: use node, rack or adaptive", o.Roll)
 	case o.RevertFrom != "" && o.RevertFrom != cluster.Load && o.RevertFrom != cluster.Hybrid && o.RevertFrom != cluster.DualWrite && !o.installs(o.RevertFrom):
 		return usage("--revert-from %q: use load, hybrid or dual-write; with --from, you can also use none, software or upgrade", o.RevertFrom)
 	case !version39.MatchString(o.Kafka):
@@ -77,7 +78,7 @@ func emptyFolder(dir string) error {
 
 // perRack spreads brokers over three racks when racks are rolled.
 func (o Options) perRack() int {
-	if o.Roll != "rack" {
+	if o.Roll != "rack" && o.Roll != config.Adaptive {
 		return 1
 	}
 	return max(1, (o.Brokers+2)/3)

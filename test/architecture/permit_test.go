@@ -94,7 +94,7 @@ func TestPermit_GuardsEveryDisruptiveRequest(t *testing.T) {
 func TestPermit_EveryActionKindIsClassified(t *testing.T) {
 	withoutPermit := strings.Fields(`write format start create-topic delete-topic verify-canary save-image await-dual-write save-final-image
 		archive enable disable create-states save-znodes elect-preferred metadata-write freeze thaw dry-run before-node after-node
-		find-software install last-backup validate-features save-log-levels log-old-requests restore-log-levels create-meta convert-meta unregister`)
+		find-software install last-backup validate-features save-log-levels log-old-requests restore-log-levels create-meta convert-meta unregister return-leaders`)
 	kinds := 0
 	for _, f := range sources(t) {
 		if f.pkg != "internal/phases/plan" {

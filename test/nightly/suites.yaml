@@ -214,6 +214,18 @@ suites:
     tests:
       - TestLargeMetadata_MigratesDrillsComparesAndReverts
 
+  - name: load-budget
+    covers: [internal/engine/observe, internal/engine/orchestrate, internal/kafka/canary, internal/kafka/kafkaread, internal/zkread]
+    package: test/lab
+    tests:
+      - TestLoadBudget_HoldsDuringARestartAt200000Partitions
+
+  - name: adaptive
+    covers: [engine, internal/revert, internal/kafka/canary, internal/kafka/kafkaadmin]
+    package: test/lab
+    tests:
+      - TestAdaptive_TwelveBrokersAgainstOneAtATime
+
   - name: full-sync
     covers: [engine, internal/engine/status, internal/kafka/kraftlog]
     package: test/lab

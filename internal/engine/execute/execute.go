@@ -193,7 +193,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 		return e.verifyCanary(ctx)
 	case plan.SaveZnodes:
 		return e.saveZnodes(ctx, t)
-	case plan.ElectPreferred:
+	case plan.ElectPreferred, plan.ReturnLeaders:
 		return e.elect(ctx, t)
 	case plan.RunDrill:
 		return e.drill(ctx, t)
@@ -240,7 +240,7 @@ func (e *Executor) Probe(ctx context.Context, t Task) (Probed, string, error) {
 		return e.probeZnodes(ctx)
 	case plan.RunDrill:
 		return ProbedNotDone, "the service stopped during the drill: the node is started again, and the drill is repeated when its gates pass", nil
-	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.VerifyCanary, plan.CreateMeta, plan.ConvertMeta, plan.Unregister,
+	case plan.CreateTopic, plan.DeleteTopic, plan.SaveZnodes, plan.ElectPreferred, plan.ReturnLeaders, plan.VerifyCanary, plan.CreateMeta, plan.ConvertMeta, plan.Unregister,
 		plan.CreateStates, plan.SaveImage, plan.AwaitDualWrite, plan.SaveFinalImage, plan.Archive, plan.Enable, plan.Disable, plan.MetadataWrite,
 		plan.FindSoftware, plan.Install, plan.RaiseFeature, plan.LastBackup, plan.StopZooKeeper,
 		plan.ValidateFeatures, plan.SaveLogLevels, plan.LogOldRequests, plan.RestoreLogLevels,

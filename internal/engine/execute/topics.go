@@ -8,6 +8,7 @@ import (
 
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/kafkaadmin"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/zkread/znodebackup"
 )
@@ -58,7 +59,11 @@ func (e *Executor) verifyCanary(ctx context.Context) (Result, error) {
 func (e *Executor) elect(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, topicLimit)
 	defer cancel()
-	done, err := kafkaadmin.ElectPreferred(limited, e.cluster, t.NotPreferred)
+	elect := kafkaadmin.ElectPreferred
+	if t.Action.Kind == plan.ReturnLeaders {
+		elect = kafkaadmin.ReturnLeaders
+	}
+	done, err := elect(limited, e.cluster, t.NotPreferred)
 	if err != nil {
 		return Result{}, err
 	}

@@ -16,8 +16,6 @@ import (
 const (
 	minISRSource = "min.insync.replicas through brokers"
 	minISREvery  = time.Minute
-	// minISRPatience lets an election pass before every topic is described. Gates accept two minutes.
-	minISRPatience = 90 * time.Second
 	// maxDescribed bounds DescribeConfigs, which costs a ZooKeeper-mode broker one ZooKeeper request for each topic.
 	maxDescribed = 100
 )
@@ -30,13 +28,10 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 	if !want.MinISR || ctx.Err() != nil {
 		return
 	}
-	metadata, stored, every := s.Metadata, o.configStore(s), minISREvery
-	if stored == nil {
-		every = minISRPatience
-	}
+	metadata, stored := s.Metadata, o.configStore(s)
 	var first <-chan struct{}
-	if !want.Headless {
-		first = o.minISR.refresh(ctx, o, minISRSource, every, scanLimit, func(ctx context.Context) (map[string]int, error) {
+	if !want.Headless || !o.minISR.answer(minISRSource, s.Begun).Known() {
+		first = o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, func(ctx context.Context) (map[string]int, error) {
 			md, known := metadata.Get()
 			if !known {
 				return nil, errors.New(metadata.Cause())
@@ -47,10 +42,10 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 	o.collect(ctx, s, []read{taken(o, &o.minISR, minISRSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]int]) { s.MinISR = f })})
 }
 
-// configStore reads the source of truth for topic configs. It is nil if that source is unknown.
+// configStore reads the source of truth for topic configs. It is nil if only the brokers can tell.
 func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicConfigs, error) {
-	log, readLog := s.Log.Get()
-	holder, _ := s.Holder.Get()
+	log, _ := s.Log.Get()
+	registered, _ := s.Registered.Get()
 	switch {
 	case log.Rules():
 		return func(context.Context) (topicConfigs, error) {
@@ -60,7 +55,7 @@ func (o *Observer) configStore(s *facts.Snapshot) func(context.Context) (topicCo
 			}
 			return out, nil
 		}
-	case readLog || holder.Present && !holder.KRaft():
+	case len(registered) > 0: // these brokers would answer from ZooKeeper too
 		return o.sources.zk.topicConfigs
 	default:
 		return nil

@@ -33,21 +33,21 @@ func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
 	delete(current, "t901")
 	delete(image.Topics, "t901")
 
-	kraft := facts.Holder{Present: true, ID: 3002, KRaftEpoch: new(int32(4))}
+	zkBrokers := []facts.Registration{{ID: 1}}
 	for name, c := range map[string]struct {
-		holder    facts.Holder
+		brokers   []facts.Registration
 		inZK      topicConfigs
 		logErr    error
 		described int
 	}{
-		"ZooKeeper":    {facts.Holder{Present: true, ID: 1, Ephemeral: true}, current, errors.New("no quorum"), maxDescribed + 1},
-		"metadata log": {kraft, outdated, nil, maxDescribed + 1},
-		"unknown":      {kraft, outdated, errors.New("no quorum"), topics},
+		"ZooKeeper":    {zkBrokers, current, errors.New("no quorum"), maxDescribed + 1},
+		"metadata log": {zkBrokers, outdated, nil, maxDescribed + 1},
+		"unknown":      {nil, outdated, errors.New("no quorum"), topics},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s, described := healthy(), 0
-				s.brokers.metadata, s.zk.holder, s.zk.topicConfigs = says(md), says(c.holder), says(c.inZK)
+				s.brokers.metadata, s.zk.registered, s.zk.topicConfigs = says(md), says(c.brokers), says(c.inZK)
 				s.controllers.log = func(_ context.Context, leader int32, q facts.Quorum) (facts.Log, error) {
 					return facts.Log{Leader: leader, Epoch: q.Epoch, Image: image}, c.logErr
 				}
@@ -60,7 +60,7 @@ func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
 					return out, nil
 				}
 				o := newObserver(threeAndThree(), Deps{}, s)
-				got, _ := o.Round(t.Context(), Want{MinISR: true, Log: true}).MinISR.Get()
+				got, _ := o.Round(t.Context(), Want{MinISR: true, Log: true, Headless: true}).MinISR.Get()
 				if !maps.Equal(got, want) || described != c.described {
 					t.Errorf("described %d topics, want %d; %d values, of which t500=%d, t900=%d, t901=%d", described, c.described, len(got), got["t500"], got["t900"], got["t901"])
 				}

@@ -176,6 +176,8 @@ func (x *runner) record(ctx context.Context, p performed) {
 	case !p.looked:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: p.err == nil, Detail: detailOf(p), Unclean: p.result.Unclean, Blob: p.result.Blob,
 			Records: p.result.Records, NotBegun: errors.Is(p.err, execute.ErrNotBegun), Disconnected: execute.Disconnected(p.err), MayArrive: p.result.MayArrive})
+	case p.action.Kind.BestEffort(): // the gates that allowed it may no longer pass
+		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, Detail: "a service restart interrupted it, and it is not repeated"})
 	case p.probe == execute.ProbedDone:
 		x.outcome(p, record.Outcome{Step: p.step, Action: p.action.ID, OK: true, Detail: "already done: " + p.detail, Probed: true})
 	case p.probe == execute.ProbedNotDone:

@@ -36,7 +36,9 @@ func (e *evaluator) canaryPace() canary.Pace {
 	step, _ := s.OpenStep()
 	p := canary.Pace{Resting: s.Run == nil || step.Kind == plan.SoakEnd}
 	stats, _ := e.Snapshot.CanaryStats.Get()
-	awaited := slices.Contains(step.Done, gates.MetadataWrite) && stats.MarkerAt.Before(s.Run.OpenedAt)
+	// One write is due at once for a gate, and one measures the time without a controller.
+	awaited := slices.Contains(step.Done, gates.MetadataWrite) && stats.MarkerAt.Before(s.Run.OpenedAt) ||
+		e.Judgement.Sync.Running() && stats.MarkerAt.Before(e.Judgement.Sync.Begun)
 	if s.Phase.Index() < cluster.DualWrite.Index() && !awaited {
 		p.Metadata = writeGapPerBroker * time.Duration(len(e.rec.inv.Brokers))
 	}

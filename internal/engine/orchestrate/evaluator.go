@@ -30,6 +30,7 @@ type evaluator struct {
 	judged   uint64 // state.Seq that Judgement was made for
 	offer    offer
 	progress progress
+	meter    restartorder.Meter
 	pulse    quorum.Pulse
 	planned  planned
 	kept     *kraftlog.Image // what the metadata log held last, for a revert
@@ -66,6 +67,7 @@ func (e *evaluator) see(s facts.Snapshot, now time.Time) {
 		e.progress.follow(nil, time.Time{})
 	}
 	e.progress.see(s, now)
+	e.meter.See(e.rec.state, s)
 	e.LogsLoaded = e.progress.batch.loadedAt
 	e.checkPlanFit(s)
 	e.keep(s)
@@ -81,7 +83,10 @@ func (e *evaluator) judge() {
 	view := e.view(now)
 	j, memory := gates.Judge(e.memory, view, e.sets())
 	view.Memory = memory
-	if e.Ahead = restartorder.GoesAhead(e.rec.state, e.rec.inv, view, j); e.Ahead.Step != "" {
+	if e.Ahead.With = restartorder.Widen(e.rec.state, e.rec.live, view); e.Ahead.With == nil {
+		e.Ahead = restartorder.GoesAhead(e.rec.state, e.rec.inv, view, j)
+	}
+	if e.Ahead.Step != "" || e.Ahead.With != nil {
 		j, memory = gates.Judge(e.memory, e.view(now), e.sets())
 	}
 	j.At = e.Snapshot.Begun

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -88,6 +89,9 @@ func shape(seed uint64) simcluster.Options {
 	}
 	if seed%7 == 3 { // so many that some have nothing to do with a broker that is behind
 		o.Brokers, o.ByRack = 9, false
+	}
+	if seed%4 == 1 && !o.ByRack { // on a small cluster, this only adds the election after each batch
+		o.Roll = config.Roll{Batch: config.Adaptive, MaxNodes: 3}
 	}
 	return o
 }

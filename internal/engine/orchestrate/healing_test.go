@@ -43,6 +43,19 @@ func injectBefore(t *testing.T, action string, fault func(*simcluster.Cluster), 
 	})
 }
 
+// simulate runs a test in virtual time, and fails it if a rule of the simulator is broken.
+func simulate(t *testing.T, o simcluster.Options, test func(*healing)) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &healing{t: t, store: simcluster.NewStore(), c: simcluster.New(o)}
+		h.run = begin(t, h.c, h.store, afterEntry, nil)
+		defer func() { h.end() }()
+		test(h)
+		if broken := h.c.Violations(); len(broken) > 0 {
+			t.Errorf("rules were broken: %v", broken)
+		}
+	})
+}
+
 func (h healing) reach(good func(status.Status) bool) status.Status {
 	h.t.Helper()
 	ok, last := h.attend(2*time.Hour, good, func(s status.Status) deed {

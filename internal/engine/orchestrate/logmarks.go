@@ -3,6 +3,7 @@ package orchestrate
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
@@ -141,7 +142,8 @@ func (x *runner) markStep(ctx context.Context, step plan.Step) (cursors map[int3
 	var marks logMarks
 	now := x.deps.Now()
 	if !now.Before(x.markRetry.next) {
-		marks, ready = x.marks.get(ctx, x.deps.Log.With("cluster", x.cfg.Name), step.ID, x.rec.state.Left(step.Batch), beside)
+		key := fmt.Sprint(step.ID, step.Batch) // an adaptive batch can change until it opens
+		marks, ready = x.marks.get(ctx, x.deps.Log.With("cluster", x.cfg.Name), key, x.rec.state.Left(step.Batch), beside)
 	}
 	if ready && marks.err == nil {
 		x.markRetry = markRetry{}

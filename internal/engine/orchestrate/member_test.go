@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"migrator/internal/engine/orchestrate"
@@ -20,16 +19,10 @@ import (
 // withFourBrokers runs a test on four brokers whose soak has lasted for a minute.
 func withFourBrokers(t *testing.T, test func(*healing)) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		h := &healing{t: t, store: simcluster.NewStore(),
-			c: simcluster.New(simcluster.Options{Seed: 1, Brokers: 4, Soak: 4 * time.Minute, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 2}}})}
-		h.run = begin(t, h.c, h.store, afterEntry, nil)
-		defer func() { h.end() }()
+	o := simcluster.Options{Seed: 1, Brokers: 4, Soak: 4 * time.Minute, Topics: []simcluster.Topic{{Name: "orders", Partitions: 4, Replicas: 3, MinISR: 2}}}
+	simulate(t, o, func(h *healing) {
 		h.reach(func(s status.Status) bool { return s.Soak != nil && s.Soak.ElapsedSeconds > 60 })
 		test(h)
-		if broken := h.c.Violations(); len(broken) > 0 {
-			t.Errorf("rules were broken: %v", broken)
-		}
 	})
 }
 

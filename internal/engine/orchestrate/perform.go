@@ -8,6 +8,7 @@ import (
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
+	"migrator/internal/phases/restartorder"
 )
 
 // perform carries out one decision. It answers true when the state changed and
@@ -82,7 +83,8 @@ func (x *runner) open(ctx context.Context, step plan.Step, why string) bool {
 			return false
 		}
 	}
-	return x.rec.append(record.KindOpened, service, record.Body{Opened: &record.Opened{Step: step.ID, Baseline: baseline,
+	x.eval.meter = restartorder.Begin(x.eval.Snapshot)
+	return x.rec.append(record.KindOpened, service, record.Body{Opened: &record.Opened{Step: step.ID, With: x.eval.Ahead.With, Baseline: baseline,
 		Verdicts: x.eval.seenVerdicts(gates.StepKey(step.ID, "before")), Why: why}})
 }
 
@@ -99,7 +101,7 @@ func (x *runner) closeStep(step plan.Step) bool {
 	if step.Kind == plan.Adopt && !x.rec.append(record.KindAdopted, service, record.Body{}) {
 		return false
 	}
-	done := record.StepDone{Step: step.ID, Verdicts: x.eval.seenVerdicts(gates.StepKey(step.ID, "done"))}
+	done := record.StepDone{Step: step.ID, Load: x.eval.meter.Load(x.rec.state), Verdicts: x.eval.seenVerdicts(gates.StepKey(step.ID, "done"))}
 	if step.Kind == plan.Compare {
 		znode, _ := x.eval.Snapshot.Migration.Get() // the gate stores-agree has just used it
 		done.Compared = cmp.Or(znode.Offset, new(int64(0)))

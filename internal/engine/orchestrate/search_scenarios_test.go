@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -48,6 +49,7 @@ func searchScenarios() []*scenario {
 	return []*scenario{
 		{name: "provision", plan: "initial", kind: plan.Provision, stopsNothing: true},
 		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
+		{name: "adaptive-batch", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Brokers: 6, Roll: config.Roll{Batch: config.Adaptive, WarmUp: 4 * time.Second}}},
 		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
 		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
 		{name: "long-sync", plan: "dual-write", kind: plan.DrillStep, options: simcluster.Options{Size: facts.ZKSize{Users: 1500, Read: time.Millisecond, Write: 2 * time.Millisecond}}},
@@ -133,6 +135,7 @@ func (s *scenario) opens(running plan.Plan, b record.Body) (plan.Step, bool) {
 	if b.Opened == nil || running.Called() != s.plan {
 		return plan.Step{}, false
 	}
+	running, _ = running.Join(b.Opened.Step, b.Opened.With)
 	step, _ := running.Step(b.Opened.Step)
-	return step, step.Kind == s.kind
+	return step, step.Kind == s.kind && (step.MaxBatch == 0 || len(step.Batch) > 1)
 }

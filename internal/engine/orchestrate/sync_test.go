@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"migrator/internal/engine/orchestrate"
@@ -20,17 +19,9 @@ import (
 // withManyUsers runs a test on a cluster where Kafka reads silently for more than 30 s, and syncs for minutes.
 func withManyUsers(t *testing.T, test func(*healing)) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		h := &healing{t: t, store: simcluster.NewStore(), c: simcluster.New(simcluster.Options{Seed: 1, Soak: 2 * time.Minute,
-			Topics: []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}},
-			Size:   facts.ZKSize{Users: 20_000, ACLResources: 20_000, Read: time.Millisecond, Write: 2 * time.Millisecond}})}
-		h.run = begin(t, h.c, h.store, afterEntry, nil)
-		defer func() { h.end() }()
-		test(h)
-		if broken := h.c.Violations(); len(broken) > 0 {
-			t.Errorf("rules were broken: %v", broken)
-		}
-	})
+	simulate(t, simcluster.Options{Seed: 1, Soak: 2 * time.Minute,
+		Topics: []simcluster.Topic{{Name: "orders", Partitions: 3, Replicas: 3, MinISR: 2}},
+		Size:   facts.ZKSize{Users: 20_000, ACLResources: 20_000, Read: time.Millisecond, Write: 2 * time.Millisecond}}, test)
 }
 
 // reachQuietly fails the test for an alert or a block on the way.

@@ -45,10 +45,23 @@ func eta(in Input) *float64 {
 		if in.State.Run != nil && st.ID == in.State.Run.Open && st.Kind != plan.SoakEnd {
 			spent = in.Now.Sub(in.State.Run.OpenedAt).Seconds()
 		}
-		total += max(*sec-spent, 0)
+		total += max(*sec-spent, 0) / float64(expectedBatch(in.State.Run, st))
 	}
 	total += catchUpTime(in).Seconds()
 	return &total
+}
+
+// expectedBatch is the number of steps that share the time of this one. A limit that has stopped growing replaces the forecast.
+func expectedBatch(run *record.Run, step plan.Step) int {
+	size := max(step.ExpectedBatch, 1)
+	switch {
+	case run == nil || size == 1:
+	case step.ID == run.Open:
+		return 1
+	case run.LastLoad(step.Mode).Why != "":
+		return min(size, run.LastLoad(step.Mode).Limit)
+	}
+	return size
 }
 
 // catchUpTime is how long the backlog takes at its present rate; 0 unless it is shrinking.

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/phases/diffgroup"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 	"migrator/internal/phases/schedule"
 	"migrator/internal/quorum"
@@ -138,6 +139,8 @@ type Node struct {
 	Absent      record.Absence `json:"absent,omitempty"`  // set with Lost, if the broker was not added yet or was removed
 	Restore     string         `json:"restore,omitempty"` // somebody changed its file: where the service offers what it was
 	Idle        bool           `json:"idle"`              // it need not run now: not set up yet, being restarted, or stopped for good
+
+	CanaryLatencyMS float64 `json:"canary_latency_ms,omitempty"` // of its last produce requests to this broker
 }
 
 // Replicas counts the partition replicas of a broker.
@@ -221,6 +224,8 @@ type Plan struct {
 	Approval bool          `json:"needs_approval"`
 	Timing   string        `json:"timing,omitempty"` // its change window, and what happens if it overruns
 	Steps    []StepView    `json:"steps"`
+	// Choices are set only by `migrator plan`.
+	Choices []planner.Choice `json:"batch_choices,omitempty"`
 }
 
 // DiffGroups groups the nodes that get the same change.

@@ -32,6 +32,8 @@ func nodeOf(in *Input, n cluster.Node, replicas map[int32]Replicas) Node {
 	if api, _ := in.Snapshot.API[n.ID].Get(); in.Config.Journey() {
 		out.Kafka = api.Series
 	}
+	canary, _ := in.Snapshot.CanaryStats.Get()
+	out.CanaryLatencyMS = float64(canary.Latency[n.ID].Microseconds()) / 1000
 	out.Registered = registered(&in.Snapshot, n)
 	leader, hasLeader := in.leader.Get()
 	if hasLeader {
@@ -306,6 +308,8 @@ func stepView(s record.State, st plan.Step) StepView {
 		switch {
 		case act.Running:
 			out.State = "running"
+		case act.OK && act.Failures > 0: // best effort, so the step continues
+			out.State, out.Error = "failed", act.Detail
 		case act.OK:
 			out.State = "done"
 		case act.Failed:

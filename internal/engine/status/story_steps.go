@@ -14,6 +14,9 @@ func restartDetail(in Input, step plan.Step) string {
 	if len(stillStopping(in, step)) > 0 {
 		return "controlled shutdown is in progress"
 	}
+	if left := in.Decision.WarmUp; left > 0 {
+		return "the batch is in the ISR, and warms up for another " + long(left) + " before it gets its leaders back"
+	}
 	if text := loadingLogs(&in); text != "" {
 		return text
 	}
@@ -22,6 +25,9 @@ func restartDetail(in Input, step plan.Step) string {
 	}
 	if slices.ContainsFunc(in.State.Accepted, func(a gates.Acceptance) bool { return a.Gate == gates.ISRWithout }) {
 		return "an operator has overridden the ISR gate, so the accepted partitions may be offline or reject writes until this restart ends"
+	}
+	if last := in.State.Run.LastLoad(step.Mode); last.Why != "" {
+		return fmt.Sprintf("the batch size is limited to %d, because %s", last.Limit, last.Why)
 	}
 	return ""
 }

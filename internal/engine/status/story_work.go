@@ -83,7 +83,7 @@ func about(p plan.Plan) string {
 		if st.Expected == nil {
 			return ""
 		}
-		total += *st.Expected
+		total += st.Share()
 	}
 	return ", about " + long(time.Duration(total)*time.Second)
 }
@@ -190,7 +190,7 @@ func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 		return 0, 0, false
 	}
 	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(*step.Expected*float64(time.Second))
-	return spent, usual, usual > 0 && spent > max(2*usual, patience) && !stillLoading(&in) && !delayedBySync(&in)
+	return spent, usual, usual > 0 && spent > max(2*usual, patience) && in.Decision.WarmUp == 0 && !stillLoading(&in) && !delayedBySync(&in)
 }
 
 // nodeList names up to three nodes, and counts more.

@@ -97,7 +97,7 @@ func propertiesFiles(entries []journal.Entry, fetch func(string) ([]byte, error)
 // as the last finished write left them.
 func writes(entries []journal.Entry) ([]FileSums, error) {
 	out := []FileSums{}
-	var now plan.Plan
+	var now, suspended plan.Plan
 	for _, e := range entries {
 		var body record.Body
 		if len(e.Body) == 0 {
@@ -106,8 +106,13 @@ func writes(entries []journal.Entry) ([]FileSums, error) {
 		if err := json.Unmarshal(e.Body, &body); err != nil {
 			return nil, fmt.Errorf("journal entry %d (%s): %w", e.Seq, e.Kind, err)
 		}
-		if body.Approved != nil {
-			now = body.Approved.Plan
+		switch kind := record.Kind(e.Kind); {
+		case body.Approved != nil:
+			now, suspended = body.Approved.Plan, now
+		case now.Member != nil && (kind == record.KindPlanDone || kind == record.KindPlanVoid):
+			now = suspended
+		case body.Opened != nil:
+			now, _ = now.Join(body.Opened.Step, body.Opened.With) // the replay checks the entry
 		}
 		if body.Outcome == nil || !body.Outcome.OK {
 			continue

@@ -33,7 +33,8 @@ func (b *builder) open(before record.State, o record.Opened, at time.Time) {
 	if before.Run == nil {
 		return
 	}
-	planned, ok := before.Run.Plan.Step(o.Step)
+	joined, _ := before.Run.Plan.Join(o.Step, o.With) // the replay has checked the entry
+	planned, ok := joined.Step(o.Step)
 	if !ok {
 		return
 	}

@@ -35,8 +35,8 @@ func Limits(maxUnavailable time.Duration) Values {
 func Take(l Input, since time.Time) Sample {
 	out := Sample{At: l.Now, Plan: PlanOf(l.State), Values: Values{}, Marks: Marks(l.State, since)}
 	if c, ok := l.Snapshot.CanaryStats.Get(); ok && l.Client {
-		out.Values[Write] = ms(longest(c.Waits, c.Stall, l.Before))
-		out.Values[MetadataWrite] = ms(longest(c.MetadataWaits, c.MetadataStall, l.Before))
+		out.Values[Write] = ms(facts.LongestWait(c.Waits, c.Stall, l.Before))
+		out.Values[MetadataWrite] = ms(facts.LongestWait(c.MetadataWaits, c.MetadataStall, l.Before))
 	}
 	if behind, ok := zooKeeperBehind(l); ok {
 		out.Values[Behind] = float64(behind)
@@ -79,17 +79,6 @@ func zooKeeperBehind(l Input) (int64, bool) {
 		return 0, false
 	}
 	return z.Behind(leader.HighWatermark)
-}
-
-// longest of the waits that ended since then, and of the one that lasts now. Each counts
-// whole, however long ago it began.
-func longest(ended []facts.Wait, lasts time.Duration, since time.Time) time.Duration {
-	for _, w := range ended {
-		if w.End.After(since) {
-			lasts = max(lasts, w.Took)
-		}
-	}
-	return lasts
 }
 
 // Marks are the restarts and drills that were journalled at a moment or later.

@@ -28,6 +28,7 @@ func (t *builder) step(e record.Event) {
 	b := e.Body
 	switch e.Kind {
 	case record.KindOpened:
+		t.plan, _ = t.plan.Join(e.Body.Opened.Step, e.Body.Opened.With) // without its plan, the step is shown by its ID
 		t.begin(e, b.Opened.Step)
 	case record.KindIntent:
 		if t.open == nil { // it goes on after a retry: a line of its own
@@ -43,6 +44,9 @@ func (t *builder) step(e record.Event) {
 			t.begin(e, b.StepDone.Step)
 		}
 		t.tell(e.Time)
+		if load := e.Body.StepDone.Load; load != nil && load.Why != "" {
+			t.acts[t.open.act].Detail += fmt.Sprintf("; next batch size at most %d: %s", load.Limit, load.Why)
+		}
 		t.acts[t.open.act].End, t.open = Done, nil
 	default: // no other entry is of a step
 	}

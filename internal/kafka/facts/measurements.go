@@ -97,3 +97,13 @@ func (c Client) Shown() Felt {
 }
 
 func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+
+// LongestWait compares the current wait with those that have ended since a time. Each counts in full.
+func LongestWait(ended []Wait, current time.Duration, since time.Time) time.Duration {
+	for _, w := range ended {
+		if w.End.After(since) {
+			current = max(current, w.Took)
+		}
+	}
+	return current
+}

@@ -34,13 +34,23 @@ type Election struct {
 // ElectPreferred elects the preferred leader of every partition but those in
 // except ("topic-partition", such as were led by another replica on purpose).
 func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Election, error) {
+	return electWhere(ctx, cluster, except, func(kadm.PartitionDetail) bool { return true })
+}
+
+// ReturnLeaders is ElectPreferred for only the partitions that one broker reports with another
+// leader. That is cheap enough for every batch, but misses what the broker has not heard yet.
+func ReturnLeaders(ctx context.Context, cluster Cluster, except []string) (Election, error) {
+	return electWhere(ctx, cluster, except, func(p kadm.PartitionDetail) bool { return len(p.Replicas) > 0 && p.Leader != p.Replicas[0] })
+}
+
+func electWhere(ctx context.Context, cluster Cluster, except []string, match func(kadm.PartitionDetail) bool) (Election, error) {
 	e := Election{timedOut: map[partition]bool{}}
 	client, err := cluster.NewClient()
 	if err != nil {
 		return e, err
 	}
 	defer client.Close()
-	wanted, err := partitionsExcept(ctx, client, except)
+	wanted, err := partitionsExcept(ctx, client, except, match)
 	if err != nil {
 		return e, fmt.Errorf("elect preferred leaders: %w", err)
 	}
@@ -142,8 +152,8 @@ func (e *Election) checkTimedOut(ctx context.Context, client *kgo.Client) error 
 
 var errNotElected = errors.New("the election timed out, and the leader has not changed")
 
-// partitionsExcept lists every partition without the excepted ones, by topic.
-func partitionsExcept(ctx context.Context, client *kgo.Client, except []string) ([]partition, error) {
+// partitionsExcept lists the matching partitions without the excepted ones, by topic.
+func partitionsExcept(ctx context.Context, client *kgo.Client, except []string, match func(kadm.PartitionDetail) bool) ([]partition, error) {
 	md, err := kadm.NewClient(client).Metadata(ctx)
 	if err != nil {
 		return nil, err
@@ -155,7 +165,7 @@ func partitionsExcept(ctx context.Context, client *kgo.Client, except []string) 
 	var wanted []partition
 	for _, t := range md.Topics.Sorted() {
 		for _, p := range t.Partitions.Sorted() {
-			if !left[fmt.Sprintf("%s-%d", p.Topic, p.Partition)] {
+			if match(p) && !left[fmt.Sprintf("%s-%d", p.Topic, p.Partition)] {
 				wanted = append(wanted, partition{p.Topic, p.Partition})
 			}
 		}

@@ -77,6 +77,7 @@ const (
 	CreateStates   ActionKind = "create-states"    // create the partition state znodes that the metadata migration left missing
 	SaveZnodes     ActionKind = "save-znodes"
 	ElectPreferred ActionKind = "elect-preferred"
+	ReturnLeaders  ActionKind = "return-leaders" // the same election, after one batch
 	RunDrill       ActionKind = "drill"
 	Kill           ActionKind = "kill"           // a person's part of a crash drill, never a plan's action
 	MetadataWrite  ActionKind = "metadata-write" // until one is accepted: a controller acts again
@@ -104,6 +105,13 @@ func (k ActionKind) Hook() bool {
 	return k == FreezeHook || k == ThawHook || k == DryRunHook || k == BeforeNode || k == AfterNode
 }
 
+// Closing reports that an action runs only once the gates after its step pass.
+func (k ActionKind) Closing() bool { return k == AfterNode || k == ReturnLeaders }
+
+// BestEffort reports that an action is tried once, and that its step continues after a failure. The
+// next election makes up for a failed one, and a revert must not depend on any.
+func (k ActionKind) BestEffort() bool { return k == ReturnLeaders }
+
 // HookStage comes before every other: the hook before a node's step.
 const HookStage = -1
 
@@ -129,6 +137,8 @@ type Action struct {
 	Server  string `json:"server,omitempty"` // of ZooKeeper, host:port
 	// Deliver describes where a write also puts the configs, if the node's real file is generated.
 	Deliver string `json:"deliver,omitempty"`
+	// Delay is the warm-up before ReturnLeaders.
+	Delay time.Duration `json:"delay,omitempty"`
 }
 
 // Step is one entry: actions on one batch, gates before and after.
@@ -151,6 +161,9 @@ type Step struct {
 	// Expected time in seconds, nil when nothing is known; never part of the digest.
 	Expected *float64 `json:"expected_seconds"`
 	Diffs    []Diff   `json:"diffs"`
+	// MaxBatch lets the step join others, up to this many brokers. ExpectedBatch is the forecast.
+	MaxBatch      int `json:"max_batch,omitempty"`
+	ExpectedBatch int `json:"expected_batch,omitempty"`
 }
 
 // Writes is the hash of what the step leaves in a node's file; empty: it writes none.
@@ -283,6 +296,11 @@ func Goal(name string, phase cluster.Phase) string {
 	}
 }
 
+// Migrates reports that Kafka begins the metadata migration when the plan's last broker has restarted.
+func (p Plan) Migrates() bool {
+	return slices.ContainsFunc(p.Steps, func(s Step) bool { return s.Kind == Copy })
+}
+
 // Step finds a step by id.
 func (p Plan) Step(id string) (Step, bool) {
 	i := slices.IndexFunc(p.Steps, func(s Step) bool { return s.ID == id })
@@ -320,10 +338,12 @@ func (p Plan) Seal() (Plan, error) {
 		Before  []string
 		Done    []string
 		Impact  []string
+
+		MaxBatch int `json:",omitempty"`
 	}
 	steps := make([]digestStep, 0, len(p.Steps))
 	for _, s := range p.Steps {
-		steps = append(steps, digestStep{s.ID, s.Kind, s.Batch, s.Mode, s.Rule, s.Actions, s.Before, s.Done, s.Impact})
+		steps = append(steps, digestStep{s.ID, s.Kind, s.Batch, s.Mode, s.Rule, s.Actions, s.Before, s.Done, s.Impact, s.MaxBatch})
 	}
 	sortRolls(steps, func(s digestStep) (bool, string) { return s.Kind == Roll, s.ID })
 	raw, err := json.Marshal(struct {

@@ -80,7 +80,10 @@ func Lossy(s record.State, m config.Migration, snap facts.Snapshot, contents Con
 			continue
 		}
 		for _, a := range s.Work(step) {
-			if _, broker := slices.BinarySearch(brokers, *a.Node); !broker || a.Kind != plan.Write || s.Run.Actions[a.ID].OK && step.ID == s.Run.Open {
+			if a.Kind != plan.Write {
+				continue
+			}
+			if _, broker := slices.BinarySearch(brokers, *a.Node); !broker || s.Run.Actions[a.ID].OK && step.ID == s.Run.Open {
 				continue
 			}
 			content, err := contents(a.After)

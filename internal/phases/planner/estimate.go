@@ -55,6 +55,9 @@ func (b *Builder) estimateRestart(s *plan.Step) {
 	case m.Windows != nil && first && !b.Back:
 		warn(s, "The change window is chosen by a guess of %.0f s for each restart, which is too little for most brokers. Set roll.restart_time.", *s.Expected)
 	}
+	if len(b.In.Took[s.Kind]) == 0 {
+		s.Expected = new(*s.Expected + b.warmUp().Seconds())
+	}
 	if mixedModes := b.In.Plan.Name == string(cluster.Hybrid) || b.Back && s.Mode == cluster.ZKMigrating; !first || !mixedModes {
 		return
 	}

@@ -69,7 +69,7 @@ func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 		times := 1
 		switch {
 		case s.Kind == plan.Roll && s.Role == cluster.Broker:
-			l.Brokers, times, each = len(m.Inventory().Brokers), len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role)), (restart + proving).Seconds()
+			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.forecast(m, cluster.IDs(m.Inventory().Brokers))), (restart + proving + m.Roll.WarmUp).Seconds()
 		case s.Kind == plan.Roll:
 			times = len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role))
 			l.Controllers += times

@@ -69,6 +69,9 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 		// A broker that is down already comes first: with it down no other may go.
 		return cmp.Or(cmp.Compare(b.down(y), b.down(x)), cmp.Compare(holds(x, holder), holds(y, holder)))
 	})
+	if role == cluster.Broker {
+		b.pace(steps)
+	}
 	for _, s := range steps {
 		b.Add(s)
 	}

@@ -226,8 +226,8 @@ func (s *State) open(o Opened, e Event) error {
 	if s.Run.Open != "" {
 		return fmt.Errorf("step %s is already open", s.Run.Open)
 	}
-	if _, ok := s.Run.Plan.Step(o.Step); !ok {
-		return fmt.Errorf("no step %q in the plan", o.Step)
+	if err := s.Run.join(o); err != nil {
+		return err
 	}
 	s.Run.Open, s.Run.OpenedAt, s.Run.OpenedWhy, s.Run.Baseline = o.Step, e.Time, o.Why, o.Baseline
 	s.Run.OpenedAtOf[o.Step] = e.Time
@@ -282,6 +282,9 @@ func (s *State) end(o Outcome, e Event) error {
 	a.Spared, a.Disconnected = o.NotBegun, o.Disconnected
 	if a.Failures++; o.OK {
 		a.Failures = 0
+	}
+	if slices.ContainsFunc(step.Actions, func(act plan.Action) bool { return act.ID == o.Action && act.Kind.BestEffort() }) {
+		a.OK, a.Failed, a.Spared = true, false, false // Failures keeps the result
 	}
 	if o.MayArrive {
 		s.Run.Unanswered[o.Action] = e.Time
@@ -380,6 +383,9 @@ func (s *State) stepDone(d StepDone, e Event) error {
 		return fmt.Errorf("step %q is not the open step (%q)", d.Step, s.Run.Open)
 	}
 	s.Run.Done[d.Step] = e.Time
+	if d.Load != nil {
+		s.Run.Loads = append(s.Run.Loads, *d.Load)
+	}
 	s.Turns = plan.Join(s.Turns, s.Run.Plan.TurnOf(step)) // not at its approval: what a voided plan never did is no part of this migration
 	if step.Kind == plan.Compare {
 		s.Run.Compared = cmp.Or(d.Compared, new(AnyOffset))

@@ -152,6 +152,8 @@ type Opened struct {
 	Verdicts []Seen         `json:"verdicts"`
 	// Why it goes before a batch whose turn it was; empty in the plan's order.
 	Why string `json:"why,omitempty"`
+	// With are the steps that become part of it, in an adaptive rolling restart.
+	With []string `json:"with,omitempty"`
 }
 
 // Intent precedes every effect.
@@ -219,7 +221,8 @@ type StepDone struct {
 	Step     string `json:"step"`
 	Verdicts []Seen `json:"verdicts"`
 	// Compared is the offset in /migration that the step compare has verified; 0 if it had none.
-	Compared *int64 `json:"compared,omitempty"`
+	Compared *int64     `json:"compared,omitempty"`
+	Load     *BatchLoad `json:"load,omitempty"`
 }
 
 // PlanRef names a plan; Why says why it ended where that is not plain.

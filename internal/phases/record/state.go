@@ -100,6 +100,8 @@ type Run struct {
 	UncleanStops int
 	// Settled are brokers that another plan has removed, or has brought into this plan's mode.
 	Settled []int32
+	// Loads are those of the finished adaptive batches.
+	Loads []BatchLoad
 
 	Plan         plan.Plan
 	Approved     time.Time
@@ -186,7 +188,7 @@ func (s State) clone() State {
 	s.Unpinned = maps.Clone(s.Unpinned)
 	if s.Run != nil {
 		r := *s.Run
-		r.Settled = slices.Clone(r.Settled)
+		r.Settled, r.Loads = slices.Clone(r.Settled), slices.Clone(r.Loads)
 		r.Done = maps.Clone(r.Done)
 		r.OpenedAtOf = maps.Clone(r.OpenedAtOf)
 		r.Actions = maps.Clone(r.Actions)

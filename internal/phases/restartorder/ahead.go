@@ -22,6 +22,8 @@ type Ahead struct {
 	Asks []int32
 	// Own is a batch that could go first once the operator's own command says yes.
 	Own []int32
+	// With are the steps that join the one whose turn it is.
+	With []string
 }
 
 // maxDescribedBatches bounds the batches whose brokers are asked for their settings meanwhile.

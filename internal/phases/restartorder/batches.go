@@ -1,7 +1,7 @@
 // Package restartorder decides in which order a rolling restart takes the nodes. Batches
 // groups them when the plan is built. NextStep picks a batch from the current facts,
 // with the active controller last, and GoesAhead lets a batch pass one that must wait.
-// The package is pure.
+// Widen and Meter size the batches of an adaptive rolling restart. The package is pure.
 package restartorder
 
 import (
@@ -31,7 +31,7 @@ func Batches(m config.Migration, snap facts.Snapshot, role cluster.Role) [][]con
 		}
 		return out
 	}
-	racks := racks(m, snap)
+	racks := Racks(m, snap)
 	slices.SortStableFunc(nodes, func(a, c config.Node) int { return cmp.Compare(racks[a.ID], racks[c.ID]) })
 	if m.Roll.First == "node" && len(nodes) > 0 {
 		out = append(out, nodes[:1])
@@ -48,8 +48,8 @@ func Batches(m config.Migration, snap facts.Snapshot, role cluster.Role) [][]con
 	return out
 }
 
-// racks are as registered where a registration is known, else as configured.
-func racks(m config.Migration, snap facts.Snapshot) map[int32]string {
+// Racks are as registered where a registration is known, else as configured.
+func Racks(m config.Migration, snap facts.Snapshot) map[int32]string {
 	racks := map[int32]string{}
 	for _, n := range m.Inventory().Brokers {
 		racks[n.ID] = n.Rack

@@ -55,7 +55,7 @@ func NextStep(s record.State, snap facts.Snapshot, inv cluster.Inventory, ahead 
 	if i := slices.IndexFunc(later, func(st *plan.Step) bool { return st.ID == ahead.Step }); i >= 0 {
 		return Upcoming{Step: later[i], Before: GatesBefore(s, *later[i]), Why: ahead.Why}
 	}
-	next := Upcoming{Step: free[0], Before: GatesBefore(s, *free[0]), Others: later}
+	next := Upcoming{Step: joined(free[0], later, ahead.With), Before: GatesBefore(s, *free[0]), Others: later}
 	if ahead.Step == "" {
 		next.Why = ahead.Why
 	}

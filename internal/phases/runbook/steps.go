@@ -62,7 +62,7 @@ func (w *writer) rule(r plan.Rule) {
 
 // actions prints the stages of a step in order; within one they may go side by side.
 func (w *writer) actions(i int, s plan.Step) {
-	todo := slices.DeleteFunc(slices.Clone(s.Actions), func(a plan.Action) bool { return a.Kind == plan.AfterNode })
+	todo := slices.DeleteFunc(slices.Clone(s.Actions), func(a plan.Action) bool { return a.Kind.Closing() })
 	if len(s.Actions) == 0 {
 		w.para("This step has no action. Wait until the checks pass.")
 	}
@@ -81,9 +81,16 @@ func (w *writer) actions(i int, s plan.Step) {
 	}
 }
 
-// afterNodes are the hooks that wait for the checks of their step.
+// afterNodes are the actions that wait for the checks of their step.
 func (w *writer) afterNodes(s plan.Step) {
 	for _, a := range s.Actions {
+		if a.Delay > 0 {
+			w.para("Wait %s, so that the brokers warm up.", a.Delay)
+		}
+		if a.Kind == plan.ReturnLeaders {
+			w.para("Unless this is the last restart of the plan load, elect the preferred leaders:")
+			w.code(w.tools.elect())
+		}
 		if a.Kind == plan.AfterNode {
 			w.hook(a)
 		}

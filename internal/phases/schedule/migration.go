@@ -13,7 +13,7 @@ func WithMigration(step plan.Step, p plan.Plan, done map[string]time.Time) plan.
 	i := slices.IndexFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Copy })
 	otherRestart := func(s plan.Step) bool { return s.Kind == plan.Roll && s.ID != step.ID && done[s.ID].IsZero() }
 	if i >= 0 && step.Kind == plan.Roll && !slices.ContainsFunc(p.Steps, otherRestart) {
-		step.Expected = new(Estimate(step, p.Steps[i]).Seconds())
+		step.Expected = new((duration(step) + duration(p.Steps[i])).Seconds())
 	}
 	return step
 }

@@ -39,11 +39,17 @@ const Grace = time.Hour
 func Estimate(steps ...plan.Step) time.Duration {
 	var seconds float64
 	for _, s := range steps {
-		if s.Expected != nil && s.Kind != plan.SoakBegin && s.Kind != plan.SoakEnd && !s.Untimed() {
-			seconds += *s.Expected
+		if s.Kind != plan.SoakBegin && s.Kind != plan.SoakEnd && !s.Untimed() {
+			seconds += s.Share()
 		}
 	}
 	return time.Duration(seconds * float64(time.Second)).Round(time.Second)
+}
+
+// duration is how long one step takes, even if it shares that time with others.
+func duration(s plan.Step) time.Duration {
+	s.ExpectedBatch = 0
+	return Estimate(s)
 }
 
 // First returns the window in which a plan starts if nothing else holds it. With `overrun: wait`,
@@ -54,7 +60,7 @@ func First(w *config.Windows, p plan.Plan, from time.Time) (calendar.Window, err
 	if !ok && w.Waits {
 		need = 0
 		for _, s := range p.Steps {
-			need = max(need, Estimate(s))
+			need = max(need, duration(s))
 		}
 		window, ok = w.Next(from, need)
 	}
@@ -90,7 +96,7 @@ func OfStep(w *config.Windows, step plan.Step, now time.Time) *Hold {
 	if w == nil || step.Kind != plan.DrillStep && !(w.Waits && step.Restarts()) {
 		return nil
 	}
-	window, ok := w.Next(now, Estimate(step))
+	window, ok := w.Next(now, duration(step))
 	if !ok { // a step cannot be split
 		window, ok = w.Next(now, 0)
 	}

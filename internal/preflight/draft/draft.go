@@ -30,6 +30,8 @@ type Cluster struct {
 	Absent    []int32  // brokers that have partitions and do not run
 	Pods      *Pods    // nil unless the brokers are a StatefulSet
 	Notes     []string // what a person should know of the discovery
+
+	AdaptiveBatches int // in a rolling restart with roll.batch: adaptive; 0 if unknown
 }
 
 // Broker is one registration of /brokers/ids.
@@ -78,6 +80,7 @@ func YAML(c Cluster) string {
 	line("      bootstrap: [%s]", strings.Join(quoted(c.Bootstrap), ", "))
 	kafkaLogin(line, c.Kafka)
 	quorum(line, c)
+	c.roll(line)
 	if c.Pods != nil {
 		c.podNodes(line)
 		return b.String()

@@ -76,7 +76,7 @@ func checkUnsuitableSets(l *look) {
 		if !slices.Equal(slices.Sorted(slices.Values(listed)), slices.Sorted(slices.Values(seen.Pods))) {
 			l.found(s.where(), fmt.Sprintf("it has %d pods, but migrations.yaml lists %s", len(seen.Pods), some(listed)), "List exactly the pods of the StatefulSet.")
 		}
-		if seen.Ordered && (!broker || l.s.Migration.Roll.Batch == "rack") {
+		if seen.Ordered && (!broker || slices.Contains([]string{"rack", config.Adaptive}, l.s.Migration.Roll.Batch)) {
 			l.found(s.where(), "with podManagementPolicy: OrderedReady, only one pod can be stopped at a time", "Use roll.batch: node for such brokers, and podManagementPolicy: Parallel for the controllers.")
 		}
 	}

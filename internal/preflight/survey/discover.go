@@ -47,6 +47,8 @@ func Discover(ctx context.Context, z config.ZooKeeper, k config.Kafka) (draft.Cl
 	topics, err := zk.Topics(ctx, nil)
 	if err != nil {
 		c.Notes = append(c.Notes, "cannot check for partitions on stopped brokers: "+err.Error())
+	} else {
+		c.AdaptiveBatches = adaptiveBatches(c.Brokers, topics)
 	}
 	if c.Absent = absent(list, topics); len(c.Absent) > 0 {
 		c.Notes = append(c.Notes, c.Missing())

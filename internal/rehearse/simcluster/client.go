@@ -20,6 +20,8 @@ type client struct {
 	quiet   bool // no metadata writes
 	run     int
 	stats   canary.Stats
+
+	headroom int // see LimitHeadroom
 }
 
 func (c *Cluster) startClient() error {
@@ -119,7 +121,7 @@ func (c *Cluster) clientFact(begun time.Time) facts.Fact[facts.Canary] {
 	default:
 		stall = c.now.Sub(s.LastAck)
 	}
-	return facts.Known(facts.Canary{Client: s.Client, Stall: stall, LastAck: s.LastAck, MetadataStall: metadata, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits, MarkerKey: s.LastMetadataWrite.Key,
+	return facts.Known(facts.Canary{Client: s.Client, Latency: c.latency(), Stall: stall, LastAck: s.LastAck, MetadataStall: metadata, Waits: s.ProduceWaits, MetadataWaits: s.MetadataWaits, MarkerKey: s.LastMetadataWrite.Key,
 		MarkerValue: s.LastMetadataWrite.Value, MarkerAt: s.LastMetadataWrite.At}, "canary", begun)
 }
 

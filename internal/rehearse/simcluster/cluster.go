@@ -33,6 +33,8 @@ type Options struct {
 	LogCommands bool          // a command brings each node's log: what it said before a life of the service is lost
 	Manual      []int32       // nodes that a person drives
 	ByRack      bool          // the brokers of a rack restart together
+	Roll        config.Roll   // replaces the default
+	Spread      float64       // the standard deviation of the logarithm of Restart
 	Racks       int           // 0: three
 	From        string        // the version at the beginning of a journey to 4.x; empty: none
 	To          string        // the version at its end; empty: the newest
@@ -52,10 +54,13 @@ type Topic struct {
 	Partitions int
 	Replicas   int
 	MinISR     int
+	Step       int // between the brokers of a partition; 0: they are neighbors
 }
 
 // Cluster is the whole world outside the service.
 type Cluster struct {
+	spread float64 // see Options
+
 	mu                 sync.Mutex
 	cfg                config.Migration
 	id                 string
@@ -113,7 +118,7 @@ func New(o Options) *Cluster {
 	c := &Cluster{cfg: o.migration(), id: cmp.Or(o.ClusterID, defaultClusterID), speed: o.Speed, slow: o.Reading, restart: o.Restart, source: source, rng: rand.New(source), now: time.Now(),
 		nodes: map[int32]*node{}, topics: map[string]*topic{}, catching: map[follower]bool{}, recent: kraftlog.Changes{Tracked: true},
 		hooks: hooks{aside: map[int32]bool{}, fails: map[string]int{}}}
-	c.size = o.Size
+	c.size, c.spread = o.Size, o.Spread
 	c.copyTime, c.hookTime = cmp.Or(o.CopyTime, copyTime), cmp.Or(o.HookTime, hookTime)
 	c.zk = newZooKeeper()
 	c.quorum = newQuorum()
@@ -151,7 +156,7 @@ func (o Options) withDefaults() Options {
 		o.Racks = 3
 	}
 	if o.Topics == nil {
-		o.Topics = []Topic{{"orders", 6, 3, 2}, {"payments", 3, 3, 2}, {"scratch", 1, 1, 1}}
+		o.Topics = []Topic{{Name: "orders", Partitions: 6, Replicas: 3, MinISR: 2}, {Name: "payments", Partitions: 3, Replicas: 3, MinISR: 2}, {Name: "scratch", Partitions: 1, Replicas: 1, MinISR: 1}}
 	}
 	if o.Soak == 0 {
 		o.Soak = 30 * time.Second

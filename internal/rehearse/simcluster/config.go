@@ -1,6 +1,7 @@
 package simcluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -27,7 +28,7 @@ func (o Options) migration() config.Migration {
 		Gates:     config.Gates{GoodPolls: 2, PollInterval: 2 * time.Second, StepTimeout: 3 * time.Minute, MaxFactAge: 15 * time.Second},
 		Soaks:     []config.Soak{{Phase: cluster.DualWrite, Duration: o.Soak}},
 		Drill:     config.Drill{Phase: cluster.DualWrite, Kinds: []string{"clean", "crash"}, MaxUnavailable: 15 * time.Second},
-		Roll:      config.Roll{Batch: "node"},
+		Roll:      cmp.Or(o.Roll, config.Roll{Batch: "node"}),
 		Canary:    config.Canary{Topic: "__migrator_canary", Interval: 100 * time.Millisecond},
 		Approve:   cluster.Phases(),
 	}

@@ -73,7 +73,7 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 		return l.verify()
 	case plan.SaveZnodes:
 		return l.saveZnodes(ctx)
-	case plan.ElectPreferred:
+	case plan.ElectPreferred, plan.ReturnLeaders:
 		return l.electPreferred(ctx, t)
 	case plan.RunDrill:
 		return l.drill(ctx, t)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"migrator/internal/config"
@@ -197,6 +198,9 @@ func (n *node) launch(c *Cluster) {
 	}
 	if c.restart > 0 && n.broker() {
 		low = c.restart - c.restart/10
+		if c.spread > 0 {
+			low = time.Duration(float64(low) * math.Exp(c.spread*c.rng.NormFloat64()))
+		}
 		high = low + time.Millisecond
 	}
 	c.later(c.between(low, high)+n.loadLogs(c), n, func(_ *Cluster, n *node) { n.proc.booted = true })

@@ -66,7 +66,7 @@ func (c *Cluster) makeTopic(spec Topic) {
 	for i := range spec.Partitions {
 		p := &partition{epoch: 1}
 		for j := range min(spec.Replicas, len(brokers)) {
-			p.replicas = append(p.replicas, brokers[(i+j)%len(brokers)].ID)
+			p.replicas = append(p.replicas, brokers[(i+j*max(spec.Step, 1))%len(brokers)].ID)
 		}
 		p.isr, p.leader = slices.Clone(p.replicas), p.replicas[0]
 		t.partitions = append(t.partitions, p)

@@ -94,6 +94,8 @@ func (s *story) hear(entries []journal.Entry) error {
 			if s.suspended != nil {
 				s.approved, s.suspended = *s.suspended, nil
 			}
+		case record.KindOpened:
+			s.approved.Plan, _ = s.approved.Plan.Join(b.Opened.Step, b.Opened.With) // asApproved reports the actions of a rejected batch
 		case record.KindAdopted:
 			s.drills, s.soak = nil, nil
 		case record.KindIntent:

@@ -1,0 +1,55 @@
+package orchestrate_test
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/observe"
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/rehearse/simcluster"
+)
+
+// loadRecorder notes what the service asks of the cluster while a batch restarts.
+type loadRecorder struct {
+	*simcluster.Life
+	polls []time.Time
+	wants []observe.Want
+	pace  canary.Pace
+}
+
+func (r *loadRecorder) Round(ctx context.Context, want observe.Want) facts.Snapshot {
+	if len(want.Restarting) > 0 {
+		r.polls, r.wants = append(r.polls, time.Now()), append(r.wants, want)
+	}
+	return r.Life.Round(ctx, want)
+}
+
+func (r *loadRecorder) SetPace(p canary.Pace) { r.pace = p }
+
+func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
+	skipLong(t)
+	t.Parallel()
+	o := simcluster.Options{Seed: 1, Brokers: 40, Restart: 20 * time.Second, Topics: []simcluster.Topic{{Name: "orders", Partitions: 40_000, Replicas: 3, MinISR: 2}}}
+	simulate(t, o, func(h *healing) {
+		var r loadRecorder
+		h.end()
+		h.run = open(h.t, h.c.Migration(), h.c, &book{Store: h.store}, func(d *orchestrate.Deps) {
+			r.Life, d.Observer, d.Canary = d.Observer.(*simcluster.Life), &r, &r
+		})
+		batch := h.reach(restartsAtOnce(1)).Step.Batch
+		time.Sleep(10 * time.Second)
+		h.end()
+		if len(r.polls) < 5 || r.pace != (canary.Pace{Metadata: 50 * time.Second}) {
+			h.t.Fatalf("%d polls; the canary's pace: %+v", len(r.polls), r.pace)
+		}
+		for i, at := range r.polls[1:] {
+			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1200*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
+				h.t.Errorf("a poll after %s: %+v", gap, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,116 @@
+package lab_test
+
+import (
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-zookeeper/zk"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/lab"
+	"migrator/internal/rehearse/lab/porttest"
+	"migrator/internal/remote"
+)
+
+const zooKeeperBudget = 50 // requests a second
+
+// migrator polls most while it waits for a batch. Here that batch never finishes its start, and
+// registrations without a process take its place, so that its partitions need no replicas.
+func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{Brokers: 6, BrokersPerRack: 2, Heap: "2g"})
+	op := newOperatorOf(t, c, "payments", c.MigrationsYAML(lab.YAMLOptions{Name: "payments", StepTimeout: "1h"})+"    roll: {batch: rack, first: rack}\n")
+	starts := op.starts(c.BrokerIDs())
+	batch := op.drive(5*time.Minute, func(s status.Status) bool { return s.Step != nil && s.Step.Kind == plan.Roll }).Step.Batch
+	conn := connectZooKeeper(t, c)
+	create := func(path, data string) any {
+		return &zk.CreateRequest{Path: path, Data: []byte(data), Acl: zk.WorldACL(zk.PermAll)}
+	}
+	var znodes []any
+	for _, id := range batch {
+		op.until("the broker is started", time.Minute, func() bool { return op.startsOf(id) > starts[id] })
+		if err := c.Pause(t.Context(), fmt.Sprint(id)); err != nil {
+			t.Fatal(err)
+		}
+		znodes = append(znodes, create(fmt.Sprint("/brokers/ids/", id), fmt.Sprintf(
+			`{"version":4,"host":"127.0.0.1","port":%d,"rack":"stand-in","endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, porttest.Port(t))))
+	}
+	var assignment []string
+	for p := range 10 {
+		assignment = append(assignment, fmt.Sprintf(`"%d":[%d,%d,999]`, p, batch[0], batch[1]))
+	}
+	created := 0
+	for _, topics := range []int{2_000, 20_000} {
+		for ; created < topics; created++ {
+			id := base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, "topic-%010d", created))
+			znodes = append(znodes, create(fmt.Sprint("/config/topics/topic-", created), `{"version":1,"config":{}}`),
+				create(fmt.Sprint("/brokers/topics/topic-", created), fmt.Sprintf(`{"version":3,"topic_id":%q,"partitions":{%s}}`, id, strings.Join(assignment, ","))))
+		}
+		for chunk := range slices.Chunk(znodes, 500) {
+			if _, err := conn.Multi(chunk...); err != nil {
+				t.Fatal(err)
+			}
+		}
+		znodes = nil
+		op.measureLoad(c, batch[0], 10*topics)
+	}
+}
+
+// measureLoad compares the servers with and without the service.
+func (op *operator) measureLoad(c *lab.Cluster, standIn int32, partitions int) {
+	waits := func(s status.Status) bool {
+		op.pause(time.Second)
+		return s.Step != nil && s.Blocked == nil && slices.ContainsFunc(s.Nodes, func(n status.Node) bool {
+			return n.ID == standIn && n.Replicas != nil && n.Replicas.InSync >= partitions
+		})
+	}
+	op.drive(10*time.Minute, waits)
+	measureServers(op.t, c, 20*time.Second) // the brokers compile and collect after the new topics
+	requests, cpu := measureServers(op.t, c, time.Minute)
+	if s := op.status(); !waits(s) {
+		op.t.Fatalf("the service no longer waits for the batch: %+v", s.Story)
+	}
+	op.kill()
+	idleRequests, idleCPU := measureServers(op.t, c, 30*time.Second)
+	op.start()
+	for i := range cpu {
+		cpu[i] -= idleCPU[i]
+	}
+	op.t.Logf("figure: %d partitions: %.1f more ZooKeeper requests a second; more CPU by broker: %.1f%% (without the service: %.1f%%)", partitions, requests-idleRequests, cpu, idleCPU)
+	if requests-idleRequests > zooKeeperBudget {
+		op.t.Errorf("the budget is %d requests a second", zooKeeperBudget)
+	}
+}
+
+// measureServers returns ZooKeeper's requests a second, and each broker's percentage of a core.
+func measureServers(t *testing.T, c *lab.Cluster, span time.Duration) (requests float64, cpu []float64) {
+	packets, before := received(t, c), brokerTicks(t, c)
+	time.Sleep(span)
+	for i, ticks := range brokerTicks(t, c) {
+		cpu = append(cpu, (ticks-before[i])/span.Seconds())
+	}
+	return float64(received(t, c)-packets) / span.Seconds(), cpu
+}
+
+// brokerTicks is each broker's CPU time in hundredths of a second.
+func brokerTicks(t *testing.T, c *lab.Cluster) (ticks []float64) {
+	for _, id := range c.BrokerIDs() {
+		p, err := remote.NewLocal().Find(t.Context(), c.PropertiesPath(id))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var user, system float64
+		stat := strings.Fields(string(readFile(t, fmt.Sprintf("/proc/%d/stat", p.PID))))
+		if _, err := fmt.Sscan(stat[13]+" "+stat[14], &user, &system); err != nil {
+			t.Fatal(err)
+		}
+		ticks = append(ticks, user+system)
+	}
+	return ticks
+}
