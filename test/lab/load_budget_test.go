@@ -11,6 +11,8 @@ import (
 	"github.com/go-zookeeper/zk"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/lab"
 	"migrator/internal/rehearse/lab/porttest"
@@ -41,13 +43,25 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 		znodes = append(znodes, create(fmt.Sprint("/brokers/ids/", id), fmt.Sprintf(
 			`{"version":4,"host":"127.0.0.1","port":%d,"rack":"stand-in","endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, porttest.Port(t))))
 	}
+	if _, err := conn.Multi(znodes...); err != nil {
+		t.Fatal(err)
+	}
+	live, err := kafkaread.OpenBrokers(c.Bootstrap())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer live.Close()
+	poll(t.Context(), t, "the controller knows the stand-ins", func() bool {
+		md, err := live.Unfenced(t.Context())
+		return err == nil && len(slices.DeleteFunc(md.Brokers, func(b facts.MetadataBroker) bool { return b.Rack != "stand-in" })) == len(batch)
+	})
 	var assignment []string
 	for p := range 10 {
 		assignment = append(assignment, fmt.Sprintf(`"%d":[%d,%d,999]`, p, batch[0], batch[1]))
 	}
 	created := 0
 	for _, topics := range []int{2_000, 20_000} {
-		for ; created < topics; created++ {
+		for znodes = nil; created < topics; created++ {
 			id := base64.RawURLEncoding.EncodeToString(fmt.Appendf(nil, "topic-%010d", created))
 			znodes = append(znodes, create(fmt.Sprint("/config/topics/topic-", created), `{"version":1,"config":{}}`),
 				create(fmt.Sprint("/brokers/topics/topic-", created), fmt.Sprintf(`{"version":3,"topic_id":%q,"partitions":{%s}}`, id, strings.Join(assignment, ","))))
@@ -57,7 +71,6 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		znodes = nil
 		op.measureLoad(c, batch[0], 10*topics)
 	}
 }

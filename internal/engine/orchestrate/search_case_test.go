@@ -232,10 +232,14 @@ func (r *searchRun) calm() bool {
 func (r *searchRun) observe() {
 	r.waitUntil(time.Hour, r.settled)
 	r.waitUntil(max(observeTime, time.Until(r.troubleUntil)), r.over)
+	limit := returnLimit
+	if r.step.Kind == plan.Roll && len(r.step.Batch) > 1 { // the starts wait for the slowest stop of the batch
+		limit += r.cfg.Gates.StepTimeout
+	}
 	// A stop may have begun just now, so each obligation gets its own time.
 	for range 3 {
 		before := r.c.Obligations()
-		changed := r.waitUntil(returnLimit, func() bool {
+		changed := r.waitUntil(limit, func() bool {
 			now := r.c.Obligations()
 			return r.calm() || r.over() || now.Handover != before.Handover || !slices.Equal(now.Stopped, before.Stopped) ||
 				now.Handover && r.faulty && r.status().Critical()
