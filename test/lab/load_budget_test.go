@@ -41,7 +41,7 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 			t.Fatal(err)
 		}
 		znodes = append(znodes, create(fmt.Sprint("/brokers/ids/", id), fmt.Sprintf(
-			`{"version":4,"host":"127.0.0.1","port":%d,"rack":"stand-in","endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, porttest.Port(t))))
+			`{"version":4,"jmx_port":-1,"timestamp":"0","host":"127.0.0.1","port":%d,"rack":"stand-in","endpoints":["PLAINTEXT://127.0.0.1:%[1]d"],"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"}}`, porttest.Port(t))))
 	}
 	if _, err := conn.Multi(znodes...); err != nil {
 		t.Fatal(err)
@@ -51,7 +51,7 @@ func TestLoadBudget_HoldsDuringARestartAt200000Partitions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer live.Close()
-	poll(t.Context(), t, "the controller knows the stand-ins", func() bool {
+	op.until("the controller knows the stand-ins", time.Minute, func() bool {
 		md, err := live.Unfenced(t.Context())
 		return err == nil && len(slices.DeleteFunc(md.Brokers, func(b facts.MetadataBroker) bool { return b.Rack != "stand-in" })) == len(batch)
 	})
