@@ -119,7 +119,7 @@ func brokerTicks(t *testing.T, c *lab.Cluster) (ticks []float64) {
 			t.Fatal(err)
 		}
 		var user, system float64
-		stat := strings.Fields(string(readFile(t, fmt.Sprintf("/proc/%d/stat", p.PID))))
+		stat := strings.Fields(string(readFile(t, "/proc/"+p.PID+"/stat")))
 		if _, err := fmt.Sscan(stat[13]+" "+stat[14], &user, &system); err != nil {
 			t.Fatal(err)
 		}
