@@ -224,6 +224,7 @@ func (h *healing) restartWith(edit func(*config.Migration)) {
 }
 
 // The times are virtual. Restarts are log-normal, and 95% take between 2.4 and 6.5 minutes.
+// As in Kafka's rack-aware assignment, each second replica is in the next rack.
 func TestAdaptive_ThreeHundredBrokersAgainstOneAtATime(t *testing.T) {
 	if !isNightly() {
 		t.Skip("takes a minute; runs in the suite simulation")
@@ -232,7 +233,7 @@ func TestAdaptive_ThreeHundredBrokersAgainstOneAtATime(t *testing.T) {
 	roll := func(batch string, seed uint64) (took time.Duration, share float64) {
 		o := simcluster.Options{Seed: seed, Brokers: 300, Restart: 4 * time.Minute, Spread: 0.25, Reading: 5 * time.Second, Roll: config.Roll{Batch: batch}}
 		for i, shift := range rand.New(rand.NewPCG(seed, 0)).Perm(98)[:20] {
-			o.Topics = append(o.Topics, simcluster.Topic{Name: fmt.Sprint("topic-", i), Partitions: 300, Replicas: 3, MinISR: 2, Step: 3*shift + 1 + i%2})
+			o.Topics = append(o.Topics, simcluster.Topic{Name: fmt.Sprint("topic-", i), Partitions: 300, Replicas: 3, MinISR: 2, Step: 3*shift + 1})
 		}
 		simulate(t, o, func(h *healing) {
 			h.restartWith(func(m *config.Migration) { m.Gates.StepTimeout = 15 * time.Minute })

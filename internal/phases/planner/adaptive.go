@@ -86,8 +86,8 @@ func (b *Builder) forecast(m config.Migration, brokers []int32) (batches [][]int
 		}
 	}
 	partitions, _ := b.In.Snapshot.Partitions().Get()
-	layout := restartorder.NewLayout(partitions, restartorder.Racks(m, b.In.Snapshot))
-	return append(batches, layout.Forecast(together, m.Roll.MaxBatch(len(m.Inventory().Brokers)))...)
+	layout := restartorder.NewLayout(partitions, restartorder.Racks(m, b.In.Snapshot), m.Roll.MaxBatch(len(m.Inventory().Brokers)))
+	return append(batches, layout.Forecast(together)...)
 }
 
 // Choice is the estimate for a plan's broker restarts with one value of roll.batch.

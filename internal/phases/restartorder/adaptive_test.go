@@ -19,6 +19,7 @@ func TestForecast_KeepsBrokersApart(t *testing.T) {
 	for name, c := range map[string]struct {
 		partitions []facts.Partition
 		racks      map[int32]string
+		maxBatch   int
 		want       string
 	}{
 		"nothing in common":       {want: together},
@@ -26,9 +27,14 @@ func TestForecast_KeepsBrokersApart(t *testing.T) {
 		"another rack":            {racks: map[int32]string{2: "a", 3: "b", 4: "a"}, want: apart},
 		"a successor at 1.3":      {partitions: slices.Concat(on(2, 2, 9), on(1, 3, 9), on(10, 9, 8)), want: together},
 		"a successor at 1.4":      {partitions: slices.Concat(on(2, 2, 9), on(2, 3, 9), on(10, 9, 8)), want: apart},
+		"1.4 and a high maximum":  {partitions: slices.Concat(on(2, 2, 9), on(2, 3, 9), on(10, 9, 8)), maxBatch: 5, want: together},
 		"the successor of only 3": {partitions: slices.Concat(on(9, 3, 9), on(10, 9, 8)), want: together},
 	} {
-		if got := fmt.Sprint(NewLayout(c.partitions, c.racks).Forecast([]int32{1, 2, 3, 4}, 8)); got != c.want {
+		racks := map[int32]string{}
+		for id := range int32(30) {
+			racks[id] = c.racks[id]
+		}
+		if got := fmt.Sprint(NewLayout(c.partitions, racks, max(c.maxBatch, 2)).Forecast([]int32{1, 2, 3, 4})); got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}

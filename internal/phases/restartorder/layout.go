@@ -6,19 +6,24 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// maxLeaderShare bounds a broker's leaders during a batch, relative to those for which it is the preferred leader.
-const maxLeaderShare = 1.3
+// leaderShare bounds a broker's leaders during a batch, relative to those that prefer it. Kafka's
+// rack-aware assignment gives all leaders of a rack to the next rack. So the bound is what the
+// largest batch costs with three racks and an even assignment, which is 1.3 for the default.
+func leaderShare(maxBatch, brokers int) float64 {
+	return max(1.3, 1+3*float64(maxBatch)/float64(brokers))
+}
 
 // Layout tells which brokers can restart together.
 type Layout struct {
+	maxBatch           int
 	racks              map[int32]string
 	hosted             map[int32][]*facts.Partition
 	leaders, preferred map[int32]int
 }
 
-// NewLayout indexes the partitions by broker.
-func NewLayout(partitions []facts.Partition, racks map[int32]string) Layout {
-	l := Layout{racks: racks, hosted: map[int32][]*facts.Partition{}, leaders: map[int32]int{}, preferred: map[int32]int{}}
+// NewLayout indexes the partitions by broker. racks has an entry for every broker.
+func NewLayout(partitions []facts.Partition, racks map[int32]string, maxBatch int) Layout {
+	l := Layout{maxBatch: maxBatch, racks: racks, hosted: map[int32][]*facts.Partition{}, leaders: map[int32]int{}, preferred: map[int32]int{}}
 	for i := range partitions {
 		p := &partitions[i]
 		for _, id := range p.Replicas {
@@ -76,7 +81,7 @@ func (l Layout) successors(id int32) map[int32]int {
 // overloads ignores a broker that takes over from only one other: no smaller batch would spare it.
 func (l Layout) overloads(gained, moves map[int32]int) bool {
 	for to, n := range moves {
-		if gained[to] > 0 && float64(l.leaders[to]+gained[to]+n) > maxLeaderShare*float64(l.preferred[to]) {
+		if gained[to] > 0 && float64(l.leaders[to]+gained[to]+n) > leaderShare(l.maxBatch, len(l.racks))*float64(l.preferred[to]) {
 			return true
 		}
 	}
@@ -84,12 +89,12 @@ func (l Layout) overloads(gained, moves map[int32]int) bool {
 }
 
 // Forecast returns the batches of an adaptive rolling restart in which every batch stays near its baseline.
-func (l Layout) Forecast(brokers []int32, maxBatch int) (batches [][]int32) {
+func (l Layout) Forecast(brokers []int32) (batches [][]int32) {
 	left := slices.Clone(brokers)
 	for limit := 1; len(left) > 0; {
 		batch := l.fill(left, limit, func(int32) bool { return true })
 		left = slices.DeleteFunc(left, func(id int32) bool { return slices.Contains(batch, id) })
-		batches, limit = append(batches, batch), doubled(limit, len(batch), maxBatch)
+		batches, limit = append(batches, batch), doubled(limit, len(batch), l.maxBatch)
 	}
 	return batches
 }

@@ -45,7 +45,7 @@ func Widen(s record.State, m config.Migration, v gates.View) (with []string) {
 	if !ready(brokers[0]) {
 		return nil
 	}
-	for _, id := range NewLayout(partitions, Racks(m, v.Snapshot)).fill(brokers, limit, ready)[1:] {
+	for _, id := range NewLayout(partitions, Racks(m, v.Snapshot), next.Step.MaxBatch).fill(brokers, limit, ready)[1:] {
 		with = append(with, steps[id])
 	}
 	return with

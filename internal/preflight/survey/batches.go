@@ -23,10 +23,10 @@ func adaptiveBatches(brokers []draft.Broker, topics map[string]zkread.Topic) int
 	var together []int32
 	racks := map[int32]string{}
 	for _, b := range brokers {
-		if !alone[b.ID] {
-			together, racks[b.ID] = append(together, b.ID), b.Rack
+		if racks[b.ID] = b.Rack; !alone[b.ID] {
+			together = append(together, b.ID)
 		}
 	}
-	batches := restartorder.NewLayout(partitions, racks).Forecast(together, config.Roll{}.MaxBatch(len(brokers)))
+	batches := restartorder.NewLayout(partitions, racks, config.Roll{}.MaxBatch(len(brokers))).Forecast(together)
 	return len(batches) + len(brokers) - len(together)
 }
