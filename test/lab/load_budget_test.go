@@ -84,8 +84,8 @@ func (op *operator) measureLoad(c *lab.Cluster, standIn int32, partitions int) {
 		})
 	}
 	op.drive(10*time.Minute, waits)
-	measureServers(op.t, c, 20*time.Second) // the brokers compile and collect after the new topics
-	requests, cpu := measureServers(op.t, c, time.Minute)
+	measureServers(op.t, c, 20*time.Second)                  // the brokers compile and collect after the new topics
+	requests, cpu := measureServers(op.t, c, 63*time.Second) // seven polls at the larger size
 	if s := op.status(); !waits(s) {
 		op.t.Fatalf("the service no longer waits for the batch: %+v", s.Story)
 	}

@@ -6,8 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/observe"
 	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/rehearse/simcluster"
@@ -47,9 +49,17 @@ func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 			h.t.Fatalf("%d polls; the canary's pace: %+v", len(r.polls), r.pace)
 		}
 		for i, at := range r.polls[1:] {
-			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1200*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
+			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1800*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
 				h.t.Errorf("a poll after %s: %+v", gap, want)
 			}
 		}
+	})
+}
+
+func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
+	t.Parallel()
+	// A poll that takes this long stands for the gap at 200,000 partitions, with even older facts.
+	simulate(t, simcluster.Options{Seed: 1, Reading: 9 * time.Second, Roll: config.Roll{RestartTime: 2 * time.Minute}}, func(h *healing) {
+		h.reachQuietly(stands(status.Finished))
 	})
 }

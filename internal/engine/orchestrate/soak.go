@@ -19,12 +19,12 @@ func (j *recorder) stopClock() {
 }
 
 // account advances the clock by one snapshot. A drill stands still on it.
-func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, now time.Time) {
+func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, pollGap time.Duration, now time.Time) {
 	if step, ok := j.state.OpenStep(); ok && step.Kind == plan.DrillStep {
 		j.clock = phases.AfterDrill(j.clock, s)
 		return
 	}
-	clock, write := phases.Account(j.clock, j.state, judgement, s, maxGap(j.cfg.Gates), now)
+	clock, write := phases.Account(j.clock, j.state, judgement, s, maxGap(j.cfg.Gates, pollGap), now)
 	j.clock = clock
 	if write != "" {
 		j.append(write, service, clock.Entry(write))
@@ -32,4 +32,6 @@ func (j *recorder) account(s facts.Snapshot, judgement gates.Judgement, now time
 }
 
 // maxGap is the longest span between two snapshots that still counts as watched.
-func maxGap(g config.Gates) time.Duration { return 3*g.PollInterval + 5*time.Second }
+func maxGap(g config.Gates, pollGap time.Duration) time.Duration {
+	return max(3*g.PollInterval, pollGap) + 5*time.Second
+}

@@ -278,6 +278,7 @@ type Log struct {
 type Metadata struct {
 	From       string // the address of that broker
 	ClusterID  string
+	Controller int32 `json:"-"` // any live broker, if the controller is a KRaft node
 	Brokers    []MetadataBroker
 	Partitions []Partition
 	// Unreported are the topics that exist but are missing from Partitions, sorted by name.

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
 	"migrator/internal/base/panics"
+	"migrator/internal/kafka/facts"
 )
 
 // callLimit bounds a call whose context has no deadline.
@@ -129,5 +131,25 @@ func (b *Brokers) unanswered(addrs []string) {
 	defer b.mu.Unlock()
 	for _, addr := range addrs {
 		b.silent[addr] = true
+	}
+}
+
+// manyPartitions is the size from which a Metadata response takes a noticeable share of a broker's CPU.
+const manyPartitions = 10_000
+
+// spareController has another broker answer from now on. A ZooKeeper-mode controller already goes
+// through all partitions for each list of reassignments. addrs are those of md.Brokers.
+func (b *Brokers) spareController(md facts.Metadata, addrs []string) {
+	if len(md.Partitions) < manyPartitions {
+		return
+	}
+	var others []string
+	for i, broker := range md.Brokers {
+		if broker.ID != md.Controller {
+			others = append(others, addrs[i])
+		}
+	}
+	if len(others) > 0 && !slices.Contains(others, md.From) {
+		b.answered(others[rand.IntN(len(others))]) // at random, because the first may be unreachable
 	}
 }

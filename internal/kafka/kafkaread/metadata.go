@@ -30,7 +30,7 @@ func (b *Brokers) Metadata(ctx context.Context) (facts.Metadata, error) {
 		if err != nil {
 			return facts.Metadata{}, fmt.Errorf("Metadata at %s: %w", n.addr, err)
 		}
-		md.From = n.addr
+		md.From, md.Controller = n.addr, resp.ControllerID
 		return md, nil
 	})
 	if err != nil {
@@ -41,6 +41,7 @@ func (b *Brokers) Metadata(ctx context.Context) (facts.Metadata, error) {
 		addrs = append(addrs, net.JoinHostPort(broker.Host, strconv.Itoa(broker.Port)))
 	}
 	b.learn(addrs)
+	b.spareController(md, addrs)
 	return md, nil
 }
 
