@@ -72,10 +72,13 @@ func (t *builder) ended(e record.Event, o record.Outcome) {
 	if !ok {
 		return
 	}
-	s.last, s.unclean = e.Time, s.unclean || o.Unclean
+	s.unclean = s.unclean || o.Unclean
 	for _, a := range s.of.Actions {
 		if a.ID != o.Action {
 			continue
+		}
+		if !a.Kind.Closing() { // the nodes were healthy before it
+			s.last = e.Time
 		}
 		if _, known := s.took[a.Kind]; !known {
 			s.kinds = append(s.kinds, a.Kind)
