@@ -147,7 +147,7 @@ func KeySections() []KeySection {
 		{"Timeouts and safety limits", "", []Key{
 			{"gates", "keys", "", "How gates are evaluated.", ""},
 			{"gates.good_polls", "number", "`3`", "The number of consecutive successful polls that a step needs.", "5"},
-			{"gates.poll_interval", "time", "`2s`", "The interval between polls. Above 44,000 partitions, the load budget lengthens the default, to 9 s at 200,000.", "5s"},
+			{"gates.poll_interval", "time", "`2s`", "The interval between polls. Above 25,000 partitions, the load budget lengthens the default, to at most 9 s.", "5s"},
 			{"gates.step_timeout", "time", "`10m`", "A step that makes no progress for this long is blocked. Clusters with thousands of topics need a higher value.", "30m"},
 			{"gates.sync_stall_timeout", "time", "`30s` to `10m`, by the size of the metadata", "How long Kafka's metadata migration or [full sync](../performance.md#time-without-a-controller) may show no progress. Set it if the controllers are much farther from ZooKeeper than migrator is.", "5m"},
 			{"gates.max_fact_age", "time", "`15s`", "Observations older than this count as unknown.", "30s"},

@@ -16,9 +16,9 @@ const (
 	// eager is the poll interval while a step waits for its gates. A poll is about 14 ZooKeeper requests.
 	eager = 500 * time.Millisecond
 
-	// A Metadata response costs its broker up to 1.5 µs for each partition. Taking turns among
+	// A Metadata response costs its broker up to 2 µs for each partition. Taking turns among
 	// the brokers would allow more polls, but a gate would then pass on whichever has the oldest cache.
-	pollGapPerPartition = 45 * time.Microsecond
+	pollGapPerPartition = 80 * time.Microsecond
 
 	// Each ZooKeeper-mode broker sends ZooKeeper nine requests for each config change.
 	writeGapPerBroker = 1250 * time.Millisecond

@@ -35,7 +35,7 @@ func (r *loadRecorder) SetPace(p canary.Pace) { r.pace = p }
 func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 	skipLong(t)
 	t.Parallel()
-	o := simcluster.Options{Seed: 1, Brokers: 40, Restart: 20 * time.Second, Topics: []simcluster.Topic{{Name: "orders", Partitions: 40_000, Replicas: 3, MinISR: 2}}}
+	o := simcluster.Options{Seed: 1, Brokers: 40, Restart: 20 * time.Second, Topics: []simcluster.Topic{{Name: "orders", Partitions: 20_000, Replicas: 3, MinISR: 2}}}
 	simulate(t, o, func(h *healing) {
 		var r loadRecorder
 		h.end()
@@ -49,7 +49,7 @@ func TestBudget_HoldsWhileABatchRestarts(t *testing.T) {
 			h.t.Fatalf("%d polls; the canary's pace: %+v", len(r.polls), r.pace)
 		}
 		for i, at := range r.polls[1:] {
-			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1800*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
+			if gap, want := at.Sub(r.polls[i]), r.wants[i]; gap < 1600*time.Millisecond || !want.Rest || !slices.Equal(want.Restarting, batch) {
 				h.t.Errorf("a poll after %s: %+v", gap, want)
 			}
 		}
