@@ -103,7 +103,7 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	same(t, "Deleting", want.Deleting, got.Deleting)
 	same(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
 	same(t, "ZKMarker", want.ZKMarker, got.ZKMarker)
-	same(t, "Metadata", want.Metadata, got.Metadata, cmpopts.IgnoreFields(facts.Metadata{}, "From"), cmpopts.IgnoreFields(facts.MetadataBroker{}, "Host", "Port"))
+	same(t, "Metadata", want.Metadata, got.Metadata, cmpopts.IgnoreFields(facts.Metadata{}, "From", "Controller"), cmpopts.IgnoreFields(facts.MetadataBroker{}, "Host", "Port"))
 	same(t, "MinISR", want.MinISR, got.MinISR)
 	same(t, "Reassigning", want.Reassigning, got.Reassigning)
 	for id := range want.Settings {

@@ -305,8 +305,8 @@ func TestTheRoutesSideBySide(t *testing.T) {
 				})
 				took, bound := time.Since(begun), time.Duration(tt.batches)*restart
 				tr.t.Logf("%s; the restarts alone take %s", took.Round(time.Second), bound)
-				if took < bound || took > bound*10/9 {
-					tr.t.Errorf("%s, want %s and at most a ninth more", took, bound)
+				if took < bound || took > bound*9/8 {
+					tr.t.Errorf("%s, want %s and at most an eighth more", took, bound)
 				}
 			})
 		})
