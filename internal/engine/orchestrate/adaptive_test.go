@@ -88,7 +88,7 @@ func TestAdaptive_DoesNotGrowAfterABatchThatAServiceRestartLeftUnmeasured(t *tes
 		h.reach(restartsAtOnce(2))
 		h.restartWith(func(*config.Migration) {})
 		h.reach(restartsAtOnce(4))
-		if sizes := h.batchSizes(cluster.ZKMigrating); sizes[2] > 2 {
+		if sizes := h.batchSizes(cluster.ZKMigrating); len(sizes) < 3 || sizes[2] > 2 {
 			h.t.Errorf("batch sizes: %v", sizes)
 		}
 	})
@@ -105,7 +105,8 @@ func TestAdaptive_AFailedBrokerDoesNotJoinABatch(t *testing.T) {
 		command(orchestrate.Pause)
 		steps := h.reach(func(s status.Status) bool { return s.Step == nil }).Plan.Steps
 		next := steps[slices.IndexFunc(steps, func(v status.StepView) bool { return v.State == "planned" })].Batch[0]
-		h.c.Crash(next+6, false) // it is in the same rack, and stays in the ISR until its session ends
+		h.c.Evacuate(next + 6) // it is in the same rack, and no gate about partitions notices it
+		h.c.Crash(next+6, false)
 		time.Sleep(3 * time.Second)
 		command(orchestrate.Resume)
 		if began, s := h.attend(time.Minute, func(s status.Status) bool { return s.Step != nil }, func(status.Status) deed { return nil }); began {
@@ -197,7 +198,7 @@ func TestAdaptive_RetryStartsABrokerThatExitedBeforeItsAfterNodeHook(t *testing.
 func TestAdaptive_AnUpgradeRestartsControllersAndOnlyReplicasAlone(t *testing.T) {
 	t.Parallel()
 	o := simcluster.Options{Seed: 1, From: "3.7.2", Brokers: 9, Roll: config.Roll{Batch: config.Adaptive},
-		Topics: []simcluster.Topic{{Name: "scratch", Partitions: 1, Replicas: 1, MinISR: 1}}}
+		Topics: []simcluster.Topic{{Name: "scratch", Partitions: 2, Replicas: 1, MinISR: 1}}}
 	simulate(t, o, func(h *healing) {
 		h.reach(stands(status.Finished))
 		together := 0
@@ -205,8 +206,8 @@ func TestAdaptive_AnUpgradeRestartsControllersAndOnlyReplicasAlone(t *testing.T)
 			if s.Kind != plan.Roll || len(s.Batch) == 1 {
 				continue
 			}
-			if together++; s.Batch[0] == 1 || slices.Max(s.Batch) > 9 {
-				h.t.Errorf("a batch has a controller, or the broker with the only replica: %v", s.Batch)
+			if together++; s.Batch[0] <= 2 || slices.Max(s.Batch) > 9 {
+				h.t.Errorf("a batch has a controller, or a broker with an only replica: %v", s.Batch)
 			}
 		}
 		if together < 5 {
