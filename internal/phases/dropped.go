@@ -19,23 +19,13 @@ import (
 func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 	var stops []plan.Action
 	var line string
-	for _, start := range s.Starts() {
+	for _, start := range GuardedStarts(s, in.Inventory) {
 		lines, known := in.Snapshot.Lines[*start.Node].Get()
-		if n, ok := in.Inventory.Node(*start.Node); !ok || n.Role != cluster.Broker {
-			continue // a controller goes by none of them
-		}
-		at := s.Run.Actions[start.ID].Ended
-		stop, ok := stopOf(step, *start.Node)
-		if !ok || !known || lines.Dropped == "" || in.Snapshot.Lines[*start.Node].Begun().Before(at) {
+		if !known || lines.Dropped == "" || in.Snapshot.Lines[*start.Node].Begun().Before(s.Run.Actions[start.ID].Ended) {
 			continue
 		}
-		if st := s.Run.Actions[stop.ID]; st.Running || !st.Spared && (st.Failed || st.Ended.After(at)) {
-			continue // it is being stopped, or was
-		}
+		stop, _ := stopOf(step, *start.Node)
 		if stop.Manual {
-			if s.Blocked != nil && s.Blocked.Ends == "" {
-				continue
-			}
 			return Decision{Verb: Block, Step: step, Blocked: blocking(record.Blocked{Step: step.ID, What: fmt.Sprintf("broker %d discarded all its dynamic configs: %.300q", *start.Node, lines.Dropped),
 				ToDo: "stop the broker now: 30 s after startup, it deletes records according to the retention in its properties file. " + dynamicConfigRemedy(in, *start.Node, lines.Dropped) + ", start the broker, then run `migrator retry`"},
 				fmt.Sprintf("Stop broker %d now: it is about to delete records.", *start.Node), droppedConfigs)}, true
@@ -43,6 +33,19 @@ func drops(s record.State, step plan.Step, in Situation) (Decision, bool) {
 		stops, line = append(stops, stop), lines.Dropped
 	}
 	return Decision{Verb: Act, Step: step, Actions: stops, Restore: true, Permit: true, Why: fmt.Sprintf("stopping a broker that discarded all its dynamic configs: %.300q", line)}, len(stops) > 0
+}
+
+// GuardedStarts are the starts of the open step whose brokers must be stopped if they discard their dynamic configs.
+func GuardedStarts(s record.State, inv cluster.Inventory) []plan.Action {
+	step, _ := s.OpenStep()
+	return slices.DeleteFunc(s.Starts(), func(start plan.Action) bool {
+		n, _ := inv.Node(*start.Node)
+		stop, ok := stopOf(step, *start.Node)
+		st := s.Run.Actions[stop.ID]
+		stopped := st.Running || !st.Spared && (st.Failed || st.Ended.After(s.Run.Actions[start.ID].Ended))
+		reported := stop.Manual && s.Blocked != nil && s.Blocked.Ends == ""
+		return !ok || n.Role != cluster.Broker || stopped || reported
+	})
 }
 
 // dynamicConfigRemedy says how to correct what Kafka refused. A broker's own settings are

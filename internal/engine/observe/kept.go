@@ -128,7 +128,10 @@ func (o *Observer) keptReads(ctx context.Context, want Want) []read {
 		reads = append(reads, taken(o, &o.dynamic, dynamicSource, first, func(s *facts.Snapshot, f facts.Fact[map[string]map[string]*string]) { s.Dynamic = f }))
 	}
 	if want.Size {
-		first := o.size.refresh(ctx, o, sizeSource, sizeEvery, scanLimit, o.sources.zk.size)
+		var first <-chan struct{}
+		if !want.Yield || !o.size.answer(sizeSource, o.deps.Now()).Known() {
+			first = o.size.refresh(ctx, o, sizeSource, sizeEvery, scanLimit, o.sources.zk.size)
+		}
 		reads = append(reads, taken(o, &o.size, sizeSource, first, func(s *facts.Snapshot, f facts.Fact[facts.ZKSize]) { s.ZKSize = f }))
 	}
 	if want.WayBack {

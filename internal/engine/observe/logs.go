@@ -77,6 +77,14 @@ func (o *Observer) lineReads(want Want) []read {
 	return reads
 }
 
+// ReadLogs polls only the server logs of these nodes, which costs Kafka nothing. The next round
+// still reports the same lines.
+func (o *Observer) ReadLogs(ctx context.Context, ids []int32) map[int32]facts.Fact[facts.Lines] {
+	var s facts.Snapshot
+	o.collect(ctx, &s, o.lineReads(Want{Lines: ids}))
+	return s.Lines
+}
+
 // console is empty if the node has none that can be read.
 func (o *Observer) console(ctx context.Context, n config.Node) string {
 	host, err := o.machine(n)

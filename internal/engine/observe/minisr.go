@@ -29,8 +29,11 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 		return
 	}
 	metadata, stored := s.Metadata, o.configStore(s)
+	last, known := o.minISR.answer(minISRSource, s.Begun).Get()
+	// Without a store, every topic would be described, through a ZooKeeper that has just failed a read.
+	blind := stored == nil && !s.Registered.Known() && len(last) > maxDescribed
 	var first <-chan struct{}
-	if !want.Headless || !o.minISR.answer(minISRSource, s.Begun).Known() {
+	if !known || !want.Headless && !want.Yield && !blind {
 		first = o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, func(ctx context.Context) (map[string]int, error) {
 			md, known := metadata.Get()
 			if !known {

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -63,6 +64,49 @@ func TestMinISR_OfManyTopicsComesFromTheSourceOfTruth(t *testing.T) {
 				got, _ := o.Round(t.Context(), Want{MinISR: true, Log: true, Headless: true}).MinISR.Get()
 				if !maps.Equal(got, want) || described != c.described {
 					t.Errorf("described %d topics, want %d; %d values, of which t500=%d, t900=%d, t901=%d", described, c.described, len(got), got["t500"], got["t900"], got["t901"])
+				}
+				closed(t, o)
+			})
+		})
+	}
+}
+
+func TestMinISR_KeepsItsLastAnswerWhileZooKeeperIsBusy(t *testing.T) {
+	var md facts.Metadata
+	configs := topicConfigs{}
+	for i := range 1000 {
+		md.Partitions, configs[fmt.Sprint("t", i)] = append(md.Partitions, facts.Partition{Topic: fmt.Sprint("t", i)}), nil
+	}
+	for name, c := range map[string]struct {
+		yield     bool
+		zkErr     error
+		described int
+	}{
+		"idle":           {described: maxDescribed},
+		"Kafka syncs":    {yield: true},
+		"a read expires": {zkErr: context.DeadlineExceeded},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s, described := healthy(), 0
+				var zkErr error
+				s.brokers.metadata, s.zk.topicConfigs = says(md), says(configs)
+				s.zk.registered = func(context.Context) ([]facts.Registration, error) { return []facts.Registration{{ID: 1}}, zkErr }
+				s.brokers.minISR = func(_ context.Context, names []string) (map[string]int, error) {
+					out := map[string]int{}
+					for _, name := range names {
+						out[name] = 2
+					}
+					described += len(names)
+					return out, nil
+				}
+				o := newObserver(threeAndThree(), Deps{}, s)
+				o.Round(t.Context(), Want{MinISR: true})
+				time.Sleep(minISREvery)
+				zkErr, described = c.zkErr, 0
+				got, _ := o.Round(t.Context(), Want{MinISR: true, Yield: c.yield}).MinISR.Get()
+				if synctest.Wait(); len(got) != len(configs) || described != c.described {
+					t.Errorf("%d values; described %d topics, want %d", len(got), described, c.described)
 				}
 				closed(t, o)
 			})

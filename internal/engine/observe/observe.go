@@ -77,6 +77,8 @@ type Want struct {
 	// Headless: the cluster has no controller, on purpose and for as short as can
 	// be. What brokers hand on to one is not asked: they would let the round wait.
 	Headless bool
+	// Yield: Kafka is working through ZooKeeper, so reads that grow with the cluster keep their last answer.
+	Yield bool
 	// Resume are those of Lines whose log command is started again if it was ended. The lines in between stay missing.
 	Resume []int32
 }

@@ -23,7 +23,7 @@ func (m *Machine) Audit(ctx context.Context) gates.Audit {
 	defer cancel()
 	since := m.deps.Now()
 	var found gates.Audit
-	tick := time.NewTicker(max(auditLook, m.poll.minGap()))
+	tick := time.NewTicker(max(auditLook, m.poll.minGap().gap))
 	defer tick.Stop()
 	for {
 		next, final := found.Look(m.deps.Observer.Round(ctx, m.poll.stores()), since, m.cfg.Canary.Topic)

@@ -1,11 +1,13 @@
 package orchestrate
 
 import (
+	"context"
 	"slices"
 	"time"
 
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 )
@@ -16,18 +18,41 @@ const (
 	// eager is the poll interval while a step waits for its gates. A poll is about 14 ZooKeeper requests.
 	eager = 500 * time.Millisecond
 
-	// A Metadata response costs its broker up to 2 µs for each partition. Taking turns among
-	// the brokers would allow more polls, but a gate would then pass on whichever has the oldest cache.
-	pollGapPerPartition = 80 * time.Microsecond
+	// logCheckEvery is how often the server logs of starting brokers are read between two polls.
+	logCheckEvery = time.Second
 
 	// Each ZooKeeper-mode broker sends ZooKeeper nine requests for each config change.
 	writeGapPerBroker = 1250 * time.Millisecond
 	restingWriteGap   = 5 * time.Second
 )
 
-// pollGap is the shortest time between two polls. Facts stay young enough for the gates.
-func (e *evaluator) pollGap() time.Duration {
-	return min(time.Duration(e.partitionCount)*pollGapPerPartition, e.cfg.Gates.MaxFactAge*3/5)
+func (e *evaluator) pollGap() time.Duration { return e.cfg.Gates.PollGap(e.partitionCount) }
+
+// spacing holds polls apart. Not even a kick starts one sooner, but a broker that is about to delete records does.
+type spacing struct {
+	gap     time.Duration
+	guarded []int32 // see phases.GuardedStarts
+}
+
+func (e *evaluator) spacing() spacing {
+	out := spacing{gap: e.pollGap()}
+	for _, start := range phases.GuardedStarts(e.rec.state, e.rec.inv) {
+		out.guarded = append(out.guarded, *start.Node)
+	}
+	return out
+}
+
+// wait returns when to ask again, and nothing positive if the next poll may begin.
+func (s spacing) wait(ctx context.Context, o Observer, lastPoll time.Time) time.Duration {
+	due := lastPoll.Add(s.gap)
+	if len(s.guarded) > 0 && time.Until(due) > logCheckEvery {
+		for _, f := range o.ReadLogs(ctx, s.guarded) {
+			if lines, _ := f.Get(); lines.Dropped != "" {
+				return 0
+			}
+		}
+	}
+	return min(time.Until(due), logCheckEvery) // a start can end meanwhile
 }
 
 // canaryPace is how often the canary may write now.

@@ -3,6 +3,7 @@ package orchestrate_test
 import (
 	"context"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -11,7 +12,9 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/canary"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -24,7 +27,7 @@ type loadRecorder struct {
 }
 
 func (r *loadRecorder) Round(ctx context.Context, want observe.Want) facts.Snapshot {
-	if len(want.Restarting) > 0 {
+	if len(want.Restarting) == 1 {
 		r.polls, r.wants = append(r.polls, time.Now()), append(r.wants, want)
 	}
 	return r.Life.Round(ctx, want)
@@ -61,5 +64,50 @@ func TestBudget_TheLongestPollGapCompletesAMigrationQuietly(t *testing.T) {
 	// A poll that takes this long stands for the gap at 200,000 partitions, with even older facts.
 	simulate(t, simcluster.Options{Seed: 1, Reading: 9 * time.Second, Roll: config.Roll{RestartTime: 2 * time.Minute}}, func(h *healing) {
 		h.reachQuietly(stands(status.Finished))
+	})
+}
+
+func TestBudget_ThePollGapDoesNotDelayTheStopOfABrokerThatWouldDeleteRecords(t *testing.T) {
+	skipLong(t)
+	t.Parallel()
+	o := simcluster.Options{Seed: 1, Topics: []simcluster.Topic{{Name: "orders", Partitions: 75_000, Replicas: 3, MinISR: 2}}} // 6 s between polls
+	simulate(t, o, func(h *healing) {
+		h.c.DropDynamic(h.reach(restartsAtOnce(1)).Step.Batch[0], cluster.ZKMigrating, 1)
+		h.reach(stands(status.Blocked))
+		effects := h.c.Effects()
+		start, stop := effects[len(effects)-2], effects[len(effects)-1]
+		// The simulated broker logs the line 2 s after its start.
+		if after := stop.At.Sub(start.At); start.Action.Kind != plan.Start || stop.Action.Kind != plan.Stop || after > 3500*time.Millisecond {
+			h.t.Errorf("%s came %s after %s", stop.Action.ID, after, start.Action.ID)
+		}
+	})
+}
+
+// wantRecorder notes what each poll asks for.
+type wantRecorder struct {
+	*simcluster.Life
+	mu    sync.Mutex
+	wants []observe.Want
+}
+
+func (r *wantRecorder) Round(ctx context.Context, want observe.Want) facts.Snapshot {
+	r.mu.Lock()
+	r.wants = append(r.wants, want)
+	r.mu.Unlock()
+	return r.Life.Round(ctx, want)
+}
+
+func TestBudget_ALongSyncMeetsNoScanAndNoCommandOnEveryBroker(t *testing.T) {
+	withManyUsers(t, func(h *healing) {
+		var r wantRecorder
+		h.end()
+		h.run = open(h.t, h.c.Migration(), h.c, &book{Store: h.store}, func(d *orchestrate.Deps) { r.Life, d.Observer = d.Observer.(*simcluster.Life), &r })
+		h.reach(func(s status.Status) bool { return syncs(s) && s.Step != nil && s.Step.Kind == plan.DrillStep })
+		time.Sleep(5 * time.Second)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if w := r.wants[len(r.wants)-1]; !w.Yield || w.Topics || !w.Rest || !slices.Equal(w.Restarting, []int32{3001, 3002, 3003}) {
+			h.t.Errorf("%+v", w)
+		}
 	})
 }

@@ -100,9 +100,9 @@ func (m *Machine) ask() {
 	if m.eval.eagerNow(commandWaits) && (commandWaits || m.run.hold == nil) { // a hold may last for days
 		every = min(eager, every)
 	}
-	gap := m.eval.pollGap()
+	gap := m.eval.spacing()
 	if commandWaits || m.rec.state.Section() == plan.HandoverSection && m.rec.state.Blocked == nil { // both are brief and urgent
-		gap = 0
+		gap = spacing{}
 	}
 	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, gap, m.cfg.Gates.PollInterval)
 }

@@ -27,6 +27,7 @@ import (
 // Observer reads the cluster.
 type Observer interface {
 	Round(ctx context.Context, want observe.Want) facts.Snapshot
+	ReadLogs(ctx context.Context, ids []int32) map[int32]facts.Fact[facts.Lines]
 	MarkLogs(ctx context.Context, ids []int32) (map[int32]string, error)
 	RestoreLogs(map[int32]string) error
 }

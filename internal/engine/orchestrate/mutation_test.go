@@ -139,6 +139,10 @@ func (l *liar) begin() { l.mu.Lock(); defer l.mu.Unlock(); l.on = true }
 
 func (l *liar) lies() bool { l.mu.Lock(); defer l.mu.Unlock(); return l.on }
 
+func (l *liar) ReadLogs(ctx context.Context, ids []int32) map[int32]facts.Fact[facts.Lines] {
+	return l.inner.ReadLogs(ctx, ids)
+}
+
 func (l *liar) MarkLogs(ctx context.Context, ids []int32) (map[int32]string, error) {
 	return l.inner.MarkLogs(ctx, ids)
 }

@@ -41,7 +41,7 @@ func (e *evaluator) view(now time.Time) gates.View {
 		NotBefore: e.rec.state.Run.LastEffect, Impact: step.Impact, NotPreferred: e.rec.state.Run.NotPreferred, Installs: step.Installs(), Raises: step.Raises()}
 	v.Step.Earlier, v.Step.Later = e.rec.state.Rolled(step)
 	if opened {
-		v.Step.Baseline = e.rec.state.Run.Baseline
+		v.Step.Baseline, v.Step.OpenedAt = e.rec.state.Run.Baseline, e.rec.state.Run.OpenedAt
 	}
 	return v
 }

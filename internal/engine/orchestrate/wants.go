@@ -122,8 +122,11 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		parity, _ := e.Judgement.Verdict(gates.Parity)
 		settled := w.Rest && parity.Result == gates.Pass
 		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
-		if step.Kind == plan.Roll && !w.Rest && !commandWaits {
+		if !w.Rest && !commandWaits {
 			w.Rest, w.Restarting = true, step.Batch
+			if step.Kind != plan.Roll { // drills and the handover of a revert stop controllers
+				w.Restarting = slices.Concat(step.Batch, cluster.IDs(e.rec.inv.Controllers))
+			}
 		}
 		w.OldClients = step.Kind == plan.Watch
 		w.Console = e.silentSinceStart()
@@ -133,7 +136,7 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	}
 	w.Size = e.rec.state.Phase != cluster.Finalize
 	if e.yieldsToSync() && !commandWaits {
-		w.Topics, w.TopicsSoon = false, false
+		w.Topics, w.TopicsSoon, w.Yield = false, false, true
 	}
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
 		w.Topics = true // the setting that controllers fail at may stand there

@@ -20,12 +20,12 @@ type poller struct {
 	mu    sync.Mutex
 	want  observe.Want
 	every time.Duration
-	gap   time.Duration // not even a kick starts a poll sooner
+	gap   spacing
 	whole time.Duration // at least this often every machine is looked at
 	stale bool          // an effect ended: look at every machine
 }
 
-func (p *poller) set(w observe.Want, every, gap, whole time.Duration) {
+func (p *poller) set(w observe.Want, every time.Duration, gap spacing, whole time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.want, p.every, p.gap, p.whole = w, every, gap, whole
@@ -61,7 +61,7 @@ func (p *poller) interval() time.Duration {
 	return p.every
 }
 
-func (p *poller) minGap() time.Duration {
+func (p *poller) minGap() spacing {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.gap
@@ -80,8 +80,8 @@ func (p *poller) watch(ctx context.Context) {
 		case <-p.kick:
 		case <-timer.C:
 		}
-		if early := time.Until(begun.Add(p.minGap())); early > 0 {
-			timer.Reset(early)
+		if wait := p.minGap().wait(ctx, p.deps.Observer, begun); wait > 0 {
+			timer.Reset(wait)
 			continue
 		}
 		begun = time.Now()

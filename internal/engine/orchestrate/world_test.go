@@ -196,8 +196,10 @@ func modeOf(file []byte) cluster.Mode {
 }
 
 // MarkLogs and RestoreLogs: this world's logs begin at each stop.
-func (w *world) MarkLogs(context.Context, []int32) (map[int32]string, error) { return nil, nil }
-func (w *world) RestoreLogs(map[int32]string) error                          { return nil }
+func (w *world) MarkLogs(context.Context, []int32) (map[int32]string, error)         { return nil, nil }
+func (w *world) ReadLogs(context.Context, []int32) map[int32]facts.Fact[facts.Lines] { return nil }
+
+func (w *world) RestoreLogs(map[int32]string) error { return nil }
 
 // Put keeps contents for the executor.
 func (w *world) Put(data []byte) (string, error) {

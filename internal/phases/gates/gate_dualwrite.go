@@ -7,6 +7,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/plan"
 )
 
 const (
@@ -135,10 +136,15 @@ func judgeMetadataWrite(l *look) {
 		return
 	}
 	newest := marker{key: c.MarkerKey, value: c.MarkerValue, at: c.MarkerAt}
-	if age := l.v.Snapshot.CanaryStats.Begun().Sub(c.MarkerAt); age > markerMaxAge+c.MarkerEvery {
+	if age := l.v.Snapshot.CanaryStats.Begun().Sub(c.MarkerAt); age > markerMaxAge+c.MarkerEvery || c.MetadataStall > markerMaxAge {
 		l.todo = advice{"Metadata writes are failing, so topics cannot be created or changed.",
 			"Check which node holds /controller, and check the active controller's server log."}
 		l.bad("", "the last accepted metadata write was %s ago", humanize.Duration(age))
+	}
+	// The metadata migration copies an earlier write into both stores, so that one proves nothing.
+	if step := l.v.Step; step != nil && step.Kind == plan.Copy && c.MarkerAt.Before(step.OpenedAt) {
+		l.unsure("no metadata write of the canary has been accepted since the brokers were restarted")
+		return
 	}
 	inZK, inLog, ok := l.storesInUse()
 	if !ok {

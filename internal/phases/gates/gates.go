@@ -134,6 +134,7 @@ type Step struct {
 	Batch     []int32
 	Mode      cluster.Mode
 	Opened    bool
+	OpenedAt  time.Time
 	NotBefore time.Time
 	Baseline  Baseline
 	Impact    []string // partitions accepted by digest as unavailable meanwhile

@@ -7,6 +7,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/phases/plan"
 )
 
 func broker(v *View, id int32, edit func(*kraftlog.Broker)) {
@@ -203,6 +204,16 @@ func TestAMetadataWriteReachesEveryStore(t *testing.T) {
 			edit:   written(200*time.Millisecond, "1900")},
 		{name: "no metadata write succeeded for minutes", from: loaded, gate: MetadataWrite, want: Fail, says: "3m0s ago", doing: "Metadata writes are failing, so topics cannot",
 			edit: written(3*time.Minute, "1700")},
+		{name: "failing writes count at a slow pace too", from: loaded, gate: MetadataWrite, want: Fail, says: "3m0s ago",
+			edit: func(v *View) {
+				written(3*time.Minute, "1700")(v)
+				change(&v.Snapshot.CanaryStats, func(c *facts.Canary) { c.MarkerEvery, c.MetadataStall = 20*time.Minute, 150*time.Second })
+			}},
+		{name: "a write that the metadata migration has copied proves nothing", from: loaded, gate: MetadataWrite, want: Unknown, says: "since the brokers were restarted",
+			edit: func(v *View) {
+				written(30*time.Second, "1700")(v)
+				v.Step = &Step{Kind: plan.Copy, Opened: true, OpenedAt: moment.Add(-10 * time.Second)}
+			}},
 		{name: "no write yet is unknown", from: loaded, gate: MetadataWrite, want: Unknown,
 			edit: func(v *View) {
 				change(&v.Snapshot.CanaryStats, func(c *facts.Canary) { c.MarkerKey, c.MarkerValue, c.MarkerAt = "", "", time.Time{} })

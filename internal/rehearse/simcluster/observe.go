@@ -88,6 +88,19 @@ func (l *Life) machineFacts(s *facts.Snapshot, want observe.Want, begun time.Tim
 // unmarked is why the real observer reads no log before a step has marked it.
 const unmarked = "no step has recorded a position in its server log"
 
+// ReadLogs reads server logs between two rounds.
+func (l *Life) ReadLogs(_ context.Context, ids []int32) map[int32]facts.Fact[facts.Lines] {
+	if l.AwaitRunning() != nil {
+		return nil
+	}
+	defer l.c.still()()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	var s facts.Snapshot
+	l.lineFacts(&s, observe.Want{Lines: ids}, time.Now())
+	return s.Lines
+}
+
 func (l *Life) lineFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
 	s.Lines = map[int32]facts.Fact[facts.Lines]{}
 	for _, id := range want.Lines {
