@@ -282,16 +282,16 @@ func unclean(s record.State, step plan.Step) (plan.Action, bool) {
 		return plan.Action{}, false
 	}
 	for _, a := range s.Work(step) {
-		if s.Run.Actions[a.ID].Unclean && !diedOfSoftware(s, step, a) {
+		if s.Run.Actions[a.ID].Unclean && !downBeforeRevert(s, a) {
 			return a, true
 		}
 	}
 	return plan.Action{}, false
 }
 
-// diedOfSoftware says that a way back found the node down: how it ended is why a person went back.
-func diedOfSoftware(s record.State, step plan.Step, stop plan.Action) bool {
-	return s.Run.Plan.Revert && stop.Node != nil && step.Installs()[*stop.Node] != "" && slices.Contains(s.Run.Baseline.Down, *stop.Node)
+// downBeforeRevert reports that a revert found the node down. Its exit says nothing about the stop command.
+func downBeforeRevert(s record.State, stop plan.Action) bool {
+	return s.Run.Plan.Revert && stop.Node != nil && slices.Contains(s.Run.Baseline.Down, *stop.Node)
 }
 
 // between decides when the plan runs but no step is open.

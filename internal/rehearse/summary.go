@@ -125,7 +125,7 @@ func parts(st evidence.Step) string {
 	var ended time.Time
 	for _, a := range st.Actions {
 		for _, t := range a.Tries {
-			if t.Outcome == nil {
+			if t.Outcome == nil || a.Kind.Closing() { // those follow the gates
 				continue
 			}
 			took := t.Outcome.Sub(t.Intent)

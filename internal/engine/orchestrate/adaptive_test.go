@@ -128,6 +128,59 @@ func TestAdaptive_ARevertBeginsEachRollingRestartWithOneBroker(t *testing.T) {
 	})
 }
 
+func TestAdaptive_ARevertBringsBackAWholeBatchThatExited(t *testing.T) {
+	for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
+		t.Run(string(mode), func(t *testing.T) {
+			withAdaptiveRoll(t, func(h *healing) {
+				batch := h.reach(func(s status.Status) bool { return restartsAtOnce(4)(s) && s.Step.Mode == mode }).Step.Batch
+				for _, id := range batch {
+					h.c.DieAfterStart(id, 1, time.Second, "No space left on device")
+				}
+				s := h.reach(stands(status.Blocked))
+				if err := turnBack(h.t.Context(), h.m, s.Name, cluster.Initial); err != nil {
+					h.t.Fatal(err)
+				}
+				h.reach(offers("initial"))
+				if serving := h.c.Serving(); len(slices.DeleteFunc(batch, func(id int32) bool { return slices.Contains(serving, id) })) > 0 {
+					h.t.Errorf("only %v serve", serving)
+				}
+			})
+		})
+	}
+}
+
+func TestAdaptive_BrokersRestartAloneWhileEachStopDelaysClients(t *testing.T) {
+	t.Parallel()
+	o := simcluster.Options{Seed: 1, Brokers: 9, Roll: config.Roll{Batch: config.Adaptive}, Size: facts.ZKSize{Read: time.Millisecond, Write: 100 * time.Millisecond}}
+	for i := range 30 {
+		o.Topics = append(o.Topics, simcluster.Topic{Name: fmt.Sprint("topic-", i), Partitions: 9, Replicas: 3, MinISR: 2})
+	}
+	simulate(t, o, func(h *healing) {
+		for _, step := range h.reach(offers("hybrid")).Plan.Steps {
+			if step.ExpectedBatch > 1 {
+				h.t.Errorf("the plan expects %d brokers in step %s", step.ExpectedBatch, step.ID)
+			}
+		}
+		h.reach(offers("dual-write"))
+		if load, hybrid := h.batchSizes(cluster.ZKMigrating), h.batchSizes(cluster.KRaft); slices.Max(load) != 2 || slices.Max(hybrid) != 1 {
+			h.t.Errorf("batch sizes: %v in load, %v in hybrid", load, hybrid)
+		}
+	})
+}
+
+func TestLeaders_ARevertReturnsThoseThatItsPredecessorDisplaced(t *testing.T) {
+	t.Parallel()
+	simulate(t, simcluster.Options{Seed: 1, Roll: config.Roll{Batch: "node", WarmUp: time.Hour}}, func(h *healing) {
+		s := h.reach(func(s status.Status) bool { return strings.Contains(s.Story.Why, "warms up") })
+		if err := turnBack(h.t.Context(), h.m, s.Name, cluster.Initial); err != nil {
+			h.t.Fatal(err)
+		}
+		if h.reach(offers("initial")); h.c.LeaderShare() != 1 {
+			h.t.Errorf("a broker leads %.2f times its share", h.c.LeaderShare())
+		}
+	})
+}
+
 func TestLeaders_ReturnAfterTheWarmUpAndBeforeTheNextBatch(t *testing.T) {
 	t.Parallel()
 	const warmUp = 5 * time.Minute // longer than the step timeout

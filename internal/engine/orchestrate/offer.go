@@ -69,6 +69,9 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 		}
 	}
 	short, notPreferred := dataBaseline(x.eval.Snapshot)
+	if run := x.rec.state.Run; run != nil && built.Plan.Revert && slices.ContainsFunc(run.Plan.Steps, func(s plan.Step) bool { return s.Kind == plan.Roll }) {
+		notPreferred = run.NotPreferred // the leaders that its restarts have displaced are still to be returned
+	}
 	files := map[int32]string{}
 	for id, f := range x.eval.Snapshot.Files {
 		if v, ok := f.Get(); ok && v.Exists && x.rec.state.Absent[id] == "" {

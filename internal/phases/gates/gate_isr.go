@@ -26,7 +26,7 @@ var isrWithoutGate = availability(ISRWithout, "MIG143", "All partitions stay ava
 // down: as many in sync replicas as min.insync.replicas wants.
 func judgeISRWithout(l *look) {
 	l.todo = advice{"These partitions would reject writes while the batch is down.",
-		"Wait for the ISR to recover, add replicas, or override the gate for the named partitions. If a batch holds too many replicas of one partition, use smaller batches (roll.batch: node)."}
+		"Wait for the ISR to recover, add replicas, or override the gate for the named partitions. If a batch holds too many replicas of one partition, use smaller batches (roll.batch: node), or reassign that partition if the step has already begun."}
 	hosted, ok := l.hosted()
 	if !ok {
 		return

@@ -25,7 +25,7 @@ func (b *Builder) pace(steps []plan.Step) {
 	if m.Roll.Batch != config.Adaptive || len(steps) == 0 {
 		return
 	}
-	batches, maxBatch, sizes := b.forecast(m, brokersOf(steps)), m.Roll.MaxBatch(len(m.Inventory().Brokers)), map[int32]int{}
+	batches, maxBatch, sizes := b.forecast(m, steps[0], brokersOf(steps)), m.Roll.MaxBatch(len(m.Inventory().Brokers)), map[int32]int{}
 	for _, batch := range batches {
 		for _, id := range batch {
 			sizes[id] = len(batch)
@@ -61,8 +61,8 @@ func (b *Builder) restartsAlone(id int32) bool {
 	return n.Access.IsManual() || err != nil || len(impact) > 0
 }
 
-// forecast returns the batches in which these brokers are expected to restart.
-func (b *Builder) forecast(m config.Migration, brokers []int32) (batches [][]int32) {
+// forecast returns the batches in which these brokers are expected to restart. step is any step of their rolling restart.
+func (b *Builder) forecast(m config.Migration, step plan.Step, brokers []int32) (batches [][]int32) {
 	if m.Roll.Batch != config.Adaptive {
 		for _, nodes := range restartorder.Batches(m, b.In.Snapshot, cluster.Broker) {
 			var batch []int32
@@ -78,8 +78,9 @@ func (b *Builder) forecast(m config.Migration, brokers []int32) (batches [][]int
 		return batches
 	}
 	var together []int32
+	slowStops := restartorder.StopDelay(step, b.In.Snapshot) > 0
 	for i, id := range brokers {
-		if b.restartsAlone(id) || i == len(brokers)-1 { // usually the controller
+		if slowStops || b.restartsAlone(id) || i == len(brokers)-1 { // usually the controller
 			batches = append(batches, []int32{id})
 		} else {
 			together = append(together, id)
@@ -100,17 +101,17 @@ type Choice struct {
 // Choices compares the values of roll.batch. It is empty if they make no difference.
 func Choices(in Inputs, p plan.Plan) (out []Choice) {
 	b := Builder{In: in}
-	rolls, each := map[cluster.Mode][]int32{}, 0.0
+	rolls, each := map[cluster.Mode][]plan.Step{}, 0.0
 	for _, s := range p.Steps {
 		if b.restartsBrokers(s) {
-			rolls[s.Mode], each = append(rolls[s.Mode], s.Batch...), *s.Expected
+			rolls[s.Mode], each = append(rolls[s.Mode], s), *s.Expected
 		}
 	}
 	for _, batch := range []string{"node", "rack", config.Adaptive} {
 		m, c := in.Migration, Choice{Batch: batch}
 		m.Roll.Batch = batch
-		for _, brokers := range rolls {
-			c.Batches += len(b.forecast(m, brokers))
+		for _, steps := range rolls {
+			c.Batches += len(b.forecast(m, steps[0], brokersOf(steps)))
 		}
 		c.Seconds = each * float64(c.Batches)
 		out = append(out, c)

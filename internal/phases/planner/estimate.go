@@ -8,6 +8,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/plan"
+	"migrator/internal/phases/restartorder"
 )
 
 // estimate sets a step's expected time, and warns of what that time means or rests on.
@@ -56,16 +57,22 @@ func (b *Builder) estimateRestart(s *plan.Step) {
 		warn(s, "The change window is chosen by a guess of %.0f s for each restart, which is too little for most brokers. Set roll.restart_time.", *s.Expected)
 	}
 	if len(b.In.Took[s.Kind]) == 0 {
-		s.Expected = new(*s.Expected + b.warmUp().Seconds())
+		s.Expected = new(*s.Expected + (b.warmUp() + b.pollDelay()).Seconds())
 	}
-	if mixedModes := b.In.Plan.Name == string(cluster.Hybrid) || b.Back && s.Mode == cluster.ZKMigrating; !first || !mixedModes {
+	if !first {
 		return
 	}
-	cost, _ := zksync.CostOf(b.In.Snapshot)
-	partitions, _ := b.In.Snapshot.Partitions().Get()
-	if delay := cost.StopDelay(zksync.MostTopics(partitions)); delay >= zksync.NoticeableStop {
+	if delay := restartorder.StopDelay(*s, b.In.Snapshot); delay > 0 {
 		warn(s, "At each stop in this rolling restart, the broker's partitions can be unavailable for about %s, or longer in a batch. Kafka writes each topic to ZooKeeper before it tells the ZooKeeper-mode brokers of the new leaders.", delay)
 	}
+}
+
+// pollDelay is what a batch of a large cluster waits longer, because its polls are further apart
+// than poll_interval. It needs one poll to begin, and the good polls to end.
+func (b *Builder) pollDelay() time.Duration {
+	g := b.In.Migration.Gates
+	partitions, _ := b.In.Snapshot.Partitions().Get()
+	return time.Duration(g.GoodPolls+1) * max(g.PollGap(len(partitions))-g.PollInterval, 0)
 }
 
 func (b *Builder) restartsBrokers(s plan.Step) bool {

@@ -63,13 +63,13 @@ func (b *Builder) leg(row catalog.Plan, restart time.Duration) Leg {
 	} else if version != "" && row.To == cluster.Load && m.Route == config.Express {
 		l.What += ", with Kafka " + version
 	}
-	proving := time.Duration(m.Gates.GoodPolls-1) * m.Gates.PollInterval
+	proving := time.Duration(m.Gates.GoodPolls-1)*m.Gates.PollInterval + b.pollDelay()
 	for _, s := range row.Steps {
 		each, _ := typical(s.Kind)
 		times := 1
 		switch {
 		case s.Kind == plan.Roll && s.Role == cluster.Broker:
-			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.forecast(m, cluster.IDs(m.Inventory().Brokers))), (restart + proving + m.Roll.WarmUp).Seconds()
+			l.Brokers, times, each = len(m.Inventory().Brokers), len(b.forecast(m, s.Step, cluster.IDs(m.Inventory().Brokers))), (restart + proving + m.Roll.WarmUp).Seconds()
 		case s.Kind == plan.Roll:
 			times = len(restartorder.Batches(b.In.Migration, b.In.Snapshot, s.Role))
 			l.Controllers += times

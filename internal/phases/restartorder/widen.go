@@ -3,8 +3,11 @@ package restartorder
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"migrator/internal/config"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -13,12 +16,12 @@ import (
 // Widen returns the steps that join the next step of an adaptive rolling restart. It only proposes:
 // the gates then evaluate the whole batch. v is the view of that step alone.
 func Widen(s record.State, m config.Migration, v gates.View) (with []string) {
-	if s.Run == nil || s.Run.Open != "" || len(s.Run.Loads) == 0 || v.Step == nil || m.Roll.Batch != config.Adaptive {
+	if s.Run == nil || s.Run.Open != "" || v.Step == nil {
 		return nil
 	}
 	next := NextStep(s, v.Snapshot, v.Settings.Inventory, Ahead{})
 	partitions, known := v.Snapshot.Partitions().Get()
-	if len(next.Others) == 0 || !known {
+	if len(next.Others) == 0 || next.Step.MaxBatch == 0 || !known {
 		return nil
 	}
 	brokers, steps := []int32{next.Step.Batch[0]}, map[int32]string{}
@@ -27,28 +30,63 @@ func Widen(s record.State, m config.Migration, v gates.View) (with []string) {
 			brokers, steps[other.Batch[0]] = append(brokers, other.Batch[0]), other.ID
 		}
 	}
-	limit := s.Run.LastLoad(next.Step.Mode).Limit
-	limit = min(limit, cmp.Or(m.Roll.MaxNodes, limit)) // it may have been lowered since the approval
+	// Brokers that are down restart together, because each would hold the gate no-other-node-down of the others.
+	limit, fits := next.Step.MaxBatch, func(id int32) bool { return isDown(v.Snapshot, id) }
+	if !fits(brokers[0]) {
+		limit, fits = measuredLimit(s.Run, m, *next.Step, v.Snapshot), readyAlone(v)
+	}
 	if s.Run.Plan.Migrates() {
 		limit = min(limit, len(v.Step.Later)) // the broker that starts the metadata migration restarts alone
 	}
-	if limit < 2 || len(steps) == 0 {
+	if limit < 2 || len(steps) == 0 || !fits(brokers[0]) {
 		return nil
 	}
+	for _, id := range NewLayout(partitions, Racks(m, v.Snapshot), next.Step.MaxBatch).fill(brokers, limit, fits)[1:] {
+		with = append(with, steps[id])
+	}
+	return with
+}
+
+// measuredLimit is the number of running brokers that the next batch may have.
+func measuredLimit(run *record.Run, m config.Migration, step plan.Step, snap facts.Snapshot) int {
+	if m.Roll.Batch != config.Adaptive || StopDelay(step, snap) > 0 {
+		return 1
+	}
+	limit := run.LastLoad(step.Mode).Limit
+	return min(limit, cmp.Or(m.Roll.MaxNodes, limit)) // it may have been lowered since the approval
+}
+
+// readyAlone keeps a broker that is down from hiding among running ones, where no-other-node-down would overlook it.
+func readyAlone(v gates.View) func(int32) bool {
 	trial, alone := gates.Try(v), *v.Step
-	// A broker that is down must not hide in a batch, where no-other-node-down would overlook it.
-	ready := func(id int32) bool {
+	return func(id int32) bool {
 		running, _ := v.Snapshot.Running[id].Get()
 		alone.Batch = []int32{id}
 		return running && gates.Live(v.Snapshot, id) && trial.FirstUnmet(alone, []string{gates.ISRFull, gates.ISRWithout}) == ""
 	}
-	if !ready(brokers[0]) {
-		return nil
+}
+
+// isDown needs two signals: the broker is not among the live ones, and it has no process or does not respond.
+// A broker in a crash loop has a process most of the time.
+func isDown(snap facts.Snapshot, id int32) bool {
+	metadata, listed := snap.Metadata.Get()
+	running, known := snap.Running[id].Get()
+	return listed && known && (!running || !snap.API[id].Known()) &&
+		!slices.ContainsFunc(metadata.Brokers, func(b facts.MetadataBroker) bool { return b.ID == id })
+}
+
+// StopDelay is how long each stop in the rolling restart of step leaves partitions unavailable, or 0 if
+// clients would not notice. The delays of a batch add up.
+func StopDelay(step plan.Step, snap facts.Snapshot) time.Duration {
+	if !slices.Contains(step.Before, gates.DualWrite) { // ZooKeeper-mode brokers learn of new leaders only through it
+		return 0
 	}
-	for _, id := range NewLayout(partitions, Racks(m, v.Snapshot), next.Step.MaxBatch).fill(brokers, limit, ready)[1:] {
-		with = append(with, steps[id])
+	cost, _ := zksync.CostOf(snap)
+	partitions, _ := snap.Partitions().Get()
+	if delay := cost.StopDelay(zksync.MostTopics(partitions)); delay >= zksync.NoticeableStop {
+		return delay
 	}
-	return with
+	return 0
 }
 
 func joined(first *plan.Step, others []*plan.Step, with []string) *plan.Step {
