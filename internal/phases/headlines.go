@@ -87,6 +87,8 @@ func whereToLook(a plan.Action, inv cluster.Inventory) string {
 		return "check the server log of " + called(inv, *a.Node) + " for what delays its shutdown, and fix the cause"
 	case a.Kind == plan.RunDrill:
 		return "check the controllers' server logs and fix the cause"
+	case isRequest(a):
+		return "check that the cluster has an active controller, and that migrator can reach it and has the permission for this request"
 	default:
 		return "fix the cause"
 	}

@@ -76,6 +76,10 @@ func momentFaults() map[string]func(c *simcluster.Cluster, next int32) {
 		"drops dynamic configs": everyBroker(func(c *simcluster.Cluster, id int32) { c.DropDynamic(id, cluster.KRaft, 99) }),
 		"ISR freezes":           everyBroker(func(c *simcluster.Cluster, id int32) { c.Freeze(id) }),
 		"ISR change lost":       func(c *simcluster.Cluster, id int32) { c.LoseISRChange(id) },
+		"loads slowly":          everyBroker(func(c *simcluster.Cluster, id int32) { c.LoadSlowly(id, 5*time.Minute) }),
+		"requests time out":     func(c *simcluster.Cluster, _ int32) { c.TimeOutRequests(4 * time.Minute) },
+		"sync hangs":            func(c *simcluster.Cluster, _ int32) { c.ImpairSync(1, simcluster.SyncHangs) },
+		"volume missing":        func(c *simcluster.Cluster, id int32) { time.AfterFunc(4*time.Minute+29*time.Second, c.WipeDisk(id)) },
 		"writes lost": func(c *simcluster.Cluster, _ int32) {
 			c.LoseWrites()
 			c.CreateTopic(simcluster.Topic{Name: "refunds", Partitions: 1, Replicas: 3, MinISR: 2}, nil)

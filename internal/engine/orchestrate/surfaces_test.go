@@ -74,6 +74,7 @@ func sweepMoment(t *testing.T, at stage, fault string) {
 	c.FailCopy(false)
 	c.TellNoSettings(false)
 	c.FailLeaders("")
+	c.ImpairSync(1, 0)
 	for second := 2; second <= 90; second += 2 {
 		if s := look(2 * time.Second); second%20 == 0 && r.obey(t, s) {
 			look(0)
@@ -151,12 +152,14 @@ func contradictions(s status.Status) (out []string) {
 			out = append(out, text)
 		}
 	}
+	advice := []string{s.Story.Why, s.Story.ToDo, s.Revert.Note}
+	if s.Blocked != nil {
+		advice = append(advice, s.Blocked.ToDo)
+	}
 	for _, p := range s.Problems {
 		rule(p.Recovering && (p.Command != nil || !needsNoAction(p.Action)), "a recovering problem asks for something")
 		rule(!headlines.Documented(p.Headline), "docs/troubleshooting.md lacks "+p.Headline)
-		for _, command := range quotedCommand.FindAllString(p.Action, -1) {
-			rule(!strings.Contains(command, " "+s.Name), command+" lacks the migration's name")
-		}
+		advice = append(advice, p.Cause, p.Action)
 		for _, n := range s.Nodes {
 			rule(p.ID == status.NodeDown && !p.Recovering && slices.Contains(p.Nodes, n.ID) && n.Idle, "a node that migrator restarts is reported as failed")
 		}
@@ -169,6 +172,10 @@ func contradictions(s status.Status) (out []string) {
 	rule(s.Revert.Note == "" && (s.Revert.Discouraged() || s.Revert.Availability == status.RevertUnavailable), "the revert has no reason")
 	for _, g := range s.Gates {
 		rule(len(s.Problems) == 0 && s.Story.State == status.StoryWorking && g.Verdict == "fail" && !g.Pending, "a gate fails although nothing is wrong")
+		advice = append(advice, g.ToDo)
+	}
+	for _, command := range quotedCommand.FindAllString(strings.Join(advice, "\n"), -1) {
+		rule(!strings.Contains(command, " "+s.Name), command+" lacks the migration's name")
 	}
 	return out
 }

@@ -89,7 +89,7 @@ func Build(in Input) Status {
 	for _, v := range in.Judgement.Verdicts {
 		if matters(in, v) {
 			g := gateOf(v)
-			g.Later = later(&in, v)
+			g.Later, g.ToDo = later(&in, v), withName(g.ToDo, in.Name)
 			s.Gates = append(s.Gates, g)
 		}
 	}
@@ -119,7 +119,7 @@ func Build(in Input) Status {
 	s.Journey = upgradeOf(in)
 	s.ETASeconds = eta(in)
 	if b := in.State.Blocked; b != nil {
-		s.Blocked = &Reason{What: b.What, ToDo: b.ToDo, At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && b.Gate != gates.OneDriver}
+		s.Blocked = &Reason{What: b.What, ToDo: withName(b.ToDo, in.Name), At: b.At, Gate: b.Gate, Step: b.Step, Automatic: b.Automatic() && b.Gate != gates.OneDriver}
 	}
 	if in.Broken != "" {
 		s.Blocked = &Reason{What: "journal: " + in.Broken, ToDo: "no further action runs; free space in the data directory, then restart the service", At: in.Now, Journal: true}

@@ -194,6 +194,9 @@ func describeSlowStep(in *Input, _ []subject) Problem {
 	step, _ := in.State.OpenStep()
 	spent, usual, _ := tooLong(*in, step)
 	p := Problem{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.", Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual))}
+	if try, failed := phases.RepeatedRequest(in.State); failed {
+		p.Cause += ". migrator is repeating a request that has failed: " + clip(try.Detail)
+	}
 	if len(slowRestart(in)) == 0 {
 		return p.running("Check what it waits for: %s.", gatesAct(in))
 	}

@@ -55,14 +55,17 @@ func joinManually(id int32) string {
 	return fmt.Sprintf("Give broker %d a properties file in the mode of the other brokers, and version 0 of meta.properties. Start it only when each of its partitions has another leader.", id)
 }
 
+const checkVolumes = "Check that its volumes are mounted."
+
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
+	p.Cause = "it is down, and its meta.properties or its properties file is missing"
 	if in.State.Run != nil && in.State.Run.Plan.Revert { // the node commands are rejected
-		if p.Action = joinManually(id); gates.MayLead(in.Snapshot, id) {
+		if p.Action = checkVolumes + " If a disk was replaced, " + within(joinManually(id)); gates.MayLead(in.Snapshot, id) {
 			p.Action = gates.EmptyLeaderAction
 		}
 		return p
 	}
-	return p.joining(in, "Check that its volumes are mounted. If a disk was replaced, do not start or format the broker: run %s.", "replace", id)
+	return p.joining(in, checkVolumes+" If a disk was replaced, do not start or format the broker: run %s.", "replace", id)
 }
 
 // emptiedBroker leads the problems that it causes, because their usual remedy, a start, can lose records.
@@ -76,8 +79,8 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 		return nil
 	}
 	n := in.Inventory.Brokers[i]
-	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID),
-		Cause: "it is down, and its meta.properties or its properties file is missing"}.askingForReplacement(in, n.ID)
+	p := Problem{ID: "disk-empty", rank: halting, needsOperator: true, Nodes: []int32{n.ID}, Headline: fmt.Sprintf("Broker %d may have an empty disk.", n.ID)}.
+		askingForReplacement(in, n.ID)
 	if in.State.Member() != nil {
 		if !slices.ContainsFunc(found, func(other Problem) bool { return other.ID == PartitionsOffline }) {
 			return nil // the controller is about to take it out of the ISRs

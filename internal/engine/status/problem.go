@@ -71,7 +71,7 @@ func detect(in *Input) []Problem {
 		p.Severity, p.Nodes = cmp.Or(p.Severity, SeverityNone), sampleIDs(p.Nodes)
 		// There is room for an error that ends with its remedy, and for the place that it names.
 		p.Cause = sanitize.Brief(p.Cause, sanitize.MaxCauseBytes+sanitize.MaxLineBytes)
-		p.Action = withName(p.Action, in.Name)
+		p.Cause, p.Action = withName(p.Cause, in.Name), withName(p.Action, in.Name)
 		if p.ID == SafetyAlarm && in.State.Blocked != nil && !p.Recovering && independentOfBlock(in, *p) {
 			p.rank = halting // its advice may forbid what would otherwise end an outage
 		}
@@ -83,7 +83,7 @@ func detect(in *Input) []Problem {
 	return found
 }
 
-var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|quorum status|node add))(`| --)")
+var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|withdraw|status|file|preflight|quorum status|node add|node replace))(`| --)")
 
 // withName completes the commands in advice from a gate or the journal, which do not know
 // the migration's name. A service with several migrations rejects a command without it.

@@ -372,6 +372,9 @@ func judgeWayBack(l *look) {
 			switch {
 			case !ok:
 			case !d.Exists:
+				if len(l.nodes) == 0 {
+					l.todo = advice{"A revert would start this broker without its data.", "Check that its volumes are mounted. If a disk was replaced, run `migrator node replace --node ID`."}
+				}
 				l.bad("", "revert unsafe on %s: directory %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
 			case d.Version != 0:
 				l.nodes = append(l.nodes, n.ID)
