@@ -260,9 +260,6 @@ func await(s record.State, step plan.Step, in Situation, now time.Time) Decision
 	if d, ok := electsAgain(s, step, in, now); ok {
 		return d
 	}
-	if d, ok := createsStates(s, step, in); ok {
-		return d
-	}
 	if step.Kind != plan.SoakEnd && step.Kind != plan.SoakBegin && !step.Untimed() && now.Sub(since) > in.StepTimeout+warmUp(s, step) && !in.Draining {
 		return Decision{Verb: Block, Step: step, Blocked: timedOut(s, in, step)}
 	}

@@ -1,13 +1,13 @@
 package lab_test
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/plan"
-	"migrator/internal/phases/record"
 	"migrator/internal/rehearse/lab"
 )
 
@@ -44,10 +44,54 @@ func TestMissingState_OfATopicCreatedDuringTheTakeoverIsCreated(t *testing.T) {
 
 	// Each restart changes the partition, which dual write must now be able to store.
 	op.drive(5*time.Minute, offers("dual-write"))
-	repairs := op.outcomesOf(plan.CreateStates)
-	if !slices.ContainsFunc(repairs, func(o record.Outcome) bool { return o.OK && mentionsAll(o.Detail, "ledger-0") }) {
-		t.Errorf("the journal does not have the repair: %+v", repairs)
+	if !op.repaired("ledger-0") {
+		t.Error("the journal does not have the repair")
 	}
+	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
+		t.Errorf("compare exited %d: %s%s", exit, out, errs)
+	}
+}
+
+func (op *operator) repaired(partition string) bool {
+	for _, e := range op.events(0) {
+		if r := e.Body.Repair; r != nil && mentionsAll(r.Partitions, partition) {
+			return true
+		}
+	}
+	return false
+}
+
+// ZooKeeper is left as by a controller that dies while it writes the second partition of a new topic.
+func TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	c := startCluster(t, lab.Options{})
+	op := newOperator(t, c, lab.YAMLOptions{Name: "payments", Soak: "1h", PollInterval: "500ms", GoodPolls: 2, StepTimeout: "1m"})
+	nodes := op.drive(5*time.Minute, offers("hybrid")).Nodes
+	leader := nodes[slices.IndexFunc(nodes, func(n status.Node) bool { return n.Leader })].ID
+	k, zk := personAt(t, c), connectZooKeeper(t, c)
+	before, _, err := zk.Get("/migration")
+	k.must(err)
+	_, err = k.admin.CreateTopic(t.Context(), 2, 3, nil, "ledger")
+	k.must(err)
+	k.holdsAll()
+
+	op.kill()
+	for _, path := range []string{"/1/state", "/1"} {
+		k.must(zk.Delete("/brokers/topics/ledger/partitions"+path, -1))
+	}
+	_, err = zk.Set("/migration", before, -1) // the new version also fences the controller's further writes
+	k.must(err)
+	k.must(c.Kill(t.Context(), fmt.Sprint(leader)))
+	k.must(c.Start(t.Context(), fmt.Sprint(leader)))
+	op.start()
+
+	begun := time.Now()
+	op.until("the repair is in the journal", 5*time.Minute, func() bool { return op.repaired("ledger-1") })
+	t.Logf("repaired after %s: %+v", time.Since(begun), op.status().Story)
+	op.until("the next plan is offered again", 3*time.Minute, func() bool { return offers("hybrid")(op.status()) })
+	t.Logf("dual write resumed after %s", time.Since(begun))
+	k.holdsAll()
 	if exit, out, errs := op.ask("compare", op.name); exit != 0 {
 		t.Errorf("compare exited %d: %s%s", exit, out, errs)
 	}

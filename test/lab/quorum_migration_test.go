@@ -49,8 +49,8 @@ func TestQuorumLostInAMigration(t *testing.T) {
 			if name == "repaired" {
 				k.apply(k.plan(k.args("rejoin")))
 			}
+			op.start() // it repairs a topic that a lost controller has left incomplete in ZooKeeper
 			k.holdsAll()
-			op.start()
 			op.until("the page shows a whole quorum", time.Minute, func() bool { q := op.status().Quorum; return q != nil && q.Verdict == quorum.Healthy })
 			if name == "replaced" { // forward is open too
 				op.whileReverting = func(status.Status) {

@@ -231,6 +231,7 @@ suites:
     package: test/lab
     tests:
       - TestFullSync_MeetsAServiceRestartAndANewTopic
+      - TestMissingState_AfterAControllerCrashNoLongerFailsEveryFullSync
 
   - name: reload
     covers: [internal/config/..., internal/remote/connect/..., internal/server/service, internal/zkread/zkconnect]

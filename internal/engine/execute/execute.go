@@ -18,6 +18,7 @@ import (
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/zksync"
+	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
 	"migrator/internal/remote"
@@ -55,6 +56,8 @@ type Task struct {
 	// Kept is what the metadata log held last, also with all controllers down; nil
 	// where that is not known.
 	Kept *kraftlog.Image
+	// Missing are the partition states to create.
+	Missing []gates.MissingState
 	// Compared is the offset in /migration that the step compare has verified; nil if it has not run.
 	Compared *int64
 	// Software is the version that was installed on each node, as record.State has it.

@@ -4,20 +4,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"path"
 
 	"github.com/go-zookeeper/zk"
 
-	"migrator/internal/base/humanize"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/phases/gates"
 	"migrator/internal/zkread"
 )
 
 func (e *Executor) createStates(ctx context.Context, t Task) (Result, error) {
-	missing := gates.MissingStates(t.Snapshot)
-	if len(missing) == 0 {
+	if len(t.Missing) == 0 {
 		return Result{Detail: "no partition state is known to be missing"}, nil
 	}
 	z, err := e.deps.ZNodes()
@@ -25,8 +21,7 @@ func (e *Executor) createStates(ctx context.Context, t Task) (Result, error) {
 		return Result{}, err
 	}
 	lg, _ := t.Snapshot.Log.Get()
-	var names []string
-	for _, m := range missing {
+	for _, m := range t.Missing {
 		leader := m.Leader
 		if !m.HasLeader {
 			leader = -1
@@ -38,9 +33,8 @@ func (e *Executor) createStates(ctx context.Context, t Task) (Result, error) {
 		if err := z.createState(ctx, zkread.StatePath(m.Topic, m.Number), state); err != nil {
 			return Result{}, err
 		}
-		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(m.Topic), m.Number))
 	}
-	return Result{Detail: "created the state znodes of " + humanize.List(names, 10)}, nil
+	return Result{Detail: "created the state znodes of " + gates.ListStates(t.Missing)}, nil
 }
 
 // createState never overwrites a znode. The new ones get the topic's ACL, so that the

@@ -65,6 +65,9 @@ func (x *runner) act(ctx context.Context, d phases.Decision) bool {
 		if a.Kind.Disruptive() {
 			t.Permit = granted
 		}
+		if a.Kind == plan.CreateStates {
+			t.Missing = gates.MissingStates(t.Snapshot, x.eval.Judgement.Sync)
+		}
 		x.spawn(ctx, a, t)
 	}
 	return true

@@ -19,6 +19,7 @@ func (m *Machine) loop(ctx context.Context) error {
 	defer func() {
 		stop()
 		<-done
+		m.repair.wait()
 		m.run.endBusy()
 		m.rec.stopClock()
 		m.incidents.flush()
@@ -38,6 +39,7 @@ func (m *Machine) loop(ctx context.Context) error {
 			m.run.draining, broken = true, nil
 		case s := <-m.poll.snapshots:
 			m.take(s)
+			m.repair.start(watching)
 		case r := <-m.run.results:
 			m.run.record(ctx, r)
 		case marks := <-m.run.marks.done:

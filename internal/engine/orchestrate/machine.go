@@ -137,7 +137,8 @@ type Machine struct {
 	canary  *canaryRunner // keeps the canary running
 	run     *runner       // decides, journals the intent and executes
 	cmds    *commander    // answers operator commands
-	reboots *rebootCheck  // finds nodes that would not start after a reboot
+	repair  *stateRepair
+	reboots *rebootCheck // finds nodes that would not start after a reboot
 
 	monitor   status.Monitor
 	incidents incidentLog
@@ -174,6 +175,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.run = &runner{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
 	m.cmds = &commander{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
+	m.repair = &stateRepair{run: m.run}
 	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, results: make(chan map[int32]string, 1)}
 	return m
 }

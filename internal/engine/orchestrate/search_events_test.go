@@ -88,6 +88,13 @@ var searchEvents = []event{
 		r.c.CreateTopicsSlowly()
 		return r.c.End().Holder == cluster.Controller
 	}},
+	{name: "states-lost", class: otherEvent, apply: func(r *searchRun) bool {
+		leader := r.c.LoseStates("orders")
+		if leader != 0 {
+			r.c.Crash(leader, false)
+		}
+		return leader != 0
+	}},
 	{name: "majority-lost", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {
 		r.delayRepair(lastingTrouble)
 		r.crash(cluster.Controller)

@@ -138,6 +138,9 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 	if e.yieldsToSync() && !commandWaits {
 		w.Topics, w.TopicsSoon, w.Yield = false, false, true
 	}
+	if sync := e.Judgement.Sync; sync.State == gates.SyncStalled { // a missing partition state may be the cause
+		w.Topics, w.TopicsSoon = true, w.TopicsSoon || !sync.StalledDuring(e.Snapshot.ZKTopics)
+	}
 	if v, _ := e.Judgement.Verdict(gates.NoControllerFault); v.Result == gates.Fail {
 		w.Topics = true // the setting that controllers fail at may stand there
 	}

@@ -62,7 +62,9 @@ func findDualWriteStall(in *Input) ([]subject, bool) {
 func describeDualWriteStall(in *Input, _ []subject) Problem {
 	log, _ := in.Snapshot.Log.Get()
 	action := "Check ZooKeeper and the active controller's server log: %s."
-	if in.Judgement.Sync.State == gates.SyncStalled {
+	if len(gates.MissingStates(in.Snapshot, in.Judgement.Sync)) > 0 {
+		action += " ZooKeeper lacks the state of a new partition. " + gates.MissingStateAction
+	} else if in.Judgement.Sync.State == gates.SyncStalled {
 		action += " Its full sync makes no progress, or elections keep interrupting it. If ZooKeeper is only slow, raise gates.sync_stall_timeout."
 	}
 	if mayFailOver(in) { // Kafka 3.9 rereads the version of /migration only after an election

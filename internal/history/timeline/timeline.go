@@ -133,6 +133,8 @@ func (t *builder) word(e record.Event) {
 	switch e.Kind {
 	case record.KindListed:
 		t.say(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
+	case record.KindRepair:
+		t.say(e, Said, "", "creating the missing state znodes of %s", b.Repair.Partitions)
 	case record.KindLifted:
 		t.say(e, Said, "", "the blocking condition has cleared; continuing")
 	case record.KindRetried:

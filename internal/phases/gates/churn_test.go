@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
+	"migrator/internal/kafka/zksync"
 	"migrator/internal/phases/plan"
 )
 
@@ -198,11 +199,15 @@ func TestMissingStates_LeavesOutWhatDualWriteIsCreating(t *testing.T) {
 		reached *int64
 		id      string
 		want    int
+		sync    Sync
 	}{
-		"ZooKeeper should have it":   {new(int64(500)), "topicid", 1},
-		"it is being created":        {new(int64(499)), "topicid", 0},
-		"the offset is unknown":      {nil, "topicid", 0},
-		"ZooKeeper has an older one": {new(int64(500)), "old", 0},
+		"ZooKeeper should have it":   {new(int64(500)), "topicid", 1, Sync{}},
+		"it is being created":        {new(int64(499)), "topicid", 0, Sync{}},
+		"the offset is unknown":      {nil, "topicid", 0, Sync{}},
+		"ZooKeeper has an older one": {new(int64(500)), "old", 0, Sync{}},
+		"a sync may create it":       {new(int64(499)), "topicid", 0, Sync{State: Syncing}},
+		"the sync is stalled":        {new(int64(499)), "topicid", 1, Sync{State: SyncStalled}},
+		"it stalled after the scan":  {new(int64(499)), "topicid", 0, Sync{State: SyncStalled, Progress: zksync.Progress{Moved: moment.Add(time.Second)}}},
 	} {
 		s := loaded(moment).Snapshot
 		change(&s.Log, func(l *facts.Log) {
@@ -213,7 +218,7 @@ func TestMissingStates_LeavesOutWhatDualWriteIsCreating(t *testing.T) {
 			topic.ID, topic.Partitions[1] = tt.id, facts.ZKPartition{Replicas: brokerIDs()}
 			z.Offset, z.Topics["orders"] = tt.reached, topic
 		})
-		if got := MissingStates(s); len(got) != tt.want || tt.want > 0 && (got[0].Number != 1 || got[0].Leader != 2) {
+		if got := MissingStates(s, tt.sync); len(got) != tt.want || tt.want > 0 && (got[0].Number != 1 || got[0].Leader != 2) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

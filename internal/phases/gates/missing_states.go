@@ -1,15 +1,20 @@
 package gates
 
 import (
+	"fmt"
 	"slices"
 
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
 
-var missingStateToDo = advice{"A topic was being created when the KRaft controller took over, and dual write fails on every change of these partitions.",
-	"Do not restart any node. " +
-		"The plan load creates the missing znodes. Otherwise, create /brokers/topics/TOPIC/partitions/N/state with the partition's leader and ISR, or delete the topic."}
+// MissingStateAction is the advice for a partition without a state znode.
+const MissingStateAction = "Do not stop any broker. migrator creates the missing znodes if it manages this migration. " +
+	"If they stay missing, check the service log, or create /brokers/topics/TOPIC/partitions/N/state with the partition's leader and ISR."
+
+var missingStateToDo = advice{"A topic was being created when the controller changed, and dual write fails on every change of these partitions.", MissingStateAction}
 
 // MissingState is a partition of the metadata log that has no state znode.
 type MissingState struct {
@@ -18,14 +23,32 @@ type MissingState struct {
 	kraftlog.Partition
 }
 
-// MissingStates finds partitions whose creation the KRaft controller interrupted by taking over.
-// Kafka migrates them with a default state, but never creates the znode. It leaves out topics
-// that dual write may be creating now.
-func MissingStates(s facts.Snapshot) []MissingState {
+// ListStates names the first few partitions.
+func ListStates(missing []MissingState) string {
+	var names []string
+	for _, m := range missing {
+		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(m.Topic), m.Number))
+	}
+	return humanize.List(names, 10)
+}
+
+// StalledDuring reports that a scan began after the last progress of a stalled sync.
+func (s Sync) StalledDuring(scan facts.Fact[facts.ZKTopics]) bool {
+	return s.State == SyncStalled && scan.Known() && scan.Begun().After(s.Moved)
+}
+
+// MissingStates finds partitions whose creation a change of the controller has interrupted. Kafka
+// never creates their state znodes, and each full sync fails when it updates one. Topics that
+// Kafka may be creating now are left out.
+func MissingStates(s facts.Snapshot, sync Sync) []MissingState {
 	zk, okZK := s.ZKTopics.Get()
 	lg, okLog := s.Log.Get()
+	znode, _ := s.Migration.Get()
 	changing := inFlightOf(zk, lg.Image)
-	if !okZK || !okLog || !lg.Rules() || changing == nil {
+	if sync.StalledDuring(s.ZKTopics) {
+		changing = inFlight{}
+	}
+	if !okZK || !okLog || !lg.Rules() || changing == nil || !equalPointers(znode.ControllerEpoch, &lg.Epoch) {
 		return nil
 	}
 	var out []MissingState

@@ -129,6 +129,11 @@ func (l *look) duringSync() bool {
 	case SyncStalled:
 		l.todo = advice{"Metadata changes reach neither ZooKeeper nor the ZooKeeper-mode brokers.",
 			"Do not stop any broker. Check ZooKeeper, and search the active controller's server log for a migration fault. If ZooKeeper is only slow, raise gates.sync_stall_timeout. A controller restart begins the sync again."}
+		if missing := MissingStates(l.v.Snapshot, s.Sync); len(missing) > 0 {
+			l.todo = missingStateToDo
+			l.bad("", "the full sync of controller %d fails, because ZooKeeper lacks the state znodes of %s", s.Controller, ListStates(missing))
+			break
+		}
 		if s.interrupted > maxInterrupted {
 			l.bad("", "controller elections have interrupted the full sync to ZooKeeper %d times in a row%s", s.interrupted, l.fatalLine())
 			break

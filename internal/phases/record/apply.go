@@ -75,6 +75,8 @@ func (s *State) apply(e Event) error {
 		return with(e.Body.Returned, func(r Returned) error { s.include(r.Node); return nil })
 	case KindListed:
 		return with(e.Body.Listed, func(id int32) error { s.exclude(id, NotAdded); return nil })
+	case KindRepair:
+		return with(e.Body.Repair, func(Repair) error { return nil })
 	case KindSoak:
 		return with(e.Body.Soak, func(k Soak) error { s.Soak = &k; return nil })
 	case KindSoakClock:

@@ -54,13 +54,14 @@ const (
 	KindCleared Kind = "cleared" // it ended
 
 	KindListed Kind = "listed" // migrations.yaml has a new broker that is not running
+	KindRepair Kind = "repair" // missing partition states are about to be created
 )
 
 // Kinds lists every kind.
 func Kinds() []Kind {
 	return []Kind{KindBound, KindAdopted, KindMoved, KindApproved, KindOpened, KindIntent, KindOutcome, KindStepDone, KindPlanDone,
 		KindPlanVoid, KindBlocked, KindLifted, KindRetried, KindPaused, KindResumed, KindAccepted, KindReturned, KindSoak, KindSoakClock, KindDrill, KindCanary, KindFinished, KindRehearsed, KindAgreed, KindLapsed, KindOnward, KindSkipped, KindRelisted,
-		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed}
+		KindScheduled, KindUnscheduled, KindWatched, KindRaised, KindCleared, KindListed, KindRepair}
 }
 
 // Event is one journal entry as the fold sees it.
@@ -104,6 +105,12 @@ type Body struct {
 	Watched     *Soak        `json:"watched,omitempty"`
 	Condition   *Condition   `json:"condition,omitempty"`
 	Listed      *int32       `json:"listed,omitempty"`
+	Repair      *Repair      `json:"repair,omitempty"`
+}
+
+// Repair names the partitions whose state znodes migrator creates.
+type Repair struct {
+	Partitions string `json:"partitions"` // abbreviated, for the history
 }
 
 // Bound ties the migration's name to a cluster.

@@ -28,6 +28,9 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	if l.AwaitRunning() != nil || l.Killed() || ctx.Err() != nil {
 		return execute.Result{}, errKilled
 	}
+	if t.Action.Kind == plan.CreateStates && t.Step.ID == "" { // a repair belongs to no plan
+		return l.createStates(t)
+	}
 	if t.Action.Kind == plan.Stop && t.Member != nil && l.c.isDown(t.Member.Node) {
 		return execute.Result{Detail: "the node was not running"}, nil
 	}
@@ -80,7 +83,7 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.SaveImage:
 		return l.saveImage(t)
 	case plan.CreateStates:
-		return execute.Result{Detail: "the simulator creates a topic in one step"}, nil
+		return l.createStates(t)
 	case plan.AwaitDualWrite:
 		return execute.Result{Detail: "the simulated leader writes to ZooKeeper as it resigns"}, nil
 	case plan.SaveFinalImage:

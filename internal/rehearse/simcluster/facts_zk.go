@@ -81,7 +81,7 @@ func (c *Cluster) scanTopics(begun time.Time) facts.Fact[facts.ZKTopics] {
 			if leader == 0 {
 				leader = -1
 			}
-			v.Partitions[int32(i)] = facts.ZKPartition{Replicas: p.replicas, HasState: true, ISR: p.isr, Leader: leader,
+			v.Partitions[int32(i)] = facts.ZKPartition{Replicas: p.replicas, HasState: name != c.driver.sync.stateless, ISR: p.isr, Leader: leader,
 				LeaderEpoch: p.epoch, ControllerEpoch: int32(p.elected)}
 		}
 		out.Topics[name] = v

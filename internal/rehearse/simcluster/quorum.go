@@ -199,6 +199,7 @@ func (c *Cluster) fence() {
 		if r.owner.drained || c.now.Sub(n.died) >= c.scaled(heartbeatTimeout) {
 			r.fenced = true
 			c.quorum.record()
+			c.electDuringSync()
 		}
 	}
 }

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/engine/execute"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/zksync"
 )
 
@@ -20,15 +22,42 @@ const (
 
 // fullSync is the active controller's work between its claim and dual write.
 type fullSync struct {
-	epoch    int32 // of the controller that syncs; 0: none does
-	slowdown float64
-	fault    SyncFault
+	epoch     int32 // of the controller that syncs; 0: none does
+	slowdown  float64
+	fault     SyncFault
+	stateless string // a topic without state znodes, at which every sync fails
 }
 
 // ImpairSync makes Kafka slower than the cost model by a factor, and sets or clears a fault.
 func (c *Cluster) ImpairSync(slowdown float64, fault SyncFault) {
 	defer c.hold()()
 	c.driver.sync.slowdown, c.driver.sync.fault = slowdown, fault
+}
+
+// LoseStates leaves a topic as a controller does that dies between the topic's znode and those of its
+// partitions. It returns that controller for the caller to crash, or 0 without dual write.
+func (c *Cluster) LoseStates(topic string) int32 {
+	defer c.hold()()
+	if _, exists := c.zk.topics[topic]; !exists || c.quorum.leader == 0 || c.quorum.state != cluster.StateMigration || c.zk.migration == nil {
+		return 0
+	}
+	c.driver.sync.stateless = topic
+	c.recent = c.recent.With(c.quorum.highWatermark, kraftlog.TopicSubject(topic)) // /migration lacks this offset
+	return c.quorum.leader
+}
+
+func (l *Life) createStates(t execute.Task) (execute.Result, error) {
+	if err := l.timesOut(t.Action.Kind); err != nil {
+		return execute.Result{}, err
+	}
+	return execute.Result{Detail: "no partition state is missing now"}, l.within(func() error {
+		for _, m := range t.Missing {
+			if m.Topic == l.c.driver.sync.stateless && l.c.zk.writable() {
+				l.c.driver.sync.stateless = ""
+			}
+		}
+		return nil
+	})
 }
 
 func (c *Cluster) cost() zksync.Cost {
@@ -49,7 +78,7 @@ func (c *Cluster) silentReads() time.Duration {
 
 // beginSync reads, and then spreads its writes over the rest of the time.
 func (c *Cluster) beginSync() {
-	if c.silentReads() == 0 {
+	if c.silentReads() == 0 && c.driver.sync.stateless == "" {
 		return
 	}
 	cost, epoch := c.cost(), c.quorum.epoch
@@ -62,7 +91,7 @@ func (c *Cluster) continueSync(epoch int32, left, perSecond int) {
 	switch fault := c.driver.sync.fault; {
 	case c.quorum.epoch != epoch || c.quorum.leader == 0 || c.zk.migration == nil:
 		return
-	case fault == SyncHangs || !c.zk.writable():
+	case fault == SyncHangs || c.driver.sync.stateless != "" || !c.zk.writable():
 	case left <= 0 && fault != SyncRepeats:
 		c.driver.sync.epoch = 0
 		return
@@ -79,6 +108,18 @@ func (c *Cluster) syncing() bool {
 // syncHoldsBrokers reports that ZooKeeper-mode brokers get no requests from the controller.
 func (c *Cluster) syncHoldsBrokers() bool {
 	return c.syncing() && slices.ContainsFunc(c.brokers(), func(n *node) bool { return n.inMode(cluster.ZKMigrating) })
+}
+
+// electDuringSync moves the leaders of fenced brokers. The controller does that whether or not it can tell the others.
+func (c *Cluster) electDuringSync() {
+	if !c.syncHoldsBrokers() {
+		return
+	}
+	for _, name := range c.topicNames() {
+		for _, p := range c.topics[name].partitions {
+			c.leadOne(c.topics[name], p, byQuorum)
+		}
+	}
 }
 
 // awaitSync starts the controller of a drill, and waits for as long as the full sync makes progress.
