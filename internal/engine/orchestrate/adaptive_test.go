@@ -95,6 +95,12 @@ func TestAdaptive_DoesNotGrowAfterABatchThatAServiceRestartLeftUnmeasured(t *tes
 }
 
 func TestAdaptive_AFailedBrokerDoesNotJoinABatch(t *testing.T) {
+	for _, distance := range []int32{3, 6, 9} { // the batch would take at least one of these
+		t.Run(fmt.Sprint(distance), func(t *testing.T) { failsBeforeItsBatch(t, distance) })
+	}
+}
+
+func failsBeforeItsBatch(t *testing.T, distance int32) {
 	withAdaptiveRoll(t, func(h *healing) {
 		command := func(verb orchestrate.Verb) {
 			if err := h.m.Do(h.t.Context(), orchestrate.Command{Verb: verb}); err != nil {
@@ -105,12 +111,12 @@ func TestAdaptive_AFailedBrokerDoesNotJoinABatch(t *testing.T) {
 		command(orchestrate.Pause)
 		steps := h.reach(func(s status.Status) bool { return s.Step == nil }).Plan.Steps
 		next := steps[slices.IndexFunc(steps, func(v status.StepView) bool { return v.State == "planned" })].Batch[0]
-		h.c.Evacuate(next + 6) // it is in the same rack, and no gate about partitions notices it
-		h.c.Crash(next+6, false)
+		h.c.Evacuate(next + distance) // it is in the same rack, and no gate about partitions notices it
+		h.c.Crash(next+distance, false)
 		time.Sleep(3 * time.Second)
 		command(orchestrate.Resume)
 		if began, s := h.attend(time.Minute, func(s status.Status) bool { return s.Step != nil }, func(status.Status) deed { return nil }); began {
-			h.t.Errorf("brokers %v restart while broker %d is down", s.Step.Batch, next+6)
+			h.t.Errorf("brokers %v restart while broker %d is down", s.Step.Batch, next+distance)
 		}
 	})
 }
