@@ -32,8 +32,10 @@ func (o *Observer) readMinISR(ctx context.Context, s *facts.Snapshot, want Want)
 	last, known := o.minISR.answer(minISRSource, s.Begun).Get()
 	// Without a store, every topic would be described, through a ZooKeeper that has just failed a read.
 	blind := stored == nil && !s.Registered.Known() && len(last) > maxDescribed
+	log, _ := s.Log.Get()
+	yields := want.Yield && !log.Rules() // the metadata log answers without ZooKeeper
 	var first <-chan struct{}
-	if !known || !want.Headless && !want.Yield && !blind {
+	if !known || !want.Headless && !yields && !blind {
 		first = o.minISR.refresh(ctx, o, minISRSource, minISREvery, scanLimit, func(ctx context.Context) (map[string]int, error) {
 			md, known := metadata.Get()
 			if !known {

@@ -30,6 +30,13 @@ func Gone(s facts.Snapshot, n cluster.Node) (gone bool, why string) {
 	}
 }
 
+// Down needs two signals: the broker is not registered as live, and it has no process or does not respond.
+// A broker in a crash loop has a process most of the time.
+func Down(s facts.Snapshot, id int32) bool {
+	running, known := s.Running[id].Get()
+	return known && (!running || !s.API[id].Known()) && aliveBy(s, cluster.Node{ID: id}) == ""
+}
+
 // aliveBy says what holds a broker for alive, or what cannot be told; empty when
 // nothing does. It asks the registries and not the brokers: those in ZooKeeper
 // mode go on naming a dead one in their Metadata answers while a KRaft

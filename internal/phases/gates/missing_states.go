@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
 )
@@ -48,7 +49,7 @@ func MissingStates(s facts.Snapshot, sync Sync) []MissingState {
 	if sync.StalledDuring(s.ZKTopics) {
 		changing = inFlight{}
 	}
-	if !okZK || !okLog || !lg.Rules() || changing == nil || !equalPointers(znode.ControllerEpoch, &lg.Epoch) {
+	if !okZK || !okLog || lg.Image.State != cluster.StateMigration || changing == nil || !equalPointers(znode.ControllerEpoch, &lg.Epoch) {
 		return nil
 	}
 	var out []MissingState

@@ -82,7 +82,7 @@ func (b *Builder) Roll(of catalog.Step, file filer) error {
 func (b *Builder) down(s plan.Step) int {
 	n := 0
 	for _, id := range s.Batch {
-		if running, known := b.In.Snapshot.Running[id].Get(); known && !running {
+		if running, known := b.In.Snapshot.Running[id].Get(); known && !running || gates.Down(b.In.Snapshot, id) && b.restartsBrokers(s) {
 			n++
 		}
 	}

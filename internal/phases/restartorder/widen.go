@@ -30,18 +30,21 @@ func Widen(s record.State, m config.Migration, v gates.View) (with []string) {
 			brokers, steps[other.Batch[0]] = append(brokers, other.Batch[0]), other.ID
 		}
 	}
-	// Brokers that are down restart together, because each would hold the gate no-other-node-down of the others.
-	limit, fits := next.Step.MaxBatch, func(id int32) bool { return isDown(v.Snapshot, id) }
-	if !fits(brokers[0]) {
-		limit, fits = measuredLimit(s.Run, m, *next.Step, v.Snapshot), readyAlone(v)
-	}
+	limit := next.Step.MaxBatch
 	if s.Run.Plan.Migrates() {
 		limit = min(limit, len(v.Step.Later)) // the broker that starts the metadata migration restarts alone
 	}
-	if limit < 2 || len(steps) == 0 || !fits(brokers[0]) {
-		return nil
+	if gates.Down(v.Snapshot, brokers[0]) { // each broker that is down would hold no-other-node-down for the others
+		brokers = slices.DeleteFunc(brokers, func(id int32) bool { return !gates.Down(v.Snapshot, id) })
+		brokers = brokers[:min(max(limit, 1), len(brokers))]
+	} else {
+		ready := readyAlone(v)
+		if limit = min(limit, measuredLimit(s.Run, m, *next.Step, v.Snapshot)); limit < 2 || len(steps) == 0 || !ready(brokers[0]) {
+			return nil
+		}
+		brokers = NewLayout(partitions, Racks(m, v.Snapshot), next.Step.MaxBatch).fill(brokers, limit, ready)
 	}
-	for _, id := range NewLayout(partitions, Racks(m, v.Snapshot), next.Step.MaxBatch).fill(brokers, limit, fits)[1:] {
+	for _, id := range brokers[1:] {
 		with = append(with, steps[id])
 	}
 	return with
@@ -64,15 +67,6 @@ func readyAlone(v gates.View) func(int32) bool {
 		alone.Batch = []int32{id}
 		return running && gates.Live(v.Snapshot, id) && trial.FirstUnmet(alone, []string{gates.ISRFull, gates.ISRWithout}) == ""
 	}
-}
-
-// isDown needs two signals: the broker is not among the live ones, and it has no process or does not respond.
-// A broker in a crash loop has a process most of the time.
-func isDown(snap facts.Snapshot, id int32) bool {
-	metadata, listed := snap.Metadata.Get()
-	running, known := snap.Running[id].Get()
-	return listed && known && (!running || !snap.API[id].Known()) &&
-		!slices.ContainsFunc(metadata.Brokers, func(b facts.MetadataBroker) bool { return b.ID == id })
 }
 
 // StopDelay is how long each stop in the rolling restart of step leaves partitions unavailable, or 0 if
