@@ -128,7 +128,7 @@ func (l *look) duringSync() bool {
 		l.unsure("controller %d is syncing all metadata to ZooKeeper", s.Controller)
 	case SyncStalled:
 		l.todo = advice{"Metadata changes reach neither ZooKeeper nor the ZooKeeper-mode brokers.",
-			"Do not stop any broker. Check ZooKeeper, and search the active controller's server log for a migration fault. If ZooKeeper is only slow, raise gates.sync_stall_timeout. A controller restart begins the sync again."}
+			"Do not stop any broker. If the cause is a missing state znode, migrator creates it. Otherwise, check ZooKeeper, and search the active controller's server log for a migration fault. If ZooKeeper is only slow, raise gates.sync_stall_timeout. A controller restart begins the sync again."}
 		if missing := MissingStates(l.v.Snapshot, s.Sync); len(missing) > 0 {
 			l.todo = missingStateToDo
 			l.bad("", "the full sync of controller %d fails, because ZooKeeper lacks the state znodes of %s", s.Controller, ListStates(missing))
