@@ -109,3 +109,7 @@ func BenchmarkRest(b *testing.B) {
 		b.Error(err)
 	}
 }
+
+func (i idle) CreateStates(ctx context.Context, t execute.Task) (execute.Result, error) {
+	return i.Do(ctx, t)
+}

@@ -203,7 +203,7 @@ func (e *Executor) Do(ctx context.Context, t Task) (Result, error) {
 	case plan.SaveImage:
 		return e.saveImage(t)
 	case plan.CreateStates:
-		return e.createStates(ctx, t)
+		return e.CreateStates(ctx, t)
 	case plan.AwaitDualWrite:
 		return e.awaitDualWrite(ctx), nil
 	case plan.SaveFinalImage:

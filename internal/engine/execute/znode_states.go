@@ -12,7 +12,8 @@ import (
 	"migrator/internal/zkread"
 )
 
-func (e *Executor) createStates(ctx context.Context, t Task) (Result, error) {
+// CreateStates creates the state znodes of t.Missing.
+func (e *Executor) CreateStates(ctx context.Context, t Task) (Result, error) {
 	if len(t.Missing) == 0 {
 		return Result{Detail: "no partition state is known to be missing"}, nil
 	}

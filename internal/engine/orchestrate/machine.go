@@ -36,6 +36,8 @@ type Observer interface {
 type Executor interface {
 	Do(ctx context.Context, t execute.Task) (execute.Result, error)
 	Probe(ctx context.Context, t execute.Task) (execute.Probed, string, error)
+	// CreateStates is also used outside a plan.
+	CreateStates(ctx context.Context, t execute.Task) (execute.Result, error)
 }
 
 // Journal is the append-only record of one migration.

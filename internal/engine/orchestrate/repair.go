@@ -58,7 +58,7 @@ func (r *stateRepair) start(ctx context.Context) {
 		defer cancel()
 		err := checkLock(ctx)
 		if err == nil {
-			_, err = x.deps.Executor.Do(ctx, execute.Task{Action: plan.Action{Kind: plan.CreateStates}, Snapshot: snap, Missing: missing})
+			_, err = x.deps.Executor.CreateStates(ctx, execute.Task{Snapshot: snap, Missing: missing})
 		}
 		if err != nil {
 			x.deps.Log.Warn("cannot create missing partition states; retrying after the next scan", "cluster", x.cfg.Name, "error", err.Error())

@@ -359,3 +359,7 @@ func (w *world) kinds() string {
 	}
 	return strings.Join(out, ", ")
 }
+
+func (l *life) CreateStates(context.Context, execute.Task) (execute.Result, error) {
+	panic("this world has no missing partition states")
+}

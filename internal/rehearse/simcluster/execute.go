@@ -28,9 +28,6 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	if l.AwaitRunning() != nil || l.Killed() || ctx.Err() != nil {
 		return execute.Result{}, errKilled
 	}
-	if t.Action.Kind == plan.CreateStates && t.Step.ID == "" { // a repair belongs to no plan
-		return l.createStates(t)
-	}
 	if t.Action.Kind == plan.Stop && t.Member != nil && l.c.isDown(t.Member.Node) {
 		return execute.Result{Detail: "the node was not running"}, nil
 	}
@@ -83,7 +80,7 @@ func (l *Life) Do(ctx context.Context, t execute.Task) (execute.Result, error) {
 	case plan.SaveImage:
 		return l.saveImage(t)
 	case plan.CreateStates:
-		return l.createStates(t)
+		return l.CreateStates(ctx, t)
 	case plan.AwaitDualWrite:
 		return execute.Result{Detail: "the simulated leader writes to ZooKeeper as it resigns"}, nil
 	case plan.SaveFinalImage:

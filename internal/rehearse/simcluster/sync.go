@@ -10,6 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/kraftlog"
 	"migrator/internal/kafka/zksync"
+	"migrator/internal/phases/plan"
 )
 
 // SyncFault is a way in which Kafka's full sync never ends.
@@ -46,8 +47,9 @@ func (c *Cluster) LoseStates(topic string) int32 {
 	return c.quorum.leader
 }
 
-func (l *Life) createStates(t execute.Task) (execute.Result, error) {
-	if err := l.timesOut(t.Action.Kind); err != nil {
+// CreateStates undoes LoseStates, if the task names that topic.
+func (l *Life) CreateStates(_ context.Context, t execute.Task) (execute.Result, error) {
+	if err := l.timesOut(plan.CreateStates); err != nil {
 		return execute.Result{}, err
 	}
 	return execute.Result{Detail: "no partition state is missing now"}, l.within(func() error {
