@@ -1,11 +1,9 @@
 package gates
 
 import (
-	"fmt"
 	"slices"
 
 	"migrator/internal/base/humanize"
-	"migrator/internal/base/sanitize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -28,7 +26,7 @@ type MissingState struct {
 func ListStates(missing []MissingState) string {
 	var names []string
 	for _, m := range missing {
-		names = append(names, fmt.Sprintf("%s-%d", sanitize.Line(m.Topic), m.Number))
+		names = append(names, partitionName(m.Topic, m.Number))
 	}
 	return humanize.List(names, 10)
 }
