@@ -15,6 +15,8 @@ func ribbon(s status.Status) []Stop {
 	}
 	at := -1
 	switch {
+	case s.Plan != nil && s.Plan.Suspends != "":
+		at = s.Plan.Suspends.Index()
 	case s.Plan != nil && !s.Plan.Revert:
 		at = s.Plan.Phase.Index()
 	case s.Phase != nil:
@@ -57,6 +59,8 @@ func newStop(s status.Status, name, mark string) Stop {
 	case mark != "here":
 	case s.Story.Back:
 		stop.Detail = "reverting"
+	case s.Plan != nil && s.Plan.Suspends != "": // the progress is that of the plan for one broker
+		stop.Detail = "after " + s.Plan.Name
 	case p != nil && p.Of > 0:
 		stop.Percent, stop.Detail = 100*p.Done/p.Of, fmt.Sprintf("%d / %d", p.Done, p.Of)
 	case soak != nil && string(soak.Phase) == name && soak.RequiredSeconds > 0:

@@ -119,7 +119,7 @@ func nextDecision(s record.State, in Situation, now time.Time) Decision {
 	if d, ok := alarm(s, in); ok {
 		return d
 	}
-	if in.Located.Unlisted {
+	if len(in.Located.Unlisted) > 0 {
 		b := record.Blocked{What: in.Located.Emergency, Ends: ending(s, record.EndsWithPhase)}
 		b.ToDo = thenRetry(b, "list the node in migrations.yaml and reload the service, or stop and unregister it")
 		return Decision{Verb: Block, Why: b.What, Blocked: blocking(b, fault(gates.Inventory), b.What)}

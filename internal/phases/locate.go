@@ -19,18 +19,23 @@ type Located struct {
 	Refused string
 	// Emergency is a state that nothing but a person may touch.
 	Emergency string
-	Unlisted  bool // the emergency is a node that migrations.yaml lacks
+	Unlisted  []cluster.Node // set if the emergency is that migrations.yaml lacks these nodes
 }
 
 // Locate answers from the facts alone, or "cannot tell" unless every broker's mode is known.
 func Locate(s facts.Snapshot, inv cluster.Inventory) Located {
-	out, doubt := strangers(s, inv)
-	if out != "" {
-		return Located{Why: out, Emergency: out, Unlisted: true}
-	}
-	if doubt != "" {
+	listed := locateListed(s, inv)
+	switch out, nodes, doubt := strangers(s, inv); {
+	case listed.Emergency != "": // an unlisted node must not hide it
+	case out != "":
+		return Located{Why: out, Emergency: out, Unlisted: nodes}
+	case doubt != "":
 		return Located{Why: "cannot determine the phase: " + doubt}
 	}
+	return listed
+}
+
+func locateListed(s facts.Snapshot, inv cluster.Inventory) Located {
 	count := map[cluster.Mode]int{}
 	var unknown []string
 	for _, n := range inv.Brokers {
@@ -118,12 +123,13 @@ func migrationState(s facts.Snapshot) (cluster.MigrationState, bool) {
 // strangers names registered nodes that migrations.yaml does not have. doubt is
 // about a controller whose registration stays in the log for good: it counts
 // while it follows the quorum, which only a leader can tell.
-func strangers(s facts.Snapshot, inv cluster.Inventory) (out, doubt string) {
+func strangers(s facts.Snapshot, inv cluster.Inventory) (out string, nodes []cluster.Node, doubt string) {
 	var found []string
 	if regs, ok := s.Registered.Get(); ok {
 		for _, r := range regs {
 			if !has(inv.Brokers, r.ID) && !has(inv.Lost, r.ID) {
 				found = append(found, fmt.Sprintf("broker %d at %s:%d is registered in ZooKeeper", r.ID, r.Host, r.Port))
+				nodes = append(nodes, cluster.Node{ID: r.ID, Role: cluster.Broker})
 			}
 		}
 	}
@@ -136,19 +142,21 @@ func strangers(s facts.Snapshot, inv cluster.Inventory) (out, doubt string) {
 				doubt = fmt.Sprintf("controller %d is registered but not in migrations.yaml, and it is unknown whether it still follows the quorum", id)
 			case gates.InQuorum(leader, id):
 				found = append(found, fmt.Sprintf("controller %d is registered in the quorum", id))
+				nodes = append(nodes, cluster.Node{ID: id, Role: cluster.Controller})
 			}
 		}
 		for id := range l.Image.Brokers {
 			if !has(inv.Brokers, id) && !has(inv.Lost, id) {
 				found = append(found, fmt.Sprintf("broker %d is registered in the quorum", id))
+				nodes = append(nodes, cluster.Node{ID: id, Role: cluster.Broker})
 			}
 		}
 	}
 	if len(found) == 0 {
-		return "", doubt
+		return "", nil, doubt
 	}
 	slices.Sort(found)
-	return strings.Join(slices.Compact(found), "; ") + ", but not in migrations.yaml; add it to the file or stop it", ""
+	return strings.Join(slices.Compact(found), "; ") + ", but not in migrations.yaml; add it to the file or stop it", nodes, ""
 }
 
 func has(nodes []cluster.Node, id int32) bool {

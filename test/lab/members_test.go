@@ -36,6 +36,9 @@ func TestMembers_AddReplaceAndRemoveInEveryPhase(t *testing.T) {
 	m.drive(5*time.Minute, offers("hybrid"))
 	m.startsAll([]int32{4}) // automation uses the old template
 	m.until("the unlisted broker blocks the migration", time.Minute, func() bool { return m.status().Blocked != nil })
+	if s := m.status(); s.Critical() {
+		t.Errorf("the unlisted broker raises %+v", s.Conditions)
+	}
 	m.list(1, 2, 3, 4)
 	m.follow("add", 4)
 	m.replaceDisk(2)

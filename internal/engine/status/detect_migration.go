@@ -132,7 +132,8 @@ func findSafetyAlarms(in *Input) ([]subject, bool) {
 	if c := canaryOf(*in); c != nil && (in.CanaryRunning || in.State.CanaryTopic) && c.Lost+c.Violations > 0 {
 		out = append(out, subject{name: lostRecords})
 	}
-	if in.Located.Emergency != "" {
+	canWait := unlistedCanWait(in)
+	if in.Located.Emergency != "" && !(canWait && len(in.Located.Unlisted) > 0) {
 		out = append(out, subject{name: impossibleState})
 	}
 	var failing []string
@@ -145,7 +146,7 @@ func findSafetyAlarms(in *Input) ([]subject, bool) {
 	}
 	for _, gate := range failing {
 		// Before the first roll, this gate also fails for a broker that is merely down.
-		if gate != gates.Inventory || in.State.Phase != cluster.Initial {
+		if gate != gates.Inventory || in.State.Phase != cluster.Initial && !canWait {
 			out = append(out, subject{name: gate})
 		}
 	}

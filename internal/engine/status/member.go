@@ -7,6 +7,7 @@ import (
 	"migrator/internal/base/humanize"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
@@ -29,6 +30,26 @@ func absentBrokers(in *Input) (out []string) {
 		}
 	}
 	return out
+}
+
+// unlistedCanWait reports that nodes outside migrations.yaml only block the plan, and endanger
+// nothing. A broker can join later, unless the cluster is about to lose ZooKeeper or its quorum.
+func unlistedCanWait(in *Input) bool {
+	leaving := in.State.Phase == cluster.Finalize || in.finalizeRuns() || in.reverts()
+	return !leaving && !slices.ContainsFunc(in.Located.Unlisted, func(n cluster.Node) bool { return n.Role == cluster.Controller })
+}
+
+func (in *Input) reverts() bool { return in.State.Run != nil && in.State.Run.Plan.Revert }
+
+// pendingPhase is the phase whose plan continues, or is offered, after a plan for one broker.
+func pendingPhase(s record.State) cluster.Phase {
+	if s.Suspended != nil && s.Suspended.Run != nil {
+		return s.Suspended.Run.Plan.Phase
+	}
+	if next, ok := catalog.Next(s.Phase); ok && s.Did(string(s.Phase)) {
+		return next
+	}
+	return s.Phase
 }
 
 // emptied reports that a broker is down, and has lost a meta.properties or its properties file.
@@ -59,7 +80,7 @@ const checkVolumes = "Check that its volumes are mounted."
 
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 	p.Cause = "it is down, and its meta.properties or its properties file is missing"
-	if in.State.Run != nil && in.State.Run.Plan.Revert { // the node commands are rejected
+	if in.reverts() { // the node commands are rejected
 		if p.Action = checkVolumes + " If a disk was replaced, " + within(joinManually(id)); gates.MayLead(in.Snapshot, id) {
 			p.Action = gates.EmptyLeaderAction
 		}
@@ -70,7 +91,7 @@ func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 
 // emptiedBroker leads the problems that it causes, because their usual remedy, a start, can lose records.
 func emptiedBroker(in *Input, found []Problem) []Problem {
-	reverting := in.State.Run != nil && in.State.Run.Plan.Revert // a revert starts a broker that cannot become a leader
+	reverting := in.reverts() // a revert starts a broker that cannot become a leader
 	i := slices.IndexFunc(in.Inventory.Brokers, func(n cluster.Node) bool {
 		return emptied(in, n.ID) && (!reverting || gates.MayLead(in.Snapshot, n.ID))
 	})

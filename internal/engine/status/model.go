@@ -226,6 +226,8 @@ type Plan struct {
 	Steps    []StepView    `json:"steps"`
 	// Choices are set only by `migrator plan`.
 	Choices []planner.Choice `json:"batch_choices,omitempty"`
+	// Suspends is the phase that waits for a running plan for one broker.
+	Suspends cluster.Phase `json:"-"`
 }
 
 // DiffGroups groups the nodes that get the same change.

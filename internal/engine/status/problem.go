@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"migrator/internal/base/sanitize"
@@ -198,7 +197,7 @@ func (s Status) OwnAction(p Problem) string {
 		return ""
 	case p.Severity == SeverityCritical && slices.Contains(lead.Explains, p.ID):
 		return "This follows from the problem above."
-	case strings.HasPrefix(s.Story.ToDo, p.Action) || slices.Contains(lead.Explains, p.ID):
+	case p.Action == lead.Action || slices.Contains(lead.Explains, p.ID):
 		return ""
 	default:
 		return p.Action

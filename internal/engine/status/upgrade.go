@@ -72,6 +72,8 @@ func upgradeRevert(in Input, r Revert) Revert {
 		r.Software = in.Config.Before(catalog.Downgrade(in.State.Phase).Installs)
 	}
 	switch run := in.State.Run; {
+	case in.State.Member() != nil: // it belongs to the migration, although it has a name of its own
+		return r
 	case in.State.Onward && r.Software != "":
 		return Revert{Routes: []string{}, Safe: new(false), Why: "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft", Software: r.Software}
 	case in.State.Onward:

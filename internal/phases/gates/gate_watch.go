@@ -90,8 +90,8 @@ var inventoryGate = safety(Inventory, "MIG103", "The registered nodes match migr
 	"The registered nodes do not match migrations.yaml.", judgeInventory)
 
 func judgeInventory(l *look) {
-	l.todo = advice{"A node that is missing from migrations.yaml would never be restarted, and Kafka waits indefinitely for an absent broker that has replicas assigned.",
-		"Correct migrations.yaml and reload the service, or start or unregister the node."}
+	l.todo = advice{"No plan would restart a node that is missing from migrations.yaml.",
+		"List the node in migrations.yaml and reload the service. If it does not belong to this cluster, stop and unregister it."}
 	inv := l.v.Settings.Inventory
 	brokers, controllers := cluster.IDs(slices.Concat(l.brokers(), inv.Lost)), cluster.IDs(inv.Controllers)
 	if ids, ok := l.registered(); ok {
@@ -104,6 +104,7 @@ func judgeInventory(l *look) {
 		// begins with the brokers that are down.
 		rolls := l.v.Step != nil && l.v.Step.Kind == plan.Roll
 		if !l.v.Revert && !rolls && l.v.Phase == cluster.Initial && l.v.Plan.Index() <= cluster.Initial.Index() && len(missing) > 0 {
+			l.todo = advice{"Kafka waits indefinitely for an absent broker that has replicas assigned.", "Start the broker, or correct migrations.yaml and reload the service."}
 			l.bad("", "in migrations.yaml but not in /brokers/ids: %s", idList(missing))
 		}
 	}
