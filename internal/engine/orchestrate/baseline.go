@@ -82,11 +82,20 @@ func (e *evaluator) seenVerdicts(key string) []record.Seen {
 
 // dataBaseline is what was short, offline or not led by its preferred replica
 // before the plan: only what gets worse is held against it.
-func dataBaseline(s facts.Snapshot) (short map[string]int, notPreferred []string) {
+func dataBaseline(s facts.Snapshot, revert bool) (short map[string]int, notPreferred []string) {
 	short, notPreferred = map[string]int{}, []string{}
+	// A crashed broker stays in the ISR until its session expires. A revert begins with that
+	// broker, so it must not wait for it to rejoin.
+	exited := func(id int32) bool {
+		running, known := s.Running[id].Get()
+		return revert && known && !running && !s.API[id].Known()
+	}
 	partitions, _ := s.Partitions().Get()
 	for _, p := range partitions {
 		name := fmt.Sprintf("%s-%d", p.Topic, p.Partition)
+		if slices.ContainsFunc(p.ISR, exited) {
+			p.ISR = p.ISRWithout(exited)
+		}
 		switch {
 		case !p.HasLeader:
 			short[name] = 0

@@ -68,7 +68,7 @@ func (x *runner) approve(built *planner.Built, by Command) bool {
 			return false
 		}
 	}
-	short, notPreferred := dataBaseline(x.eval.Snapshot)
+	short, notPreferred := dataBaseline(x.eval.Snapshot, built.Plan.Revert)
 	if run := x.rec.state.Run; run != nil && built.Plan.Revert && slices.ContainsFunc(run.Plan.Steps, func(s plan.Step) bool { return s.Kind == plan.Roll }) {
 		notPreferred = run.NotPreferred // the leaders that its restarts have displaced are still to be returned
 	}
