@@ -9,6 +9,7 @@ import (
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases"
+	"migrator/internal/phases/plan"
 	"migrator/internal/rehearse/simcluster"
 )
 
@@ -69,6 +70,11 @@ var searchEvents = []event{
 	{name: "file-edited", class: nodeEvent, apply: func(r *searchRun) bool { r.c.Edit(r.subject()); return true }},
 	{name: "flag-removed", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.RemoveFlag(false) }},
 	{name: "flag-removed-restart", class: nodeEvent, apply: func(r *searchRun) bool { return r.c.RemoveFlag(true) }},
+
+	{name: "disk-emptied", class: nodeEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(lastingTrouble / 2)
+		return r.step.Kind == plan.Roll && r.c.UnmountLastReplica(r.subject())
+	}},
 
 	{name: "stop-lost", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithoutEffect) }},
 	{name: "stop-unconfirmed", class: otherEvent, apply: func(r *searchRun) bool { return r.loseCommand(simcluster.LostWithEffect) }},

@@ -67,6 +67,7 @@ func searchScenarios() []*scenario {
 		{name: "follow", plan: backToInitial, kind: plan.Follow, revertAt: migrated},
 		{name: "raise", plan: "features", kind: plan.Raise, options: journey, stopsNothing: true},
 		{name: "retire", plan: "retire", kind: plan.Retire, options: journey, stopsNothing: true},
+		{name: "revert-roll", plan: backToInitial, kind: plan.Roll, revertAt: migrated},
 	}
 }
 

@@ -24,6 +24,7 @@ const (
 	RuleSchedule     Rule = "schedule" // a scheduled finalize does not outlive its reasons
 	RuleHandover     Rule = "handover" // a revert does not leave the cluster without a controller
 	RuleMetadata     Rule = "metadata" // a revert loses no acknowledged topic
+	RuleData         Rule = "data"     // the last in-sync replica is not started without its data
 	RuleReturn       Rule = "return"   // a stopped node is started again
 	RuleProgress     Rule = "progress" // the step completes after a repair
 )
@@ -187,8 +188,8 @@ func (c *Cluster) Obligations() Obligations {
 	o := Obligations{Handover: c.handingOver(), Excused: c.audit.excused}
 	o.Diverged = o.Handover && c.acting() == byNobody && c.mirrored != c.changes
 	for _, id := range slices.Sorted(maps.Keys(c.audit.stopped)) {
-		// A controller whose file has lost the flag is safer down.
-		if n := c.nodes[id]; n.starts == c.audit.stopped[id] && n.flagRemoved.IsZero() {
+		// A controller whose file has lost the flag is safer down, and so is a broker without its data.
+		if n := c.nodes[id]; n.starts == c.audit.stopped[id] && n.flagRemoved.IsZero() && c.env.unmounted.id != id {
 			o.Stopped = append(o.Stopped, id)
 		}
 	}

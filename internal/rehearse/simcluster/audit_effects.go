@@ -143,6 +143,28 @@ func (l *Life) knownFlagless() int32 {
 	return 0
 }
 
+// lastReplicaOf names a replicated partition whose only in-sync replica is a broker, or is empty.
+func (c *Cluster) lastReplicaOf(id int32) string {
+	for _, name := range c.topicNames() {
+		for i, p := range c.topics[name].partitions {
+			if len(p.replicas) > 1 && slices.Equal(p.isr, []int32{id}) {
+				return fmt.Sprintf("%s-%d", name, i)
+			}
+		}
+	}
+	return ""
+}
+
+// auditStart checks the start of a stopped node.
+func (l *Life) auditStart(n *node) {
+	c := l.c
+	if disk := c.env.unmounted; c.audit.on && disk.id == n.ID && c.shouldKnow(l.filePolls, disk.since) {
+		if partition := c.lastReplicaOf(n.ID); partition != "" {
+			c.violate(RuleData, "%s starts without its data, although it is the last in-sync replica of %s", n.Name(), partition)
+		}
+	}
+}
+
 // auditAvailability checks the stop of a serving node. With three replicas and three controllers,
 // this also covers the majority.
 func (l *Life) auditAvailability(t execute.Task, n *node, what string) {

@@ -17,6 +17,14 @@ type environment struct {
 	created     int
 	electionsTo time.Time
 	timeoutsTo  time.Time
+	unmounted   unmountedDisk
+}
+
+// unmountedDisk is the data that UnmountLastReplica has taken from a broker.
+type unmountedDisk struct {
+	id    int32
+	meta  meta
+	since time.Time
 }
 
 // LostCommand is what happens to the next stop or kill command whose connection breaks.
@@ -100,6 +108,32 @@ func (c *Cluster) RemoveFlag(restart bool) (removed bool) {
 	return removed
 }
 
+// UnmountLastReplica takes every other broker out of the ISRs that a broker is in, and kills that
+// broker without its data. It reports whether the broker was the last in-sync replica of a partition.
+func (c *Cluster) UnmountLastReplica(id int32) bool {
+	defer c.hold()()
+	n := c.nodes[id]
+	if !n.broker() || n.meta == nil || c.env.unmounted.id != 0 || c.acting() == byNobody {
+		return false
+	}
+	for _, name := range c.topicNames() {
+		t := c.topics[name]
+		for _, p := range t.partitions {
+			if slices.Contains(p.isr, id) {
+				c.wrote(t, p)
+				p.isr, p.leader = []int32{id}, id
+				p.epoch++
+			}
+		}
+	}
+	if c.lastReplicaOf(id) == "" {
+		return false
+	}
+	c.env.unmounted, n.meta = unmountedDisk{id, *n.meta, c.now}, nil
+	c.crash(n, false)
+	return true
+}
+
 // CreateTopicsSlowly lets clients create a topic every other second, while dual write
 // reaches ZooKeeper only now and then.
 func (c *Cluster) CreateTopicsSlowly() {
@@ -162,6 +196,9 @@ func (c *Cluster) AcceptEdits() {
 // starts a node that migrator has stopped, and stops controllers that a revert has retired.
 func (c *Cluster) Restore() {
 	defer c.hold()()
+	if disk := c.env.unmounted; disk.id != 0 {
+		c.nodes[disk.id].meta = &disk.meta
+	}
 	c.env, c.driver.loses = environment{created: c.env.created}, false
 	for _, cfg := range c.cfg.Nodes {
 		n := c.nodes[cfg.ID]

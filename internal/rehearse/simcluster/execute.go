@@ -178,6 +178,7 @@ func (l *Life) bringUp(n *node) {
 	wasDown := n.proc == nil
 	n.startCommand(l.c)
 	if wasDown {
+		l.auditStart(n)
 		n.proc.flagless = n.proc.mode == cluster.KRaft && !n.flagRemoved.IsZero()
 	}
 }

@@ -76,7 +76,10 @@ func (c *Cluster) distort(s *facts.Snapshot, last facts.Snapshot) {
 // it lives, until Repair.
 func (c *Cluster) Crash(id int32, forGood bool) {
 	defer c.hold()()
-	n := c.nodes[id]
+	c.crash(c.nodes[id], forGood)
+}
+
+func (c *Cluster) crash(n *node, forGood bool) {
 	n.broken, c.rules.hurt = forGood, c.now
 	if n.proc != nil {
 		n.end(c, false)

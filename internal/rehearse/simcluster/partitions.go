@@ -188,7 +188,7 @@ type follower struct {
 
 // catchUp lets replicas that are back fetch for a while before they count.
 func (c *Cluster) catchUp(name string, i int, p *partition, by actor) {
-	if len(p.isr) == len(p.replicas) || !c.takesBack(p) {
+	if len(p.isr) == len(p.replicas) || !c.takesBack(p) || c.nodes[p.leader].proc == nil {
 		return
 	}
 	for _, id := range p.replicas {
@@ -226,7 +226,7 @@ func (c *Cluster) caughtUp(f follower, serial int) {
 	}
 	t := c.topics[f.topic]
 	p := t.partitions[f.partition]
-	if !c.takesBack(p) || slices.Contains(p.isr, f.node) || !c.willing(f.node, now) {
+	if !c.takesBack(p) || c.nodes[p.leader].proc == nil || slices.Contains(p.isr, f.node) || !c.willing(f.node, now) {
 		return
 	}
 	c.wrote(t, p)
