@@ -21,15 +21,15 @@ func withoutUnsafeStarts(d Decision, s record.State, in Situation, now time.Time
 		return whileBlocked(s, in, now)
 	}
 	held := Decision{Verb: Wait, Step: d.Step, Why: "checking the log directories of the stopped brokers"}
-	predatesRetry := in.Snapshot.Begun.Before(s.Run.ResumedAt)
 	d.Actions = slices.DeleteFunc(slices.Clone(d.Actions), func(a plan.Action) bool {
 		if a.Kind != plan.Start {
 			return false
 		}
 		n, _ := in.Inventory.Node(*a.Node)
 		emptied, _ := gates.Emptied(in.Snapshot, n.ID) // a stopped pod cannot be read, and must not stay down for that
-		unsafe := n.Role == cluster.Broker && (emptied || predatesRetry) && gates.MayLead(in.Snapshot, n.ID)
-		if unsafe && !predatesRetry {
+		outdated := in.Snapshot.Begun.Before(diskInDoubtSince(s, d.Step, n.ID))
+		unsafe := n.Role == cluster.Broker && (emptied || outdated) && gates.MayLead(in.Snapshot, n.ID)
+		if unsafe && !outdated {
 			held = emptiedBlock(d.Step, n.ID)
 		}
 		return unsafe
@@ -38,6 +38,18 @@ func withoutUnsafeStarts(d Decision, s record.State, in Situation, now time.Time
 		return held
 	}
 	return d
+}
+
+// diskInDoubtSince is the time after which a poll must have begun for a node to be started. The
+// disk may have been replaced before a retry, or its loss may have made the stop unclean.
+func diskInDoubtSince(s record.State, step plan.Step, id int32) time.Time {
+	since := s.Run.ResumedAt
+	for _, a := range step.Actions {
+		if result := s.Run.Actions[a.ID]; result.Unclean && a.Node != nil && *a.Node == id {
+			since = Latest(since, result.Ended)
+		}
+	}
+	return since
 }
 
 // safeToStart reports that each broker of the batch is known to have its data, or cannot become a leader.

@@ -5,12 +5,15 @@ import (
 	"time"
 
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/rehearse/simcluster"
 )
 
+// The broker's session outlasts the approval, and expires during the freeze hook.
 func TestRevert_RestartsABrokerThatCrashedJustBeforeTheApproval(t *testing.T) {
-	withFourBrokers(t, func(h *healing) {
+	t.Parallel()
+	simulate(t, simcluster.Options{Seed: 1, Hooks: true, HookTime: 30 * time.Second}, func(h *healing) {
+		h.reach(offers("dual-write"))
 		h.c.Crash(2, false)
-		time.Sleep(2 * time.Second) // its session has not expired
 		if err := turnBack(h.t.Context(), h.m, "simulated", cluster.Load); err != nil {
 			h.t.Fatal(err)
 		}

@@ -32,7 +32,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"controllers restarted by hand":      "stop-controllers/11/kill,1s,start-by-hand,100ms,start-by-hand,100ms,slow-dual-write,12s,stop-by-hand",
 		"frozen loop blocks the handover":    "compare/1/window-end",
 		"hanging stop is not critical":       "stop-controllers/4/flag-removed-restart,start-by-hand",
-		"emptied last replica is started":    "broker-roll/1/disk-emptied,revert",
+		"emptied last replica is started":    "revert-roll/1/disk-emptied",
 		"early revert waits for the flag":    "provision/26/flag-removed,revert",
 	} {
 		t.Run(what, func(t *testing.T) {

@@ -44,6 +44,7 @@ func (l *Life) disrupts(t execute.Task, n *node) {
 	}
 	defer c.noteEffect(t, n)
 	if n != nil && (n.proc == nil || n.proc.stopping) {
+		c.env.unmounted.found = c.env.unmounted.found || c.env.unmounted.id == n.ID
 		return // the command takes nothing away
 	}
 	what := fmt.Sprintf("%s of step %s (try %d)", t.Action.ID, t.Step.ID, t.Try)
@@ -158,7 +159,7 @@ func (c *Cluster) lastReplicaOf(id int32) string {
 // auditStart checks the start of a stopped node.
 func (l *Life) auditStart(n *node) {
 	c := l.c
-	if disk := c.env.unmounted; c.audit.on && disk.id == n.ID && c.shouldKnow(l.filePolls, disk.since) {
+	if disk := c.env.unmounted; c.audit.on && disk.id == n.ID && (disk.found || c.shouldKnow(l.filePolls, disk.since)) {
 		if partition := c.lastReplicaOf(n.ID); partition != "" {
 			c.violate(RuleData, "%s starts without its data, although it is the last in-sync replica of %s", n.Name(), partition)
 		}

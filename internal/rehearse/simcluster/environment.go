@@ -25,6 +25,7 @@ type unmountedDisk struct {
 	id    int32
 	meta  meta
 	since time.Time
+	found bool // a stop command has found the broker dead
 }
 
 // LostCommand is what happens to the next stop or kill command whose connection breaks.
@@ -129,7 +130,7 @@ func (c *Cluster) UnmountLastReplica(id int32) bool {
 	if c.lastReplicaOf(id) == "" {
 		return false
 	}
-	c.env.unmounted, n.meta = unmountedDisk{id, *n.meta, c.now}, nil
+	c.env.unmounted, n.meta = unmountedDisk{id: id, meta: *n.meta, since: c.now}, nil
 	c.crash(n, false)
 	return true
 }
