@@ -6,6 +6,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/engine/execute"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/record"
@@ -23,7 +24,7 @@ const (
 type stateRepair struct {
 	run *runner
 
-	scan       time.Time // of the scan that led to the last try
+	scan       time.Time // of the last scan that led to a try, or needs none
 	recorded   record.Repair
 	recordedAt time.Time
 	done       chan struct{} // nil before the first try
@@ -41,6 +42,9 @@ func (r *stateRepair) start(ctx context.Context) {
 	}
 	missing := gates.MissingStates(snap, x.eval.Judgement.Sync)
 	if len(missing) == 0 {
+		if zk, _ := snap.ZKTopics.Get(); hasAllStates(zk) { // later polls of this scan cannot find any either
+			r.scan = snap.ZKTopics.Begun()
+		}
 		return
 	}
 	if repair := (record.Repair{Partitions: gates.ListStates(missing)}); repair != r.recorded || now.Sub(r.recordedAt) > repairRecordEvery {
@@ -64,6 +68,17 @@ func (r *stateRepair) start(ctx context.Context) {
 			x.deps.Log.Warn("cannot create missing partition states; retrying after the next scan", "cluster", x.cfg.Name, "error", err.Error())
 		}
 	}()
+}
+
+func hasAllStates(zk facts.ZKTopics) bool {
+	for _, t := range zk.Topics {
+		for _, p := range t.Partitions {
+			if !p.HasState {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // wait returns when no try is running.
