@@ -94,3 +94,28 @@ func TestMember_ItsPlanChangesNeitherThePhaseBarNorTheRevert(t *testing.T) {
 		})
 	}
 }
+
+func TestMember_AHealthyPlanAsksForNothing(t *testing.T) {
+	withFourBrokers(t, func(h *healing) {
+		for _, c := range []struct {
+			kind    string
+			prepare func(int32)
+		}{{"replace", func(id int32) { h.c.WipeDisk(id) }}, {"remove", h.c.Evacuate}, {"add", h.c.Reinstall}} {
+			c.prepare(4)
+			h.node(c.kind, 4)
+			asked := map[string]bool{}
+			for s := h.m.Status(); !soaks(s); s = h.m.Status() {
+				for _, p := range s.Problems {
+					if !p.Recovering && !p.Transient {
+						asked[p.Headline+" "+p.Action] = true
+					}
+				}
+				time.Sleep(200 * time.Millisecond)
+			}
+			for text := range asked {
+				t.Errorf("during node %s: %s", c.kind, text)
+			}
+			h.keepsSoaking()
+		}
+	})
+}

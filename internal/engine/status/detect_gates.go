@@ -54,6 +54,9 @@ func failingGates(in *Input, found []Problem) []Problem {
 
 // underWay says that the open step makes this gate fail on purpose, and is on time.
 func underWay(in *Input, v gates.Judged) bool {
+	if expectedWhileJoining(in, v) {
+		return true
+	}
 	step, ok := in.State.OpenStep()
 	begun := slices.ContainsFunc(step.Actions, func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].Begun.IsZero() })
 	if drillOnTime(in) && begun && (slices.Contains(step.Done, v.Gate) || v.Gate == gates.QuorumHeadroom || len(in.Busy) > 0) {

@@ -9,6 +9,7 @@ import (
 	"migrator/internal/phases"
 	"migrator/internal/phases/catalog"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
 	"migrator/internal/phases/record"
 )
@@ -50,6 +51,23 @@ func pendingPhase(s record.State) cluster.Phase {
 		return next
 	}
 	return s.Phase
+}
+
+// expectedWhileJoining reports that a gate fails only until a running plan has brought its broker back.
+func expectedWhileJoining(in *Input, v gates.Judged) bool {
+	m := in.State.Member()
+	if m == nil || in.State.Run.Plan.Of == plan.NodeRemove {
+		return false
+	}
+	switch v.Gate {
+	case gates.WayBack: // the plan writes meta.properties
+		return true
+	case gates.BrokerGone, gates.NotInISR: // the session of a crashed broker takes a while to expire
+		running, known := in.Snapshot.Running[m.Node].Get()
+		return known && !running && in.Now.Sub(phases.Latest(v.Since, in.State.Run.Approved)) <= patience
+	default:
+		return false
+	}
 }
 
 // emptied reports that a broker is down, and has lost a meta.properties or its properties file.

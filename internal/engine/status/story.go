@@ -212,6 +212,8 @@ func activity(in Input, s Status) Story {
 		return offered(in, *in.Decision.Offer, s.Problems)
 	case isOpen:
 		return pausing(in, open, working(in, open))
+	case in.State.Member() != nil:
+		return Story{State: StoryWorking, Headline: changingMember(in), Why: waitingFor(in), ToDo: nothing}
 	case in.State.Run != nil:
 		return Story{State: StoryWorking, Headline: "Preparing the next step.", ToDo: nothing}
 	case in.Config.Journey() && unplannable(in):

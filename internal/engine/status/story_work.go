@@ -116,7 +116,7 @@ func working(in Input, step plan.Step) Story {
 	case plan.Check, plan.Watch, plan.Edit, plan.Raise, plan.Retire:
 		return upgradeProgress(in, step)
 	case plan.Membership:
-		out.Headline = restarting(in, step)
+		out.Headline = changingMember(in)
 	case plan.Provision:
 		out.Headline = "Provisioning the KRaft controllers."
 	case plan.Backup:
@@ -155,9 +155,14 @@ func working(in Input, step plan.Step) Story {
 	return out
 }
 
+func changingMember(in Input) string {
+	formats := map[string]string{plan.NodeAdd: "Adding broker %d.", plan.NodeReplace: "Replacing broker %d.", plan.NodeRemove: "Removing broker %d."}
+	return fmt.Sprintf(formats[in.State.Run.Plan.Of], in.State.Member().Node)
+}
+
 func restarting(in Input, step plan.Step) string {
-	if m := in.State.Member(); m != nil {
-		return fmt.Sprintf(map[string]string{plan.NodeAdd: "Adding broker %d.", plan.NodeReplace: "Replacing broker %d.", plan.NodeRemove: "Removing broker %d."}[in.State.Run.Plan.Of], m.Node)
+	if in.State.Member() != nil {
+		return changingMember(in)
 	}
 	done, of := 0, 0
 	for _, st := range in.State.Run.Plan.Steps {
