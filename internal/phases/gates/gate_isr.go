@@ -71,7 +71,8 @@ func (l *look) availableWithout(p facts.Partition, need int) bool {
 	}
 	// Before the plan it refused such writes too; only going offline is worse.
 	before, was := l.v.Short[partitionName(p.Topic, p.Partition)]
-	return was && before < need && (len(left) > 0 || !p.HasLeader || before == 0)
+	recovered := p.HasLeader && len(p.ISR) >= need
+	return was && before < need && !recovered && (len(left) > 0 || !p.HasLeader || before == 0)
 }
 
 func (l *look) tooFew(p facts.Partition, need int) {

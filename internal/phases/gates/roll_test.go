@@ -131,6 +131,7 @@ func TestPartitionsStayAvailable(t *testing.T) {
 		{name: "a batch that takes two replicas where one could go", from: rolling, gate: ISRWithout, want: Fail, says: "holds too many of its 3 replicas", doing: "roll.batch: node", edit: batch(1, 2)},
 		{name: "nobody may accept such a batch", from: rolling, gate: ISRWithout, want: Fail, edit: both(batch(1, 2), accept(ISRWithout, "orders-0", "orders-1", "orders-2"))},
 		{name: "what refused writes before the plan", from: rolling, gate: ISRWithout, want: Pass, edit: both(isr(1, 2), before("orders-1", 1))},
+		{name: "a partition that accepts writes again", from: rolling, gate: ISRWithout, want: Fail, says: "orders-1", edit: both(isr(1, 1, 2), before("orders-1", 1))},
 		{name: "what was short before the plan but took writes", from: rolling, gate: ISRWithout, want: Fail, says: "orders-1", edit: both(isr(1, 1, 2), before("orders-1", 2))},
 		{name: "the last in sync replica of such a partition", from: rolling, gate: ISRWithout, want: Fail, says: "orders-1", edit: both(isr(1, 1), before("orders-1", 1))},
 		{name: "a topic whose minimum is not known", from: rolling, gate: ISRWithout, want: Unknown, says: "topic orders",
