@@ -33,6 +33,8 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"frozen loop blocks the handover":    "compare/1/window-end",
 		"hanging stop is not critical":       "stop-controllers/4/flag-removed-restart,start-by-hand",
 		"emptied last replica is started":    "revert-roll/1/disk-emptied",
+		"revert stops a recovered partition": "adaptive-batch/11/broker-fails,3.2s,requests-time-out,400ms,revert,800ms,broker-fails",
+		"timeout of drain never ends":        "freeze-hook/2/window-end,800ms,takeover,6.4s,freeze,400ms,freeze,800ms,controller-fails",
 		"early revert waits for the flag":    "provision/26/flag-removed,revert",
 	} {
 		t.Run(what, func(t *testing.T) {

@@ -121,7 +121,8 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Machines = slices.Clone(step.Batch)
 		parity, _ := e.Judgement.Verdict(gates.Parity)
 		settled := w.Rest && parity.Result == gates.Pass
-		w.TopicsSoon = !settled && (slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree))
+		compares := slices.Contains(step.Done, gates.Parity) || slices.Contains(step.Done, gates.StoresAgree)
+		w.Topics, w.TopicsSoon = w.Topics || compares, compares && !settled
 		if !w.Rest && !commandWaits {
 			w.Rest, w.Restarting = true, step.Batch
 			if step.Kind != plan.Roll { // drills and the handover of a revert stop controllers
