@@ -1,6 +1,7 @@
 package orchestrate_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -80,8 +81,10 @@ func (tr *trial) repair() {
 	tr.c.ZooKeeper(3)
 	brokers, controllers := tr.c.NodeIDs()
 	end := tr.c.End()
+	step, _ := state.OpenStep()
 	for _, id := range slices.Concat(brokers, controllers) {
-		if want := state.Files[id]; want != "" && end.Files[id] != want && !writing(state, id) {
+		// If the outcome of a new file's write was lost, the journal has only the planned content.
+		if want := cmp.Or(state.Files[id], step.Writes(id)); want != "" && end.Files[id] != want && !writing(state, id) {
 			tr.note("a person puts the properties file of node %d back: %t", id, tr.c.PutBack(id, want))
 		}
 		if !slices.Contains(state.Stopped(), id) {
