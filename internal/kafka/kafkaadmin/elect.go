@@ -40,7 +40,13 @@ func ElectPreferred(ctx context.Context, cluster Cluster, except []string) (Elec
 // ReturnLeaders is ElectPreferred for only the partitions that one broker reports with another
 // leader. That is cheap enough for every batch, but misses what the broker has not heard yet.
 func ReturnLeaders(ctx context.Context, cluster Cluster, except []string) (Election, error) {
-	return electWhere(ctx, cluster, except, func(p kadm.PartitionDetail) bool { return len(p.Replicas) > 0 && p.Leader != p.Replicas[0] })
+	return electWhere(ctx, cluster, except, canReturn)
+}
+
+// canReturn requires a preferred replica in the ISR, because a ZooKeeper-mode controller
+// logs an error with a stack trace for each partition that it cannot elect.
+func canReturn(p kadm.PartitionDetail) bool {
+	return len(p.Replicas) > 0 && p.Leader != p.Replicas[0] && slices.Contains(p.ISR, p.Replicas[0])
 }
 
 func electWhere(ctx context.Context, cluster Cluster, except []string, match func(kadm.PartitionDetail) bool) (Election, error) {

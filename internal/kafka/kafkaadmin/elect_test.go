@@ -2,6 +2,9 @@ package kafkaadmin
 
 import (
 	"errors"
+	"net"
+	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -55,5 +58,40 @@ func TestAnElectionIsNeverRefusedUnseen(t *testing.T) {
 				t.Errorf("%d elected, %v; want %v", e.Elected, err, row.want)
 			}
 		})
+	}
+}
+
+func TestReturnLeaders_RequestsOnlyElectionsThatCanSucceed(t *testing.T) {
+	c, err := kfake.NewCluster(kfake.NumBrokers(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	host, portText, _ := net.SplitHostPort(c.ListenAddrs()[0])
+	port, _ := strconv.ParseInt(portText, 10, 32)
+	replicas := []int32{1, 0}
+	c.ControlKey(int16(kmsg.Metadata), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		c.KeepControl()
+		resp := req.ResponseKind().(*kmsg.MetadataResponse)
+		resp.ControllerID, resp.Brokers = 0, []kmsg.MetadataResponseBroker{{Host: host, Port: int32(port)}}
+		resp.Topics = []kmsg.MetadataResponseTopic{{Topic: kmsg.StringPtr("orders"), Partitions: []kmsg.MetadataResponseTopicPartition{
+			{Partition: 0, Leader: 1, Replicas: replicas, ISR: replicas},
+			{Partition: 1, Leader: 0, Replicas: replicas, ISR: []int32{0}},
+			{Partition: 2, Leader: 0, Replicas: replicas, ISR: replicas},
+			{Partition: 3, Leader: 0, Replicas: replicas, ISR: replicas},
+		}}}
+		return resp, nil, true
+	})
+	requested := make(chan []int32, 1)
+	c.ControlKey(int16(kmsg.ElectLeaders), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		requested <- req.(*kmsg.ElectLeadersRequest).Topics[0].Partitions
+		return req.ResponseKind(), nil, true
+	})
+	if _, err := ReturnLeaders(t.Context(), Cluster{Bootstrap: c.ListenAddrs()}, []string{"orders-3"}); err != nil {
+		t.Fatal(err)
+	}
+	close(requested)
+	if got := <-requested; !slices.Equal(got, []int32{2}) {
+		t.Errorf("requested elections for partitions %v, want only 2", got)
 	}
 }
