@@ -63,6 +63,8 @@ func (m metadataSize) znodes() (ops []any) {
 	return ops
 }
 
+const serverLogTime = "2006-01-02 15:04:05,000"
+
 var driverTransition = regexp.MustCompile(`(?m)^\[([\d-]+ [\d:,]+)\] .* transitioning from (\w+) to (\w+) state`)
 
 // logTakeovers reads from the controllers' logs how long they took from their claim of ZooKeeper to dual write.
@@ -77,7 +79,7 @@ func logTakeovers(t *testing.T, c *lab.Cluster, estimate float64) {
 		var claimed time.Time
 		var migrates bool
 		for _, m := range driverTransition.FindAllStringSubmatch(string(log), -1) {
-			switch at, err := time.Parse("2006-01-02 15:04:05,000", m[1]); {
+			switch at, err := time.Parse(serverLogTime, m[1]); {
 			case err != nil:
 				t.Fatal(err)
 			case m[2] == "BECOME_CONTROLLER":
@@ -100,8 +102,31 @@ func (op *operator) migrationEstimate() float64 {
 	return *step.Expected
 }
 
+var largeDelta = regexp.MustCompile(`^\[([\d-]+ [\d:,]+)\] .*UpdatePartition=\d{4,}`)
+
+// largeWriteEnd returns when a controller finished writing thousands of partitions to ZooKeeper, if
+// that was between the start of an outage and its alert. The brokers can need ten more seconds to
+// apply them, and the banner then has no backlog to name.
+func (op *operator) largeWriteEnd(outage status.Condition) time.Time {
+	const alertAfter = 15 * time.Second // drill.max_unavailable
+	for _, id := range op.c.ControllerIDs() {
+		for line := range strings.Lines(string(readFile(op.t, op.c.LogPath(id, "server.log")))) {
+			if !strings.Contains(line, "ZK writes when handling KRaft delta: ") {
+				continue
+			}
+			if m := largeDelta.FindStringSubmatch(line); m != nil {
+				at, err := time.ParseInLocation(serverLogTime, m[1], time.Local)
+				if err == nil && at.After(outage.Since) && at.Before(outage.Since.Add(alertAfter)) {
+					return at
+				}
+			}
+		}
+	}
+	return time.Time{}
+}
+
 // withoutAlarms wraps a goal of drive. It fails the test for an alert or a failed drill. Only the
-// write outages of MIG245 and MIG246 are real, and the banner must have named their cause.
+// write outages of MIG245 and MIG246 are real, and the banner must name their cause while it lasts.
 func (op *operator) withoutAlarms(done func(status.Status) bool) func(status.Status) bool {
 	var shown string
 	var at, explained time.Time
@@ -114,7 +139,11 @@ func (op *operator) withoutAlarms(done func(status.Status) bool) func(status.Sta
 			shown, at = now, time.Now()
 			op.t.Logf("%s banner: %s | %s | %s | %s", at.Format(time.TimeOnly), s.Severity, s.Story.Headline, s.Story.Why, s.Story.ToDo)
 		}
-		announced := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite && explained.After(time.Now().Add(-time.Minute))
+		outage := len(s.Conditions) == 1 && s.Conditions[0].ID == status.CanaryCannotWrite
+		if outage && time.Since(explained) > time.Minute {
+			explained = op.largeWriteEnd(s.Conditions[0])
+		}
+		announced := outage && time.Since(explained) <= time.Minute
 		if s.Severity != status.SeverityNone && !announced && !op.t.Failed() {
 			op.t.Errorf("an alarm: %+v", s.Conditions)
 		}
