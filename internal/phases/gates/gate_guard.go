@@ -235,7 +235,9 @@ func (l *look) whose(m facts.MigrationZnode, lg facts.Log) {
 	if s := l.v.Memory.guard.sparse; !s.first.IsZero() && s.scan.Sub(s.first) >= parityLook {
 		l.bad("", "the metadata log contains %s, but ZooKeeper contains %d, in two scans", humanize.Count(s.inLog, "topic", "topics"), s.inZK)
 	}
-	l.standsBehind()
+	if !logContains(lg, m) {
+		l.standsBehind()
+	}
 	l.pass("/migration at offset %d belongs to this quorum: the state is MIGRATION, and the high watermark is %d", offset, lg.HighWatermark)
 }
 
@@ -261,6 +263,12 @@ func (l *look) ahead(m facts.MigrationZnode) {
 	if m.ControllerEpoch != nil && *m.ControllerEpoch > lead.Epoch {
 		l.bad("", "/migration names controller epoch %d, but this quorum is at epoch %d", *m.ControllerEpoch, lead.Epoch)
 	}
+}
+
+// logContains reports whether the metadata log has reached the epoch and the offset in /migration.
+// The driver's image then only lags behind its own log, as it does after a large metadata migration.
+func logContains(lg facts.Log, m facts.MigrationZnode) bool {
+	return m.OffsetEpoch != nil && lg.Epoch >= *m.OffsetEpoch && lg.HighWatermark >= *m.Offset
 }
 
 // standsBehind: the driver said again and again that ZooKeeper is ahead of it.

@@ -166,6 +166,14 @@ func saidBehind(ago time.Duration) View {
 func TestALeftoverMigrationIsAnAlarmBeforeItDeletesEveryTopic(t *testing.T) {
 	edited := func(v View, edit func(*View)) View { edit(&v); return v }
 	moving := edited(saidBehind(0), func(v *View) { change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.Version++ }) })
+	stalledAt := func(epoch int32, offset int64) (views []View) {
+		for _, v := range []View{saidBehind(14 * time.Second), saidBehind(0)} {
+			change(&v.Snapshot.Migration, func(m *facts.MigrationZnode) { m.OffsetEpoch, m.Offset = &epoch, &offset })
+			v.Snapshot.Quorum[3001] = unknown[facts.Quorum]() // so that only the log line can raise the alarm
+			views = append(views, v)
+		}
+		return views
+	}
 	tests := []struct {
 		name  string
 		views []View
@@ -184,6 +192,9 @@ func TestALeftoverMigrationIsAnAlarmBeforeItDeletesEveryTopic(t *testing.T) {
 		{"far fewer topics in one scan", []View{loaded(moment.Add(-9 * time.Second)), emptied(0)}, Pass, ""},
 		{"topics that ZooKeeper is about to delete do not count", []View{loaded(moment.Add(-9 * time.Second)), deletingAll(5 * time.Second), deletingAll(0)}, Pass, ""},
 		{"the driver says it is behind and nothing moves", []View{saidBehind(14 * time.Second), saidBehind(0)}, Fail, "controller 3002 logs that its metadata image is behind ZooKeeper, and /migration has been stalled for 14s"},
+		{"the image lagged after a large metadata migration", stalledAt(7, 498), Pass, "belongs to this quorum"},
+		{"the image is behind an offset that the log lacks", stalledAt(7, 9244), Fail, "metadata image is behind ZooKeeper"},
+		{"the image is behind an epoch that the log lacks", stalledAt(8, 498), Fail, "metadata image is behind ZooKeeper"},
 		{"the driver said it was behind and went on", []View{saidBehind(2 * time.Second), moving}, Pass, ""},
 		{"no offset", []View{provisioned(moment)}, Pass, "has no offset"},
 		{"no quorum yet", []View{edited(atRest(moment), func(v *View) {

@@ -46,7 +46,7 @@ func Lines() []Line {
 		{PendingDeletes, "Found 2 pending topic deletions",
 			"Topic deletions are pending, and the metadata migration is waiting.", "Start the brokers that hold those topics, or find out why the deletion is stuck."},
 		{ImageBehind, "Ignoring image which does not contain a superset of the metadata in ZK",
-			"This is harmless if it appears briefly. If it repeats, `/migration` is left over from an earlier migration, and within minutes **every topic is deleted from ZooKeeper**.", "If it repeats, stop all controllers immediately, then run `migrator revert --to initial`."},
+			"This is harmless if it appears briefly, or right after `Completed migration of metadata`, where it repeats while the controller loads the migrated metadata. If it keeps repeating at any other time, `/migration` is left over from an earlier migration, and within minutes **every topic is deleted from ZooKeeper**.", "In that case, or if the gate `migration-is-ours` fails, stop all controllers immediately, then run `migrator revert --to initial`."},
 
 		{DynamicDropped, "Cluster default configs could not be applied",
 			"The broker rejected one dynamic config at startup and discarded all of them. It would delete records according to the retention in its properties file.", "migrator stops the broker. Correct the named config through another broker, then run `migrator retry`."},
