@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -32,9 +33,16 @@ type chartRun struct {
 	evicted           map[string]int // by roll
 }
 
+// chartInstall lets one cluster at a time start and pass preflight. Preflight runs kubectl dozens of
+// times, and two of them at once load two cores so much that their reads time out.
+var chartInstall sync.Mutex
+
 func migrateChart(t *testing.T, chart, properties string) {
 	wantsHosts(t)
 	t.Parallel() // each cluster has its own network namespace
+	chartInstall.Lock()
+	installed := sync.OnceFunc(chartInstall.Unlock)
+	defer installed()
 	r := chartRun{startKubernetes(t), "testdata/charts/" + chart, properties, map[string]int{}}
 	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
 	r.kubectl("apply", "-f", "testdata/zookeeper.yaml", "-f", "../../deploy/kubernetes/migrator.yaml")
@@ -44,6 +52,7 @@ func migrateChart(t *testing.T, chart, properties string) {
 	r.awaitReady("migrator-0", "")
 	r.configure()
 	r.checkPreflight()
+	installed()
 
 	r.driveEvicting(atRest(cluster.DualWrite))
 	if _, err := r.cli(r.podCommand("node-release")...); err == nil || !strings.Contains(err.Error(), "process.roles") {
