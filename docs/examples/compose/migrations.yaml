@@ -3,6 +3,7 @@ migrations:
   - name: payments
     zookeeper: {connect: "zookeeper:2181/kafka"}
     kafka: {version: 3.9.2, bootstrap: ["kafka-1:9092", "kafka-2:9092"]}
+    drill: {max_unavailable: 30s}                                # brokers wait up to 25 s for a killed container
     broker_defaults:
       access: {kind: local}
       properties: "/srv/kafka/kafka-{id}/server.properties"      # a copy of the generated file
