@@ -122,6 +122,9 @@ var nodeNames = []string{"{id}", "{host}", "{rack}", "{port}", "{properties}"}
 
 var fillable = append([]string{"{cluster_id}", "{metadata_version}", "{initial_controllers}"}, nodeNames...)
 
+// jaasTemplate is a JAAS config whose passwords are all actions of a Go template, as kubectl fills them in.
+var jaasTemplate = regexp.MustCompile(`[\w.]+LoginModule required( username="[\w.@-]+"| \w+="\{\{index \.data "[\w.-]+" \| base64decode\}\}")+;`)
+
 // arguments are seen by every user of the machine, and by whoever reads a plan.
 func (c *checker) arguments(at string, argv []string) {
 	for i, a := range argv {
@@ -129,7 +132,7 @@ func (c *checker) arguments(at string, argv []string) {
 		if strings.ContainsRune(a, 0) {
 			c.add(here, "contains a NUL byte, which is not allowed in an argument")
 		}
-		if configgen.LooksSecret(a) {
+		if configgen.LooksSecret(jaasTemplate.ReplaceAllString(a, "")) {
 			c.add(here, "appears to contain a secret, which would be visible in plans and process lists: have the program read it from a file or an environment variable")
 		}
 	}
