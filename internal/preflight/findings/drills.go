@@ -24,7 +24,9 @@ func checkVanishingControllers(l *look) {
 	}
 	var nodes []config.Node
 	for _, n := range l.controllerNodes() {
-		if m, _ := l.s.Machines[n.ID].Managed.Get(); m.Container != nil && m.Container.OwnAddress {
+		// A container that Compose has not created yet cannot be inspected, and has its own address by default.
+		m, _ := l.s.Machines[n.ID].Managed.Get()
+		if n.Access.IsPod() || m.Container == nil && n.Composed() || m.Container != nil && m.Container.OwnAddress {
 			nodes = append(nodes, n)
 		}
 	}

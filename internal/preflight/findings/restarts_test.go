@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"migrator/internal/config"
 )
 
 func TestAStopBehindTheManagersBack(t *testing.T) {
@@ -39,7 +41,11 @@ func TestAControllerThatTakesItsAddressAlong(t *testing.T) {
 		s.Migration.Drill.Kinds, s.Migration.Drill.MaxUnavailable = kinds, limit
 		return s
 	}
+	uncreated := with(false, 15*time.Second, "crash")
+	uncreated.Machines = nil
+	uncreated.Migration.Nodes[3].Deliver = &config.Deliver{Compose: []string{"compose.yaml"}}
 	judgeAll(t, []seen{
+		{"before Compose has created it", uncreated, "MIG389", Found, "controller 3001"},
 		{"by default", with(true, 15*time.Second, "clean", "crash"), "MIG389", Found, "controller 3001"},
 		{"with time enough", with(true, 30*time.Second, "clean", "crash"), "MIG389", Clear, ""},
 		{"without a crash", with(true, 15*time.Second, "clean"), "MIG389", Clear, ""},
