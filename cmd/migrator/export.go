@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"migrator/internal/engine/dryrun"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/handover"
-	"migrator/internal/remote"
 	"migrator/internal/remote/kube"
 )
 
@@ -29,8 +27,9 @@ type exportDoc struct {
 func newExportCommand() *cobra.Command {
 	var path, format, phase, out string
 	var b book
+	var upgrade kube.Upgrade
 	cmd := &cobra.Command{
-		Use:   "export [NAME] [--format json|ansible|hiera|helm] [--phase PHASE | --revert PHASE] [--out DIR]",
+		Use:   "export [NAME] [--format json|ansible|hiera|helm] [--phase PHASE | --revert PHASE] [--out DIR] [--chart CHART]",
 		Short: "export the final configs, or those of one plan, for configuration management",
 		Long: `export reads the cluster and prints the properties file that each node has at the end of
 the migration, with its differences from the present file. With --phase or --revert, it
@@ -38,10 +37,13 @@ prints the files that this one plan writes. It changes nothing.
 
 ansible and hiera produce one YAML file for each host. helm produces the values for the
 chart of brokers in a StatefulSet. Secret values are never exported: the YAML files refer
-to them by name.`,
+to them by name.
+
+With --chart, export also verifies the Helm values. It renders the chart with helm, applies
+the StatefulSet as a server-side dry run, and runs its entrypoint in trial pods.`,
 		Example: `  migrator export payments --format ansible --out host_vars
   migrator export payments --phase hybrid --format json
-  migrator export payments --format helm > kraft-values.yaml`,
+  migrator export payments --format helm --chart ./kafka-31.5.0.tgz > kraft-values.yaml`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {
@@ -53,6 +55,10 @@ to them by name.`,
 				return usagef("--out applies only to ansible and hiera: redirect the output of %s instead", format)
 			case format == "helm" && phase+b.revert != "":
 				return usagef("--format helm exports only the final state, because a chart must not change during the migration")
+			case upgrade.Chart != "" && format != "helm":
+				return usagef("--chart applies only to --format helm")
+			case len(upgrade.Files) > 0 && upgrade.Chart == "":
+				return usagef("--values requires --chart")
 			}
 			if err := b.check(phase, false); err != nil {
 				return err
@@ -76,7 +82,7 @@ to them by name.`,
 			case err != nil:
 				return &answered{code: exitRefused, text: fmt.Sprintf("nothing to export for %s: %v", m.Name, err)}
 			case format == "helm":
-				return printHelmValues(cmd.Context(), cmd.OutOrStdout(), s, m, files)
+				return exportHelm(cmd, s, m, files, upgrade)
 			case format == "ansible":
 				return printDocuments(cmd.OutOrStdout(), out, handover.Ansible(doc.Nodes))
 			case format == "hiera":
@@ -90,6 +96,8 @@ to them by name.`,
 	cmd.Flags().StringVar(&phase, "phase", "", "export the files that the plan of this phase writes")
 	cmd.Flags().StringVar(&b.revert, "revert", "", "export the files that this revert writes: load, initial or software")
 	pathVar(cmd.Flags(), &out, "out", "", "write HOST.yaml for each host to this `directory`")
+	pathVar(cmd.Flags(), &upgrade.Chart, "chart", "", "verify the Helm values with this `chart`: a directory, an archive or a URL")
+	cmd.Flags().StringArrayVar(&upgrade.Files, "values", nil, "with --chart, also apply the values in this `file`, after the exported ones")
 	return cmd
 }
 
@@ -130,45 +138,4 @@ func printDocuments(w io.Writer, dir string, documents []handover.Document) erro
 		fmt.Fprintln(w, file)
 	}
 	return nil
-}
-
-func printHelmValues(ctx context.Context, w io.Writer, s dryrun.Seen, m config.Migration, files map[int32][]byte) error {
-	var chart kube.Chart
-	var first *kube.Node
-	originals := map[int32][]byte{}
-	for _, n := range m.Nodes {
-		if n.Role != cluster.Broker {
-			continue
-		}
-		if !n.Access.IsPod() {
-			return usagef("--format helm requires access: {kind: kubernetes}, but %s is not a pod", n.Name())
-		}
-		pod := remote.NewPod(n.Access.Pod, nil).Kube()
-		var err error
-		if chart, err = pod.Chart(ctx); err != nil {
-			return err
-		}
-		if originals[n.ID] = chart.Original; chart.Original == nil {
-			now, _ := s.Snapshot.Files[n.ID].Get()
-			originals[n.ID] = now.Content
-		}
-		if first == nil {
-			first = pod
-		}
-	}
-	if chart.Layout == kube.Variables {
-		chart.File = ""
-	} else if chart.File == "" {
-		return &answered{code: exitRefused, text: "no ConfigMap of the StatefulSet has the key server.properties: use --format json"}
-	}
-	delta, err := handover.CommonDelta(originals, files)
-	if err != nil {
-		return &answered{code: exitRefused, text: err.Error()}
-	}
-	values, err := handover.Helm(handover.Chart{File: chart.File, Prefix: chart.Prefix}, s.ClusterID, delta)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(w, "%s# Apply them only after finalize. Then run:\n#   %s\n", values, first.Command(config.PodRelease))
-	return err
 }

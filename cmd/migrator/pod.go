@@ -30,6 +30,9 @@ any gate. Runbooks and messages print it with its flags filled in.
   node-prepare   add migrator's init container to the StatefulSet, without a restart
   node-release   remove it again, once the chart starts the brokers in their current mode
 
+node-release first runs the chart's entrypoint in a trial pod. Add --skip-entrypoint-check
+after it if the entrypoint needs the network, which a trial pod does not have.
+
 Any other command runs in the pod, even while it is stopped, and pod exits with its code.`,
 		Example: "  migrator pod --namespace kafka --container kafka --properties /etc/kafka/kafka.properties kafka-0 -- node-release",
 		Args:    cobra.MinimumNArgs(2),

@@ -21,7 +21,7 @@ func newPreflightCommand() *cobra.Command {
 		Long: `preflight reads the cluster, and evaluates the gates of the next plan and all findings
 ("migrator findings" lists them). It changes nothing. It exits 3 if a check blocks, or if
 a check that could block cannot be evaluated. It does not check whether another service
-holds the cluster's lock.
+holds the cluster's lock. For brokers in Kubernetes, it creates and deletes trial pods.
 
 If the file has several migrations, --all without NAME checks each one and prints a table.
 It exits 3 unless all are ready. --report also writes that readiness report to a file.`,

@@ -8,10 +8,10 @@ kind: Role
 metadata: {name: migrator}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [get, list, patch]}
-  - {apiGroups: [""], resources: [pods], verbs: [get, patch, delete]}
+  - {apiGroups: [""], resources: [pods], verbs: [get, create, patch, delete]}  # it creates only trial pods
   - {apiGroups: [""], resources: [pods/exec], verbs: [get, create]}
   - {apiGroups: [""], resources: [pods/log, configmaps], verbs: [get]}
-  - {apiGroups: [""], resources: [secrets], verbs: [get, create, patch, delete]}
+  - {apiGroups: [""], resources: [secrets], verbs: [get, list, create, patch, delete]}  # Helm lists its releases
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -19,6 +19,15 @@ metadata: {name: migrator}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: migrator}
 subjects:
   - {kind: ServiceAccount, name: migrator}
+---
+# A trial pod runs a broker's entrypoint, and must not reach the cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: migrator-trial}
+spec:
+  podSelector:
+    matchLabels: {migrator/trial: "true"}
+  policyTypes: [Ingress, Egress]
 ---
 # A StatefulSet never runs two pods on the same journal.
 apiVersion: apps/v1

@@ -27,6 +27,9 @@ const (
 	PodRelease = "node-release"
 )
 
+// SkipTrial is the option of PodRelease that omits the run of the chart's entrypoint.
+const SkipTrial = "--skip-entrypoint-check"
+
 func podCommands() Commands {
 	return Commands{Start: []string{PodStart}, Stop: []string{PodStop}, Running: []string{PodRunning}, Kill: []string{PodKill}}
 }

@@ -52,8 +52,8 @@ func variableKey(prefix, name string) (key string, ok bool) {
 	return key, ok && !slices.Contains(variablesOfImages(), key)
 }
 
-// clusterIDVariable is what an image formats its storage with. It refuses KRaft mode without it.
-func clusterIDVariable(prefix string) string {
+// ClusterIDVariable is what an image formats its storage with. It refuses KRaft mode without it.
+func ClusterIDVariable(prefix string) string {
 	if prefix == BitnamiPrefix {
 		return "KAFKA_KRAFT_CLUSTER_ID"
 	}
@@ -79,7 +79,7 @@ func (d Delta) Variables(prefix, clusterID string) (Delta, error) {
 		}
 	}
 	if d.Set["process.roles"] != "" {
-		out.Set[clusterIDVariable(prefix)] = clusterID
+		out.Set[ClusterIDVariable(prefix)] = clusterID
 	}
 	return out, nil
 }

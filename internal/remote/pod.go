@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 
 	"migrator/internal/config"
@@ -106,7 +107,7 @@ func (p *Pod) Run(ctx context.Context, argv []string) (Result, error) {
 	case config.PodPrepare:
 		err = node.Prepare(ctx)
 	case config.PodRelease:
-		res.Stdout, err = node.Release(ctx)
+		res.Stdout, err = node.Release(ctx, slices.Contains(argv, config.SkipTrial))
 	case config.PodRunning:
 		var state kube.State
 		if state, err = node.State(ctx); state != kube.Running {

@@ -3,6 +3,7 @@ package facts
 // StatefulSet is what preflight needs to know about the set of a pod.
 type StatefulSet struct {
 	Pods         []string
+	Generation   int64    // changes with its spec
 	GraceSeconds int64    // that an evicted pod has to shut down
 	Ordered      bool     // a pod is created only when all pods before it are ready
 	Unsupported  string   // why migrator cannot change its configs; empty if it can

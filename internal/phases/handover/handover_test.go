@@ -31,18 +31,33 @@ func TestExport_HasNoSecretAndNoLiveTemplate(t *testing.T) {
 }
 
 func TestHelm(t *testing.T) {
-	before := map[int32][]byte{1: []byte("broker.id=1\nzookeeper.connect=zk\n"), 2: []byte("broker.id=2\nzookeeper.connect=zk\n")}
-	after := map[int32][]byte{1: []byte("node.id=1\nprocess.roles=broker\nssl.key.password=hunter2\n"), 2: []byte("node.id=2\nprocess.roles=broker\nssl.key.password=hunter2\n")}
+	const original = "zookeeper.connect=zk\ninter.broker.protocol.version=3.9\n"
+	const final = `process.roles=broker
+controller.listener.names=CTRL
+controller.quorum.voters=9@c:9093
+listener.security.protocol.map=A:SSL, CTRL:SASL_SSL
+sasl.mechanism.controller.protocol=PLAIN
+listener.name.ctrl.plain.sasl.jaas.config=M required username="node" password="hunter2";
+listener.name.a_b.ssl.client.auth=none
+ssl.key.password=hunter2
+`
+	before := map[int32][]byte{1: []byte(original + "broker.id=1"), 2: []byte(original + "broker.id=2")}
+	after := map[int32][]byte{1: []byte(final + "node.id=1\n"), 2: []byte(final + "node.id=2\n")}
 	d, err := CommonDelta(before, after)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for chart, want := range map[Chart]string{
-		{File: "a={{b\nzookeeper.connect=zk"}: "  config: |2\n    a={{ \"{{\" }}b\n    process.roles=broker\n",
-		{Prefix: configgen.ConfluentPrefix}:   "customEnv:\n  CLUSTER_ID: \"the-id\"\n  KAFKA_PROCESS_ROLES: \"broker\"\n",
+	configs, _ := configgen.Values(after[1])
+	for chart, wants := range map[Chart][]string{
+		{File: true}: {"kraft:\n  enabled: true\n  clusterId: \"the-id\"\n  controllerQuorumVoters: \"9@c:9093\"\n", `controller: {name: "CTRL", protocol: "SASL_SSL"}`,
+			`controller: {user: "node"}`, "keys:\n#   listener.name.a_b.ssl.client.auth=none\n"},
+		{Prefix: configgen.ConfluentPrefix}: {`"listener.security.protocol.map": "A:SSL, CTRL:SASL_SSL"`, `"listener.name.a__b.ssl.client.auth": "none"`, "customEnv: &variables\n  CLUSTER_ID: \"the-id\"\n#"},
 	} {
-		if got, err := Helm(chart, "the-id", d); err != nil || !strings.HasSuffix(got, want) || strings.Contains(got, "hunter2") {
-			t.Errorf("%v\n%s", err, got)
+		got, err := Helm(chart, "the-id", configs, d)
+		for _, want := range append(wants, `Remove "inter.broker.protocol.version"`, `secret config "ssl.key.password"`) {
+			if err != nil || !strings.Contains(got, want) || strings.Contains(got, "hunter2") || strings.Contains(got, "zookeeper.connect") {
+				t.Errorf("want %s, no secret and no zookeeper.connect: %v\n%s", want, err, got)
+			}
 		}
 	}
 	after[2] = append(after[2], "num.io.threads=4\n"...)

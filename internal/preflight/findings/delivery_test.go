@@ -81,6 +81,14 @@ func TestStatefulSets(t *testing.T) {
 		{"no volume", set(func(_ *Survey, r *facts.StatefulSet) { r.Ephemeral = []string{"/data"} }), "MIG376", Found, "not on a persistent volume"},
 		{"an unlisted pod", set(func(_ *Survey, r *facts.StatefulSet) { r.Pods = append(r.Pods, "kafka-1") }), "MIG376", Found, "it has 2 pods"},
 		{"racks in order", set(func(s *Survey, _ *facts.StatefulSet) { s.Migration.Roll.Batch = "rack" }), "MIG376", Found, "OrderedReady"},
+		{"a working entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Entrypoint = known([]string(nil)) }), "MIG379", Clear, ""},
+		{"a failing entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Entrypoint = known([]string{"exits with code 1"}) }), "MIG379", Found, "exits with code 1"},
+		{"an untried entrypoint", set(func(*Survey, *facts.StatefulSet) {}), "MIG379", Unknown, "the entrypoint of the StatefulSet"},
+		{"two paths in one template", set(func(s *Survey, _ *facts.StatefulSet) {
+			other := s.Sets[0].Nodes[0]
+			other.Properties = "/other.properties"
+			s.Sets[0].Nodes = append(s.Sets[0].Nodes, other)
+		}), "MIG376", Found, "share one pod template"},
 		{"a short grace period", set(func(_ *Survey, r *facts.StatefulSet) { r.GraceSeconds = 30 }), "MIG361", Found, "killed after 30 s"},
 		{"automated sync blocks", owned(facts.Owner{Kind: facts.ArgoCD, Name: "a", Automatic: true}), "MIG377", Found, "Argo CD Application a"},
 		{"Helm does not", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG377", Clear, ""},

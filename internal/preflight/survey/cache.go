@@ -26,10 +26,12 @@ const (
 // Cache keeps what machines said, for whoever surveys a cluster again and again.
 type Cache struct {
 	delivered sync.Map // when the delivery of a node and file last passed its check
-	mu        sync.Mutex
-	nodes     map[int32]*cacheEntry
-	said      readBefore
-	starts    checkedStarts
+	// entrypoints has a triedEntrypoint for the first broker of each StatefulSet.
+	entrypoints sync.Map
+	mu          sync.Mutex
+	nodes       map[int32]*cacheEntry
+	said        readBefore
+	starts      checkedStarts
 }
 
 type cacheEntry struct {

@@ -49,6 +49,7 @@ func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen cha
 	machines(ctx, m, s, memory, now)
 	statefulSets(ctx, s)
 	deliveries(ctx, s, memory, now)
+	entrypoints(ctx, s, memory, now)
 	readings(ctx, s, memory, now)
 	startChecks(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)

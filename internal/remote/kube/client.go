@@ -198,6 +198,7 @@ const (
 	plainJSON  = "application/json"
 	mergePatch = "application/merge-patch+json"
 	jsonPatch  = "application/json-patch+json"
+	applyPatch = "application/apply-patch+yaml"
 )
 
 // do sends a request and decodes its response into out, unless that is nil.

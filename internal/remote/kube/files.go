@@ -14,7 +14,6 @@ import (
 	"strings"
 	"sync"
 
-	"migrator/internal/base/shellquote"
 	"migrator/internal/configgen"
 )
 
@@ -50,7 +49,11 @@ func (n *Node) store(ctx context.Context, setOrPod string, data map[string][]byt
 
 func (n *Node) create(ctx context.Context, setOrPod string, data map[string][]byte) error {
 	body := object{"metadata": object{"name": secretName(setOrPod), "labels": object{"app.kubernetes.io/managed-by": "migrator"}}, "data": data}
-	return n.api.do(ctx, http.MethodPost, strings.TrimSuffix(n.core("secrets", ""), "/"), plainJSON, body, nil)
+	return n.post(ctx, "secrets", body)
+}
+
+func (n *Node) post(ctx context.Context, resource string, body object) error {
+	return n.api.do(ctx, http.MethodPost, strings.TrimSuffix(n.core(resource, ""), "/"), plainJSON, body, nil)
 }
 
 // Keeps reports whether a path is the properties file or one of its backups.
@@ -128,6 +131,12 @@ func (n *Node) generated(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	out := withoutAddresses(data, p)
+	generatedFiles.Store(n.Pod, generatedFile{id, slices.Clone(out)})
+	return out, nil
+}
+
+func withoutAddresses(data []byte, p pod) []byte {
 	address := func(host string) string { return "://" + net.JoinHostPort(host, "") }
 	stable := strings.NewReplacer(address(p.Status.PodIP), address(configgen.PodIP), address(p.Status.HostIP), address(configgen.HostIP))
 	var out []byte
@@ -137,8 +146,7 @@ func (n *Node) generated(ctx context.Context) ([]byte, error) {
 		}
 		out = append(out, line...)
 	}
-	generatedFiles.Store(n.Pod, generatedFile{id, slices.Clone(out)})
-	return out, nil
+	return out
 }
 
 // awaitKafka fails until a JVM has been started with the file. Before that, the entrypoint may still be writing it.
@@ -148,8 +156,13 @@ const awaitKafka = `for p in /proc/[0-9]*; do read -r name <"$p/comm" && [ "$nam
 
 // read returns the properties file as the pod sees it, after a check in the same shell.
 func (n *Node) read(ctx context.Context, check string) ([]byte, error) {
+	return n.output(ctx, check+`cat "$1"`, n.Properties)
+}
+
+// output runs a script in the pod, and returns all that it prints.
+func (n *Node) output(ctx context.Context, script string, args ...string) ([]byte, error) {
 	const end = "end of file" // kubectl exec can cut its output short and still succeed
-	out, err := n.exec(ctx, n.Pod, "sh", "-c", check+`cat "$1" && printf %s "$0"`, end, n.Properties)
+	out, err := n.exec(ctx, n.Pod, append([]string{"sh", "-c", script + ` && printf %s "$0"`, end}, args...)...)
 	data, whole := bytes.CutSuffix(out, []byte(end))
 	if err == nil && !whole {
 		err = errors.New("its output was cut short")
@@ -218,82 +231,4 @@ func (n *Node) storedDelta(ctx context.Context) (configgen.Delta, error) {
 		return configgen.Delta{}, err
 	}
 	return configgen.DeltaOf(s.Data[originalKey], s.Data[currentKey])
-}
-
-// entries are the keys of the set's Secret with which the pod starts with the configs of file.
-// They have only the changes, so that the chart still fills in addresses and passwords.
-func (n *Node) entries(w workload, clusterID string, original, file []byte) (map[string][]byte, error) {
-	layout, err := w.layout()
-	if err != nil {
-		return nil, err
-	}
-	if layout == OwnFile {
-		return map[string][]byte{path.Base(n.Properties): file}, nil
-	}
-	delta, err := configgen.DeltaOf(original, file)
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range delta.Keys() {
-		if strings.Contains(delta.Set[key], "://"+configgen.PodIP+":") || strings.Contains(delta.Set[key], "://"+configgen.HostIP+":") {
-			return nil, fmt.Errorf("%s contains the pod's address, so only the chart can change it", key)
-		}
-	}
-	if layout == InitFile {
-		keys := ""
-		for _, key := range delta.Keys() {
-			keys += key + "\n"
-		}
-		return map[string][]byte{n.Name + ".keys": []byte(keys), n.Name + ".lines": append([]byte{}, delta.Lines()...)}, nil
-	}
-	variables, err := delta.Variables(w.prefix(), clusterID)
-	script := "\n"
-	for _, name := range variables.Keys() {
-		if value, set := variables.Set[name]; set {
-			script += "export " + name + "=" + shellquote.Strict([]string{value}) + "\n"
-		} else {
-			script += "unset " + name + "\n"
-		}
-	}
-	return map[string][]byte{n.Name + ".env": []byte(script)}, err
-}
-
-// CheckDelivery tries Deliver for each version of the file, and changes nothing.
-func (n *Node) CheckDelivery(ctx context.Context, files [][]byte) error {
-	w, err := n.workload(ctx)
-	for _, file := range files {
-		if err == nil {
-			_, err = n.entries(w, "", files[0], file)
-		}
-	}
-	return err
-}
-
-// Deliver makes the next start of the pod use the configs of file.
-func (n *Node) Deliver(ctx context.Context, clusterID string, file []byte) error {
-	if err := n.Prepare(ctx); err != nil {
-		return err
-	}
-	w, err := n.workload(ctx)
-	if err != nil {
-		return err
-	}
-	s, err := n.secret(ctx, n.Name)
-	if err != nil {
-		return err
-	}
-	entries, err := n.entries(w, clusterID, s.Data[originalKey], file)
-	if err == nil {
-		err = n.store(ctx, n.StatefulSet(), entries)
-	}
-	if err != nil || !within(n.Properties, mountDir) {
-		return err
-	}
-	// The format command reads the mounted file next.
-	return n.await(ctx, "the kubelet to update "+n.Properties, func(pod) (bool, error) {
-		if mounted, err := n.read(ctx, ""); err == nil && slices.Equal(mounted, file) {
-			return true, nil
-		}
-		return false, n.Refresh(ctx)
-	})
 }

@@ -42,7 +42,7 @@ func (n *Node) Inspect(ctx context.Context, logDirs []string) (facts.StatefulSet
 	if err != nil {
 		return facts.StatefulSet{}, err
 	}
-	out := facts.StatefulSet{GraceSeconds: w.spec().TerminationGracePeriodSeconds, Ordered: w.Spec.PodManagementPolicy != "Parallel"}
+	out := facts.StatefulSet{Generation: w.Metadata.Generation, GraceSeconds: w.spec().TerminationGracePeriodSeconds, Ordered: w.Spec.PodManagementPolicy != "Parallel"}
 	for _, other := range n.siblings(w) {
 		out.Pods = append(out.Pods, other.Name)
 	}
@@ -66,8 +66,8 @@ func (n *Node) owners(ctx context.Context, m metadata) ([]facts.Owner, error) {
 	for _, ref := range m.OwnerReferences {
 		out = append(out, facts.Owner{Kind: facts.Operator, Name: ref.Kind + " " + ref.Name, Automatic: true})
 	}
-	if m.Labels["app.kubernetes.io/managed-by"] == "Helm" || m.Annotations["meta.helm.sh/release-name"] != "" || m.Labels["heritage"] != "" {
-		out = append(out, facts.Owner{Kind: facts.Helm, Name: cmp.Or(m.Annotations["meta.helm.sh/release-name"], m.Labels["app.kubernetes.io/instance"], m.Labels["release"])})
+	if m.Labels["app.kubernetes.io/managed-by"] == "Helm" || m.Annotations[releaseAnnotation] != "" || m.Labels["heritage"] != "" {
+		out = append(out, facts.Owner{Kind: facts.Helm, Name: releaseOf(m)})
 	}
 	if name := cmp.Or(m.Labels["helm.toolkit.fluxcd.io/name"], m.Labels["kustomize.toolkit.fluxcd.io/name"]); name != "" {
 		out = append(out, facts.Owner{Kind: facts.Flux, Name: name})
@@ -120,7 +120,6 @@ func (n *Node) argoOwners(ctx context.Context, m metadata) ([]facts.Owner, error
 type Chart struct {
 	Layout Layout
 	Prefix string // of the variables
-	File   string // the properties file in the chart's ConfigMap
 	// Original is the pod's file before the migration; nil if migrator has not changed it yet.
 	Original []byte
 }
@@ -140,8 +139,7 @@ func (n *Node) Chart(ctx context.Context) (Chart, error) {
 		return out, err
 	}
 	out.Original = s.Data[originalKey]
-	out.File, err = n.chartFile(ctx, w)
-	return out, err
+	return out, nil
 }
 
 // Set is a StatefulSet of a namespace.

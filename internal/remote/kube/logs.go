@@ -1,10 +1,13 @@
 package kube
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"time"
 )
 
@@ -90,3 +93,51 @@ func (n *Node) awaitExit(ctx context.Context, id string) error {
 	}
 	return nil
 }
+
+// LastOutput is the end of the Kafka container's output, with a description of its source. Unless
+// only the last minute of a running container is wanted, it is that of the last run that has
+// ended, and the source names the exit code.
+func (n *Node) LastOutput(ctx context.Context, running bool) (source, text string, err error) {
+	if running {
+		text, err = n.lastLines(ctx, n.Container, "&sinceSeconds=60")
+		return "`kubectl logs " + n.Name + " -c " + n.Container + "`", text, err
+	}
+	p, err := n.pod(ctx)
+	if err != nil {
+		return "", "", err
+	}
+	// An init container that fails keeps the Kafka container from running at all.
+	s := p.status(n.Container)
+	for _, first := range p.Status.InitContainerStatuses {
+		if end := cmp.Or(first.State.Terminated, first.LastState.Terminated); end != nil && end.ExitCode != 0 {
+			s = first
+		}
+	}
+	source = "`kubectl logs " + n.Name + " -c " + cmp.Or(s.Name, n.Container)
+	end := s.State.Terminated
+	// A container in a crash loop is waiting, or has only just been started again.
+	previous := end == nil && s.LastState.Terminated != nil
+	if previous {
+		source, end = source+" --previous", s.LastState.Terminated
+	}
+	if source += "`"; end != nil {
+		source += fmt.Sprintf(" (exit code %d)", end.ExitCode)
+	}
+	text, err = n.lastLines(ctx, cmp.Or(s.Name, n.Container), fmt.Sprint("&previous=", previous))
+	return source, text, err
+}
+
+func (n *Node) lastLines(ctx context.Context, container, options string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	body, err := n.api.open(ctx, http.MethodGet, n.core("pods", n.Name)+"/log?tailLines=2000&container="+container+options, plainJSON, nil)
+	if err != nil {
+		return "", err
+	}
+	defer body.Close()
+	data, err := io.ReadAll(io.LimitReader(body, maxResponse))
+	return colors.ReplaceAllString(string(data), ""), err
+}
+
+// colors are the escape sequences in the output of Bitnami's scripts.
+var colors = regexp.MustCompile(`\x1b\[[0-9;]*m`)

@@ -48,10 +48,15 @@ func (n *Node) setPath() string {
 }
 
 func (n *Node) workload(ctx context.Context) (workload, error) {
-	w := workload{properties: n.Properties}
-	if err := n.api.get(ctx, n.setPath(), &w.statefulSet); err != nil {
-		return w, err
+	var set statefulSet
+	if err := n.api.get(ctx, n.setPath(), &set); err != nil {
+		return workload{}, err
 	}
+	return n.workloadOf(set)
+}
+
+func (n *Node) workloadOf(set statefulSet) (workload, error) {
+	w := workload{statefulSet: set, properties: n.Properties}
 	if w.index = named(w.spec().Containers, n.Container); w.index < 0 {
 		return w, fmt.Errorf("the StatefulSet %s has no container %s: correct access.container", n.StatefulSet(), n.Container)
 	}

@@ -28,6 +28,7 @@ type statefulSet struct {
 		ServiceName          string
 		PodManagementPolicy  string
 		UpdateStrategy       struct{ Type string }
+		Selector             object
 		Template             struct{ Spec podSpec }
 		VolumeClaimTemplates []struct {
 			Metadata metadata
@@ -45,6 +46,9 @@ type podSpec struct {
 	ImagePullSecrets              []object
 	NodeSelector                  object
 	Tolerations                   []object
+	ServiceAccountName            string
+	EnableServiceLinks            *bool
+	NodeName                      string
 }
 
 type container struct {
@@ -53,11 +57,18 @@ type container struct {
 	ImagePullPolicy string   `json:"imagePullPolicy,omitempty"`
 	Command         []string `json:"command,omitempty"`
 	Args            []string `json:"args,omitempty"`
+	WorkingDir      string   `json:"workingDir,omitempty"`
+	RestartPolicy   string   `json:"restartPolicy,omitempty"` // of an init container that is a sidecar
 	Env             []object `json:"env,omitempty"`
 	EnvFrom         []object `json:"envFrom,omitempty"`
 	VolumeMounts    []mount  `json:"volumeMounts,omitempty"`
 	SecurityContext object   `json:"securityContext,omitempty"`
 	Resources       object   `json:"resources,omitempty"`
+}
+
+// variable is the index of a variable in Env, or -1.
+func (c container) variable(name string) int {
+	return slices.IndexFunc(c.Env, func(e object) bool { return e["name"] == name })
 }
 
 type mount struct {
@@ -92,7 +103,7 @@ type pod struct {
 	Metadata metadata
 	Spec     podSpec
 	Status   struct {
-		Phase                 string
+		Phase, Message        string
 		PodIP, HostIP         string
 		ContainerStatuses     []containerStatus
 		InitContainerStatuses []containerStatus
@@ -102,7 +113,14 @@ type pod struct {
 type containerStatus struct {
 	Name        string
 	ContainerID string
-	State       struct{ Running, Terminated *struct{} }
+	State       containerState
+	LastState   containerState
+}
+
+type containerState struct {
+	Running    *struct{}
+	Waiting    *struct{ Reason, Message string }
+	Terminated *struct{ ExitCode int }
 }
 
 func (s containerStatus) running() bool { return s.State.Running != nil }

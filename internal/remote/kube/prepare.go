@@ -78,16 +78,29 @@ func (n *Node) Prepare(ctx context.Context) error {
 
 // patchSet fails if the set has changed since it was read, because the operations use indexes.
 func (n *Node) patchSet(ctx context.Context, w workload, ops []patchOp) error {
+	return n.sendPatch(ctx, w, "", ops, nil)
+}
+
+// patched is the set as patchSet would leave it. It changes nothing.
+func (n *Node) patched(ctx context.Context, w workload, ops []patchOp) (workload, error) {
+	var set statefulSet
+	if err := n.sendPatch(ctx, w, "?dryRun=All", ops, &set); err != nil {
+		return w, err
+	}
+	return n.workloadOf(set)
+}
+
+func (n *Node) sendPatch(ctx context.Context, w workload, query string, ops []patchOp, out any) error {
 	ops = slices.Insert(ops, 0, patchOp{"test", "/metadata/generation", w.Metadata.Generation})
-	if err := n.api.do(ctx, http.MethodPatch, n.setPath(), jsonPatch, ops, nil); err != nil {
+	if err := n.api.do(ctx, http.MethodPatch, n.setPath()+query, jsonPatch, ops, out); err != nil {
 		return fmt.Errorf("patch the StatefulSet %s: %w", n.StatefulSet(), err)
 	}
 	return nil
 }
 
 // Release removes the init container from the set. It refuses unless the set's own configuration
-// starts every broker in the mode that it has now.
-func (n *Node) Release(ctx context.Context) (report string, err error) {
+// starts every broker in the mode that it has now. skipTrial omits the run of its entrypoint.
+func (n *Node) Release(ctx context.Context, skipTrial bool) (report string, err error) {
 	w, err := n.workload(ctx)
 	if err != nil {
 		return "", err
@@ -104,6 +117,11 @@ func (n *Node) Release(ctx context.Context) (report string, err error) {
 			return "", err
 		}
 	}
+	if !skipTrial {
+		if err := n.tryReleased(ctx, w); err != nil {
+			return "", err
+		}
+	}
 	if ops := w.removals(); len(ops) > 0 {
 		if err := n.patchSet(ctx, w, ops); err != nil {
 			return "", err
@@ -116,6 +134,26 @@ func (n *Node) Release(ctx context.Context) (report string, err error) {
 	}
 	return fmt.Sprintf("The StatefulSet %s no longer has migrator's init container. No pod was restarted, and its update strategy is OnDelete.\n"+
 		"Delete the pods one at a time, and then the Secret %s.\n", n.StatefulSet(), secretName(n.StatefulSet())), nil
+}
+
+// tryReleased fails unless the set without migrator's additions generates the broker's present file.
+func (n *Node) tryReleased(ctx context.Context, w workload) error {
+	saved, err := n.secret(ctx, n.Name)
+	if err != nil || saved.Data[currentKey] == nil {
+		return err // migrator has never changed this pod, or has released it
+	}
+	var faults []string
+	if w, err = n.patched(ctx, w, w.removals()); err == nil {
+		faults, err = n.tryChart(ctx, w, saved.Data[currentKey], nil)
+	}
+	override := "If you have verified the chart in another way, add " + config.SkipTrial
+	switch {
+	case err != nil:
+		return fmt.Errorf("the chart's entrypoint could not be checked, so nothing was changed: %w. %s", err, override)
+	case len(faults) > 0:
+		return fmt.Errorf("the chart would not start %s with its present configs, so nothing was changed: %s. Correct the values and run helm upgrade again. %s", n.Name, strings.Join(faults, "; "), override)
+	}
+	return nil
 }
 
 func (n *Node) checkReleasable(ctx context.Context, declared bool) error {

@@ -51,6 +51,14 @@ done <"$1"
 // exportScript precedes the command of an image that reads variables.
 const exportScript = `. "/migrator/$MIGRATOR_POD.env" && exec "$@"`
 
+// Bitnami's entrypoint reads variables even if an init container has written the file, and its
+// chart sets no command that could be extended. Bash reads the file in BASH_ENV before a script.
+const (
+	bashEnv     = "BASH_ENV"
+	bashEnvFile = mountDir + "/$(" + podEnv + ").env"
+	bitnamiDir  = "/opt/bitnami"
+)
+
 // Layout is how the properties file of a pod is made.
 type Layout string
 
@@ -97,6 +105,9 @@ func (w workload) layout() (Layout, error) {
 	case v.is("configMap", "secret", "projected"):
 		return "", fmt.Errorf("%s is mounted from an object that all pods share: copy it to an emptyDir in an init container", w.properties)
 	case written && v.is("emptyDir"):
+		if w.bitnami() && w.main.variable(bashEnv) != w.bashEnvIndex() {
+			return "", fmt.Errorf("the container %s sets %s, which migrator needs: remove that variable", w.main.Name, bashEnv)
+		}
 		return InitFile, nil
 	case !w.hasVariable(configgen.ConfluentPrefix):
 		return "", fmt.Errorf("%s is neither written to an emptyDir by an init container nor generated from KAFKA_ variables", w.properties)
@@ -110,8 +121,12 @@ func (w workload) hasVariable(prefix string) bool {
 	return slices.ContainsFunc(w.main.Env, func(e object) bool { return strings.HasPrefix(fmt.Sprint(e["name"]), prefix) })
 }
 
+func (w workload) bitnami() bool {
+	return within(w.properties, bitnamiDir) || w.hasVariable(configgen.BitnamiPrefix)
+}
+
 func (w workload) prefix() string {
-	if w.hasVariable(configgen.BitnamiPrefix) {
+	if w.bitnami() {
 		return configgen.BitnamiPrefix
 	}
 	return configgen.ConfluentPrefix
@@ -191,23 +206,28 @@ func (w workload) additions(layout Layout) []patchOp {
 		}
 		ops = append(ops, appendOp(templatePath+"/initContainers", len(w.spec().InitContainers), initContainer(w.main, edits)))
 	}
-	if layout != Variables {
+	if layout != Variables && !w.bitnami() {
 		return ops
 	}
-	if w.envIndex() < 0 {
-		ops = append(ops, appendOp(w.mainPath()+"/env", len(w.main.Env), podName()))
+	variables := len(w.main.Env)
+	if w.main.variable(podEnv) < 0 {
+		ops = append(ops, appendOp(w.mainPath()+"/env", variables, podName()))
+		variables++
+	}
+	if layout == InitFile && w.bashEnvIndex() < 0 {
+		ops = append(ops, appendOp(w.mainPath()+"/env", variables, object{"name": bashEnv, "value": bashEnvFile}))
 	}
 	if w.mountIndex() < 0 {
 		ops = append(ops, appendOp(w.mainPath()+"/volumeMounts", len(w.main.VolumeMounts), secretMount()))
 	}
-	if !w.exports() {
+	if layout == Variables && !w.exports() {
 		ops = append(ops, patchOp{"replace", w.mainPath() + "/command", append(exporting(), w.main.Command...)})
 	}
 	return ops
 }
 
-func (w workload) envIndex() int {
-	return slices.IndexFunc(w.main.Env, func(e object) bool { return e["name"] == podEnv })
+func (w workload) bashEnvIndex() int {
+	return slices.IndexFunc(w.main.Env, func(e object) bool { return e["name"] == bashEnv && e["value"] == bashEnvFile })
 }
 
 func (w workload) mountIndex() int {
@@ -224,7 +244,9 @@ func (w workload) removals() []patchOp {
 	}
 	remove(templatePath+"/volumes", slices.IndexFunc(w.spec().Volumes, func(v volume) bool { return v["name"] == initName }))
 	remove(templatePath+"/initContainers", named(w.spec().InitContainers, initName))
-	remove(w.mainPath()+"/env", w.envIndex())
+	// The later variable goes first, because a removal shifts the indexes after it.
+	remove(w.mainPath()+"/env", max(w.main.variable(podEnv), w.bashEnvIndex()))
+	remove(w.mainPath()+"/env", min(w.main.variable(podEnv), w.bashEnvIndex()))
 	remove(w.mainPath()+"/volumeMounts", w.mountIndex())
 	if w.exports() {
 		ops = append(ops, patchOp{"replace", w.mainPath() + "/command", w.main.Command[len(exporting()):]})

@@ -110,3 +110,22 @@ func TestExportScript_PassesValuesLiterally(t *testing.T) {
 		t.Errorf("without its entry, the container starts: %q", out)
 	}
 }
+
+func TestBashEnv_GivesBitnamisEntrypointTheClusterID(t *testing.T) {
+	w := workloadOf(t, strings.ReplaceAll(fileSpec, "/etc/kafka", bitnamiDir))
+	w.properties = bitnamiDir + "/server.properties"
+	if added, _ := json.Marshal(w.additions(InitFile)); !strings.Contains(string(added), `"path":"/spec/template/spec/containers/0/env/-","value":{"name":"BASH_ENV"`) {
+		t.Errorf("BASH_ENV does not follow the pod's name: %s", added)
+	}
+	const original = "zookeeper.connect=zk\n"
+	for file, want := range map[string]string{original: "|true\n", "process.roles=broker\n": "the-id|false\n"} {
+		entries, err := (&Node{Pod: config.Pod{Name: "kafka-0"}}).entries(w, "the-id", []byte(original), []byte(file))
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, err := runScript(t, `BASH_ENV=/migrator/kafka-0.env KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS=true bash -c "$1"`, entries, `echo "$KAFKA_KRAFT_CLUSTER_ID|$KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS"`)
+		if out != want {
+			t.Errorf("%q: %q, %v", file, out, err)
+		}
+	}
+}

@@ -66,6 +66,10 @@ func fileLog(ctx context.Context, host remote.Node, n config.Node, path string, 
 }
 
 func managerLog(ctx context.Context, host remote.Node, n config.Node, running bool) (ServerLog, error) {
+	if pod := remote.KubeOf(host); pod != nil {
+		source, text, err := pod.LastOutput(ctx, running)
+		return ServerLog{Source: source, Text: text, Running: running}, err
+	}
 	var argv []string
 	if unit, ok := n.Unit(); ok {
 		// -b: a failure from before the last boot says nothing about this one.

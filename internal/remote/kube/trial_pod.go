@@ -1,0 +1,215 @@
+package kube
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A trial pod runs a broker's init containers and entrypoint, and cannot affect the cluster:
+//   - Its data volumes are empty directories, with at most a copy of meta.properties.
+//   - A script replaces java, so neither Kafka nor any of Kafka's tools can run.
+//   - It has none of the broker's labels, no DNS and no service account token. The NetworkPolicy
+//     in deploy/kubernetes denies all its traffic.
+const (
+	trialLabel  = "migrator/trial"
+	trialDir    = "/migrator-trial" // where the results are written
+	trialTools  = "/migrator-trial-tools"
+	trialReader = "migrator-reader" // the container in which the results are read
+	trialSeed   = "migrator-seed"
+	trialLife   = 300 // seconds
+)
+
+// fakeJava stands in for java and for Bitnami's wait-for-port. It saves the file with which Kafka
+// would start and the cluster ID with which a volume would be formatted, and otherwise succeeds.
+const fakeJava = `#!/bin/sh
+case " $* " in
+*" kafka.Kafka "*)
+  while [ "$1" != kafka.Kafka ]; do shift; done
+  cat "$2" >/migrator-trial/file ;;
+*"StorageTool random-uuid "*) echo random ;;
+*"StorageTool format "*)
+  for word; do
+    case $before in -t | --cluster-id) id=$word ;; esac
+    case $word in --cluster-id=*) id=${word#*=} ;; esac
+    before=$word
+  done
+  printf %s "$id" >/migrator-trial/cluster-id ;;
+*" --version "*) echo 3.9 ;;
+esac
+`
+
+// seedScript gets the log directories as its arguments.
+const seedScript = `for dir; do mkdir -p "$dir" && cat /migrator-trial-tools/meta.properties >"$dir/meta.properties" || exit; done`
+
+// source is a ConfigMap or a Secret.
+type source struct{ kind, name string }
+
+// sources are contents that a trial pod gets in place of those in the cluster.
+type sources map[source]map[string][]byte
+
+// trialPod describes the copy of one pod.
+type trialPod struct {
+	name     string
+	w        workload
+	of       pod      // the running broker
+	programs []string // the paths that fakeJava replaces
+	meta     []byte   // the broker's meta.properties
+	logDirs  []string // get a copy of meta; none for an empty volume
+	replaced sources
+}
+
+// objects returns the pod and the Secrets that it needs. The broker's pod owns them all, so
+// Kubernetes deletes any that an interrupted run has left behind.
+func (t trialPod) objects() (pod object, secrets []object, err error) {
+	secret := func(name string, data map[string][]byte) {
+		secrets = append(secrets, object{"metadata": t.metadata(name), "data": data})
+	}
+	secret(t.name, map[string][]byte{"java": []byte(fakeJava), "meta.properties": t.meta})
+	text, err := json.Marshal(t.spec())
+	var spec object
+	if err == nil {
+		err = json.Unmarshal(text, &spec)
+	}
+	copies := map[source]string{}
+	t.redirect(spec, func(s source) (string, bool) {
+		data, replaced := t.replaced[s]
+		if replaced && copies[s] == "" {
+			copies[s] = t.name + "-" + strconv.Itoa(len(copies))
+			secret(copies[s], data)
+		}
+		return copies[s], replaced
+	})
+	return object{"metadata": t.metadata(t.name), "spec": spec}, secrets, err
+}
+
+func (t trialPod) metadata(name string) object {
+	owner := object{"apiVersion": "v1", "kind": "Pod", "name": t.of.Metadata.Name, "uid": t.of.Metadata.UID}
+	return object{"name": name, "labels": object{trialLabel: "true"}, "ownerReferences": []object{owner}}
+}
+
+func (t trialPod) spec() object {
+	results, tools := mount{Name: "migrator-trial", MountPath: trialDir}, mount{Name: "migrator-trial-tools", MountPath: trialTools}
+	volumes := append(t.volumes(), volume{"name": results.Name, "emptyDir": object{}},
+		volume{"name": tools.Name, "secret": object{"secretName": t.name, "defaultMode": 0o555}})
+	contain := func(c container) container {
+		c.VolumeMounts = append(slices.Clone(c.VolumeMounts), results, tools)
+		if c.Image == t.w.main.Image {
+			for _, program := range t.programs {
+				c.VolumeMounts = append(c.VolumeMounts, mount{Name: tools.Name, MountPath: program, SubPath: "java"})
+			}
+		}
+		// The broker's node has the image, and need not have room for a second broker.
+		c.ImagePullPolicy = "IfNotPresent"
+		c.Resources = object{"requests": object{"cpu": "10m", "memory": "32Mi"}, "limits": object{"cpu": "1", "memory": "512Mi"}}
+		return c
+	}
+	helper := func(name string, command ...string) container {
+		c := t.w.main
+		c.Name, c.Command, c.Args = name, command, nil
+		// The kubelet would create a directory for a subPath that an init container has not written yet.
+		c.VolumeMounts = slices.DeleteFunc(slices.Clone(c.VolumeMounts), func(m mount) bool {
+			return !slices.ContainsFunc(t.logDirs, func(dir string) bool { return within(dir, m.MountPath) })
+		})
+		return contain(c)
+	}
+	var first []container
+	if len(t.logDirs) > 0 {
+		first = append(first, helper(trialSeed, append([]string{"sh", "-c", seedScript, "sh"}, t.logDirs...)...))
+	}
+	for _, c := range t.w.spec().InitContainers {
+		if c.RestartPolicy == "" {
+			first = append(first, contain(c))
+		}
+	}
+	brokers := t.w.spec()
+	return object{"initContainers": first, "volumes": volumes,
+		"containers":    []container{contain(t.w.main), helper(trialReader, "sh", "-c", "trap exit TERM; sleep "+strconv.Itoa(trialLife)+" & wait")},
+		"restartPolicy": "Never", "activeDeadlineSeconds": trialLife, "terminationGracePeriodSeconds": 1,
+		"nodeName": t.of.Spec.NodeName, "hostname": t.of.Metadata.Name, "subdomain": t.w.Spec.ServiceName,
+		"dnsPolicy": "None", "dnsConfig": object{"nameservers": []string{"127.0.0.1"}}, "automountServiceAccountToken": false,
+		"serviceAccountName": brokers.ServiceAccountName, "enableServiceLinks": brokers.EnableServiceLinks,
+		"securityContext": brokers.SecurityContext, "imagePullSecrets": brokers.ImagePullSecrets, "tolerations": brokers.Tolerations}
+}
+
+// volumes keeps those that can only be read, and makes every other one an empty directory.
+func (t trialPod) volumes() []volume {
+	var out []volume
+	for _, v := range t.w.spec().Volumes {
+		driver, _ := v["csi"].(object)
+		if !v.is("configMap", "secret", "projected", "downwardAPI", "image") && driver["driver"] != "secrets-store.csi.k8s.io" {
+			v = volume{"name": v["name"], "emptyDir": object{}}
+		}
+		out = append(out, v)
+	}
+	for _, claim := range t.w.Spec.VolumeClaimTemplates {
+		if t.w.spec().volume(claim.Metadata.Name) == nil {
+			out = append(out, volume{"name": claim.Metadata.Name, "emptyDir": object{}})
+		}
+	}
+	return out
+}
+
+// references are the fields of a pod spec that name a ConfigMap, with their counterparts for a Secret.
+var references = map[string]string{"configMap": "secret", "configMapRef": "secretRef", "configMapKeyRef": "secretKeyRef"}
+
+// redirect points the references in a part of a pod spec to the Secrets that copyOf names, and
+// gives variables the broker's name and labels instead of the trial pod's.
+func (t trialPod) redirect(part any, copyOf func(source) (string, bool)) {
+	if list, ok := part.([]any); ok {
+		for _, item := range list {
+			t.redirect(item, copyOf)
+		}
+	}
+	o, ok := part.(object)
+	if !ok {
+		return
+	}
+	if value, ok := t.brokerField(o); ok {
+		delete(o, "valueFrom")
+		o["value"] = value
+	}
+	for _, field := range slices.Sorted(maps.Keys(o)) {
+		ref, _ := o[field].(object)
+		kind, secretField := "ConfigMap", references[field]
+		if secretField == "" && strings.HasPrefix(field, "secret") {
+			kind, secretField = "Secret", field
+		}
+		if ref == nil || secretField == "" {
+			t.redirect(o[field], copyOf)
+			continue
+		}
+		name, _ := ref["name"].(string)
+		if volumeName, ok := ref["secretName"].(string); ok {
+			name = volumeName
+		}
+		copied, replaced := copyOf(source{kind, name})
+		if !replaced {
+			continue
+		}
+		delete(o, field)
+		delete(ref, "name")
+		if o[secretField] = ref; secretField == "secret" && o["name"] != nil { // a volume, not a part of a projected one
+			ref["secretName"] = copied
+		} else {
+			ref["name"] = copied
+		}
+	}
+}
+
+var keyedField = regexp.MustCompile(`^metadata\.(labels|annotations)\['(.+)'\]$`)
+
+// brokerField is the value that a variable with a fieldRef to the metadata has in the broker's pod.
+func (t trialPod) brokerField(variable object) (string, bool) {
+	from, _ := variable["valueFrom"].(object)
+	ref, _ := from["fieldRef"].(object)
+	path, m := fmt.Sprint(ref["fieldPath"]), t.of.Metadata
+	if keyed := keyedField.FindStringSubmatch(path); keyed != nil {
+		return map[string]map[string]string{"labels": m.Labels, "annotations": m.Annotations}[keyed[1]][keyed[2]], true
+	}
+	return m.Name, path == "metadata.name"
+}
