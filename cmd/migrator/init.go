@@ -127,7 +127,7 @@ func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster,
 	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit+survey.InspectTimeout)
 	defer cancel()
 	if a.pod.Namespace == "" {
-		if c, err = a.discover(ctx); err == nil {
+		if c, err = a.discover(ctx, config.Kafka{}); err == nil {
 			err = survey.InspectHosts(ctx, &c, login)
 		}
 		return c, err
@@ -142,17 +142,17 @@ func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster,
 		return c, err
 	}
 	a.connect = cmp.Or(a.connect, pods.Connect)
-	if c, err = a.discover(ctx); err != nil {
+	if c, err = a.discover(ctx, pods.Kafka); err != nil {
 		return c, fmt.Errorf("%w. Run init in a pod of the namespace, or pass an address that works here with --zookeeper", err)
 	}
 	return c, pods.Describe(ctx, &c)
 }
 
-func (a asked) discover(ctx context.Context) (draft.Cluster, error) {
+// discover uses the credentials and addresses in kafka unless the command line has others.
+func (a asked) discover(ctx context.Context, kafka config.Kafka) (draft.Cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit)
 	defer cancel()
 	var zk config.ZooKeeper
-	var kafka config.Kafka
 	if a.login != "" {
 		var err error
 		if zk, kafka, err = config.LoadLogin(a.login); errors.Is(err, fs.ErrNotExist) {
@@ -161,7 +161,9 @@ func (a asked) discover(ctx context.Context) (draft.Cluster, error) {
 			return draft.Cluster{}, err
 		}
 	}
-	zk.Connect, kafka.Bootstrap = a.connect, a.bootstrap
+	if zk.Connect = a.connect; len(a.bootstrap) > 0 {
+		kafka.Bootstrap = a.bootstrap
+	}
 	c, err := survey.Discover(ctx, zk, kafka)
 	c.Name = a.name
 	return c, err
@@ -210,6 +212,9 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 		out, len(c.Brokers), sanitize.Lines(c.ID), strings.Count(text, ": "+draft.Mark), strings.Count(text, "# "+draft.Check), out, unseen(c))
 	if err == nil && len(c.Absent) > 0 {
 		_, err = fmt.Fprintln(stdout, "WARNING: "+c.Missing())
+	}
+	if err == nil && c.WeakerQuorum() {
+		_, err = fmt.Fprintln(stdout, "WARNING: the brokers require TLS or SASL, but the proposed controller listener is PLAINTEXT, so anyone who can reach it can change the cluster's metadata. To secure it, see secured.md in the manual.")
 	}
 	if err != nil {
 		return err

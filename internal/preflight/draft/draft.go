@@ -79,6 +79,9 @@ func YAML(c Cluster) string {
 	c.release(line)
 	line("      bootstrap: [%s]", strings.Join(quoted(c.Bootstrap), ", "))
 	kafkaLogin(line, c.Kafka)
+	if c.Kafka.ClientProperties == "" && c.Kafka.TLS == nil && c.Kafka.SASL == nil && c.secured() {
+		line("      client_properties: %s the brokers require TLS or SASL; such as /etc/kafka/client.properties", Mark)
+	}
 	quorum(line, c)
 	c.roll(line)
 	if c.Pods != nil {
@@ -100,12 +103,25 @@ func quorum(line func(string, ...any), c Cluster) {
 	line("    quorum:")
 	line("      mode: static")
 	line("      # Use a listener name that no broker has. Protocols: PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL.")
+	if c.Pods != nil && c.Pods.Quorum != nil {
+		line("      listener: {name: %s, protocol: SASL_PLAINTEXT, port: %d}", name, port)
+		line("      sasl: %s", sasl(c.Pods.Quorum.SASL))
+		return
+	}
 	note := ""
-	if len(c.Brokers) > 0 && !c.anyListener(func(l Listener) bool { return l.Protocol == "PLAINTEXT" }) {
+	if c.secured() {
 		note = "  # " + Check + " no broker uses PLAINTEXT; see the manual for TLS and SASL on controllers"
 	}
 	line("      listener: {name: %s, protocol: PLAINTEXT, port: %d}%s", name, port, note)
 }
+
+// secured reports whether every listener of the brokers requires TLS or SASL.
+func (c Cluster) secured() bool {
+	return c.anyListener(func(l Listener) bool { return l.Protocol != "" }) && !c.anyListener(func(l Listener) bool { return l.Protocol == "PLAINTEXT" })
+}
+
+// WeakerQuorum reports whether the draft proposes a PLAINTEXT controller listener for secured brokers.
+func (c Cluster) WeakerQuorum() bool { return c.secured() && (c.Pods == nil || c.Pods.Quorum == nil) }
 
 // FreeListener is a listener for controllers that collides with no broker's,
 // by name or by port, so that a controller may share a broker's host.

@@ -14,6 +14,13 @@ type Pods struct {
 	Names       map[int32]string // of the brokers' pods
 	Storage     string           // kafka-storage in their image
 	Controllers ControllerSet
+	Quorum      *QuorumLogin // nil: the controller listener is PLAINTEXT
+}
+
+// QuorumLogin is the SASL/PLAIN user with which migrator and all nodes log in to the controllers.
+type QuorumLogin struct {
+	SASL *config.SASL
+	JAAS *config.SecretSource
 }
 
 // ControllerSet is the controllers' StatefulSet.
@@ -30,13 +37,25 @@ func podAccess(p config.Pod, container string) string {
 
 func (c Cluster) podNodes(line func(string, ...any)) {
 	p, set := c.Pods, c.Pods.Controllers
+	var login string
+	if p.Quorum != nil {
+		listener, _ := FreeListener(c)
+		login = pairs{"key: listener.name." + strings.ToLower(listener) + ".plain.sasl.jaas.config"}.secret("value", p.Quorum.JAAS).String()
+	}
+	line("    drill: {max_unavailable: 30s}  # a killed pod's address disappears, so brokers wait for a timeout")
 	line("    broker_defaults:")
 	line("      access: %s", podAccess(p.Access, p.Access.Container))
 	line("      properties: %s  # from the running broker's command line", quote(p.Access.Properties))
+	if login != "" {
+		line("      settings:\n        - %s", login)
+	}
 	line("    controller_defaults:")
 	line("      access: %s", podAccess(p.Access, set.Container))
 	line("      log_dirs: [%s]", set.LogDir)
-	line("      settings: [{key: log.dirs, value: %s}]", set.LogDir)
+	line("      settings:\n        - {key: log.dirs, value: %s}", set.LogDir)
+	if login != "" {
+		line("        - %s", login)
+	}
 	line("      commands:")
 	line(`        format: [%s, format, "--cluster-id={cluster_id}", "--release-version={metadata_version}", --config, "{properties}"]`, quote(p.Storage))
 	line("    brokers:")

@@ -21,7 +21,10 @@ import (
 // Namespace is the brokers that were found in a StatefulSet.
 type Namespace struct {
 	Connect string // their zookeeper.connect
+	// Kafka is how to log in to the brokers with the chart's own credentials; zero if it has none.
+	Kafka   config.Kafka
 	set     kube.Set
+	login   chartLogin
 	brokers []podBroker
 }
 
@@ -101,8 +104,11 @@ func (n Namespace) complete(ctx context.Context) (Namespace, error) {
 		return n, err
 	}
 	configs, err := configgen.Values(file)
+	if err != nil {
+		return n, err
+	}
 	n.Connect = strings.TrimSpace(configs["zookeeper.connect"])
-	return n, err
+	return n, n.findLogin(ctx, pod.Kube(), configs)
 }
 
 // Describe adds the pods and the controllers' manifest to a cluster that was discovered through ZooKeeper.
@@ -112,6 +118,7 @@ func (n Namespace) Describe(ctx context.Context, c *draft.Cluster) error {
 		return fmt.Errorf("kafka-server-start and kafka-storage were not found next to Kafka's JARs in %s, and the controllers need both", first.access.Name)
 	}
 	pods := &draft.Pods{Access: first.access, Names: map[int32]string{}, Storage: first.node.Storage}
+	n.describeLogin(c, pods)
 	for i, b := range c.Brokers {
 		at := slices.IndexFunc(n.brokers, func(p podBroker) bool { return p.id == b.ID && (p.cluster == "" || p.cluster == c.ID) })
 		if at < 0 {
