@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/preflight"
@@ -27,7 +29,7 @@ const broker3Env = "# broker 3\nKAFKA_BROKER_ID=3\nKAFKA_ADVERTISED_LISTENERS=PL
 func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	wantsHosts(t)
 	m, dir := startCompose(t)
-	load := m.startWorkload(m.dialService, "kafka-1:9092", "kafka-2:9092")
+	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
 	example := strings.ReplaceAll(m.manual("examples/compose/migrations.yaml"), "/srv/kafka", dir)
 	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
 

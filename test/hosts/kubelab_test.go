@@ -35,6 +35,9 @@ func startKubernetes(t *testing.T) *kubeLab {
 		return k.attempt("", "kubectl", append([]string{"exec", "migrator-0", "--", "migrator"}, args...)...)
 	}
 	k.saveImages(e.system(packages))
+	if images := os.Getenv("MIGRATOR_IMAGES"); images != "" {
+		must(t, os.Symlink(images, filepath.Join(k.dir, "named.tar")))
+	}
 	cmd := exec.Command("bash", "kubernetes.sh", k.dir)
 	cmd.Env, cmd.Stderr = append(os.Environ(), "PATH="+k.bin+":"+os.Getenv("PATH")), os.Stderr
 	stdin, err := cmd.StdinPipe()
@@ -57,7 +60,7 @@ func startKubernetes(t *testing.T) *kubeLab {
 	must(t, err)
 	k.netns = "/proc/" + strings.TrimSpace(string(pid)) + "/ns/net"
 	k.kubectl("create", "namespace", "kafka")
-	for i := range 7 {
+	for i := range 8 { // six nodes, the journal, and a replacement
 		dir := filepath.Join(k.dir, fmt.Sprint("volume-", i))
 		must(t, errors.Join(os.Mkdir(dir, 0o777), os.Chmod(dir, 0o777)))
 		k.apply(fmt.Sprintf("{apiVersion: v1, kind: PersistentVolume, metadata: {name: volume-%d}, spec: {capacity: {storage: 10Gi}, accessModes: [ReadWriteOnce], hostPath: {path: %q}}}", i, dir))
@@ -74,13 +77,14 @@ func (k *kubeLab) saveImages(system string) {
 			k.t.Fatalf("%v: %v: %s", argv, err, said)
 		}
 	}
-	run("install", "-D", "-t", service+"/usr/local/bin", builtMigrator(k.t.(*testing.T)), filepath.Join(k.bin, "kubectl"))
+	run("install", "-D", "-t", service+"/usr/local/bin", builtMigrator(k.t.(*testing.T)), filepath.Join(k.bin, "kubectl"), filepath.Join(k.bin, "helm"))
 	must(k.t, os.Symlink(system, filepath.Join(dir, "system.tar")))
 	run("tar", "-cf", dir+"/kafka.tar", "-C", imageRoot(k.t, k.libs), "etc", "opt", "usr")
 	run("tar", "-cf", dir+"/service.tar", "-C", service, "usr")
 	digests := map[string]string{}
 	var manifest []map[string]any
-	for name, layers := range map[string][]string{"pause": {"system.tar"}, "kafka": {"system.tar", "kafka.tar"}, "migrator-kubectl": {"system.tar", "service.tar"}} {
+	for name, layers := range map[string][]string{"pause": {"system.tar"}, "kafka": {"system.tar", "kafka.tar"},
+		"kafka-mounted": {"system.tar", "kafka.tar"}, "migrator-kubectl": {"system.tar", "service.tar"}} {
 		var ids []string
 		for _, layer := range layers {
 			if digests[layer] == "" {
@@ -88,8 +92,12 @@ func (k *kubeLab) saveImages(system string) {
 			}
 			ids = append(ids, digests[layer])
 		}
+		command := []string{"sh", "-c", "trap exit TERM; sleep infinity & wait"}
+		if name == "kafka-mounted" {
+			command = []string{"/opt/bitnami/entrypoint"}
+		}
 		writeJSON(k.t, filepath.Join(dir, name+".json"), map[string]any{"architecture": runtime.GOARCH, "os": "linux", "rootfs": map[string]any{"type": "layers", "diff_ids": ids},
-			"config": map[string]any{"Env": []string{"PATH=/usr/local/bin:/usr/bin:/bin"}, "Cmd": []string{"sh", "-c", "trap exit TERM; sleep infinity & wait"}}})
+			"config": map[string]any{"Env": []string{"PATH=/usr/local/bin:/usr/bin:/bin"}, "Cmd": command}})
 		manifest = append(manifest, map[string]any{"Config": name + ".json", "RepoTags": []string{name + ":1"}, "Layers": layers})
 	}
 	writeJSON(k.t, filepath.Join(dir, "manifest.json"), manifest)
@@ -169,7 +177,9 @@ func (k *kubeLab) dialPod(ctx context.Context, network, address string) (net.Con
 		resolver := net.Resolver{PreferGo: true, Dial: func(ctx context.Context, network, _ string) (net.Conn, error) {
 			return k.dialPod(ctx, network, "10.244.0.1:53")
 		}}
-		ips, err := resolver.LookupIP(ctx, "ip4", host+".")
+		// Charts may advertise names that rely on a pod's search domains.
+		short := strings.TrimSuffix(strings.TrimSuffix(host, ".cluster.local"), ".svc")
+		ips, err := resolver.LookupIP(ctx, "ip4", short+".svc.cluster.local.")
 		if err != nil {
 			return nil, &net.OpError{Op: "dial", Err: err}
 		}

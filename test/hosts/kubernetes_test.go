@@ -1,13 +1,19 @@
 package hosts_test
 
 import (
+	"cmp"
+	"encoding/base64"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/sasl/plain"
 
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -15,9 +21,10 @@ import (
 	"migrator/internal/preflight"
 )
 
-const podConfig = "/etc/migrator/migrations.yaml"
+const podChart = "/tmp/chart"
 
-// Both tests follow docs/kubernetes.md, with the shipped manifest and stand-ins for the charts.
+// Both tests follow docs/kubernetes.md, with the shipped manifest. They use stand-ins for the
+// charts unless the environment names others, as docs/development/testing.md describes.
 func TestKubernetes_FileChartWithEvictions(t *testing.T) {
 	migrateChart(t, "file", "/opt/bitnami/kafka/config/server.properties")
 }
@@ -29,29 +36,34 @@ func TestKubernetes_VariablesChartWithEvictions(t *testing.T) {
 // chartRun is the migration of one Helm release.
 type chartRun struct {
 	*kubeLab
-	chart, properties string
-	evicted           map[string]int // by roll
+	layout, chart         string
+	properties, container string
+	config                string         // migrations.yaml in migrator's pod
+	evicted               map[string]int // by roll
 }
 
 // chartInstall lets one cluster at a time start and pass preflight. Preflight runs kubectl dozens of
 // times, and two of them at once load two cores so much that their reads time out.
 var chartInstall sync.Mutex
 
-func migrateChart(t *testing.T, chart, properties string) {
+func migrateChart(t *testing.T, layout, properties string) {
 	wantsHosts(t)
 	t.Parallel() // each cluster has its own network namespace
 	chartInstall.Lock()
 	installed := sync.OnceFunc(chartInstall.Unlock)
 	defer installed()
-	r := chartRun{startKubernetes(t), "testdata/charts/" + chart, properties, map[string]int{}}
+	r := &chartRun{kubeLab: startKubernetes(t), layout: layout, properties: properties, evicted: map[string]int{}}
 	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
-	r.kubectl("apply", "-f", "testdata/zookeeper.yaml", "-f", "../../deploy/kubernetes/migrator.yaml")
-	r.awaitReady("zookeeper-0", "")
-	r.feed("", "helm", "install", "kafka", r.chart)
-	load := r.startWorkload(r.dialPod, "kafka-broker-0.kafka-broker-headless.kafka.svc.cluster.local:9092", "kafka-broker-1.kafka-broker-headless.kafka.svc.cluster.local:9092")
+	load := r.install()
 	r.awaitReady("migrator-0", "")
 	r.configure()
 	r.checkPreflight()
+	r.checkExport()
+	// The service starts last, so that its own preflight does not compete with the one above.
+	r.feed(r.kubectl("exec", "migrator-0", "--", "cat", r.config), "kubectl", "create", "configmap", "migrator", "--from-file=migrations.yaml=/dev/stdin")
+	r.config = "/etc/migrator/migrations.yaml"
+	r.restartService()
+	r.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
 	installed()
 
 	r.driveEvicting(atRest(cluster.DualWrite))
@@ -73,28 +85,52 @@ func migrateChart(t *testing.T, chart, properties string) {
 	if len(r.evicted) < 5 { // load, hybrid, two rolls of the revert, and finalize
 		t.Errorf("pods were evicted only in these rolls: %v", r.evicted)
 	}
-	r.handOver()
+	r.handOver(load)
 	load.verify()
 }
 
-func (r chartRun) configure() {
-	r.t.Log(r.migrator(0, "init", "--namespace", "kafka", "--name", "payments", "--out", "/tmp/migrations.yaml"))
-	draft := r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/migrations.yaml")
-	if strings.Contains(r.chart, "file") && !strings.Contains(draft, indent(4, r.block("kubernetes.md", "broker_defaults"))) {
-		r.t.Errorf("the manual does not show what init generates:\n%s", draft)
+func (r *chartRun) install() *workload {
+	variable := "MIGRATOR_" + strings.ToUpper(r.layout)
+	r.chart = cmp.Or(os.Getenv(variable+"_CHART"), "testdata/charts/"+r.layout)
+	r.kubectl("apply", "-f", "../../deploy/kubernetes/migrator.yaml")
+	if r.layout == "variables" { // the other chart deploys ZooKeeper itself
+		r.kubectl("apply", "-f", "testdata/zookeeper.yaml")
+		r.awaitReady("zookeeper-0", "")
 	}
-	r.apply(r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/controllers.yaml"))
-	r.feed(draft+quickGates+"    drill: {kinds: [clean, crash], max_unavailable: 90s}\n", "kubectl", "create", "configmap", "migrator", "--from-file=migrations.yaml=/dev/stdin")
-	r.restartService()
+	r.feed("", "helm", "install", "kafka", r.chart, "--values", cmp.Or(os.Getenv(variable+"_VALUES"), os.DevNull))
+	options := []kgo.Opt{kgo.SeedBrokers("kafka-broker-0.kafka-broker-headless.kafka.svc.cluster.local:9092", "kafka-broker-1.kafka-broker-headless.kafka.svc.cluster.local:9092")}
+	if encoded := r.kubectl("get", "secret", "kafka-user-passwords", "--ignore-not-found", "-o", "jsonpath={.data.client-passwords}"); encoded != "" {
+		password, err := base64.StdEncoding.DecodeString(encoded)
+		must(r.t, err)
+		options = append(options, kgo.SASL(plain.Auth{User: "user1", Pass: string(password)}.AsMechanism()))
+	}
+	return r.startWorkload(r.dialPod, options...)
 }
 
-func (r chartRun) restartService() {
+func (r *chartRun) configure() {
+	r.t.Log(r.migrator(0, "init", "--namespace", "kafka", "--name", "payments", "--out", "/tmp/migrations.yaml"))
+	draft := r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/migrations.yaml")
+	r.container = regexp.MustCompile(`container: "(.*?)"`).FindStringSubmatch(draft)[1]
+	if r.chart == "testdata/charts/file" {
+		for line := range strings.Lines(r.block("kubernetes.md", "broker_defaults")) {
+			if !strings.Contains(draft, "    "+line) {
+				r.t.Errorf("the manual shows %q, but init generates:\n%s", line, draft)
+			}
+		}
+	}
+	draft = strings.Replace(draft, "drill: {max_unavailable: 30s}", "drill: {kinds: [clean, crash], max_unavailable: 90s}", 1)
+	r.apply(r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/controllers.yaml"))
+	r.config = "/tmp/migrations.yaml"
+	r.feed(draft+quickGates, "kubectl", "exec", "-i", "migrator-0", "--", "tee", r.config)
+}
+
+func (r *chartRun) restartService() {
 	r.kubectl("delete", "pod", "migrator-0")
 	r.until("the service responds", 2*time.Minute, func() bool { _, err := r.status(); return err == nil })
 }
 
 // checkPreflight takes a permission away and adds an automatic owner, and then undoes both.
-func (r chartRun) checkPreflight() {
+func (r *chartRun) checkPreflight() {
 	role := func(verbs string) {
 		r.kubectl("patch", "role", "migrator", "--type=json", `--patch=[{"op":"replace","path":"/rules/1/verbs","value":`+verbs+`}]`)
 	}
@@ -103,19 +139,42 @@ func (r chartRun) checkPreflight() {
 	r.kubectl("wait", "--for=condition=established", "crd/applications.argoproj.io")
 	r.apply("{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: streaming}, spec: {syncPolicy: {automated: {}}}, " +
 		"status: {resources: [{kind: StatefulSet, namespace: kafka, name: kafka-broker}]}}")
-	r.expectFindings(podConfig, map[string]preflight.Item{
+	r.expectFindings(r.config, map[string]preflight.Item{
 		"MIG375": {Where: "kafka", Seen: "delete pods"},
 		"MIG377": {Where: "kafka-broker", Seen: "streaming"}, // the Argo CD Application
 		"MIG378": {Where: "kafka-broker", Seen: "kafka"},     // the Helm release
 		"MIG361": {Where: "kafka-broker", Seen: "30"},        // the default grace period, in seconds
 	})
-	role(`["get","patch","delete"]`)
+	role(`["get","create","patch","delete"]`)
 	r.kubectl("delete", "application", "streaming")
-	r.t.Log(r.migrator(0, "preflight", "--config", podConfig))
+	// While the other cluster migrates on the same cores, a read can time out.
+	r.until("preflight passes", 4*time.Minute, func() bool {
+		out, err := r.cli("preflight", "--config", r.config)
+		r.t.Log(out, err)
+		return err == nil
+	})
+}
+
+// export returns the values after it has verified them.
+func (r *chartRun) export(more ...string) (string, error) {
+	r.kubectl("exec", "migrator-0", "--", "rm", "-rf", podChart)
+	r.kubectl("cp", r.chart, "migrator-0:"+podChart)
+	return r.cli(append([]string{"export", "--config", r.config, "--format", "helm", "--chart", podChart}, more...)...)
+}
+
+// checkExport has the verification find another cluster ID, before any broker has been stopped.
+func (r *chartRun) checkExport() {
+	r.feed("{kraft: {clusterId: another-id}, customEnv: {CLUSTER_ID: another-id}}", "kubectl", "exec", "-i", "migrator-0", "--", "tee", "/tmp/wrong.yaml")
+	if _, err := r.export("--values", "/tmp/wrong.yaml"); err == nil || !strings.Contains(err.Error(), `formats the volume with the cluster ID "another-id"`) {
+		r.t.Fatalf("export with another cluster ID: %v", err)
+	}
+	r.until("the trial pods are gone", time.Minute, func() bool {
+		return r.kubectl("get", "pods,secrets", "--selector", "migrator/trial", "-o", "name") == ""
+	})
 }
 
 // driveEvicting evicts one pod in each roll, while another is being restarted.
-func (r chartRun) driveEvicting(done func(status.Status) bool) status.Status {
+func (r *chartRun) driveEvicting(done func(status.Status) bool) status.Status {
 	seen := map[string]bool{}
 	return r.drive(25*time.Minute, func(s status.Status) bool {
 		if s.Plan == nil || s.Step == nil || s.Step.Kind != plan.Roll || s.RunStatus == status.Blocked {
@@ -131,10 +190,14 @@ func (r chartRun) driveEvicting(done func(status.Status) bool) status.Status {
 }
 
 // evict checks that the pod returns in the mode that it had. The pause keeps the roll from reaching it meanwhile.
-func (r chartRun) evict(pod string) {
+func (r *chartRun) evict(pod string) {
 	r.migrator(0, "pause", "payments")
 	before, uid := r.mode(pod), r.field(pod, ".metadata.uid")
-	r.feed(`{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"`+pod+`"}}`, "kubectl", "create", "--raw", "/api/v1/namespaces/kafka/pods/"+pod+"/eviction", "-f", "-")
+	// Like a drain, it waits for a PodDisruptionBudget.
+	r.until(pod+" is evicted", 3*time.Minute, func() bool {
+		_, err := r.attempt(`{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"`+pod+`"}}`, "kubectl", "create", "--raw", "/api/v1/namespaces/kafka/pods/"+pod+"/eviction", "-f", "-")
+		return err == nil
+	})
 	r.awaitReady(pod, uid)
 	if after := r.mode(pod); after != before {
 		r.t.Fatalf("%s had %q before its eviction, and has %q after it", pod, before, after)
@@ -144,9 +207,9 @@ func (r chartRun) evict(pod string) {
 }
 
 // mode is the keys that determine it, in the file with which the pod's Kafka runs.
-func (r chartRun) mode(pod string) (keys string) {
+func (r *chartRun) mode(pod string) (keys string) {
 	r.until(pod+" runs Kafka", 2*time.Minute, func() bool {
-		out, err := r.attempt("", "kubectl", "exec", pod, "-c", "kafka", "--", "sh", "-c",
+		out, err := r.attempt("", "kubectl", "exec", pod, "-c", r.container, "--", "sh", "-c",
 			`pgrep -f '[k]afka.Kafka' >/dev/null && grep -oE '^(process.roles|zookeeper.connect|zookeeper.metadata.migration.enable)' "$0" | sort`, r.properties)
 		keys = strings.Join(strings.Fields(out), " ")
 		return err == nil && keys != ""
@@ -154,13 +217,15 @@ func (r chartRun) mode(pod string) (keys string) {
 	return keys
 }
 
-func (r chartRun) podCommand(verb string) []string {
-	return []string{"pod", "--namespace", "kafka", "--container", "kafka", "--properties", r.properties, "kafka-broker-0", "--", verb}
+func (r *chartRun) podCommand(verb string) []string {
+	return []string{"pod", "--namespace", "kafka", "--container", r.container, "--properties", r.properties, "kafka-broker-0", "--", verb}
 }
 
-// handOver returns the set to Helm, and restarts the brokers without ZooKeeper and without migrator's Secret.
-func (r chartRun) handOver() {
-	values := r.migrator(0, "export", "--config", podConfig, "--format", "helm")
+// handOver returns the set to Helm and removes ZooKeeper. It restarts a broker in each of these
+// states, and the last one with an empty volume.
+func (r *chartRun) handOver(load *workload) {
+	values, err := r.export()
+	must(r.t, err)
 	r.t.Log(values)
 	file := r.dir + "/values.yaml"
 	must(r.t, os.WriteFile(file, []byte(values), 0o600))
@@ -169,18 +234,23 @@ func (r chartRun) handOver() {
 	if set := r.kubectl("get", "statefulset", "kafka-broker", "-o", "jsonpath={.spec}"); strings.Contains(strings.ToLower(set), "migrator") {
 		r.t.Errorf("the released StatefulSet still refers to migrator: %s", set)
 	}
-	r.kubectl("delete", "statefulset/zookeeper", "secret/migrator-kafka-broker")
-	for i := range 3 {
-		pod := fmt.Sprint("kafka-broker-", i)
-		uid := r.field(pod, ".metadata.uid")
-		r.kubectl("delete", "pod", pod)
-		r.awaitReady(pod, uid)
-		if mode := r.mode(pod); !strings.Contains(mode, "process.roles") {
-			r.t.Errorf("the chart starts %s with %q", pod, mode)
-		}
-		r.until(pod+" has joined the cluster", 3*time.Minute, func() bool {
-			log, _ := r.attempt("", "kubectl", "logs", pod, "-c", "kafka")
-			return strings.Contains(log, "Kafka Server started")
-		})
+	r.restartByChart("kafka-broker-0", load)
+	r.feed("", "helm", "upgrade", "kafka", r.chart, "--reuse-values", "--set", "zookeeper.enabled=false")
+	r.kubectl("delete", "--ignore-not-found", "statefulset/zookeeper", "secret/migrator-kafka-broker")
+	r.restartByChart("kafka-broker-1", load)
+	r.kubectl("delete", "--wait=false", "pvc", r.field("kafka-broker-2", ".spec.volumes[*].persistentVolumeClaim.claimName"))
+	r.restartByChart("kafka-broker-2", load)
+}
+
+func (r *chartRun) restartByChart(pod string, load *workload) {
+	uid := r.field(pod, ".metadata.uid")
+	r.kubectl("delete", "pod", pod)
+	r.awaitReady(pod, uid)
+	if mode := r.mode(pod); !strings.Contains(mode, "process.roles") {
+		r.t.Errorf("the chart starts %s with %q", pod, mode)
 	}
+	r.until(pod+" has joined the cluster", 3*time.Minute, func() bool {
+		log, _ := r.attempt("", "kubectl", "logs", pod, "-c", r.container)
+		return strings.Contains(log, "Kafka Server started") && load.replicated()
+	})
 }

@@ -3,6 +3,7 @@ package hosts_test
 import (
 	"context"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"testing"
@@ -25,9 +26,9 @@ type workload struct {
 const workloadTopic = "workload"
 
 // startWorkload waits until three brokers serve.
-func (e *engine) startWorkload(dial dialFunc, seeds ...string) *workload {
+func (e *engine) startWorkload(dial dialFunc, options ...kgo.Opt) *workload {
 	e.t.Helper()
-	w := &workload{t: e.t, options: []kgo.Opt{kgo.SeedBrokers(seeds...), kgo.Dialer(dial), kgo.MetadataMinAge(time.Second)}}
+	w := &workload{t: e.t, options: append(options, kgo.Dialer(dial), kgo.MetadataMinAge(time.Second))}
 	client := w.client(kgo.DefaultProduceTopic(workloadTopic), kgo.RecordPartitioner(kgo.RoundRobinPartitioner()))
 	e.until("three brokers serve", 4*time.Minute, func() bool {
 		ctx, cancel := context.WithTimeout(e.t.Context(), 5*time.Second)
@@ -60,6 +61,17 @@ func (w *workload) client(more ...kgo.Opt) *kgo.Client {
 		w.t.Fatal(err)
 	}
 	return client
+}
+
+// replicated reports whether every partition has three replicas in its ISR.
+func (w *workload) replicated() bool {
+	client := w.client()
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Second)
+	defer cancel()
+	topics, err := kadm.NewClient(client).ListTopics(ctx, workloadTopic)
+	partitions := topics[workloadTopic].Partitions.Sorted()
+	return err == nil && len(partitions) > 0 && !slices.ContainsFunc(partitions, func(p kadm.PartitionDetail) bool { return len(p.ISR) < 3 })
 }
 
 // verify stops producing and reads every acknowledged record back.

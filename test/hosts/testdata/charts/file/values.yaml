@@ -1,3 +1,10 @@
+kraft: {enabled: false, clusterId: "", controllerQuorumVoters: ""}
+zookeeper: {enabled: true}
+controller: {zookeeperMigrationMode: false}
 broker:
-  config: ""
   updateStrategy: {type: RollingUpdate}
+listeners:
+  controller: {name: CONTROLLER, protocol: SASL_PLAINTEXT}
+sasl:
+  controllerMechanism: PLAIN
+  controller: {user: controller_user}

@@ -1,2 +1,4 @@
 updateStrategy: RollingUpdate
+configurationOverrides:
+  listener.security.protocol.map: PLAINTEXT:PLAINTEXT
 customEnv: {}

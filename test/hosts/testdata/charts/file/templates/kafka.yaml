@@ -1,24 +1,4 @@
-# Laid out like Bitnami's chart: an init container fills in a shared ConfigMap for each pod.
-apiVersion: v1
-kind: ConfigMap
-metadata: {name: kafka-broker-configuration}
-data:
-  {{- if .Values.broker.config }}
-  server.properties: {{ tpl .Values.broker.config . | quote }}
-  {{- else }}
-  server.properties: |-
-    # Listeners
-    listeners=CLIENT://:9092,INTERNAL://:9094
-    listener.security.protocol.map=CLIENT:PLAINTEXT,\
-      INTERNAL:PLAINTEXT
-    advertised.listeners=CLIENT://address-placeholder:9092,INTERNAL://address-placeholder:9094
-    inter.broker.listener.name=INTERNAL
-    zookeeper.connect=zookeeper:2181/kafka
-    log.dir=/bitnami/kafka/data
-    default.replication.factor=3
-    min.insync.replicas=2
-  {{- end }}
----
+# An init container fills in the shared ConfigMap for each pod, and the image has the command.
 apiVersion: v1
 kind: Service
 metadata: {name: kafka-broker-headless}
@@ -41,20 +21,34 @@ spec:
       securityContext: {runAsUser: 1001, fsGroup: 1001}
       initContainers:
         - name: kafka-init
-          image: kafka:1
+          image: kafka-mounted:1
+          env:
+            - {name: MY_POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: KAFKA_INTER_BROKER_USER, value: inter_broker_user}
+            - {name: KAFKA_INTER_BROKER_PASSWORD, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: inter-broker-password}}}
+            - {name: KAFKA_CONTROLLER_PASSWORD, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: controller-password}}}
+            - {name: KAFKA_CLIENT_PASSWORDS, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: client-passwords}}}
           command:
             - sh
             - -ec
             - |
-              sed "s/address-placeholder/$HOSTNAME.kafka-broker-headless.kafka.svc.cluster.local/g" /configmaps/server.properties > /config/server.properties
-              printf '\nbroker.id=10%s\n' "${HOSTNAME##*-}" >> /config/server.properties
+              sed -e "s/@address@/$MY_POD_NAME.kafka-broker-headless.kafka.svc.cluster.local/g" -e "s/@client@/$KAFKA_CLIENT_PASSWORDS/g" \
+                -e "s/@broker@/$KAFKA_INTER_BROKER_PASSWORD/g" -e "s/@controller@/$KAFKA_CONTROLLER_PASSWORD/g" /configmaps/server.properties > /config/server.properties
+              printf '\n{{ ternary "node" "broker" .Values.kraft.enabled }}.id=10%s\n' "${MY_POD_NAME##*-}" >> /config/server.properties
           volumeMounts:
             - {name: configmaps, mountPath: /configmaps}
             - {name: config, mountPath: /config}
       containers:
         - name: kafka
-          image: kafka:1
-          command: [/opt/kafka/bin/kafka-server-start.sh, /opt/bitnami/kafka/config/server.properties]
+          image: kafka-mounted:1
+          env:
+            - {name: KAFKA_CLIENT_PASSWORDS, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: client-passwords}}}
+            {{- if .Values.zookeeper.enabled }}
+            - {name: KAFKA_ZOOKEEPER_BOOTSTRAP_SCRAM_USERS, value: "true"}
+            {{- end }}
+            {{- if .Values.kraft.enabled }}
+            - {name: KAFKA_KRAFT_CLUSTER_ID, valueFrom: {secretKeyRef: {name: kafka-kraft-cluster-id, key: kraft-cluster-id}}}
+            {{- end }}
           securityContext: {readOnlyRootFilesystem: true}
           readinessProbe: {tcpSocket: {port: 9092}, periodSeconds: 2}
           volumeMounts:

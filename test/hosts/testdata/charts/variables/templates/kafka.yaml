@@ -31,6 +31,9 @@ spec:
             - {name: KAFKA_LOG_DIRS, value: /data/logs}
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
+            {{- range $key, $value := .Values.configurationOverrides }}
+            - {name: KAFKA_{{ upper $key | replace "." "_" }}, value: {{ quote $value }}}
+            {{- end }}
             {{- range $name, $value := .Values.customEnv }}
             - {name: {{ $name }}, value: {{ quote $value }}}
             {{- end }}
