@@ -97,7 +97,7 @@ the StatefulSet as a server-side dry run, and runs its entrypoint in trial pods.
 	cmd.Flags().StringVar(&b.revert, "revert", "", "export the files that this revert writes: load, initial or software")
 	pathVar(cmd.Flags(), &out, "out", "", "write HOST.yaml for each host to this `directory`")
 	pathVar(cmd.Flags(), &upgrade.Chart, "chart", "", "verify the Helm values with this `chart`: a directory, an archive or a URL")
-	cmd.Flags().StringArrayVar(&upgrade.Files, "values", nil, "with --chart, also apply the values in this `file`, after the exported ones")
+	cmd.Flags().StringArrayVar(&upgrade.Files, "values", nil, "with --chart, also apply the values in this `file`, before the exported ones")
 	return cmd
 }
 

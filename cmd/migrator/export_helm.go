@@ -39,7 +39,7 @@ func exportHelm(cmd *cobra.Command, s dryrun.Seen, m config.Migration, files map
 	case err != nil:
 		return &answered{code: exitRefused, text: "the values are not verified, so do not apply them: " + err.Error()}
 	case len(faults) > 0:
-		return &answered{code: exitRefused, text: fmt.Sprintf("with these values, the chart would not start %s as planned:\n  %s\nMake the edits that the comments in the values ask for, and pass them with --values.",
+		return &answered{code: exitRefused, text: fmt.Sprintf("with these values, the chart would not start %s as planned:\n  %s\nCorrect your own values, starting with any edits that the comments in the exported ones ask for, and pass them with --values.",
 			first.Name, strings.Join(faults, "\n  "))}
 	}
 	_, err = fmt.Fprintf(cmd.ErrOrStderr(), "Verified: with these values, the chart starts %s in KRaft mode with the planned configs, also on an empty volume.\n", first.Name)

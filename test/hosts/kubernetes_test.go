@@ -162,11 +162,11 @@ func (r *chartRun) export(more ...string) (string, error) {
 	return r.cli(append([]string{"export", "--config", r.config, "--format", "helm", "--chart", podChart}, more...)...)
 }
 
-// checkExport has the verification find another cluster ID, before any broker has been stopped.
+// checkExport has the verification find an unplanned config, before any broker has been stopped.
 func (r *chartRun) checkExport() {
-	r.feed("{kraft: {clusterId: another-id}, customEnv: {CLUSTER_ID: another-id}}", "kubectl", "exec", "-i", "migrator-0", "--", "tee", "/tmp/wrong.yaml")
-	if _, err := r.export("--values", "/tmp/wrong.yaml"); err == nil || !strings.Contains(err.Error(), `formats the volume with the cluster ID "another-id"`) {
-		r.t.Fatalf("export with another cluster ID: %v", err)
+	r.feed("{extraConfig: num.io.threads=3, configurationOverrides: {num.io.threads: 3}}", "kubectl", "exec", "-i", "migrator-0", "--", "tee", "/tmp/wrong.yaml")
+	if _, err := r.export("--values", "/tmp/wrong.yaml"); err == nil || !strings.Contains(err.Error(), "num.io.threads is set, but is not planned") {
+		r.t.Fatalf("export with an unplanned config: %v", err)
 	}
 	r.until("the trial pods are gone", time.Minute, func() bool {
 		return r.kubectl("get", "pods,secrets", "--selector", "migrator/trial", "-o", "name") == ""

@@ -84,7 +84,8 @@ func bitnamiValues(clusterID string, final map[string]string, d configgen.Delta)
 	if protocol == "" {
 		protocol = "PLAINTEXT" // Kafka's default for a controller listener
 	}
-	text := fmt.Sprintf(`# They leave ZooKeeper running. To decommission it, set zookeeper.enabled=false.
+	text := fmt.Sprintf(`# They leave ZooKeeper running, and the brokers' entrypoint may still need it. To decommission it,
+# set zookeeper.enabled=false, and then replace each broker's pod.
 kraft:
   enabled: true
   clusterId: %q

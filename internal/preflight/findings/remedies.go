@@ -152,7 +152,7 @@ func remedies() map[string]string {
 		"MIG375": "Bind the Role in deploy/kubernetes/migrator.yaml to migrator's user or service account.",
 		"MIG376": "Meet the requirements in kubernetes.md in the manual, and apply the controllers' manifest.",
 		"MIG377": "Turn off automated sync until the chart has the exported values. For an operator, use its own migration procedure.",
-		"MIG379": "Correct the chart's values or the node's `settings`. If a container fails only because a trial pod has no network, override this finding with --accept.",
+		"MIG379": "Correct the chart's values or the node's `settings`. If a container fails only because of the restrictions of a trial pod, override this finding with --accept.",
 		"MIG378": "Do not upgrade or synchronize the release until it has the values from `migrator export --format helm`.",
 		"MIG364": "Specify the files that Kafka's log4j.properties writes, or a command that follows the log and keeps running.",
 		"MIG365": "Give the controller the heap size that preflight recommends (KAFKA_HEAP_OPTS).",

@@ -46,7 +46,12 @@ func entrypoints(ctx context.Context, s *findings.Survey, memory *Cache, now tim
 			continue
 		}
 		files, inputs := [][]byte{file.Content}, fmt.Sprint(seen.Generation, file.SHA256)
-		for _, f := range memory.said.coming(s.Migration, s.Snapshot)[n.ID] {
+		coming := memory.said.coming(s.Migration, s.Snapshot)[n.ID]
+		if len(coming) == 0 || coming[len(coming)-1].Mode != cluster.KRaft {
+			s.Sets[i].Entrypoint = facts.Unknown[[]string]("the broker's future properties files cannot be rendered", n.Name(), now)
+			continue
+		}
+		for _, f := range coming {
 			files, inputs = append(files, f.File), inputs+planner.Hash(f.File)
 		}
 		stored, _ := memory.entrypoints.Load(n.ID)

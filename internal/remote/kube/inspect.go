@@ -15,7 +15,7 @@ import (
 var permissions = [][2]string{
 	{"statefulsets.apps", "get"}, {"statefulsets.apps", "patch"},
 	{"pods", "get"}, {"pods", "patch"}, {"pods", "delete"}, {"pods/exec", "create"}, {"pods/log", "get"},
-	{"secrets", "get"}, {"secrets", "create"}, {"secrets", "patch"}, {"configmaps", "get"},
+	{"secrets", "get"}, {"secrets", "create"}, {"secrets", "patch"}, {"secrets", "delete"}, {"configmaps", "get"},
 }
 
 // Denied lists the permissions that migrator lacks in the pod's namespace.

@@ -139,12 +139,16 @@ func (n *Node) Release(ctx context.Context, skipTrial bool) (report string, err 
 // tryReleased fails unless the set without migrator's additions generates the broker's present file.
 func (n *Node) tryReleased(ctx context.Context, w workload) error {
 	saved, err := n.secret(ctx, n.Name)
-	if err != nil || saved.Data[currentKey] == nil {
-		return err // migrator has never changed this pod, or has released it
+	file := saved.Data[currentKey]
+	if err == nil && file == nil {
+		file, err = n.generated(ctx)
+	}
+	if err == nil {
+		w, err = n.patched(ctx, w, w.removals())
 	}
 	var faults []string
-	if w, err = n.patched(ctx, w, w.removals()); err == nil {
-		faults, err = n.tryChart(ctx, w, saved.Data[currentKey], nil)
+	if err == nil {
+		faults, err = n.tryChart(ctx, w, file, nil)
 	}
 	override := "If you have verified the chart in another way, add " + config.SkipTrial
 	switch {

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"migrator/internal/base/sanitize"
@@ -21,8 +22,8 @@ import (
 // Upgrade is a `helm upgrade` of the brokers' release.
 type Upgrade struct {
 	Chart  string   // as helm takes it
-	Values string   // applied on top of the release's own
-	Files  []string // more values, applied last
+	Files  []string // applied on top of the release's own values
+	Values string   // applied last
 }
 
 // TryUpgrade renders the chart, applies its StatefulSet as a server-side dry run, and returns the
@@ -57,11 +58,13 @@ func (n *Node) TryUpgrade(ctx context.Context, u Upgrade, file []byte) ([]string
 	if err != nil {
 		return nil, err
 	}
-	faults, err := n.tryChart(ctx, w, file, replaced)
-	if w.Spec.UpdateStrategy.Type != "OnDelete" {
-		return append(faults, "the update strategy is not OnDelete, so the upgrade would restart the brokers without any check"), nil
+	switch {
+	case w.Spec.Replicas != live.Spec.Replicas:
+		return []string{fmt.Sprintf("the upgrade would change the number of brokers from %d to %d", live.Spec.Replicas, w.Spec.Replicas)}, nil
+	case w.Spec.UpdateStrategy.Type != "OnDelete":
+		return []string{"the update strategy is not OnDelete, so the upgrade would restart the brokers without any check"}, nil
 	}
-	return faults, err
+	return n.tryChart(ctx, w, file, replaced)
 }
 
 // render returns the release's manifest. It contains secrets.
@@ -75,8 +78,11 @@ func (n *Node) render(ctx context.Context, m metadata, u Upgrade) ([]byte, error
 	}
 	defer os.RemoveAll(dir)
 	var present []byte
-	// Argo CD renders charts without a release. Its values must be among the files.
+	// Argo CD renders charts without a release, so its values must be among the files. It also
+	// renders them without the cluster, so a chart does not find the passwords that it has generated.
+	dryRun := "--dry-run=client"
 	if m.Annotations[releaseAnnotation] != "" {
+		dryRun = "--dry-run=server"
 		if present, err = helm("get", "values", "--output=yaml", "--", releaseOf(m)); err != nil {
 			return nil, err
 		}
@@ -85,9 +91,8 @@ func (n *Node) render(ctx context.Context, m metadata, u Upgrade) ([]byte, error
 	if err := errors.Join(os.WriteFile(own, present, 0o600), os.WriteFile(exported, []byte(u.Values), 0o600)); err != nil {
 		return nil, err
 	}
-	// With --dry-run=server, the chart finds its present passwords.
-	args := []string{"template", "--is-upgrade", "--dry-run=server", "--no-hooks"}
-	for _, file := range append([]string{own, exported}, u.Files...) {
+	args := []string{"template", "--is-upgrade", dryRun, "--no-hooks"}
+	for _, file := range slices.Concat([]string{own}, u.Files, []string{exported}) {
 		args = append(args, "--values", file)
 	}
 	return helm(append(args, "--", releaseOf(m), u.Chart)...)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +22,8 @@ import (
 )
 
 const trialLimit = 3 * time.Minute
+
+var errUnfinished = errors.New("the trial pod does not finish within " + trialLimit.String())
 
 // trial is one start of a broker in a trial pod.
 type trial struct {
@@ -119,8 +122,8 @@ func (n *Node) original(ctx context.Context, w workload, configs map[string]stri
 		return t, fmt.Errorf("the pod %s is not running", n.Name)
 	}
 	// Another image may have java in another place, and the trial pod would start a real broker.
-	// Admission webhooks may prefix a registry.
-	if running := t.of.Spec.Containers[at].Image; running != w.main.Image && !strings.HasSuffix(running, "/"+w.main.Image) {
+	// Admission webhooks may add a registry or a digest.
+	if running := t.of.Spec.Containers[at].Image; !strings.Contains("/"+running+"@", "/"+w.main.Image+"@") {
 		return t, fmt.Errorf("the pod %s runs the image %s, but its template would have %s: change the image in a separate step", n.Name, sanitize.Line(running), sanitize.Line(w.main.Image))
 	}
 	for dir := range strings.SplitSeq(cmp.Or(configs["log.dirs"], configs["log.dir"]), ",") {
@@ -158,6 +161,10 @@ func (n *Node) try(ctx context.Context, w workload, trials []trial) ([]string, e
 			defer panics.Contain(ctx)
 			faults[i] = t.String() + ", the check was interrupted" // remains after a panic
 			fault, err := n.runTrial(ctx, p, t)
+			if errors.Is(err, errUnfinished) || hasCode(err, http.StatusForbidden) || hasCode(err, http.StatusBadRequest) {
+				// This would never become known, and an operator can override only a known fault.
+				fault, err = err.Error(), nil
+			}
 			if faults[i] = ""; fault != "" {
 				faults[i] = t.String() + ", " + fault
 			}
@@ -228,7 +235,7 @@ func (n *Node) awaitEnd(ctx context.Context, main string) (containerStatus, pod,
 			return containerStatus{}, p, errors.New("the trial pod was deleted or rejected: " + sanitize.Line(cmp.Or(p.Status.Message, "no reason was given")))
 		}
 		if sleep.For(ctx, pollInterval) != nil {
-			return containerStatus{}, p, fmt.Errorf("the trial pod did not finish within %s%s", trialLimit, waitsFor)
+			return containerStatus{}, p, fmt.Errorf("%w%s", errUnfinished, waitsFor)
 		}
 	}
 }
@@ -256,11 +263,16 @@ func (t trial) fault(meta []byte, formatted string, file []byte) string {
 	return strings.Join(faults, "; ")
 }
 
+var jaasOption = regexp.MustCompile(`="([^"]+)"`)
+
 // excerpt is the end of a container's output, without secrets.
 func excerpt(output string, configs map[string]string) string {
 	for key, value := range configs {
 		if shown := configgen.Redact(key, value); shown != value {
 			output = strings.ReplaceAll(output, value, shown)
+			for _, option := range jaasOption.FindAllStringSubmatch(value, -1) {
+				output = strings.ReplaceAll(output, option[1], shown)
+			}
 		}
 	}
 	var lines []string

@@ -12,7 +12,8 @@ import (
 
 // A trial pod runs a broker's init containers and entrypoint, and cannot affect the cluster:
 //   - Its data volumes are empty directories, with at most a copy of meta.properties.
-//   - A script replaces java, so neither Kafka nor any of Kafka's tools can run.
+//   - A script replaces java, so neither Kafka nor any of Kafka's tools can run. Containers of other
+//     images, whose programs are unknown, are left out. No container is privileged.
 //   - It has none of the broker's labels, no DNS and no service account token. The NetworkPolicy
 //     in deploy/kubernetes denies all its traffic.
 const (
@@ -98,10 +99,13 @@ func (t trialPod) spec() object {
 		volume{"name": tools.Name, "secret": object{"secretName": t.name, "defaultMode": 0o555}})
 	contain := func(c container) container {
 		c.VolumeMounts = append(slices.Clone(c.VolumeMounts), results, tools)
-		if c.Image == t.w.main.Image {
-			for _, program := range t.programs {
-				c.VolumeMounts = append(c.VolumeMounts, mount{Name: tools.Name, MountPath: program, SubPath: "java"})
-			}
+		for _, program := range t.programs {
+			c.VolumeMounts = append(c.VolumeMounts, mount{Name: tools.Name, MountPath: program, SubPath: "java"})
+		}
+		c.SecurityContext = maps.Clone(c.SecurityContext)
+		delete(c.SecurityContext, "privileged")
+		if capabilities, ok := c.SecurityContext["capabilities"].(object); ok {
+			c.SecurityContext["capabilities"] = object{"drop": capabilities["drop"]}
 		}
 		// The broker's node has the image, and need not have room for a second broker.
 		c.ImagePullPolicy = "IfNotPresent"
@@ -122,7 +126,7 @@ func (t trialPod) spec() object {
 		first = append(first, helper(trialSeed, append([]string{"sh", "-c", seedScript, "sh"}, t.logDirs...)...))
 	}
 	for _, c := range t.w.spec().InitContainers {
-		if c.RestartPolicy == "" {
+		if c.RestartPolicy == "" && c.Image == t.w.main.Image {
 			first = append(first, contain(c))
 		}
 	}
@@ -143,6 +147,11 @@ func (t trialPod) volumes() []volume {
 		driver, _ := v["csi"].(object)
 		if !v.is("configMap", "secret", "projected", "downwardAPI", "image") && driver["driver"] != "secrets-store.csi.k8s.io" {
 			v = volume{"name": v["name"], "emptyDir": object{}}
+		}
+		if projected, ok := v["projected"].(object); ok {
+			parts, _ := projected["sources"].([]any)
+			parts = slices.DeleteFunc(slices.Clone(parts), func(part any) bool { o, _ := part.(object); return o["serviceAccountToken"] != nil })
+			v = volume{"name": v["name"], "projected": object{"sources": parts, "defaultMode": projected["defaultMode"]}}
 		}
 		out = append(out, v)
 	}

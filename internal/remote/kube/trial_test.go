@@ -14,9 +14,10 @@ func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
 		"containers": [{"name": "kafka", "image": "k", "ports": [{"hostPort": 9092}], "envFrom": [{"configMapRef": {"name": "rendered"}}],
 			"env": [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}, {"name": "ID", "valueFrom": {"secretKeyRef": {"name": "rendered", "key": "id"}}},
 				{"name": "LIVE", "valueFrom": {"secretKeyRef": {"name": "live", "key": "id"}}}]}, {"name": "exporter"}],
-		"initContainers": [{"name": "init", "image": "k"}, {"name": "proxy", "restartPolicy": "Always"}],
+		"initContainers": [{"name": "init", "image": "k", "securityContext": {"privileged": true, "capabilities": {"add": ["SYS_ADMIN"]}}},
+			{"name": "proxy", "image": "k", "restartPolicy": "Always"}, {"name": "mkfs", "image": "other"}],
 		"volumes": [{"name": "a", "hostPath": {"path": "/data"}}, {"name": "b", "persistentVolumeClaim": {"claimName": "data"}}, {"name": "c", "csi": {"driver": "disk"}},
-			{"name": "d", "configMap": {"name": "rendered"}}, {"name": "e", "projected": {"sources": [{"configMap": {"name": "rendered"}}]}}]}`)
+			{"name": "d", "configMap": {"name": "rendered"}}, {"name": "e", "projected": {"sources": [{"configMap": {"name": "rendered"}}, {"serviceAccountToken": {}}]}}]}`)
 	if err := json.Unmarshal([]byte(`[{"metadata": {"name": "claim"}}]`), &w.Spec.VolumeClaimTemplates); err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +28,8 @@ func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
 	if err != nil || len(secrets) != 3 {
 		t.Fatalf("%d Secrets, %v", len(secrets), err)
 	}
-	for _, absent := range []string{"hostNetwork", "hostPort", "hostPath", "persistentVolumeClaim", "csi", "selected", "exporter", "proxy", "rendered", "configMap", "fieldRef"} {
+	for _, absent := range []string{"hostNetwork", "hostPort", "hostPath", "persistentVolumeClaim", "csi", "selected", "exporter", "proxy", "rendered", "configMap", "fieldRef",
+		"privileged", "SYS_ADMIN", "mkfs", "serviceAccountToken"} {
 		if strings.Contains(string(text), absent) {
 			t.Errorf("the pod has %s: %s", absent, text)
 		}
@@ -85,8 +87,8 @@ func TestTrial_Fault(t *testing.T) {
 }
 
 func TestExcerpt_HasNoSecret(t *testing.T) {
-	got := excerpt("one\ntwo\n\n+ keytool hunter2\npassword=other\n", map[string]string{"ssl.key.password": "hunter2"})
-	if !strings.HasPrefix(got, "two | ") || strings.Contains(got, "hunter2") || strings.Contains(got, "other") {
+	got := excerpt("one\ntwo\n\n+ tool hunter2 hunter3\npassword=other\n", map[string]string{"ssl.key.password": "hunter2", "sasl.jaas.config": `M required user_a="hunter3";`})
+	if !strings.HasPrefix(got, "two | ") || strings.Contains(got, "hunter") || strings.Contains(got, "other") {
 		t.Error(got)
 	}
 }

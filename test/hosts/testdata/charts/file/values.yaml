@@ -3,6 +3,7 @@ zookeeper: {enabled: true}
 controller: {zookeeperMigrationMode: false}
 broker:
   updateStrategy: {type: RollingUpdate}
+extraConfig: ""
 listeners:
   controller: {name: CONTROLLER, protocol: SASL_PLAINTEXT}
 sasl:

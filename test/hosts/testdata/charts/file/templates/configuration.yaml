@@ -35,6 +35,7 @@ data:
     log.dir=/bitnami/kafka/data
     default.replication.factor=3
     min.insync.replicas=2
+    {{- .Values.extraConfig | nindent 4 }}
 ---
 {{- $present := (lookup "v1" "Secret" .Release.Namespace "kafka-user-passwords").data | default dict }}
 apiVersion: v1

@@ -38,6 +38,7 @@ spec:
           volumeMounts:
             - {name: configmaps, mountPath: /configmaps}
             - {name: config, mountPath: /config}
+            - {name: secrets, mountPath: /secrets}
       containers:
         - name: kafka
           image: kafka-mounted:1
@@ -49,7 +50,7 @@ spec:
             {{- if .Values.kraft.enabled }}
             - {name: KAFKA_KRAFT_CLUSTER_ID, valueFrom: {secretKeyRef: {name: kafka-kraft-cluster-id, key: kraft-cluster-id}}}
             {{- end }}
-          securityContext: {readOnlyRootFilesystem: true}
+          securityContext: {readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           readinessProbe: {tcpSocket: {port: 9092}, periodSeconds: 2}
           volumeMounts:
             - {name: data, mountPath: /bitnami/kafka}
@@ -57,6 +58,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: configmaps, configMap: {name: kafka-broker-configuration}}
+        - {name: secrets, projected: {sources: [{secret: {name: kafka-user-passwords}}, {serviceAccountToken: {path: token}}]}}
         - {name: config, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
