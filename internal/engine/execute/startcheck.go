@@ -56,7 +56,11 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 			for _, problem := range found.Problems() {
 				nodesWith[problem] = append(nodesWith[problem], n.ID)
 			}
-			if checked++; found.Skipped != "" {
+			if found.NotRun != "" && t.Snapshot.API[n.ID].Known() {
+				problem := "the start check could not run, because " + found.NotRun + ": correct that, or set verify: false in the `software` entry"
+				nodesWith[problem] = append(nodesWith[problem], n.ID)
+			}
+			if checked++; found.Skipped+found.NotRun != "" || found.InImage {
 				partly++
 			}
 			return nil

@@ -7,7 +7,9 @@ type StartCheck struct {
 	Faults []string // each says what is wrong, without secrets
 	// OldJava is apart from Faults, because old Kafka versions cannot run on the Java that 4.x needs.
 	OldJava string
-	Skipped string // why all or part of the check was not possible
+	Skipped string // why all or part of the check is omitted by design
+	InImage bool   // the new version is in an image, which cannot be checked before the stop
+	NotRun  string // why the check should have run and did not, so that the answer is unknown
 }
 
 // Problems are all reasons why the node would not start now.

@@ -93,6 +93,9 @@ func TestFindings_OfReleasesAndStartChecks(t *testing.T) {
 		{"an old Java that Kafka 2.8 needs", started("2.8.2", java11), "MIG448", Clear, ""},
 		{"is a warning", started("2.8.2", java11), "MIG449", Found, "Java 11"},
 		{"no answer", started("3.6.2", facts.Fact[facts.StartCheck]{}), "MIG448", Unknown, "broker 2"},
-		{"an image", started("3.6.2", known(facts.StartCheck{Skipped: "an image"})), "MIG450", Found, "an image"},
+		{"a check that did not run", started("3.6.2", known(facts.StartCheck{NotRun: "not visible"})), "MIG448", Unknown, "not visible"},
+		{"an image", started("3.6.2", known(facts.StartCheck{InImage: true})), "MIG448", Found, "in an image"},
+		{"verify: false", started("3.6.2", known(facts.StartCheck{Skipped: "verify: false"})), "MIG448", Clear, ""},
+		{"is reported", started("3.6.2", known(facts.StartCheck{Skipped: "verify: false"})), "MIG450", Found, "verify: false"},
 	})
 }

@@ -33,7 +33,17 @@ var failingStarts = row{Row{Code: "MIG448", Severity: Block, Kind: gates.Availab
 
 func checkFailingStarts(l *look) {
 	l.eachStart(Remedy("MIG448"), func(n config.Node, version string, f facts.Fact[facts.StartCheck]) []string {
-		found, _ := need(l.about(n), "whether "+n.Name()+" would start with Kafka "+version, f, "Allow migrator to run commands on the node, or set verify: false in the `software` entry.")
+		const how = "Allow migrator to see the node's process and to run commands as its user, or set verify: false in the `software` entry."
+		what := "whether " + n.Name() + " would start with Kafka " + version
+		found, _ := need(l.about(n), what, f, how)
+		switch {
+		case n.Role == cluster.Controller && !l.s.Snapshot.API[n.ID].Known(): // it is checked once it runs
+		case found.NotRun != "":
+			l.about(n).unsure(what+": "+found.NotRun, how)
+		case found.InImage:
+			// This would never become known, and an operator can override only a known fault.
+			return append(found.Problems(), "its Java and JARs are in an image, which migrator cannot check: try the image on a staging cluster, and override this finding with --accept")
+		}
 		if l.javaMustWait() {
 			return found.Faults
 		}

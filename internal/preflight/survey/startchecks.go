@@ -90,7 +90,7 @@ func (c *checkedStarts) check(ctx context.Context, r startcheck.Request, pid str
 	last := c.results[key]
 	c.mu.Unlock()
 	if found, ok := last.result.Get(); ok && last.inputs == inputs {
-		if age := now.Sub(last.result.Begun()); age < reuseFaulty || age < reuseClean && len(found.Faults) == 0 {
+		if age := now.Sub(last.result.Begun()); age < reuseFaulty || age < reuseClean && len(found.Faults) == 0 && found.NotRun == "" {
 			return last.result
 		}
 	}

@@ -186,7 +186,7 @@ func (p *probe) run(ctx context.Context, host remote.Node, out facts.StartCheck)
 	ctx, cancel := context.WithTimeout(ctx, probeLimit)
 	defer cancel()
 	if strings.Contains(p.java+p.jaas+strings.Join(p.classPath, ""), "\n") {
-		out.Skipped = "its command line contains a line break"
+		out.NotRun = "its command line contains a line break"
 		return out, nil
 	}
 	prefixes, err := noderead.AsProcessUser(ctx, host, nil, p.pid)
@@ -203,7 +203,7 @@ func (p *probe) run(ctx context.Context, host remote.Node, out facts.StartCheck)
 			return p.interpret(answer, out), nil
 		}
 	}
-	out.Skipped = "migrator cannot run commands as the user of its process"
+	out.NotRun = "migrator cannot run commands as the user of its process"
 	return out, nil
 }
 
@@ -232,7 +232,7 @@ func (p *probe) interpret(answer string, out facts.StartCheck) facts.StartCheck 
 		}
 	}
 	if !ended {
-		out.Skipped = fmt.Sprintf("the check printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(answer))))
+		out.NotRun = fmt.Sprintf("the check printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(answer))))
 	}
 	return out
 }

@@ -67,7 +67,7 @@ func TestRuleFaults_AcceptAnAllowedURL(t *testing.T) {
 
 func TestInterpret_AProbeThatDoesNotEndProvesNothing(t *testing.T) {
 	p := probe{oldestJava: 17}
-	if got := p.interpret("java\t17\nKilled\n", facts.StartCheck{}); !strings.Contains(got.Skipped, "Killed") {
+	if got := p.interpret("java\t17\nKilled\n", facts.StartCheck{}); !strings.Contains(got.NotRun, "Killed") {
 		t.Errorf("%+v", got)
 	}
 }

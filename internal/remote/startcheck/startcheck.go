@@ -55,7 +55,7 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 	case r.Software.Unverified:
 		return facts.StartCheck{Skipped: "verify: false is set"}, nil
 	case !linked && !sameHost(r):
-		return facts.StartCheck{Skipped: "its Java and JARs are in an image"}, nil
+		return facts.StartCheck{InImage: true}, nil
 	case linked:
 		faults, err := checkLink(ctx, host, link, r.Software.Version)
 		if err != nil || len(faults) > 0 {
@@ -75,7 +75,7 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 	}
 	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.StartedWith()) })
 	if own < 0 {
-		out.Skipped = "its process is not running, or is not visible"
+		out.NotRun = "its process is not running, or is not visible"
 		return out, nil
 	}
 	return checkProcess(ctx, host, r, jvms[own], out)
