@@ -30,6 +30,7 @@ needs no password. Keys, ports and jump hosts are taken from ~/.ssh/config.
 
 With --namespace, init finds the brokers' StatefulSet through kubectl, and also generates
 controllers.yaml, a manifest for the controllers. Run it where the pods can be reached.
+Keystores that the chart builds in an init container are copied next to these files.
 
 Missing values are marked "# FILL IN:", and proposed values "# CHECK:".
 
@@ -142,10 +143,25 @@ func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster,
 		return c, err
 	}
 	a.connect = cmp.Or(a.connect, pods.Connect)
-	if c, err = a.discover(ctx, pods.Kafka); err != nil {
+	dir, err := filepath.Abs(filepath.Dir(a.out))
+	if err != nil {
+		return c, err
+	}
+	copies, err := writeStores(dir, pods.Stores())
+	defer func() {
+		for _, file := range copies {
+			if err != nil { // do not leave private keys behind
+				_ = os.Remove(file)
+			}
+		}
+	}()
+	if err != nil {
+		return c, err
+	}
+	if c, err = a.discover(ctx, pods.Kafka(dir)); err != nil {
 		return c, fmt.Errorf("%w. Run init in a pod of the namespace, or pass an address that works here with --zookeeper", err)
 	}
-	return c, pods.Describe(ctx, &c)
+	return c, pods.Describe(ctx, &c, a.login == "")
 }
 
 // discover uses the credentials and addresses in kafka unless the command line has others.
@@ -216,10 +232,16 @@ func writeDraft(stdout io.Writer, out string, c draft.Cluster) error {
 	if err == nil && c.WeakerQuorum() {
 		_, err = fmt.Fprintln(stdout, "WARNING: the brokers require TLS or SASL, but the proposed controller listener is PLAINTEXT, so anyone who can reach it can change the cluster's metadata. To secure it, see secured.md in the manual.")
 	}
+	if err == nil && c.UnencryptedQuorum() {
+		_, err = fmt.Fprintln(stdout, "WARNING: the brokers use TLS, but the proposed controller listener is SASL_PLAINTEXT, so metadata and passwords would be sent unencrypted. To use TLS there, see kubernetes.md in the manual.")
+	}
 	if err != nil {
 		return err
 	}
 	if err := writeUnit(stdout, filepath.Dir(out), c); err != nil {
+		return err
+	}
+	if _, err := io.WriteString(stdout, storesAdvice(filepath.Dir(out), c.Pods)); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(stdout, "Next, run: migrator preflight %s --config %s\n", c.Name, out)

@@ -75,9 +75,11 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/migrator}
             - {name: config, mountPath: /etc/migrator, readOnly: true}
+            - {name: tls, mountPath: /etc/migrator-tls, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: config, configMap: {name: migrator, optional: true}}
+        - {name: tls, secret: {secretName: migrator-tls, optional: true, defaultMode: 0440}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata: {name: data}

@@ -1,6 +1,7 @@
 package configgen
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -127,4 +128,11 @@ func bootstrapServers(nodes []cluster.Node) string {
 		items = append(items, HostPort(n))
 	}
 	return strings.Join(items, ",")
+}
+
+// ListenerProtocol is the security protocol of a listener, or empty if the configs have none for it.
+func ListenerProtocol(configs map[string]string, listener string) string {
+	m, _ := parseMap(cmp.Or(strings.TrimSpace(configs["listener.security.protocol.map"]), defaultMap)) // Kafka rejects such a map too
+	protocol, _ := m.protocol(strings.TrimSpace(listener))
+	return strings.ToUpper(protocol)
 }

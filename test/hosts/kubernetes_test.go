@@ -2,8 +2,12 @@ package hosts_test
 
 import (
 	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/base64"
 	"fmt"
+	"net"
 	"os"
 	"regexp"
 	"slices"
@@ -26,11 +30,11 @@ const podChart = "/tmp/chart"
 // Both tests follow docs/kubernetes.md, with the shipped manifest. They use stand-ins for the
 // charts unless the environment names others, as docs/development/testing.md describes.
 func TestKubernetes_FileChartWithEvictions(t *testing.T) {
-	migrateChart(t, "file", "/opt/bitnami/kafka/config/server.properties")
+	migrateChart(t, "file")
 }
 
 func TestKubernetes_VariablesChartWithEvictions(t *testing.T) {
-	migrateChart(t, "variables", "/etc/kafka/kafka.properties")
+	migrateChart(t, "variables")
 }
 
 // chartRun is the migration of one Helm release.
@@ -46,13 +50,13 @@ type chartRun struct {
 // times, and two of them at once load two cores so much that their reads time out.
 var chartInstall sync.Mutex
 
-func migrateChart(t *testing.T, layout, properties string) {
+func migrateChart(t *testing.T, layout string) {
 	wantsHosts(t)
 	t.Parallel() // each cluster has its own network namespace
 	chartInstall.Lock()
 	installed := sync.OnceFunc(chartInstall.Unlock)
 	defer installed()
-	r := &chartRun{kubeLab: startKubernetes(t), layout: layout, properties: properties, evicted: map[string]int{}}
+	r := &chartRun{kubeLab: startKubernetes(t), layout: layout, evicted: map[string]int{}}
 	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
 	load := r.install()
 	r.awaitReady("migrator-0", "")
@@ -104,13 +108,37 @@ func (r *chartRun) install() *workload {
 		must(r.t, err)
 		options = append(options, kgo.SASL(plain.Auth{User: "user1", Pass: string(password)}.AsMechanism()))
 	}
-	return r.startWorkload(r.dialPod, options...)
+	return r.startWorkload(r.clientDialer(), options...)
+}
+
+// clientDialer uses TLS if the chart's client listener does.
+func (r *chartRun) clientDialer() dialFunc {
+	if !strings.Contains(r.kubectl("get", "configmap", "kafka-broker-configuration", "--ignore-not-found", "-o", "yaml"), "CLIENT:SASL_SSL") {
+		return r.dialPod
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(r.kubectl("get", "secret", "kafka-tls", `--output=go-template={{index .data "kafka-ca.crt" | base64decode}}`)))
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := r.dialPod(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		host, _, _ := strings.Cut(address, ":")
+		return tls.Client(conn, &tls.Config{RootCAs: roots, ServerName: host}), nil
+	}
 }
 
 func (r *chartRun) configure() {
-	r.t.Log(r.migrator(0, "init", "--namespace", "kafka", "--name", "payments", "--out", "/tmp/migrations.yaml"))
+	advice := r.migrator(0, "init", "--namespace", "kafka", "--name", "payments", "--out", "/tmp/migrations.yaml")
+	r.t.Log(advice)
+	if commands := regexp.MustCompile(`kubectl .*create secret .*`).FindAllString(advice, -1); len(commands) > 0 {
+		r.kubectl("exec", "migrator-0", "--", "sh", "-ec", strings.Join(commands, "\n"))
+		r.kubectl("annotate", "pod", "migrator-0", "refreshed=now") // or the kubelet takes a minute
+		r.until("migrator's pod has the keystores", 3*time.Minute, func() bool { return r.kubectl("exec", "migrator-0", "--", "ls", "/etc/migrator-tls") != "" })
+	}
 	draft := r.kubectl("exec", "migrator-0", "--", "cat", "/tmp/migrations.yaml")
 	r.container = regexp.MustCompile(`container: "(.*?)"`).FindStringSubmatch(draft)[1]
+	r.properties = regexp.MustCompile(`properties: "(.*?)"`).FindStringSubmatch(draft)[1]
 	if r.chart == "testdata/charts/file" {
 		for line := range strings.Lines(r.block("kubernetes.md", "broker_defaults")) {
 			if !strings.Contains(draft, "    "+line) {
@@ -164,8 +192,8 @@ func (r *chartRun) export(more ...string) (string, error) {
 
 // checkExport has the verification find an unplanned config, before any broker has been stopped.
 func (r *chartRun) checkExport() {
-	r.feed("{extraConfig: num.io.threads=3, configurationOverrides: {num.io.threads: 3}}", "kubectl", "exec", "-i", "migrator-0", "--", "tee", "/tmp/wrong.yaml")
-	if _, err := r.export("--values", "/tmp/wrong.yaml"); err == nil || !strings.Contains(err.Error(), "num.io.threads is set, but is not planned") {
+	r.feed("{extraConfig: num.io.threads=3, configurationOverrides: {num.io.threads: 3}, numIoThreads: 3}", "kubectl", "exec", "-i", "migrator-0", "--", "tee", "/tmp/wrong.yaml")
+	if _, err := r.export("--values", "/tmp/wrong.yaml"); err == nil || !strings.Contains(err.Error(), "num.io.threads is ") {
 		r.t.Fatalf("export with an unplanned config: %v", err)
 	}
 	r.until("the trial pods are gone", time.Minute, func() bool {

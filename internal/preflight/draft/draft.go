@@ -104,7 +104,11 @@ func quorum(line func(string, ...any), c Cluster) {
 	line("      mode: static")
 	line("      # Use a listener name that no broker has. Protocols: PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL.")
 	if c.Pods != nil && c.Pods.Quorum != nil {
-		line("      listener: {name: %s, protocol: SASL_PLAINTEXT, port: %d}", name, port)
+		note := ""
+		if c.UnencryptedQuorum() {
+			note = "  # " + Check + " SASL_SSL needs a certificate with the controllers' names; see kubernetes.md in the manual"
+		}
+		line("      listener: {name: %s, protocol: SASL_PLAINTEXT, port: %d}%s", name, port, note)
 		line("      sasl: %s", sasl(c.Pods.Quorum.SASL))
 		return
 	}
@@ -122,6 +126,11 @@ func (c Cluster) secured() bool {
 
 // WeakerQuorum reports whether the draft proposes a PLAINTEXT controller listener for secured brokers.
 func (c Cluster) WeakerQuorum() bool { return c.secured() && (c.Pods == nil || c.Pods.Quorum == nil) }
+
+// UnencryptedQuorum reports whether the draft proposes SASL without TLS for the controllers of brokers that use TLS.
+func (c Cluster) UnencryptedQuorum() bool {
+	return c.Pods != nil && c.Pods.Quorum != nil && c.Kafka.TLS != nil
+}
 
 // FreeListener is a listener for controllers that collides with no broker's,
 // by name or by port, so that a controller may share a broker's host.

@@ -15,6 +15,9 @@ type Pods struct {
 	Storage     string           // kafka-storage in their image
 	Controllers ControllerSet
 	Quorum      *QuorumLogin // nil: the controller listener is PLAINTEXT
+	// Stores are the file names of the keystores that init has copied.
+	Stores    []string
+	OwnSecret string // from which migrator gets them; empty if it reads the copies
 }
 
 // QuorumLogin is the SASL/PLAIN user with which migrator and all nodes log in to the controllers.
@@ -28,6 +31,7 @@ type ControllerSet struct {
 	Name, Container, LogDir string
 	Files                   []string // the properties file of each pod
 	Manifest                string
+	StoresSecret            string // from which they get the keystores
 }
 
 // podAccess is the keys of `access` that all pods of a set share.

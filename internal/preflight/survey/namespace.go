@@ -21,10 +21,9 @@ import (
 // Namespace is the brokers that were found in a StatefulSet.
 type Namespace struct {
 	Connect string // their zookeeper.connect
-	// Kafka is how to log in to the brokers with the chart's own credentials; zero if it has none.
-	Kafka   config.Kafka
 	set     kube.Set
 	login   chartLogin
+	stores  []kube.Store
 	brokers []podBroker
 }
 
@@ -111,14 +110,15 @@ func (n Namespace) complete(ctx context.Context) (Namespace, error) {
 	return n, n.findLogin(ctx, pod.Kube(), configs)
 }
 
-// Describe adds the pods and the controllers' manifest to a cluster that was discovered through ZooKeeper.
-func (n Namespace) Describe(ctx context.Context, c *draft.Cluster) error {
+// Describe adds the pods and the controllers' manifest to a cluster that was discovered through
+// ZooKeeper. ownLogin says that this was done with the chart's credentials.
+func (n Namespace) Describe(ctx context.Context, c *draft.Cluster, ownLogin bool) error {
 	first := n.brokers[0]
 	if first.node.Starter == "" || first.node.Storage == "" {
 		return fmt.Errorf("kafka-server-start and kafka-storage were not found next to Kafka's JARs in %s, and the controllers need both", first.access.Name)
 	}
 	pods := &draft.Pods{Access: first.access, Names: map[int32]string{}, Storage: first.node.Storage}
-	n.describeLogin(c, pods)
+	n.describeLogin(c, pods, ownLogin)
 	for i, b := range c.Brokers {
 		at := slices.IndexFunc(n.brokers, func(p podBroker) bool { return p.id == b.ID && (p.cluster == "" || p.cluster == c.ID) })
 		if at < 0 {
@@ -137,12 +137,13 @@ func (n Namespace) Describe(ctx context.Context, c *draft.Cluster) error {
 	}
 	const replicas = 3
 	set := draft.ControllerSet{Name: strings.TrimSuffix(n.set.Name, "-broker") + "-kraft", Container: kube.ControllerContainer, LogDir: kube.ControllerLogDir}
+	set.StoresSecret = kube.StoresSecret(set.Name)
 	for i := range replicas {
 		set.Files = append(set.Files, kube.ControllerFile(fmt.Sprintf("%s-%d", set.Name, i)))
 	}
 	_, port := draft.FreeListener(*c)
 	var err error
-	set.Manifest, err = remote.NewPod(first.access, nil).Kube().ControllerManifest(ctx, kube.Controllers{Name: set.Name, Replicas: replicas, Port: port, StartScript: first.node.Starter})
+	set.Manifest, err = remote.NewPod(first.access, nil).Kube().ControllerManifest(ctx, kube.Controllers{Name: set.Name, Replicas: replicas, Port: port, StartScript: first.node.Starter, Stores: n.stores})
 	pods.Controllers, c.Pods = set, pods
 	return err
 }

@@ -15,6 +15,7 @@ type Controllers struct {
 	Replicas    int
 	Port        int
 	StartScript string // kafka-server-start in the brokers' image
+	Stores      []Store
 }
 
 // What migrations.yaml must say about the generated controllers.
@@ -99,6 +100,12 @@ func controllerPod(w workload, c Controllers, labels object) object {
 				volumes = append(volumes, v)
 			}
 		}
+	}
+	for _, s := range c.Stores {
+		main.VolumeMounts = append(main.VolumeMounts, mount{Name: "keystores", MountPath: s.Path, SubPath: s.Key(), ReadOnly: true})
+	}
+	if len(c.Stores) > 0 {
+		volumes = append(volumes, volume{"name": "keystores", "secret": object{"secretName": StoresSecret(c.Name)}})
 	}
 	first := initContainer(main, "")
 	first.Env = main.Env // the format command runs in it

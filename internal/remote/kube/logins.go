@@ -5,44 +5,61 @@ import (
 	"slices"
 )
 
+// SecretKey is one value in a Secret.
+type SecretKey struct{ Secret, Key string }
+
 // Login is a user whose password is in a Secret.
-type Login struct{ User, Secret, Key string }
+type Login struct {
+	User     string
+	Password SecretKey
+}
 
-// Logins are the users that Bitnami's chart has created. A zero Login does not exist.
-type Logins struct{ InterBroker, Controller Login }
+// Credentials are those that Bitnami's chart has created. A zero field does not exist.
+type Credentials struct {
+	InterBroker, Controller                           Login
+	KeystorePassword, TruststorePassword, KeyPassword SecretKey
+}
 
-// Logins finds the credentials of a broker that uses SASL.
-func (n *Node) Logins(ctx context.Context) (Logins, error) {
+// Credentials finds the users and keystore passwords of a broker.
+func (n *Node) Credentials(ctx context.Context) (Credentials, error) {
 	w, err := n.workload(ctx)
 	if err != nil {
-		return Logins{}, err
+		return Credentials{}, err
 	}
-	var out Logins
-	for _, c := range slices.Concat(w.spec().InitContainers, []container{w.main}) {
-		user, password := c.variable("KAFKA_INTER_BROKER_USER"), c.variable("KAFKA_INTER_BROKER_PASSWORD")
-		if user < 0 || password < 0 {
-			continue
-		}
-		from, _ := c.Env[password]["valueFrom"].(object)
-		ref, _ := from["secretKeyRef"].(object)
-		var l Login
-		l.User, _ = c.Env[user]["value"].(string)
-		l.Secret, _ = ref["name"].(string)
-		if l.Key, _ = ref["key"].(string); l.User != "" && l.Key != "" {
-			out.InterBroker = l
-		}
-	}
-	if out.InterBroker.Secret == "" {
+	out := Credentials{KeystorePassword: w.secretOf("KAFKA_TLS_KEYSTORE_PASSWORD"), TruststorePassword: w.secretOf("KAFKA_TLS_TRUSTSTORE_PASSWORD"),
+		KeyPassword: w.secretOf("KAFKA_TLS_PEM_KEY_PASSWORD")}
+	user, _ := w.definition("KAFKA_INTER_BROKER_USER")["value"].(string)
+	password := w.secretOf("KAFKA_INTER_BROKER_PASSWORD")
+	if user == "" || password.Key == "" {
 		return out, nil
 	}
+	out.InterBroker = Login{user, password}
 	// The chart generates this password in ZooKeeper mode too, and uses it once kraft.enabled is set.
-	controller := Login{"controller_user", out.InterBroker.Secret, "controller-password"}
+	password.Key = "controller-password"
 	var s secret
-	if err := n.api.get(ctx, n.core("secrets", controller.Secret), &s); err != nil {
+	if err := n.api.get(ctx, n.core("secrets", password.Secret), &s); err != nil {
 		return out, err
 	}
-	if len(s.Data[controller.Key]) > 0 {
-		out.Controller = controller
+	if len(s.Data[password.Key]) > 0 {
+		out.Controller = Login{"controller_user", password}
 	}
 	return out, nil
+}
+
+// definition is a variable of the Kafka container or of an init container, or nil.
+func (w workload) definition(name string) object {
+	for _, c := range slices.Concat([]container{w.main}, w.spec().InitContainers) {
+		if at := c.variable(name); at >= 0 {
+			return c.Env[at]
+		}
+	}
+	return nil
+}
+
+func (w workload) secretOf(variable string) (out SecretKey) {
+	from, _ := w.definition(variable)["valueFrom"].(object)
+	ref, _ := from["secretKeyRef"].(object)
+	out.Secret, _ = ref["name"].(string)
+	out.Key, _ = ref["key"].(string)
+	return out
 }

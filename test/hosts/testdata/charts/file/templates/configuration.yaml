@@ -1,5 +1,5 @@
-# Stands in for Bitnami's chart 24 to 31 with its default SASL users. The switches decide the
-# file, the init script and the variables.
+# Stands in for Bitnami's chart 24 to 31 with its default SASL users, and with TLS between the
+# brokers. The switches decide the file, the init script and the variables.
 {{- if and .Values.kraft.enabled .Values.zookeeper.enabled (not .Values.controller.zookeeperMigrationMode) }}
 {{- fail "KRaft and ZooKeeper are both enabled without migration mode" }}
 {{- end }}
@@ -14,9 +14,14 @@ data:
     # Listeners
     listeners=CLIENT://:9092,INTERNAL://:9094
     listener.security.protocol.map=CLIENT:SASL_PLAINTEXT,{{ if .Values.kraft.enabled }}{{ $controller.name }}:{{ $controller.protocol }},{{ end }}\
-      INTERNAL:SASL_PLAINTEXT
+      INTERNAL:SASL_SSL
     advertised.listeners=CLIENT://@address@:9092,INTERNAL://@address@:9094
     inter.broker.listener.name=INTERNAL
+    ssl.keystore.type=PKCS12
+    ssl.keystore.location=/opt/bitnami/kafka/config/certs/keystore.p12
+    ssl.keystore.password=@keystore@
+    ssl.truststore.type=PEM
+    ssl.truststore.location=/opt/bitnami/kafka/config/certs/ca.pem
     sasl.enabled.mechanisms=PLAIN
     sasl.mechanism.inter.broker.protocol=PLAIN
     listener.name.client.plain.sasl.jaas.config={{ $plain }} user_user1="@client@";
@@ -42,8 +47,19 @@ apiVersion: v1
 kind: Secret
 metadata: {name: kafka-user-passwords}
 data:
-  {{- range list "client-passwords" "inter-broker-password" "controller-password" }}
+  {{- range list "client-passwords" "inter-broker-password" "controller-password" "keystore-password" }}
   {{ . }}: {{ get $present . | default (randAlphaNum 16 | b64enc) }}
+  {{- end }}
+---
+{{- $issued := (lookup "v1" "Secret" .Release.Namespace "kafka-tls").data | default dict }}
+{{- $ca := genCA "kafka-ca" 365 }}
+{{- $certificate := genSignedCert "kafka" nil (list "*.kafka-broker-headless.kafka.svc.cluster.local") 365 $ca }}
+apiVersion: v1
+kind: Secret
+metadata: {name: kafka-tls}
+data:
+  {{- range $name, $pem := dict "ca.pem" $ca.Cert "kafka.crt" $certificate.Cert "kafka.key" $certificate.Key }}
+  {{ $name }}: {{ get $issued $name | default (b64enc $pem) }}
   {{- end }}
 {{- if .Values.kraft.enabled }}
 ---

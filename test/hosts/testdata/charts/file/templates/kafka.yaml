@@ -28,17 +28,22 @@ spec:
             - {name: KAFKA_INTER_BROKER_PASSWORD, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: inter-broker-password}}}
             - {name: KAFKA_CONTROLLER_PASSWORD, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: controller-password}}}
             - {name: KAFKA_CLIENT_PASSWORDS, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: client-passwords}}}
+            - {name: KAFKA_TLS_KEYSTORE_PASSWORD, valueFrom: {secretKeyRef: {name: kafka-user-passwords, key: keystore-password}}}
           command:
             - sh
             - -ec
             - |
+              openssl pkcs12 -export -in /secrets/kafka.crt -inkey /secrets/kafka.key -passout env:KAFKA_TLS_KEYSTORE_PASSWORD -out /certs/keystore.p12
+              cat /secrets/ca.pem > /certs/ca.pem
               sed -e "s/@address@/$MY_POD_NAME.kafka-broker-headless.kafka.svc.cluster.local/g" -e "s/@client@/$KAFKA_CLIENT_PASSWORDS/g" \
+                -e "s/@keystore@/$KAFKA_TLS_KEYSTORE_PASSWORD/g" \
                 -e "s/@broker@/$KAFKA_INTER_BROKER_PASSWORD/g" -e "s/@controller@/$KAFKA_CONTROLLER_PASSWORD/g" /configmaps/server.properties > /config/server.properties
               printf '\n{{ ternary "node" "broker" .Values.kraft.enabled }}.id=10%s\n' "${MY_POD_NAME##*-}" >> /config/server.properties
           volumeMounts:
             - {name: configmaps, mountPath: /configmaps}
             - {name: config, mountPath: /config}
             - {name: secrets, mountPath: /secrets}
+            - {name: certs, mountPath: /certs}
       containers:
         - name: kafka
           image: kafka-mounted:1
@@ -55,11 +60,13 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /bitnami/kafka}
             - {name: config, mountPath: /opt/bitnami/kafka/config/server.properties, subPath: server.properties}
+            - {name: certs, mountPath: /opt/bitnami/kafka/config/certs, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: configmaps, configMap: {name: kafka-broker-configuration}}
-        - {name: secrets, projected: {sources: [{secret: {name: kafka-user-passwords}}, {serviceAccountToken: {path: token}}]}}
+        - {name: secrets, projected: {sources: [{secret: {name: kafka-tls}}, {serviceAccountToken: {path: token}}]}}
         - {name: config, emptyDir: {}}
+        - {name: certs, emptyDir: {}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata: {name: data}
