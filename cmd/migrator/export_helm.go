@@ -21,6 +21,11 @@ import (
 func exportHelm(cmd *cobra.Command, s dryrun.Seen, m config.Migration, files map[int32][]byte, upgrade kube.Upgrade) error {
 	brokers := slices.DeleteFunc(slices.Clone(m.Nodes), func(n config.Node) bool { return n.Role != cluster.Broker })
 	var err error
+	for i, file := range upgrade.Files {
+		if upgrade.Files[i], err = pathArgument(file); err != nil {
+			return err
+		}
+	}
 	if upgrade.Values, err = helmValues(cmd.Context(), s, brokers, files); err != nil {
 		return err
 	}
@@ -57,6 +62,9 @@ func helmValues(ctx context.Context, s dryrun.Seen, brokers []config.Node, files
 		if chart, err = remote.NewPod(n.Access.Pod, nil).Kube().Chart(ctx); err != nil {
 			return "", err
 		}
+		if chart.Layout == kube.InitFile && chart.Prefix != configgen.BitnamiPrefix {
+			return "", usagef("--format helm supports Bitnami's chart and cp-helm-charts, but the StatefulSet of %s is from another chart: use --format json", n.Name())
+		}
 		if originals[n.ID] = chart.Original; chart.Original == nil {
 			now, _ := s.Snapshot.Files[n.ID].Get()
 			originals[n.ID] = now.Content
@@ -66,10 +74,19 @@ func helmValues(ctx context.Context, s dryrun.Seen, brokers []config.Node, files
 	delta, err := handover.CommonDelta(originals, files)
 	if err == nil {
 		final, _ := configgen.Values(files[brokers[0].ID]) // CommonDelta has parsed it
-		values, err = handover.Helm(handover.Chart{File: chart.Layout == kube.InitFile, Prefix: chart.Prefix}, s.ClusterID, final, delta)
+		values, err = handover.Helm(handover.Chart{File: chart.Layout == kube.InitFile, Prefix: chart.Prefix, FirstID: firstID(brokers)}, s.ClusterID, final, delta)
 	}
 	if err != nil {
 		return "", &answered{code: exitRefused, text: err.Error()}
 	}
 	return values, nil
+}
+
+// firstID is the broker ID of the pod with the ordinal 0, or -1 if the IDs do not follow the ordinals.
+func firstID(brokers []config.Node) int32 {
+	offset := func(n config.Node) int32 { return n.ID - int32(n.Access.Pod.Ordinal()) }
+	if slices.ContainsFunc(brokers, func(n config.Node) bool { return offset(n) != offset(brokers[0]) }) {
+		return -1
+	}
+	return offset(brokers[0])
 }

@@ -38,7 +38,7 @@ controller.quorum.voters=9@c:9093
 listener.security.protocol.map=A:SSL, CTRL:SASL_SSL
 sasl.mechanism.controller.protocol=PLAIN
 listener.name.ctrl.plain.sasl.jaas.config=M required username="node" password="hunter2";
-listener.name.a_b.ssl.client.auth=none
+listener.name.sasl_ssl.ssl.client.auth=none
 ssl.key.password=hunter2
 `
 	before := map[int32][]byte{1: []byte(original + "broker.id=1"), 2: []byte(original + "broker.id=2")}
@@ -50,8 +50,9 @@ ssl.key.password=hunter2
 	configs, _ := configgen.Values(after[1])
 	for chart, wants := range map[Chart][]string{
 		{File: true}: {"kraft:\n  enabled: true\n  clusterId: \"the-id\"\n  controllerQuorumVoters: \"9@c:9093\"\n", `controller: {name: "CTRL", protocol: "SASL_SSL"}`,
-			`controller: {user: "node"}`, "keys:\n#   listener.name.a_b.ssl.client.auth=none\n"},
-		{Prefix: configgen.ConfluentPrefix}: {`"listener.security.protocol.map": "A:SSL, CTRL:SASL_SSL"`, `"listener.name.a__b.ssl.client.auth": "none"`, "customEnv: &variables\n  CLUSTER_ID: \"the-id\"\n#"},
+			`controller: {user: "node"}`, "keys:\n#   listener.name.sasl_ssl.ssl.client.auth=none\n"},
+		{Prefix: configgen.BitnamiPrefix, FirstID: 7}: {`listenerSecurityProtocolMap: "A:SSL, CTRL:SASL_SSL"`, `KAFKA_NODE_ID_COMMAND, value: "expr 7 + `, `{name: KAFKA_ZOOKEEPER_CONNECT, value: ""}`},
+		{Prefix: configgen.ConfluentPrefix}:           {`"listener.security.protocol.map": "A:SSL, CTRL:SASL_SSL"`, `"listener.name.sasl__ssl.ssl.client.auth": "none"`, "customEnv: &variables\n  CLUSTER_ID: \"the-id\"\n#"},
 	} {
 		got, err := Helm(chart, "the-id", configs, d)
 		for _, want := range append(wants, `Remove "inter.broker.protocol.version"`, `secret config "ssl.key.password"`) {
