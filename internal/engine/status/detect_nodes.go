@@ -172,6 +172,11 @@ func describeNodes(in *Input, ids []int32) Problem {
 		return p.askingForReplacement(in, n.ID)
 	case len(ids) == 1 && stuck(in, n.Node) && in.State.Blocked.Gate == "":
 		return p.running("Fix the cause that the server log of "+names+" shows: %s. `migrator retry` then starts it.", logsAct(in, n.ID))
+	case n.Access.IsPod():
+		pod := n.Access.Pod
+		p.Action = "If the pod of " + n.Name() + " stays in Init, start it with `" + n.Access.Typed(n.Commands.Start, shellquote.Join) + "`."
+		p.Command = &Act{Verb: "copy", Label: "Show why " + n.Name() + " exited", CLI: shellquote.Join(pod.Kubectl("logs", pod.Name, "-c", pod.Container, "--previous"))}
+		p.Action += " If its container keeps restarting, `" + p.Command.CLI + "` shows why."
 	case len(n.Commands.Start) > 0:
 		p.Command = &Act{Verb: "copy", Label: "Start " + n.Name(), CLI: sanitize.Cause(shellquote.Join(n.Commands.Start)), Host: n.Host}
 		p.Action += humanize.Plural(len(ids), "", " For "+n.Name()+", run `"+p.Command.CLI+"` on "+n.Host+".")

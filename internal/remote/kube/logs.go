@@ -7,8 +7,9 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"regexp"
 	"time"
+
+	"migrator/internal/base/sanitize"
 )
 
 // logStream is the output of the Kafka container and of its successors.
@@ -136,8 +137,5 @@ func (n *Node) lastLines(ctx context.Context, container, options string) (string
 	}
 	defer body.Close()
 	data, err := io.ReadAll(io.LimitReader(body, maxResponse))
-	return colors.ReplaceAllString(string(data), ""), err
+	return sanitize.WithoutColors(string(data)), err
 }
-
-// colors are the escape sequences in the output of Bitnami's scripts.
-var colors = regexp.MustCompile(`\x1b\[[0-9;]*m`)

@@ -119,7 +119,7 @@ type containerStatus struct {
 
 type containerState struct {
 	Running    *struct{}
-	Waiting    *struct{ Reason, Message string }
+	Waiting    *struct{ Message string }
 	Terminated *struct{ ExitCode int }
 }
 

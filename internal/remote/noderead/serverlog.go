@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/remote"
@@ -71,18 +72,17 @@ func managerLog(ctx context.Context, host remote.Node, n config.Node, running bo
 		return ServerLog{Source: source, Text: text, Running: running}, err
 	}
 	var argv []string
+	var ended string
+	var err error
 	if unit, ok := n.Unit(); ok {
 		// -b: a failure from before the last boot says nothing about this one.
 		argv = []string{"journalctl", "-u", unit, "-b", "-o", "cat", "--no-pager", "-n", "2000"}
 		if running {
 			argv = append(argv, "--since=-60s")
 		}
-	} else if manager, ok := n.Manager(); ok && manager.Kind == "docker" {
-		if argv = manager.Command("logs", "--tail=2000"); running {
-			argv = append(argv, "--since=60s")
-		}
-		argv = append(argv, manager.Unit)
-	} else {
+	} else if argv, ended, err = containerLog(ctx, host, n, running); err != nil {
+		return ServerLog{}, err
+	} else if argv == nil {
 		return ServerLog{}, errors.New("`logs` in migrations.yaml names no log file")
 	}
 	res, err := host.Run(ctx, argv)
@@ -90,5 +90,5 @@ func managerLog(ctx context.Context, host remote.Node, n config.Node, running bo
 		return ServerLog{}, fmt.Errorf("`%s` failed", strings.Join(argv, " "))
 	}
 	// Standard error has no times, so it comes first and counts only if Kafka logged nothing itself.
-	return ServerLog{Source: "`" + strings.Join(argv, " ") + "`", Text: res.Stderr + "\n" + res.Stdout, Running: running}, nil
+	return ServerLog{Source: "`" + strings.Join(argv, " ") + "`" + ended, Text: sanitize.WithoutColors(res.Stderr + "\n" + res.Stdout), Running: running}, nil
 }
