@@ -23,23 +23,28 @@ var (
 	// Separators are single, because two in a row would be read as another separator.
 	confluentKey = regexp.MustCompile(`^[a-z0-9]+([._-][a-z0-9]+)*$`)
 	bitnamiKey   = regexp.MustCompile(`^[a-z0-9]+(\.[a-z0-9]+)*$`)
+
+	bitnamiDots        = strings.NewReplacer("sasl_ssl", "sasl.ssl", "sasl_plaintext", "sasl.plaintext")
+	bitnamiUnderscores = strings.NewReplacer("sasl.ssl", "sasl_ssl", "sasl.plaintext", "sasl_plaintext")
 )
 
-// VariableName is the variable that an image turns into the key. Bitnami's image can spell only dots.
+// VariableName is the variable that an image turns into the key. Bitnami's image can spell only dots,
+// and the listener names SASL_SSL and SASL_PLAINTEXT.
 func VariableName(prefix, key string) (string, error) {
-	spellable := confluentKey
+	spelled, spellable := key, confluentKey.MatchString(key)
 	if prefix == BitnamiPrefix {
-		spellable = bitnamiKey
+		spelled = bitnamiDots.Replace(key)
+		spellable = bitnamiKey.MatchString(spelled) && bitnamiUnderscores.Replace(spelled) == key
 	}
 	switch {
 	case key == clientSocket && prefix == BitnamiPrefix:
 		return prefix + "ZOOKEEPER_CLIENTCNXNSOCKET", nil
 	case key == clientSocket:
 		return prefix + "ZOOKEEPER_CLIENT_CNXN_SOCKET", nil
-	case !spellable.MatchString(key):
+	case !spellable:
 		return "", fmt.Errorf("the config %s cannot be written as a %s variable", bounded(key), prefix)
 	}
-	return prefix + strings.ToUpper(strings.NewReplacer(".", "_", "_", "__", "-", "___").Replace(key)), nil
+	return prefix + strings.ToUpper(strings.NewReplacer(".", "_", "_", "__", "-", "___").Replace(spelled)), nil
 }
 
 // variableKey is the inverse of VariableName. ok is false for a variable that is not a config.
@@ -49,6 +54,9 @@ func variableKey(prefix, name string) (key string, ok bool) {
 	}
 	rest, ok := strings.CutPrefix(name, prefix)
 	key = strings.ToLower(strings.NewReplacer("___", "-", "__", "_", "_", ".").Replace(rest))
+	if prefix == BitnamiPrefix {
+		key = bitnamiUnderscores.Replace(key)
+	}
 	return key, ok && !slices.Contains(variablesOfImages(), key)
 }
 
@@ -97,14 +105,24 @@ func VariablesFor(env map[string]string, prefix, clusterID string, before, after
 		return Delta{}, err
 	}
 	configs := Delta{Set: maps.Clone(wanted)}
+	// A key that cannot be a variable is one that the image generates. That is enough unless it must change.
+	maps.DeleteFunc(configs.Set, func(key, value string) bool {
+		_, unspellable := VariableName(prefix, key)
+		old, wasSet := was[key]
+		return unspellable != nil && (wasSet && old == value || len(was) == 0 && prefix == BitnamiPrefix && strings.HasSuffix(key, ".sasl.jaas.config"))
+	})
 	var removed []string
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		key, isConfig := variableKey(prefix, name)
+		isAlias := false
+		if !isConfig && prefix == BitnamiPrefix {
+			key, isAlias = bitnamiAlias(name)
+		}
 		value, stays := wanted[key]
 		_, wasSet := was[key]
 		switch {
-		case !isConfig:
-		case !stays && (wasSet || kafkaKey(key)):
+		case !isConfig && !isAlias:
+		case !stays && (wasSet || kafkaKey(key)), isAlias && !readsAs(env[name], value):
 			removed = append(removed, name)
 		case stays && key != "process.roles" && readsAs(env[name], value):
 			delete(configs.Set, key)

@@ -13,7 +13,9 @@ func TestVariableName(t *testing.T) {
 		{ConfluentPrefix, "listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config", "KAFKA_LISTENER_NAME_SASL__SSL_SCRAM___SHA___512_SASL_JAAS_CONFIG"},
 		{ConfluentPrefix, "zookeeper.clientCnxnSocket", "KAFKA_ZOOKEEPER_CLIENT_CNXN_SOCKET"},
 		{BitnamiPrefix, "node.id", "KAFKA_CFG_NODE_ID"},
-		{BitnamiPrefix, "listener.name.sasl_ssl.plain.sasl.jaas.config", ""},
+		{BitnamiPrefix, "listener.name.sasl_ssl.plain.sasl.jaas.config", "KAFKA_CFG_LISTENER_NAME_SASL_SSL_PLAIN_SASL_JAAS_CONFIG"},
+		{BitnamiPrefix, "listener.name.my_own.plain.sasl.jaas.config", ""},
+		{BitnamiPrefix, "listener.name.sasl.ssl.client.auth", ""},
 		{ConfluentPrefix, "my.Plugin", ""},
 		{ConfluentPrefix, "a._b", ""},
 		{ConfluentPrefix, "a=b\nc", ""},
@@ -38,6 +40,36 @@ func TestVariablesFor_ChangesOnlyConfigs(t *testing.T) {
 		"KAFKA_NODE_ID": "1", "KAFKA_PROCESS_ROLES": "broker", "CLUSTER_ID": "the-id", "KAFKA_SSL_PRINCIPAL_MAPPING_RULES": `RULE:^CN=(\\w+)/$1/`}}
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); err != nil || diff != "" {
 		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+func TestVariablesFor_RemovesBitnamiAliasesThatWouldOverride(t *testing.T) {
+	env := map[string]string{"KAFKA_BROKER_ID": "1", "KAFKA_ZOOKEEPER_CONNECT": "zk:2181", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP": "A:SSL", "KAFKA_LOGS_DIRS": "/data",
+		"KAFKA_ZOOKEEPER_PROTOCOL": "SASL", "KAFKA_LOG_DIR": "/logs"}
+	before := "broker.id=1\nzookeeper.connect=zk:2181\nlistener.security.protocol.map=A:SSL\nlog.dirs=/data\n"
+	got, err := VariablesFor(env, BitnamiPrefix, "", []byte(before), []byte("node.id=1\nlistener.security.protocol.map=A:SSL,B:SSL\nlog.dirs=/data\n"))
+	want := Delta{Removed: []string{"KAFKA_BROKER_ID", "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "KAFKA_ZOOKEEPER_CONNECT"},
+		Set: map[string]string{"KAFKA_CFG_NODE_ID": "1", "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP": "A:SSL,B:SSL"}}
+	if diff := cmp.Diff(want, got); err != nil || diff != "" {
+		t.Errorf("%v\n%s", err, diff)
+	}
+}
+
+func TestVariablesFor_UnspellableKeyFailsOnlyIfItMustChange(t *testing.T) {
+	const scram = "listener.name.internal.scram-sha-512.sasl.jaas.config="
+	for name, tt := range map[string]struct {
+		before, after string
+		fails         bool
+	}{
+		"unchanged":                 {scram + "a", scram + "a", false},
+		"generated for a new node":  {"", scram + "a", false},
+		"changed":                   {scram + "a", scram + "b", true},
+		"added":                     {"node.id=1", scram + "a", true},
+		"another key of a new node": {"", "my-plugin.on=true", true},
+	} {
+		if got, err := VariablesFor(nil, BitnamiPrefix, "", []byte(tt.before), []byte(tt.after)); (err != nil) != tt.fails || len(got.Set) > 0 {
+			t.Errorf("%s: %v, %v", name, got, err)
+		}
 	}
 }
 

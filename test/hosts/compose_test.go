@@ -1,6 +1,7 @@
 package hosts_test
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net"
@@ -24,19 +25,30 @@ const quickGates = "    gates: {good_polls: 2, poll_interval: 1s, step_timeout: 
 const broker3Env = "# broker 3\nKAFKA_BROKER_ID=3\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka-3:9092\nKAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka\n" +
 	"KAFKA_INTER_BROKER_PROTOCOL_VERSION=3.9\nKAFKA_DEFAULT_REPLICATION_FACTOR=3\nKAFKA_MIN_INSYNC_REPLICAS=2\nKAFKA_HEAP_OPTS=-Xmx400m\n"
 
-// The example of docs/containers.md, with a stand-in for the image. Broker 3 has its variables in
+// The example of docs/containers.md. Broker 3 has its variables in
 // an env_file: the first attempt overrides them through Compose, and the second edits that file.
 func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	wantsHosts(t)
-	m, dir := startCompose(t)
+	m, dir := startCompose(t, "../../docs/examples/compose/compose.yaml", confluentImage())
 	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
 	example := strings.ReplaceAll(m.manual("examples/compose/migrations.yaml"), "/srv/kafka", dir)
 	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /etc/kafka/kafka.properties > kafka-$id/server.properties; done`)
 
 	m.put("ops", config, example+quickGates)
 	m.on("ops", "sed -i.whole '/^min.insync/d' "+dir+"/kafka-2/server.properties")
-	m.expectFindings(config, map[string]preflight.Item{"MIG374": {Where: "kafka-2/server.properties", Seen: "KAFKA_MIN_INSYNC_REPLICAS"}})
-	m.on("ops", "cd "+dir+"/kafka-2", "mv server.properties.whole server.properties")
+	// Broker 1 would get another directory. The command of controller 3002 removes a variable.
+	m.on("ops", "cd "+dir, `sed -i.whole -e 's|./kafka-1/data:|./new:|' `+
+		`-e '/kafka-3002:/s|}$|, command: [env, -u, CLUSTER_ID, /etc/confluent/docker/run]}|' compose.yaml`)
+	data := m.on("ops", "ls -lR --full-time "+dir+"/kafka-300?")
+	m.expectFindings(config, map[string]preflight.Item{
+		"MIG374": {Where: "kafka-2/server.properties", Seen: "KAFKA_MIN_INSYNC_REPLICAS"},
+		"MIG379": {Where: "3002", Seen: "CLUSTER_ID is required"},
+		"MIG380": {Where: "broker 1", Seen: "new at /var/lib/kafka/data"},
+	})
+	if left := m.do("ps", "-aq", "--filter=label=migrator.trial"); left != "" || m.on("ops", "ls -lR --full-time "+dir+"/kafka-300?") != data {
+		t.Errorf("the trials have changed a volume, or have left containers: %q", left)
+	}
+	m.on("ops", "cd "+dir, "mv kafka-2/server.properties.whole kafka-2/server.properties", "mv compose.yaml.whole compose.yaml")
 	t.Log(m.migrator(0, "preflight", "--config", config))
 	m.servesBesideEngine()
 	m.drive(15*time.Minute, atRest(cluster.DualWrite))
@@ -48,7 +60,7 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	m.goesBack()
 	for id := 1; id <= 3; id++ {
 		env := m.on("ops", "cd "+dir, fmt.Sprintf("docker compose exec -T kafka-%d env", id))
-		if strings.Contains(env, "CONTROLLER") || strings.Contains(env, "CLUSTER_ID") || !strings.Contains(env, "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka") {
+		if strings.Contains(env, "CONTROLLER") || !strings.Contains(env, "CLUSTER_ID=\n") || !strings.Contains(env, "KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka") {
 			t.Errorf("the variables of broker %d after the revert:\n%s", id, env)
 		}
 	}
@@ -64,17 +76,74 @@ func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
 	}
 	t.Log(m.on("ops", "cat "+dir+"/compose.override.yaml"))
 	m.do("rm", "-f", "zookeeper")
+	m.returnToComposeFile(dir, load)
 	load.verify()
 }
 
-// startCompose starts the example's brokers, ZooKeeper, and ops, where migrator runs.
-func startCompose(t *testing.T) (m *machines, dir string) {
+// returnToComposeFile does without the override, and gives a broker a new container and another an empty volume.
+func (m *machines) returnToComposeFile(dir string, load *workload) {
+	m.on("ops", "pkill -x migrator", "cd "+dir, "docker compose --profile kraft config | sed '/profiles:/,+1d' > merged.yaml", "mv merged.yaml compose.yaml", "rm compose.override.yaml")
+	for _, step := range [][2]string{{"kafka-1", "true"}, {"kafka-2", "find kafka-2/data -mindepth 1 -delete"}} {
+		service := step[0]
+		m.on("ops", "cd "+dir, "docker compose rm --stop --force "+service, step[1], "docker compose up -d --no-deps "+service)
+		m.until(service+" has joined the cluster", 3*time.Minute, func() bool {
+			return strings.Contains(m.on("ops", "cd "+dir, "docker compose logs "+service), "Kafka Server started") && load.replicated()
+		})
+	}
+}
+
+// Bitnami's image prefers aliases to the variables that migrator delivers, and generates keys
+// that no variable can spell. One container also fails to start during a roll.
+func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
+	wantsHosts(t)
+	m, dir := startCompose(t, "testdata/bitnami.yaml", bitnamiImage())
+	load := m.startWorkload(m.dialService, kgo.SeedBrokers("kafka-1:9092", "kafka-2:9092"))
+	m.on("ops", "cd "+dir, `for id in 1 2 3; do docker compose exec -T kafka-$id cat /opt/bitnami/kafka/config/server.properties > kafka-$id/server.properties; done`)
+	example := strings.NewReplacer("/srv/kafka", dir, "2181/kafka", "2181", "prefix: KAFKA_", "prefix: KAFKA_CFG_", "=kafka-storage", "=kafka-storage.sh").Replace(m.manual("examples/compose/migrations.yaml"))
+	m.put("ops", config, example+quickGates)
+	t.Log(m.migrator(0, "preflight", "--config", config))
+	m.servesBesideEngine()
+	m.drive(15*time.Minute, atRest(cluster.Load))
+
+	m.on("ops", "cd "+dir, `sed -i.whole '/^  kafka-1:/a\    command: [sh, -c, "echo no license; exit 7"]' compose.yaml`)
+	blocked := m.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked })
+	if !strings.Contains(blocked.Detail, "(exit code 7)") || !strings.Contains(blocked.Detail, "no license") {
+		t.Errorf("the status lacks the container's exit code or its output: %s", blocked.Detail)
+	}
+	t.Log(m.tryMigrator("status", "payments"))
+	m.on("ops", "cd "+dir, "mv compose.yaml.whole compose.yaml")
+	m.migrator(0, "retry", "payments")
+	m.drive(15*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Finished })
+	if env := m.on("ops", "cd "+dir, "docker compose exec -T kafka-1 env"); strings.Contains(env, "ZOOKEEPER_CONNECT") {
+		t.Errorf("the variables of broker 1 at the end:\n%s", env)
+	}
+	m.do("rm", "-f", "zookeeper")
+	m.returnToComposeFile(dir, load)
+	load.verify()
+}
+
+// vendorImage is the image of a Compose file. The test makes a stand-in unless the variable names another one.
+type vendorImage struct {
+	name, variable string
+	config         []string // of the stand-in
+}
+
+func confluentImage() vendorImage {
+	return vendorImage{"confluentinc/cp-kafka:7.9.2", "MIGRATOR_CONFLUENT_IMAGE", []string{`CMD ["/etc/confluent/docker/run"]`, `ENV KAFKA_ZOOKEEPER_CONNECT="" CLUSTER_ID=""`}}
+}
+
+func bitnamiImage() vendorImage {
+	return vendorImage{"bitnami/kafka:3.9.0", "MIGRATOR_BITNAMI_IMAGE", []string{`CMD ["/opt/bitnami/entrypoint"]`, "ENV PATH=/opt/kafka/bin:/usr/bin"}}
+}
+
+// startCompose starts the brokers of a Compose file, ZooKeeper, and ops, where migrator runs.
+func startCompose(t *testing.T, file string, vendor vendorImage) (m *machines, dir string) {
 	t.Helper()
 	m = &machines{engine: startEngine(t)}
 	m.restartBroker = func(id int) { m.do("restart", "-t", "120", fmt.Sprintf("kafka-kafka-%d-1", id)) }
 	denyNames(t)
 	dir = filepath.Join(t.TempDir(), "kafka")
-	const standIn = "confluentinc/cp-kafka:7.9.2"
+	standIn := vendor.name
 	clean := func() {
 		ids, _ := m.try("ps", "-aq", "--filter=label=com.docker.compose.project=kafka")
 		_, _ = m.try(append([]string{"rm", "-f", "ops", "zookeeper", "stand-in"}, strings.Fields(ids)...)...)
@@ -85,13 +154,19 @@ func startCompose(t *testing.T) (m *machines, dir string) {
 	t.Cleanup(clean)
 	m.do("create", "--name", "stand-in", image, "true")
 	m.do("cp", imageRoot(t, m.libs)+"/.", "stand-in:/")
-	m.do("commit", "--change", "USER 1000:1000", "--change", `CMD ["/etc/confluent/docker/run"]`, "stand-in", standIn)
+	m.do("commit", "--change", "USER 1000:1000", "--change", vendor.config[0], "--change", vendor.config[1], "stand-in", standIn)
+	definition, err := os.ReadFile(file)
+	must(t, err)
+	if named := os.Getenv(vendor.variable); named != "" {
+		m.do("load", "--input", os.Getenv("MIGRATOR_IMAGES"))
+		definition = bytes.ReplaceAll(definition, []byte(standIn), []byte(named))
+	}
 
 	for _, folder := range []string{"kafka-1/data", "kafka-2/data", "kafka-3/data", "kafka-3001", "kafka-3002", "kafka-3003"} {
 		must(t, os.MkdirAll(filepath.Join(dir, folder), 0o755))
 		must(t, os.Chown(filepath.Join(dir, folder), 1000, 1000))
 	}
-	must(t, os.WriteFile(filepath.Join(dir, "compose.yaml"), []byte(m.manual("examples/compose/compose.yaml")), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "compose.yaml"), definition, 0o644))
 	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(broker3Env), 0o644))
 	client, err := exec.LookPath("docker")
 	must(t, err)
@@ -146,8 +221,10 @@ func imageRoot(t testing.TB, libs string) string {
 	root := t.TempDir()
 	must(t, os.CopyFS(root, os.DirFS("testdata/image")))
 	must(t, os.CopyFS(filepath.Join(root, "opt/kafka/libs"), os.DirFS(libs)))
-	must(t, os.MkdirAll(filepath.Join(root, "etc/kafka"), 0o755))
-	must(t, os.Chmod(filepath.Join(root, "etc/kafka"), 0o777))
+	for _, generated := range []string{"etc/kafka", "opt/bitnami/kafka/config"} {
+		must(t, os.MkdirAll(filepath.Join(root, generated), 0o755))
+		must(t, os.Chmod(filepath.Join(root, generated), 0o777))
+	}
 	must(t, os.Chmod(root, 0o755))
 	return root
 }

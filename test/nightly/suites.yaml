@@ -44,6 +44,7 @@ suites:
     package: test/hosts
     tests:
       - TestCompose_ForwardRevertAndFinalize
+      - TestCompose_BitnamiWithAliasesAndSASL
 
   - name: kubernetes
     covers: [internal/remote, internal/remote/kube, internal/remote/deliver, internal/engine/execute, internal/phases/handover, deploy/kubernetes, docs/examples]

@@ -68,8 +68,12 @@ func (l *look) leftOver(id int32, doc *configgen.Document, s facts.Setting) bool
 	if _, inFile := doc.Value(s.Name); inFile || s.Source != "static" || s.Null || s.Name == "broker.id" || s.Name == "node.id" {
 		return false
 	}
+	if configgen.ModeKey(s.Name) {
+		// Confluent's image defines an empty zookeeper.connect, which Kafka treats as unset.
+		return s.Name != "zookeeper.connect" || strings.TrimSpace(s.Value) != ""
+	}
 	before := l.v.Step.Baseline.InForce
-	return configgen.ModeKey(s.Name) || before != nil && slices.Contains(before.Rewritten[s.Name], id)
+	return before != nil && slices.Contains(before.Rewritten[s.Name], id)
 }
 
 // moved reports whether the two values differ only because the node's pod has a new address.

@@ -34,6 +34,7 @@ func TestSettingsPlanned_FailsIfARemovedConfigIsStillEffective(t *testing.T) {
 	for setting, want := range map[facts.Setting]Result{
 		{Name: "control.plane.listener.name", Value: "CONTROL", Source: "static"}: Fail,
 		{Name: "control.plane.listener.name", Null: true, Source: "default"}:      Pass,
+		{Name: "zookeeper.connect", Source: "static"}:                             Pass, // Confluent's image defines an empty one
 		{Name: "log.roll.hours", Value: "168", Source: "static"}:                  Pass, // the source of a synonym
 	} {
 		v := described(moment)

@@ -40,7 +40,7 @@ func (b *Builder) checkDeliverable() error {
 			if n.Deliver.Prefix == "" {
 				continue
 			}
-			if _, err := configgen.VariablesFor(nil, n.Deliver.Prefix, "", nil, b.Contents[a.After]); err != nil {
+			if _, err := configgen.VariablesFor(nil, n.Deliver.Prefix, "", b.Contents[a.Before], b.Contents[a.After]); err != nil {
 				return fmt.Errorf("%s: %w: remove it from %s or `settings`, or use deliver.command", n.Name(), err, n.Properties)
 			}
 		}

@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"slices"
 	"testing"
 
 	"migrator/internal/config"
@@ -81,8 +82,8 @@ func TestStatefulSets(t *testing.T) {
 		{"no volume", set(func(_ *Survey, r *facts.StatefulSet) { r.Ephemeral = []string{"/data"} }), "MIG376", Found, "not on a persistent volume"},
 		{"an unlisted pod", set(func(_ *Survey, r *facts.StatefulSet) { r.Pods = append(r.Pods, "kafka-1") }), "MIG376", Found, "it has 2 pods"},
 		{"racks in order", set(func(s *Survey, _ *facts.StatefulSet) { s.Migration.Roll.Batch = "rack" }), "MIG376", Found, "OrderedReady"},
-		{"a working entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Entrypoint = known([]string(nil)) }), "MIG379", Clear, ""},
-		{"a failing entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Sets[0].Entrypoint = known([]string{"exits with code 1"}) }), "MIG379", Found, "exits with code 1"},
+		{"a working entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Entrypoints = ofFirst() }), "MIG379", Clear, ""},
+		{"a failing entrypoint", set(func(s *Survey, _ *facts.StatefulSet) { s.Entrypoints = ofFirst("exits with code 1") }), "MIG379", Found, "exits with code 1"},
 		{"an untried entrypoint", set(func(*Survey, *facts.StatefulSet) {}), "MIG379", Unknown, "the entrypoint of the StatefulSet"},
 		{"two paths in one template", set(func(s *Survey, _ *facts.StatefulSet) {
 			other := s.Sets[0].Nodes[0]
@@ -94,4 +95,38 @@ func TestStatefulSets(t *testing.T) {
 		{"Helm does not", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG377", Clear, ""},
 		{"but warns", owned(facts.Owner{Kind: facts.Helm, Name: "r"}), "MIG378", Found, "Helm release r"},
 	})
+}
+
+func ofFirst(faults ...string) map[int32]facts.Fact[[]string] {
+	return map[int32]facts.Fact[[]string]{1: known(faults)}
+}
+
+func TestComposeServices(t *testing.T) {
+	composed := func(losses, faults map[int32]facts.Fact[[]string]) Survey {
+		s := healthy()
+		s.Migration.Nodes[0].Deliver = &config.Deliver{Compose: []string{"/compose.yaml"}}
+		s.StorageLosses, s.Entrypoints = losses, faults
+		return s
+	}
+	judgeAll(t, []seen{
+		{"on volumes", composed(ofFirst(), nil), "MIG380", Clear, ""},
+		{"in the container", composed(ofFirst("/data is not on a volume"), nil), "MIG380", Found, "/data is not on a volume"},
+		{"not inspected", composed(nil, nil), "MIG380", Unknown, "the volumes of broker 1"},
+		{"a working entrypoint", composed(ofFirst(), ofFirst()), "MIG379", Clear, ""},
+		{"a failing entrypoint", composed(ofFirst(), ofFirst("exits with code 1")), "MIG379", Found, "exits with code 1"},
+		{"an untried entrypoint", composed(ofFirst(), nil), "MIG379", Unknown, "the entrypoint of broker 1"},
+	})
+}
+
+func TestSummary_AFaultDoesNotHideAnUnknown(t *testing.T) {
+	s := healthy()
+	for i := range 2 {
+		s.Migration.Nodes[i].Deliver = &config.Deliver{Compose: []string{"/compose.yaml"}}
+	}
+	s.StorageLosses, s.Entrypoints = ofFirst(), ofFirst("exits with code 1")
+	s.StorageLosses[2] = s.StorageLosses[1]
+	blocks := Summary(Judge(s, nil)).Blocks
+	if at := slices.IndexFunc(blocks, func(b facts.Blocking) bool { return b.Code == "MIG379" }); at < 0 || !blocks[at].Unknown {
+		t.Errorf("the untried broker 2 could be overridden together with broker 1: %+v", blocks)
+	}
 }

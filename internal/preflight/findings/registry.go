@@ -66,7 +66,7 @@ func table() []row {
 		commandsThatFail, unverifiedPermissions, wrongRunningCommand, stopBypassesManager, vanishingControllers, brokersNotEnabled, controllersNotEnabled, unmanagedControllers, stopKillsNeighbors,
 		stopRestartsNeighbors, stopMissesNode, deniedReads, deniedWrites, untriedUses,
 		// in generated files and StatefulSets
-		otherProcessFile, failingDelivery, deniedInKubernetes, unsuitableSets, automaticOwners, otherOwners, failingEntrypoints,
+		otherProcessFile, failingDelivery, deniedInKubernetes, unsuitableSets, automaticOwners, otherOwners, failingEntrypoints, lostStorage,
 		// in certificates
 		endedCertificates, endingCertificates, failedHandshakes, otherNames, untrustedCertificates, untoldCertificates,
 		// as Kafka itself reads files

@@ -17,8 +17,6 @@ type Set struct {
 	Nodes  []config.Node
 	Denied facts.Fact[[]string] // permissions that migrator lacks in its namespace
 	Seen   facts.Fact[facts.StatefulSet]
-	// Entrypoint are the faults of its first broker in trial pods. It is never read for controllers.
-	Entrypoint facts.Fact[[]string]
 }
 
 func (s Set) where() string { return "StatefulSet " + s.Nodes[0].Access.Pod.Namespace + "/" + s.Name }
@@ -85,24 +83,6 @@ func checkUnsuitableSets(l *look) {
 			l.found(s.where(), "with podManagementPolicy: OrderedReady, only one pod can be stopped at a time", "Use roll.batch: node for such brokers, and podManagementPolicy: Parallel for the controllers.")
 		}
 	}
-}
-
-var failingEntrypoints = row{Row{Code: "MIG379", Severity: Block, Kind: gates.Availability, Start: true, Title: "A broker's entrypoint would not start Kafka with the planned configs.",
-	Why: "The broker would be stopped, and would then fail to start, start in the wrong mode, or format its volume with another cluster ID.", Reference: "kubernetes.md in the manual, trial pods"}, checkFailingEntrypoints}
-
-func checkFailingEntrypoints(l *look) {
-	l.eachSet(func(s Set, seen facts.StatefulSet) {
-		switch {
-		case s.Nodes[0].Role != cluster.Broker:
-		case seen.Unsupported != "":
-			l.behind(unsuitableCode)
-		default:
-			faults, _ := need(l, "the entrypoint of the "+s.where(), s.Entrypoint, "Make sure that its first pod is running, and that migrator may create pods, as in deploy/kubernetes/migrator.yaml.")
-			for _, fault := range faults {
-				l.found(s.where(), fault, Remedy("MIG379"))
-			}
-		}
-	})
 }
 
 // shortGracePeriods concerns evictions only: migrator passes its own grace period when it stops a pod.

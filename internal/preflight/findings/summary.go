@@ -31,7 +31,11 @@ func Summary(list []Finding) facts.Preflight {
 }
 
 func (f Finding) blocking() facts.Blocking {
+	// An override of what was found must not also pass what could not be checked.
 	b := facts.Blocking{Code: f.Code, Safety: f.Kind != gates.Availability, Unknown: f.Verdict != Found, Derived: f.derived()}
+	if !b.Safety && len(f.Missing) > 0 {
+		b.Unknown, f.Items = true, nil
+	}
 	switch {
 	case len(f.Items) > 0:
 		b.Text, b.Fix = fmt.Sprintf("%s %s: %s", f.Title, f.Items[0].Where, f.Items[0].Seen), f.Items[0].Fix

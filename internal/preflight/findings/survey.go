@@ -37,6 +37,10 @@ type Survey struct {
 
 	Deliveries map[int32]Delivery // of the nodes with `deliver` whose check has just run
 	Sets       []Set
+	// Entrypoints are the faults in the trials of each Compose service, and of the first broker of each set.
+	Entrypoints map[int32]facts.Fact[[]string]
+	// StorageLosses are the log directories that a Compose service would lose with its container.
+	StorageLosses map[int32]facts.Fact[[]string]
 
 	parsed *parsed // filled by the first check that reads topics
 }

@@ -26,7 +26,7 @@ const (
 // Cache keeps what machines said, for whoever surveys a cluster again and again.
 type Cache struct {
 	delivered sync.Map // when the delivery of a node and file last passed its check
-	// entrypoints has a triedEntrypoint for the first broker of each StatefulSet.
+	// entrypoints has a triedEntrypoint for each node that has had trials.
 	entrypoints sync.Map
 	mu          sync.Mutex
 	nodes       map[int32]*cacheEntry

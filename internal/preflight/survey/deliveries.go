@@ -34,13 +34,7 @@ func deliveries(ctx context.Context, s *findings.Survey, memory *Cache, now time
 		if coming == nil {
 			coming = memory.said.coming(s.Migration, s.Snapshot)
 		}
-		var files [][]byte
-		if file.Exists {
-			files = append(files, file.Content)
-		}
-		for _, f := range coming[n.ID] {
-			files = append(files, f.File)
-		}
+		files := presentAndFuture(file, coming[n.ID])
 		key := fmt.Sprint(n.ID, file.SHA256, n.Deliver)
 		if passed, ok := memory.delivered.Load(key); ok && now.Sub(passed.(time.Time)) < pauseClear {
 			continue
@@ -48,7 +42,7 @@ func deliveries(ctx context.Context, s *findings.Survey, memory *Cache, now time
 		wg.Go(func() {
 			defer panics.Contain(ctx)
 			inTurn(turns, func() {
-				d := tryDelivery(ctx, n, files)
+				d := tryDelivery(ctx, n, file.Exists, files)
 				if d.Failure == "" && len(d.Dropped) == 0 {
 					memory.delivered.Store(key, now)
 				}
@@ -61,12 +55,23 @@ func deliveries(ctx context.Context, s *findings.Survey, memory *Cache, now time
 	wg.Wait()
 }
 
-func tryDelivery(ctx context.Context, n config.Node, files [][]byte) (d findings.Delivery) {
+func presentAndFuture(file facts.File, coming []planner.FutureFile) [][]byte {
+	var files [][]byte
+	if file.Exists {
+		files = append(files, file.Content)
+	}
+	for _, f := range coming {
+		files = append(files, f.File)
+	}
+	return files
+}
+
+func tryDelivery(ctx context.Context, n config.Node, existing bool, files [][]byte) (d findings.Delivery) {
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	host, err := remote.Open(n.Access)
 	if err == nil {
-		d.Dropped, err = deliver.Check(ctx, host, n, files)
+		d.Dropped, err = deliver.Check(ctx, host, n, existing, files)
 	}
 	if err != nil {
 		d.Failure = sanitize.Cause(err.Error())

@@ -3,8 +3,6 @@ package deliver
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -76,34 +74,8 @@ func planOverride(ctx context.Context, host remote.Node, d *config.Deliver, c Ch
 
 // composeEnvironment asks Compose for the variables of the service, with an override if there is one.
 func composeEnvironment(ctx context.Context, host remote.Node, d *config.Deliver, override []byte) (map[string]string, error) {
-	arguments := []string{"config", "--format=json", d.Service}
-	if override != nil {
-		arguments = append([]string{"-f", "-"}, arguments...)
-	}
-	res, err := remote.Pipe(ctx, host, d.ComposeCommand(arguments...), override, remote.MaxFile)
-	if err != nil {
-		return nil, err
-	}
-	if res.Exit != 0 {
-		return nil, fmt.Errorf("docker compose config exited with code %d: %s", res.Exit, complaint(res, nil))
-	}
-	var project struct {
-		Services map[string]struct{ Environment map[string]*string }
-	}
-	if json.Unmarshal([]byte(res.Output()), &project) != nil { // the error could quote a secret
-		return nil, errors.New("docker compose config did not print the expected JSON")
-	}
-	service, ok := project.Services[d.Service]
-	if !ok {
-		return nil, fmt.Errorf("the Compose project has no service %s", d.Service)
-	}
-	env := map[string]string{}
-	for name, value := range service.Environment {
-		if value != nil {
-			env[name] = strings.ReplaceAll(*value, "$$", "$") // the output is itself a Compose file
-		}
-	}
-	return env, nil
+	_, s, err := readProject(ctx, host, d, override)
+	return s.variables(), err
 }
 
 // overrideService is the lines of one service, or nothing if it needs no override.

@@ -46,7 +46,8 @@ func To(ctx context.Context, host remote.Node, n config.Node, c Change) error {
 
 // Check tries the delivery of each file that a node has or will get, and changes nothing.
 // It returns the variables that the first file lacks, which its delivery would remove.
-func Check(ctx context.Context, host remote.Node, n config.Node, files [][]byte) (dropped []string, err error) {
+// existing says that the node has the first file already.
+func Check(ctx context.Context, host remote.Node, n config.Node, existing bool, files [][]byte) (dropped []string, err error) {
 	d := n.Deliver
 	var env map[string]string
 	var last func(Change) error
@@ -74,10 +75,10 @@ func Check(ctx context.Context, host remote.Node, n config.Node, files [][]byte)
 		}
 		return nil, err
 	}
-	for i, file := range files {
-		delta, err := configgen.VariablesFor(env, d.Prefix, "", nil, file)
+	for i, c := range changes("", existing, files) {
+		delta, err := configgen.VariablesFor(env, d.Prefix, "", c.Before, c.After)
 		if err == nil && last != nil && i == len(files)-1 {
-			err = last(Change{After: file})
+			err = last(c)
 		}
 		if err != nil {
 			return nil, err
@@ -87,6 +88,19 @@ func Check(ctx context.Context, host remote.Node, n config.Node, files [][]byte)
 		}
 	}
 	return dropped, nil
+}
+
+// changes lead through the files. If the node has the first one, it replaces itself.
+func changes(clusterID string, existing bool, files [][]byte) []Change {
+	var out []Change
+	for i, file := range files {
+		c := Change{ClusterID: clusterID, After: file}
+		if i > 0 || existing {
+			c.Before = files[max(0, i-1)]
+		}
+		out = append(out, c)
+	}
+	return out
 }
 
 // Input is what the operator's command reads from standard input.
@@ -121,14 +135,7 @@ func toCommand(ctx context.Context, n config.Node, c Change) error {
 
 // complaint is the last line of standard error. A command may quote its input there.
 func complaint(res remote.Result, configs map[string]string) string {
-	text := res.Stderr
-	for key, value := range configs {
-		if shown := configgen.Redact(key, value); shown != value && value != "" {
-			quoted, _ := json.Marshal(value) // a string always encodes
-			text = strings.NewReplacer(value, shown, strings.Trim(string(quoted), `"`), shown).Replace(text)
-		}
-	}
-	text = strings.TrimSpace(text)
+	text := strings.TrimSpace(configgen.RedactValues(res.Stderr, configs))
 	if text == "" {
 		return "it printed no error"
 	}

@@ -48,11 +48,11 @@ func TestEnvFile_ForwardAndBack(t *testing.T) {
 			t.Fatalf("got %q, want %q", got, kept+step.want)
 		}
 	}
-	dropped, err := Check(t.Context(), remote.NewLocal(), n, [][]byte{[]byte("broker.id=1\nssl.key.password=x\n")})
+	dropped, err := Check(t.Context(), remote.NewLocal(), n, true, [][]byte{[]byte("broker.id=1\nssl.key.password=x\n")})
 	if err != nil || !cmp.Equal(dropped, []string{"KAFKA_CFG_ZOOKEEPER_CONNECT"}) {
 		t.Errorf("Check of an incomplete copy: %v, %v", dropped, err)
 	}
-	if _, err := Check(t.Context(), remote.NewLocal(), broker(config.Deliver{EnvFile: path + ".missing"}), nil); err == nil {
+	if _, err := Check(t.Context(), remote.NewLocal(), broker(config.Deliver{EnvFile: path + ".missing"}), true, nil); err == nil {
 		t.Error("Check accepts a broker without its env file")
 	}
 }

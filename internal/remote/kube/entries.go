@@ -75,12 +75,36 @@ func exportLines(variables configgen.Delta) []byte {
 // CheckDelivery tries Deliver for each version of the file, and changes nothing.
 func (n *Node) CheckDelivery(ctx context.Context, files [][]byte) error {
 	w, err := n.workload(ctx)
+	if err != nil {
+		return err
+	}
 	for _, file := range files {
+		entries, err := n.entries(w, strings.Repeat("x", clusterIDLength), files[0], file)
 		if err == nil {
-			_, err = n.entries(w, "", files[0], file)
+			err = checkSecretSize(entries, w.Spec.Replicas)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
+}
+
+const (
+	clusterIDLength = 22
+	maxSecretSize   = 1 << 20 // of all values together, as Kubernetes counts it
+)
+
+// checkSecretSize fails if the set's Secret cannot hold such entries for every pod.
+func checkSecretSize(entries map[string][]byte, pods int) error {
+	size := len(stateHold + "\n")
+	for _, value := range entries {
+		size += len(value)
+	}
+	if size*pods > maxSecretSize {
+		return fmt.Errorf("the config changes take %d bytes for each of %d pods, but their Secret can hold only 1 MiB: move large values in `settings`, such as certificates, to mounted files", size, pods)
+	}
+	return nil
 }
 
 // Deliver makes the next start of the pod use the configs of file.

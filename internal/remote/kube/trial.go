@@ -6,9 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -19,43 +17,25 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/sleep"
 	"migrator/internal/configgen"
+	"migrator/internal/remote/trial"
 )
 
 const trialLimit = 3 * time.Minute
 
 var errUnfinished = errors.New("the trial pod does not finish within " + trialLimit.String())
 
-// trial is one start of a broker in a trial pod.
-type trial struct {
-	planned  map[string]string
-	changed  []string // keys that migrator delivers
-	empty    bool     // the volume is new
-	byChart  bool     // the chart alone has generated the file
+// podTrial is one start of a broker in a trial pod.
+type podTrial struct {
+	trial.Case
 	replaced sources
 }
 
-func (t trial) kraft() bool { return t.planned["process.roles"] != "" }
-
-func (t trial) String() string {
-	switch {
-	case t.kraft() && t.empty:
-		return "in KRaft mode with an empty volume"
-	case t.kraft():
-		return "in KRaft mode"
-	case t.planned["zookeeper.metadata.migration.enable"] != "":
-		return "in ZooKeeper migration mode"
+func podTrials(c trial.Case, replaced sources) []podTrial {
+	var out []podTrial
+	for _, one := range c.WithEmptyVolume() {
+		out = append(out, podTrial{one, replaced})
 	}
-	return "in ZooKeeper mode"
-}
-
-// withEmptyVolume adds the case in which the entrypoint must format the volume.
-func (t trial) withEmptyVolume() []trial {
-	if !t.kraft() {
-		return []trial{t}
-	}
-	empty := t
-	empty.empty = true
-	return []trial{t, empty}
+	return out
 }
 
 // TryEntrypoint starts a copy of the running broker with each of the files, delivered as a step
@@ -81,7 +61,7 @@ func (n *Node) TryEntrypoint(ctx context.Context, clusterID string, files [][]by
 	if data, ok := saved.Data[originalKey]; ok {
 		original = data
 	}
-	var trials []trial
+	var trials []podTrial
 	for _, file := range files {
 		entries, err := n.entries(w, clusterID, original, file)
 		if err != nil {
@@ -90,8 +70,7 @@ func (n *Node) TryEntrypoint(ctx context.Context, clusterID string, files [][]by
 		entries[n.Name+".state"] = []byte(stateRun + "\n")
 		planned, _ := configgen.Values(file) // entries has parsed both
 		delta, _ := configgen.DeltaOf(original, file)
-		t := trial{planned: planned, changed: delta.Keys(), replaced: sources{{"Secret", secretName(n.StatefulSet())}: entries}}
-		trials = append(trials, t.withEmptyVolume()...)
+		trials = append(trials, podTrials(trial.Case{Planned: planned, Changed: delta.Keys()}, sources{{"Secret", secretName(n.StatefulSet())}: entries})...)
 	}
 	return n.try(ctx, w, trials)
 }
@@ -102,13 +81,12 @@ func (n *Node) tryChart(ctx context.Context, w workload, file []byte, replaced s
 	if err != nil {
 		return nil, err
 	}
-	return n.try(ctx, w, trial{planned: planned, byChart: true, replaced: replaced}.withEmptyVolume())
+	c := trial.Case{Planned: planned, MustFormat: true}
+	if c.KRaft() {
+		c.Harmless = func(key string) bool { return configgen.IgnoredByKRaftBroker(planned, key) }
+	}
+	return n.try(ctx, w, podTrials(c, replaced))
 }
-
-// inspectScript prints each program that fakeJava must replace, an empty line, and meta.properties.
-const inspectScript = `for p in /proc/[0-9]*; do read -r name <"$p/comm" && [ "$name" = java ] && readlink -f "$p/exe"; done 2>/dev/null
-for p in "$JAVA_HOME/bin/java" "$(command -v java)" "$(command -v wait-for-port)"; do [ ! -f "$p" ] || readlink -f "$p"; done
-echo && cat "$1/meta.properties"`
 
 // original describes the running broker for its trial pods.
 func (n *Node) original(ctx context.Context, w workload, configs map[string]string) (trialPod, error) {
@@ -129,22 +107,23 @@ func (n *Node) original(ctx context.Context, w workload, configs map[string]stri
 	for dir := range strings.SplitSeq(cmp.Or(configs["log.dirs"], configs["log.dir"]), ",") {
 		t.logDirs = append(t.logDirs, strings.TrimSpace(dir))
 	}
-	out, err := n.output(ctx, inspectScript, t.logDirs[0])
+	out, err := n.output(ctx, trial.ListPrograms+`echo && cat "$1/meta.properties"`, t.logDirs[0])
 	if err != nil {
 		return t, err
 	}
 	programs, meta, _ := strings.Cut("\n"+string(out), "\n\n")
-	t.programs, t.meta = slices.Compact(slices.Sorted(slices.Values(strings.Fields(programs)))), []byte(meta)
-	if !slices.ContainsFunc(t.programs, func(p string) bool { return strings.HasSuffix(p, "/java") }) {
+	t.meta = []byte(meta)
+	var hasJava bool
+	if t.programs, hasJava = trial.Programs(programs); !hasJava {
 		return t, fmt.Errorf("java was not found in the pod %s", n.Name)
 	}
 	return t, nil
 }
 
-func (n *Node) try(ctx context.Context, w workload, trials []trial) ([]string, error) {
+func (n *Node) try(ctx context.Context, w workload, trials []podTrial) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, trialLimit)
 	defer cancel()
-	original, err := n.original(ctx, w, trials[0].planned)
+	original, err := n.original(ctx, w, trials[0].Planned)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +133,7 @@ func (n *Node) try(ctx context.Context, w workload, trials []trial) ([]string, e
 	for i, t := range trials {
 		p := original
 		p.name, p.replaced = "migrator-trial-"+strings.ToLower(rand.Text()[:10]), t.replaced
-		if t.empty {
+		if t.Empty {
 			p.logDirs = nil
 		}
 		group.Go(func() error {
@@ -171,14 +150,14 @@ func (n *Node) try(ctx context.Context, w workload, trials []trial) ([]string, e
 			return err
 		})
 	}
-	err = group.Wait()
-	if faults = slices.DeleteFunc(faults, func(f string) bool { return f == "" }); len(faults) > 0 {
-		return faults, nil
+	// An operator may override the faults, so they must not hide a trial without a result.
+	if err := group.Wait(); err != nil {
+		return nil, err
 	}
-	return nil, err
+	return slices.DeleteFunc(faults, func(f string) bool { return f == "" }), nil
 }
 
-func (n *Node) runTrial(ctx context.Context, p trialPod, t trial) (fault string, err error) {
+func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault string, err error) {
 	manifest, secrets, err := p.objects()
 	if err != nil {
 		return "", err
@@ -205,14 +184,15 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t trial) (fault string,
 	}
 	if ended.State.Terminated.ExitCode != 0 {
 		lines, _ := reader.lastLines(ctx, ended.Name, "") // the exit code alone will do
-		return fmt.Sprintf("the container %s exits with code %d after %q", ended.Name, ended.State.Terminated.ExitCode, excerpt(lines, t.planned)), nil
+		return fmt.Sprintf("the container %s exits with code %d after %q", ended.Name, ended.State.Terminated.ExitCode, trial.Excerpt(lines, t.Planned)), nil
 	}
-	out, err := reader.output(ctx, `cd "$1" && touch cluster-id file && cat cluster-id && echo && cat file`, trialDir)
+	out, err := reader.output(ctx, `cd "$1" && touch "$2" "$3" && cat "$2" && echo && cat "$3"`, trial.Dir, trial.ClusterIDResult, trial.FileResult)
 	if err != nil {
 		return "", err
 	}
 	formatted, file, _ := strings.Cut(string(out), "\n")
-	return t.fault(p.meta, formatted, withoutAddresses([]byte(file), last)), nil
+	stored, _ := configgen.Values(p.meta) // without it, no ID is the right one
+	return t.Fault(stored["cluster.id"], formatted, withoutAddresses([]byte(file), last)), nil
 }
 
 // awaitEnd waits until a container of the trial pod has failed, or main has ended and the results can be read.
@@ -238,48 +218,4 @@ func (n *Node) awaitEnd(ctx context.Context, main string) (containerStatus, pod,
 			return containerStatus{}, p, fmt.Errorf("%w%s", errUnfinished, waitsFor)
 		}
 	}
-}
-
-// fault evaluates a trial that has ended with exit code 0. formatted is the cluster ID that the
-// entrypoint has passed to kafka-storage, if any.
-func (t trial) fault(meta []byte, formatted string, file []byte) string {
-	generated, err := configgen.Values(file)
-	if err != nil || len(generated) == 0 {
-		return "the entrypoint does not start Kafka with a valid properties file"
-	}
-	if t.byChart && t.kraft() {
-		maps.DeleteFunc(generated, func(key, _ string) bool {
-			return t.planned[key] == "" && configgen.IgnoredByKRaftBroker(t.planned, key)
-		})
-	}
-	faults := configgen.EntrypointFaults(t.planned, generated, t.changed)
-	stored, _ := configgen.Values(meta) // without it, no ID is the right one
-	switch id := stored["cluster.id"]; {
-	case formatted != "" && formatted != id:
-		faults = slices.Insert(faults, 0, fmt.Sprintf("the entrypoint formats the volume with the cluster ID %q instead of %q", sanitize.Line(formatted), sanitize.Line(id)))
-	case formatted == "" && t.empty && t.byChart:
-		faults = slices.Insert(faults, 0, "the entrypoint does not format the volume, so the broker would not start")
-	}
-	return strings.Join(faults, "; ")
-}
-
-var jaasOption = regexp.MustCompile(`="([^"]+)"`)
-
-// excerpt is the end of a container's output, without secrets.
-func excerpt(output string, configs map[string]string) string {
-	for key, value := range configs {
-		if shown := configgen.Redact(key, value); shown != value {
-			output = strings.ReplaceAll(output, value, shown)
-			for _, option := range jaasOption.FindAllStringSubmatch(value, -1) {
-				output = strings.ReplaceAll(output, option[1], shown)
-			}
-		}
-	}
-	var lines []string
-	for line := range strings.Lines(configgen.RedactText(output)) {
-		if line = strings.TrimSpace(line); line != "" {
-			lines = append(lines, sanitize.Line(line))
-		}
-	}
-	return strings.Join(lines[max(0, len(lines)-3):], " | ")
 }

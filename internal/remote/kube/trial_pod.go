@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"migrator/internal/remote/trial"
 )
 
 // A trial pod runs a broker's init containers and entrypoint, and cannot affect the cluster:
@@ -18,31 +20,11 @@ import (
 //     in deploy/kubernetes denies all its traffic.
 const (
 	trialLabel  = "migrator/trial"
-	trialDir    = "/migrator-trial" // where the results are written
 	trialTools  = "/migrator-trial-tools"
 	trialReader = "migrator-reader" // the container in which the results are read
 	trialSeed   = "migrator-seed"
 	trialLife   = 300 // seconds
 )
-
-// fakeJava stands in for java and for Bitnami's wait-for-port. It saves the file with which Kafka
-// would start and the cluster ID with which a volume would be formatted, and otherwise succeeds.
-const fakeJava = `#!/bin/sh
-case " $* " in
-*" kafka.Kafka "*)
-  while [ "$1" != kafka.Kafka ]; do shift; done
-  cat "$2" >/migrator-trial/file ;;
-*"StorageTool random-uuid "*) echo random ;;
-*"StorageTool format "*)
-  for word; do
-    case $before in -t | --cluster-id) id=$word ;; esac
-    case $word in --cluster-id=*) id=${word#*=} ;; esac
-    before=$word
-  done
-  printf %s "$id" >/migrator-trial/cluster-id ;;
-*" --version "*) echo 3.9 ;;
-esac
-`
 
 // seedScript gets the log directories as its arguments.
 const seedScript = `for dir; do mkdir -p "$dir" && cat /migrator-trial-tools/meta.properties >"$dir/meta.properties" || exit; done`
@@ -58,7 +40,7 @@ type trialPod struct {
 	name     string
 	w        workload
 	of       pod      // the running broker
-	programs []string // the paths that fakeJava replaces
+	programs []string // the paths that trial.FakeJava replaces
 	meta     []byte   // the broker's meta.properties
 	logDirs  []string // get a copy of meta; none for an empty volume
 	replaced sources
@@ -70,7 +52,7 @@ func (t trialPod) objects() (pod object, secrets []object, err error) {
 	secret := func(name string, data map[string][]byte) {
 		secrets = append(secrets, object{"metadata": t.metadata(name), "data": data})
 	}
-	secret(t.name, map[string][]byte{"java": []byte(fakeJava), "meta.properties": t.meta})
+	secret(t.name, map[string][]byte{"java": []byte(trial.FakeJava), "meta.properties": t.meta})
 	text, err := json.Marshal(t.spec())
 	var spec object
 	if err == nil {
@@ -94,7 +76,7 @@ func (t trialPod) metadata(name string) object {
 }
 
 func (t trialPod) spec() object {
-	results, tools := mount{Name: "migrator-trial", MountPath: trialDir}, mount{Name: "migrator-trial-tools", MountPath: trialTools}
+	results, tools := mount{Name: "migrator-trial", MountPath: trial.Dir}, mount{Name: "migrator-trial-tools", MountPath: trialTools}
 	volumes := append(t.volumes(), volume{"name": results.Name, "emptyDir": object{}},
 		volume{"name": tools.Name, "secret": object{"secretName": t.name, "defaultMode": 0o555}})
 	contain := func(c container) container {

@@ -2,9 +2,6 @@ package kube
 
 import (
 	"encoding/json"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -45,54 +42,6 @@ func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
 	}
 }
 
-func TestFakeJava_SavesTheFileAndTheClusterID(t *testing.T) {
-	for _, tt := range []struct{ args, result, want string }{
-		{"-cp x kafka.Kafka FILE --override a=b", "file", "node.id=1\n"},
-		{"kafka.tools.StorageTool format --cluster-id=-one -c FILE", "cluster-id", "-one"},
-		{"kafka.tools.StorageTool format --config FILE --cluster-id two", "cluster-id", "two"},
-		{"kafka.tools.StorageTool format -t three --ignore-formatted", "cluster-id", "three"},
-	} {
-		dir := t.TempDir()
-		file := filepath.Join(dir, "server.properties")
-		if err := os.WriteFile(file, []byte("node.id=1\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		argv := append([]string{"-c", strings.ReplaceAll(fakeJava, trialDir, dir), "java"}, strings.Fields(strings.ReplaceAll(tt.args, "FILE", file))...)
-		err := exec.CommandContext(t.Context(), "sh", argv...).Run()
-		if got, _ := os.ReadFile(filepath.Join(dir, tt.result)); err != nil || string(got) != tt.want {
-			t.Errorf("%s: %q, %v", tt.args, got, err)
-		}
-	}
-}
-
-func TestTrial_Fault(t *testing.T) {
-	const file = "node.id=1\nprocess.roles=broker\n"
-	for name, tt := range map[string]struct {
-		trial                 trial
-		formatted, file, want string
-	}{
-		"as planned":                      {trial{empty: true}, "the-id", file, ""},
-		"a random cluster ID":             {trial{empty: true}, "random", file, `with the cluster ID "random" instead of "the-id"`},
-		"Kafka is not started":            {trial{}, "", "", "does not start Kafka"},
-		"a leftover during the migration": {trial{}, "", file + "zookeeper.connect=zk", "zookeeper.connect is set"},
-		"a chart with ZooKeeper":          {trial{byChart: true}, "", file + "zookeeper.connect=zk", ""},
-		"a chart in migration mode":       {trial{byChart: true}, "", file + "zookeeper.metadata.migration.enable=true", "migration.enable is set"},
-		"a chart that does not format":    {trial{byChart: true, empty: true}, "", file, "does not format the volume"},
-	} {
-		tt.trial.planned = map[string]string{"node.id": "1", "process.roles": "broker"}
-		if got := tt.trial.fault([]byte("cluster.id=the-id\n"), tt.formatted, []byte(tt.file)); !strings.Contains(got, tt.want) || (got == "") != (tt.want == "") {
-			t.Errorf("%s: %q, want %q", name, got, tt.want)
-		}
-	}
-}
-
-func TestExcerpt_HasNoSecret(t *testing.T) {
-	got := excerpt("one\ntwo\n\n+ tool hunter2 hunter3\npassword=other\n", map[string]string{"ssl.key.password": "hunter2", "sasl.jaas.config": `M required user_a="hunter3";`})
-	if !strings.HasPrefix(got, "two | ") || strings.Contains(got, "hunter") || strings.Contains(got, "other") {
-		t.Error(got)
-	}
-}
-
 func TestParseRendered(t *testing.T) {
 	const objects = `{"kind": "ConfigMap", "metadata": {"name": "a"}, "data": {"x": "1"}}
 		{"kind": "Secret", "metadata": {"name": "a"}, "data": {"x": "Mg=="}, "stringData": {"y": "3"}}
@@ -104,5 +53,15 @@ func TestParseRendered(t *testing.T) {
 	}
 	if _, _, err := parseRendered([]byte(objects), "other"); err == nil || !strings.Contains(err.Error(), "does not render the StatefulSet other") {
 		t.Errorf("another chart: %v", err)
+	}
+}
+
+func TestSecretSize_CountsEveryPod(t *testing.T) {
+	entries := map[string][]byte{"kafka-0.lines": make([]byte, 2000)}
+	if err := checkSecretSize(entries, 500); err != nil {
+		t.Error(err)
+	}
+	if err := checkSecretSize(entries, 600); err == nil || !strings.Contains(err.Error(), "each of 600 pods") {
+		t.Errorf("600 pods: %v", err)
 	}
 }

@@ -1,0 +1,131 @@
+package deliver
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/remote"
+)
+
+// Service describes a node's Compose service.
+type Service struct {
+	// Digest changes with anything that can change what the entrypoint does, except the image's content.
+	Digest string
+	// Losses say which log directories a new container would not get, and why.
+	Losses []string
+}
+
+// InspectService compares the mounts in the Compose files with those of the node's container, if
+// it has one. file is the node's properties file, or the first one that it will get.
+func InspectService(ctx context.Context, host remote.Node, n config.Node, file []byte) (Service, error) {
+	p, s, err := readProject(ctx, host, n.Deliver, nil)
+	if err != nil {
+		return Service{}, err
+	}
+	dirs, err := configgen.LogDirs(file)
+	if err != nil {
+		return Service{}, err
+	}
+	present, exists, err := containerMounts(ctx, host, n.Deliver)
+	if err != nil {
+		return Service{}, err
+	}
+	definition, err := json.Marshal(s)
+	out := Service{Digest: remote.Sum(definition)}
+	for _, dir := range dirs {
+		if loss := storageLoss(path.Clean(dir), p.resolved(s.Volumes), present, exists); loss != "" {
+			out.Losses = append(out.Losses, sanitize.Line(dir+" "+loss))
+		}
+	}
+	return out, err
+}
+
+// resolved gives each volume the name that Docker has for it.
+func (p project) resolved(mounts []mount) []mount {
+	var out []mount
+	for _, m := range mounts {
+		if m.Source = strings.ReplaceAll(m.Source, "$$", "$"); m.Type == "volume" && m.Source != "" {
+			m.Source = p.Volumes[m.Source].Name
+		}
+		out = append(out, m)
+	}
+	return out
+}
+
+func containerMounts(ctx context.Context, host remote.Node, d *config.Deliver) (mounts []mount, exists bool, err error) {
+	// With --all, Compose would also list the containers of `docker compose run`.
+	ids, err := docker(ctx, host, "docker compose ps", nil, d.ComposeCommand("ps", "--quiet", "--status=running", "--status=restarting", "--status=paused", "--status=exited", "--status=created", d.Service)...)
+	id, _, _ := strings.Cut(strings.TrimSpace(ids), "\n")
+	if err != nil || id == "" {
+		return nil, false, err
+	}
+	out, err := docker(ctx, host, "docker inspect", nil, "docker", "inspect", "--type=container", "--format={{json .Mounts}}", "--", id)
+	if err != nil {
+		return nil, false, err
+	}
+	var reported []struct{ Type, Name, Source, Destination string }
+	if json.Unmarshal([]byte(out), &reported) != nil {
+		return nil, false, errors.New("docker inspect did not print the expected JSON")
+	}
+	for _, m := range reported {
+		if m.Type == "volume" {
+			m.Source = m.Name
+		}
+		mounts = append(mounts, mount{Type: m.Type, Source: m.Source, Target: m.Destination})
+	}
+	return mounts, true, nil
+}
+
+func within(file, dir string) bool {
+	file, dir = path.Clean(file), path.Clean(dir)
+	return file == dir || strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/")
+}
+
+// mountOf is the innermost mount that has the directory, or zero.
+func mountOf(dir string, mounts []mount) (found mount) {
+	for _, m := range mounts {
+		if m.Target = path.Clean(m.Target); within(dir, m.Target) && len(m.Target) > len(found.Target) {
+			found = m
+		}
+	}
+	return found
+}
+
+func (m mount) persistent() bool { return m.Type == "bind" || m.Type == "volume" }
+
+// anonymous reports whether Docker has named the volume, which it does with 64 hexadecimal digits.
+func (m mount) anonymous() bool {
+	return m.Type == "volume" && len(m.Source) == 64 && strings.Trim(m.Source, "0123456789abcdef") == ""
+}
+
+// storageLoss says why a new container would not have the content of dir, or is empty.
+func storageLoss(dir string, planned, present []mount, exists bool) string {
+	next, now := mountOf(dir, planned), mountOf(dir, present)
+	switch {
+	case !exists && (!next.persistent() || next.Source == ""):
+		return "is not on a bind mount or a named volume"
+	case !exists:
+		return ""
+	case !now.persistent():
+		return "is not on a volume of the present container"
+	case now.anonymous() && next.Source != now.Source: // only some Compose commands pass it on to a new container
+		return fmt.Sprintf("is on an anonymous volume: declare %s as an external volume, and mount it at %s", now.Source, now.Target)
+	case next.Source == "":
+		return fmt.Sprintf("is on %s now, but the Compose file does not mount that", now.Source)
+	case next.Target != now.Target || !sameSource(now, next):
+		return fmt.Sprintf("is on %s at %s now, but the Compose file mounts %s at %s", now.Source, now.Target, next.Source, next.Target)
+	}
+	return ""
+}
+
+// sameSource allows for Docker Desktop, which reports the host's paths below /host_mnt.
+func sameSource(present, planned mount) bool {
+	return path.Clean(strings.TrimPrefix(present.Source, "/host_mnt")) == path.Clean(strings.TrimPrefix(planned.Source, "/host_mnt"))
+}
