@@ -171,7 +171,7 @@ func KeySections() []KeySection {
 			{"upgrade", "keys", "", "The plan `upgrade`, which installs Kafka 4.x.", ""},
 			{"upgrade.watch_clients", "time", "`15m`", "How long the brokers must have served no [request that 4.x rejects](../journey.md#find-clients-that-4x-drops) before the first node is stopped. Use `24h` to include nightly jobs, or `0s` to skip the watch.", "24h"},
 			{"canary", "keys", "", "The canary, a built-in client whose records and metadata writes measure the impact on clients.", ""},
-			{"canary.topic", "text", "`__migrator_canary`", "The topic that the canary creates.", "__migrator_canary"},
+			{"canary.topic", "text", "`__migrator_canary`", "The topic that the canary creates. `finalize` deletes it, unless the cluster has `delete.topic.enable=false`.", "__migrator_canary"},
 			{"canary.interval", "time", "`100ms`", "The interval between records. If it is not set, the canary writes less often while the migration is idle.", "1s"},
 			{"canary.off", "`true`, `false`", "`false`", "Disables the canary. migrator then cannot verify that no record is lost.", "true"},
 		}},

@@ -3,6 +3,7 @@ package execute
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -33,7 +34,11 @@ func (e *Executor) createTopic(ctx context.Context, t Task) (Result, error) {
 func (e *Executor) deleteTopic(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, topicLimit)
 	defer cancel()
-	return Result{Detail: "deleted"}, canary.DeleteTopic(limited, e.cluster, t.Action.Topic)
+	err := canary.DeleteTopic(limited, e.cluster, t.Action.Topic)
+	if errors.Is(err, canary.ErrDeletionDisabled) { // no retry can succeed, and the topic is harmless
+		return Result{Detail: "not deleted, because delete.topic.enable is false; its records expire after a day"}, nil
+	}
+	return Result{Detail: "deleted"}, err
 }
 
 // verifyCanary ends our client; a lost record is a failure that a person must see.

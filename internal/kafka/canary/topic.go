@@ -30,6 +30,9 @@ const topicPoll = 200 * time.Millisecond
 // is never written to and never deleted.
 var ErrForeignTopic = errors.New("the topic was not created by migrator")
 
+// ErrDeletionDisabled is a cluster with delete.topic.enable=false.
+var ErrDeletionDisabled error = kerr.TopicDeletionDisabled
+
 func foreign(topic string) error {
 	return fmt.Errorf("topic %q: %w (its retention.ms and segment.ms do not have migrator's marker values): choose a different canary topic", topic, ErrForeignTopic)
 }

@@ -181,6 +181,7 @@ func (w *writer) topicAction(a plan.Action) {
 		w.code(w.tools.topics("--create", "--if-not-exists", "--topic", a.Topic, "--partitions", fmt.Sprint(min(brokers, 12)), "--replication-factor", fmt.Sprint(replicas),
 			"--config", fmt.Sprintf("min.insync.replicas=%d", max(1, replicas-1))))
 	case plan.DeleteTopic:
+		w.para("Delete the topic, unless the cluster has `delete.topic.enable=false`:")
 		w.code(w.tools.topics("--delete", "--topic", a.Topic))
 	case plan.VerifyCanary:
 		w.para("Skip this action: only the service knows which records its canary wrote.")

@@ -22,6 +22,7 @@ x-configs: &configs
   KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR: 3
   KAFKA_CFG_TRANSACTION_STATE_LOG_REPLICATION_FACTOR: 3
   KAFKA_CFG_MIN_INSYNC_REPLICAS: 2
+  KAFKA_CFG_DELETE_TOPIC_ENABLE: "false"  # as in the charts 22 and 23, so the canary's topic stays
 
 x-controller: &controller
   <<: *node
