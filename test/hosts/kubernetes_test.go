@@ -37,6 +37,18 @@ func TestKubernetes_VariablesChartWithEvictions(t *testing.T) {
 	migrateChart(t, "variables")
 }
 
+// The trial pods show whether the delivered variables and the exported values win over the chart's own.
+func TestKubernetes_OlderChartPassesItsTrials(t *testing.T) {
+	wantsHosts(t)
+	r := &chartRun{kubeLab: startKubernetes(t), layout: "older"}
+	r.install()
+	r.awaitReady("migrator-0", "")
+	r.configure()
+	r.awaitPreflight()
+	_, err := r.export()
+	must(t, err)
+}
+
 // chartRun is the migration of one Helm release.
 type chartRun struct {
 	*kubeLab
@@ -84,6 +96,10 @@ func migrateChart(t *testing.T, layout string) {
 			t.Errorf("broker %d has %q after the revert", i, mode)
 		}
 	}
+	if layout == "variables" { // it is the faster one
+		r.drive(10*time.Minute, atRest(cluster.Load))
+		r.crashLoop()
+	}
 	s := r.driveEvicting(func(s status.Status) bool { return s.RunStatus == status.Finished })
 	t.Log(s.Next, r.evicted)
 	if len(r.evicted) < 5 { // load, hybrid, two rolls of the revert, and finalize
@@ -97,7 +113,7 @@ func (r *chartRun) install() *workload {
 	variable := "MIGRATOR_" + strings.ToUpper(r.layout)
 	r.chart = cmp.Or(os.Getenv(variable+"_CHART"), "testdata/charts/"+r.layout)
 	r.kubectl("apply", "-f", "../../deploy/kubernetes/migrator.yaml")
-	if r.layout == "variables" { // the other chart deploys ZooKeeper itself
+	if r.layout != "file" { // that chart deploys ZooKeeper itself
 		r.kubectl("apply", "-f", "testdata/zookeeper.yaml")
 		r.awaitReady("zookeeper-0", "")
 	}
@@ -175,7 +191,11 @@ func (r *chartRun) checkPreflight() {
 	})
 	role(`["get","create","patch","delete"]`)
 	r.kubectl("delete", "application", "streaming")
-	// While the other cluster migrates on the same cores, a read can time out.
+	r.awaitPreflight()
+}
+
+// awaitPreflight repeats it, because a read can time out while another cluster migrates on the same cores.
+func (r *chartRun) awaitPreflight() {
 	r.until("preflight passes", 4*time.Minute, func() bool {
 		out, err := r.cli("preflight", "--config", r.config)
 		r.t.Log(out, err)
@@ -199,6 +219,25 @@ func (r *chartRun) checkExport() {
 	r.until("the trial pods are gone", time.Minute, func() bool {
 		return r.kubectl("get", "pods,secrets", "--selector", "migrator/trial", "-o", "name") == ""
 	})
+}
+
+// crashLoop makes the next broker's container fail, and repairs it once the status says why.
+func (r *chartRun) crashLoop() {
+	setEnv := func(change string) {
+		r.kubectl("set", "env", "statefulset/kafka-broker", "--containers", r.container, change)
+	}
+	setEnv("JAVA_TOOL_OPTIONS=-XX:NoSuchOption")
+	s := r.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked })
+	if !strings.Contains(s.Detail, "(exit code 1)") || !strings.Contains(s.Detail, "Could not create the Java Virtual Machine") {
+		r.t.Errorf("the status lacks the container's exit code or its output: %s", s.Detail)
+	}
+	setEnv("JAVA_TOOL_OPTIONS-")
+	pod := fmt.Sprint("kafka-broker-", s.Step.Batch[0]%100)
+	uid := r.field(pod, ".metadata.uid")
+	r.kubectl("delete", "pod", pod)
+	r.awaitReady(pod, uid)
+	r.t.Log(r.tryMigrator("retry", "payments")) // the block may have ended with the start
+	r.driveWith(3*time.Minute, func(s status.Status) bool { return s.RunStatus != status.Blocked }, func(status.Status) {})
 }
 
 // driveEvicting evicts one pod in each roll, while another is being restarted.

@@ -51,6 +51,7 @@ suites:
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
+      - TestKubernetes_OlderChartPassesItsTrials
       - TestKubernetes_FileChartWithEvictions
       - TestKubernetes_VariablesChartWithEvictions
 

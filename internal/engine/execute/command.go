@@ -11,6 +11,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
+	"migrator/internal/remote/noderead"
 )
 
 // command runs one of the node's commands and makes a failure readable.
@@ -59,13 +60,26 @@ func obeyed(ctx context.Context, node remote.Node, n config.Node, a plan.Action,
 	return await(ctx, n, node, true, limit)
 }
 
+// withConsole adds the output of a process that may have exited before any poll saw it run.
+func withConsole(ctx context.Context, node remote.Node, n config.Node, err error) error {
+	if !errors.Is(err, errUnmoved) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookLimit)
+	defer cancel()
+	if console, unreadable := noderead.Console(ctx, node, n); unreadable == nil {
+		return fmt.Errorf("%w; %s", err, console)
+	}
+	return err
+}
+
 func lastLines(text string, n int) string {
 	lines := strings.Split(text, "\n")
 	return strings.Join(lines[max(0, len(lines)-n):], " | ")
 }
 
 // errUnmoved: `running` went on saying the opposite of what is awaited.
-var errUnmoved = errors.New("the command had no effect")
+var errUnmoved = errors.New("the command had no lasting effect")
 
 // await waits until the process exists, or not, and gives up some time after
 // `running` first said the opposite. While it says nothing nobody knows.

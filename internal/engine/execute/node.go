@@ -217,7 +217,7 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	limited, cancel := context.WithTimeout(ctx, unseenLimit)
 	defer cancel()
 	if err := obeyed(limited, node, n, t.Action, lost, startLimit); err != nil {
-		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", label(n), startLimit, err)
+		return Result{}, fmt.Errorf("%s is not running %s after its start command: %w", label(n), startLimit, withConsole(ctx, node, n, err))
 	}
 	return Result{Detail: "started"}, nil
 }

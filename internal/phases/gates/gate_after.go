@@ -2,6 +2,7 @@ package gates
 
 import (
 	"fmt"
+	"slices"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
@@ -23,6 +24,10 @@ func judgeRunning(l *look) {
 	for _, n := range l.batch() {
 		if running, ok := on(l, n, "whether "+n.Name()+" is running", l.v.Snapshot.Running); ok && !running {
 			l.bad("", "%s is not running", n.Name())
+			if slices.Contains(l.v.Settings.Pods, n.ID) {
+				l.todo = advice{"Its pod is pending, as during a node drain, or its container has exited.",
+					"Check the pod with `kubectl describe pod`. Once it runs, run `migrator retry` if the plan is blocked."}
+			}
 		}
 	}
 	l.pass("%s", running(l.v.Step.Batch))

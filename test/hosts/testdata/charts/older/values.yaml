@@ -1,0 +1,3 @@
+updateStrategy: {type: RollingUpdate}
+listenerSecurityProtocolMap: PLAINTEXT:PLAINTEXT
+extraEnvVars: []
