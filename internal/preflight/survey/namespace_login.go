@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -96,9 +97,19 @@ func (n Namespace) Kafka(dir string) config.Kafka {
 	if out.TLS != nil {
 		tls := *out.TLS
 		tls.Keystore, tls.Truststore = path.Join(dir, n.login.keystore), path.Join(dir, n.login.truststore)
+		if n.isPEM(n.login.truststore) {
+			tls.CA, tls.Truststore, tls.TruststorePassword = tls.Truststore, "", nil
+		}
+		if n.isPEM(n.login.keystore) { // Kafka has the key and its chain in one file
+			tls.Cert, tls.Key, tls.Keystore, tls.KeystorePassword = tls.Keystore, tls.Keystore, "", nil
+		}
 		out.TLS = &tls
 	}
 	return out
+}
+
+func (n Namespace) isPEM(store string) bool {
+	return bytes.Contains(n.Stores()[store], []byte("-----BEGIN "))
 }
 
 // fromSecret is a command that prints format with the value, or nil if there is none.
