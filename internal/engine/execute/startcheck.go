@@ -56,7 +56,7 @@ func (e *Executor) findSoftware(ctx context.Context, t Task) (Result, error) {
 			for _, problem := range found.Problems() {
 				nodesWith[problem] = append(nodesWith[problem], n.ID)
 			}
-			if found.NotRun != "" && t.Snapshot.API[n.ID].Known() {
+			if found.NotRun != "" && !t.Snapshot.StartCheckDeferred(n.ID, n.Role) {
 				problem := "the start check could not run, because " + found.NotRun + ": correct that, or set verify: false in the `software` entry"
 				nodesWith[problem] = append(nodesWith[problem], n.ID)
 			}

@@ -1,6 +1,10 @@
 package facts
 
-import "slices"
+import (
+	"slices"
+
+	"migrator/internal/kafka/cluster"
+)
 
 // StartCheck is whether a node would start with another Kafka version.
 type StartCheck struct {
@@ -18,4 +22,10 @@ func (c StartCheck) Problems() []string {
 		return c.Faults
 	}
 	return slices.Concat([]string{c.OldJava}, c.Faults)
+}
+
+// StartCheckDeferred reports whether a node's start check has to wait for its process. Only a
+// controller may not have been started yet.
+func (s *Snapshot) StartCheckDeferred(id int32, role cluster.Role) bool {
+	return role == cluster.Controller && !s.API[id].Known()
 }

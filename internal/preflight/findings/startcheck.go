@@ -37,7 +37,7 @@ func checkFailingStarts(l *look) {
 		what := "whether " + n.Name() + " would start with Kafka " + version
 		found, _ := need(l.about(n), what, f, how)
 		switch {
-		case n.Role == cluster.Controller && !l.s.Snapshot.API[n.ID].Known(): // it is checked once it runs
+		case l.s.Snapshot.StartCheckDeferred(n.ID, n.Role):
 		case found.NotRun != "":
 			l.about(n).unsure(what+": "+found.NotRun, how)
 		case found.InImage:
@@ -69,8 +69,8 @@ var uncheckedStarts = row{Row{Code: "MIG450", Severity: Info, Title: "migrator c
 func checkUncheckedStarts(l *look) {
 	l.eachStart(Remedy("MIG450"), func(n config.Node, _ string, f facts.Fact[facts.StartCheck]) []string {
 		found, _ := f.Get()
-		if planned := n.Role == cluster.Controller && !l.s.Snapshot.API[n.ID].Known(); found.Skipped == "" || planned {
-			return nil // a controller is checked once it runs
+		if found.Skipped == "" || l.s.Snapshot.StartCheckDeferred(n.ID, n.Role) {
+			return nil
 		}
 		return []string{found.Skipped}
 	})
