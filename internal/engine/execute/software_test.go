@@ -66,7 +66,7 @@ func TestANodeWhoseFileIsGoneIsNotBroughtBack(t *testing.T) {
 
 func TestBothTheNewVersionAndTheFormerOneMustBeThere(t *testing.T) {
 	e, _, dir := unpacked(t, "")
-	e.m.Kafka.Version = "3.9.2"
+	e.m.Kafka.Version, e.m.Nodes[0].Role = "3.9.2", cluster.Controller // which need not run
 	if err := errors.Join(os.WriteFile(dir+"/new/kafka-clients-4.1.1.jar", nil, 0o600), os.WriteFile(dir+"/old/kafka-clients-3.9.2.jar", nil, 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -120,6 +120,17 @@ func TestInstall_IsVerifiedByTheInstalledCommand(t *testing.T) {
 		e.m.Nodes[0].Software = []config.Software{{Version: "4.1.1", Install: task.Action.Argv, Installed: []string{"echo", printed}}}
 		if _, err := e.Do(t.Context(), task); !strings.Contains(fmt.Sprint(err), says) {
 			t.Errorf("%s: %v", printed, err)
+		}
+	}
+}
+
+func TestFindSoftware_ExcusesOnlyAControllerThatIsNotRunning(t *testing.T) {
+	for role, says := range map[cluster.Role]string{cluster.Controller: "<nil>", cluster.Broker: "the start check could not run"} {
+		e, _, _ := unpacked(t, "")
+		n := &e.m.Nodes[0]
+		n.Role, n.Properties, n.Software = role, "/nowhere/stopped.properties", []config.Software{{Version: "4.1.1", Install: []string{"true"}}}
+		if _, err := e.Do(t.Context(), Task{Action: plan.Action{Kind: plan.FindSoftware, Version: "4.1.1"}}); !strings.Contains(fmt.Sprint(err), says) {
+			t.Errorf("%s: %v, want %s", role, err, says)
 		}
 	}
 }
