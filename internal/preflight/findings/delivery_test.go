@@ -108,7 +108,15 @@ func TestComposeServices(t *testing.T) {
 		s.StorageLosses, s.Entrypoints = losses, faults
 		return s
 	}
+	upgraded := func(route string) Survey {
+		s := composed(ofFirst(), nil)
+		s.Migration.Route, s.Migration.Nodes[0].Software = route, []config.Software{{Version: "3.9.2", Unverified: true}}
+		s.Releases = map[int32]facts.Fact[string]{1: known("3.8")}
+		return s
+	}
 	judgeAll(t, []seen{
+		{"a new image, which is tried after the plan software", upgraded(config.Documented), "MIG379", Clear, ""},
+		{"a new image on the express route", upgraded(config.Express), "MIG379", Found, "was not tried"},
 		{"on volumes", composed(ofFirst(), nil), "MIG380", Clear, ""},
 		{"in the container", composed(ofFirst("/data is not on a volume"), nil), "MIG380", Found, "/data is not on a volume"},
 		{"not inspected", composed(nil, nil), "MIG380", Unknown, "the volumes of broker 1"},

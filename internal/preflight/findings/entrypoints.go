@@ -12,11 +12,14 @@ import (
 // NeedsTrialContainer reports whether a node's Compose service is tried now. That is before the
 // migration, once the brokers have the image with which they will be migrated.
 func (s *Survey) NeedsTrialContainer(n config.Node) bool {
-	begun := slices.ContainsFunc(s.Migration.Nodes, func(other config.Node) bool {
-		file, _ := s.Snapshot.Files[other.ID].Get()
-		return other.Role == cluster.Broker && file.Exists && file.Mode != cluster.ZK
+	return n.Composed() && !s.getsNewImage(n) && s.awaitsMigration()
+}
+
+func (s *Survey) awaitsMigration() bool {
+	return !s.Migration.QuorumOnly && !slices.ContainsFunc(s.Migration.Nodes, func(n config.Node) bool {
+		file, _ := s.Snapshot.Files[n.ID].Get()
+		return n.Role == cluster.Broker && file.Exists && file.Mode != cluster.ZK
 	})
-	return n.Composed() && !s.Migration.QuorumOnly && !begun && !s.getsNewImage(n)
 }
 
 func (s *Survey) getsNewImage(n config.Node) bool {
@@ -44,8 +47,9 @@ func checkFailingEntrypoints(l *look) {
 	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		switch {
-		case n.Composed() && l.s.getsNewImage(n):
-			l.behind("MIG448") // it reports that the image cannot be checked
+		case n.Composed() && l.s.getsNewImage(n) && l.s.Migration.Route == config.Express && l.s.awaitsMigration():
+			// This would never become known, and an operator can override only a known fault.
+			nodes[untriedImage] = append(nodes[untriedImage], n)
 		case !l.s.NeedsTrialContainer(n):
 		case !l.s.StorageLosses[n.ID].Known():
 			l.behind(lostStorageCode)
@@ -61,6 +65,7 @@ func checkFailingEntrypoints(l *look) {
 
 const (
 	lostStorageCode = "MIG380"
+	untriedImage    = "its entrypoint was not tried, because the express route changes the image and the mode in one restart: set route: documented, or rehearse the service and override this finding with --accept"
 	usableCompose   = "Make sure that `docker compose` works on the node's host for the user in `access`, and that its properties file can be read."
 )
 
