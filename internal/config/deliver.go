@@ -43,6 +43,12 @@ func (d *Deliver) String() string {
 	return "the command " + shellquote.Join(d.Command)
 }
 
+// FindContainer is the command that prints the ID of the service's container, if it has one. With
+// --all, Compose would also list the containers of `docker compose run`.
+func (d *Deliver) FindContainer() []string {
+	return d.ComposeCommand("ps", "--quiet", "--status=running", "--status=restarting", "--status=paused", "--status=exited", "--status=created", d.Service)
+}
+
 // ComposeCommand is a docker compose command on the user's files, without the override.
 func (d *Deliver) ComposeCommand(arguments ...string) []string {
 	argv := []string{"docker", "compose"}

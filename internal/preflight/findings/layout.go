@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 	"migrator/internal/quorum"
@@ -85,18 +86,12 @@ func checkSharedFolders(l *look) {
 				l.behind(foldersUnknown)
 			}
 			for _, d := range dirs {
-				if i := slices.IndexFunc(n.LogDirs, func(dir string) bool { return within(dir, d.Dir) || within(d.Dir, dir) }); i >= 0 {
+				if i := slices.IndexFunc(n.LogDirs, func(dir string) bool { return slashpath.Within(dir, d.Dir) || slashpath.Within(d.Dir, dir) }); i >= 0 {
 					l.found(n.Name()+" "+n.LogDirs[i], "it is the same as, or inside, the directory "+d.Dir+" of "+b.Name(), "Give the controller its own directory.")
 				}
 			}
 		}
 	}
-}
-
-// within: is path the folder dir, or below it?
-func within(path, dir string) bool {
-	path, dir = strings.TrimRight(path, "/")+"/", strings.TrimRight(dir, "/")+"/"
-	return strings.HasPrefix(path, dir)
 }
 
 var twoWaysToSayFolders = row{Row{Code: "MIG351", Severity: Warn, Title: "A broker sets both log.dir and log.dirs.",

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
@@ -61,7 +62,7 @@ func (l *look) mounted(n config.Node) string {
 func (c Container) outside(dir string) string {
 	var best Mount
 	for _, m := range c.Mounts {
-		if within(dir, m.Inside) && len(m.Inside) > len(best.Inside) {
+		if slashpath.Within(dir, m.Inside) && len(m.Inside) > len(best.Inside) {
 			best = m
 		}
 	}

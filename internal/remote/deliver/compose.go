@@ -26,56 +26,57 @@ func toCompose(ctx context.Context, host remote.Node, n config.Node, c Change) e
 	mu := lock.(*sync.Mutex)
 	mu.Lock()
 	defer mu.Unlock()
-	old, file, err := planOverride(ctx, host, d, c)
+	o, err := planOverride(ctx, host, d, c)
 	if err != nil {
 		return err
 	}
-	return replace(ctx, host, d.Override, old, file)
+	return replace(ctx, host, d.Override, o.old, o.file)
+}
+
+// override is a change of the override file.
+type override struct {
+	old, file []byte
+	// project and service are what Compose makes of its files with the new one.
+	project project
+	service service
 }
 
 // planOverride returns the override file as it is, and as it must be. The new one has only
 // the differences from the user's files, and Compose itself has confirmed its effect.
-func planOverride(ctx context.Context, host remote.Node, d *config.Deliver, c Change) (old, file []byte, err error) {
-	if old, err = readIfExists(ctx, host, d.Override); err != nil {
-		return nil, nil, err
+func planOverride(ctx context.Context, host remote.Node, d *config.Deliver, c Change) (o override, err error) {
+	if o.old, err = readIfExists(ctx, host, d.Override); err != nil {
+		return o, err
 	}
-	if len(old) > 0 && !bytes.HasPrefix(old, []byte(overrideHeader)) {
-		return nil, nil, fmt.Errorf("%s was not written by migrator: add it to deliver.compose, and set deliver.override to a new file", d.Override)
+	if len(o.old) > 0 && !bytes.HasPrefix(o.old, []byte(overrideHeader)) {
+		return o, fmt.Errorf("%s was not written by migrator: add it to deliver.compose, and set deliver.override to a new file", d.Override)
 	}
-	base, err := composeEnvironment(ctx, host, d, nil)
+	_, base, err := readProject(ctx, host, d, nil)
 	if err != nil {
-		return nil, nil, err
+		return o, err
 	}
-	delta, err := configgen.VariablesFor(base, d.Prefix, c.ClusterID, c.Before, c.After)
+	delta, err := configgen.VariablesFor(base.variables(), d.Prefix, c.ClusterID, c.Before, c.After)
 	if err != nil {
-		return nil, nil, err
+		return o, err
 	}
-	services := overrideServices(old)
+	services := overrideServices(o.old)
 	// !reset removes a variable of `environment`. One from an `env_file` needs a null instead,
 	// which is no good as the first choice: Compose would take its value from .env.
 	var nulled, wrong []string
 	for range 2 {
 		services[d.Service] = overrideService(d.Service, delta, nulled)
-		file = overrideFile(services)
-		merged, err := composeEnvironment(ctx, host, d, file)
-		if err != nil {
-			return nil, nil, err
+		o.file = overrideFile(services)
+		if o.project, o.service, err = readProject(ctx, host, d, o.file); err != nil {
+			return o, err
 		}
-		left, err := configgen.VariablesFor(merged, d.Prefix, c.ClusterID, c.Before, c.After)
+		left, err := configgen.VariablesFor(o.service.variables(), d.Prefix, c.ClusterID, c.Before, c.After)
 		if err != nil {
-			return nil, nil, err
+			return o, err
 		}
 		if nulled, wrong = left.Removed, left.Keys(); len(wrong) == 0 {
-			return old, file, nil
+			return o, nil
 		}
 	}
-	return nil, nil, fmt.Errorf("Compose does not apply the override to %s: use Docker Compose 2.24 or later, and move these variables from `env_file` to `environment`", strings.Join(wrong, ", "))
-}
-
-// composeEnvironment asks Compose for the variables of the service, with an override if there is one.
-func composeEnvironment(ctx context.Context, host remote.Node, d *config.Deliver, override []byte) (map[string]string, error) {
-	_, s, err := readProject(ctx, host, d, override)
-	return s.variables(), err
+	return o, fmt.Errorf("Compose does not apply the override to %s: use Docker Compose 2.24 or later, and move these variables from `env_file` to `environment`", strings.Join(wrong, ", "))
 }
 
 // overrideService is the lines of one service, or nothing if it needs no override.

@@ -59,11 +59,13 @@ func Check(ctx context.Context, host remote.Node, n config.Node, existing bool, 
 		}
 		env = parseEnvFile(file).values()
 	case n.Composed():
-		if env, err = composeEnvironment(ctx, host, d, nil); err != nil {
+		_, s, err := readProject(ctx, host, d, nil)
+		if err != nil {
 			return nil, err
 		}
+		env = s.variables()
 		last = func(c Change) error {
-			_, _, err := planOverride(ctx, host, d, c)
+			_, err := planOverride(ctx, host, d, c)
 			return err
 		}
 	case d.Pod:

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/base/slashpath"
 	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/remote"
@@ -60,8 +61,7 @@ func (p project) resolved(mounts []mount) []mount {
 }
 
 func containerMounts(ctx context.Context, host remote.Node, d *config.Deliver) (mounts []mount, exists bool, err error) {
-	// With --all, Compose would also list the containers of `docker compose run`.
-	ids, err := docker(ctx, host, "docker compose ps", nil, d.ComposeCommand("ps", "--quiet", "--status=running", "--status=restarting", "--status=paused", "--status=exited", "--status=created", d.Service)...)
+	ids, err := docker(ctx, host, "docker compose ps", nil, d.FindContainer()...)
 	id, _, _ := strings.Cut(strings.TrimSpace(ids), "\n")
 	if err != nil || id == "" {
 		return nil, false, err
@@ -83,15 +83,10 @@ func containerMounts(ctx context.Context, host remote.Node, d *config.Deliver) (
 	return mounts, true, nil
 }
 
-func within(file, dir string) bool {
-	file, dir = path.Clean(file), path.Clean(dir)
-	return file == dir || strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/")
-}
-
 // mountOf is the innermost mount that has the directory, or zero.
 func mountOf(dir string, mounts []mount) (found mount) {
 	for _, m := range mounts {
-		if m.Target = path.Clean(m.Target); within(dir, m.Target) && len(m.Target) > len(found.Target) {
+		if m.Target = path.Clean(m.Target); slashpath.Within(dir, m.Target) && len(m.Target) > len(found.Target) {
 			found = m
 		}
 	}

@@ -63,11 +63,8 @@ func (t *trials) run(ctx context.Context, changes []Change) error {
 
 // container is the service as it would be after the change.
 func (t *trials) container(ctx context.Context, change Change) (trialContainer, error) {
-	c := trialContainer{host: t.host, name: t.node.Deliver.Service, hostDirs: t.node.LogDirs}
-	_, override, err := planOverride(ctx, t.host, t.node.Deliver, change)
-	if err == nil {
-		c.project, c.service, err = readProject(ctx, t.host, t.node.Deliver, override)
-	}
+	o, err := planOverride(ctx, t.host, t.node.Deliver, change)
+	c := trialContainer{host: t.host, name: t.node.Deliver.Service, hostDirs: t.node.LogDirs, project: o.project, service: o.service}
 	if err == nil {
 		c.logDirs, err = configgen.LogDirs(change.After)
 	}

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/remote"
 	"migrator/internal/remote/trial"
 )
@@ -42,7 +43,7 @@ type trialContainer struct {
 // mounts splits the service's mounts into those that the trial gets, and the targets of those with data.
 func (c trialContainer) mounts() (kept []mount, replaced []string) {
 	overlaps := func(dir string, others []string) bool {
-		return slices.ContainsFunc(others, func(other string) bool { return within(dir, other) || within(other, dir) })
+		return slices.ContainsFunc(others, func(other string) bool { return slashpath.Within(dir, other) || slashpath.Within(other, dir) })
 	}
 	sources := slices.Clone(c.hostDirs)
 	for _, m := range c.service.Volumes {
@@ -51,11 +52,11 @@ func (c trialContainer) mounts() (kept []mount, replaced []string) {
 		}
 	}
 	for _, m := range c.service.Volumes {
-		exposes := slices.ContainsFunc(sources, func(source string) bool { return within(source, m.Source) })
+		exposes := slices.ContainsFunc(sources, func(source string) bool { return slashpath.Within(source, m.Source) })
 		switch {
 		case !m.persistent() || m.Source == "" || exposes || overlaps(m.Source, c.hostDirs):
 			replaced = append(replaced, m.Target)
-		case strings.HasSuffix(m.Source, ".sock") || overlaps(m.Source, []string{"/run", "/var/run", "/dev"}) && !within(m.Source, "/run/secrets"):
+		case strings.HasSuffix(m.Source, ".sock") || overlaps(m.Source, []string{"/run", "/var/run", "/dev"}) && !slashpath.Within(m.Source, "/run/secrets"):
 			// A read-only socket still accepts connections.
 		default:
 			m.ReadOnly = true

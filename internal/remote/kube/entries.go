@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/shellquote"
+	"migrator/internal/base/slashpath"
 	"migrator/internal/configgen"
 )
 
@@ -124,7 +125,7 @@ func (n *Node) Deliver(ctx context.Context, clusterID string, file []byte) error
 	if err == nil {
 		err = n.store(ctx, n.StatefulSet(), entries)
 	}
-	if err != nil || !within(n.Properties, mountDir) {
+	if err != nil || !slashpath.Within(n.Properties, mountDir) {
 		return err
 	}
 	// The format command reads the mounted file next.

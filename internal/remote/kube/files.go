@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/configgen"
 )
 
@@ -89,7 +90,7 @@ func (n *Node) ReadFile(ctx context.Context, file string) ([]byte, error) {
 		return data, n.checkApplied(ctx, s)
 	case saved:
 		return data, nil
-	case key != currentKey || within(file, mountDir):
+	case key != currentKey || slashpath.Within(file, mountDir):
 		return nil, fs.ErrNotExist
 	}
 	return n.generated(ctx)
@@ -97,7 +98,7 @@ func (n *Node) ReadFile(ctx context.Context, file string) ([]byte, error) {
 
 // checkApplied fails if the saved file is no longer what a new pod would start with.
 func (n *Node) checkApplied(ctx context.Context, s secret) error {
-	if slices.Equal(s.Data[originalKey], s.Data[currentKey]) || within(n.Properties, mountDir) {
+	if slices.Equal(s.Data[originalKey], s.Data[currentKey]) || slashpath.Within(n.Properties, mountDir) {
 		return nil
 	}
 	w, err := n.workload(ctx)
@@ -203,7 +204,7 @@ func (n *Node) saveOriginal(ctx context.Context) error {
 // Replace saves a new version of the properties file if accept returns the name for the old
 // one's backup. old is nil if there is no file. A pod is not affected until Deliver.
 func (n *Node) Replace(ctx context.Context, data []byte, accept func(old []byte) (backup string, err error)) error {
-	if !within(n.Properties, mountDir) {
+	if !slashpath.Within(n.Properties, mountDir) {
 		if err := n.saveOriginal(ctx); err != nil {
 			return err
 		}

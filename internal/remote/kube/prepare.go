@@ -14,6 +14,7 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/shellquote"
+	"migrator/internal/base/slashpath"
 	"migrator/internal/config"
 )
 
@@ -105,7 +106,7 @@ func (n *Node) Release(ctx context.Context, skipTrial bool) (report string, err 
 	if err != nil {
 		return "", err
 	}
-	if within(n.Properties, mountDir) {
+	if slashpath.Within(n.Properties, mountDir) {
 		return "", errors.New("the controllers read their properties files from migrator's Secret, so their StatefulSet keeps it")
 	}
 	declared, err := n.declaresKRaft(ctx, w)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/configgen"
 )
 
@@ -79,14 +80,10 @@ type workload struct {
 
 func (w workload) spec() podSpec { return w.Spec.Template.Spec }
 
-func within(file, dir string) bool {
-	return file == dir || strings.HasPrefix(file, strings.TrimSuffix(dir, "/")+"/")
-}
-
 // mountOf is the innermost mount that has the path.
 func (w workload) mountOf(path string) (found mount, ok bool) {
 	for _, m := range w.main.VolumeMounts {
-		if within(path, m.MountPath) && len(m.MountPath) > len(found.MountPath) {
+		if slashpath.Within(path, m.MountPath) && len(m.MountPath) > len(found.MountPath) {
 			found, ok = m, true
 		}
 	}
@@ -94,7 +91,7 @@ func (w workload) mountOf(path string) (found mount, ok bool) {
 }
 
 func (w workload) layout() (Layout, error) {
-	if within(w.properties, mountDir) {
+	if slashpath.Within(w.properties, mountDir) {
 		return OwnFile, nil
 	}
 	m, mounted := w.mountOf(w.properties)
@@ -122,7 +119,7 @@ func (w workload) hasVariable(prefix string) bool {
 }
 
 func (w workload) bitnami() bool {
-	return within(w.properties, bitnamiDir) || w.hasVariable(configgen.BitnamiPrefix)
+	return slashpath.Within(w.properties, bitnamiDir) || w.hasVariable(configgen.BitnamiPrefix)
 }
 
 func (w workload) prefix() string {
@@ -183,7 +180,7 @@ func initContainer(main container, edits string) container {
 			c.Env = append(slices.DeleteFunc(slices.Clone(main.Env), func(e object) bool { return e["name"] == podEnv }), podName())
 		}
 		if m.Name != initName {
-			m.ReadOnly = m.ReadOnly && !within(edits, m.MountPath)
+			m.ReadOnly = m.ReadOnly && !slashpath.Within(edits, m.MountPath)
 			c.VolumeMounts = append(c.VolumeMounts, m)
 		}
 	}

@@ -15,7 +15,6 @@ import (
 
 	"migrator/internal/base/panics"
 	"migrator/internal/base/sanitize"
-	"migrator/internal/base/sleep"
 	"migrator/internal/configgen"
 	"migrator/internal/remote/trial"
 )
@@ -72,7 +71,7 @@ func (n *Node) TryEntrypoint(ctx context.Context, clusterID string, files [][]by
 		delta, _ := configgen.DeltaOf(original, file)
 		trials = append(trials, podTrials(trial.Case{Planned: planned, Changed: delta.Keys()}, sources{{"Secret", secretName(n.StatefulSet())}: entries})...)
 	}
-	return n.try(ctx, w, trials)
+	return n.try(ctx, w, files[0], trials)
 }
 
 // tryChart is TryEntrypoint for a set without migrator's additions, which must generate file itself.
@@ -85,11 +84,11 @@ func (n *Node) tryChart(ctx context.Context, w workload, file []byte, replaced s
 	if c.KRaft() {
 		c.Harmless = func(key string) bool { return configgen.IgnoredByKRaftBroker(planned, key) }
 	}
-	return n.try(ctx, w, podTrials(c, replaced))
+	return n.try(ctx, w, file, podTrials(c, replaced))
 }
 
 // original describes the running broker for its trial pods.
-func (n *Node) original(ctx context.Context, w workload, configs map[string]string) (trialPod, error) {
+func (n *Node) original(ctx context.Context, w workload, file []byte) (trialPod, error) {
 	t := trialPod{w: w}
 	var err error
 	if t.of, err = n.pod(ctx); err != nil {
@@ -104,8 +103,8 @@ func (n *Node) original(ctx context.Context, w workload, configs map[string]stri
 	if running := t.of.Spec.Containers[at].Image; !strings.Contains("/"+running+"@", "/"+w.main.Image+"@") {
 		return t, fmt.Errorf("the pod %s runs the image %s, but its template would have %s: change the image in a separate step", n.Name, sanitize.Line(running), sanitize.Line(w.main.Image))
 	}
-	for dir := range strings.SplitSeq(cmp.Or(configs["log.dirs"], configs["log.dir"]), ",") {
-		t.logDirs = append(t.logDirs, strings.TrimSpace(dir))
+	if t.logDirs, err = configgen.LogDirs(file); err != nil {
+		return t, err
 	}
 	out, err := n.output(ctx, trial.ListPrograms+`echo && cat "$1/meta.properties"`, t.logDirs[0])
 	if err != nil {
@@ -120,10 +119,10 @@ func (n *Node) original(ctx context.Context, w workload, configs map[string]stri
 	return t, nil
 }
 
-func (n *Node) try(ctx context.Context, w workload, trials []podTrial) ([]string, error) {
+func (n *Node) try(ctx context.Context, w workload, file []byte, trials []podTrial) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, trialLimit)
 	defer cancel()
-	original, err := n.original(ctx, w, trials[0].Planned)
+	original, err := n.original(ctx, w, file)
 	if err != nil {
 		return nil, err
 	}
@@ -196,26 +195,25 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault stri
 }
 
 // awaitEnd waits until a container of the trial pod has failed, or main has ended and the results can be read.
-func (n *Node) awaitEnd(ctx context.Context, main string) (containerStatus, pod, error) {
+func (n *Node) awaitEnd(ctx context.Context, main string) (ended containerStatus, last pod, err error) {
 	var waitsFor string
-	for {
-		p, err := n.pod(ctx)
-		if err != nil && !errors.Is(err, ErrUnavailable) {
-			return containerStatus{}, p, err
-		}
+	err = n.await(ctx, "the trial pod", func(p pod) (bool, error) {
 		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 			if end := s.State.Terminated; end != nil && s.Name != trialReader && (end.ExitCode != 0 || s.Name == main && p.status(trialReader).running()) {
-				return s, p, nil
+				ended, last = s, p
+				return true, nil
 			}
 			if w := s.State.Waiting; w != nil && w.Message != "" {
 				waitsFor = ": " + sanitize.Line(w.Message)
 			}
 		}
-		if err == nil && (p.Metadata.UID == "" || p.Status.Phase == "Failed") {
-			return containerStatus{}, p, errors.New("the trial pod was deleted or rejected: " + sanitize.Line(cmp.Or(p.Status.Message, "no reason was given")))
+		if p.Metadata.UID == "" || p.Status.Phase == "Failed" {
+			return false, errors.New("the trial pod was deleted or rejected: " + sanitize.Line(cmp.Or(p.Status.Message, "no reason was given")))
 		}
-		if sleep.For(ctx, pollInterval) != nil {
-			return containerStatus{}, p, fmt.Errorf("%w%s", errUnfinished, waitsFor)
-		}
+		return false, nil
+	})
+	if err != nil && ctx.Err() != nil {
+		err = fmt.Errorf("%w%s", errUnfinished, waitsFor)
 	}
+	return ended, last, err
 }

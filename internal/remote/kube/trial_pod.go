@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/slashpath"
 	"migrator/internal/remote/trial"
 )
 
@@ -99,7 +100,7 @@ func (t trialPod) spec() object {
 		c.Name, c.Command, c.Args = name, command, nil
 		// The kubelet would create a directory for a subPath that an init container has not written yet.
 		c.VolumeMounts = slices.DeleteFunc(slices.Clone(c.VolumeMounts), func(m mount) bool {
-			return !slices.ContainsFunc(t.logDirs, func(dir string) bool { return within(dir, m.MountPath) })
+			return !slices.ContainsFunc(t.logDirs, func(dir string) bool { return slashpath.Within(dir, m.MountPath) })
 		})
 		return contain(c)
 	}

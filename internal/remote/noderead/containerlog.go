@@ -11,6 +11,9 @@ import (
 	"migrator/internal/remote"
 )
 
+// shortID is the length of a container ID as Docker shows it.
+const shortID = 12
+
 // containerLog returns the command that prints the output of a node's container, and how the
 // container has ended. argv is nil for a node that Docker or Podman does not run.
 func containerLog(ctx context.Context, host remote.Node, n config.Node, running bool) (argv []string, ended string, err error) {
@@ -19,10 +22,11 @@ func containerLog(ctx context.Context, host remote.Node, n config.Node, running 
 	switch {
 	case n.Composed():
 		command = func(arguments ...string) []string { return append([]string{"docker"}, arguments...) }
-		res, err := host.Run(ctx, n.Deliver.ComposeCommand("ps", "--all", "--format={{.Name}}", n.Deliver.Service))
+		res, err := host.Run(ctx, n.Deliver.FindContainer())
 		if container, _, _ = strings.Cut(strings.TrimSpace(res.Output()), "\n"); err != nil || res.Exit != 0 || container == "" {
 			return nil, "", errors.New("the Compose service " + n.Deliver.Service + " has no container")
 		}
+		container = container[:min(len(container), shortID)]
 	case manager.Kind != "docker":
 		return nil, "", nil
 	}
