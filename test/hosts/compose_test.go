@@ -22,9 +22,6 @@ import (
 // quickGates are appended to the manual's examples, whose defaults soak for days.
 const quickGates = "    gates: {good_polls: 2, poll_interval: 1s, step_timeout: 4m}\n    soak: [{phase: dual-write, duration: 10s}]\n"
 
-const broker3Env = "# broker 3\nKAFKA_BROKER_ID=3\nKAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka-3:9092\nKAFKA_ZOOKEEPER_CONNECT=zookeeper:2181/kafka\n" +
-	"KAFKA_INTER_BROKER_PROTOCOL_VERSION=3.9\nKAFKA_DEFAULT_REPLICATION_FACTOR=3\nKAFKA_MIN_INSYNC_REPLICAS=2\nKAFKA_HEAP_OPTS=-Xmx400m\n"
-
 // The example of docs/containers.md. Broker 3 has its variables in
 // an env_file: the first attempt overrides them through Compose, and the second edits that file.
 func TestCompose_ForwardRevertAndFinalize(t *testing.T) {
@@ -105,8 +102,17 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 	m.servesBesideEngine()
 	m.drive(15*time.Minute, atRest(cluster.Load))
 
-	m.on("ops", "cd "+dir, `sed -i.whole '/^  kafka-1:/a\    command: [sh, -c, "echo no license; exit 7"]' compose.yaml`)
-	blocked := m.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked })
+	// A mount that is edited after preflight must block the roll before the broker is stopped.
+	container := m.on("ops", "cd "+dir, `sed -i.whole 's|./kafka-1/data:|./new:|' compose.yaml`, "docker compose ps -q kafka-1")
+	refused := m.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked })
+	if !strings.Contains(refused.Detail, "would start without its data") || m.on("ops", "cd "+dir, "docker compose ps -q --status=running kafka-1") != container {
+		t.Errorf("broker 1 was stopped, or the status lacks the cause: %s", refused.Detail)
+	}
+	t.Log(m.tryMigrator("status", "payments"))
+
+	m.on("ops", "cd "+dir, "mv compose.yaml.whole compose.yaml", `sed -i.whole '/^  kafka-1:/a\    command: [sh, -c, "echo no license; exit 7"]' compose.yaml`)
+	m.migrator(0, "retry", "payments")
+	blocked := m.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked && s.Detail != refused.Detail })
 	if !strings.Contains(blocked.Detail, "(exit code 7)") || !strings.Contains(blocked.Detail, "no license") {
 		t.Errorf("the status lacks the container's exit code or its output: %s", blocked.Detail)
 	}
@@ -167,7 +173,7 @@ func startCompose(t *testing.T, file string, vendor vendorImage) (m *machines, d
 		must(t, os.Chown(filepath.Join(dir, folder), 1000, 1000))
 	}
 	must(t, os.WriteFile(filepath.Join(dir, "compose.yaml"), definition, 0o644))
-	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(broker3Env), 0o644))
+	must(t, os.WriteFile(filepath.Join(dir, "kafka-3", "kafka.env"), []byte(m.manual("examples/compose/kafka-3/kafka.env")), 0o644))
 	client, err := exec.LookPath("docker")
 	must(t, err)
 	socket := strings.TrimPrefix(m.socket, "unix://")

@@ -1,4 +1,5 @@
 # Three brokers that are configured only by variables, and their future controllers.
+# ZooKeeper is not shown. It must be reachable as `zookeeper` on the project's network.
 x-broker: &broker
   image: confluentinc/cp-kafka:7.9.2
   restart: unless-stopped

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
+	"migrator/internal/remote/deliver"
 	"migrator/internal/remote/noderead"
 )
 
@@ -35,6 +36,11 @@ func given(ctx context.Context, try tries, node remote.Node, n config.Node, a pl
 		return false, fmt.Errorf("%s %s: %w: the command needs a permit", a.Kind, label(n), ErrNotBegun)
 	}
 	err = try(ctx, func() error {
+		if a.Kind == plan.Start {
+			if err := deliver.CheckRestart(ctx, node, n); err != nil {
+				return err
+			}
+		}
 		err := command(ctx, node, n, string(a.Kind), a.Argv)
 		if lost = errors.Is(err, remote.ErrLost); lost {
 			return nil

@@ -11,6 +11,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
+	"migrator/internal/remote/deliver"
 	"migrator/internal/remote/noderead"
 )
 
@@ -41,6 +42,12 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 	if t.Step.Kind == plan.StopControllers && t.Permit != nil {
 		if err := e.checkPermanentStop(limited, node, n, t.Step); err != nil {
 			return Result{}, err
+		}
+	}
+	// The start would refuse it too, but the node would be down by then.
+	if t.Step.Kind != plan.StopControllers && t.Permit != nil {
+		if err := triesFor(t)(limited, func() error { return deliver.CheckRestart(limited, node, n) }); err != nil {
+			return Result{}, notBegun(t, err)
 		}
 	}
 	logs, done, err := e.listen(limited, t, n, node)

@@ -21,6 +21,28 @@ type Service struct {
 	Digest string
 	// Losses say which log directories a new container would not get, and why.
 	Losses []string
+	// lostByUp are the losses that even `docker compose up` causes, which passes on anonymous volumes.
+	lostByUp []string
+}
+
+// CheckRestart fails if the node's start command would replace its container with one that lacks
+// a log directory. The Compose files may have been edited since preflight.
+func CheckRestart(ctx context.Context, host remote.Node, n config.Node) error {
+	if !n.Composed() {
+		return nil
+	}
+	file, err := host.ReadFile(ctx, n.Properties)
+	var s Service
+	if err == nil {
+		s, err = InspectService(ctx, host, n, file)
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("check the volumes of %s: %w", n.Name(), err)
+	case len(s.lostByUp) > 0:
+		return fmt.Errorf("%s would start without its data, because %s: correct the Compose file", n.Name(), strings.Join(s.lostByUp, "; "))
+	}
+	return nil
 }
 
 // InspectService compares the mounts in the Compose files with those of the node's container, if
@@ -40,9 +62,15 @@ func InspectService(ctx context.Context, host remote.Node, n config.Node, file [
 	}
 	definition, err := json.Marshal(s)
 	out := Service{Digest: remote.Sum(definition)}
+	planned := p.resolved(s.Volumes)
 	for _, dir := range dirs {
-		if loss := storageLoss(path.Clean(dir), p.resolved(s.Volumes), present, exists); loss != "" {
-			out.Losses = append(out.Losses, sanitize.Line(dir+" "+loss))
+		loss := storageLoss(path.Clean(dir), planned, present, exists)
+		if loss == "" {
+			continue
+		}
+		loss = sanitize.Line(dir + " " + loss)
+		if out.Losses = append(out.Losses, loss); !passedOn(mountOf(dir, present), mountOf(dir, planned)) {
+			out.lostByUp = append(out.lostByUp, loss)
 		}
 	}
 	return out, err
@@ -98,6 +126,11 @@ func (m mount) persistent() bool { return m.Type == "bind" || m.Type == "volume"
 // anonymous reports whether Docker has named the volume, which it does with 64 hexadecimal digits.
 func (m mount) anonymous() bool {
 	return m.Type == "volume" && len(m.Source) == 64 && strings.Trim(m.Source, "0123456789abcdef") == ""
+}
+
+// passedOn reports whether `docker compose up` gives an anonymous volume to the new container.
+func passedOn(present, planned mount) bool {
+	return present.anonymous() && (len(planned.Target) < len(present.Target) || planned.Type == "volume" && planned.Source == "" && planned.Target == present.Target)
 }
 
 // storageLoss says why a new container would not have the content of dir, or is empty.

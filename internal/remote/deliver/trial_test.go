@@ -37,6 +37,24 @@ func TestTrialContainer_CannotReachDataOrServices(t *testing.T) {
 	}
 }
 
+func TestPassedOn_OnlyAnAnonymousVolumeThatNothingReplaces(t *testing.T) {
+	anonymous := mount{Type: "volume", Source: strings.Repeat("a", 64), Target: "/kafka/data"}
+	for name, tt := range map[string]struct {
+		present, planned mount
+		want             bool
+	}{
+		"the image's volume":  {anonymous, mount{}, true},
+		"inside a bind mount": {anonymous, mount{Type: "bind", Source: "/srv", Target: "/kafka"}, true},
+		"in the Compose file": {anonymous, mount{Type: "volume", Target: "/kafka/data"}, true},
+		"replaced":            {anonymous, mount{Type: "volume", Source: "new", Target: "/kafka/data"}, false},
+		"a named volume":      {mount{Type: "volume", Source: "data", Target: "/kafka/data"}, mount{}, false},
+	} {
+		if got := passedOn(tt.present, tt.planned); got != tt.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
 func TestStorageLoss(t *testing.T) {
 	bind := func(source, target string) []mount { return []mount{{Type: "bind", Source: source, Target: target}} }
 	anonymous := []mount{{Type: "volume", Source: strings.Repeat("a", 64), Target: "/kafka/data"}}
