@@ -40,7 +40,7 @@ func TestKubernetes_VariablesChartWithEvictions(t *testing.T) {
 // The trial pods show whether the delivered variables and the exported values win over the chart's own.
 func TestKubernetes_OlderChartPassesItsTrials(t *testing.T) {
 	wantsHosts(t)
-	r := &chartRun{kubeLab: startKubernetes(t), layout: "older"}
+	r := &chartRun{kubeLab: startKubernetes(t), layout: "older", values: "testdata/older-values.yaml"}
 	r.install()
 	r.awaitReady("migrator-0", "")
 	r.configure()
@@ -52,7 +52,7 @@ func TestKubernetes_OlderChartPassesItsTrials(t *testing.T) {
 // chartRun is the migration of one Helm release.
 type chartRun struct {
 	*kubeLab
-	layout, chart         string
+	layout, chart, values string
 	properties, container string
 	config                string         // migrations.yaml in migrator's pod
 	evicted               map[string]int // by roll
@@ -117,7 +117,7 @@ func (r *chartRun) install() *workload {
 		r.kubectl("apply", "-f", "testdata/zookeeper.yaml")
 		r.awaitReady("zookeeper-0", "")
 	}
-	r.feed("", "helm", "install", "kafka", r.chart, "--values", cmp.Or(os.Getenv(variable+"_VALUES"), os.DevNull))
+	r.feed("", "helm", "install", "kafka", r.chart, "--values", cmp.Or(os.Getenv(variable+"_VALUES"), r.values, os.DevNull))
 	options := []kgo.Opt{kgo.SeedBrokers("kafka-broker-0.kafka-broker-headless.kafka.svc.cluster.local:9092", "kafka-broker-1.kafka-broker-headless.kafka.svc.cluster.local:9092")}
 	if encoded := r.kubectl("get", "secret", "kafka-user-passwords", "--ignore-not-found", "-o", "jsonpath={.data.client-passwords}"); encoded != "" {
 		password, err := base64.StdEncoding.DecodeString(encoded)

@@ -87,12 +87,20 @@ func (n *Node) render(ctx context.Context, m metadata, u Upgrade) ([]byte, error
 			return nil, err
 		}
 	}
-	own, exported := filepath.Join(dir, "release.yaml"), filepath.Join(dir, "exported.yaml")
+	own, exported, merged := filepath.Join(dir, "release.yaml"), filepath.Join(dir, "exported.yaml"), filepath.Join(dir, "merged.yaml")
 	if err := errors.Join(os.WriteFile(own, present, 0o600), os.WriteFile(exported, []byte(u.Values), 0o600)); err != nil {
 		return nil, err
 	}
+	files := slices.Concat([]string{own}, u.Files)
+	variables, err := mergedVariables(files, u.Values)
+	if err == nil {
+		err = os.WriteFile(merged, variables, 0o600)
+	}
+	if err != nil {
+		return nil, err
+	}
 	args := []string{"template", "--is-upgrade", dryRun, "--no-hooks"}
-	for _, file := range slices.Concat([]string{own}, u.Files, []string{exported}) {
+	for _, file := range append(files, exported, merged) {
 		args = append(args, "--values", file)
 	}
 	return helm(append(args, "--", releaseOf(m), u.Chart)...)

@@ -37,7 +37,6 @@ spec:
             - {name: KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP, value: {{ quote .Values.listenerSecurityProtocolMap }}}
             - {name: KAFKA_CFG_LISTENERS, value: "PLAINTEXT://:9092"}
             - {name: KAFKA_CFG_ADVERTISED_LISTENERS, value: "PLAINTEXT://$(MY_POD_NAME).kafka-broker-headless.kafka.svc.cluster.local:9092"}
-            - {name: KAFKA_CFG_DEFAULT_REPLICATION_FACTOR, value: "3"}
             {{- range .Values.extraEnvVars }}
             - {{ toJson . }}
             {{- end }}

@@ -1,0 +1,57 @@
+package kube
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/goccy/go-yaml"
+
+	"migrator/internal/base/textfile"
+)
+
+// variablesKey is the list in which Bitnami's chart 22 and 23 takes further variables.
+const variablesKey = "extraEnvVars"
+
+// mergedVariables returns values in which the exported variables are added to the user's own, as
+// the export asks the user to do. Helm itself replaces a list. It is empty if none are exported.
+func mergedVariables(ownFiles []string, exported string) ([]byte, error) {
+	added, err := variablesIn([]byte(exported), nil)
+	if err != nil || added == nil {
+		return nil, err
+	}
+	var own []any
+	for _, file := range ownFiles {
+		data, err := os.ReadFile(file)
+		if err == nil {
+			own, err = variablesIn(data, own)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("read the values in %s: %w", filepath.Base(file), err)
+		}
+	}
+	name := func(variable any) string { fields, _ := variable.(map[string]any); return fmt.Sprint(fields["name"]) }
+	own = slices.DeleteFunc(own, func(v any) bool {
+		return slices.ContainsFunc(added, func(a any) bool { return name(a) == name(v) })
+	})
+	return json.Marshal(object{variablesKey: append(own, added...)})
+}
+
+// variablesIn returns the list of a values file, or earlier if the file has none.
+func variablesIn(file []byte, earlier []any) ([]any, error) {
+	var parsed any
+	if yaml.UnmarshalWithOptions(textfile.Normalize(file), &parsed, yaml.AllowDuplicateMapKey()) != nil {
+		return nil, errors.New("they are not valid YAML") // the error could quote a secret
+	}
+	values, _ := parsed.(map[string]any)
+	switch list := values[variablesKey].(type) {
+	case nil:
+		return earlier, nil
+	case []any:
+		return list, nil
+	}
+	return nil, errors.New(variablesKey + " is not a list, so the exported variables cannot be added to it")
+}
