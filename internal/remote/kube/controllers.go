@@ -29,6 +29,9 @@ const (
 // ControllerFile is the properties file of a generated controller.
 func ControllerFile(pod string) string { return mountDir + "/" + pod + ".properties" }
 
+// startedFile is ControllerFile as the generated pod template spells it.
+func startedFile() string { return ControllerFile("$(" + podEnv + ")") }
+
 // consoleLogging sends every logger to standard output, where migrator follows it.
 const consoleLogging = `log4j.rootLogger=INFO, stdout
 log4j.appender.stdout=org.apache.log4j.ConsoleAppender
@@ -85,7 +88,7 @@ func controllerPod(w workload, c Controllers, labels object) object {
 	theirs, _ := w.main.Resources["limits"].(object)
 	maps.DeleteFunc(limits, func(kind string, _ any) bool { return theirs[kind] == nil })
 	main := container{Name: ControllerContainer, Image: w.main.Image, ImagePullPolicy: w.main.ImagePullPolicy, SecurityContext: w.main.SecurityContext,
-		Command: []string{c.StartScript, ControllerFile("$(" + podEnv + ")")},
+		Command: []string{c.StartScript, startedFile()},
 		Env: []object{podName(), variable("KAFKA_HEAP_OPTS", "-Xmx1g"), variable("LOG_DIR", "/tmp"),
 			variable("KAFKA_LOG4J_OPTS", "-Dlog4j.configuration=file:/etc/kafka-controller/log4j.properties")},
 		Resources: object{"requests": object{"cpu": "250m", "memory": "1536Mi"}, "limits": limits},

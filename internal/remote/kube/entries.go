@@ -15,6 +15,9 @@ import (
 // entries are the keys of the set's Secret with which the pod starts with the configs of file.
 // They have only the changes, so that the chart still fills in addresses and passwords.
 func (n *Node) entries(w workload, clusterID string, original, file []byte) (map[string][]byte, error) {
+	if own := ControllerFile(n.Name); slices.Contains(w.main.Command, startedFile()) && n.Properties != own {
+		return nil, fmt.Errorf("the pod %s starts with %s: set `properties` to that path", n.Name, own)
+	}
 	layout, err := w.layout()
 	if err != nil {
 		return nil, err

@@ -19,7 +19,8 @@ import (
 	"migrator/internal/remote/trial"
 )
 
-const trialLimit = 3 * time.Minute
+// trialLimit is for each pod. Two rounds of them fit into the time that the service allows preflight.
+const trialLimit = 2 * time.Minute
 
 var errUnfinished = errors.New("the trial pod does not finish within " + trialLimit.String())
 
@@ -120,9 +121,9 @@ func (n *Node) original(ctx context.Context, w workload, file []byte) (trialPod,
 }
 
 func (n *Node) try(ctx context.Context, w workload, file []byte, trials []podTrial) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, trialLimit)
+	limited, cancel := context.WithTimeout(ctx, trialLimit)
 	defer cancel()
-	original, err := n.original(ctx, w, file)
+	original, err := n.original(limited, w, file)
 	if err != nil {
 		return nil, err
 	}
@@ -157,6 +158,8 @@ func (n *Node) try(ctx context.Context, w workload, file []byte, trials []podTri
 }
 
 func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault string, err error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, trialLimit, errUnfinished)
+	defer cancel()
 	manifest, secrets, err := p.objects()
 	if err != nil {
 		return "", err
@@ -197,7 +200,9 @@ func (n *Node) runTrial(ctx context.Context, p trialPod, t podTrial) (fault stri
 // awaitEnd waits until a container of the trial pod has failed, or main has ended and the results can be read.
 func (n *Node) awaitEnd(ctx context.Context, main string) (ended containerStatus, last pod, err error) {
 	var waitsFor string
+	var seen time.Time
 	err = n.await(ctx, "the trial pod", func(p pod) (bool, error) {
+		seen = time.Now()
 		for _, s := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 			if end := s.State.Terminated; end != nil && s.Name != trialReader && (end.ExitCode != 0 || s.Name == main && p.status(trialReader).running()) {
 				ended, last = s, p
@@ -212,7 +217,8 @@ func (n *Node) awaitEnd(ctx context.Context, main string) (ended containerStatus
 		}
 		return false, nil
 	})
-	if err != nil && ctx.Err() != nil {
+	// If the API server did not respond lately, or the caller gave up, the result is unknown instead.
+	if err != nil && errors.Is(context.Cause(ctx), errUnfinished) && time.Since(seen) < trialLimit/10 {
 		err = fmt.Errorf("%w%s", errUnfinished, waitsFor)
 	}
 	return ended, last, err

@@ -1,9 +1,17 @@
 package kube
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
+
+	"migrator/internal/config"
 )
 
 func TestTrialPod_CannotReachDataOrServices(t *testing.T) {
@@ -63,5 +71,54 @@ func TestSecretSize_CountsEveryPod(t *testing.T) {
 	}
 	if err := checkSecretSize(entries, 600); err == nil || !strings.Contains(err.Error(), "each of 600 pods") {
 		t.Errorf("600 pods: %v", err)
+	}
+}
+
+// pendingPods is an API server whose pods never end. It fails after outageAt.
+type pendingPods struct{ outageAt time.Time }
+
+func (p pendingPods) RoundTrip(r *http.Request) (*http.Response, error) {
+	code := http.StatusOK
+	if r.Context().Err() != nil {
+		return nil, r.Context().Err()
+	}
+	if time.Now().After(p.outageAt) {
+		code = http.StatusServiceUnavailable
+	}
+	return &http.Response{StatusCode: code, Body: io.NopCloser(strings.NewReader(`{"metadata": {"uid": "a"}}`))}, nil
+}
+
+func TestTrialPod_ThatHangsIsAFaultOnlyIfItWasSeenToHang(t *testing.T) {
+	for name, tt := range map[string]struct {
+		outageAfter, callerLimit time.Duration
+		unfinished               bool
+	}{
+		"it hangs":             {time.Hour, time.Hour, true},
+		"the API server fails": {time.Second, time.Hour, false},
+		"the caller gives up":  {time.Hour, time.Second, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				ctx, cancel := context.WithTimeout(t.Context(), tt.callerLimit)
+				defer cancel()
+				n := &Node{api: &client{http: &http.Client{Transport: pendingPods{time.Now().Add(tt.outageAfter)}}}}
+				for range 2 { // an earlier trial must not use up the time of a later one
+					if _, err := n.runTrial(ctx, trialPod{w: workloadOf(t, envSpec)}, podTrial{}); err == nil || errors.Is(err, errUnfinished) != tt.unfinished {
+						t.Error(err)
+					}
+				}
+			})
+		})
+	}
+}
+
+func TestEntries_RejectAFileThatTheControllerDoesNotRead(t *testing.T) {
+	for file, accepted := range map[string]bool{ControllerFile("kraft-1"): true, ControllerFile("kraft-0"): false, "/etc/kafka/controller.properties": false} {
+		w := workloadOf(t, `{"containers": [{"command": ["start", "`+startedFile()+`"], "env": [{"name": "KAFKA_HEAP_OPTS"}]}]}`)
+		w.properties = file
+		n := &Node{Pod: config.Pod{Name: "kraft-1", Properties: file}}
+		if _, err := n.entries(w, "", nil, nil); (err == nil) != accepted {
+			t.Errorf("%s: %v", file, err)
+		}
 	}
 }
