@@ -36,7 +36,7 @@ func storesAdvice(dir string, p *draft.Pods) string {
 		}
 		return "  " + shellquote.Join(argv) + "\n"
 	}
-	text := "The brokers' keystores, with their private key, were copied to " + dir + ". The controllers need them in a Secret. Run here:\n" + command(p.Controllers.StoresSecret)
+	text := "The brokers' keystores, with their private key, were copied to " + dir + ". The controllers need them in a Secret. Run these commands where `init` ran:\n" + command(p.Controllers.StoresSecret)
 	if p.OwnSecret != "" {
 		text += command(p.OwnSecret)
 	}
