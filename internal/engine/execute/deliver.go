@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 
 	"migrator/internal/config"
+	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
 	"migrator/internal/remote/deliver"
 )
@@ -46,4 +48,20 @@ func (q *Quorum) deliver(ctx context.Context, m member, after []byte) error {
 		return err
 	}
 	return deliver.To(ctx, m.disk, m.Node, deliver.Change{Migration: q.Cluster.Name, ClusterID: q.Plan.ClusterID, Before: before, After: after})
+}
+
+// beginsRestart reports whether a stop is the first half of a planned restart. An emergency stop or a
+// permanent one must not depend on whether the node could start again.
+func beginsRestart(t Task, n config.Node) bool {
+	return canWait(t) && slices.ContainsFunc(t.Step.Actions, func(a plan.Action) bool {
+		return a.Kind == plan.Start && a.Node != nil && *a.Node == n.ID
+	})
+}
+
+// requireRestartable keeps a node running if its next start would be refused.
+func requireRestartable(ctx context.Context, node remote.Node, n config.Node) error {
+	if err := deliver.CheckRestart(ctx, node, n); err != nil {
+		return fmt.Errorf("%w: %w", ErrNotBegun, err)
+	}
+	return nil
 }

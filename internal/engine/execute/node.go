@@ -11,7 +11,6 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/plan"
 	"migrator/internal/remote"
-	"migrator/internal/remote/deliver"
 	"migrator/internal/remote/noderead"
 )
 
@@ -44,10 +43,9 @@ func (e *Executor) stop(ctx context.Context, t Task) (Result, error) {
 			return Result{}, err
 		}
 	}
-	// The start would refuse it too, but the node would be down by then.
-	if t.Step.Kind != plan.StopControllers && t.Permit != nil {
-		if err := triesFor(t)(limited, func() error { return deliver.CheckRestart(limited, node, n) }); err != nil {
-			return Result{}, notBegun(t, err)
+	if beginsRestart(t, n) {
+		if err := requireRestartable(limited, node, n); err != nil {
+			return Result{}, err
 		}
 	}
 	logs, done, err := e.listen(limited, t, n, node)

@@ -15,6 +15,7 @@ import (
 	"migrator/internal/kafka/kafkaread"
 	"migrator/internal/quorum/recovery"
 	"migrator/internal/remote/connect"
+	"migrator/internal/remote/deliver"
 )
 
 // restart gives a broker its new list. Its file is written while it is stopped, so one that has the file needs no second stop.
@@ -82,7 +83,8 @@ func (q *Quorum) restartChecks(brokers *kafkaread.Brokers, m member) stopChecks 
 		if sent { // the stop in progress may itself fail gates.command, or leave no leader to list the topics
 			return []check{checkQuorum, checkISR}
 		}
-		return []check{ifRunning(m, q.checkTopicsVisible(brokers)), ifRunning(m, q.checkGateCommand(m.ID)), checkQuorum, checkISR}
+		checkVolumes := func(ctx context.Context) error { return deliver.CheckRestart(ctx, m.disk, m.Node) }
+		return []check{checkVolumes, ifRunning(m, q.checkTopicsVisible(brokers)), ifRunning(m, q.checkGateCommand(m.ID)), checkQuorum, checkISR}
 	}
 }
 

@@ -109,6 +109,9 @@ func (w *writer) action(i int, s plan.Step, a plan.Action) {
 		w.para("Stop node %s, and wait until its process has exited, however long that takes:", node(a))
 		w.run(a)
 	case plan.Start:
+		if n, _ := w.in.Migration.Node(*a.Node); n.Composed() {
+			w.para("Compose may replace the container of node %s. Make sure that the Compose file still mounts the same volumes.", node(a))
+		}
 		w.para("Start node %s:", node(a))
 		w.run(a)
 	case plan.FormatDirs:

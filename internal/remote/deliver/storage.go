@@ -40,7 +40,7 @@ func CheckRestart(ctx context.Context, host remote.Node, n config.Node) error {
 	case err != nil:
 		return fmt.Errorf("check the volumes of %s: %w", n.Name(), err)
 	case len(s.lostByUp) > 0:
-		return fmt.Errorf("%s would start without its data, because %s: correct the Compose file", n.Name(), strings.Join(s.lostByUp, "; "))
+		return fmt.Errorf("%s would start without its data, because %s: correct the Compose file, or remove its stopped container if you have moved the data", n.Name(), strings.Join(s.lostByUp, "; "))
 	}
 	return nil
 }

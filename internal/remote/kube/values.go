@@ -47,11 +47,13 @@ func variablesIn(file []byte, earlier []any) ([]any, error) {
 		return nil, errors.New("they are not valid YAML") // the error could quote a secret
 	}
 	values, _ := parsed.(map[string]any)
-	switch list := values[variablesKey].(type) {
-	case nil:
+	value, set := values[variablesKey]
+	if !set {
 		return earlier, nil
-	case []any:
-		return list, nil
 	}
-	return nil, errors.New(variablesKey + " is not a list, so the exported variables cannot be added to it")
+	list, ok := value.([]any)
+	if !ok && value != nil {
+		return nil, errors.New(variablesKey + " is not a list, so the exported variables cannot be added to it")
+	}
+	return list, nil
 }

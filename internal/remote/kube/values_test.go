@@ -17,6 +17,7 @@ func TestMergedVariables(t *testing.T) {
 		"no own values":        {[]string{"null\n", ""}, exported, `[{"name":"B","value":""}]`},
 		"own variables":        {[]string{"extraEnvVars: [{name: A, value: 'on'}, {name: B, value: x}]"}, exported, `[{"name":"A","value":"on"},{"name":"B","value":""}]`},
 		"the last list wins":   {[]string{"extraEnvVars: [{name: A}]", "\ufeffextraEnvVars: [{name: C}]\r\n", "replicaCount: 3"}, exported, `[{"name":"C"},{"name":"B"`},
+		"a cleared list":       {[]string{"extraEnvVars: [{name: A}]", "extraEnvVars: null"}, exported, `[{"name":"B"`},
 		"a template":           {[]string{"extraEnvVars: 'hunter2'"}, exported, "is not a list"},
 		"no exported variable": {[]string{"extraEnvVars: 'template'"}, "a: &a 1\nb: *a\n", "<nil> <nil>"},
 	} {
