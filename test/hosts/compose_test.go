@@ -105,7 +105,7 @@ func TestCompose_BitnamiWithAliasesAndSASL(t *testing.T) {
 	// A mount that is edited after preflight must block the roll before the broker is stopped.
 	container := m.on("ops", "cd "+dir, `sed -i.whole 's|./kafka-1/data:|./new:|' compose.yaml`, "docker compose ps -q kafka-1")
 	refused := m.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.Blocked })
-	if !strings.Contains(refused.Detail, "would start without its data") || m.on("ops", "cd "+dir, "docker compose ps -q --status=running kafka-1") != container {
+	if !strings.Contains(refused.Detail, dir+"/new") || m.on("ops", "cd "+dir, "docker compose ps -q --status=running kafka-1") != container {
 		t.Errorf("broker 1 was stopped, or the status lacks the cause: %s", refused.Detail)
 	}
 	t.Log(m.tryMigrator("status", "payments"))
