@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/base/textfile"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/jaas"
 )
 
 // clientFile is a client.properties, as Kafka's own tools take it with
@@ -17,18 +18,11 @@ type clientFile struct {
 	path   string
 	prefix string // "" or zookeeper.
 	doc    *configgen.Document
-	faults []Problem // with a key for a path
-}
-
-// Beyond these a client of another kind would be needed, or code of somebody's own.
-var refusedClientKeys = map[string]string{
-	"sasl.login.class":                   "a custom login requires a Java class",
-	"sasl.login.callback.handler.class":  "a custom login requires a Java class",
-	"sasl.client.callback.handler.class": "a custom login requires a Java class",
-	"ssl.engine.factory.class":           "a custom SSL engine requires a Java class",
-	"config.providers":                   "a config provider requires a Java class",
-	"ssl.truststore.certificates":        "inline certificates: move them to a separate file, and set ssl.truststore.type=PEM and ssl.truststore.location=FILE",
-	"ssl.keystore.certificate.chain":     "an inline certificate: move it and its key to a separate file, and set ssl.keystore.type=PEM and ssl.keystore.location=FILE",
+	// faults and warnings have a key for a path.
+	faults, warnings []Problem
+	used             map[string]bool // the keys that have been read
+	module           jaas.Module
+	moduleFrom       rawSecret
 }
 
 // openClientFile reads the file; one that is not there is the system's error.
@@ -48,19 +42,50 @@ func openClientFile(path, prefix string) (*clientFile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
-	return &clientFile{path: path, prefix: prefix, doc: doc}, nil
+	return &clientFile{path: path, prefix: prefix, doc: doc, used: map[string]bool{}}, nil
+}
+
+func (f *clientFile) problem(key, format string, args ...any) Problem {
+	line, _ := f.doc.Line(f.prefix + key)
+	return Problem{Path: f.prefix + key, Line: max(line, 1), Column: 1, Message: fmt.Sprintf(format, args...)}
 }
 
 func (f *clientFile) fault(key, format string, args ...any) {
-	line, _ := f.doc.Line(f.prefix + key)
-	f.faults = append(f.faults, Problem{Path: f.prefix + key, Line: max(line, 1), Column: 1, Message: fmt.Sprintf(format, args...)})
+	if p := f.problem(key, format, args...); !slices.Contains(f.faults, p) {
+		f.faults = append(f.faults, p)
+	}
+}
+
+func (f *clientFile) warn(key, format string, args ...any) {
+	f.warnings = append(f.warnings, f.problem(key, format, args...))
 }
 
 // value is a key's text; one that is empty says as much as one that is missing.
 func (f *clientFile) value(key string) text {
-	v, _ := f.doc.Value(f.prefix + key)
+	f.used[key] = true
+	v, err := ProvidedValue(f.doc, f.prefix+key)
+	if err != nil {
+		f.fault(key, "%v", err)
+	}
 	v = strings.TrimSpace(v)
 	return text{value: v, set: v != ""}
+}
+
+// locate makes a path absolute. Java resolves it against the working directory, which is usually
+// the file's own directory for a user, and never for a service.
+func (f *clientFile) locate(key, path string) text {
+	if path == "" || filepath.IsAbs(path) {
+		return text{value: path, set: path != ""}
+	}
+	for _, dir := range []string{filepath.Dir(f.path), "."} {
+		if found, err := filepath.Abs(filepath.Join(dir, path)); err == nil {
+			if _, err := os.Stat(found); err == nil {
+				return text{value: found, set: true}
+			}
+		}
+	}
+	f.fault(key, "%q is neither beside this file nor in the working directory: write an absolute path", path)
+	return text{}
 }
 
 // secret is where the file has one: it is read when it is needed.
@@ -75,23 +100,24 @@ func (f *clientFile) secret(key string) rawSecret {
 // says beside it, which counts first.
 func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	protocol := f.protocol()
-	for _, key := range f.doc.Keys() {
-		if why, refused := refusedClientKeys[strings.TrimPrefix(key, f.prefix)]; refused && strings.HasPrefix(key, f.prefix) && !f.namesStockHandler(key) {
-			f.fault(strings.TrimPrefix(key, f.prefix), "not supported by migrator: %s", why)
-		}
-	}
 	tls, sasl := own.TLS, own.SASL
 	if strings.HasSuffix(protocol, "SSL") {
 		tls = f.tls(own.TLS)
+		if f.value("ssl.engine.factory.class").set && own.TLS == nil {
+			f.fault("ssl.engine.factory.class", "not supported by migrator: a custom SSL engine requires a Java class; set tls in migrations.yaml instead")
+		}
 	}
 	if strings.HasPrefix(protocol, "SASL_") {
 		sasl = f.sasl(own.SASL)
+	}
+	if len(f.faults) == 0 && own.TLS == nil && own.SASL == nil { // otherwise, an override is the reason
+		f.warnOfIgnored()
 	}
 	return tls, sasl
 }
 
 // protocol is Kafka's name for how the file says to connect. Without one Kafka's tools
-// take PLAINTEXT, which nobody means who names stores or a user.
+// take PLAINTEXT, which few mean who name stores or a user.
 func (f *clientFile) protocol() string {
 	said := f.value("security.protocol")
 	protocol := strings.ToUpper(said.value)
@@ -102,7 +128,7 @@ func (f *clientFile) protocol() string {
 	case f.prefix != "":
 		return "SSL"
 	case !said.set && secured:
-		f.fault("security.protocol", "missing, so Kafka's tools use PLAINTEXT and ignore the ssl and sasl keys: set it to %s", oneOf(protocols()))
+		f.warn("security.protocol", "missing, so migrator and Kafka's tools use PLAINTEXT and ignore the ssl and sasl keys: set it to %s", oneOf(protocols()))
 	case said.set && !slices.Contains(protocols(), protocol):
 		f.fault("security.protocol", "%q is not valid: use %s", said.value, oneOf(protocols()))
 	case said.set:
@@ -123,6 +149,7 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 	}
 	if !out.CA.set && !out.Truststore.set {
 		out.CA, out.Truststore = f.store("ssl.truststore")
+		out.inlineCA = f.secret("ssl.truststore.certificates")
 		if out.Truststore.set && !out.TruststorePassword.set {
 			out.TruststorePassword = f.secret("ssl.truststore.password")
 		}
@@ -130,6 +157,10 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 	if !out.Cert.set && !out.Key.set && !out.Keystore.set {
 		out.Cert, out.Keystore = f.store("ssl.keystore")
 		out.Key = out.Cert // one file has both
+		out.inlineCert, out.inlineKey = f.secret("ssl.keystore.certificate.chain"), f.secret("ssl.keystore.key")
+		if out.inlineCert.set != out.inlineKey.set {
+			f.fault("ssl.keystore.key", "must be set together with ssl.keystore.certificate.chain")
+		}
 		if out.Keystore.set && !out.KeystorePassword.set {
 			out.KeystorePassword = f.secret("ssl.keystore.password")
 		}
@@ -145,11 +176,7 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 
 // store is where a store lies: as PEM, or as one of Java's.
 func (f *clientFile) store(name string) (pem, java text) {
-	at := f.value(name + ".location")
-	if at.set && !filepath.IsAbs(at.value) {
-		f.fault(name+".location", "%q is relative to the working directory: write an absolute path", at.value)
-		return text{}, text{}
-	}
+	at := f.locate(name+".location", f.value(name+".location").value)
 	if kind := f.value(name + ".type").value; strings.EqualFold(kind, "PEM") || f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem") {
 		return at, text{}
 	}
@@ -175,10 +202,14 @@ func (c *checker) zooKeeperClientFile(at string, raw *rawZooKeeperLogin) {
 	l := rawKafkaLogin{Client: raw.Client, TLS: raw.TLS}
 	c.clientFile(at, "zookeeper.", &l)
 	raw.Client, raw.TLS = l.Client, l.TLS
+	raw.SASL = c.jaasLogin(at, zooKeeperSection, c.withJAASPath(at, raw.SASL))
 }
 
 // clientFile reads the file that a section names, if any, into its other keys.
 func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.Document {
+	if raw.SASL = c.withJAASPath(at, raw.SASL); !raw.Client.set {
+		raw.SASL = c.jaasLogin(at, kafkaSection, raw.SASL)
+	}
 	at += ".client_properties"
 	v, ok := c.scalar(at, raw.Client)
 	if !ok {
@@ -203,6 +234,9 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 	}
 	for _, p := range f.faults {
 		c.add(at, "%s", p.In(v))
+	}
+	for _, p := range f.warnings {
+		c.warn(at, "%s", p.In(v))
 	}
 	return f.doc
 }

@@ -1,6 +1,7 @@
 package config_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -97,19 +98,17 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 	const user = "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
 	for text, want := range map[string]string{
-		"security.protocol=SASL_SSL\n" + scramLogin:                                      "or sasl.mechanism here if the listener does not use GSSAPI",
-		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":                       "sasl.oauthbearer.token.endpoint.url: missing",
-		"security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n":                       ":2:1: sasl.mechanism: migrator does not support AWS_MSK_IAM",
-		"security.protocol=SASL_SSL\nsasl.jaas.config=x required useTicketCache=true;\n": "migrator cannot use a ticket cache",
-		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n":                ":6:1: sasl.login.callback.handler.class: not supported by migrator: a custom login requires a Java class",
-		user: "sasl.jaas.config: missing, so the credentials are in a JAAS file: add them here, or set sasl: {user: ..., password: ...}",
-		user + "sasl.jaas.config=x required tokenauth=true username=\"a\" password=b;\n": "migrator cannot authenticate with a delegation token",
-		user + "sasl.jaas.config=x required password=\"hunter2\";\n":                     `:3:1: sasl.jaas.config: it has no username="..."`,
-		"ssl.truststore.location=/t.jks\n":                                               "security.protocol: missing, so Kafka's tools use PLAINTEXT",
-		"security.protocol=TLS\n":                                                        `security.protocol: "TLS" is not valid: use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
-		"security.protocol=SSL\nssl.truststore.location=t.jks\n":                         `:2:1: ssl.truststore.location: "t.jks" is relative to the working directory: write an absolute path`,
-		"security.protocol=SSL\nssl.truststore.certificates=-----BEGIN\n":                "ssl.truststore.certificates: not supported by migrator: inline certificates: move them to a separate file",
-		"security.protocol=\\u00zz\n":                                                    "client.properties: line 1: ",
+		"security.protocol=SASL_SSL\n" + scramLogin:                                                "or sasl.mechanism here if the listener does not use GSSAPI",
+		"security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\n":                                 "sasl.oauthbearer.token.endpoint.url: missing",
+		"security.protocol=SASL_SSL\nsasl.mechanism=AWS_MSK_IAM\n":                                 ":2:1: sasl.mechanism: migrator does not support AWS_MSK_IAM",
+		user + "sasl.jaas.config=x required password=\"hunter2;\n":                                 "a quote is not closed",
+		user + "config.providers=v\nconfig.providers.v.class=x.Vault\nsasl.jaas.config=${v:a:b}\n": "cannot run the Java class \"x.Vault\"",
+		user + scramLogin + "sasl.login.callback.handler.class=org.x.H\n":                          ":6:1: sasl.login.callback.handler.class: not supported by migrator: a custom login requires a Java class",
+		user: "sasl.jaas.config: missing, so the credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...}",
+		user + "sasl.jaas.config=x required password=\"hunter2\";\n": `:3:1: sasl.jaas.config: it has no username="..."`,
+		"security.protocol=TLS\n":                                    `security.protocol: "TLS" is not valid: use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL`,
+		"security.protocol=SSL\nssl.truststore.location=t.jks\n":     `:2:1: ssl.truststore.location: "t.jks" is neither beside this file nor in the working directory: write an absolute path`,
+		"security.protocol=\\u00zz\n":                                "client.properties: line 1: ",
 	} {
 		path := clientFile(t, text)
 		_, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+path)))
@@ -146,6 +145,46 @@ func TestAClientFileIsALogin(t *testing.T) {
 		t.Errorf("zookeeper (-want +got):\n%s", diff)
 	}
 	if diff := cmp.Diff(config.Kafka{ClientProperties: path, SASL: &config.SASL{Mechanism: "SCRAM-SHA-512", User: "migrator", Password: from("sasl.jaas.config")}}, kafka); diff != "" {
+		t.Errorf("kafka (-want +got):\n%s", diff)
+	}
+}
+
+func TestClientFile_WarnsOfEachIgnoredSecurityConfig(t *testing.T) {
+	const scram = "security.protocol=SASL_SSL\nsasl.mechanism=SCRAM-SHA-512\n"
+	for text, want := range map[string]string{
+		scram + scramLogin + "request.timeout.ms=1\nssl.enabled.protocols=TLSv1.2,TLSv1.1\n": "",
+		scram + scramLogin + "ssl.cipher.suites=TLS_AES_128_GCM_SHA256\n":                    ":6:1: ssl.cipher.suites: ignored",
+		scram + scramLogin + "ssl.truststore.locaton=/t.jks\n":                               "ssl.truststore.locaton: ignored",
+		scram + strings.Replace(scramLogin, ";", " retries=\"3\";", 1):                       "the option retries is ignored",
+		"ssl.truststore.location=/t.jks\n":                                                   "security.protocol: missing, so migrator and Kafka's tools use PLAINTEXT",
+	} {
+		f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+clientFile(t, text))))
+		warnings := fmt.Sprint(f.Warnings)
+		if err != nil || !strings.Contains(warnings, want) || want == "" && len(f.Warnings) > 0 || strings.Contains(warnings, "hunter2") {
+			t.Errorf("%s\ngot %v, %s\nwant %q", text, err, warnings, want)
+		}
+	}
+}
+
+func TestClientFile_ACustomLoginIsIgnoredIfMigrationsYAMLHasEveryValue(t *testing.T) {
+	path := clientFile(t, "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.login.callback.handler.class=org.x.H\nsasl.jaas.config=org.x.M required metadataServerUrls=\"x\";\n")
+	f, err := config.Parse("f.yaml", []byte(withKafka(t, `bootstrap: ["b1:9092"], client_properties: `+path+`, sasl: {token_url: "https://idp/token", client_id: me, client_secret: {env: S}}`)))
+	if err != nil || f.Migrations[0].Kafka.SASL.OAuth.ClientID != "me" {
+		t.Error(err)
+	}
+}
+
+func TestJAASFile_GivesTheCredentialsOfBothServices(t *testing.T) {
+	jaas := clientFile(t, "KafkaClient { com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true; };\r\n"+
+		"Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=\"kafka\" password=\"hunter2\"; };\r\n")
+	zk, kafka, err := config.LoadLogin(clientFile(t, "zookeeper: {sasl: {jaas_file: "+jaas+"}}\nkafka: {sasl: {jaas_file: "+jaas+"}}\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(&config.SASL{Mechanism: "DIGEST-MD5", User: "kafka", Password: &config.SecretSource{File: jaas, Section: "Client"}}, zk.SASL); diff != "" {
+		t.Errorf("zookeeper (-want +got):\n%s", diff)
+	}
+	if diff := cmp.Diff(&config.SASL{Mechanism: config.GSSAPI, Kerberos: &config.Kerberos{TicketCache: config.DefaultTicketCache, Service: "kafka"}}, kafka.SASL); diff != "" {
 		t.Errorf("kafka (-want +got):\n%s", diff)
 	}
 }

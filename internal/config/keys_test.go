@@ -82,6 +82,7 @@ func walk(typ reflect.Type, at string, had map[string]bool) {
 			walk(f.Type, at+key+".", had)
 		case tagged && options == "inline" && shared[f.Type] == "": // others stand where they are explained
 			walk(f.Type, at, had)
+		case !f.IsExported() && typ == reflect.TypeFor[rawTLS](): // filled from a client.properties
 		case !tagged: // a type that reads several shapes keeps its keys within
 			walk(f.Type, at, had)
 		}

@@ -122,3 +122,14 @@ func ManagerKind(program string) string {
 	}
 	return ""
 }
+
+// ContainerPrefix runs a command in the container that the node's host manages; nil if it has none.
+func (n Node) ContainerPrefix() []string {
+	if n.Composed() {
+		return n.Deliver.ComposeCommand("exec", "-T", n.Deliver.Service)
+	}
+	if m, ok := n.Manager(); ok && m.Kind == "docker" {
+		return m.Command("exec", "-i", m.Unit)
+	}
+	return nil
+}

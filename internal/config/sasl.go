@@ -18,18 +18,24 @@ type SASL struct {
 	Mechanism string // PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, GSSAPI or OAUTHBEARER; DIGEST-MD5 or GSSAPI for ZooKeeper
 	User      string
 	Password  *SecretSource
-	Kerberos  *Kerberos // with GSSAPI
-	OAuth     *OAuth    // with OAUTHBEARER
+	// DelegationToken makes User and Password a token's ID and HMAC.
+	DelegationToken bool
+	Kerberos        *Kerberos // with GSSAPI
+	OAuth           *OAuth    // with OAUTHBEARER
 }
 
-// Kerberos is a principal with its keytab, and the service that it authenticates to.
+// DefaultTicketCache stands for the cache that kinit would use.
+const DefaultTicketCache = "default"
+
+// Kerberos is a principal with its keytab or its ticket cache, and the service that it authenticates to.
 type Kerberos struct {
-	Principal string // without a realm, it is in the default realm
-	Keytab    string
-	Service   string   // the first part of the servers' principals
-	Host      string   // their second part; empty: each server's name
-	KDCs      []string // of the principal's realm; empty: from Conf or DNS
-	Conf      string   // krb5.conf; empty: $KRB5_CONFIG or /etc/krb5.conf
+	Principal   string // without a realm, it is in the default realm; empty: that of the ticket cache
+	Keytab      string
+	TicketCache string   // a path or DefaultTicketCache; it is tried before the keytab
+	Service     string   // the first part of the servers' principals
+	Host        string   // their second part; empty: each server's name
+	KDCs        []string // of the principal's realm; empty: from Conf or DNS
+	Conf        string   // krb5.conf; empty: $KRB5_CONFIG or /etc/krb5.conf
 }
 
 // OAuth is a ready token, or the client credentials that get one.
@@ -37,19 +43,26 @@ type OAuth struct {
 	Token        *SecretSource
 	TokenURL     string
 	TokenCA      string // PEM; empty: the system's authorities
+	TokenTLS     *TLS   // in place of TokenCA
+	Audience     string
 	ClientID     string
 	ClientSecret *SecretSource
 	Scope        string
 	Extensions   []string // KEY=VALUE
+	// UnsecuredClaims make an unsigned token, as Kafka's default login handler does; NAME=VALUE.
+	UnsecuredClaims []string
 }
 
 type rawSASL struct {
-	Mechanism text      `yaml:"mechanism"`
-	User      text      `yaml:"user"`
-	Password  rawSecret `yaml:"password"`
+	Mechanism       text      `yaml:"mechanism"`
+	User            text      `yaml:"user"`
+	Password        rawSecret `yaml:"password"`
+	DelegationToken text      `yaml:"delegation_token"`
+	JAASFile        text      `yaml:"jaas_file"`
 
 	Principal   text  `yaml:"principal"`
 	Keytab      text  `yaml:"keytab"`
+	TicketCache text  `yaml:"ticket_cache"`
 	Service     text  `yaml:"service"`
 	ServiceHost text  `yaml:"service_host"`
 	KDC         texts `yaml:"kdc"`
@@ -58,10 +71,14 @@ type rawSASL struct {
 	Token        rawSecret `yaml:"token"`
 	TokenURL     text      `yaml:"token_url"`
 	TokenCA      text      `yaml:"token_ca"`
+	TokenTLS     *rawTLS   `yaml:"token_tls"`
+	Audience     text      `yaml:"audience"`
 	ClientID     text      `yaml:"client_id"`
 	ClientSecret rawSecret `yaml:"client_secret"`
 	Scope        text      `yaml:"scope"`
 	Extensions   texts     `yaml:"extensions"`
+
+	unsecuredClaims []string
 }
 
 func kafkaMechanisms() []string {
@@ -85,7 +102,7 @@ func (c *checker) zooKeeperSASL(at string, raw *rawSASL) *SASL {
 		return nil
 	}
 	out := &SASL{Mechanism: "DIGEST-MD5"}
-	if raw.Keytab.set {
+	if raw.Keytab.set || raw.TicketCache.set {
 		out.Mechanism = GSSAPI
 	}
 	c.word(at+".mechanism", raw.Mechanism, []string{"DIGEST-MD5", GSSAPI}, &out.Mechanism)
@@ -98,13 +115,16 @@ func (c *checker) credentials(at string, raw *rawSASL, out *SASL, service string
 	const password = "PLAIN, SCRAM or DIGEST-MD5"
 	family := password
 	switch {
-	case out.Mechanism == GSSAPI, out.Mechanism == "" && raw.Keytab.set:
+	case out.Mechanism == GSSAPI, out.Mechanism == "" && (raw.Keytab.set || raw.TicketCache.set):
 		family, out.Kerberos = GSSAPI, c.kerberos(at, raw, service)
 	case out.Mechanism == OAuthBearer, out.Mechanism == "" && (raw.Token.set || raw.TokenURL.set):
 		family, out.OAuth = OAuthBearer, c.oauth(at, raw)
 	default:
 		out.Password = c.secret(at+".password", raw.Password)
 		out.User, _ = c.required(at+".user", raw.User, "the user to authenticate as")
+		if c.boolean(at+".delegation_token", raw.DelegationToken, &out.DelegationToken); out.DelegationToken && !strings.HasPrefix(out.Mechanism, "SCRAM") {
+			c.add(at+".delegation_token", "requires a SCRAM mechanism")
+		}
 		if !raw.Password.set {
 			c.addMissing(at+".password", "specify where it is stored, such as {env: KAFKA_PASSWORD}")
 		}
@@ -113,7 +133,8 @@ func (c *checker) credentials(at string, raw *rawSASL, out *SASL, service string
 		name, family string
 		set          bool
 	}{
-		{"user", password, raw.User.set}, {"password", password, raw.Password.set},
+		{"user", password, raw.User.set}, {"password", password, raw.Password.set}, {"delegation_token", password, raw.DelegationToken.set},
+		{"ticket_cache", GSSAPI, raw.TicketCache.set}, {"token_tls", OAuthBearer, raw.TokenTLS != nil}, {"audience", OAuthBearer, raw.Audience.set},
 		{"principal", GSSAPI, raw.Principal.set}, {"keytab", GSSAPI, raw.Keytab.set}, {"service", GSSAPI, raw.Service.set},
 		{"service_host", GSSAPI, raw.ServiceHost.set}, {"kdc", GSSAPI, raw.KDC.set}, {"krb5_conf", GSSAPI, raw.Krb5Conf.set},
 		{"token", OAuthBearer, raw.Token.set}, {"token_url", OAuthBearer, raw.TokenURL.set}, {"token_ca", OAuthBearer, raw.TokenCA.set}, {"client_id", OAuthBearer, raw.ClientID.set},
@@ -129,13 +150,21 @@ var principalPattern = regexp.MustCompile(`^[^/@\s]+(/[^/@\s]+)*(@[^/@\s]+)?$`)
 
 func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
 	out := &Kerberos{Service: service}
-	if v, ok := c.required(at+".principal", raw.Principal, "the principal to authenticate as, such as migrator@EXAMPLE.COM"); ok {
-		if out.Principal = v; !principalPattern.MatchString(v) {
+	if v, ok := c.scalar(at+".ticket_cache", raw.TicketCache); ok {
+		if out.TicketCache = withoutFileType(v); v != DefaultTicketCache {
+			out.TicketCache = c.here(at+".ticket_cache", out.TicketCache)
+		}
+	}
+	if raw.Principal.set || raw.Keytab.set || out.TicketCache == "" {
+		v, ok := c.required(at+".principal", raw.Principal, "the principal to authenticate as, such as migrator@EXAMPLE.COM")
+		if out.Principal = v; ok && !principalPattern.MatchString(v) {
 			c.add(at+".principal", "%q is malformed: write NAME@REALM or NAME/HOST@REALM", v)
 		}
 	}
-	if v, ok := c.required(at+".keytab", raw.Keytab, "the principal's keytab file; ticket caches are not supported"); ok {
-		out.Keytab = c.here(at+".keytab", v)
+	if raw.Keytab.set || out.TicketCache == "" {
+		if v, ok := c.required(at+".keytab", raw.Keytab, "the principal's keytab file; alternatively, set ticket_cache"); ok {
+			out.Keytab = c.here(at+".keytab", v)
+		}
 	}
 	if v, ok := c.scalar(at+".service", raw.Service); ok {
 		if out.Service = v; strings.ContainsAny(v, "/@") {
@@ -161,8 +190,8 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 			c.add(fmt.Sprintf("%s.extensions[%d]", at, i), "write KEY=VALUE, where KEY has only letters and is not auth")
 		}
 	}
-	if raw.Token.set {
-		if raw.TokenURL.set || raw.ClientID.set || raw.ClientSecret.set || raw.Scope.set || raw.TokenCA.set {
+	if out.UnsecuredClaims = raw.unsecuredClaims; raw.Token.set || len(out.UnsecuredClaims) > 0 {
+		if raw.TokenURL.set || raw.ClientID.set || raw.ClientSecret.set || raw.Scope.set || raw.TokenCA.set || raw.TokenTLS != nil || raw.Audience.set {
 			c.add(at+".token", "cannot be combined with token_url and its keys: set only one")
 		}
 		return out
@@ -183,6 +212,10 @@ func (c *checker) oauth(at string, raw *rawSASL) *OAuth {
 	if v, ok := c.scalar(at+".token_ca", raw.TokenCA); ok {
 		out.TokenCA = c.here(at+".token_ca", v)
 	}
+	if out.TokenTLS = c.tls(at+".token_tls", raw.TokenTLS); out.TokenTLS != nil && out.TokenCA != "" {
+		c.add(at+".token_tls", "cannot be combined with token_ca: set only one")
+	}
+	out.Audience, _ = c.scalar(at+".audience", raw.Audience)
 	return out
 }
 

@@ -121,6 +121,7 @@ type rawNode struct {
 type rawSetting struct {
 	Key   text            `yaml:"key"`
 	Value rawSettingValue `yaml:"value"`
+	Modes texts           `yaml:"modes"`
 }
 
 // rawSettingValue is a value as it is written, or where a secret one is kept.

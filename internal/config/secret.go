@@ -13,6 +13,9 @@ type SecretSource struct {
 	File    string   // absolute path on the service's machine
 	Key     string   // the one value of a properties file that is meant; empty: all of the file
 	Command []string // argv whose output is the secret
+	// Section makes File a JAAS file. Option selects an option of its login module, or of that
+	// in Key, other than the password.
+	Section, Option string
 }
 
 // String names the source, which is no secret.
@@ -41,6 +44,8 @@ type rawSecret struct {
 	file    text
 	key     text
 	command texts
+
+	section, option string // never from migrations.yaml
 }
 
 // UnmarshalYAML never fails and never keeps a bare value.
@@ -117,6 +122,7 @@ func (c *checker) secret(at string, raw rawSecret) *SecretSource {
 			out.File = c.here(at+".file", v)
 		}
 		out.Key, _ = c.scalar(at+".key", raw.key)
+		out.Section, out.Option = raw.section, raw.option
 	case raw.command.set:
 		argv, ok := c.argvList(at+".command", raw.command, "an argument list such as [pass, show, kafka]")
 		if ok && (len(argv) == 0 || argv[0] == "") {

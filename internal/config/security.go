@@ -24,6 +24,8 @@ type TLS struct {
 	// ssl.endpoint.identification.algorithm.
 	ServerName  string
 	NoHostCheck bool
+	// These are PEM texts in a client.properties, in place of CA, Cert and Key.
+	InlineCA, InlineCert, InlineKey *SecretSource
 }
 
 // Digest is a user of ZooKeeper's digest scheme (addauth).
@@ -62,6 +64,8 @@ type rawTLS struct {
 	KeystorePassword   rawSecret `yaml:"keystore_password"`
 	ServerName         text      `yaml:"server_name"`
 	HostCheck          text      `yaml:"host_check"`
+
+	inlineCA, inlineCert, inlineKey rawSecret
 }
 
 type rawDigest struct {
@@ -77,6 +81,9 @@ func (c *checker) tls(at string, raw *rawTLS) *TLS {
 		KeyPassword:        c.secret(at+".key_password", raw.KeyPassword),
 		TruststorePassword: c.secret(at+".truststore_password", raw.TruststorePassword),
 		KeystorePassword:   c.secret(at+".keystore_password", raw.KeystorePassword),
+		InlineCA:           c.secret(at+".ca", raw.inlineCA),
+		InlineCert:         c.secret(at+".cert", raw.inlineCert),
+		InlineKey:          c.secret(at+".key", raw.inlineKey),
 	}
 	for _, f := range []struct {
 		key string

@@ -25,11 +25,15 @@ func (c *checker) settings(s source, in filler, n *Node) {
 		c.properties(s.defaultsAt+".settings", s.common.Settings, own, in, n)
 	}
 	c.properties(s.nodeAt+".settings", s.own.Settings, nil, in, n)
+	if len(own) > 0 {
+		c.checkKRaftValues(s.nodeAt+".settings", n)
+	} else {
+		c.checkKRaftValues(s.defaultsAt+".settings", n)
+	}
 }
 
 // properties takes lines for a node's file, except for what the node itself says.
 func (c *checker) properties(at string, raw []rawSetting, except map[string]bool, in filler, n *Node) {
-	seen := map[string]bool{}
 	for i, r := range raw {
 		here := fmt.Sprintf("%s[%d]", at, i)
 		if except[r.Key.value] {
@@ -52,10 +56,10 @@ func (c *checker) properties(at string, raw []rawSetting, except map[string]bool
 		if strings.ContainsAny(value, "\r\n\x00") {
 			c.add(here+".value", "the value must be a single line")
 		}
-		if seen[key] {
+		one := Setting{Key: key, Modes: c.modes(here+".modes", r.Modes, n.Role)}
+		if slices.ContainsFunc(n.Settings, one.overlaps) {
 			c.add(here+".key", "%s is set twice", key)
 		}
-		seen[key] = true
 		if secret != nil && !configgen.Secret(key) {
 			c.add(here+".value", "the value of %s is shown in plans and on the dashboard, so it cannot be a secret: write the value itself, or use a Kafka config provider", key)
 		}
@@ -66,7 +70,7 @@ func (c *checker) properties(at string, raw []rawSetting, except map[string]bool
 		if found := ofEnvironment.FindString(value); found != "" && !in.hushed {
 			c.add(here+".value", "%s is not expanded, because Kafka does not substitute variables: write the value itself", found)
 		}
-		one := Setting{Key: key, Value: in.fill(here+".value", value)}
+		one.Value = in.fill(here+".value", value)
 		if secret != nil {
 			one.Secret = &LateSecret{From: secret}
 		}

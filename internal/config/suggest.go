@@ -27,6 +27,9 @@ func keysIn(t reflect.Type) []field {
 	for i := range t.NumField() {
 		f := t.Field(i)
 		key, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
+		if !f.IsExported() && !f.Anonymous { // filled from a client.properties
+			continue
+		}
 		if option != "inline" {
 			out = append(out, field{key, []int{i}, f.Type})
 			continue

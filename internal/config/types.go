@@ -228,6 +228,8 @@ type Setting struct {
 	Value string
 	// Secret stands in place of Value where the value is one.
 	Secret *LateSecret
+	// Modes limits a broker's setting; empty: every mode.
+	Modes []cluster.Mode
 }
 
 // Commands are argv lists, never shell strings.

@@ -1,18 +1,19 @@
 package secrets
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
 	"migrator/internal/base/textfile"
+	"migrator/internal/config"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/jaas"
 )
 
 // property is one value of a properties file, such as a client.properties that
-// Kafka's own tools have. Of a login it is the password.
-func property(path, key string) (string, error) {
-	text, err := contents(path)
+// Kafka's own tools have. Of a login it is the password, unless the source names an option.
+func property(from *config.SecretSource) (string, error) {
+	text, err := contents(from.File)
 	if err != nil {
 		return "", err
 	}
@@ -20,12 +21,36 @@ func property(path, key string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	value, ok := doc.Value(key)
-	if !ok {
-		return "", fmt.Errorf("it has no key %s", key)
+	if _, ok := doc.Value(from.Key); !ok {
+		return "", fmt.Errorf("it has no key %s", from.Key)
 	}
-	if strings.HasSuffix(key, "sasl.jaas.config") {
-		value = cmp.Or(configgen.LoginOption(value, "password"), configgen.LoginOption(value, "clientSecret"))
+	value, err := config.ProvidedValue(doc, from.Key)
+	if err != nil {
+		return "", err
 	}
-	return filled(value)
+	if !strings.HasSuffix(from.Key, "sasl.jaas.config") {
+		return filled(value)
+	}
+	module, err := jaas.Parse(value)
+	if err != nil {
+		return "", err
+	}
+	return loginSecret(module, from.Option)
+}
+
+func fromJAASFile(from *config.SecretSource) (string, error) {
+	module, err := config.JAASModule(from.File, from.Section)
+	if err != nil {
+		return "", err
+	}
+	return loginSecret(module, from.Option)
+}
+
+func loginSecret(module jaas.Module, option string) (string, error) {
+	for _, name := range config.LoginSecrets {
+		if option == "" && module.Option(name) != "" {
+			option = name
+		}
+	}
+	return filled(module.Option(option))
 }

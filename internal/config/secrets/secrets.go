@@ -40,7 +40,9 @@ func read(ctx context.Context, from *config.SecretSource) (string, error) {
 		}
 		return typed(text)
 	case from.Key != "":
-		return property(from.File, from.Key)
+		return property(from)
+	case from.Section != "":
+		return fromJAASFile(from)
 	case from.File != "":
 		return readFile(from.File)
 	default:

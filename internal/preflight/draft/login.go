@@ -36,12 +36,18 @@ func kafkaLogin(line func(string, ...any), k config.Kafka) {
 
 func sasl(s *config.SASL) pairs {
 	p := pairs{}.text("mechanism", s.Mechanism).text("user", s.User).secret("password", s.Password)
+	if s.DelegationToken {
+		p = append(p, "delegation_token: true")
+	}
 	if k := s.Kerberos; k != nil {
-		p = p.text("principal", k.Principal).text("keytab", k.Keytab).text("service", k.Service).text("service_host", k.Host).list("kdc", k.KDCs).text("krb5_conf", k.Conf)
+		p = p.text("principal", k.Principal).text("keytab", k.Keytab).text("ticket_cache", k.TicketCache).text("service", k.Service).text("service_host", k.Host).list("kdc", k.KDCs).text("krb5_conf", k.Conf)
 	}
 	if o := s.OAuth; o != nil {
 		p = p.secret("token", o.Token).text("token_url", o.TokenURL).text("token_ca", o.TokenCA).text("client_id", o.ClientID).
-			secret("client_secret", o.ClientSecret).text("scope", o.Scope).list("extensions", o.Extensions)
+			secret("client_secret", o.ClientSecret).text("scope", o.Scope).text("audience", o.Audience).list("extensions", o.Extensions)
+		if o.TokenTLS != nil {
+			p = append(p, "token_tls: "+tls(o.TokenTLS).String())
+		}
 	}
 	return p
 }
@@ -76,8 +82,10 @@ func (p pairs) list(key string, values []string) pairs {
 // secret names where a secret is kept.
 func (p pairs) secret(key string, s *config.SecretSource) pairs {
 	switch {
-	case s == nil:
+	case s == nil, s.Option != "": // migrations.yaml cannot name an option, so validation asks for that secret
 		return p
+	case s.Section != "":
+		return p.text("jaas_file", s.File)
 	case s.Env != "":
 		return append(p, fmt.Sprintf("%s: {env: %s}", key, quote(s.Env)))
 	case s.Key != "":

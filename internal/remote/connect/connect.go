@@ -104,7 +104,7 @@ func mechanism(s *config.SASL) sasl.Mechanism {
 	}
 	auth := func(ctx context.Context) (scram.Auth, error) {
 		pass, err := password(ctx)
-		return scram.Auth{User: s.User, Pass: pass}, err
+		return scram.Auth{User: s.User, Pass: pass, IsToken: s.DelegationToken}, err
 	}
 	if s.Mechanism == "SCRAM-SHA-256" {
 		return scram.Sha256(auth)

@@ -6,8 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -43,7 +44,7 @@ func (g gssapi) Authenticate(ctx context.Context, address string) (sasl.Session,
 	select {
 	case id.turn <- struct{}{}:
 	case <-ctx.Done():
-		return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: the KDC has not answered yet: %w", g.k.Principal, ctx.Err())
+		return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: the KDC has not answered yet: %w", g.who(), ctx.Err())
 	}
 	done := make(chan result, 1)
 	go func() {
@@ -62,8 +63,10 @@ func (g gssapi) Authenticate(ctx context.Context, address string) (sasl.Session,
 	case <-ctx.Done():
 		err = fmt.Errorf("the KDC has not answered yet: %w", ctx.Err())
 	}
-	return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: %w", g.k.Principal, err)
+	return nil, nil, fmt.Errorf("authenticate with Kerberos as %s: %w", g.who(), err)
 }
+
+func (g gssapi) who() string { return cmp.Or(g.k.Principal, "the owner of the ticket cache") }
 
 // overZooKeeper runs a mechanism over ZooKeeper's SASL requests. The last token is sent
 // although the mechanism is done.
@@ -85,10 +88,12 @@ func overZooKeeper(m sasl.Mechanism) func(context.Context, string, func([]byte) 
 type identity struct {
 	turn chan struct{} // held for each use of what follows: the library's login is not safe for concurrent use
 
-	client *krbclient.Client
-	stamp  string             // of the keytab that client was made from
-	hosts  map[string]string  // the name in a server's principal, by the name that we connect to
-	failed map[string]failure // by host; "" stands for every host
+	client  *krbclient.Client
+	stamp   string    // of the files that client was made from
+	expires time.Time // of the ticket cache; zero with a keytab
+	quirks  quirks
+	hosts   map[string]string  // the name in a server's principal, by the name that we connect to
+	failed  map[string]failure // by host; "" stands for every host
 }
 
 type failure struct {
@@ -103,7 +108,7 @@ var kdcPause = 5 * time.Second
 var identities sync.Map // of *identity
 
 func identityOf(k *config.Kerberos) *identity {
-	id, _ := identities.LoadOrStore(fmt.Sprintf("%q", []any{k.Principal, k.Keytab, k.KDCs, k.Conf}), &identity{turn: make(chan struct{}, 1)})
+	id, _ := identities.LoadOrStore(fmt.Sprintf("%q", []any{k.Principal, k.Keytab, k.TicketCache, k.KDCs, k.Conf}), &identity{turn: make(chan struct{}, 1)})
 	return id.(*identity)
 }
 
@@ -133,15 +138,12 @@ func (id *identity) fetch(ctx context.Context, k *config.Kerberos, host string) 
 			return "", f.err
 		}
 	}
-	if err := id.client.AffirmLogin(); err != nil {
-		return "", id.fail("", explainKDC(err, k, ""))
-	}
 	name = cmp.Or(id.hosts[host], host)
-	_, _, err = id.client.GetServiceTicket(k.Service + "/" + name)
+	err = id.getTicket(k, name)
 	if isUnknownService(err) && k.Host == "" {
 		if canonical := canonicalName(ctx, host); canonical != name {
 			name = canonical
-			_, _, err = id.client.GetServiceTicket(k.Service + "/" + name)
+			err = id.getTicket(k, name)
 		}
 	}
 	switch {
@@ -153,6 +155,49 @@ func (id *identity) fetch(ctx context.Context, k *config.Kerberos, host string) 
 	id.hosts[host] = name
 	return name, nil
 }
+
+// otherVersion is the library's error for a reply that uses a key version which the keytab lacks.
+var otherVersion = regexp.MustCompile(`matching key not found in keytab.* kvno: ([1-9]\d*)`)
+
+// getTicket adapts to a KDC that has another key version, or that is reachable only over UDP.
+// It tries that on a second client, so that an outage of the KDC costs no cached ticket.
+func (id *identity) getTicket(k *config.Kerberos, host string) error {
+	service := k.Service + "/" + host
+	first := requestTicket(id.client, service)
+	for err, q := first, id.quirks; err != nil; {
+		tried := q
+		if m := otherVersion.FindStringSubmatch(err.Error()); m != nil && q.kvno == id.quirks.kvno {
+			kvno, _ := strconv.ParseUint(m[1], 10, 32) // out of range, it matches no key
+			q.kvno = uint32(kvno)
+		}
+		if q.udp = q.udp || isUnreachable(err); q == tried {
+			if isUnreachable(err) {
+				return first
+			}
+			return err
+		}
+		client, expires, failed := newKerberosClient(k, q)
+		if failed != nil {
+			return failed
+		}
+		if err = requestTicket(client, service); err == nil || isUnknownService(err) {
+			id.use(client, expires, q)
+			return err
+		}
+		client.Destroy()
+	}
+	return nil
+}
+
+func requestTicket(client *krbclient.Client, service string) error {
+	if err := client.AffirmLogin(); err != nil {
+		return err
+	}
+	_, _, err := client.GetServiceTicket(service)
+	return err
+}
+
+func isUnreachable(err error) bool { return strings.Contains(err.Error(), "Networking_Error") }
 
 func (id *identity) fail(key string, err error) error {
 	id.failed[key] = failure{err, time.Now()}
@@ -196,7 +241,7 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 		return fmt.Errorf("the KDC does not know the server's principal %s/%s: set sasl.service or sasl.service_host", k.Service, host)
 	case has("no KDCs defined", "SRV", "lookup _kerberos"):
 		return errors.New("no KDC is known for its realm: set sasl.kdc")
-	case has("Networking_Error"):
+	case isUnreachable(err):
 		_, cause, _ := strings.Cut(err.Error(), "error sending to a KDC: ")
 		cause = strings.ReplaceAll(cause, "error setting dial timeout on connection to ", "") // its words for any failed dial
 		return fmt.Errorf("the KDC is unreachable: %s", sanitize.Line(cmp.Or(cause, err.Error())))
@@ -205,23 +250,31 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 	}
 }
 
-// load makes a client when the keytab is new or has changed.
+// load makes a client when the keytab or the ticket cache is new or has changed, or its ticket has expired.
 func (id *identity) load(k *config.Kerberos) error {
-	info, err := os.Stat(k.Keytab)
-	if err != nil {
-		return err
+	files := []string{k.Keytab}
+	if k.TicketCache != "" {
+		conf, _ := readKrb5Conf(k.Conf) // newKerberosClient reports these errors
+		cache, _ := ticketCachePath(k, conf)
+		files = append(files, cache)
 	}
-	stamp := fmt.Sprint(info.Size(), info.ModTime().UnixNano())
-	if stamp == id.stamp {
+	stamp := stampOfFiles(files...)
+	if stamp == id.stamp && (id.expires.IsZero() || time.Now().Before(id.expires)) {
 		return nil
 	}
-	client, err := newKerberosClient(k)
+	q := quirks{udp: id.quirks.udp}
+	client, expires, err := newKerberosClient(k, q)
 	if err != nil {
 		return err
 	}
+	id.use(client, expires, q)
+	id.stamp, id.hosts, id.failed = stamp, map[string]string{}, map[string]failure{}
+	return nil
+}
+
+func (id *identity) use(client *krbclient.Client, expires time.Time, q quirks) {
 	if id.client != nil {
 		id.client.Destroy()
 	}
-	id.client, id.stamp, id.hosts, id.failed = client, stamp, map[string]string{}, map[string]failure{}
-	return nil
+	id.client, id.expires, id.quirks = client, expires, q
 }

@@ -14,10 +14,11 @@ import (
 	"migrator/internal/base/textfile"
 )
 
-// krb5Conf is the part of a krb5.conf that a keytab login needs. The Kerberos library's
+// krb5Conf is the part of a krb5.conf that a login needs. The Kerberos library's
 // own parser rejects, or panics on, the default files of current distributions.
 type krb5Conf struct {
 	defaultRealm string
+	defaultCache string
 	kdcs         map[string][]string // by realm
 	realms       map[string]string   // by host or .domain
 }
@@ -99,6 +100,8 @@ func (c *krb5Conf) set(section string, blocks []string, key, value string) {
 	switch {
 	case section == "libdefaults" && len(blocks) == 0 && key == "default_realm":
 		c.defaultRealm = cmp.Or(c.defaultRealm, value)
+	case section == "libdefaults" && len(blocks) == 0 && key == "default_ccache_name":
+		c.defaultCache = cmp.Or(c.defaultCache, value)
 	case section == "realms" && len(blocks) == 1 && key == "kdc" && !strings.Contains(value, "://"): // not a KDC proxy
 		c.kdcs[blocks[0]] = append(c.kdcs[blocks[0]], withKDCPort(strings.TrimPrefix(value, "tcp/")))
 	case section == "domain_realm" && len(blocks) == 0:

@@ -3,6 +3,7 @@ package connect
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -71,12 +72,28 @@ func accessToken(ctx context.Context, o *config.OAuth) (string, error) {
 		token, err := secrets.Read(ctx, o.Token)
 		return strings.TrimSpace(token.Reveal()), err
 	}
-	source, _ := tokenSources.LoadOrStore(fmt.Sprintf("%q", []any{o.TokenURL, o.TokenCA, o.ClientID, *o.ClientSecret, o.Scope}), new(tokenSource))
+	if len(o.UnsecuredClaims) > 0 {
+		return unsecuredToken(o.UnsecuredClaims, time.Now()), nil
+	}
+	key, _ := json.Marshal(o) // strings always encode, and none of them is a secret
+	source, _ := tokenSources.LoadOrStore(string(key), new(tokenSource))
 	token, err := source.(*tokenSource).get(ctx, o, time.Now)
 	if err != nil {
 		return "", fmt.Errorf("get an OAuth token for %s: %w", o.ClientID, err)
 	}
 	return token, nil
+}
+
+// unsecuredToken is a JWT without a signature, valid for an hour.
+func unsecuredToken(pairs []string, now time.Time) string {
+	claims := map[string]any{"iat": now.Unix(), "exp": now.Add(time.Hour).Unix()}
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		claims[name] = value
+	}
+	payload, _ := json.Marshal(claims) // strings and numbers always encode
+	encode := base64.RawURLEncoding.EncodeToString
+	return encode([]byte(`{"alg":"none"}`)) + "." + encode(payload) + "."
 }
 
 var tokenSources sync.Map // of *tokenSource
@@ -142,19 +159,24 @@ func requestToken(ctx context.Context, o *config.OAuth) (token string, lifetime 
 	if err != nil {
 		return "", 0, err
 	}
-	trust, err := Client(ctx, &config.TLS{CA: o.TokenCA})
+	trust, err := Client(ctx, cmp.Or(o.TokenTLS, &config.TLS{CA: o.TokenCA}))
 	if err != nil {
 		return "", 0, err
 	}
 	client := &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust, DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }} // the secret goes to one URL only
 	grant := clientcredentials.Config{ClientID: o.ClientID, ClientSecret: secret.Reveal(), TokenURL: o.TokenURL, Scopes: strings.Fields(o.Scope)}
+	if o.Audience != "" {
+		grant.EndpointParams = url.Values{"audience": {o.Audience}}
+	}
 	got, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, client))
 	var refused *oauth2.RetrieveError
 	var network *url.Error
 	switch {
 	case errors.As(err, &refused): // its text has the response's body, which may repeat the secret
 		return "", 0, fmt.Errorf("the identity provider answered %d %s: check client_id, client_secret and scope", refused.Response.StatusCode, oauthErrorCode.FindString(refused.ErrorCode))
+	case errors.As(err, new(x509.UnknownAuthorityError)):
+		return "", 0, errors.New("the identity provider's certificate is not signed by a trusted CA: set token_ca")
 	case errors.As(err, &network):
 		return "", 0, fmt.Errorf("the identity provider is unreachable: %w", network.Err)
 	case err != nil:

@@ -11,7 +11,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"github.com/youmark/pkcs8"
@@ -28,14 +30,14 @@ const maxStore = 4 << 20
 // trusted are the authorities; nil means the system's.
 func trusted(ctx context.Context, t *config.TLS) (*x509.CertPool, error) {
 	switch {
-	case t.CA != "":
-		data, err := readPEM(t.CA)
+	case t.CA != "" || t.InlineCA != nil:
+		data, name, err := pemFrom(ctx, t.CA, t.InlineCA)
 		if err != nil {
 			return nil, err
 		}
 		pool := x509.NewCertPool()
 		if !pool.AppendCertsFromPEM(data) {
-			return nil, fmt.Errorf("%s contains no PEM certificate", t.CA)
+			return nil, fmt.Errorf("%s contains no PEM certificate", name)
 		}
 		return pool, nil
 	case t.Truststore != "":
@@ -132,7 +134,7 @@ func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 // own is the certificate that we show; nil when there is none.
 func own(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 	switch {
-	case t.Cert != "":
+	case t.Cert != "" || t.InlineCert != nil:
 		return ownPEM(ctx, t)
 	case t.Keystore != "":
 		c, err := keyStore(ctx, t)
@@ -145,11 +147,11 @@ func own(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 }
 
 func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
-	cert, err := readPEM(t.Cert)
+	cert, certName, err := pemFrom(ctx, t.Cert, t.InlineCert)
 	if err != nil {
 		return nil, err
 	}
-	key, err := readPEM(t.Key)
+	key, keyName, err := pemFrom(ctx, t.Key, t.InlineKey)
 	if err != nil {
 		return nil, err
 	}
@@ -163,21 +165,21 @@ func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 			return nil, err
 		}
 		if password.Empty() {
-			return nil, fmt.Errorf("%s is encrypted: set key_password", t.Key)
+			return nil, fmt.Errorf("%s is encrypted: set key_password", keyName)
 		}
 		open, err := pkcs8.ParsePKCS8PrivateKey(block.Bytes, []byte(password.Reveal()))
 		if err != nil {
-			return nil, fmt.Errorf("%s: the password is wrong, or the file is corrupt", t.Key)
+			return nil, fmt.Errorf("%s: the password is wrong, or the file is corrupt", keyName)
 		}
 		der, err := x509.MarshalPKCS8PrivateKey(open)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", t.Key, err)
+			return nil, fmt.Errorf("%s: %w", keyName, err)
 		}
 		key = pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})
 	}
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
-		return nil, fmt.Errorf("%s with %s: %w", t.Cert, t.Key, err)
+		return nil, fmt.Errorf("%s with %s: %w", certName, keyName, err)
 	}
 	return &pair, nil
 }
@@ -253,6 +255,22 @@ func wrongPassword(err error) error {
 		return nil
 	}
 	return fmt.Errorf("cannot be opened as JKS or PKCS12: the password is wrong, or the file is corrupt: %w", err)
+}
+
+// inlineBlock is a PEM block whose line breaks a properties file has removed or turned into spaces.
+var inlineBlock = regexp.MustCompile(`(-----BEGIN [^-]+-----)([^-]*)(-----END [^-]+-----)`)
+
+// pemFrom reads a file, or else a value of a client.properties. name is for errors.
+func pemFrom(ctx context.Context, path string, inline *config.SecretSource) (text []byte, name string, err error) {
+	if inline == nil {
+		text, err = readPEM(path)
+		return text, path, err
+	}
+	value, err := secrets.Read(ctx, inline)
+	for _, m := range inlineBlock.FindAllStringSubmatch(value.Reveal(), -1) {
+		text = fmt.Appendf(text, "%s\n%s\n%s\n", m[1], strings.Join(strings.Fields(m[2]), ""), m[3])
+	}
+	return text, inline.String(), err
 }
 
 // readPEM reads text, whatever editor saved it.

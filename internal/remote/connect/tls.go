@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"sync"
 	"time"
 
@@ -48,6 +49,9 @@ func (d *dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 		if c.ServerName, _, err = net.SplitHostPort(addr); err != nil {
 			return nil, errors.Join(err, raw.Close())
 		}
+	}
+	if !d.t.NoHostCheck {
+		verifyAsJava(c)
 	}
 	conn := tls.Client(raw, c)
 	if err := conn.HandshakeContext(ctx); err != nil {
@@ -95,7 +99,7 @@ func build(ctx context.Context, t *config.TLS) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &tls.Config{RootCAs: roots, ServerName: t.ServerName, MinVersion: tls.VersionTLS12}
+	out := &tls.Config{RootCAs: roots, ServerName: t.ServerName, MinVersion: tls.VersionTLS12, CipherSuites: cipherSuites()}
 	if cert != nil {
 		out.Certificates = []tls.Certificate{*cert}
 	}
@@ -134,6 +138,8 @@ func (d *dialer) explain(err error) error {
 		return fmt.Errorf("the server certificate is not signed by a CA in %s: %w", from, err)
 	case errors.As(err, &host):
 		return fmt.Errorf("%w; if the cluster has an empty ssl.endpoint.identification.algorithm, set host_check: false", err)
+	case strings.Contains(err.Error(), "handshake failure"), strings.Contains(err.Error(), "protocol version"):
+		return fmt.Errorf("%w; the listener may require a client certificate, a TLS version before 1.2, or a DHE cipher suite, of which migrator supports only the first", err)
 	case errors.As(err, &record):
 		return fmt.Errorf("the listener does not use TLS: %w", err)
 	}
@@ -142,8 +148,18 @@ func (d *dialer) explain(err error) error {
 
 // stampOf changes when one of the files does.
 func stampOf(t *config.TLS) string {
+	files := []string{t.CA, t.Cert, t.Key, t.Truststore, t.Keystore}
+	for _, inline := range []*config.SecretSource{t.InlineCA, t.InlineCert} {
+		if inline != nil {
+			files = append(files, inline.File)
+		}
+	}
+	return stampOfFiles(files...)
+}
+
+func stampOfFiles(files ...string) string {
 	out := ""
-	for _, path := range []string{t.CA, t.Cert, t.Key, t.Truststore, t.Keystore} {
+	for _, path := range files {
 		if path == "" {
 			continue
 		}
