@@ -62,7 +62,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gat
 	}
 	add("first", "Prepare (these commands only read the cluster):", newInitCommand(), newValidateCommand(), newPreflightCommand(), newPlanCommand(), newExportCommand())
 	add("then", "Migrate:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
-	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newNodeCommand(), newAbandonCommand(), newWithdrawCommand(),
+	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newNodeCommand(), newRepairCommand(), newAbandonCommand(), newWithdrawCommand(),
 		newFileCommand(), newDeliverCommand(), newPodCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand(),
 		newSnapshotCommand(), newTakeOverCommand())
 	add("kraft", "Maintain any KRaft cluster:", newQuorumCommand())

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 
 	"github.com/spf13/cobra"
@@ -35,7 +36,7 @@ prompts for confirmation. In a script without --digest, it prints the plan and e
 			if !cmd.Flags().Changed("node") {
 				return usagef("node %s needs --node ID", verb)
 			}
-			return onMigration(cmd, args, func(c *client.Client, name string) error { return changeMember(cmd, c, name, f) })
+			return onMigration(cmd, args, func(c *client.Client, name string) error { return reviewAndRun(cmd, c, name, f, c.Node) })
 		},
 	}
 	serverFlag(cmd)
@@ -45,13 +46,14 @@ prompts for confirmation. In a script without --digest, it prints the plan and e
 	return cmd
 }
 
-func changeMember(cmd *cobra.Command, c *client.Client, name string, f advanceFlags) error {
+// reviewAndRun sends a command that the service answers with a plan until it names that plan's digest.
+func reviewAndRun(cmd *cobra.Command, c *client.Client, name string, f advanceFlags, send func(context.Context, string, client.Command) error) error {
 	f.order.Actor = whoAmI()
-	err := c.Node(cmd.Context(), name, f.order)
+	err := send(cmd.Context(), name, f.order)
 	if r := new(client.Refusal); errors.As(err, &r) && r.Code == "no-digest" && r.Plan != nil {
-		if err = reviewMemberPlan(cmd, name, r, f.json); err == nil {
+		if err = reviewPlan(cmd, name, r, f.json); err == nil {
 			f.order.Digest = r.Plan.Digest
-			err = c.Node(cmd.Context(), name, f.order)
+			err = send(cmd.Context(), name, f.order)
 		}
 	}
 	if err != nil {
@@ -64,7 +66,7 @@ func changeMember(cmd *cobra.Command, c *client.Client, name string, f advanceFl
 	return sayResult(cmd, now, f.json)
 }
 
-func reviewMemberPlan(cmd *cobra.Command, name string, r *client.Refusal, asJSON bool) error {
+func reviewPlan(cmd *cobra.Command, name string, r *client.Refusal, asJSON bool) error {
 	if asJSON {
 		return errors.Join(printJSON(cmd.OutOrStdout(), planDoc{r.Plan}), &answered{code: exitWaiting})
 	}

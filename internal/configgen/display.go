@@ -36,14 +36,19 @@ func hide(d, older *Document) func(Entry) string {
 		if Redact(e.Key, e.Value) == e.Value {
 			return raw
 		}
-		if older == nil {
-			return cover(raw, redactedText)
+		var was *string
+		if older != nil {
+			if all := values(older, e.Key); n < len(all) && all[n] != e.Value {
+				was = &all[n]
+			}
 		}
-		was := values(older, e.Key)
-		if n < len(was) && was[n] != e.Value {
-			return cover(raw, "[redacted, changed]")
+		if text, ok := redactOptions(e.Key, e.Value, was); ok {
+			return cover(raw, text, "")
 		}
-		return cover(raw, redactedText)
+		if was != nil {
+			return cover(raw, redactedChange, redactedText)
+		}
+		return cover(raw, redactedText, redactedText)
 	}
 }
 
@@ -59,12 +64,12 @@ func values(d *Document, key string) []string {
 
 // cover replaces the text of each physical line and keeps the line ends, so
 // that line numbers stay those of the file.
-func cover(raw, word string) string {
+func cover(raw, word, continued string) string {
 	var b strings.Builder
 	for i, line := range splitLines(raw) {
 		text := strings.TrimRight(line, "\r\n")
 		if i > 0 {
-			word = redactedText
+			word = continued
 		}
 		b.WriteString(word)
 		if text != line {

@@ -13,7 +13,7 @@ func notes(before *Document, in input) []string {
 	after, role := in.doc, in.node.Role
 	out := append(saslNotes(in), tlsNotes(in)...)
 	if role == cluster.Controller {
-		out = append(out, elsewhereNotes(in)...)
+		out = slices.Concat(out, elsewhereNotes(in), withheldNotes(in))
 	}
 	for _, note := range []string{foreignNote(after), clientStoreNote(in)} {
 		if note != "" {

@@ -5,7 +5,10 @@ import (
 	"strings"
 )
 
-const redactedText = "[redacted]"
+// Redacted stands in place of a secret.
+const Redacted = "[redacted]"
+
+const redactedText, redactedChange = Redacted, "[redacted, changed]"
 
 // Redact returns the value as it may be shown: secrets, by key or by the shape
 // of the value, become [redacted].

@@ -4,9 +4,13 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
+
+// jaasOption is one option of a JAAS entry, also of one that does not parse.
+var jaasOption = regexp.MustCompile(`([\w.$-]+)\s*=\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s;"']+))`)
 
 // RedactValues hides the secret values among the configs wherever a text quotes them: as they
 // are, as JSON, or as a single option of a JAAS entry.

@@ -236,6 +236,9 @@ func (r *renderer) number() {
 }
 
 func shown(key, value string) *string {
-	text := Redact(key, value)
+	text, ok := redactOptions(key, value, nil)
+	if !ok {
+		text = Redact(key, value)
+	}
 	return &text
 }

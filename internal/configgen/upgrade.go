@@ -45,8 +45,8 @@ func editRows(edit Edit, in input, extra []Setting) []row {
 	const upgrading = "Kafka 3.9 documentation, upgrading"
 	switch edit {
 	case PinProtocol:
-		return []row{{op: opSet, key: ProtocolKey, own: true, value: text(cluster.Series(in.settings.KafkaVersion)),
-			reason: "otherwise the new Kafka version would use its own protocol version, which prevents a revert", source: upgrading}}
+		return append(legacyListenerRows(in), row{op: opSet, key: ProtocolKey, own: true, value: text(cluster.Series(in.settings.KafkaVersion)),
+			reason: "otherwise the new Kafka version would use its own protocol version, which prevents a revert", source: upgrading})
 	case RaiseProtocol:
 		return []row{{op: opSet, key: ProtocolKey, when: func(in input) bool { return !usesBridgeProtocol(in.doc, in.settings.KafkaVersion) }, value: text(cluster.Bridge),
 			reason: "every broker runs 3.9, and the controllers are formatted with this version", source: upgrading}}

@@ -4,10 +4,12 @@ import (
 	"slices"
 
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
 	"migrator/internal/phases/planner"
+	"migrator/internal/phases/record"
 )
 
 // ComparesConfigs says that a step compares what its brokers run with before and after
@@ -38,4 +40,30 @@ func EffectiveConfigs(step plan.Step, snap facts.Snapshot, contents planner.Cont
 		}
 	}
 	return gates.NewEffectiveConfig(told, rewritten)
+}
+
+// Identities are what the brokers of a step must come back with. A broker whose last restart
+// was never verified is held to its identity before that restart, so that a revert can restore
+// it, and a new plan does not accept the fault.
+func Identities(s record.State, step plan.Step, snap facts.Snapshot, contents planner.Contents) map[int32]gates.Identity {
+	if !ComparesConfigs(step) {
+		return nil
+	}
+	out := map[int32]gates.Identity{}
+	for _, id := range step.Batch {
+		identity, unverified := s.Unverified[id]
+		mode, serves := snap.Mode(cluster.Node{ID: id, Role: cluster.Broker}).Get()
+		if !unverified || s.Member() != nil { // a replacement may have another address
+			if !serves {
+				continue
+			}
+			identity = gates.IdentityOf(snap, id, mode)
+		}
+		file, _ := snap.Files[id].Get()
+		if after, err := contents(step.Writes(id)); err == nil {
+			identity = identity.Planning(file.Content, after)
+		}
+		out[id] = identity
+	}
+	return out
 }

@@ -116,6 +116,9 @@ func doneOf(s record.State, step plan.Step, snap facts.Snapshot, inv cluster.Inv
 	if step.Kind == plan.Copy || step.Kind == plan.Roll && step.Mode != cluster.ZK {
 		done = append(done, gates.NoControllerFault)
 	}
+	if ComparesConfigs(step) {
+		done = append(done, gates.SameIdentity)
+	}
 	if len(ScramSample(step, snap)) > 0 {
 		done = append(done, gates.ScramLoaded)
 	}

@@ -33,7 +33,12 @@ func noOp() []byte { return noTags(frame(20, 0)) }
 func registerBroker(r kraftlog.Broker) []byte {
 	b := kbin.AppendBool(kbin.AppendInt32(frame(0, 3), r.ID), r.MigratingZK)
 	b = kbin.AppendInt64(kbin.AppendUuid(b, idOf(r.Incarnation)), r.Epoch)
-	b = kbin.AppendCompactArrayLen(kbin.AppendCompactArrayLen(b, 0), 0) // endpoints, features
+	b = kbin.AppendCompactArrayLen(b, len(r.Endpoints))
+	for _, e := range r.Endpoints {
+		b = kbin.AppendCompactString(kbin.AppendCompactString(b, e.Name), e.Host)
+		b = noTags(kbin.AppendInt16(kbin.AppendUint16(b, e.Port), 0)) // PLAINTEXT
+	}
+	b = kbin.AppendCompactArrayLen(b, 0) // features
 	b = kbin.AppendCompactNullableString(b, r.Rack)
 	return noTags(kbin.AppendBool(kbin.AppendBool(b, r.Fenced), r.InControlledShutdown))
 }

@@ -28,7 +28,7 @@ type Front struct {
 func Serve(c *simcluster.Cluster) (*Front, error) {
 	f := &Front{listeners: map[int32]*listener{}}
 	brokers := &brokers{c: c, at: f.address}
-	controllers := &controllers{c: c}
+	controllers := &controllers{c: c, log: metadataLog{at: f.address}}
 	for _, n := range c.Migration().Nodes {
 		answer := brokers.answer
 		if n.Role == cluster.Controller {

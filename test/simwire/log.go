@@ -16,6 +16,8 @@ const recordsInBatch = 1000
 // metadataLog is the log whose folding gives what the quorum knows. A cluster
 // has no records, so they are made of what is new in it, each time somebody reads.
 type metadataLog struct {
+	// at is the broker's socket, which its registration in ZooKeeper names too.
+	at      func(id int32) (host string, port int)
 	mu      sync.Mutex
 	batches []batch
 	next    int64
@@ -58,7 +60,7 @@ func (l *metadataLog) write(c *simcluster.Cluster, now facts.Log, topics int) {
 		l.batches, l.next, l.image, l.topics = nil, 0, kraftlog.Image{}, 0 // another quorum
 	}
 	l.epoch = now.Epoch
-	records := difference(l.image, now.Image)
+	records := l.difference(l.image, now.Image)
 	if l.topics != topics || len(l.image.Topics) != len(now.Image.Topics) {
 		records = append(topicDifference(l.image, now.Image), records...)
 	}
@@ -79,7 +81,7 @@ func (l *metadataLog) append(records [][]byte) {
 }
 
 // difference is what to write so that one image becomes the other, topics apart.
-func difference(old, now kraftlog.Image) [][]byte {
+func (l *metadataLog) difference(old, now kraftlog.Image) [][]byte {
 	var out [][]byte
 	for name, level := range now.Features {
 		if old.Features[name] != level {
@@ -94,6 +96,8 @@ func difference(old, now kraftlog.Image) [][]byte {
 	for _, id := range slices.Sorted(maps.Keys(now.Brokers)) {
 		b, was := now.Brokers[id], old.Brokers[id]
 		if b.Epoch != was.Epoch || b.Incarnation != was.Incarnation || b.Fenced != was.Fenced || b.InControlledShutdown != was.InControlledShutdown {
+			host, port := l.at(id)
+			b.Endpoints = []kraftlog.Endpoint{{Name: "PLAINTEXT", Host: host, Port: uint16(port)}}
 			out = append(out, registerBroker(b))
 		}
 	}

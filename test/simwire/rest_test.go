@@ -113,3 +113,8 @@ func BenchmarkRest(b *testing.B) {
 func (i idle) CreateStates(ctx context.Context, t execute.Task) (execute.Result, error) {
 	return i.Do(ctx, t)
 }
+
+func (i idle) RestoreTopicIDs(ctx context.Context, t execute.Task) error {
+	_, err := i.Do(ctx, t)
+	return err
+}

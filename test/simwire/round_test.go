@@ -98,7 +98,7 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	same(t, "Holder", want.Holder, got.Holder)
 	same(t, "ZKEpoch", want.ZKEpoch, got.ZKEpoch)
 	same(t, "Migration", want.Migration, got.Migration, cmpopts.IgnoreFields(facts.MigrationZnode{}, "Version", "Offset")) // they go on
-	same(t, "Registered", want.Registered, got.Registered, cmpopts.IgnoreFields(facts.Registration{}, "Host", "Port"))
+	same(t, "Registered", want.Registered, got.Registered, cmpopts.IgnoreFields(facts.Registration{}, "Host", "Port", "Endpoints"))
 	same(t, "Ensemble", want.Ensemble, got.Ensemble, cmpopts.IgnoreFields(facts.ZKMember{}, "Address", "Mode", "Version"))
 	same(t, "Deleting", want.Deleting, got.Deleting)
 	same(t, "ZKTopics", want.ZKTopics, got.ZKTopics, cmpopts.IgnoreFields(facts.ZKTopics{}, "ProducerIDs", "Tokens"), cmp.Comparer(func(a, b facts.Fact[kraftlog.Settings]) bool { return a.Known() && b.Known() }))
@@ -131,7 +131,7 @@ func compare(t *testing.T, want, got facts.Snapshot, quorum bool) {
 	}
 	// Records lie where there was room for them, and later ones say nothing.
 	same(t, "Log", want.Log, got.Log, cmpopts.IgnoreFields(facts.Log{}, "HighWatermark"),
-		cmpopts.IgnoreFields(kraftlog.Image{}, "Offset", "StateOffset", "LastChange", "Recent", "Other"), cmpopts.IgnoreFields(kraftlog.Broker{}, "RegisteredAt"),
+		cmpopts.IgnoreFields(kraftlog.Image{}, "Offset", "StateOffset", "LastChange", "Recent", "Other"), cmpopts.IgnoreFields(kraftlog.Broker{}, "RegisteredAt", "Endpoints"),
 		cmpopts.IgnoreFields(kraftlog.Controller{}, "Offset"))
 }
 

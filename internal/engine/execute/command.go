@@ -93,9 +93,9 @@ func await(ctx context.Context, n config.Node, node remote.Node, want bool, limi
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
 	why, since := "", time.Time{}
-	look := isRunning
+	look, seen := isRunning, "the `running` command reports false"
 	if !want {
-		look = mayRun
+		look, seen = mayRun, "its process still exists"
 	}
 	for {
 		running, err := look(ctx, n, node)
@@ -105,9 +105,9 @@ func await(ctx context.Context, n config.Node, node remote.Node, want bool, limi
 		case running == want:
 			return nil
 		case since.IsZero():
-			why, since = fmt.Sprintf("the `running` command reports %v", running), time.Now()
+			why, since = seen, time.Now()
 		case time.Since(since) >= limit:
-			return fmt.Errorf("%w: the `running` command reports %v", errUnmoved, running)
+			return fmt.Errorf("%w: %s", errUnmoved, seen)
 		}
 		select {
 		case <-ctx.Done():
@@ -136,7 +136,11 @@ func mayRun(ctx context.Context, n config.Node, node remote.Node) (bool, error) 
 		}
 		state, _, _ = asked(ctx, n, node, m, question...) // a manager that tells nothing leaves it at `running`
 	}
-	return running || slices.Contains([]string{"deactivating", "activating", "reloading", "restarting"}, strings.TrimSpace(state)), err
+	if err != nil || running || slices.Contains([]string{"deactivating", "activating", "reloading", "restarting"}, strings.TrimSpace(state)) {
+		return err == nil, err
+	}
+	pid, err := lingeringPID(ctx, n, node)
+	return pid != "", err
 }
 
 // looked asks the running command, and where that is systemctl is-active and says no,

@@ -58,6 +58,8 @@ type Task struct {
 	Kept *kraftlog.Image
 	// Missing are the partition states to create.
 	Missing []gates.MissingState
+	// TopicIDs are the topics whose ID is written back.
+	TopicIDs []facts.TopicIDs
 	// Compared is the offset in /migration that the step compare has verified; nil if it has not run.
 	Compared *int64
 	// Software is the version that was installed on each node, as record.State has it.

@@ -209,7 +209,11 @@ func (e *Executor) start(ctx context.Context, t Task) (Result, error) {
 	if err := e.requirePlannedFile(ctx, t, n, node); err != nil {
 		return Result{}, err
 	}
-	if runsAlready(ctx, n, node) {
+	running, err := e.awaitOldProcess(ctx, n, node)
+	if err != nil {
+		return Result{}, err
+	}
+	if running {
 		return Result{Detail: "the node was already running"}, nil
 	}
 	if t.Step.Mode == cluster.ZK || t.Step.Mode == cluster.ZKMigrating {

@@ -98,6 +98,7 @@ func (o *Observer) apiReads(r *round, want Want) []read {
 // settingReads ask the wanted brokers what they run with.
 func (o *Observer) settingReads(r *round, want Want) []read {
 	settings := func(s *facts.Snapshot) *map[int32]facts.Fact[[]facts.Setting] { return &s.Settings }
+	logDirs := func(s *facts.Snapshot) *map[int32]facts.Fact[[]string] { return &s.LogDirs }
 	var reads []read
 	for _, n := range o.m.Inventory().Brokers {
 		if !slices.Contains(want.Settings, n.ID) {
@@ -110,6 +111,14 @@ func (o *Observer) settingReads(r *round, want Want) []read {
 				return nil, err
 			}
 			return o.sources.brokers.settings(ctx, n.ID, address)
+		})))
+		name = fmt.Sprintf("DescribeLogDirs of broker %d", n.ID)
+		reads = append(reads, o.atBroker(r, n, question(o, name, byID(logDirs, n.ID), func(ctx context.Context) ([]string, error) {
+			address, err := o.brokerAddress(n)
+			if err != nil {
+				return nil, err
+			}
+			return o.sources.brokers.logDirs(ctx, address)
 		})))
 	}
 	for _, n := range o.m.Inventory().Controllers {

@@ -52,6 +52,18 @@ func openBrokers(b *kafkaread.Brokers) brokersSource {
 			}
 			return b.Settings(ctx, host, port, id)
 		},
+		logDirs: func(ctx context.Context, address string) ([]string, error) {
+			host, port, err := split(address)
+			if err != nil {
+				return nil, err
+			}
+			dirs, err := b.LogDirs(ctx, host, port)
+			var paths []string
+			for _, d := range dirs {
+				paths = append(paths, d.Path)
+			}
+			return paths, err
+		},
 	}
 }
 

@@ -54,6 +54,7 @@ type Want struct {
 	Log        bool    // the metadata log; implies Quorum. Without it what was read is forgotten: the quorum is gone
 	WayBack    bool    // what a way back needs of ZooKeeper, at most a minute old
 	Preflight  bool    // the findings of preflight, at most some minutes old
+	Logins     bool    // whether the controllers can log in, at most some minutes old
 	MinISR     bool    // effective min.insync.replicas, at most a minute old
 	CatchUp    bool    // how far out-of-sync replicas are behind, at most some seconds old
 	Sessions   bool    // who else is connected to ZooKeeper
@@ -104,11 +105,12 @@ type Observer struct {
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]
 	own        kept[facts.Own]
-	catchUp    *kept[facts.CatchUp]        // nil while no replica is behind; belongs to the round whose turn it is
-	oldClients atomic.Pointer[clientWatch] // nil unless wanted
-	logs       map[int32]*nodeLog          // one for each node of the inventory
-	streams    streams                     // those whose log commands run
-	marking    chan struct{}               // bounds how many of them are begun at once
+	catchUp    *kept[facts.CatchUp]              // nil while no replica is behind; belongs to the round whose turn it is
+	logins     *kept[map[int32]facts.LoginCheck] // nil unless wanted; belongs to the round whose turn it is
+	oldClients atomic.Pointer[clientWatch]       // nil unless wanted
+	logs       map[int32]*nodeLog                // one for each node of the inventory
+	streams    streams                           // those whose log commands run
+	marking    chan struct{}                     // bounds how many of them are begun at once
 	answers    map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
 	newTopics newTopics
@@ -209,6 +211,7 @@ func (o *Observer) Round(ctx context.Context, want Want) facts.Snapshot {
 	o.watchClients(ctx, &s, want)
 	o.mayGoBack(ctx, &s, want)
 	o.preflight(ctx, &s, want)
+	o.checkLogins(ctx, &s, want)
 	return s
 }
 

@@ -51,6 +51,7 @@ type brokersSource struct {
 	api            func(ctx context.Context, id int32, address string) (facts.API, error)
 	named          func(ctx context.Context, address string) ([]int32, error)
 	settings       func(ctx context.Context, id int32, address string) ([]facts.Setting, error)
+	logDirs        func(ctx context.Context, address string) ([]string, error)
 	scram          func(ctx context.Context, address string, users []string) (facts.ScramUsers, error)
 	sendDeprecated func(ctx context.Context, address string) error
 }

@@ -106,7 +106,7 @@ func migrationFact(m zkread.Migration) facts.MigrationZnode {
 func registrations(list []zkread.BrokerRegistration, protocol string) []facts.Registration {
 	out := make([]facts.Registration, 0, len(list))
 	for _, b := range list {
-		r := facts.Registration{ID: b.ID, Czxid: b.Czxid}
+		r := facts.Registration{ID: b.ID, Czxid: b.Czxid, Endpoints: strings.Join(b.Endpoints, ",")}
 		r.Host, r.Port = reachedAt(b, protocol)
 		if b.Rack != nil {
 			r.Rack = *b.Rack

@@ -2,6 +2,7 @@ package orchestrate
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func (c *commander) early(r request) (error, bool) {
 	if !r.At.IsZero() && (r.Verb != Advance || r.Digest == "" || c.rec.state.Run != nil) {
 		return refuse("usage", 2, "a start time applies only to the approval of a plan that is not running; nothing was changed"), true
 	}
-	if r.Verb == Abandon || c.skipsRunning(r) {
+	if r.Verb == Abandon || r.Verb == Repair || c.skipsRunning(r) {
 		return nil, false
 	}
 	if r.Verb == Advance && r.Skip != "" {
@@ -96,7 +97,9 @@ func (c *commander) answerPending() bool {
 			left = append(left, w)
 			continue
 		}
-		c.answer(w.request, err)
+		if !errors.Is(err, errAnsweredLater) {
+			c.answer(w.request, err)
+		}
 	}
 	c.pending = left
 	return c.rec.state.Seq != before
@@ -116,6 +119,9 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	}
 	if err := c.refuseForward(w.request); err != nil { // the revert was requested while this command waited
 		return err, false
+	}
+	if w.Verb == Repair {
+		return c.approveRepair(w)
 	}
 	if w.Verb == Abandon || c.skipsRunning(w.request) {
 		return c.abandon(w.request), false

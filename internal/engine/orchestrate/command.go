@@ -25,6 +25,7 @@ const (
 	Withdraw  Verb = "withdraw"  // the first of two approvals
 	Abandon   Verb = "abandon"   // the running plan
 	Node      Verb = "node"      // add, replace or remove a broker
+	Repair    Verb = "repair"    // write lost topic IDs back
 	Rehearsal Verb = "rehearsal" // register a green one
 )
 
@@ -71,6 +72,9 @@ type commander struct {
 
 	pending []waiting // commands that wait for a fresh snapshot
 	answers []func()  // given once the status is published
+
+	repair   *topicIDRepair // nil unless one is running
+	repaired chan error     // its result
 }
 
 type request struct {
@@ -128,7 +132,7 @@ func (c *commander) command(r request) {
 		return
 	}
 	switch r.Verb {
-	case Advance, Drill, Revert, Abandon, Node:
+	case Advance, Drill, Revert, Abandon, Node, Repair:
 		c.wait(r)
 	case Pause:
 		c.answer(r, c.pause(r))
@@ -172,6 +176,9 @@ func (c *commander) note(r request, kind record.Kind, body record.Body) error {
 }
 
 func (c *commander) refusePending() {
+	if c.repair != nil && c.repair.started {
+		c.finishRepair(<-c.repaired)
+	}
 	c.giveAnswers()
 	for _, w := range c.pending {
 		w.reply <- refuse("stopping", 5, "the service is stopping")

@@ -48,6 +48,8 @@ func (m *Machine) loop(ctx context.Context) error {
 			m.canary.finish(err)
 		case answer := <-m.reboots.results:
 			m.reboots.finishCheck(answer)
+		case err := <-m.cmds.repaired:
+			m.cmds.finishRepair(err)
 		case r := <-m.commands:
 			if closed(m.failure.broken) {
 				m.cmds.answer(r, m.refuseBroken())
@@ -91,6 +93,7 @@ func (m *Machine) turn(ctx, watching context.Context) {
 	m.run.marks.expire()
 	m.canary.runCanary(ctx)
 	m.reboots.startCheck(watching)
+	m.cmds.startRepair(watching)
 	m.ask()
 	m.publish()
 	m.cmds.giveAnswers()
@@ -106,5 +109,7 @@ func (m *Machine) ask() {
 	if commandWaits || m.rec.state.Section() == plan.HandoverSection && m.rec.state.Blocked == nil { // both are brief and urgent
 		gap = spacing{}
 	}
-	m.poll.set(m.eval.want(commandWaits, m.cmds.goesBack()), every, gap, m.cfg.Gates.PollInterval)
+	want := m.eval.want(commandWaits, m.cmds.goesBack())
+	want.TopicsSoon = want.TopicsSoon || m.cmds.awaitsRepair()
+	m.poll.set(want, every, gap, m.cfg.Gates.PollInterval)
 }

@@ -38,6 +38,8 @@ type Executor interface {
 	Probe(ctx context.Context, t execute.Task) (execute.Probed, string, error)
 	// CreateStates is also used outside a plan.
 	CreateStates(ctx context.Context, t execute.Task) (execute.Result, error)
+	// RestoreTopicIDs is used only outside a plan.
+	RestoreTopicIDs(ctx context.Context, t execute.Task) error
 }
 
 // Journal is the append-only record of one migration.
@@ -176,7 +178,7 @@ func newMachine(cfg config.Migration, deps Deps) *Machine {
 	m.canary = &canaryRunner{env: m.env, rec: m.rec, eval: m.eval}
 	m.run = &runner{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, canary: m.canary,
 		busy: map[string]*inFlight{}, results: make(chan performed), marks: logMarker{observer: deps.Observer, done: make(chan logMarks, 1)}}
-	m.cmds = &commander{env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
+	m.cmds = &commander{repaired: make(chan error, 1), env: m.env, poll: m.poll, rec: m.rec, eval: m.eval, run: m.run}
 	m.repair = &stateRepair{run: m.run}
 	m.reboots = &rebootCheck{env: m.env, rec: m.rec, eval: m.eval, found: map[int32]string{}, results: make(chan map[int32]string, 1)}
 	return m

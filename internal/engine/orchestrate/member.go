@@ -25,17 +25,25 @@ func (c *commander) changeMember(r request) error {
 	if err != nil {
 		return refuse("no-plan", 3, "rejected: %v", err)
 	}
-	if p := built.Plan; r.Digest != p.Digest {
-		code := "stale-digest"
-		if r.Digest == "" {
-			code = "no-digest"
-		}
-		return &Refusal{Code: code, Exit: 4, Plan: status.Planned(p, true), Message: fmt.Sprintf("the plan %s has digest %s: review it, and include that digest", name, p.Digest)}
+	if err := requireDigest(r, built.Plan); err != nil {
+		return err
 	}
 	if c.rec.stopClock(); !c.run.approve(&built, r.Command) {
 		return refuse("journal", 3, "blocked: journal: %v", c.rec.broken)
 	}
 	return nil
+}
+
+// requireDigest refuses a command with the plan to review, unless it names that plan's digest.
+func requireDigest(r request, p plan.Plan) error {
+	if r.Digest == p.Digest {
+		return nil
+	}
+	code := "stale-digest"
+	if r.Digest == "" {
+		code = "no-digest"
+	}
+	return &Refusal{Code: code, Exit: 4, Plan: status.Planned(p, true), Message: fmt.Sprintf("the plan %s has digest %s: review it, and include that digest", p.Called(), p.Digest)}
 }
 
 // endPlan journals the end of the running plan. A suspended one continues, and is checked as after a restart.

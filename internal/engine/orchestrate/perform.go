@@ -76,6 +76,7 @@ func (x *runner) open(ctx context.Context, step plan.Step, why string) bool {
 	}
 	baseline := x.eval.baseline(step.Batch)
 	baseline.InForce, baseline.Cursors = phases.EffectiveConfigs(step, x.eval.Snapshot, x.deps.Blobs.Get), cursors
+	baseline.Identity = phases.Identities(x.rec.state, step, x.eval.Snapshot, x.deps.Blobs.Get)
 	if step.Kind == plan.SoakBegin {
 		soak := record.Soak{Phase: x.rec.state.Run.Plan.Phase, Required: x.rec.state.Run.Plan.Limits.Soak, Running: true}
 		x.rec.clock = phases.Clock{Soak: soak}

@@ -1,6 +1,7 @@
 package orchestrate
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -66,7 +67,8 @@ func (e *evaluator) staleConfigBrokers() []int32 {
 	now, half := e.deps.Now(), e.cfg.Gates.MaxFactAge/2
 	return slices.DeleteFunc(slices.Clone(e.brokersToDescribe()), func(id int32) bool {
 		f := e.Snapshot.Settings[id]
-		isNew := f.Known() && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
+		node, _ := e.cfg.Node(id)
+		isNew := f.Known() && (node.Role == cluster.Controller || e.Snapshot.LogDirs[id].Known()) && now.Sub(f.Begun()) < half && !f.Begun().Before(e.rec.state.Run.LastEffect)
 		return isNew || !e.Snapshot.API[id].Known()
 	})
 }
@@ -74,16 +76,19 @@ func (e *evaluator) staleConfigBrokers() []int32 {
 // carryOverConfigs takes the answers of earlier rounds into a new snapshot, with
 // their time, for brokers that were not asked again.
 func (e *evaluator) carryOverConfigs(s *facts.Snapshot) {
-	kept := map[int32]facts.Fact[[]facts.Setting]{}
-	for _, id := range e.brokersToDescribe() {
-		if f, old := s.Settings[id], e.Snapshot.Settings[id]; f.Begun().IsZero() && !old.Begun().IsZero() {
+	brokers := e.brokersToDescribe()
+	s.Settings, s.LogDirs = carryOver(e.Snapshot.Settings, s.Settings, brokers), carryOver(e.Snapshot.LogDirs, s.LogDirs, brokers)
+}
+
+func carryOver[T any](earlier, now map[int32]facts.Fact[T], ids []int32) map[int32]facts.Fact[T] {
+	kept := map[int32]facts.Fact[T]{}
+	for _, id := range ids {
+		if old := earlier[id]; !old.Begun().IsZero() {
 			kept[id] = old
 		}
 	}
-	for id, f := range s.Settings {
-		kept[id] = f
-	}
-	s.Settings = kept
+	maps.Copy(kept, now)
+	return kept
 }
 
 // eagerNow: polled quickly until the awaited gates first all pass, then at the
@@ -135,6 +140,8 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Named = slices.Contains(step.Done, gates.Follows)
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
+	w.Logins = e.beforeLoad()
+	w.Topics = w.Topics || w.Logins || e.awaitsControllerRestart()
 	w.Size = e.rec.state.Phase != cluster.Finalize
 	if e.yieldsToSync() && !commandWaits {
 		w.Topics, w.TopicsSoon, w.Yield = false, false, true
@@ -170,6 +177,19 @@ func (e *evaluator) yieldsToSync() bool {
 // atTheBeginning: the plan whose steps make the first controller is still to be approved.
 func (e *evaluator) atTheBeginning() bool {
 	return e.seen && e.rec.state.Run == nil && !e.rec.state.Adopt && e.rec.state.Phase == cluster.Initial && !e.rec.state.Did(string(cluster.Initial))
+}
+
+// beforeLoad reports that the controllers are running, and that the plan load is next.
+func (e *evaluator) beforeLoad() bool {
+	s := e.rec.state
+	running := slices.ContainsFunc(e.rec.inv.Controllers, func(n cluster.Node) bool { return e.Snapshot.API[n.ID].Known() })
+	return s.Run == nil && s.Phase == cluster.Initial && (running || s.Did(string(cluster.Initial)))
+}
+
+// awaitsControllerRestart reports that the ZooKeeper-mode controller is the next broker to stop.
+func (e *evaluator) awaitsControllerRestart() bool {
+	step, open, ok := e.upcoming()
+	return ok && (!open || phases.AwaitsAdmission(e.rec.state)) && slices.Contains(restartorder.GatesBefore(e.rec.state, step), gates.TopicIDsStored)
 }
 
 // needsTopics: the full scan of ZooKeeper runs only where parity is asked for.

@@ -363,3 +363,7 @@ func (w *world) kinds() string {
 func (l *life) CreateStates(context.Context, execute.Task) (execute.Result, error) {
 	panic("this world has no missing partition states")
 }
+
+func (l *life) RestoreTopicIDs(context.Context, execute.Task) error {
+	panic("this world loses no topic ID")
+}

@@ -110,7 +110,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 	case info.BatchFault != "" && len(step.Batch) > 0:
 		p.Nodes, p.Command = step.Batch, logsAct(in, step.Batch[0])
 		p.Headline = humanize.Capitalize(humanize.Plural(len(step.Batch), "", "at least one of ")+nodeList(*in, step.Batch)) + " " + info.BatchFault
-		if gate == gates.SettingsInForce {
+		if gate == gates.SettingsInForce || gate == gates.SameIdentity {
 			p.Command = nil // the server log adds nothing to the gate's advice
 			p.Action += " To override: `" + overrideAct(in.Name, gate).CLI + "`."
 		}

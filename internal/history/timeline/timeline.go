@@ -134,7 +134,7 @@ func (t *builder) word(e record.Event) {
 	case record.KindListed:
 		t.say(e, Said, "", "broker %d is listed in migrations.yaml, but has not been added", *b.Listed)
 	case record.KindRepair:
-		t.say(e, Said, "", "creating the missing state znodes of %s", b.Repair.Partitions)
+		t.say(e, Said, "", "%s", describeRepair(e.Actor, *b.Repair))
 	case record.KindLifted:
 		t.say(e, Said, "", "the blocking condition has cleared; continuing")
 	case record.KindRetried:

@@ -54,8 +54,13 @@ type Snapshot struct {
 	CanaryStats Fact[Canary]
 	// Settings are what a broker says it runs with; only where wanted.
 	Settings map[int32]Fact[[]Setting]
+	// LogDirs are the log directories that a broker uses; only with Settings.
+	LogDirs map[int32]Fact[[]string]
 	// Scram are the credentials that a broker has loaded; only where wanted.
 	Scram map[int32]Fact[ScramUsers]
+
+	// Logins is whether each controller can log in to ZooKeeper and the brokers; only where wanted.
+	Logins Fact[map[int32]LoginCheck]
 
 	// Own is what the operator's own command says of the next batch; only where wanted.
 	Own Fact[Own]
@@ -91,6 +96,8 @@ type Preflight struct {
 	Says []string
 	// Found is all that was found or cannot be ruled out, for people to read.
 	Found []Finding
+	// LostTopicIDs are the topics that `migrator repair` can repair.
+	LostTopicIDs []TopicIDs `json:",omitempty"`
 }
 
 // Finding is a row of the registry with what was seen where.
@@ -175,6 +182,8 @@ type Registration struct {
 	Port  int
 	Rack  string
 	Czxid int64
+	// Endpoints has the form of advertised.listeners.
+	Endpoints string
 }
 
 // ZKMember is one configured ZooKeeper server. Serving is nil when its answer

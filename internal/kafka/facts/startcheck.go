@@ -29,3 +29,10 @@ func (c StartCheck) Problems() []string {
 func (s *Snapshot) StartCheckDeferred(id int32, role cluster.Role) bool {
 	return role == cluster.Controller && !s.API[id].Known()
 }
+
+// LoginCheck is whether a controller can do in ZooKeeper and at each broker what the migration needs.
+type LoginCheck struct {
+	Tried  bool     // false if nothing on these connections is authenticated or authorized
+	Faults []string // each says what is wrong, without secrets
+	NotRun string   // why the answer is unknown
+}

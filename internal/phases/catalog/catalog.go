@@ -35,7 +35,7 @@ var plans = []Plan{{
 }, {
 	Name: "load", From: cluster.Initial, To: cluster.Load, Back: "back-to-initial", Installs: cluster.Bridge,
 	Work:  "enter migration mode: restart every broker, the ZooKeeper-mode controller last; Kafka then migrates the metadata",
-	Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed),
+	Enter: and(healthy, gates.QuorumFormed, gates.ControllersReg, gates.MetadataVersion, gates.PreMigration, gates.MigrationFresh, gates.FlagOn, gates.NothingDeleting, gates.ClientsServed, gates.TopicIDsStored, gates.ControllerLogins),
 	Steps: []Step{findSoftware, intoMigration, copied, elect, soakBegin, drill, soakEnd},
 }, {
 	Name: "hybrid", From: cluster.Load, To: cluster.Hybrid, Back: "back-to-load",

@@ -256,15 +256,18 @@ func rolling(at time.Time) View {
 // described is the same with broker 1 telling what it runs with.
 func described(at time.Time) View {
 	v := rolling(at)
-	change := v.Snapshot.Files[1]
-	file, _ := change.Get()
+	read := v.Snapshot.Files[1]
+	file, _ := read.Get()
 	file.Content = []byte("broker.id=1\nnum.io.threads=8\nssl.keystore.password=x\n")
-	v.Snapshot.Files[1] = facts.Known(file, change.Source(), change.Begun())
+	v.Snapshot.Files[1] = facts.Known(file, read.Source(), read.Begun())
 	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{1: facts.Known([]facts.Setting{{Name: "broker.id", Value: "1", Source: "static"},
 		{Name: "num.io.threads", Value: "8", Source: "static"}, {Name: "ssl.keystore.password", Sensitive: true, Source: "static"}}, "DescribeConfigs", at)}
 	list, _ := v.Snapshot.Settings[1].Get()
 	v.Step.Baseline.InForce = NewEffectiveConfig(map[int32][]facts.Setting{1: list}, nil)
 	v.Snapshot.Dynamic = known(map[string]map[string]*string{}, at)
+	v.Snapshot.LogDirs = map[int32]facts.Fact[[]string]{1: known([]string{"/d1", "/d2"}, at)}
+	change(&v.Snapshot.Registered, func(list *[]facts.Registration) { (*list)[0].Endpoints = "INTERNAL://b1:9092,EXTERNAL://10.0.0.1:9094" })
+	v.Step.Baseline.Identity = map[int32]Identity{1: IdentityOf(v.Snapshot, 1, cluster.ZK)}
 	return v
 }
 

@@ -25,6 +25,7 @@ type EffectiveConfig struct {
 type Held struct {
 	Value   string
 	Dynamic bool    `json:",omitempty"`
+	Static  bool    `json:",omitempty"` // from the properties file or the command line
 	Brokers []int32 `json:",omitempty"` // none: all that told
 }
 
@@ -39,7 +40,7 @@ func NewEffectiveConfig(settings map[int32][]facts.Setting, rewritten map[int32]
 		out.Brokers = append(out.Brokers, id)
 		told := newReportedConfig(settings[id])
 		for _, key := range told.notable() {
-			out.hold(key, told.value(key), told.dynamic(key), id)
+			out.hold(key, Held{Value: told.value(key), Dynamic: told.dynamic(key), Static: told.static(key)}, id)
 		}
 	}
 	if len(out.Brokers) == 0 {
@@ -63,11 +64,13 @@ func NewEffectiveConfig(settings map[int32][]facts.Setting, rewritten map[int32]
 	return &out
 }
 
-func (f *EffectiveConfig) hold(key, value string, dynamic bool, id int32) {
+func (f *EffectiveConfig) hold(key string, value Held, id int32) {
 	held := f.Settings[key]
-	i := slices.IndexFunc(held, func(h Held) bool { return h.Value == value && h.Dynamic == dynamic })
+	i := slices.IndexFunc(held, func(h Held) bool {
+		return h.Value == value.Value && h.Dynamic == value.Dynamic && h.Static == value.Static
+	})
 	if i < 0 {
-		held, i = append(held, Held{Value: value, Dynamic: dynamic}), len(held)
+		held, i = append(held, value), len(held)
 	}
 	held[i].Brokers = append(held[i].Brokers, id)
 	f.Settings[key] = held
@@ -94,7 +97,7 @@ func (f *EffectiveConfig) changed(id int32, now []facts.Setting) []changed {
 		if was.Value == is || configgen.Alike(was.Value, is) || !recorded && !told.counts(key, is) || told.secret(key) {
 			return
 		}
-		out = append(out, changed{key: key, before: was.Value, after: is, dynamic: was.Dynamic, rewritten: slices.Contains(f.Rewritten[key], id)})
+		out = append(out, changed{key: key, before: was.Value, after: is, dynamic: was.Dynamic, static: was.Static || told.static(key), rewritten: slices.Contains(f.Rewritten[key], id)})
 	}
 	for name := range told {
 		if configgen.Counted(name) == name {
@@ -115,6 +118,7 @@ func (f *EffectiveConfig) changed(id int32, now []facts.Setting) []changed {
 type changed struct {
 	key, before, after string
 	dynamic, rewritten bool
+	static             bool // either value is from the properties file or the command line
 }
 
 // reportedConfig is one broker's answer, by key.
@@ -138,6 +142,15 @@ func (t reportedConfig) value(key string) string { return brief(configgen.InEffe
 func (t reportedConfig) dynamic(key string) bool {
 	source := t[key].Source
 	return source == "dynamic-broker" || source == "dynamic-default"
+}
+
+func (t reportedConfig) static(key string) bool {
+	for name, s := range t {
+		if s.Source == "static" && configgen.Counted(name) == key {
+			return true
+		}
+	}
+	return false
 }
 
 // secret: Kafka does not tell it, or it looks like one.

@@ -35,6 +35,7 @@ func compared(before, after []facts.Setting, rewritten ...string) View {
 	v.Step.Baseline.InForce = NewEffectiveConfig(map[int32][]facts.Setting{1: before}, map[int32][]string{1: rewritten})
 	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{1: known(after, moment)}
 	v.Snapshot.Dynamic = known(map[string]map[string]*string{}, moment)
+	v.Snapshot.LogDirs = map[int32]facts.Fact[[]string]{1: known([]string{"/d1"}, moment)}
 	return v
 }
 
@@ -115,6 +116,8 @@ func TestWhatBrokersRunWithIsKnownBeforeTheirRestart(t *testing.T) {
 	}{
 		{"it tells", func(*facts.Snapshot) {}, Pass, "with known configs"},
 		{"it refuses", func(s *facts.Snapshot) { s.Settings[1] = unknown[[]facts.Setting]() }, Fail, "does not return its configs: connection refused"},
+		{"it refuses its log directories", func(s *facts.Snapshot) { s.LogDirs[1] = unknown[[]string]() }, Fail, "does not return its log directories"},
+		{"its registration is unknown", func(s *facts.Snapshot) { s.Registered = unknown[[]facts.Registration]() }, Unknown, "/brokers/ids"},
 		{"it was not asked yet", func(s *facts.Snapshot) { delete(s.Settings, 1) }, Unknown, "not polled yet"},
 		{"it is down already", func(s *facts.Snapshot) {
 			delete(s.Settings, 1)
@@ -157,6 +160,19 @@ func TestTheRecordOfARackIsSmallAndHasNoSecret(t *testing.T) {
 	for id, list := range all {
 		if found := back.changed(id, list); len(found) > 0 {
 			t.Fatalf("broker %d against itself: %v", id, found)
+		}
+	}
+}
+
+func TestSettingsInForce_AnInstallationExplainsOnlyDefaults(t *testing.T) {
+	byDefault := func(value string) facts.Setting {
+		return facts.Setting{Name: "replica.lag.time.max.ms", Value: value, Source: "default"}
+	}
+	for before, want := range map[facts.Setting]Result{byDefault("10000"): Pass, set("replica.lag.time.max.ms", "10000"): Fail} {
+		v := compared(tells(before), tells(byDefault("30000")))
+		v.Step.Installs = map[int32]string{1: "3.9.2"}
+		if got := judged(t, SettingsInForce, v); got.Result != want {
+			t.Errorf("from %+v, which is not in the file: %s: %s", before, got.Result, got.Evidence)
 		}
 	}
 }

@@ -29,7 +29,7 @@ var settingsKnownGate = availability(SettingsKnown, "MIG147", "The effective con
 // restart may be what it needs.
 func judgeSettingsKnown(l *look) {
 	l.todo = advice{"Without them, migrator cannot verify that the restart loses no config.",
-		"Grant its user DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."}
+		"Grant its user Describe and DescribeConfigs on the cluster. If that is not possible, override this gate to continue without the comparison."}
 	if !l.needStep() {
 		return
 	}
@@ -39,6 +39,7 @@ func judgeSettingsKnown(l *look) {
 		_, answers := peek(l, l.v.Snapshot.API[n.ID])
 		switch {
 		case told && len(list) > 0:
+			l.needIdentity(n)
 		case !answers:
 			if _, ok := on(l, n, "whether "+n.Name()+" runs", l.v.Snapshot.Running); ok {
 				l.note("%s is unreachable, so its configs cannot be compared after the restart", n.Name())

@@ -82,7 +82,7 @@ func (l *look) besideSoftware(n cluster.Node, all []changed) []changed {
 	return slices.DeleteFunc(all, func(c changed) bool {
 		_, was := configdef.Find(configdef.Broker, c.key)
 		_, is := configdef.Find4(configdef.Broker, c.key)
-		return !was || !is || !c.dynamic && !set[c.key]
+		return !was || !is || !c.dynamic && !c.static && !set[c.key]
 	})
 }
 

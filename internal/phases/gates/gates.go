@@ -115,6 +115,8 @@ type Baseline struct {
 	DeadChannels map[int32][]string `json:",omitempty"`
 	// InForce is nil where nothing was told, and in steps of earlier releases.
 	InForce *EffectiveConfig `json:",omitempty"`
+	// Identity is what each broker of the batch must come back with.
+	Identity map[int32]Identity `json:",omitempty"`
 }
 
 // Led is a partition that a node of the batch led, with its leader epoch.

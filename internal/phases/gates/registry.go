@@ -96,14 +96,14 @@ var table = []gate{
 	brokersZKGate, holderBrokerGate, noMigrationGate, sameIBPGate, foldersFreeGate, controllersOffGate, preflightGate, preflightUseGate,
 	nothingDeletingGate, noRevivedTopicGate,
 
-	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate,
+	quorumFormedGate, controllersRegGate, metadataVersionGate, preMigrationGate, migrationFreshGate, controllerLoginsGate, topicIDsStoredGate,
 
 	brokersRegisteredGate, othersReadyGate, stateMigrationGate, holderKRaftGate, dualWriteGate, metadataWriteGate, parityGate,
 
 	noOtherDownGate, quorumHeadroomGate, isrWithoutGate, isrFullGate, noReassignGate, batchFileGate, settingsKnownGate, ownCommandGate, clientsServedGate,
 
 	runningGate, restartedGate, modeReachedGate, caughtUpGate, isrAsBeforeGate, electionsGate, noFatalGate, noControllerFaultGate, scramLoadedGate, settingsPlannedGate,
-	settingsInForceGate, preferredLedGate,
+	settingsInForceGate, sameIdentityGate, preferredLedGate,
 
 	allKRaftGate, idsEmptyGate, flagOnGate, ensembleGate, ensembleWholeGate, noOfflineGate, canaryHealthyGate, sameLeaderGate, brokersSteadyGate,
 	isrWholeGate,

@@ -54,6 +54,7 @@ const (
 	Edit            StepKind = "edit"             // write files of nodes that go on running
 	Raise           StepKind = "raise"            // features of the cluster
 	Retire          StepKind = "retire"           // ZooKeeper's servers stop
+	Repair          StepKind = "repair"           // write a lost topic ID back
 )
 
 // ActionKind is one effect.

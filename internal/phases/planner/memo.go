@@ -1,6 +1,7 @@
 package planner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,9 +18,10 @@ import (
 // of hundreds of files that seldom change. A nil Memo keeps nothing. It
 // belongs to one goroutine.
 type Memo struct {
-	versions map[string]version
-	rendered map[rendering]rendered
-	differ   differ
+	versions    map[string]version
+	rendered    map[rendering]rendered
+	differ      differ
+	interBroker interBrokerMemo
 }
 
 // differ is how the brokers' files of one moment differ.
@@ -42,6 +44,7 @@ type rendering struct {
 	before      string // SHA-256
 	ibp         string
 	firstBroker string // SHA-256 of the file whose inter-broker settings the controllers take over
+	withheld    string // those of them that belong to one broker
 	dynamic     string // settings in force beside the file
 	earlier     bool   // configgen.Settings.Earlier
 }
@@ -78,7 +81,7 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 			return r, nil
 		}
 	}
-	extra, err := extraOf(n)
+	extra, err := extraOf(n, cmp.Or(key.mode, cluster.KRaft)) // the only edit that takes settings is made in KRaft mode
 	if err != nil {
 		return rendered{}, err
 	}
@@ -115,9 +118,9 @@ func (k *Memo) render(key rendering, n config.Node, current []byte, s configgen.
 }
 
 // extraOf are a node's settings of migrations.yaml, with their secrets.
-func extraOf(n config.Node) ([]configgen.Setting, error) {
+func extraOf(n config.Node, mode cluster.Mode) ([]configgen.Setting, error) {
 	extra := make([]configgen.Setting, 0, len(n.Settings))
-	for _, s := range n.Settings {
+	for _, s := range n.SettingsIn(mode) {
 		value, err := s.Text()
 		if err != nil {
 			return nil, fmt.Errorf("config %s of %s: %w", s.Key, n.Name(), err)

@@ -2,6 +2,7 @@ package planner
 
 import (
 	"fmt"
+	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/configgen"
@@ -53,7 +54,8 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	if err != nil {
 		return rendered{}, err
 	}
-	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker, earlier: b.earlier}
+	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker, earlier: b.earlier,
+		withheld: strings.Join(shared.settings.InterBroker.Withheld, " ")}
 	if len(dynamic) > 0 {
 		key.dynamic = configgen.Said(dynamic)
 	}
@@ -83,9 +85,9 @@ func (b *Builder) shared() (common, error) {
 	if !ok || !file.Exists {
 		return common{}, fmt.Errorf("cannot read the properties file of broker %d: %s", brokers[0].ID, f.Cause())
 	}
-	ib, err := configgen.FromBroker(file.Content)
+	ib, err := InterBroker(m, b.In.Snapshot, b.In.Memo)
 	if err != nil {
-		return common{}, fmt.Errorf("properties file of broker %d: %w", brokers[0].ID, err)
+		return common{}, err
 	}
 	b.common = &common{firstBroker: file.SHA256, settings: configgen.Settings{
 		Quorum:           quorumOf(m),

@@ -56,6 +56,8 @@ func (b *Builder) upgradeRoll(s catalog.Step) error {
 	switch s.Edit {
 	case configgen.ForKafka4:
 		warnings, err = b.on4()
+	case configgen.PinProtocol:
+		warnings = NewDefaults(b.In.Migration, b.In.Snapshot)
 	case configgen.RaiseProtocol:
 		warnings = b.oldFormats()
 	default:

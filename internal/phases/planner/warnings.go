@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"migrator/internal/base/sanitize"
+	"migrator/internal/config"
 	"migrator/internal/configgen"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/configdef"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -71,6 +73,23 @@ func (b *Builder) on4() ([]string, error) {
 		set[key] = brokers
 	}
 	return slices.Insert(configdef.Changes4(set, brokers), 1, differs.said()...), nil
+}
+
+// NewDefaults describes the defaults that change when the brokers get Kafka 3.9.
+func NewDefaults(m config.Migration, snap facts.Snapshot) []string {
+	brokers, set := m.Inventory().Brokers, map[string]int{}
+	for _, n := range brokers {
+		file, _ := snap.Files[n.ID].Get()
+		values, _ := configgen.Values(file.Content) // an unreadable file sets nothing
+		for key := range values {
+			set[key]++
+		}
+	}
+	dynamic, _ := snap.Dynamic.Get()
+	for key := range dynamic[configdef.Default] {
+		set[key] = len(brokers)
+	}
+	return configdef.NewDefaultsSince(m.Kafka.Version, set, len(brokers))
 }
 
 // oldFormats repeats what preflight found of message formats, where it begins to count.

@@ -3,6 +3,7 @@ package record
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -257,6 +258,9 @@ func (s *State) intend(i Intent, e Event) error {
 	if act.Kind == plan.Install && act.Node != nil {
 		s.Software[*act.Node] = ""
 	}
+	if act.Kind == plan.Start && act.Node != nil && len(s.Run.Baseline.Identity[*act.Node].Values) > 0 {
+		s.Unverified = merged(s.Unverified, map[int32]gates.Identity{*act.Node: s.Run.Baseline.Identity[*act.Node]})
+	}
 	a := s.Run.Actions[i.Action]
 	if a.Begun.IsZero() {
 		a.Begun = e.Time
@@ -385,6 +389,10 @@ func (s *State) stepDone(d StepDone, e Event) error {
 		return fmt.Errorf("step %q is not the open step (%q)", d.Step, s.Run.Open)
 	}
 	s.Run.Done[d.Step] = e.Time
+	if len(s.Unverified) > 0 && step.Restarts() {
+		s.Unverified = maps.Clone(s.Unverified)
+		maps.DeleteFunc(s.Unverified, func(id int32, _ gates.Identity) bool { return slices.Contains(step.Batch, id) })
+	}
 	if d.Load != nil {
 		s.Run.Loads = append(s.Run.Loads, *d.Load)
 	}

@@ -54,7 +54,7 @@ const (
 	KindCleared Kind = "cleared" // it ended
 
 	KindListed Kind = "listed" // migrations.yaml has a new broker that is not running
-	KindRepair Kind = "repair" // missing partition states are about to be created
+	KindRepair Kind = "repair" // missing partition states are about to be created, or topic IDs are written back
 )
 
 // Kinds lists every kind.
@@ -108,9 +108,13 @@ type Body struct {
 	Repair      *Repair      `json:"repair,omitempty"`
 }
 
-// Repair names the partitions whose state znodes migrator creates.
+// Repair names the partitions whose state znodes migrator creates, or the topic IDs that it writes back.
 type Repair struct {
 	Partitions string `json:"partitions"` // abbreviated, for the history
+	// TopicIDs has one entry for the approval, and one with the Result.
+	TopicIDs string `json:"topic_ids,omitempty"`
+	Digest   string `json:"digest,omitempty"`
+	Result   string `json:"result,omitempty"`
 }
 
 // Bound ties the migration's name to a cluster.

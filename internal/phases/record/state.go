@@ -63,6 +63,8 @@ type State struct {
 	Software map[int32]string
 	// Unpinned is what a file was before its protocol version was written into it, both by SHA-256.
 	Unpinned map[string]string
+	// Unverified are the identities of brokers whose restart has not passed its gates. The map is replaced, never changed.
+	Unverified map[int32]gates.Identity
 	// Adopt: the first phase seen was past initial; somebody else began this migration.
 	Adopt bool
 	// CanaryTopic: created by us in this attempt and not deleted since.

@@ -94,13 +94,14 @@ func keepsWaiting(st plan.Step, snap facts.Snapshot) bool {
 	})
 }
 
-// GatesBefore are the gates before a step. The last batch of load also wants every
+// GatesBefore are the gates before a step. The last batch of a roll in ZooKeeper mode has the
+// controller, whose successor reads the znodes. That of load also wants every
 // other broker ready: the copy begins as soon as it registers.
 func GatesBefore(s record.State, step plan.Step) []string {
 	if step.Kind == plan.DrillStep { // not in the plan, so that approved digests stay valid
 		return append(slices.Clone(step.Before), gates.NoOtherDown)
 	}
-	if step.Kind != plan.Roll || s.Run.Plan.Phase != cluster.Load || s.Member() != nil {
+	if step.Kind != plan.Roll || s.Member() != nil {
 		return step.Before
 	}
 	for _, other := range s.Run.Plan.Steps {
@@ -108,7 +109,14 @@ func GatesBefore(s record.State, step plan.Step) []string {
 			return step.Before
 		}
 	}
-	return append(slices.Clone(step.Before), gates.OthersReady)
+	before := slices.Clone(step.Before)
+	if step.Rule == plan.ZooKeeperCtlLast && (!s.Run.Plan.Revert || s.Run.Plan.Of != "") { // a revert of the migration has just elected one
+		before = append(before, gates.TopicIDsStored)
+	}
+	if s.Run.Plan.Phase == cluster.Load {
+		before = append(before, gates.OthersReady)
+	}
+	return before
 }
 
 // RoleHolder names the node that must come last; nil when a rule does not apply.

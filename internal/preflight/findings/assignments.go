@@ -1,7 +1,6 @@
 package findings
 
 import (
-	"encoding/base64"
 	"fmt"
 	"regexp"
 	"slices"
@@ -22,28 +21,6 @@ func checkBrokenTopics(l *look) {
 	for _, t := range l.topics() {
 		if t.fault != "" {
 			l.found(t.path, t.fault, deleteOrRepair)
-		}
-	}
-}
-
-var topicsWithoutID = row{Row{Code: "MIG212", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic has no topic ID.",
-	Why:       "The metadata migration aborts with NoSuchElementException: None.get, and each active controller exits in turn.",
-	Reference: "Kafka 3.9 ZkTopicMigrationClient, KIP-516"}, checkTopicsWithoutID}
-
-// checkTopicsWithoutID: the copy takes the id without looking whether there is one.
-func checkTopicsWithoutID(l *look) {
-	const fix = "With inter.broker.protocol.version 2.8 or newer, a newly elected ZooKeeper-mode controller assigns the missing IDs. Restart the broker that is the controller, then run preflight again."
-	assigned := l.assignsTopicIDs()
-	for _, t := range l.topics() {
-		raw, err := base64.RawURLEncoding.DecodeString(t.id)
-		switch {
-		case t.fault != "", !t.hasID && assigned:
-		case !t.hasID || t.id == "":
-			l.found(t.path, "no topic_id", fix)
-		case err != nil || len(raw) != 16:
-			l.found(t.path, "topic_id "+t.id+" is not a valid ID", deleteOrRepair)
-		case string(raw) == string(make([]byte, 16)):
-			l.found(t.path, "topic_id is the reserved all-zero ID", deleteOrRepair)
 		}
 	}
 }
@@ -135,34 +112,6 @@ func checkCollidingNames(l *look) {
 	for _, spelling := range sortedKeys(bySpelling) {
 		if names := bySpelling[spelling]; len(names) > 1 {
 			l.found("topics "+some(names), "they differ only in dots and underscores", "No action is needed for the migration. If you delete one of them, you cannot create it again while the other exists.")
-		}
-	}
-}
-
-var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A partition state znode is missing or cannot be parsed.",
-	Why:       "Kafka then treats every replica as in sync at epoch 0, so a stale replica can become the leader and records are silently lost.",
-	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkMissingStates}
-
-// checkMissingStates: where a state is missing Kafka makes one up, with every
-// replica in sync and epoch 0.
-func checkMissingStates(l *look) {
-	const fix = "Check the brokers' log directories to find the replica that has the data. Then make the ZooKeeper-mode controller write the state: restart the broker that holds /controller, or reassign the partition. Do not migrate until this is fixed."
-	for _, t := range l.topics() {
-		byFault := map[string][]partition{}
-		for _, p := range t.partitions {
-			if p.fault != "" {
-				byFault[p.fault] = append(byFault[p.fault], p)
-				continue
-			}
-			if p.state == nil || len(p.replicas) == 0 {
-				continue
-			}
-			if strangers := slices.DeleteFunc(slices.Clone(p.state.isr), func(id int32) bool { return slices.Contains(p.replicas, id) || slices.Contains(p.adding, id) }); len(strangers) > 0 {
-				l.found(t.path, fmt.Sprintf("partition %d: ISR %v contains brokers that are not replicas (%v)", p.number, p.state.isr, p.replicas), fix)
-			}
-		}
-		for _, fault := range sortedKeys(byFault) {
-			l.found(t.path, fmt.Sprintf("partitions %s: %s", partitionsOf(byFault[fault]), fault), fix)
 		}
 	}
 }

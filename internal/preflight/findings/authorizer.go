@@ -42,7 +42,7 @@ func checkForeignAuthorizers(l *look) {
 	for _, f := range l.brokerFiles() {
 		class := f.value(authorizerKey)
 		if class != "" && !slices.Contains([]string{aclAuthorizer, simpleAuthorizer, standardAuthorizer}, class) && !strings.Contains(class, "${") {
-			l.found(f.at(authorizerKey), class+f.zooKeeperRules(), "Ask its vendor whether it supports KRaft mode and where it stores its ACLs. Install its JAR and configs on the controllers too. Then waive this finding with the answer as the reason.")
+			l.found(f.at(authorizerKey), class+f.zooKeeperRules(), Remedy("MIG322"))
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -88,7 +89,7 @@ func (l *look) withSettings(f propertiesFile) *configgen.Document {
 	if err != nil {
 		return f.doc
 	}
-	for _, s := range f.node.Settings {
+	for _, s := range f.node.SettingsIn(cluster.KRaft) {
 		// A secret that is read later is there as well.
 		if value, err := s.Text(); err != nil {
 			_ = doc.Append(s.Key, "later")

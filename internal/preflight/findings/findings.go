@@ -10,6 +10,7 @@ import (
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -84,6 +85,8 @@ type Finding struct {
 	Behind string
 	// Waived is the reason in migrations.yaml, for a warning.
 	Waived string
+	// LostTopicIDs are what `migrator repair` would repair.
+	LostTopicIDs []facts.TopicIDs
 }
 
 // Gap is something that could not be seen.
@@ -116,7 +119,7 @@ func Judge(s Survey, phase *cluster.Phase) []Finding {
 		found.Waived = s.waiver(found)
 		out = append(out, found)
 	}
-	return behindRoot(explained(out))
+	return repairFirst(behindRoot(explained(out)))
 }
 
 // copied says whether /migration tells that the copy is done. Unknown is not

@@ -1,13 +1,11 @@
 package findings
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
-	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 )
 
@@ -54,7 +52,7 @@ var unseenFolders = row{Row{Code: "MIG360", Severity: Warn, Title: "Log director
 func checkUnseenFolders(l *look) {
 	l.eachBrokerFolder(true, func(n config.Node, dir string, f Folder) {
 		if !f.Whole {
-			l.about(n).unsure(n.Name()+" "+dir+": too many partitions to compare every topic ID", "If the disks were ever restored or repaired, compare topic_id in each partition.metadata with /brokers/topics manually.")
+			l.about(n).unsure(n.Name()+" "+dir+": too many partition directories without a topic ID to list them all", "If the disks were ever restored or repaired, compare topic_id in each partition.metadata with /brokers/topics manually.")
 		}
 	})
 }
@@ -113,45 +111,4 @@ func checkStrayFolders(l *look) {
 			}
 		}
 	})
-}
-
-var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition directory has no topic ID, or the wrong one.",
-	Why: "The broker fails to start in KRaft mode, or it exits when it receives metadata for the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
-
-// checkPartitionsWithoutID: in KRaft mode a partition is known by its topic's id.
-func checkPartitionsWithoutID(l *look) {
-	const fix = "Move the directory away while the broker is stopped. If the topic exists, first make sure that the other replicas are in sync, so that the partition is replicated again."
-	ids, assigned := l.topicIDs(), l.assignsTopicIDs()
-	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
-		for _, name := range f.Bare {
-			if !assigned {
-				l.about(n).found(n.Name()+" "+dir+"/"+name, "no partition.metadata", fix)
-			}
-		}
-		for name, id := range f.TopicIDs {
-			at := strings.LastIndexByte(name, '-')
-			if at < 0 || strings.HasSuffix(name, "-delete") || strings.HasSuffix(name, "-stray") || strings.HasSuffix(name, "-future") || name == metadataFolder {
-				continue
-			}
-			want, exists := ids[name[:at]]
-			switch {
-			case id == facts.NoTopicID || id == "":
-				l.about(n).found(n.Name()+" "+dir+"/"+name, "partition.metadata has no topic ID", fix)
-			case exists && want != id:
-				l.about(n).found(n.Name()+" "+dir+"/"+name, fmt.Sprintf("topic ID %s, but /brokers/topics/%s has %s", id, name[:at], want), fix)
-			}
-		}
-	})
-}
-
-// topicIDs are those of ZooKeeper; topics without one are another finding's.
-func (l *look) topicIDs() map[string]string {
-	out := map[string]string{}
-	topics, _ := l.s.Snapshot.ZKTopics.Get()
-	for name, t := range topics.Topics {
-		if t.HasID {
-			out[name] = t.ID
-		}
-	}
-	return out
 }

@@ -24,11 +24,8 @@ func (l *look) future() future {
 			out.docs[n.ID] = doc
 		}
 	}
-	if first := l.firstBroker(); first.doc != nil {
-		ib, _ := configgen.FromBroker(first.file.Content) // MIG341 says what is wrong with the file
-		for _, e := range ib.Carried {
-			out.carried[e.Key] = strings.TrimSpace(e.Value)
-		}
+	for _, e := range l.carried().Carried {
+		out.carried[e.Key] = strings.TrimSpace(e.Value)
 	}
 	return out
 }

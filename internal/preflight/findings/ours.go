@@ -17,17 +17,26 @@ import (
 type Us struct {
 	Brokers     facts.Fact[string]
 	Controllers facts.Fact[string]
-	// The claims of its OAuth tokens; never read without OAUTHBEARER.
+	// The claims of its OAuth tokens, or with Kerberos its PrincipalClaim.
 	BrokerClaims, ControllerClaims facts.Fact[map[string]string]
 }
+
+// PrincipalClaim is the principal of a Kerberos ticket.
+const PrincipalClaim = "principal"
 
 // bySASL is our principal on a SASL listener, whose configs value returns.
 func bySASL(f propertiesFile, s *config.SASL, claims facts.Fact[map[string]string], value func(key string) string) (principal, why string) {
 	name := s.User
 	switch {
+	case s.DelegationToken:
+		return "", "a delegation token has the principal of its owner"
 	case s.Kerberos != nil:
+		ticket, ok := claims.Get()
+		if !ok && s.Kerberos.Principal == "" {
+			return "", "migrator's ticket cache: " + claims.Cause()
+		}
 		var err error
-		if name, err = shortName(s.Kerberos.Principal, value(kerberosRules)); err != nil {
+		if name, err = shortName(cmp.Or(s.Kerberos.Principal, ticket[PrincipalClaim]), value(kerberosRules)); err != nil {
 			return "", err.Error()
 		}
 	case s.OAuth != nil:

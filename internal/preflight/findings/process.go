@@ -193,12 +193,9 @@ func FilesNeeded(s Survey, n config.Node) []NeededFile {
 		add(e.Key, e.Value)
 	}
 	l := look{s: &s}
-	if first := l.firstBroker(); first.doc != nil {
-		ib, _ := configgen.FromBroker(first.file.Content)
-		for _, e := range ib.Carried {
-			if _, own := setting(n, e.Key); !own {
-				add(e.Key, strings.TrimSpace(e.Value))
-			}
+	for _, e := range l.carried().Carried {
+		if _, own := setting(n, e.Key); !own {
+			add(e.Key, strings.TrimSpace(e.Value))
 		}
 	}
 	return out
@@ -216,7 +213,7 @@ var missingControllerFiles = row{Row{Code: "MIG334", Severity: Block, Kind: gate
 	Why: "The controller does not start.", Reference: "Kafka 3.9 documentation, encryption with SSL"}, checkMissingControllerFiles}
 
 func checkMissingControllerFiles(l *look) {
-	l.missingFiles(cluster.Controller, "Copy the file to the host, and make it readable for the controller.")
+	l.missingFiles(cluster.Controller, Remedy("MIG334"))
 }
 
 var missingLogs = row{Row{Code: "MIG364", Severity: Warn, Title: "A configured server log does not exist, or its log command does not follow the log.",

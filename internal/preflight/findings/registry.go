@@ -54,7 +54,7 @@ func table() []row {
 		// in security
 		authorizersThatCannot, foreignAuthorizers, authorizersDisagree, aclsElsewhere, noSuperUsers, oddSuperUsers, encoderSecretsDisagree, tokenKeysDisagree,
 		principalBuilders, policies, scramControllers, outsideLogins, otherZooKeeperLogin, keylessControllers, missingControllerFiles, noLogin, noSuperUserOfControllers,
-		missingRights, untoldPrincipal, tlsLimits,
+		missingRights, untoldPrincipal, tlsLimits, failingLogins, missingCredentials,
 		// in listeners
 		contradictoryListeners, interBrokerDisagrees, takenListenerNames, takenPorts, advertisedLocalhost, controlPlanes, boundToLoopback, refusedValues,
 		shorterSessions,
@@ -64,7 +64,7 @@ func table() []row {
 		crowdedHost, crowdedRack, otherRacks,
 		// in how machines start, stop and run their nodes
 		commandsThatFail, unverifiedPermissions, wrongRunningCommand, stopBypassesManager, vanishingControllers, brokersNotEnabled, controllersNotEnabled, unmanagedControllers, stopKillsNeighbors,
-		stopRestartsNeighbors, stopMissesNode, deniedReads, deniedWrites, untriedUses,
+		stopRestartsNeighbors, stopMissesNode, deniedReads, deniedWrites, untriedUses, failingUnits, untriedUnits,
 		// in generated files and StatefulSets
 		otherProcessFile, failingDelivery, deniedInKubernetes, unsuitableSets, automaticOwners, otherOwners, failingEntrypoints, lostStorage,
 		// in certificates
@@ -73,7 +73,7 @@ func table() []row {
 		refusedFiles, refusedRenderings, unreadFiles,
 		// on a journey
 		missingSoftware, unprovenSoftware, sharedSoftware, oldFormats, differentOn4, ensembleTooOld, dataInSoftware,
-		failingStarts, laterJava, uncheckedStarts, insecureRelease, defectiveRelease, unknownRelease, changesOf4,
+		failingStarts, laterJava, uncheckedStarts, insecureRelease, defectiveRelease, unknownRelease, changesOf4, droppedByBridge, changedByBridge,
 	}
 	slices.SortFunc(rows, func(a, b row) int { return cmp.Compare(a.Code, b.Code) })
 	return rows

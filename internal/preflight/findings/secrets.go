@@ -114,13 +114,13 @@ func checkOutsideLogins(l *look) {
 	name, protocol, ok := interBroker(f)
 	if ok && strings.HasPrefix(protocol, "SASL_") && !l.hasJAAS(f, name) && !l.controllersHave(serverSections(name)...) {
 		l.about(l.controllerNodes()...).found(f.at("sasl.mechanism.inter.broker.protocol"), fmt.Sprintf("the brokers authenticate to %s with a JAAS file", name),
-			"Give every controller the same credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`. If they have a JAAS file already, name it in controller_defaults.jaas_file.")
+			"Give every controller its own credentials: set java.security.auth.login.config in its JVM options, or set listener.name.LISTENER.MECHANISM.sasl.jaas.config in the controllers' `settings`. If they have a JAAS file already, name it in controller_defaults.jaas_file.")
 	}
 	jvm, seen := l.s.Machines[f.node.ID].Process.Get()
 	byCertificate := strings.EqualFold(f.value("zookeeper.ssl.client.enable"), "true") && seen && !slices.Contains(jvm.Options, jaasFile)
 	if strings.EqualFold(f.value("zookeeper.set.acl"), "true") && !byCertificate && !l.controllersHave(zooKeeperSection) {
 		l.about(append(l.controllerNodes(), f.node)...).found(f.at("zookeeper.set.acl"), "the brokers authenticate to ZooKeeper with the Client section of a JAAS file",
-			"Give every controller the same JAAS file and principal, even if ZooKeeper uses TLS. Without them, the migration cannot read /config/users or write /migration. Waive this finding if the brokers authenticate with a certificate only.")
+			"Give every controller a JAAS file whose Client section ZooKeeper maps to the brokers' name, even if ZooKeeper uses TLS. Without them, the migration cannot read /config/users or write /migration. Waive this finding if the brokers authenticate with a certificate only.")
 	}
 	if options := slices.DeleteFunc(slices.Clone(jvm.Options), func(name string) bool { return !forZooKeeper(name) }); len(options) > 0 {
 		l.about(f.node).found(f.node.Name(), "its JVM connects to ZooKeeper with the options "+someOf(options),
@@ -169,7 +169,7 @@ func checkKeylessControllers(l *look) {
 	has := func(get func(string) bool) bool {
 		return get("ssl.keystore.location") || get("ssl.keystore.key") || get(own+"ssl.keystore.location") || get(own+"ssl.keystore.key")
 	}
-	carried := strings.HasSuffix(protocol, "SSL") && has(func(key string) bool { return f.value(key) != "" })
+	carried := strings.HasSuffix(protocol, "SSL") && has(func(key string) bool { return f.value(key) != "" }) // if it is withheld, MIG458 says so
 	for _, n := range l.s.Migration.Nodes {
 		if n.Role != cluster.Controller || carried || has(func(key string) bool { _, ok := setting(n, key); return ok }) || l.fileHas(n, has) {
 			continue

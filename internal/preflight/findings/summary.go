@@ -14,6 +14,7 @@ const fewPlaces = 10
 func Summary(list []Finding) facts.Preflight {
 	var out facts.Preflight
 	for _, f := range list {
+		out.LostTopicIDs = append(out.LostTopicIDs, f.LostTopicIDs...)
 		if f.Gate != "" && f.Verdict == Found {
 			out.Says = append(out.Says, f.Gate)
 		}

@@ -35,6 +35,9 @@ type Survey struct {
 	// Starts is whether each node would start with a version of its `software`.
 	Starts map[int32]map[string]facts.Fact[facts.StartCheck]
 
+	// Logins was read only if the controllers are running before the metadata migration.
+	Logins facts.Fact[map[int32]facts.LoginCheck]
+
 	Deliveries map[int32]Delivery // of the nodes with `deliver` whose check has just run
 	Sets       []Set
 	// Entrypoints are the faults in the trials of each Compose service, and of the first broker of each set.
@@ -80,6 +83,8 @@ type Machine struct {
 	Managed facts.Fact[Managed]
 	// Tried is what the node's service user may do; only where that is known, and not root.
 	Tried facts.Fact[[]Tried]
+	// UnitCheck was asked only of a controller that has a systemd unit and is not running.
+	UnitCheck facts.Fact[facts.StartCheck]
 	// Sweep is a stop that may end other nodes; nil where none was seen.
 	Sweep *Sweep
 	// Unusable are the programs of the node's commands that cannot be run there.

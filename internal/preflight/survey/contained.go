@@ -14,7 +14,7 @@ import (
 // false where there is none, or it does not run.
 func insideOf(n config.Node, seen findings.Machine) (prefix []string, ok bool) {
 	if n.Composed() {
-		return n.Deliver.ComposeCommand("exec", "-T", n.Deliver.Service), true
+		return n.ContainerPrefix(), true
 	}
 	by, known := findings.ManagerOf(n)
 	m, _ := seen.Managed.Get()

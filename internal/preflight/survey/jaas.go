@@ -8,8 +8,8 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
-	"migrator/internal/configgen"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/jaas"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/connect"
 )
@@ -34,39 +34,39 @@ func (l looker) jaas(ctx context.Context, process facts.Fact[findings.Process], 
 	}
 	return fact(ctx, file, func(ctx context.Context) (findings.JAAS, error) {
 		data, err := l.machine.ReadFile(ctx, file)
-		return parseJAAS(string(data)), err
+		if err != nil {
+			return nil, err
+		}
+		return parseJAAS(string(data))
 	})
 }
 
-var (
-	// jaasToken matches strings first, because they may contain what looks like a comment or a brace.
-	jaasToken   = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|'[^'\n]*'|//[^\n]*|(?s:/\*.*?\*/)`)
-	jaasSection = regexp.MustCompile(`([\w.$-]+)\s*\{((?:"(?:[^"\\]|\\.)*"|[^}"])*)\}`)
-)
-
 // parseJAAS keeps only the names. One with a placeholder is left empty.
-func parseJAAS(text string) findings.JAAS {
-	text = jaasToken.ReplaceAllStringFunc(text, func(token string) string {
-		if token[0] == '/' {
-			return " "
-		}
-		return token
-	})
+func parseJAAS(text string) (findings.JAAS, error) {
+	sections, err := jaas.ParseFile(text)
 	out := findings.JAAS{}
-	for _, m := range jaasSection.FindAllStringSubmatch(text, -1) {
+	for section, modules := range sections {
 		name := func(option string) string {
-			if value := configgen.LoginOption(m[2], option); !strings.Contains(value, "${") {
-				return sanitize.Line(value)
+			for _, m := range modules {
+				if value := m.Option(option); value != "" && !strings.Contains(value, "${") {
+					return sanitize.Line(value)
+				}
 			}
 			return ""
 		}
-		out[m[1]] = findings.JAASLogin{Principal: name("principal"), User: name("username")}
+		out[section] = findings.JAASLogin{Principal: name("principal"), User: name("username")}
 	}
-	return out
+	return out, err
 }
 
-// claims are those of migrator's own OAuth token.
+// claims are those of migrator's own OAuth token, or the principal of its Kerberos ticket.
 func claims(ctx context.Context, s *config.SASL) facts.Fact[map[string]string] {
+	if s != nil && s.Kerberos != nil {
+		return fact(ctx, "migrator's ticket cache", func(context.Context) (map[string]string, error) {
+			principal, err := connect.Principal(s.Kerberos)
+			return map[string]string{findings.PrincipalClaim: principal}, err
+		})
+	}
 	if s == nil || s.OAuth == nil {
 		return facts.Fact[map[string]string]{}
 	}

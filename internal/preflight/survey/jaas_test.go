@@ -16,7 +16,7 @@ controller.KafkaServer {
 Client{ org.apache.zookeeper.server.auth.DigestLoginModule required password="hun}ter//2" username="kafka"; };
 KafkaServer { x required principal="${name}"; };`
 	want := findings.JAAS{"controller.KafkaServer": {Principal: "kafka/b1@EXAMPLE.COM"}, "Client": {User: "kafka"}, "KafkaServer": {}}
-	if got := parseJAAS(text); !maps.Equal(got, want) {
-		t.Errorf("%+v", got)
+	if got, err := parseJAAS(text); err != nil || !maps.Equal(got, want) {
+		t.Errorf("%+v, %v", got, err)
 	}
 }

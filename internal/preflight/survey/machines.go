@@ -18,6 +18,7 @@ import (
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote"
 	"migrator/internal/remote/noderead"
+	"migrator/internal/remote/startcheck"
 )
 
 const (
@@ -114,6 +115,9 @@ func lookAt(ctx context.Context, n config.Node, s findings.Survey) findings.Mach
 	}
 	if user, ok := out.RunsAs(); ok {
 		out.Tried = fact(ctx, "as "+user, func(ctx context.Context) ([]findings.Tried, error) { return l.tryAs(ctx, user, findings.Usages(s, n)) })
+	}
+	if _, isUnit := n.Unit(); isUnit && n.Role == cluster.Controller && !s.Snapshot.API[n.ID].Known() {
+		out.UnitCheck = fact(ctx, "the unit of "+n.Name(), func(ctx context.Context) (facts.StartCheck, error) { return startcheck.CheckUnit(ctx, machine, n) })
 	}
 	for _, f := range findings.FilesNeeded(s, n) {
 		out.Files[f.Path] = fact(ctx, f.Path, func(ctx context.Context) (bool, error) {
@@ -222,7 +226,8 @@ func (l looker) leads(ctx context.Context, name string) (string, error) {
 // many partitions there are.
 func (l looker) folder(ctx context.Context, dir string) (findings.Folder, error) {
 	var f findings.Folder
-	top := []string{"find", dir, "-mindepth", "1", "-maxdepth", "1", "-type", "d"}
+	// With the slash, find follows a log directory that is a symlink.
+	top := []string{"find", strings.TrimRight(dir, "/") + "/", "-mindepth", "1", "-maxdepth", "1", "-type", "d"}
 	odd, whole, err := l.output(ctx, append(top, "(", "-name", "__cluster_metadata-0", "-o", "-name", "*-stray", "-o", "-name", "*-delete", ")", "-print"), 0)
 	if err != nil {
 		return f, err
@@ -234,12 +239,9 @@ func (l looker) folder(ctx context.Context, dir string) (findings.Folder, error)
 		return f, err
 	}
 	f.Bare = names(bare, dir)
-	ids, whole3, err := l.output(ctx, []string{"find", dir, "-mindepth", "2", "-maxdepth", "2", "-name", "partition.metadata", "-exec", "grep", "-H", "^topic_id:", "{}", "+"}, 1)
-	if err != nil {
-		return f, err
-	}
-	f.TopicIDs, f.Whole = topicIDs(ids, dir), whole && whole2 && whole3
-	return f, nil
+	f.TopicIDs, err = noderead.TopicIDs(ctx, l.machine, dir)
+	f.Whole = whole && whole2
+	return f, err
 }
 
 // names are the entries of dir in find's output; a name that Kafka could not
@@ -250,20 +252,6 @@ func names(text, dir string) []string {
 		name, ok := strings.CutPrefix(strings.TrimRight(line, "\n"), strings.TrimRight(dir, "/")+"/")
 		if ok && name != "" {
 			out = append(out, sanitize.Line(name))
-		}
-	}
-	return out
-}
-
-// topicIDs reads lines such as /d1/orders-3/partition.metadata:topic_id: x. A
-// line that was cut at the beginning of bounded output does not parse.
-func topicIDs(text, dir string) map[string]string {
-	out := map[string]string{}
-	for line := range strings.Lines(text) {
-		path, id, ok := strings.Cut(strings.TrimSpace(line), "/partition.metadata:topic_id:")
-		name, inside := strings.CutPrefix(path, strings.TrimRight(dir, "/")+"/")
-		if ok && inside {
-			out[sanitize.Line(name)] = sanitize.Line(strings.TrimSpace(id))
 		}
 	}
 	return out

@@ -9,9 +9,11 @@ import (
 
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/preflight/findings"
 	"migrator/internal/remote/connect"
+	"migrator/internal/remote/startcheck"
 )
 
 const session = 10 * time.Second
@@ -24,6 +26,7 @@ func Read(ctx context.Context, m config.Migration, snap facts.Snapshot, progress
 		return s, err
 	}
 	nodes(ctx, m, &s, seen, nil, time.Now())
+	s.Logins = logins(ctx, m, snap) // the service has a gate for this instead
 	return s, ctx.Err()
 }
 
@@ -53,6 +56,23 @@ func nodes(ctx context.Context, m config.Migration, s *findings.Survey, seen cha
 	readings(ctx, s, memory, now)
 	startChecks(ctx, s, memory, now)
 	trusts(ctx, s, seen, memory)
+}
+
+// logins are tried while all controllers are running and no broker has entered migration mode.
+func logins(ctx context.Context, m config.Migration, snap facts.Snapshot) (none facts.Fact[map[int32]facts.LoginCheck]) {
+	for _, n := range m.Inventory().Nodes() {
+		if mode, _ := snap.Mode(n).Get(); mode != cluster.KRaftMigrating && (n.Role == cluster.Controller || mode != cluster.ZK && mode != "") {
+			return none
+		}
+	}
+	begun := time.Now()
+	ctx, cancel := context.WithTimeout(ctx, startcheck.LoginsLimit)
+	defer cancel()
+	checks, err := startcheck.ControllerLogins(ctx, m, snap)
+	if err != nil {
+		return facts.Unknown[map[int32]facts.LoginCheck](sanitize.Cause(err.Error()), "login check", begun)
+	}
+	return facts.Known(checks, "login check", begun)
 }
 
 // subject is whose certificate we show.

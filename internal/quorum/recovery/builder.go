@@ -187,6 +187,9 @@ func (b *builder) sibling(m Host) []byte {
 	if err != nil {
 		b.refuse("%s has no file %s, and %v: create the file on that host", m.Name(), m.Properties, err)
 	}
+	if keys := configgen.PrincipalsOf(file, b.model.Host); len(keys) > 0 && m.Host != b.model.Host {
+		b.refuse("%s has no file %s, and that of %s has its own Kerberos principal in %s: create the file on that host, or add that key to its `settings`", m.Name(), m.Properties, b.model.Name(), keys[0])
+	}
 	b.Price = append(b.Price, fmt.Sprintf("The properties file of %s is generated from that of %s. Kafka, and any keystore that the file refers to, must already be on the host.", m.Name(), b.model.Name()))
 	return file
 }

@@ -14,6 +14,12 @@ func (c *Cluster) SetPreflight(p facts.Preflight) {
 	c.preflight = p
 }
 
+// SetLogins sets what the login check finds on a controller's host.
+func (c *Cluster) SetLogins(id int32, check facts.LoginCheck) {
+	defer c.hold()()
+	c.nodes[id].logins = check
+}
+
 // ServerLog returns the newest lines of a node's server log in Kafka's default format.
 func (c *Cluster) ServerLog(id int32, most int) []string {
 	defer c.still()()

@@ -109,7 +109,8 @@ func (c *Cluster) image() kraftlog.Image {
 	for id, r := range q.brokers {
 		rack := c.nodes[id].Rack
 		out.Brokers[id] = kraftlog.Broker{ID: id, Incarnation: r.owner.incarnation(), MigratingZK: r.migrating, Fenced: r.fenced,
-			InControlledShutdown: r.owner.drained, Rack: &rack, RegisteredAt: r.offset, Epoch: r.offset}
+			InControlledShutdown: r.owner.drained, Rack: &rack, RegisteredAt: r.offset, Epoch: r.offset,
+			Endpoints: []kraftlog.Endpoint{{Name: "PLAINTEXT", Host: c.nodes[id].advertisedHost(), Port: 9092}}}
 	}
 	for id, r := range q.controllers {
 		out.Controllers[id] = kraftlog.Controller{ID: id, Incarnation: r.owner.incarnation(), ZkMigrationReady: r.ready, Offset: r.offset}

@@ -13,10 +13,13 @@ import (
 // settingFacts are what wanted brokers run with: their file as it was at their
 // start, and the dynamic settings above it.
 func (c *Cluster) settingFacts(s *facts.Snapshot, want observe.Want, begun time.Time) {
-	s.Settings = map[int32]facts.Fact[[]facts.Setting]{}
+	s.Settings, s.LogDirs = map[int32]facts.Fact[[]facts.Setting]{}, map[int32]facts.Fact[[]string]{}
 	for _, n := range c.brokers() {
 		if !slices.Contains(want.Settings, n.ID) || !n.serves() || c.unreachable(n.ID) {
 			continue
+		}
+		if dirs, err := configgen.PartitionDirs(n.proc.file); err == nil {
+			s.LogDirs[n.ID] = facts.Known(dirs, "DescribeLogDirs", begun)
 		}
 		const source = "DescribeConfigs"
 		if c.secretive {
@@ -60,4 +63,17 @@ func (c *Cluster) LoseSetting(id int32, key string) {
 func (c *Cluster) TellNoSettings(refuse bool) {
 	defer c.hold()()
 	c.secretive = refuse
+}
+
+// Misadvertise makes a broker register under another hostname while it runs a Kafka version.
+func (c *Cluster) Misadvertise(id int32, version string) {
+	defer c.hold()()
+	c.nodes[id].misadvertisesOn = version
+}
+
+func (n *node) advertisedHost() string {
+	if n.misadvertisesOn != "" && n.misadvertisesOn == n.software {
+		return "internal." + n.Host
+	}
+	return n.Host
 }

@@ -30,6 +30,11 @@ func (c *Cluster) zooKeeperFacts(s *facts.Snapshot, begun time.Time) {
 	s.Notices = zk(c, 0, "/config/changes", begun)
 	s.Driver = zk(c, facts.Driver{Held: true}, "our znode", begun)
 	s.Preflight = zk(c, c.preflight, "survey", begun)
+	logins := map[int32]facts.LoginCheck{}
+	for _, n := range c.controllers() {
+		logins[n.ID] = n.logins
+	}
+	s.Logins = facts.Known(logins, "login check", begun)
 	s.Sessions = facts.Known(z.guests, "cons", begun)
 	s.Deleting = zk(c, []string{}, "/admin/delete_topics", begun)
 	marker := map[string]string{}
@@ -64,7 +69,7 @@ func (c *Cluster) registeredView() []facts.Registration {
 	out := []facts.Registration{}
 	for _, n := range c.brokers() {
 		if r, ok := c.zk.ids[n.ID]; ok {
-			out = append(out, facts.Registration{ID: n.ID, Host: n.Host, Port: 9092, Rack: n.Rack, Czxid: r.czxid})
+			out = append(out, facts.Registration{ID: n.ID, Host: n.Host, Port: 9092, Rack: n.Rack, Czxid: r.czxid, Endpoints: "PLAINTEXT://" + n.advertisedHost() + ":9092"})
 		}
 	}
 	return out
@@ -76,6 +81,9 @@ func (c *Cluster) scanTopics(begun time.Time) facts.Fact[facts.ZKTopics] {
 	out := facts.ZKTopics{Offset: c.zk.migrationView().Offset, Topics: map[string]facts.ZKTopic{}, Settings: facts.Known(kraftlog.Settings{}, "scan of /config and /kafka-acl", begun)}
 	for name, t := range c.zk.topics {
 		v := facts.ZKTopic{ID: t.id, HasID: true, Partitions: map[int32]facts.ZKPartition{}}
+		if name == c.zk.withoutID {
+			v.ID, v.HasID = "", false
+		}
 		for i, p := range t.partitions {
 			leader := p.leader
 			if leader == 0 {

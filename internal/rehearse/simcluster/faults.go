@@ -63,7 +63,7 @@ func (c *Cluster) distort(s *facts.Snapshot, last facts.Snapshot) {
 			s.Quorum, s.Log = from.Quorum, from.Log
 		case NoBrokers:
 			s.Metadata, s.MinISR, s.Reassigning, s.API = from.Metadata, from.MinISR, from.Reassigning, from.API
-			s.Settings = from.Settings
+			s.Settings, s.LogDirs = from.Settings, from.LogDirs
 		case NoMachines:
 			s.Files, s.Kept, s.Running, s.Lines, s.Meta = from.Files, from.Kept, from.Running, from.Lines, from.Meta
 		case NoClientSeen:

@@ -9,6 +9,7 @@ import (
 
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
 )
 
 // node is one machine: a file, a folder, a log and at most one process.
@@ -26,18 +27,20 @@ type node struct {
 	software         string // the version that its next process runs
 	installs         InstallFault
 	works            string // the version that its InstallFault spares
+	misadvertisesOn  string // the version with which it registers under another hostname
 	starts           int    // processes so far
 	broken           bool   // no process of it lives longer than a moment
 	slow             bool   // its replicas do not catch up
 	doomed           doom
 	drops            int // so many of its next processes drop their dynamic settings
 	dropsIn          cluster.Mode
-	loses            string        // a setting that its next process does not have
-	stopsIn          time.Duration // so long its next stop takes; 0: as usual
-	removed          bool          // a plan has stopped it permanently
-	logsToLoad       int           // at its next start
-	freezes          bool          // as the quorum gives /controller back
-	frozen           bool          // its newest process lost the thread that asks for changes of an ISR
+	loses            string           // a setting that its next process does not have
+	stopsIn          time.Duration    // so long its next stop takes; 0: as usual
+	removed          bool             // a plan has stopped it permanently
+	logsToLoad       int              // at its next start
+	freezes          bool             // as the quorum gives /controller back
+	frozen           bool             // its newest process lost the thread that asks for changes of an ISR
+	logins           facts.LoginCheck // of a controller
 
 	died      time.Time // of the newest process
 	clean     bool      // it ended by a clean shutdown

@@ -7,7 +7,7 @@ func timedOut(s *facts.Snapshot) facts.Snapshot {
 	return facts.Snapshot{
 		ClusterID: failRead(s.ClusterID), Holder: failRead(s.Holder), ZKEpoch: failRead(s.ZKEpoch), Migration: failRead(s.Migration), Registered: failRead(s.Registered),
 		Quorum: failReads(s.Quorum), Log: failRead(s.Log),
-		Metadata: failRead(s.Metadata), MinISR: failRead(s.MinISR), Reassigning: failRead(s.Reassigning), API: failReads(s.API), Settings: failReads(s.Settings),
+		Metadata: failRead(s.Metadata), MinISR: failRead(s.MinISR), Reassigning: failRead(s.Reassigning), API: failReads(s.API), Settings: failReads(s.Settings), LogDirs: failReads(s.LogDirs),
 		Files: failReads(s.Files), Running: failReads(s.Running), Lines: failReads(s.Lines), Meta: failReads(s.Meta),
 		CanaryStats: failRead(s.CanaryStats),
 	}

@@ -21,6 +21,7 @@ type zookeeper struct {
 	migration *migrationZnode
 	ids       map[int32]registration
 	topics    map[string]*topic // the second store
+	withoutID string            // a topic whose znode has lost its ID
 	taking    bool              // a broker is about to take /controller
 }
 

@@ -43,3 +43,23 @@ func AsProcessUser(ctx context.Context, host remote.Node, inside []string, pid s
 		return SwitchUserCommands(said[1], "root"), nil
 	}
 }
+
+// AsOwnerOf are the prefixes that run a command as exactly the user of a process.
+func AsOwnerOf(ctx context.Context, host remote.Node, inside []string, pid string) ([][]string, error) {
+	res, err := host.Run(ctx, slices.Concat(inside, []string{"sh", "-c", `id -u && stat -c '%u %U' "/proc/$1"`, "sh", pid}))
+	if err != nil {
+		return nil, err
+	}
+	switch said := strings.Fields(res.Output()); {
+	case len(said) != 3:
+		return nil, fmt.Errorf("the user of its process is unknown: %s", sanitize.Line(strings.TrimSpace(res.Stderr)))
+	case said[0] == said[1]:
+		return [][]string{nil}, nil
+	case said[2] == "UNKNOWN":
+		return nil, errors.New("the user of its process has no name")
+	case said[0] == "0":
+		return SwitchUserCommands(said[2], "root"), nil
+	default:
+		return SwitchUserCommands(said[2], ""), nil
+	}
+}

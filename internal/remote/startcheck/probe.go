@@ -193,18 +193,15 @@ func (p *probe) run(ctx context.Context, host remote.Node, out facts.StartCheck)
 	if err != nil {
 		return out, err
 	}
-	for _, prefix := range prefixes {
-		text, err := remote.Feed(ctx, host, slices.Concat(prefix, []string{"sh", "-c", runProbe, "sh", p.pid, strconv.Itoa(p.oldestJava)}), p.input())
-		var absent *remote.NotStartedError
-		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
-			return out, err
-		}
-		if _, answer, began := strings.Cut("\n"+text, "\nprobing\n"); began {
-			return p.interpret(answer, out), nil
-		}
+	answer, err := runAs(ctx, host, nil, prefixes, []string{runProbe, "sh", p.pid, strconv.Itoa(p.oldestJava)}, p.input())
+	if errors.Is(err, errNoUser) {
+		out.NotRun = err.Error()
+		return out, nil
 	}
-	out.NotRun = "migrator cannot run commands as the user of its process"
-	return out, nil
+	if err != nil {
+		return out, err
+	}
+	return p.interpret(answer, out), nil
 }
 
 func (p *probe) interpret(answer string, out facts.StartCheck) facts.StartCheck {
@@ -232,7 +229,7 @@ func (p *probe) interpret(answer string, out facts.StartCheck) facts.StartCheck 
 		}
 	}
 	if !ended {
-		out.NotRun = fmt.Sprintf("the check printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(answer))))
+		out.NotRun = printed(answer)
 	}
 	return out
 }

@@ -15,12 +15,14 @@ import (
 )
 
 func TestProbeClass_IsGeneratedFromTheSource(t *testing.T) {
-	source, err := os.ReadFile("Probe.java")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if remote.Sum(source) != probeSource {
-		t.Error("Probe.java has changed: run go generate ./internal/remote/startcheck")
+	for name, sum := range map[string]string{"Probe.java": probeSource, "Logins.java": loginsSource} {
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if remote.Sum(source) != sum {
+			t.Errorf("%s has changed: run go generate ./internal/remote/startcheck", name)
+		}
 	}
 }
 

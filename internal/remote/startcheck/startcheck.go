@@ -1,6 +1,6 @@
-// Package startcheck finds out, while a node still runs, whether it would start with
-// another Kafka version. It takes the node's command line, substitutes the new
-// installation, and lets the node's own Java load the new JARs.
+// Package startcheck tries on a node's host, with its own Java and user, what a plan will depend
+// on: that it starts with another Kafka version (Check), that a controller's unit can start
+// (CheckUnit), and that a controller can log in (ControllerLogins).
 package startcheck
 
 import (
@@ -75,7 +75,7 @@ func Check(ctx context.Context, host remote.Node, r Request) (facts.StartCheck, 
 	}
 	own := slices.IndexFunc(jvms, func(j jvm) bool { return j.runsWith(r.Node.StartedWith()) })
 	if own < 0 {
-		out.NotRun = "its process is not running, or is not visible"
+		out.NotRun = errNoProcess.Error()
 		return out, nil
 	}
 	return checkProcess(ctx, host, r, jvms[own], out)

@@ -184,6 +184,11 @@ func (c *Client) Withdraw(ctx context.Context, name string, order Command) error
 	return c.command(ctx, name, "withdraw", order)
 }
 
+// Repair writes lost topic IDs back to ZooKeeper.
+func (c *Client) Repair(ctx context.Context, name string, order Command) error {
+	return c.command(ctx, name, "repair", order)
+}
+
 // Retry tries a blocked step again.
 func (c *Client) Retry(ctx context.Context, name string, order Command) error {
 	return c.command(ctx, name, "retry", order)

@@ -34,7 +34,7 @@ const (
 )
 
 func verbs() []orchestrate.Verb {
-	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Node, orchestrate.Withdraw, orchestrate.Rehearsal}
+	return []orchestrate.Verb{orchestrate.Advance, orchestrate.Pause, orchestrate.Resume, orchestrate.Retry, orchestrate.Drill, orchestrate.Revert, orchestrate.Abandon, orchestrate.Node, orchestrate.Repair, orchestrate.Withdraw, orchestrate.Rehearsal}
 }
 
 // approves reports whether a verb can be the first of two approvals.
@@ -44,7 +44,7 @@ func approves(verb orchestrate.Verb) bool {
 
 // order is the body of a command, as JSON or as a form of the page.
 type order struct {
-	Digest    string           `json:"digest" description:"advance, revert, node: the digest of the reviewed plan"`
+	Digest    string           `json:"digest" description:"advance, revert, node, repair: the digest of the reviewed plan"`
 	Confirm   string           `json:"confirm" description:"the migration's name, required for an irreversible plan or a revert"`
 	Accept    string           `json:"accept" description:"advance: an availability gate to override, or a lost broker such as broker-3"`
 	Reason    string           `json:"reason" description:"the reason for an override, or for abandoning a plan"`

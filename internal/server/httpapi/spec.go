@@ -125,6 +125,7 @@ func describeVerb(verb string) string {
 		"pause":   "stop no further node; a restart that has begun is completed", "resume": "resume a paused migration", "retry": "retry a blocked step",
 		"drill": "stop the active controller on purpose and measure the failover", "revert": "revert the migration; without a digest, the error response contains the plan",
 		"node":      "add, replace or remove a broker",
+		"repair":    "write lost topic IDs back to ZooKeeper; without a digest, the error response contains the plan",
 		"abandon":   "end the running plan at a step that has changed nothing",
 		"withdraw":  "cancel a scheduled plan, or a first approval that is waiting for a second one",
 		"rehearsal": "register a successful rehearsal",

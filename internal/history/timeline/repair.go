@@ -1,0 +1,14 @@
+package timeline
+
+import "migrator/internal/phases/record"
+
+func describeRepair(actor string, r record.Repair) string {
+	switch {
+	case r.Result != "":
+		return "repair of topic IDs: " + r.Result
+	case r.TopicIDs != "":
+		return actor + " approved writing these topic IDs to ZooKeeper: " + r.TopicIDs
+	default:
+		return "creating the missing state znodes of " + r.Partitions
+	}
+}

@@ -1,0 +1,37 @@
+package gates
+
+import "time"
+
+// ControllerLogins is judged before load. A controller first connects to the brokers after the
+// metadata migration, when they already depend on it.
+const ControllerLogins = "controller-logins"
+
+// loginsMaxAge allows for a check that runs every ten minutes.
+const loginsMaxAge = 20 * time.Minute
+
+var controllerLoginsGate = served(availability(ControllerLogins, "MIG179", "Every controller can log in to ZooKeeper and to each broker, and is authorized there.",
+	"A controller cannot use ZooKeeper or a broker.", judgeControllerLogins, QuorumFormed))
+
+func judgeControllerLogins(l *look) {
+	l.todo = advice{"After the metadata migration, the brokers would get no leader changes from this controller.",
+		"Correct the keytab, certificate or permission; migrator repeats the check. Restart a controller whose JAAS file has changed. To change its `settings`, run `migrator revert --to initial` first. If the check cannot run on the host, verify the logins manually and override the gate."}
+	checks, ok := useAged(l, "the controllers' logins", l.v.Snapshot.Logins, ageRule{limit: max(l.v.Settings.MaxFactAge, loginsMaxAge), afterEffect: true})
+	if !ok {
+		return
+	}
+	l.pass("the controllers need no credentials")
+	for _, n := range l.controllers() {
+		check, checked := checks[n.ID]
+		switch {
+		case !checked:
+			l.unsure("the logins of %s have not been checked yet", n.Name())
+		case check.NotRun != "":
+			l.bad("unchecked logins of "+n.Name(), "the logins of %s cannot be checked: %s", n.Name(), check.NotRun)
+		case check.Tried:
+			l.pass("each controller has logged in to ZooKeeper and to every broker from its own host")
+		}
+		for _, fault := range check.Faults {
+			l.bad("logins of "+n.Name(), "%s %s", n.Name(), fault)
+		}
+	}
+}

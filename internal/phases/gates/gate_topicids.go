@@ -1,0 +1,44 @@
+package gates
+
+import (
+	"slices"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/facts"
+)
+
+// TopicIDsStored is judged before the ZooKeeper-mode controller is restarted. Preflight may be weeks old by then.
+const TopicIDsStored = "topic-ids-stored"
+
+var topicIDsStoredGate = availability(TopicIDsStored, "MIG199", "ZooKeeper has the ID of every topic that has one on the brokers.",
+	"A topic's znode has lost its topic ID.", judgeTopicIDsStored)
+
+func judgeTopicIDsStored(l *look) {
+	l.todo = advice{"The next controller would assign a new ID, and the topic's replicas would reject it and stop replicating.",
+		"Do not restart the controller. Run `migrator repair`, which writes the ID back, and stop using tools that write to ZooKeeper directly (--zookeeper)."}
+	// No action of a plan changes a topic's znode, so an earlier scan counts.
+	topics, scanned := useAged(l, "topics in ZooKeeper", l.v.Snapshot.ZKTopics, ageRule{limit: topicsRule(l.v).limit})
+	md, described := use(l, "the brokers' metadata", l.v.Snapshot.Metadata)
+	if !scanned || !described {
+		return
+	}
+	for _, t := range repairable(topics.WithoutID(md)) {
+		l.bad("topic "+sanitize.Line(t.Topic), "the znode of topic %s has no topic_id, but the brokers use %s", sanitize.Line(t.Topic), sanitize.Line(t.Served))
+	}
+	l.pass("none of %s has lost its ID", humanize.Count(len(topics.Topics), "topic", "topics"))
+}
+
+func repairable(list []facts.TopicIDs) []facts.TopicIDs {
+	return slices.DeleteFunc(list, func(t facts.TopicIDs) bool { _, ok := t.Lost(); return !ok })
+}
+
+// LostTopicIDs are the topics that can be repaired. Preflight knows more of them, because it reads the disks.
+func LostTopicIDs(snap facts.Snapshot) (lost []facts.TopicIDs, known bool) {
+	if p, ok := snap.Preflight.Get(); ok && len(p.LostTopicIDs) > 0 {
+		return p.LostTopicIDs, true
+	}
+	topics, scanned := snap.ZKTopics.Get()
+	md, described := snap.Metadata.Get()
+	return repairable(topics.WithoutID(md)), scanned && described
+}

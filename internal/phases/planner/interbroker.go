@@ -1,0 +1,52 @@
+package planner
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"migrator/internal/config"
+	"migrator/internal/configgen"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+)
+
+// interBrokerMemo is what was derived from the brokers' files of one moment.
+type interBrokerMemo struct {
+	files string // their hashes
+	ib    configgen.InterBroker
+}
+
+// InterBroker is what the controllers take from the brokers whose files can be read.
+func InterBroker(m config.Migration, snap facts.Snapshot, k *Memo) (configgen.InterBroker, error) {
+	var first config.Node
+	var files [][]byte
+	var hashes strings.Builder
+	for _, n := range m.Nodes {
+		if file, _ := snap.Files[n.ID].Get(); n.Role == cluster.Broker && file.Exists {
+			if files = append(files, file.Content); len(files) == 1 {
+				first = n
+			}
+			hashes.WriteString(file.SHA256)
+		}
+	}
+	if len(files) == 0 {
+		return configgen.InterBroker{}, errors.New("cannot read the properties file of any broker")
+	}
+	if k != nil && k.interBroker.files != "" && k.interBroker.files == hashes.String() {
+		return k.interBroker.ib, nil
+	}
+	ib, err := configgen.FromBrokers(files)
+	if err != nil {
+		return ib, fmt.Errorf("properties file of broker %d: %w", first.ID, err)
+	}
+	for _, s := range first.SettingsIn(cluster.KRaft) {
+		if s.Key == "authorizer.class.name" && len(s.Modes) > 0 {
+			ib = ib.WithAuthorizer(s.Value)
+		}
+	}
+	if k != nil {
+		k.interBroker = interBrokerMemo{hashes.String(), ib}
+	}
+	return ib, nil
+}

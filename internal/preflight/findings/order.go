@@ -1,0 +1,22 @@
+package findings
+
+import "slices"
+
+// electing are the findings whose remedy restarts a broker or deletes /controller.
+var electing = []string{"MIG205", "MIG206", "MIG207", "MIG215", "MIG271", "MIG272", "MIG273", "MIG274", "MIG276", "MIG277", "MIG281", "MIG282", "MIG304", "MIG305", "MIG306", "MIG307",
+	"MIG321", "MIG323", "MIG324", "MIG327", "MIG328", "MIG342", "MIG355", "MIG358", "MIG362", "MIG380", "MIG385", "MIG448", "MIG455"}
+
+// repairFirst keeps a remedy from causing the controller election that turns a lost topic ID into an outage.
+func repairFirst(list []Finding) []Finding {
+	if !slices.ContainsFunc(list, func(f Finding) bool { return len(f.LostTopicIDs) > 0 }) {
+		return list
+	}
+	for _, f := range list {
+		if slices.Contains(electing, f.Code) {
+			for i := range f.Items {
+				f.Items[i].Fix = "Fix " + lostTopicID + " before you restart any broker. " + f.Items[i].Fix
+			}
+		}
+	}
+	return list
+}

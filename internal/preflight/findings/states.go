@@ -1,0 +1,69 @@
+package findings
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"migrator/internal/kafka/facts"
+	"migrator/internal/phases/gates"
+)
+
+var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A partition state znode is missing or cannot be parsed.",
+	Why:       "Kafka then treats every replica as in sync at epoch 0, so a stale replica can become the leader and records are silently lost.",
+	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkMissingStates}
+
+// checkMissingStates: where a state is missing Kafka makes one up, with every
+// replica in sync and epoch 0.
+func checkMissingStates(l *look) {
+	const unserved = "No broker serves the partition. If no replica has a directory for it, restart the broker that holds /controller; its successor creates the state. Otherwise, restore the znode from a backup."
+	for _, t := range l.topics() {
+		byFault := map[string][]partition{}
+		for _, p := range t.partitions {
+			fault := stateFault(p)
+			if fault == "" {
+				continue
+			}
+			if served, ok := l.served(t.name, p.number); ok {
+				l.found(t.path, fmt.Sprintf("partition %d: %s", p.number, fault), l.stateRemedy(t, served))
+			} else {
+				byFault[fault] = append(byFault[fault], p)
+			}
+		}
+		for _, fault := range sortedKeys(byFault) {
+			l.found(t.path, fmt.Sprintf("partitions %s: %s", partitionsOf(byFault[fault]), fault), unserved)
+		}
+	}
+}
+
+func stateFault(p partition) string {
+	if p.state != nil && len(p.replicas) > 0 && slices.ContainsFunc(p.state.isr, func(id int32) bool { return !slices.Contains(p.replicas, id) && !slices.Contains(p.adding, id) }) {
+		return fmt.Sprintf("ISR %v contains brokers that are not replicas (%v)", p.state.isr, p.replicas)
+	}
+	return p.fault
+}
+
+// served is a partition as the brokers report it, if it has a leader.
+func (l *look) served(topic string, number int32) (facts.Partition, bool) {
+	md, _ := l.s.Snapshot.Metadata.Get()
+	i := slices.IndexFunc(md.Partitions, func(p facts.Partition) bool { return p.Partition == number && p.Topic == topic && p.HasLeader })
+	if i < 0 {
+		return facts.Partition{}, false
+	}
+	return md.Partitions[i], true
+}
+
+// stateRemedy keeps the leader and the ISR. A broker ignores a state whose leader epoch or
+// znode version is lower than the one that it has.
+func (l *look) stateRemedy(t topic, p facts.Partition) string {
+	path := fmt.Sprintf("%s/partitions/%d/state", t.path, p.Partition)
+	epoch, _ := l.s.Snapshot.ZKEpoch.Get()
+	isr, _ := json.Marshal(slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return !slices.Contains(p.Replicas, id) })) // numbers always encode
+	state := fmt.Sprintf(`{"version":1,"controller_epoch":%d,"leader":%d,"leader_epoch":%d,"isr":%s}`, epoch.Value, p.Leader, p.LeaderEpoch+1, isr)
+	write := "In zookeeper-shell.sh, run: set " + path + " " + state + " ."
+	if _, present, _ := l.znode(path); !present {
+		write = "In zookeeper-shell.sh, create the znode and any missing parent, and run: set " + path + " " + state +
+			" . Repeat that command until the znode's dataVersion exceeds the partition's last partitionEpoch or zkVersion in the leader's state-change.log."
+	}
+	return "Do not restart the controller yet, because its successor would reset the leader epoch and the ISR. " + write + " Then restart the broker that holds /controller."
+}

@@ -1,0 +1,71 @@
+package findings
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"migrator/internal/config"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+)
+
+const otherID = "Zm9vYmFyYmF6cXV4MTIzNA"
+
+// withTopicIDs gives the topic orders an ID in its znode, in Metadata, and on the disks of brokers 1 to 3.
+func withTopicIDs(s Survey, stored, served string, onDisk ...string) Survey {
+	field := `"topic_id":"` + stored + `",`
+	if stored == "" {
+		field = ""
+	}
+	s.Tree = withZnodes(map[string]*string{"/brokers/topics/orders": is(`{"version":2,` + field + `"partitions":{"0":[1,2,3],"1":[2,3,1]}}`)}).Tree
+	s.Snapshot.Metadata = known(facts.Metadata{ClusterID: clusterID, Partitions: []facts.Partition{{Topic: "orders", TopicID: served}}})
+	for i, id := range onDisk {
+		folder := Folder{Whole: true, TopicIDs: map[string]string{"orders-0": id}}
+		if id == "" {
+			folder = Folder{Whole: true, Bare: []string{"orders-0"}}
+		}
+		s.Machines[int32(i+1)] = Machine{Way: known(true), Folders: map[string]facts.Fact[Folder]{"/data": known(folder)}}
+	}
+	return s
+}
+
+func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
+	current := func(stored, served string, onDisk ...string) Survey {
+		return withTopicIDs(withZnodes(nil), stored, served, onDisk...)
+	}
+	old := func(onDisk ...string) Survey {
+		return withTopicIDs(travelling(config.Documented, func(s *Survey) { s.Migration.Kafka.Version = "2.8.2" }), "", "", onDisk...)
+	}
+	judgeAll(t, []seen{
+		{"lost", current("", ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
+		{"lost, and only the disks know", old(ordersID, "", ordersID), "MIG212", Found, "migrator repair"},
+		{"never had one", old("", "", ""), "MIG212", Clear, ""},
+		{"never had one on 3.9", current("", "", "", "", ""), "MIG212", Found, "no replica has one"},
+		{"a replica is out of reach", func() Survey { s := current("", "", "", "", ""); s.Machines[3] = Machine{}; return s }(), "MIG212", Found, "Only then restart"},
+		{"replicas disagree", current("", ordersID, ordersID, otherID, ordersID), "MIG212", Found, "different IDs"},
+		{"an old znode was restored", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
+		{"which is one fault", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG358", Clear, ""},
+		{"a controller has invented one", current(otherID, otherID, ordersID, ordersID, ordersID), "MIG358", Found, "Keep the directory"},
+		{"one follower is stale", current(ordersID, ordersID, ordersID, otherID, ordersID), "MIG358", Found, "The leader has the correct ID"},
+		{"the leader is stale", current(ordersID, ordersID, otherID, ordersID, ordersID), "MIG358", Found, "Keep the directory"},
+		{"a replica has no file", current(ordersID, ordersID, ordersID, "", ordersID), "MIG358", Found, "Keep the directory"},
+	})
+}
+
+func TestRemedies_PutTheRepairBeforeAnyRestart(t *testing.T) {
+	restarts := regexp.MustCompile(`(?i)restart (the|that) (broker|node)|rolling restart[,.]? (before|run)|stop the (broker|node)|delete /controller`)
+	for code, text := range remedies() {
+		if restarts.MatchString(text) && code != lostTopicID && !slices.Contains(electing, code) && !slices.Contains([]string{"MIG390"}, code) {
+			t.Errorf("%s is not listed in electing: %s", code, text)
+		}
+	}
+	s := withTopicIDs(withZnodes(nil), "", ordersID, ordersID, ordersID, ordersID)
+	s.LogDirs[2] = known([]LogDir{{Path: "/d2/a", Offline: true}})
+	phase := cluster.Initial
+	all := Judge(s, &phase)
+	if fix := judged(t, s, "MIG274").Items[0].Fix; !strings.HasPrefix(fix, "Fix MIG212") || len(Summary(all).LostTopicIDs) != 1 {
+		t.Errorf("%s; %+v", fix, Summary(all).LostTopicIDs)
+	}
+}

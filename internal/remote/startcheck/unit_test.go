@@ -1,0 +1,60 @@
+package startcheck
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"migrator/internal/config"
+	"migrator/internal/remote"
+)
+
+// The Java is real. The output of systemctl has the form that test/hosts sees from systemd.
+func TestCheckUnit_NamesEachFault(t *testing.T) {
+	java, errJava := exec.LookPath("java")
+	me, errUser := user.Current()
+	dir := t.TempDir()
+	write := func(name, text string) error {
+		return os.WriteFile(filepath.Join(dir, name), []byte(strings.ReplaceAll(text, "DIR", dir)), 0o700)
+	}
+	if err := errors.Join(errJava, errUser, write("systemctl", "#!/bin/sh\ncat DIR/shown\n"), write("kafka-server-start.sh", ""), write("jaas.conf", ""), write("agent.jar", ""),
+		write("good.env", "# a comment\r\nCONFIG = \"DIR/controller.properties\"\r\nKAFKA_HEAP_OPTS='-Xmx64m \\\n -Xms16m'\r\n"),
+		write("broker.env", "CONFIG=DIR/server.properties\n"), write("exported.env", "export CONFIG=DIR/controller.properties\n")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	n := config.Node{Access: config.Access{Kind: config.Local}, Properties: dir + "/controller.properties", Commands: config.Commands{Start: []string{"systemctl", "start", "controller"}}}
+	good := "LoadState=loaded\nUser=" + me.Username + "\nExecStart={ path=DIR/kafka-server-start.sh ; argv[]=DIR/kafka-server-start.sh $OPTIONAL ${CONFIG} ; ignore_errors=no ; pid=0 }\n" +
+		"EnvironmentFiles=DIR/good.env (ignore_errors=no)\nEnvironmentFiles=DIR/absent (ignore_errors=yes)\n" +
+		"Environment=PATH=" + filepath.Dir(java) + ` "KAFKA_OPTS=-Djava.security.auth.login.config=DIR/jaas.conf -javaagent:DIR/agent.jar=7071 -Xlog:gc*:file=DIR/gc.log -XX:+UseG1GC"` + "\n"
+	for _, tt := range [][3]string{
+		{"", "", ""},
+		{"-XX:+UseG1GC", "-XX:+UseGCLogFileRotation", "Unrecognized VM option 'UseGCLogFileRotation'"},
+		{"good.env", "gone.env", "gone.env does not exist"},
+		{"good.env", "broker.env", "would start Kafka with " + dir + "/server.properties"},
+		{"good.env", "exported.env", "${CONFIG}, which the unit does not set"},
+		{"jaas.conf", "broker.conf", "broker.conf (for -Djava.security.auth.login.config)"},
+		{"DIR/jaas.conf", "${HOME}/jaas.conf", "does not expand variables"},
+		{"=7071", "=7071:DIR/jmx.yml", "jmx.yml (for -javaagent)"},
+		{"DIR/gc.log", "DIR/gc/gc.log", "cannot write to " + dir + "/gc"},
+		{"path=DIR/", "path=DIR/bin/", "cannot run"},
+		{"Environment=", "Environment=JAVA_HOME=/absent ", "/absent/bin/java, is missing"},
+		{"Environment=", "Environment=PASSWORD=[redacted] ", "PASSWORD still has"},
+		{"User=" + me.Username, "User=nobody-by-this-name", "does not exist"},
+	} {
+		if err := write("shown", strings.Replace(good, tt[0], tt[1], 1)); err != nil {
+			t.Fatal(err)
+		}
+		got, err := CheckUnit(t.Context(), remote.NewLocal(), n)
+		if faults := strings.Join(got.Faults, "\n"); err != nil || got.NotRun != "" || !strings.Contains(faults, tt[2]) || tt[2] == "" && faults != "" {
+			t.Errorf("with %q: %+v, %v\nwant %q", tt[1], got, err, tt[2])
+		}
+	}
+	if _, err := os.Stat(dir + "/gc.log"); err == nil {
+		t.Error("the trial wrote the GC log")
+	}
+}
