@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"migrator/internal/server/client"
@@ -20,7 +22,14 @@ At a terminal, the command prints its plan and prompts for confirmation. In a sc
 		Example: "  migrator repair payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return onMigration(cmd, args, func(c *client.Client, name string) error { return reviewAndRun(cmd, c, name, f, c.Repair) })
+			return onMigration(cmd, args, func(c *client.Client, name string) error {
+				return reviewAndRun(cmd, c, name, f, func(ctx context.Context, name string, order client.Command) error {
+					if err := c.Repair(ctx, name, order); err != nil || f.json {
+						return err
+					}
+					return printText(cmd.OutOrStdout(), "The topic IDs are repaired. The status can take a minute to show it.\n")
+				})
+			})
 		},
 	}
 	serverFlag(cmd)

@@ -21,11 +21,12 @@ func apart(behind ...string) facts.Snapshot {
 	s := heldBy(2)
 	s.MinISR = known(map[string]int{"one": 1, "two": 1, "three": 1})
 	s.Reassigning, s.Settings = known([]facts.Reassignment{}), map[int32]facts.Fact[[]facts.Setting]{}
+	s.LogDirs = map[int32]facts.Fact[[]string]{}
 	md := facts.Metadata{}
 	for i, topic := range []string{"one", "two", "three"} {
 		id := int32(i + 1)
 		md.Partitions = append(md.Partitions, facts.Partition{Topic: topic, HasLeader: true, Leader: id, Replicas: []int32{id, 4}, ISR: []int32{id, 4}})
-		s.Settings[id] = known([]facts.Setting{{Name: "broker.id"}})
+		s.Settings[id], s.LogDirs[id] = known([]facts.Setting{{Name: "broker.id"}}), known([]string{"/data"})
 	}
 	for i := range md.Partitions {
 		if slices.Contains(behind, md.Partitions[i].Topic) {

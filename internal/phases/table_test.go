@@ -103,7 +103,7 @@ func TestEveryGateInUseExistsAndEveryGateIsUsed(t *testing.T) {
 		use("the watch", watchGates(record.State{Phase: p}))
 	}
 	users := facts.Log{Image: kraftlog.Image{Carried: kraftlog.Settings{{Kind: kraftlog.Scram, Name: "app"}: {"SCRAM-SHA-256": "x"}}}}
-	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
+	use("after a roll", doneOf(record.State{}, plan.Step{Kind: plan.Roll, Mode: cluster.KRaft, Done: []string{gates.SettingsInForce}}, facts.Snapshot{Log: facts.Known(users, "log", time.Now())}, cluster.Inventory{}))
 	use("a step that installs", []string{gates.VersionReached})
 	use("the last batch of load", []string{gates.OthersReady})
 	for name, used := range names {

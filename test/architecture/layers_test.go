@@ -9,7 +9,7 @@ import (
 
 // pure are the packages whose answers depend on their arguments alone, so that
 // a decision can be replayed and tested without a cluster.
-var pure = []string{"base/calendar", "base/humanize", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/kraftlog", "kafka/release", "kafka/zksync",
+var pure = []string{"base/calendar", "base/humanize", "base/sanitize", "base/shellquote", "base/slashpath", "base/textfile", "kafka/cluster", "kafka/configdef", "kafka/facts", "kafka/jaas", "kafka/kraftlog", "kafka/release", "kafka/zksync",
 	"configgen", "config/yamlhint", "phases", "phases/catalog", "phases/diffgroup", "phases/gates", "phases/handover", "phases/plan", "phases/planner", "phases/record", "phases/restartorder",
 	"phases/runbook", "phases/schedule", "phases/upgrade", "revert", "quorum", "quorum/recovery", "history/series", "history/timeline", "engine/status", "preflight/draft", "preflight/findings"}
 
@@ -92,7 +92,7 @@ func owners() []owner {
 	const wire = "the client's types stay behind one package, so that it can be replaced and its traps are handled once"
 	const fakes = "test/simwire" // the other end of the wire
 	return []owner{
-		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
+		{"github.com/go-zookeeper/zk", []string{"internal/zkread", "internal/engine/execute/znode.go", "internal/engine/execute/znode_keeper.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}, "reading ZooKeeper is one package; writes stand in few files: the migration's, a restore's, and those to a throwaway cluster"},
 		{"github.com/klauspost/compress", []string{"internal/zkread/znodebackup"}, wire},
 		{"filippo.io/age", []string{"internal/zkread/znodebackup"}, wire},
 		{"github.com/twmb/franz-go/pkg/kbin", []string{"internal/kafka/kafkaread", "internal/kafka/canary", "internal/kafka/kafkaadmin", "internal/kafka/kraftlog", fakes}, wire},
@@ -165,7 +165,7 @@ var writes = []string{"Create", "CreateContainer", "CreateTTL", "CreateProtected
 
 func TestOnlyFewFilesWriteToZooKeeper(t *testing.T) {
 	// refused.go tries rights with writes of a version that no znode has.
-	writers := []string{"internal/zkread/refused.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
+	writers := []string{"internal/zkread/refused.go", "internal/engine/execute/znode.go", "internal/engine/execute/znode_marker.go", "internal/engine/execute/znode_topicids.go", "internal/engine/execute/znode_notices.go", "internal/engine/execute/znode_expiry.go", "internal/engine/execute/znode_states.go", "internal/engine/execute/znode_raise.go", "internal/engine/execute/znode_restore.go", "internal/engine/execute/znode_double.go"}
 	for _, f := range sources(t) {
 		if _, ok := f.nameOf("github.com/go-zookeeper/zk"); !ok || slices.Contains(writers, f.at) {
 			continue

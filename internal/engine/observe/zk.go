@@ -67,6 +67,7 @@ func openZooKeeper(r *zkread.Reader, protocol string) zookeeperSource {
 			}
 			if unread == nil { // without the offset, no difference is excused
 				topics.Offset = migrationFact(reached).Offset
+				topics.BeforeMigration = reached.Present && !reached.Null && topics.Offset == nil
 			}
 			begun := time.Now()
 			settings, err := scanSettings(ctx, r)

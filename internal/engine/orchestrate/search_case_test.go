@@ -318,6 +318,8 @@ func (r *searchRun) complete() {
 			return // as the gate advises
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
+		case fails(gates.TopicIDsStored)(st):
+			_ = repairTopicIDs(r.command) // a rejection shows as a lack of progress
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
 			_ = r.command(orchestrate.Command{Verb: orchestrate.Retry}) // a rejection shows as a lack of progress
 		case st.RunStatus == status.NeedsApproval:

@@ -101,6 +101,10 @@ var searchEvents = []event{
 		}
 		return leader != 0
 	}},
+	{name: "topic-id-lost", class: otherEvent, apply: func(r *searchRun) bool {
+		r.delayRepair(2 * lastingTrouble)
+		return r.c.LoseTopicID("orders")
+	}},
 	{name: "majority-lost", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {
 		r.delayRepair(lastingTrouble)
 		r.crash(cluster.Controller)

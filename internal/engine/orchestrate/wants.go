@@ -141,7 +141,10 @@ func (e *evaluator) want(commandWaits, revertWaits bool) observe.Want {
 		w.Headless = slices.Contains([]plan.StepKind{plan.StopControllers, plan.Compare, plan.Znodes}, step.Kind)
 	}
 	w.Logins = e.beforeLoad()
-	w.Topics = w.Topics || w.Logins || e.awaitsControllerRestart()
+	w.Topics = w.Topics || w.Logins
+	if e.awaitsControllerRestart() { // the gate needs a scan from after the previous batch
+		w.Topics, w.TopicsSoon = true, w.TopicsSoon || e.Snapshot.ZKTopics.Begun().Before(e.rec.state.Run.LastEffect)
+	}
 	w.Size = e.rec.state.Phase != cluster.Finalize
 	if e.yieldsToSync() && !commandWaits {
 		w.Topics, w.TopicsSoon, w.Yield = false, false, true

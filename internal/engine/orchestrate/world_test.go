@@ -123,7 +123,7 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 		Dynamic: known(map[string]map[string]*string{}), Driver: known(facts.Driver{Held: true}), Deleting: known([]string{}), Preflight: known(facts.Preflight{}), Reassigning: known([]facts.Reassignment{}), MinISR: known(map[string]int{"orders": 2}),
 		Ensemble: known([]facts.ZKMember{{Address: "zk", Serving: ptr(true)}}), Holder: known(facts.Holder{Present: true, ID: w.holder, Ephemeral: true}),
 		Migration: known(facts.MigrationZnode{Present: true}), Quorum: map[int32]facts.Fact[facts.Quorum]{}, API: map[int32]facts.Fact[facts.API]{},
-		Settings: map[int32]facts.Fact[[]facts.Setting]{}, Files: map[int32]facts.Fact[facts.File]{}, Running: map[int32]facts.Fact[bool]{}, Lines: map[int32]facts.Fact[facts.Lines]{}, Meta: map[int32]facts.Fact[[]facts.MetaProperties]{}}
+		LogDirs: map[int32]facts.Fact[[]string]{}, Settings: map[int32]facts.Fact[[]facts.Setting]{}, Files: map[int32]facts.Fact[facts.File]{}, Running: map[int32]facts.Fact[bool]{}, Lines: map[int32]facts.Fact[facts.Lines]{}, Meta: map[int32]facts.Fact[[]facts.MetaProperties]{}}
 	image := kraftlog.Image{HasState: true, State: cluster.StatePreMigration, Features: map[string]int16{"metadata.version": 21},
 		Brokers: map[int32]kraftlog.Broker{}, Controllers: map[int32]kraftlog.Controller{}, Topics: map[string]kraftlog.Topic{}}
 	leader := facts.Quorum{IsLeader: true, Leader: 3002, HasLeader: true, Epoch: 3, HighWatermark: 500}
@@ -150,6 +150,7 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 		md.Brokers = append(md.Brokers, facts.MetadataBroker{ID: id})
 		regs = append(regs, facts.Registration{ID: id, Host: fmt.Sprintf("b%d", id), Port: 9092, Czxid: b.czxid})
 		s.Settings[id] = known([]facts.Setting{{Name: "log.dirs", Value: "/data", Source: "static"}})
+		s.LogDirs[id] = known([]string{"/data"})
 		if !w.blind[id] {
 			s.API[id] = known(facts.API{UpdateMetadata: true, ZkMigrationReady: b.mode == cluster.ZKMigrating})
 		}
@@ -178,8 +179,9 @@ func (w *world) Round(context.Context, observe.Want) facts.Snapshot {
 		image.State, image.Topics["orders"] = cluster.StateMigration, kraftlog.Topic{ID: "id", Partitions: log}
 		s.Holder = known(facts.Holder{Present: true, ID: 3002, KRaftEpoch: ptr(int32(3))})
 		s.Migration = known(facts.MigrationZnode{Present: true, ControllerID: ptr(int32(3002)), ControllerEpoch: ptr(int32(3)), Offset: ptr(int64(499)), Version: int32(w.writes)})
-		s.ZKTopics = known(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {ID: "id", HasID: true, Partitions: zk}}, Settings: known(kraftlog.Settings{})})
 	}
+	s.ZKTopics = known(facts.ZKTopics{Topics: map[string]facts.ZKTopic{"orders": {ID: "id", HasID: true, Partitions: zk}}, Settings: known(kraftlog.Settings{})})
+	s.Logins = known(map[int32]facts.LoginCheck{3001: {}, 3002: {}, 3003: {}})
 	s.Quorum[3002] = known(leader)
 	s.Log = known(facts.Log{Leader: 3002, Epoch: 3, HighWatermark: 500, Image: image})
 	s.Metadata, s.Registered = known(md), known(regs)

@@ -209,7 +209,9 @@ type Driver struct {
 type ZKTopics struct {
 	// Offset is that of /migration before the scan began: the scan has every change up to it.
 	Offset *int64
-	Topics map[string]ZKTopic
+	// BeforeMigration is set if /migration had no offset yet, so the metadata log was meant to be empty.
+	BeforeMigration bool
+	Topics          map[string]ZKTopic
 	// Settings is what else the copy carries, read in the same scan. It is a fact
 	// of its own: who may read topics may still be kept from users.
 	Settings Fact[kraftlog.Settings]

@@ -82,7 +82,9 @@ func judgeSettingsInForce(l *look) {
 			l.unsure("%s returned no configs", n.Name())
 		default:
 			// What the step's file changes and nobody had set dynamically is right as it is.
-			all := slices.DeleteFunc(before.changed(n.ID, list), func(c changed) bool { return c.rewritten && !c.dynamic || l.moved(n.ID, c.key, c.before, c.after) })
+			all := slices.DeleteFunc(before.changed(n.ID, list), func(c changed) bool {
+				return c.rewritten && !c.dynamic || l.moved(n.ID, c.key, c.before, c.after) || l.v.Step.Baseline.Identity[n.ID].covers(c.key)
+			})
 			if l.v.Step.Installs[n.ID] != "" {
 				all = l.besideSoftware(n, all)
 			}

@@ -3,9 +3,7 @@ package gates
 import (
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 
 	"migrator/internal/base/sanitize"
@@ -42,6 +40,12 @@ func IdentityOf(snap facts.Snapshot, id int32, mode cluster.Mode) Identity {
 	return Identity{Values: values}
 }
 
+// covers reports that SameIdentity judges a config by its effect, so that one change needs one override.
+func (i Identity) covers(key string) bool {
+	_, registered := i.Values[rackAspect]
+	return registered && (key == "advertised.listeners" || key == "broker.rack")
+}
+
 func registration(snap facts.Snapshot, id int32, mode cluster.Mode) (endpoints, rack string, ok bool) {
 	if mode != cluster.KRaft {
 		list, _ := snap.Registered.Get()
@@ -54,7 +58,11 @@ func registration(snap facts.Snapshot, id int32, mode cluster.Mode) (endpoints, 
 	broker, ok := log.Image.Brokers[id]
 	var list []string
 	for _, e := range broker.Endpoints {
-		list = append(list, e.Name+"://"+net.JoinHostPort(e.Host, strconv.Itoa(int(e.Port))))
+		host := e.Host
+		if strings.Contains(host, ":") { // as in /brokers/ids
+			host = "[" + host + "]"
+		}
+		list = append(list, fmt.Sprintf("%s://%s:%d", e.Name, host, e.Port))
 	}
 	if broker.Rack != nil {
 		rack = *broker.Rack

@@ -1,6 +1,10 @@
 package gates
 
-import "time"
+import (
+	"time"
+
+	"migrator/internal/base/humanize"
+)
 
 // ControllerLogins is judged before load. A controller first connects to the brokers after the
 // metadata migration, when they already depend on it.
@@ -20,6 +24,8 @@ func judgeControllerLogins(l *look) {
 		return
 	}
 	l.pass("the controllers need no credentials")
+	var faults []string
+	who := map[string][]int32{}
 	for _, n := range l.controllers() {
 		check, checked := checks[n.ID]
 		switch {
@@ -31,7 +37,16 @@ func judgeControllerLogins(l *look) {
 			l.pass("each controller has logged in to ZooKeeper and to every broker from its own host")
 		}
 		for _, fault := range check.Faults {
-			l.bad("logins of "+n.Name(), "%s %s", n.Name(), fault)
+			if who[fault] = append(who[fault], n.ID); len(who[fault]) == 1 {
+				faults = append(faults, fault)
+			}
 		}
+	}
+	for _, fault := range faults {
+		subject := "controller " + humanize.Numbers(who[fault])
+		if len(who[fault]) > 1 {
+			subject = "each of controllers " + humanize.Numbers(who[fault])
+		}
+		l.bad("logins of "+subject, "%s %s", subject, fault)
 	}
 }

@@ -17,8 +17,7 @@ var topicIDsStoredGate = availability(TopicIDsStored, "MIG199", "ZooKeeper has t
 func judgeTopicIDsStored(l *look) {
 	l.todo = advice{"The next controller would assign a new ID, and the topic's replicas would reject it and stop replicating.",
 		"Do not restart the controller. Run `migrator repair`, which writes the ID back, and stop using tools that write to ZooKeeper directly (--zookeeper)."}
-	// No action of a plan changes a topic's znode, so an earlier scan counts.
-	topics, scanned := useAged(l, "topics in ZooKeeper", l.v.Snapshot.ZKTopics, ageRule{limit: topicsRule(l.v).limit})
+	topics, scanned := useAged(l, "topics in ZooKeeper", l.v.Snapshot.ZKTopics, topicsRule(l.v))
 	md, described := use(l, "the brokers' metadata", l.v.Snapshot.Metadata)
 	if !scanned || !described {
 		return

@@ -35,7 +35,7 @@ func (p parityMemory) observe(v *View) parityMemory {
 	zk, okZK := scan.Get()
 	deleting, okDel := fresh(v, v.Snapshot.Deleting).Get()
 	lg, okLog := fresh(v, v.Snapshot.Log).Get()
-	if !okZK || !okDel || !okLog || !scan.Begun().After(p.scan) {
+	if !okZK || !okDel || !okLog || zk.BeforeMigration || !scan.Begun().After(p.scan) {
 		return p
 	}
 	found := Compare(zk, lg.Image, deleting, v.Settings.CanaryTopic, p.last)
@@ -72,6 +72,10 @@ func judgeParity(l *look) {
 		l.knowsSettings(zk)
 	}
 	if !okZK || !okDel || !okLog {
+		return
+	}
+	if zk.BeforeMigration {
+		l.unsure("the topics in ZooKeeper were last read before the metadata migration")
 		return
 	}
 	p := l.v.Memory.parity

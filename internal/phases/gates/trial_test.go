@@ -12,10 +12,11 @@ var beforeBatch = []string{NoOtherDown, QuorumHeadroom, ISRWithout, ISRFull, NoR
 // apart is a cluster where orders-1 lies on brokers 2 and 3 only.
 func apart() View {
 	v := rolling(moment)
-	v.Snapshot.Settings = map[int32]facts.Fact[[]facts.Setting]{}
+	v.Snapshot.Settings, v.Snapshot.LogDirs = map[int32]facts.Fact[[]facts.Setting]{}, map[int32]facts.Fact[[]string]{}
 	for _, id := range brokerIDs() {
 		v.Expected[id] = "zk-file"
 		v.Snapshot.Settings[id] = known([]facts.Setting{{Name: "broker.id"}}, moment)
+		v.Snapshot.LogDirs[id] = known([]string{"/data"}, moment)
 	}
 	partition(&v, 1, func(p *facts.Partition) { p.Replicas, p.ISR, p.Leader = []int32{2, 3}, []int32{2, 3}, 2 })
 	return v

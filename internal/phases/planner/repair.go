@@ -9,6 +9,9 @@ import (
 	"migrator/internal/phases/plan"
 )
 
+// writeSeconds estimates one step, including its share of the check of the disks.
+const writeSeconds = 0.5
+
 // BuildRepair describes the repair of lost topic IDs for review. It never becomes the running
 // plan, so that it is also possible while another plan waits for it.
 func BuildRepair(name, clusterID string, phase cluster.Phase, lost []facts.TopicIDs) (plan.Plan, error) {
@@ -19,7 +22,7 @@ func BuildRepair(name, clusterID string, phase cluster.Phase, lost []facts.Topic
 		if t.Stored != "" {
 			sentence += " in place of " + sanitize.Line(t.Stored)
 		}
-		b.Steps = append(b.Steps, b.whole(plan.Step{ID: fmt.Sprintf("topic-id-%s-%s-%s", t.Topic, t.Stored, id), Kind: plan.Repair,
+		b.Steps = append(b.Steps, b.whole(plan.Step{ID: fmt.Sprintf("topic-id-%s-%s-%s", t.Topic, t.Stored, id), Kind: plan.Repair, Expected: new(writeSeconds),
 			Sentence: sentence + ", if no replica has a different ID", Undo: "nothing to undo: the brokers already use this ID"}))
 	}
 	return plan.Plan{Name: name, ClusterID: clusterID, Phase: phase, Of: string(plan.Repair), Steps: b.Steps}.Seal()

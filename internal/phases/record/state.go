@@ -183,7 +183,7 @@ func (s State) clone() State {
 	s.Originals = maps.Clone(s.Originals)
 	s.Wrote = maps.Clone(s.Wrote)
 	s.Migrating = maps.Clone(s.Migrating)
-	s.Down = maps.Clone(s.Down)
+	s.Down, s.Unverified = maps.Clone(s.Down), maps.Clone(s.Unverified)
 	s.Hooked = maps.Clone(s.Hooked)
 	s.Took = maps.Clone(s.Took)
 	s.Software = maps.Clone(s.Software)

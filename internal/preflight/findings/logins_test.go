@@ -15,7 +15,7 @@ func TestControllersLogInToBrokersAsSuperUsers(t *testing.T) {
 		}
 		return s
 	}
-	const kerberos = "sasl.mechanism.inter.broker.protocol=GSSAPI\nlistener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required principal=\"kraft/c1@LAB\";\n"
+	const kerberos = "sasl.mechanism.inter.broker.protocol=GSSAPI\nlistener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required principal=\"kraft@LAB\";\n"
 	rule := rulesOf("User:kraft", "ClusterAction")
 	allowed := controllerSetting(brokers(""), login, as("kraft"))
 	allowed.Tree = withZnodes(map[string]*string{"/kafka-acl/Cluster/kafka-cluster": &rule}).Tree
@@ -24,6 +24,6 @@ func TestControllersLogInToBrokersAsSuperUsers(t *testing.T) {
 		{"as somebody else", controllerSetting(brokers(""), login, as("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
 		{"who may by an ACL", allowed, "MIG325", Clear, ""},
 		{"by Kerberos", brokers(kerberos), "MIG325", Found, "as User:kraft"},
-		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[1:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},
+		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[2:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},
 	})
 }

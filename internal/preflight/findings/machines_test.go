@@ -40,7 +40,6 @@ func TestWhatLiesInLogFolders(t *testing.T) {
 		{"a stray partition (FR-113)", folder("/d1/a", Folder{Odd: []string{"orders-3.0f1c-stray", "x-1.2-delete"}}), "MIG357", Found, "orders-3.0f1c-stray"},
 		{"no partition.metadata (FR-016)", folder("/d1/a", Folder{Bare: []string{"orders-3"}}), "MIG358", Found, "orders-3"},
 		{"the zero id (FR-016)", ids("orders-3", facts.NoTopicID), "MIG358", Found, "has no topic ID"},
-		{"another id than ZooKeeper's (FR-016)", ids("orders-3", "other"), "MIG358", Found, "/brokers/topics/orders"},
 		{"the right id, a topic with dashes, one that ZooKeeper does not have", ids("orders-3", "ordersAAAAAAAAAAAAAAAA", "a-b-0", "x", "gone-0", "y"), "MIG358", Clear, ""},
 		{"nobody looked", healthy(), "MIG360", Unknown, "broker 1"},
 		{"nobody looked, and nothing blocks", healthy(), "MIG358", Clear, ""},

@@ -35,8 +35,8 @@ func TestOlderReleases_WhatKafka39DropsIsTranslatedOrBlocks(t *testing.T) {
 func TestControllerCredentials_AreDemandedOnlyWhereBrokersHaveTheirOwn(t *testing.T) {
 	const key = "listener.name.sasl_plaintext.gssapi.sasl.jaas.config"
 	kerberos := func(change func(*Survey, config.Node)) Survey {
-		s := withFile(withZnodes(nil), 1, "security.inter.broker.protocol=SASL_PLAINTEXT\n"+key+`=a.B required principal="kafka/b1@R";`+"\n")
-		s = without(s, 1, "inter.broker.listener.name")
+		s := everyFile(withZnodes(nil), "listeners=SASL_PLAINTEXT://:9092\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\n"+
+			key+`=com.sun.security.auth.module.Krb5LoginModule required principal="kafka/b1@R";`+"\n")
 		for _, n := range s.Migration.Nodes[3:] {
 			change(&s, n)
 		}

@@ -43,6 +43,9 @@ func checkTopicsWithoutID(l *look) {
 			l.found(t.path, "topic_id is the reserved all-zero ID", deleteOrRepair)
 		}
 	}
+	if len(l.items) > 0 {
+		l.concerns(l.brokerNodes()...) // the remedies depend on their disks
+	}
 }
 
 func orNone(id string) string {

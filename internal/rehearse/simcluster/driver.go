@@ -139,7 +139,7 @@ func (c *Cluster) claim() {
 	id, epoch := c.quorum.leader, c.quorum.epoch
 	c.driver.claimed = epoch
 	c.zk.epoch++
-	c.zk.holder = &holder{id: id, epoch: &epoch}
+	c.zk.holder, c.zk.withoutID = &holder{id: id, epoch: &epoch}, ""
 	c.zk.migration.controller, c.zk.migration.epoch = &id, &epoch
 	c.zk.migration.version++
 }

@@ -3,14 +3,30 @@ package simcluster
 import (
 	"context"
 	"errors"
+	"time"
 
 	"migrator/internal/engine/execute"
 )
 
+// topicScanAge is how old the scan of the topics may be on which a gate rests.
+const topicScanAge = time.Minute
+
 // LoseTopicID removes a topic's ID from its znode, as an old admin tool does. The brokers keep it.
-func (c *Cluster) LoseTopicID(topic string) {
+// It reports false if no broker is the controller.
+func (c *Cluster) LoseTopicID(topic string) bool {
 	defer c.hold()()
-	c.zk.withoutID = topic
+	if c.zk.holder == nil || c.zk.holder.epoch != nil {
+		return false
+	}
+	c.zk.withoutID, c.zk.idLost = topic, c.now
+	return true
+}
+
+// auditTopicIDs checks the stop of a serving node. A revert of the migration need not wait for a repair.
+func (c *Cluster) auditTopicIDs(n *node, what string) {
+	if z := c.zk; z.withoutID != "" && z.holder != nil && z.holder.id == n.ID && !c.audit.orders.Revert && c.now.Sub(z.idLost) > topicScanAge {
+		c.violate(RuleAvailability, "%s makes a new controller replace the ID of topic %s", what, z.withoutID)
+	}
 }
 
 // RestoreTopicIDs undoes LoseTopicID, if the task names that topic and its ID.

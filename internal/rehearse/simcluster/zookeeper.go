@@ -22,7 +22,8 @@ type zookeeper struct {
 	ids       map[int32]registration
 	topics    map[string]*topic // the second store
 	withoutID string            // a topic whose znode has lost its ID
-	taking    bool              // a broker is about to take /controller
+	idLost    time.Time
+	taking    bool // a broker is about to take /controller
 }
 
 type holder struct {
@@ -115,6 +116,7 @@ func (c *Cluster) takeController() {
 		return
 	}
 	c.zk.holder = &holder{id: n.ID, owner: n.proc}
+	c.zk.withoutID = "" // it assigns a new ID, whose damage the model leaves out
 	c.zk.epoch++
 }
 

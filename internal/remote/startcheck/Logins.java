@@ -216,13 +216,16 @@ public final class Logins {
             if (KeyTab.getUnboundInstance(file).getKeys(new KerberosPrincipal(principal.toString())).length == 0) {
                 return "its keytab " + file + " has no usable key for " + principal;
             }
-            return "the login as " + principal + " failed: " + reason(e);
+            String reason = reason(e);
+            boolean wrongKey = reason.endsWith("(24)") || reason.contains("(31)") || reason.contains("Checksum failed");
+            return wrongKey ? "the KDC rejects the key of " + principal + " in " + file + ": export the keytab again" : "the login as " + principal + " failed: " + reason;
         }
         return reason(e);
     }
 
     private static String reason(Throwable t) {
-        while (t.getCause() != null && t.getCause().getMessage() != null) {
+        // Java first tries to parse a KDC's error as a reply, and keeps that failure as the cause.
+        while (t.getCause() != null && t.getCause().getMessage() != null && !t.getCause().getClass().getName().endsWith("Asn1Exception")) {
             t = t.getCause();
         }
         return t instanceof KeeperException.NoAuthException ? "it is not authorized for " + ((KeeperException) t).getPath() : String.valueOf(t.getMessage());

@@ -1,0 +1,99 @@
+package orchestrate_test
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"migrator/internal/engine/orchestrate"
+	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
+	"migrator/internal/kafka/facts"
+	"migrator/internal/kafka/release"
+	"migrator/internal/phases/catalog"
+	"migrator/internal/phases/gates"
+	"migrator/internal/phases/plan"
+	"migrator/internal/rehearse/simcluster"
+)
+
+func fails(gate string) func(status.Status) bool {
+	return func(s status.Status) bool {
+		return slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == gate && g.Verdict == "fail" })
+	}
+}
+
+// repairTopicIDs asks for the plan of a repair, and approves it.
+func repairTopicIDs(do func(orchestrate.Command) error) error {
+	err := do(orchestrate.Command{Verb: orchestrate.Repair})
+	var shown *orchestrate.Refusal
+	if !errors.As(err, &shown) || shown.Plan == nil {
+		return fmt.Errorf("no repair is shown: %w", err)
+	}
+	return do(orchestrate.Command{Verb: orchestrate.Repair, Digest: shown.Plan.Digest})
+}
+
+func (tr *trip) try(c orchestrate.Command) error { return tr.m.Do(tr.t.Context(), c) }
+
+// isHeldBy wants a gate to fail, and no node to start during the next minutes.
+func (tr *trip) isHeldBy(gate string) {
+	tr.t.Helper()
+	tr.to(fails(gate))
+	before := tr.c.Starts()
+	tr.attend(2*time.Minute, func(status.Status) bool { return false }, func(s status.Status) deed {
+		if s.RunStatus == status.NeedsApproval {
+			return tr.advance(s)
+		}
+		return nil
+	})
+	if now := tr.c.Starts(); !maps.Equal(before, now) {
+		tr.t.Fatalf("while %s failed, the starts went from %v to %v", gate, before, now)
+	}
+}
+
+func TestOldCluster_ANewAddressHoldsTheRollButNotItsRevert(t *testing.T) {
+	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+		for id := range int32(3) {
+			tr.c.Misadvertise(id+1, release.LatestPatch("3.9"))
+		}
+		tr.isHeldBy(gates.SameIdentity)
+		tr.runs("3.7.2", release.LatestPatch("3.9"))
+		tr.goesBack(plan.FormerSoftware)
+		tr.to(offers(catalog.Software))
+		tr.runs("3.7.2")
+	})
+}
+
+func TestOldCluster_ALostTopicIDIsRepairedBeforeTheControllerRestarts(t *testing.T) {
+	for _, name := range []string{catalog.Software, string(cluster.Load)} {
+		t.Run(name, func(t *testing.T) {
+			travel(t, simcluster.Options{}, nil, func(tr *trip) {
+				tr.halfWay(name)
+				tr.refused(repairTopicIDs(tr.try), "no topic has an ID")
+				tr.c.LoseTopicID("orders")
+				tr.do(orchestrate.Command{Verb: orchestrate.Resume})
+				tr.isHeldBy(gates.TopicIDsStored)
+				tr.refused(tr.try(orchestrate.Command{Verb: orchestrate.Repair, Digest: "another"}), "review it")
+				if err := repairTopicIDs(tr.try); err != nil {
+					t.Fatal(err)
+				}
+				tr.to(offers(string(cluster.Hybrid)))
+				tr.refused(repairTopicIDs(tr.try), "KRaft controllers own")
+				tr.arrives()
+			})
+		})
+	}
+}
+
+func TestControllerLogins_HoldLoadUntilEachHasPassed(t *testing.T) {
+	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+		for _, check := range []facts.LoginCheck{{Tried: true, Faults: []string{"cannot use broker 1"}}, {NotRun: "no shell"}} {
+			tr.c.SetLogins(3002, check)
+			tr.isHeldBy(gates.ControllerLogins)
+		}
+		tr.c.SetLogins(3002, facts.LoginCheck{Tried: true})
+		tr.arrives()
+	})
+}
