@@ -39,6 +39,7 @@ func TestMachinesGoForwardAndBack(t *testing.T) {
 	wantsHosts(t)
 	m := startMachines(t, builtMigrator(t))
 	m.describes("z1", "z2", "z3")
+	m.namesFaultyUnits()
 	t.Log(m.migrator(0, "preflight", "payments", "--config", config))
 	m.serves()
 	m.drive(15*time.Minute, atRest(cluster.DualWrite))

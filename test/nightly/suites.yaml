@@ -90,6 +90,14 @@ suites:
       - TestStartCheck_NamesEachFaultBeforeANodeIsStopped
       - TestUpgradeHolds_EachHasAWayOn
 
+  - name: old-clusters
+    covers: [engine, internal/configgen, internal/kafka/configdef, internal/preflight/findings, docs/zookeeper-upgrade.md]
+    package: test/lab
+    tests:
+      - TestOldCluster_TheTableOfChangesMatchesTheJARs
+      - TestOldCluster_28KeepsItsAddressesAndTopicIDs
+      - TestRestart_ANewAddressHoldsTheRollAfterOneBroker
+
   - name: quorum
     covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
     package: test/lab
@@ -160,9 +168,10 @@ suites:
       - TestTLSBetweenAllWithDeniedClients
 
   - name: sasl
-    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/secrets]
+    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/..., internal/kafka/jaas, internal/remote/startcheck]
     package: test/lab
     tests:
+      - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
 
