@@ -74,6 +74,7 @@ type searchRun struct {
 	windowEnd    time.Time
 	scheduledFor time.Time
 	troubleUntil time.Time
+	toPlanEnd    bool // the fault matters only to a later step
 	faulty       bool // something has happened to the cluster itself
 
 	counting bool // the step has opened, and the position is still ahead
@@ -318,6 +319,9 @@ func (r *searchRun) complete() {
 			return // as the gate advises
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
+		case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(r.subject()):
+			// No controller ran during the restart, so the gate advises another one.
+			r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !fails(gates.Elections)(r.status()) })
 		case fails(gates.TopicIDsStored)(st):
 			_ = repairTopicIDs(r.command) // a rejection shows as a lack of progress
 		case st.RunStatus == status.Blocked && !st.Blocked.Automatic: // the others must end by themselves
@@ -353,7 +357,7 @@ func (r *searchRun) finished() bool {
 	if r.over() {
 		return true
 	}
-	done := r.stepDone.Load()
+	done := r.stepDone.Load() && !r.toPlanEnd
 	if r.orders().Revert && r.scenario.kind != plan.FlagBack {
 		done = !r.c.End().Migration
 	}

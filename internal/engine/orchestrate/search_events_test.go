@@ -103,6 +103,7 @@ var searchEvents = []event{
 	}},
 	{name: "topic-id-lost", class: otherEvent, apply: func(r *searchRun) bool {
 		r.delayRepair(2 * lastingTrouble)
+		r.toPlanEnd = r.step.Rule == plan.ZooKeeperCtlLast
 		return r.c.LoseTopicID("orders")
 	}},
 	{name: "majority-lost", class: otherEvent, scheduled: true, apply: func(r *searchRun) bool {

@@ -35,6 +35,8 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"emptied last replica is started":    "revert-roll/1/disk-emptied",
 		"revert stops a recovered partition": "adaptive-batch/11/broker-fails,3.2s,requests-time-out,400ms,revert,800ms,broker-fails",
 		"timeout of drain never ends":        "freeze-hook/2/window-end,800ms,takeover,6.4s,freeze,400ms,freeze,800ms,controller-fails",
+		"controller replaces a topic ID":     "load-roll/1/topic-id-lost",
+		"no controller during the restart":   "load-roll/1/broker-fails,broker-fails",
 		"early revert waits for the flag":    "provision/26/flag-removed,revert",
 	} {
 		t.Run(what, func(t *testing.T) {

@@ -50,6 +50,7 @@ func searchScenarios() []*scenario {
 		{name: "provision", plan: "initial", kind: plan.Provision, stopsNothing: true},
 		{name: "broker-roll", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Hooks: true, HookTime: 2 * time.Second}},
 		{name: "adaptive-batch", plan: "hybrid", kind: plan.Roll, options: simcluster.Options{Brokers: 6, Roll: config.Roll{Batch: config.Adaptive, WarmUp: 4 * time.Second}}},
+		{name: "load-roll", plan: "load", kind: plan.Roll},
 		{name: "copy", plan: "load", kind: plan.Copy, stopsNothing: true},
 		{name: "drill", plan: "dual-write", kind: plan.DrillStep},
 		{name: "long-sync", plan: "dual-write", kind: plan.DrillStep, options: simcluster.Options{Size: facts.ZKSize{Users: 1500, Read: time.Millisecond, Write: 2 * time.Millisecond}}},

@@ -3,13 +3,10 @@ package simcluster
 import (
 	"context"
 	"errors"
-	"time"
+	"slices"
 
 	"migrator/internal/engine/execute"
 )
-
-// topicScanAge is how old the scan of the topics may be on which a gate rests.
-const topicScanAge = time.Minute
 
 // LoseTopicID removes a topic's ID from its znode, as an old admin tool does. The brokers keep it.
 // It reports false if no broker is the controller.
@@ -24,7 +21,12 @@ func (c *Cluster) LoseTopicID(topic string) bool {
 
 // auditTopicIDs checks the stop of a serving node. A revert of the migration need not wait for a repair.
 func (c *Cluster) auditTopicIDs(n *node, what string) {
-	if z := c.zk; z.withoutID != "" && z.holder != nil && z.holder.id == n.ID && !c.audit.orders.Revert && c.now.Sub(z.idLost) > topicScanAge {
+	z := c.zk
+	if z.withoutID == "" || z.holder == nil || z.holder.id != n.ID || c.audit.orders.Revert {
+		return
+	}
+	// The gate rests on a scan from after the previous batch.
+	if slices.ContainsFunc(c.brokers(), func(other *node) bool { return other.died.After(z.idLost) }) {
 		c.violate(RuleAvailability, "%s makes a new controller replace the ID of topic %s", what, z.withoutID)
 	}
 }
