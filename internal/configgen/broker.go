@@ -17,7 +17,8 @@ type InterBroker struct {
 	Listener string // name of the inter-broker listener
 	Protocol string // its security protocol
 	Carried  []Setting
-	Withheld []string // keys that are not carried, because their values identify one broker
+	Withheld []string  // keys that are not carried, because their values identify one broker
+	all      []Setting // Carried before anything was withheld
 }
 
 // FromBroker derives it from one broker's file, in any mode.

@@ -42,6 +42,7 @@ func FromBrokers(files [][]byte) (InterBroker, error) {
 			others = append(others, doc)
 		}
 	}
+	ib.all = slices.Clone(ib.Carried)
 	ib.Carried = slices.DeleteFunc(ib.Carried, func(s Setting) bool {
 		if !identifies(s.Key) {
 			return false
@@ -57,6 +58,26 @@ func FromBrokers(files [][]byte) (InterBroker, error) {
 		return own
 	})
 	return ib, nil
+}
+
+// WithholdingNothing is what earlier releases carried. It serves only to recognize their approved plans.
+func (ib InterBroker) WithholdingNothing() InterBroker {
+	if len(ib.Withheld) > 0 {
+		ib.Carried, ib.Withheld = ib.all, nil
+	}
+	return ib
+}
+
+// lacksKeystore reports that a key is the password of a withheld keystore, and that the controller
+// has none in its place. Kafka rejects such a password, or applies it to the node's general keystore.
+func lacksKeystore(in input, key string) bool {
+	family, name, _ := strings.Cut(key, "ssl.")
+	if name != "keystore.password" && name != "key.password" {
+		return false
+	}
+	stores := []string{family + "ssl.keystore.location", family + "ssl.keystore.key"}
+	return slices.ContainsFunc(stores, func(store string) bool { return slices.Contains(in.settings.InterBroker.Withheld, store) }) &&
+		!slices.ContainsFunc(stores, func(store string) bool { return in.value(store) != "" })
 }
 
 // WithAuthorizer gives the controllers the authorizer that the brokers get in KRaft mode.

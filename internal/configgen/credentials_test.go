@@ -48,3 +48,29 @@ func TestPrincipalsOf_FindsOnlyThatHost(t *testing.T) {
 		t.Errorf("%v", got)
 	}
 }
+
+func TestRender_CopiesAKeystorePasswordOnlyBesideAKeystore(t *testing.T) {
+	file := func(id string) []byte {
+		return []byte("security.inter.broker.protocol=SSL\nssl.keystore.location=/" + id + ".jks\nssl.keystore.password=shared\n")
+	}
+	ib, err := FromBrokers([][]byte{file("1"), file("2")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, tt := range map[string]struct {
+		ib     InterBroker
+		own    []Setting
+		copied bool
+	}{
+		"no keystore":               {ib, nil, false},
+		"its own keystore":          {ib, []Setting{{"ssl.keystore.location", "/c.jks"}}, true},
+		"an earlier release's plan": {ib.WithholdingNothing(), nil, true},
+	} {
+		doc, _ := Parse(nil)
+		in := input{doc: doc, settings: Settings{InterBroker: tt.ib}, extra: tt.own}
+		copied := slices.ContainsFunc(carriedRows(in.settings), func(r row) bool { return r.key == "ssl.keystore.password" && r.when(in) })
+		if copied != tt.copied {
+			t.Errorf("%s: the password is copied: %t", name, copied)
+		}
+	}
+}

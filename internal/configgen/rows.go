@@ -197,6 +197,9 @@ func carriedRows(s Settings) []row {
 	ib := s.InterBroker
 	for _, c := range ib.Carried {
 		r := row{op: opSet, key: c.Key, value: text(c.Value), reason: "same as on the brokers"}
+		if identifies(c.Key) {
+			r.when = func(in input) bool { return !lacksKeystore(in, c.Key) }
+		}
 		if c.Key == "authorizer.class.name" {
 			r.reason, r.source = "the controller authorizes forwarded requests with the ACLs in the metadata log", "KIP-801"
 		}

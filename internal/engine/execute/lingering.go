@@ -14,7 +14,7 @@ import (
 // they have sent SIGTERM, so `running` denies a process that is still flushing its logs.
 // A container's processes end with the container.
 func lingeringPID(ctx context.Context, n config.Node, node remote.Node) (string, error) {
-	if n.Access.IsPod() || n.Access.Container() != "" || n.Composed() || n.StartedWith() == "" {
+	if n.Access.IsPod() || n.Access.Container() != "" || n.ContainerPrefix() != nil || n.StartedWith() == "" {
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)

@@ -79,7 +79,7 @@ func (e *Executor) replicaTopicIDs(ctx context.Context, t Task, md facts.Metadat
 			for _, d := range dirs {
 				ids, err := noderead.TopicIDs(ctx, e.nodes[n.ID], d.Dir)
 				if err != nil {
-					return fmt.Errorf("read the topic IDs in %s on %s: %w", d.Dir, label(n), err)
+					return fmt.Errorf("read the topic IDs in %s on %s: %w; allow migrator to read that directory, or compare the replicas' partition.metadata files and write topic_id manually", d.Dir, label(n), err)
 				}
 				mu.Lock()
 				for _, p := range hosted[n.ID] {

@@ -2,6 +2,8 @@ package observe
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"migrator/internal/kafka/facts"
@@ -15,6 +17,11 @@ const (
 	loginsSource = "login check on the controller hosts"
 )
 
+type loginChecks struct {
+	kept[map[int32]facts.LoginCheck]
+	lastGood time.Time // the interval grows with the time since then
+}
+
 // checkLogins begins a check when one is due, and takes the last finished one.
 func (o *Observer) checkLogins(ctx context.Context, s *facts.Snapshot, want Want) {
 	if !want.Logins || ctx.Err() != nil {
@@ -22,15 +29,17 @@ func (o *Observer) checkLogins(ctx context.Context, s *facts.Snapshot, want Want
 		return
 	}
 	if o.logins == nil {
-		o.logins = new(kept[map[int32]facts.LoginCheck])
+		o.logins = new(loginChecks)
 	}
+	now := o.deps.Now()
+	s.Logins = o.logins.answer(loginsSource, now)
 	seen, every := *s, loginsEvery
-	s.Logins = o.logins.answer(loginsSource, o.deps.Now())
 	checks, _ := s.Logins.Get()
-	for _, check := range checks {
-		if len(check.Faults) > 0 || check.NotRun != "" {
-			every = loginsSoon
-		}
+	failing := slices.ContainsFunc(slices.Collect(maps.Values(checks)), func(c facts.LoginCheck) bool { return len(c.Faults) > 0 || c.NotRun != "" })
+	if failing {
+		every = min(max(loginsSoon, now.Sub(o.logins.lastGood)/4), loginsEvery)
+	} else {
+		o.logins.lastGood = now
 	}
 	o.logins.refresh(ctx, o, loginsSource, every, startcheck.LoginsLimit, func(ctx context.Context) (map[int32]facts.LoginCheck, error) {
 		return startcheck.ControllerLogins(ctx, o.m, seen)

@@ -105,12 +105,12 @@ type Observer struct {
 	refused    kept[[]string]
 	finding    kept[facts.Preflight]
 	own        kept[facts.Own]
-	catchUp    *kept[facts.CatchUp]              // nil while no replica is behind; belongs to the round whose turn it is
-	logins     *kept[map[int32]facts.LoginCheck] // nil unless wanted; belongs to the round whose turn it is
-	oldClients atomic.Pointer[clientWatch]       // nil unless wanted
-	logs       map[int32]*nodeLog                // one for each node of the inventory
-	streams    streams                           // those whose log commands run
-	marking    chan struct{}                     // bounds how many of them are begun at once
+	catchUp    *kept[facts.CatchUp]        // nil while no replica is behind; belongs to the round whose turn it is
+	logins     *loginChecks                // nil unless wanted; belongs to the round whose turn it is
+	oldClients atomic.Pointer[clientWatch] // nil unless wanted
+	logs       map[int32]*nodeLog          // one for each node of the inventory
+	streams    streams                     // those whose log commands run
+	marking    chan struct{}               // bounds how many of them are begun at once
 	answers    map[int32]*lastAnswer
 	// These belong to the round whose turn it is.
 	newTopics newTopics

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -85,6 +86,22 @@ func TestOldCluster_ALostTopicIDIsRepairedBeforeTheControllerRestarts(t *testing
 			})
 		})
 	}
+}
+
+func TestControllerLogins_AreCheckedAgainForTheRestOfLoad(t *testing.T) {
+	travel(t, simcluster.Options{}, nil, func(tr *trip) {
+		tr.halfWay(string(cluster.Load))
+		tr.end()
+		tr.start(func(m *config.Migration) { // this voids the plan
+			for i := range m.Nodes[:3] {
+				m.Nodes[i].Settings = []config.Setting{{Key: "num.io.threads", Value: "9"}}
+			}
+		})
+		tr.do(orchestrate.Command{Verb: orchestrate.Resume})
+		tr.to(stands(status.Blocked))
+		tr.do(orchestrate.Command{Verb: orchestrate.Retry})
+		tr.to(offers(string(cluster.Load)))
+	})
 }
 
 func TestControllerLogins_HoldLoadUntilEachHasPassed(t *testing.T) {

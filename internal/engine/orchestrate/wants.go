@@ -186,7 +186,8 @@ func (e *evaluator) atTheBeginning() bool {
 func (e *evaluator) beforeLoad() bool {
 	s := e.rec.state
 	running := slices.ContainsFunc(e.rec.inv.Controllers, func(n cluster.Node) bool { return e.Snapshot.API[n.ID].Known() })
-	return s.Run == nil && s.Phase == cluster.Initial && (running || s.Did(string(cluster.Initial)))
+	interrupted := s.Phase == cluster.Load && !s.Did(string(cluster.Load))
+	return s.Run == nil && (interrupted || s.Phase == cluster.Initial && (running || s.Did(string(cluster.Initial))))
 }
 
 // awaitsControllerRestart reports that the ZooKeeper-mode controller is the next broker to stop.

@@ -87,13 +87,14 @@ func (b *Builder) Sealed() (plan.Plan, error) {
 }
 
 type Builder struct {
-	In       Inputs
-	Steps    []plan.Step
-	Contents map[string][]byte
-	common   *common // what all renderings of this plan share
-	Back     bool    // files of earlier modes are looked for, not made
-	earlier  bool    // configgen.Settings.Earlier
-	exposed  *exposed
+	In        Inputs
+	Steps     []plan.Step
+	Contents  map[string][]byte
+	common    *common // what all renderings of this plan share
+	Back      bool    // files of earlier modes are looked for, not made
+	earlier   bool    // configgen.Settings.Earlier
+	copiesAll bool    // see withholdingNothing
+	exposed   *exposed
 }
 
 func (b *Builder) Add(s plan.Step) {

@@ -115,7 +115,11 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 				continue
 			}
 			if row, _ := catalog.Named(s.Run.Plan.Of); row.Journey {
-				if _, after, _, err := b.Edited(n, editOf(row, step)); err != nil || after != a.After {
+				_, after, _, err := b.Edited(n, editOf(row, step))
+				if err == nil && after != a.After {
+					_, after, _, err = b.AsEarlier().Edited(n, editOf(row, step))
+				}
+				if err != nil || after != a.After {
 					out = append(out, fmt.Sprintf("%s: %s of node %d would now get content that differs from the approved plan", step.ID, a.Path, n.ID))
 				}
 				continue
@@ -125,8 +129,10 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 				continue // nor could it be written
 			}
 			now, err := b.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
-			if err == nil && now.After != a.After {
-				now, err = b.AsEarlier().RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
+			for _, earlier := range []*Builder{b.withholdingNothing(), b.AsEarlier()} {
+				if err == nil && now.After != a.After {
+					now, err = earlier.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
+				}
 			}
 			switch {
 			case err != nil:

@@ -36,6 +36,13 @@ func (b *Builder) Render(n config.Node, mode cluster.Mode) (before, after string
 // AsEarlier renders as the releases did that configgen.Settings.Earlier means.
 func (b Builder) AsEarlier() *Builder {
 	b.earlier = true
+	return b.withholdingNothing()
+}
+
+// withholdingNothing renders as the releases did that copied one broker's credentials. The gate
+// controller-logins finds out whether they work.
+func (b Builder) withholdingNothing() *Builder {
+	b.copiesAll = true
 	return &b
 }
 
@@ -53,6 +60,9 @@ func (b *Builder) RenderWith(n config.Node, mode cluster.Mode, before string, cu
 	shared, err := b.shared()
 	if err != nil {
 		return rendered{}, err
+	}
+	if b.copiesAll {
+		shared.settings.InterBroker = shared.settings.InterBroker.WithholdingNothing()
 	}
 	key := rendering{node: n.ID, mode: mode, before: before, ibp: shared.settings.MetadataVersion, firstBroker: shared.firstBroker, earlier: b.earlier,
 		withheld: strings.Join(shared.settings.InterBroker.Withheld, " ")}

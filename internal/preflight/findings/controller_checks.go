@@ -69,6 +69,9 @@ func (l *look) credentialRemedy(f future, n config.Node, listener, key string) s
 		return "Give the controller a JAAS file with a KafkaServer section and its own identity, and name it in its start command, its unit or jaas_file. Alternatively, add " + key + " to its `settings`."
 	}
 	family, _, _ := strings.Cut(key, "ssl.")
+	if family != "zookeeper." && !l.brokersAskForCertificates(f, listener) {
+		return "" // MIG333 covers the controller's own listener
+	}
 	families := []string{family}
 	if family == prefix {
 		families = append(families, "") // a listener falls back to the node's keystore
@@ -85,6 +88,10 @@ func (l *look) credentialRemedy(f future, n config.Node, listener, key string) s
 		return ""
 	}
 	return "Issue a certificate for the controller's host, and add " + key + " to its `settings`."
+}
+
+func (l *look) brokersAskForCertificates(f future, listener string) bool {
+	return slices.ContainsFunc(l.brokerNodes(), func(n config.Node) bool { return f.asksForCertificates(n, listener) })
 }
 
 var failingUnits = row{Row{Code: "MIG459", Severity: Block, Kind: gates.Availability, Start: true, Title: "A controller's systemd unit cannot start it.",

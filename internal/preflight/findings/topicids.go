@@ -113,10 +113,14 @@ var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.S
 func checkPartitionsWithoutID(l *look) {
 	quiet := look{s: l.s} // other findings report what cannot be read in ZooKeeper
 	ids, lookup, assigned := quiet.topicIDs(), quiet.replicaDirs(), l.assignsTopicIDs()
-	sound := l.soundLeaders(lookup)
+	sound, read := l.soundLeaders(lookup), len(quiet.gaps) == 0 && quiet.cause == ""
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		report := func(name, seen string, hasFile bool) {
-			l.about(n).found(n.Name()+" "+dir+"/"+name, seen, partitionIDRemedy(lookup(n.ID, name), sound[name], hasFile))
+			replica, fix := lookup(n.ID, name), "Keep the directory, because the partition's assignment is unknown. Fix the findings about ZooKeeper, and run preflight again."
+			if read && replica.topic.fault == "" {
+				fix = partitionIDRemedy(replica, sound[name], hasFile)
+			}
+			l.about(n).found(n.Name()+" "+dir+"/"+name, seen, fix)
 		}
 		for _, name := range f.Bare {
 			if replica := lookup(n.ID, name); !assigned && (!replica.assigned || replica.topic.id != "") {

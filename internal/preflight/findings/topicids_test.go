@@ -47,6 +47,11 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 		{"replicas disagree", current("", ordersID, ordersID, otherID, ordersID), "MIG212", Found, "different IDs"},
 		{"an old znode was restored", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
 		{"which is one fault", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG358", Clear, ""},
+		{"the assignment is unknown", func() Survey {
+			s := current(ordersID, ordersID, "", "", "")
+			s.Tree = withZnodes(map[string]*string{"/brokers/topics/orders": is("{")}).Tree
+			return s
+		}(), "MIG358", Found, "Keep the directory, because the partition's assignment is unknown"},
 		{"a controller has invented one", current(otherID, otherID, ordersID, ordersID, ordersID), "MIG358", Found, "Keep the directory"},
 		{"one follower is stale", current(ordersID, ordersID, ordersID, otherID, ordersID), "MIG358", Found, "The leader has the correct ID"},
 		{"the leader is stale", current(ordersID, ordersID, otherID, ordersID, ordersID), "MIG358", Found, "Keep the directory"},

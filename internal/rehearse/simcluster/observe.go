@@ -38,6 +38,9 @@ func (l *Life) Round(ctx context.Context, want observe.Want) facts.Snapshot {
 	l.lineFacts(&s, want, begun)
 	l.topicScan(&s, want, begun)
 	s.CanaryStats = l.c.clientFact(begun)
+	if !want.Logins {
+		s.Logins = facts.Fact[map[int32]facts.LoginCheck]{}
+	}
 	l.c.distort(&s, l.last)
 	l.last = s
 	return s

@@ -44,6 +44,8 @@ import org.apache.zookeeper.ZooKeeper;
  * options, its properties file and Kafka's own code. It changes nothing.
  * Each input line is a broker's ID and its endpoints. It prints "fault", what it connected to
  * ("zookeeper", "brokers" or a broker's ID) and a reason for each failure.
+ * It prints "rejected" and a name for each keytab that the KDC rejects, and does not try the
+ * keytabs that its other arguments name.
  * Run `go generate` after a change.
  */
 public final class Logins {
@@ -51,8 +53,10 @@ public final class Logins {
     private static final long LIMIT_MS = 20000;
     /** No topic can have this name, so a broker that authorizes the request has nothing to return. */
     private static final byte[] NO_TOPIC = "migrator login check".getBytes(StandardCharsets.US_ASCII);
+    private static final List<String> REJECTED = new ArrayList<>();
 
     public static void main(String[] args) throws Exception {
+        REJECTED.addAll(Arrays.asList(args));
         KafkaConfig config = adopt(args[0]);
         String jaas = System.getProperty("java.security.auth.login.config", "").replaceFirst("^=", "");
         if (new File(jaas).lastModified() > new File("/proc/" + args[0]).lastModified()) {
@@ -85,10 +89,12 @@ public final class Logins {
     private static void zooKeeper(KafkaConfig config) throws Exception {
         if (JaasUtils.isZkSaslEnabled()) { // ZooKeeper's client only logs why this fails
             String section = System.getProperty("zookeeper.sasl.clientconfig", "Client");
+            List<AppConfigurationEntry> modules = Arrays.asList(Configuration.getConfiguration().getAppConfigurationEntry(section));
             try {
+                skipRejected(modules);
                 new LoginContext(section).login();
             } catch (Exception e) {
-                fault("zookeeper", loginReason(e, Arrays.asList(Configuration.getConfiguration().getAppConfigurationEntry(section))));
+                fault("zookeeper", loginReason(e, modules));
                 return;
             }
         }
@@ -133,6 +139,7 @@ public final class Logins {
         try {
             if (config.interBrokerSecurityProtocol().name.startsWith("SASL_")) {
                 modules = JaasContext.loadServerContext(listener, mechanism, config.valuesWithPrefixOverride(listener.configPrefix())).configurationEntries();
+                skipRejected(modules);
             }
             channels = ChannelBuilders.clientChannelBuilder(config.interBrokerSecurityProtocol(), JaasContext.Type.SERVER, config, listener, mechanism,
                 Time.SYSTEM, config.saslInterBrokerHandshakeRequestEnable(), new LogContext());
@@ -201,6 +208,20 @@ public final class Logins {
         return ByteBuffer.wrap(b.array(), 0, b.position());
     }
 
+    private static File keytabOf(AppConfigurationEntry module) {
+        return new File(String.valueOf(module.getOptions().get("keyTab")).replaceFirst("(?i)^file:", ""));
+    }
+
+    private static String nameOf(AppConfigurationEntry module) {
+        return module.getOptions().get("principal") + ":" + keytabOf(module) + ":" + keytabOf(module).lastModified();
+    }
+
+    private static void skipRejected(List<AppConfigurationEntry> modules) {
+        if (modules.stream().anyMatch(module -> REJECTED.contains(nameOf(module)))) {
+            throw new IllegalStateException("rejected before");
+        }
+    }
+
     /** Without a usable keytab, Java's Kerberos module only complains that it cannot ask for a password. */
     private static String loginReason(Exception e, List<AppConfigurationEntry> modules) {
         for (AppConfigurationEntry module : modules) {
@@ -209,7 +230,7 @@ public final class Logins {
             if (keytab == null || principal == null) {
                 continue;
             }
-            File file = new File(keytab.toString().replaceFirst("(?i)^file:", ""));
+            File file = keytabOf(module);
             if (!file.canRead()) {
                 return "its keytab " + file + (file.exists() ? " is not readable by its user" : " does not exist");
             }
@@ -217,8 +238,12 @@ public final class Logins {
                 return "its keytab " + file + " has no usable key for " + principal;
             }
             String reason = reason(e);
-            boolean wrongKey = reason.endsWith("(24)") || reason.contains("(31)") || reason.contains("Checksum failed");
-            return wrongKey ? "the KDC rejects the key of " + principal + " in " + file + ": export the keytab again" : "the login as " + principal + " failed: " + reason;
+            if (REJECTED.contains(nameOf(module)) || reason.endsWith("(24)") || reason.contains("(31)") || reason.contains("Checksum failed")) {
+                REJECTED.add(nameOf(module));
+                System.out.println("rejected\t" + nameOf(module));
+                return "the KDC rejects the key of " + principal + " in " + file + ": export the keytab again";
+            }
+            return "the login as " + principal + " failed: " + reason;
         }
         return reason(e);
     }

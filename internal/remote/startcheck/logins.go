@@ -24,7 +24,7 @@ import (
 const LoginsLimit = 4 * time.Minute
 
 // runLogins runs Logins with the Java, the class path, the environment and the directory of the
-// process $1. Its input is the class, and then the input of Logins. The environment may contain
+// process $1, and passes all arguments on. Its input is the class, and then the input of Logins. The environment may contain
 // secrets, so it passes only through builtins and pipes. Agents are left out, as in runProbe.
 const runLogins = `{
   IFS= read -r class
@@ -39,7 +39,7 @@ dir=$(mktemp -d 2>&1) || { echo "$dir"; exit; }
 trap 'rm -rf "$dir"' EXIT
 printf %s "$class" | base64 -d 2>&1 >"$dir/Logins.class" || exit
 set -- "$java" -Xmx128m -XX:+IgnoreUnrecognizedVMOptions -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Dlog4j.defaultInitOverride=true \
-  -Dkafka.logs.dir=/dev/null -cp "$dir:$classpath" Logins "$1"
+  -Dkafka.logs.dir=/dev/null -cp "$dir:$classpath" Logins "$@"
 limit=$(command -v timeout) && set -- "$limit" 220 "$@"
 (
   set -f; IFS='
@@ -54,8 +54,10 @@ limit=$(command -v timeout) && set -- "$limit" 220 "$@"
 )`
 
 // ControllerLogins has each running controller's own Java log in to ZooKeeper and to the
-// registered brokers. An error means that the facts do not allow the check yet.
+// registered brokers. An error means that the facts do not allow the check yet. A keytab that
+// snap.Logins shows as rejected is not tried again until it changes, which could lock its account.
 func ControllerLogins(ctx context.Context, m config.Migration, snap facts.Snapshot) (map[int32]facts.LoginCheck, error) {
+	earlier, _ := snap.Logins.Get()
 	brokers, ok := snap.Registered.Get()
 	if !ok {
 		return nil, fmt.Errorf("/brokers/ids: %s", snap.Registered.Cause())
@@ -84,7 +86,7 @@ func ControllerLogins(ctx context.Context, m config.Migration, snap facts.Snapsh
 		results[i].NotRun = "the check was interrupted"
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			results[i] = checkLogins(ctx, n, brokers)
+			results[i] = checkLogins(ctx, n, brokers, earlier[n.ID].Rejected)
 		})
 	}
 	wg.Wait()
@@ -103,19 +105,19 @@ func secured(m config.Migration, file []byte) bool {
 		enabled("zookeeper.set.acl") || enabled("zookeeper.ssl.client.enable") || zk.SASL != nil || zk.TLS != nil || zk.Digest != nil
 }
 
-func checkLogins(ctx context.Context, n config.Node, brokers []facts.Registration) facts.LoginCheck {
+func checkLogins(ctx context.Context, n config.Node, brokers []facts.Registration, rejected []string) facts.LoginCheck {
 	input := loginsClass + "\n"
 	for _, b := range brokers {
 		input += fmt.Sprintf("%d\t%s,\n", b.ID, strings.Join(strings.Fields(b.Endpoints), ""))
 	}
-	answer, err := runAsController(ctx, n, input)
+	answer, err := runAsController(ctx, n, input, rejected)
 	if err != nil {
-		return facts.LoginCheck{NotRun: sanitize.Cause(err.Error())}
+		return facts.LoginCheck{NotRun: sanitize.Cause(err.Error()), Rejected: rejected}
 	}
 	return interpretLogins(answer)
 }
 
-func runAsController(ctx context.Context, n config.Node, input string) (string, error) {
+func runAsController(ctx context.Context, n config.Node, input string, rejected []string) (string, error) {
 	if n.Access.IsManual() {
 		return "", remote.ErrByHand
 	}
@@ -138,7 +140,7 @@ func runAsController(ctx context.Context, n config.Node, input string) (string, 
 	if err != nil {
 		return "", err
 	}
-	return runAs(ctx, host, inside, prefixes, []string{runLogins, "sh", pid}, []byte(input))
+	return runAs(ctx, host, inside, prefixes, append([]string{runLogins, "sh", pid}, rejected...), []byte(input))
 }
 
 // interpretLogins names each reason once, with its brokers.
@@ -152,6 +154,8 @@ func interpretLogins(answer string) facts.LoginCheck {
 		switch {
 		case fields[0] == "end":
 			ended = true
+		case fields[0] == "rejected" && len(fields) == 2:
+			out.Rejected = append(out.Rejected, fields[1])
 		case fields[0] == "stale":
 			out.Faults = append(out.Faults, "was started before its JAAS file "+reason+" was changed, and still uses the earlier content: restart it")
 		case fields[0] != "fault" || len(fields) != 3:
