@@ -48,7 +48,9 @@ func TestRestart_ANewAddressHoldsTheRollAfterOneBroker(t *testing.T) {
 		ExtraBroker: []string{"config.providers=file", "config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider",
 			"listeners=PLAINTEXT://127.0.0.1:{port},PUBLIC://127.0.0.1:{port1}", "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,PUBLIC:PLAINTEXT",
 			"advertised.listeners=PLAINTEXT://127.0.0.1:{port},PUBLIC://${file:" + site + ":host}:{port1}"},
-		BeforeBrokers: func(context.Context, *lab.Cluster) error { return os.WriteFile(site, []byte("host=localhost\n"), 0o600) }})
+		BeforeBrokers: func(context.Context, *lab.Cluster) error {
+			return os.WriteFile(site, []byte("host=localhost\n"), 0o600)
+		}})
 	y := quick()
 	y.Name = "payments"
 	tr := traveller{writer: startWriter(t, c), operator: newOperatorOf(t, c, y.Name, withInitScript(t, c.MigrationsYAML(y)))}
@@ -57,7 +59,9 @@ func TestRestart_ANewAddressHoldsTheRollAfterOneBroker(t *testing.T) {
 	before := tr.starts(c.BrokerIDs())
 
 	write(t, site, "host=127.0.0.1\n")
-	tr.drive(3*time.Minute, func(s status.Status) bool { return gateMentions(s, gates.SameIdentity, "fail", "PUBLIC", "localhost", "127.0.0.1") })
+	tr.drive(3*time.Minute, func(s status.Status) bool {
+		return gateMentions(s, gates.SameIdentity, "fail", "PUBLIC", "localhost", "127.0.0.1")
+	})
 	t.Log(tr.must("status", tr.name))
 	now := tr.starts(c.BrokerIDs())
 	if restarted := slices.DeleteFunc(c.BrokerIDs(), func(id int32) bool { return now[id] == before[id] }); len(restarted) != 1 {

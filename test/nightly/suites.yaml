@@ -172,6 +172,7 @@ suites:
     package: test/lab
     tests:
       - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
+      - TestCustomAuthorizer_ChangesItsClassWithTheMode
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
 

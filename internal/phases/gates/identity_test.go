@@ -82,3 +82,14 @@ func TestControllerLogins_FailsForAFaultAndForACheckThatCannotRun(t *testing.T) 
 		}
 	}
 }
+
+func TestTopicIDsStored_AFailingScanCanBeOverriddenOnlyInARevert(t *testing.T) {
+	for revert, want := range map[bool]Result{false: Unknown, true: Fail} {
+		v := rolling(moment)
+		v.Revert, v.Step.NotBefore = revert, moment.Add(-3*time.Minute)
+		v.Snapshot.ZKTopics = facts.Unknown[facts.ZKTopics]("invalid JSON", "scan", moment)
+		if got := judged(t, TopicIDsStored, v); got.Result != want || (len(got.Subjects) == 1) != revert {
+			t.Errorf("in a revert: %t: %+v", revert, got)
+		}
+	}
+}

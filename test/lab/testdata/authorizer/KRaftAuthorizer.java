@@ -1,0 +1,3 @@
+package example;
+
+public class KRaftAuthorizer extends org.apache.kafka.metadata.authorizer.StandardAuthorizer {}
