@@ -57,7 +57,9 @@ func (f *clientFile) fault(key, format string, args ...any) {
 }
 
 func (f *clientFile) warn(key, format string, args ...any) {
-	f.warnings = append(f.warnings, f.problem(key, format, args...))
+	if p := f.problem(key, format, args...); !slices.Contains(f.warnings, p) {
+		f.warnings = append(f.warnings, p)
+	}
 }
 
 // value is a key's text; one that is empty says as much as one that is missing.
@@ -66,6 +68,9 @@ func (f *clientFile) value(key string) text {
 	v, err := ProvidedValue(f.doc, f.prefix+key)
 	if err != nil {
 		f.fault(key, "%v", err)
+	}
+	if m := providerUse.FindStringSubmatch(v); m != nil && !slices.Contains(f.doc.List("config.providers"), m[1]) {
+		f.warn(key, "it has a placeholder whose provider is not listed in config.providers, so the placeholder is used literally")
 	}
 	v = strings.TrimSpace(v)
 	return text{value: v, set: v != ""}
@@ -76,6 +81,10 @@ func (f *clientFile) value(key string) text {
 func (f *clientFile) locate(key, path string) text {
 	if path == "" || filepath.IsAbs(path) {
 		return text{value: path, set: path != ""}
+	}
+	if strings.ContainsAny(path[:1], `"'`) {
+		f.fault(key, "remove the quotes: in a properties file, they are part of the path")
+		return text{}
 	}
 	for _, dir := range []string{filepath.Dir(f.path), "."} {
 		if found, err := filepath.Abs(filepath.Join(dir, path)); err == nil {
@@ -153,6 +162,9 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 		if out.Truststore.set && !out.TruststorePassword.set {
 			out.TruststorePassword = f.secret("ssl.truststore.password")
 		}
+		if !out.CA.set && !out.Truststore.set && !out.inlineCA.set {
+			out.Truststore = f.defaultTruststore("ssl.truststore.location")
+		}
 	}
 	if !out.Cert.set && !out.Key.set && !out.Keystore.set {
 		out.Cert, out.Keystore = f.store("ssl.keystore")
@@ -174,11 +186,19 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 	return &out
 }
 
+// defaultTruststore is the one that KAFKA_OPTS gives to the JVM, if any.
+func (f *clientFile) defaultTruststore(key string) text {
+	return f.locate(key, toolOption("javax.net.ssl.trustStore"))
+}
+
 // store is where a store lies: as PEM, or as one of Java's.
 func (f *clientFile) store(name string) (pem, java text) {
 	at := f.locate(name+".location", f.value(name+".location").value)
-	if kind := f.value(name + ".type").value; strings.EqualFold(kind, "PEM") || f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem") {
+	switch kind := strings.ToUpper(f.value(name + ".type").value); {
+	case kind == "PEM", f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem"):
 		return at, text{}
+	case at.set && !slices.Contains([]string{"", "JKS", "PKCS12"}, kind):
+		f.fault(name+".type", "migrator cannot read %s stores: convert it to PKCS12 with keytool -importkeystore", kind)
 	}
 	return text{}, at
 }
@@ -188,14 +208,26 @@ func (f *clientFile) store(name string) (pem, java text) {
 func (c *checker) clientFiles(at string, raw *rawMigration) {
 	c.clientFile(at+".quorum", "", &raw.Quorum.Login)
 	if doc := c.clientFile(at+".kafka", "", &raw.Kafka.Login); doc != nil && !raw.Kafka.Bootstrap.set {
-		if servers, ok := doc.Value("bootstrap.servers"); ok {
-			raw.Kafka.Bootstrap.set = true
-			for server := range strings.SplitSeq(servers, ",") {
-				raw.Kafka.Bootstrap.items = append(raw.Kafka.Bootstrap.items, text{value: strings.TrimSpace(server), set: true})
-			}
-		}
+		raw.Kafka.Bootstrap = c.bootstrapServers(at+".kafka.client_properties", doc)
 	}
 	c.zooKeeperClientFile(at+".zookeeper", &raw.ZooKeeper.Login)
+}
+
+// bootstrapServers skips empty entries and prefixes such as SASL_SSL://, as Kafka does.
+func (c *checker) bootstrapServers(at string, doc *configgen.Document) (out texts) {
+	servers, err := ProvidedValue(doc, "bootstrap.servers")
+	if err != nil {
+		c.add(at, "bootstrap.servers: %v", err)
+	}
+	for server := range strings.SplitSeq(servers, ",") {
+		if _, address, prefixed := strings.Cut(server, "://"); prefixed {
+			server = address
+		}
+		if server = strings.TrimSpace(server); server != "" {
+			out.set, out.items = true, append(out.items, text{value: server, set: true})
+		}
+	}
+	return out
 }
 
 func (c *checker) zooKeeperClientFile(at string, raw *rawZooKeeperLogin) {

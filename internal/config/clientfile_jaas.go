@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"os"
+	"os/user"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -32,12 +34,13 @@ func toolOption(name string) (value string) {
 
 // readModule takes the login module from sasl.jaas.config, or else from a JAAS file, as Kafka does.
 func (f *clientFile) readModule(file, section string) {
-	var err error
 	if entry := f.value(jaasKey); entry.set && file == "" {
 		f.moduleFrom = rawSecret{set: true, file: text{value: f.path, set: true}, key: text{value: jaasKey, set: true}}
+		var err error
 		if f.module, err = jaas.Parse(entry.value); err != nil {
-			f.fault(jaasKey, "%v", err)
+			f.fault(jaasKey, "%v%s", err, continuationHint(entry.value))
 		}
+		f.warnOfTypographicQuotes()
 		return
 	}
 	if file = cmp.Or(file, toolOption("java.security.auth.login.config")); file == "" {
@@ -45,25 +48,79 @@ func (f *clientFile) readModule(file, section string) {
 	}
 	at := f.locate(jaasKey, file)
 	f.moduleFrom = rawSecret{set: true, file: at, section: section}
-	if f.module, err = JAASModule(at.value, section); err != nil && at.set {
-		f.fault(jaasKey, "the JAAS file %s: %v", at.value, err)
+	modules, err := jaasSection(at.value, section)
+	if err != nil {
+		if at.set {
+			f.fault(jaasKey, "the JAAS file %s: %v", at.value, err)
+		}
+		return
+	}
+	f.module = modules[0]
+	f.warnOfTypographicQuotes()
+	for _, other := range modules[1:] {
+		f.warn(jaasKey, "%s in %s is ignored: migrator uses only the first login module of %s", other.Class, at.value, section)
+	}
+}
+
+func continuationHint(entry string) string {
+	if strings.HasSuffix(entry, ";") {
+		return ""
+	}
+	return "; if the value continues on the next line, a backslash must be the last character of this line"
+}
+
+// typographicQuotes are the opening quotes in UTF-8, also when they are read as Latin-1.
+var typographicQuotes = []string{"“", "‘", "„", "\u00e2\u0080"}
+
+func (f *clientFile) warnOfTypographicQuotes() {
+	for _, o := range f.module.Options {
+		if slices.ContainsFunc(typographicQuotes, func(quote string) bool { return strings.HasPrefix(o.Value, quote) }) {
+			f.warn(jaasKey, "a value is in typographic quotes, which count as part of it: replace them with \"")
+		}
 	}
 }
 
 // JAASModule reads the first login module of a section of a JAAS file.
 func JAASModule(path, section string) (jaas.Module, error) {
-	data, err := readBounded(path)
+	modules, err := jaasSection(path, section)
 	if err != nil {
 		return jaas.Module{}, err
+	}
+	return modules[0], nil
+}
+
+// jaasSection returns at least one module, with the system properties in its options expanded.
+func jaasSection(path, section string) ([]jaas.Module, error) {
+	data, err := readBounded(path)
+	if err != nil {
+		return nil, err
 	}
 	sections, err := jaas.ParseFile(string(textfile.Normalize(data)))
 	if err != nil {
-		return jaas.Module{}, err
+		return nil, err
 	}
 	if len(sections[section]) == 0 {
-		return jaas.Module{}, errors.New("it has no section " + section)
+		return nil, errors.New("it has no section " + section)
 	}
-	return sections[section][0], nil
+	for _, module := range sections[section] {
+		for i, o := range module.Options {
+			module.Options[i].Value = propertyUse.ReplaceAllStringFunc(o.Value, func(use string) string {
+				return cmp.Or(systemProperty(use[2:len(use)-1]), use)
+			})
+		}
+	}
+	return sections[section], nil
+}
+
+var propertyUse = regexp.MustCompile(`\$\{[^{}]+\}`)
+
+// systemProperty is the value that it would have in one of Kafka's tools; empty if that is unknown.
+func systemProperty(name string) string {
+	standard := map[string]string{"/": "/", "file.separator": "/"}
+	if me, err := user.Current(); err == nil {
+		standard["user.home"], standard["user.name"] = me.HomeDir, me.Username
+	}
+	return cmp.Or(toolOption(name), standard[name])
 }
 
 // option is one of the login module. Its value may be a secret.

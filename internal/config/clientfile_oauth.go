@@ -1,6 +1,8 @@
 package config
 
 import (
+	"cmp"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -30,39 +32,41 @@ func (f *clientFile) oauth(out *rawSASL) {
 	if out.Token.set || len(out.unsecuredClaims) > 0 {
 		return
 	}
-	out.TokenURL = orText(out.TokenURL, f.value(urlKey).value, f.option("oauth.token.endpoint.uri"))
-	out.ClientID = orText(out.ClientID, f.value(credentials+"id").value, f.option("clientId"), f.option("oauth.client.id"))
-	out.Scope = orText(out.Scope, f.value("sasl.oauthbearer.scope").value, f.option("scope"), f.option("oauth.scope"))
-	out.Audience = orText(out.Audience, f.option("oauth.audience"))
+	out.TokenURL = orText(out.TokenURL, f.value(urlKey).value, f.strimziOption("oauth.token.endpoint.uri"))
+	out.ClientID = orText(out.ClientID, f.value(credentials+"id").value, f.option("clientId"), f.strimziOption("oauth.client.id"))
+	out.Scope = orText(out.Scope, f.value("sasl.oauthbearer.scope").value, f.option("scope"), f.strimziOption("oauth.scope"))
+	out.Audience = orText(out.Audience, f.strimziOption("oauth.audience"))
 	if trust := f.tokenTLS(); !out.TokenCA.set && out.TokenTLS == nil {
 		out.TokenTLS = trust
 	}
 	ownSecret := out.ClientSecret.set
-	for _, from := range []rawSecret{f.secret(credentials + "secret"), f.secretOption("clientSecret"), f.secretOption("oauth.client.secret")} {
+	for _, from := range []rawSecret{f.secret(credentials + "secret"), f.secretOption("clientSecret"), f.strimziSecret("oauth.client.secret")} {
 		if !out.ClientSecret.set {
 			out.ClientSecret = from
 		}
 	}
-	switch grant := slices.IndexFunc(otherGrants, func(name string) bool { return f.option(name) != "" }); {
+	switch grant := slices.IndexFunc(otherGrants, func(name string) bool { return f.strimziOption(name) != "" }); {
 	case grant >= 0 && !ownSecret:
 		f.fault(jaasKey, "migrator does not implement the grant of %s: use client credentials, or set sasl: {token: {command: ...}} in migrations.yaml", otherGrants[grant])
+	case !out.TokenURL.set && f.usesStrimzi():
+		f.fault(jaasKey, "it has no oauth.token.endpoint.uri: add it, or set sasl: {token_url: ...} in migrations.yaml")
 	case !out.TokenURL.set:
 		f.fault(urlKey, "missing: add it here, or set sasl: {token: ...} in migrations.yaml")
 	case !out.ClientID.set || !out.ClientSecret.set:
-		f.fault(jaasKey, "it has no client ID with a client secret")
+		f.fault(jaasKey, "it has no client ID with a client secret: add them here, or set sasl: {client_id: ..., client_secret: ...} in migrations.yaml")
 	}
 }
 
 // readyToken finds a token that needs no identity provider.
 func (f *clientFile) readyToken(out *rawSASL, endpoint string) {
 	file, isFile := strings.CutPrefix(endpoint, "file:")
-	switch location := f.option("oauth.access.token.location"); {
+	switch location := f.strimziOption("oauth.access.token.location"); {
 	case isFile:
 		out.Token = rawSecret{set: true, file: text{value: path.Clean(file), set: true}}
 	case location != "":
 		out.Token = rawSecret{set: true, file: f.locate(jaasKey, location)}
-	case f.option("oauth.access.token") != "":
-		out.Token = f.secretOption("oauth.access.token")
+	case f.strimziOption("oauth.access.token") != "":
+		out.Token = f.strimziSecret("oauth.access.token")
 	case !f.value(loginHandlerKey).set:
 		out.unsecuredClaims = f.optionsAfter("unsecuredLoginStringClaim_")
 	}
@@ -72,13 +76,13 @@ func (f *clientFile) readyToken(out *rawSASL, endpoint string) {
 func (f *clientFile) tokenTLS() *rawTLS {
 	for _, prefix := range []string{"ssl.", "oauth.ssl."} {
 		var out rawTLS
-		store := f.locate(jaasKey, f.option(prefix+"truststore.location"))
-		if strings.EqualFold(f.option(prefix+"truststore.type"), "PEM") {
+		store := f.locate(jaasKey, f.strimziOption(prefix+"truststore.location"))
+		if strings.EqualFold(f.strimziOption(prefix+"truststore.type"), "PEM") {
 			out.CA = store
 		} else if out.Truststore = store; store.set {
-			out.TruststorePassword = f.secretOption(prefix + "truststore.password")
+			out.TruststorePassword = f.strimziSecret(prefix + "truststore.password")
 		}
-		out.inlineCA = f.secretOption(prefix + "truststore.certificates")
+		out.inlineCA = f.strimziSecret(prefix + "truststore.certificates")
 		name := prefix + "endpoint.identification.algorithm"
 		if f.option(name) == "" && f.hasOption(name) {
 			out.HostCheck = text{value: "false", set: true}
@@ -87,5 +91,36 @@ func (f *clientFile) tokenTLS() *rawTLS {
 			return &out
 		}
 	}
+	if store := f.defaultTruststore(jaasKey); store.set {
+		return &rawTLS{Truststore: store}
+	}
 	return nil
+}
+
+func (f *clientFile) usesStrimzi() bool { return f.value(loginHandlerKey).value == strimziHandler }
+
+// strimziOption lets a system property or an environment variable override an oauth option, as Strimzi's handler does.
+func (f *clientFile) strimziOption(name string) string {
+	option := f.option(name)
+	if !f.usesStrimzi() || !strings.HasPrefix(name, "oauth.") {
+		return option
+	}
+	return cmp.Or(toolOption(name), os.Getenv(strimziVariable(name)), option)
+}
+
+func (f *clientFile) strimziSecret(name string) rawSecret {
+	switch {
+	case f.strimziOption(name) == f.option(name):
+		return f.secretOption(name)
+	case toolOption(name) != "":
+		f.warn(jaasKey, "-D%s in KAFKA_OPTS is ignored, because it is a secret: set the variable %s", name, strimziVariable(name))
+		if os.Getenv(strimziVariable(name)) == "" {
+			return f.secretOption(name)
+		}
+	}
+	return rawSecret{set: true, env: text{value: strimziVariable(name), set: true}}
+}
+
+func strimziVariable(option string) string {
+	return strings.ToUpper(strings.ReplaceAll(option, ".", "_"))
 }

@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -92,21 +93,31 @@ func (f *clientFile) kerberos(out *rawSASL) {
 	if out.hasCredentials() {
 		return
 	}
+	faults := len(f.faults)
 	out.Principal = orText(out.Principal, f.option("principal"))
 	if keytab := f.option("keyTab"); !out.Keytab.set && (f.enabled("useKeyTab") || !f.enabled("useTicketCache")) {
 		out.Keytab = f.locate(jaasKey, withoutFileType(keytab))
+		if keytab == "" && f.enabled("useKeyTab") && out.Principal.set {
+			out.Keytab = orText(out.Keytab, DefaultKeytab)
+		}
 	}
-	if f.enabled("useTicketCache") {
-		out.TicketCache = orText(f.locate(jaasKey, withoutFileType(f.option("ticketCache"))), DefaultTicketCache)
+	switch cache := withoutFileType(f.option("ticketCache")); {
+	case !f.enabled("useTicketCache"):
+	case otherCacheType.MatchString(cache):
+		f.fault(jaasKey, "ticketCache has the type %s, but only files can be read: run kinit -c FILE:PATH", cache[:strings.Index(cache, ":")])
+	default:
+		out.TicketCache = orText(f.locate(jaasKey, cache), DefaultTicketCache)
 	}
 	switch {
-	case out.hasCredentials():
+	case out.hasCredentials(), len(f.faults) > faults:
 	case f.module.Class == "":
 		f.fault(jaasKey, "missing, so the Kerberos credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
 	default:
 		f.fault(jaasKey, "it has neither principal=\"...\" with keyTab=\"...\" nor useTicketCache=true: add them, or sasl.mechanism here if the listener does not use GSSAPI")
 	}
 }
+
+var otherCacheType = regexp.MustCompile(`^(KEYRING|KCM|DIR|MEMORY|API):`)
 
 // withoutFileType removes the prefix that names a keytab's or a ticket cache's type.
 func withoutFileType(name string) string {

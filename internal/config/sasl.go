@@ -27,10 +27,13 @@ type SASL struct {
 // DefaultTicketCache stands for the cache that kinit would use.
 const DefaultTicketCache = "default"
 
+// DefaultKeytab stands for default_keytab_name of krb5.conf, or else krb5.keytab in the home directory.
+const DefaultKeytab = "default"
+
 // Kerberos is a principal with its keytab or its ticket cache, and the service that it authenticates to.
 type Kerberos struct {
-	Principal   string // without a realm, it is in the default realm; empty: that of the ticket cache
-	Keytab      string
+	Principal   string   // without a realm, it is in the default realm; empty: that of the ticket cache
+	Keytab      string   // a path or DefaultKeytab
 	TicketCache string   // a path or DefaultTicketCache; it is tried before the keytab
 	Service     string   // the first part of the servers' principals
 	Host        string   // their second part; empty: each server's name
@@ -163,7 +166,9 @@ func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
 	}
 	if raw.Keytab.set || out.TicketCache == "" {
 		if v, ok := c.required(at+".keytab", raw.Keytab, "the principal's keytab file; alternatively, set ticket_cache"); ok {
-			out.Keytab = c.here(at+".keytab", v)
+			if out.Keytab = v; v != DefaultKeytab {
+				out.Keytab = c.here(at+".keytab", v)
+			}
 		}
 	}
 	if v, ok := c.scalar(at+".service", raw.Service); ok {

@@ -88,8 +88,8 @@ func looking(ctx context.Context, t *config.TLS, host string, out *Presented) *t
 		return c
 	}
 	// With our own certificate a node that demands one has no reason to refuse us.
-	if pair, err := own(ctx, t); err == nil && pair != nil {
-		c.Certificates = []tls.Certificate{*pair}
+	if pairs, err := own(ctx, t); err == nil {
+		c.Certificates = pairs
 	}
 	return c
 }

@@ -236,7 +236,15 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 	case has("KDC_ERR_CLIENT_REVOKED", "KDC_ERR_KEY_EXPIRED", "KDC_ERR_NAME_EXP"):
 		return errors.New("the principal is locked or has expired")
 	case has("KDC_ERR_PREAUTH_FAILED", "KRB_AP_ERR_BAD_INTEGRITY", "keytab incorrect", "matching key not found"):
-		return fmt.Errorf("the KDC rejects the key in %s: export the keytab again; no restart is needed", k.Keytab)
+		keytab, _ := credentialFiles(k)
+		if keytab == "" {
+			return errors.New("the KDC rejects the ticket in the ticket cache: run kinit; no restart is needed")
+		}
+		return fmt.Errorf("the KDC rejects the key in %s: export the keytab again; no restart is needed", keytab)
+	case has("KDC_ERR_ETYPE_NOSUPP") && has("TGS Exchange"):
+		return fmt.Errorf("the KDC issues no AES session key for %s/%s: enable AES for that principal; migrator does not support RC4 or DES session keys", k.Service, host)
+	case has("KDC_ERR_ETYPE_NOSUPP"):
+		return errors.New("the KDC accepts none of the keytab's encryption types: export the keytab with AES")
 	case isUnknownService(err):
 		return fmt.Errorf("the KDC does not know the server's principal %s/%s: set sasl.service or sasl.service_host", k.Service, host)
 	case has("no KDCs defined", "SRV", "lookup _kerberos"):
@@ -252,14 +260,8 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 
 // load makes a client when the keytab or the ticket cache is new or has changed, or its ticket has expired.
 func (id *identity) load(k *config.Kerberos) error {
-	files := []string{k.Keytab}
-	if k.TicketCache != "" {
-		conf, _ := readKrb5Conf(k.Conf) // newKerberosClient reports these errors
-		cache, _ := ticketCachePath(k, conf)
-		files = append(files, cache)
-	}
-	stamp := stampOfFiles(files...)
-	if stamp == id.stamp && (id.expires.IsZero() || time.Now().Before(id.expires)) {
+	stamp := stampOfFiles(credentialFiles(k))
+	if id.client != nil && stamp == id.stamp && (id.expires.IsZero() || time.Now().Before(id.expires)) {
 		return nil
 	}
 	q := quirks{udp: id.quirks.udp}
@@ -270,6 +272,16 @@ func (id *identity) load(k *config.Kerberos) error {
 	id.use(client, expires, q)
 	id.stamp, id.hosts, id.failed = stamp, map[string]string{}, map[string]failure{}
 	return nil
+}
+
+// credentialFiles resolves the defaults. newKerberosClient reports the errors that it drops.
+func credentialFiles(k *config.Kerberos) (keytab, cache string) {
+	if k.Keytab != config.DefaultKeytab && k.TicketCache != config.DefaultTicketCache {
+		return k.Keytab, k.TicketCache
+	}
+	conf, _ := readKrb5Conf(k.Conf)
+	cache, _ = ticketCachePath(k, conf)
+	return keytabPath(k, conf), cache
 }
 
 func (id *identity) use(client *krbclient.Client, expires time.Time, q quirks) {

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -49,7 +51,7 @@ func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Ti
 	if realm = cmp.Or(realm, file.defaultRealm); realm == "" {
 		return nil, time.Time{}, errors.New("the principal has no realm, and krb5.conf has no default_realm: write NAME@REALM")
 	}
-	keys, types, err := readKeytab(k.Keytab, name+"@"+realm)
+	keys, types, err := readKeytab(keytabPath(k, file), name+"@"+realm)
 	if err != nil {
 		return nil, time.Time{}, err
 	}
@@ -86,13 +88,22 @@ func libraryConfig(k *config.Kerberos, file krb5Conf, realm string, q quirks) *k
 		conf.Realms = append(conf.Realms, krbconfig.Realm{Realm: realm, KDC: kdcs})
 	}
 	d := &conf.LibDefaults
-	d.DefaultRealm, d.DNSLookupKDC = realm, true // only for a realm without KDCs
-	d.UDPPreferenceLimit, d.RenewLifetime = 1, 0 // TCP; and a new login instead of a renewal, which has a limit
+	d.DefaultRealm, d.DNSLookupKDC = realm, file.allowsDNS() // only for a realm without KDCs
+	d.UDPPreferenceLimit, d.RenewLifetime = 1, 0             // TCP; and a new login instead of a renewal, which has a limit
 	d.DefaultTGSEnctypeIDs = aesTypes
 	if q.udp {
 		d.UDPPreferenceLimit = 32700 // the largest that MIT Kerberos allows; TCP stays the fallback
 	}
 	return conf
+}
+
+// keytabPath looks for the default keytab where Java does.
+func keytabPath(k *config.Kerberos, file krb5Conf) string {
+	if k.Keytab != config.DefaultKeytab {
+		return k.Keytab
+	}
+	home, _ := os.UserHomeDir() // without one, the file is reported as missing
+	return cmp.Or(strings.TrimPrefix(file.defaultKeytab, "FILE:"), filepath.Join(home, "krb5.keytab"))
 }
 
 // readKeytab also returns the usable encryption types that it has for a principal.
@@ -118,8 +129,11 @@ func readKeytab(path, principal string) (*keytab.Keytab, []int32, error) {
 		return nil, nil, fmt.Errorf("%s has no key for %s, only for: %s", path, principal, cmp.Or(humanize.List(slices.Compact(principals), 3), "no principal"))
 	}
 	usable := slices.DeleteFunc(slices.Clone(aesTypes), func(t int32) bool { return !slices.Contains(types, t) })
-	if len(usable) == 0 {
-		return nil, nil, fmt.Errorf("%s has no AES key for %s: export the keytab with AES; RC4 and DES are not supported", path, principal)
+	switch {
+	case len(usable) > 0:
+		return keys, usable, nil
+	case slices.Contains(types, etypeID.RC4_HMAC): // only for the login: service tickets still have AES session keys
+		return keys, []int32{etypeID.RC4_HMAC}, nil
 	}
-	return keys, usable, nil
+	return nil, nil, fmt.Errorf("%s has no AES key for %s: export the keytab with AES; DES and Camellia are not supported", path, principal)
 }

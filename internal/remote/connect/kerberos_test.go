@@ -65,7 +65,7 @@ func TestKerberos_NamesEachMistake(t *testing.T) {
 		"only for: migrator@EXAMPLE.COM":         func(k *config.Kerberos) { k.Principal = "migrator@example.com" },
 		"is not a keytab":                        func(k *config.Kerberos) { k.Keytab = kdc.Conf },
 		"no such file":                           func(k *config.Kerberos) { k.Keytab += ".absent" },
-		"has no AES key":                         func(k *config.Kerberos) { k.Principal, k.Keytab = "legacy", kdc.Dir+"/rc4.keytab" },
+		"none of the keytab's encryption types":  func(k *config.Kerberos) { k.Principal, k.Keytab = "legacy", kdc.Dir+"/rc4.keytab" },
 		"the KDC does not know this principal":   func(k *config.Kerberos) { k.Principal, k.Keytab = "former", deleted },
 		"the server's principal other/localhost": func(k *config.Kerberos) { k.Service = "other" },
 	} {

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -155,7 +156,7 @@ func (s *tokenSource) fetch(ctx context.Context, o *config.OAuth, now func() tim
 func requestToken(ctx context.Context, o *config.OAuth) (token string, lifetime time.Duration, err error) {
 	ctx, cancel := context.WithTimeout(ctx, tokenLimit)
 	defer cancel()
-	secret, err := secrets.Read(ctx, o.ClientSecret)
+	secret, err := readPassword(ctx, o.ClientSecret)
 	if err != nil {
 		return "", 0, err
 	}
@@ -173,10 +174,12 @@ func requestToken(ctx context.Context, o *config.OAuth) (token string, lifetime 
 	var refused *oauth2.RetrieveError
 	var network *url.Error
 	switch {
+	case errors.As(err, &refused) && !slices.Contains([]int{http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden}, refused.Response.StatusCode):
+		return "", 0, fmt.Errorf("the identity provider answered %d %s: check token_url and the provider's health", refused.Response.StatusCode, http.StatusText(refused.Response.StatusCode))
 	case errors.As(err, &refused): // its text has the response's body, which may repeat the secret
 		return "", 0, fmt.Errorf("the identity provider answered %d %s: check client_id, client_secret and scope", refused.Response.StatusCode, oauthErrorCode.FindString(refused.ErrorCode))
 	case errors.As(err, new(x509.UnknownAuthorityError)):
-		return "", 0, errors.New("the identity provider's certificate is not signed by a trusted CA: set token_ca")
+		return "", 0, errors.New("the identity provider's certificate is not signed by a trusted CA: set token_ca or token_tls")
 	case errors.As(err, &network):
 		return "", 0, fmt.Errorf("the identity provider is unreachable: %w", network.Err)
 	case err != nil:

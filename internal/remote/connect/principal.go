@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"encoding/asn1"
 	"encoding/hex"
+	"fmt"
 	"strings"
 
 	"migrator/internal/config"
@@ -17,11 +18,14 @@ func Subject(ctx context.Context, t *config.TLS) (string, error) {
 	if t == nil {
 		return "", nil
 	}
-	pair, err := own(ctx, t)
-	if err != nil || pair == nil {
+	pairs, err := own(ctx, t)
+	if err != nil || len(pairs) == 0 {
 		return "", err
 	}
-	cert, err := x509.ParseCertificate(pair.Certificate[0])
+	if len(pairs) > 1 {
+		return "", fmt.Errorf("%s contains %d keys, so migrator's principal depends on the listener", t.Keystore, len(pairs))
+	}
+	cert, err := x509.ParseCertificate(pairs[0].Certificate[0])
 	if err != nil {
 		return "", err
 	}

@@ -16,7 +16,6 @@ import (
 	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
-	"github.com/youmark/pkcs8"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"migrator/internal/base/textfile"
@@ -59,7 +58,7 @@ func trustStore(ctx context.Context, t *config.TLS) ([]*x509.Certificate, error)
 	if err != nil {
 		return nil, err
 	}
-	password, err := secrets.Read(ctx, t.TruststorePassword)
+	password, err := readPassword(ctx, t.TruststorePassword)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +86,7 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 		if err == nil && len(list) == 0 {
 			err = errors.New("it contains no trusted certificate")
 		}
-		return list, wrongPassword(err)
+		return list, explainPKCS12(data, password, err)
 	}
 	if password.Empty() {
 		data = unsealed(data)
@@ -98,9 +97,9 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 	}
 	var list []*x509.Certificate
 	for _, alias := range store.Aliases() {
-		entry, err := store.GetTrustedCertificateEntry(alias)
-		if err != nil {
-			continue // a key of somebody's own is nobody to trust
+		entry, _ := store.GetTrustedCertificateEntry(alias) // empty for a key
+		if chain, _ := store.GetPrivateKeyEntryCertificateChain(alias); len(chain) > 0 {
+			entry.Certificate = chain[0] // Java trusts a key's own certificate, but not its CAs
 		}
 		c, err := x509.ParseCertificate(entry.Certificate.Content)
 		if err != nil {
@@ -131,8 +130,8 @@ func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// own is the certificate that we show; nil when there is none.
-func own(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
+// own are the certificates that we can show. Only a JKS store can have several.
+func own(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	switch {
 	case t.Cert != "" || t.InlineCert != nil:
 		return ownPEM(ctx, t)
@@ -146,7 +145,7 @@ func own(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 	return nil, nil
 }
 
-func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
+func ownPEM(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	cert, certName, err := pemFrom(ctx, t.Cert, t.InlineCert)
 	if err != nil {
 		return nil, err
@@ -160,16 +159,16 @@ func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 		block, rest = pem.Decode(rest)
 	}
 	if block != nil && block.Type == "ENCRYPTED PRIVATE KEY" {
-		password, err := secrets.Read(ctx, t.KeyPassword)
+		password, err := readPassword(ctx, t.KeyPassword)
 		if err != nil {
 			return nil, err
 		}
 		if password.Empty() {
 			return nil, fmt.Errorf("%s is encrypted: set key_password", keyName)
 		}
-		open, err := pkcs8.ParsePKCS8PrivateKey(block.Bytes, []byte(password.Reveal()))
+		open, err := decryptKey(block.Bytes, password.Reveal())
 		if err != nil {
-			return nil, fmt.Errorf("%s: the password is wrong, or the file is corrupt", keyName)
+			return nil, fmt.Errorf("%s: %w", keyName, err)
 		}
 		der, err := x509.MarshalPKCS8PrivateKey(open)
 		if err != nil {
@@ -181,63 +180,105 @@ func ownPEM(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s with %s: %w", certName, keyName, err)
 	}
-	return &pair, nil
+	return []tls.Certificate{pair}, nil
 }
 
-func keyStore(ctx context.Context, t *config.TLS) (*tls.Certificate, error) {
+func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	data, err := readStore(t.Keystore)
 	if err != nil {
 		return nil, err
 	}
-	password, err := secrets.Read(ctx, t.KeystorePassword)
+	password, err := readPassword(ctx, t.KeystorePassword)
 	if err != nil {
 		return nil, err
 	}
 	if !isJKS(data) {
 		key, cert, chain, err := pkcs12.DecodeChain(data, password.Reveal())
 		if err != nil {
-			return nil, wrongPassword(err)
+			return nil, explainPKCS12(data, password, err)
 		}
-		out := &tls.Certificate{PrivateKey: key, Leaf: cert}
+		out := tls.Certificate{PrivateKey: key, Leaf: cert}
 		for _, c := range append([]*x509.Certificate{cert}, chain...) {
 			out.Certificate = append(out.Certificate, c.Raw)
 		}
-		return out, nil
+		return []tls.Certificate{out}, nil
 	}
 	keyPassword := password
 	if t.KeyPassword != nil {
-		if keyPassword, err = secrets.Read(ctx, t.KeyPassword); err != nil {
+		if keyPassword, err = readPassword(ctx, t.KeyPassword); err != nil {
 			return nil, err
 		}
 	}
 	return fromJKS(data, password, keyPassword)
 }
 
-func fromJKS(data []byte, password, keyPassword config.Secret) (*tls.Certificate, error) {
-	store := keystore.New()
+func fromJKS(data []byte, password, keyPassword config.Secret) ([]tls.Certificate, error) {
+	store := keystore.New(keystore.WithOrderedAliases())
 	if err := store.Load(bytes.NewReader(data), []byte(password.Reveal())); err != nil {
 		return nil, wrongPassword(err)
 	}
-	aliases := slices.DeleteFunc(store.Aliases(), func(a string) bool { return !store.IsPrivateKeyEntry(a) })
-	if len(aliases) != 1 {
-		return nil, fmt.Errorf("it contains %d keys, but exactly one is required", len(aliases))
+	var out []tls.Certificate
+	for _, alias := range store.Aliases() {
+		if !store.IsPrivateKeyEntry(alias) {
+			continue
+		}
+		pair, err := keyEntry(store, alias, keyPassword)
+		if err != nil {
+			return nil, fmt.Errorf("key %q: %w", alias, err)
+		}
+		out = append(out, pair)
 	}
-	entry, err := store.GetPrivateKeyEntry(aliases[0], []byte(keyPassword.Reveal()))
+	if len(out) == 0 {
+		return nil, errNoKey
+	}
+	return out, nil
+}
+
+var errNoKey = errors.New("it contains no private key: check that it is not a truststore")
+
+func keyEntry(store keystore.KeyStore, alias string, password config.Secret) (out tls.Certificate, err error) {
+	entry, err := store.GetPrivateKeyEntry(alias, []byte(password.Reveal()))
 	if err != nil {
-		return nil, wrongPassword(err)
+		return out, errors.New("the key's password is wrong: set key_password, or ssl.key.password in client.properties")
 	}
-	key, err := x509.ParsePKCS8PrivateKey(entry.PrivateKey)
-	if err != nil {
-		return nil, fmt.Errorf("key %q: %w", aliases[0], err)
+	if out.PrivateKey, err = x509.ParsePKCS8PrivateKey(entry.PrivateKey); err != nil {
+		return out, err
 	}
-	if _, ok := key.(crypto.Signer); !ok {
-		return nil, fmt.Errorf("key %q cannot sign", aliases[0])
+	if _, ok := out.PrivateKey.(crypto.Signer); !ok || len(entry.CertificateChain) == 0 {
+		return out, errors.New("it cannot sign, or it has no certificate")
 	}
-	out := &tls.Certificate{PrivateKey: key}
 	for _, c := range entry.CertificateChain {
 		out.Certificate = append(out.Certificate, c.Content)
 	}
 	return out, nil
+}
+
+// explainPKCS12 goes by the text where the library has no error value.
+func explainPKCS12(data []byte, password config.Secret, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case bytes.Contains(data, []byte("-----BEGIN ")):
+		return errors.New("it is a PEM file: set the store's type to PEM in client.properties, or use ca, cert and key")
+	case bytes.HasPrefix(data, []byte{0xce, 0xce, 0xce, 0xce}):
+		return errors.New("it is a JCEKS store: convert it to PKCS12 with keytool -importkeystore")
+	case errors.Is(err, pkcs12.ErrIncorrectPassword) && password.Empty():
+		return errors.New("no password is set, but this PKCS12 store requires one")
+	case strings.Contains(err.Error(), "private key missing"):
+		return errNoKey
+	case strings.Contains(err.Error(), "exactly one key bag"):
+		return errors.New("it contains several keys: export migrator's key with keytool -importkeystore -srcalias")
+	}
+	return wrongPassword(err)
+}
+
+// readPassword trims a value of a properties file, as Kafka does. A JAAS option is quoted, and stays as it is.
+func readPassword(ctx context.Context, from *config.SecretSource) (config.Secret, error) {
+	password, err := secrets.Read(ctx, from)
+	if from != nil && from.Key != "" && !strings.HasSuffix(from.Key, "sasl.jaas.config") {
+		password = config.NewSecret(strings.TrimSpace(password.Reveal()))
+	}
+	return password, err
 }
 
 // unsealed is a JKS store with the seal of an empty password: certificates lie

@@ -6,10 +6,12 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"migrator/internal/config"
@@ -53,26 +55,24 @@ func (d *dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 	if !d.t.NoHostCheck {
 		verifyAsJava(c)
 	}
-	conn := tls.Client(raw, c)
+	conn := newClientConn(raw, c)
 	if err := conn.HandshakeContext(ctx); err != nil {
-		return nil, errors.Join(fmt.Errorf("TLS handshake with %s: %w", addr, d.explain(err)), raw.Close())
+		return nil, errors.Join(fmt.Errorf("TLS handshake with %s: %w", addr, conn.explainHandshake(err, d.explain)), raw.Close())
 	}
 	return conn, nil
 }
 
-// ended says that our own certificate is over. The other side would say so only
+// ended says that all of our own certificates are over. The other side would say so only
 // after the handshake, in the middle of the first answer (TLS 1.3).
-func (d *dialer) ended(c *tls.Config) error {
+func (d *dialer) ended(c *tls.Config) (expired error) {
 	for _, own := range c.Certificates {
 		cert, err := x509.ParseCertificate(own.Certificate[0])
-		if err != nil {
+		if err != nil || !time.Now().After(cert.NotAfter) {
 			return err
 		}
-		if time.Now().After(cert.NotAfter) {
-			return fmt.Errorf("migrator's client certificate %s expired on %s: renew it; no restart is needed", d.t.Cert+d.t.Keystore, cert.NotAfter.UTC().Format(time.RFC3339))
-		}
+		expired = fmt.Errorf("migrator's client certificate %s expired on %s: renew it; no restart is needed", d.t.Cert+d.t.Keystore, cert.NotAfter.UTC().Format(time.RFC3339))
 	}
-	return nil
+	return expired
 }
 
 // config gives a copy for one connection.
@@ -95,14 +95,11 @@ func build(ctx context.Context, t *config.TLS) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	cert, err := own(ctx, t)
+	certs, err := own(ctx, t)
 	if err != nil {
 		return nil, err
 	}
-	out := &tls.Config{RootCAs: roots, ServerName: t.ServerName, MinVersion: tls.VersionTLS12, CipherSuites: cipherSuites()}
-	if cert != nil {
-		out.Certificates = []tls.Certificate{*cert}
-	}
+	out := &tls.Config{RootCAs: roots, ServerName: t.ServerName, MinVersion: tls.VersionTLS12, CipherSuites: cipherSuites(), Certificates: certs}
 	if t.NoHostCheck {
 		// The library knows no chain check without a name check: it is switched
 		// off as a whole, and the chain is verified here.
@@ -130,16 +127,24 @@ func (d *dialer) explain(err error) error {
 	var host x509.HostnameError
 	var record tls.RecordHeaderError
 	switch {
+	case errors.As(err, &unknown) && strings.Contains(err.Error(), "insecure algorithm"):
+		return fmt.Errorf("the server certificate is signed with SHA-1 or MD5, which migrator does not accept; reissue it with SHA-256: %w", err)
 	case errors.As(err, &unknown):
 		from := "the system trust store"
 		if d.t.CA+d.t.Truststore != "" {
 			from = d.t.CA + d.t.Truststore
+		} else if d.t.InlineCA != nil {
+			from = d.t.InlineCA.String()
 		}
 		return fmt.Errorf("the server certificate is not signed by a CA in %s: %w", from, err)
 	case errors.As(err, &host):
 		return fmt.Errorf("%w; if the cluster has an empty ssl.endpoint.identification.algorithm, set host_check: false", err)
-	case strings.Contains(err.Error(), "handshake failure"), strings.Contains(err.Error(), "protocol version"):
-		return fmt.Errorf("%w; the listener may require a client certificate, a TLS version before 1.2, or a DHE cipher suite, of which migrator supports only the first", err)
+	case strings.Contains(err.Error(), "protocol version"):
+		return fmt.Errorf("%w; migrator requires TLS 1.2 or 1.3: add one of them to the listener's ssl.enabled.protocols", err)
+	case strings.Contains(err.Error(), "handshake failure"):
+		return fmt.Errorf("%w; the listener probably shares no cipher suite with migrator, which does not support DHE: add an ECDHE suite to its ssl.cipher.suites", err)
+	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
+		return fmt.Errorf("the connection was closed without a response, which is typical of a listener without TLS: %w", err)
 	case errors.As(err, &record):
 		return fmt.Errorf("the listener does not use TLS: %w", err)
 	}
