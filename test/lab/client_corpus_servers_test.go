@@ -51,9 +51,10 @@ func startCorpusServers(t *testing.T) *corpusServers {
 	s.kdc.Add("migrator", "migrator.keytab", time.Hour)
 	s.kdc.Add("kafka/localhost", "kafka.keytab", time.Hour)
 	s.kdc.Admin("modprinc", "-requires_preauth", "kafka/localhost") // or it would reject clients without preauthentication
-	s.kdc.Admin("setstr", "krbtgt/"+kdctest.Realm, "session_enctypes", "aes256-cts,aes128-cts,rc4-hmac")
+	s.kdc.Admin("setstr", "krbtgt/"+kdctest.Realm, "session_enctypes", "aes256-cts,aes128-cts,aes256-sha2,rc4-hmac")
 	s.kdc.Admin("addprinc", "-randkey", "legacy/localhost")
 	s.kdc.Admin("ktadd", "-k", filepath.Join(s.kdc.Dir, "legacy.keytab"), "-e", "arcfour-hmac:normal", "legacy/localhost")
+	s.kdc.Admin("setstr", "legacy/localhost", "session_enctypes", "rc4-hmac")
 	s.startIdentityProvider(t)
 	s.startBroker(t)
 	s.createUsers(t)

@@ -197,11 +197,7 @@ func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 		if err != nil {
 			return nil, explainPKCS12(data, password, err)
 		}
-		out := tls.Certificate{PrivateKey: key, Leaf: cert}
-		for _, c := range append([]*x509.Certificate{cert}, chain...) {
-			out.Certificate = append(out.Certificate, c.Raw)
-		}
-		return []tls.Certificate{out}, nil
+		return withChain(key, append([]*x509.Certificate{cert}, chain...))
 	}
 	keyPassword := password
 	if t.KeyPassword != nil {
@@ -210,6 +206,26 @@ func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 		}
 	}
 	return fromJKS(data, password, keyPassword)
+}
+
+// withChain finds a key's certificate and its issuers. A PKCS12 store has them in any order, among trusted certificates.
+func withChain(key any, all []*x509.Certificate) ([]tls.Certificate, error) {
+	signer, signs := key.(crypto.Signer)
+	next := slices.IndexFunc(all, func(c *x509.Certificate) bool {
+		public, ok := c.PublicKey.(interface{ Equal(crypto.PublicKey) bool })
+		return signs && ok && public.Equal(signer.Public())
+	})
+	if next < 0 {
+		return nil, errors.New("it contains no certificate for its key")
+	}
+	out := tls.Certificate{PrivateKey: key, Leaf: all[next]}
+	for next >= 0 {
+		last := all[next]
+		out.Certificate = append(out.Certificate, last.Raw)
+		all = slices.DeleteFunc(all, last.Equal)
+		next = slices.IndexFunc(all, func(c *x509.Certificate) bool { return bytes.Equal(c.RawSubject, last.RawIssuer) })
+	}
+	return []tls.Certificate{out}, nil
 }
 
 func fromJKS(data []byte, password, keyPassword config.Secret) ([]tls.Certificate, error) {

@@ -38,6 +38,7 @@ func Start(t testing.TB) *KDC {
 default_realm = %[1]s
 dns_lookup_kdc = false
 udp_preference_limit = 1
+allow_rc4 = true
 [kdcdefaults]
 kdc_listen = %[2]s
 kdc_tcp_listen = %[2]s
