@@ -73,7 +73,7 @@ func (s *corpusServers) startBroker(t *testing.T) {
 	krb5Conf := filepath.Join(s.kdc.Dir, "broker.conf")
 	write(t, krb5Conf, fmt.Sprintf("[libdefaults]\ndefault_realm = %[1]s\nallow_weak_crypto = true\n[realms]\n%[1]s = {\nkdc = %[2]s\n}\n", kdctest.Realm, s.kdc.Address))
 	c := startCluster(t, lab.Options{Brokers: 1, Controllers: 1, MorePorts: strings.Count(string(text), "{port")/2 - 1, ExtraBroker: lines,
-		JVM: []string{"-Djava.security.krb5.conf=" + krb5Conf}})
+		JVM: []string{"-Djava.security.krb5.conf=" + krb5Conf, javaSecurityOption(t)}})
 	text, readErr := os.ReadFile(c.PropertiesPath(1))
 	properties, err := configgen.Parse(text)
 	if err := errors.Join(readErr, err); err != nil {

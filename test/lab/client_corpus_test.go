@@ -247,7 +247,16 @@ func javaClientCommand(t *testing.T) []string {
 		t.Fatal(err)
 	}
 	return []string{java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "--add-exports=java.security.jgss/sun.security.krb5=ALL-UNNAMED",
-		"-cp", classes + ":" + kafka + "/libs/*:" + strimzi + "/*", "Connect"}
+		javaSecurityOption(t), "-cp", classes + ":" + kafka + "/libs/*:" + strimzi + "/*", "Connect"}
+}
+
+func javaSecurityOption(t *testing.T) string {
+	t.Helper()
+	path, err := filepath.Abs(corpusDir + "/java.security")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return "-Djava.security.properties=" + path
 }
 
 type javaClient struct {
