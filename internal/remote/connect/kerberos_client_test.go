@@ -1,19 +1,62 @@
 package connect
 
 import (
+	"encoding/binary"
 	"fmt"
+	"io"
+	"net"
 	"os"
 	"os/exec"
 	"testing"
 	"time"
+
+	"github.com/jcmturner/gokrb5/v8/messages"
 
 	"migrator/internal/config"
 )
 
 func TestKerberos_AcceptsTheRightKeyUnderAnotherVersion(t *testing.T) {
 	kdc, k := realm(t, time.Hour)
-	kdc.Admin("modprinc", "-kvno", "7", "migrator")
+	k.KDCs = []string{addKeyVersion(t, kdc.Address, 7)}
 	getsTicket(t, k, "localhost:9092", noError)
+}
+
+// addKeyVersion relays to a KDC, and states a key version in each AS-REP. MIT's KDC leaves that optional field out.
+func addKeyVersion(t *testing.T, kdc string, kvno int) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { l.Close() })
+	go func() {
+		for client, err := l.Accept(); err == nil; client, err = l.Accept() {
+			if server, err := net.Dial("tcp", kdc); err == nil {
+				writeFrame(server, readFrame(client))
+				data := readFrame(server)
+				if reply := new(messages.ASRep); reply.Unmarshal(data) == nil {
+					reply.EncPart.KVNO = kvno
+					data, _ = reply.Marshal()
+				}
+				writeFrame(client, data)
+				server.Close()
+			}
+			client.Close()
+		}
+	}()
+	return l.Addr().String()
+}
+
+// readFrame and writeFrame drop their errors, which make the login fail.
+func readFrame(r io.Reader) []byte {
+	var size uint32
+	_ = binary.Read(r, binary.BigEndian, &size)
+	data, _ := io.ReadAll(io.LimitReader(r, int64(size)))
+	return data
+}
+
+func writeFrame(w io.Writer, data []byte) {
+	_, _ = w.Write(append(binary.BigEndian.AppendUint32(nil, uint32(len(data))), data...))
 }
 
 func TestKerberos_LogsInWithAnRC4KeyButNeedsAnAESSessionKey(t *testing.T) {
