@@ -238,7 +238,7 @@ func KeySections() []KeySection {
 			{"sasl.delegation_token", "true or false", "false", "With SCRAM, `user` and `password` are the ID and the HMAC of a delegation token.", ""},
 			{"sasl.jaas_file", "path", "", "A JAAS file to take the credentials from: its section `KafkaClient` for Kafka, and `Client` for ZooKeeper.", ""},
 			{"sasl.principal", "text", "required with `keytab`", "The [Kerberos](../kerberos.md) principal, such as `migrator@EXAMPLE.COM`.", ""},
-			{"sasl.keytab", "path", "required with `GSSAPI`, unless `ticket_cache` is set", "The principal's keytab. It is read again when it changes.", ""},
+			{"sasl.keytab", "path or `default`", "required with `GSSAPI`, unless `ticket_cache` is set", "The principal's keytab. It is read again when it changes.", ""},
 			{"sasl.ticket_cache", "path or `default`", "", "A ticket cache file that `kinit` keeps current. It is tried before the keytab, and read again when it changes.", ""},
 			{"sasl.service", "text", "kafka, or zookeeper for ZooKeeper", "The first part of the servers' principals, as in `sasl.kerberos.service.name`.", ""},
 			{"sasl.service_host", "text", "each server's name, or else its canonical name in DNS", "The second part of the servers' principals, if all servers share one.", ""},

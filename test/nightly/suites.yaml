@@ -172,6 +172,7 @@ suites:
     package: test/lab
     tests:
       - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
+      - TestClientCorpus_ConnectsWhereverJavaDoes
       - TestCustomAuthorizer_ChangesItsClassWithTheMode
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
