@@ -119,8 +119,8 @@ func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	if strings.HasPrefix(protocol, "SASL_") {
 		sasl = f.sasl(own.SASL)
 	}
-	if len(f.faults) == 0 && own.TLS == nil && own.SASL == nil { // otherwise, an override is the reason
-		f.warnOfIgnored()
+	if len(f.faults) == 0 {
+		f.warnOfIgnored(own)
 	}
 	return tls, sasl
 }

@@ -238,7 +238,7 @@ public final class Logins {
                 return "its keytab " + file + " has no usable key for " + principal;
             }
             String reason = reason(e);
-            if (REJECTED.contains(nameOf(module)) || reason.endsWith("(24)") || reason.contains("(31)") || reason.contains("Checksum failed")) {
+            if (REJECTED.contains(nameOf(module)) || reason.contains("(24)") || reason.contains("(31)") || reason.contains("Checksum failed")) {
                 REJECTED.add(nameOf(module));
                 System.out.println("rejected\t" + nameOf(module));
                 return "the KDC rejects the key of " + principal + " in " + file + ": export the keytab again";
