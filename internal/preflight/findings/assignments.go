@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"encoding/json"
 	"fmt"
 	"regexp"
 	"slices"
@@ -20,7 +21,7 @@ var brokenTopics = row{Row{Code: "MIG211", Severity: Block, Kind: gates.Safety, 
 func checkBrokenTopics(l *look) {
 	for _, t := range l.topics() {
 		if t.fault != "" {
-			l.found(t.path, t.fault, deleteOrRepair)
+			l.found(t.path, t.fault, l.assignmentRemedy(t))
 		}
 	}
 }
@@ -38,7 +39,7 @@ func checkSharedTopicIDs(l *look) {
 	}
 	for _, id := range sortedKeys(byID) {
 		if names := byID[id]; len(names) > 1 {
-			l.found("topic_id "+id, "topics "+some(names), "One of the znodes was probably copied manually. Compare the ID with partition.metadata in the brokers' log directories, and delete the topic that has no data under this ID.")
+			l.found("topic_id "+id, "topics "+some(names), Remedy("MIG213"))
 		}
 	}
 }
@@ -54,24 +55,59 @@ func checkBrokenAssignments(l *look) {
 			continue
 		}
 		if len(t.partitions) == 0 && len(t.oddKeys) == 0 {
-			l.found(t.path, "the topic has no partitions", deleteOrRepair)
+			l.found(t.path, "the topic has no partitions", l.assignmentRemedy(t))
 		}
 		if len(t.oddKeys) > 0 {
-			l.found(t.path, "partition keys that are not numbers: "+some(t.oddKeys), deleteOrRepair)
+			l.found(t.path, "partition keys that are not numbers: "+some(t.oddKeys), l.assignmentRemedy(t))
 		}
 		gap := false
 		for i, p := range t.partitions {
 			switch {
 			case int(p.number) != i && !gap:
 				gap = true
-				l.found(t.path, fmt.Sprintf("partition %d is missing", i), deleteOrRepair)
+				l.found(t.path, fmt.Sprintf("partition %d is missing", i), l.assignmentRemedy(t))
 			case len(p.replicas) == 0:
-				l.found(t.path, fmt.Sprintf("partition %d has no replicas", p.number), deleteOrRepair)
+				l.found(t.path, fmt.Sprintf("partition %d has no replicas", p.number), l.assignmentRemedy(t))
 			case duplicate(p.replicas) || slices.Min(p.replicas) < 0:
-				l.found(t.path, fmt.Sprintf("partition %d has the replicas %v, which include a duplicate or an invalid broker ID", p.number, p.replicas), deleteOrRepair)
+				l.found(t.path, fmt.Sprintf("partition %d has the replicas %v, which include a duplicate or an invalid broker ID", p.number, p.replicas), l.assignmentRemedy(t))
 			}
 		}
 	}
+}
+
+// assignmentRemedy rebuilds the znode from the brokers' metadata, which is newer than any backup.
+func (l *look) assignmentRemedy(t topic) string {
+	if znode, ok := l.servedAssignment(t.name); ok {
+		return "Do not restart a broker yet, because the next controller would load this znode. Write back the assignment that the brokers report, and start a controller election. " +
+			inShell("set "+t.path+" "+znode, "delete /controller")
+	}
+	return "The brokers report no valid assignment. To keep the topic's data, write the znode with the topic ID from partition.metadata and the brokers that have each partition's directory, then delete /controller. " +
+		"Otherwise, delete the topic with kafka-topics.sh. If Kafka does not know the topic, remove its znode with deleteall in zookeeper-shell.sh."
+}
+
+// servedAssignment is the content of a topic's znode according to the brokers, if that is valid.
+func (l *look) servedAssignment(name string) (string, bool) {
+	md, _ := l.s.Snapshot.Metadata.Get()
+	znode := struct {
+		Version    int               `json:"version"`
+		ID         string            `json:"topic_id,omitempty"`
+		Partitions map[int32][]int32 `json:"partitions"`
+	}{Version: 1, Partitions: map[int32][]int32{}}
+	last := int32(-1)
+	for _, p := range md.Partitions {
+		if p.Topic != name {
+			continue
+		}
+		if len(p.Replicas) == 0 || duplicate(p.Replicas) || slices.Min(p.Replicas) < 0 {
+			return "", false
+		}
+		if p.ID() != "" {
+			znode.Version, znode.ID = 3, p.ID()
+		}
+		znode.Partitions[p.Partition], last = p.Replicas, max(last, p.Partition)
+	}
+	data, err := json.Marshal(znode)
+	return string(data), err == nil && last >= 0 && int(last) == len(znode.Partitions)-1 && legalTopic.MatchString(name)
 }
 
 func duplicate(ids []int32) bool {

@@ -1,5 +1,7 @@
 package findings
 
+import "strings"
+
 // Remedy is what to do about a finding in general. Preflight says it of each place, with
 // its names and paths.
 func Remedy(code string) string { return remedies()[code] }
@@ -7,9 +9,14 @@ func Remedy(code string) string { return remedies()[code] }
 // shell deletes the znode that is named behind it.
 const shell = "zookeeper-shell.sh CONNECT delete "
 
+// inShell is a sentence with commands for ZooKeeper's shell, in order.
+func inShell(commands ...string) string {
+	return "In zookeeper-shell.sh, run `" + strings.Join(commands, "`, then `") + "`."
+}
+
 func remedies() map[string]string {
 	const (
-		repairTopic = "Delete the topic with kafka-topics.sh, or restore the znode from a backup."
+		repairTopic = "Do not restart a broker yet. If the brokers still serve the topic, write the znode that preflight prints, and delete /controller. Otherwise, rebuild the znode from the partition directories, or delete the topic."
 		setAgain    = "Set the intended configs again with kafka-configs.sh, and delete the znode."
 		readNothing = "No action is needed for the migration."
 		spread      = "Spread the controllers so that no host and no rack has a majority of them."
@@ -24,13 +31,13 @@ func remedies() map[string]string {
 		"MIG204": "Correct kafka.bootstrap or zookeeper.connect in migrations.yaml. zookeeper.connect must match the brokers' value, including the chroot.",
 		"MIG205": "Check controller.log on every broker. One broker must be the controller before the migration starts.",
 		"MIG206": "Make sure that no controller from the earlier migration is running, then let a broker become the controller: " + shell + "/controller",
-		"MIG207": "Restart the broker that holds /controller, which recreates the znode, and find out what changed it.",
-		"MIG208": "Restore the znode from a backup, or write a block above every ID in use. A producer ID must never be assigned twice.",
+		"MIG207": "Do not restart a broker yet. Write the last controller epoch from controller.log, or a higher number, into the znode. Then delete /controller, and find out what changed the znode.",
+		"MIG208": "Write the block that preflight prints, which is above every ID in use. Do not restore the znode from a backup, because a producer ID must never be assigned twice.",
 		"MIG209": "Restore the znode before any broker restarts. After the migration, finalize any features that you still need with kafka-features.sh.",
 		"MIG210": "Check that the addresses in kafka.bootstrap are reachable, and that kafka.tls and kafka.sasl (or kafka.client_properties) match their listener.",
 		"MIG211": repairTopic,
 		"MIG212": "If the brokers use an ID for the topic, do not restart a broker: run `migrator repair`, which writes that ID back. Only if no replica has an ID, restart the broker that is the controller.",
-		"MIG213": "Compare the ID with partition.metadata in the brokers' log directories, and delete the topic that has no data under this ID.",
+		"MIG213": "Do not restart a broker yet, because no broker can become the controller while two topics have one ID. If MIG212 reports one of the topics, fix that finding. Otherwise, remove the copied znode, whose topic has no partition directory on any broker: zookeeper-shell.sh CONNECT deleteall /brokers/topics/TOPIC",
 		"MIG214": repairTopic,
 		"MIG215": "If the brokers serve the partition, do not restart the controller yet, because its successor would reset the leader epoch and the ISR. Write the state that preflight prints first.",
 		"MIG216": "Bring back the broker that holds the last in-sync replica. migrator never triggers an unclean leader election; that is your decision.",

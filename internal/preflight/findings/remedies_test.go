@@ -1,6 +1,10 @@
 package findings
 
-import "testing"
+import (
+	"testing"
+
+	"migrator/internal/kafka/facts"
+)
 
 // `migrator findings CODE` has to answer for each.
 func TestEveryFindingHasARemedyAndEveryRemedyAFinding(t *testing.T) {
@@ -14,4 +18,40 @@ func TestEveryFindingHasARemedyAndEveryRemedyAFinding(t *testing.T) {
 	for code, text := range left {
 		t.Errorf("%s is no finding: %s", code, text)
 	}
+}
+
+func TestRemedies_PrintTheZnodeToWrite(t *testing.T) {
+	const state = orders + "/partitions/0/state"
+	serving := func(znodes map[string]*string, partitions ...facts.Partition) Survey {
+		s := withZnodes(znodes)
+		s.Snapshot.Metadata = known(facts.Metadata{ClusterID: clusterID, Partitions: partitions})
+		return s
+	}
+	served := func(number int32, id string, replicas ...int32) facts.Partition {
+		return facts.Partition{Topic: "orders", TopicID: id, Partition: number, HasLeader: true, Leader: 2, LeaderEpoch: 4, Replicas: replicas, ISR: replicas}
+	}
+	cut := map[string]*string{orders: is("{")}
+	const noAssignment = "no valid assignment"
+	judgeAll(t, []seen{
+		{"a served topic", serving(cut, served(1, ordersID, 2, 1), served(0, ordersID, 1, 2)), "MIG211", Found,
+			"`set " + orders + ` {"version":3,"topic_id":"` + ordersID + `","partitions":{"0":[1,2],"1":[2,1]}}`},
+		{"before topic IDs", serving(cut, served(0, facts.NoTopicID, 1, 2)), "MIG211", Found, `{"version":1,"partitions":{"0":[1,2]}}`},
+		{"no broker knows the topic", serving(cut), "MIG211", Found, noAssignment},
+		{"the brokers lack a partition", serving(cut, served(1, ordersID, 1, 2)), "MIG211", Found, noAssignment},
+		{"the brokers have a replica twice", serving(cut, served(0, ordersID, 1, 1)), "MIG211", Found, noAssignment},
+		{"a deleted state", serving(map[string]*string{state: is("absent")}, served(0, ordersID, 2, 1)), "MIG215", Found, "`create " + state + "`, then `set " + state},
+		{"a cut state", serving(map[string]*string{state: is("{")}, served(0, ordersID, 2, 1)), "MIG215", Found, `"leader":2,"leader_epoch":5,"isr":[2,1]}`},
+		{"a deleted epoch", withZnodes(map[string]*string{"/controller_epoch": is("absent")}), "MIG207", Found, "`create /controller_epoch EPOCH`"},
+		{"an unparsable epoch", withZnodes(map[string]*string{"/controller_epoch": is("x")}), "MIG207", Found, "`set /controller_epoch EPOCH`"},
+		{"producer IDs without a time", withZnodes(map[string]*string{"/latest_producer_id_block": is("7")}), "MIG208", Found, `"block_start":"1000000000000000"`},
+	})
+}
+
+func TestRemedies_PutBrokenZnodesBeforeAnyElection(t *testing.T) {
+	s := withZnodes(map[string]*string{"/controller_epoch": is("x"), orders + "/partitions/0/state": is("{")})
+	s.LogDirs[2] = known([]LogDir{{Path: "/d2/a", Offline: true}})
+	judgeAll(t, []seen{
+		{"a restart", s, "MIG274", Found, "znodes of MIG207, MIG215 before"},
+		{"an election", s, "MIG207", Found, "znodes of MIG215 before"},
+	})
 }

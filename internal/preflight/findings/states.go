@@ -16,7 +16,8 @@ var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety,
 // checkMissingStates: where a state is missing Kafka makes one up, with every
 // replica in sync and epoch 0.
 func checkMissingStates(l *look) {
-	const unserved = "No broker serves the partition. If no replica has a directory for it, restart the broker that holds /controller; its successor creates the state. Otherwise, restore the znode from a backup."
+	const unserved = "No broker serves the partition. If no replica has a directory for it, delete its state znode if there is one. Then restart the broker that holds /controller; its successor creates the state. " +
+		"If a replica has a directory, get expert help before any restart. Do not restore the state from a backup, because an old ISR can make a stale replica the leader."
 	for _, t := range l.topics() {
 		byFault := map[string][]partition{}
 		for _, p := range t.partitions {
@@ -60,10 +61,14 @@ func (l *look) stateRemedy(t topic, p facts.Partition) string {
 	epoch, _ := l.s.Snapshot.ZKEpoch.Get()
 	isr, _ := json.Marshal(slices.DeleteFunc(slices.Clone(p.ISR), func(id int32) bool { return !slices.Contains(p.Replicas, id) })) // numbers always encode
 	state := fmt.Sprintf(`{"version":1,"controller_epoch":%d,"leader":%d,"leader_epoch":%d,"isr":%s}`, epoch.Value, p.Leader, p.LeaderEpoch+1, isr)
-	write := "In zookeeper-shell.sh, run: set " + path + " " + state + " ."
-	if _, present, _ := l.znode(path); !present {
-		write = "In zookeeper-shell.sh, create the znode and any missing parent, and run: set " + path + " " + state +
-			" . Repeat that command until the znode's dataVersion exceeds the partition's last partitionEpoch or zkVersion in the leader's state-change.log."
+	var commands []string
+	for _, znode := range []string{t.path + "/partitions", fmt.Sprintf("%s/partitions/%d", t.path, p.Partition), path} {
+		if _, present, _ := l.znode(znode); !present {
+			commands = append(commands, "create "+znode)
+		}
 	}
-	return "Do not restart the controller yet, because its successor would reset the leader epoch and the ISR. " + write + " Then restart the broker that holds /controller."
+	return "Do not restart the controller yet, because its successor would reset the leader epoch and the ISR. " + inShell(append(commands, "set "+path+" "+state)...) +
+		" If the znode was ever deleted, repeat the set command until its dataVersion exceeds the highest version that the leader has logged for the partition: " +
+		"see the ISR updates in server.log, and the partition epoch or zkVersion in state-change.log. A higher version is safe. " +
+		"When every partition has its state, restart the broker that holds /controller."
 }

@@ -163,8 +163,9 @@ func partitionIDRemedy(dir replicaDir, leaderIsSound, hasFile bool) string {
 	case !hasFile:
 		return "Keep the directory. Restart the broker, which then writes the file."
 	case leaderIsSound:
-		return "The leader has the correct ID. Stop this broker, move the directory out of the log directory, and start the broker, which replicates the partition again."
+		return "The leader has the correct ID. Stop this broker, move the directory out of the log directory, and start the broker, which replicates the partition again. Wait for a full ISR before the next broker."
 	default:
-		return "Keep the directory, because it may have the only copy of the data. On one broker at a time, stop it, delete only partition.metadata in this directory, and start it. The broker then writes the ID from ZooKeeper."
+		return "Keep the directory, because it may have the only copy of the data. On one broker at a time, stop it, delete only partition.metadata in this directory, and start it. The broker then writes the ID from ZooKeeper. " +
+			"The partition can be unavailable until the last of these brokers has restarted, so do not wait for its ISR in between."
 	}
 }

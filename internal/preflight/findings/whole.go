@@ -96,7 +96,7 @@ var noController = row{Row{Code: "MIG205", Severity: Block, Kind: gates.Safety, 
 
 // checkNoController: nobody acts, and nothing could hand the role over.
 func checkNoController(l *look) {
-	const fix = "A broker must be the controller before the migration starts: check controller.log on every broker. If the znode is stale, delete it and wait for a broker to claim it: zookeeper-shell.sh CONNECT delete /controller"
+	const fix = "A broker must be the controller before the migration starts: check controller.log on every broker. If the znode remains absent after you have fixed the error there, restart one broker. If it is stale, delete it and wait for a broker to claim it: zookeeper-shell.sh CONNECT delete /controller"
 	h, z, fault, ok := l.holder()
 	if !ok {
 		return
@@ -135,15 +135,19 @@ var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy:
 // checkNoEpoch: without /controller_epoch a KRaft controller cannot claim the role.
 func checkNoEpoch(l *look) {
 	const path = "/controller_epoch"
-	const fix = "Find out what changed the znode. Restart the broker that holds /controller; the next controller recreates it."
+	fix := func(verb string) string {
+		return "Do not restart a broker yet, because the next controller needs an epoch above the one that the brokers know. " +
+			`EPOCH is the highest number after "Epoch incremented to" in any broker's controller.log; a higher number is safe. ` +
+			inShell(verb+" "+path+" EPOCH", "delete /controller") + " If /controller does not exist, restart one broker instead of deleting it. Then find out what changed the znode."
+	}
 	z, present, ok := l.znode(path)
 	switch {
 	case !ok:
 	case !present:
-		l.found(path, "absent", fix)
+		l.found(path, "absent", fix("create"))
 	default:
 		if n, err := strconv.ParseInt(string(z.Data), 10, 32); err != nil || n < 0 {
-			l.found(path, fmt.Sprintf("%d bytes that are not a valid epoch", len(z.Data)), fix)
+			l.found(path, fmt.Sprintf("%d bytes that are not a valid epoch", len(z.Data)), fix("set"))
 		}
 	}
 }
@@ -169,7 +173,11 @@ func checkBrokenProducerIDs(l *look) {
 		}
 		fault = "broker, block_start or block_end is missing or not a number"
 	}
-	l.found(path, fault, "A producer ID must never be assigned twice. Restore the znode from a backup, or get expert help to write a block above every ID in use.")
+	// Kafka counts from 0 in blocks of 1000, so one block per millisecond since 1970 is above
+	// every ID in use, also after an earlier repair.
+	first := max(z.ModifiedMs, 1e12) * 1000
+	block := fmt.Sprintf(`{"version":1,"broker":0,"block_start":"%d","block_end":"%d"}`, first, first+999)
+	l.found(path, fault, "Do not restore the znode from a backup, because a producer ID must never be assigned twice. Write a block above every ID in use. "+inShell("set "+path+" "+block))
 }
 
 func wholeNumber(text *string) bool {
