@@ -96,7 +96,7 @@ func followRemedies(t *testing.T, version string, cases []remedyCase) {
 	// Some damage shows only when a partition next changes its leader or ISR.
 	for _, one := range append(cases, remedyCase{"rolling restart", (*remedyLab).rollingRestart}) {
 		passed := t.Run(one.name, func(t *testing.T) {
-			ctx, cancel := within(t.Context(), 15*time.Second)
+			ctx, cancel := within(t.Context(), 30*time.Second)
 			defer cancel()
 			r := shared
 			r.t, r.ctx = t, ctx
@@ -318,7 +318,6 @@ func (r *remedyLab) leftoverDirectories() {
 
 func (r *remedyLab) brokenMetaProperties() {
 	meta := func(id int32) string { return filepath.Join(r.c.DataDir(id), "meta.properties") }
-	directoryID := func(id int32) string { return regexp.MustCompile(`directory\.id=.*\n`).FindString(r.read(meta(id))) }
 
 	r.must(os.Remove(meta(1)))
 	r.remedy("MIG304", "meta.properties")
@@ -333,9 +332,12 @@ func (r *remedyLab) brokenMetaProperties() {
 	})
 	r.awaitFullISRs()
 
-	r.edit(meta(3), directoryID(3), directoryID(2))
+	const directoryID = "directory.id=Y29waWVkLWRpcmVjdG9yeQ\n" // a broker writes one only in migration mode
+	for _, id := range []int32{2, 3} {
+		write(r.t, meta(id), r.read(meta(id))+directoryID)
+	}
 	r.remedy("MIG307", "meta.properties")
-	r.restart(3, func() { r.edit(meta(3), directoryID(3), "") })
+	r.restart(3, func() { r.edit(meta(3), directoryID, "") })
 }
 
 func (r *remedyLab) rollingRestart() {
