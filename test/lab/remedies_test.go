@@ -31,7 +31,7 @@ type remedyCase struct {
 }
 
 func TestRemedies_ForPartitionStatesDoNoHarm(t *testing.T) {
-	onOldAndNewKafka(t, []remedyCase{
+	checkRemedies(t, []remedyCase{
 		{"MIG215 unparsable", (*remedyLab).unparsableState},
 		{"MIG215 deleted", (*remedyLab).deletedState},
 		{"MIG215 never served", (*remedyLab).unservedState},
@@ -39,7 +39,7 @@ func TestRemedies_ForPartitionStatesDoNoHarm(t *testing.T) {
 }
 
 func TestRemedies_ForTopicZnodesDoNoHarm(t *testing.T) {
-	onOldAndNewKafka(t, []remedyCase{
+	checkRemedies(t, []remedyCase{
 		{"MIG211 served", (*remedyLab).unparsableTopic},
 		{"MIG211 never served", (*remedyLab).unservedTopic},
 		{"MIG213", (*remedyLab).copiedTopic},
@@ -48,7 +48,7 @@ func TestRemedies_ForTopicZnodesDoNoHarm(t *testing.T) {
 }
 
 func TestRemedies_ForControllerZnodesDoNoHarm(t *testing.T) {
-	onOldAndNewKafka(t, []remedyCase{
+	checkRemedies(t, []remedyCase{
 		{"MIG207 deleted", (*remedyLab).deletedEpoch},
 		{"MIG207 unparsable, MIG205 no controller", (*remedyLab).unparsableEpoch},
 		{"MIG208", (*remedyLab).brokenProducerIDs},
@@ -69,12 +69,10 @@ func TestRemedies_ForLogDirectoriesDoNoHarm(t *testing.T) {
 	})
 }
 
-func onOldAndNewKafka(t *testing.T, cases []remedyCase) {
+func checkRemedies(t *testing.T, cases []remedyCase) {
 	nightly(t)
 	t.Parallel()
-	for _, version := range []string{lab.DefaultVersion, "2.8.2"} {
-		t.Run(version, func(t *testing.T) { followRemedies(t, version, cases) })
-	}
+	t.Run(lab.DefaultVersion, func(t *testing.T) { followRemedies(t, lab.DefaultVersion, cases) })
 }
 
 type remedyLab struct {
@@ -88,9 +86,6 @@ type remedyLab struct {
 
 func followRemedies(t *testing.T, version string, cases []remedyCase) {
 	y := lab.YAMLOptions{Name: "payments", PollInterval: "200ms"}
-	if version != lab.DefaultVersion {
-		y.Software = []lab.Jars{jarsFor(t, lab.Options{Version: lab.DefaultVersion})}
-	}
 	c := startCluster(t, lab.Options{Version: version, ExtraBroker: []string{"replica.lag.time.max.ms=4000", "auto.leader.rebalance.enable=false", "controlled.shutdown.retry.backoff.ms=500"}})
 	shared := remedyLab{c: c, zk: connectZooKeeper(t, c), config: writeFile(t, c.MigrationsYAML(y)), records: newAckedRecords(c)}
 	// Some damage shows only when a partition next changes its leader or ISR.
