@@ -314,6 +314,7 @@ func (r *remedyLab) leftoverDirectories() {
 func (r *remedyLab) brokenMetaProperties() {
 	meta := func(id int32) string { return filepath.Join(r.c.DataDir(id), "meta.properties") }
 
+	r.createOn("kept", 1, 2, 3)
 	r.must(os.Remove(meta(1)))
 	r.remedy("MIG304", "meta.properties")
 	r.restart(1, nil)
