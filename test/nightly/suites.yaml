@@ -97,6 +97,11 @@ suites:
       - TestOldCluster_TheTableOfChangesMatchesTheJARs
       - TestOldCluster_28KeepsItsAddressesAndTopicIDs
       - TestRestart_ANewAddressHoldsTheRollAfterOneBroker
+      - TestZooKeeperUpgrade_From34AsTheManualDescribes
+      - TestRemedies_ForPartitionStatesDoNoHarm
+      - TestRemedies_ForTopicZnodesDoNoHarm
+      - TestRemedies_ForControllerZnodesDoNoHarm
+      - TestRemedies_ForLogDirectoriesDoNoHarm
 
   - name: quorum
     covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
