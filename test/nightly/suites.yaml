@@ -98,6 +98,11 @@ suites:
       - TestOldCluster_28KeepsItsAddressesAndTopicIDs
       - TestRestart_ANewAddressHoldsTheRollAfterOneBroker
       - TestZooKeeperUpgrade_From34AsTheManualDescribes
+
+  - name: remedies
+    covers: [internal/preflight/findings]
+    package: test/lab
+    tests:
       - TestRemedies_ForPartitionStatesDoNoHarm
       - TestRemedies_ForTopicZnodesDoNoHarm
       - TestRemedies_ForControllerZnodesDoNoHarm
@@ -172,13 +177,18 @@ suites:
       - TestSecuredClustersThereAndBack
       - TestTLSBetweenAllWithDeniedClients
 
-  - name: sasl
-    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/..., internal/kafka/jaas, internal/remote/startcheck]
+  - name: logins
+    covers: [internal/remote/connect/..., internal/config/..., internal/configgen, internal/kafka/jaas, internal/remote/startcheck]
     package: test/lab
     tests:
       - TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad
       - TestClientCorpus_ConnectsWhereverJavaDoes
       - TestCustomAuthorizer_ChangesItsClassWithTheMode
+
+  - name: sasl
+    covers: [internal/remote/connect/..., internal/zkread/zkconnect, internal/config/secrets, internal/remote/startcheck]
+    package: test/lab
+    tests:
       - TestKerberos_ForwardRevertAndFinalizeThroughAKDCOutage
       - TestOAuth_ForwardRevertAndFinalize
 
