@@ -50,7 +50,7 @@ import org.apache.zookeeper.ZooKeeper;
  */
 public final class Logins {
     private static final int AT_ONCE = 32;
-    private static final long LIMIT_MS = 20000;
+    private static final long LIMIT_MS = 60000; // on a busy host, this JVM itself is slow
     /** No topic can have this name, so a broker that authorizes the request has nothing to return. */
     private static final byte[] NO_TOPIC = "migrator login check".getBytes(StandardCharsets.US_ASCII);
     private static final List<String> REJECTED = new ArrayList<>();
