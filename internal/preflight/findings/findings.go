@@ -119,7 +119,7 @@ func Judge(s Survey, phase *cluster.Phase) []Finding {
 		found.Waived = s.waiver(found)
 		out = append(out, found)
 	}
-	return repairFirst(znodesFirst(behindRoot(explained(out))))
+	return znodesFirst(behindRoot(explained(out)))
 }
 
 // copied says whether /migration tells that the copy is done. Unknown is not

@@ -3,40 +3,26 @@ package findings
 import "slices"
 
 // electing are the findings whose remedy restarts a broker or deletes /controller.
-var electing = []string{"MIG205", "MIG206", "MIG207", "MIG211", "MIG214", "MIG215", "MIG271", "MIG272", "MIG273", "MIG274", "MIG276", "MIG277", "MIG281", "MIG282", "MIG304", "MIG305", "MIG306", "MIG307",
+var electing = []string{"MIG205", "MIG206", "MIG207", "MIG211", lostTopicID, "MIG214", "MIG215", "MIG271", "MIG272", "MIG273", "MIG274", "MIG276", "MIG277", "MIG281", "MIG282", "MIG304", "MIG305", "MIG306", "MIG307",
 	"MIG321", "MIG323", "MIG324", "MIG327", "MIG328", "MIG342", "MIG355", "MIG358", "MIG362", "MIG380", "MIG385", "MIG448", "MIG455"}
-
-// repairFirst keeps a remedy from causing the controller election that turns a lost topic ID into an outage.
-func repairFirst(list []Finding) []Finding {
-	if !slices.ContainsFunc(list, func(f Finding) bool { return len(f.LostTopicIDs) > 0 }) {
-		return list
-	}
-	for _, f := range list {
-		if slices.Contains(electing, f.Code) {
-			for i := range f.Items {
-				f.Items[i].Fix = "Fix " + lostTopicID + " before you restart any broker. " + f.Items[i].Fix
-			}
-		}
-	}
-	return list
-}
 
 // breakElections are the findings whose znodes the next ZooKeeper-mode controller would fail on or overwrite.
 var breakElections = []string{"MIG207", "MIG211", "MIG213", "MIG214", "MIG215"}
 
-// znodesFirst keeps one finding's remedy from causing an election while such a znode is still broken.
+func breaksElection(f Finding) bool {
+	return len(f.LostTopicIDs) > 0 || len(f.Items) > 0 && slices.Contains(breakElections, f.Code)
+}
+
+// znodesFirst keeps one finding's remedy from causing an election while another's znode is still broken.
 func znodesFirst(list []Finding) []Finding {
 	for _, f := range list {
-		if !slices.Contains(electing, f.Code) {
-			continue
-		}
 		var first []string
 		for _, other := range list {
-			if other.Code != f.Code && len(other.Items) > 0 && slices.Contains(breakElections, other.Code) {
+			if other.Code != f.Code && breaksElection(other) {
 				first = append(first, other.Code)
 			}
 		}
-		if len(first) == 0 {
+		if len(first) == 0 || !slices.Contains(electing, f.Code) {
 			continue
 		}
 		for i := range f.Items {

@@ -19,6 +19,10 @@ var topicsWithoutID = row{Row{Code: lostTopicID, Severity: Block, Kind: gates.Sa
 
 func checkTopicsWithoutID(l *look) {
 	assigned, ids := l.assignsTopicIDs(), l.topicIDs()
+	first := ""
+	if slices.ContainsFunc(l.topics(), func(t topic) bool { _, lost := ids[t.name].Lost(); return lost && t.fault == "" }) {
+		first = "Repair the lost topic IDs first. " // the restart that assigns one ID would replace them
+	}
 	for _, t := range l.topics() {
 		all := ids[t.name]
 		raw, err := base64.RawURLEncoding.DecodeString(t.id)
@@ -34,9 +38,9 @@ func checkTopicsWithoutID(l *look) {
 		case !t.hasID && assigned:
 		case t.id == "" && !l.sawAllFolders():
 			l.found(t.path, "no topic_id, and not every replica could be inspected",
-				"Check that no replica of the topic has a partition.metadata file. Only then restart the broker that is the controller; its successor assigns an ID.")
+				first+"Check that no replica of the topic has a partition.metadata file. Only then restart the broker that is the controller; its successor assigns an ID.")
 		case t.id == "":
-			l.found(t.path, "no topic_id, and no replica has one", "Restart the broker that is the controller. With inter.broker.protocol.version 2.8 or newer, its successor assigns an ID.")
+			l.found(t.path, "no topic_id, and no replica has one", first+"Restart the broker that is the controller. With inter.broker.protocol.version 2.8 or newer, its successor assigns an ID.")
 		case err != nil || len(raw) != 16:
 			l.found(t.path, "topic_id "+t.id+" is not a valid ID", deleteOrRepair)
 		case t.id == facts.NoTopicID:

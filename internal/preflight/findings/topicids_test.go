@@ -38,12 +38,19 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 	old := func(onDisk ...string) Survey {
 		return withTopicIDs(travelling(config.Documented, func(s *Survey) { s.Migration.Kafka.Version = "2.8.2" }), "", "", onDisk...)
 	}
+	beside := func(s Survey, znodes map[string]*string) Survey {
+		znodes[orders] = is(`{"version":2,"partitions":{"0":[1,2,3],"1":[2,3,1]}}`)
+		s.Tree = withZnodes(znodes).Tree
+		return s
+	}
 	judgeAll(t, []seen{
 		{"lost", current("", ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
 		{"lost, and only the disks know", old(ordersID, "", ordersID), "MIG212", Found, "migrator repair"},
 		{"never had one", old("", "", ""), "MIG212", Clear, ""},
 		{"never had one on 3.9", current("", "", "", "", ""), "MIG212", Found, "no replica has one"},
 		{"a replica is out of reach", func() Survey { s := current("", "", "", "", ""); s.Machines[3] = Machine{}; return s }(), "MIG212", Found, "Only then restart"},
+		{"another topic has lost its ID", beside(current("", ordersID, ordersID, ordersID, ordersID), withTopic("legacy", `{"version":1,"partitions":{"0":[1,2]}}`)), "MIG212", Found, "Repair the lost topic IDs first"},
+		{"the next controller would fail", beside(current("", "", "", "", ""), map[string]*string{"/controller_epoch": is("x")}), "MIG212", Found, "znodes of MIG207 before"},
 		{"replicas disagree", current("", ordersID, ordersID, otherID, ordersID), "MIG212", Found, "different IDs"},
 		{"an old znode was restored", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
 		{"which is one fault", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG358", Clear, ""},
@@ -62,7 +69,7 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 func TestRemedies_PutTheRepairBeforeAnyRestart(t *testing.T) {
 	restarts := regexp.MustCompile(`(?i)restart (the|that) (broker|node)|rolling restart[,.]? (before|run)|stop the (broker|node)|delete /controller`)
 	for code, text := range remedies() {
-		if restarts.MatchString(text) && code != lostTopicID && !slices.Contains(electing, code) && !slices.Contains([]string{"MIG390"}, code) {
+		if restarts.MatchString(text) && !slices.Contains(electing, code) && !slices.Contains([]string{"MIG390"}, code) {
 			t.Errorf("%s is not listed in electing: %s", code, text)
 		}
 	}
@@ -70,7 +77,7 @@ func TestRemedies_PutTheRepairBeforeAnyRestart(t *testing.T) {
 	s.LogDirs[2] = known([]LogDir{{Path: "/d2/a", Offline: true}})
 	phase := cluster.Initial
 	all := Judge(s, &phase)
-	if fix := judged(t, s, "MIG274").Items[0].Fix; !strings.HasPrefix(fix, "Fix MIG212") || len(Summary(all).LostTopicIDs) != 1 {
+	if fix := judged(t, s, "MIG274").Items[0].Fix; !strings.HasPrefix(fix, "Correct the znodes of MIG212 before") || len(Summary(all).LostTopicIDs) != 1 {
 		t.Errorf("%s; %+v", fix, Summary(all).LostTopicIDs)
 	}
 }
