@@ -34,11 +34,14 @@ func checkTlsLimits(l *look) {
 				here = first.value(key)
 			}
 			for _, f := range l.brokerFiles() {
-				there, said := setting(f.node, prefix+key)
-				if !said {
-					there = f.onListener(q.Name, key)
+				values := settingInEachMode(f.node, prefix+key)
+				if len(values) == 0 {
+					values = []string{f.onListener(q.Name, key)}
 				}
-				if here != "" && there != "" && !common(here, there) {
+				for _, there := range values {
+					if here == "" || there == "" || common(here, there) {
+						continue
+					}
 					l.found(n.Name()+" settings in migrations.yaml", fmt.Sprintf("%s is %s here, but %s on %s", key, here, there, f.node.Name()),
 						"Configure a common value on both sides, because the brokers connect to this listener.")
 				}
