@@ -114,35 +114,43 @@ func Rerendered(s record.State, m config.Migration, snap facts.Snapshot, content
 			if !ok || !known || file.Exists != (a.Before != "") || file.Exists && file.SHA256 != a.Before {
 				continue
 			}
-			if row, _ := catalog.Named(s.Run.Plan.Of); row.Journey {
+			row, _ := catalog.Named(s.Run.Plan.Of)
+			render := func(b *Builder) (string, error) {
 				_, after, _, err := b.Edited(n, editOf(row, step))
-				if err == nil && after != a.After {
-					_, after, _, err = b.AsEarlier().Edited(n, editOf(row, step))
-				}
-				if err != nil || after != a.After {
-					out = append(out, fmt.Sprintf("%s: %s of node %d would now get content that differs from the approved plan", step.ID, a.Path, n.ID))
-				}
-				continue
+				return after, err
 			}
-			dynamic, err := writtenAs(step, a, contents)
-			if err != nil {
-				continue // nor could it be written
-			}
-			now, err := b.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
-			for _, earlier := range []*Builder{b.withholdingNothing(), b.AsEarlier()} {
-				if err == nil && now.After != a.After {
-					now, err = earlier.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
+			if !row.Journey {
+				dynamic, err := writtenAs(step, a, contents)
+				if err != nil {
+					continue // nor could it be written
+				}
+				render = func(b *Builder) (string, error) {
+					now, err := b.RenderWith(n, step.Mode, a.Before, file.Content, dynamic)
+					return now.After, err
 				}
 			}
-			switch {
+			switch same, err := b.anyReleaseRenders(a.After, render); {
 			case err != nil:
 				out = append(out, fmt.Sprintf("%s: %v", step.ID, err))
-			case now.After != a.After:
+			case !same:
 				out = append(out, fmt.Sprintf("%s: %s of node %d would now get content that differs from the approved plan", step.ID, a.Path, n.ID))
 			}
 		}
 	}
 	return out, true
+}
+
+// anyReleaseRenders reports whether this release or an earlier one renders the content with this hash.
+func (b *Builder) anyReleaseRenders(hash string, render func(*Builder) (string, error)) (bool, error) {
+	if now, err := render(b); err != nil || now == hash {
+		return err == nil, err
+	}
+	for _, earlier := range []*Builder{b.withholdingNothing(), b.AsEarlier()} {
+		if then, err := render(earlier); err == nil && then == hash {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // asKnown: every file can be read and has the content we know of, if any, and
