@@ -29,9 +29,6 @@ func (m Module) Option(name string) string {
 	return ""
 }
 
-// Is reports whether an option is true.
-func (m Module) Is(name string) bool { return strings.EqualFold(m.Option(name), "true") }
-
 // Identity is as whom the module logs in; empty if it does not say.
 func (m Module) Identity() string {
 	for _, name := range []string{"principal", "username", "clientId", "oauth.client.id"} {

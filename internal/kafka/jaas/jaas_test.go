@@ -11,6 +11,8 @@ func TestParse_ReadsValuesAsJavaDoes(t *testing.T) {
 		`a.B REQUIRED password = 'single' ;`:                           "single",
 		`a.B required password="q\"b\\t\tn\101";`:                      "q\"b\\t\tnA",
 		`a.B required /* password="old" */ password=bare; // "open`:    "bare",
+		`a.B required password=bare/* old; */;`:                        "bare",
+		`a.B required password=https://host/a;`:                        "https://host/a",
 		`a.B required password="first" password="last";`:               "last",
 		`a.B required password=${file:/etc/secrets.properties:kafka};`: "${file:/etc/secrets.properties:kafka}",
 	} {

@@ -17,10 +17,16 @@ type token struct {
 // provider's placeholder is part of a word, because Kafka replaces it before it parses the text.
 var lexeme = regexp.MustCompile(`^(?:\s+|//[^\n]*|/\*(?s:.*?)\*/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[{};=]|(?:\$\{[^}]*\}|[^\s{};="'])+)`)
 
+// wordBeforeComment has only the characters of Java's words, so that a bare URL or path stays whole.
+var wordBeforeComment = regexp.MustCompile(`^([\w$.*-]+)/[/*]`)
+
 func newParser(text string) (*parser, error) {
 	p, line := &parser{}, 1
 	for text != "" {
 		next := lexeme.FindString(text)
+		if m := wordBeforeComment.FindStringSubmatch(next); m != nil {
+			next = m[1]
+		}
 		switch {
 		case next == "":
 			return nil, errors.New("a quote is not closed on line " + strconv.Itoa(line))
