@@ -133,19 +133,24 @@ func first(events []noderead.Event, kinds ...noderead.Kind) (line string, seen b
 func cleanFile(ctx context.Context, n config.Node, node remote.Node) (bool, error) {
 	limited, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
-	content, err := node.ReadFile(limited, n.Properties)
+	dirs, err := partitionDirs(limited, n, node)
 	if err != nil {
 		return false, err
-	}
-	dirs, err := configgen.PartitionDirs(content)
-	if err != nil {
-		return false, err
-	}
-	if len(n.LogDirs) > 0 {
-		dirs = n.LogDirs[:min(len(dirs), len(n.LogDirs))]
 	}
 	clean, _, err := noderead.CleanShutdown(limited, node, dirs)
 	return clean, err
+}
+
+func partitionDirs(ctx context.Context, n config.Node, node remote.Node) ([]string, error) {
+	content, err := node.ReadFile(ctx, n.Properties)
+	if err != nil {
+		return nil, err
+	}
+	dirs, err := configgen.PartitionDirs(content)
+	if err == nil && len(n.LogDirs) > 0 {
+		dirs = n.LogDirs[:min(len(dirs), len(n.LogDirs))]
+	}
+	return dirs, err
 }
 
 // endsUnheard says that the node may be a controller of 4.x. Its logging shuts down beside

@@ -20,6 +20,10 @@ func lingeringPID(ctx context.Context, n config.Node, node remote.Node) (string,
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	pid, err := noderead.KafkaPID(ctx, node, nil, n.StartedWith())
+	if err == nil && pid == "" { // hidepid may hide the process, but not its locks
+		dirs, _ := partitionDirs(ctx, n, node) // a new controller has no file yet
+		pid, err = noderead.LockHolder(ctx, node, dirs)
+	}
 	if err != nil {
 		return "", fmt.Errorf("list the processes of %s: %w", label(n), err)
 	}

@@ -24,7 +24,28 @@ done 2>/dev/null; true`
 // KafkaPID is the ID of the process that runs Kafka with a properties file; empty if none is
 // visible. inside precedes the command if the process is in a container.
 func KafkaPID(ctx context.Context, node remote.Node, inside []string, file string) (string, error) {
-	res, err := node.Run(ctx, slices.Concat(inside, []string{"sh", "-c", findKafka, "sh", file}))
+	return firstPID(ctx, node, slices.Concat(inside, []string{"sh", "-c", findKafka, "sh", file}))
+}
+
+// findLockHolder prints the ID of each process that has locked .lock in one of its arguments.
+// /proc/locks names a file by the major and minor number of its device, and by its inode.
+const findLockHolder = `for dir; do
+  device=$(stat -L -c %d "$dir/.lock") && inode=$(stat -L -c %i "$dir/.lock") || continue
+  file=$(printf '%02x:%02x:%s' $((device >> 8 & 4095)) $((device & 255 | device >> 12 & 1048320)) "$inode")
+  sed -n "s/^[0-9]*: *POSIX .* WRITE *\([1-9][0-9]*\) $file .*/\1/p" /proc/locks
+done 2>/dev/null; true`
+
+// LockHolder is the ID of a process that has locked one of these log directories, as Kafka does
+// until it has flushed its logs; empty if none has.
+func LockHolder(ctx context.Context, node remote.Node, dirs []string) (string, error) {
+	if len(dirs) == 0 {
+		return "", nil
+	}
+	return firstPID(ctx, node, append([]string{"sh", "-c", findLockHolder, "sh"}, dirs...))
+}
+
+func firstPID(ctx context.Context, node remote.Node, argv []string) (string, error) {
+	res, err := node.Run(ctx, argv)
 	if err != nil {
 		return "", err
 	}
