@@ -170,3 +170,33 @@ func TestOldCluster_28KeepsItsAddressesAndTopicIDs(t *testing.T) {
 	}
 	tr.lostNoRecord()
 }
+
+// releaseWithoutTranslation kept the configs that Kafka 3.0 removed, and recorded no broker's endpoints.
+const releaseWithoutTranslation = "06859616"
+
+func TestOldCluster_APlanOfAnEarlierReleaseContinues(t *testing.T) {
+	nightly(t)
+	t.Parallel()
+	earlier := built(t, releaseWithoutTranslation)
+	y := toKafka4(t, quick(), config.Documented)
+	y.Software = y.Software[:1]
+	// listeners takes precedence over port, so the approved files are still right.
+	c := startCluster(t, lab.Options{Version: "2.8.2", ExtraBroker: []string{"port={port}"}})
+	tr := traveller{writer: startWriter(t, c), operator: servedBy(t, earlier, c, y.Name, c.MigrationsYAML(y))}
+	starts := tr.starts(c.BrokerIDs())
+	digest := tr.drive(5*time.Minute, func(s status.Status) bool {
+		return s.Step != nil && s.Plan.Name == catalog.Software && s.Step.Kind == plan.Roll && s.Step.StoppedNode()
+	}).Plan.Digest
+
+	tr.kill()
+	tr.release = ""
+	tr.start()
+	tr.drive(5*time.Minute, func(s status.Status) bool {
+		if s.Plan != nil && s.Plan.Name == catalog.Software && s.Plan.Digest != digest {
+			t.Fatalf("the approved plan was replaced: %s", s.Headline)
+		}
+		return s.RunStatus == status.NeedsApproval && s.Plan.Name != catalog.Software
+	})
+	tr.startedSince(starts, 1)
+	tr.lostNoRecord()
+}

@@ -96,6 +96,7 @@ suites:
     tests:
       - TestOldCluster_TheTableOfChangesMatchesTheJARs
       - TestOldCluster_28KeepsItsAddressesAndTopicIDs
+      - TestOldCluster_APlanOfAnEarlierReleaseContinues
       - TestRestart_ANewAddressHoldsTheRollAfterOneBroker
       - TestZooKeeperUpgrade_From34AsTheManualDescribes
 
