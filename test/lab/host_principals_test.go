@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -36,7 +37,8 @@ func withHostPrincipals(t *testing.T) (kind secured, kdc *kdctest.KDC, jaasFile 
 	write(t, filepath.Join(kdc.Dir, "hosts"), hosts)
 	local := keytabLogin("kafka/localhost", filepath.Join(kdc.Dir, "node.keytab"))
 	jaasFile = filepath.Join(kdc.Dir, "node.jaas")
-	write(t, jaasFile, "Client { "+local+" };\ncontroller.KafkaServer { "+local+" };\n")
+	client := keytabLogin("kafka/client.example.com", kdc.Add("kafka/client.example.com", "client.keytab", time.Hour))
+	write(t, jaasFile, "Client { "+client+" };\ncontroller.KafkaServer { "+local+" };\n")
 
 	o := &kind.options
 	o.MorePorts, o.JVM = 1, append(o.JVM, "-Djdk.net.hosts.file="+filepath.Join(kdc.Dir, "hosts"))
@@ -93,14 +95,40 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 		}
 	}
 
+
+	// A check that cannot run in between must not make the service forget the rejection.
+	rejections := kdc.Rejections(principal)
+	controller := strconv.Itoa(int(c.ControllerIDs()[0]))
+	if err := c.Pause(t.Context(), controller); err != nil {
+		t.Fatal(err)
+	}
+	op.showsGate(gates.ControllerLogins, "unknown", "unreachable")
+	if err := c.Resume(t.Context(), controller); err != nil {
+		t.Fatal(err)
+	}
+	op.loginsFail(principal, keytab)
+	if now := kdc.Rejections(principal); rejections == 0 || now != rejections {
+		t.Errorf("the KDC had rejected %d logins, and now has rejected %d", rejections, now)
+	}
+
 	changeACLs(op, admin.DeleteACLs, right)
 	if err := os.Rename(current, keytab); err != nil {
 		t.Fatal(err)
 	}
 	op.loginsFail("ClusterAction")
 	op.preflightBlocks("MIG325", "MIG457")
-	op.startedSince(starts, 0)
 	changeACLs(op, admin.CreateACLs, right)
+
+	// The running nodes keep their tickets, so only a new login to ZooKeeper fails.
+	forZooKeeper := filepath.Join(kdc.Dir, "client.keytab")
+	if err := os.Rename(forZooKeeper, forZooKeeper+".away"); err != nil {
+		t.Fatal(err)
+	}
+	op.loginsFail("cannot use ZooKeeper", forZooKeeper, "does not exist")
+	if err := os.Rename(forZooKeeper+".away", forZooKeeper); err != nil {
+		t.Fatal(err)
+	}
+	op.startedSince(starts, 0)
 
 	for _, stage := range []struct {
 		until   func(status.Status) bool

@@ -28,20 +28,20 @@ func (o *Observer) checkLogins(ctx context.Context, s *facts.Snapshot, want Want
 		o.logins = nil // the next controllers may have other files
 		return
 	}
-	if o.logins == nil {
-		o.logins = new(loginChecks)
-	}
 	now := o.deps.Now()
+	if o.logins == nil {
+		o.logins = &loginChecks{lastGood: now}
+	}
 	s.Logins = o.logins.answer(loginsSource, now)
 	seen, every := *s, loginsEvery
-	checks, _ := s.Logins.Get()
+	checks, known := s.Logins.Get()
 	failing := slices.ContainsFunc(slices.Collect(maps.Values(checks)), func(c facts.LoginCheck) bool { return len(c.Faults) > 0 || c.NotRun != "" })
 	if failing {
 		every = min(max(loginsSoon, now.Sub(o.logins.lastGood)/4), loginsEvery)
-	} else {
+	} else if known {
 		o.logins.lastGood = now
 	}
 	o.logins.refresh(ctx, o, loginsSource, every, startcheck.LoginsLimit, func(ctx context.Context) (map[int32]facts.LoginCheck, error) {
-		return startcheck.ControllerLogins(ctx, o.m, seen)
+		return o.checker.Check(ctx, o.m, seen)
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"migrator/internal/config"
 	"migrator/internal/kafka/canary"
 	"migrator/internal/kafka/facts"
+	"migrator/internal/remote/startcheck"
 )
 
 // Limits of one reader. A round never waits longer than readLimit for a read, or
@@ -107,6 +108,7 @@ type Observer struct {
 	own        kept[facts.Own]
 	catchUp    *kept[facts.CatchUp]        // nil while no replica is behind; belongs to the round whose turn it is
 	logins     *loginChecks                // nil unless wanted; belongs to the round whose turn it is
+	checker    startcheck.LoginChecker     // outlives logins, so that it remembers the rejected keytabs
 	oldClients atomic.Pointer[clientWatch] // nil unless wanted
 	logs       map[int32]*nodeLog          // one for each node of the inventory
 	streams    streams                     // those whose log commands run

@@ -35,6 +35,4 @@ type LoginCheck struct {
 	Tried  bool     // false if nothing on these connections is authenticated or authorized
 	Faults []string // each says what is wrong, without secrets
 	NotRun string   // why the answer is unknown
-	// Rejected are the keytabs that the KDC has rejected, each with its modification time.
-	Rejected []string
 }

@@ -68,7 +68,7 @@ func logins(ctx context.Context, m config.Migration, snap facts.Snapshot) (none 
 	begun := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, startcheck.LoginsLimit)
 	defer cancel()
-	checks, err := startcheck.ControllerLogins(ctx, m, snap)
+	checks, err := new(startcheck.LoginChecker).Check(ctx, m, snap)
 	if err != nil {
 		return facts.Unknown[map[int32]facts.LoginCheck](sanitize.Cause(err.Error()), "login check", begun)
 	}

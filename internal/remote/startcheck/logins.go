@@ -53,11 +53,31 @@ limit=$(command -v timeout) && set -- "$limit" 220 "$@"
   exec "$@" 2>&1
 )`
 
-// ControllerLogins has each running controller's own Java log in to ZooKeeper and to the
-// registered brokers. An error means that the facts do not allow the check yet. A keytab that
-// snap.Logins shows as rejected is not tried again until it changes, which could lock its account.
-func ControllerLogins(ctx context.Context, m config.Migration, snap facts.Snapshot) (map[int32]facts.LoginCheck, error) {
-	earlier, _ := snap.Logins.Get()
+// LoginChecker does not try a keytab again that the KDC has rejected, until the file changes,
+// because repeated failures could lock its account. The zero value is ready for use.
+type LoginChecker struct {
+	mu       sync.Mutex
+	rejected map[int32][]string // by controller; each name includes the file's modification time
+}
+
+func (c *LoginChecker) rejectedOn(id int32) []string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clone(c.rejected[id])
+}
+
+func (c *LoginChecker) remember(id int32, keytabs []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.rejected == nil {
+		c.rejected = map[int32][]string{}
+	}
+	c.rejected[id] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.rejected[id], keytabs))))
+}
+
+// Check has each running controller's own Java log in to ZooKeeper and to the registered
+// brokers. An error means that the facts do not allow the check yet.
+func (c *LoginChecker) Check(ctx context.Context, m config.Migration, snap facts.Snapshot) (map[int32]facts.LoginCheck, error) {
 	brokers, ok := snap.Registered.Get()
 	if !ok {
 		return nil, fmt.Errorf("/brokers/ids: %s", snap.Registered.Cause())
@@ -86,7 +106,7 @@ func ControllerLogins(ctx context.Context, m config.Migration, snap facts.Snapsh
 		results[i].NotRun = "the check was interrupted"
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			results[i] = checkLogins(ctx, n, brokers, earlier[n.ID].Rejected)
+			results[i] = c.checkController(ctx, n, brokers)
 		})
 	}
 	wg.Wait()
@@ -105,16 +125,18 @@ func secured(m config.Migration, file []byte) bool {
 		enabled("zookeeper.set.acl") || enabled("zookeeper.ssl.client.enable") || zk.SASL != nil || zk.TLS != nil || zk.Digest != nil
 }
 
-func checkLogins(ctx context.Context, n config.Node, brokers []facts.Registration, rejected []string) facts.LoginCheck {
+func (c *LoginChecker) checkController(ctx context.Context, n config.Node, brokers []facts.Registration) facts.LoginCheck {
 	input := loginsClass + "\n"
 	for _, b := range brokers {
 		input += fmt.Sprintf("%d\t%s,\n", b.ID, strings.Join(strings.Fields(b.Endpoints), ""))
 	}
-	answer, err := runAsController(ctx, n, input, rejected)
+	answer, err := runAsController(ctx, n, input, c.rejectedOn(n.ID))
 	if err != nil {
-		return facts.LoginCheck{NotRun: sanitize.Cause(err.Error()), Rejected: rejected}
+		return facts.LoginCheck{NotRun: sanitize.Cause(err.Error())}
 	}
-	return interpretLogins(answer)
+	check, rejected := interpretLogins(answer)
+	c.remember(n.ID, rejected)
+	return check
 }
 
 func runAsController(ctx context.Context, n config.Node, input string, rejected []string) (string, error) {
@@ -144,7 +166,7 @@ func runAsController(ctx context.Context, n config.Node, input string, rejected 
 }
 
 // interpretLogins names each reason once, with its brokers.
-func interpretLogins(answer string) facts.LoginCheck {
+func interpretLogins(answer string) (out facts.LoginCheck, rejected []string) {
 	out, ended := facts.LoginCheck{Tried: true}, false
 	var reasons []string
 	brokers := map[string][]int32{}
@@ -155,7 +177,7 @@ func interpretLogins(answer string) facts.LoginCheck {
 		case fields[0] == "end":
 			ended = true
 		case fields[0] == "rejected" && len(fields) == 2:
-			out.Rejected = append(out.Rejected, fields[1])
+			rejected = append(rejected, fields[1])
 		case fields[0] == "stale":
 			out.Faults = append(out.Faults, "was started before its JAAS file "+reason+" was changed, and still uses the earlier content: restart it")
 		case fields[0] != "fault" || len(fields) != 3:
@@ -175,7 +197,7 @@ func interpretLogins(answer string) facts.LoginCheck {
 		out.Faults = append(out.Faults, fmt.Sprintf("cannot use %s %s: %s", humanize.Plural(len(ids), "broker", "brokers"), humanize.Numbers(ids), reason))
 	}
 	if !ended && len(out.Faults) == 0 {
-		return facts.LoginCheck{NotRun: printed(answer)}
+		return facts.LoginCheck{NotRun: printed(answer)}, rejected
 	}
-	return out
+	return out, rejected
 }

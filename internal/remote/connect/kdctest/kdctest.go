@@ -2,6 +2,7 @@
 package kdctest
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -39,6 +40,8 @@ default_realm = %[1]s
 dns_lookup_kdc = false
 udp_preference_limit = 1
 allow_rc4 = true
+[logging]
+kdc = FILE:%[3]s/kdc.log
 [kdcdefaults]
 kdc_listen = %[2]s
 kdc_tcp_listen = %[2]s
@@ -104,6 +107,16 @@ func (k *KDC) Add(principal, keytab string, lifetime time.Duration) string {
 	k.Admin("addprinc", "-randkey", "+requires_preauth", "-maxlife", fmt.Sprintf("%.0f seconds", lifetime.Seconds()), principal)
 	k.Admin("ktadd", "-k", path, principal)
 	return path
+}
+
+// Rejections counts the logins of a principal that had a wrong key.
+func (k *KDC) Rejections(principal string) int {
+	k.t.Helper()
+	log, err := os.ReadFile(filepath.Join(k.Dir, "kdc.log"))
+	if err != nil {
+		k.t.Fatal(err)
+	}
+	return bytes.Count(log, []byte("PREAUTH_FAILED: "+principal+"@"))
 }
 
 // Resume starts a stopped KDC, with additional environment variables.
