@@ -180,6 +180,7 @@ func (c *checker) kerberos(at string, raw *rawSASL, service string) *Kerberos {
 	if v, ok := c.scalar(at+".krb5_conf", raw.Krb5Conf); ok {
 		out.Conf = c.here(at+".krb5_conf", v)
 	}
+	c.warnOfIgnoredKrb5(at+".krb5_conf", out.Conf)
 	out.KDCs, _ = c.list(at+".kdc", raw.KDC.listed(), "[kdc1.example.com, kdc2.example.com:88]")
 	return out
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	krbclient "github.com/jcmturner/gokrb5/v8/client"
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 	"github.com/twmb/franz-go/pkg/sasl"
 	"github.com/twmb/franz-go/pkg/sasl/kerberos"
 
@@ -127,7 +128,11 @@ func (id *identity) begin(ctx context.Context, k *config.Kerberos, host string) 
 			return nil, nil, err
 		}
 	}
-	return kerberos.Auth{Client: id.client, Service: k.Service}.AsMechanism().Authenticate(ctx, name)
+	session, token, err = kerberos.Auth{Client: id.client, Service: k.Service}.AsMechanism().Authenticate(ctx, name)
+	if _, key, _ := id.client.GetCachedTicket(k.Service + "/" + name); key.KeyType == etypeID.RC4_HMAC {
+		session = rc4Session{key.KeyValue}
+	}
+	return session, token, err
 }
 
 // fetch gets a service ticket. Java's clients use a server's canonical name, so the address
@@ -140,7 +145,7 @@ func (id *identity) fetch(ctx context.Context, k *config.Kerberos, host string) 
 	}
 	name = cmp.Or(id.hosts[host], host)
 	err = id.getTicket(k, name)
-	if isUnknownService(err) && k.Host == "" {
+	if isUnknownService(err) && k.Host == "" && allowsCanonicalName(k, host) {
 		if canonical := canonicalName(ctx, host); canonical != name {
 			name = canonical
 			err = id.getTicket(k, name)
@@ -208,6 +213,12 @@ func isUnknownService(err error) bool {
 	return err != nil && strings.Contains(err.Error(), "KDC_ERR_S_PRINCIPAL_UNKNOWN")
 }
 
+// allowsCanonicalName is always true for an IP address, which Kafka's client resolves without regard to krb5.conf.
+func allowsCanonicalName(k *config.Kerberos, host string) bool {
+	conf, _ := config.ReadKrb5Conf(k.Conf) // newKerberosClient reports the error
+	return net.ParseIP(host) != nil || !conf.Default("dns_canonicalize_hostname").IsFalse()
+}
+
 // canonicalName is the reverse lookup of a host's address, or the host itself.
 func canonicalName(ctx context.Context, host string) string {
 	ctx, cancel := context.WithTimeout(ctx, dialLimit)
@@ -230,7 +241,7 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 	}
 	switch {
 	case has("KRB_AP_ERR_SKEW", "clock skew", "KDC_ERR_NEVER_VALID", "KRB_AP_ERR_TKT_NYV"):
-		return errors.New("this host's clock differs from the KDC's by more than five minutes: synchronize the clocks")
+		return errors.New("this host's clock differs from the KDC's by more than clockskew, which is five minutes by default: synchronize the clocks")
 	case has("KDC_ERR_C_PRINCIPAL_UNKNOWN"):
 		return errors.New("the KDC does not know this principal: check its spelling and its realm")
 	case has("KDC_ERR_CLIENT_REVOKED", "KDC_ERR_KEY_EXPIRED", "KDC_ERR_NAME_EXP"):
@@ -242,9 +253,9 @@ func explainKDC(err error, k *config.Kerberos, host string) error {
 		}
 		return fmt.Errorf("the KDC rejects the key in %s: export the keytab again; no restart is needed", keytab)
 	case has("KDC_ERR_ETYPE_NOSUPP") && has("TGS Exchange"):
-		return fmt.Errorf("the KDC issues no AES session key for %s/%s: enable AES for that principal; migrator does not support RC4 or DES session keys", k.Service, host)
+		return fmt.Errorf("the KDC issues no AES session key for %s/%s%s: give that principal a key of an allowed AES type; RC4 requires allow_weak_crypto = true in krb5.conf", k.Service, host, restrictionOf(k, sessionTypesKey))
 	case has("KDC_ERR_ETYPE_NOSUPP"):
-		return errors.New("the KDC accepts none of the keytab's encryption types: export the keytab with AES")
+		return fmt.Errorf("the KDC accepts none of the keytab's encryption types%s: export the keytab with AES", restrictionOf(k, loginTypesKey))
 	case isUnknownService(err):
 		return fmt.Errorf("the KDC does not know the server's principal %s/%s: set sasl.service or sasl.service_host", k.Service, host)
 	case has("no KDCs defined", "SRV", "lookup _kerberos"):
@@ -279,7 +290,7 @@ func credentialFiles(k *config.Kerberos) (keytab, cache string) {
 	if k.Keytab != config.DefaultKeytab && k.TicketCache != config.DefaultTicketCache {
 		return k.Keytab, k.TicketCache
 	}
-	conf, _ := readKrb5Conf(k.Conf)
+	conf, _ := config.ReadKrb5Conf(k.Conf)
 	cache, _ = ticketCachePath(k, conf)
 	return keytabPath(k, conf), cache
 }

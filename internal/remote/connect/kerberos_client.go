@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,16 +13,12 @@ import (
 
 	krbclient "github.com/jcmturner/gokrb5/v8/client"
 	krbconfig "github.com/jcmturner/gokrb5/v8/config"
-	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
 	"github.com/jcmturner/gokrb5/v8/keytab"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 )
-
-// aesTypes are the encryption types whose GSSAPI tokens the library implements, strongest first.
-var aesTypes = []int32{etypeID.AES256_CTS_HMAC_SHA1_96, etypeID.AES128_CTS_HMAC_SHA1_96, etypeID.AES256_CTS_HMAC_SHA384_192, etypeID.AES128_CTS_HMAC_SHA256_128}
 
 // quirks are what a login has found out about a KDC.
 type quirks struct {
@@ -33,14 +30,18 @@ type quirks struct {
 
 // newKerberosClient also returns when the client's only credential expires; zero with a keytab.
 func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Time, error) {
-	file, err := readKrb5Conf(k.Conf)
+	file, err := config.ReadKrb5Conf(k.Conf)
 	if err != nil {
 		return nil, time.Time{}, fmt.Errorf("read the Kerberos configuration: %w", err)
 	}
 	if k.TicketCache != "" {
 		cache, err := readTicketCache(k, file)
 		if err == nil {
-			client, err := krbclient.NewFromCCache(cache.CCache, libraryConfig(k, file, cache.GetClientRealm(), q), krbclient.DisablePAFXFAST(true))
+			conf, err := libraryConfig(k, file, cache.GetClientRealm(), q)
+			if err != nil {
+				return nil, time.Time{}, err
+			}
+			client, err := krbclient.NewFromCCache(cache.CCache, conf, krbclient.DisablePAFXFAST(true))
 			return client, cache.expires, err
 		}
 		if k.Keytab == "" {
@@ -48,7 +49,7 @@ func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Ti
 		}
 	}
 	name, realm, _ := strings.Cut(k.Principal, "@")
-	if realm = cmp.Or(realm, file.defaultRealm); realm == "" {
+	if realm = cmp.Or(realm, file.Default("default_realm").Value()); realm == "" {
 		return nil, time.Time{}, errors.New("the principal has no realm, and krb5.conf has no default_realm: write NAME@REALM")
 	}
 	keys, types, err := readKeytab(keytabPath(k, file), name+"@"+realm)
@@ -56,8 +57,13 @@ func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Ti
 		return nil, time.Time{}, err
 	}
 	orderByVersion(keys, q.kvno)
-	conf := libraryConfig(k, file, realm, q)
-	conf.LibDefaults.DefaultTktEnctypeIDs = types // the KDC may answer with any key that we offer
+	conf, err := libraryConfig(k, file, realm, q)
+	if err != nil {
+		return nil, time.Time{}, err
+	}
+	if conf.LibDefaults.DefaultTktEnctypeIDs, err = loginTypes(file, types); err != nil {
+		return nil, time.Time{}, fmt.Errorf("%s: %w", keytabPath(k, file), err)
+	}
 	return krbclient.NewWithKeytab(name, realm, keys, conf, krbclient.DisablePAFXFAST(true)), time.Time{}, nil
 }
 
@@ -75,38 +81,57 @@ func orderByVersion(keys *keytab.Keytab, kvno uint32) {
 	}
 }
 
-func libraryConfig(k *config.Kerberos, file krb5Conf, realm string, q quirks) *krbconfig.Config {
-	if len(k.KDCs) > 0 {
-		file.kdcs[realm] = nil
-		for _, kdc := range k.KDCs {
-			file.kdcs[realm] = append(file.kdcs[realm], withKDCPort(kdc))
-		}
-	}
+// libraryConfig applies krb5.conf. The config package warns of the keys that are not applied.
+func libraryConfig(k *config.Kerberos, file config.Krb5Conf, realm string, q quirks) (*krbconfig.Config, error) {
 	conf := krbconfig.New()
-	conf.DomainRealm = file.realms
-	for realm, kdcs := range file.kdcs {
-		conf.Realms = append(conf.Realms, krbconfig.Realm{Realm: realm, KDC: kdcs})
+	conf.DomainRealm = file.DomainRealms()
+	kdcs := file.KDCs()
+	if len(k.KDCs) > 0 {
+		kdcs[realm] = slices.Clone(k.KDCs)
+	}
+	for realm, addresses := range kdcs {
+		for i, address := range addresses {
+			addresses[i] = withKDCPort(address)
+		}
+		conf.Realms = append(conf.Realms, krbconfig.Realm{Realm: realm, KDC: addresses})
 	}
 	d := &conf.LibDefaults
-	d.DefaultRealm, d.DNSLookupKDC = realm, file.allowsDNS() // only for a realm without KDCs
-	d.UDPPreferenceLimit, d.RenewLifetime = 1, 0             // TCP; and a new login instead of a renewal, which has a limit
-	d.DefaultTGSEnctypeIDs = aesTypes
-	if q.udp {
-		d.UDPPreferenceLimit = 32700 // the largest that MIT Kerberos allows; TCP stays the fallback
+	d.DefaultRealm = realm
+	d.DNSLookupKDC = !file.Default("dns_lookup_kdc", "dns_fallback").IsFalse() // only for a realm without KDCs
+	d.UDPPreferenceLimit, d.RenewLifetime = 1, 0                               // TCP; and a new login instead of a renewal, which has a limit
+	if limit, ok := file.ForRealm(realm, "udp_preference_limit").Number(); ok {
+		d.UDPPreferenceLimit = min(limit, maxUDPRequest)
 	}
-	return conf
+	if q.udp {
+		d.UDPPreferenceLimit = maxUDPRequest // TCP stays the fallback
+	}
+	d.Clockskew = cmp.Or(file.Default("clockskew").Duration(), d.Clockskew)
+	d.TicketLifetime = cmp.Or(file.Default("ticket_lifetime").Duration(), d.TicketLifetime)
+	var err error
+	d.DefaultTGSEnctypeIDs, err = sessionTypes(file)
+	return conf, err
+}
+
+// maxUDPRequest is the largest udp_preference_limit that Java and MIT Kerberos allow.
+const maxUDPRequest = 32700
+
+func withKDCPort(address string) string {
+	if _, _, err := net.SplitHostPort(address); err == nil {
+		return address
+	}
+	return net.JoinHostPort(strings.Trim(address, "[]"), "88")
 }
 
 // keytabPath looks for the default keytab where Java does.
-func keytabPath(k *config.Kerberos, file krb5Conf) string {
+func keytabPath(k *config.Kerberos, file config.Krb5Conf) string {
 	if k.Keytab != config.DefaultKeytab {
 		return k.Keytab
 	}
 	home, _ := os.UserHomeDir() // without one, the file is reported as missing
-	return cmp.Or(strings.TrimPrefix(file.defaultKeytab, "FILE:"), filepath.Join(home, "krb5.keytab"))
+	return cmp.Or(strings.TrimPrefix(file.Default("default_keytab_name").Value(), "FILE:"), filepath.Join(home, "krb5.keytab"))
 }
 
-// readKeytab also returns the usable encryption types that it has for a principal.
+// readKeytab also returns the encryption types that it has for a principal.
 func readKeytab(path, principal string) (*keytab.Keytab, []int32, error) {
 	data, err := readStore(path)
 	if err != nil {
@@ -128,12 +153,5 @@ func readKeytab(path, principal string) (*keytab.Keytab, []int32, error) {
 		slices.Sort(principals)
 		return nil, nil, fmt.Errorf("%s has no key for %s, only for: %s", path, principal, cmp.Or(humanize.List(slices.Compact(principals), 3), "no principal"))
 	}
-	usable := slices.DeleteFunc(slices.Clone(aesTypes), func(t int32) bool { return !slices.Contains(types, t) })
-	switch {
-	case len(usable) > 0:
-		return keys, usable, nil
-	case slices.Contains(types, etypeID.RC4_HMAC): // only for the login: service tickets still have AES session keys
-		return keys, []int32{etypeID.RC4_HMAC}, nil
-	}
-	return nil, nil, fmt.Errorf("%s has no AES key for %s: export the keytab with AES; DES and Camellia are not supported", path, principal)
+	return keys, types, nil
 }

@@ -48,7 +48,7 @@ func TestKerberos_ReadsAStockKrb5Conf(t *testing.T) {
 		os.WriteFile(dir+"/krb5.conf.d/realm", []byte("[realms]\nEXAMPLE.COM = {\n kdc = "+kdc.Address+"\n}\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
-	if conf, err := readKrb5Conf(k.Conf); err != nil || !slices.Equal(conf.kdcs[kdctest.Realm], []string{kdc.Address}) {
+	if conf, err := config.ReadKrb5Conf(k.Conf); err != nil || !slices.Equal(conf.KDCs()[kdctest.Realm], []string{kdc.Address}) {
 		t.Fatalf("%+v, %v", conf, err)
 	}
 	getsTicket(t, k, "localhost:9092", noError)

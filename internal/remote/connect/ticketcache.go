@@ -16,13 +16,13 @@ import (
 )
 
 // ticketCachePath is the file in which kinit stores tickets for this process.
-func ticketCachePath(k *config.Kerberos, conf krb5Conf) (string, error) {
+func ticketCachePath(k *config.Kerberos, conf config.Krb5Conf) (string, error) {
 	if k.TicketCache != config.DefaultTicketCache {
 		return k.TicketCache, nil
 	}
 	uid := strconv.Itoa(os.Getuid())
 	standard := "/tmp/krb5cc_" + uid
-	name := cmp.Or(os.Getenv("KRB5CCNAME"), strings.NewReplacer("%{uid}", uid, "%{euid}", uid, "%{TEMP}", "/tmp").Replace(conf.defaultCache), standard)
+	name := cmp.Or(os.Getenv("KRB5CCNAME"), strings.NewReplacer("%{uid}", uid, "%{euid}", uid, "%{TEMP}", "/tmp").Replace(conf.Default("default_ccache_name").Value()), standard)
 	kind, path, typed := strings.Cut(name, ":")
 	if !typed {
 		return name, nil
@@ -43,7 +43,7 @@ type ticketCache struct {
 	expires   time.Time
 }
 
-func readTicketCache(k *config.Kerberos, conf krb5Conf) (cache ticketCache, err error) {
+func readTicketCache(k *config.Kerberos, conf config.Krb5Conf) (cache ticketCache, err error) {
 	path, err := ticketCachePath(k, conf)
 	if err != nil {
 		return cache, err
@@ -59,7 +59,7 @@ func readTicketCache(k *config.Kerberos, conf krb5Conf) (cache ticketCache, err 
 	cache.principal = sanitize.Line(cache.GetClientPrincipalName().PrincipalNameString() + "@" + realm)
 	tgt, ok := cache.GetEntry(types.PrincipalName{NameString: []string{"krbtgt", realm}})
 	switch {
-	case k.Principal != "" && k.Principal != cache.principal && k.Principal+"@"+conf.defaultRealm != cache.principal:
+	case k.Principal != "" && k.Principal != cache.principal && k.Principal+"@"+conf.Default("default_realm").Value() != cache.principal:
 		return cache, fmt.Errorf("the ticket cache %s belongs to %s", path, cache.principal)
 	case !ok:
 		return cache, fmt.Errorf("the ticket cache %s has no ticket-granting ticket: run kinit", path)
@@ -88,7 +88,7 @@ func Principal(k *config.Kerberos) (string, error) {
 	if k.Principal != "" {
 		return k.Principal, nil
 	}
-	conf, err := readKrb5Conf(k.Conf)
+	conf, err := config.ReadKrb5Conf(k.Conf)
 	if err != nil {
 		return "", err
 	}

@@ -1,11 +1,10 @@
-package connect
+package config
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,22 +14,26 @@ import (
 	"migrator/internal/base/textfile"
 )
 
-// krb5Conf is the part of a krb5.conf that a login needs. The Kerberos library's
-// own parser rejects, or panics on, the default files of current distributions.
-type krb5Conf struct {
-	defaultRealm  string
-	defaultCache  string
-	defaultKeytab string
-	lookupKDC     string              // dns_lookup_kdc
-	kdcs          map[string][]string // by realm
-	realms        map[string]string   // by host or .domain
+// Krb5Conf is a krb5.conf with its includes. The Kerberos library's own parser
+// rejects, or panics on, the default files of current distributions.
+type Krb5Conf struct{ settings []Krb5Setting }
+
+// Krb5Setting is one assignment of a krb5.conf. Its Values are empty if the key is not set.
+type Krb5Setting struct {
+	Key    string
+	Values []string
+
+	file    string
+	line    int
+	section string
+	block   string // the enclosing blocks, separated by spaces
 }
 
-// readKrb5Conf accepts a missing default file, because the KDCs may come from DNS.
-func readKrb5Conf(file string) (krb5Conf, error) {
-	c := krb5Conf{kdcs: map[string][]string{}, realms: map[string]string{}}
+// ReadKrb5Conf accepts a missing default file, because the KDCs may come from DNS.
+func ReadKrb5Conf(file string) (c Krb5Conf, err error) {
 	if file != "" {
-		return c, c.read(file, 0)
+		err = c.read(file, 0)
+		return c, err
 	}
 	for _, file := range filepath.SplitList(cmp.Or(os.Getenv("KRB5_CONFIG"), "/etc/krb5.conf")) {
 		if err := c.read(file, 0); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -45,17 +48,23 @@ var includedName = regexp.MustCompile(`^([\w-]+|[^.].*\.conf)$`)
 
 const maxIncludeDepth = 5
 
-func (c *krb5Conf) read(file string, depth int) error {
+func (c *Krb5Conf) read(file string, depth int) error {
 	if depth > maxIncludeDepth {
 		return fmt.Errorf("%s: the includes are nested too deeply", file)
 	}
-	data, err := readStore(file)
+	switch info, err := os.Stat(file); {
+	case err != nil:
+		return err
+	case !info.Mode().IsRegular() || info.Size() > maxFileBytes: // a pipe would block
+		return fmt.Errorf("%s is not a regular file of at most %d bytes", file, maxFileBytes)
+	}
+	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
 	var section, previous string
 	var blocks []string
-	for line := range strings.Lines(string(textfile.Normalize(data))) {
+	for i, line := range strings.Split(string(textfile.Normalize(data)), "\n") {
 		line = strings.TrimSpace(line)
 		key, value, assigns := strings.Cut(line, "=")
 		key, value = strings.TrimSpace(key), strings.TrimSpace(value)
@@ -75,8 +84,8 @@ func (c *krb5Conf) read(file string, depth int) error {
 			blocks = append(blocks, key)
 		case assigns:
 			previous = key
-			for _, word := range valueWords(value) {
-				c.set(section, blocks, key, word)
+			if values := valueWords(value); len(values) > 0 {
+				c.settings = append(c.settings, Krb5Setting{key, values, file, i + 1, section, strings.Join(blocks, " ")})
 			}
 		}
 	}
@@ -96,7 +105,7 @@ func valueWords(value string) []string {
 }
 
 // include skips what is missing or not readable, such as SSSD's snippets for root.
-func (c *krb5Conf) include(path string, directory bool, depth int) error {
+func (c *Krb5Conf) include(path string, directory bool, depth int) error {
 	files := []string{path}
 	if directory {
 		entries, _ := os.ReadDir(path)
@@ -113,33 +122,4 @@ func (c *krb5Conf) include(path string, directory bool, depth int) error {
 		}
 	}
 	return nil
-}
-
-// set keeps the first value of a key, as MIT Kerberos does.
-func (c *krb5Conf) set(section string, blocks []string, key, value string) {
-	switch {
-	case section == "libdefaults" && len(blocks) == 0 && key == "default_realm":
-		c.defaultRealm = cmp.Or(c.defaultRealm, value)
-	case section == "libdefaults" && len(blocks) == 0 && key == "default_ccache_name":
-		c.defaultCache = cmp.Or(c.defaultCache, value)
-	case section == "libdefaults" && len(blocks) == 0 && key == "default_keytab_name":
-		c.defaultKeytab = cmp.Or(c.defaultKeytab, value)
-	case section == "libdefaults" && len(blocks) == 0 && key == "dns_lookup_kdc":
-		c.lookupKDC = cmp.Or(c.lookupKDC, value)
-	case section == "realms" && len(blocks) == 1 && key == "kdc" && !strings.Contains(value, "://"): // not a KDC proxy
-		c.kdcs[blocks[0]] = append(c.kdcs[blocks[0]], withKDCPort(strings.TrimPrefix(value, "tcp/")))
-	case section == "domain_realm" && len(blocks) == 0:
-		c.realms[strings.ToLower(key)] = cmp.Or(c.realms[strings.ToLower(key)], value)
-	}
-}
-
-func (c *krb5Conf) allowsDNS() bool {
-	return !slices.Contains([]string{"false", "no", "n", "off", "0"}, strings.ToLower(c.lookupKDC))
-}
-
-func withKDCPort(address string) string {
-	if _, _, err := net.SplitHostPort(address); err == nil {
-		return address
-	}
-	return net.JoinHostPort(strings.Trim(address, "[]"), "88")
 }
