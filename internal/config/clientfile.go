@@ -188,7 +188,20 @@ func (f *clientFile) tls(own *rawTLS) *rawTLS {
 
 // defaultTruststore is the one that KAFKA_OPTS gives to the JVM, if any.
 func (f *clientFile) defaultTruststore(key string) text {
-	return f.locate(key, toolOption("javax.net.ssl.trustStore"))
+	return f.locate(key, toolOption(truststoreOption))
+}
+
+const truststoreOption = "javax.net.ssl.trustStore"
+
+// DefaultTruststorePassword is the password in KAFKA_OPTS if path is the truststore that is named there.
+// It is read on each use, so that it is never part of a loaded configuration.
+func DefaultTruststorePassword(path string) Secret {
+	named := filepath.Clean(toolOption(truststoreOption))
+	relative := strings.ReplaceAll(named, "../", "") // locate has made it absolute
+	if path = filepath.Clean(path); path != named && !strings.HasSuffix(path, "/"+relative) {
+		return Secret{}
+	}
+	return NewSecret(toolOption(truststoreOption + "Password"))
 }
 
 // store is where a store lies: as PEM, or as one of Java's.
@@ -197,7 +210,7 @@ func (f *clientFile) store(name string) (pem, java text) {
 	switch kind := strings.ToUpper(f.value(name + ".type").value); {
 	case kind == "PEM", f.prefix != "" && kind == "" && strings.HasSuffix(at.value, ".pem"):
 		return at, text{}
-	case at.set && !slices.Contains([]string{"", "JKS", "PKCS12"}, kind):
+	case at.set && !slices.Contains([]string{"", "JKS", "JCEKS", "PKCS12"}, kind):
 		f.fault(name+".type", "migrator cannot read %s stores: convert it to PKCS12 with keytool -importkeystore", kind)
 	}
 	return text{}, at

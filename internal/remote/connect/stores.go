@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"crypto"
-	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -15,7 +14,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"software.sslmate.com/src/go-pkcs12"
 
 	"migrator/internal/base/textfile"
@@ -62,6 +60,9 @@ func trustStore(ctx context.Context, t *config.TLS) ([]*x509.Certificate, error)
 	if err != nil {
 		return nil, err
 	}
+	if t.TruststorePassword == nil {
+		password = config.DefaultTruststorePassword(t.Truststore)
+	}
 	list, err := trustEntries(data, password)
 	if errors.Is(err, errKeyBeside) {
 		return list, nil
@@ -76,11 +77,11 @@ var errKeyBeside = errors.New("it contains a private key as well as certificates
 
 // trustEntries are the trusted certificates of a Java store.
 func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, error) {
-	if !isJKS(data) {
+	if !isJavaStore(data) {
 		list, err := pkcs12.DecodeTrustStore(data, password.Reveal())
 		if err != nil {
-			if _, cert, others, err := pkcs12.DecodeChain(data, password.Reveal()); err == nil {
-				return append(others, cert), errKeyBeside
+			if _, all, err := readPKCS12(data, password.Reveal()); err == nil {
+				return all, errKeyBeside
 			}
 		}
 		if err == nil && len(list) == 0 {
@@ -88,22 +89,18 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 		}
 		return list, explainPKCS12(data, password, err)
 	}
-	if password.Empty() {
-		data = unsealed(data)
-	}
-	store := keystore.New()
-	if err := store.Load(bytes.NewReader(data), []byte(password.Reveal())); err != nil {
-		return nil, wrongPassword(err)
+	entries, err := readJavaStore(data, password.Reveal())
+	if err != nil {
+		return nil, err
 	}
 	var list []*x509.Certificate
-	for _, alias := range store.Aliases() {
-		entry, _ := store.GetTrustedCertificateEntry(alias) // empty for a key
-		if chain, _ := store.GetPrivateKeyEntryCertificateChain(alias); len(chain) > 0 {
-			entry.Certificate = chain[0] // Java trusts a key's own certificate, but not its CAs
+	for _, entry := range entries {
+		if len(entry.chain) == 0 {
+			continue
 		}
-		c, err := x509.ParseCertificate(entry.Certificate.Content)
+		c, err := x509.ParseCertificate(entry.chain[0]) // Java trusts a key's own certificate, but not its CAs
 		if err != nil {
-			return nil, fmt.Errorf("entry %q: %w", alias, err)
+			return nil, fmt.Errorf("entry %q: %w", entry.alias, err)
 		}
 		list = append(list, c)
 	}
@@ -113,7 +110,7 @@ func trustEntries(data []byte, password config.Secret) ([]*x509.Certificate, err
 	return list, nil
 }
 
-// Authorities are those of a node's trust store: JKS, PKCS12 or PEM. Errors
+// Authorities are those of a node's trust store: JKS, JCEKS, PKCS12 or PEM. Errors
 // hold nothing of the password.
 func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 	pool := x509.NewCertPool()
@@ -130,7 +127,7 @@ func Authorities(data []byte, password config.Secret) (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// own are the certificates that we can show. Only a JKS store can have several.
+// own are the certificates that we can show. A keystore can have several.
 func own(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	switch {
 	case t.Cert != "" || t.InlineCert != nil:
@@ -166,7 +163,11 @@ func ownPEM(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 		if password.Empty() {
 			return nil, fmt.Errorf("%s is encrypted: set key_password", keyName)
 		}
-		open, err := decryptKey(block.Bytes, password.Reveal())
+		leaf, err := firstCertificate(cert)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", certName, err)
+		}
+		open, err := decryptKey(block.Bytes, leaf.Raw, password.Reveal())
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", keyName, err)
 		}
@@ -183,6 +184,15 @@ func ownPEM(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	return []tls.Certificate{pair}, nil
 }
 
+func firstCertificate(text []byte) (*x509.Certificate, error) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if block.Type == "CERTIFICATE" {
+			return x509.ParseCertificate(block.Bytes)
+		}
+	}
+	return nil, errors.New("it contains no PEM certificate: add the certificate of the key")
+}
+
 func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	data, err := readStore(t.Keystore)
 	if err != nil {
@@ -192,12 +202,8 @@ func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !isJKS(data) {
-		key, cert, chain, err := pkcs12.DecodeChain(data, password.Reveal())
-		if err != nil {
-			return nil, explainPKCS12(data, password, err)
-		}
-		return withChain(key, append([]*x509.Certificate{cert}, chain...))
+	if !isJavaStore(data) {
+		return fromPKCS12(data, password)
 	}
 	keyPassword := password
 	if t.KeyPassword != nil {
@@ -205,7 +211,22 @@ func keyStore(ctx context.Context, t *config.TLS) ([]tls.Certificate, error) {
 			return nil, err
 		}
 	}
-	return fromJKS(data, password, keyPassword)
+	return fromJavaStore(data, password, keyPassword)
+}
+
+func fromPKCS12(data []byte, password config.Secret) (out []tls.Certificate, err error) {
+	keys, all, err := readPKCS12(data, password.Reveal())
+	if err != nil {
+		return nil, explainPKCS12(data, password, err)
+	}
+	for _, key := range keys {
+		pair, err := withChain(key, slices.Clone(all))
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, pair...)
+	}
+	return out, nil
 }
 
 // withChain finds a key's certificate and its issuers. A PKCS12 store has them in any order, among trusted certificates.
@@ -228,19 +249,22 @@ func withChain(key any, all []*x509.Certificate) ([]tls.Certificate, error) {
 	return []tls.Certificate{out}, nil
 }
 
-func fromJKS(data []byte, password, keyPassword config.Secret) ([]tls.Certificate, error) {
-	store := keystore.New(keystore.WithOrderedAliases())
-	if err := store.Load(bytes.NewReader(data), []byte(password.Reveal())); err != nil {
-		return nil, wrongPassword(err)
+func fromJavaStore(data []byte, password, keyPassword config.Secret) ([]tls.Certificate, error) {
+	if password.Empty() {
+		return nil, errors.New("no password is set, but a keystore requires one: set keystore_password, or ssl.keystore.password in client.properties")
+	}
+	entries, err := readJavaStore(data, password.Reveal())
+	if err != nil {
+		return nil, err
 	}
 	var out []tls.Certificate
-	for _, alias := range store.Aliases() {
-		if !store.IsPrivateKeyEntry(alias) {
+	for _, entry := range entries {
+		if entry.key == nil {
 			continue
 		}
-		pair, err := keyEntry(store, alias, keyPassword)
+		pair, err := keyEntry(entry, keyPassword)
 		if err != nil {
-			return nil, fmt.Errorf("key %q: %w", alias, err)
+			return nil, fmt.Errorf("key %q: %w", entry.alias, err)
 		}
 		out = append(out, pair)
 	}
@@ -252,21 +276,18 @@ func fromJKS(data []byte, password, keyPassword config.Secret) ([]tls.Certificat
 
 var errNoKey = errors.New("it contains no private key: check that it is not a truststore")
 
-func keyEntry(store keystore.KeyStore, alias string, password config.Secret) (out tls.Certificate, err error) {
-	entry, err := store.GetPrivateKeyEntry(alias, []byte(password.Reveal()))
-	if err != nil {
+func keyEntry(entry javaEntry, password config.Secret) (out tls.Certificate, err error) {
+	if out.Certificate = entry.chain; len(entry.chain) == 0 {
+		return out, errors.New("it has no certificate")
+	}
+	out.PrivateKey, err = decryptKey(entry.key, entry.chain[0], password.Reveal())
+	if errors.Is(err, errKeyPassword) {
 		return out, errors.New("the key's password is wrong: set key_password, or ssl.key.password in client.properties")
 	}
-	if out.PrivateKey, err = x509.ParsePKCS8PrivateKey(entry.PrivateKey); err != nil {
-		return out, err
+	if _, ok := out.PrivateKey.(crypto.Signer); err == nil && !ok {
+		return out, errors.New("it cannot sign")
 	}
-	if _, ok := out.PrivateKey.(crypto.Signer); !ok || len(entry.CertificateChain) == 0 {
-		return out, errors.New("it cannot sign, or it has no certificate")
-	}
-	for _, c := range entry.CertificateChain {
-		out.Certificate = append(out.Certificate, c.Content)
-	}
-	return out, nil
+	return out, err
 }
 
 // explainPKCS12 goes by the text where the library has no error value.
@@ -276,14 +297,12 @@ func explainPKCS12(data []byte, password config.Secret, err error) error {
 		return nil
 	case bytes.Contains(data, []byte("-----BEGIN ")):
 		return errors.New("it is a PEM file: set the store's type to PEM in client.properties, or use ca, cert and key")
-	case bytes.HasPrefix(data, []byte{0xce, 0xce, 0xce, 0xce}):
-		return errors.New("it is a JCEKS store: convert it to PKCS12 with keytool -importkeystore")
 	case errors.Is(err, pkcs12.ErrIncorrectPassword) && password.Empty():
 		return errors.New("no password is set, but this PKCS12 store requires one")
 	case strings.Contains(err.Error(), "private key missing"):
 		return errNoKey
 	case strings.Contains(err.Error(), "exactly one key bag"):
-		return errors.New("it contains several keys: export migrator's key with keytool -importkeystore -srcalias")
+		return errors.New("it contains several keys in an encrypted section: export migrator's key with keytool -importkeystore -srcalias")
 	}
 	return wrongPassword(err)
 }
@@ -297,21 +316,11 @@ func readPassword(ctx context.Context, from *config.SecretSource) (config.Secret
 	return password, err
 }
 
-// unsealed is a JKS store with the seal of an empty password: certificates lie
-// open in it, and without a password Java does not look at the seal.
-func unsealed(data []byte) []byte {
-	body := data[:max(0, len(data)-sha1.Size)]
-	seal := sha1.Sum(append([]byte("Mighty Aphrodite"), body...))
-	return append(slices.Clone(body), seal[:]...)
-}
-
-func isJKS(data []byte) bool { return bytes.HasPrefix(data, []byte{0xfe, 0xed, 0xfe, 0xed}) }
-
 func wrongPassword(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("cannot be opened as JKS or PKCS12: the password is wrong, or the file is corrupt: %w", err)
+	return fmt.Errorf("cannot be opened as JKS, JCEKS or PKCS12: the password is wrong, or the file is corrupt: %w", err)
 }
 
 // inlineBlock is a PEM block whose line breaks a properties file has removed or turned into spaces.

@@ -10,6 +10,12 @@ import_key() {
 		-destkeystore "$file" -deststoretype "$type" -deststorepass changeit "$@"
 }
 
+# encrypt_key SCHEME prints the client's key, encrypted with the password key-secret, and its certificate.
+encrypt_key() {
+	openssl pkcs8 -topk8 -v1 "$1" -provider legacy -provider default -in "$STORES/client.key" -passout pass:key-secret
+	cat "$STORES/client.crt"
+}
+
 kadmin() { /usr/sbin/kadmin.local "$@"; }
 
 # add_key FILE PRINCIPAL PASSWORD KVNO [ENCTYPE] derives a key from a password, as for an Active Directory account.
