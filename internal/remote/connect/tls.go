@@ -104,21 +104,23 @@ func build(ctx context.Context, t *config.TLS) (*tls.Config, error) {
 		// The library knows no chain check without a name check: it is switched
 		// off as a whole, and the chain is verified here.
 		out.InsecureSkipVerify = true
-		out.VerifyConnection = func(s tls.ConnectionState) error { return verifyChain(s, roots) }
+		out.VerifyConnection = func(s tls.ConnectionState) error {
+			_, err := verifyChain(s, roots)
+			return err
+		}
 	}
 	return out, nil
 }
 
-func verifyChain(s tls.ConnectionState, roots *x509.CertPool) error {
+func verifyChain(s tls.ConnectionState, roots *x509.CertPool) ([][]*x509.Certificate, error) {
 	if len(s.PeerCertificates) == 0 {
-		return errors.New("the server presented no certificate")
+		return nil, errors.New("the server presented no certificate")
 	}
 	between := x509.NewCertPool()
 	for _, c := range s.PeerCertificates[1:] {
 		between.AddCert(c)
 	}
-	_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
-	return err
+	return s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
 }
 
 // explain says which file the failure is about.
