@@ -175,6 +175,7 @@ func (id *identity) getTicket(k *config.Kerberos, host string) error {
 			kvno, _ := strconv.ParseUint(m[1], 10, 32) // out of range, it matches no key
 			q.kvno = uint32(kvno)
 		}
+		q.recreated = q.recreated || strings.Contains(err.Error(), "KDC_ERR_PREAUTH_FAILED") && mayBeRecreated(k)
 		if q.udp = q.udp || isUnreachable(err); q == tried {
 			if isUnreachable(err) {
 				return first

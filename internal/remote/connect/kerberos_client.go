@@ -26,6 +26,8 @@ type quirks struct {
 	// it, because Active Directory counts versions without regard to exported keytabs.
 	kvno uint32
 	udp  bool
+	// recreated: the principal's versions have started again, so the last exported key counts.
+	recreated bool
 }
 
 // newKerberosClient also returns when the client's only credential expires; zero with a keytab.
@@ -56,7 +58,7 @@ func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Ti
 	if err != nil {
 		return nil, time.Time{}, err
 	}
-	orderByVersion(keys, q.kvno)
+	orderKeys(keys, q)
 	conf, err := libraryConfig(k, file, realm, q)
 	if err != nil {
 		return nil, time.Time{}, err
@@ -67,18 +69,38 @@ func newKerberosClient(k *config.Kerberos, q quirks) (*krbclient.Client, time.Ti
 	return krbclient.NewWithKeytab(name, realm, keys, conf, krbclient.DisablePAFXFAST(true)), time.Time{}, nil
 }
 
-// orderByVersion makes the library, which goes by timestamps, prefer the highest key version.
+// orderKeys makes the library, which goes by timestamps, prefer the highest key version.
 // It also lists every key under the KDC's version.
-func orderByVersion(keys *keytab.Keytab, kvno uint32) {
-	for i := range keys.Entries {
-		keys.Entries[i].Timestamp = time.Unix(int64(keys.Entries[i].KVNO), 0)
+func orderKeys(keys *keytab.Keytab, q quirks) {
+	if !q.recreated {
+		for i := range keys.Entries {
+			keys.Entries[i].Timestamp = time.Unix(int64(keys.Entries[i].KVNO), 0)
+		}
 	}
-	if kvno != 0 {
+	if q.kvno != 0 {
 		for _, alias := range slices.Clone(keys.Entries) {
-			alias.KVNO = kvno
+			alias.KVNO = q.kvno
 			keys.Entries = append(keys.Entries, alias)
 		}
 	}
+}
+
+// mayBeRecreated reports that the keytab got a lower key version after a higher one. Only then
+// is a second login worth its count toward a lockout.
+func mayBeRecreated(k *config.Kerberos) bool {
+	path, _ := credentialFiles(k)
+	keys, err := keytab.Load(path)
+	if err != nil {
+		return false
+	}
+	for _, a := range keys.Entries {
+		for _, b := range keys.Entries {
+			if a.KVNO > b.KVNO && b.Timestamp.After(a.Timestamp) && slices.Equal(a.Principal.Components, b.Principal.Components) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // libraryConfig applies krb5.conf. The config package warns of the keys that are not applied.

@@ -2,6 +2,7 @@ package connect
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -10,15 +11,34 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jcmturner/gokrb5/v8/iana/etypeID"
+	"github.com/jcmturner/gokrb5/v8/keytab"
 	"github.com/jcmturner/gokrb5/v8/messages"
 
 	"migrator/internal/config"
+	"migrator/internal/remote/connect/kdctest"
 )
 
 func TestKerberos_AcceptsTheRightKeyUnderAnotherVersion(t *testing.T) {
 	kdc, k := realm(t, time.Hour)
 	k.KDCs = []string{addKeyVersion(t, kdc.Address, 7)}
 	getsTicket(t, k, "localhost:9092", noError)
+}
+
+func TestKerberos_UsesTheLastExportedKeyOfARecreatedPrincipal(t *testing.T) {
+	kdc, k := realm(t, time.Hour)
+	keys, err := keytab.Load(k.Keytab)
+	if err == nil {
+		err = keys.AddEntry("migrator", kdctest.Realm, "outdated", time.Now().Add(-time.Hour), 5, etypeID.AES256_CTS_HMAC_SHA1_96)
+	}
+	data, marshalErr := keys.Marshal()
+	if err := errors.Join(err, marshalErr, os.WriteFile(k.Keytab, data, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	getsTicket(t, k, "localhost:9092", noError)
+	if kdc.Rejections("migrator") == 0 {
+		t.Error("the highest key version was not tried first")
+	}
 }
 
 // addKeyVersion relays to a KDC, and states a key version in each AS-REP. MIT's KDC leaves that optional field out.
