@@ -63,6 +63,10 @@ func Parse(text string) (Module, error) {
 	if err != nil {
 		return Module{}, err
 	}
+	// Java rejects a value without its final semicolon, but one that ends with an option is unambiguous.
+	if n := len(p.tokens); n > 2 && p.tokens[n-2].punctuation && p.tokens[n-2].text == "=" && !p.tokens[n-1].punctuation {
+		p.tokens = append(p.tokens, token{text: ";", punctuation: true})
+	}
 	m, err := p.module()
 	if err == nil && len(p.tokens) > 0 {
 		err = errors.New("there is text after the semicolon: Kafka accepts only one login module")

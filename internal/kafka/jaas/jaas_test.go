@@ -23,7 +23,7 @@ func TestParse_ReadsValuesAsJavaDoes(t *testing.T) {
 }
 
 func TestParse_ErrorsQuoteNothing(t *testing.T) {
-	for _, text := range []string{`a.B required password="hunter2"`, `a.B required password="hunter2;`, `a.B password="hunter2";`, `a.B required password=hunter2 hunter2;`, `a.B required; hunter2`, ``} {
+	for _, text := range []string{`a.B required`, `a.B required password="hunter2;`, `a.B password="hunter2";`, `a.B required password=hunter2 hunter2;`, `a.B required; hunter2`, ``} {
 		if _, err := Parse(text); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: %v", text, err)
 		}
