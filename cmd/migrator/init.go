@@ -43,6 +43,8 @@ sasl and digest keys of migrations.yaml:
 
 // asked is what init was told on its command line.
 type asked struct {
+	credentials config.Credentials // read from login
+
 	connect, name, out, login string
 	bootstrap                 []string
 	ssh, key                  string
@@ -81,6 +83,11 @@ func newInitCommand() *cobra.Command {
 			login, err := a.sshLogin()
 			if err != nil {
 				return err
+			}
+			if a.login != "" {
+				if a.credentials, err = loadLogin(cmd.ErrOrStderr(), a.login); err != nil {
+					return err
+				}
 			}
 			done := startActivity(cmd.ErrOrStderr(), "Inspecting the cluster").stop
 			defer done()
@@ -168,14 +175,9 @@ func (a asked) inspect(ctx context.Context, login *config.SSH) (c draft.Cluster,
 func (a asked) discover(ctx context.Context, kafka config.Kafka) (draft.Cluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, survey.DiscoverLimit)
 	defer cancel()
-	var zk config.ZooKeeper
+	zk := a.credentials.ZooKeeper
 	if a.login != "" {
-		var err error
-		if zk, kafka, err = config.LoadLogin(a.login); errors.Is(err, fs.ErrNotExist) {
-			return draft.Cluster{}, usagef("%v", err)
-		} else if err != nil {
-			return draft.Cluster{}, err
-		}
+		kafka = a.credentials.Kafka
 	}
 	if zk.Connect = a.connect; len(a.bootstrap) > 0 {
 		kafka.Bootstrap = a.bootstrap

@@ -2,9 +2,8 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
+	"io"
 	"slices"
 	"strings"
 
@@ -86,7 +85,7 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	case byAddress && (len(args) > 0 || f.config != ""):
 		return quorumTarget{}, usagef("specify either a cluster of migrations.yaml or --controllers; separate addresses with commas, without spaces")
 	case byAddress:
-		return f.targetFromAddresses()
+		return f.targetFromAddresses(cmd.ErrOrStderr())
 	case f.login != "" || f.brokerLogin != "" || len(f.brokers) > 0:
 		return quorumTarget{}, usagef("--command-config and --brokers require --controllers: otherwise migrations.yaml provides both")
 	case len(args) > 0 && strings.Contains(args[0], ":") && cmd.Flags().Lookup("controllers") != nil:
@@ -115,13 +114,15 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 	return t, err
 }
 
-func (f *quorumFlags) targetFromAddresses() (t quorumTarget, err error) {
-	own, err := readLogin(f.login)
+func (f *quorumFlags) targetFromAddresses(stderr io.Writer) (t quorumTarget, err error) {
+	own, err := readLogin(stderr, f.login)
 	if err != nil {
 		return t, err
 	}
-	if t.cluster.Kafka, err = readLogin(cmp.Or(f.brokerLogin, f.login)); err != nil {
-		return t, err
+	if t.cluster.Kafka = own; f.brokerLogin != "" {
+		if t.cluster.Kafka, err = readLogin(stderr, f.brokerLogin); err != nil {
+			return t, err
+		}
 	}
 	t.cluster.Quorum.TLS, t.cluster.Quorum.SASL = own.TLS, own.SASL
 	for _, address := range f.brokers {
@@ -137,15 +138,12 @@ func (f *quorumFlags) targetFromAddresses() (t quorumTarget, err error) {
 	return t, nil
 }
 
-func readLogin(path string) (config.Kafka, error) {
+func readLogin(stderr io.Writer, path string) (config.Kafka, error) {
 	if path == "" {
 		return config.Kafka{}, nil
 	}
-	_, login, err := config.LoadLogin(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return login, usagef("%v", err)
-	}
-	return login, err
+	login, err := loadLogin(stderr, path)
+	return login.Kafka, err
 }
 
 // writeList prints a heading with its entries, unless there are none.

@@ -3,6 +3,8 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -61,10 +63,24 @@ func loadSelectedConfig(cmd *cobra.Command, named string) (config.File, error) {
 // that fails tells nobody why.
 func loadWithWarnings(cmd *cobra.Command, path string) (config.File, error) {
 	f, err := loadFile(path)
-	for _, doubt := range secrets.Warnings(f) {
-		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", doubt.In(f.Path))
-	}
+	printWarnings(cmd.ErrOrStderr(), f.Path, slices.Concat(secrets.Warnings(f), f.Warnings))
 	return f, err
+}
+
+func printWarnings(w io.Writer, path string, warnings []config.Problem) {
+	for _, warning := range warnings {
+		fmt.Fprintf(w, "warning: %s\n", warning.In(path))
+	}
+}
+
+// loadLogin reads the file of --command-config.
+func loadLogin(stderr io.Writer, path string) (config.Credentials, error) {
+	login, err := config.LoadLogin(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return login, usagef("%v", err)
+	}
+	printWarnings(stderr, path, login.Warnings)
+	return login, err
 }
 
 // loadMigration finds the migration that a command without a service is about. Who

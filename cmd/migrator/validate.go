@@ -22,9 +22,6 @@ func newValidateCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			for _, w := range f.Warnings {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", w.In(f.Path))
-			}
 			_, _, err = loadUsers(f)
 			if absent := (*absentUsers)(nil); errors.As(err, &absent) {
 				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v\n", err)

@@ -108,6 +108,15 @@ func (f *clientFile) secret(key string) rawSecret {
 // login is what the file says of TLS and of a user; own is what migrations.yaml
 // says beside it, which counts first.
 func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
+	tls, sasl := f.merge(own)
+	if len(f.faults) == 0 {
+		f.markOverridden(own)
+		f.warnOfIgnored()
+	}
+	return tls, sasl
+}
+
+func (f *clientFile) merge(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	protocol := f.protocol()
 	tls, sasl := own.TLS, own.SASL
 	if strings.HasSuffix(protocol, "SSL") {
@@ -118,9 +127,6 @@ func (f *clientFile) login(own rawKafkaLogin) (*rawTLS, *rawSASL) {
 	}
 	if strings.HasPrefix(protocol, "SASL_") {
 		sasl = f.sasl(own.SASL)
-	}
-	if len(f.faults) == 0 {
-		f.warnOfIgnored(own)
 	}
 	return tls, sasl
 }
@@ -246,7 +252,7 @@ func (c *checker) bootstrapServers(at string, doc *configgen.Document) (out text
 func (c *checker) zooKeeperClientFile(at string, raw *rawZooKeeperLogin) {
 	l := rawKafkaLogin{Client: raw.Client, TLS: raw.TLS}
 	c.clientFile(at, "zookeeper.", &l)
-	raw.Client, raw.TLS = l.Client, l.TLS
+	raw.Client, raw.TLS, raw.overrides = l.Client, l.TLS, l.overrides
 	raw.SASL = c.jaasLogin(at, zooKeeperSection, c.withJAASPath(at, raw.SASL))
 }
 
@@ -255,6 +261,7 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 	if raw.SASL = c.withJAASPath(at, raw.SASL); !raw.Client.set {
 		raw.SASL = c.jaasLogin(at, kafkaSection, raw.SASL)
 	}
+	section := at
 	at += ".client_properties"
 	v, ok := c.scalar(at, raw.Client)
 	if !ok {
@@ -269,12 +276,12 @@ func (c *checker) clientFile(at, prefix string, raw *rawKafkaLogin) *configgen.D
 		c.add(at, "%v: migrator reads this file on its own host, as the user that starts it", err)
 		return nil
 	}
-	if raw.TLS != nil || raw.SASL != nil {
-		raw.Client = text{} // it does not say all
+	raw.overrides = raw.TLS != nil || raw.SASL != nil
+	if raw.TLS, raw.SASL = f.login(*raw); !strings.HasPrefix(f.protocol(), "SASL_") {
+		raw.SASL = c.jaasLogin(section, kafkaSection, raw.SASL)
 	}
-	raw.TLS, raw.SASL = f.login(*raw)
 	if c.doc == nil { // no migrations.yaml names it: it is what is read
-		c.problems = append(c.problems, f.faults...)
+		c.problems, c.warnings = append(c.problems, f.faults...), append(c.warnings, f.warnings...)
 		return f.doc
 	}
 	for _, p := range f.faults {

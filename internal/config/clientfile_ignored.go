@@ -12,15 +12,22 @@ var (
 	equivalentOptions = []string{"useKeyTab", "storeKey", "doNotPrompt", "refreshKrb5Config", "isInitiator", "client", "debug", "ssl.truststore.type", "ssl.protocol", "oauth.ssl.truststore.type"}
 )
 
-// warnOfIgnored names each security config of the file that has had no effect, unless
-// the reason may be that own overrides it.
-func (f *clientFile) warnOfIgnored(own rawKafkaLogin) {
-	overridden := map[string]bool{"ssl": own.TLS != nil, "sasl": own.SASL != nil, "security": false}
+// markOverridden counts as used what the file would contribute without migrations.yaml.
+func (f *clientFile) markOverridden(own rawKafkaLogin) {
+	alone := clientFile{path: f.path, prefix: f.prefix, doc: f.doc, used: f.used}
+	var login rawKafkaLogin
+	if own.SASL != nil && own.SASL.JAASFile.set {
+		login.SASL = &rawSASL{JAASFile: own.SASL.JAASFile}
+	}
+	alone.merge(login)
+}
+
+// warnOfIgnored names each security config of the file that has had no effect.
+func (f *clientFile) warnOfIgnored() {
 	for _, name := range f.doc.Keys() {
 		key, ours := strings.CutPrefix(name, f.prefix)
-		family, _, _ := strings.Cut(key, ".")
-		switch replaced, security := overridden[family]; {
-		case !ours || !security || replaced || f.used[key] || slices.Contains(equivalentKeys, key):
+		switch family, _, _ := strings.Cut(key, "."); {
+		case !ours || !slices.Contains([]string{"ssl", "sasl", "security"}, family) || f.used[key] || slices.Contains(equivalentKeys, key):
 		case key == "ssl.enabled.protocols" && slices.Contains(f.doc.List(name), "TLSv1.2"):
 		case key == "ssl.enabled.protocols":
 			f.warn(key, "ignored: migrator uses TLS 1.2 or 1.3, as the server chooses")
@@ -29,7 +36,7 @@ func (f *clientFile) warnOfIgnored(own rawKafkaLogin) {
 		}
 	}
 	for _, o := range f.module.Options {
-		if own.SASL == nil && !f.used[jaasKey+" "+o.Name] && !slices.Contains(equivalentOptions, o.Name) && !strings.HasPrefix(o.Name, "user_") {
+		if !f.used[jaasKey+" "+o.Name] && !slices.Contains(equivalentOptions, o.Name) && !strings.HasPrefix(o.Name, "user_") {
 			f.warn(jaasKey, "the option %s is ignored by migrator", o.Name)
 		}
 	}

@@ -187,7 +187,7 @@ func (c *checker) jaasLogin(at, section string, own *rawSASL) *rawSASL {
 	}
 	if len(f.faults) == 0 {
 		f.credentials(&out)
-		f.warnOfIgnored(rawKafkaLogin{})
+		f.warnOfIgnored()
 	}
 	for _, p := range f.warnings {
 		c.warn(at+".sasl.jaas_file", "%s", p.Message)

@@ -32,13 +32,13 @@ func (f *clientFile) oauth(out *rawSASL) {
 	if out.Token.set || len(out.unsecuredClaims) > 0 {
 		return
 	}
+	if !out.TokenCA.set && out.TokenTLS == nil {
+		out.TokenTLS = f.tokenTLS(!out.TokenURL.set)
+	}
 	out.TokenURL = orText(out.TokenURL, f.value(urlKey).value, f.strimziOption("oauth.token.endpoint.uri"))
 	out.ClientID = orText(out.ClientID, f.value(credentials+"id").value, f.option("clientId"), f.strimziOption("oauth.client.id"))
 	out.Scope = orText(out.Scope, f.value("sasl.oauthbearer.scope").value, f.option("scope"), f.strimziOption("oauth.scope"))
 	out.Audience = orText(out.Audience, f.strimziOption("oauth.audience"))
-	if trust := f.tokenTLS(); !out.TokenCA.set && out.TokenTLS == nil {
-		out.TokenTLS = trust
-	}
 	ownSecret := out.ClientSecret.set
 	for _, from := range []rawSecret{f.secret(credentials + "secret"), f.secretOption("clientSecret"), f.strimziSecret("oauth.client.secret")} {
 		if !out.ClientSecret.set {
@@ -73,7 +73,8 @@ func (f *clientFile) readyToken(out *rawSASL, endpoint string) {
 }
 
 // tokenTLS is how the handler verifies the identity provider; nil if it uses the default.
-func (f *clientFile) tokenTLS() *rawTLS {
+// The JVM's truststore applies only to a provider that the file names.
+func (f *clientFile) tokenTLS(ownProvider bool) *rawTLS {
 	for _, prefix := range []string{"ssl.", "oauth.ssl."} {
 		var out rawTLS
 		store := f.locate(jaasKey, f.strimziOption(prefix+"truststore.location"))
@@ -83,13 +84,16 @@ func (f *clientFile) tokenTLS() *rawTLS {
 			out.TruststorePassword = f.strimziSecret(prefix + "truststore.password")
 		}
 		out.inlineCA = f.strimziSecret(prefix + "truststore.certificates")
-		name := prefix + "endpoint.identification.algorithm"
-		if f.option(name) == "" && f.hasOption(name) {
+		// Kafka's own handler always verifies the hostname.
+		if name := prefix + "endpoint.identification.algorithm"; prefix != "ssl." && f.usesStrimzi() && f.option(name) == "" && f.hasOption(name) {
 			out.HostCheck = text{value: "false", set: true}
 		}
 		if store.set || out.inlineCA.set || out.HostCheck.set {
 			return &out
 		}
+	}
+	if !ownProvider {
+		return nil
 	}
 	if store := f.defaultTruststore(jaasKey); store.set {
 		return &rawTLS{Truststore: store}

@@ -69,7 +69,6 @@ func orText(t text, others ...string) text {
 func (f *clientFile) password(out *rawSASL) {
 	switch {
 	case out.User.set && out.Password.set:
-		return
 	case f.module.Class == "":
 		f.fault(jaasKey, "missing, so the credentials are in a JAAS file: add them here, or set sasl: {jaas_file: ...} in migrations.yaml")
 	case !out.User.set && f.option("username") == "":
@@ -80,7 +79,7 @@ func (f *clientFile) password(out *rawSASL) {
 		out.Password = f.secretOption("password")
 	}
 	out.User = orText(out.User, f.option("username"))
-	if f.enabled("tokenauth") {
+	if f.enabled("tokenauth") && out.User.value == f.option("username") {
 		out.DelegationToken = orText(out.DelegationToken, "true")
 	}
 }
@@ -95,7 +94,7 @@ func (f *clientFile) kerberos(out *rawSASL) {
 	}
 	faults := len(f.faults)
 	out.Principal = orText(out.Principal, f.option("principal"))
-	if keytab := f.option("keyTab"); !out.Keytab.set && (f.enabled("useKeyTab") || !f.enabled("useTicketCache")) {
+	if keytab := f.option("keyTab"); !out.Keytab.set && (f.enabled("useKeyTab") || !f.enabled("useTicketCache") || out.Principal.set) {
 		out.Keytab = f.locate(jaasKey, withoutFileType(keytab))
 		if keytab == "" && f.enabled("useKeyTab") && out.Principal.set {
 			out.Keytab = orText(out.Keytab, DefaultKeytab)
@@ -103,6 +102,8 @@ func (f *clientFile) kerberos(out *rawSASL) {
 	}
 	switch cache := withoutFileType(f.option("ticketCache")); {
 	case !f.enabled("useTicketCache"):
+	case otherCacheType.MatchString(cache) && out.hasCredentials():
+		f.warn(jaasKey, "ticketCache is ignored, because only files can be read: migrator uses the keytab")
 	case otherCacheType.MatchString(cache):
 		f.fault(jaasKey, "ticketCache has the type %s, but only files can be read: run kinit -c FILE:PATH", cache[:strings.Index(cache, ":")])
 	default:

@@ -75,9 +75,7 @@ func TestAClientFileSaysHowToGetIn(t *testing.T) {
 			if c.tls != nil {
 				want.TLS = c.tls(func(key string) *config.SecretSource { return &config.SecretSource{File: path, Key: key} })
 			}
-			if c.beside == "" {
-				want.ClientProperties = path
-			}
+			want.ClientProperties, want.Overrides = path, c.beside != ""
 			if got.SASL != nil {
 				password := &config.SecretSource{File: path, Key: "sasl.jaas.config"}
 				if strings.Contains(c.beside, "env: P") {
@@ -115,7 +113,7 @@ func TestWhatAClientFileCannotDoIsRefusedByName(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "migrations[0].kafka.client_properties: "+path) || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "\n") || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s\ngot  %v\nwant %s", text, err, want)
 		}
-		if _, _, err := config.LoadLogin(path); err == nil || !strings.Contains(err.Error(), want) && text != "security.protocol=\\u00zz\n" {
+		if _, err := config.LoadLogin(path); err == nil || !strings.Contains(err.Error(), want) && text != "security.protocol=\\u00zz\n" {
 			t.Errorf("%s\nas a login: got %v\nwant %s", text, err, want)
 		}
 	}
@@ -136,15 +134,15 @@ func TestAClientFileNamesBrokersToo(t *testing.T) {
 func TestAClientFileIsALogin(t *testing.T) {
 	path := clientFile(t, "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-512\n"+scramLogin+
 		"zookeeper.ssl.client.enable=true\nzookeeper.ssl.keystore.location=/zk.p12\nzookeeper.ssl.keystore.password=x\nzookeeper.ssl.truststore.location=/ca.pem\n")
-	zk, kafka, err := config.LoadLogin(path)
+	login, err := config.LoadLogin(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	from := func(key string) *config.SecretSource { return &config.SecretSource{File: path, Key: key} }
-	if diff := cmp.Diff(config.ZooKeeper{ClientProperties: path, TLS: &config.TLS{CA: "/ca.pem", Keystore: "/zk.p12", KeystorePassword: from("zookeeper.ssl.keystore.password")}}, zk); diff != "" {
+	if diff := cmp.Diff(config.ZooKeeper{ClientProperties: path, TLS: &config.TLS{CA: "/ca.pem", Keystore: "/zk.p12", KeystorePassword: from("zookeeper.ssl.keystore.password")}}, login.ZooKeeper); diff != "" {
 		t.Errorf("zookeeper (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(config.Kafka{ClientProperties: path, SASL: &config.SASL{Mechanism: "SCRAM-SHA-512", User: "migrator", Password: from("sasl.jaas.config")}}, kafka); diff != "" {
+	if diff := cmp.Diff(config.Kafka{ClientProperties: path, SASL: &config.SASL{Mechanism: "SCRAM-SHA-512", User: "migrator", Password: from("sasl.jaas.config")}}, login.Kafka); diff != "" {
 		t.Errorf("kafka (-want +got):\n%s", diff)
 	}
 }
@@ -177,14 +175,14 @@ func TestClientFile_ACustomLoginIsIgnoredIfMigrationsYAMLHasEveryValue(t *testin
 func TestJAASFile_GivesTheCredentialsOfBothServices(t *testing.T) {
 	jaas := clientFile(t, "KafkaClient { com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true; };\r\n"+
 		"Client { org.apache.zookeeper.server.auth.DigestLoginModule required username=\"kafka\" password=\"hunter2\"; };\r\n")
-	zk, kafka, err := config.LoadLogin(clientFile(t, "zookeeper: {sasl: {jaas_file: "+jaas+"}}\nkafka: {sasl: {jaas_file: "+jaas+"}}\n"))
+	login, err := config.LoadLogin(clientFile(t, "zookeeper: {sasl: {jaas_file: "+jaas+"}}\nkafka: {sasl: {jaas_file: "+jaas+"}}\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(&config.SASL{Mechanism: "DIGEST-MD5", User: "kafka", Password: &config.SecretSource{File: jaas, Section: "Client"}}, zk.SASL); diff != "" {
+	if diff := cmp.Diff(&config.SASL{Mechanism: "DIGEST-MD5", User: "kafka", Password: &config.SecretSource{File: jaas, Section: "Client"}}, login.ZooKeeper.SASL); diff != "" {
 		t.Errorf("zookeeper (-want +got):\n%s", diff)
 	}
-	if diff := cmp.Diff(&config.SASL{Mechanism: config.GSSAPI, Kerberos: &config.Kerberos{TicketCache: config.DefaultTicketCache, Service: "kafka"}}, kafka.SASL); diff != "" {
+	if diff := cmp.Diff(&config.SASL{Mechanism: config.GSSAPI, Kerberos: &config.Kerberos{TicketCache: config.DefaultTicketCache, Service: "kafka"}}, login.Kafka.SASL); diff != "" {
 		t.Errorf("kafka (-want +got):\n%s", diff)
 	}
 }

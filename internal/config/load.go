@@ -44,17 +44,17 @@ func readBounded(path string) ([]byte, error) {
 
 // LoadLogin reads what is needed to look at a cluster that has no migrations.yaml
 // yet: the keys tls, digest and sasl below zookeeper and kafka, or a client.properties.
-func LoadLogin(path string) (ZooKeeper, Kafka, error) {
+func LoadLogin(path string) (Credentials, error) {
 	data, err := readBounded(path)
 	if err != nil {
-		return ZooKeeper{}, Kafka{}, err
+		return Credentials{}, err
 	}
 	c := &checker{}
 	raw, ok := loadClientLogin(path, data)
 	if !ok {
 		c = decode(data, &raw, "the file is empty: it needs a `zookeeper` or `kafka` section with the connection settings")
 		if c.doc == nil {
-			return ZooKeeper{}, Kafka{}, c.verdict(path)
+			return Credentials{}, c.verdict(path)
 		}
 	}
 	c.clientFile("kafka", "", &raw.Kafka)
@@ -62,7 +62,14 @@ func LoadLogin(path string) (ZooKeeper, Kafka, error) {
 	var m Migration
 	c.zooKeeperLogin("zookeeper", raw.ZooKeeper, &m)
 	c.kafkaLogin("kafka", raw.Kafka, &m)
-	return m.ZooKeeper, m.Kafka, c.verdict(path)
+	return Credentials{m.ZooKeeper, m.Kafka, c.warnings}, c.verdict(path)
+}
+
+// Credentials are how to connect to a cluster that has no migrations.yaml.
+type Credentials struct {
+	ZooKeeper ZooKeeper
+	Kafka     Kafka
+	Warnings  []Problem
 }
 
 // Parse judges the text of a migrations.yaml; path is only shown. Everything is

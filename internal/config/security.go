@@ -12,7 +12,7 @@ type TLS struct {
 	CA   string // PEM with one or more certificates
 	Cert string // PEM of our certificate and its chain
 	Key  string // PEM of its key
-	// Truststore and Keystore are Java stores, JKS or PKCS12, in place of CA
+	// Truststore and Keystore are Java stores, JKS, JCEKS or PKCS12, in place of CA
 	// and of Cert with Key.
 	Truststore         string
 	TruststorePassword *SecretSource
@@ -35,6 +35,8 @@ type Digest struct {
 }
 
 type rawZooKeeperLogin struct {
+	overrides bool
+
 	Client text       `yaml:"client_properties"`
 	TLS    *rawTLS    `yaml:"tls"`
 	Digest *rawDigest `yaml:"digest"`
@@ -45,6 +47,8 @@ type rawKafkaLogin struct {
 	Client text     `yaml:"client_properties"`
 	TLS    *rawTLS  `yaml:"tls"`
 	SASL   *rawSASL `yaml:"sasl"`
+
+	overrides bool
 }
 
 // rawLogin is a file of its own, for a cluster that is only looked at.
@@ -131,14 +135,14 @@ func (c *checker) digest(at string, raw *rawDigest) *Digest {
 func protocols() []string { return []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"} }
 
 func (c *checker) zooKeeperLogin(at string, raw rawZooKeeperLogin, m *Migration) {
-	m.ZooKeeper.ClientProperties = raw.Client.value
+	m.ZooKeeper.ClientProperties, m.ZooKeeper.Overrides = raw.Client.value, raw.overrides
 	m.ZooKeeper.TLS = c.tls(at+".tls", raw.TLS)
 	m.ZooKeeper.Digest = c.digest(at+".digest", raw.Digest)
 	m.ZooKeeper.SASL = c.zooKeeperSASL(at+".sasl", raw.SASL)
 }
 
 func (c *checker) kafkaLogin(at string, raw rawKafkaLogin, m *Migration) {
-	m.Kafka.ClientProperties = raw.Client.value
+	m.Kafka.ClientProperties, m.Kafka.Overrides = raw.Client.value, raw.overrides
 	m.Kafka.TLS = c.tls(at+".tls", raw.TLS)
 	m.Kafka.SASL = c.kafkaSASL(at+".sasl", raw.SASL)
 }

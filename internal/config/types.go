@@ -154,8 +154,9 @@ type ZooKeeper struct {
 	TLS    *TLS
 	Digest *Digest
 	SASL   *SASL
-	// ClientProperties is the file that says all of TLS; empty where it does not.
+	// ClientProperties is the file that TLS comes from. With Overrides, migrations.yaml changes some of it.
 	ClientProperties string
+	Overrides        bool
 	Retire           Retire
 }
 
@@ -165,8 +166,9 @@ type Kafka struct {
 	Bootstrap []string
 	TLS       *TLS // nil: plaintext
 	SASL      *SASL
-	// ClientProperties is the file that says all of TLS and SASL; empty where it does not.
+	// ClientProperties is the file that TLS and SASL come from. With Overrides, migrations.yaml changes some of it.
 	ClientProperties string
+	Overrides        bool
 }
 
 // Protocol is Kafka's name for how this program talks to the brokers.

@@ -1,6 +1,9 @@
 package draft
 
 import (
+	"errors"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -105,6 +108,25 @@ func TestTheLoginOfADiscoveryStandsInTheDraft(t *testing.T) {
 	}
 	if diff := cmp.Diff(c.Kafka, got.Kafka); diff != "" {
 		t.Errorf("kafka (-want +got):\n%s", diff)
+	}
+}
+
+func TestDraft_KeepsTheClientFileBesideOverrides(t *testing.T) {
+	dir := t.TempDir()
+	file, yaml := filepath.Join(dir, "client.properties"), filepath.Join(dir, "login.yaml")
+	if err := errors.Join(os.WriteFile(file, []byte("security.protocol=SSL\nssl.truststore.type=PEM\nssl.truststore.certificates=inline\n"), 0o600),
+		os.WriteFile(yaml, []byte("kafka: {client_properties: "+file+", tls: {server_name: b}}\n"), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	login, loadErr := config.LoadLogin(yaml)
+	c := payments()
+	c.Kafka = login.Kafka
+	drafted, err := config.Parse("draft", []byte(filled(YAML(c))))
+	if err := errors.Join(loadErr, err); err != nil {
+		t.Fatal(err)
+	}
+	if got := drafted.Migrations[0].Kafka.TLS; got.InlineCA == nil || got.ServerName != "b" {
+		t.Errorf("%+v", got)
 	}
 }
 

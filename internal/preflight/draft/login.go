@@ -10,7 +10,8 @@ import (
 func zooKeeperLogin(line func(string, ...any), z config.ZooKeeper) {
 	if z.ClientProperties != "" {
 		line("      client_properties: %s", quote(z.ClientProperties))
-	} else if z.TLS != nil {
+	}
+	if z.TLS != nil && (z.ClientProperties == "" || z.Overrides) {
 		line("      tls: %s", tls(z.TLS))
 	}
 	if z.Digest != nil {
@@ -24,7 +25,9 @@ func zooKeeperLogin(line func(string, ...any), z config.ZooKeeper) {
 func kafkaLogin(line func(string, ...any), k config.Kafka) {
 	if k.ClientProperties != "" {
 		line("      client_properties: %s", quote(k.ClientProperties))
-		return
+		if !k.Overrides {
+			return
+		}
 	}
 	if k.TLS != nil {
 		line("      tls: %s", tls(k.TLS))
@@ -45,7 +48,8 @@ func sasl(s *config.SASL) pairs {
 	if o := s.OAuth; o != nil {
 		p = p.secret("token", o.Token).text("token_url", o.TokenURL).text("token_ca", o.TokenCA).text("client_id", o.ClientID).
 			secret("client_secret", o.ClientSecret).text("scope", o.Scope).text("audience", o.Audience).list("extensions", o.Extensions)
-		if o.TokenTLS != nil {
+		// Secrets in JAAS options cannot be named here, so their file has to give the whole trust.
+		if t := o.TokenTLS; t != nil && t.InlineCA == nil && (t.TruststorePassword == nil || t.TruststorePassword.Option == "") {
 			p = append(p, "token_tls: "+tls(o.TokenTLS).String())
 		}
 	}
@@ -82,7 +86,7 @@ func (p pairs) list(key string, values []string) pairs {
 // secret names where a secret is kept.
 func (p pairs) secret(key string, s *config.SecretSource) pairs {
 	switch {
-	case s == nil, s.Option != "": // migrations.yaml cannot name an option, so validation asks for that secret
+	case s == nil, s.Option != "": // migrations.yaml cannot name an option, so client_properties gives that secret
 		return p
 	case s.Section != "":
 		return p.text("jaas_file", s.File)
