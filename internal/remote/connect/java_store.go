@@ -24,10 +24,11 @@ var errCorruptStore = errors.New("it is truncated or corrupt: copy it again, and
 // readJavaStore returns the entries in the order of their aliases. JKS and JCEKS share one layout.
 // Like Java, it skips the integrity check without a password.
 func readJavaStore(data []byte, password string) ([]javaEntry, error) {
-	body, digest := data[:max(0, len(data)-sha1.Size)], data[max(0, len(data)-sha1.Size):]
-	r := javaReader{rest: body}
+	r := javaReader{rest: data}
 	entries := r.entries()
-	if r.failed || len(r.rest) > 0 {
+	body := data[:len(data)-len(r.rest)]
+	digest := r.take(sha1.Size) // Java ignores what follows, such as a newline that a tool has added
+	if r.failed {
 		return nil, errCorruptStore
 	}
 	if sum := sha1.Sum(slices.Concat(utf16BE(password), []byte("Mighty Aphrodite"), body)); password != "" && !bytes.Equal(sum[:], digest) {

@@ -160,3 +160,13 @@ func TestTruststoreOfTheJVM_TakesItsPasswordFromKafkaOpts(t *testing.T) {
 	right, _ := storePasswords(t)
 	failsWith(t, config.TLS{Truststore: path, TruststorePassword: right}, noError)
 }
+
+func TestJavaStore_IgnoresATrailingNewline(t *testing.T) {
+	data, err := os.ReadFile("testdata/stores/two.jks")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if entries, err := readJavaStore(append(data, '\n'), "changeit"); err != nil || len(entries) < 2 {
+		t.Errorf("%d entries, %v", len(entries), err)
+	}
+}
