@@ -1,0 +1,56 @@
+package lab_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRemedies_ForTopicZnodesDoNoHarm(t *testing.T) {
+	checkRemedies(t, []remedyCase{
+		{"MIG211 served", (*remedyLab).unparsableTopic},
+		{"MIG211 never served", (*remedyLab).unservedTopic},
+		{"MIG213", (*remedyLab).copiedTopic},
+		{"MIG214 after an election", (*remedyLab).emptiedTopic},
+	})
+}
+
+func (r *remedyLab) unparsableTopic() {
+	r.records.create(r.ctx, r.t, "cut", 3)
+	r.set("/brokers/topics/cut", "{")
+	r.runCommands(r.remedy("MIG211", "cut"))
+}
+
+func (r *remedyLab) unservedTopic() {
+	r.createRejected("junk", `{"partitions":[1]}`)
+	r.remedy("MIG211", "junk")
+	if err := r.deleteTopic("junk"); err == nil {
+		r.t.Fatal("Kafka deletes a topic that it cannot parse")
+	}
+	r.shell("deleteall /brokers/topics/junk")
+}
+
+// A new controller replaces an unparsable znode with one that has a new ID and no partitions.
+func (r *remedyLab) emptiedTopic() {
+	r.records.create(r.ctx, r.t, "emptied", 3)
+	r.set("/brokers/topics/emptied", "{")
+	r.elect()
+	r.runCommands(r.remedy("MIG214", "emptied"))
+}
+
+func (r *remedyLab) copiedTopic() {
+	r.records.create(r.ctx, r.t, "original", 3)
+	r.createRejected("copy", r.get("/brokers/topics/original"))
+	fix := r.remedy("MIG213", r.topicID("original"))
+	r.hasNoDirectory("copy")
+	r.runCommands(strings.ReplaceAll(fix, "TOPIC", "copy"))
+}
+
+// createRejected waits for the controller's error. The controller would also drop any other topic of the same event.
+func (r *remedyLab) createRejected(topic, data string) {
+	r.t.Helper()
+	log := r.c.LogPath(r.controller(), "controller.log")
+	failures := func() int { return strings.Count(r.read(log), "Error processing event TopicChange") }
+	before := failures()
+	r.create("/brokers/topics/"+topic, data)
+	poll(r.ctx, r.t, "the controller rejects "+topic, func() bool { return failures() > before })
+}
