@@ -37,7 +37,7 @@ var brokenRules = row{Row{Code: "MIG261", Severity: Block, Kind: gates.Safety, C
 func checkBrokenRules(l *look) {
 	l.rules(func(z Znode) {
 		if fault := ruleFault(z.Data); fault != "" {
-			l.found(z.Path, fault, "Remove the ACL with zookeeper-shell.sh, and add it again with kafka-acls.sh.")
+			l.found(z.Path, fault, repairACL)
 		}
 	})
 }
@@ -81,7 +81,7 @@ var ignoredRules = row{Row{Code: "MIG262", Severity: Warn, Copy: true, Title: "A
 
 // checkIgnoredRules are passed over by the copy, as the authorizer passes over them now.
 func checkIgnoredRules(l *look) {
-	const fix = "This ACL is not enforced. Add the intended ACL with kafka-acls.sh, and delete the znode."
+	const fix = "This ACL is not enforced. Add the intended ACL with kafka-acls.sh, and remove this znode. "
 	t, ok := l.tree()
 	if !ok {
 		return
@@ -89,18 +89,18 @@ func checkIgnoredRules(l *look) {
 	for _, store := range aclStores() {
 		for _, kind := range t.Children(store) {
 			if !slices.Contains(aclTypes(), kind) {
-				l.found(store+"/"+kind, "unknown resource type", fix)
+				l.found(store+"/"+kind, "unknown resource type", fix+deleteAll(store+"/"+kind))
 			}
 		}
 	}
 	for _, pattern := range t.Children("/kafka-acl-extended") {
 		if pattern != "prefixed" {
-			l.found("/kafka-acl-extended/"+pattern, "unknown pattern type", fix)
+			l.found("/kafka-acl-extended/"+pattern, "unknown pattern type", fix+deleteAll("/kafka-acl-extended/"+pattern))
 		}
 	}
 	l.rules(func(z Znode) {
 		if _, fault := object(z.Data); fault != "" && len(z.Data) > 0 {
-			l.found(z.Path, fault, fix)
+			l.found(z.Path, fault, restoreACLs)
 		}
 	})
 }
@@ -123,8 +123,7 @@ func checkRulesWithoutAuthorizer(l *look) {
 	if n == 0 || len(files) == 0 || slices.ContainsFunc(files, func(f propertiesFile) bool { return f.value("authorizer.class.name") != "" }) {
 		return
 	}
-	l.found("/kafka-acl", fmt.Sprintf("%d resources have ACLs, but no broker sets authorizer.class.name", n),
-		"If the cluster needs authorization, enable the authorizer before the migration. Otherwise, remove the ACLs with kafka-acls.sh.")
+	l.found("/kafka-acl", fmt.Sprintf("%d resources have ACLs, but no broker sets authorizer.class.name", n), unusedACLs)
 }
 
 var authorizerWithoutStore = row{Row{Code: "MIG264", Severity: Warn, Copy: true, Title: "The brokers use AclAuthorizer, but /kafka-acl does not exist.",
@@ -173,7 +172,8 @@ func checkTokensWithoutKey(l *look) {
 	for _, f := range l.brokerFiles() {
 		if f.value("delegation.token.secret.key") == "" && f.value("delegation.token.master.key") == "" {
 			l.found(f.at("delegation.token.secret.key"), fmt.Sprintf("delegation.token.secret.key is not set, but there are %d tokens", n),
-				"Set the same key on every broker, or let the tokens expire and remove them.")
+				"Set the key that the tokens were created with on every broker. If no broker has a key, the tokens cannot be used and Kafka never removes them, so you can delete each one instead. "+
+					inShell("delete /delegation_token/tokens/TOKEN"))
 		}
 	}
 }

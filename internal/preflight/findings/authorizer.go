@@ -98,10 +98,10 @@ func checkAclsElsewhere(l *look) {
 	for _, f := range l.zooKeeperBrokers() {
 		url := f.value("authorizer.zookeeper.url")
 		if f.value(authorizerKey) == aclAuthorizer && url != "" && compareConnect(url, l.s.Migration.ZooKeeper.Connect) == otherTree {
-			l.found(f.at("authorizer.zookeeper.url"), url, "First move the ACLs to the ZooKeeper in zookeeper.connect: list them with kafka-acls.sh, change this config on all brokers, and add them again.")
+			l.found(f.at("authorizer.zookeeper.url"), url, copyACLs)
 		}
 		if servers, _ := splitConnect(url); f.value(authorizerKey) == aclAuthorizer && len(servers) > 0 && !l.knowsAServer(servers) {
-			l.found(f.at("authorizer.zookeeper.url"), url, "If both values refer to the same ensemble, write this one exactly like zookeeper.connect. Otherwise, move the ACLs there first.")
+			l.found(f.at("authorizer.zookeeper.url"), url, "If both values refer to the same ensemble, write this one exactly like zookeeper.connect. Otherwise, the ACLs must move. "+copyACLs)
 		}
 	}
 }

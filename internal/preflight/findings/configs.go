@@ -74,7 +74,7 @@ func checkUnreadConfigs(l *look) {
 	for _, kind := range configKinds() {
 		for _, e := range l.entities(kind) {
 			if e.fault != "" && (kind != "users" || !e.null) {
-				l.found(e.path, e.fault, "Set the intended configs again with kafka-configs.sh, or delete the znode.")
+				l.found(e.path, e.fault, restoreConfigs+" If no configs are intended, write an empty set. "+inShell("set "+znodeArgument(e.path)+` {"version":1,"config":{}}`))
 			}
 		}
 	}
@@ -88,7 +88,7 @@ func checkWrongConfigs(l *look) {
 	for _, kind := range configKinds() {
 		for _, e := range l.entities(kind) {
 			if len(e.wrong) > 0 {
-				l.found(e.path, "values that are not strings: "+some(e.wrong), `Every value must be a string: {"version":1,"config":{"key":"value"}}. Correct the znode, or delete it and set the values again with kafka-configs.sh.`)
+				l.found(e.path, "values that are not strings: "+some(e.wrong), noRestartYet+e.editRemedy(`Make every value a string: {"version":1,"config":{"key":"value"}}.`))
 			}
 		}
 	}
@@ -119,7 +119,7 @@ var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safe
 func checkOddBrokerConfigs(l *look) {
 	for _, e := range l.entities("brokers") {
 		if _, ok := plainID(e.name); !ok && e.name != defaultEntity {
-			l.found(e.path, "the name is neither a broker ID nor "+defaultEntity, "If the values are needed, set them for the correct broker ID with kafka-configs.sh. Then delete the znode.")
+			l.found(e.path, "the name is neither a broker ID nor "+defaultEntity, noRestartYet+"If the values are needed, set them for the correct broker ID with kafka-configs.sh. Then remove the znode. "+deleteAll(e.path))
 		}
 	}
 }
@@ -137,7 +137,7 @@ func checkStrangersConfigs(l *look) {
 	for _, e := range l.entities("brokers") {
 		id, ok := plainID(e.name)
 		if _, ours := l.s.Migration.Node(id); ok && !ours && !live[id] && len(e.values) > 0 {
-			l.found(e.path, "configs of a broker that does not exist: "+some(sortedKeys(e.values)), "Delete them with kafka-configs.sh unless the broker will return. A new broker with this ID would inherit them.")
+			l.found(e.path, "configs of a broker that does not exist: "+some(sortedKeys(e.values)), "A new broker with this ID would inherit them. Unless the broker will return, remove the znode. "+deleteAll(e.path))
 		}
 	}
 }
@@ -204,7 +204,8 @@ func checkPasswordsWithoutSecret(l *look) {
 			for _, f := range l.brokerFiles() {
 				if f.value(encoderSecret) == "" {
 					l.found(e.path, fmt.Sprintf("%s encrypted, but %s has no %s", some(encoded), f.at(encoderSecret), encoderSecret),
-						"Add the secret that was used to encrypt them to every broker's properties file; the controllers get it from there. Alternatively, delete the dynamic configs.")
+						"Add the secret that was used to encrypt them to every broker's properties file; the controllers get it from there. "+
+							e.editRemedy("If the secret is lost and no broker uses these passwords, remove their keys instead."))
 				}
 			}
 		}
@@ -224,7 +225,7 @@ func checkClearPasswords(l *look) {
 	for _, kind := range []string{"brokers", "topics"} {
 		for _, e := range l.entities(kind) {
 			if _, clear := e.passwords(); len(clear) > 0 {
-				l.found(e.path, "not encrypted, although the brokers set "+encoderSecret+": "+some(clear), "Set it again with kafka-configs.sh, which encrypts it, or delete it.")
+				l.found(e.path, "not encrypted, although the brokers set "+encoderSecret+": "+some(clear), "The broker ignores this value. To use it, set it again with kafka-configs.sh, which encrypts it. "+e.editRemedy("Otherwise, remove the key."))
 			}
 		}
 	}

@@ -84,7 +84,7 @@ var oldMetadataLogs = row{Row{Code: "MIG355", Severity: Block, Kind: gates.Safet
 func checkOldMetadataLogs(l *look) {
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		if slices.Contains(f.Odd, metadataFolder) && dir != l.metadataDir(n) {
-			l.about(n).found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata log directory", "Find out which node it belongs to, then move it away while the broker is stopped.")
+			l.about(n).found(n.Name()+" "+dir+"/"+metadataFolder, "a metadata log outside the metadata log directory", moveMetadataLog)
 		}
 	})
 }

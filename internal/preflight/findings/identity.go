@@ -83,7 +83,7 @@ func checkFoldersWithoutMeta(l *look) {
 			if folders := l.mounted(n); folders != "" {
 				l.about(n).found(metaOf(n, d), "missing, because the directory has a different path inside the broker's container", "Add this to the broker's entry in migrations.yaml: "+folders)
 			} else {
-				l.about(n).found(metaOf(n, d), "missing", "Check that the disk is mounted. Restart the broker in ZooKeeper mode, which creates the file in a new directory; a KRaft broker does not start without it.")
+				l.about(n).found(metaOf(n, d), "missing", "Check that the disk is mounted. Restart the broker in ZooKeeper mode, which creates the file in a new directory; a KRaft broker does not start without it. "+beforeEmptyDisk)
 			}
 		}
 	}
@@ -131,10 +131,11 @@ func checkForeignFolders(l *look) {
 		switch {
 		case !d.Exists || d.ClusterID == id:
 		case d.ClusterID == "":
-			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then restart the broker, which writes the ID.")
+			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then add the line cluster.id="+id+" to the file. No restart is needed.")
 		default:
 			l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s", d.ClusterID, id),
-				"Check that zookeeper.connect has the correct ensemble and chroot. If it does, the directory comes from another cluster, or /cluster/id was recreated.")
+				noRestartYet+"Check that zookeeper.connect has the correct ensemble and chroot. If it does and every broker has this ID, /cluster/id was recreated, so write the ID back. "+
+					inShell(`set /cluster/id {"version":"1","id":"ID"}`)+" Otherwise, the directory comes from another cluster: stop the broker, replace the directory with an empty one, and start the broker. "+beforeEmptyDisk)
 		}
 	})
 }

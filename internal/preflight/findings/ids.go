@@ -66,7 +66,7 @@ func checkPiledUp(l *look) {
 	}
 	for _, path := range []string{"/config/changes", "/kafka-acl-changes", "/kafka-acl-extended-changes", "/isr_change_notification", "/log_dir_event_notification", "/delegation_token/token_changes"} {
 		if n := len(t.Children(path)); n > pileLimit {
-			l.found(path, fmt.Sprintf("%d notifications", n), "Every broker reads this list. Delete the oldest notifications with zookeeper-shell.sh, and use the same -Djute.maxbuffer on the controllers as on the brokers.")
+			l.found(path, fmt.Sprintf("%d notifications", n), "Every broker reads this list. "+trimNotices)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func checkGhosts(l *look) {
 			l.found(where, seen, "Start the broker. If it is permanently gone, move its partitions away with kafka-reassign-partitions.sh.")
 			continue
 		}
-		l.found(where, seen, "Move these partitions to other brokers with kafka-reassign-partitions.sh, or delete the topics.")
+		l.found(where, seen, "Move these partitions to other brokers with kafka-reassign-partitions.sh. Do not delete the topics first, because a deletion waits for every replica.")
 	}
 }
 
@@ -118,9 +118,9 @@ func checkPendingDeletions(l *look) {
 		slices.Sort(away)
 		switch {
 		case len(away) > 0:
-			l.found("topic "+name, "its deletion is waiting for brokers that are not running: "+some(away), "Start them, and wait until the topic is deleted. If they are permanently gone, Kafka cannot complete the deletion; get expert help before you edit znodes.")
+			l.found("topic "+name, "its deletion is waiting for brokers that are not running: "+some(away), "Start them, and wait until the topic is deleted. If one is permanently gone, start a temporary broker with its ID and an empty log directory. "+beforeEmptyDisk)
 		case l.deletionDisabled():
-			l.found("topic "+name, "its deletion is waiting, because a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is deleted, or cancel the deletion: zookeeper-shell.sh CONNECT delete /admin/delete_topics/"+name)
+			l.found("topic "+name, "its deletion is waiting, because a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is deleted. Removing the marker in /admin/delete_topics does not cancel a deletion that the controller has started.")
 		case l.s.Tree.Begun().Sub(time.UnixMilli(created(t, name))).Abs() > gates.DeletionGrace:
 			l.found("topic "+name, "its deletion started "+at(created(t, name)), "Wait until the topic is deleted. If it remains, check controller.log on the broker that holds /controller.")
 		}

@@ -35,9 +35,9 @@ var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, 
 // checkBrokenQuotas: everything that is no credential is read as a number, and one
 // that is none throws; a key that Kafka does not know cannot be written back.
 func checkBrokenQuotas(l *look) {
-	const fix = "Set the quota again with kafka-configs.sh as a plain number, or delete the key."
 	for _, kind := range quotaKinds() {
 		for _, e := range l.entities(kind) {
+			fix := noRestartYet + e.editRemedy("kafka-configs.sh cannot change such a quota, so edit the znode: write a plain number in quotes, or remove the key.")
 			for _, key := range sortedKeys(e.values) {
 				if e.credential(key) {
 					continue
@@ -78,7 +78,7 @@ func checkUndecodableNames(l *look) {
 		for _, e := range l.entities(kind) {
 			for _, part := range e.parts() {
 				if _, err := url.QueryUnescape(part); err != nil {
-					l.found(e.path, part+" is not a valid URL-encoded name", "Set its values again under the correct name with kafka-configs.sh, and delete the znode.")
+					l.found(e.path, part+" is not a valid URL-encoded name", noRestartYet+renameEntity+deleteAll(e.path))
 				}
 			}
 		}
@@ -103,11 +103,11 @@ func checkOddNames(l *look) {
 				switch {
 				case part == defaultEntity || err != nil:
 				case sanitized(name) != part:
-					l.found(e.path, fmt.Sprintf("Kafka decodes it as %q and encodes that as %s, which creates a second znode", name, sanitized(name)), "Set its values again under the intended name with kafka-configs.sh, and delete the znode.")
+					l.found(e.path, fmt.Sprintf("Kafka decodes it as %q and encodes that as %s, which creates a second znode", name, sanitized(name)), renameEntity+deleteAll(e.path))
 				case name == defaultEntity:
-					l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and delete this znode.")
+					l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and remove this znode. "+deleteAll(e.path))
 				case name != strings.TrimSpace(name):
-					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "If the spaces are unintended, set its values again under the correct name and delete the znode.")
+					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "No action is needed if the spaces are intended. "+renameEntity+deleteAll(e.path))
 				}
 			}
 		}
@@ -123,7 +123,7 @@ func checkBrokenCredentials(l *look) {
 	for _, e := range l.entities("users") {
 		for _, key := range scramKeys() {
 			if text, there := e.values[key]; there && e.credential(key) && !validCredential(text) {
-				l.found(e.path, key+" does not have the form salt, stored_key, server_key, iterations", "Set the user's password again with kafka-configs.sh, or delete the credential.")
+				l.found(e.path, key+" does not have the form salt, stored_key, server_key, iterations", noRestartYet+"Set the user's password again with kafka-configs.sh. "+e.editRemedy("If no client logs in with this credential, remove its key instead."))
 			}
 		}
 	}
@@ -179,7 +179,7 @@ func checkStrangeChildren(l *look) {
 	for _, user := range t.Children("/config/users") {
 		for _, name := range t.Children("/config/users/" + user) {
 			if name != "clients" {
-				l.found("/config/users/"+user+"/"+name, "`clients` is the only valid child of a user znode", "It is not migrated. Set the intended configs again with kafka-configs.sh.")
+				l.found("/config/users/"+user+"/"+name, "`clients` is the only valid child of a user znode", "It is not migrated. Set the intended configs again with kafka-configs.sh, and remove this child. "+deleteAll("/config/users/"+user+"/"+name))
 			}
 		}
 	}

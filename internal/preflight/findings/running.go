@@ -152,7 +152,7 @@ func checkOfflineFolders(l *look) {
 		}
 		for _, d := range dirs {
 			if d.Offline {
-				l.found(n.Name()+" "+d.Path, "offline: "+d.Error, "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR.")
+				l.found(n.Name()+" "+d.Path, "offline: "+d.Error, replaceDisk)
 			}
 		}
 	}

@@ -27,11 +27,20 @@ func checkUnreadableValues(l *look) {
 					continue
 				}
 				if why := s.Unreadable(value); why != "" {
-					l.found(e.path, fmt.Sprintf("%s=%q: %s", key, sanitize.Line(configgen.Redact(key, value)), why), s.Mend(l.bootstrap(), e.kind, e.name, value))
+					l.found(e.path, fmt.Sprintf("%s=%q: %s", key, sanitize.Line(configgen.Redact(key, value)), why), l.valueRemedy(e, s, value))
 				}
 			}
 		}
 	}
+}
+
+// valueRemedy avoids kafka-configs.sh where it fails: the tool first describes the configs,
+// and a ZooKeeper-mode broker can describe only a value that it can parse after trimming.
+func (l *look) valueRemedy(e entity, s configdef.Setting, value string) string {
+	if l.s.copied() || s.Validate(strings.TrimSpace(value)) == "" {
+		return s.Mend(l.bootstrap(), e.kind, e.name, value)
+	}
+	return noRestartYet + e.editRemedy("Write the intended value of "+s.Key+" into the znode. Remove the key only if the default is safe.")
 }
 
 // alter begins a command that changes settings of one entity, or of all by default.

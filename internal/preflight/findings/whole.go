@@ -202,9 +202,9 @@ func checkBrokenFeatures(l *look) {
 	var features map[string]json.RawMessage
 	switch {
 	case fault != "":
-		l.found("/feature", fault, "Each new controller writes this znode. Restore it before any broker restarts.")
+		l.found("/feature", fault, restoreFeatures)
 	case !optionalField(fields, "features", &features):
-		l.found("/feature", `its "features" cannot be parsed`, "Each new controller writes this znode. Restore it before any broker restarts.")
+		l.found("/feature", `its "features" cannot be parsed`, restoreFeatures)
 	case len(features) > 0:
 		l.found("/feature", "finalized features: "+some(sortedKeys(features)), "They are not migrated. If you still need them, finalize them again with kafka-features.sh after the migration.")
 	}

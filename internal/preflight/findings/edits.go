@@ -1,0 +1,65 @@
+package findings
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+const (
+	// A broker reads every config and ACL znode at startup, and exits on one that it cannot parse.
+	noRestartYet = "Do not restart a broker yet, because it may not start. "
+
+	// A last in-sync replica becomes the leader even with an empty log, and its followers then truncate theirs.
+	beforeEmptyDisk = "Do not start a broker with an empty log directory while it is the last in-sync replica of a partition (see MIG216), because the other replicas would then delete their data. " +
+		"If its data is lost, first elect another replica with kafka-leader-election.sh --election-type unclean. Records that only this broker had are lost."
+
+	restoreConfigs = "Do not restart a broker yet, and do not delete the znode. Running brokers may still use its previous configs, such as retention.ms, and would fall back to the defaults. " +
+		"Set all of the intended configs in one kafka-configs.sh command, because the first change replaces them all. The server logs may have the previous values, after \"Processing override\" or \"Created log\"."
+	restoreACLs = "Do not restart a broker yet, because running brokers may still enforce the resource's previous ACLs. Save the output of kafka-acls.sh --list first, because the next change replaces them all. " +
+		"Then add every intended ACL with kafka-acls.sh, which rewrites the znode. Delete the znode only if the resource needs no ACLs."
+	repairACL = noRestartYet + "Do not delete the znode, because it contains all ACLs of the resource. In zookeeper-shell.sh, read it with get, and write it back with set, without the invalid entry and in the form " +
+		`{"version":1,"acls":[...]}. Then add the intended ACL with kafka-acls.sh.`
+	copyACLs = "Copy the ACLs before you change this config, because a broker that restarts without them denies or allows every request. List them with kafka-acls.sh, and add each one with " +
+		"kafka-acls.sh --authorizer-properties zookeeper.connect=CONNECT --add, where CONNECT is the brokers' zookeeper.connect. Then remove authorizer.zookeeper.url with a rolling restart. Do not change ACLs in between."
+	unusedACLs = "If the cluster needs authorization, make the nodes super users, check that the ACLs cover every client, and enable the authorizer before the migration. " +
+		"Otherwise, remove the ACLs with kafka-acls.sh --authorizer-properties zookeeper.connect=CONNECT --remove; --bootstrap-server does not work without an authorizer."
+	renameEntity    = "Set its values again under the intended name with kafka-configs.sh, starting with any SCRAM password. Then remove the znode and its children. "
+	moveMetadataLog = "Find out which node it belongs to. If no running node uses it, stop the broker, move the directory out of the log directory, and start the broker. The broker does not start if the directory is only renamed."
+	trimNotices     = "Delete the oldest children with zookeeper-shell.sh, and keep those of the last 15 minutes. Do not delete the parent znode, because running brokers would then ignore new notifications. Use the same -Djute.maxbuffer on the controllers as on the brokers."
+	replaceDisk     = "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR. " + beforeEmptyDisk
+	keepZnodeACLs   = " setAcl replaces the whole list, so repeat the entries that getAcl shows, or the brokers lose their access."
+
+	restoreFeatures = "Do not restart a broker yet, because no broker can become the controller while this znode is invalid. In zookeeper-shell.sh, run `set /feature " + `{"version":1,"status":1,"features":{}}` + "`."
+)
+
+var (
+	plainArgument    = regexp.MustCompile(`^[\w./%<>+=,:@*-]+$`)
+	quotableArgument = regexp.MustCompile("^[^\"`\\\\\\pC]+$")
+)
+
+// znodeArgument is a path as one argument in zookeeper-shell.sh. That shell has no escapes,
+// so a path that cannot be quoted or printed safely becomes a placeholder.
+func znodeArgument(path string) string {
+	switch {
+	case plainArgument.MatchString(path):
+		return path
+	case quotableArgument.MatchString(path):
+		return `"` + path + `"`
+	}
+	return "PATH"
+}
+
+func deleteAll(path string) string { return inShell("deleteall " + znodeArgument(path)) }
+
+// editRemedy changes a config znode that kafka-configs.sh cannot change. It does not print the
+// content, which may have secrets. Brokers reload the znode only after a change notification.
+func (e entity) editRemedy(change string) string {
+	path, entityPath := znodeArgument(e.path), e.kind+"/"+e.name
+	if path == "PATH" {
+		entityPath = "TYPE/NAME"
+	}
+	notification := `{"version":2,"entity_path":` + strings.ReplaceAll(strconv.Quote(entityPath), " ", `\u0020`) + "}"
+	return change + " Keep all other keys, and do not delete the znode. " +
+		inShell("get "+path, "set "+path+" 'JSON'", "create -s /config/changes/config_change_ "+notification) + " JSON is the corrected content."
+}

@@ -1,0 +1,34 @@
+package findings
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestZnodeArgument_IsOneWordInTheShell(t *testing.T) {
+	for path, want := range map[string]string{
+		"/config/users/<default>":  "/config/users/<default>",
+		"/config/users/CN=a, O=b":  `"/config/users/CN=a, O=b"`,
+		"/config/users/o'hara":     `"/config/users/o'hara"`,
+		`/config/users/a" /b`:      "PATH",
+		"/config/users/a\u202eb":   "PATH",
+		"/config/users/a\x1b[2J b": "PATH",
+	} {
+		if got := znodeArgument(path); got != want {
+			t.Errorf("%q: got %s, want %s", path, got, want)
+		}
+	}
+}
+
+func TestRemedies_EditAConfigZnodeAndNotifyTheBrokers(t *testing.T) {
+	with := func(path, pairs string) Survey { return withZnodes(map[string]*string{path: settings(pairs)}) }
+	judgeAll(t, []seen{
+		{"a quota with a unit", with("/config/clients/c", `"producer_byte_rate":"1MB"`), "MIG251", Found, `config_change_ {"version":2,"entity_path":"clients/c"}`},
+		{"a space in the name", with("/config/clients/a b", `"producer_byte_rate":1`), "MIG242", Found, `"entity_path":"clients/a\u0020b"`},
+		{"a value that no broker can describe", with("/config/topics/orders", `"retention.ms":"1 day"`), "MIG244", Found, "`set /config/topics/orders 'JSON'`"},
+	})
+	s := with("/config/users/u", `"SCRAM-SHA-256":"salt=hunter2","producer_byte_rate":1`)
+	if fix := judged(t, s, "MIG242").Items[0].Fix; strings.Contains(fix, "hunter2") {
+		t.Errorf("the remedy shows a credential: %s", fix)
+	}
+}
