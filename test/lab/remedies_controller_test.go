@@ -10,13 +10,16 @@ import (
 
 	"github.com/go-zookeeper/zk"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"migrator/internal/rehearse/lab"
 )
 
 func TestRemedies_ForControllerZnodesDoNoHarm(t *testing.T) {
-	checkRemedies(t, []remedyCase{
+	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
 		{"MIG207 deleted", (*remedyLab).deletedEpoch},
 		{"MIG207 unparsable, MIG205 no controller", (*remedyLab).unparsableEpoch},
 		{"MIG208", (*remedyLab).brokenProducerIDs},
+		{"MIG209", (*remedyLab).unparsableFeatures},
 		{"MIG201 MIG202", (*remedyLab).leftoverMigration},
 		{"MIG205", (*remedyLab).staleController},
 		{"MIG206 MIG223 MIG224 MIG226", (*remedyLab).leftoverKRaftController},
@@ -62,6 +65,11 @@ func (r *remedyLab) brokenProducerIDs() {
 	if id := r.producerID(1); id <= block.End {
 		r.t.Errorf("producer ID %d is from a block that was assigned before, up to %d", id, block.End)
 	}
+}
+
+func (r *remedyLab) unparsableFeatures() {
+	r.set("/feature", "{")
+	r.runCommands(r.remedy("MIG209", "/feature"))
 }
 
 func (r *remedyLab) leftoverMigration() {

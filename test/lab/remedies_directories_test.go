@@ -11,13 +11,11 @@ import (
 )
 
 func TestRemedies_ForLogDirectoriesDoNoHarm(t *testing.T) {
-	nightly(t)
-	t.Parallel()
-	followRemedies(t, lab.DefaultVersion, []remedyCase{
+	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
 		{"MIG358 a follower has another ID", (*remedyLab).staleFollower},
 		{"MIG358 every replica has another ID", (*remedyLab).inventedTopicID},
 		{"MIG358 no file and no assignment", (*remedyLab).leftoverDirectories},
-		{"MIG304 MIG305 MIG307", (*remedyLab).brokenMetaProperties},
+		{"MIG302 MIG304 MIG305 MIG307", (*remedyLab).brokenMetaProperties},
 	})
 }
 
@@ -52,11 +50,13 @@ func (r *remedyLab) inventedTopicID() {
 }
 
 func (r *remedyLab) leftoverDirectories() {
-	r.createOn("bare", 1, 2, 3)
-	r.must(os.Remove(filepath.Join(r.replicaDir(1, "bare"), "partition.metadata")))
-	r.remedy("MIG358", "bare-0")
-	r.restart(1, nil)
-	r.awaitFullISRs()
+	if r.release != oldKafka { // there, a missing file is no finding, because the upgrade writes it
+		r.createOn("bare", 1, 2, 3)
+		r.must(os.Remove(filepath.Join(r.replicaDir(1, "bare"), "partition.metadata")))
+		r.remedy("MIG358", "bare-0")
+		r.restart(1, nil)
+		r.awaitFullISRs()
+	}
 
 	r.createOn("elsewhere", 1, 2)
 	dir := r.replicaDir(3, "elsewhere")
@@ -70,6 +70,10 @@ func (r *remedyLab) brokenMetaProperties() {
 	meta := func(id int32) string { return filepath.Join(r.c.DataDir(id), "meta.properties") }
 
 	r.createOn("kept", 1, 2, 3)
+	r.edit(meta(3), "broker.id=3", "broker.id=4")
+	r.remedy("MIG302", "meta.properties")
+	r.edit(meta(3), "broker.id=4", "broker.id=3")
+
 	r.must(os.Remove(meta(1)))
 	r.remedy("MIG304", "meta.properties")
 	r.restart(1, nil)

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"migrator/internal/rehearse/lab"
 )
 
 func TestRemedies_ForPartitionStatesDoNoHarm(t *testing.T) {
-	checkRemedies(t, []remedyCase{
+	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
 		{"MIG215 unparsable", (*remedyLab).unparsableState},
 		{"MIG215 deleted", (*remedyLab).deletedState},
 		{"MIG215 never served", (*remedyLab).unservedState},

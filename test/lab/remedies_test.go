@@ -29,25 +29,44 @@ type remedyCase struct {
 	follow func(*remedyLab)
 }
 
-func checkRemedies(t *testing.T, cases []remedyCase) {
+// oldKafka is the first release with topic IDs, which its controller and brokers handle differently.
+const oldKafka = "2.8.2"
+
+var bothKafkas = []string{lab.DefaultVersion, oldKafka}
+
+// checkRemedies runs the cases in order, on one cluster for each version.
+func checkRemedies(t *testing.T, versions []string, o lab.Options, cases []remedyCase) {
 	nightly(t)
 	t.Parallel()
-	t.Run(lab.DefaultVersion, func(t *testing.T) { followRemedies(t, lab.DefaultVersion, cases) })
+	for _, o.Version = range versions {
+		t.Run(o.Version, func(t *testing.T) { followRemedies(t, o, cases) })
+	}
 }
 
 type remedyLab struct {
-	t       *testing.T
-	ctx     context.Context
-	c       *lab.Cluster
-	zk      *zk.Conn
-	config  string
-	records *ackedRecords
+	t        *testing.T
+	ctx      context.Context
+	c        *lab.Cluster
+	release  string
+	zk       *zk.Conn
+	config   string
+	records  *ackedRecords
+	baseline []string // the blocking findings before any fault, such as an old Kafka version
+	followed []string // the findings whose remedies this case has taken
 }
 
-func followRemedies(t *testing.T, version string, cases []remedyCase) {
+func followRemedies(t *testing.T, o lab.Options, cases []remedyCase) {
 	y := lab.YAMLOptions{Name: "payments", PollInterval: "200ms"}
-	c := startCluster(t, lab.Options{Version: version, ExtraBroker: []string{"replica.lag.time.max.ms=4000", "auto.leader.rebalance.enable=false", "controlled.shutdown.retry.backoff.ms=500"}})
-	shared := remedyLab{c: c, zk: connectZooKeeper(t, c), config: writeFile(t, c.MigrationsYAML(y)), records: newAckedRecords(c)}
+	if o.Version != lab.DefaultVersion {
+		y.Software = []lab.Jars{jarsFor(t, lab.Options{})} // an older cluster can only migrate after an upgrade
+	}
+	o.ExtraBroker = append([]string{"replica.lag.time.max.ms=4000", "auto.leader.rebalance.enable=false", "controlled.shutdown.retry.backoff.ms=500"}, o.ExtraBroker...)
+	c := startCluster(t, o)
+	// The start check would run a JVM for each node in every preflight.
+	config := strings.ReplaceAll(c.MigrationsYAML(y), ", install: ", ", verify: false, install: ")
+	shared := remedyLab{c: c, release: o.Version, zk: connectZooKeeper(t, c), config: writeFile(t, config), records: newAckedRecords(c)}
+	shared.baseline, _, _ = preflight(t.Context(), t, shared.config)
+	t.Logf("blocking before any fault: %v", shared.baseline)
 	// Some damage shows only when a partition next changes its leader or ISR.
 	for _, one := range append(cases, remedyCase{"rolling restart", (*remedyLab).rollingRestart}) {
 		passed := t.Run(one.name, func(t *testing.T) {
@@ -78,7 +97,9 @@ func (r *remedyLab) isHealthy() {
 	r.awaitFullISRs()
 	r.records.verify(r.ctx, r.t)
 	r.awaitFullISRs()
-	if blocks, warnings, said := preflight(r.ctx, r.t, r.config); len(blocks) > 0 || slices.Contains(warnings, "MIG224") || slices.Contains(warnings, "MIG226") {
+	blocks, warnings, said := preflight(r.ctx, r.t, r.config)
+	if slices.ContainsFunc(blocks, func(code string) bool { return !slices.Contains(r.baseline, code) }) ||
+		slices.ContainsFunc(append(blocks, warnings...), func(code string) bool { return slices.Contains(r.followed, code) }) {
 		r.t.Fatalf("findings remain:\n%s", said)
 	}
 	r.elect()
@@ -93,6 +114,7 @@ func (r *remedyLab) remedy(code, where string) string {
 		for _, item := range f.Items {
 			if f.Code == code && strings.Contains(item.Where, where) {
 				r.t.Logf("%s %s: %s. %s", code, item.Where, item.Seen, item.Fix)
+				r.followed = append(r.followed, code)
 				return item.Fix
 			}
 			others = append(others, f.Code+" "+item.Where+": "+item.Seen)
@@ -102,7 +124,7 @@ func (r *remedyLab) remedy(code, where string) string {
 	return ""
 }
 
-var shellCommand = regexp.MustCompile("`((?:create|set|delete) /[^`]*)`|CONNECT (delete(?:all)? /\\S+)")
+var shellCommand = regexp.MustCompile("`((?:create|set|delete|deleteall) [^`]*)`|CONNECT (delete(?:all)? /\\S+)")
 
 func shellCommands(fix string) (commands []string) {
 	for _, match := range shellCommand.FindAllStringSubmatch(fix, -1) {
@@ -125,8 +147,59 @@ func (r *remedyLab) runCommands(fix string) {
 // shell runs the class behind zookeeper-shell.sh.
 func (r *remedyLab) shell(command string) {
 	r.t.Helper()
-	_, err := r.c.Tool(r.ctx, "1", "org.apache.zookeeper.ZooKeeperMain", append([]string{"-server", r.c.ZooKeeperConnect()}, strings.Fields(command)...)...)
-	r.must(err)
+	args := []string{"-server", r.c.ZooKeeperConnect()}
+	for _, word := range shellWord.FindAllStringSubmatch(command, -1) {
+		args = append(args, word[1]+word[2]+word[3])
+	}
+	r.tool("org.apache.zookeeper.ZooKeeperMain", args...)
+}
+
+// shellWord splits a line as the interactive shell does.
+var shellWord = regexp.MustCompile(`([^"'\s]\S*)|"([^"]*)"|'([^']*)'`)
+
+func (r *remedyLab) tool(class string, args ...string) string {
+	r.t.Helper()
+	out, err := r.c.Tool(r.ctx, "1", class, args...)
+	if err != nil {
+		r.t.Fatalf("%s %v: %v\n%s", class, args, err, out)
+	}
+	return out
+}
+
+// alterConfigs runs the class behind kafka-configs.sh, which validates more than the brokers do.
+func (r *remedyLab) alterConfigs(kind, name string, args ...string) {
+	r.t.Helper()
+	r.tool("kafka.admin.ConfigCommand", append([]string{"--bootstrap-server", r.c.Bootstrap()[0], "--entity-type", kind, "--entity-name", name, "--alter"}, args...)...)
+}
+
+// editZnode follows a remedy that leaves the corrected content to the operator.
+func (r *remedyLab) editZnode(fix, path, from, to string) {
+	r.t.Helper()
+	r.runCommands(strings.Replace(fix, "'JSON'", "'"+strings.Replace(r.get(path), from, to, 1)+"'", 1))
+}
+
+func (r *remedyLab) hasConfig(entity, key, want string) {
+	r.t.Helper()
+	if configs := decodeAs[struct{ Config map[string]string }](r.t, r.get("/config/"+entity)).Config; configs[key] != want {
+		r.t.Errorf("%s has %v, want %s=%s", entity, configs, key, want)
+	}
+}
+
+func (r *remedyLab) admin() *kadm.Client {
+	client := r.records.client(r.t)
+	r.t.Cleanup(client.Close)
+	return kadm.NewClient(client)
+}
+
+func (r *remedyLab) awaitDeletion(topic string) {
+	r.t.Helper()
+	poll(r.ctx, r.t, "Kafka deletes "+topic, func() bool {
+		marked, _, err := r.zk.Exists("/admin/delete_topics/" + topic)
+		return err == nil && !marked
+	})
+	if present, _, err := r.zk.Exists("/brokers/topics/" + topic); present || err != nil {
+		r.t.Fatalf("the znode of %s remains (%v)", topic, err)
+	}
 }
 
 func (r *remedyLab) restart(id int32, whileStopped func()) {
@@ -189,12 +262,22 @@ func (r *remedyLab) createOn(topic string, replicas ...int32) {
 	r.create("/brokers/topics/"+topic, fmt.Sprintf(`{"version":1,"partitions":{"0":%s}}`, strings.ReplaceAll(fmt.Sprint(replicas), " ", ",")))
 	r.awaitController()
 	r.records.write(r.ctx, r.t, topic)
+	r.awaitTopicIDOnDisk(topic, replicas)
+}
+
+// awaitTopicIDOnDisk starts an election on Kafka 2.8, which writes the ID only with a replica's second LeaderAndIsr request.
+func (r *remedyLab) awaitTopicIDOnDisk(topic string, replicas []int32) {
+	r.t.Helper()
+	if r.release == oldKafka {
+		r.elect()
+	}
+	for _, id := range replicas {
+		poll(r.ctx, r.t, "the replica has partition.metadata", func() bool { return exists(filepath.Join(r.replicaDir(id, topic), "partition.metadata")) })
+	}
 }
 
 func (r *remedyLab) deleteTopic(topic string) error {
-	client := r.records.client(r.t)
-	defer client.Close()
-	_, err := kadm.NewClient(client).DeleteTopic(r.ctx, topic)
+	_, err := r.admin().DeleteTopic(r.ctx, topic)
 	return err
 }
 
@@ -217,8 +300,13 @@ func (r *remedyLab) highestLogged(id int32, file, pattern string) (highest int32
 
 func statePath(topic string) string { return "/brokers/topics/" + topic + "/partitions/0/state" }
 
-func (r *remedyLab) state(topic string) struct{ ISR []int32 } {
-	return decodeAs[struct{ ISR []int32 }](r.t, r.get(statePath(topic)))
+type storedState struct {
+	Leader int32
+	ISR    []int32
+}
+
+func (r *remedyLab) state(topic string) storedState {
+	return decodeAs[storedState](r.t, r.get(statePath(topic)))
 }
 
 func (r *remedyLab) topicID(topic string) string {
@@ -228,8 +316,14 @@ func (r *remedyLab) topicID(topic string) string {
 }
 
 func (r *remedyLab) replicaDir(id int32, topic string) string {
+	if second := filepath.Join(r.secondDisk(id), topic+"-0"); exists(second) {
+		return second
+	}
 	return filepath.Join(r.c.DataDir(id), topic+"-0")
 }
+
+// secondDisk is a log directory only in clusters that list it in log.dirs.
+func (r *remedyLab) secondDisk(id int32) string { return r.c.DataDir(id) + "2" }
 
 func (r *remedyLab) hasNoDirectory(topic string) {
 	r.t.Helper()
@@ -296,4 +390,9 @@ func (r *remedyLab) must(err error) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

@@ -3,14 +3,17 @@ package lab_test
 import (
 	"strings"
 	"testing"
+
+	"migrator/internal/rehearse/lab"
 )
 
 func TestRemedies_ForTopicZnodesDoNoHarm(t *testing.T) {
-	checkRemedies(t, []remedyCase{
+	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
 		{"MIG211 served", (*remedyLab).unparsableTopic},
 		{"MIG211 never served", (*remedyLab).unservedTopic},
 		{"MIG213", (*remedyLab).copiedTopic},
 		{"MIG214 after an election", (*remedyLab).emptiedTopic},
+		{"MIG218", (*remedyLab).invalidTopicName},
 	})
 }
 
@@ -43,6 +46,16 @@ func (r *remedyLab) copiedTopic() {
 	fix := r.remedy("MIG213", r.topicID("original"))
 	r.hasNoDirectory("copy")
 	r.runCommands(strings.ReplaceAll(fix, "TOPIC", "copy"))
+}
+
+// To kafka-topics.sh, this name is a list of two other topics.
+func (r *remedyLab) invalidTopicName() {
+	const name = "orders, audit"
+	r.records.create(r.ctx, r.t, "orders", 3)
+	r.create("/brokers/topics/"+name, `{"version":1,"partitions":{"0":[1,2,3]}}`)
+	r.awaitController()
+	r.runCommands(r.remedy("MIG218", name))
+	r.awaitDeletion(name)
 }
 
 // createRejected waits for the controller's error. The controller would also drop any other topic of the same event.

@@ -108,6 +108,9 @@ suites:
       - TestRemedies_ForTopicZnodesDoNoHarm
       - TestRemedies_ForControllerZnodesDoNoHarm
       - TestRemedies_ForLogDirectoriesDoNoHarm
+      - TestRemedies_ForLostBrokersAndDisksDoNoHarm
+      - TestRemedies_ForConfigZnodesDoNoHarm
+      - TestRemedies_ForCredentialsAndACLsDoNoHarm
 
   - name: quorum
     covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]
