@@ -12,10 +12,11 @@ const (
 
 	// A last in-sync replica becomes the leader even with an empty log, and its followers then truncate theirs.
 	beforeEmptyDisk = "Do not start a broker with an empty log directory while it is the last in-sync replica of a partition (see MIG216), because the other replicas would then delete their data. " +
-		"If its data is lost, first elect another replica with kafka-leader-election.sh --election-type unclean. Records that only this broker had are lost."
+		"If its data is lost, first elect another replica of that partition with kafka-leader-election.sh --election-type unclean. Records that only this broker had are lost."
 
 	restoreConfigs = "Do not restart a broker yet, and do not delete the znode. Running brokers may still use its previous configs, such as retention.ms, and would fall back to the defaults. " +
-		"Set all of the intended configs in one kafka-configs.sh command, because the first change replaces them all. The server logs may have the previous values, after \"Processing override\" or \"Created log\"."
+		"Set all of the intended configs in one kafka-configs.sh command, because the first change replaces them all. For a user, set the SCRAM password first, in a separate command. " +
+		"The server logs may have the previous values, after \"Processing override\" or \"Created log\"."
 	restoreACLs = "Do not restart a broker yet, because running brokers may still enforce the resource's previous ACLs. Save the output of kafka-acls.sh --list first, because the next change replaces them all. " +
 		"Then add every intended ACL with kafka-acls.sh, which rewrites the znode. Delete the znode only if the resource needs no ACLs."
 	repairACL = noRestartYet + "Do not delete the znode, because it contains all ACLs of the resource. In zookeeper-shell.sh, read it with get, and write it back with set, without the invalid entry and in the form " +
@@ -24,7 +25,7 @@ const (
 		"kafka-acls.sh --authorizer-properties zookeeper.connect=CONNECT --add, where CONNECT is the brokers' zookeeper.connect. Then remove authorizer.zookeeper.url with a rolling restart. Do not change ACLs in between."
 	unusedACLs = "If the cluster needs authorization, make the nodes super users, check that the ACLs cover every client, and enable the authorizer before the migration. " +
 		"Otherwise, remove the ACLs with kafka-acls.sh --authorizer-properties zookeeper.connect=CONNECT --remove; --bootstrap-server does not work without an authorizer."
-	renameEntity    = "Set its values again under the intended name with kafka-configs.sh, starting with any SCRAM password. Then remove the znode and its children. "
+	renameEntity    = "Set the values of the znode and its children again under the intended name with kafka-configs.sh, starting with any SCRAM password. Then remove the znode. "
 	moveMetadataLog = "Find out which node it belongs to. If no running node uses it, stop the broker, move the directory out of the log directory, and start the broker. The broker does not start if the directory is only renamed."
 	trimNotices     = "Delete the oldest children with zookeeper-shell.sh, and keep those of the last 15 minutes. Do not delete the parent znode, because running brokers would then ignore new notifications. Use the same -Djute.maxbuffer on the controllers as on the brokers."
 	replaceDisk     = "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR. " + beforeEmptyDisk

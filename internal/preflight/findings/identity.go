@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
@@ -131,7 +132,7 @@ func checkForeignFolders(l *look) {
 		switch {
 		case !d.Exists || d.ClusterID == id:
 		case d.ClusterID == "":
-			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then add the line cluster.id="+id+" to the file. No restart is needed.")
+			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then add the line cluster.id="+sanitize.Line(id)+" to the file. No restart is needed.")
 		default:
 			l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s", d.ClusterID, id),
 				noRestartYet+"Check that zookeeper.connect has the correct ensemble and chroot. If it does and every broker has this ID, /cluster/id was recreated, so write the ID back. "+

@@ -107,7 +107,7 @@ func checkOddNames(l *look) {
 				case name == defaultEntity:
 					l.found(e.path, "the name resembles the default entity", "If you meant the default, set it with --entity-default, and remove this znode. "+deleteAll(e.path))
 				case name != strings.TrimSpace(name):
-					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "No action is needed if the spaces are intended. "+renameEntity+deleteAll(e.path))
+					l.found(e.path, fmt.Sprintf("%q has leading or trailing spaces", name), "Continue only if the spaces are unintended. "+renameEntity+deleteAll(e.path))
 				}
 			}
 		}
