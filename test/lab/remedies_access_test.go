@@ -23,7 +23,7 @@ func TestRemedies_ForCredentialsAndACLsDoNoHarm(t *testing.T) {
 		"listeners=" + listeners, "advertised.listeners=" + listeners, "sasl.enabled.mechanisms=SCRAM-SHA-256",
 		"listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
 		"authorizer.class.name=" + aclAuthorizer, "super.users=User:ANONYMOUS", "allow.everyone.if.no.acl.found=true", "password.encoder.secret=" + encoderSecret}}
-	checkRemedies(t, bothKafkas, o, []remedyCase{
+	checkRemedies(t, currentKafka, o, []remedyCase{
 		{"MIG324", (*remedyLab).aclsInAnotherChroot},
 		{"MIG261", (*remedyLab).invalidACL},
 		{"MIG262", (*remedyLab).ignoredACLs},

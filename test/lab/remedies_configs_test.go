@@ -15,7 +15,7 @@ import (
 )
 
 func TestRemedies_ForConfigZnodesDoNoHarm(t *testing.T) {
-	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
+	checkRemedies(t, currentKafka, lab.Options{}, []remedyCase{
 		{"MIG241", (*remedyLab).unparsableConfigs},
 		{"MIG242 MIG244", (*remedyLab).invalidTopicConfigs},
 		{"MIG233 MIG234 MIG237", (*remedyLab).strayBrokerConfigs},

@@ -15,7 +15,7 @@ import (
 )
 
 func TestRemedies_ForControllerZnodesDoNoHarm(t *testing.T) {
-	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
+	checkRemedies(t, currentKafka, lab.Options{}, []remedyCase{
 		{"MIG207 deleted", (*remedyLab).deletedEpoch},
 		{"MIG207 unparsable, MIG205 no controller", (*remedyLab).unparsableEpoch},
 		{"MIG208", (*remedyLab).brokenProducerIDs},

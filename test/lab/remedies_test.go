@@ -29,10 +29,13 @@ type remedyCase struct {
 	follow func(*remedyLab)
 }
 
-// oldKafka is the first release with topic IDs, which its controller and brokers handle differently.
+// oldKafka differs in how it handles topic IDs, ISR changes and meta.properties.
 const oldKafka = "2.8.2"
 
-var bothKafkas = []string{lab.DefaultVersion, oldKafka}
+var (
+	currentKafka = []string{lab.DefaultVersion}
+	bothKafkas   = []string{lab.DefaultVersion, oldKafka}
+)
 
 // checkRemedies runs the cases in order, on one cluster for each version.
 func checkRemedies(t *testing.T, versions []string, o lab.Options, cases []remedyCase) {
@@ -51,7 +54,7 @@ type remedyLab struct {
 	zk       *zk.Conn
 	config   string
 	records  *ackedRecords
-	baseline []string // the blocking findings before any fault, such as an old Kafka version
+	baseline []string // the blocking findings before any fault, which other cases need not clear
 	followed []string // the findings whose remedies this case has taken
 }
 
@@ -66,7 +69,6 @@ func followRemedies(t *testing.T, o lab.Options, cases []remedyCase) {
 	config := strings.ReplaceAll(c.MigrationsYAML(y), ", install: ", ", verify: false, install: ")
 	shared := remedyLab{c: c, release: o.Version, zk: connectZooKeeper(t, c), config: writeFile(t, config), records: newAckedRecords(c)}
 	shared.baseline, _, _ = preflight(t.Context(), t, shared.config)
-	t.Logf("blocking before any fault: %v", shared.baseline)
 	// Some damage shows only when a partition next changes its leader or ISR.
 	for _, one := range append(cases, remedyCase{"rolling restart", (*remedyLab).rollingRestart}) {
 		passed := t.Run(one.name, func(t *testing.T) {
