@@ -1,6 +1,9 @@
 package lab_test
 
 import (
+	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -8,7 +11,7 @@ import (
 )
 
 func TestRemedies_ForTopicZnodesDoNoHarm(t *testing.T) {
-	checkRemedies(t, bothKafkas, lab.Options{}, []remedyCase{
+	checkRemedies(t, bothKafkas, lab.Options{ExtraBroker: []string{"log.segment.delete.delay.ms=1000"}}, []remedyCase{
 		{"MIG211 served", (*remedyLab).unparsableTopic},
 		{"MIG211 never served", (*remedyLab).unservedTopic},
 		{"MIG213", (*remedyLab).copiedTopic},
@@ -53,9 +56,27 @@ func (r *remedyLab) invalidTopicName() {
 	const name = "orders, audit"
 	r.records.create(r.ctx, r.t, "orders", 3)
 	r.create("/brokers/topics/"+name, `{"version":1,"partitions":{"0":[1,2,3]}}`)
-	r.awaitController()
+	r.awaitCheckpoints(name, true)
 	r.runCommands(r.remedy("MIG218", name))
 	r.awaitDeletion(name)
+	r.awaitCheckpoints(name, false)
+	for _, id := range r.c.BrokerIDs() {
+		poll(r.ctx, r.t, fmt.Sprintf("broker %d removes the deleted directory", id), func() bool {
+			left, err := filepath.Glob(r.replicaDir(id, name) + "*")
+			return err == nil && len(left) == 0
+		})
+	}
+}
+
+func (r *remedyLab) awaitCheckpoints(topic string, listed bool) {
+	r.t.Helper()
+	for _, id := range r.c.BrokerIDs() {
+		poll(r.ctx, r.t, fmt.Sprintf("broker %d rewrites its checkpoint files", id), func() bool {
+			files, err := filepath.Glob(filepath.Join(r.c.DataDir(id), "*-checkpoint"))
+			r.must(err)
+			return listed == slices.ContainsFunc(files, func(file string) bool { return strings.Contains(r.read(file), topic) })
+		})
+	}
 }
 
 // createRejected waits for the controller's error. The controller would also drop any other topic of the same event.

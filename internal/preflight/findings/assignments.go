@@ -130,7 +130,7 @@ func checkIllegalNames(l *look) {
 	for _, t := range l.topics() {
 		if !legalTopic.MatchString(t.name) {
 			l.found(t.path, "Kafka clients reject this name", "The topic was not created by Kafka. Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics. If the topic is not needed, mark it for deletion. "+
-				inShell("create "+znodeArgument("/admin/delete_topics/"+t.name)))
+				inShell("create "+znodeArgument("/admin/delete_topics/"+t.name))+spaceInTopic)
 		}
 	}
 }

@@ -43,7 +43,7 @@ func remedies() map[string]string {
 		"MIG215": "If the brokers serve the partition, do not restart the controller yet, because its successor would reset the leader epoch and the ISR. Write the state that preflight prints first.",
 		"MIG216": "Bring back the broker that holds the last in-sync replica. migrator never triggers an unclean leader election; that is your decision.",
 		"MIG217": "Find out why the replica is not catching up (for example, a full disk or a slow network), and wait until the ISR is complete.",
-		"MIG218": "If the topic is not needed, create /admin/delete_topics/TOPIC in zookeeper-shell.sh. Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics.",
+		"MIG218": "If the topic is not needed, create /admin/delete_topics/TOPIC in zookeeper-shell.sh. Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics." + spaceInTopic,
 		"MIG219": readNothing,
 		"MIG221": "Start the broker. If it is permanently gone, move its partitions away with kafka-reassign-partitions.sh. Do not delete the topics first, because a deletion waits for every replica.",
 		"MIG222": "The migration can start. For shorter restarts, wait for the reassignment to finish, and pause Cruise Control and similar tools during the rolling restarts.",
