@@ -319,7 +319,7 @@ func (r *searchRun) complete() {
 			return // as the gate advises
 		case time.Now().After(end):
 			r.c.Violate(simcluster.RuleProgress, "the step does not complete after the repair (%s): %s\n%s", st.RunStatus, st.Detail, notPassing(st))
-		case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(r.subject()):
+		case st.RunStatus == status.Blocked && fails(gates.Elections)(st) && r.c.StopByHand(st.Step.Batch[0]):
 			// No controller ran during the restart, so the gate advises another one.
 			r.waitUntil(time.Minute, func() bool { r.c.Restore(); return !fails(gates.Elections)(r.status()) })
 		case fails(gates.TopicIDsStored)(st):

@@ -37,6 +37,7 @@ func TestSearch_CasesThatOnceFailed(t *testing.T) {
 		"timeout of drain never ends":        "freeze-hook/2/window-end,800ms,takeover,6.4s,freeze,400ms,freeze,800ms,controller-fails",
 		"controller replaces a topic ID":     "load-roll/1/topic-id-lost",
 		"no controller during the restart":   "load-roll/1/broker-fails,broker-fails",
+		"no controller in a later batch":     "load-roll/9/topic-id-lost,broker-fails",
 		"early revert waits for the flag":    "provision/26/flag-removed,revert",
 	} {
 		t.Run(what, func(t *testing.T) {
