@@ -110,6 +110,6 @@ func (l *look) ghosts(regs []facts.Registration, lg facts.Log) {
 		}
 	}
 	for _, id := range keys(on) {
-		l.bad("", "broker %d is not registered, but %s: reassign the partitions or delete the topics", id, humanize.Count(len(on[id]), "partition is assigned to it ("+on[id][0]+")", "partitions are assigned to it (first "+on[id][0]+")"))
+		l.bad("", "broker %d is not registered, but %s: start the broker, or reassign the partitions", id, humanize.Count(len(on[id]), "partition is assigned to it ("+on[id][0]+")", "partitions are assigned to it (first "+on[id][0]+")"))
 	}
 }

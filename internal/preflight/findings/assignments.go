@@ -129,10 +129,32 @@ var illegalNames = row{Row{Code: "MIG218", Severity: Warn, Copy: true, Title: "A
 func checkIllegalNames(l *look) {
 	for _, t := range l.topics() {
 		if !legalTopic.MatchString(t.name) {
-			l.found(t.path, "Kafka clients reject this name", "The topic was not created by Kafka. Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics. If the topic is not needed, mark it for deletion. "+
-				inShell("create "+znodeArgument("/admin/delete_topics/"+t.name))+spaceInTopic)
+			l.found(t.path, "Kafka clients reject this name", "The topic was not created by Kafka. "+deleteMisnamed(t.name))
 		}
 	}
+}
+
+var namesWithSpaces = row{Row{Code: "MIG461", Severity: Block, Kind: gates.Availability, Copy: true, Title: "A topic name contains whitespace.",
+	Why:       "A broker with one of its replicas cannot parse its checkpoint files, so it can exit when it restarts or gets a new partition.",
+	Reference: "Kafka 3.9 OffsetCheckpointFile"}, checkNamesWithSpaces}
+
+func checkNamesWithSpaces(l *look) {
+	for _, t := range l.topics() {
+		if hasWhitespace(t.name) {
+			l.found(t.path, "the name contains whitespace", deleteMisnamed(t.name))
+		}
+	}
+}
+
+func hasWhitespace(name string) bool { return strings.ContainsAny(name, " \t\n\v\f\r") }
+
+func deleteMisnamed(topic string) string {
+	fix := "Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics. If the topic is not needed, mark it for deletion. " +
+		inShell("create "+znodeArgument("/admin/delete_topics/"+topic))
+	if hasWhitespace(topic) {
+		fix += " " + spaceInTopic
+	}
+	return fix
 }
 
 var collidingNames = row{Row{Code: "MIG219", Severity: Info, Copy: true, Title: "Topic names differ only in dots and underscores.",

@@ -32,7 +32,7 @@ const (
 	keepZnodeACLs   = " setAcl replaces the whole list, so repeat the entries that getAcl shows, or the brokers lose their access."
 
 	// Kafka cannot parse a checkpoint line or the name of a deleted partition directory that has an extra space.
-	spaceInTopic = " If the name contains a space, do not create a topic or restart a broker until no log directory has the name in a *-checkpoint file or a subdirectory name, because the broker can exit. By default, this takes about a minute after the deletion."
+	spaceInTopic = "Do not create a topic or restart a broker until no log directory has the name in a *-checkpoint file or a subdirectory name, because the broker can exit. By default, this takes about a minute after the deletion."
 
 	restoreFeatures = "Do not restart a broker yet, because no broker can become the controller while this znode is invalid. In zookeeper-shell.sh, run `set /feature " + `{"version":1,"status":1,"features":{}}` + "`."
 )

@@ -20,6 +20,22 @@ func TestZnodeArgument_IsOneWordInTheShell(t *testing.T) {
 	}
 }
 
+func TestRemedies_PutZnodesThatBreakARestartFirst(t *testing.T) {
+	beside := func(znodes map[string]*string) Survey {
+		s := withZnodes(znodes)
+		s.LogDirs[2] = known([]LogDir{{Path: "/d2/a", Offline: true}})
+		return s
+	}
+	spaced := beside(withTopic("a b", `{"version":3,"topic_id":"`+otherID+`","partitions":{"0":[1,2]}}`))
+	judgeAll(t, []seen{
+		{"a space in a topic name", spaced, "MIG461", Found, "checkpoint"},
+		{"which comes before a restart", spaced, "MIG274", Found, "znodes of MIG461 before"},
+		{"an invalid quota", beside(map[string]*string{"/config/clients/c": settings(`"producer_byte_rate":"1MB"`)}), "MIG274", Found, "znodes of MIG251 before"},
+		{"invalid features", beside(map[string]*string{"/feature": is("{")}), "MIG274", Found, "znodes of MIG209 before"},
+		{"finalized features", beside(map[string]*string{"/feature": is(`{"version":1,"status":1,"features":{"a":{}}}`)}), "MIG274", Found, "Fix:Repair or replace"},
+	})
+}
+
 func TestRemedies_EditAConfigZnodeAndNotifyTheBrokers(t *testing.T) {
 	with := func(path, pairs string) Survey { return withZnodes(map[string]*string{path: settings(pairs)}) }
 	judgeAll(t, []seen{

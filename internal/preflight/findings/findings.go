@@ -87,6 +87,8 @@ type Finding struct {
 	Waived string
 	// LostTopicIDs are what `migrator repair` would repair.
 	LostTopicIDs []facts.TopicIDs
+	// BreaksRestart is set by a check of which only some cases make a restart harmful.
+	BreaksRestart bool
 }
 
 // Gap is something that could not be seen.

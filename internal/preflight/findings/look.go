@@ -19,7 +19,8 @@ type look struct {
 	nodes []int32
 	cause string // the code of the finding that explains why not all could be seen
 
-	lostIDs []facts.TopicIDs
+	lostIDs       []facts.TopicIDs
+	breaksRestart bool
 }
 
 // found notes one place. seen must hold no secret; fix says what to do there.
@@ -94,7 +95,7 @@ func (l *look) znode(path string) (z Znode, present, ok bool) {
 }
 
 func (l *look) finding(r Row) Finding {
-	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause, LostTopicIDs: l.lostIDs}
+	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause, LostTopicIDs: l.lostIDs, BreaksRestart: l.breaksRestart}
 	slices.SortStableFunc(out.Items, func(a, b Item) int { return cmp.Compare(a.Where, b.Where) })
 	if len(l.items)+len(l.gaps) > 0 {
 		out.Nodes = slices.Compact(slices.Sorted(slices.Values(l.nodes)))

@@ -30,7 +30,7 @@ func table() []row {
 		unreadableTree, migrationNull, migrationLeftOver, clusterIDBroken, otherCluster, unqueriedBrokers, noController, kraftHolder, noEpoch, brokenProducerIDs,
 		brokenFeatures, refusedWrites,
 		// of topics
-		brokenTopics, topicsWithoutID, sharedTopicIDs, brokenAssignments, missingStates, offlinePartitions, shortISR, illegalNames, collidingNames,
+		brokenTopics, topicsWithoutID, sharedTopicIDs, brokenAssignments, missingStates, offlinePartitions, shortISR, illegalNames, namesWithSpaces, collidingNames,
 		// of what is under way
 		ghosts, movesInFlight, oldMove, oldElection, pendingDeletions, strayMarks, leftoverThrottles, slowTopicConfigs, loweredBrokerConfigs,
 		// of brokers' settings

@@ -225,5 +225,6 @@ func remedies() map[string]string {
 		"MIG458": "Give each controller its own principal, user or keystore, in a JAAS file or in its `settings`.",
 		"MIG459": "Correct the unit or its environment file on the controller's host, and run systemctl daemon-reload.",
 		"MIG460": "Allow migrator to read the unit's environment files and to run commands as its user, or check the unit manually and waive this finding.",
+		"MIG461": "Delete the topic as for MIG218. " + spaceInTopic,
 	}
 }

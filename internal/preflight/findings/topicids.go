@@ -29,7 +29,7 @@ func checkTopicsWithoutID(l *look) {
 		switch id, lost := all.Lost(); {
 		case t.fault != "":
 		case lost:
-			l.lostIDs = append(l.lostIDs, all)
+			l.lostIDs, l.breaksRestart = append(l.lostIDs, all), true
 			l.found(t.path, fmt.Sprintf("the brokers use the topic ID %s, but the znode has %s", id, orNone(t.id)),
 				"Do not restart a broker. Run `migrator repair "+l.s.Migration.Name+"`, which writes this ID back. Then stop using tools that write to ZooKeeper directly (--zookeeper).")
 		case t.id == "" && len(all.InUse()) > 1:

@@ -37,7 +37,7 @@ func TestBrokenTopicsAreFoundUnderTheirCode(t *testing.T) {
 		{"empty id (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"","partitions":{"0":[1,2]}}`), "MIG212", "/legacy", "no topic_id"},
 		{"malformed id (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"abc","partitions":{"0":[1,2]}}`), "MIG212", "/legacy", "abc"},
 		{"an id twice (FR-028)", withTopic("legacy", `{"version":3,"topic_id":"`+ordersID+`","partitions":{"0":[1,2]}}`), "MIG213", ordersID, "legacy, orders"},
-		{"a name that no client can use", withTopic("a b", `{"version":3,`+id+`,"partitions":{"0":[1,2]}}`), "MIG218", "a b", "reject"},
+		{"a name that no client can use", withTopic("a+b", `{"version":3,`+id+`,"partitions":{"0":[1,2]}}`), "MIG218", "a+b", "reject"},
 	})
 }
 

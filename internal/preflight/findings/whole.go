@@ -202,8 +202,10 @@ func checkBrokenFeatures(l *look) {
 	var features map[string]json.RawMessage
 	switch {
 	case fault != "":
+		l.breaksRestart = true
 		l.found("/feature", fault, restoreFeatures)
 	case !optionalField(fields, "features", &features):
+		l.breaksRestart = true
 		l.found("/feature", `its "features" cannot be parsed`, restoreFeatures)
 	case len(features) > 0:
 		l.found("/feature", "finalized features: "+some(sortedKeys(features)), "They are not migrated. If you still need them, finalize them again with kafka-features.sh after the migration.")

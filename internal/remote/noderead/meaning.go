@@ -61,7 +61,7 @@ func Lines() []Line {
 		{SessionLeft, "Error while creating ephemeral at /brokers/ids/3, node already exists",
 			"The broker was killed, and its previous ZooKeeper session has not expired yet.", "Start it again after `zookeeper.session.timeout.ms`. migrator does this once automatically."},
 		{LogDirFailed, "Shutdown broker because some log directory has failed",
-			"A disk has failed. In migration mode, one failed disk stops the broker.", "Repair or replace the disk, then start the broker."},
+			"A disk has failed. In migration mode, one failed disk stops the broker.", "Repair or replace the disk, then start the broker. If it is the last in-sync replica of a partition, do not start it with an empty disk, because the other replicas would delete their data (see MIG274)."},
 		{StrayFound, "found 2 stray partition(s)",
 			"The broker has replicas that the controller does not know about.", "Check the directories that end in `-stray` before you delete them."},
 
