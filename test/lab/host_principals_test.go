@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -62,6 +61,17 @@ func (op *operator) loginsFail(values ...string) {
 	op.t.Log(op.must("status", op.name))
 }
 
+func withoutFile(t *testing.T, path string, meanwhile func()) {
+	t.Helper()
+	if err := os.Rename(path, path+".away"); err != nil {
+		t.Fatal(err)
+	}
+	meanwhile()
+	if err := os.Rename(path+".away", path); err != nil {
+		t.Fatal(err)
+	}
+}
+
 func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 	nightly(t)
 	t.Parallel()
@@ -95,17 +105,13 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 		}
 	}
 
-
 	// A check that cannot run in between must not make the service forget the rejection.
 	rejections := kdc.Rejections(principal)
-	controller := strconv.Itoa(int(c.ControllerIDs()[0]))
-	if err := c.Pause(t.Context(), controller); err != nil {
-		t.Fatal(err)
-	}
-	op.showsGate(gates.ControllerLogins, "unknown", "unreachable")
-	if err := c.Resume(t.Context(), controller); err != nil {
-		t.Fatal(err)
-	}
+	withoutFile(t, c.PropertiesPath(c.ControllerIDs()[0]), func() {
+		op.drive(4*time.Minute, func(s status.Status) bool {
+			return gateMentions(s, gates.ControllerLogins, "unknown", "has not been read")
+		})
+	})
 	op.loginsFail(principal, keytab)
 	if now := kdc.Rejections(principal); rejections == 0 || now != rejections {
 		t.Errorf("the KDC had rejected %d logins, and now has rejected %d", rejections, now)
@@ -121,13 +127,7 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 
 	// The running nodes keep their tickets, so only a new login to ZooKeeper fails.
 	forZooKeeper := filepath.Join(kdc.Dir, "client.keytab")
-	if err := os.Rename(forZooKeeper, forZooKeeper+".away"); err != nil {
-		t.Fatal(err)
-	}
-	op.loginsFail("cannot use ZooKeeper", forZooKeeper, "does not exist")
-	if err := os.Rename(forZooKeeper+".away", forZooKeeper); err != nil {
-		t.Fatal(err)
-	}
+	withoutFile(t, forZooKeeper, func() { op.loginsFail("cannot use ZooKeeper", forZooKeeper, "does not exist") })
 	op.startedSince(starts, 0)
 
 	for _, stage := range []struct {
