@@ -108,10 +108,11 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 	// A check that cannot run in between must not make the service forget the rejection.
 	rejections := kdc.Rejections(principal)
 	withoutFile(t, c.PropertiesPath(c.ControllerIDs()[0]), func() {
-		op.drive(4*time.Minute, func(s status.Status) bool {
-			return gateMentions(s, gates.ControllerLogins, "unknown", "has not been read")
+		op.until("the check cannot run", 4*time.Minute, func() bool {
+			return gateMentions(op.status(), gates.ControllerLogins, "unknown", "has not been read")
 		})
 	})
+	op.until("the block for the missing file ends", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
 	op.loginsFail(principal, keytab)
 	if now := kdc.Rejections(principal); rejections == 0 || now != rejections {
 		t.Errorf("the KDC had rejected %d logins, and now has rejected %d", rejections, now)
@@ -123,11 +124,11 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 	}
 	op.loginsFail("ClusterAction")
 	op.preflightBlocks("MIG325", "MIG457")
-	changeACLs(op, admin.CreateACLs, right)
 
 	// The running nodes keep their tickets, so only a new login to ZooKeeper fails.
 	forZooKeeper := filepath.Join(kdc.Dir, "client.keytab")
 	withoutFile(t, forZooKeeper, func() { op.loginsFail("cannot use ZooKeeper", forZooKeeper, "does not exist") })
+	changeACLs(op, admin.CreateACLs, right) // only now, because a check that passes is not repeated for minutes
 	op.startedSince(starts, 0)
 
 	for _, stage := range []struct {
