@@ -109,7 +109,7 @@ func TestHostPrincipals_ControllersProveTheirOwnLoginsBeforeLoad(t *testing.T) {
 	rejections := kdc.Rejections(principal)
 	withoutFile(t, c.PropertiesPath(c.ControllerIDs()[0]), func() {
 		op.until("the check cannot run", 4*time.Minute, func() bool {
-			return gateMentions(op.status(), gates.ControllerLogins, "unknown", "has not been read")
+			return gateMentions(op.status(), gates.ControllerLogins, "unknown", "3001")
 		})
 	})
 	op.until("the block for the missing file ends", time.Minute, func() bool { return op.status().RunStatus != status.Blocked })
