@@ -419,6 +419,10 @@ func (l *look) listsNotices() {
 // seldom, since each question is a write for the ensemble.
 const refusedMaxAge = 5 * time.Minute
 
+// DeniedWritesRemedy rules out setAcl, which would clear the check although a revert still fails.
+const DeniedWritesRemedy = "Give migrator the brokers' ZooKeeper credentials, or those of a ZooKeeper super user. " +
+	"Do not use setAcl instead: the listed znodes are only a sample, and Kafka gives its own ACL to each znode that it creates."
+
 // mayGoBack wants the right to write Kafka's own znodes. Whoever changes ACLs or our
 // login in the middle of a migration would learn it with all controllers stopped.
 func (l *look) mayGoBack() {
@@ -427,8 +431,7 @@ func (l *look) mayGoBack() {
 		return
 	}
 	if len(l.problems) == 0 {
-		l.todo = advice{"A revert would fail after all controllers have been stopped.",
-			"Give migrator the brokers' ZooKeeper credentials, or use setAcl to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted."}
+		l.todo = advice{"A revert would fail after all controllers have been stopped.", DeniedWritesRemedy}
 	}
 	l.bad("", "ZooKeeper rejects the writes that a revert needs: %s", sanitize.Line(listed(writes, ", ")))
 }

@@ -130,7 +130,7 @@ func TestBeforeThePointOfNoReturn(t *testing.T) {
 			edit: func(v *View) { v.Snapshot.Notices = known(120_000, moment) }},
 		{name: "notices that pile up", from: dualWriting, gate: WayBack, want: Pass, says: "30000 change notifications",
 			edit: func(v *View) { v.Snapshot.Notices = known(30_000, moment) }},
-		{name: "ZooKeeper would refuse the way back", from: dualWriting, gate: WayBack, want: Fail, says: "set /controller_epoch", doing: "setAcl",
+		{name: "ZooKeeper would refuse the way back", from: dualWriting, gate: WayBack, want: Fail, says: "set /controller_epoch", doing: "super user",
 			edit: func(v *View) { v.Snapshot.Refused = known([]string{"set /controller_epoch"}, moment) }},
 		{name: "ZooKeeper did not say whether it would", from: dualWriting, gate: WayBack, want: Unknown, says: "of a revert",
 			edit: func(v *View) { v.Snapshot.Refused = unknown[[]string]() }},

@@ -29,7 +29,7 @@ func (l *look) rules(visit func(z Znode)) {
 	}
 }
 
-var brokenRules = row{Row{Code: "MIG261", Severity: Block, Kind: gates.Safety, Copy: true, Title: "An ACL in ZooKeeper cannot be parsed.",
+var brokenRules = row{Row{Code: "MIG261", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "An ACL in ZooKeeper cannot be parsed.",
 	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 AclEntry"}, checkBrokenRules}
 
@@ -75,7 +75,7 @@ func ruleFault(data []byte) string {
 	return ""
 }
 
-var ignoredRules = row{Row{Code: "MIG262", Severity: Warn, Copy: true, Title: "An ACL is stored under a path that Kafka ignores.",
+var ignoredRules = row{Row{Code: "MIG262", Severity: Warn, Copy: true, BreaksRestart: true, Title: "An ACL is stored under a path that Kafka ignores.",
 	Why:       "It is not enforced now and is not migrated (Ignoring unknown ResourceType).",
 	Reference: "Kafka 3.9 AclAuthorizer.loadAllAcls"}, checkIgnoredRules}
 

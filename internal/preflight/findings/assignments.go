@@ -12,7 +12,7 @@ import (
 
 const deleteOrRepair = "Delete the topic with kafka-topics.sh, or restore the znode from a backup. Then run preflight again."
 
-var brokenTopics = row{Row{Code: "MIG211", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A topic znode cannot be parsed.",
+var brokenTopics = row{Row{Code: "MIG211", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A topic znode cannot be parsed.",
 	Why:       "The metadata migration aborts and the active controller exits, or the topic is lost.",
 	Reference: "Kafka 3.9 TopicZNode"}, checkBrokenTopics}
 
@@ -26,7 +26,7 @@ func checkBrokenTopics(l *look) {
 	}
 }
 
-var sharedTopicIDs = row{Row{Code: "MIG213", Severity: Block, Kind: gates.Safety, Copy: true, Title: "Two topics have the same topic ID.",
+var sharedTopicIDs = row{Row{Code: "MIG213", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "Two topics have the same topic ID.",
 	Why:       "KRaft identifies topics by ID, so one topic replaces the other.",
 	Reference: "KIP-516"}, checkSharedTopicIDs}
 
@@ -44,7 +44,7 @@ func checkSharedTopicIDs(l *look) {
 	}
 }
 
-var brokenAssignments = row{Row{Code: "MIG214", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A replica assignment has missing partitions, or empty or duplicate replicas.",
+var brokenAssignments = row{Row{Code: "MIG214", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A replica assignment has missing partitions, or empty or duplicate replicas.",
 	Why:       "The metadata migration aborts, or it creates partitions that no broker can serve.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkBrokenAssignments}
 
@@ -134,7 +134,7 @@ func checkIllegalNames(l *look) {
 	}
 }
 
-var namesWithSpaces = row{Row{Code: "MIG461", Severity: Block, Kind: gates.Availability, Copy: true, Title: "A topic name contains whitespace.",
+var namesWithSpaces = row{Row{Code: "MIG461", Severity: Block, Kind: gates.Availability, Copy: true, BreaksRestart: true, Title: "A topic name contains whitespace.",
 	Why:       "A broker with one of its replicas cannot parse its checkpoint files, so it can exit when it restarts or gets a new partition.",
 	Reference: "Kafka 3.9 OffsetCheckpointFile"}, checkNamesWithSpaces}
 

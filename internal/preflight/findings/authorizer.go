@@ -262,8 +262,8 @@ func setting(n config.Node, key string) (string, bool) {
 // settingInEachMode are the distinct values that a key gets, in the order of the migration.
 func settingInEachMode(n config.Node, key string) (values []string) {
 	for _, mode := range []cluster.Mode{cluster.ZKMigrating, cluster.KRaft} {
-		for _, s := range slices.Backward(n.Settings) {
-			if s.Key == key && s.AppliesIn(mode) {
+		for _, s := range slices.Backward(n.SettingsIn(mode)) {
+			if s.Key == key {
 				values = append(values, strings.TrimSpace(s.Value))
 				break
 			}

@@ -64,7 +64,7 @@ func readEntity(kind, name string, z Znode) entity {
 
 func configKinds() []string { return []string{"brokers", "clients", "ips", "topics", "users"} }
 
-var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, Title: "A config znode cannot be parsed.",
+var unreadConfigs = row{Row{Code: "MIG241", Severity: Warn, Copy: true, BreaksRestart: true, Title: "A config znode cannot be parsed.",
 	Why:       "Kafka treats it as empty, so its configs are not effective and are not migrated.",
 	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkUnreadConfigs}
 
@@ -80,7 +80,7 @@ func checkUnreadConfigs(l *look) {
 	}
 }
 
-var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A config value in ZooKeeper is not a string.",
+var wrongConfigs = row{Row{Code: "MIG242", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A config value in ZooKeeper is not a string.",
 	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ConfigEntityZNode"}, checkWrongConfigs}
 
@@ -111,7 +111,7 @@ func checkOrphanedConfigs(l *look) {
 	}
 }
 
-var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/config/brokers has a child that is not a broker ID.",
+var oddBrokerConfigs = row{Row{Code: "MIG233", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "/config/brokers has a child that is not a broker ID.",
 	Why:       "The metadata migration parses the name as a number and aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ZkMigrationClient.migrateBrokerConfigs"}, checkOddBrokerConfigs}
 

@@ -29,7 +29,15 @@ const (
 	moveMetadataLog = "Find out which node it belongs to. If no running node uses it, stop the broker, move the directory out of the log directory, and start the broker. The broker does not start if the directory is only renamed."
 	trimNotices     = "Delete the oldest children with zookeeper-shell.sh, and keep those of the last 15 minutes. Do not delete the parent znode, because running brokers would then ignore new notifications. Use the same -Djute.maxbuffer on the controllers as on the brokers."
 	replaceDisk     = "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR. " + beforeEmptyDisk
-	keepZnodeACLs   = " setAcl replaces the whole list, so repeat the entries that getAcl shows, or the brokers lose their access."
+
+	// The file of a controller that serves another cluster has no migration flag either.
+	flaglessController = "If the controller has never run, add zookeeper.metadata.migration.enable=true, or remove the file so that provisioning generates it. " +
+		"If it has run, its quorum cannot migrate. First check that the quorum serves no other cluster: process.roles does not include broker, and kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --status lists no observers. " +
+		"Only then stop its controllers, move their log directories aside, and remove their files."
+	// docker cp gives the files to the user who runs it, unless it writes an archive.
+	moveContainerData = "Mount the present volume in the Compose file. If the data is in the container itself, move it on one node at a time. Stop the service, and as root, run " +
+		"`docker cp CONTAINER:DIR/. - | tar -x --numeric-owner -C TARGET`, which keeps the owner of the files. Check the copy, because the next step removes the original. " +
+		"Mount TARGET at DIR, run `docker compose up -d SERVICE`, and wait for full ISRs."
 
 	// Kafka cannot parse a checkpoint line or the name of a deleted partition directory that has an extra space.
 	spaceInTopic = "Do not create a topic or restart a broker until no log directory has the name in a *-checkpoint file or a subdirectory name, because the broker can exit. By default, this takes about a minute after the deletion."

@@ -3,6 +3,8 @@ package findings
 import (
 	"strings"
 	"testing"
+
+	"migrator/internal/kafka/facts"
 )
 
 func TestZnodeArgument_IsOneWordInTheShell(t *testing.T) {
@@ -27,7 +29,13 @@ func TestRemedies_PutZnodesThatBreakARestartFirst(t *testing.T) {
 		return s
 	}
 	spaced := beside(withTopic("a b", `{"version":3,"topic_id":"`+otherID+`","partitions":{"0":[1,2]}}`))
+	recreated := beside(nil)
+	recreated.Snapshot.ClusterID = known(otherID)
+	foreign := meta(func(d []facts.MetaProperties) []facts.MetaProperties { d[1].ClusterID = otherID; return d })
+	foreign.LogDirs = recreated.LogDirs
 	judgeAll(t, []seen{
+		{"a recreated cluster ID", recreated, "MIG274", Found, "znodes of MIG306 before"},
+		{"a directory of another cluster", foreign, "MIG274", Found, "Fix:Repair or replace"},
 		{"a space in a topic name", spaced, "MIG461", Found, "checkpoint"},
 		{"which comes before a restart", spaced, "MIG274", Found, "znodes of MIG461 before"},
 		{"an invalid quota", beside(map[string]*string{"/config/clients/c": settings(`"producer_byte_rate":"1MB"`)}), "MIG274", Found, "znodes of MIG251 before"},

@@ -49,6 +49,9 @@ type Row struct {
 	// Root: a source that most checks need cannot be read. It is reported in place of
 	// every check that is unknown in the meantime.
 	Root bool
+	// BreaksRestart: a starting broker or the next ZooKeeper-mode controller would fail on the znode,
+	// overwrite it, or load it in place of cached values. A check sets it if only some cases do that.
+	BreaksRestart bool
 }
 
 // Verdict is what became of looking for a finding.
@@ -87,8 +90,6 @@ type Finding struct {
 	Waived string
 	// LostTopicIDs are what `migrator repair` would repair.
 	LostTopicIDs []facts.TopicIDs
-	// BreaksRestart is set by a check of which only some cases make a restart harmful.
-	BreaksRestart bool
 }
 
 // Gap is something that could not be seen.

@@ -128,9 +128,12 @@ func checkForeignFolders(l *look) {
 	if !ok {
 		return
 	}
+	l.breaksRestart = true // /cluster/id was recreated, unless some directory has its ID
 	l.eachFolder(cluster.Broker, func(n config.Node, d facts.MetaProperties) {
 		switch {
-		case !d.Exists || d.ClusterID == id:
+		case !d.Exists:
+		case d.ClusterID == id:
+			l.breaksRestart = false
 		case d.ClusterID == "":
 			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then add the line cluster.id="+sanitize.Line(id)+" to the file. No restart is needed.")
 		default:

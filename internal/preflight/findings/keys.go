@@ -117,8 +117,7 @@ func checkFlaglessControllers(l *look) {
 		if !slices.Contains(f.list("process.roles"), "controller") || strings.EqualFold(f.value(migrationFlag), "true") {
 			continue
 		}
-		l.found(f.at("process.roles"), "the controller's file does not have "+migrationFlag+"=true",
-			"Add the line before the controller is started, or remove the file so that provisioning generates it. If the controller has already been started, it must be reformatted.")
+		l.found(f.at("process.roles"), "the controller's file does not have "+migrationFlag+"=true", flaglessController)
 	}
 }
 

@@ -95,7 +95,8 @@ func (l *look) znode(path string) (z Znode, present, ok bool) {
 }
 
 func (l *look) finding(r Row) Finding {
-	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause, LostTopicIDs: l.lostIDs, BreaksRestart: l.breaksRestart}
+	r.BreaksRestart = r.BreaksRestart || l.breaksRestart
+	out := Finding{Row: r, Verdict: Clear, Items: l.items, Missing: l.gaps, Behind: l.cause, LostTopicIDs: l.lostIDs}
 	slices.SortStableFunc(out.Items, func(a, b Item) int { return cmp.Compare(a.Where, b.Where) })
 	if len(l.items)+len(l.gaps) > 0 {
 		out.Nodes = slices.Compact(slices.Sorted(slices.Values(l.nodes)))

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"migrator/internal/phases/gates"
@@ -119,8 +118,6 @@ func checkPendingDeletions(l *look) {
 		switch {
 		case len(away) > 0:
 			l.found("topic "+name, "its deletion is waiting for brokers that are not running: "+some(away), "Start them, and wait until the topic is deleted. If one is permanently gone, start a temporary broker with its ID and an empty log directory. "+beforeEmptyDisk)
-		case l.deletionDisabled():
-			l.found("topic "+name, "its deletion is waiting, because a broker has delete.topic.enable=false", "Set delete.topic.enable=true on every broker and wait until the topic is deleted. Removing the marker in /admin/delete_topics does not cancel a deletion that the controller has started.")
 		case l.s.Tree.Begun().Sub(time.UnixMilli(created(t, name))).Abs() > gates.DeletionGrace:
 			l.found("topic "+name, "its deletion started "+at(created(t, name)), "Wait until the topic is deleted. If it remains, check controller.log on the broker that holds /controller.")
 		}
@@ -130,19 +127,6 @@ func checkPendingDeletions(l *look) {
 func created(t Tree, topic string) int64 {
 	z, _ := t.Get("/admin/delete_topics/" + topic)
 	return z.CreatedMs
-}
-
-// deletionDisabled says whether any broker is known to refuse deletions.
-func (l *look) deletionDisabled() bool {
-	for _, f := range l.s.Effective {
-		list, _ := f.Get()
-		for _, s := range list {
-			if s.Name == "delete.topic.enable" && s.Value == strconv.FormatBool(false) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 var strayMarks = row{Row{Code: "MIG226", Severity: Warn, Copy: true, Title: "A topic that does not exist is marked for deletion.",

@@ -28,7 +28,7 @@ func (e entity) credential(key string) bool {
 
 func quotaKinds() []string { return []string{"clients", "ips", "users"} }
 
-var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A quota is unknown or not a number.",
+var brokenQuotas = row{Row{Code: "MIG251", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A quota is unknown or not a number.",
 	Why:       "The metadata migration aborts (Unexpected client quota configuration value) and the active controller exits, or dual write stops.",
 	Reference: "Kafka 3.9 ZkConfigMigrationClient"}, checkBrokenQuotas}
 
@@ -68,7 +68,7 @@ func (e entity) parts() []string {
 	return []string{user, client}
 }
 
-var undecodableNames = row{Row{Code: "MIG252", Severity: Block, Kind: gates.Safety, Copy: true, Title: "The name of a user or client cannot be decoded.",
+var undecodableNames = row{Row{Code: "MIG252", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "The name of a user or client cannot be decoded.",
 	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "KAFKA-16222"}, checkUndecodableNames}
 
@@ -114,7 +114,7 @@ func checkOddNames(l *look) {
 	}
 }
 
-var brokenCredentials = row{Row{Code: "MIG254", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A SCRAM credential cannot be parsed.",
+var brokenCredentials = row{Row{Code: "MIG254", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A SCRAM credential cannot be parsed.",
 	Why:       "The metadata migration aborts, and the active controller exits.",
 	Reference: "Kafka 3.9 ScramCredentialUtils"}, checkBrokenCredentials}
 

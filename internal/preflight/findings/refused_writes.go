@@ -12,7 +12,6 @@ var refusedWrites = row{Row{Code: "MIG431", Severity: Block, Kind: gates.Safety,
 // checkRefusedWrites: a way back writes Kafka's own znodes with all controllers stopped,
 // which is no time to learn that it may not.
 func checkRefusedWrites(l *look) {
-	const fix = "Give migrator the brokers' ZooKeeper credentials, or use `setAcl` to grant it write permission on the znodes to be set and delete permission on the parents of the znodes to be deleted." + keepZnodeACLs
 	writes, ok := l.s.Refused.Get()
 	if !ok {
 		if _, there := l.tree(); there { // else one finding says for all that ZooKeeper does not answer
@@ -21,6 +20,6 @@ func checkRefusedWrites(l *look) {
 		return
 	}
 	for _, what := range writes {
-		l.found(sanitize.Line(what), "ZooKeeper rejects it (NoAuth)", fix)
+		l.found(sanitize.Line(what), "ZooKeeper rejects it (NoAuth)", gates.DeniedWritesRemedy)
 	}
 }

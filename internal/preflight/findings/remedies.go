@@ -1,6 +1,10 @@
 package findings
 
-import "strings"
+import (
+	"strings"
+
+	"migrator/internal/phases/gates"
+)
 
 // Remedy is what to do about a finding in general. Preflight says it of each place, with
 // its names and paths.
@@ -49,7 +53,7 @@ func remedies() map[string]string {
 		"MIG222": "The migration can start. For shorter restarts, wait for the reassignment to finish, and pause Cruise Control and similar tools during the rolling restarts.",
 		"MIG223": "Check whether the partitions are being moved (kafka-reassign-partitions.sh --list). If not, delete the znode: " + shell + "/admin/reassign_partitions",
 		"MIG224": "Give the controller a few minutes. If the znode remains, delete it and run kafka-leader-election.sh --election-type preferred.",
-		"MIG225": "Start every broker that has replicas of the topic, with delete.topic.enable=true, and wait until the topic is deleted. If a broker is permanently gone, follow the steps that preflight prints.",
+		"MIG225": "Start every broker that has replicas of the topic, and wait until the topic is deleted. If a broker is permanently gone, follow the steps that preflight prints.",
 		"MIG226": "Delete the marker: " + shell + "/admin/delete_topics/TOPIC",
 		"MIG227": "Unless the throttle is intended, delete leader.replication.throttled.rate and follower.replication.throttled.rate from the brokers with kafka-configs.sh.",
 		"MIG228": "Unless it is intended, remove the topic config with kafka-configs.sh --delete-config.",
@@ -103,7 +107,7 @@ func remedies() map[string]string {
 		"MIG308": "Check what the first line sets, because it will take effect. Then save the file without the byte order mark.",
 		"MIG309": "Keep only one of the lines.",
 		"MIG310": "Correct the key, or remove it.",
-		"MIG311": "Add zookeeper.metadata.migration.enable=true before the controller is started, or remove the file so that provisioning generates it.",
+		"MIG311": flaglessController,
 		"MIG312": "Correct migrations.yaml or the file. Provisioning writes the values from migrations.yaml.",
 		"MIG313": "Remove the line. migrator adds it at the correct step.",
 		"MIG314": "First check under which chroot the broker is registered now. Then use the same chroot everywhere, written once after the last host.",
@@ -161,7 +165,7 @@ func remedies() map[string]string {
 		"MIG376": "Meet the requirements in kubernetes.md in the manual, and apply the controllers' manifest.",
 		"MIG377": "Turn off automated sync until the chart has the exported values. For an operator, use its own migration procedure.",
 		"MIG379": "Correct the chart's values, the Compose file or the node's `settings`. If a container fails only because of the restrictions of a trial, override this finding with --accept preflight-availability.",
-		"MIG380": "Mount the present volume in the Compose file. If the data is in the container itself, stop the node, copy the directory to a volume with docker cp, mount that volume, and start the node.",
+		"MIG380": moveContainerData,
 		"MIG378": "Do not upgrade or synchronize the release until it has the values from `migrator export --format helm`.",
 		"MIG364": "Specify the files that Kafka's log4j.properties writes, or a command that follows the log and keeps running.",
 		"MIG365": "Give the controller the heap size that preflight recommends (KAFKA_HEAP_OPTS).",
@@ -204,7 +208,7 @@ func remedies() map[string]string {
 		"MIG421": "Correct the file.",
 		"MIG422": "migrator generated this file; `migrator plan --phase PHASE` shows it. If the config that Kafka names was copied from the brokers' files, correct it there. Otherwise, override it in the node's `settings` in migrations.yaml, and report a migrator bug.",
 		"MIG423": "No action is required. To be sure, run kafka-storage.sh info --config FILE on the node; the file is invalid only if the tool prints an exception.",
-		"MIG431": "Give migrator the brokers' ZooKeeper credentials, or use setAcl to grant it write and delete permission on the znodes that preflight lists." + keepZnodeACLs,
+		"MIG431": gates.DeniedWritesRemedy,
 		"MIG441": "Install the version on the host, or correct `software` in migrations.yaml. Keep the previous version there for a revert.",
 		"MIG442": "Add a check to the `software` entry, such as present: [test, -d, /opt/kafka_2.13-4.4.0].",
 		"MIG443": "Give each node its own symlink or image tag, such as /opt/kafka-{id}, and start the node from there.",

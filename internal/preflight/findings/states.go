@@ -9,7 +9,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A partition state znode is missing or cannot be parsed.",
+var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "A partition state znode is missing or cannot be parsed.",
 	Why:       "Kafka then treats every replica as in sync at epoch 0, so a stale replica can become the leader and records are silently lost.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkMissingStates}
 

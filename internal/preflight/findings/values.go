@@ -10,7 +10,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safety, Title: "A topic or broker config has a value that Kafka cannot parse.",
+var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safety, BreaksRestart: true, Title: "A topic or broker config has a value that Kafka cannot parse.",
 	Why:       "Each controller that becomes active resigns with NumberFormatException, so the cluster has no stable controller.",
 	Reference: "Kafka 3.9 QuorumController, ConfigDef"}, checkUnreadableValues}
 

@@ -128,7 +128,7 @@ func checkKraftHolder(l *look) {
 	}
 }
 
-var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy: true, Title: "/controller_epoch is missing or not a number.",
+var noEpoch = row{Row{Code: "MIG207", Severity: Block, Kind: gates.Safety, Copy: true, BreaksRestart: true, Title: "/controller_epoch is missing or not a number.",
 	Why:       "A KRaft controller cannot take over: no ZK controller epoch present.",
 	Reference: "Kafka 3.9 KafkaZkClient.tryRegisterKRaftControllerAsActiveController"}, checkNoEpoch}
 
