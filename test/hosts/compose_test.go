@@ -227,7 +227,7 @@ func imageRoot(t testing.TB, libs string) string {
 	root := t.TempDir()
 	must(t, os.CopyFS(root, os.DirFS("testdata/image")))
 	must(t, os.CopyFS(filepath.Join(root, "opt/kafka/libs"), os.DirFS(libs)))
-	for _, generated := range []string{"etc/kafka", "opt/bitnami/kafka/config"} {
+	for _, generated := range []string{"etc/kafka", "opt/bitnami/kafka/config", "var/lib/kafka/data"} {
 		must(t, os.MkdirAll(filepath.Join(root, generated), 0o755))
 		must(t, os.Chmod(filepath.Join(root, generated), 0o777))
 	}

@@ -25,6 +25,9 @@ type workload struct {
 
 const workloadTopic = "workload"
 
+// minAcked is how many records make a workload meaningful.
+const minAcked = 1000
+
 // startWorkload waits until three brokers serve.
 func (e *engine) startWorkload(dial dialFunc, options ...kgo.Opt) *workload {
 	e.t.Helper()
@@ -74,6 +77,17 @@ func (w *workload) replicated() bool {
 	return err == nil && len(partitions) > 0 && !slices.ContainsFunc(partitions, func(p kadm.PartitionDetail) bool { return len(p.ISR) < 3 })
 }
 
+// stored is the number of records in the topic, or less while a leader is unreachable.
+func (w *workload) stored() (records int64) {
+	client := w.client()
+	defer client.Close()
+	ctx, cancel := context.WithTimeout(w.t.Context(), 5*time.Second)
+	defer cancel()
+	ends, _ := kadm.NewClient(client).ListEndOffsets(ctx, workloadTopic)
+	ends.Each(func(end kadm.ListedOffset) { records += max(end.Offset, 0) })
+	return records
+}
+
 // verify stops producing and reads every acknowledged record back.
 func (w *workload) verify() {
 	w.t.Helper()
@@ -89,7 +103,7 @@ func (w *workload) verify() {
 	for len(missing) > 0 && ctx.Err() == nil {
 		client.PollFetches(ctx).EachRecord(func(r *kgo.Record) { delete(missing, string(r.Value)) })
 	}
-	if len(missing) > 0 || len(w.acked) < 1000 {
+	if len(missing) > 0 || len(w.acked) < minAcked {
 		w.t.Fatalf("%d of %d acknowledged records were not read back", len(missing), len(w.acked))
 	}
 	w.t.Logf("all %d acknowledged records were read back", len(w.acked))

@@ -19,6 +19,7 @@ func TestRemedies_ForLostBrokersAndDisksDoNoHarm(t *testing.T) {
 	checkRemedies(t, bothKafkas, o, []remedyCase{
 		{"MIG221", (*remedyLab).retiredBroker},
 		{"MIG225", (*remedyLab).stuckDeletion},
+		{"MIG225 delete.topic.enable=false", (*remedyLab).disabledDeletion},
 		{"MIG274 the last in-sync replica", (*remedyLab).failedDisk},
 		{"MIG306 recreated, missing", (*remedyLab).lostClusterID},
 		{"MIG306 foreign, MIG355", (*remedyLab).foreignDirectories},
@@ -45,6 +46,28 @@ func (r *remedyLab) stuckDeletion() {
 		r.replaceDisk(r.secondDisk(3))
 	})
 	r.awaitDeletion("doomed")
+}
+
+// No deletion waits for delete.topic.enable: a broker ignores it, and a controller drops the marker.
+func (r *remedyLab) disabledDeletion() {
+	const line = "\ndelete.topic.enable=false\n"
+	r.createOn("deleted", 1, 2, 3)
+	r.createOn("kept", 1, 2, 3)
+	delete(r.records.values, "deleted")
+	id := r.otherBrokers(r.controller())[0]
+	file := r.c.PropertiesPath(id)
+	r.restart(id, func() { write(r.t, file, r.read(file)+line) })
+	r.create("/admin/delete_topics/deleted", "")
+	r.awaitDeletion("deleted")
+
+	poll(r.ctx, r.t, "that broker wins an election", func() bool { r.elect(); return r.controller() == id })
+	r.create("/admin/delete_topics/kept", "")
+	r.awaitController()
+	if marked, _, err := r.zk.Exists("/admin/delete_topics/kept"); marked || err != nil {
+		r.t.Errorf("the marker remains (%v)", err)
+	}
+	r.awaitFullISRs()
+	r.restart(id, func() { r.edit(file, line, "") })
 }
 
 func (r *remedyLab) failedDisk() {

@@ -111,6 +111,14 @@ suites:
       - TestRemedies_ForLostBrokersAndDisksDoNoHarm
       - TestRemedies_ForConfigZnodesDoNoHarm
       - TestRemedies_ForCredentialsAndACLsDoNoHarm
+      - TestRemedies_ForAQuorumThatCannotMigrateDoNoHarm
+
+  - name: container-remedies
+    covers: [internal/preflight/findings, internal/remote/deliver]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
+      - TestRemedies_ForDataInAContainerDoNoHarm
 
   - name: quorum
     covers: [quorum, internal/kafka/kafkaread, internal/kafka/kafkaadmin]

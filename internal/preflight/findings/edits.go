@@ -37,7 +37,7 @@ const (
 	// docker cp gives the files to the user who runs it, unless it writes an archive.
 	moveContainerData = "Mount the present volume in the Compose file. If the data is in the container itself, move it on one node at a time. Stop the service, and as root, run " +
 		"`docker cp CONTAINER:DIR/. - | tar -x --numeric-owner -C TARGET`, which keeps the owner of the files. Check the copy, because the next step removes the original. " +
-		"Mount TARGET at DIR, run `docker compose up -d SERVICE`, and wait for full ISRs."
+		"Mount TARGET at DIR, list it in the node's log_dirs, run `docker compose up -d SERVICE`, and wait for full ISRs."
 
 	// Kafka cannot parse a checkpoint line or the name of a deleted partition directory that has an extra space.
 	spaceInTopic = "Do not create a topic or restart a broker until no log directory has the name in a *-checkpoint file or a subdirectory name, because the broker can exit. By default, this takes about a minute after the deletion."
