@@ -22,13 +22,16 @@ func TestRemedies_ForCredentialsAndACLsDoNoHarm(t *testing.T) {
 	o := lab.Options{MorePorts: 1, BeforeBrokers: storeACLsElsewhere, ExtraBroker: []string{
 		"listeners=" + listeners, "advertised.listeners=" + listeners, "sasl.enabled.mechanisms=SCRAM-SHA-256",
 		"listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;",
-		"authorizer.class.name=" + aclAuthorizer, "super.users=User:ANONYMOUS", "allow.everyone.if.no.acl.found=true", "password.encoder.secret=" + encoderSecret}}
+		"authorizer.class.name=" + aclAuthorizer, "super.users=User:ANONYMOUS", "allow.everyone.if.no.acl.found=true", "password.encoder.secret=" + encoderSecret, tokenKeyLine}}
 	checkRemedies(t, currentKafka, o, []remedyCase{
 		{"MIG324", (*remedyLab).aclsInAnotherChroot},
 		{"MIG261", (*remedyLab).invalidACL},
 		{"MIG262", (*remedyLab).ignoredACLs},
 		{"MIG253 MIG254", (*remedyLab).brokenCredentials},
 		{"MIG238", (*remedyLab).unencryptedPasswords},
+		{"MIG327", (*remedyLab).otherEncoderSecret},
+		{"MIG328", (*remedyLab).otherTokenKey},
+		{"MIG271", (*remedyLab).lowerProtocol},
 		{"access after a restart", (*remedyLab).accessAfterRestart},
 	})
 }
@@ -171,13 +174,19 @@ func (r *remedyLab) awaitAccess(user, topic string, want error) {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
 	for _, id := range r.c.BrokerIDs() {
-		address := regexp.MustCompile(`SASL_PLAINTEXT://(\S+)`).FindStringSubmatch(r.read(r.c.PropertiesPath(id)))[1]
-		client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.SASL(saslscram.Auth{User: user, Pass: user}.AsSha256Mechanism()))
-		r.must(err)
-		r.t.Cleanup(client.Close)
+		broker := r.loginAt(id, saslscram.Auth{User: user, Pass: user})
 		poll(r.ctx, r.t, fmt.Sprintf("broker %d answers %s about %s with error %v", id, user, topic, want), func() bool {
-			response, err := request.RequestWith(r.ctx, client.SeedBrokers()[0])
+			response, err := request.RequestWith(r.ctx, broker)
 			return err == nil && errors.Is(kerr.ErrorForCode(response.Topics[0].ErrorCode), want)
 		})
 	}
+}
+
+func (r *remedyLab) loginAt(id int32, auth saslscram.Auth) *kgo.Broker {
+	r.t.Helper()
+	address := regexp.MustCompile(`SASL_PLAINTEXT://(\S+)`).FindStringSubmatch(r.read(r.c.PropertiesPath(id)))[1]
+	client, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.SASL(auth.AsSha256Mechanism()))
+	r.must(err)
+	r.t.Cleanup(client.Close)
+	return client.SeedBrokers()[0]
 }

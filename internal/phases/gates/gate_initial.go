@@ -103,7 +103,7 @@ var sameIBPGate = safety(SameIBP, "MIG114", "All brokers use the same inter.brok
 // them for ever (UNSUPPORTED_VERSION).
 func judgeSameIBP(l *look) {
 	l.todo = advice{"The controllers are formatted with the brokers' inter.broker.protocol.version, and a broker with a different version can never register.",
-		"Set the same version, 3.6-IV1 or newer, on all brokers before the migration."}
+		"Raise all brokers to the same version, 3.6-IV1 or newer, before the migration. Do not lower a version."}
 	oldest, err := configgen.FeatureLevel(oldestForMigration)
 	if err != nil {
 		l.unsure("the oldest version that supports migration: %v", err)

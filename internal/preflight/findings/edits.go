@@ -30,6 +30,11 @@ const (
 	trimNotices     = "Delete the oldest children with zookeeper-shell.sh, and keep those of the last 15 minutes. Do not delete the parent znode, because running brokers would then ignore new notifications. Use the same -Djute.maxbuffer on the controllers as on the brokers."
 	replaceDisk     = "Repair or replace the disk, restart the broker, and wait until it has rejoined the ISR. " + beforeEmptyDisk
 
+	raiseProtocol     = "Raise the lower versions to the highest one with a rolling restart before the migration. Do not lower a version, because Kafka does not support that. Do not change it during the migration."
+	sameEncoderSecret = "Set the same secret on all brokers, because the controllers get only one. On each broker whose secret changes, set password.encoder.old.secret to its present secret for one restart. " +
+		"Otherwise, the broker loses its dynamic passwords."
+	sameTokenKey = "Set the same key on all brokers with a rolling restart, because the controllers get only one. Tokens that were issued under another key stop working, so issue them again."
+
 	// The file of a controller that serves another cluster has no migration flag either.
 	flaglessController = "If the controller has never run, add zookeeper.metadata.migration.enable=true, or remove the file so that provisioning generates it. " +
 		"If it has run, its quorum cannot migrate. First check that the quorum serves no other cluster: process.roles does not include broker, and kafka-metadata-quorum.sh --bootstrap-controller HOST:PORT describe --status lists no observers. " +

@@ -90,7 +90,7 @@ func checkDifferingVersions(l *look) {
 		return
 	}
 	for _, v := range all {
-		l.found(v.where, v.seen, "Set the same version on all brokers with a rolling restart before the migration. Do not change it during the migration.")
+		l.found(v.where, v.seen, raiseProtocol)
 	}
 }
 

@@ -37,14 +37,14 @@ var encoderSecretsDisagree = row{Row{Code: "MIG327", Severity: Block, Kind: gate
 	Why: "The controllers decrypt dynamic configs with one secret. A config that was encrypted with another secret aborts the metadata migration.", Reference: "KAFKA-14801"}, checkEncoderSecretsDisagree}
 
 func checkEncoderSecretsDisagree(l *look) {
-	l.disagree("password.encoder.secret", "", "Set the same secret on all brokers, because the controllers get only one. With password.encoder.old.secret, a broker re-encrypts its values when it restarts.")
+	l.disagree("password.encoder.secret", "", sameEncoderSecret)
 }
 
 var tokenKeysDisagree = row{Row{Code: "MIG328", Severity: Block, Kind: gates.Safety, Title: "The brokers have different delegation token keys.",
 	Why: "A token that was created with one key is rejected by brokers with another key.", Reference: "KAFKA-15219"}, checkTokenKeysDisagree}
 
 func checkTokenKeysDisagree(l *look) {
-	l.disagree("delegation.token.secret.key", "delegation.token.master.key", "Set the same key on all brokers, because the controllers get only one.")
+	l.disagree("delegation.token.secret.key", "delegation.token.master.key", sameTokenKey)
 	for _, f := range l.brokerFiles() {
 		a, b := f.value("delegation.token.secret.key"), f.value("delegation.token.master.key")
 		if a != "" && b != "" && a != b {
