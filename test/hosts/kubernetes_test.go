@@ -12,7 +12,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -58,16 +57,9 @@ type chartRun struct {
 	evicted               map[string]int // by roll
 }
 
-// chartInstall lets one cluster at a time start and pass preflight. Preflight runs kubectl dozens of
-// times, and two of them at once load two cores so much that their reads time out.
-var chartInstall sync.Mutex
-
+// migrateChart is not parallel: beside a second cluster on two cores, reads through kubectl time out.
 func migrateChart(t *testing.T, layout string) {
 	wantsHosts(t)
-	t.Parallel() // each cluster has its own network namespace
-	chartInstall.Lock()
-	installed := sync.OnceFunc(chartInstall.Unlock)
-	defer installed()
 	r := &chartRun{kubeLab: startKubernetes(t), layout: layout, evicted: map[string]int{}}
 	r.restartBroker = func(id int) { r.evict(fmt.Sprint("kafka-broker-", id%100)) }
 	load := r.install()
@@ -80,7 +72,6 @@ func migrateChart(t *testing.T, layout string) {
 	r.config = "/etc/migrator/migrations.yaml"
 	r.restartService()
 	r.drive(5*time.Minute, func(s status.Status) bool { return s.RunStatus == status.NeedsApproval })
-	installed()
 
 	r.driveEvicting(atRest(cluster.DualWrite))
 	if _, err := r.cli(r.podCommand("node-release")...); err == nil || !strings.Contains(err.Error(), "process.roles") {
@@ -194,7 +185,7 @@ func (r *chartRun) checkPreflight() {
 	r.awaitPreflight()
 }
 
-// awaitPreflight repeats it, because a read can time out while another cluster migrates on the same cores.
+// awaitPreflight repeats it, because a read can time out while the pods of a new cluster start.
 func (r *chartRun) awaitPreflight() {
 	r.until("preflight passes", 4*time.Minute, func() bool {
 		out, err := r.cli("preflight", "--config", r.config)

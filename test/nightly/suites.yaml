@@ -17,6 +17,7 @@ areas:
     - internal/kafka/facts
     - internal/kafka/zksync
   remote: [internal/remote, internal/remote/noderead, internal/remote/sshlink, internal/remote/sshtest]
+  kubernetes: [internal/remote, internal/remote/kube, internal/remote/deliver, internal/engine/execute, internal/phases/handover, deploy/kubernetes, docs/examples]
   quorum: [internal/quorum/..., internal/engine/recoveryrun, internal/kafka/kraftlog/...]
 
 suites:
@@ -47,12 +48,18 @@ suites:
       - TestCompose_BitnamiWithAliasesAndSASL
 
   - name: kubernetes
-    covers: [internal/remote, internal/remote/kube, internal/remote/deliver, internal/engine/execute, internal/phases/handover, deploy/kubernetes, docs/examples]
+    covers: [kubernetes]
     prepare: sh test/hosts/install.sh
     package: test/hosts
     tests:
       - TestKubernetes_OlderChartPassesItsTrials
       - TestKubernetes_FileChartWithEvictions
+
+  - name: kubernetes-variables
+    covers: [kubernetes]
+    prepare: sh test/hosts/install.sh
+    package: test/hosts
+    tests:
       - TestKubernetes_VariablesChartWithEvictions
 
   - name: packages
