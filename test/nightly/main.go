@@ -120,7 +120,7 @@ func (r runner) runQueue(ctx context.Context, q *queue, budget time.Duration) {
 		fmt.Fprintf(r.out, "=== suite %s: %s\n", s.Name, cmp.Or(s.outdated, "its last pass still holds"))
 		line, passed := r.run(ctx, s.suite)
 		fmt.Fprintf(r.out, "=== suite %s %s\n", s.Name, line)
-		q.summary += fmt.Sprintf("%-14s%s\n", s.Name, line)
+		q.summary += fmt.Sprintf("%-13s %s\n", s.Name, line)
 		if !passed {
 			q.err = errFailed
 		}
