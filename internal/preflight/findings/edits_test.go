@@ -33,7 +33,16 @@ func TestRemedies_PutZnodesThatBreakARestartFirst(t *testing.T) {
 	recreated.Snapshot.ClusterID = known(otherID)
 	foreign := meta(func(d []facts.MetaProperties) []facts.MetaProperties { d[1].ClusterID = otherID; return d })
 	foreign.LogDirs = recreated.LogDirs
+	unmarked := beside(nil)
+	for _, fact := range unmarked.Snapshot.Meta {
+		dirs, _ := fact.Get()
+		for i := range dirs {
+			dirs[i].ClusterID = ""
+		}
+	}
 	judgeAll(t, []seen{
+		{"no directory has a cluster ID", unmarked, "MIG306", Found, "no cluster.id"},
+		{"which does not prevent a restart", unmarked, "MIG274", Found, "Fix:Repair or replace"},
 		{"a recreated cluster ID", recreated, "MIG274", Found, "znodes of MIG306 before"},
 		{"a directory of another cluster", foreign, "MIG274", Found, "Fix:Repair or replace"},
 		{"a space in a topic name", spaced, "MIG461", Found, "checkpoint"},

@@ -128,20 +128,22 @@ func checkForeignFolders(l *look) {
 	if !ok {
 		return
 	}
-	l.breaksRestart = true // /cluster/id was recreated, unless some directory has its ID
+	var sameID, otherID bool
 	l.eachFolder(cluster.Broker, func(n config.Node, d facts.MetaProperties) {
 		switch {
 		case !d.Exists:
 		case d.ClusterID == id:
-			l.breaksRestart = false
+			sameID = true
 		case d.ClusterID == "":
 			l.found(metaOf(n, d), "no cluster.id", "Check that the directory belongs to this cluster, then add the line cluster.id="+sanitize.Line(id)+" to the file. No restart is needed.")
 		default:
+			otherID = true
 			l.found(metaOf(n, d), fmt.Sprintf("cluster.id is %s, but /cluster/id is %s", d.ClusterID, id),
 				noRestartYet+"Check that zookeeper.connect has the correct ensemble and chroot. If it does and every broker has this ID, /cluster/id was recreated, so write the ID back. "+
 					inShell(`set /cluster/id {"version":"1","id":"ID"}`)+" Otherwise, the directory comes from another cluster: stop the broker, replace the directory with an empty one, and start the broker. "+beforeEmptyDisk)
 		}
 	})
+	l.breaksRestart = otherID && !sameID // /cluster/id was recreated
 }
 
 var sharedDirectoryIDs = row{Row{Code: "MIG307", Severity: Block, Kind: gates.Safety, Title: "Two log directories have the same directory.id.",
