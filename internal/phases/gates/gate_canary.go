@@ -1,0 +1,79 @@
+package gates
+
+import (
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/kafka/facts"
+)
+
+// canarySilence is how long the canary may go without an acknowledged record;
+// a configured max_unavailable above it counts instead.
+const canarySilence = 10 * time.Second
+
+// WriteLimit is how long our own client may wait for an acknowledged write.
+func WriteLimit(maxUnavailable time.Duration) time.Duration {
+	return max(canarySilence, maxUnavailable)
+}
+
+// client is what the canary measured; not ok: the verdict is given already.
+func (l *look) client() (c facts.Canary, ok bool) {
+	if l.v.Settings.CanaryOff {
+		l.pass("not measured: the canary is disabled in migrations.yaml")
+		return facts.Canary{}, false
+	}
+	return use(l, "the canary", l.v.Snapshot.CanaryStats)
+}
+
+const CanaryHealthy = "canary"
+
+var canaryHealthyGate = served(safety(CanaryHealthy, "MIG166", "The canary can produce and has lost no records.",
+	"The canary is stalled or has lost records.", judgeCanaryHealthy))
+
+func judgeCanaryHealthy(l *look) {
+	l.todo = advice{"Other clients are probably affected too.",
+		"Check for offline partitions and unreachable brokers before the next step."}
+	c, ok := l.client()
+	if !ok {
+		return
+	}
+	limit := WriteLimit(l.v.Settings.MaxUnavailable)
+	if c.Lost > 0 {
+		l.bad("", "%s acknowledged and then lost", humanize.Count(int(c.Lost), "record was", "records were"))
+	}
+	l.checkViolations(c)
+	if c.LastAck.IsZero() {
+		l.unsure("no canary record has been acknowledged yet")
+		return
+	}
+	age := max(0, l.v.Snapshot.CanaryStats.Begun().Sub(c.LastAck))
+	if age > limit {
+		l.bad("", "the last record was acknowledged %s ago; the limit is %s", humanize.Duration(age), humanize.Duration(limit))
+	}
+	l.pass("%d records acknowledged, 0 lost, the last one %s ago", c.Acked, humanize.Duration(age))
+}
+
+const ClientsServed = "clients-served" // our own client can write now
+
+var clientsServedGate = served(availability(ClientsServed, "MIG149", "Producers can write.",
+	"Producers cannot write.", judgeClientsServed))
+
+// judgeClientsServed holds what only goes forward: a way back or a start may be the cure.
+func judgeClientsServed(l *look) {
+	l.todo = advice{"Clients are already affected, and another restart would make it worse.",
+		"Check for offline partitions, partitions below min.insync.replicas, and unreachable brokers."}
+	c, ok := l.client()
+	if !ok {
+		return
+	}
+	limit := WriteLimit(l.v.Settings.MaxUnavailable)
+	if c.Stall > limit {
+		l.bad("", "the canary has been unable to write for %s; the limit is %s", humanize.Duration(c.Stall), humanize.Duration(limit))
+	}
+	if c.LastAck.IsZero() {
+		l.unsure("no canary record has been acknowledged yet")
+		return
+	}
+	l.checkProbesWork(c, limit)
+	l.pass("the canary can write")
+}

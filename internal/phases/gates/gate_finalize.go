@@ -1,0 +1,147 @@
+package gates
+
+import (
+	"slices"
+	"time"
+
+	"migrator/internal/base/humanize"
+	"migrator/internal/base/sanitize"
+	"migrator/internal/kafka/cluster"
+)
+
+const SoakWhole = "soak-whole"
+
+var soakWholeGate = safety(SoakWhole, "MIG171", "The soak is complete.",
+	"The soak is not complete.", judgeSoakWhole)
+
+func judgeSoakWhole(l *look) {
+	l.todo = advice{"The soak shows that dual write is stable over time.",
+		"Wait for it to complete. `migrator status` shows anything that pauses the clock."}
+	s := l.v.Soak
+	switch {
+	case s.Required <= 0 && l.v.Phase == cluster.Load:
+		l.pass("migrations.yaml requires no soak in phase load")
+	case s.Required <= 0:
+		l.unsure("the required soak time")
+	case s.Elapsed < s.Required:
+		l.bad("", "healthy for %s of the required %s", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
+	default:
+		l.pass("healthy for %s; %s required", humanize.Duration(s.Elapsed), humanize.Duration(s.Required))
+	}
+}
+
+const DrillPassed = "drill-passed"
+
+var drillPassedGate = safety(DrillPassed, "MIG172", "Every configured drill has passed.",
+	"A drill has not passed.", judgeDrillPassed)
+
+func judgeDrillPassed(l *look) {
+	l.todo = advice{"A controller failover must succeed before the migration becomes irreversible.",
+		"Wait for the planned drill, or start one with `migrator drill`."}
+	wanted := l.v.DrillsWanted
+	if len(wanted) == 0 {
+		l.unsure("the configured drills; at least one is required")
+		return
+	}
+	for _, kind := range slices.Sorted(slices.Values(wanted)) {
+		if !slices.Contains(l.v.DrillsPassed, kind) {
+			l.bad("", "drill %s has not passed in this attempt", sanitize.Line(kind))
+		}
+	}
+	l.pass("%s passed in this attempt", humanize.Count(len(wanted), "drill", "drills"))
+}
+
+const WayBack = "way-back"
+
+var wayBackGate = safety(WayBack, "MIG173", "The migration can be reverted.",
+	"A revert is not safe.", judgeWayBack)
+
+// judgeWayBack looks for what would make a revert crash: a broker's folder
+// formatted during the migration (KAFKA-20762), or no epoch to build on.
+func judgeWayBack(l *look) {
+	l.todo = advice{"A broker whose log directory was formatted during the migration has meta.properties version 1 and cannot start in ZooKeeper mode (KAFKA-20762).",
+		"Run `migrator node add --node ID` for each named broker. It rewrites the file as version 0, with broker.id, cluster.id and directory.id."}
+	for _, n := range l.brokers() {
+		dirs, ok := l.folders(n)
+		for _, d := range dirs {
+			switch {
+			case !ok:
+			case !d.Exists:
+				if len(l.nodes) == 0 {
+					l.todo = advice{"A revert would start this broker without its data.", "Check that its volumes are mounted. If a disk was replaced, run `migrator node replace --node ID`."}
+				}
+				l.bad("", "revert unsafe on %s: directory %s has no meta.properties", n.Name(), sanitize.Line(d.Dir))
+			case d.Version != 0:
+				l.nodes = append(l.nodes, n.ID)
+				l.bad("", "revert unsafe on %s: directory %s has meta.properties version %d", n.Name(), sanitize.Line(d.Dir), d.Version)
+			}
+		}
+	}
+	if e, ok := use(l, "/controller_epoch", l.v.Snapshot.ZKEpoch); ok {
+		if !e.Present {
+			l.bad("", "/controller_epoch is absent: a ZooKeeper-mode controller would start at an epoch that the brokers reject")
+		}
+		l.pass("every broker's meta.properties is version 0, and /controller_epoch is %d", e.Value)
+	}
+	l.mayGoBack()
+	l.listsNotices()
+}
+
+const (
+	// tooManyNotices: Kafka's ZooKeeper client takes answers of 4 MB, which the names
+	// of 149,796 notices fill. A broker that starts in ZooKeeper mode lists them, and
+	// loses its session every time. Nobody else deletes any while all run in KRaft mode.
+	tooManyNotices = 100_000
+	manyNotices    = 20_000
+)
+
+// listsNotices: a way back ends where brokers cannot read what changed.
+func (l *look) listsNotices() {
+	n, ok := peek(l, l.v.Snapshot.Notices)
+	switch {
+	case ok && n > tooManyNotices:
+		if len(l.problems) == 0 {
+			l.todo = advice{"migrator deletes change notifications after it has seen them for 15 minutes.",
+				"If their number does not fall, grant it delete permission on /config/changes, or delete the old ones with zookeeper-shell.sh; they are no longer read."}
+		}
+		l.bad("", "/config/changes has %d change notifications; at 150,000 or more, no broker can start in ZooKeeper mode", n)
+	case ok && n > manyNotices:
+		l.note("/config/changes has %d change notifications from other clients; at 150,000 or more, no broker can start in ZooKeeper mode. Find the client that changes configs so often", n)
+	}
+}
+
+// refusedMaxAge is how long an answer to what ZooKeeper refuses counts: it is asked
+// seldom, since each question is a write for the ensemble.
+const refusedMaxAge = 5 * time.Minute
+
+// DeniedWritesRemedy rules out setAcl, which would clear the check although a revert still fails.
+const DeniedWritesRemedy = "Give migrator the brokers' ZooKeeper credentials, or those of a ZooKeeper super user. " +
+	"Do not use setAcl instead: the listed znodes are only a sample, and Kafka gives its own ACL to each znode that it creates."
+
+// mayGoBack wants the right to write Kafka's own znodes. Whoever changes ACLs or our
+// login in the middle of a migration would learn it with all controllers stopped.
+func (l *look) mayGoBack() {
+	writes, ok := useAged(l, "whether ZooKeeper permits the writes of a revert", l.v.Snapshot.Refused, ageRule{limit: refusedMaxAge})
+	if !ok || len(writes) == 0 {
+		return
+	}
+	if len(l.problems) == 0 {
+		l.todo = advice{"A revert would fail after all controllers have been stopped.", DeniedWritesRemedy}
+	}
+	l.bad("", "ZooKeeper rejects the writes that a revert needs: %s", sanitize.Line(listed(writes, ", ")))
+}
+
+const PostMigration = "state-post-migration"
+
+var postMigrationGate = safety(PostMigration, "MIG174", "ZkMigrationState is POST_MIGRATION.",
+	"The migration is not finalized.", judgePostMigration)
+
+func judgePostMigration(l *look) {
+	l.todo = advice{"The migration is finalized when a controller with migration disabled becomes active.",
+		"If all controllers have restarted and the state is still MIGRATION, the active controller still has migration enabled: check its properties file."}
+	if state, ok := l.state(); ok && state != cluster.StatePostMigration {
+		l.bad("", "the state in the metadata log is %s", state)
+	}
+	l.lastLines(func(s cluster.MigrationState) bool { return s == cluster.StatePostMigration })
+	l.pass("the state in the metadata log is POST_MIGRATION")
+}
