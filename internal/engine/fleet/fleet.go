@@ -148,6 +148,18 @@ func hold(reason schedule.Reason, format string, args ...any) *schedule.Hold {
 // StartPlan returns what keeps a forward plan from starting. If nothing does, the plan has its
 // place under max_rolling until the next Report.
 func (m *Member) StartPlan(p plan.Plan) *schedule.Hold {
+	if h := m.PreviewPlan(p); h != nil || !rolls(p) {
+		return h
+	}
+	return m.claim(nil, true, false)
+}
+
+func rolls(p plan.Plan) bool {
+	return slices.ContainsFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Roll })
+}
+
+// PreviewPlan returns the same hold as StartPlan, but claims nothing.
+func (m *Member) PreviewPlan(p plan.Plan) *schedule.Hold {
 	for _, other := range m.after {
 		if h := other.holdsPlan(p); h != nil {
 			return h
@@ -159,10 +171,12 @@ func (m *Member) StartPlan(p plan.Plan) *schedule.Hold {
 	if p.Called() == catalog.Retire {
 		return m.ensembleInUse()
 	}
-	if !slices.ContainsFunc(p.Steps, func(s plan.Step) bool { return s.Kind == plan.Roll }) {
+	if !rolls(p) {
 		return nil
 	}
-	return m.claim(nil, true, false)
+	m.fleet.mu.Lock()
+	defer m.fleet.mu.Unlock()
+	return m.conflict(nil, true, false)
 }
 
 func (m *Member) holdsPlan(p plan.Plan) *schedule.Hold {
@@ -240,6 +254,15 @@ func (m *Member) StartStep(step plan.Step, urgent bool) *schedule.Hold {
 func (m *Member) claim(hosts []string, limited, passesBlocked bool) *schedule.Hold {
 	m.fleet.mu.Lock()
 	defer m.fleet.mu.Unlock()
+	h := m.conflict(hosts, limited, passesBlocked)
+	if h == nil {
+		m.rolling, m.restarting = true, hosts
+	}
+	return h
+}
+
+// conflict needs the fleet's lock.
+func (m *Member) conflict(hosts []string, limited, passesBlocked bool) *schedule.Hold {
 	var rolling []string
 	for _, other := range m.fleet.members {
 		if other == m {
@@ -256,6 +279,5 @@ func (m *Member) claim(hosts []string, limited, passesBlocked bool) *schedule.Ho
 	if most := m.fleet.maxRolling; limited && !m.rolling && most > 0 && len(rolling) >= most {
 		return hold(schedule.Limit, "service.max_rolling is %d, and these clusters are restarting nodes: %s", most, strings.Join(rolling, ", "))
 	}
-	m.rolling, m.restarting = true, hosts
 	return nil
 }

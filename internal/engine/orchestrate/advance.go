@@ -36,7 +36,7 @@ func (c *commander) early(r request) (error, bool) {
 	if r.Confirm != "" && r.Confirm != c.cfg.Name {
 		return refuse("wrong-name", 3, "the confirmation %q does not match the migration name %q; nothing was started", r.Confirm, c.cfg.Name), true
 	}
-	if err := c.refuseForward(r); err != nil {
+	if err := cmp.Or(c.refuseForward(r), c.refuseFleetApproval(r)); err != nil {
 		return err, true
 	}
 	if !r.At.IsZero() && (r.Verb != Advance || r.Digest == "" || c.rec.state.Run != nil) {
@@ -117,7 +117,7 @@ func (c *commander) fresh(w waiting) (err error, again bool) {
 	if err := c.refuseWithoutLock(w.Verb); err != nil {
 		return err, false
 	}
-	if err := c.refuseForward(w.request); err != nil { // the revert was requested while this command waited
+	if err := cmp.Or(c.refuseForward(w.request), c.refuseFleetApproval(w.request)); err != nil { // the state has changed while this command waited
 		return err, false
 	}
 	if w.Verb == Repair {

@@ -41,7 +41,7 @@ func (j *recorder) expireApproval(p plan.Plan) bool {
 		return false
 	}
 	// The request was to go back: its lapse must not set the migration moving forward.
-	if j.state.HeldForRevert() && !j.state.Paused && !j.state.Finished && !j.append(record.KindPaused, service, record.Body{}) {
+	if j.state.HeldForRevert() && (!j.state.Paused || j.state.FleetPause) && !j.state.Finished && !j.append(record.KindPaused, service, record.Body{}) {
 		return false
 	}
 	return j.append(record.KindLapsed, service, record.Body{Lapsed: &record.Lapsed{Digest: first.Digest, Now: p.Digest}})

@@ -104,7 +104,7 @@ func (m *Machine) publish() {
 	m.sampleSeries()
 	in, progress := m.statusInput(), m.run.progress()
 	in.Doing, in.Asked, in.StayOff = progress.Text, progress.Manual, m.reboots.notEnabled()
-	in.Ended, in.Unapplied = m.incidents.heldDown(), m.unapplied()
+	in.Ended, in.Unapplied, in.OfferHold = m.incidents.heldDown(), m.unapplied(), m.run.offerHold()
 	m.board.mu.Lock()
 	defer m.board.mu.Unlock()
 	if !m.board.failed {

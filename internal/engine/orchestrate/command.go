@@ -45,6 +45,8 @@ type Command struct {
 	To        cluster.Phase // revert: load | initial | software
 	Rehearsal *gates.Rehearsal
 	At        time.Time // advance: when the plan is to start; zero: as soon as it may
+	// Fleet marks a command for many clusters. It never undoes a decision about this one.
+	Fleet bool
 }
 
 // Refusal is a command that was not carried out, for a reason an operator can act on.
@@ -147,23 +149,6 @@ func (c *commander) command(r request) {
 	default:
 		c.answer(r, refuse("usage", 2, "unknown command %q", r.Verb))
 	}
-}
-
-func (c *commander) pause(r request) error {
-	if c.rec.state.Finished {
-		return refuse("finished", 3, "the migration is finished: there is nothing to pause")
-	}
-	if c.rec.state.Paused {
-		return nil
-	}
-	return c.note(r, record.KindPaused, record.Body{})
-}
-
-func (c *commander) resume(r request) error {
-	if !c.rec.state.Paused {
-		return nil
-	}
-	return c.note(r, record.KindResumed, record.Body{})
 }
 
 // note journals what a person did, and from where.

@@ -16,6 +16,7 @@ import (
 type Fleet interface {
 	Attach(read func() status.Status)
 	Report(s record.State, idle, waiting bool)
+	PreviewPlan(p plan.Plan) *schedule.Hold
 	StartPlan(p plan.Plan) *schedule.Hold
 	StartStep(step plan.Step, urgent bool) *schedule.Hold
 }
@@ -25,6 +26,7 @@ type alone struct{}
 
 func (alone) Attach(func() status.Status)              {}
 func (alone) Report(record.State, bool, bool)          {}
+func (alone) PreviewPlan(plan.Plan) *schedule.Hold     { return nil }
 func (alone) StartPlan(plan.Plan) *schedule.Hold       { return nil }
 func (alone) StartStep(plan.Step, bool) *schedule.Hold { return nil }
 
@@ -69,6 +71,17 @@ func (x *runner) planHold(p plan.Plan, notBefore time.Time) *schedule.Hold {
 	return x.deps.Fleet.StartPlan(p)
 }
 
+// offerHold is what would keep the offered plan from starting if it were approved now.
+func (x *runner) offerHold() *schedule.Hold {
+	if x.decision.Verb != phases.Ask || x.decision.Offer == nil {
+		return nil
+	}
+	if h := schedule.OfPlan(x.windows(), *x.decision.Offer, time.Time{}, x.deps.Now()); h != nil {
+		return h
+	}
+	return x.deps.Fleet.PreviewPlan(*x.decision.Offer)
+}
+
 func (x *runner) stepHold(step plan.Step) *schedule.Hold {
 	run := x.rec.state.Run
 	// A batch takes nothing from the cluster only if all of its nodes are known to be down.
@@ -107,7 +120,7 @@ func (x *runner) startScheduled(p plan.Plan) bool {
 func (x *runner) expireSchedule() {
 	s := x.rec.state.Scheduled
 	if s != nil && !s.NotAfter.IsZero() && x.deps.Now().After(s.NotAfter) && x.eval.seen && !x.eval.lock.Denied() {
-		x.unschedule(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(x.windows(), s.NotAfter)})
+		x.unschedule(record.Unscheduled{Why: "the plan could not start by " + schedule.Clock(s.NotAfter)})
 	}
 }
 
@@ -121,7 +134,7 @@ func (x *runner) unschedule(u record.Unscheduled) bool {
 func (c *commander) checkStart(r request, p plan.Plan) (notAfter time.Time, err error) {
 	now := c.deps.Now()
 	if !r.At.IsZero() && r.At.Before(now.Add(-time.Minute)) {
-		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(c.windows(), r.At))
+		return notAfter, refuse("usage", 2, "%s is in the past: omit --at to start now", schedule.Clock(r.At))
 	}
 	start := phases.Latest(now, r.At)
 	if windows := c.windows(); windows != nil {
@@ -130,7 +143,7 @@ func (c *commander) checkStart(r request, p plan.Plan) (notAfter time.Time, err 
 			return notAfter, refuse("window", 3, "rejected: %v", err)
 		}
 		if !r.At.IsZero() && window.Start.After(start) {
-			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(c.windows(), window.Start))
+			return notAfter, refuse("window", 3, "rejected: the plan does not fit into a change window at that time; the next one that is long enough opens on %s", schedule.Clock(window.Start))
 		}
 	}
 	if r.At.IsZero() {

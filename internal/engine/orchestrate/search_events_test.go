@@ -38,6 +38,7 @@ const lastingTrouble = time.Minute
 var searchEvents = []event{
 	{name: "pause", apply: (*searchRun).pause},
 	{name: "resume", apply: (*searchRun).resume},
+	{name: "fleet-commands", apply: (*searchRun).sendFleetCommands},
 	{name: "drill", apply: func(r *searchRun) bool {
 		return r.command(orchestrate.Command{Verb: orchestrate.Drill, Kind: "clean"}) == nil
 	}},
@@ -264,4 +265,16 @@ func (r *searchRun) crash(role cluster.Role) bool {
 func (r *searchRun) loseCommand(how simcluster.LostCommand) bool {
 	r.c.LoseCommand(how)
 	return !r.scenario.stopsNothing
+}
+
+// sendFleetCommands resumes the fleet and repeats the wave's approval. The audit is not
+// told, because neither may end this cluster's own pause.
+func (r *searchRun) sendFleetCommands() bool {
+	shown := r.status().Plan
+	if r.orders().PausedAt.IsZero() || shown == nil {
+		return false
+	}
+	_ = r.command(orchestrate.Command{Verb: orchestrate.Resume, Fleet: true})
+	_ = r.command(orchestrate.Command{Verb: orchestrate.Advance, Fleet: true, Digest: shown.Digest, Confirm: r.cfg.Name})
+	return true
 }

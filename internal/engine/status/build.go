@@ -28,6 +28,7 @@ type Input struct {
 	Seen       bool
 	Decision   phases.Decision
 	Hold       *schedule.Hold
+	OfferHold  *schedule.Hold
 	OfferFault string // the plan that is due cannot be made
 	Clock      phases.Clock
 	Pulse      quorum.Pulse

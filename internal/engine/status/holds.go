@@ -19,6 +19,13 @@ type Scheduled struct {
 	NotBefore *time.Time `json:"not_before"` // the chosen time, if any
 }
 
+// Pause is an accepted pause.
+type Pause struct {
+	By    string    `json:"by"`
+	At    time.Time `json:"at"`
+	Fleet bool      `json:"fleet"` // it ends when the wave or the fleet is resumed
+}
+
 // Canceled is a scheduled approval that the service has canceled.
 type Canceled struct {
 	Plan string    `json:"plan"`
@@ -35,9 +42,12 @@ func (c Canceled) Text() string {
 
 // describeSchedule adds what holds an approved plan. It follows the story, which it may reword.
 func (s *Status) describeSchedule(in Input) {
-	s.Hold = in.Hold
+	s.Hold, s.Windows = in.Hold, in.Config.Windows
+	if in.State.Paused && !in.State.Finished {
+		s.Pause = &Pause{in.State.PausedBy, in.State.PausedAt, in.State.FleetPause}
+	}
 	if in.Offer != nil && s.Plan != nil && !s.Plan.Running {
-		s.Plan.Timing = schedule.Describe(in.Config.Windows, *in.Offer, in.Now)
+		s.Plan.Timing, s.Plan.Hold = schedule.Describe(in.Config.Windows, *in.Offer, in.Now), in.OfferHold
 	}
 	if c := in.State.Canceled; c != nil {
 		s.Canceled = &Canceled{c.Plan, c.Why, c.At, afterCancellation(in.Name, c.Unscheduled)}
@@ -110,7 +120,7 @@ func (s Status) Starts() string {
 	case s.Hold == nil:
 		return ""
 	case s.Hold.Until != nil:
-		return s.Hold.Until.UTC().Format("Mon 2006-01-02 15:04 UTC")
+		return schedule.Clock(*s.Hold.Until)
 	}
 	return map[schedule.Reason]string{schedule.Configuration: "after restart or reload", schedule.Window: "no window", schedule.Wave: "after earlier wave", schedule.Limit: "after other rolls",
 		schedule.Host: "after shared host", schedule.Ensemble: "after shared ensemble"}[s.Hold.Reason]

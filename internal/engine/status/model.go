@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/diffgroup"
@@ -42,6 +43,7 @@ type Status struct {
 	PhaseComplete bool              `json:"phase_complete"`
 	RunStatus     RunStatus         `json:"run_status"`
 	Pausing       bool              `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
+	Pause         *Pause            `json:"pause,omitempty"`       // also while it has not taken effect, or the migration is blocked
 	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
 	Severity      Severity          `json:"severity"`
 	Problems      []Problem         `json:"problems"`            // most important first
@@ -81,6 +83,8 @@ type Status struct {
 	ObservedAt    *time.Time        `json:"observed_at"`
 	Seq           uint64            `json:"seq"` // last journal entry
 
+	// Windows are the change windows in effect, or nil.
+	Windows *config.Windows `json:"-"`
 	// Ended are conditions that flapped, and whose end the journal does not have yet.
 	Ended []record.Condition `json:"-"`
 	// Edition tells what one service published apart: the same number, the same status.
@@ -216,14 +220,15 @@ type Epochs struct {
 
 // Plan is the offered or running plan.
 type Plan struct {
-	Name     string        `json:"name"` // in the list of plans: load, back-to-load, drill
-	Phase    cluster.Phase `json:"phase"`
-	Digest   string        `json:"digest"`
-	Running  bool          `json:"running"`
-	Revert   bool          `json:"revert"`
-	Approval bool          `json:"needs_approval"`
-	Timing   string        `json:"timing,omitempty"` // its change window, and what happens if it overruns
-	Steps    []StepView    `json:"steps"`
+	Name     string         `json:"name"` // in the list of plans: load, back-to-load, drill
+	Phase    cluster.Phase  `json:"phase"`
+	Digest   string         `json:"digest"`
+	Running  bool           `json:"running"`
+	Revert   bool           `json:"revert"`
+	Approval bool           `json:"needs_approval"`
+	Timing   string         `json:"timing,omitempty"` // its change window, and what happens if it overruns
+	Hold     *schedule.Hold `json:"hold,omitempty"`   // why an approval now would only schedule it
+	Steps    []StepView     `json:"steps"`
 	// Choices are set only by `migrator plan`.
 	Choices []planner.Choice `json:"batch_choices,omitempty"`
 	// Suspends is the phase that waits for a running plan for one broker.

@@ -57,6 +57,7 @@ func (s *State) apply(e Event) error {
 	case KindRetried:
 		return s.retried(e)
 	case KindPaused:
+		s.FleetPause = e.Body.Fleet && !s.PausedIndividually()
 		s.Paused, s.PausedAt, s.PausedBy = true, e.Time, e.Actor
 		return nil
 	case KindResumed:

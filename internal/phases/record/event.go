@@ -79,6 +79,7 @@ type Body struct {
 	// From is the address of the person whose name is the entry's actor, where
 	// people are known by tokens of their own.
 	From      string           `json:"from,omitempty"`
+	Fleet     bool             `json:"fleet,omitempty"` // a pause of a whole wave or fleet
 	Bound     *Bound           `json:"bound,omitempty"`
 	Moved     *Moved           `json:"moved,omitempty"`
 	Approved  *Approved        `json:"approved,omitempty"`

@@ -32,9 +32,11 @@ type State struct {
 	Reached  cluster.Phase
 	PausedAt time.Time
 	PausedBy string
-	Files    map[int32]string // SHA-256 each node's file must have
-	Short    map[string]int
-	Accepted []gates.Acceptance
+	// FleetPause: the pause ends when the wave or the fleet is resumed.
+	FleetPause bool
+	Files      map[int32]string // SHA-256 each node's file must have
+	Short      map[string]int
+	Accepted   []gates.Acceptance
 	// Agreed is the first of two approvals, until the second starts its plan.
 	Agreed *Agreement
 	// Scheduled is the approval of a plan that has not started; Canceled the last one that lapsed.
@@ -313,3 +315,8 @@ func (s State) Starts() []plan.Action {
 // HookedNodes are nodes whose hook before_node ran and whose after_node has not
 // succeeded since, sorted.
 func (s State) HookedNodes() []int32 { return slices.Sorted(maps.Keys(s.Hooked)) }
+
+// PausedIndividually reports a pause that only a command for this cluster can end.
+func (s State) PausedIndividually() bool {
+	return (s.Paused || s.Suspended != nil && s.Suspended.Paused) && !s.FleetPause
+}

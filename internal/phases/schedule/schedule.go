@@ -2,7 +2,6 @@
 package schedule
 
 import (
-	"cmp"
 	"fmt"
 	"time"
 
@@ -82,11 +81,11 @@ func OfPlan(w *config.Windows, p plan.Plan, notBefore, now time.Time) *Hold {
 			return &Hold{Reason: Window, Why: err.Error()}
 		}
 		if window.Start.After(from) {
-			return waitFor(w, window)
+			return waitFor(window)
 		}
 	}
 	if from.After(now) {
-		return &Hold{Time, "it is scheduled for " + Clock(w, from), &from}
+		return &Hold{Time, "it is scheduled for " + Clock(from), &from}
 	}
 	return nil
 }
@@ -104,20 +103,17 @@ func OfStep(w *config.Windows, step plan.Step, now time.Time) *Hold {
 	case !ok:
 		return &Hold{Reason: Window, Why: fmt.Sprintf("no change window opens in the next %d days", calendar.Horizon)}
 	case window.Start.After(now):
-		return waitFor(w, window)
+		return waitFor(window)
 	}
 	return nil
 }
 
-func waitFor(w *config.Windows, window calendar.Window) *Hold {
-	return &Hold{Window, "the next change window that is long enough opens on " + Clock(w, window.Start), &window.Start}
+func waitFor(window calendar.Window) *Hold {
+	return &Hold{Window, "the next change window that is long enough opens on " + Clock(window.Start), &window.Start}
 }
 
-// Clock formats a time in the zone of the windows, or else in UTC.
-func Clock(w *config.Windows, t time.Time) string {
-	zone := cmp.Or(w, &config.Windows{Calendar: calendar.Calendar{Zone: time.UTC}}).Zone
-	return t.In(zone).Format("Mon 2006-01-02 15:04 MST")
-}
+// Clock formats a time in UTC, like every other time in a status or on a page.
+func Clock(t time.Time) string { return t.UTC().Format("Mon 2006-01-02 15:04 UTC") }
 
 // Describe tells an approver when a plan would start, and what happens if it overruns.
 // It is empty without windows, and for a revert.
@@ -129,12 +125,12 @@ func Describe(w *config.Windows, p plan.Plan, now time.Time) string {
 	if err != nil {
 		return "This plan cannot start: " + err.Error() + "."
 	}
-	text := "It starts in the change window that opens on " + Clock(w, window.Start)
+	text := "It starts in the change window that opens on " + Clock(window.Start)
 	if !window.Start.After(now) {
 		text = "It can start now, in the present change window"
 	}
 	if window.End.Sub(now) < (calendar.Horizon-2)*24*time.Hour {
-		text += " (until " + Clock(w, window.End) + ")"
+		text += " (until " + Clock(window.End) + ")"
 	}
 	if w.Waits {
 		return text + ". If the window ends first, the present batch is completed, and the next one waits for the next window."
