@@ -4,6 +4,8 @@ PREFIX ?= /usr/local
 OUT ?= bin
 ARCHS ?= amd64 arm64
 GO ?= go
+# One line for each stage; V=1 shows the full output.
+STAGE = sh deploy/package/stage.sh
 # Somebody else's checkout, such as a user's that root installs, is read all the same.
 COMMIT = $(shell git -c safe.directory='*' describe --always --dirty --abbrev=40 --exclude='*' 2>/dev/null)
 # The binary must not depend on this host's C library. Tests use the same settings, so
@@ -21,13 +23,14 @@ help: ## list the targets
 	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 12
 
 build: go ## build bin/migrator
-	$(GO) build -trimpath -buildvcs=false -ldflags "-w -X migrator/internal/base/buildinfo.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
+	@$(STAGE) "Getting Go modules" $(GO) list -buildvcs=false -deps -f '{{""}}' ./cmd/migrator
+	@$(STAGE) "Building $(OUT)/migrator" $(GO) build -v -trimpath -buildvcs=false -ldflags "-w -X migrator/internal/base/buildinfo.commit=$(COMMIT)" -o $(OUT)/migrator ./cmd/migrator
 
 go: # said before Go's own words, which name no remedy
 	@sh deploy/package/go.sh $(GO)
 
 rehearse: jars build ## migrate a real cluster on this host, from ZooKeeper to finalize
-	$(OUT)/migrator rehearse $(ARGS)
+	@$(OUT)/migrator rehearse $(ARGS)
 
 lint: ## gofmt, go vet, and staticcheck
 	@test -z "$$(gofmt -l cmd internal test web)" || { echo "gofmt is needed on:"; gofmt -l cmd internal test web; exit 1; }
@@ -65,10 +68,10 @@ sim: ## run the simulator: a crash at every journal entry, 500 seeds of random f
 	MIGRATOR_NIGHTLY=1 SIM_SEED=$(SEED) SIM_N=$(N) $(GO) test -count=1 -timeout 60m $(if $(SEED),-v -run TestWhatever,$(if $(SEARCH),-v -run TestSearch_OneCase,-run 'TestWhatever|TestKilled|TestThereAndBack|TestTheRulesCatch|TestSearch')) ./internal/engine/orchestrate
 
 demo: build ## run the service and the dashboard on simulated clusters, without Java
-	$(OUT)/migrator demo $(ARGS)
+	@$(OUT)/migrator demo $(ARGS)
 
 jars: ## download the JARs of Kafka and ZooKeeper into .lab with Maven
-	@sh internal/rehearse/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
+	@$(STAGE) "Getting Java and Kafka $(KAFKA_VERSION)" sh internal/rehearse/lab/jars.sh $(KAFKA_VERSION) .lab/kafka-$(KAFKA_VERSION)
 
 sshd: ## install the OpenSSH server, sudo and BusyBox for the node access tests; needs root if they are missing
 	@sh internal/remote/sshtest/install.sh
