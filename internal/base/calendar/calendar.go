@@ -100,3 +100,12 @@ func (c Calendar) at(date time.Time, minutes int) time.Time {
 	}
 	return t.In(c.Zone)
 }
+
+// Frozen returns the time that each freeze covers.
+func (c Calendar) Frozen() []Window {
+	var out []Window
+	for _, d := range c.Freezes {
+		out = append(out, Window{c.at(d.First, 0), c.at(d.Last, minutesPerDay)})
+	}
+	return out
+}

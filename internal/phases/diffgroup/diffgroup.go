@@ -117,6 +117,15 @@ func sameLine(a, b plan.Diff, ofA, ofB string) bool {
 
 // ForNode rewrites a text about one node for another.
 func ForNode(text string, from, to plan.Diff) string {
+	return replaceNode(text, from, fmt.Sprint(to.Node), to.Host)
+}
+
+// WithPlaceholders rewrites a text about one node for any node.
+func WithPlaceholders(text string, from plan.Diff) string {
+	return replaceNode(text, from, "{id}", "{host}")
+}
+
+func replaceNode(text string, from plan.Diff, id, host string) string {
 	parts := []string{text}
 	if from.Host != "" {
 		parts = strings.Split(text, from.Host)
@@ -124,12 +133,12 @@ func ForNode(text string, from, to plan.Diff) string {
 	for i, part := range parts {
 		parts[i] = digits.ReplaceAllStringFunc(part, func(number string) string {
 			if number == fmt.Sprint(from.Node) {
-				return fmt.Sprint(to.Node)
+				return id
 			}
 			return number
 		})
 	}
-	return strings.Join(parts, to.Host)
+	return strings.Join(parts, host)
 }
 
 var digits = regexp.MustCompile(`[0-9]+`)

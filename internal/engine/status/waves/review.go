@@ -1,0 +1,173 @@
+package waves
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/schedule"
+)
+
+// Review is the plans of several clusters, for one approval.
+type Review struct {
+	Digest   string     `json:"digest"` // covers each cluster's name and digest; empty without a plan
+	Groups   []Group    `json:"groups"` // outliers first
+	Excluded []Excluded `json:"excluded"`
+}
+
+// Group is the clusters whose plans make the same changes.
+type Group struct {
+	Plan         string   `json:"plan"`
+	Irreversible bool     `json:"irreversible"`
+	Outlier      bool     `json:"outlier"`
+	Differences  []string `json:"differences"` // from most clusters, or among the nodes of each
+	Changes      Changes  `json:"changes"`
+	Clusters     []Member `json:"clusters"`
+
+	lines []string
+}
+
+// Member is one cluster's plan.
+type Member struct {
+	Name       string         `json:"name"`
+	Digest     string         `json:"digest"`
+	Summary    string         `json:"summary"`
+	Values     []string       `json:"values"` // the properties that Changes shows as {per cluster}
+	Hold       *schedule.Hold `json:"hold"`   // why an approval now would only schedule it
+	Approvals  int            `json:"approvals_missing"`
+	ApprovedBy string         `json:"approved_by,omitempty"` // the first of two approvers
+}
+
+// Excluded is an unfinished cluster that the approval does not cover.
+type Excluded struct {
+	Name string `json:"name"`
+	Why  string `json:"why"`
+}
+
+// Objection says why an operator must look at a cluster individually before an approval.
+// It is empty for a healthy cluster.
+func Objection(s status.Status) string {
+	if s.Story.Problem != "" {
+		return s.Story.Headline
+	}
+	if s.Critical() && len(s.Conditions) > 0 {
+		return s.Conditions[0].Headline
+	}
+	if s.Canceled != nil && s.Plan != nil && s.Plan.Final() {
+		return "Its scheduled approval was canceled: " + s.Canceled.Why + "."
+	}
+	return ""
+}
+
+func exclusion(s status.Status) string {
+	if s.RunStatus != status.NeedsApproval || s.Plan == nil || s.Plan.Running || s.Scheduled != nil || s.Approvals.Pending() && s.Approvals.Revert {
+		return cmp.Or(s.Story.Headline, "No plan is ready for approval.")
+	}
+	return Objection(s)
+}
+
+// NewReview groups the plans that are ready for approval.
+func NewReview(clusters []status.Status) Review {
+	out := Review{Groups: []Group{}, Excluded: []Excluded{}}
+	var digests []string
+	for _, s := range clusters {
+		if why := exclusion(s); why == "" {
+			out.add(s)
+			digests = append(digests, s.Name+" "+s.Plan.Digest)
+		} else if s.RunStatus != status.Finished {
+			out.Excluded = append(out.Excluded, Excluded{s.Name, why})
+		}
+	}
+	if len(digests) > 0 {
+		slices.Sort(digests)
+		out.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(digests, "\n"))))
+		out.markOutliers()
+	}
+	return out
+}
+
+func (r *Review) add(s status.Status) {
+	changes, values := changesOf(s)
+	lines := changes.lines()
+	i := slices.IndexFunc(r.Groups, func(g Group) bool { return g.Plan == s.Plan.Name && slices.Equal(g.lines, lines) })
+	if i < 0 {
+		i, r.Groups = len(r.Groups), append(r.Groups, Group{Plan: s.Plan.Name, Irreversible: s.Plan.Final(), Changes: changes, lines: lines})
+	}
+	member := Member{Name: s.Name, Digest: s.Plan.Digest, Summary: s.Story.Headline, Values: values, Hold: s.Plan.Hold, Approvals: 1}
+	if s.Approvals.Half(s.Plan.Digest) {
+		member.ApprovedBy = s.Approvals.Given[0].By
+	} else if s.Approvals != nil {
+		member.Approvals = s.Approvals.Needed
+	}
+	r.Groups[i].Clusters = append(r.Groups[i].Clusters, member)
+}
+
+// markOutliers compares each group with the largest one for the same plan.
+func (r *Review) markOutliers() {
+	clusters := map[string]int{}
+	for _, g := range r.Groups {
+		clusters[g.Plan] += len(g.Clusters)
+	}
+	commonPlan := slices.MaxFunc(r.Groups, func(a, b Group) int { return clusters[a.Plan] - clusters[b.Plan] }).Plan
+	var outliers, others []Group
+	for _, g := range r.Groups {
+		g.Differences = append(g.differencesFrom(r.usual(g.Plan)), g.Changes.nodeOutliers...)
+		if clusters[g.Plan] < clusters[commonPlan] {
+			g.Differences = append(g.Differences, "More clusters have the plan "+commonPlan+".")
+		}
+		if g.Outlier = len(g.Differences) > 0; g.Outlier {
+			outliers = append(outliers, g)
+		} else {
+			others = append(others, g)
+		}
+	}
+	slices.SortStableFunc(outliers, func(a, b Group) int { return len(a.Clusters) - len(b.Clusters) })
+	r.Groups = append(outliers, others...)
+}
+
+// usual is the largest group for a plan. Of two equal ones, it is the one with less to read.
+func (r Review) usual(plan string) Group {
+	same := slices.DeleteFunc(slices.Clone(r.Groups), func(g Group) bool { return g.Plan != plan })
+	return slices.MaxFunc(same, func(a, b Group) int { return cmp.Or(len(a.Clusters)-len(b.Clusters), len(b.lines)-len(a.lines)) })
+}
+
+func (g Group) differencesFrom(usual Group) []string {
+	out := []string{}
+	for _, line := range without(without(g.lines, usual.lines), g.Changes.nodeOutliers) {
+		out = append(out, "Only here: "+line)
+	}
+	for _, line := range without(usual.lines, g.lines) {
+		out = append(out, "Not here: "+line)
+	}
+	if len(out) == 0 && len(g.Changes.nodeOutliers) == 0 && !slices.Equal(g.lines, usual.lines) {
+		out = append(out, "The same changes are distributed differently among the nodes.")
+	}
+	return out
+}
+
+// Members lists the clusters of all groups.
+func (r Review) Members() []Member {
+	var out []Member
+	for _, g := range r.Groups {
+		out = append(out, g.Clusters...)
+	}
+	return out
+}
+
+// Start says what an approval would do now.
+func (m Member) Start() string {
+	text := "Can start now."
+	switch {
+	case m.Approvals > 1:
+		return "Needs two approvals."
+	case m.Hold != nil:
+		text = "Will be scheduled: " + m.Hold.Why + "."
+	}
+	if m.ApprovedBy != "" {
+		text = "Approved by " + m.ApprovedBy + ". " + text
+	}
+	return text
+}

@@ -1,0 +1,90 @@
+// Package waves is the read model of a fleet: its waves, the plans that can be approved
+// together, and the calendar. It is pure.
+package waves
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"migrator/internal/engine/status"
+)
+
+// Wave is the clusters at the same depth of `after`. Without that key, there is one wave.
+type Wave struct {
+	Number   int      `json:"number"`
+	After    []string `json:"after"`
+	Clusters []string `json:"clusters"`
+	Finished int      `json:"finished"`
+	// These count the clusters that a fleet command would change.
+	Approvable int `json:"approvable"`
+	Pausable   int `json:"pausable"`
+	Resumable  int `json:"resumable"`
+}
+
+// List returns the waves in order.
+func List(all []status.Status) []Wave {
+	numbers, out := status.Waves(all), []Wave{}
+	for _, s := range all {
+		number := cmp.Or(numbers[s.Name], 1)
+		for len(out) < number {
+			out = append(out, Wave{Number: len(out) + 1, After: []string{}, Clusters: []string{}})
+		}
+		out[number-1].add(s)
+	}
+	return out
+}
+
+func (w *Wave) add(s status.Status) {
+	w.Clusters, w.After = append(w.Clusters, s.Name), append(w.After, without(s.After, w.After)...)
+	if exclusion(s) == "" {
+		w.Approvable++
+	}
+	switch {
+	case s.RunStatus == status.Finished:
+		w.Finished++
+	case s.Pause == nil:
+		w.Pausable++
+	case s.Pause.Fleet:
+		w.Resumable++
+	}
+}
+
+// Select returns the clusters of a wave, or all for wave 0.
+func Select(all []status.Status, wave int) ([]status.Status, error) {
+	if wave == 0 {
+		return all, nil
+	}
+	list := List(all)
+	if wave < 0 || wave > len(list) {
+		return nil, fmt.Errorf("there is no wave %d: the last wave of this service is %d", wave, len(list))
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool { return !slices.Contains(list[wave-1].Clusters, s.Name) }), nil
+}
+
+// Matches reports whether every word of a search occurs in the cluster's name, ID, state,
+// phase, Kafka version or hosts.
+func Matches(s status.Status, search string) bool {
+	label, _ := s.Label()
+	fields := []string{s.Name, label, s.KafkaVersion}
+	if s.ClusterID != nil {
+		fields = append(fields, *s.ClusterID)
+	}
+	if s.Phase != nil {
+		fields = append(fields, string(*s.Phase))
+	}
+	for _, n := range s.Nodes {
+		fields = append(fields, n.Host)
+	}
+	for word := range strings.FieldsSeq(strings.ToLower(search)) {
+		if !slices.ContainsFunc(fields, func(field string) bool { return strings.Contains(strings.ToLower(field), word) }) {
+			return false
+		}
+	}
+	return true
+}
+
+func without[T comparable](all, some []T) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(t T) bool { return slices.Contains(some, t) })
+}
