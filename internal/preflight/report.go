@@ -11,6 +11,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
+	"migrator/internal/phases/planner"
 	"migrator/internal/preflight/findings"
 )
 
@@ -66,6 +67,8 @@ type Report struct {
 	Passed    bool             `json:"passed"`
 	Findings  []Finding        `json:"findings"`
 	Problems  []status.Problem `json:"problems,omitempty"` // outages, as the status reports them
+	// Remaining outlines the plans that are left, for the readiness report.
+	Remaining planner.Route `json:"-"`
 }
 
 // Of is what the gates say of a cluster, and where it is.

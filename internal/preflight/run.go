@@ -20,7 +20,9 @@ func Run(ctx context.Context, m config.Migration, log *slog.Logger, progress fun
 	if err != nil {
 		return Report{}, err
 	}
-	return Check(ctx, s, m, progress)
+	report, err := Check(ctx, s, m, progress)
+	report.Remaining = s.Remaining(m)
+	return report, err
 }
 
 // Check is Run for a cluster that has already been polled.

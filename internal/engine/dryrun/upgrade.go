@@ -1,6 +1,7 @@
 package dryrun
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -34,16 +35,8 @@ func (s *Seen) state(m config.Migration) record.State {
 // Routes outline the plans that are left: by the chosen route, and by the other one
 // while that is a choice.
 func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route {
-	state := s.state(m)
-	by := func(route string) planner.Route {
-		m.Route = route
-		rows := slices.DeleteFunc(phases.CourseOf(m, state, s.Snapshot).Plans(), func(p catalog.Plan) bool {
-			return p.OnDemand || p.To.Index() < s.Offered.Index() || state.Onward && !p.Journey
-		})
-		return planner.Outline(m, s.Snapshot, rows, restart)
-	}
 	chosen := m.Route
-	out := []planner.Route{by(config.Documented), by(config.Express)}
+	out := []planner.Route{s.outline(m, config.Documented, restart), s.outline(m, config.Express, restart)}
 	if chosen == config.Express {
 		slices.Reverse(out)
 	}
@@ -51,4 +44,25 @@ func (s *Seen) Routes(m config.Migration, restart time.Duration) []planner.Route
 		return out[:1]
 	}
 	return out
+}
+
+// GuessedRestart is the time of a broker restart without roll.restart_time.
+const GuessedRestart = 10 * time.Second
+
+// Remaining outlines the plans that are left on the configured route. If the phase is
+// unknown, it includes all of them.
+func (s *Seen) Remaining(m config.Migration) planner.Route {
+	if !m.Journey() && s.Snapshot.Ended() {
+		return planner.Route{Name: m.Route}
+	}
+	return s.outline(m, cmp.Or(m.Route, config.Documented), cmp.Or(m.Roll.RestartTime, GuessedRestart))
+}
+
+func (s *Seen) outline(m config.Migration, route string, restart time.Duration) planner.Route {
+	state := s.state(m)
+	m.Route = route
+	rows := slices.DeleteFunc(phases.CourseOf(m, state, s.Snapshot).Plans(), func(p catalog.Plan) bool {
+		return p.OnDemand || p.To.Index() < s.Offered.Index() || state.Onward && !p.Journey
+	})
+	return planner.Outline(m, s.Snapshot, rows, restart)
 }

@@ -96,6 +96,8 @@ type Preflight struct {
 	Says []string
 	// Found is all that was found or cannot be ruled out, for people to read.
 	Found []Finding
+	// RuledOut are the codes that were checked and not found.
+	RuledOut []string `json:",omitempty"`
 	// LostTopicIDs are the topics that `migrator repair` can repair.
 	LostTopicIDs []TopicIDs `json:",omitempty"`
 }

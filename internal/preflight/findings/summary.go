@@ -22,6 +22,8 @@ func Summary(list []Finding) facts.Preflight {
 			out.Found = append(out.Found, f.whole())
 		}
 		switch {
+		case f.Verdict == Clear:
+			out.RuledOut = append(out.RuledOut, f.Code)
 		case f.Blocks():
 			out.Blocks = append(out.Blocks, f.blocking())
 		case f.Severity == Warn && f.Verdict == Found && f.Waived == "":

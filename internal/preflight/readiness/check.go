@@ -24,7 +24,7 @@ func Check(ctx context.Context, migrations []config.Migration, log *slog.Logger)
 		group.Go(func() error {
 			_ = secrets.Fill(ctx, m) // the check that needs a missing secret reports it
 			doc, err := preflight.Run(ctx, m, log, func(int, int) {})
-			results[i] = Result{m, doc, err}
+			results[i] = Result{Migration: m, Report: doc, Err: err}
 			return ctx.Err()
 		})
 	}

@@ -61,8 +61,8 @@ func TestHTML_EscapesWhatNodesSay(t *testing.T) {
 
 func TestSummary_OfAFailedGateStatesTheFault(t *testing.T) {
 	gate, _ := gates.Describe(gates.Ensemble)
-	c := Cluster{Blockers: []preflight.Finding{{Code: gate.Code, Gate: &gate.Name, Title: gate.Title, Verdict: "fail"}}}
-	if got := c.Summary(); gate.Fault == "" || got != gate.Code+" "+gate.Fault {
+	c := clusterOf(Result{Report: preflight.Report{Findings: []preflight.Finding{failedGate(gate.Name)}}})
+	if got := c.Summary(); gate.Fault == "" || got != gate.Fault {
 		t.Error(got)
 	}
 }

@@ -28,7 +28,7 @@ func writeJSON(w io.Writer, r Report) error {
 var page string
 
 func writeHTML(w io.Writer, r Report) error {
-	t, err := template.New("report").Funcs(template.FuncMap{"title": title}).Parse(page)
+	t, err := template.New("report").Funcs(template.FuncMap{"title": title, "join": strings.Join}).Parse(page)
 	if err != nil {
 		return err
 	}
@@ -41,6 +41,10 @@ func writeCSV(w io.Writer, r Report) error {
 		rows = append(rows, []string{text(c.Name), strconv.Itoa(c.Wave), c.Verdict, text(c.ClusterID), c.Phase, text(c.KafkaVersion), strconv.Itoa(c.Brokers),
 			strconv.Itoa(len(c.Blockers)), strconv.Itoa(len(c.Warnings)), text(c.Error + details(c.Blockers)), text(details(c.Warnings))})
 	}
+	return writeRows(w, rows)
+}
+
+func writeRows(w io.Writer, rows [][]string) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	return out.WriteAll(rows)
