@@ -11,6 +11,6 @@ func (v *View) Bar(all, approval string) {
 	c.Barred = approval
 	if all != "" {
 		c.Barred, c.CanPause, c.CanResume, c.CanRetry, c.CanDrill = all, false, false, false, false
-		v.M.CommandLines = nil
+		c.CanCompare, v.M.CommandLines = false, nil
 	}
 }

@@ -39,11 +39,13 @@ func changes(p status.Plan, nodes []status.Node) []Change {
 	return out
 }
 
-// diffLines gives each reason once, beside the first line with its key.
-func diffLines(d plan.Diff) []DiffLine {
+func diffLines(d plan.Diff) []DiffLine { return explainLines(diffgroup.ChangedLines(d), d.Reasons) }
+
+// explainLines gives each reason once, beside the first line with its key.
+func explainLines(changed []string, reasons []plan.Reason) []DiffLine {
 	var out []DiffLine
-	reasons := slices.Clone(d.Reasons)
-	for _, text := range diffgroup.ChangedLines(d) {
+	reasons = slices.Clone(reasons)
+	for _, text := range changed {
 		line := DiffLine{Kind: "added", Text: text[:1] + " " + text[1:]}
 		if text[0] == '-' {
 			line.Kind = "removed"

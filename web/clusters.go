@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
+	"migrator/internal/engine/status/waves"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/quorum"
 )
@@ -16,12 +18,37 @@ import (
 // ClusterListPage is every migration of the service in a line each.
 type ClusterListPage struct {
 	Frame
-	Filters            []StateFilter
-	Clusters           []Cluster
-	Empty              string
-	HasWaves, HasHolds bool // these columns appear only where they say something
-	KRaft              []KRaftCluster
-	KRaftFirst         bool // one of them has an outage
+	Filters             []StateFilter
+	Filter              ClusterFilter
+	Waves               []WaveCard  // those with a cluster that the filter shows
+	Urgent              []Cluster   // critical, in any wave
+	Calendar            []waves.Day // nil if there are no windows and nothing is scheduled
+	Pausable, Resumable int
+	Empty               string
+	Barred              string // why the user cannot give commands
+	KRaft               []KRaftCluster
+	KRaftFirst          bool // one of them has an outage
+}
+
+// ClusterFilter limits the list, but never what its buttons apply to.
+type ClusterFilter struct{ State, Search string }
+
+func (f ClusterFilter) url() string {
+	query := url.Values{}
+	for key, value := range map[string]string{"show": f.State, "search": f.Search} {
+		if value != "" {
+			query.Set(key, value)
+		}
+	}
+	return (&url.URL{Path: "/all", RawQuery: query.Encode()}).String()
+}
+
+// WaveCard is a wave with its clusters.
+type WaveCard struct {
+	waves.Wave
+	Only bool // the service has no other wave
+	Note string
+	Rows []Cluster
 }
 
 // StateFilter counts the clusters in one state, and links to them.
@@ -34,25 +61,42 @@ type StateFilter struct {
 type Cluster struct {
 	Name, State, Word, Story string
 	Phase, BrokersUp, Kafka  string
-	Wave                     int
 	Starts                   string // when a held plan starts
 	Ribbon                   []Stop
 	Lasts                    *Age // since the story is so
-	Stale, Warning           bool
+	Stale, Warning, Pausing  bool
 }
 
-// NewClusterListPage lists the clusters in a state, or all, the most urgent first. The title
-// counts those that need an operator, so that a tab in the background shows it.
-func NewClusterListPage(all []status.Status, show string, now time.Time) ClusterListPage {
-	out := ClusterListPage{Frame: Frame{Title: "migrator", Again: "/all", RefreshSeconds: 2}, Empty: "This service has no migrations."}
-	if show != "" {
-		out.Again, out.Empty = "/all?show="+url.QueryEscape(show), "No cluster is in this state."
+// NewClusterListPage lists the clusters by wave, the most urgent of each first.
+func NewClusterListPage(all []status.Status, filter ClusterFilter, now time.Time) ClusterListPage {
+	out := ClusterListPage{Frame: Frame{Title: "migrator", Again: filter.url(), RefreshSeconds: 2}, Filter: filter, Empty: "This service has no migrations."}
+	if filter != (ClusterFilter{}) {
+		out.Empty = "No cluster matches this filter."
 	}
-	out.Filters = []StateFilter{{Filter{"in all", "/all", len(all), show == ""}, "all"}}
-	waves := status.Waves(all)
-	all = slices.Clone(all)
-	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
-	out.HasWaves, out.HasHolds = waves != nil, slices.ContainsFunc(all, func(s status.Status) bool { return s.Hold != nil })
+	rows, list := out.addStates(all, now), waves.List(all)
+	for _, w := range list {
+		out.Pausable, out.Resumable = out.Pausable+w.Pausable, out.Resumable+w.Resumable
+		card := WaveCard{Wave: w, Only: len(list) == 1, Rows: slices.DeleteFunc(slices.Clone(rows), func(c Cluster) bool { return !slices.Contains(w.Clusters, c.Name) })}
+		if card.Note = waveNote(card); len(card.Rows) > 0 {
+			out.Waves = append(out.Waves, card)
+		}
+	}
+	if len(list) < 2 {
+		out.Urgent = nil // they lead the list already
+	}
+	if slices.ContainsFunc(all, func(s status.Status) bool { return s.Windows != nil || s.Hold != nil && s.Hold.Until != nil }) {
+		out.Calendar = waves.Calendar(all, now)
+	}
+	return out
+}
+
+// addStates counts the clusters in each state, and returns the rows that the filter shows. The
+// title counts those that need an operator, so that a tab in the background shows it.
+func (p *ClusterListPage) addStates(all []status.Status, now time.Time) (rows []Cluster) {
+	link := func(title, state string, count int) Filter {
+		return Filter{title, ClusterFilter{state, p.Filter.Search}.url(), count, p.Filter.State == state}
+	}
+	p.Filters = []StateFilter{{link("in all", "", len(all)), "all"}}
 	waiting, urgency := 0, status.Labels()
 	for rank, word := range urgency {
 		state := status.WaitName(word)
@@ -60,29 +104,47 @@ func NewClusterListPage(all []status.Status, show string, now time.Time) Cluster
 		if len(found) == 0 {
 			continue
 		}
-		out.Filters = append(out.Filters, StateFilter{Filter{strings.ToLower(word), "/all?show=" + state, len(found), show == state}, state})
+		title := strings.ToLower(word)
+		if word == status.StateNeedsApproval && len(found) > 1 {
+			title = "need approval"
+		}
+		p.Filters = append(p.Filters, StateFilter{link(title, state, len(found)), state})
 		if rank <= slices.Index(urgency, status.StateNeedsApproval) {
-			waiting, out.Tone = waiting+len(found), cmp.Or(out.Tone, state)
+			waiting, p.Tone = waiting+len(found), cmp.Or(p.Tone, state)
 		}
 		for _, s := range found {
-			if show == "" || show == state {
-				row := clusterRow(s, now)
-				row.Wave, row.Starts = waves[s.Name], s.Starts()
-				out.Clusters = append(out.Clusters, row)
+			if word == status.LabelCritical {
+				p.Urgent = append(p.Urgent, clusterRow(s, now))
+			}
+			if cmp.Or(p.Filter.State, state) == state && waves.Matches(s, p.Filter.Search) {
+				rows = append(rows, clusterRow(s, now))
 			}
 		}
 	}
 	if waiting > 0 {
-		out.Title = fmt.Sprintf("(%d) migrator", waiting)
+		p.Title = fmt.Sprintf("(%d) migrator", waiting)
 	}
-	return out
+	return rows
+}
+
+func waveNote(w WaveCard) string {
+	var parts []string
+	if w.Finished == len(w.Clusters) {
+		parts = append(parts, "finished")
+	} else if len(w.After) > 0 {
+		parts = append(parts, "after "+humanize.List(w.After, 3))
+	}
+	if len(w.Rows) < len(w.Clusters) {
+		parts = append(parts, fmt.Sprintf("%d of %d shown; the buttons apply to all", len(w.Rows), len(w.Clusters)))
+	}
+	return strings.Join(parts, " · ")
 }
 
 // AddKRaftClusters lists the clusters without a migration, those with an outage first.
 func (p *ClusterListPage) AddKRaftClusters(reports []quorum.Report, now time.Time) {
 	for _, tone := range []string{"critical", "warning", "pass"} {
 		for _, r := range reports {
-			if c := kraftCluster(r, now); c.Quorum.Tone == tone {
+			if c := kraftCluster(r, now); c.Quorum.Tone == tone && waves.Matches(status.Status{Name: r.Name}, p.Filter.Search) {
 				p.KRaft = append(p.KRaft, c)
 			}
 		}
@@ -101,5 +163,5 @@ func clusterRow(s status.Status, now time.Time) Cluster {
 	}
 	return Cluster{Name: s.Name, State: stateClass(s), Word: stateWord(s), Story: cmp.Or(s.Story.Headline, s.Headline), Lasts: stateAge(s, now),
 		Phase: phaseOf(s), BrokersUp: fmt.Sprintf("%d / %d", up, countBrokers(s)), Kafka: kafkaVersion(s), Ribbon: ribbon(s),
-		Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
+		Starts: s.Starts(), Pausing: s.Pause != nil && stateWord(s) != status.StatePaused, Stale: stale(s, now), Warning: s.Severity == status.SeverityWarning}
 }

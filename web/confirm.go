@@ -13,14 +13,15 @@ import (
 // stop a controller on purpose. What soak and drills have shown stands above the field.
 type ConfirmPage struct {
 	Still
-	Soak     string
-	Drills   []Drill
-	Verdict  string    // of the drills
-	Plan     *PlanView // leave: the plan to approve; nil: it is not offered now
-	Ready    bool
-	Work     string // leave: the title of a journey's plan that is asked for in its place
-	Now      string // leave: what is so now, in a line
-	Commands Commands
+	Soak       string
+	Drills     []Drill
+	Verdict    string    // of the drills
+	Plan       *PlanView // leave: the plan to approve; nil: it is not offered now
+	Ready      bool
+	FirstOfTwo bool   // this approval starts nothing
+	Work       string // leave: the title of a journey's plan that is asked for in its place
+	Now        string // leave: what is so now, in a line
+	Commands   Commands
 }
 
 // NewFinalizePage is the last question of a migration.
@@ -42,7 +43,7 @@ func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage
 		out.Now = "This plan is not ready for approval yet."
 	}
 	if out.Plan != nil {
-		out.Digest = out.Plan.Digest
+		out.Digest, out.FirstOfTwo = out.Plan.Digest, s.Approvals != nil && !s.Approvals.Pending()
 	}
 	return out
 }

@@ -15,6 +15,7 @@ type Frame struct {
 	Pages      []PageLink
 	About      string // the cluster's version and size
 	Notice     *Notice
+	LocalTime  bool // the browser can convert the page's times; other pages use UTC throughout
 	Reader
 
 	State string // CSS class of the migration's state
@@ -36,6 +37,7 @@ type Reader struct {
 	Names     []string // all migrations of the service
 	Simulated bool
 	Panel     FaultPanel
+	Tour      Tour
 }
 
 // SetReader completes the header.
@@ -99,7 +101,7 @@ type pageRow struct {
 // NewFrame is the frame of one page of a migration.
 func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	query := "?name=" + url.QueryEscape(s.Name)
-	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3,
+	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3, LocalTime: path == "/journal",
 		State: stateClass(s), Tone: tone(s), Word: stateWord(s), News: s.Story.Headline}
 	if version := kafkaVersion(s); version != "" {
 		f.About = "Kafka " + version + " · " + f.About

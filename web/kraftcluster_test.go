@@ -11,7 +11,7 @@ func TestKRaftCluster_PageAndList(t *testing.T) {
 	report := quorum.Report{Name: "payments", At: now, ToDo: []string{"An action."}, Health: quorum.Health{
 		Summary: quorum.Summary{Verdict: quorum.Stopped, Alive: 1, Needed: 2, Configured: 3},
 		Brokers: []quorum.Broker{{ID: 1, State: quorum.Follows}, {ID: 2, State: quorum.NotFetching}}}}
-	list := NewClusterListPage(nil, "", now)
+	list := NewClusterListPage(nil, ClusterFilter{}, now)
 	list.AddKRaftClusters([]quorum.Report{report}, now)
 	for page, parts := range map[string][]string{
 		drawn(t, "kraft-cluster-page", NewKRaftClusterPage(report, now)): {"banner critical", `class="value">1 of 3<`, "<h2>Action</h2>", "<ol><li>An action.", "1 of 2 running brokers follow the leader"},

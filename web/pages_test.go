@@ -71,15 +71,15 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	in := func(name string, state status.StoryState) status.Status {
 		return status.Status{Name: name, Story: status.Story{State: state, Headline: "told"}, ObservedAt: &now}
 	}
-	page := NewClusterListPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, "", now)
+	page := NewClusterListPage([]status.Status{in("done", status.StoryDone), in("working", status.StoryWorking), in("asks", status.StoryYourTurn), in("waits", status.StoryWaiting), in("stopped", status.StoryStopped)}, ClusterFilter{}, now)
 	var got []string
-	for _, c := range page.Clusters {
+	for _, c := range page.Waves[0].Rows {
 		got = append(got, c.Name)
 	}
 	if diff := cmp.Diff([]string{"stopped", "asks", "waits", "working", "done"}, got); diff != "" || page.Title != "(2) migrator" {
 		t.Errorf("%q (-want +got):\n%s", page.Title, diff)
 	}
-	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, "", now); calm.Title != "migrator" {
+	if calm := NewClusterListPage([]status.Status{in("working", status.StoryWorking)}, ClusterFilter{}, now); calm.Title != "migrator" {
 		t.Errorf("nobody is needed: %q", calm.Title)
 	}
 }
@@ -127,7 +127,7 @@ func pagesOf(t *testing.T) map[string]string {
 		"leave":         drawn(t, "leave-page", NewFinalizePage(finalize, nil, now)),
 		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
 		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, "", now)),
+		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, ClusterFilter{}, now)),
 		"report":        drawn(t, "report-page", reportPage(t, copying)),
 		"quorum":        drawn(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
 		"drill":         drawn(t, "drill-page", NewDrillPage(wait, nil, now)),

@@ -7,16 +7,19 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
+	"migrator/internal/preflight/findings"
 )
 
 // PreflightPage is what the newest survey found that would make the migration stall,
 // fail or lose data.
 type PreflightPage struct {
 	Still
-	Command string
-	Now     string
-	Looked  string // when the survey began; empty: there is none to show
-	Groups  []Findings
+	Command  string
+	Now      string
+	Looked   string // when the survey began; empty: there is none to show
+	Groups   []Findings
+	Blocked  bool
+	RuledOut []findings.Row
 }
 
 // Findings weigh the same.
@@ -52,13 +55,14 @@ func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice 
 		out.Now = "No result yet: " + seen.Cause()
 		return out
 	case len(p.Blocks) > 0:
-		out.Now = counted(len(p.Causes()), "blocking finding") + "."
+		out.Now, out.Blocked = counted(len(p.Causes()), "blocking finding")+".", true
 	default:
 		out.Now = "No finding blocks the first plan."
 	}
 	begun := seen.Begun()
 	out.Looked = ago(&begun, now)
 	out.Groups = weighed(s, p.Found)
+	out.RuledOut = slices.DeleteFunc(findings.All(), func(r findings.Row) bool { return !slices.Contains(p.RuledOut, r.Code) })
 	return out
 }
 

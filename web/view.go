@@ -59,7 +59,7 @@ type Commands struct {
 	Advance, Pause, Resume, Retry, Drill                     string
 	PauseWhen                                                string // on its button
 	CanAdvance, CanPause, CanResume, CanRetry, CanDrill, Ask bool   // Ask: the name must be typed
-	CanWithdraw                                              bool
+	CanWithdraw, CanCompare                                  bool
 	WithdrawWhat                                             string
 	Revert                                                   string // the page of a revert that waits for its second approval
 	Barred                                                   string // why buttons are missing that others see
@@ -232,6 +232,7 @@ func commands(s status.Status) Commands {
 		c.CanPause, c.PauseWhen = phaseOf(s) != string(cluster.Finalize) || len(s.Journey) > 0, "Pause before the next plan"
 	default:
 	}
+	c.CanCompare = s.Phase != nil && *s.Phase != cluster.Initial && *s.Phase != cluster.Finalize
 	c.CanResume = s.RunStatus == status.Paused
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&
 		!slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == s.Blocked.Gate && g.Verdict == "fail" })) // it would block again

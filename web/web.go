@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"html/template"
 	"io/fs"
+	"strings"
 
 	"migrator/internal/base/humanize"
 	"migrator/internal/engine/status"
@@ -36,7 +37,7 @@ type Page struct {
 
 // New parses the templates; an error means the program was built wrong.
 func New() (*Page, error) {
-	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "advice": status.Advice}).ParseFS(templates, "templates/*.html")
+	set, err := template.New("").Funcs(prefixFunc("")).Funcs(template.FuncMap{"icon": icon, "counted": counted, "join": strings.Join, "explain": explainLines, "prose": prose, "capitalize": humanize.Capitalize, "diffLines": diffLines, "advice": status.Advice}).ParseFS(templates, "templates/*.html")
 	if err != nil {
 		return nil, fmt.Errorf("parse the dashboard templates: %w", err)
 	}

@@ -33,6 +33,11 @@ func (p Pulse) See(s facts.Snapshot, controllers []cluster.Node) Pulse {
 
 // Judge is the verdict on the snapshot that was seen last.
 func (p Pulse) Judge(s facts.Snapshot, controllers []cluster.Node) Summary {
+	return p.Health(s, controllers).Summary
+}
+
+// Health is Judge with the state of each controller.
+func (p Pulse) Health(s facts.Snapshot, controllers []cluster.Node) Health {
 	o := Observation{Moves: !p.moved.IsZero() && s.Begun.Sub(p.moved) < Patience, Before: p.before}
 	for _, n := range controllers {
 		c := Controller{ID: n.ID, Address: configgen.HostPort(n), Rack: n.Rack, Voter: true, Reach: Silent}
@@ -51,5 +56,5 @@ func (p Pulse) Judge(s facts.Snapshot, controllers []cluster.Node) Summary {
 	if (h.Verdict == Wedged || h.Verdict == TwoLeaders) && (o.Moves || s.Begun.Sub(p.first) < Patience) {
 		h.Conclude(Unknown, "Waiting for a leader to commit metadata.")
 	}
-	return h.Summary
+	return h
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"migrator/internal/engine/status"
 	"migrator/internal/rehearse/demo"
 	"migrator/internal/server/serving"
 )
@@ -65,4 +66,30 @@ func TestTheDemoPanelInjectsAndRepairsAFault(t *testing.T) {
 	until(t, tab, "the plan is offered again", offered("initial"))
 	do(t, tab, chromedp.Navigate(url+"/node?id=3"))
 	until(t, tab, "the log shows both starts", `document.getElementById("log").innerText.split("started (kafka.server.KafkaServer)").length === 3`)
+}
+
+func TestDemo_EachSuggestionOfTheTourWorks(t *testing.T) {
+	nightly(t)
+	d, url := serveDemo(t, demo.Options{Clusters: demo.DefaultClusters, Speed: 1})
+	tab, tour := browse(t, 1440, 1100), d.Tour()
+	d.AwaitTour(tab)
+	do(t, tab, chromedp.Navigate(url))
+	until(t, tab, "a large cluster is rolling", rolling+` && document.querySelectorAll(".tile").length > 60`)
+
+	submit(t, tab, "#tour-approve")
+	submit(t, tab, "#approve button")
+	until(t, tab, "the plan has run", offered("load"))
+
+	submit(t, tab, "#tour-break")
+	until(t, tab, "the outage is critical", `!!document.querySelector(".banner.critical")`)
+	submit(t, tab, "button[value=repair]")
+
+	submit(t, tab, "#tour-revert")
+	do(t, tab, chromedp.SendKeys("[name=confirm]", tour.Soaking))
+	submit(t, tab, "#approve button")
+	awaitClusters(t, d, []string{tour.Soaking}, offers("initial"))
+	awaitClusters(t, d, []string{tour.Rolling}, func(s status.Status) bool { return s.State() == status.StateRunning && !s.Critical() })
+
+	submit(t, tab, "#tour-report")
+	until(t, tab, "the report is open", `document.querySelector(".pages [aria-current]").pathname === "/report" && !!document.querySelector("#strip .finished")`)
 }

@@ -22,7 +22,7 @@ func TestAPersonApprovesAndGoesBackOnAPhone(t *testing.T) {
 	do(t, tab, chromedp.Click(`form.approve button`))
 	until(t, tab, "the controllers are prepared", offered("load"))
 
-	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all"} {
+	for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 		do(t, tab, chromedp.Navigate(s.url(path)))
 		if wide := seen[int](t, tab, `document.documentElement.scrollWidth`); wide > 390 {
 			t.Errorf("%s is %d px wide", path, wide)

@@ -50,7 +50,9 @@ func TestPictures(t *testing.T) {
 	until(t, tab, "the second roll has begun", hybrid)
 	until(t, tab, "some brokers are done", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
-	open("/all", 520)
+	open("/review?wave=3", 1100)
+	screenshot(t, tab, filepath.Join(dir, "wave.png"))
+	open("/all", 1300)
 	screenshot(t, tab, filepath.Join(dir, "clusters.png"))
 }
 
@@ -80,7 +82,7 @@ func TestGallery(t *testing.T) {
 				}
 			}
 			until(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
-			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /leave /drill /report /all /absent")
+			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /leave /drill /report /all /review /readiness /absent")
 		})
 	}
 }

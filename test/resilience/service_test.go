@@ -131,7 +131,7 @@ func (r *running) get(path string) *httptest.ResponseRecorder {
 // renderAll requests the status, every page and the metrics.
 func (r *running) renderAll(name string) {
 	r.t.Helper()
-	paths := []string{"/api/v1/migrations/" + name, "/api/v1/migrations/" + name + "/facts", "/api/v1/migrations/" + name + "/series", "/metrics", "/all"}
+	paths := []string{"/api/v1/migrations/" + name, "/api/v1/migrations/" + name + "/facts", "/api/v1/migrations/" + name + "/series", "/metrics", "/all", "/review", "/readiness"}
 	for _, page := range []string{"/", "/fragment", "/checks", "/nodes", "/plan", "/leave", "/drill", "/preflight", "/proof"} {
 		paths = append(paths, page+"?name="+name)
 	}

@@ -14,7 +14,7 @@
 
   const words = (s) => s < 120 ? s + " s" : s < 7200 ? Math.floor(s / 60) + " min" : s < 864000 ? Math.floor(s / 3600) + " h" : Math.floor(s / 86400) + " days";
   const setText = (element, text) => { if (element.textContent !== text) element.textContent = text; };
-  const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => field.value !== field.defaultValue || field.checked !== field.defaultChecked);
+  const typing = () => [...main.querySelectorAll("input:not([type=hidden])")].some((field) => field.value !== field.defaultValue || field.validity.badInput || field.checked !== field.defaultChecked);
   const selecting = () => !getSelection().isCollapsed && getSelection().rangeCount > 0 && getSelection().getRangeAt(0).intersectsNode(main);
 
   function reasonToHold(fresh) {
@@ -111,4 +111,12 @@
 document.addEventListener("click", (event) => {
   const part = event.target.closest("[data-zoom]");
   if (part) location.assign(part.dataset.zoom);
+});
+
+// With a start time, an approval only schedules its plan, and the button says so.
+document.addEventListener("input", ({ target }) => {
+  const button = target.name === "at" && target.form.querySelector("[data-later]");
+  if (!button) return;
+  button.dataset.now ??= button.textContent;
+  button.textContent = target.value ? button.dataset.later : button.dataset.now;
 });

@@ -14,11 +14,15 @@
   function showTimes(within) {
     for (const time of within.querySelectorAll("time[datetime]")) {
       time.dataset.utc ??= time.textContent;
-      time.textContent = local ? localFormat.format(new Date(time.dateTime)) : time.dataset.utc;
+      time.title = localFormat.format(new Date(time.dateTime));
+      time.textContent = local ? time.title : time.dataset.utc;
     }
   }
   function showZone() {
-    document.getElementById("zone").textContent = local ? "Local time" : "UTC";
+    const toggle = document.getElementById("zone");
+    local &&= toggle !== null; // a page never mixes two zones
+    if (toggle) toggle.textContent = local ? "Local time ▾" : "UTC ▾";
+    root.classList.toggle("local", local);
     showTimes(document);
   }
 

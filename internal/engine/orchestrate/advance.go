@@ -218,7 +218,7 @@ func (c *commander) accept(r request) error {
 	v, ok := c.eval.Judgement.Verdict(r.Accept)
 	switch {
 	case !ok:
-		return refuse("no-gate", 3, "gate %q is not being evaluated now", r.Accept)
+		return refuse("no-gate", 3, "%q is neither a gate that is being evaluated now nor a broker of %s", r.Accept, c.cfg.Name)
 	case v.Kind != gates.Availability:
 		return refuse("safety-gate", 3, "gate %s is a safety gate and cannot be overridden: %s", r.Accept, v.Evidence)
 	case v.Result != gates.Fail:

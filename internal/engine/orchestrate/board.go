@@ -8,6 +8,7 @@ import (
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/record"
+	"migrator/internal/quorum"
 )
 
 // board is what others may read at any time. Each subscriber has a mailbox of one
@@ -52,6 +53,12 @@ func (m *Machine) Status() status.Status {
 
 // Facts is the snapshot the status was made from.
 func (m *Machine) Facts() facts.Snapshot { return m.board.now().input.Snapshot }
+
+// QuorumHealth is the controller quorum in that snapshot.
+func (m *Machine) QuorumHealth() quorum.Health {
+	in := m.board.now().input
+	return in.Pulse.Health(in.Snapshot, in.Config.Inventory().Controllers)
+}
 
 // PlannedFile is the content of a file that a person is to write in the open step, or
 // to put back where somebody else wrote over it.

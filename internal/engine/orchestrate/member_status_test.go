@@ -85,7 +85,7 @@ func TestMember_ItsPlanChangesNeitherThePhaseBarNorTheRevert(t *testing.T) {
 				if s.Plan.Name != plan.NodeReplace || !s.Revert.Possible || !slices.Equal(s.Revert.Targets, before.Revert.Targets) {
 					h.t.Errorf("during the plan %s, the revert is %+v; it was %+v", s.Plan.Name, s.Revert, before.Revert)
 				}
-				bar := web.NewClusterListPage([]status.Status{s}, "", time.Now()).Clusters[0].Ribbon
+				bar := web.NewClusterListPage([]status.Status{s}, web.ClusterFilter{}, time.Now()).Waves[0].Rows[0].Ribbon
 				here := bar[slices.IndexFunc(bar, func(stop web.Stop) bool { return stop.Mark == "here" })]
 				if !strings.EqualFold(here.Name, c.pending) || here.Detail != "after node-replace" {
 					h.t.Errorf("the phase bar is at %+v, want %s", here, c.pending)

@@ -215,7 +215,7 @@ func disagreements(t *testing.T, s status.Status) (out []string) {
 	label, _ := s.Label()
 	overview, terminal := page("page", web.NewView(&s, web.Recent{}, nil, now)), s.Story.Headline+fmt.Sprint(summary.Lines(s))
 	shows("the overview", overview, label, s.Story.Headline, "Revert"+s.Revert.Label(), s.Revert.Note)
-	shows("the list of clusters", fmt.Sprint(web.NewClusterListPage([]status.Status{s}, "", now).Clusters), label, s.Story.Headline)
+	shows("the list of clusters", fmt.Sprint(web.NewClusterListPage([]status.Status{s}, web.ClusterFilter{}, now).Waves[0].Rows), label, s.Story.Headline)
 	shows("the terminal", terminal, "Revert "+s.Revert.Label(), s.Revert.Note)
 	if len(s.Problems) == 0 {
 		return out

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -21,7 +22,7 @@ import (
 )
 
 // Name is the first cluster, which follows the scenario or is left to the user.
-const Name = "demo-simulated"
+const Name = Prefix + "simulated"
 
 // Options are validated by the caller.
 type Options struct {
@@ -46,7 +47,7 @@ func Open(o Options) (*Demo, error) {
 	var file config.File
 	for i, s := range lineup(o) {
 		c := newCluster(i, s, o)
-		d.clusters, file.Migrations = append(d.clusters, c), append(file.Migrations, c.migration())
+		d.clusters, file.Migrations = append(d.clusters, c), append(file.Migrations, c.migration(o.Clusters))
 	}
 	var err error
 	d.Service, err = service.OpenWith(service.Options{File: file, DataDir: o.DataDir, Log: o.Log,
@@ -102,12 +103,13 @@ const rollByRackAbove = 100
 
 func newCluster(index int, s script, o Options) *cluster {
 	s.brokers = cmp.Or(o.Brokers, s.brokers, 3)
-	options := simcluster.Options{Name: s.name, ClusterID: fmt.Sprintf("simulatedCluster%05dA", index), Brokers: s.brokers, Topics: topics(s.brokers),
+	options := simcluster.Options{Name: s.name, Domain: "." + strings.TrimPrefix(s.name, Prefix), ClusterID: fmt.Sprintf("simulatedCluster%05dA", index), Brokers: s.brokers, Topics: topics(s.brokers),
 		Soak: cmp.Or(s.soak, 30*time.Second), Restart: s.restart, From: s.upgradeFrom, Speed: o.Speed, Seed: uint64(time.Now().UnixNano())}
 	if s.brokers > rollByRackAbove {
 		options.ByRack, options.Racks = true, 10
 	}
 	c := &cluster{script: s, sim: simcluster.New(options), speed: o.Speed}
+	c.setFindings(nil)
 	if s.prepare != nil {
 		s.prepare(c)
 	}
@@ -127,10 +129,14 @@ func topics(brokers int) []simcluster.Topic {
 	return out
 }
 
-func (c *cluster) migration() config.Migration {
+func (c *cluster) migration(clusters int) config.Migration {
 	m := c.sim.Migration()
-	m.Simulated = true
-	// Polls bound how fast a script reaches its state, but cost more with each broker.
-	m.Gates.PollInterval, m.Gates.GoodPolls = max(250*time.Millisecond, time.Duration(c.brokers)*time.Millisecond), 1
+	m.Simulated, m.After, m.Windows, m.Nodes = true, c.after, c.windows, slices.Clone(m.Nodes)
+	m.Roll.RestartTime = time.Duration(float64(cmp.Or(c.restart, 5*time.Second)) / c.speed)
+	for i, n := range m.Nodes {
+		m.Nodes[i].Commands.Start = c.startCommand(n.ID) // the status recommends it for a node that is down
+	}
+	// Polls bound how fast a script reaches its state, but cost more with each broker and cluster.
+	m.Gates.PollInterval, m.Gates.GoodPolls = max(250*time.Millisecond, time.Duration(max(c.brokers, 10*clusters))*time.Millisecond), 1
 	return m
 }

@@ -66,7 +66,8 @@ func inject(t *testing.T, d *Demo, fault string) {
 func TestDefaultClustersReachDifferentStates(t *testing.T) {
 	play(t, Options{Clusters: DefaultClusters, Brokers: 6}, func(t *testing.T, d *Demo) {
 		for _, want := range [][2]string{{"demo-payments", "Restarting broker"}, {Name, "Ready to provision"}, {"demo-search", "2 blocking findings"},
-			{"demo-telemetry", "exited after it was started"}, {"demo-orders", "Soak in progress"}, {"demo-billing", "runs on KRaft"}} {
+			{"demo-telemetry", "exited after it was started"}, {"demo-orders", "Soak in progress"}, {"demo-billing", "runs on KRaft"},
+			{"demo-logs", "waiting for a change window"}, {"demo-maps", "Ready to migrate the metadata"}} {
 			if s := awaitHeadline(t, d, want[0], want[1]); !s.Simulated {
 				t.Errorf("%s is not marked as simulated", s.Name)
 			}
@@ -89,6 +90,7 @@ func TestScenarios(t *testing.T) {
 		"blocked-preflight": {"Not ready to migrate", "Ready to provision"},
 		"broker-failure":    {"Broker 1 exited", ""}, // the step needs a retry
 		"lost-quorum":       {"no majority", "Ready to move the brokers"},
+		Waves:               {"Ready to provision", ""},
 		"upgrade":           {"with Kafka 4.", ""},
 	}
 	for _, name := range Scenarios() {

@@ -131,6 +131,7 @@ func (c *cluster) inject(id string) error {
 	defer c.mu.Unlock()
 	if id == repair {
 		c.sim.Heal()
+		c.setFindings(nil)
 		c.injected = nil
 		return nil
 	}

@@ -10,12 +10,19 @@ func blockPreflight(c *cluster) {
 		"MIG381": {Where: "broker 2, listener INTERNAL", Seen: "the certificate expired 3 days ago",
 			Fix: "Renew the certificate, and restart the broker."},
 	}
-	var found []findings.Finding
-	for _, row := range findings.All() {
-		if item, ok := seen[row.Code]; ok {
-			found = append(found, findings.Finding{Row: row, Verdict: findings.Found, Items: []findings.Item{item}})
-		}
-	}
-	c.sim.SetPreflight(findings.Summary(found))
+	c.setFindings(seen)
 	c.injected = append(c.injected, "Preflight finds a leftover znode and an expired certificate.")
+}
+
+// setFindings makes preflight find these codes and rule out all others.
+func (c *cluster) setFindings(seen map[string]findings.Item) {
+	var all []findings.Finding
+	for _, row := range findings.All() {
+		f := findings.Finding{Row: row, Verdict: findings.Clear}
+		if item, ok := seen[row.Code]; ok {
+			f.Verdict, f.Items = findings.Found, []findings.Item{item}
+		}
+		all = append(all, f)
+	}
+	c.sim.SetPreflight(findings.Summary(all))
 }

@@ -3,20 +3,19 @@ package demo
 import (
 	"context"
 	"errors"
-	"fmt"
-	"maps"
-	"slices"
 	"time"
 
+	"migrator/internal/config"
 	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
-	"migrator/internal/phases/catalog"
 )
 
 // script describes a cluster and the state that it is brought into.
 type script struct {
 	name        string
 	brokers     int
+	after       []string
+	windows     *config.Windows
 	soak        time.Duration
 	restart     time.Duration  // of a broker; 0: a few seconds
 	upgradeFrom string         // the Kafka version of a cluster that goes on to 4.x
@@ -27,43 +26,6 @@ type script struct {
 }
 
 const theEnd = "the end"
-
-func scenarios() map[string]script {
-	return map[string]script{
-		"broker-failure":    {skipTo: "load", fault: faultBadStart, approve: []string{"load"}},
-		"lost-quorum":       {skipTo: "hybrid", fault: faultQuorum},
-		"blocked-preflight": {prepare: blockPreflight},
-		"upgrade":           {upgradeFrom: "3.9.2", soak: time.Second, skipTo: catalog.Upgrade, approve: []string{catalog.Upgrade}},
-	}
-}
-
-// Scenarios lists the values of Options.Scenario.
-func Scenarios() []string { return slices.Sorted(maps.Keys(scenarios())) }
-
-// DefaultClusters shows each state of the lineup once.
-const DefaultClusters = 6
-
-// lineup is the user's cluster, followed by others that fill the cluster list.
-func lineup(o Options) []script {
-	const productionSoak = 72 * time.Hour
-	others := []script{
-		{name: "payments", brokers: 60, soak: productionSoak, restart: 20 * time.Second, skipTo: "hybrid", approve: []string{"hybrid", "dual-write"}},
-		{name: "orders", brokers: 6, soak: productionSoak, skipTo: "dual-write", approve: []string{"dual-write"}},
-		{name: "telemetry", brokers: 12, skipTo: "load", fault: faultBadStart, approve: []string{"load"}},
-		{name: "search", brokers: 9, prepare: blockPreflight},
-		{name: "billing", soak: time.Second, skipTo: theEnd},
-	}
-	out := []script{scenarios()[o.Scenario]}
-	out[0].name = Name
-	for i := range o.Clusters - 1 {
-		s := others[i%len(others)]
-		if s.name = "demo-" + s.name; i >= len(others) {
-			s.name += fmt.Sprint("-", i/len(others)+1)
-		}
-		out = append(out, s)
-	}
-	return out
-}
 
 // fullSpeed makes the nodes faster than the polls that watch them.
 const fullSpeed = 100
@@ -80,7 +42,9 @@ func (c *cluster) play(ctx context.Context) error {
 		}
 	}
 	for _, name := range c.approve {
-		if err := c.approveUntil(ctx, func(s status.Status) bool { return s.Plan != nil && s.Plan.Running && s.Plan.Name == name }); err != nil {
+		if err := c.approveUntil(ctx, func(s status.Status) bool {
+			return s.Plan != nil && (s.Plan.Running || s.Scheduled != nil) && s.Plan.Name == name
+		}); err != nil {
 			return err
 		}
 	}

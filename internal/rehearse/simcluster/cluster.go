@@ -25,6 +25,7 @@ import (
 type Options struct {
 	Name        string        // of the migration
 	ClusterID   string        // empty: the same for all clusters
+	Domain      string        // appended to each host name, so that clusters share no host
 	Brokers     int           // 0: three
 	Controllers int           // 0: three
 	Topics      []Topic       // nil: some

@@ -41,13 +41,13 @@ func (o Options) migration() config.Migration {
 	for i := range o.Brokers {
 		id := int32(firstBroker + i)
 		n := commonNode(id, "broker")
-		n.Node = cluster.Node{ID: id, Role: cluster.Broker, Host: fmt.Sprintf("broker%d", id), Rack: fmt.Sprintf("rack%d", i%o.Racks+1)}
+		n.Node = cluster.Node{ID: id, Role: cluster.Broker, Host: fmt.Sprintf("broker%d%s", id, o.Domain), Rack: fmt.Sprintf("rack%d", i%o.Racks+1)}
 		m.Nodes = append(m.Nodes, n)
 	}
 	for i := range o.Controllers {
 		id := int32(firstController + i)
 		n := commonNode(id, "controller")
-		n.Node = cluster.Node{ID: id, Role: cluster.Controller, Host: fmt.Sprintf("controller%d", i+1), Port: 9093}
+		n.Node = cluster.Node{ID: id, Role: cluster.Controller, Host: fmt.Sprintf("controller%d%s", i+1, o.Domain), Port: 9093}
 		n.LogDirs = []string{"/data/meta"}
 		n.Settings = []config.Setting{{Key: "log.dirs", Value: "/data/meta"}}
 		n.Commands.Format = []string{"sim", "format", fmt.Sprint(id), "{cluster_id}", "{metadata_version}"}

@@ -55,3 +55,10 @@ func (c *Cluster) Heal() {
 		}
 	}
 }
+
+// Crashed reports that a node is down because of Crash.
+func (c *Cluster) Crashed(id int32) bool {
+	defer c.still()()
+	n := c.nodes[id]
+	return n != nil && n.crashed && n.proc == nil
+}

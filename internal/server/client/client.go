@@ -233,15 +233,19 @@ func (c *Client) Rehearsal(ctx context.Context, name string, order Command) erro
 func one(name string) string { return "/api/v1/migrations/" + url.PathEscape(name) }
 
 func (c *Client) command(ctx context.Context, name, verb string, order Command) error {
-	body, err := json.Marshal(order)
-	if err != nil {
-		return fmt.Errorf("encode the command: %w", err)
-	}
-	answer, err := c.send(ctx, http.MethodPost, one(name)+"/"+verb, body)
+	answer, err := c.post(ctx, one(name)+"/"+verb, order)
 	if err != nil {
 		return err
 	}
 	return answer.Body.Close()
+}
+
+func (c *Client) post(ctx context.Context, path string, command any) (*http.Response, error) {
+	body, err := json.Marshal(command)
+	if err != nil {
+		return nil, fmt.Errorf("encode the command: %w", err)
+	}
+	return c.send(ctx, http.MethodPost, path, body)
 }
 
 func (c *Client) get(ctx context.Context, path string, into any) error {

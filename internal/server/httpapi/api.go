@@ -55,6 +55,7 @@ type Service interface {
 	// Names lists the migrations in the order they are shown.
 	Names() []string
 	Machine(name string) (Machine, bool)
+	Config(name string) (config.Migration, bool)
 	Journal(name string, after uint64) ([]journal.Entry, error)
 	// Log reads the newest lines of a node's logs.
 	Log(ctx context.Context, name string, node int32, most int) ([]noderead.LastLines, error)

@@ -2,10 +2,7 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
 	"mime"
 	"net/http"
 	"net/url"
@@ -201,21 +198,11 @@ func readOrder(c echo.Context) (order, error) {
 	var o order
 	if isForm(c) {
 		f := c.FormValue
-		return order{Digest: f("digest"), Confirm: f("confirm"), Accept: f("accept"), Skip: f("skip"), Reason: f("reason"), Kind: f("kind"), Actor: f("actor"), To: f("to"), Stopped: f("stopped"), page: f("page")}, nil
+		at, err := formTime(c)
+		return order{At: at, Digest: f("digest"), Confirm: f("confirm"), Accept: f("accept"), Skip: f("skip"), Reason: f("reason"), Kind: f("kind"), Actor: f("actor"), To: f("to"), Stopped: f("stopped"), page: f("page")}, err
 	}
-	d := json.NewDecoder(c.Request().Body)
-	d.DisallowUnknownFields()
-	err := d.Decode(&o)
-	if errors.Is(err, io.EOF) {
-		return o, nil
-	}
-	if err != nil {
-		return o, usage("the request body is not a valid command: %v", err)
-	}
-	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return o, usage("the body has more text after the JSON object; nothing was executed")
-	}
-	return o, nil
+	err := decodeBody(c, &o)
+	return o, err
 }
 
 // maxActor bounds what the journal keeps of who asked.

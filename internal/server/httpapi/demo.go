@@ -13,10 +13,18 @@ import (
 type Simulator interface {
 	Panel(name string) web.FaultPanel
 	Inject(name, fault string) error
+	Start(name string, node int32) error
+	Tour() web.Tour
+	// Inspect returns, as a JSON value, what commands would read directly from a real cluster.
+	Inspect(name string) any
 }
 
-// faultsPath exists only in the demo, and is not part of the API.
-const faultsPath = "/demo/:name/faults"
+// These routes exist only in the demo, and are not part of the API.
+const (
+	faultsPath     = "/demo/:name/faults"
+	startPath      = "/demo/:name/start"
+	inspectionPath = "/demo/:name/inspection"
+)
 
 func (s *Server) injectFault(c echo.Context) error {
 	_, name, err := s.machine(c)
@@ -27,4 +35,30 @@ func (s *Server) injectFault(c echo.Context) error {
 		return &problem{Status: http.StatusUnprocessableEntity, Code: "no-fault", Exit: 3, Detail: "the fault was not injected: " + err.Error()}
 	}
 	return s.redirect(c, http.StatusSeeOther, "/?name="+url.QueryEscape(name))
+}
+
+func (s *Server) startSimulated(c echo.Context) error {
+	_, name, err := s.machine(c)
+	if err != nil {
+		return err
+	}
+	o, err := readOrder(c)
+	if err != nil {
+		return err
+	}
+	if o.Node == nil {
+		return usage("specify the node to start")
+	}
+	if err := s.opts.Simulator.Start(name, *o.Node); err != nil {
+		return usage("%v", err)
+	}
+	return c.NoContent(http.StatusNoContent)
+}
+
+func (s *Server) inspect(c echo.Context) error {
+	_, name, err := s.machine(c)
+	if err != nil {
+		return err
+	}
+	return answer(c, s.opts.Simulator.Inspect(name))
 }

@@ -139,3 +139,5 @@ func withToken(o *Options) { o.Token = config.NewSecret("s3cret") }
 
 // secretFile is the properties file of broker 1.
 const secretFile = "sasl.jaas.config=hunter2"
+
+func (o one) Config(name string) (config.Migration, bool) { return config.Migration{Name: name}, true }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/labstack/echo/v4"
@@ -15,6 +16,9 @@ import (
 // index is the whole page of a migration; it works without JavaScript. Where there are
 // several and none is named, it is the list of all.
 func (s *Server) index(c echo.Context) error {
+	if demo := s.opts.Simulator; demo != nil && c.QueryParam("name") == "" && demo.Tour().Rolling != "" {
+		return s.redirect(c, http.StatusSeeOther, "/?name="+url.QueryEscape(demo.Tour().Rolling))
+	}
 	if c.QueryParam("name") == "" && len(s.service.Names()) != 1 && len(s.service.Names())+len(s.opts.Quorums()) > 0 {
 		return s.all(c)
 	}
@@ -22,7 +26,8 @@ func (s *Server) index(c echo.Context) error {
 }
 
 func (s *Server) all(c echo.Context) error {
-	page := web.NewClusterListPage(s.statuses(), c.QueryParam("show"), s.opts.Now())
+	page := web.NewClusterListPage(s.statuses(), web.ClusterFilter{State: c.QueryParam("show"), Search: c.QueryParam("search")}, s.opts.Now())
+	page.Barred = permissionsOf(c, nil).Command
 	page.AddKRaftClusters(s.opts.Quorums(), s.opts.Now())
 	return s.drawPage(c, http.StatusOK, "all-page", &page, nil)
 }
@@ -60,7 +65,10 @@ func (s *Server) readerOf(c echo.Context, shown *status.Status) reader {
 	if who := callerOf(c); who.role != "" {
 		r.User = fmt.Sprintf("%s (%s)", who.name, who.role)
 	}
-	if r.Simulated = s.opts.Simulator != nil; r.Simulated && shown != nil {
+	if r.Simulated = s.opts.Simulator != nil; r.Simulated {
+		r.Tour = s.opts.Simulator.Tour()
+	}
+	if r.Simulated && shown != nil {
 		r.Panel = s.opts.Simulator.Panel(shown.Name)
 	}
 	return r

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/labstack/echo/v4"
 
@@ -91,7 +92,7 @@ func (s *Server) answerError(err error, c echo.Context) {
 	if p.Code == loginCode && s.tell(c, p.Status, "Not logged in", p.Detail) == nil {
 		return
 	}
-	if forReading(c) && s.problemPage(c, p) {
+	if (forReading(c) || isForm(c) && acceptsHTML(c) && strings.HasPrefix(c.Path(), fleetPath)) && s.problemPage(c, p) {
 		return
 	}
 	body, err := json.Marshal(p)

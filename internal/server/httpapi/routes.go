@@ -39,9 +39,14 @@ func (s *Server) routes() *echo.Echo {
 	}
 	if s.opts.Simulator != nil {
 		e.POST(faultsPath, requireOperator(s.injectFault))
+		e.POST(startPath, requireOperator(s.startSimulated))
+		get(inspectionPath, s.inspect)
 	}
 	get("/", s.orKRaftCluster(s.index))
 	get("/all", s.all)
+	get(reviewPage, s.reviewPage)
+	get("/readiness", s.readinessPage)
+	e.POST("/compare/:name", requireOperator(s.still(s.compare)))
 	get("/fragment", s.fragment)
 	get("/proof", s.still(s.proof)) // no form stands on it
 	for path, v := range s.views() {
@@ -94,5 +99,5 @@ func (s *Server) operations() []operation {
 		}
 		out = append(out, operation{http.MethodPost, one + "/" + string(verb), describeVerb(string(verb)), requireOperator(s.command(verb)), commandParams{}, status.Status{}, "", string(verb), also})
 	}
-	return out
+	return append(out, s.fleetOperations()...)
 }

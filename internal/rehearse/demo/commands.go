@@ -1,0 +1,53 @@
+package demo
+
+import (
+	"cmp"
+	"fmt"
+
+	"migrator/internal/base/shellquote"
+	"migrator/internal/engine/status"
+	kafka "migrator/internal/kafka/cluster"
+	"migrator/internal/phases/planner"
+	"migrator/internal/preflight"
+	"migrator/internal/quorum"
+)
+
+// Inspection is what preflight, plan and quorum status show of a simulated cluster. They
+// read a real cluster directly, but this one exists only in the demo's memory.
+type Inspection struct {
+	Status    status.Status
+	Preflight preflight.Report
+	Quorum    quorum.Report
+	Routes    []planner.Route
+	Target    string // the Kafka version at the end of the routes
+}
+
+// Inspect returns an Inspection.
+func (d *Demo) Inspect(name string) any {
+	c := d.cluster(name)
+	m, _ := d.Service.Config(name)
+	s, snapshot := c.machine.Status(), c.machine.Facts()
+	seen := preflight.SeenByService(s, snapshot)
+	out := Inspection{Status: s, Preflight: preflight.Observed(m, s, snapshot), Routes: seen.Routes(m, m.Roll.RestartTime), Target: cmp.Or(m.Installs(kafka.Series4), m.Bridge()),
+		Quorum: quorum.Report{Name: name, At: snapshot.Begun, Health: c.machine.QuorumHealth(), ToDo: []string{}}}
+	for _, n := range m.Inventory().Controllers {
+		if c.sim.Crashed(n.ID) {
+			out.Quorum.ToDo = append(out.Quorum.ToDo, fmt.Sprintf("In the demo, %s keeps its metadata log, so start it with `%s`.", n.Name(), shellquote.Join(c.startCommand(n.ID))))
+		}
+	}
+	return out
+}
+
+func (c *cluster) startCommand(id int32) []string {
+	return []string{"migrator", "demo", "start", c.name, "--node", fmt.Sprint(id)}
+}
+
+// Start does what an operator would do on the host of a crashed node.
+func (d *Demo) Start(name string, id int32) error {
+	c := d.cluster(name)
+	if !c.sim.Crashed(id) {
+		return fmt.Errorf("%s has no crashed node %d: `migrator status %[1]s` shows what to do", name, id)
+	}
+	c.sim.Repair(id)
+	return nil
+}

@@ -1,0 +1,21 @@
+package web
+
+import (
+	"time"
+
+	"migrator/internal/engine/status"
+	"migrator/internal/phases/gates"
+)
+
+// ComparePage is one comparison of ZooKeeper with the KRaft metadata log.
+type ComparePage struct {
+	Still
+	Audit gates.Audit
+}
+
+// NewComparePage does not update itself, because each update would read both in full.
+func NewComparePage(s status.Status, audit gates.Audit, notice *Notice, now time.Time) ComparePage {
+	out := ComparePage{still(s, "/compare", notice, now), audit}
+	out.Title, out.Again = s.Name+": Compare", ""
+	return out
+}

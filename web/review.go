@@ -1,0 +1,55 @@
+package web
+
+import (
+	"fmt"
+	"slices"
+
+	"migrator/internal/engine/status/waves"
+)
+
+// ReviewPage asks for one approval of a wave's plans.
+type ReviewPage struct {
+	Frame
+	Review           waves.Review
+	Heading, Command string
+	Outliers         int
+	Denied           map[string]string // by cluster: why this user cannot approve it
+	Button           string            // empty if this user can approve none
+	Irreversible     bool
+}
+
+// NewReviewPage shows the plans of a wave, or of all clusters for wave 0.
+func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPage {
+	scope, flag := "All clusters", "--all"
+	if wave > 0 {
+		scope, flag = fmt.Sprint("Wave ", wave), fmt.Sprint("--wave ", wave)
+	}
+	out := ReviewPage{Frame: Frame{Title: scope + ": Review", Again: fmt.Sprint("/review?wave=", wave), RefreshSeconds: 5, Digest: r.Digest},
+		Review: r, Denied: denied, Heading: scope + ": " + counted(len(r.Members()), "plan") + " to review", Command: "migrator fleet approve " + flag}
+	for _, g := range r.Groups {
+		if out.Irreversible = out.Irreversible || g.Irreversible; g.Outlier {
+			out.Outliers += len(g.Clusters)
+		}
+	}
+	switch allowed := slices.DeleteFunc(r.Members(), func(m waves.Member) bool { return denied[m.Name] != "" }); {
+	case len(allowed) == 0:
+	case slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals == 1 && m.Hold == nil }):
+		out.Button = "Approve and start"
+	case slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals == 1 }):
+		out.Button = "Approve and schedule"
+	default:
+		out.Button = "Give the first approval"
+	}
+	return out
+}
+
+// ResultsPage answers a fleet command that not every cluster has accepted.
+type ResultsPage struct {
+	Frame
+	waves.Results
+}
+
+// NewResultsPage lists each cluster's answer.
+func NewResultsPage(r waves.Results) ResultsPage {
+	return ResultsPage{Frame{Title: "migrator: Results", Tone: "warning"}, r}
+}
