@@ -35,17 +35,11 @@ scheduled. An irreversible plan, such as finalize, also requires the migration's
 typed at the prompt or passed as --confirm.
 
 A plan is scheduled if --at, a change window or another cluster keeps it from starting
-now. Its gates are evaluated again at the start, and a changed digest cancels the approval.
-
---accept overrides a failing availability gate, for exactly the partitions or nodes that
-the gate reports now. --accept broker-3 declares broker 3 lost: until it runs again, no
-plan or revert waits for it, and its replicas do not count as under-replicated.`,
+now. Its gates are evaluated again at the start, and a changed digest cancels the approval.`,
 		Example: `  migrator advance
   migrator advance payments --digest 3f2a... --wait
   migrator advance payments --at 2027-01-09T22:00+01:00
-  migrator advance payments --digest 9c1b... --confirm payments
-  migrator advance payments --accept isr-full --reason "topic scratch is unused"
-  migrator advance payments --accept broker-3 --reason "hardware failure"`,
+  migrator advance payments --digest 9c1b... --confirm payments`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error { return advance(cmd, c, name, f) }),
 	}
@@ -58,6 +52,9 @@ plan or revert waits for it, and its replicas do not count as under-replicated.`
 	cmd.Flags().StringVar(&f.order.Skip, "skip", "", "skip the optional plan that is next: features, dynamic-quorum or retire")
 	cmd.Flags().StringVar(&f.at, "at", "", "start the plan at this `time`, such as 2027-01-09T22:00+01:00, or within an hour after it")
 	cmd.Flags().BoolVar(&f.wait, "wait", false, "wait until the migration needs an operator or is finished (exit 0), or is blocked (exit 3)")
+	for _, name := range []string{"accept", "reason", "skip"} { // see exceptions.go
+		cmd.Flag(name).Hidden = true
+	}
 	return cmd
 }
 
@@ -164,6 +161,9 @@ func needsName(s status.Status) string {
 // ask takes yes for an ordinary plan and the name for one without a way back.
 func ask(cmd *cobra.Command, s status.Status) (confirm string, err error) {
 	word, question := "yes", "Start this plan? Type yes: "
+	if s.Plan.Hold != nil || cmd.Flags().Changed("at") {
+		question = "Schedule this plan? Type yes: "
+	}
 	if s.Plan.Final() {
 		word, question = s.Name, "This cannot be undone. Type the migration's name to start it: "
 	}

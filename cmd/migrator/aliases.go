@@ -8,7 +8,7 @@ import (
 // commandAliases are other names that operators try, or that earlier releases used.
 var commandAliases = map[string]string{
 	"advance": "approve", "revert": "rollback", "findings": "explain", "history": "journal",
-	"compare": "audit", "logs": "log", "quorum rejoin": "return",
+	"compare": "audit", "logs": "log", "quorum rejoin": "return", "fleet approve": "advance",
 }
 
 // flagAliases maps such names to flags.

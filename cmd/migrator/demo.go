@@ -3,7 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
+	"log/slog"
 	"os"
 	"os/signal"
 	"slices"
@@ -33,15 +33,18 @@ func newDemoCommand() *cobra.Command {
 		Long: `demo runs the real service and dashboard on in-memory clusters. It needs neither Java nor
 Kafka. The journal is written to a temporary directory that is removed on exit.
 
-The first cluster, demo-simulated, waits for your approvals, and commands without a name
-apply to it. The others are scripted: one is rolling, one soaking, one blocked by a broker,
-one blocked by preflight and one finished. A panel on the dashboard injects and repairs
-faults. --scenario brings demo-simulated into one of these states:
+The dashboard opens on demo-payments in the middle of a rolling restart, and suggests what
+to try. The clusters are in three waves, and include a change window and a finished
+migration. demo-simulated waits for your approvals, and commands without a name apply to
+it. preflight, plan and quorum status also accept the name of a simulated cluster.
+
+--scenario starts with one of these situations instead:
 
   blocked-preflight  preflight has two blocking findings
   broker-failure     a broker does not start again during the first roll
   lost-quorum        two of three controllers crash after the metadata migration
   upgrade            the migration is finalized, and the nodes are upgraded to Kafka 4.x
+  waves              all clusters wait for your approvals, in three waves
 
 The demo shows how to operate a migration, but it does not test Kafka. For that, use
 "migrator rehearse".`,
@@ -55,7 +58,7 @@ The demo shows how to operate a migration, but it does not test Kafka. For that,
 				return err
 			}
 			if !cmd.Flags().Changed("clusters") {
-				if o.Clusters = 1; o.Scenario == "" && o.Brokers == 0 {
+				if o.Clusters = 1; o.Scenario == demo.Waves || o.Scenario == "" && o.Brokers == 0 {
 					o.Clusters = demo.DefaultClusters
 				}
 			}
@@ -68,8 +71,9 @@ The demo shows how to operate a migration, but it does not test Kafka. For that,
 	cmd.Flags().String("listen", "127.0.0.1:8420", "address of the API and the dashboard; a non-loopback address requires MIGRATOR_TOKEN (MIGRATOR_LISTEN)")
 	cmd.Flags().Float64Var(&o.Speed, "speed", 1, "speed factor of the simulated nodes")
 	cmd.Flags().IntVar(&o.Brokers, "brokers", 0, "number of brokers in each cluster, from 3 to 1000 (default 3 in demo-simulated, and up to 60 in the others)")
-	cmd.Flags().IntVar(&o.Clusters, "clusters", 0, fmt.Sprintf("number of clusters (default %d, or 1 with --scenario or --brokers)", demo.DefaultClusters))
-	cmd.Flags().StringVar(&o.Scenario, "scenario", "", "what happens to demo-simulated: "+strings.Join(demo.Scenarios(), ", "))
+	cmd.Flags().IntVar(&o.Clusters, "clusters", 0, fmt.Sprintf("number of clusters (default %d, or 1 with --brokers or a scenario other than waves)", demo.DefaultClusters))
+	cmd.Flags().StringVar(&o.Scenario, "scenario", "", "the situation to start with: "+strings.Join(demo.Scenarios(), ", "))
+	cmd.AddCommand(newDemoStartCommand())
 	return cmd
 }
 
@@ -95,6 +99,9 @@ func runDemo(cmd *cobra.Command, p config.Process, o demo.Options) (err error) {
 		return fmt.Errorf("create a directory for the demo's journal: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(o.DataDir)) }()
+	if !cmd.Flags().Changed("log-level") && p.LogLevel == slog.LevelInfo {
+		p.LogLevel = slog.LevelWarn // or the suggestions scroll out of the terminal
+	}
 	o.Log = newLog(cmd, p.LogLevel)
 	d, err := demo.Open(o)
 	if err != nil {
@@ -107,24 +114,8 @@ func runDemo(cmd *cobra.Command, p config.Process, o demo.Options) (err error) {
 	defer stop()
 	cmd.SetContext(ctx)
 	return runService(cmd, d.Service, serving.Options{Listen: p.Listen, Token: p.Token, Log: o.Log, Simulator: d, Listening: func(url string) {
-		welcome(cmd.OutOrStdout(), url)
+		fmt.Fprintln(cmd.OutOrStdout(), "SIMULATED: no Kafka or ZooKeeper is running. The clusters exist only in memory.")
 		scripts.Go(func() { d.Play(ctx) })
+		scripts.Go(func() { welcome(cmd, d, url) })
 	}})
-}
-
-// welcome says that nothing of what follows is real.
-func welcome(w io.Writer, url string) {
-	fmt.Fprintf(w, `SIMULATED: no Kafka or ZooKeeper is running. The clusters exist only in memory.
-
-  dashboard       %s
-  show status     migrator status%s      (in a second terminal)
-  approve a plan  migrator advance%s
-  stop            Ctrl-C; no files are left behind
-
-The service, gates, plans, journal and dashboard are the real ones. Commands without a
-name apply to %s. The panel at the top of a cluster's pages injects faults.
-For your own cluster, start with: migrator init. For a temporary real cluster on this
-host (requires Java), run: migrator rehearse.
-
-`, url, serverArgument(url), serverArgument(url), demo.Name)
 }

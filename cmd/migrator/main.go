@@ -40,8 +40,8 @@ func newRootCommand() *cobra.Command {
 rolling restarts, and can roll back until you finalize. It also upgrades Kafka to 4.x and
 recovers lost controller quorums. It restarts nodes only in a plan that you have approved.
 
-Commands are listed in the order in which you need them. If there is only one migration,
-you can omit its name. To try migrator on a simulated cluster, run "migrator demo".
+A migration needs only the first six commands, in that order. If there is only one
+migration, you can omit its name. To try migrator without Kafka, run "migrator demo".
 
 Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gate;
 4 waiting for an operator; 5 service not reachable.`,
@@ -53,22 +53,7 @@ Exit codes: 0 done; 1 failed; 2 usage or configuration error; 3 refused by a gat
 	root.SetVersionTemplate("migrator {{.Version}}\n")
 	root.SetFlagErrorFunc(flagError)
 	root.PersistentFlags().String("log-level", "info", "debug, info, warn or error; logs go to stderr (MIGRATOR_LOG_LEVEL)")
-	add := func(id, title string, commands ...*cobra.Command) {
-		root.AddGroup(&cobra.Group{ID: id, Title: title})
-		for _, c := range commands {
-			c.GroupID = id
-			root.AddCommand(c)
-		}
-	}
-	add("first", "Prepare (these commands only read the cluster):", newInitCommand(), newValidateCommand(), newPreflightCommand(), newPlanCommand(), newExportCommand())
-	add("then", "Migrate:", newServeCommand(), newStatusCommand(), newAdvanceCommand(), newRevertCommand())
-	add("while", "Operate a running migration:", newWatchCommand(), newWaitCommand(), newPauseCommand(), newResumeCommand(), newRetryCommand(), newNodeCommand(), newRepairCommand(), newAbandonCommand(), newWithdrawCommand(),
-		newFileCommand(), newDeliverCommand(), newPodCommand(), newLogCommand(), newJournalCommand(), newAuditCommand(), newDrillCommand(), newEvidenceCommand(),
-		newSnapshotCommand(), newTakeOverCommand())
-	add("kraft", "Maintain any KRaft cluster:", newQuorumCommand())
-	add("try", "Try and rehearse:", newDemoCommand(), newRehearseCommand(), newRehearsalCommand())
-	add("besides", "Reference and administration:", newFindingsCommand(), newPhasesCommand(), newBackupCommand(), newTokenCommand(), newNotifyCommand())
-	root.AddCommand(newLabCommand(), newManCommand(), newVersionCommand())
+	addCommands(root)
 	configureHelp(root)
 	addAliases(root)
 	installArgChecks(root)

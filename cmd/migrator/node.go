@@ -9,16 +9,14 @@ import (
 	"migrator/internal/server/client"
 )
 
-func newNodeCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "node", Short: "add, replace or remove a broker during a migration", Example: "  migrator node add payments --node 4"}
-	cmd.AddCommand(
+func newMemberCommands() []*cobra.Command {
+	return []*cobra.Command{
 		newMemberCommand("add", "bring a new broker into the current phase",
 			"add gives a broker the properties file and the meta.properties for the current phase, and\nrecords its files for a revert. List it in migrations.yaml and reload the service first."),
 		newMemberCommand("replace", "start a broker that has an empty disk",
 			"replace restores the properties file and the meta.properties of a stopped broker. It starts\nthe broker only if no partition depends on its data."),
 		newMemberCommand("remove", "stop and unregister a broker that has no replicas",
-			"remove stops a broker and unregisters it. Reassign its replicas first, and delete it from\nmigrations.yaml afterward."))
-	return cmd
+			"remove stops a broker and unregisters it. Reassign its replicas first, and delete it from\nmigrations.yaml afterward.")}
 }
 
 func newMemberCommand(verb, short, long string) *cobra.Command {

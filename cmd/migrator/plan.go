@@ -105,7 +105,7 @@ does not.`,
 	cmd.Flags().BoolVar(&everyStep, "all", false, "print every step and diff, instead of grouping identical ones")
 	b.flags(cmd)
 	j.flags(cmd)
-	return cmd
+	return orSimulated(cmd, showSimulatedPlan)
 }
 
 // checkCanStart applies what the service would before it offers the plan: the gates, and

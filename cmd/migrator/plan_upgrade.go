@@ -30,7 +30,7 @@ type upgradeFlags struct {
 
 func (j *upgradeFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&j.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
-	cmd.Flags().DurationVar(&j.restart, "restart", 10*time.Second, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
+	cmd.Flags().DurationVar(&j.restart, "restart", dryrun.GuessedRestart, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
 }
 
 func (j *upgradeFlags) check(cmd *cobra.Command) error {
@@ -70,20 +70,26 @@ func (j *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m 
 	if doc.Findings, err = upgradeFindings(ctx, s, m); err != nil {
 		return err
 	}
-	if asJSON {
-		return printJSON(w, doc)
-	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "Plans for %s: from Kafka %s with ZooKeeper to Kafka %s with KRaft. The cluster is in phase %s.\n", doc.Name, doc.From, doc.To, s.Located.Phase)
-	for i, r := range doc.Routes {
-		writeRoute(&b, r, i == 0)
-	}
 	if len(doc.Routes[0].Legs) > 0 {
 		fmt.Fprintf(&b, "\nTimes assume %s for each broker restart; set yours with --restart. Use --phase NAME to see one plan in full.\n", j.restart)
 	}
 	if m.Installs(cluster.Series4) == "" {
 		b.WriteString("To include the upgrades to Kafka 3.9 and 4.x, add `software` to the nodes in migrations.yaml.\n")
 	}
+	return doc.print(w, s.Located.Phase, b.String(), asJSON)
+}
+
+func (doc upgradeDoc) print(w io.Writer, phase cluster.Phase, notes string, asJSON bool) error {
+	if asJSON {
+		return printJSON(w, doc)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Plans for %s: from Kafka %s with ZooKeeper to Kafka %s with KRaft. The cluster is in phase %s.\n", doc.Name, doc.From, doc.To, phase)
+	for i, r := range doc.Routes {
+		writeRoute(&b, r, i == 0)
+	}
+	b.WriteString(notes)
 	writeUpgradeFindings(&b, doc.Findings)
 	b.WriteString("\nChanges outside Kafka:\n")
 	for _, text := range doc.Elsewhere {

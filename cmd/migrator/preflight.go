@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,7 @@ import (
 func newPreflightCommand() *cobra.Command {
 	var path, report string
 	var asJSON, all bool
-	var reports []string
+	var reports reportFiles
 	cmd := &cobra.Command{
 		Use:   "preflight [NAME] [--config FILE]",
 		Short: "check a cluster for problems that would stall the migration or lose data",
@@ -23,15 +24,14 @@ func newPreflightCommand() *cobra.Command {
 a check that could block cannot be evaluated. It does not check whether another service
 holds the cluster's lock. For brokers in Kubernetes, it creates and deletes trial pods.
 
-If the file has several migrations, --all without NAME checks each one and prints a table.
-It exits 3 unless all are ready. --report also writes that readiness report to a file.`,
+If the file has several migrations, --all without NAME checks each one, and prints what to
+fix and how long the migrations take. It exits 3 unless all are ready. --report also writes
+that readiness report to a file.`,
 		Example: "  migrator preflight\n  migrator preflight payments --config migrations.yaml --json\n  migrator preflight payments --config migrations.yaml --junit preflight.xml\n  migrator preflight --all --report readiness.html --report readiness.csv",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			for _, file := range reports {
-				if readiness.Writer(file) == nil {
-					return usagef("--report %s: the file name must end in .html, .csv or .json", file)
-				}
+			if err := reports.validate(); err != nil {
+				return err
 			}
 			file, name, err := loadNamed(cmd, path, args)
 			if err != nil {
@@ -65,24 +65,28 @@ It exits 3 unless all are ready. --report also writes that readiness report to a
 					return err
 				}
 			}
-			if err := writeReadiness(reports, readiness.Of([]readiness.Result{{Migration: m, Report: doc}}, time.Now())); err != nil {
+			if err := reports.write(readiness.Of([]readiness.Result{{Migration: m, Report: doc}}, time.Now())); err != nil {
 				return err
 			}
-			if asJSON {
-				err = printJSON(cmd.OutOrStdout(), doc)
-			} else {
-				err = printFindings(cmd.OutOrStdout(), doc, all)
-			}
-			if err != nil || doc.Passed {
-				return err
-			}
-			return &answered{code: exitRefused}
+			return showPreflight(cmd.OutOrStdout(), doc, asJSON, all)
 		},
 	}
 	configFlag(cmd, &path)
 	jsonFlag(cmd, &asJSON)
 	pathVar(cmd.Flags(), &report, "junit", "", "also write the checks to this file as JUnit XML")
 	cmd.Flags().BoolVar(&all, "all", false, "check every migration; for one migration, also show the checks that pass")
-	cmd.Flags().StringArrayVar(&reports, "report", nil, "also write a readiness report to this .html, .csv or .json `file`; may be repeated")
-	return cmd
+	reports.flags(cmd)
+	return orSimulated(cmd, showSimulatedPreflight)
+}
+
+func showPreflight(w io.Writer, doc preflight.Report, asJSON, all bool) (err error) {
+	if asJSON {
+		err = printJSON(w, doc)
+	} else {
+		err = printFindings(w, doc, all)
+	}
+	if err != nil || doc.Passed {
+		return err
+	}
+	return &answered{code: exitRefused}
 }

@@ -57,6 +57,12 @@ func grouped(doc preflight.Report) map[group][]preflight.Finding {
 func printFindings(w io.Writer, doc preflight.Report, all bool) error {
 	out, groups := newScreen(w), grouped(doc)
 	writeResult(out, doc, groups)
+	for _, cause := range doc.Causes() {
+		if len(cause.Recheck) > 1 {
+			out.styled(alarm, "\nFix first: %s\n", cause.Headline)
+			out.printf("       %s\n       what to do: %s\n       then check again: %s\n", cause.Evidence, cause.Action, strings.Join(cause.Recheck, ", "))
+		}
+	}
 	last, shown := groupUnknown, 0
 	if all {
 		last = groupPassed

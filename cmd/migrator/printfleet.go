@@ -15,7 +15,10 @@ import (
 
 // printFleet prints one line for each migration, by wave.
 func printFleet(w io.Writer, all []status.Status) error {
-	waves := status.Waves(all)
+	return printClusters(w, all, status.Waves(all))
+}
+
+func printClusters(w io.Writer, all []status.Status, waves map[string]int) error {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b status.Status) int { return waves[a.Name] - waves[b.Name] })
 	rows := [][]string{{"WAVE", "CLUSTER", "STATE", "PROGRESS", "STARTS"}}
@@ -23,6 +26,9 @@ func printFleet(w io.Writer, all []status.Status) error {
 		label, _ := s.Label()
 		if s.Severity == status.SeverityWarning {
 			label += " (warning)"
+		}
+		if s.Pause != nil && s.State() != status.StatePaused {
+			label += " (pause requested)"
 		}
 		rows = append(rows, []string{strconv.Itoa(waves[s.Name]), s.Name, label, summary.Progress(s), cmp.Or(s.Starts(), "-")})
 	}

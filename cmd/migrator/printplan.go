@@ -39,6 +39,9 @@ func printPlan(w io.Writer, name string, p *status.Plan, everyStep bool) error {
 	if p.Timing != "" {
 		pp.printf("window: %s\n", p.Timing)
 	}
+	if p.Hold != nil {
+		pp.printf("an approval only schedules this plan: %s\n", p.Hold.Why)
+	}
 	pp.printf("expected: %s\ndigest: %s\n", planTime(p), p.Digest)
 	return pp.flush()
 }

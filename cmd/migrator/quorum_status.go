@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -29,6 +30,8 @@ type healthDoc struct {
 	BeforeCut *recovery.Seen `json:"before_cut,omitempty"`
 	// ForkedBrokers hold metadata of a history that a recovery has dropped.
 	ForkedBrokers []recovery.Fork `json:"forked_brokers,omitempty"`
+
+	simulated bool // the demo does not check brokers
 }
 
 func newQuorumStatusCommand() *cobra.Command {
@@ -63,20 +66,24 @@ unreachable, or unknown.`,
 				return err
 			}
 			t.applyJournal(&doc)
-			if asJSON {
-				err = printJSON(cmd.OutOrStdout(), doc)
-			} else {
-				err = printText(cmd.OutOrStdout(), doc.text())
-			}
-			if code := doc.exit(); err == nil && code != 0 {
-				return &answered{code: code}
-			}
-			return err
+			return doc.show(cmd.OutOrStdout(), asJSON)
 		},
 	}
 	f.byNameOrAddress(cmd)
 	jsonFlag(cmd, &asJSON)
-	return cmd
+	return orSimulated(cmd, showSimulatedQuorum)
+}
+
+func (d healthDoc) show(w io.Writer, asJSON bool) (err error) {
+	if asJSON {
+		err = printJSON(w, d)
+	} else {
+		err = printText(w, d.text())
+	}
+	if code := d.exit(); err == nil && code != 0 {
+		return &answered{code: code}
+	}
+	return err
 }
 
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
@@ -186,9 +193,9 @@ func (d healthDoc) text() string {
 		}
 		fmt.Fprintf(&b, "\n  leader %d, epoch %d; the high watermark %s, at %d", l.ID, l.Epoch, moves, l.HighWatermark)
 	}
-	if d.Verdict.Commits() && len(d.Brokers) == 0 {
+	if d.Verdict.Commits() && len(d.Brokers) == 0 && !d.simulated {
 		b.WriteString("\n  brokers not checked: no running KRaft broker was found")
-	} else if d.Verdict.Commits() {
+	} else if d.Verdict.Commits() && len(d.Brokers) > 0 {
 		fmt.Fprintf(&b, "\n  %d of %d running KRaft brokers follow the leader", len(d.Brokers)-len(quorum.Straying(d.Brokers)), len(d.Brokers))
 	}
 	b.WriteString("\n\n")

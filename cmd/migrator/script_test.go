@@ -33,6 +33,8 @@ func TestScripts(t *testing.T) {
 			"json":     oneDocument,
 			"freeport": freeport,
 			"await":    await,
+			"digest":   keepDigest,
+			"form":     postForm,
 		},
 	})
 }

@@ -17,6 +17,8 @@ func eachCommand(c *cobra.Command, do func(*cobra.Command)) {
 	}
 }
 
+func isHidden(c *cobra.Command) bool { return c.Hidden || c.HasParent() && isHidden(c.Parent()) }
+
 // commandPath is the command without the program's name before it.
 func commandPath(c *cobra.Command) string {
 	return strings.TrimPrefix(c.CommandPath(), c.Root().Name()+" ")
@@ -52,6 +54,9 @@ func maxEditDistance(word string) int { return min(2, len(word)/2) }
 func suggestCommands(below *cobra.Command, word string) []*cobra.Command {
 	var out []*cobra.Command
 	eachCommand(below, func(parent *cobra.Command) {
+		if parent != below && isHidden(parent) {
+			return
+		}
 		if parent.Name() == "completion" {
 			return // names of shells
 		}

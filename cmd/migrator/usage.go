@@ -69,6 +69,12 @@ func truncatedListFlag(cmd *cobra.Command) string {
 	return name
 }
 
+func requireFlags(cmd *cobra.Command, names ...string) {
+	for _, name := range names {
+		cmd.Flag(name).Annotations = map[string][]string{cobra.BashCompOneRequiredFlag: {"true"}}
+	}
+}
+
 // missingFlags says what cobra would say next, with what the flag is for.
 func missingFlags(cmd *cobra.Command) error {
 	var missing []string
@@ -132,7 +138,7 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 		typed = "-" + name
 	}
 	flags := cmd.Flags()
-	if words := flags.Args(); !cmd.HasParent() && len(words) > 0 { // `undo --to load`: the command is wrong, not its flag
+	if words := flags.Args(); cmd.HasSubCommands() && cmd.Use == cmd.Name() && len(words) > 0 { // `undo --to load`: the command is wrong, not its flag
 		return unknownCommand(cmd, words[0])
 	}
 	what := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
@@ -166,7 +172,7 @@ func suggestFlags(cmd *cobra.Command, name string) []string {
 func commandsWithFlag(root *cobra.Command, flag string) []string {
 	var out []string
 	eachCommand(root, func(c *cobra.Command) {
-		if !c.Hidden && c.LocalNonPersistentFlags().Lookup(flag) != nil {
+		if !isHidden(c) && c.LocalNonPersistentFlags().Lookup(flag) != nil {
 			out = append(out, "`"+c.CommandPath()+"`")
 		}
 	})

@@ -185,7 +185,7 @@ func (op *operator) look(into io.Writer) {
 		fmt.Fprintf(into, "$ %v exits %d\n%s%s\n", args, exit, out, errs)
 	}
 	const one = "/api/v1/migrations/payments"
-	for _, path := range []string{"/api/v1/migrations", one, one + "/journal", one + "/facts", one + "/evidence", "/metrics", "/", "/fragment"} {
+	for _, path := range []string{"/api/v1/migrations", one, one + "/journal", one + "/facts", one + "/evidence", "/metrics", "/", "/fragment", "/api/v1/fleet/plans", "/api/v1/fleet/readiness"} {
 		fmt.Fprintf(into, "GET %s\n%s\n", path, op.get(path))
 	}
 	for _, path := range []string{one + "/absent", "/api/v1/migrations/orders", "/api/v1/events"} {

@@ -364,12 +364,20 @@ suites:
       - TestNoneOfTwentySecretsIsEverShown
 
   - name: browser
-    covers: [web/..., internal/engine/status/..., internal/server/...]
+    covers: [web/..., internal/engine/status/..., internal/server/..., internal/rehearse/demo]
     package: test/browser
     tests:
       - TestAMigrationIsSteeredByThePageAlone
       - TestEveryPageIsAccessibleInLightAndDark
       - TestTenWindowsStayLive
+      - TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick
+      - TestDemo_EachSuggestionOfTheTourWorks
+
+  - name: fleet
+    covers: [internal/engine/orchestrate, internal/engine/status/..., internal/preflight, internal/preflight/readiness, internal/server/httpapi]
+    package: test/lab
+    tests:
+      - TestFleet_ReportsAStoppedBrokerOnceAndPausesARoll
 
   - name: install
     covers: [deploy/package, Makefile, internal/base/buildinfo]
