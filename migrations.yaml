@@ -150,7 +150,7 @@ migrations:                      # one entry per cluster
     #   after_node: [unsilence-alerts, "{host}"]
 
     # Notifications about outages, approvals, blocked plans and the end of the migration.
-    # Test them with `migrator notify test payments --config migrations.yaml`; see
+    # Test them with `migrator service notify test payments --config migrations.yaml`; see
     # docs/monitoring.md.
     # notify:
     #   page: https://migrator.example.org/

@@ -134,7 +134,7 @@ func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
 // There is nothing left to compare with, and an audit would fail.
 func TestAfterTheEndNobodyIsSentToCompare(t *testing.T) {
 	s := status.Status{Name: "payments", RunStatus: status.Finished}
-	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator compare") || !strings.Contains(page, "runs without ZooKeeper") {
+	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator migration compare") || !strings.Contains(page, "runs without ZooKeeper") {
 		t.Error(page)
 	}
 }

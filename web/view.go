@@ -207,10 +207,10 @@ func commandLines(s status.Status, c Commands) []status.Act {
 	add(c.CanResume, c.Resume)
 	add(c.CanRetry && s.Story.Problem == "", c.Retry)
 	add(c.CanAdvance && s.Story.Problem == "", "migrator advance "+s.Name)
-	add(c.CanWithdraw, "migrator withdraw "+s.Name)
-	add(s.Abandonable, "migrator abandon "+s.Name)
-	add(s.Skippable() != "", "migrator advance "+s.Name+" --skip "+s.Skippable())
-	add(s.Story.State == status.StoryDone, "migrator evidence "+s.Name)
+	add(c.CanWithdraw, "migrator migration withdraw "+s.Name)
+	add(s.Abandonable, "migrator migration abandon "+s.Name)
+	add(s.Skippable() != "", "migrator migration skip "+s.Name+" --plan "+s.Skippable())
+	add(s.Story.State == status.StoryDone, "migrator migration evidence "+s.Name)
 	return out
 }
 
@@ -224,7 +224,7 @@ func phaseOf(s status.Status) string {
 // commands: the one possible action, or why there is none.
 func commands(s status.Status) Commands {
 	c := Commands{Pause: "migrator pause " + s.Name, Resume: "migrator resume " + s.Name, Retry: "migrator retry " + s.Name,
-		Drill: "migrator drill " + s.Name + " --kind clean"}
+		Drill: "migrator migration drill " + s.Name + " --kind clean"}
 	switch s.RunStatus { // a plan that waits for a word needs no other hold
 	case status.Executing:
 		c.CanPause, c.PauseWhen = !s.Pausing, "Pause at the next safe point"
@@ -262,7 +262,7 @@ func gate(g status.Gate, name string, now time.Time) Gate {
 	if g.Pending {
 		out.Verdict, out.Icon, out.ToDo = "waiting", icon("running"), ""
 	} else if g.Kind == "availability" && g.Verdict == "fail" && len(g.Subjects) > 0 && !g.Accepted {
-		out.Accept = fmt.Sprintf("migrator advance %s --accept %s --reason TEXT", name, g.Name)
+		out.Accept = fmt.Sprintf("migrator gate override %s --gate %s --reason TEXT", name, g.Name)
 	}
 	return out
 }

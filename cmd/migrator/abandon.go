@@ -17,7 +17,7 @@ logger and runs the thaw hook. The remaining steps are then offered as a new pla
 
 A migration plan that has already changed a node cannot be abandoned: use retry or
 revert. abandon requires the approver role.`,
-		Example: "  migrator abandon payments --reason 'the hosts need Java 17 first'",
+		Example: "  migrator migration abandon payments --reason 'the hosts need Java 17 first'",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return give(cmd, args, (*client.Client).Abandon, order)

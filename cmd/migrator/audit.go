@@ -23,7 +23,7 @@ nothing.
 
 Exit codes: 0 they match; 3 they differ, one could not be read, or there is nothing to
 compare yet.`,
-		Example: "  migrator compare payments\n  migrator compare payments --json",
+		Example: "  migrator migration compare payments\n  migrator migration compare payments --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			done := startActivity(cmd.ErrOrStderr(), "Scanning ZooKeeper and the metadata log").stop

@@ -22,7 +22,7 @@ func newDeliverCommand() *cobra.Command {
 		Long: `deliver replaces the properties file of a stopped node and passes its configs on, as the
 node's deliver key or Kubernetes access specifies. It evaluates no gates. Use it only as a
 step of a runbook (migrator plan --runbook), while the service is down.`,
-		Example: "  migrator deliver payments --node 2 --cluster-id MkU3OEVBNTcwNTJENDM2Qk --file back/01-node-2.properties",
+		Example: "  migrator node deliver payments --node 2 --cluster-id MkU3OEVBNTcwNTJENDM2Qk --file back/01-node-2.properties",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := loadToRender(cmd, path, args)

@@ -12,7 +12,7 @@ func newDrillCommand() *cobra.Command {
 		Use:     "drill [NAME] [--kind clean|crash]",
 		Short:   "stop or kill the active controller now, and measure the failover",
 		Long:    "drill runs one controller failover while the cluster is idle in dual-write. The controller is always started again.",
-		Example: "  migrator drill payments\n  migrator drill payments --kind crash",
+		Example: "  migrator migration drill payments\n  migrator migration drill payments --kind crash",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if kind != "clean" && kind != "crash" {

@@ -17,7 +17,7 @@ func newEvidenceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "evidence [NAME] [--out DIR]",
 		Short:   "export the evidence: what was done, when, who approved it, and what was observed",
-		Example: "  migrator evidence payments\n  migrator evidence payments --out /srv/change-4711",
+		Example: "  migrator migration evidence payments\n  migrator migration evidence payments --out /srv/change-4711",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			dir := cmp.Or(dir, "evidence-"+name+"-"+time.Now().UTC().Format("20060102-150405"))

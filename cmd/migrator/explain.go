@@ -76,7 +76,7 @@ func remedy(r preflight.Registered) string {
 	case r.Severity == "warn":
 		text += indent + fmt.Sprintf("If this is intended, add to migrations.yaml: waivers: [{code: %s, reason: \"...\"}]", r.Code)
 	case r.Kind != nil && *r.Kind == "availability":
-		text += indent + fmt.Sprintf("To override it: migrator advance --accept %s --reason \"...\"", accept)
+		text += indent + fmt.Sprintf("To override it: migrator gate override --gate %s --reason \"...\"", accept)
 	}
 	return text
 }

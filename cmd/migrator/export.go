@@ -41,9 +41,9 @@ to them by name.
 
 With --chart, export also verifies the Helm values. It renders the chart with helm, applies
 the StatefulSet as a server-side dry run, and runs its entrypoint in trial pods.`,
-		Example: `  migrator export payments --format ansible --out host_vars
-  migrator export payments --phase hybrid --format json
-  migrator export payments --format helm --chart ./kafka-31.5.0.tgz > kraft-values.yaml`,
+		Example: `  migrator migration export payments --format ansible --out host_vars
+  migrator migration export payments --phase hybrid --format json
+  migrator migration export payments --format helm --chart ./kafka-31.5.0.tgz > kraft-values.yaml`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch {

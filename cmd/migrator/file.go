@@ -22,7 +22,7 @@ func newFileCommand() *cobra.Command {
 		Long: `file downloads the exact properties file that the current step plans for a node with
 manual access, or the planned file of any node on which it was overwritten. The file can
 contain secrets. It is written to standard output, or to a new file that only you can read.`,
-		Example: "  migrator file payments --node 2 --out server.properties\n  migrator file payments --node 2 | ssh b2 'cat > /etc/kafka/server.properties'",
+		Example: "  migrator node file payments --node 2 --out server.properties\n  migrator node file payments --node 2 | ssh b2 'cat > /etc/kafka/server.properties'",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			s, err := c.Status(cmd.Context(), name)

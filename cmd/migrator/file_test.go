@@ -60,7 +60,7 @@ func TestThePlannedFileOfANodeIsFetched(t *testing.T) {
 	if code, _ := run("file", "payments", "--node", "3"); code != exitRefused {
 		t.Errorf("for a node that is not to be written it exited %d, want %d", code, exitRefused)
 	}
-	if _, out := run("status", "payments"); !strings.Contains(out, "manual action (NOW): replace") || !strings.Contains(out, "migrator file payments --node 2") {
+	if _, out := run("status", "payments"); !strings.Contains(out, "manual action (NOW): replace") || !strings.Contains(out, "migrator node file payments --node 2") {
 		t.Errorf("status does not say what is to be done:\n%s", out)
 	}
 }

@@ -19,7 +19,7 @@ func newFindingsCommand() *cobra.Command {
 true when the gate passes; the title of a finding is true when it is reported.
 
 A safety check cannot be overridden. An availability check can be overridden with
-"migrator advance --accept". A warning can be waived in migrations.yaml, with a reason.`,
+"migrator gate override". A warning can be waived in migrations.yaml, with a reason.`,
 		Example: "  migrator findings MIG283\n  migrator findings\n  migrator findings --json",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {

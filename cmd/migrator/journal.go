@@ -26,7 +26,7 @@ func newJournalCommand() *cobra.Command {
 		Short: "print the approvals, steps and incidents of a migration, oldest first",
 		Long: `history prints one line for each event, as on the dashboard's History page.
 --raw, --after and the alias journal print one row for each journal entry instead.`,
-		Example: "  migrator history payments\n  migrator history payments --after 120 --json",
+		Example: "  migrator migration history payments\n  migrator migration history payments --after 120 --json",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			entries, err := c.Journal(cmd.Context(), name, after)

@@ -15,7 +15,7 @@ func newLogCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "logs [NAME] --node ID",
 		Short:   "show the last lines of a node's server logs",
-		Example: "  migrator logs payments --node 2\n  migrator logs payments --node 2 --lines 500",
+		Example: "  migrator node logs payments --node 2\n  migrator node logs payments --node 2 --lines 500",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			if !cmd.Flags().Changed("node") || most < 1 {

@@ -16,7 +16,7 @@ func newNotifyCommand() *cobra.Command {
 		Short: "test notifications",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return usagef("notify needs a subcommand, such as: migrator notify test NAME")
+			return usagef("notify needs a subcommand, such as: migrator service notify test NAME")
 		},
 	}
 	cmd.AddCommand(newNotifyTestCommand())
@@ -33,7 +33,7 @@ func newNotifyTestCommand() *cobra.Command {
 migrations.yaml, and prints each response. Test alerts are resolved immediately, but
 PagerDuty may page the on-call engineer before that. The service does not need to be
 running. Exits 1 if a notification was not delivered.`,
-		Example: "  migrator notify test payments --config migrations.yaml",
+		Example: "  migrator service notify test payments --config migrations.yaml",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			m, err := loadMigration(cmd, path, args)

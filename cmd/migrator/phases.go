@@ -41,7 +41,7 @@ func newPhasesCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "phases",
 		Short:   "print the phases with their steps, gates and revert paths",
-		Example: "  migrator phases\n  migrator phases --json",
+		Example: "  migrator migration phases\n  migrator migration phases --json",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			rows := phaseRows()

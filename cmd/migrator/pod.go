@@ -34,7 +34,7 @@ node-release first runs the chart's entrypoint in a trial pod. Add --skip-entryp
 after it if the entrypoint needs the network, which a trial pod does not have.
 
 Any other command runs in the pod, even while it is stopped, and pod exits with its code.`,
-		Example: "  migrator pod --namespace kafka --container kafka --properties /etc/kafka/kafka.properties kafka-0 -- node-release",
+		Example: "  migrator node pod --namespace kafka --container kafka --properties /etc/kafka/kafka.properties kafka-0 -- node-release",
 		Args:    cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if p.Name = args[0]; !config.ValidPodName(p.Name) {

@@ -40,7 +40,7 @@ migrations, or with all migrations if you name none.
 A pack is rejected (exit 3) if it was altered, shows a failed rehearsal, is too old, or does
 not match the migration. It matches if the Kafka version, the batch type, the mode changes
 and the property keys are the same. IDs, hosts, node counts and values may differ.`,
-		Example: "  migrator rehearsal add rehearsal/evidence payments",
+		Example: "  migrator migration rehearsal add rehearsal/evidence payments",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			pack, err := firstPath(cmd, args)
@@ -97,7 +97,7 @@ func newRehearsalListCommand() *cobra.Command {
 	cmd := withServer(&cobra.Command{
 		Use:     "list [NAME]",
 		Short:   "list the registered rehearsals; the gate `rehearsed` decides whether one is valid",
-		Example: "  migrator rehearsal list payments",
+		Example: "  migrator migration rehearsal list payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := newClient(cmd)

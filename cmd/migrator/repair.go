@@ -19,7 +19,7 @@ a plan is running.
 
 At a terminal, the command prints its plan and prompts for confirmation. In a script without
 --digest, it prints the plan and exits 4.`,
-		Example: "  migrator repair payments",
+		Example: "  migrator migration repair payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return onMigration(cmd, args, func(c *client.Client, name string) error {

@@ -15,7 +15,7 @@ func newSnapshotCommand() *cobra.Command {
 to snapshot.tar.gz in its data directory, and prints that path. It replaces the previous
 snapshot. The archive contains secrets, so it is not available over the API: copy it from
 the service's host. To restore it, extract it into an empty directory.`,
-		Example: "  cp \"$(migrator snapshot)\" /backup/migrator.tar.gz",
+		Example: "  cp \"$(migrator service snapshot)\" /backup/migrator.tar.gz",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := newClient(cmd)

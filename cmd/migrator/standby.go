@@ -64,7 +64,7 @@ itself, such as after ZooKeeper was retired.
 Make sure first that the previous service cannot come back. take-over watches the mirror for
 10 seconds, and exits 3 if that service still writes to it, or if ZooKeeper shows a lock holder
 for a cluster of migrations.yaml. An existing journal in the data directory is renamed, not deleted.`,
-		Example: "  migrator take-over --data /var/lib/migrator --mirror /mnt/shared/migrator",
+		Example: "  migrator service take-over --data /var/lib/migrator --mirror /mnt/shared/migrator",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			p, err := process(cmd)

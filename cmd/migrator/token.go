@@ -21,7 +21,7 @@ reads that file at startup.
 
 A viewer has read-only access. An operator can do everything except approve finalize or a
 revert. An approver can do everything.`,
-		Example: `  migrator token ann --role approver >> /etc/migrator/users.yaml`,
+		Example: `  migrator service token ann --role approver >> /etc/migrator/users.yaml`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := config.NormalizeUser(args[0])

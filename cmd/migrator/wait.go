@@ -30,7 +30,7 @@ stopped and done.
 
 It exits 3 as soon as the severity is critical, whatever it was waiting for, and 1 when
 the timeout expires.`,
-		Example: "  migrator wait payments\n  migrator wait payments --for finished --timeout 2h",
+		Example: "  migrator migration wait payments\n  migrator migration wait payments --for finished --timeout 2h",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			for _, s := range states {

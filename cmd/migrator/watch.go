@@ -18,7 +18,7 @@ func newWatchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "watch [NAME]",
 		Short:   "follow a migration until it is finished, printing one line per change",
-		Example: "  migrator watch payments",
+		Example: "  migrator migration watch payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: forMigration(func(cmd *cobra.Command, c *client.Client, name string) error {
 			if _, err := c.Status(cmd.Context(), name); err != nil {

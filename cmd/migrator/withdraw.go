@@ -14,7 +14,7 @@ func newWithdrawCommand() *cobra.Command {
 
 With approvals: 2, it cancels the first approval of a revert or of an irreversible plan,
 which requires the approver role. A migration that a pending revert was holding then continues.`,
-		Example: "  migrator withdraw payments",
+		Example: "  migrator migration withdraw payments",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return give(cmd, args, (*client.Client).Withdraw, client.Command{})

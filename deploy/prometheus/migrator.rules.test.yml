@@ -118,7 +118,7 @@ tests:
           - exp_labels: {severity: warning, migration: payments, receiver: pager}
             exp_annotations:
               summary: 'Notifications for payments do not reach receiver pager.'
-              description: 'Run `migrator notify test payments --config migrations.yaml` to see the response of the receiver.'
+              description: 'Run `migrator service notify test payments --config migrations.yaml` to see the response of the receiver.'
       - {eval_time: 24m, alertname: MigratorGone}
       - eval_time: 35m
         alertname: MigratorGone

@@ -117,7 +117,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Notifications for {{ $labels.migration }} do not reach receiver {{ $labels.receiver }}.'
-          description: 'Run `migrator notify test {{ $labels.migration }} --config migrations.yaml` to see the response of the receiver.'
+          description: 'Run `migrator service notify test {{ $labels.migration }} --config migrations.yaml` to see the response of the receiver.'
 
       - alert: MigratorQuorumStandsStill
         expr: migrator_quorum_commits == 0

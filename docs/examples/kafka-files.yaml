@@ -1,4 +1,4 @@
-# Writes the properties files from the host_vars of `migrator export --format ansible`.
+# Writes the properties files from the host_vars of `migrator migration export --format ansible`.
 - hosts: all
   gather_facts: false
   tasks:

@@ -202,7 +202,7 @@ func KeySections() []KeySection {
 			{"require_rehearsal", "keys", "", "Blocks the plan `hybrid` until a successful rehearsal on a staging cluster is registered.", ""},
 			{"require_rehearsal.within", "time", needed, "The maximum age of that rehearsal.", "720h"},
 		}},
-		{"`notify`: notifications", "Test the receivers with `migrator notify test NAME --config migrations.yaml`.", []Key{
+		{"`notify`: notifications", "Test the receivers with `migrator service notify test NAME --config migrations.yaml`.", []Key{
 			{"notify", "keys", "", "Notifications about outages, approvals, blocked plans and the end of the migration.", ""},
 			{"notify.page", "address", "the value of service.url", "Base URL of the dashboard. Each notification links to the page of its cluster.", "https://migrator.example.com/"},
 			{"notify.receivers", "list", "", "The destinations of notifications.", ""},
@@ -258,7 +258,7 @@ func KeySections() []KeySection {
 			{"digest.user", "text", needed, "The user name.", "super"},
 			{"digest.password", "secret", needed, "The password.", "{file: /run/secrets/zookeeper}"},
 		}},
-		{usersFile, "The file in `service.users` is a list with one entry for each user. `migrator token NAME --role ROLE` prints an entry.", []Key{
+		{usersFile, "The file in `service.users` is a list with one entry for each user. `migrator service token NAME --role ROLE` prints an entry.", []Key{
 			{"[].name", "text", needed, "The user's name in the journal.", "ann"},
 			{"[].role", "`viewer`, `operator`, `approver`", needed, "`viewer` has read-only access. `operator` can run every command except approving `finalize` or a revert. `approver` can run every command.", "approver"},
 			{"[].hash", "bcrypt", needed, "The hash of the user's token.", "$2a$10$..."},

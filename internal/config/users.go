@@ -114,7 +114,7 @@ func LoadUsers(path string) ([]User, error) {
 		return nil, err
 	}
 	var raw []rawUser
-	c := decode(data, &raw, "the file is empty: it needs a list of {name, role, hash}; `migrator token NAME --role ROLE` generates an entry")
+	c := decode(data, &raw, "the file is empty: it needs a list of {name, role, hash}; `migrator service token NAME --role ROLE` generates an entry")
 	if c.doc == nil {
 		return nil, c.verdict(path)
 	}
@@ -133,9 +133,9 @@ func LoadUsers(path string) ([]User, error) {
 		if _, ok := c.required(at+".role", r.Role, "viewer, operator or approver"); ok {
 			u.Role = c.role(at+".role", r.Role)
 		}
-		u.Hash, _ = c.required(at+".hash", r.Hash, "the hash of the user's token, from `migrator token`")
+		u.Hash, _ = c.required(at+".hash", r.Hash, "the hash of the user's token, from `migrator service token`")
 		if u.Hash != "" && !hashPattern.MatchString(u.Hash) {
-			c.add(at+".hash", "not a bcrypt hash: `migrator token` generates one")
+			c.add(at+".hash", "not a bcrypt hash: `migrator service token` generates one")
 		}
 		out = append(out, u)
 	}

@@ -33,7 +33,7 @@ func TestTheUsersFileIsAListOfPeople(t *testing.T) {
 func TestAFaultyUsersFileIsRefusedWithItsPlaces(t *testing.T) {
 	const rest = `, hash: "` + aHash + `"}` + "\n"
 	for name, row := range map[string]struct{ text, want string }{
-		"nobody":                     {"# nobody yet\n", "migrator token"},
+		"nobody":                     {"# nobody yet\n", "migrator service token"},
 		"a role that does not exist": {"- {name: ann, role: admin" + rest, `1:21: [0].role: "admin" is not valid`},
 		"no role":                    {"- {name: ann" + rest, "[0].role: missing"},
 		"a token in place of a hash": {"- {name: ann, role: viewer, hash: ann.hunter2}", "[0].hash: not a bcrypt hash"},

@@ -25,7 +25,7 @@ func WhyNotSuspend(s record.State, id int32, busy bool) string {
 	case !ManagesMembers(s):
 		return "this is needed only in the phases load, hybrid and dual-write: change the broker as in any Kafka cluster, update migrations.yaml, and reload the service"
 	case s.Scheduled != nil || s.Agreed != nil:
-		return "an approval is waiting: run `migrator withdraw` first"
+		return "an approval is waiting: run `migrator migration withdraw` first"
 	case s.Run == nil:
 		return ""
 	case s.Run.Plan.Revert || s.Run.Plan.AdHoc || s.Run.Plan.Phase == cluster.Finalize:

@@ -15,7 +15,7 @@ func Codes() string {
 	p := begin("Codes", "This page lists every code of `migrator preflight` and `migrator status`, as `migrator findings` prints them. The output of those commands adds the location and a specific remedy.\n\n"+
 		"| | |\n|---|---|\n"+
 		"| block, safety | The condition would lose data or stall the migration. It cannot be overridden. |\n"+
-		"| block, availability | The condition would affect clients. An operator can override it: `migrator advance NAME --accept preflight-availability --reason TEXT`. |\n"+
+		"| block, availability | The condition would affect clients. An operator can override it: `migrator gate override NAME --gate preflight-availability --reason TEXT`. |\n"+
 		"| warn | You can waive it in `migrations.yaml`: `waivers: [{code: MIG283, reason: scratch topics}]`. The waiver is recorded in the evidence. |\n\n"+
 		"A check that cannot be evaluated is reported as unknown, never as passed. If the check is a blocking one, an unknown result blocks too.")
 	var found, judged [][]string
@@ -42,7 +42,7 @@ func Codes() string {
 func Gates() string {
 	p := begin("Gates", "A gate is a condition that must be true before a migration continues. Its result is `pass`, `fail` or `unknown`, and `unknown` blocks like a failure. "+
 		"`migrator status NAME --all` shows each gate with its evidence and a remedy for your cluster.\n\n"+
-		"A **safety** gate cannot be overridden. An operator can override an **availability** gate for exactly the items that it reports at that moment: `migrator advance NAME --accept GATE --reason TEXT`.")
+		"A **safety** gate cannot be overridden. An operator can override an **availability** gate for exactly the items that it reports at that moment: `migrator gate override NAME --gate GATE --reason TEXT`.")
 	for _, g := range gates.All() {
 		p.heading(g.Name)
 		p.paragraph(g.Title + " (" + g.Code + ", " + string(g.Kind) + ")")

@@ -5,7 +5,7 @@ import "migrator/internal/remote/noderead"
 // LogLines is the page for who comes with a line from a log.
 func LogLines() string {
 	p := begin("Log lines", "These are the lines that Kafka logs when a migration goes wrong, in the order in which you are likely to meet them. Search for a part without names or numbers. "+
-		"`migrator logs NAME --node ID` shows a node's latest lines, and `migrator status` quotes the relevant one.")
+		"`migrator node logs NAME --node ID` shows a node's latest lines, and `migrator status` quotes the relevant one.")
 	rows := make([][]string, 0, len(noderead.Lines()))
 	for _, l := range noderead.Lines() {
 		rows = append(rows, []string{code(l.Text), l.Means, l.Do})

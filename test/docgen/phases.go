@@ -9,7 +9,7 @@ import (
 
 // Phases is the page about where a cluster can be, and the plans that lead on and back.
 func Phases() string {
-	p := begin("Phases and plans", "A phase is a state of the cluster, and a plan is the sequence of steps that leads to it. `migrator phases` prints the same information.")
+	p := begin("Phases and plans", "A phase is a state of the cluster, and a plan is the sequence of steps that leads to it. `migrator migration phases` prints the same information.")
 	for _, at := range catalog.Phases() {
 		to, _ := catalog.To(at.Phase)
 		approval := "if listed in `approve` in `migrations.yaml`"
@@ -27,7 +27,7 @@ func Phases() string {
 	var rows [][]string
 	for _, one := range catalog.All() {
 		if one.OnDemand {
-			command := "`migrator drill NAME`"
+			command := "`migrator migration drill NAME`"
 			if one.Reverts() {
 				command = "`migrator revert NAME --to " + string(one.To) + "`"
 			}
@@ -54,7 +54,7 @@ func journeyPlans(p *page) {
 			back = code(one.Back)
 		}
 		if one.Optional {
-			back += "; `migrator advance --skip " + one.Name + "` skips it"
+			back += "; `migrator migration skip --plan " + one.Name + "` skips it"
 		}
 		rows = append(rows, []string{code(one.Name), one.Work, linked(one.Enter), back})
 	}

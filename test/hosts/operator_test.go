@@ -128,7 +128,7 @@ func (m *machines) driveWith(limit time.Duration, done func(status.Status) bool,
 		switch {
 		case done(s):
 			return true
-		case strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout): // a race in Kafka can cause this in any revert
+		case strings.Contains(s.Story.ToDo, "--gate "+gates.ISRWithout): // a race in Kafka can cause this in any revert
 			m.t.Log(m.tryMigrator("advance", "payments", "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs"))
 		case m.restartsFrozenLeader(s):
 		case s.RunStatus == status.Blocked:

@@ -121,14 +121,14 @@ func (op *operator) logged(id int32, text string) int {
 // two brokers in any revert. With fewer, the revert must need no operator.
 func (op *operator) overrideFrozenISRs(s status.Status) {
 	op.t.Helper()
-	if !strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout) {
+	if !strings.Contains(s.Story.ToDo, "--gate "+gates.ISRWithout) {
 		return
 	}
 	if frozen := op.frozenBrokers(); len(frozen) < 2 {
 		op.t.Fatalf("the status asks for an override, but only brokers %v cannot change an ISR: %+v", frozen, s.Story)
 	}
 	_, shown, _ := op.run("status", op.name)
-	exit, out, errs := op.run("advance", op.name, "--accept", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs")
+	exit, out, errs := op.run("gate", "override", op.name, "--gate", gates.ISRWithout, "--reason", "two leaders cannot change their ISRs")
 	op.t.Logf("%s\nthe override exited %d: %s%s", shown, exit, out, errs)
 	if exit == 0 {
 		op.overrides++

@@ -39,7 +39,7 @@ func TestForwardAndBackWithABrokerLostForGood(t *testing.T) {
 	}
 	op.showsGate(gates.NoOtherDown, "fail", brokerName(dead))
 	op.until("it is accepted as lost", time.Minute, func() bool {
-		exit, _, _ := op.run("advance", op.name, "--accept", name, "--reason", "its machine burnt down")
+		exit, _, _ := op.run("node", "declare-lost", op.name, "--node", fmt.Sprint(dead), "--reason", "its machine burnt down")
 		return exit == 0
 	})
 	if exit, out, errs := op.run("resume", op.name); exit != 0 {

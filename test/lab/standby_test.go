@@ -124,7 +124,7 @@ func (op *operator) standbyRefuses(mirror string) {
 	}
 	defer func() { cancel(); _ = serve.Wait() }() // it says "signal: killed"
 	for lines := bufio.NewScanner(log); lines.Scan(); {
-		if op.t.Log(lines.Text()); mentionsAll(lines.Text(), marker.Owner, "migrator take-over") {
+		if op.t.Log(lines.Text()); mentionsAll(lines.Text(), marker.Owner, "migrator service take-over") {
 			return
 		}
 	}

@@ -39,9 +39,9 @@ func TestOfferedCommandsRunAsPrinted(t *testing.T) {
 	}
 
 	run("migrator pause payments", "")
-	pasted := []string{paste(run("migrator wait payments --for paused", ""))}
+	pasted := []string{paste(run("migrator migration wait payments --for paused", ""))}
 	for range 6 {
-		pasted = append(pasted, paste(run("migrator wait payments --for needs-approval,finished", "")))
+		pasted = append(pasted, paste(run("migrator migration wait payments --for needs-approval,finished", "")))
 	}
 	if got, want := strings.Join(pasted, " "), "resume advance advance advance advance advance evidence"; got != want {
 		t.Errorf("status offered %q, want %q", got, want)

@@ -24,7 +24,7 @@ func (e *Executor) dryRun(ctx context.Context, t Task) (Result, error) {
 		err = checkDryRun(res, managedFiles(e.m))
 	}
 	if err != nil {
-		return Result{}, fmt.Errorf("the dry run (%s): %w. Run it yourself to see its output, and make the templates match `migrator export %s`", t.Action.Argv[0], err, e.m.Name)
+		return Result{}, fmt.Errorf("the dry run (%s): %w. Run it yourself to see its output, and make the templates match `migrator migration export %s`", t.Action.Argv[0], err, e.m.Name)
 	}
 	return Result{Detail: "it would not change any properties file"}, nil
 }

@@ -254,7 +254,7 @@ func (c *commander) startDrill(r request) error {
 
 func (c *commander) howToResume() string {
 	if s := c.rec.state.Scheduled; s != nil {
-		return fmt.Sprintf("`migrator resume %s` also lets the scheduled plan %s start; to prevent that, run `migrator withdraw %[1]s` first", c.cfg.Name, s.Plan)
+		return fmt.Sprintf("`migrator resume %s` also lets the scheduled plan %s start; to prevent that, run `migrator migration withdraw %[1]s` first", c.cfg.Name, s.Plan)
 	}
 	return fmt.Sprintf("run `migrator resume %s` first", c.cfg.Name)
 }

@@ -34,7 +34,7 @@ func (c *commander) startRevert(r request) (err error, again bool) {
 	case c.rec.state.Section() == plan.HandoverSection && c.rec.state.Blocked == nil:
 		return refuse("in-the-middle", 3, "the running revert is returning the controller role to a broker (%s): repeat the command after its step follow", c.run.decision.Why), false
 	case c.rec.state.Removing():
-		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after `migrator abandon`", c.rec.state.Member().Node), false
+		return refuse("in-the-middle", 3, "broker %d is being removed: repeat the command when that plan has ended, or after `migrator migration abandon`", c.rec.state.Member().Node), false
 	case err != nil:
 		return refuse("no-way-back", 3, "rejected: %v", err), choice.Unknown
 	default:

@@ -51,7 +51,7 @@ func overridesInRevert(t *testing.T, brokers int, frozen []int32, delay time.Dur
 	if err := turnBack(t.Context(), r.m, r.m.Status().Name, cluster.Initial); err != nil {
 		t.Fatal(err)
 	}
-	asks := func(s status.Status) bool { return strings.Contains(s.Story.ToDo, "--accept "+gates.ISRWithout) }
+	asks := func(s status.Status) bool { return strings.Contains(s.Story.ToDo, "--gate "+gates.ISRWithout) }
 	for overrides := 0; ; overrides++ {
 		ok, s := r.attend(30*time.Minute, func(s status.Status) bool { return asks(s) || awaitsApprovalIn(s, cluster.Initial) }, func(status.Status) deed { return nil })
 		if !ok {

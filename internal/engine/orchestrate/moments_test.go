@@ -122,7 +122,7 @@ func TestBanner_KeepsTheDiagnosis(t *testing.T) {
 		{"finalize offered", "writes lost", 90 * time.Second, `Do not revert or finalize.*revert: unsafe`},
 		{"finalize offered", "leaders fail", 8 * time.Second, `has no leader.*revert: on-hold`},
 		{"revert roll", "leaders fail", 90 * time.Second, `failing repeatedly.*restarts no further node`},
-		{"load roll", "writes lost", 90 * time.Second, `Do not revert or finalize.*migrator compare simulated.*revert: unsafe`},
+		{"load roll", "writes lost", 90 * time.Second, `Do not revert or finalize.*migrator migration compare simulated.*revert: unsafe`},
 		{"finished", "no quorum facts", 8 * time.Second, `first signs of a controller quorum outage`},
 		{"revert roll", "writes lost", 90 * time.Second, `Nothing is lost meanwhile`},
 		{"load roll", "quorum lost", 30 * time.Second, `brokers do not use the quorum yet`},
@@ -227,7 +227,7 @@ func (r *run) reach(t *testing.T, at stage) status.Status {
 
 func TestBanner_OffersTheLogOfTheNodeThatFailed(t *testing.T) {
 	strike(t, stageNamed("initial provision"), "controller crashes", []time.Duration{90 * time.Second}, func(s status.Status) {
-		if got := s.Commands()[0].CLI; got != "migrator logs simulated --node 3003" {
+		if got := s.Commands()[0].CLI; got != "migrator node logs simulated --node 3003" {
 			t.Errorf("%s is offered for %s", got, banner(s))
 		}
 	})

@@ -110,7 +110,7 @@ func (r *run) obey(t *testing.T, s status.Status) bool {
 		}
 		return true
 	case "accept":
-		command.Verb, command.Accept, command.Reason = orchestrate.Advance, argv[slices.Index(argv, "--accept")+1], "as advised"
+		command.Verb, command.Accept, command.Reason = orchestrate.Advance, argv[slices.Index(argv, "--gate")+1], "as advised"
 	default:
 		return false
 	}

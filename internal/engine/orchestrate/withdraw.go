@@ -8,7 +8,7 @@ func (c *commander) refuseForward(r request) error {
 	if !forward || !c.rec.state.HeldForRevert() {
 		return nil
 	}
-	return refuse("revert-pending", 3, "%s requested a revert that needs a second approval; approve it with `migrator revert %s --to %s`, or cancel it with `migrator withdraw %[2]s`",
+	return refuse("revert-pending", 3, "%s requested a revert that needs a second approval; approve it with `migrator revert %s --to %s`, or cancel it with `migrator migration withdraw %[2]s`",
 		c.rec.state.Agreed.By, c.cfg.Name, c.rec.state.Agreed.Target())
 }
 

@@ -110,7 +110,7 @@ func (s *Status) describeApprovals(in Input) {
 			t.State = StoryYourTurn
 		}
 		t.Problem, t.Headline, t.Why = "", "The revert to "+plan.Goal(a.Plan, a.Phase)+" needs a second approval.", why
-		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
+		t.ToDo, t.Act = "Review the revert, then approve it, or cancel it with `migrator migration withdraw "+s.Name+"`.", act("revert", "Review the revert", command)
 	case t.Problem != "" && !t.DiscouragesApproval():
 	case t.Problem == "" && a.Pending() && s.RunStatus == NeedsApproval && t.State == StoryYourTurn:
 		t.Headline, t.Why = "The plan "+a.Plan+" needs a second approval. It cannot be reverted.", a.Text()

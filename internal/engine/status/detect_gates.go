@@ -191,7 +191,7 @@ func (p Problem) aboutEdits(in *Input) Problem {
 	if in.State.Finished {
 		action = "Check that the change is intended before the node restarts. %s prints the recorded content."
 	}
-	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator file %s --node %d", in.Name, ids[0])))
+	return p.running(action, act("file", "Download the recorded file", fmt.Sprintf("migrator node file %s --node %d", in.Name, ids[0])))
 }
 
 const findFault = "Find the exception behind these faults with %s, and fix its cause."

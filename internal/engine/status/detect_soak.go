@@ -77,7 +77,7 @@ func soakCause(in *Input, reason gates.Reason) Problem {
 			running(findFault, logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
 		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + faults, Transient: true,
-			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator history "+in.Name)}
+			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator migration history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:

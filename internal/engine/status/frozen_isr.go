@@ -38,5 +38,5 @@ func restartFrozenLeader(id int32) string {
 }
 
 func overrideAct(migration, gate string) *Act {
-	return act("accept", "Override", "migrator advance "+migration+" --accept "+gate+" --reason REASON")
+	return act("accept", "Override", "migrator gate override "+migration+" --gate "+gate+" --reason REASON")
 }

@@ -82,7 +82,7 @@ func detect(in *Input) []Problem {
 	return found
 }
 
-var unnamedCommand = regexp.MustCompile("(`migrator (?:retry|revert|advance|compare|drill|resume|pause|abandon|withdraw|status|file|preflight|quorum status|node add|node replace))(`| --)")
+var unnamedCommand = regexp.MustCompile("(`migrator (?:migration |node |gate )?(?:override|skip|declare-lost|retry|revert|advance|compare|drill|resume|pause|abandon|withdraw|status|file|preflight|quorum status|add|replace))(`| --)")
 
 // withName completes the commands in advice from a gate or the journal, which do not know
 // the migration's name. A service with several migrations rejects a command without it.
@@ -223,14 +223,14 @@ func (p Problem) running(action string, command *Act) Problem {
 }
 
 func logsAct(in *Input, id int32) *Act {
-	return act("log", "Log", fmt.Sprintf("migrator logs %s --node %d", in.Name, id))
+	return act("log", "Log", fmt.Sprintf("migrator node logs %s --node %d", in.Name, id))
 }
 
 func quorumAct(in *Input) *Act {
 	return act("quorum", "Check the quorum", "migrator quorum status "+in.Name)
 }
 
-func compareAct(in *Input) *Act { return act("compare", "Compare", "migrator compare "+in.Name) }
+func compareAct(in *Input) *Act { return act("compare", "Compare", "migrator migration compare "+in.Name) }
 
 func gatesAct(in *Input) *Act {
 	return act("gates", "Show the gates", "migrator status "+in.Name+" --all")

@@ -226,12 +226,12 @@ func activity(in Input, s Status) Story {
 }
 
 func atTheLast(in Input) Story {
-	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", "migrator evidence "+in.Name)}
+	out := Story{State: StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper when no other system uses it, and keep the evidence report.", Act: act("evidence", "Report", "migrator migration evidence "+in.Name)}
 	if retired(in) {
 		out.Headline, out.Why, out.ToDo = "The cluster runs on KRaft, and ZooKeeper is stopped.", "`migrator plan "+in.Name+" --journey` lists the changes that remain outside Kafka", "Keep the evidence report."
 	}
 	if len(in.Config.Pods()) > 0 {
-		out.ToDo += " Before the next helm upgrade, apply the values from `migrator export " + in.Name + " --format helm`."
+		out.ToDo += " Before the next helm upgrade, apply the values from `migrator migration export " + in.Name + " --format helm`."
 	}
 	return out
 }

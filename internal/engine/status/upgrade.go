@@ -108,7 +108,7 @@ func upgradeOffer(in Input, row catalog.Plan, cost string, out Story) Story {
 		out.Act = act("advance", catalog.Summary(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
 	}
 	if row.Optional {
-		out.Skip = act("skip", "Skip this plan", "migrator advance "+in.Name+" --skip "+row.Name)
+		out.Skip = act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+row.Name)
 	}
 	return out
 }
@@ -168,7 +168,7 @@ func abandonAct(in Input) *Act {
 		return nil
 	}
 	if row, _ := catalog.Named(in.State.Run.Plan.Called()); row.Optional && !in.State.Run.Plan.CleansUp() {
-		return act("skip", "Skip this plan", "migrator advance "+in.Name+" --skip "+row.Name)
+		return act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+row.Name)
 	}
-	return act("abandon", "Abandon this plan", "migrator abandon "+in.Name)
+	return act("abandon", "Abandon this plan", "migrator migration abandon "+in.Name)
 }

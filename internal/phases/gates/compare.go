@@ -16,7 +16,7 @@ var parityToDo = advice{"While ZooKeeper and the KRaft metadata log differ, a re
 	"Compare the named entities on both sides. " +
 		"The metadata log is authoritative: manual changes in ZooKeeper are lost, so make changes with Kafka's tools. " +
 		"If dual write is working, restart the active controller: its successor compares everything (KAFKA-15010) and writes the missing changes to ZooKeeper. " +
-		"To tolerate a difference in a config, credential or ACL, override the gate: `migrator advance --accept parity --reason TEXT`."}
+		"To tolerate a difference in a config, credential or ACL, override the gate: `migrator gate override --gate parity --reason TEXT`."}
 
 // Comparison is what both stores say about everything that the copy carries
 // and dual write keeps.

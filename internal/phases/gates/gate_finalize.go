@@ -37,7 +37,7 @@ var drillPassedGate = safety(DrillPassed, "MIG172", "Every configured drill has 
 
 func judgeDrillPassed(l *look) {
 	l.todo = advice{"A controller failover must succeed before the migration becomes irreversible.",
-		"Wait for the planned drill, or start one with `migrator drill`."}
+		"Wait for the planned drill, or start one with `migrator migration drill`."}
 	wanted := l.v.DrillsWanted
 	if len(wanted) == 0 {
 		l.unsure("the configured drills; at least one is required")

@@ -81,7 +81,7 @@ var brokerGoneGate = safety(BrokerGone, "MIG108", "The broker to change is stopp
 	"The broker to change is still live.", judgeBrokerGone)
 
 func judgeBrokerGone(l *look) {
-	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it, or run `migrator abandon` and repeat the command."}
+	l.todo = advice{"This step is safe only for a stopped broker.", "Wait for its session to expire. If a supervisor has started it again, stop it, or run `migrator migration abandon` and repeat the command."}
 	id, named := l.member()
 	_, okZK := l.registered()
 	_, okLog := use(l, "metadata log", l.v.Snapshot.Log)
@@ -101,7 +101,7 @@ var unregisteredGate = safety(Unregistered, "MIG109", "The removed broker is not
 	"The removed broker is still registered.", judgeUnregistered)
 
 func judgeUnregistered(l *look) {
-	l.todo = advice{"Kafka can assign replicas to a registered broker.", "Stop and disable the broker. Then run `migrator abandon`, and remove it again."}
+	l.todo = advice{"Kafka can assign replicas to a registered broker.", "Stop and disable the broker. Then run `migrator migration abandon`, and remove it again."}
 	id, named := l.member()
 	if log, ok := use(l, "metadata log", l.v.Snapshot.Log); named && ok {
 		if _, registered := log.Image.Brokers[id]; registered {

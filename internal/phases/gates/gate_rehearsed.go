@@ -38,7 +38,7 @@ var rehearsedGate = served(safety(Rehearsed, "MIG178", "The migration was rehear
 // judgeRehearsed asks for a rehearsal of what this plan is going to do. Once
 // brokers are in KRaft mode nothing is held: hybrid is no place to wait.
 func judgeRehearsed(l *look) {
-	l.todo = advice{action: "Rehearse on a staging cluster (`migrator rehearse --config FILE --name STAGING`), then register the evidence with `migrator rehearsal add PACK NAME`. Alternatively, remove require_rehearsal from migrations.yaml and restart the service."}
+	l.todo = advice{action: "Rehearse on a staging cluster (`migrator rehearse --config FILE --name STAGING`), then register the evidence with `migrator migration rehearsal add PACK NAME`. Alternatively, remove require_rehearsal from migrations.yaml and restart the service."}
 	within := l.v.Settings.RehearsedWithin
 	switch {
 	case l.v.Settings.NoRehearsal:

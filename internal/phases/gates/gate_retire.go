@@ -52,7 +52,7 @@ var zooKeeperUnusedGate = served(availability(ZooKeeperUnused, "MIG138", "ZooKee
 	"ZooKeeper may still have clients.", judgeZooKeeperUnused))
 
 func judgeZooKeeperUnused(l *look) {
-	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator advance --skip retire`."}
+	l.todo = advice{action: "Move the clients at the named addresses off ZooKeeper, or override the gate for them. `migrator plan` and `migrator preflight` also count as clients. If other systems share the ensemble, leave it running: `migrator migration skip --plan retire`."}
 	if l.zooKeeperEnded() {
 		l.provenOff()
 		return

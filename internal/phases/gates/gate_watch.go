@@ -170,7 +170,7 @@ var filesOursGate = safety(FilesOurs, "MIG104", "Every node's properties file ha
 
 func judgeFilesOurs(l *look) {
 	l.todo = advice{"Another tool, such as configuration management, changed the file, so the node could restart in the wrong mode.",
-		"Disable that tool and restore the content (`migrator file --node ID` prints it). Alternatively, accept the change by planning again; `migrator revert` shows which parts of it a revert would undo."}
+		"Disable that tool and restore the content (`migrator node file --node ID` prints it). Alternatively, accept the change by planning again; `migrator revert` shows which parts of it a revert would undo."}
 	count := 0
 	for _, n := range l.v.Settings.Inventory.Nodes() {
 		want, ok := l.v.Expected[n.ID]

@@ -23,7 +23,7 @@ func TestWhetherItWasRehearsed(t *testing.T) {
 	}
 	run(t, []row{
 		{name: "none is asked for", from: loaded, gate: Rehearsed, want: Pass, says: "does not require a rehearsal", edit: func(*View) {}},
-		{name: "none is registered", from: loaded, gate: Rehearsed, want: Fail, says: "from the last 720h", doing: "migrator rehearsal add", edit: asked()},
+		{name: "none is registered", from: loaded, gate: Rehearsed, want: Fail, says: "from the last 720h", doing: "migrator migration rehearsal add", edit: asked()},
 		{name: "one of the same shape", from: loaded, gate: Rehearsed, want: Pass, says: "rehearsed on staging", edit: asked(rehearsed(time.Hour, "set a"))},
 		{name: "one that is too old", from: loaded, gate: Rehearsed, want: Fail, says: "migrations.yaml allows", edit: asked(rehearsed(721*time.Hour, "set a"))},
 		{name: "one of other keys", from: loaded, gate: Rehearsed, want: Fail, says: "only in the rehearsal: set b", edit: asked(rehearsed(time.Hour, "set a", "set b"))},

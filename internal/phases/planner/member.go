@@ -108,7 +108,7 @@ func (b *memberBuilder) leave() error {
 	if !b.state.Lost[n.ID] {
 		file, read := b.In.Snapshot.Files[n.ID].Get()
 		if !read {
-			return fmt.Errorf("the host of broker %d cannot be read: if it is gone, first run `migrator advance --accept broker-%[1]d --reason TEXT`", n.ID)
+			return fmt.Errorf("the host of broker %d cannot be read: if it is gone, first run `migrator node declare-lost --node %[1]d --reason TEXT`", n.ID)
 		}
 		b.member.Found = file.SHA256
 		stop.Sentence, stop.Batch, stop.Actions = "stop "+n.Name()+" permanently", []int32{n.ID}, []plan.Action{b.action(plan.Stop, 0, n.Commands.Stop)}

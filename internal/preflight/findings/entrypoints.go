@@ -65,7 +65,7 @@ func checkFailingEntrypoints(l *look) {
 
 const (
 	lostStorageCode = "MIG380"
-	untriedImage    = "its entrypoint was not tried, because the express route changes the image and the mode in one restart: set route: documented, or rehearse the service and use --accept preflight-availability"
+	untriedImage    = "its entrypoint was not tried, because the express route changes the image and the mode in one restart: set route: documented, or rehearse the service and use `migrator gate override --gate preflight-availability --reason TEXT`"
 	usableCompose   = "Make sure that `docker compose` works on the node's host for the user in `access`, and that its properties file can be read."
 )
 

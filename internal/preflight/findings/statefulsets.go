@@ -104,7 +104,7 @@ var otherOwners = row{Row{Code: "MIG378", Severity: Warn, Title: "A StatefulSet 
 	Why: "If it is upgraded or synchronized during the migration, its pods can restart in ZooKeeper mode.", Reference: "Helm documentation, helm upgrade"}, func(l *look) { l.owners(false) }}
 
 func (l *look) owners(automatic bool) {
-	const until = " until you have applied the values from `migrator export --format helm`."
+	const until = " until you have applied the values from `migrator migration export --format helm`."
 	fixes := map[facts.OwnerKind]string{
 		facts.Helm:     "Do not run helm upgrade or helm rollback" + until,
 		facts.ArgoCD:   "Turn off automated sync (argocd app set NAME --sync-policy none), and do not sync" + until,

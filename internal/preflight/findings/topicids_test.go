@@ -44,15 +44,15 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 		return s
 	}
 	judgeAll(t, []seen{
-		{"lost", current("", ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
-		{"lost, and only the disks know", old(ordersID, "", ordersID), "MIG212", Found, "migrator repair"},
+		{"lost", current("", ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator migration repair"},
+		{"lost, and only the disks know", old(ordersID, "", ordersID), "MIG212", Found, "migrator migration repair"},
 		{"never had one", old("", "", ""), "MIG212", Clear, ""},
 		{"never had one on 3.9", current("", "", "", "", ""), "MIG212", Found, "no replica has one"},
 		{"a replica is out of reach", func() Survey { s := current("", "", "", "", ""); s.Machines[3] = Machine{}; return s }(), "MIG212", Found, "Only then restart"},
 		{"another topic has lost its ID", beside(current("", ordersID, ordersID, ordersID, ordersID), withTopic("legacy", `{"version":1,"partitions":{"0":[1,2]}}`)), "MIG212", Found, "Repair the lost topic IDs first"},
 		{"the next controller would fail", beside(current("", "", "", "", ""), map[string]*string{"/controller_epoch": is("x")}), "MIG212", Found, "znodes of MIG207 before"},
 		{"replicas disagree", current("", ordersID, ordersID, otherID, ordersID), "MIG212", Found, "different IDs"},
-		{"an old znode was restored", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator repair"},
+		{"an old znode was restored", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG212", Found, "migrator migration repair"},
 		{"which is one fault", current(otherID, ordersID, ordersID, ordersID, ordersID), "MIG358", Clear, ""},
 		{"the assignment is unknown", func() Survey {
 			s := current(ordersID, ordersID, "", "", "")

@@ -174,7 +174,7 @@ func (n *Node) checkReleasable(ctx context.Context, declared bool) error {
 	case delta.Set["process.roles"] == "":
 		return fmt.Errorf("the pod %s is in the middle of a migration, so nothing was changed: finalize or revert first", n.Name)
 	case !declared:
-		return errors.New("the StatefulSet and its ConfigMaps do not set process.roles, so its pods would start in ZooKeeper mode. Nothing was changed. Apply the values from `migrator export --format helm` first")
+		return errors.New("the StatefulSet and its ConfigMaps do not set process.roles, so its pods would start in ZooKeeper mode. Nothing was changed. Apply the values from `migrator migration export --format helm` first")
 	}
 	return nil
 }

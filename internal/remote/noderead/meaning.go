@@ -66,7 +66,7 @@ func Lines() []Line {
 			"The broker has replicas that the controller does not know about.", "Check the directories that end in `-stray` before you delete them."},
 
 		{MigrationFault, "Encountered zk migration fault",
-			"Kafka did not write a change to ZooKeeper, such as the removal of a client's last quota.", "Restart the active controller; its successor writes the missing changes. `migrator compare` shows the differences."},
+			"Kafka did not write a change to ZooKeeper, such as the removal of a client's last quota.", "Restart the active controller; its successor writes the missing changes. `migrator migration compare` shows the differences."},
 		{ControllerFault, "Encountered quorum controller fault",
 			"The active controller hit an unexpected error and resigned.", "Read the exception after this line. If the cause persists, the next active controller fails in the same way."},
 		{FatalFault, "Encountered fatal fault", "The process exits.", "Read the exception after this line."},

@@ -51,7 +51,7 @@ type order struct {
 	Node      *int32           `json:"node" description:"node: the broker's ID"`
 	Actor     string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 	To        string           `json:"to" description:"revert: load, initial or software"`
-	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator rehearsal add fills it in"`
+	Rehearsal *gates.Rehearsal `json:"rehearsal" description:"rehearsal: the summary of a successful rehearsal's evidence; migrator migration rehearsal add fills it in"`
 	// Stopped is since when, in milliseconds of 1970, the block has been that a retry is
 	// for: one that came since was read by nobody. Empty: whatever blocks.
 	Stopped string `json:"stopped" description:"retry: the time of the block to retry, in Unix milliseconds; a later block is not retried"`

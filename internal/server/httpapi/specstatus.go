@@ -67,7 +67,7 @@ func (s *Server) describeStatuses(described *openapi31.Operation, o operation) {
 // describeAccess states where this service is and which credentials it accepts.
 func (s *Server) describeAccess(doc *openapi31.Spec) {
 	doc.Servers = []openapi31.Server{{URL: cmp.Or(s.public.prefix, "/")}}
-	doc.SetHTTPBearerTokenSecurity("bearerToken", "opaque", "A token from `migrator token`, or the service's MIGRATOR_TOKEN.")
+	doc.SetHTTPBearerTokenSecurity("bearerToken", "opaque", "A token from `migrator service token`, or the service's MIGRATOR_TOKEN.")
 	doc.SetHTTPBasicSecurity("basicToken", "The same token as the password. The user name is not checked.")
 	doc.Security = []map[string][]string{{"bearerToken": {}}, {"basicToken": {}}}
 	switch {

@@ -89,7 +89,7 @@ func TestOnlyAnApproverIsOfferedFinalizeOnThePage(t *testing.T) {
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
-	const button = `<button class="danger">Finalize`
+	const button = `class="danger">Finalize`
 	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "requires the role approver") {
 		t.Errorf("the operator's page:\n%s", shown)
 	}

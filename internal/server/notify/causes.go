@@ -78,7 +78,7 @@ func eventsIn(s status.Status) (all []event, known bool) {
 		all = append(all, turn)
 	}
 	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
-		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakRestarted, why: k.ResetBy.String(), todo: "Check the history for the cause: migrator history " + s.Name, later: outage})
+		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakRestarted, why: k.ResetBy.String(), todo: "Check the history for the cause: migrator migration history " + s.Name, later: outage})
 	}
 	if open, known := s.WayBackOpen(); known && !open && s.Revert.Problem == "" && s.Revert.Availability != status.RevertInProgress && s.Phase.Index() > 0 { // before the first restart nobody needs one
 		all = append(all, event{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})

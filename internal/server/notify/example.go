@@ -98,7 +98,7 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	case Finished:
 		s.Story = status.Story{State: status.StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report."}
 	case SoakRestarted:
-		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator history "+m.Name
+		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator migration history "+m.Name
 	case WayBackClosed:
 		n.headline, n.why = wayBackClosed, "the migration is past the point of no return"
 	}

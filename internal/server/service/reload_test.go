@@ -154,7 +154,7 @@ func TestStandby_WithoutZooKeeperWaitsForTheCommand(t *testing.T) {
 	defer cancel()
 	ended := make(chan error, 1)
 	go func() { ended <- Standby(ctx, o) }()
-	for line := ""; !strings.Contains(line, "migrator take-over --data"); {
+	for line := ""; !strings.Contains(line, "migrator service take-over --data"); {
 		select {
 		case line = <-logged:
 		case err := <-ended:

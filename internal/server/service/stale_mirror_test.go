@@ -24,7 +24,7 @@ func TestWording_StandbyRejectsAStaleMirror(t *testing.T) {
 	for _, want := range []string{
 		"the mirror of payments is out of date: " + owner(),
 		"this copy of the journal does not contain that entry",
-		"migrator take-over",
+		"migrator service take-over",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in:\n%s", want, got)
