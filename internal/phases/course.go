@@ -72,3 +72,9 @@ func NeedsApproval(m config.Migration, p plan.Plan) bool {
 	row, _ := catalog.Named(p.Called())
 	return row.Confirm || m.NeedsApproval(p.Phase)
 }
+
+// StartsUnattended reports that the offered plan needs no approval now. After a revert, an
+// abandoned plan or a canceled start time, starting would override an operator's decision.
+func StartsUnattended(m config.Migration, s record.State, p plan.Plan) bool {
+	return !NeedsApproval(m, p) && !s.Reversed && s.Canceled == nil
+}

@@ -41,18 +41,13 @@ func (x *runner) restrain(d phases.Decision) phases.Decision {
 	case d.Verb != phases.Ask:
 	case s.Scheduled != nil && s.Scheduled.Digest == d.Offer.Digest:
 		x.hold = x.unattendedHold(*d.Offer, s.Scheduled.NotBefore)
-	case s.Scheduled == nil && x.startsBySelf(*d.Offer):
+	case s.Scheduled == nil && phases.StartsUnattended(x.cfg, x.rec.state, *d.Offer):
 		x.hold = x.unattendedHold(*d.Offer, time.Time{})
 	}
 	if x.hold == nil {
 		return d
 	}
 	return phases.Decision{Verb: phases.Wait, Step: d.Step, Why: x.hold.Why}
-}
-
-// startsBySelf is false after a canceled approval, so that the time that an operator chose is not ignored.
-func (x *runner) startsBySelf(p plan.Plan) bool {
-	return !phases.NeedsApproval(x.cfg, p) && x.rec.state.Canceled == nil
 }
 
 // unattendedHold is planHold for a start that no operator is watching. The change that this

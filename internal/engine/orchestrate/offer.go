@@ -53,7 +53,7 @@ func took(s record.State) map[plan.StepKind][]float64 {
 
 // approveBySelf starts a plan that migrations.yaml does not hold for a person.
 func (x *runner) approveBySelf(p plan.Plan) bool {
-	if !x.startsBySelf(p) {
+	if !phases.StartsUnattended(x.cfg, x.rec.state, p) {
 		return false
 	}
 	return x.approve(x.eval.offer.built, Command{Actor: "configuration"})

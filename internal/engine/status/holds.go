@@ -53,9 +53,6 @@ func (s *Status) describeSchedule(in Input) {
 		s.Canceled = &Canceled{c.Plan, c.Why, c.At, afterCancellation(in.Name, c.Unscheduled)}
 		if s.RunStatus == NeedsApproval && !s.Approvals.Pending() && s.Story.Problem == "" {
 			s.Story.State, s.Story.Why, s.Story.ToDo = StoryYourTurn, s.Canceled.Text(), s.Canceled.Action
-			if s.Story.Act == nil {
-				s.Story.Act = act("advance", "Approve", "migrator advance "+in.Name)
-			}
 		} else if s.Story.DiscouragesApproval() {
 			s.Story.Why += "; " + s.Canceled.Text()
 		}

@@ -282,7 +282,7 @@ func planOf(in Input) (*Plan, *StepView) {
 	if in.Offer == nil {
 		return nil, nil
 	}
-	return Planned(*in.Offer, phases.NeedsApproval(in.Config, *in.Offer)), nil
+	return Planned(*in.Offer, !phases.StartsUnattended(in.Config, in.State, *in.Offer)), nil
 }
 
 // Planned shows a plan that does not run.

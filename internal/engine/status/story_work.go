@@ -16,7 +16,7 @@ const allPass = "all gates pass"
 // offered says what the plan that waits for a person would do.
 func offered(in Input, p plan.Plan, problems []Problem) Story {
 	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
-	if !phases.NeedsApproval(in.Config, p) {
+	if phases.StartsUnattended(in.Config, in.State, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
 	restarts, took := restartsOf(in, p), about(p)

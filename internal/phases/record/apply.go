@@ -140,9 +140,10 @@ func (s *State) applyToRun(e Event) error {
 		return nil
 	case KindPlanVoid:
 		s.memberCanceled()
-		if s.Run = nil; e.Body.Plan != nil && e.Body.Plan.Abandoned {
-			s.Blocked = nil
+		if e.Body.Plan != nil && e.Body.Plan.Abandoned {
+			s.Blocked, s.Reversed = nil, s.Reversed || !s.Run.Plan.AdHoc
 		}
+		s.Run = nil
 		s.resume(e.Time)
 		return nil
 	default:
@@ -211,7 +212,7 @@ func (s *State) approve(a Approved, e Event) {
 		Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]ActionState{}, Unanswered: map[string]time.Time{}}
 	s.Blocked, s.Healed, s.Agreed, s.Finished, s.RevertedAt = nil, false, nil, false, time.Time{}
 	if !a.Plan.AdHoc { // after a drill or a cleanup, the scheduled plan is still the next one, and still paused
-		s.Scheduled, s.Canceled, s.Paused = nil, nil, false
+		s.Scheduled, s.Canceled, s.Paused, s.Reversed = nil, nil, false, a.Plan.Revert
 	}
 	if !a.Plan.Revert && a.Plan.Member == nil && a.Plan.Phase.Index() > s.Reached.Index() {
 		s.Reached = a.Plan.Phase

@@ -57,6 +57,8 @@ type State struct {
 	Finished  bool
 	// RevertedAt is when a revert of the migration ended, until the next plan is approved.
 	RevertedAt time.Time
+	// Reversed: an operator has reverted or abandoned a plan, and has approved no forward plan since.
+	Reversed   bool
 	UnpausedAt time.Time
 	// Onward: the migration itself has ended, and ZooKeeper counts no more.
 	Onward bool

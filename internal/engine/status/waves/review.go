@@ -56,6 +56,9 @@ func Objection(s status.Status) string {
 	if s.Critical() && len(s.Conditions) > 0 {
 		return s.Conditions[0].Headline
 	}
+	if s.Reversed {
+		return "An operator has reverted or abandoned its last plan."
+	}
 	if s.Canceled != nil && s.Plan != nil && s.Plan.Final() {
 		return "Its scheduled approval was canceled: " + s.Canceled.Why + "."
 	}

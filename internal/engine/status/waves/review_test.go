@@ -69,7 +69,8 @@ func TestReview_ExcludesClustersThatNeedIndividualAttention(t *testing.T) {
 		"problem": func(s *status.Status) {
 			s.Story = status.Story{Problem: status.NodeDown, Headline: "Broker 1 is down."}
 		},
-		"revert": func(s *status.Status) { s.Approvals = &status.Approvals{Revert: true, Given: []status.Approval{{}}} },
+		"revert":   func(s *status.Status) { s.Approvals = &status.Approvals{Revert: true, Given: []status.Approval{{}}} },
+		"reverted": func(s *status.Status) { s.Reversed = true },
 		"canceled": func(s *status.Status) {
 			s.Plan.Name, s.Plan.Phase, s.Canceled = "finalize", cluster.Finalize, &status.Canceled{}
 		},
