@@ -66,6 +66,7 @@ func printGroup(out *screen, g waves.Group) {
 	}
 	for _, m := range g.Clusters {
 		out.printf("  %s: %s %s\n", m.Name, m.Summary, m.Start())
+		list(notice, "  warning: ", m.Warnings)
 		list(plain, "  ", m.Values)
 	}
 	out.printf("\n")

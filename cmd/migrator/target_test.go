@@ -50,7 +50,7 @@ func TestTheFileThatNobodyNamesIsSaidWhereItCouldBeAnother(t *testing.T) {
 // A flag that takes ~ for a name makes a folder of it. Whoever adds a flag says here
 // that it names no path, or makes it one.
 func TestEveryFlagThatNamesAPathKnowsHome(t *testing.T) {
-	noPaths := []string{"accept", "at", "cluster-id", "confirm", "container", "context", "digest", "format", "from", "kafka", "kind", "layout", "listen", "log-level", "name", "namespace", "phase", "properties", "reason", "revert", "revert-from", "role", "roll", "route", "scenario", "server", "skip", "ssh", "statefulset", "to", "zookeeper"}
+	noPaths := []string{"accept", "at", "cluster-id", "confirm", "container", "context", "digest", "format", "from", "gate", "kafka", "kind", "layout", "listen", "log-level", "name", "namespace", "phase", "plan", "properties", "reason", "revert", "revert-from", "role", "roll", "route", "scenario", "search", "server", "skip", "ssh", "statefulset", "to", "zookeeper"}
 	eachCommand(newRootCommand(), func(c *cobra.Command) {
 		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {
 			if f.Value.Type() != "string" || slices.Contains(noPaths, f.Name) {

@@ -140,7 +140,7 @@ func (t *builder) word(e record.Event) {
 	case record.KindRetried:
 		t.say(e, Said, b.Retried.Why, "retried the step")
 	case record.KindPaused:
-		t.say(e, Said, "", "paused")
+		t.say(e, Said, map[bool]string{true: "with its wave or the whole fleet"}[b.Fleet], "paused")
 	case record.KindResumed:
 		t.say(e, Said, "", "resumed")
 	case record.KindAccepted:

@@ -15,7 +15,7 @@ import (
 )
 
 // Changes are what a plan does, without the size of the cluster, and with placeholders for
-// its hosts and IDs. Any other difference between two plans puts them into different groups.
+// its hosts and IDs. Plans with different changes are in different groups.
 type Changes struct {
 	Steps    []string     `json:"steps"`
 	Files    []FileChange `json:"files"`
@@ -23,6 +23,8 @@ type Changes struct {
 	Warnings []string     `json:"warnings"`
 
 	nodeOutliers []string
+	// A step's warning quotes the size of its cluster, so only its presence is compared.
+	warnedSteps []string
 }
 
 // FileChange is the change to the properties files of some nodes.
@@ -45,7 +47,9 @@ func changesOf(s status.Status) (out Changes, values []string) {
 	out.Commands = commandsOf(s, nodes)
 	for _, step := range s.Plan.Steps {
 		out.Steps = appendNew(out.Steps, stepLabel(step.Step))
-		out.Warnings = appendNew(out.Warnings, step.Warnings...)
+		if len(step.Warnings) > 0 {
+			out.warnedSteps = appendNew(out.warnedSteps, "a warning for the step "+string(step.Kind))
+		}
 		if len(step.Impact) > 0 {
 			out.Warnings = appendNew(out.Warnings, "Unavailable while their broker restarts: "+humanize.List(step.Impact, 10))
 		}
@@ -145,7 +149,7 @@ func commandsOf(s status.Status, nodes map[int32]status.Node) []string {
 
 // lines are the changes as a sorted set, for comparison.
 func (c Changes) lines() []string {
-	out := slices.Concat(c.Commands, c.Warnings, c.nodeOutliers)
+	out := slices.Concat(c.Commands, c.Warnings, c.warnedSteps, c.nodeOutliers)
 	for _, step := range c.Steps {
 		out = append(out, "step "+step)
 	}

@@ -35,8 +35,9 @@ type Member struct {
 	Name       string         `json:"name"`
 	Digest     string         `json:"digest"`
 	Summary    string         `json:"summary"`
-	Values     []string       `json:"values"` // the properties that Changes shows as {per cluster}
-	Hold       *schedule.Hold `json:"hold"`   // why an approval now would only schedule it
+	Values     []string       `json:"values"`   // the properties that Changes shows as {per cluster}
+	Warnings   []string       `json:"warnings"` // apart from those of the whole group
+	Hold       *schedule.Hold `json:"hold"`     // why an approval now would only schedule it
 	Approvals  int            `json:"approvals_missing"`
 	ApprovedBy string         `json:"approved_by,omitempty"` // the first of two approvers
 }
@@ -84,6 +85,9 @@ func NewReview(clusters []status.Status) Review {
 			out.Excluded = append(out.Excluded, Excluded{s.Name, why})
 		}
 	}
+	for i := range out.Groups {
+		out.Groups[i].shareWarnings()
+	}
 	if len(digests) > 0 {
 		slices.Sort(digests)
 		out.Digest = fmt.Sprintf("%x", sha256.Sum256([]byte(strings.Join(digests, "\n"))))
@@ -100,12 +104,27 @@ func (r *Review) add(s status.Status) {
 		i, r.Groups = len(r.Groups), append(r.Groups, Group{Plan: s.Plan.Name, Irreversible: s.Plan.Final(), Changes: changes, lines: lines})
 	}
 	member := Member{Name: s.Name, Digest: s.Plan.Digest, Summary: s.Story.Headline, Values: values, Hold: s.Plan.Hold, Approvals: 1}
+	for _, step := range s.Plan.Steps {
+		member.Warnings = appendNew(member.Warnings, step.Warnings...)
+	}
 	if s.Approvals.Half(s.Plan.Digest) {
 		member.ApprovedBy = s.Approvals.Given[0].By
 	} else if s.Approvals != nil {
 		member.Approvals = s.Approvals.Needed
 	}
 	r.Groups[i].Clusters = append(r.Groups[i].Clusters, member)
+}
+
+// shareWarnings shows a warning once if every cluster has it.
+func (g *Group) shareWarnings() {
+	common := g.Clusters[0].Warnings
+	for _, m := range g.Clusters {
+		common = without(common, without(common, m.Warnings))
+	}
+	for i, m := range g.Clusters {
+		g.Clusters[i].Warnings = without(m.Warnings, common)
+	}
+	g.Changes.Warnings = append(g.Changes.Warnings, common...)
 }
 
 // markOutliers compares each group with the largest one for the same plan.

@@ -25,11 +25,13 @@ func offering(name string, first, brokers int32) status.Status {
 }
 
 func TestReview_GroupsClustersThatDifferOnlyInSizeAndAddresses(t *testing.T) {
-	r := NewReview([]status.Status{offering("a", 1, 3), offering("b", 101, 9)})
-	if len(r.Groups) != 1 || r.Groups[0].Outlier {
+	a, b := offering("a", 1, 3), offering("b", 101, 9)
+	a.Plan.Steps[0].Warnings, b.Plan.Steps[0].Warnings = []string{"both", "2 s"}, []string{"both", "9 s"}
+	r := NewReview([]status.Status{a, b})
+	if len(r.Groups) != 1 || r.Groups[0].Outlier || !slices.Equal(r.Groups[0].Changes.Warnings, []string{"both"}) {
 		t.Fatalf("%+v", r.Groups)
 	}
-	if got := r.Members()[1]; got.Digest != "digest-b" || !slices.Equal(got.Values, []string{"zookeeper.connect=zk/b"}) {
+	if got := r.Members()[1]; got.Digest != "digest-b" || !slices.Equal(got.Warnings, []string{"9 s"}) || !slices.Equal(got.Values, []string{"zookeeper.connect=zk/b"}) {
 		t.Errorf("%+v", got)
 	}
 }
