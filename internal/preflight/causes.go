@@ -55,6 +55,9 @@ func (f Finding) Cause() Cause {
 	return c
 }
 
+// codeAbsentBroker is the one finding about a stopped broker that no gate watches.
+const codeAbsentBroker = "MIG221"
+
 // needEveryNode are the gates that a stopped node can make fail.
 var needEveryNode = []string{gates.Inventory, gates.BrokersZK, gates.AllKRaft, gates.ISRFull, gates.NoOffline, gates.QuorumFormed, gates.ControllersReg}
 
@@ -68,7 +71,7 @@ func (d Report) follows(f Finding, p status.Problem) bool {
 	case len(p.Nodes) == 0 || !slices.Contains(p.Gates, gates.Inventory):
 		return false
 	}
-	return !f.Found() || slices.Contains(needEveryNode, gate)
+	return !f.Found() || f.Code == codeAbsentBroker || slices.Contains(needEveryNode, gate)
 }
 
 // watchedBy is the gate for the same fault, or empty.

@@ -36,7 +36,7 @@ func (t timetable) estimate(r Result, now time.Time) *Estimate {
 		return nil
 	}
 	m, e := r.Migration, &Estimate{}
-	ends, at, known := map[string]time.Time{}, now, true
+	ends, at, known := map[string]time.Time{}, phases.Latest(now, r.notBefore), true
 	for _, leg := range r.Report.Remaining.Legs {
 		e.BrokerRestarts += leg.Brokers
 		e.WorkSeconds += leg.Seconds
@@ -56,6 +56,9 @@ func (t timetable) estimate(r Result, now time.Time) *Estimate {
 
 // deductProgress shortens the running plan by its finished steps and its soak so far.
 func deductProgress(legs []planner.Leg, s status.Status) {
+	if len(legs) > 0 && s.Soak != nil && string(s.Soak.Phase) == legs[0].Plan {
+		legs[0].WaitSeconds = max(legs[0].WaitSeconds-s.Soak.ElapsedSeconds, 0)
+	}
 	if len(legs) == 0 || s.Plan == nil || !s.Plan.Running || s.Plan.Name != legs[0].Plan {
 		return
 	}
@@ -70,9 +73,6 @@ func deductProgress(legs []planner.Leg, s status.Status) {
 				leg.Brokers = max(leg.Brokers-len(step.Batch), 0)
 			}
 		}
-	}
-	if s.Soak != nil && s.Soak.Phase == s.Plan.Phase {
-		leg.WaitSeconds = max(leg.WaitSeconds-s.Soak.ElapsedSeconds, 0)
 	}
 }
 

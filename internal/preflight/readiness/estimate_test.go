@@ -45,7 +45,7 @@ func TestEstimate_FollowsWavesAndWindows(t *testing.T) {
 
 func TestEstimate_DeductsFinishedRestartsAndSoakTime(t *testing.T) {
 	legs := []planner.Leg{{Plan: "load", Brokers: 2, Seconds: 100, WaitSeconds: 50}}
-	deductProgress(legs, status.Status{Nodes: []status.Node{{ID: 1, Role: cluster.Broker}}, Soak: &status.Soak{ElapsedSeconds: 20},
+	deductProgress(legs, status.Status{Nodes: []status.Node{{ID: 1, Role: cluster.Broker}}, Soak: &status.Soak{Phase: cluster.Load, ElapsedSeconds: 20},
 		Plan: &status.Plan{Name: "load", Running: true, Steps: []status.StepView{{Step: plan.Step{Kind: plan.Roll, Batch: []int32{1}}, State: "done"}, {}}}})
 	if want := (planner.Leg{Plan: "load", Brokers: 1, Seconds: 50, WaitSeconds: 30}); legs[0] != want {
 		t.Errorf("%+v", legs[0])

@@ -23,7 +23,7 @@ func failedGate(name string) preflight.Finding {
 func TestFixes_FoldConsequencesAndKeepIndependentFindings(t *testing.T) {
 	leftover := preflight.Finding{Code: "MIG202", Verdict: "fail", Blocks: true, Evidence: "=1+1"}
 	down := preflight.Report{Problems: []status.Problem{{ID: status.NodeDown, Nodes: []int32{3}, Gates: []string{gates.Inventory}}},
-		Findings: []preflight.Finding{failedGate(gates.BrokersZK), leftover, {Code: "MIG217", Verdict: "fail", Blocks: true}, {Code: "MIG274", Verdict: "unknown", Blocks: true}}}
+		Findings: []preflight.Finding{failedGate(gates.BrokersZK), leftover, {Code: "MIG217", Verdict: "fail", Blocks: true}, {Code: "MIG221", Verdict: "fail", Blocks: true}, {Code: "MIG274", Verdict: "unknown", Blocks: true}}}
 	report := Of([]Result{{Migration: config.Migration{Name: "a"}, Report: down},
 		{Migration: config.Migration{Name: "b"}, Report: preflight.Report{Findings: []preflight.Finding{leftover}}}}, time.Time{})
 	if fixes := report.Fixes; len(fixes) != 2 || fixes[0].ID != "MIG202" || !slices.Equal(fixes[0].Clusters(), []string{"a", "b"}) {
@@ -41,7 +41,7 @@ func TestFixes_FoldConsequencesAndKeepIndependentFindings(t *testing.T) {
 	for _, row := range rows[1:] {
 		got = append(got, strings.Join([]string{row[0], row[3], row[6], row[8]}, "|"))
 	}
-	if want := []string{"a|node-down||" + down.Findings[0].Code + " MIG217 MIG274", "a|MIG202|'=1+1|", "b|MIG202|'=1+1|"}; !slices.Equal(got, want) {
+	if want := []string{"a|node-down||" + down.Findings[0].Code + " MIG217 MIG221 MIG274", "a|MIG202|'=1+1|", "b|MIG202|'=1+1|"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -60,5 +60,14 @@ func TestObserved_IsReadyOnlyWithARecentOffer(t *testing.T) {
 		if got := clusterOf(Observed(config.Migration{}, c.status, facts.Snapshot{}, now)).Verdict; got != c.want {
 			t.Errorf("%s at %s: %s, want %s", c.status.RunStatus, c.status.ObservedAt, got, c.want)
 		}
+	}
+}
+
+func TestObserved_APauseDoesNotHideABlockingFinding(t *testing.T) {
+	now := time.Now()
+	survey := facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202"}}, Found: []facts.Finding{{Code: "MIG202", Places: []facts.Place{{Where: "/migration"}}}}}
+	paused := status.Status{RunStatus: status.Paused, Pause: &status.Pause{}, ObservedAt: &now}
+	if got := clusterOf(Observed(config.Migration{}, paused, facts.Snapshot{Preflight: facts.Known(survey, "survey", now)}, now)).Verdict; got != Blocked {
+		t.Error(got)
 	}
 }

@@ -63,13 +63,18 @@ type Result struct {
 	Report    preflight.Report
 	Err       error
 
-	verdict string // replaces that of the report
+	notBefore time.Time // of a scheduled plan
+	verdict   string    // replaces that of the report
 }
 
 // Observed is a service's view of one migration.
 func Observed(m config.Migration, s status.Status, snap facts.Snapshot, now time.Time) Result {
 	m.Windows = s.Windows
 	r := Result{Migration: m, Report: preflight.Observed(m, s, snap)}
+	if s.Scheduled != nil && s.Scheduled.NotBefore != nil {
+		r.notBefore = *s.Scheduled.NotBefore
+	}
+	survey, _ := snap.Preflight.Get()
 	deductProgress(r.Report.Remaining.Legs, s)
 	switch {
 	case s.RunStatus == status.Finished:
@@ -78,10 +83,10 @@ func Observed(m config.Migration, s status.Status, snap facts.Snapshot, now time
 		r.Err = errors.New("the service has no recent poll of this cluster")
 	case s.Blocked != nil || s.Story.Problem != "" && len(r.Report.Problems) > 0:
 		r.verdict = Blocked
-	case s.Pause != nil:
-		r.verdict = Paused
-	case s.Plan != nil && s.Plan.Running:
+	case s.Plan != nil && s.Plan.Running && s.Pause == nil:
 		r.verdict = Running
+	case s.Pause != nil && len(survey.Blocks) == 0: // a pause must not hide a finding
+		r.verdict = Paused
 	}
 	return r
 }
