@@ -15,6 +15,7 @@ type ReviewPage struct {
 	Outliers         int
 	Denied           map[string]string // by cluster: why this user cannot approve it
 	Button           string            // empty if this user can approve none
+	FirstOfTwo       bool              // for some plan; only the second approver chooses a time
 	Irreversible     bool
 }
 
@@ -31,7 +32,9 @@ func NewReviewPage(wave int, r waves.Review, denied map[string]string) ReviewPag
 			out.Outliers += len(g.Clusters)
 		}
 	}
-	switch allowed := slices.DeleteFunc(r.Members(), func(m waves.Member) bool { return denied[m.Name] != "" }); {
+	allowed := slices.DeleteFunc(r.Members(), func(m waves.Member) bool { return denied[m.Name] != "" })
+	out.FirstOfTwo = slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals > 1 })
+	switch {
 	case len(allowed) == 0:
 	case slices.ContainsFunc(allowed, func(m waves.Member) bool { return m.Approvals == 1 && m.Hold == nil }):
 		out.Button = "Approve and start"

@@ -232,6 +232,9 @@ func commands(s status.Status) Commands {
 		c.CanPause, c.PauseWhen = phaseOf(s) != string(cluster.Finalize) || len(s.Journey) > 0, "Pause before the next plan"
 	default:
 	}
+	if s.Pause != nil && s.Pause.Fleet {
+		c.CanPause, c.PauseWhen = true, "Keep paused when the fleet resumes"
+	}
 	c.CanCompare = s.Phase != nil && *s.Phase != cluster.Initial && *s.Phase != cluster.Finalize
 	c.CanResume = s.RunStatus == status.Paused
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"migrator/internal/base/humanize"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/engine/status"
 	"migrator/internal/server/client"
@@ -160,12 +161,13 @@ func needsName(s status.Status) string {
 
 // ask takes yes for an ordinary plan and the name for one without a way back.
 func ask(cmd *cobra.Command, s status.Status) (confirm string, err error) {
-	word, question := "yes", "Start this plan? Type yes: "
+	verb := "start"
 	if s.Plan.Hold != nil || cmd.Flags().Changed("at") {
-		question = "Schedule this plan? Type yes: "
+		verb = "schedule"
 	}
+	word, question := "yes", humanize.Capitalize(verb)+" this plan? Type yes: "
 	if s.Plan.Final() {
-		word, question = s.Name, "This cannot be undone. Type the migration's name to start it: "
+		word, question = s.Name, "This cannot be undone. Type the migration's name to "+verb+" it: "
 	}
 	if err := askFor(cmd, word, question); err != nil {
 		return "", err

@@ -111,7 +111,7 @@ func newFleetReadinessCommand() *cobra.Command {
 
 func newFleetPauseCommand() *cobra.Command {
 	return newWaveCommand("pause", "pause all clusters, or one wave",
-		"pause stops no further node in any selected cluster, also in a revert. Restarts that have\nbegun are completed. It exits 3 unless every cluster has accepted the pause.")
+		"pause holds each selected cluster at its next safe point, also in a revert. A restart or a\ncontroller handover that has begun is completed. A blocked step is not retried automatically\nduring a pause. pause exits 3 unless every cluster has accepted it.")
 }
 
 func newFleetResumeCommand() *cobra.Command {

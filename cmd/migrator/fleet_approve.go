@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -71,7 +72,7 @@ func (a waveApproval) choose(cmd *cobra.Command, review waves.Review, asJSON boo
 	case len(plans) == 0:
 		return nil, errors.Join(printReview(cmd.OutOrStdout(), review, asJSON), &answered{code: exitRefused, text: "no plan is ready for approval"})
 	case a.digest == "":
-		return plans, promptForWave(cmd, review, len(plans), unconfirmed, asJSON)
+		return plans, a.prompt(cmd, review, len(plans), unconfirmed, asJSON)
 	case a.digest != review.Digest:
 		return nil, &answered{code: exitWaiting, text: "nothing was approved: the plans have changed since that digest; review them again"}
 	case len(unconfirmed) > 0:
@@ -108,12 +109,18 @@ func (a waveApproval) selected(review waves.Review) (plans []waves.Approval, unc
 	return plans, unconfirmed, nil
 }
 
-func promptForWave(cmd *cobra.Command, review waves.Review, plans int, unconfirmed []string, asJSON bool) error {
+func (a waveApproval) prompt(cmd *cobra.Command, review waves.Review, plans int, unconfirmed []string, asJSON bool) error {
 	if err := printReview(cmd.OutOrStdout(), review, asJSON); err != nil {
 		return err
 	}
+	if len(a.except) > 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), "left out by --except: "+strings.Join(a.except, ", "))
+	}
+	if a.at != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), "scheduled for "+a.at+"; a plan that has not started an hour later loses its approval")
+	}
 	if asJSON || !isTerminal(cmd.InOrStdin()) || !isTerminal(cmd.OutOrStdout()) {
-		return &answered{code: exitWaiting, text: "not started: approve these plans with --digest " + review.Digest}
+		return &answered{code: exitWaiting, text: "not started: to approve these plans, repeat this command with --digest " + review.Digest}
 	}
 	for _, name := range unconfirmed {
 		if err := askFor(cmd, name, "The plan for "+name+" cannot be undone. Type the cluster's name: "); err != nil {

@@ -35,7 +35,7 @@ func TestOfferedCommandsRunAsPrinted(t *testing.T) {
 			reply = "payments"
 		}
 		run(found[1], reply)
-		return strings.Fields(found[1])[1]
+		return strings.Fields(strings.Replace(found[1], "migrator migration ", "migrator ", 1))[1]
 	}
 
 	run("migrator pause payments", "")

@@ -22,7 +22,7 @@ func (c *commander) pause(r request) error {
 // approval ends a pause, so they would undo one that was requested after them.
 func (c *commander) cancelPendingApprovals(actor string) {
 	c.pending = slices.DeleteFunc(c.pending, func(w waiting) bool {
-		approves := w.Verb == Advance && w.Digest != ""
+		approves := w.Digest != "" && slices.Contains([]Verb{Advance, Revert, Node}, w.Verb)
 		if approves {
 			c.answer(w.request, refuse("paused", 3, "%s paused the migration while this approval was being checked; nothing was started", actor))
 		}

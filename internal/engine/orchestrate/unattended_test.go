@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/engine/orchestrate"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/rehearse/simcluster"
@@ -29,4 +30,17 @@ func TestUnattended_WaitsForAnApprovalAfterARevert(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestUnattended_WaitsForAnApprovalAfterAWithdrawal(t *testing.T) {
+	withWindows(t, simcluster.Options{}, nil, func(s *scheduling) {
+		s.must(s.approve(minute(30)))
+		s.cfg.Approve = nil
+		s.restart()
+		s.await("the hold", onHold)
+		s.must(s.m.Do(s.t.Context(), orchestrate.Command{Verb: orchestrate.Withdraw, Actor: "alice"}))
+		if name := s.offered().Plan.Name; name != "initial" {
+			s.t.Errorf("the migration has run until %s", name)
+		}
+	})
 }

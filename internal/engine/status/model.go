@@ -44,7 +44,7 @@ type Status struct {
 	RunStatus     RunStatus         `json:"run_status"`
 	Pausing       bool              `json:"pausing,omitempty"`     // a pause was accepted, and takes effect after the open step
 	Pause         *Pause            `json:"pause,omitempty"`       // also while it has not taken effect, or the migration is blocked
-	Reversed      bool              `json:"reversed,omitempty"`    // the last plan was a revert, or was abandoned
+	Reversed      bool              `json:"reversed,omitempty"`    // the last plan was a revert, or was abandoned or withdrawn
 	Abandonable   bool              `json:"abandonable,omitempty"` // the running plan is held at a step that has changed nothing
 	Severity      Severity          `json:"severity"`
 	Problems      []Problem         `json:"problems"`            // most important first

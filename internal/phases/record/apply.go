@@ -57,8 +57,7 @@ func (s *State) apply(e Event) error {
 	case KindRetried:
 		return s.retried(e)
 	case KindPaused:
-		s.FleetPause = e.Body.Fleet && !s.PausedIndividually()
-		s.Paused, s.PausedAt, s.PausedBy = true, e.Time, e.Actor
+		s.Paused, s.PausedAt, s.PausedBy, s.FleetPause = true, e.Time, e.Actor, e.Body.Fleet
 		return nil
 	case KindResumed:
 		s.Paused, s.UnpausedAt = false, e.Time

@@ -20,7 +20,9 @@ type Suspended struct {
 	Run     *Run // nil: no plan was running
 	Blocked *BlockedState
 	Paused  bool
-	Short   map[string]int
+	// PausedBy is set if the pause was for this cluster alone.
+	PausedBy *string
+	Short    map[string]int
 }
 
 // Member is the broker that the running plan adds, replaces or removes, or nil.
@@ -38,6 +40,9 @@ func (s *State) suspend(a Approved) {
 	if b := s.Blocked; b != nil && b.Gate == "" && b.Ends != EndsWithPhase && b.Ends != EndsWithMembers {
 		s.Suspended.Blocked = b
 	}
+	if s.Paused && !s.FleetPause {
+		s.Suspended.PausedBy = new(s.PausedBy)
+	}
 	s.Paused = false
 	m := a.Plan.Member
 	if a.Plan.Of != plan.NodeRemove {
@@ -53,6 +58,9 @@ func (s *State) resume(at time.Time) {
 	was := s.Suspended
 	if was == nil {
 		return
+	}
+	if was.PausedBy != nil {
+		s.FleetPause, s.PausedBy = false, *was.PausedBy
 	}
 	s.Suspended, s.Run, s.Blocked, s.Paused = nil, was.Run, was.Blocked, s.Paused || was.Paused
 	s.Short = was.Short

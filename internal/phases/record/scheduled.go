@@ -54,6 +54,8 @@ func (s *State) unschedule(e Event) error {
 	return with(e.Body.Unscheduled, func(u Unscheduled) error {
 		if s.Scheduled = nil; u.Why != "" {
 			s.Canceled = &Cancellation{u, e.Time}
+		} else { // an operator has withdrawn it
+			s.Reversed = true
 		}
 		return nil
 	})

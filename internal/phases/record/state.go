@@ -57,7 +57,7 @@ type State struct {
 	Finished  bool
 	// RevertedAt is when a revert of the migration ended, until the next plan is approved.
 	RevertedAt time.Time
-	// Reversed: an operator has reverted or abandoned a plan, and has approved no forward plan since.
+	// Reversed: an operator has reverted, abandoned or withdrawn a plan, and no forward plan has started since.
 	Reversed   bool
 	UnpausedAt time.Time
 	// Onward: the migration itself has ended, and ZooKeeper counts no more.
@@ -317,8 +317,3 @@ func (s State) Starts() []plan.Action {
 // HookedNodes are nodes whose hook before_node ran and whose after_node has not
 // succeeded since, sorted.
 func (s State) HookedNodes() []int32 { return slices.Sorted(maps.Keys(s.Hooked)) }
-
-// PausedIndividually reports a pause that only a command for this cluster can end.
-func (s State) PausedIndividually() bool {
-	return (s.Paused || s.Suspended != nil && s.Suspended.Paused) && !s.FleetPause
-}

@@ -51,14 +51,14 @@ type Excluded struct {
 // Objection says why an operator must look at a cluster individually before an approval.
 // It is empty for a healthy cluster.
 func Objection(s status.Status) string {
-	if s.Story.Problem != "" {
+	if s.Story.Problem != "" || s.RunStatus == status.Observing {
 		return s.Story.Headline
 	}
 	if s.Critical() && len(s.Conditions) > 0 {
 		return s.Conditions[0].Headline
 	}
 	if s.Reversed {
-		return "An operator has reverted or abandoned its last plan."
+		return "An operator has reverted, abandoned or withdrawn its last plan."
 	}
 	if s.Canceled != nil && s.Plan != nil && s.Plan.Final() {
 		return "Its scheduled approval was canceled: " + s.Canceled.Why + "."
