@@ -98,6 +98,7 @@ func TestPreflightShowsFirstWhatBlocks(t *testing.T) {
 	for want, seen := range map[string]facts.Fact[facts.Preflight]{
 		"Preflight runs only until":             {},
 		"No result yet: nobody &lt;answers&gt;": facts.Unknown[facts.Preflight]("nobody <answers>", "survey", now),
+		">MIG202<":                              facts.Known(facts.Preflight{RuledOut: []string{"MIG202"}}, "survey", now),
 		"No finding blocks":                     facts.Known(facts.Preflight{}, "survey", now),
 	} {
 		if page := drawn(t, "preflight-page", NewPreflightPage(held(), seen, nil, now)); !strings.Contains(page, want) {

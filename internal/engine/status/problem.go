@@ -230,7 +230,9 @@ func quorumAct(in *Input) *Act {
 	return act("quorum", "Check the quorum", "migrator quorum status "+in.Name)
 }
 
-func compareAct(in *Input) *Act { return act("compare", "Compare", "migrator migration compare "+in.Name) }
+func compareAct(in *Input) *Act {
+	return act("compare", "Compare", "migrator migration compare "+in.Name)
+}
 
 func gatesAct(in *Input) *Act {
 	return act("gates", "Show the gates", "migrator status "+in.Name+" --all")
