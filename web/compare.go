@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"migrator/internal/engine/status"
+	"migrator/internal/kafka/cluster"
 	"migrator/internal/phases/gates"
 )
 
@@ -18,4 +19,9 @@ func NewComparePage(s status.Status, audit gates.Audit, notice *Notice, now time
 	out := ComparePage{still(s, "/compare", notice, now), audit}
 	out.Title, out.Again = s.Name+": Compare", ""
 	return out
+}
+
+// canCompare reports that Kafka writes the metadata to both stores.
+func canCompare(s status.Status) bool {
+	return s.Phase != nil && (*s.Phase == cluster.Load && s.PhaseComplete || *s.Phase == cluster.Hybrid || *s.Phase == cluster.DualWrite)
 }

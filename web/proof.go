@@ -14,18 +14,19 @@ import (
 // Proof is the page that shows how a migration went over time.
 type Proof struct {
 	Still
-	Range    TimeRange
-	Ranges   []Filter
-	Charts   []Chart
-	Marks    []MarkRow // in all charts
-	Bands    []Band
-	Clock    []Line
-	SoakLine string
-	Soak     *status.Soak
-	Failover Failover
-	Parity   *Gate // as judged now; nil: it is not
-	Over     bool  // one of the stores is no longer used
-	Trend    Chart // of its differences
+	Range      TimeRange
+	Ranges     []Filter
+	Charts     []Chart
+	Marks      []MarkRow // in all charts
+	Bands      []Band
+	Clock      []Line
+	SoakLine   string
+	Soak       *status.Soak
+	Failover   Failover
+	Parity     *Gate // as judged now; nil: it is not
+	Over       bool  // one of the stores is no longer used
+	CanCompare bool
+	Trend      Chart // of its differences
 }
 
 // MarkRow is one mark, as sign and in words.
@@ -33,7 +34,7 @@ type MarkRow struct{ Sign, Kind, X, When, What string }
 
 // NewProof puts a status and its series into words and curves.
 func NewProof(s status.Status, c series.Curves, events []timeline.Event, shown TimeRange, now time.Time) Proof {
-	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, Over: s.RunStatus == status.Finished}
+	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, CanCompare: canCompare(s), Over: s.RunStatus == status.Finished}
 	c = shown.apply(c, now)
 	a := newAxis(c)
 	a.page, p.Range, p.Ranges = p.Again, shown, rangeFilters(p.Again, shown, events)

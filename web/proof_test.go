@@ -157,3 +157,11 @@ func TestProofShowsPhasesAndWhatStoppedTheClock(t *testing.T) {
 		t.Errorf("clock events: %v", p.Clock)
 	}
 }
+
+func TestProof_RecommendsCompareOnlyDuringDualWrite(t *testing.T) {
+	for phase, want := range map[cluster.Phase]bool{cluster.Initial: false, cluster.Load: false, cluster.Hybrid: true} {
+		if page := drawProof(t, status.Status{Name: "payments", Phase: &phase}, soaked()); strings.Contains(page, "migrator migration compare") != want {
+			t.Errorf("in %s, want %t", phase, want)
+		}
+	}
+}

@@ -235,7 +235,7 @@ func commands(s status.Status) Commands {
 	if s.Pause != nil && s.Pause.Fleet {
 		c.CanPause, c.PauseWhen = true, "Keep paused when the fleet resumes"
 	}
-	c.CanCompare = s.Phase != nil && *s.Phase != cluster.Initial && *s.Phase != cluster.Finalize
+	c.CanCompare = canCompare(s)
 	c.CanResume = s.RunStatus == status.Paused
 	c.CanRetry = s.RunStatus == status.Blocked && (s.Blocked == nil || !s.Blocked.Journal &&
 		!slices.ContainsFunc(s.Gates, func(g status.Gate) bool { return g.Name == s.Blocked.Gate && g.Verdict == "fail" })) // it would block again
