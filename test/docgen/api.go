@@ -18,7 +18,13 @@ type openAPI struct {
 			Name, In, Description string
 			Schema                struct{ Enum []string }
 		}
-		RequestBody *struct{}
+		RequestBody *struct {
+			Content map[string]struct {
+				Schema struct {
+					Ref string `json:"$ref"`
+				}
+			}
+		}
 	}
 	Components struct {
 		Schemas map[string]struct {
@@ -60,7 +66,7 @@ func API(description []byte) (string, error) {
 				asks = append(asks, text)
 			}
 			if o.RequestBody != nil {
-				asks = append(asks, "[command fields](#command-fields)")
+				asks = append(asks, doc.bodyFields(o.RequestBody.Content["application/json"].Schema.Ref)...)
 			}
 			rows = append(rows, []string{code(strings.ToUpper(method) + " " + path), code(o.OperationID), o.Summary, strings.Join(asks, "; ")})
 		}
@@ -84,4 +90,17 @@ func API(description []byte) (string, error) {
 	p.table([]string{"field", "description"}, rows)
 	messages(p)
 	return p.String(), nil
+}
+
+// bodyFields describes a request body. The commands of a migration share one, which has its own section.
+func (doc openAPI) bodyFields(ref string) (out []string) {
+	schema := strings.TrimPrefix(ref, "#/components/schemas/")
+	if schema == "Commanded" {
+		return []string{"[command fields](#command-fields)"}
+	}
+	fields := doc.Components.Schemas[schema].Properties
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		out = append(out, code(name)+" in the body: "+fields[name].Description)
+	}
+	return out
 }

@@ -23,7 +23,7 @@ type fleetSelection struct {
 }
 
 type fleetApproval struct {
-	Plans []waves.Approval `json:"plans" required:"true"`
+	Plans []waves.Approval `json:"plans" required:"true" description:"a list of {name, digest, confirm}; confirm repeats the name for an irreversible plan"`
 	At    time.Time        `json:"at" description:"when the plans are to start, in RFC 3339"`
 	Actor string           `json:"actor" description:"the operator's name, if the service has no individual users"`
 }
