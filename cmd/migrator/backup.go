@@ -51,8 +51,7 @@ The file is created only when the backup is complete; Ctrl-C leaves no file.
 	jsonFlag(cmd, &f.asJSON)
 	pathVar(cmd.Flags(), &f.out, "out", "", "output file; it must not exist")
 	cmd.Flags().StringArrayVar(&f.recipients, "recipient", nil, "encrypt for this age recipient (age1...); may be repeated")
-	// Only an unknown flag's name makes this fail.
-	_ = cmd.MarkFlagRequired("out")
+	requireFlags(cmd, "out")
 	cmd.AddCommand(newBackupVerifyCommand(), newRestoreCommand())
 	return cmd
 }

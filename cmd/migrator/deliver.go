@@ -65,9 +65,7 @@ step of a runbook (migrator plan --runbook), while the service is down.`,
 	cmd.Flags().Int32Var(&id, "node", 0, "node ID")
 	cmd.Flags().StringVar(&clusterID, "cluster-id", "", "the cluster's ID, which images need in KRaft mode")
 	pathVar(cmd.Flags(), &file, "file", "", "the new properties `file`")
-	for _, name := range []string{"node", "cluster-id", "file"} {
-		_ = cmd.MarkFlagRequired(name) // fails only for an unknown name
-	}
+	requireFlags(cmd, "node", "cluster-id", "file")
 	return cmd
 }
 

@@ -57,7 +57,7 @@ func printGroup(out *screen, g waves.Group) {
 	}
 	out.styled(bold, "Plan %s for %s\n", g.Plan, humanize.Count(len(g.Clusters), "cluster", "clusters"))
 	list(notice, "OUTLIER: ", g.Differences)
-	list(notice, "warning: ", g.Changes.Warnings)
+	list(notice, "warning: ", g.OtherWarnings())
 	out.printf("  steps: %s\n", strings.Join(g.Changes.Steps, ", "))
 	list(plain, "", g.Changes.Commands)
 	for _, file := range g.Changes.Files {

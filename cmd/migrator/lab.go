@@ -71,8 +71,7 @@ func labControl(ctx context.Context, cmd *cobra.Command, dir, verb, node string,
 
 func requireDir(cmd *cobra.Command, dir *string) {
 	pathVar(cmd.Flags(), dir, "dir", "", "the cluster's directory")
-	// Only an unknown flag's name makes this fail.
-	_ = cmd.MarkFlagRequired("dir")
+	requireFlags(cmd, "dir")
 }
 
 // labExit carries the exit code of `lab ctl` to main; its message is empty

@@ -49,9 +49,7 @@ Any other command runs in the pod, even while it is stopped, and pod exits with 
 	clusterFlags(cmd, &p)
 	cmd.Flags().StringVar(&p.Container, "container", "", "the container that runs Kafka")
 	cmd.Flags().StringVar(&p.Properties, "properties", "", "the node's properties file in that container")
-	for _, name := range []string{"namespace", "container", "properties"} {
-		_ = cmd.MarkFlagRequired(name) // fails only for an unknown name
-	}
+	requireFlags(cmd, "namespace", "container", "properties")
 	return cmd
 }
 

@@ -55,8 +55,7 @@ Brokers are notified through Kafka's change notification znodes.`,
 	jsonFlag(cmd, &f.asJSON)
 	cmd.Flags().StringSliceVar(&f.parts, "select", nil, "what to restore: topics, configs, acls")
 	cmd.Flags().StringVar(&f.digest, "digest", "", "apply the printed plan with this digest")
-	// Only an unknown flag's name makes this fail.
-	_ = cmd.MarkFlagRequired("select")
+	requireFlags(cmd, "select")
 	return cmd
 }
 

@@ -71,7 +71,9 @@ func truncatedListFlag(cmd *cobra.Command) string {
 
 func requireFlags(cmd *cobra.Command, names ...string) {
 	for _, name := range names {
-		cmd.Flag(name).Annotations = map[string][]string{cobra.BashCompOneRequiredFlag: {"true"}}
+		if err := cmd.MarkFlagRequired(name); err != nil {
+			panic(err) // the command has no such flag
+		}
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/gates"
-	"migrator/internal/preflight/findings"
 )
 
 // Cause is one thing to fix.
@@ -55,9 +54,6 @@ func (f Finding) Cause() Cause {
 	return c
 }
 
-// codeAbsentBroker is the one finding about a stopped broker that no gate watches.
-const codeAbsentBroker = "MIG221"
-
 // needEveryNode are the gates that a stopped node can make fail.
 var needEveryNode = []string{gates.Inventory, gates.BrokersZK, gates.AllKRaft, gates.ISRFull, gates.NoOffline, gates.QuorumFormed, gates.ControllersReg}
 
@@ -71,7 +67,7 @@ func (d Report) follows(f Finding, p status.Problem) bool {
 	case len(p.Nodes) == 0 || !slices.Contains(p.Gates, gates.Inventory):
 		return false
 	}
-	return !f.Found() || f.Code == codeAbsentBroker || slices.Contains(needEveryNode, gate)
+	return !f.Found() || f.row.NeedsEveryNode || slices.Contains(needEveryNode, gate)
 }
 
 // watchedBy is the gate for the same fault, or empty.
@@ -79,9 +75,5 @@ func (f Finding) watchedBy() string {
 	if f.Gate != nil {
 		return *f.Gate
 	}
-	rows := findings.All()
-	if i := slices.IndexFunc(rows, func(r findings.Row) bool { return r.Code == f.Code }); i >= 0 {
-		return rows[i].Gate
-	}
-	return ""
+	return f.row.Gate
 }

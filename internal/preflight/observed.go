@@ -67,7 +67,7 @@ func SeenByService(s status.Status, snap facts.Snapshot) dryrun.Seen {
 func observedGate(g status.Gate) Finding {
 	info, _ := gates.Describe(g.Name)
 	f := safety(info.Code, info.Title)
-	f.Gate, f.Kind, f.Source = &info.Name, kindOf(info.Kind), g.Source
+	f.Gate, f.Kind, f.Source = &info.Name, kindOf(gates.Kind(g.Kind)), g.Source
 	f.Verdict, f.Evidence, f.ToDo, f.Blocks = g.Verdict, g.Evidence, g.ToDo, g.Verdict != "pass"
 	return f
 }

@@ -46,7 +46,7 @@ type Finding struct {
 
 	Behind string `json:"behind,omitempty"` // the code of the finding that prevents this check
 
-	root bool // see findings.Row
+	row findings.Row // zero for a gate
 
 	machines []int32 // on which all rests that a gate does not know
 }
@@ -96,10 +96,7 @@ func Of(s dryrun.Seen, m config.Migration) Report {
 }
 
 func judgedGate(v gates.Judged) Finding {
-	info, _ := gates.Describe(v.Gate)
-	f := safety(info.Code, info.Title)
-	f.Gate, f.Kind, f.Source = &info.Name, kindOf(v.Kind), v.Source
-	f.Verdict, f.Evidence, f.ToDo, f.Blocks = v.Result.String(), v.Evidence, v.ToDo, v.Result != gates.Pass
+	f := observedGate(status.GateOf(v))
 	f.machines = v.Machines
 	return f
 }
@@ -123,7 +120,7 @@ func (d *Report) Add(list []findings.Finding) {
 	}
 	root := findings.RootCause(list)
 	for i, f := range d.Findings {
-		if f.Verdict == "unknown" && !f.root {
+		if f.Verdict == "unknown" && !f.row.Root {
 			d.Findings[i].Behind = root
 		}
 	}
@@ -148,7 +145,7 @@ func (f *Finding) hideBehind(code string) {
 // judgedRow is a judged row as preflight shows it. Titles of rows are true when
 // the finding is there, those of gates when it is not.
 func judgedRow(f findings.Finding) Finding {
-	out := Finding{Code: f.Code, Severity: string(f.Severity), Kind: kindOf(f.Kind), Title: f.Title, Why: f.Why, Reference: f.Reference, Items: []Item{}, Blocks: f.Blocks(), root: f.Root}
+	out := Finding{Code: f.Code, Severity: string(f.Severity), Kind: kindOf(f.Kind), Title: f.Title, Why: f.Why, Reference: f.Reference, Items: []Item{}, Blocks: f.Blocks(), row: f.Row}
 	switch f.Verdict {
 	case findings.Clear:
 		out.Verdict, out.Evidence = "pass", "not found"
@@ -229,7 +226,7 @@ func plannable(s dryrun.Seen, m config.Migration) Finding {
 func (f Finding) IsWaived() bool { return f.Waived != nil && f.Severity == string(findings.Warn) }
 
 // Found says that the problem is there, as opposed to one that cannot be ruled out.
-func (f Finding) Found() bool { return f.Verdict == "fail" || f.Verdict == "unknown" && f.root }
+func (f Finding) Found() bool { return f.Verdict == "fail" || f.Verdict == "unknown" && f.row.Root }
 
 // Headline states the result. Title alone can mislead: a gate's title is true when it
 // passes, and a finding's title when it does not.

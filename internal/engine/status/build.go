@@ -89,7 +89,7 @@ func Build(in Input) Status {
 	s.Since = since(in, s.RunStatus)
 	for _, v := range in.Judgement.Verdicts {
 		if matters(in, v) {
-			g := gateOf(v)
+			g := GateOf(v)
 			g.Later, g.ToDo = later(&in, v), withName(g.ToDo, in.Name)
 			s.Gates = append(s.Gates, g)
 		}
@@ -297,7 +297,8 @@ func matters(in Input, v gates.Judged) bool {
 	})
 }
 
-func gateOf(v gates.Judged) Gate {
+// GateOf is the published form of a verdict.
+func GateOf(v gates.Judged) Gate {
 	return Gate{Name: v.Gate, Kind: string(v.Kind), Verdict: v.Result.String(), Evidence: v.Evidence, ToDo: v.ToDo, Since: stamp(v.Since),
 		Source: v.Source, ObservedAt: stamp(v.ObservedAt), Blocks: list(v.Blocks), Subjects: list(v.Subjects), Accepted: v.Accepted}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -125,9 +126,9 @@ func independentOfBlock(in *Input, p Problem) bool {
 		return true
 	case QuorumUnavailable, BrokersUnavailable, PartitionsOffline, UnderMinISR:
 		p.Nodes = awaitedNodes(in, p)
-		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
+		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && in.State.Blocked.TimedOut()
 	case CanaryCannotWrite:
-		return len(without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))
+		return len(lists.Without(p.Nodes, step.Batch)) > 0 || len(p.Nodes) == 0 && (len(step.Batch) == 0 || p.Since.After(in.State.Blocked.At))
 	case SafetyAlarm: // a node that the step left down fails the gate inventory
 		return !slices.Contains(p.Gates, gates.Inventory) && !slices.Contains(p.Gates, in.State.Blocked.Gate) && (len(p.Gates) > 0 || in.Located.Emergency == "")
 	default:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/phases"
 	"migrator/internal/phases/gates"
 	"migrator/internal/phases/plan"
@@ -17,7 +18,7 @@ func laggingBrokers(in *Input, _ []Problem) []Problem {
 	p := in.lagging()
 	step, stepping := activeStep(in)
 	_, _, slow := tooLong(*in, step)
-	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(without(p.Nodes, step.Batch)) == 0 {
+	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(lists.Without(p.Nodes, step.Batch)) == 0 {
 		return nil
 	}
 	if stall := clientStallOf(*in); in.CanaryRunning && stall != nil && *stall >= clientsWait.Seconds()/2 && p.Transient {
@@ -72,8 +73,8 @@ func describeLagging(in Input) Problem {
 		}
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
 	}
-	if step, _ := in.State.OpenStep(); len(step.Batch) > 0 && len(without(behind, step.Batch)) > 0 {
-		c.Cause += " (this step does not restart " + nodeList(in, without(behind, step.Batch)) + ")"
+	if step, _ := in.State.OpenStep(); len(step.Batch) > 0 && len(lists.Without(behind, step.Batch)) > 0 {
+		c.Cause += " (this step does not restart " + nodeList(in, lists.Without(behind, step.Batch)) + ")"
 	}
 	down := slices.DeleteFunc(unreachable(&in, in.Inventory.Brokers), func(id int32) bool { return !slices.Contains(behind, id) })
 	if c.Transient = !overdue && len(down) == 0; len(down) > 0 {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/kafka/cluster"
@@ -137,10 +138,10 @@ func describeDownNodes(in *Input, subjects []subject) Problem {
 func describeNodes(in *Input, ids []int32) Problem {
 	// The certain remedy comes first: a start, and then the repair of a node that failed to start.
 	first := exited(in, ids)
-	if step, _ := in.State.OpenStep(); len(without(first, step.Batch)) > 0 {
-		first = without(first, step.Batch)
+	if step, _ := in.State.OpenStep(); len(lists.Without(first, step.Batch)) > 0 {
+		first = lists.Without(first, step.Batch)
 	}
-	if others := without(ids, first); len(first) > 0 && len(others) > 0 {
+	if others := lists.Without(ids, first); len(first) > 0 && len(others) > 0 {
 		p, rest := describeNodes(in, first), describeNodes(in, others)
 		p.Cause = fmt.Sprintf("%s: %s; %s: %s", nodeList(*in, first), p.Cause, nodeList(*in, others), rest.Cause)
 		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" After that, "+within(rest.Action)

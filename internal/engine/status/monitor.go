@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/phases/gates"
 	"migrator/internal/quorum"
 )
@@ -137,7 +138,7 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
 		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + long(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
-	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
+	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(lists.Without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
 		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + long(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + long(in.StepTimeout) + ", the step blocks and migrator alerts"
 	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"

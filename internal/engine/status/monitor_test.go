@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/kafka/cluster"
 	"migrator/internal/kafka/facts"
 	"migrator/internal/kafka/kraftlog"
@@ -132,7 +133,7 @@ func TestDetectors_CoverEveryCondition(t *testing.T) {
 			ids = append(ids, d.id)
 		}
 	}
-	if odd := slices.Concat(without(ids, ConditionIDs()), without(ConditionIDs(), ids)); len(odd) > 0 {
+	if odd := slices.Concat(lists.Without(ids, ConditionIDs()), lists.Without(ConditionIDs(), ids)); len(odd) > 0 {
 		t.Errorf("only one of detectors and ConditionIDs has %v", odd)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/base/sanitize"
 	"migrator/internal/config"
 	"migrator/internal/kafka/cluster"
@@ -118,7 +119,7 @@ func fold(in *Input, ranked []Problem) []Problem {
 		if cause.Recovering || !p.Recovering {
 			cause.Severity = cause.Severity.or(p.Severity)
 		}
-		cause.Gates = slices.Concat(cause.Gates, without(p.Gates, cause.Gates))
+		cause.Gates = slices.Concat(cause.Gates, lists.Without(p.Gates, cause.Gates))
 		if p.rank == outage && p.ID != SafetyAlarm && !restated {
 			out = append(out, p)
 		}
@@ -128,8 +129,8 @@ func fold(in *Input, ranked []Problem) []Problem {
 
 // explains reports whether effect, which ranks lower, follows from cause.
 func explains(in *Input, cause, effect Problem) bool {
-	sameNodes := len(effect.Nodes) > 0 && len(without(awaitedNodes(in, effect), cause.Nodes)) == 0
-	sameGate := len(without(effect.Gates, cause.Gates)) < len(effect.Gates)
+	sameNodes := len(effect.Nodes) > 0 && len(lists.Without(awaitedNodes(in, effect), cause.Nodes)) == 0
+	sameGate := len(lists.Without(effect.Gates, cause.Gates)) < len(effect.Gates)
 	switch {
 	case slices.Contains(cause.Explains, effect.ID):
 		return true
@@ -166,10 +167,6 @@ func awaitedNodes(in *Input, p Problem) []int32 {
 		}
 	}
 	return p.Nodes
-}
-
-func without[T comparable](all, some []T) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(t T) bool { return slices.Contains(some, t) })
 }
 
 func sampleIDs(ids []int32) []int32 { return append([]int32{}, ids...) }

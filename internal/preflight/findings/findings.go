@@ -52,6 +52,8 @@ type Row struct {
 	// BreaksRestart: a starting broker or the next ZooKeeper-mode controller would fail on the znode,
 	// overwrite it, or load it in place of cached values. A check sets it if only some cases do that.
 	BreaksRestart bool
+	// NeedsEveryNode is set if a stopped node alone can cause the finding.
+	NeedsEveryNode bool
 }
 
 // Verdict is what became of looking for a finding.

@@ -76,7 +76,7 @@ func checkFoldersWithoutMeta(l *look) {
 		if !l.s.Snapshot.Meta[n.ID].Known() && l.unreachable(n) {
 			continue
 		}
-		dirs, ok := need(l, n.Name()+"'s meta.properties", l.s.Snapshot.Meta[n.ID], "Give migrator read access to the broker's log directories, and repair any meta.properties that is named here.")
+		dirs, ok := need(l, n.Name()+"'s meta.properties", l.s.Snapshot.Meta[n.ID], "Check that the host responds and that migrator may read the broker's log directories. Repair any meta.properties that is named here.")
 		for _, d := range dirs {
 			if !ok || d.Exists || l.onlyMetadata(n, d.Dir) {
 				continue

@@ -9,7 +9,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-var ghosts = row{Row{Code: "MIG221", Severity: Block, Kind: gates.Safety, Copy: true, Title: "A replica assignment includes a broker that is not running.",
+var ghosts = row{Row{Code: "MIG221", Severity: Block, Kind: gates.Safety, Copy: true, NeedsEveryNode: true, Title: "A replica assignment includes a broker that is not running.",
 	Why:       "The metadata migration waits indefinitely for it to register: Still waiting for ZK brokers found in metadata to register with KRaft.",
 	Reference: "Kafka 3.9 KRaftMigrationDriver"}, checkGhosts}
 

@@ -13,6 +13,7 @@ import (
 	"migrator/internal/kafka/facts"
 	"migrator/internal/phases/gates"
 	"migrator/internal/preflight"
+	"migrator/internal/preflight/findings"
 )
 
 func failedGate(name string) preflight.Finding {
@@ -23,7 +24,12 @@ func failedGate(name string) preflight.Finding {
 func TestFixes_FoldConsequencesAndKeepIndependentFindings(t *testing.T) {
 	leftover := preflight.Finding{Code: "MIG202", Verdict: "fail", Blocks: true, Evidence: "=1+1"}
 	down := preflight.Report{Problems: []status.Problem{{ID: status.NodeDown, Nodes: []int32{3}, Gates: []string{gates.Inventory}}},
-		Findings: []preflight.Finding{failedGate(gates.BrokersZK), leftover, {Code: "MIG217", Verdict: "fail", Blocks: true}, {Code: "MIG221", Verdict: "fail", Blocks: true}, {Code: "MIG274", Verdict: "unknown", Blocks: true}}}
+		Findings: []preflight.Finding{failedGate(gates.BrokersZK), leftover, {Code: "MIG274", Verdict: "unknown", Blocks: true}}}
+	for _, row := range findings.All() {
+		if row.Code == "MIG217" || row.Code == "MIG221" {
+			down.Add([]findings.Finding{{Row: row, Verdict: findings.Found, Items: []findings.Item{{Where: "broker 3"}}}})
+		}
+	}
 	report := Of([]Result{{Migration: config.Migration{Name: "a"}, Report: down},
 		{Migration: config.Migration{Name: "b"}, Report: preflight.Report{Findings: []preflight.Finding{leftover}}}}, time.Time{})
 	if fixes := report.Fixes; len(fixes) != 2 || fixes[0].ID != "MIG202" || !slices.Equal(fixes[0].Clusters(), []string{"a", "b"}) {
@@ -41,7 +47,7 @@ func TestFixes_FoldConsequencesAndKeepIndependentFindings(t *testing.T) {
 	for _, row := range rows[1:] {
 		got = append(got, strings.Join([]string{row[0], row[3], row[6], row[8]}, "|"))
 	}
-	if want := []string{"a|node-down||" + down.Findings[0].Code + " MIG217 MIG221 MIG274", "a|MIG202|'=1+1|", "b|MIG202|'=1+1|"}; !slices.Equal(got, want) {
+	if want := []string{"a|node-down||" + down.Findings[0].Code + " MIG274 MIG217 MIG221", "a|MIG202|'=1+1|", "b|MIG202|'=1+1|"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -168,6 +168,7 @@ var otherVersion = regexp.MustCompile(`matching key not found in keytab.* kvno: 
 // It tries that on a second client, so that an outage of the KDC costs no cached ticket.
 func (id *identity) getTicket(k *config.Kerberos, host string) error {
 	service := k.Service + "/" + host
+	principal := id.client.Credentials.UserName() + "@" + id.client.Credentials.Realm()
 	first := requestTicket(id.client, service)
 	for err, q := first, id.quirks; err != nil; {
 		tried := q
@@ -175,7 +176,7 @@ func (id *identity) getTicket(k *config.Kerberos, host string) error {
 			kvno, _ := strconv.ParseUint(m[1], 10, 32) // out of range, it matches no key
 			q.kvno = uint32(kvno)
 		}
-		q.recreated = q.recreated || strings.Contains(err.Error(), "KDC_ERR_PREAUTH_FAILED") && mayBeRecreated(k)
+		q.recreated = q.recreated || strings.Contains(err.Error(), "KDC_ERR_PREAUTH_FAILED") && mayBeRecreated(k, principal)
 		if q.udp = q.udp || isUnreachable(err); q == tried {
 			if isUnreachable(err) {
 				return first

@@ -87,15 +87,15 @@ func orderKeys(keys *keytab.Keytab, q quirks) {
 
 // mayBeRecreated reports that the keytab got a lower key version after a higher one. Only then
 // is a second login worth its count toward a lockout.
-func mayBeRecreated(k *config.Kerberos) bool {
+func mayBeRecreated(k *config.Kerberos, principal string) bool {
 	path, _ := credentialFiles(k)
-	keys, err := keytab.Load(path)
+	keys, _, err := readKeytab(path, principal)
 	if err != nil {
 		return false
 	}
 	for _, a := range keys.Entries {
 		for _, b := range keys.Entries {
-			if a.KVNO > b.KVNO && b.Timestamp.After(a.Timestamp) && slices.Equal(a.Principal.Components, b.Principal.Components) {
+			if a.KVNO > b.KVNO && b.Timestamp.After(a.Timestamp) && a.Principal.String() == principal && b.Principal.String() == principal {
 				return true
 			}
 		}

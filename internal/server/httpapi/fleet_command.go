@@ -124,7 +124,7 @@ func (s *Server) deliver(ctx context.Context, a addressed) waves.Result {
 	if !ok {
 		return failure(a.name, unknownName(a.name))
 	}
-	if why := waves.Objection(m.Status()); a.Verb == orchestrate.Advance && why != "" {
+	if why, found := waves.Objection(m.Status()); a.Verb == orchestrate.Advance && found {
 		return failure(a.name, &problem{Code: "unhealthy", Detail: why + " Review this cluster individually."})
 	}
 	if err := m.Do(ctx, a.Command); err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 )
@@ -64,7 +65,7 @@ func resolveExample(ctx context.Context, r config.Receiver, to []string, m Messa
 		case attempt == attempts:
 			return "", err
 		}
-		to = without(to, accepted)
+		to = lists.Without(to, accepted)
 		<-time.After(min(max(retryAfter(err), time.Second), maxPause))
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/config"
 	"migrator/internal/engine/status"
 )
@@ -190,7 +191,7 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 		l.notBefore[d.lane] = now.Add(wait)
 	}
 	if d.resolve {
-		e.Open = without(e.Open, accepted)
+		e.Open = lists.Without(e.Open, accepted)
 	} else if resolves(d.receiver, e.Kind) {
 		e.Open = union(e.Open, accepted)
 	}
@@ -210,7 +211,7 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 	if now.Sub(t.first) >= limit {
 		e.Told = union(e.Told, d.to)
 		if d.resolve {
-			e.Open = without(e.Open, d.to)
+			e.Open = lists.Without(e.Open, d.to)
 		}
 		return true
 	}
@@ -221,8 +222,4 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 	return false
 }
 
-func union(list, more []string) []string { return append(without(list, more), more...) }
-
-func without(list, remove []string) []string {
-	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(remove, s) })
-}
+func union(list, more []string) []string { return append(lists.Without(list, more), more...) }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"migrator/internal/base/humanize"
+	"migrator/internal/base/lists"
 	"migrator/internal/base/shellquote"
 	"migrator/internal/engine/status"
 	"migrator/internal/kafka/cluster"
@@ -165,5 +166,5 @@ func (c Changes) lines() []string {
 }
 
 func appendNew(list []string, items ...string) []string {
-	return append(list, without(items, list)...)
+	return append(list, lists.Without(items, list)...)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"migrator/internal/base/lists"
 	"migrator/internal/engine/status"
 	"migrator/internal/phases/schedule"
 )
@@ -48,27 +49,24 @@ type Excluded struct {
 	Why  string `json:"why"`
 }
 
-// Objection says why an operator must look at a cluster individually before an approval.
-// It is empty for a healthy cluster.
-func Objection(s status.Status) string {
-	if s.Story.Problem != "" || s.RunStatus == status.Observing {
-		return s.Story.Headline
+// Objection reports whether an operator must review a cluster individually, and why.
+func Objection(s status.Status) (why string, found bool) {
+	switch {
+	case s.Story.Problem != "" || s.RunStatus == status.Observing:
+		return s.Story.Headline, true
+	case s.Critical() && len(s.Conditions) > 0:
+		return s.Conditions[0].Headline, true
+	case s.Reversed:
+		return "An operator has reverted, abandoned or withdrawn its last plan.", true
+	case s.Canceled != nil && s.Plan != nil && s.Plan.Final():
+		return "Its scheduled approval was canceled: " + s.Canceled.Why + ".", true
 	}
-	if s.Critical() && len(s.Conditions) > 0 {
-		return s.Conditions[0].Headline
-	}
-	if s.Reversed {
-		return "An operator has reverted, abandoned or withdrawn its last plan."
-	}
-	if s.Canceled != nil && s.Plan != nil && s.Plan.Final() {
-		return "Its scheduled approval was canceled: " + s.Canceled.Why + "."
-	}
-	return ""
+	return "", false
 }
 
-func exclusion(s status.Status) string {
+func exclusion(s status.Status) (why string, excluded bool) {
 	if s.RunStatus != status.NeedsApproval || s.Plan == nil || s.Plan.Running || s.Scheduled != nil || s.Approvals.Pending() && s.Approvals.Revert {
-		return cmp.Or(s.Story.Headline, "No plan is ready for approval.")
+		return cmp.Or(s.Story.Headline, "No plan is ready for approval."), true
 	}
 	return Objection(s)
 }
@@ -78,7 +76,7 @@ func NewReview(clusters []status.Status) Review {
 	out := Review{Groups: []Group{}, Excluded: []Excluded{}}
 	var digests []string
 	for _, s := range clusters {
-		if why := exclusion(s); why == "" {
+		if why, excluded := exclusion(s); !excluded {
 			out.add(s)
 			digests = append(digests, s.Name+" "+s.Plan.Digest)
 		} else if s.RunStatus != status.Finished {
@@ -119,10 +117,10 @@ func (r *Review) add(s status.Status) {
 func (g *Group) shareWarnings() {
 	common := g.Clusters[0].Warnings
 	for _, m := range g.Clusters {
-		common = without(common, without(common, m.Warnings))
+		common = lists.Without(common, lists.Without(common, m.Warnings))
 	}
 	for i, m := range g.Clusters {
-		g.Clusters[i].Warnings = without(m.Warnings, common)
+		g.Clusters[i].Warnings = lists.Without(m.Warnings, common)
 	}
 	g.Changes.Warnings = append(g.Changes.Warnings, common...)
 }
@@ -156,12 +154,19 @@ func (r Review) usual(plan string) Group {
 	return slices.MaxFunc(same, func(a, b Group) int { return cmp.Or(len(a.Clusters)-len(b.Clusters), len(b.lines)-len(a.lines)) })
 }
 
+const onlyHere = "Only here: "
+
+// OtherWarnings are the warnings that Differences does not already show.
+func (g Group) OtherWarnings() []string {
+	return slices.DeleteFunc(slices.Clone(g.Changes.Warnings), func(w string) bool { return slices.Contains(g.Differences, onlyHere+w) })
+}
+
 func (g Group) differencesFrom(usual Group) []string {
 	out := []string{}
-	for _, line := range without(without(g.lines, usual.lines), g.Changes.nodeOutliers) {
-		out = append(out, "Only here: "+line)
+	for _, line := range lists.Without(lists.Without(g.lines, usual.lines), g.Changes.nodeOutliers) {
+		out = append(out, onlyHere+line)
 	}
-	for _, line := range without(usual.lines, g.lines) {
+	for _, line := range lists.Without(usual.lines, g.lines) {
 		out = append(out, "Not here: "+line)
 	}
 	if len(out) == 0 && len(g.Changes.nodeOutliers) == 0 && !slices.Equal(g.lines, usual.lines) {

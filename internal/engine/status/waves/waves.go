@@ -37,8 +37,8 @@ func List(all []status.Status) []Wave {
 }
 
 func (w *Wave) add(s status.Status) {
-	w.Clusters, w.After = append(w.Clusters, s.Name), append(w.After, without(s.After, w.After)...)
-	if exclusion(s) == "" {
+	w.Clusters, w.After = append(w.Clusters, s.Name), appendNew(w.After, s.After...)
+	if _, excluded := exclusion(s); !excluded {
 		w.Approvable++
 	}
 	switch {
@@ -66,6 +66,9 @@ func Select(all []status.Status, wave int) ([]status.Status, error) {
 // Matches reports whether every word of a search occurs in the cluster's name, ID, state,
 // phase, Kafka version or hosts.
 func Matches(s status.Status, search string) bool {
+	if search == "" {
+		return true
+	}
 	label, _ := s.Label()
 	fields := []string{s.Name, label, s.KafkaVersion}
 	if s.ClusterID != nil {
@@ -83,8 +86,4 @@ func Matches(s status.Status, search string) bool {
 		}
 	}
 	return true
-}
-
-func without[T comparable](all, some []T) []T {
-	return slices.DeleteFunc(slices.Clone(all), func(t T) bool { return slices.Contains(some, t) })
 }
