@@ -14,7 +14,7 @@ func TestCommands_ReleasedNamesStillResolve(t *testing.T) {
 			t.Errorf("%s resolves to %s (%v)", name, c.CommandPath(), err)
 		}
 	}
-	if err := parsed(strings.Fields("advance --accept isr-full --reason unused --skip features"), true); err != nil {
+	if err := validateCommandLine(strings.Fields("advance --accept isr-full --reason unused --skip features"), true); err != nil {
 		t.Error(err)
 	}
 }

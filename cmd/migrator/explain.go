@@ -9,29 +9,29 @@ import (
 	"migrator/internal/preflight"
 )
 
-// explained are the rows of the registry that people ask for: by code, by its number
-// alone or by the name of a gate. Without a wish it is all of them.
-func explained(all []preflight.Registered, wishes []string) ([]preflight.Registered, error) {
-	if len(wishes) == 0 {
+// explained returns the registry entries that match the queries, or all entries if there are no
+// queries. A query is a code, the number of a code, or a gate name.
+func explained(all []preflight.Registered, queries []string) ([]preflight.Registered, error) {
+	if len(queries) == 0 {
 		return all, nil
 	}
 	var out []preflight.Registered
-	for _, wish := range wishes {
-		i := slices.IndexFunc(all, func(r preflight.Registered) bool { return matchesQuery(wish, r) })
+	for _, query := range queries {
+		i := slices.IndexFunc(all, func(r preflight.Registered) bool { return matchesQuery(query, r) })
 		if i < 0 {
-			return nil, usagef("there is no code or gate named %q: codes look like %s, and `migrator findings` lists them all", wish, all[0].Code)
+			return nil, usagef("there is no code or gate named %q: codes look like %s, and `migrator findings` lists them all", query, all[0].Code)
 		}
 		out = append(out, all[i])
 	}
 	return out, nil
 }
 
-func matchesQuery(wish string, r preflight.Registered) bool {
-	plain := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToUpper(wish))
-	return strings.EqualFold("MIG"+strings.TrimPrefix(plain, "MIG"), r.Code) || r.Gate != nil && strings.EqualFold(wish, *r.Gate)
+func matchesQuery(query string, r preflight.Registered) bool {
+	normalized := strings.NewReplacer("-", "", "_", "", " ", "").Replace(strings.ToUpper(query))
+	return strings.EqualFold("MIG"+strings.TrimPrefix(normalized, "MIG"), r.Code) || r.Gate != nil && strings.EqualFold(query, *r.Gate)
 }
 
-// explainCodes says of each code what it means and what to do about it.
+// explainCodes prints the meaning and the remedy of each code.
 func explainCodes(w io.Writer, rows []preflight.Registered) error {
 	var b strings.Builder
 	for _, r := range rows {
@@ -44,14 +44,14 @@ func explainCodes(w io.Writer, rows []preflight.Registered) error {
 		if r.Why != "" {
 			fmt.Fprintf(&b, "  why         %s (%s)\n", r.Why, r.Reference)
 		}
-		fmt.Fprintf(&b, "  severity    %s\n  what to do  %s\n", consequence(r), remedy(r))
+		fmt.Fprintf(&b, "  severity    %s\n  what to do  %s\n", describeSeverity(r), describeRemedy(r))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// consequence is what a code holds up, and who may decide otherwise.
-func consequence(r preflight.Registered) string {
+// describeSeverity states whether a code blocks the migration and whether it can be overridden.
+func describeSeverity(r preflight.Registered) string {
 	switch {
 	case r.Severity == "warn":
 		return "warning: it does not block"
@@ -64,19 +64,19 @@ func consequence(r preflight.Registered) string {
 	}
 }
 
-// remedy is what to do, where the places are named, and how to go on in spite of it.
-func remedy(r preflight.Registered) string {
+// describeRemedy explains how to fix a finding, list its occurrences, and waive or override it.
+func describeRemedy(r preflight.Registered) string {
 	const indent = "\n              "
 	text := r.Remedy + indent + "`migrator preflight` lists each occurrence and how to fix it."
-	accept := "preflight-availability"
+	gate := "preflight-availability"
 	if r.Gate != nil {
-		accept = *r.Gate
+		gate = *r.Gate
 	}
 	switch {
 	case r.Severity == "warn":
 		text += indent + fmt.Sprintf("If this is intended, add to migrations.yaml: waivers: [{code: %s, reason: \"...\"}]", r.Code)
 	case r.Kind != nil && *r.Kind == "availability":
-		text += indent + fmt.Sprintf("To override it: migrator gate override --gate %s --reason \"...\"", accept)
+		text += indent + fmt.Sprintf("To override it: migrator gate override --gate %s --reason \"...\"", gate)
 	}
 	return text
 }

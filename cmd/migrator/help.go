@@ -6,8 +6,8 @@ import (
 	"migrator/internal/preflight"
 )
 
-// configureHelp has cobra's help answer what it does not know like a command that does not
-// exist, and explain codes.
+// configureHelp extends cobra's help command to explain finding codes and to report an unknown
+// topic as an unknown command.
 func configureHelp(root *cobra.Command) {
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -19,15 +19,15 @@ func configureHelp(root *cobra.Command) {
 			c.Short, c.Example = "explain a command or a code", "  migrator help plan\n  migrator help MIG283"
 			show := c.Run
 			c.RunE = func(cmd *cobra.Command, args []string) error {
-				about, rest, err := root.Find(args)
-				if err == nil && (len(rest) == 0 || !about.HasAvailableSubCommands()) { // a gate may have a command's name
+				topic, rest, err := root.Find(args)
+				if err == nil && (len(rest) == 0 || !topic.HasAvailableSubCommands()) { // a command takes precedence over a gate of the same name
 					show(cmd, args)
 					return nil
 				}
 				if rows, err := explained(preflight.Registry(), args); err == nil {
 					return explainCodes(cmd.OutOrStdout(), rows)
 				}
-				return unknownCommand(about, args[len(args)-1])
+				return unknownCommand(topic, args[len(args)-1])
 			}
 		}
 	}

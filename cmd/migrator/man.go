@@ -5,7 +5,7 @@ import (
 	"github.com/spf13/cobra/doc"
 )
 
-// newManCommand is for `make install` and packages, like cobra's own `completion`.
+// newManCommand generates man pages for `make install` and the packages.
 func newManCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "man DIR",

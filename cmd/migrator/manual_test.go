@@ -11,27 +11,27 @@ import (
 	"migrator/test/docgen"
 )
 
-// TestCommandsOfTheManualExist gives every command line of the manual to the program's
-// own parser: those of blocks whole, those within sentences as far as they go.
-func TestCommandsOfTheManualExist(t *testing.T) {
+// Every command line in the manual must pass the CLI's parser. Commands in code blocks must be
+// complete, while inline commands may be partial.
+func TestManual_CommandsParse(t *testing.T) {
 	pages, err := docgen.Read("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	read := 0
+	checked := 0
 	for _, p := range pages {
 		for _, b := range p.Blocks {
 			kind, _, _ := strings.Cut(b.Kind, " ")
 			if kind != "sh" && kind != "console" {
 				continue
 			}
-			lines, err := typed(shellOf(kind, b.Text))
-			if err != nil && strings.Contains(b.Text, "migrator ") { // else it may be a part of a script
+			lines, err := findInvocations(shellInput(kind, b.Text))
+			if err != nil && strings.Contains(b.Text, "migrator ") { // other blocks may be script fragments
 				t.Errorf("%s: a shell does not take this block: %v", p.At(b.Line), err)
 			}
 			for _, args := range lines {
-				read++
-				if err := parsed(args, true); err != nil {
+				checked++
+				if err := validateCommandLine(args, true); err != nil {
 					t.Errorf("%s: migrator %s: %v", p.At(b.Line), strings.Join(args, " "), err)
 				}
 			}
@@ -41,20 +41,20 @@ func TestCommandsOfTheManualExist(t *testing.T) {
 			if !ok {
 				continue
 			}
-			read++
-			if err := parsed(strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(args)), false); err != nil {
+			checked++
+			if err := validateCommandLine(strings.Fields(strings.NewReplacer("[", "", "]", "").Replace(args)), false); err != nil {
 				t.Errorf("%s: `%s`: %v", p.At(c.Line), c.Text, err)
 			}
 		}
 	}
-	if read < 50 {
-		t.Errorf("only %d command lines found: the test looks in the wrong place", read)
+	if checked < 50 {
+		t.Errorf("only %d command lines found: the test looks in the wrong place", checked)
 	}
 }
 
-// shellOf is what is typed in a block. One of the kind console shows answers too, and
-// has "$ " before each command.
-func shellOf(kind, text string) string {
+// shellInput returns the commands of a code block. A console block also contains output, and
+// prefixes each command with "$ ".
+func shellInput(kind, text string) string {
 	if kind != "console" {
 		return text
 	}
@@ -62,15 +62,15 @@ func shellOf(kind, text string) string {
 	for line := range strings.Lines(text) {
 		if command, ok := strings.CutPrefix(line, "$ "); ok {
 			out.WriteString(command)
-		} else if command, ok := strings.CutPrefix(line, "> "); ok { // it goes on
+		} else if command, ok := strings.CutPrefix(line, "> "); ok { // continuation line
 			out.WriteString(command)
 		}
 	}
 	return out.String()
 }
 
-// typed are the arguments of each migrator in a piece of shell.
-func typed(text string) ([][]string, error) {
+// findInvocations returns the arguments of each migrator invocation in a shell script.
+func findInvocations(text string) ([][]string, error) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ func typed(text string) ([][]string, error) {
 		}
 		var words []string
 		for _, w := range call.Args {
-			words = append(words, unquoted(w))
+			words = append(words, unquoteWord(w))
 		}
 		if len(words) > 0 && words[0] == "sudo" {
 			words = words[1:]
@@ -99,8 +99,8 @@ func typed(text string) ([][]string, error) {
 	return out, nil
 }
 
-// unquoted is a word without its quotes. What a shell would put in is some text.
-func unquoted(w *syntax.Word) string {
+// unquoteWord removes the quotes from a shell word and replaces expansions with a placeholder.
+func unquoteWord(w *syntax.Word) string {
 	var b strings.Builder
 	var add func(parts []syntax.WordPart)
 	add = func(parts []syntax.WordPart) {
@@ -121,11 +121,11 @@ func unquoted(w *syntax.Word) string {
 	return b.String()
 }
 
-// parsed says what the program has against a command line. One that only names a
-// command has no need of its arguments.
-func parsed(args []string, whole bool) error {
+// validateCommandLine parses a command line. It checks positional arguments only if complete is
+// set.
+func validateCommandLine(args []string, complete bool) error {
 	if len(args) > 0 && args[0] == strings.ToUpper(args[0]) && !strings.HasPrefix(args[0], "-") {
-		return nil // COMMAND stands for any
+		return nil // a placeholder such as COMMAND
 	}
 	root := newRootCommand()
 	root.InitDefaultCompletionCmd()
@@ -135,9 +135,9 @@ func parsed(args []string, whole bool) error {
 	}
 	cmd.InitDefaultHelpFlag()
 	if err := cmd.ParseFlags(rest); err != nil {
-		return known(err, whole)
+		return filterFlagError(err, complete)
 	}
-	if !whole || cmd.Flags().Changed("help") {
+	if !complete || cmd.Flags().Changed("help") {
 		return nil
 	}
 	if !cmd.Runnable() {
@@ -149,9 +149,9 @@ func parsed(args []string, whole bool) error {
 	return cmd.Args(cmd, cmd.Flags().Args())
 }
 
-// known forgives a sentence that names a flag without its value, or with a word in its place.
-func known(err error, whole bool) error {
-	if !whole && (strings.Contains(err.Error(), "needs an argument") || strings.Contains(err.Error(), "invalid argument")) {
+// filterFlagError ignores a missing or placeholder flag value in a partial command.
+func filterFlagError(err error, complete bool) error {
+	if !complete && (strings.Contains(err.Error(), "needs an argument") || strings.Contains(err.Error(), "invalid argument")) {
 		return nil
 	}
 	return err

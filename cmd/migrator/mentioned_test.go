@@ -29,7 +29,7 @@ func TestCommandsInMessagesExist(t *testing.T) {
 		}
 		for _, found := range mention.FindAllStringSubmatch(text, -1) {
 			mentions++
-			if err := parsed(strings.Fields(found[1]), false); err != nil {
+			if err := validateCommandLine(strings.Fields(found[1]), false); err != nil {
 				t.Errorf("%s: migrator %s: %v", files.Position(literal.Pos()), found[1], err)
 			}
 		}

@@ -51,30 +51,30 @@ running. Exits 1 if a notification was not delivered.`,
 	return cmd
 }
 
-// sendTestMessages prints each answer as it comes.
+// sendTestMessages sends the test notifications and prints each response as it arrives.
 func sendTestMessages(cmd *cobra.Command, m config.Migration, asJSON bool) error {
 	width := 0
 	for _, r := range m.Notify.Receivers {
 		width = max(width, len(r.Name))
 	}
-	all, lost := []notify.TestResult{}, 0
-	var broken error
+	all, failed := []notify.TestResult{}, 0
+	var printErr error
 	notify.Try(cmd.Context(), m, func(t notify.TestResult) {
 		all = append(all, t)
-		said := t.Answer
+		response := t.Answer
 		if t.Error != "" {
-			lost++
-			said = "not delivered: " + t.Error
+			failed++
+			response = "not delivered: " + t.Error
 		}
-		if !asJSON && broken == nil {
-			_, broken = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-17s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(said))
+		if !asJSON && printErr == nil {
+			_, printErr = fmt.Fprintf(cmd.OutOrStdout(), "%-*s  %-17s  %s\n", width, t.Receiver, t.Kind, sanitize.Line(response))
 		}
 	})
 	if asJSON {
-		broken = printJSON(cmd.OutOrStdout(), all)
+		printErr = printJSON(cmd.OutOrStdout(), all)
 	}
-	if broken != nil || lost == 0 {
-		return broken
+	if printErr != nil || failed == 0 {
+		return printErr
 	}
-	return &answered{code: exitFailed, text: fmt.Sprintf("%d of %d notifications were not delivered", lost, len(all))}
+	return &answered{code: exitFailed, text: fmt.Sprintf("%d of %d notifications were not delivered", failed, len(all))}
 }

@@ -13,14 +13,14 @@ import (
 	"migrator/internal/server/notify"
 )
 
-func TestATestMessageOfEachKindIsSentAndEachAnswerShown(t *testing.T) {
-	refuse := notify.Stopped
+func TestNotifyTest_SendsEachKindAndPrintsResponses(t *testing.T) {
+	rejectedKind := notify.Stopped
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var m notify.Message
 		if err := json.NewDecoder(r.Body).Decode(&m); err != nil || !m.Test || m.Headline == "" || m.Migration != "small" {
 			t.Errorf("not a test message: %+v, %v", m, err)
 		}
-		if m.Kind == refuse {
+		if m.Kind == rejectedKind {
 			w.WriteHeader(http.StatusForbidden)
 		}
 		_, _ = io.WriteString(w, "heard "+r.URL.Path)
@@ -41,14 +41,14 @@ func TestATestMessageOfEachKindIsSentAndEachAnswerShown(t *testing.T) {
 	}
 	for _, kind := range notify.Kinds() {
 		want := "HTTP 200 heard [redacted]"
-		if kind == refuse {
+		if kind == rejectedKind {
 			want = "not delivered: HTTP 403"
 		}
 		if !strings.Contains(out, string(kind)+" ") || !strings.Contains(out, want) {
 			t.Errorf("nothing of %s: %s in\n%s", kind, want, out)
 		}
 	}
-	refuse = ""
+	rejectedKind = ""
 	if code, out, errs := say(t, "notify", "test", "small", "--config", path, "--json"); code != 0 || !json.Valid([]byte(out)) {
 		t.Errorf("exit %d\n%s%s", code, out, errs)
 	}

@@ -9,21 +9,21 @@ import (
 	"migrator/internal/base/homedir"
 )
 
-// pathValue is a flag that names a file or a folder of this machine.
+// pathValue is a flag value that names a local file or directory.
 type pathValue string
 
 func (p *pathValue) String() string { return string(*p) }
 
-// Set is there because a shell leaves the ~ of --data=~/x as it is.
-func (p *pathValue) Set(said string) error {
-	path, err := homedir.Path(said)
+// Set expands a leading ~, which the shell does not do in --data=~/x.
+func (p *pathValue) Set(arg string) error {
+	path, err := homedir.Path(arg)
 	if err == nil {
 		*p = pathValue(path)
 	}
 	return err
 }
 
-// Type is what --help and viper take it for.
+// Type makes --help and viper treat the flag as a string.
 func (p *pathValue) Type() string { return "string" }
 
 // pathVar is pflag's StringVar for a path.
@@ -32,7 +32,8 @@ func pathVar(flags *pflag.FlagSet, to *string, name, value, usage string) {
 	flags.Var((*pathValue)(to), name, usage)
 }
 
-// firstPath is the path before the names, and says so to whom took it the other way round.
+// firstPath returns the path in the first argument. It returns a usage error if the path and the
+// name appear to be swapped.
 func firstPath(cmd *cobra.Command, args []string) (string, error) {
 	if len(args) > 1 && !exists(args[0]) && exists(args[1]) {
 		return "", usageWithExample(cmd, "specify the file first, then the name")
@@ -45,9 +46,9 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// pathArgument is a path that stands by itself.
-func pathArgument(said string) (string, error) {
-	path, err := homedir.Path(said)
+// pathArgument expands a leading ~ in a positional argument.
+func pathArgument(arg string) (string, error) {
+	path, err := homedir.Path(arg)
 	if err != nil {
 		return "", usagef("%v", err)
 	}

@@ -21,58 +21,58 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// upgradeFlags ask `plan` for the whole way.
+// upgradeFlags are the flags of `plan --journey`, which lists all remaining plans.
 type upgradeFlags struct {
-	wanted       bool
-	restart      time.Duration
-	restartGiven bool
+	wanted     bool
+	restart    time.Duration
+	restartSet bool
 }
 
-func (j *upgradeFlags) flags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&j.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
-	cmd.Flags().DurationVar(&j.restart, "restart", dryrun.GuessedRestart, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
+func (u *upgradeFlags) flags(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&u.wanted, "journey", false, "show all remaining plans up to Kafka 4.x, for both upgrade routes")
+	cmd.Flags().DurationVar(&u.restart, "restart", dryrun.GuessedRestart, "with --journey: time from a broker's stop until it is back in the ISR; overrides roll.restart_time")
 }
 
-func (j *upgradeFlags) check(cmd *cobra.Command) error {
-	j.restartGiven = cmd.Flags().Changed("restart")
-	switch given := cmd.Flags().Changed; {
-	case j.restartGiven && !j.wanted:
+func (u *upgradeFlags) check(cmd *cobra.Command) error {
+	u.restartSet = cmd.Flags().Changed("restart")
+	switch isSet := cmd.Flags().Changed; {
+	case u.restartSet && !u.wanted:
 		return usagef("--restart requires --journey")
-	case j.restart <= 0:
-		return usagef("--restart %s: specify a duration such as 90s", j.restart)
-	case j.wanted && (given("phase") || given("revert") || given("runbook")):
+	case u.restart <= 0:
+		return usagef("--restart %s: specify a duration such as 90s", u.restart)
+	case u.wanted && (isSet("phase") || isSet("revert") || isSet("runbook")):
 		return usagef("--journey summarizes all plans, so it cannot be combined with --phase, --revert or --runbook")
 	default:
 		return nil
 	}
 }
 
-// upgradeDoc is what `plan --journey --json` prints.
+// upgradeDoc is the output of `plan --journey --json`.
 type upgradeDoc struct {
 	Name      string          `json:"name"`
 	From      string          `json:"from"`
 	To        string          `json:"to"`
-	Routes    []planner.Route `json:"routes"` // the chosen one first
+	Routes    []planner.Route `json:"routes"` // the selected route comes first
 	Elsewhere []string        `json:"elsewhere"`
-	// Findings are those of preflight about the versions in `software`.
+	// Findings are the preflight findings about the Kafka versions in `software`.
 	Findings []preflight.Finding `json:"findings"`
 }
 
-func (j *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
+func (u *upgradeFlags) print(ctx context.Context, w io.Writer, s dryrun.Seen, m config.Migration, asJSON bool) error {
 	if !s.Located.OK {
 		return &answered{code: exitRefused, text: fmt.Sprintf("cannot list the plans for %s: %s", m.Name, s.Located.Why)}
 	}
-	if !j.restartGiven {
-		j.restart = cmp.Or(m.Roll.RestartTime, j.restart)
+	if !u.restartSet {
+		u.restart = cmp.Or(m.Roll.RestartTime, u.restart)
 	}
-	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, j.restart), Elsewhere: catalog.Elsewhere()}
+	doc := upgradeDoc{Name: m.Name, From: m.Kafka.Version, To: cmp.Or(m.Installs(cluster.Series4), m.Bridge()), Routes: s.Routes(m, u.restart), Elsewhere: catalog.Elsewhere()}
 	var err error
 	if doc.Findings, err = upgradeFindings(ctx, s, m); err != nil {
 		return err
 	}
 	var b strings.Builder
 	if len(doc.Routes[0].Legs) > 0 {
-		fmt.Fprintf(&b, "\nTimes assume %s for each broker restart; set yours with --restart. Use --phase NAME to see one plan in full.\n", j.restart)
+		fmt.Fprintf(&b, "\nTimes assume %s for each broker restart; set yours with --restart. Use --phase NAME to see one plan in full.\n", u.restart)
 	}
 	if m.Installs(cluster.Series4) == "" {
 		b.WriteString("To include the upgrades to Kafka 3.9 and 4.x, add `software` to the nodes in migrations.yaml.\n")
@@ -113,17 +113,17 @@ func upgradeFindings(ctx context.Context, s dryrun.Seen, m config.Migration) ([]
 }
 
 func writeUpgradeFindings(b *strings.Builder, list []preflight.Finding) {
-	const shown = 10
+	const maxItems = 10
 	if len(list) > 0 {
 		b.WriteString("\nWhat the new Kafka versions change (`migrator preflight` has the remedies):\n")
 	}
 	for _, f := range list {
 		fmt.Fprintf(b, "  %s %s %s\n", f.Code, strings.ToUpper(f.Severity), f.Title)
-		for _, item := range f.Items[:min(len(f.Items), shown)] {
+		for _, item := range f.Items[:min(len(f.Items), maxItems)] {
 			fmt.Fprintf(b, "    - %s: %s\n", item.Where, item.Seen)
 		}
-		if len(f.Items) > shown {
-			fmt.Fprintf(b, "    - and %d more\n", len(f.Items)-shown)
+		if len(f.Items) > maxItems {
+			fmt.Fprintf(b, "    - and %d more\n", len(f.Items)-maxItems)
 		}
 	}
 }
@@ -145,22 +145,22 @@ func writeRoute(b *strings.Builder, r planner.Route, chosen bool) {
 	t := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(t, "  plan\tdescription\trestarts\ttime\tcan pause after\trevert")
 	for _, l := range r.Legs {
-		name, took, rest := l.Plan, status.Lasting(l.Seconds), "no"
+		name, duration, canPause := l.Plan, status.Lasting(l.Seconds), "no"
 		if l.Optional {
 			name += " (optional)"
 		}
 		if l.WaitSeconds > 0 {
-			took += " + " + status.Lasting(l.WaitSeconds) + " waiting"
+			duration += " + " + status.Lasting(l.WaitSeconds) + " waiting"
 		}
 		if l.Rest {
-			rest = "yes"
+			canPause = "yes"
 		}
-		fmt.Fprintf(t, "  %s\t%s\t%s\t%s\t%s\t%s\n", name, l.What, restartsOf(l), took, rest, l.WayBack)
+		fmt.Fprintf(t, "  %s\t%s\t%s\t%s\t%s\t%s\n", name, l.What, formatRestarts(l), duration, canPause, l.WayBack)
 	}
-	_ = t.Flush() // a strings.Builder takes everything
+	_ = t.Flush() // writing to a strings.Builder cannot fail
 }
 
-func restartsOf(l planner.Leg) string {
+func formatRestarts(l planner.Leg) string {
 	var out []string
 	if l.Controllers > 0 {
 		out = append(out, fmt.Sprintf("%d controllers", l.Controllers))

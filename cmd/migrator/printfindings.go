@@ -20,9 +20,9 @@ const (
 	groupBlocking group = iota
 	groupWarning
 	groupInformation
-	groupUnknown // and not blocking
+	groupUnknown // unknown, but not blocking
 	groupNotChecked
-	groupPassed // or not applicable
+	groupPassed // passed or not applicable
 )
 
 func groupOf(f preflight.Finding) group {
@@ -52,8 +52,8 @@ func grouped(doc preflight.Report) map[group][]preflight.Finding {
 	return out
 }
 
-// printFindings leads with the result, and repeats it at the end of a long output, which
-// is what stays on a terminal.
+// printFindings prints the result first. It repeats the result after a long output, because only
+// the end stays visible in a terminal.
 func printFindings(w io.Writer, doc preflight.Report, all bool) error {
 	out, groups := newScreen(w), grouped(doc)
 	writeResult(out, doc, groups)
@@ -104,7 +104,7 @@ func writeNotChecked(out *screen, list []preflight.Finding) {
 	}
 }
 
-// word is how a finding is marked: what a person has to do about it.
+// word returns the label of a finding, such as BLOCK, WARN or WAIVED.
 func word(f preflight.Finding) string {
 	switch {
 	case f.IsWaived():
@@ -118,7 +118,7 @@ func word(f preflight.Finding) string {
 	}
 }
 
-const shownItems = 10
+const maxFindingItems = 10
 
 func writeFinding(out *screen, f preflight.Finding) {
 	g := groupOf(f)
@@ -133,7 +133,7 @@ func writeFinding(out *screen, f preflight.Finding) {
 		}
 	}
 	switch {
-	case f.Verdict == "pass" && f.Gate == nil && f.Source == "": // the headline says it all
+	case f.Verdict == "pass" && f.Gate == nil && f.Source == "": // the headline is sufficient
 	case f.Verdict == "pass" || f.Verdict == "skipped":
 		detail("", f.Evidence)
 	case len(f.Items) == 0:
@@ -141,7 +141,7 @@ func writeFinding(out *screen, f preflight.Finding) {
 		detail("what to do: ", f.ToDo)
 	default:
 		// Consecutive locations with the same remedy share it.
-		items := f.Items[:min(len(f.Items), shownItems)]
+		items := f.Items[:min(len(f.Items), maxFindingItems)]
 		for n, item := range items {
 			detail(item.Where+": ", item.Seen)
 			if n == len(items)-1 && len(f.Items) > len(items) {

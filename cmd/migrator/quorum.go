@@ -52,32 +52,32 @@ List a combined broker and controller under controllers only.`,
 	return cmd
 }
 
-// quorumFlags say which quorum is meant.
+// quorumFlags select a quorum by cluster name or by controller addresses.
 type quorumFlags struct {
 	config, login, brokerLogin string
 	controllers, brokers       []string
 }
 
-func (f *quorumFlags) byName(cmd *cobra.Command) {
+func (f *quorumFlags) addNameFlags(cmd *cobra.Command) {
 	configFlag(cmd, &f.config)
 	pathVar(cmd.Flags(), new(string), "data", "", "directory for the recovery journal and the offsets that watch records (MIGRATOR_DATA; default ~/.local/state/migrator)")
 }
 
-func (f *quorumFlags) byNameOrAddress(cmd *cobra.Command) {
-	f.byName(cmd)
+func (f *quorumFlags) addNameOrAddressFlags(cmd *cobra.Command) {
+	f.addNameFlags(cmd)
 	cmd.Flags().StringSliceVar(&f.controllers, "controllers", nil, "all controllers, as host:port or id@host:port, instead of a migrations.yaml")
 	cmd.Flags().StringSliceVar(&f.brokers, "brokers", nil, "with --controllers: one or two brokers as host:port, to detect a working quorum that this host cannot reach")
 	pathVar(cmd.Flags(), &f.login, "command-config", "", "with --controllers: a client.properties file with TLS and SASL properties")
 	pathVar(cmd.Flags(), &f.brokerLogin, "broker-login", "", "client.properties file for --brokers (default: the same as for the controllers)")
 }
 
-// quorumTarget is the quorum that a command is about.
+// quorumTarget is the quorum that a command operates on.
 type quorumTarget struct {
 	cluster config.Migration
 	reader  *quorumread.Reader
-	// Both are empty where only addresses are known.
-	which string // what another command needs to mean the same one
-	dir   string // of its journal; empty too where there is no home folder
+	// Both fields are empty if the quorum was selected by address.
+	selector string // arguments that select the same quorum in another command
+	dir      string // journal directory; also empty if there is no home directory
 }
 
 func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, error) {
@@ -98,33 +98,33 @@ func (f *quorumFlags) target(cmd *cobra.Command, args []string) (quorumTarget, e
 		return quorumTarget{}, err
 	}
 	p, err := process(cmd)
-	which := []string{m.Name}
+	selector := []string{m.Name}
 	if f.config != "" {
-		which = append(which, "--config", f.config)
+		selector = append(selector, "--config", f.config)
 	} else if len(args) > 0 && isConfig(args[0]) {
-		which = append(which, "--config", args[0])
+		selector = append(selector, "--config", args[0])
 	}
 	if cmd.Flags().Changed("data") {
-		which = append(which, "--data", p.DataDir)
+		selector = append(selector, "--data", p.DataDir)
 	}
-	t := quorumTarget{cluster: m, reader: quorumread.New(m), which: shellquote.Join(which)}
-	if data, homeless := homedir.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeless == nil {
+	t := quorumTarget{cluster: m, reader: quorumread.New(m), selector: shellquote.Join(selector)}
+	if data, homeErr := homedir.Path(cmp.Or(p.DataDir, "~/.local/state/migrator")); homeErr == nil {
 		t.dir = recoveryrun.Dir(data, m.Name)
 	}
 	return t, err
 }
 
 func (f *quorumFlags) targetFromAddresses(stderr io.Writer) (t quorumTarget, err error) {
-	own, err := readLogin(stderr, f.login)
+	controllerLogin, err := readLogin(stderr, f.login)
 	if err != nil {
 		return t, err
 	}
-	if t.cluster.Kafka = own; f.brokerLogin != "" {
+	if t.cluster.Kafka = controllerLogin; f.brokerLogin != "" {
 		if t.cluster.Kafka, err = readLogin(stderr, f.brokerLogin); err != nil {
 			return t, err
 		}
 	}
-	t.cluster.Quorum.TLS, t.cluster.Quorum.SASL = own.TLS, own.SASL
+	t.cluster.Quorum.TLS, t.cluster.Quorum.SASL = controllerLogin.TLS, controllerLogin.SASL
 	for _, address := range f.brokers {
 		address = strings.TrimSpace(address)
 		if err := quorumread.CheckAddress(address); err != nil {

@@ -22,7 +22,7 @@ func (t quorumTarget) addForks(ctx context.Context, doc *healthDoc) {
 }
 
 func (t quorumTarget) reportForks(doc *healthDoc, forks quorumread.Forks) {
-	command := "`migrator quorum rejoin " + t.which + "`"
+	command := "`migrator quorum rejoin " + t.selector + "`"
 	var todo []string
 	var running []int32
 	for _, f := range forks.Found {

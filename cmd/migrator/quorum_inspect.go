@@ -15,9 +15,9 @@ import (
 	"migrator/internal/quorum/quorumread"
 )
 
-// inspectDoc is what `quorum inspect --json` prints.
+// inspectDoc is the output of `quorum inspect --json`.
 type inspectDoc struct {
-	Newest  string             `json:"newest"` // empty: nobody can say
+	Newest  string             `json:"newest"` // empty if it cannot be determined
 	Folders []quorum.Inspected `json:"folders"`
 	InUse   []string           `json:"in_use"`
 }
@@ -39,7 +39,7 @@ determined.`,
 		Example: "  migrator quorum inspect copies/controller-1 copies/controller-2 copies/broker-7",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			doc, err := inspectFolders(cmd.Context(), args)
+			doc, err := inspectDirs(cmd.Context(), args)
 			if err != nil {
 				return err
 			}
@@ -58,10 +58,10 @@ determined.`,
 	return cmd
 }
 
-func inspectFolders(ctx context.Context, dirs []string) (doc inspectDoc, err error) {
-	var folders []quorum.Folder
-	for _, said := range dirs {
-		dir, err := pathArgument(said)
+func inspectDirs(ctx context.Context, dirs []string) (doc inspectDoc, err error) {
+	var logDirs []quorum.Folder
+	for _, arg := range dirs {
+		dir, err := pathArgument(arg)
 		if err != nil {
 			return doc, err
 		}
@@ -69,11 +69,11 @@ func inspectFolders(ctx context.Context, dirs []string) (doc inspectDoc, err err
 		if err != nil {
 			return doc, usagef("%v: specify a readable metadata.log.dir (by default the first of the node's log.dirs)", err)
 		}
-		if folders = append(folders, f); inUse {
+		if logDirs = append(logDirs, f); inUse {
 			doc.InUse = append(doc.InUse, dir)
 		}
 	}
-	if doc.Folders, err = quorum.Inspect(folders); err != nil {
+	if doc.Folders, err = quorum.Inspect(logDirs); err != nil {
 		return doc, usagef("%v", err)
 	}
 	if doc.Folders[0].End > 0 && !slices.ContainsFunc(doc.Folders, func(f quorum.Inspected) bool { return f.Relation == kraftlog.Conflict }) {
@@ -87,41 +87,41 @@ func (d inspectDoc) text() string {
 	fmt.Fprintf(&b, "The newest log: %s\n", cmp.Or(d.Newest, "CANNOT BE DETERMINED"))
 	for i, f := range d.Folders {
 		var lines []string
-		say := func(when bool, format string, args ...any) {
+		addIf := func(when bool, format string, args ...any) {
 			if when {
 				lines = append(lines, fmt.Sprintf(format, args...))
 			}
 		}
-		say(f.Relation != "", "%s", f.Position)
+		addIf(f.Relation != "", "%s", f.Position)
 		if f.Topics != nil {
 			lines[0] += fmt.Sprintf("; topics: %d", *f.Topics)
 		}
-		say(f.Problem != "", "%s", f.Problem)
-		say(slices.Contains(d.InUse, f.Dir), "IN USE by a process, so it may still grow")
-		say(f.Voters != nil, "dynamic quorum, voters %s", humanize.Numbers(f.Voters))
-		say(f.Heard > f.Epoch, "quorum-state has epoch %d, which is ignored", f.Heard)
+		addIf(f.Problem != "", "%s", f.Problem)
+		addIf(slices.Contains(d.InUse, f.Dir), "IN USE by a process, so it may still grow")
+		addIf(f.Voters != nil, "dynamic quorum, voters %s", humanize.Numbers(f.Voters))
+		addIf(f.Heard > f.Epoch, "quorum-state has epoch %d, which is ignored", f.Heard)
 		if f.Cut != nil {
-			say(true, "Kafka will truncate %s at byte %d, and drop everything after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)
+			addIf(true, "Kafka will truncate %s at byte %d, and drop everything after it: %s", f.Cut.File, f.Cut.At, f.Cut.Why)
 		}
-		say(i > 0 && f.Relation == kraftlog.Equal, "identical to the newest log")
-		say(f.Relation == kraftlog.Behind, "%d metadata records behind", d.Folders[0].End-f.End)
-		say(f.Relation == kraftlog.Forked, "FORK at offset %d: the newest log does not have its last %d metadata records", f.Shared, f.End-f.Shared)
-		say(f.Relation == kraftlog.Conflict, "FORK within one epoch at offset %d: two leaders wrote these logs, or one is corrupt", f.Shared)
-		say(f.Relation == kraftlog.Apart, "it ends before the first segment of the newest log, so a fork cannot be detected")
-		writeList(&b, fmt.Sprintf("%s (node %s)", f.Dir, cmp.Or(f.NodeID, "unknown")), slices.Concat(lines, prefixed("lacks: ", f.Lacks), prefixed("only here: ", f.Only)))
+		addIf(i > 0 && f.Relation == kraftlog.Equal, "identical to the newest log")
+		addIf(f.Relation == kraftlog.Behind, "%d metadata records behind", d.Folders[0].End-f.End)
+		addIf(f.Relation == kraftlog.Forked, "FORK at offset %d: the newest log does not have its last %d metadata records", f.Shared, f.End-f.Shared)
+		addIf(f.Relation == kraftlog.Conflict, "FORK within one epoch at offset %d: two leaders wrote these logs, or one is corrupt", f.Shared)
+		addIf(f.Relation == kraftlog.Apart, "it ends before the first segment of the newest log, so a fork cannot be detected")
+		writeList(&b, fmt.Sprintf("%s (node %s)", f.Dir, cmp.Or(f.NodeID, "unknown")), slices.Concat(lines, prefixEntries("lacks: ", f.Lacks), prefixEntries("only here: ", f.Only)))
 	}
 	return b.String()
 }
 
-// prefixed is a list for a screen; --json has all of it.
-func prefixed(prefix string, entries []string) []string {
-	const most = 100
+// prefixEntries prefixes each entry and truncates the list for display. --json prints all entries.
+func prefixEntries(prefix string, entries []string) []string {
+	const maxEntries = 100
 	var out []string
-	for _, e := range entries[:min(most, len(entries))] {
+	for _, e := range entries[:min(maxEntries, len(entries))] {
 		out = append(out, prefix+e)
 	}
-	if len(entries) > most {
-		out = append(out, fmt.Sprintf("%sand %d more (--json lists all)", prefix, len(entries)-most))
+	if len(entries) > maxEntries {
+		out = append(out, fmt.Sprintf("%sand %d more (--json lists all)", prefix, len(entries)-maxEntries))
 	}
 	return out
 }

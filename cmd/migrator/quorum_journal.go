@@ -39,7 +39,7 @@ func newQuorumJournalCommand() *cobra.Command {
 			return printText(cmd.OutOrStdout(), b.String())
 		},
 	}
-	f.byName(cmd)
+	f.addNameFlags(cmd)
 	jsonFlag(cmd, &asJSON)
 	return cmd
 }

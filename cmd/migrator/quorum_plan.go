@@ -11,7 +11,7 @@ import (
 	"migrator/internal/quorum"
 )
 
-// layoutDoc is what `quorum plan --json` prints.
+// layoutDoc is the output of `quorum plan --json`.
 type layoutDoc struct {
 	quorum.Analysis
 	Basis string `json:"basis"`
@@ -31,20 +31,20 @@ grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			var doc layoutDoc
-			given := cmd.Flags().Changed
-			counted := given("voters") || given("sites")
+			isSet := cmd.Flags().Changed
+			byCount := isSet("voters") || isSet("sites")
 			switch {
-			case given("layout") && counted, (given("layout") || counted) && (len(args) > 0 || given("config") || given("controllers")):
+			case isSet("layout") && byCount, (isSet("layout") || byCount) && (len(args) > 0 || isSet("config") || isSet("controllers")):
 				return usagef("specify only one of --layout, --voters and a cluster")
-			case given("layout"):
+			case isSet("layout"):
 				l, err := quorum.ParseLayout(layout)
 				if err != nil {
 					return usagef("--layout: %v", err)
 				}
 				doc = layoutDoc{quorum.Analyze(l), "as typed"}
-			case counted && (voters < 1 || voters > quorum.MaxVoters || given("sites") && sites < 1):
+			case byCount && (voters < 1 || voters > quorum.MaxVoters || isSet("sites") && sites < 1):
 				return usagef("--voters must be from 1 to %d, and --sites at least 1", quorum.MaxVoters)
-			case counted:
+			case byCount:
 				doc = layoutDoc{quorum.Analyze(quorum.Spread(voters, cmp.Or(sites, voters))), "spread evenly"}
 			default:
 				if doc, err = currentLayout(cmd, &f, args); err != nil {
@@ -60,7 +60,7 @@ grouped by their racks in migrations.yaml, or by host if they have no rack.`,
 	cmd.Flags().StringVar(&layout, "layout", "", "voters by rack or site: east=2,west=2,north=1, or 2-2-1")
 	cmd.Flags().IntVar(&voters, "voters", 0, "number of voters")
 	cmd.Flags().IntVar(&sites, "sites", 0, "with --voters: number of racks or sites (default: one per voter)")
-	f.byNameOrAddress(cmd)
+	f.addNameOrAddressFlags(cmd)
 	jsonFlag(cmd, &asJSON)
 	return cmd
 }
@@ -90,14 +90,14 @@ func (d layoutDoc) text() string {
 		d.Layout, d.Basis, d.Voters, d.Majority, d.MayFail, d.MayBurn)
 	var losses, advice []string
 	for _, outcome := range []quorum.Outcome{quorum.GoesOn, quorum.Lossless, quorum.MayLose} {
-		var places []string
+		var domains []string
 		for _, l := range d.Losses {
 			if l.Outcome == outcome {
-				places = append(places, strings.Join(l.Domains, " + "))
+				domains = append(domains, strings.Join(l.Domains, " + "))
 			}
 		}
-		if len(places) > 0 {
-			losses = append(losses, strings.Join(places, ", ")+": "+outcome.Words())
+		if len(domains) > 0 {
+			losses = append(losses, strings.Join(domains, ", ")+": "+outcome.Words())
 		}
 	}
 	for _, a := range d.Advice {

@@ -48,13 +48,13 @@ func (r *repair) announceStart(ctx context.Context, run *recoveryrun.Run) (annou
 		started <- notify.Announce(ctx, r.target.cluster, start)
 	}()
 	return func(failure error) {
-		end := notify.PlanEvent{Kind: notify.QuorumPlanFinished, Headline: name + " finished.", ToDo: "Check the result with `migrator quorum status " + r.target.which + "`."}
+		end := notify.PlanEvent{Kind: notify.QuorumPlanFinished, Headline: name + " finished.", ToDo: "Check the result with `migrator quorum status " + r.target.selector + "`."}
 		if failure != nil {
 			end = notify.PlanEvent{Kind: notify.QuorumPlanFailed, Headline: name + " failed.", Why: secrets.Redact(failure.Error()), ToDo: r.nextAfterFailure(run)}
 		}
 		undelivered := <-started
 		for _, err := range append(undelivered, notify.Announce(ctx, r.target.cluster, end)...) {
-			r.tell("warning: " + err.Error())
+			r.printProgress("warning: " + err.Error())
 		}
 	}
 }
@@ -65,9 +65,9 @@ func (r *repair) nextAfterFailure(run *recoveryrun.Run) string {
 	if recovery.Abortable(run.Plan, len(run.Details)) {
 		text = r.target.abortHint() + " "
 	}
-	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", recovery.Command(run.Plan.Verb), r.target.which)
+	return text + fmt.Sprintf("To resume, run `migrator quorum %s %s`.", recovery.Command(run.Plan.Verb), r.target.selector)
 }
 
 func (t quorumTarget) abortHint() string {
-	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", t.which)
+	return fmt.Sprintf("To restore the backups and plan again, run `migrator quorum recover %s --abort`.", t.selector)
 }

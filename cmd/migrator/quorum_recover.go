@@ -77,7 +77,7 @@ quorum, brokers are not restarted while their bootstrap lists name enough live v
 	})
 }
 
-// repair is one run of recover, return or replace.
+// repair is one run of recover, rejoin or replace.
 type repair struct {
 	cmd     *cobra.Command
 	verb    string
@@ -85,18 +85,18 @@ type repair struct {
 	target  quorumTarget
 	service detect.Service
 
-	wish             recovery.Options
+	opts             recovery.Options
 	digest           string
 	confirmed        []string
-	anew, asJSON     bool
+	replan, asJSON   bool
 	abort, emergency bool
 }
 
-// repairDoc is what recover and return print with --json.
+// repairDoc is the --json output of recover, rejoin and replace.
 type repairDoc struct {
 	Plan   recovery.Plan `json:"plan"`
-	Done   []string      `json:"done"`   // what each step that is done told
-	Health *healthDoc    `json:"health"` // afterwards
+	Done   []string      `json:"done"`   // details of each completed step
+	Health *healthDoc    `json:"health"` // health after the plan has run
 }
 
 // proposalDoc is the repairDoc of a plan that has not been approved yet.
@@ -113,15 +113,15 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 		if r.target, err = f.target(cmd, args); err != nil {
 			return err
 		}
-		if r.abort && (r.anew || r.wish.Dynamic || len(r.wish.Lost) > 0) {
+		if r.abort && (r.replan || r.opts.Dynamic || len(r.opts.Lost) > 0) {
 			return usagef("--abort cannot be combined with --replan, --lost or --dynamic: abort first, then plan again")
 		}
 		if r.service, err = r.findService(); err != nil {
 			return err
 		}
-		r.wish.Which = r.target.which
+		r.opts.Which = r.target.selector
 		if !cmd.Flags().Changed("with") {
-			r.wish.With = r.wish.Node
+			r.opts.With = r.opts.Node
 		}
 		err = r.run()
 		if refusal, refused := errors.AsType[*recovery.Refusal](err); refused && r.asJSON {
@@ -129,18 +129,18 @@ func repairCommand(verb string, build func(recovery.Survey, recovery.Options) (r
 		}
 		return err
 	}
-	f.byName(cmd)
+	f.addNameFlags(cmd)
 	if verb == recovery.VerbReplace {
 		cmd.Use += " --node ID [--with ID]"
-		cmd.Flags().Int32Var(&r.wish.Node, "node", 0, "ID of the failed controller")
-		cmd.Flags().Int32Var(&r.wish.With, "with", 0, "ID of its replacement in migrations.yaml (default: the same ID)")
+		cmd.Flags().Int32Var(&r.opts.Node, "node", 0, "ID of the failed controller")
+		cmd.Flags().Int32Var(&r.opts.With, "with", 0, "ID of its replacement in migrations.yaml (default: the same ID)")
 	} else {
-		cmd.Flags().Int32SliceVar(&r.wish.Lost, "lost", nil, "IDs of controllers to treat as permanently lost, regardless of what their hosts report")
-		cmd.Flags().BoolVar(&r.wish.Dynamic, "dynamic", false, "end with a dynamic quorum (Kafka 4.1 and later); this cannot be undone")
+		cmd.Flags().Int32SliceVar(&r.opts.Lost, "lost", nil, "IDs of controllers to treat as permanently lost, regardless of what their hosts report")
+		cmd.Flags().BoolVar(&r.opts.Dynamic, "dynamic", false, "end with a dynamic quorum (Kafka 4.1 and later); this cannot be undone")
 	}
 	cmd.Flags().StringVar(&r.digest, "digest", "", "approve the plan with this digest")
 	cmd.Flags().StringArrayVar(&r.confirmed, "confirm", nil, "a confirmation sentence that the plan requires; repeat the flag for each")
-	cmd.Flags().BoolVar(&r.anew, "replan", false, "discard an unfinished plan, and plan again from the current state")
+	cmd.Flags().BoolVar(&r.replan, "replan", false, "discard an unfinished plan, and plan again from the current state")
 	cmd.Flags().BoolVar(&r.emergency, "emergency", false, "skip gates.command, ignore failing hooks and a running service; recorded in the journal")
 	if verb == recovery.VerbRecover {
 		cmd.Flags().BoolVar(&r.abort, "abort", false, "undo an unfinished recovery whose quorum has committed nothing")
@@ -167,18 +167,18 @@ func (r *repair) run() error {
 		return err
 	}
 	defer j.Close()
-	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // one that is missing is told where a file needs it
+	_ = secrets.Fill(r.cmd.Context(), r.target.cluster) // a missing secret is reported when a file needs it
 	last := j.Last()
 	switch {
 	case r.abort && (!last.Open() || last.Plan.Aborts == ""):
 		if err := r.planAbort(last); err != nil {
 			return err
 		}
-	case last.Open() && !r.anew:
+	case last.Open() && !r.replan:
 		if last.Plan.Verb != r.verb || r.namesOtherNode(last.Plan) || r.digest != "" && r.digest != last.Plan.Digest {
-			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, recovery.Command(last.Plan.Verb), r.target.which)
+			return recovery.Refuse("plan %s is unfinished: resume it with `migrator quorum %s %s`, or replace it with --replan", last.Plan.Digest, recovery.Command(last.Plan.Verb), r.target.selector)
 		}
-		r.tell(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
+		r.printProgress(fmt.Sprintf("Resuming plan %s, which %s approved at %s.", last.Plan.Digest, last.By, last.At.UTC().Format(time.RFC3339)))
 		return r.resume(j)
 	case last.Open() && recovery.Abortable(last.Plan, len(last.Details)):
 		fmt.Fprintf(r.cmd.ErrOrStderr(), "--replan does not undo the unfinished recovery %s. %s\n", last.Plan.Digest, r.target.abortHint())
@@ -188,9 +188,9 @@ func (r *repair) run() error {
 		return err
 	}
 	if len(p.Steps) == 0 {
-		return errors.Join(j.Abandon(), r.show(p))
+		return errors.Join(j.Abandon(), r.printPlan(p))
 	}
-	if p, err = r.approved(p); err != nil {
+	if p, err = r.requireApproval(p); err != nil {
 		return err
 	}
 	if !r.emergency {
@@ -201,12 +201,12 @@ func (r *repair) run() error {
 	if err := j.Approve(p); err != nil {
 		return err
 	}
-	return r.goOn(j)
+	return r.executePlan(j)
 }
 
 func (r *repair) resume(j *recoveryrun.Journal) (err error) {
 	if r.emergency || j.Last().Emergency != nil {
-		r.tell(recovery.EmergencyNote)
+		r.printProgress(recovery.EmergencyNote)
 		err = j.Override()
 	} else {
 		err = r.refuseRunningService()
@@ -214,17 +214,17 @@ func (r *repair) resume(j *recoveryrun.Journal) (err error) {
 	if err != nil {
 		return err
 	}
-	return r.goOn(j)
+	return r.executePlan(j)
 }
 
-// namesOtherNode reports whether the command line asks for another replacement than p.
+// namesOtherNode reports whether the command line requests a different replacement than p.
 func (r *repair) namesOtherNode(p recovery.Plan) bool {
-	return r.cmd.Flags().Changed("node") && !slices.Equal(p.Replaces, []int32{r.wish.Node, r.wish.With})
+	return r.cmd.Flags().Changed("node") && !slices.Equal(p.Replaces, []int32{r.opts.Node, r.opts.With})
 }
 
 func (r *repair) plan() (recovery.Plan, error) {
 	if r.verb == recovery.VerbReplace && !r.cmd.Flags().Changed("node") {
-		return recovery.Plan{}, usagef("name the failed controller with --node ID; `migrator quorum status %s` shows which one has failed", r.target.which)
+		return recovery.Plan{}, usagef("name the failed controller with --node ID; `migrator quorum status %s` shows which one has failed", r.target.selector)
 	}
 	fmt.Fprintln(r.cmd.ErrOrStderr(), "Querying the controllers and reading every node. Nothing is changed.")
 	s, err := r.target.reader.Survey(r.cmd.Context())
@@ -234,10 +234,10 @@ func (r *repair) plan() (recovery.Plan, error) {
 	if err != nil {
 		return recovery.Plan{}, err
 	}
-	if s.Observation.Kind != configgen.StaticQuorum || r.wish.Dynamic {
-		r.wish.Bootstrap = r.target.reader.BootstrapLists(r.cmd.Context())
+	if s.Observation.Kind != configgen.StaticQuorum || r.opts.Dynamic {
+		r.opts.Bootstrap = r.target.reader.BootstrapLists(r.cmd.Context())
 	}
-	p, err := r.build(s, r.wish)
+	p, err := r.build(s, r.opts)
 	if err != nil || len(p.Steps) == 0 {
 		return p, err
 	}
@@ -247,14 +247,14 @@ func (r *repair) plan() (recovery.Plan, error) {
 	return recovery.WithPolicy(p, r.target.cluster, r.emergency), nil
 }
 
-// approved is the plan as it is now, if a person has agreed to exactly that.
-func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
+// requireApproval returns the current plan if the operator has approved exactly that plan.
+func (r *repair) requireApproval(p recovery.Plan) (recovery.Plan, error) {
 	if r.digest == "" {
-		if err := r.show(p); err != nil {
+		if err := r.printPlan(p); err != nil {
 			return p, err
 		}
 		if r.asJSON || !isTerminal(r.cmd.InOrStdin()) || !isTerminal(r.cmd.OutOrStdout()) {
-			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approval(p)}
+			return p, &answered{code: exitWaiting, text: "not started. If every sentence is true, approve it with:\n  " + r.approvalCommand(p)}
 		}
 		fmt.Fprintln(r.cmd.ErrOrStderr(), "\nType each sentence only if it is true. Any other input cancels the plan.")
 		for _, sentence := range p.Sentences {
@@ -268,7 +268,7 @@ func (r *repair) approved(p recovery.Plan) (recovery.Plan, error) {
 		}
 		r.digest, r.confirmed = p.Digest, p.Sentences
 		var err error
-		if p, err = r.plan(); err != nil { // making sure that a machine is off takes a while
+		if p, err = r.plan(); err != nil { // the state may change while the operator verifies that hosts are off
 			return p, err
 		}
 	}
@@ -296,22 +296,22 @@ func (r *repair) finalVerb() string {
 	return recovery.Command(r.verb)
 }
 
-// approval is the command that starts a plan.
-func (r *repair) approval(p recovery.Plan) string {
+// approvalCommand returns the command line that approves and starts p.
+func (r *repair) approvalCommand(p recovery.Plan) string {
 	var flags []string
 	if r.verb == recovery.VerbReplace {
-		flags = append(flags, "--node", fmt.Sprint(r.wish.Node))
+		flags = append(flags, "--node", fmt.Sprint(r.opts.Node))
 	}
-	if r.wish.With != r.wish.Node {
-		flags = append(flags, "--with", fmt.Sprint(r.wish.With))
+	if r.opts.With != r.opts.Node {
+		flags = append(flags, "--with", fmt.Sprint(r.opts.With))
 	}
-	for _, id := range r.wish.Lost {
+	for _, id := range r.opts.Lost {
 		flags = append(flags, "--lost", fmt.Sprint(id))
 	}
-	if r.wish.Dynamic {
+	if r.opts.Dynamic {
 		flags = append(flags, "--dynamic")
 	}
-	if r.anew {
+	if r.replan {
 		flags = append(flags, "--replan")
 	}
 	if r.abort {
@@ -327,22 +327,22 @@ func (r *repair) approval(p recovery.Plan) string {
 	for _, sentence := range p.Sentences {
 		flags = append(flags, "--confirm", sentence)
 	}
-	return fmt.Sprintf("migrator quorum %s %s %s", recovery.Command(r.verb), r.target.which, shellquote.Join(flags))
+	return fmt.Sprintf("migrator quorum %s %s %s", recovery.Command(r.verb), r.target.selector, shellquote.Join(flags))
 }
 
-func (r *repair) tell(line string) {
+func (r *repair) printProgress(line string) {
 	to := r.cmd.OutOrStdout()
 	if r.asJSON {
 		to = r.cmd.ErrOrStderr()
 	}
-	_ = printText(to, line+"\n") // a lost terminal must not stop a step
+	_ = printText(to, line+"\n") // a disconnected terminal must not interrupt a step
 }
 
-func (r *repair) goOn(j *recoveryrun.Journal) error {
+func (r *repair) executePlan(j *recoveryrun.Journal) error {
 	ctx, stop := untilInterrupted(r.cmd)
 	defer stop()
 	announceEnd := r.announceStart(ctx, j.Last())
-	err := j.Resume(ctx, r.target.cluster, r.tell)
+	err := j.Resume(ctx, r.target.cluster, r.printProgress)
 	if announceEnd(err); err != nil {
 		return fmt.Errorf("%w\nThe plan is unfinished, and nodes may be stopped. Do not start any node unless the step asks for it. %s", err, r.nextAfterFailure(j.Last()))
 	}
@@ -359,7 +359,7 @@ func (r *repair) goOn(j *recoveryrun.Journal) error {
 	return printText(r.cmd.OutOrStdout(), b.String())
 }
 
-func (r *repair) show(p recovery.Plan) error {
+func (r *repair) printPlan(p recovery.Plan) error {
 	if r.asJSON {
 		return printJSON(r.cmd.OutOrStdout(), proposalDoc{repairDoc{Plan: p}, append([]recovery.Loss{}, p.Losses...)})
 	}
@@ -380,10 +380,10 @@ func (r *repair) show(p recovery.Plan) error {
 			}
 		}
 	}
-	// What a person decides by stands last, next to the question.
+	// Print the information that the operator needs for the decision last, next to the prompt.
 	writeList(&b, "Found", p.Found)
 	for _, held := range p.Held {
-		writeList(&b, fmt.Sprintf("Node %d", held.Node), append([]string{held.Note}, prefixed("", held.Changes)...))
+		writeList(&b, fmt.Sprintf("Node %d", held.Node), append([]string{held.Note}, prefixEntries("", held.Changes)...))
 	}
 	writeList(&b, "Consequences", p.Price)
 	writeList(&b, "Remaining manual steps", p.Left)

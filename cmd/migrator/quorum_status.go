@@ -18,17 +18,18 @@ import (
 	"migrator/internal/quorum/recovery"
 )
 
-// healthDoc is what `quorum status --json` prints.
+// healthDoc is the output of `quorum status --json`.
 type healthDoc struct {
 	Name string    `json:"name,omitempty"`
 	At   time.Time `json:"at"`
 	quorum.Health
 	ToDo []string `json:"to_do"`
-	// Unfinished: a recovery or return has steps left.
+	// Unfinished is true if a recover, rejoin or replace plan has steps left.
 	Unfinished bool `json:"unfinished"`
-	// BeforeCut is what `quorum watch` knew of a history that the quorum no longer has.
+	// BeforeCut is the last position that `quorum watch` recorded before the quorum lost committed
+	// metadata.
 	BeforeCut *recovery.Seen `json:"before_cut,omitempty"`
-	// ForkedBrokers hold metadata of a history that a recovery has dropped.
+	// ForkedBrokers have metadata records that a recovery has dropped.
 	ForkedBrokers []recovery.Fork `json:"forked_brokers,omitempty"`
 
 	simulated bool // the demo does not check brokers
@@ -69,7 +70,7 @@ unreachable, or unknown.`,
 			return doc.show(cmd.OutOrStdout(), asJSON)
 		},
 	}
-	f.byNameOrAddress(cmd)
+	f.addNameOrAddressFlags(cmd)
 	jsonFlag(cmd, &asJSON)
 	return orSimulated(cmd, showSimulatedQuorum)
 }
@@ -80,18 +81,19 @@ func (d healthDoc) show(w io.Writer, asJSON bool) (err error) {
 	} else {
 		err = printText(w, d.text())
 	}
-	if code := d.exit(); err == nil && code != 0 {
+	if code := d.exitCode(); err == nil && code != 0 {
 		return &answered{code: code}
 	}
 	return err
 }
 
 func (t quorumTarget) health(ctx context.Context) (healthDoc, error) {
-	return t.healthAfter(ctx, t.lastSeenText())
+	return t.healthAfter(ctx, t.loadLastSeen())
 }
 
-// lastSeenText is what `quorum watch` last saw. Notes that cannot be read do not stop a look; a recovery names them.
-func (t quorumTarget) lastSeenText() *recovery.Seen {
+// loadLastSeen returns the position that `quorum watch` last recorded. An unreadable file does not
+// fail a health check; a recovery reports the error.
+func (t quorumTarget) loadLastSeen() *recovery.Seen {
 	if t.dir == "" {
 		return nil
 	}
@@ -99,7 +101,8 @@ func (t quorumTarget) lastSeenText() *recovery.Seen {
 	return seen
 }
 
-// healthAfter also holds the quorum against an earlier look: by itself a wiped one looks healthy.
+// healthAfter checks the quorum and compares it with an earlier position, because a wiped quorum
+// looks healthy in isolation.
 func (t quorumTarget) healthAfter(ctx context.Context, earlier *recovery.Seen) (healthDoc, error) {
 	h, err := t.reader.Health(ctx)
 	doc := t.compareWithLastSeen(h, earlier)
@@ -108,28 +111,28 @@ func (t quorumTarget) healthAfter(ctx context.Context, earlier *recovery.Seen) (
 }
 
 func (t quorumTarget) compareWithLastSeen(h quorum.Health, earlier *recovery.Seen) healthDoc {
-	doc := healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.which, t.cluster)}
-	if !doc.advances() {
+	doc := healthDoc{Name: t.cluster.Name, At: time.Now().UTC(), Health: h, ToDo: h.ToDo(t.selector, t.cluster)}
+	if !doc.isAdvancing() {
 		return doc
 	}
-	if was := doc.seen().After(earlier).BeforeCut; was != nil {
-		if doc.BeforeCut = was; h.Verdict != quorum.HistoryCut {
-			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and its offset has decreased since", was.At.Format(time.RFC3339), was.HighWatermark, was.Epoch))
+	if previous := doc.position().After(earlier).BeforeCut; previous != nil {
+		if doc.BeforeCut = previous; h.Verdict != quorum.HistoryCut {
+			doc.Health = h.Cut(fmt.Sprintf("at %s the quorum had reached offset %d in epoch %d, and its offset has decreased since", previous.At.Format(time.RFC3339), previous.HighWatermark, previous.Epoch))
 		}
-		if doc.ToDo = doc.Health.ToDo(t.which, t.cluster); t.dir != "" {
+		if doc.ToDo = doc.Health.ToDo(t.selector, t.cluster); t.dir != "" {
 			doc.ToDo = append(doc.ToDo, "To end this alarm without a recovery, also stop `migrator quorum watch`, and remove "+recoveryrun.SeenFile(t.dir)+".")
 		}
 	}
 	return doc
 }
 
-// advances says that one leader commits, to whichever history.
-func (d healthDoc) advances() bool {
+// isAdvancing reports whether a single leader is committing, even if to a wiped metadata log.
+func (d healthDoc) isAdvancing() bool {
 	return d.Leader != nil && d.Leader.Moves && d.Verdict != quorum.TwoLeaders
 }
 
-// seen is what is noted of a quorum that advances.
-func (d healthDoc) seen() recovery.Seen {
+// position returns the state to record for a quorum that is advancing.
+func (d healthDoc) position() recovery.Seen {
 	seen := recovery.Seen{Epoch: d.Leader.Epoch, HighWatermark: d.Leader.HighWatermark, Voters: d.VoterIDs(), At: d.At, BeforeCut: d.BeforeCut}
 	for _, c := range d.Controllers {
 		if c.Address != "" {
@@ -139,7 +142,8 @@ func (d healthDoc) seen() recovery.Seen {
 	return seen
 }
 
-// applyJournal: in the middle of a plan, controllers are stopped on purpose, and the usual advice would be wrong.
+// applyJournal replaces the advice while a plan is unfinished. A plan stops controllers on purpose,
+// so the usual advice would be wrong.
 func (t quorumTarget) applyJournal(doc *healthDoc) {
 	if t.dir == "" {
 		return
@@ -150,7 +154,7 @@ func (t quorumTarget) applyJournal(doc *healthDoc) {
 	case err != nil:
 		doc.ToDo = append(doc.ToDo, "Could not check for an unfinished recovery: "+err.Error())
 	case run.Open():
-		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), recovery.Command(run.Plan.Verb), t.which)}
+		doc.Unfinished, doc.ToDo = true, []string{fmt.Sprintf("The plan that %s approved stopped at %s. Do not start any node unless the step asks for it. To resume, run `migrator quorum %s %s`.", run.By, run.Line(len(run.Details)), recovery.Command(run.Plan.Verb), t.selector)}
 		if run.Failure != "" {
 			doc.ToDo = append([]string{"Fix the cause that stopped the plan: " + run.Failure}, doc.ToDo...)
 			if recovery.Abortable(run.Plan, len(run.Details)) {
@@ -160,7 +164,7 @@ func (t quorumTarget) applyJournal(doc *healthDoc) {
 	}
 }
 
-func (d healthDoc) exit() int {
+func (d healthDoc) exitCode() int {
 	switch v := d.Verdict; {
 	case v == quorum.Healthy && !d.Unfinished:
 		return 0
@@ -207,7 +211,7 @@ func (d healthDoc) text() string {
 		}
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", id, c.Address, c.State())
 	}
-	_ = table.Flush() // into memory
+	_ = table.Flush() // writing to a strings.Builder cannot fail
 	if d.Verdict.Commits() {
 		writeList(&b, "Risks", d.Weak)
 	}
@@ -244,7 +248,7 @@ lost majority. Controllers must be able to reach each other before they are read
 			if err != nil {
 				return err
 			}
-			h = t.compareWithLastSeen(h, t.lastSeenText()).Health
+			h = t.compareWithLastSeen(h, t.loadLastSeen()).Health
 			if !h.Verdict.Commits() {
 				return fmt.Errorf("not ready: %s: %s", h.Verdict, h.Headline)
 			}
@@ -254,7 +258,7 @@ lost majority. Controllers must be able to reach each other before they are read
 			return printText(cmd.OutOrStdout(), "ready: "+h.Counts()+"\n")
 		},
 	}
-	f.byNameOrAddress(cmd)
+	f.addNameOrAddressFlags(cmd)
 	cmd.Flags().Int32Var(&node, "node", 0, "ID of a controller that must follow the leader")
 	cmd.Flags().DurationVar(&within, "within", quorum.Patience, "how long to wait for the high watermark to advance")
 	return cmd

@@ -11,20 +11,20 @@ import (
 	"migrator/internal/kafka/kraftlog/kraftlogtest"
 )
 
-func TestTheFileInTheHelpOfQuorumIsValid(t *testing.T) {
+func TestQuorumHelp_ExampleConfigIsValid(t *testing.T) {
 	text := regexp.MustCompile(`(?s)  migrations:.*?\n\n`).FindString(newQuorumCommand().Long)
 	if f, err := config.Parse("help", []byte(text)); err != nil || len(f.Quorums) != 1 || len(f.Quorums[0].Nodes) != 6 {
 		t.Errorf("%+v, %v", f.Quorums, err)
 	}
 }
 
-func TestInspectRanksByTheLogAndFindsAFork(t *testing.T) {
+func TestInspect_RanksByLogAndDetectsFork(t *testing.T) {
 	shared := kraftlogtest.Log{}.Elect(1).Topic("orders")
 	long, late, rival := t.TempDir(), t.TempDir(), t.TempDir()
 	shared.Topic("a").Topic("b").Topic("c").Write(t, long, 1, 900)
 	shared.Elect(2).Topic("d").Write(t, late, 2, 2)
 	shared.Elect(2).Topic("e").Write(t, rival, 3, 2)
-	doc, err := inspectFolders(t.Context(), []string{filepath.Join(long, kraftlog.Folder) + "/", late})
+	doc, err := inspectDirs(t.Context(), []string{filepath.Join(long, kraftlog.Folder) + "/", late})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,17 +33,17 @@ func TestInspectRanksByTheLogAndFindsAFork(t *testing.T) {
 			t.Errorf("no %q in:\n%s", want, doc.text())
 		}
 	}
-	if doc, err := inspectFolders(t.Context(), []string{late, rival}); err != nil || doc.Newest != "" {
+	if doc, err := inspectDirs(t.Context(), []string{late, rival}); err != nil || doc.Newest != "" {
 		t.Errorf("of two writers in one epoch, %q is the newest (%v)", doc.Newest, err)
 	}
 }
 
-func TestInspectNeverCallsAWipedLogTheNewest(t *testing.T) {
-	kept, wiped := t.TempDir(), t.TempDir()
-	kraftlogtest.Log{}.Elect(1).Topic("orders").Write(t, kept, 1, 1)
+func TestInspect_WipedLogIsNeverNewest(t *testing.T) {
+	intact, wiped := t.TempDir(), t.TempDir()
+	kraftlogtest.Log{}.Elect(1).Topic("orders").Write(t, intact, 1, 1)
 	kraftlogtest.Log{Millis: 1000}.Elect(1).Elect(5).Write(t, wiped, 2, 5)
-	doc, err := inspectFolders(t.Context(), []string{wiped, kept})
-	if err != nil || doc.Newest != kept || !strings.Contains(doc.text(), "WIPED") || !strings.Contains(doc.text(), "lacks: topic orders") {
+	doc, err := inspectDirs(t.Context(), []string{wiped, intact})
+	if err != nil || doc.Newest != intact || !strings.Contains(doc.text(), "WIPED") || !strings.Contains(doc.text(), "lacks: topic orders") {
 		t.Errorf("%v:\n%s", err, doc.text())
 	}
 }

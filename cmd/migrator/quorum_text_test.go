@@ -60,7 +60,7 @@ func TestQuorumStatus_Text(t *testing.T) {
 	} {
 		o := healthyObservation()
 		c.change(&o)
-		doc := quorumTarget{which: "payments"}.compareWithLastSeen(quorum.Judge(o), nil)
+		doc := quorumTarget{selector: "payments"}.compareWithLastSeen(quorum.Judge(o), nil)
 		expectQuorumText(t, doc.text(), c.want...)
 		if !slices.Equal(doc.Witnesses, o.Witnesses) {
 			t.Errorf("witnesses %v, want %v", doc.Witnesses, o.Witnesses)
@@ -70,7 +70,7 @@ func TestQuorumStatus_Text(t *testing.T) {
 
 func TestQuorumStatus_TextOfForks(t *testing.T) {
 	doc := healthDoc{Health: quorum.Judge(healthyObservation())}
-	quorumTarget{which: "payments"}.reportForks(&doc, quorumread.Forks{Found: []recovery.Fork{{Node: 6}, {Node: 7, Running: true}}})
+	quorumTarget{selector: "payments"}.reportForks(&doc, quorumread.Forks{Found: []recovery.Fork{{Node: 6}, {Node: 7, Running: true}}})
 	expectQuorumText(t, doc.text(), "DEGRADED", "Do not start broker 6", "Broker 7 runs on a forked history", "migrator quorum rejoin payments")
 }
 
@@ -83,7 +83,7 @@ func TestQuorumRejoin_TextOfAPlan(t *testing.T) {
 		var out strings.Builder
 		r := repair{cmd: &cobra.Command{}}
 		r.cmd.SetOut(&out)
-		if err := r.show(p); err != nil {
+		if err := r.printPlan(p); err != nil {
 			t.Fatal(err)
 		}
 		return out.String()

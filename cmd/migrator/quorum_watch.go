@@ -41,7 +41,7 @@ quorum that was wiped.
 			if w.target, err = f.target(cmd, args); err != nil {
 				return err
 			}
-			w.seen = w.target.lastSeenText()
+			w.seen = w.target.loadLastSeen()
 			ctx, stop := untilInterrupted(cmd)
 			defer stop()
 			if listen != "" {
@@ -51,34 +51,34 @@ quorum that was wiped.
 				}
 				server := &http.Server{Handler: httpapi.QuorumMetrics(cmp.Or(w.target.cluster.Name, "quorum"), w.latest), ReadHeaderTimeout: 10 * time.Second}
 				defer server.Close()
-				go func() { _ = server.Serve(socket) }() // until Close
+				go func() { _ = server.Serve(socket) }() // returns on Close
 			}
 			for ctx.Err() == nil {
-				if err := w.look(ctx, cmd); err != nil && ctx.Err() == nil {
+				if err := w.poll(ctx, cmd); err != nil && ctx.Err() == nil {
 					return err
 				}
-				_ = sleep.For(ctx, w.interval) // the loop asks ctx itself
+				_ = sleep.For(ctx, w.interval) // the loop condition checks ctx
 			}
 			return nil
 		},
 	}
-	f.byNameOrAddress(cmd)
+	f.addNameOrAddressFlags(cmd)
 	cmd.Flags().DurationVar(&w.interval, "interval", 2*time.Second, "time between two checks")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve metrics for Prometheus at this host:port")
 	cmd.Flags().BoolVar(&w.asJSON, "json", false, "print one line of JSON for each change")
 	return cmd
 }
 
-// quorumWatch is the state of `quorum watch` between looks.
+// quorumWatch is the state of `quorum watch` between polls.
 type quorumWatch struct {
 	target   quorumTarget
 	interval time.Duration
 	asJSON   bool
 
-	last    atomic.Pointer[healthDoc]
-	told    string
-	seen    *recovery.Seen
-	unnoted bool // it was said that the notes cannot be written
+	last       atomic.Pointer[healthDoc]
+	lastLine   string
+	seen       *recovery.Seen
+	saveFailed bool // the last save failed, and the warning has been printed
 }
 
 func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
@@ -88,36 +88,37 @@ func (w *quorumWatch) latest() (*quorum.Summary, time.Time) {
 	return nil, time.Time{}
 }
 
-func (w *quorumWatch) look(ctx context.Context, cmd *cobra.Command) error {
+func (w *quorumWatch) poll(ctx context.Context, cmd *cobra.Command) error {
 	doc, err := w.target.healthAfter(ctx, w.seen)
 	if err != nil {
 		return err
 	}
 	line := fmt.Sprintf("%s: %s.", doc.Verdict, doc.Counts())
-	if l := doc.Leader; doc.advances() {
+	if l := doc.Leader; doc.isAdvancing() {
 		line += fmt.Sprintf(" Leader %d, epoch %d.", l.ID, l.Epoch)
-		w.seen = new(doc.seen())
-		w.note(ctx, cmd, *w.seen)
+		w.seen = new(doc.position())
+		w.savePosition(ctx, cmd, *w.seen)
 	}
 	defer w.last.Store(&doc)
-	if line += " " + doc.Headline; line == w.told {
+	if line += " " + doc.Headline; line == w.lastLine {
 		return nil
 	}
-	if w.told = line; w.asJSON {
+	if w.lastLine = line; w.asJSON {
 		w.target.applyJournal(&doc)
 		return json.NewEncoder(cmd.OutOrStdout()).Encode(doc)
 	}
 	return printText(cmd.OutOrStdout(), doc.At.Format(time.RFC3339)+" "+line+"\n")
 }
 
-// note keeps watching where the notes cannot be written: the alarm matters more.
-func (w *quorumWatch) note(ctx context.Context, cmd *cobra.Command, seen recovery.Seen) {
+// savePosition records the committed offset. A failure only prints a warning, because monitoring
+// must continue.
+func (w *quorumWatch) savePosition(ctx context.Context, cmd *cobra.Command, seen recovery.Seen) {
 	if w.target.dir == "" {
 		return
 	}
 	err := recoveryrun.SaveSeen(ctx, w.target.dir, seen)
-	if err != nil && !w.unnoted && ctx.Err() == nil {
+	if err != nil && !w.saveFailed && ctx.Err() == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v: a recovery will not know the last committed offset; specify another directory with --data\n", err)
 	}
-	w.unnoted = err != nil
+	w.saveFailed = err != nil
 }

@@ -9,9 +9,9 @@ import (
 	"migrator/test/docgen"
 )
 
-// TestTheReferenceIsTheProgramsOwn keeps docs/reference from telling another story
-// than the code. Its page about metrics is made in test/monitoring.
-func TestTheReferenceIsTheProgramsOwn(t *testing.T) {
+// docs/reference must match the pages generated from the code. test/monitoring generates the
+// metrics page.
+func TestReference_IsUpToDate(t *testing.T) {
 	for name, page := range map[string]string{
 		"configuration.md": docgen.Configuration(),
 		"commands.md":      docgen.Commands(newRootCommand()),
@@ -28,7 +28,7 @@ func TestTheReferenceIsTheProgramsOwn(t *testing.T) {
 }
 
 func apiPage(t *testing.T) string {
-	server, err := httpapi.New(nil, httpapi.Options{Listen: "127.0.0.1:0"}) // its description needs no service
+	server, err := httpapi.New(nil, httpapi.Options{Listen: "127.0.0.1:0"}) // the OpenAPI description does not need a service
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,12 +15,12 @@ func printStories(w io.Writer, all []status.Status, now time.Time) error {
 		if i > 0 {
 			out.printf("\n")
 		}
-		writeStory(out, s, now)
+		writeStatusSummary(out, s, now)
 	}
 	return out.flush()
 }
 
-func writeStory(out *screen, s status.Status, now time.Time) {
+func writeStatusSummary(out *screen, s status.Status, now time.Time) {
 	t := s.Story
 	label, since := s.Label()
 	out.styled(bold, "%s", s.Name)

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-func TestAStoryFitsAFewLines(t *testing.T) {
+func TestStatusSummary_Format(t *testing.T) {
 	now := time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
 	since, phase := now.Add(-4*time.Minute), cluster.Hybrid
 	s := status.Status{Name: "payments", Phase: &phase, Revert: status.Revert{Availability: status.RevertAvailable}, Story: status.Story{State: status.StoryStopped, Since: &since,
@@ -35,8 +35,8 @@ func TestAStoryFitsAFewLines(t *testing.T) {
 	}
 }
 
-func TestTheExitCodeIsThatOfTheWorstMigration(t *testing.T) {
-	of := func(states ...status.StoryState) (all []status.Status) {
+func TestStatusExitCode_ReflectsWorstMigration(t *testing.T) {
+	inStates := func(states ...status.StoryState) (all []status.Status) {
 		for _, s := range states {
 			all = append(all, status.Status{Story: status.Story{State: s}})
 		}
@@ -46,9 +46,9 @@ func TestTheExitCodeIsThatOfTheWorstMigration(t *testing.T) {
 		all  []status.Status
 		want int
 	}{
-		{of(status.StoryWorking, status.StoryDone, status.StoryWaiting), 0},
-		{of(status.StoryWorking, status.StoryYourTurn), 4},
-		{of(status.StoryYourTurn, status.StoryStopped), 3},
+		{inStates(status.StoryWorking, status.StoryDone, status.StoryWaiting), 0},
+		{inStates(status.StoryWorking, status.StoryYourTurn), 4},
+		{inStates(status.StoryYourTurn, status.StoryStopped), 3},
 	} {
 		err := endOfStories(tt.all, true)
 		var end *answered
@@ -61,7 +61,7 @@ func TestTheExitCodeIsThatOfTheWorstMigration(t *testing.T) {
 	}
 }
 
-func TestAnUpgradeThatCanBeRevertedDoesNotReadAsFinalize(t *testing.T) {
+func TestStatusSummary_RevertibleUpgradeIsNotShownAsFinalize(t *testing.T) {
 	phase := cluster.Finalize
 	s := status.Status{Name: "payments", Phase: &phase, PhaseComplete: true, RunStatus: status.Executing, Story: status.Story{State: status.StoryWorking, ToDo: "nothing"},
 		Journey: []status.Leg{{Plan: "finalize", State: "done"}, {Plan: "upgrade", State: "here"}}, Plan: &status.Plan{Name: "upgrade", Running: true},

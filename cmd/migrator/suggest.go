@@ -19,12 +19,12 @@ func eachCommand(c *cobra.Command, do func(*cobra.Command)) {
 
 func isHidden(c *cobra.Command) bool { return c.Hidden || c.HasParent() && isHidden(c.Parent()) }
 
-// commandPath is the command without the program's name before it.
+// commandPath returns the command's path without the program name.
 func commandPath(c *cobra.Command) string {
 	return strings.TrimPrefix(c.CommandPath(), c.Root().Name()+" ")
 }
 
-// unknownCommand names the commands that may be meant, wherever in the tree they are.
+// unknownCommand returns a usage error that suggests similar commands from the entire command tree.
 func unknownCommand(parent *cobra.Command, word string) error {
 	root := parent.Root()
 	if isConfig(word) {
@@ -34,31 +34,32 @@ func unknownCommand(parent *cobra.Command, word string) error {
 		return usagef("%q is not a command: `migrator findings %s` explains that code", word, word)
 	}
 	text := fmt.Sprintf("unknown command %q", word)
-	meant := suggestCommands(parent, word)
-	if len(meant) == 0 {
-		meant = suggestCommands(root, word)
+	suggestions := suggestCommands(parent, word)
+	if len(suggestions) == 0 {
+		suggestions = suggestCommands(root, word)
 	}
-	if len(meant) == 0 {
+	if len(suggestions) == 0 {
 		return usagef("%s: `%s --help` lists all commands", text, parent.CommandPath())
 	}
 	text += ". Did you mean:"
-	for _, c := range meant {
+	for _, c := range suggestions {
 		text += fmt.Sprintf("\n  %-24s %s", c.CommandPath(), c.Short)
 	}
 	return &usageError{text}
 }
 
-// maxEditDistance are how many letters may be wrong: two of a short word make another one.
+// maxEditDistance returns the number of typos that a suggestion tolerates. It is lower for short
+// words, where two edits produce an unrelated word.
 func maxEditDistance(word string) int { return min(2, len(word)/2) }
 
-func suggestCommands(below *cobra.Command, word string) []*cobra.Command {
+func suggestCommands(root *cobra.Command, word string) []*cobra.Command {
 	var out []*cobra.Command
-	eachCommand(below, func(parent *cobra.Command) {
-		if parent != below && isHidden(parent) {
+	eachCommand(root, func(parent *cobra.Command) {
+		if parent != root && isHidden(parent) {
 			return
 		}
 		if parent.Name() == "completion" {
-			return // names of shells
+			return // its subcommands are shell names
 		}
 		parent.SuggestionsMinimumDistance = maxEditDistance(word)
 		names := parent.SuggestionsFor(word)

@@ -19,48 +19,48 @@ import (
 	"migrator/internal/server/client"
 )
 
-// defaultConfigPaths are where a migrations.yaml is looked for that nobody names: where one
-// works on it, and where the packages put it.
+// defaultConfigPaths returns the search path for migrations.yaml: the working directory, then the
+// location that the packages use.
 func defaultConfigPaths() []string {
 	return []string{"migrations.yaml", "/etc/migrator/migrations.yaml"}
 }
 
-// chooseConfig is the file that --config names, else the first that is there. It says
-// which, where somebody may think of another one.
-func chooseConfig(cmd *cobra.Command, named string, usual []string) (string, error) {
-	if named != "" {
-		return named, nil
+// chooseConfig returns the path in --config, or else the first default path that exists. It prints
+// the path if the user might expect a different file.
+func chooseConfig(cmd *cobra.Command, configPath string, defaults []string) (string, error) {
+	if configPath != "" {
+		return configPath, nil
 	}
 	if cmd.Flags().Changed("config") {
 		return "", usagef("--config is empty, possibly because a shell variable is not set: specify the file, or omit --config")
 	}
-	there := slices.DeleteFunc(slices.Clone(usual), func(path string) bool {
+	existing := slices.DeleteFunc(slices.Clone(defaults), func(path string) bool {
 		_, err := os.Stat(path)
 		return errors.Is(err, os.ErrNotExist)
 	})
-	if len(there) == 0 {
-		return "", usagef("no migrations.yaml in this directory, and no %s: specify the file with --config FILE, or generate one with `migrator init --zookeeper HOST:PORT`", usual[len(usual)-1])
+	if len(existing) == 0 {
+		return "", usagef("no migrations.yaml in this directory, and no %s: specify the file with --config FILE, or generate one with `migrator init --zookeeper HOST:PORT`", defaults[len(defaults)-1])
 	}
-	if there[0] != usual[0] || len(there) > 1 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "reading %s (use --config for another file)\n", there[0])
+	if existing[0] != defaults[0] || len(existing) > 1 {
+		fmt.Fprintf(cmd.ErrOrStderr(), "reading %s (use --config for another file)\n", existing[0])
 	}
-	if len(there) > 1 {
-		warnOfOtherConfig(cmd.ErrOrStderr(), there[0], there[1])
+	if len(existing) > 1 {
+		warnOfOtherConfig(cmd.ErrOrStderr(), existing[0], existing[1])
 	}
-	return there[0], nil
+	return existing[0], nil
 }
 
-// loadSelectedConfig reads the file that a command without a service is about.
-func loadSelectedConfig(cmd *cobra.Command, named string) (config.File, error) {
-	path, err := chooseConfig(cmd, named, defaultConfigPaths())
+// loadSelectedConfig loads the configuration for a command that does not use the service.
+func loadSelectedConfig(cmd *cobra.Command, configPath string) (config.File, error) {
+	path, err := chooseConfig(cmd, configPath, defaultConfigPaths())
 	if err != nil {
 		return config.File{}, err
 	}
 	return loadWithWarnings(cmd, path)
 }
 
-// loadWithWarnings is loadFile, with a word about secrets that may be copied wrongly: a login
-// that fails tells nobody why.
+// loadWithWarnings calls loadFile and prints warnings, including those about secrets that may have
+// been copied incorrectly. A failed login would not reveal that cause.
 func loadWithWarnings(cmd *cobra.Command, path string) (config.File, error) {
 	f, err := loadFile(path)
 	printWarnings(cmd.ErrOrStderr(), f.Path, slices.Concat(secrets.Warnings(f), f.Warnings))
@@ -73,7 +73,7 @@ func printWarnings(w io.Writer, path string, warnings []config.Problem) {
 	}
 }
 
-// loadLogin reads the file of --command-config.
+// loadLogin reads the --command-config file.
 func loadLogin(stderr io.Writer, path string) (config.Credentials, error) {
 	login, err := config.LoadLogin(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -83,10 +83,10 @@ func loadLogin(stderr io.Writer, path string) (config.Credentials, error) {
 	return login, err
 }
 
-// loadMigration finds the migration that a command without a service is about. Who
-// names the file instead means the one in it.
-func loadMigration(cmd *cobra.Command, named string, args []string) (config.Migration, error) {
-	m, err := loadCluster(cmd, named, args, false)
+// loadMigration selects the migration for a command that does not use the service. If the argument
+// is a file, it selects the only migration in that file.
+func loadMigration(cmd *cobra.Command, configPath string, args []string) (config.Migration, error) {
+	m, err := loadCluster(cmd, configPath, args, false)
 	if err == nil && m.QuorumOnly {
 		err = nothingToMigrate(m)
 	}
@@ -97,68 +97,70 @@ func nothingToMigrate(m config.Migration) error {
 	return usagef("%s has no `zookeeper`, so only `migrator quorum` and the dashboard can use it. To migrate it, add zookeeper.connect, such as zk1:2181,zk2:2181,zk3:2181/kafka", m.Name)
 }
 
-// loadCluster is loadMigration for clusters on KRaft too. Unless they are wanted, they do not stand in the way of the only migration.
-func loadCluster(cmd *cobra.Command, named string, args []string, wanted bool) (config.Migration, error) {
-	f, said, err := loadNamed(cmd, named, args)
+// loadCluster is like loadMigration but also accepts KRaft-only clusters. Unless includeQuorums is
+// set, they do not prevent the only migration from being the default.
+func loadCluster(cmd *cobra.Command, configPath string, args []string, includeQuorums bool) (config.Migration, error) {
+	f, requested, err := loadNamed(cmd, configPath, args)
 	if err != nil {
 		return config.Migration{}, err
 	}
-	return pickCluster(cmd, f, said, wanted)
+	return pickCluster(cmd, f, requested, includeQuorums)
 }
 
-// loadNamed loads the file, and returns the cluster's name if the argument is one.
-func loadNamed(cmd *cobra.Command, named string, args []string) (config.File, string, error) {
-	said := strings.Join(args, "")
-	if named == "" && isConfig(said) {
-		path, err := pathArgument(said)
+// loadNamed loads the configuration. It also returns the argument if that is a cluster name instead
+// of a path.
+func loadNamed(cmd *cobra.Command, configPath string, args []string) (config.File, string, error) {
+	requested := strings.Join(args, "")
+	if configPath == "" && isConfig(requested) {
+		path, err := pathArgument(requested)
 		if err != nil {
 			return config.File{}, "", err
 		}
-		named, said = path, ""
+		configPath, requested = path, ""
 	}
-	f, err := loadSelectedConfig(cmd, named)
-	return f, said, err
+	f, err := loadSelectedConfig(cmd, configPath)
+	return f, requested, err
 }
 
-func pickCluster(cmd *cobra.Command, f config.File, said string, wanted bool) (config.Migration, error) {
+func pickCluster(cmd *cobra.Command, f config.File, requested string, includeQuorums bool) (config.Migration, error) {
 	all := f.Migrations
-	if wanted || said != "" || len(all) == 0 {
+	if includeQuorums || requested != "" || len(all) == 0 {
 		all = slices.Concat(all, f.Quorums)
 	}
 	var names []string
 	for _, m := range all {
 		names = append(names, m.Name)
 	}
-	name, err := pick(cmd, names, f.Path, said)
+	name, err := resolveName(cmd, names, f.Path, requested)
 	if err != nil {
 		return config.Migration{}, err
 	}
 	return f.WithDefaultPage(all[slices.Index(names, name)]), nil
 }
 
-// isConfig tells a file or folder from a name, which has no slash.
+// isConfig reports whether an argument is a path. A cluster name never contains a slash.
 func isConfig(word string) bool {
 	return strings.Contains(word, "/") || slices.Contains([]string{".yaml", ".yml"}, strings.ToLower(filepath.Ext(word)))
 }
 
-// forMigration is the run of a command about one migration of the service.
+// forMigration returns the RunE function of a command that operates on one of the service's
+// migrations.
 func forMigration(do func(cmd *cobra.Command, c *client.Client, name string) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		return onMigration(cmd, args, func(c *client.Client, name string) error { return do(cmd, c, name) })
 	}
 }
 
-// onMigration does something with the migration of the service that args name, or
-// with its only one. A service that does not know the name has done nothing, so it
-// may be asked again with the right one.
+// onMigration calls do for the migration named in args, or for the service's only migration. A
+// request with an unknown name has no effect, so it is safe to retry with the resolved name.
 func onMigration(cmd *cobra.Command, args []string, do func(c *client.Client, name string) error) error {
 	c, err := newClient(cmd)
 	if err != nil {
 		return err
 	}
-	said := strings.Join(args, "")
-	if said != "" {
-		err := do(c, said)
+	requested := strings.Join(args, "")
+	if requested != "" {
+		err := do(c, requested)
 		var refusal *client.Refusal
 		if !errors.As(err, &refusal) || refusal.Code != client.UnknownName {
 			return err
@@ -168,40 +170,40 @@ func onMigration(cmd *cobra.Command, args []string, do func(c *client.Client, na
 	if err != nil {
 		return err
 	}
-	if said == "" && len(all) > 0 && all[0].Simulated {
+	if requested == "" && len(all) > 0 && all[0].Simulated {
 		return do(c, all[0].Name) // the demo's other clusters are only for show
 	}
 	var names []string
 	for _, s := range all {
 		names = append(names, s.Name)
 	}
-	name, err := pick(cmd, names, "this service", said)
+	name, err := resolveName(cmd, names, "this service", requested)
 	if err != nil {
 		return err
 	}
 	return do(c, name)
 }
 
-// pick finds the migration that is meant: the one of that name in any case of its
-// letters, or the only one where none is named.
-func pick(cmd *cobra.Command, names []string, where, said string) (string, error) {
-	if slices.Contains(names, said) {
-		return said, nil
+// resolveName returns the name that matches requested, ignoring case. If requested is empty, it
+// returns the only name.
+func resolveName(cmd *cobra.Command, names []string, source, requested string) (string, error) {
+	if slices.Contains(names, requested) {
+		return requested, nil
 	}
-	meant := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return said != "" && !strings.EqualFold(name, said) })
+	matches := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return requested != "" && !strings.EqualFold(name, requested) })
 	switch {
-	case len(meant) == 1:
-		return meant[0], nil
+	case len(matches) == 1:
+		return matches[0], nil
 	case len(names) == 0:
-		return "", usagef("%s has no migration", where)
-	case said == "":
-		return "", usagef("%s has %d migrations, %s: specify one, such as: %s %s", where, len(names), humanize.List(names, maxListed), cmd.CommandPath(), names[0])
-	case cluster.Phase(said).Index() >= 0 && cmd.Flags().Lookup("phase") != nil:
-		return "", usagef("no migration %q in %s; to show the plan of that phase, run: %s %s --phase %s", said, where, cmd.CommandPath(), names[0], said)
+		return "", usagef("%s has no migration", source)
+	case requested == "":
+		return "", usagef("%s has %d migrations, %s: specify one, such as: %s %s", source, len(names), humanize.List(names, maxListed), cmd.CommandPath(), names[0])
+	case cluster.Phase(requested).Index() >= 0 && cmd.Flags().Lookup("phase") != nil:
+		return "", usagef("no migration %q in %s; to show the plan of that phase, run: %s %s --phase %s", requested, source, cmd.CommandPath(), names[0], requested)
 	default:
-		return "", usagef("migration %q is not in %s, which has: %s", said, where, humanize.List(names, maxListed))
+		return "", usagef("migration %q is not in %s, which has: %s", requested, source, humanize.List(names, maxListed))
 	}
 }
 
-// maxListed is how many names fit into a sentence.
+// maxListed is the maximum number of names listed in a message.
 const maxListed = 10

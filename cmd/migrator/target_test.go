@@ -12,44 +12,44 @@ import (
 	"github.com/spf13/pflag"
 )
 
-func TestTheFileThatNobodyNamesIsSaidWhereItCouldBeAnother(t *testing.T) {
+func TestChooseConfig_ReportsAmbiguousDefault(t *testing.T) {
 	dir := t.TempDir()
-	here, system := filepath.Join(dir, "migrations.yaml"), filepath.Join(dir, "etc.yaml")
+	local, system := filepath.Join(dir, "migrations.yaml"), filepath.Join(dir, "etc.yaml")
 	for _, row := range []struct {
-		there       []string
-		want, says  string
-		named, fail string
+		existing         []string
+		want, wantStderr string
+		flag, wantErr    string
 	}{
-		{there: []string{here}, want: here},
-		{there: []string{system}, want: system, says: "reading " + system},
-		{there: []string{here, system}, want: here, says: "reading " + here},
-		{there: []string{here, system}, named: "mine.yaml", want: "mine.yaml"},
-		{fail: "migrator init"},
+		{existing: []string{local}, want: local},
+		{existing: []string{system}, want: system, wantStderr: "reading " + system},
+		{existing: []string{local, system}, want: local, wantStderr: "reading " + local},
+		{existing: []string{local, system}, flag: "mine.yaml", want: "mine.yaml"},
+		{wantErr: "migrator init"},
 	} {
-		for _, path := range []string{here, system} {
-			_ = os.Remove(path) // of the row before
-			if slices.Contains(row.there, path) {
+		for _, path := range []string{local, system} {
+			_ = os.Remove(path) // left over from the previous case
+			if slices.Contains(row.existing, path) {
 				if err := os.WriteFile(path, nil, 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 		}
-		var said bytes.Buffer
+		var stderr bytes.Buffer
 		cmd := &cobra.Command{}
-		cmd.SetErr(&said)
-		got, err := chooseConfig(cmd, row.named, []string{here, system})
-		if got != row.want || !strings.HasPrefix(said.String(), row.says) || (row.says == "") != (said.Len() == 0) {
-			t.Errorf("%v, named %q: %q, said %q", row.there, row.named, got, said.String())
+		cmd.SetErr(&stderr)
+		got, err := chooseConfig(cmd, row.flag, []string{local, system})
+		if got != row.want || !strings.HasPrefix(stderr.String(), row.wantStderr) || (row.wantStderr == "") != (stderr.Len() == 0) {
+			t.Errorf("%v, named %q: %q, said %q", row.existing, row.flag, got, stderr.String())
 		}
-		if (err != nil) != (row.fail != "") || err != nil && !strings.Contains(err.Error(), row.fail) {
-			t.Errorf("%v: %v, want %q", row.there, err, row.fail)
+		if (err != nil) != (row.wantErr != "") || err != nil && !strings.Contains(err.Error(), row.wantErr) {
+			t.Errorf("%v: %v, want %q", row.existing, err, row.wantErr)
 		}
 	}
 }
 
-// A flag that takes ~ for a name makes a folder of it. Whoever adds a flag says here
-// that it names no path, or makes it one.
-func TestEveryFlagThatNamesAPathKnowsHome(t *testing.T) {
+// A path flag that does not expand ~ creates a directory named ~. A new string flag must either use
+// pathVar or be listed in noPaths.
+func TestPathFlags_ExpandTilde(t *testing.T) {
 	noPaths := []string{"accept", "at", "cluster-id", "confirm", "container", "context", "digest", "format", "from", "gate", "kafka", "kind", "layout", "listen", "log-level", "name", "namespace", "phase", "plan", "properties", "reason", "revert", "revert-from", "role", "roll", "route", "scenario", "search", "server", "skip", "ssh", "statefulset", "to", "zookeeper"}
 	eachCommand(newRootCommand(), func(c *cobra.Command) {
 		c.LocalNonPersistentFlags().VisitAll(func(f *pflag.Flag) {

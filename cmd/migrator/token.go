@@ -43,6 +43,6 @@ revert. An approver can do everything.`,
 		},
 	}
 	cmd.Flags().StringVar(&role, "role", "", "viewer, operator or approver")
-	_ = cmd.MarkFlagRequired("role") // only an unknown flag's name makes this fail
+	_ = cmd.MarkFlagRequired("role") // fails only for an unknown flag
 	return cmd
 }

@@ -8,20 +8,20 @@ import (
 	"os"
 )
 
-// configTemplate is the migrations.yaml that comes with the packages. It describes
-// nothing and tells people to run init.
+// configTemplate is the placeholder migrations.yaml that the packages install. It contains only
+// instructions to run init.
 //
 //go:embed unfilled.yaml
 var configTemplate []byte
 
-// writeFilled is writeNew that also takes the place of a file which nobody has
-// touched since it was installed, with that file's owner and mode.
+// writeFilled is like writeNew but also overwrites an unmodified configTemplate, preserving the
+// file's owner and mode.
 func writeFilled(path string, data []byte) error {
 	err := writeNew(path, data)
 	if !errors.Is(err, fs.ErrExist) {
 		return err
 	}
-	if there, unreadable := os.ReadFile(path); unreadable != nil || !bytes.Equal(there, configTemplate) {
+	if existing, readErr := os.ReadFile(path); readErr != nil || !bytes.Equal(existing, configTemplate) {
 		return err
 	}
 	return os.WriteFile(path, data, 0o644)

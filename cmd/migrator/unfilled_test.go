@@ -8,11 +8,11 @@ import (
 	"testing"
 )
 
-// The package's message sends people to init with the very file that it installed.
-func TestInitFillsTheInstalledFileAndNoOther(t *testing.T) {
+// The package instructs users to run init on the file that it installed.
+func TestInit_OverwritesOnlyUnmodifiedTemplate(t *testing.T) {
 	for _, c := range []struct {
-		name, there string
-		want        error
+		name, existing string
+		want           error
 	}{
 		{"as installed", string(configTemplate), nil},
 		{"with a line of somebody's", string(configTemplate) + "# zk1 moves on Monday\n", fs.ErrExist},
@@ -20,7 +20,7 @@ func TestInitFillsTheInstalledFileAndNoOther(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "migrations.yaml")
-			if err := os.WriteFile(path, []byte(c.there), 0o644); err != nil {
+			if err := os.WriteFile(path, []byte(c.existing), 0o644); err != nil {
 				t.Fatal(err)
 			}
 			if err := writeFilled(path, []byte("drafted")); !errors.Is(err, c.want) {
@@ -28,7 +28,7 @@ func TestInitFillsTheInstalledFileAndNoOther(t *testing.T) {
 			}
 			want := "drafted"
 			if c.want != nil {
-				want = c.there
+				want = c.existing
 			}
 			if got, err := os.ReadFile(path); err != nil || string(got) != want {
 				t.Errorf("it holds %q, %v, want %q", got, err, want)

@@ -12,22 +12,22 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// explain puts our words in place of cobra's wherever a command line makes no sense:
-// what is wrong with it, and what to write.
+// installArgChecks replaces cobra's argument errors with messages that state the problem and the
+// correct usage.
 func installArgChecks(c *cobra.Command) {
-	fits := c.Args
-	c.Args = func(cmd *cobra.Command, args []string) error { return checkArgs(cmd, args, fits) }
+	validate := c.Args
+	c.Args = func(cmd *cobra.Command, args []string) error { return checkArgs(cmd, args, validate) }
 	for _, sub := range c.Commands() {
 		installArgChecks(sub)
 	}
 }
 
-func checkArgs(cmd *cobra.Command, args []string, fits cobra.PositionalArgs) error {
-	// Left out, a name means the only migration. A script whose variable is empty does not.
+func checkArgs(cmd *cobra.Command, args []string, validate cobra.PositionalArgs) error {
+	// An omitted name selects the only migration. An unset variable in a script must not do that.
 	if slices.ContainsFunc(args, func(a string) bool { return strings.TrimSpace(a) == "" }) {
 		return usageWithExample(cmd, "an argument is empty, possibly because a shell variable is not set")
 	}
-	if fits == nil || fits(cmd, args) == nil {
+	if validate == nil || validate(cmd, args) == nil {
 		return missingFlags(cmd)
 	}
 	for _, a := range args {
@@ -35,30 +35,32 @@ func checkArgs(cmd *cobra.Command, args []string, fits cobra.PositionalArgs) err
 			return usagef("%q begins with a long dash, which word processors substitute for two hyphens: use --%s", a, strings.TrimLeft(a, "–—-"))
 		}
 	}
-	if most := maxArgs(cmd, fits); len(args) > most {
-		if most == 0 && cmd.HasAvailableSubCommands() {
+	if limit := maxArgs(cmd, validate); len(args) > limit {
+		if limit == 0 && cmd.HasAvailableSubCommands() {
 			return unknownCommand(cmd, args[0])
 		}
 		if flag := truncatedListFlag(cmd); flag != "" {
-			return usagef("--%s ends with a comma, so a space separated its value from %q: remove the space, or quote the whole value", flag, args[most])
+			return usagef("--%s ends with a comma, so a space separated its value from %q: remove the space, or quote the whole value", flag, args[limit])
 		}
-		return usageWithExample(cmd, fmt.Sprintf("unexpected argument %q", args[most]))
+		return usageWithExample(cmd, fmt.Sprintf("unexpected argument %q", args[limit]))
 	}
 	return usageWithExample(cmd, "an argument is missing")
 }
 
-// maxArgs asks the command itself: cobra's checks only count.
-func maxArgs(cmd *cobra.Command, fits cobra.PositionalArgs) int {
-	most := 0
+// maxArgs finds the maximum number of arguments by probing the validator. This works because
+// cobra's validators only count arguments.
+func maxArgs(cmd *cobra.Command, validate cobra.PositionalArgs) int {
+	limit := 0
 	for n := 1; n <= 3; n++ {
-		if fits(cmd, make([]string, n)) == nil {
-			most = n
+		if validate(cmd, make([]string, n)) == nil {
+			limit = n
 		}
 	}
-	return most
+	return limit
 }
 
-// truncatedListFlag is a flag whose list goes on in the next argument.
+// truncatedListFlag returns the name of a flag whose value ends with a comma, which suggests that
+// the list continues in the next argument.
 func truncatedListFlag(cmd *cobra.Command) string {
 	name := ""
 	cmd.Flags().Visit(func(f *pflag.Flag) {
@@ -75,7 +77,7 @@ func requireFlags(cmd *cobra.Command, names ...string) {
 	}
 }
 
-// missingFlags says what cobra would say next, with what the flag is for.
+// missingFlags reports missing required flags before cobra does, and includes their descriptions.
 func missingFlags(cmd *cobra.Command) error {
 	var missing []string
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -89,35 +91,36 @@ func missingFlags(cmd *cobra.Command) error {
 	return usageWithExample(cmd, "missing "+strings.Join(missing, " and "))
 }
 
-// usageWithExample ends a complaint with how the command is written, and an example.
-func usageWithExample(cmd *cobra.Command, what string) error {
-	text := fmt.Sprintf("%s: %s.\n  usage    %s", commandPath(cmd), what, strings.TrimSuffix(cmd.UseLine(), " [flags]"))
+// usageWithExample returns a usage error that ends with the command's usage line and an example.
+func usageWithExample(cmd *cobra.Command, message string) error {
+	text := fmt.Sprintf("%s: %s.\n  usage    %s", commandPath(cmd), message, strings.TrimSuffix(cmd.UseLine(), " [flags]"))
 	if example, _, _ := strings.Cut(strings.TrimSpace(cmd.Example), "\n"); example != "" {
 		text += "\n  example  " + example
 	}
 	return &usageError{text}
 }
 
-// flagError is a flag that does not exist, or whose value is none.
+// flagError explains an unknown flag, or a missing or invalid flag value.
 func flagError(cmd *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	var empty *pflag.ValueRequiredError
-	var wrong *pflag.InvalidValueError
+	var invalid *pflag.InvalidValueError
 	switch {
 	case errors.As(err, &unknown):
 		return unknownFlag(cmd, unknown)
 	case errors.As(err, &empty):
 		return usageWithExample(cmd, fmt.Sprintf("--%s needs a value: %s", empty.GetFlag().Name, empty.GetFlag().Usage))
-	case errors.As(err, &wrong):
-		return usagef("--%s %q: %s", wrong.GetFlag().Name, wrong.GetValue(), expectedValue(wrong))
+	case errors.As(err, &invalid):
+		return usagef("--%s %q: %s", invalid.GetFlag().Name, invalid.GetValue(), expectedValue(invalid))
 	default:
 		return usagef("%v", err)
 	}
 }
 
-// expectedValue says what a flag takes: the reasons that Go gives are about its own functions.
-func expectedValue(wrong *pflag.InvalidValueError) string {
-	switch wrong.GetFlag().Value.Type() {
+// expectedValue describes the values that a flag accepts. Go's parse errors name Go functions,
+// which does not help users.
+func expectedValue(invalid *pflag.InvalidValueError) string {
+	switch invalid.GetFlag().Value.Type() {
 	case "duration":
 		return "specify a duration such as 90s, 30m or 2h"
 	case "int", "int32", "uint64":
@@ -127,13 +130,13 @@ func expectedValue(wrong *pflag.InvalidValueError) string {
 	case "bool":
 		return "this flag takes no value"
 	default:
-		return wrong.Unwrap().Error()
+		return invalid.Unwrap().Error()
 	}
 }
 
-func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
-	name, typed := fault.GetSpecifiedName(), "--"+fault.GetSpecifiedName()
-	if short := fault.GetSpecifiedShortnames(); short != "" { // -config is read as -c -o -n -f -i -g
+func unknownFlag(cmd *cobra.Command, notExist *pflag.NotExistError) error {
+	name, typed := notExist.GetSpecifiedName(), "--"+notExist.GetSpecifiedName()
+	if short := notExist.GetSpecifiedShortnames(); short != "" { // -config is read as -c -o -n -f -i -g
 		name, _, _ = strings.Cut(short, "=")
 		typed = "-" + name
 	}
@@ -141,26 +144,26 @@ func unknownFlag(cmd *cobra.Command, fault *pflag.NotExistError) error {
 	if words := flags.Args(); cmd.HasSubCommands() && cmd.Use == cmd.Name() && len(words) > 0 { // `undo --to load`: the command is wrong, not its flag
 		return unknownCommand(cmd, words[0])
 	}
-	what := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
-	switch near := suggestFlags(cmd, name); {
-	case name == "config" && flags.Lookup("server") != nil: // --confirm would be near
-		return usagef("%s: this command queries the service, which has its own migrations.yaml. Omit %s", what, typed)
+	message := fmt.Sprintf("%s has no flag %s", commandPath(cmd), typed)
+	switch similar := suggestFlags(cmd, name); {
+	case name == "config" && flags.Lookup("server") != nil: // the suggestion would otherwise be --confirm
+		return usagef("%s: this command queries the service, which has its own migrations.yaml. Omit %s", message, typed)
 	case name == "server" && flags.Lookup("config") != nil:
-		return usagef("%s: this command reads migrations.yaml directly and does not use the service. Omit %s", what, typed)
+		return usagef("%s: this command reads migrations.yaml directly and does not use the service. Omit %s", message, typed)
 	case slices.Contains([]string{"name", "migration", "cluster"}, name) && strings.Contains(cmd.Use, "NAME"):
-		return usageWithExample(cmd, what+": pass the name as an argument")
-	case len(near) > 0:
-		return usagef("%s: did you mean %s?", what, strings.Join(near, " or "))
+		return usageWithExample(cmd, message+": pass the name as an argument")
+	case len(similar) > 0:
+		return usagef("%s: did you mean %s?", message, strings.Join(similar, " or "))
 	case !cmd.HasParent():
 		return usagef("the flag %s must follow a command: `migrator --help` lists the commands", typed)
 	}
 	if others := commandsWithFlag(cmd.Root(), name); len(others) > 0 {
-		return usagef("%s: it belongs to %s", what, humanize.List(others, maxListed))
+		return usagef("%s: it belongs to %s", message, humanize.List(others, maxListed))
 	}
-	return usagef("%s: `%s --help` lists its flags", what, cmd.CommandPath())
+	return usagef("%s: `%s --help` lists its flags", message, cmd.CommandPath())
 }
 
-// suggestFlags lets cobra judge which flags are near, as it does for commands.
+// suggestFlags finds similar flag names by reusing cobra's command suggestions.
 func suggestFlags(cmd *cobra.Command, name string) []string {
 	flags := &cobra.Command{SuggestionsMinimumDistance: maxEditDistance(name)}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {

@@ -17,7 +17,7 @@ import (
 
 func newWaitCommand() *cobra.Command {
 	var states []string
-	var limit time.Duration
+	var timeout time.Duration
 	var ignoreCritical bool
 	cmd := &cobra.Command{
 		Use:   "wait [NAME] [--for STATE,...] [--timeout D]",
@@ -40,28 +40,28 @@ the timeout expires.`,
 			}
 			last, err := c.Status(cmd.Context(), name)
 			if err != nil {
-				return err // at once: only a service that was there is waited for
+				return err // fail immediately if the service was never reachable
 			}
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGTERM, syscall.SIGINT)
 			defer stop()
-			if limit > 0 {
+			if timeout > 0 {
 				var cancel context.CancelFunc
-				ctx, cancel = context.WithTimeout(ctx, limit)
+				ctx, cancel = context.WithTimeout(ctx, timeout)
 				defer cancel()
 			}
-			there := func(s status.Status) bool {
+			isDone := func(s status.Status) bool {
 				last = s
 				return s.InState(states) || s.Critical() && !ignoreCritical
 			}
-			if !there(last) {
-				err = c.Watch(ctx, name, there)
+			if !isDone(last) {
+				err = c.Watch(ctx, name, isDone)
 			}
-			if printed := printStories(cmd.OutOrStdout(), []status.Status{last}, time.Now()); printed != nil {
-				return printed
+			if printErr := printStories(cmd.OutOrStdout(), []status.Status{last}, time.Now()); printErr != nil {
+				return printErr
 			}
 			switch {
 			case errors.Is(err, context.DeadlineExceeded):
-				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", limit, strings.Join(states, " or "))}
+				return &answered{code: exitFailed, text: fmt.Sprintf("timed out after %s: the migration is not %s", timeout, strings.Join(states, " or "))}
 			case errors.Is(err, context.Canceled):
 				return &answered{code: exitFailed, text: "interrupted"}
 			case err == nil && last.Critical() && !ignoreCritical:
@@ -73,6 +73,6 @@ the timeout expires.`,
 	serverFlag(cmd)
 	cmd.Flags().StringSliceVar(&states, "for", []string{"needs-approval", "action-required", "blocked", "finished"}, "states to wait for")
 	cmd.Flags().BoolVar(&ignoreCritical, "ignore-critical", false, "keep waiting while the severity is critical")
-	cmd.Flags().DurationVar(&limit, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
+	cmd.Flags().DurationVar(&timeout, "timeout", 0, "maximum time to wait; 0 waits indefinitely")
 	return cmd
 }

@@ -14,46 +14,45 @@ import (
 	"migrator/internal/remote"
 )
 
-// TestEachWayToANodeIsWhole takes what the guide says to write for each kind of
-// access, and goes the way from there to the node.
-func TestEachWayToANodeIsWhole(t *testing.T) {
+// Each access kind needs an example in docs/nodes.md that parses and that remote.Open accepts.
+func TestAccessKinds_AreDocumentedAndImplemented(t *testing.T) {
 	guide, err := os.ReadFile(filepath.Join("..", "..", "docs", "nodes.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	written := map[string]string{}
+	examples := map[string]string{}
 	for _, row := range regexp.MustCompile("(?m)^\\| `(\\w+)` \\|.*\\| `(\\{kind: .*\\})` \\|$").FindAllStringSubmatch(string(guide), -1) {
-		written[row[1]] = row[2]
+		examples[row[1]] = row[2]
 	}
 	for _, kind := range config.Kinds() {
-		if written[kind] == "" {
+		if examples[kind] == "" {
 			t.Errorf("%s: no row in docs/nodes.md says what to write", kind)
 			continue
 		}
 		if !regexp.MustCompile("(?m)^## `" + kind + "`").Match(guide) {
 			t.Errorf("%s: docs/nodes.md has no part about it", kind)
 		}
-		access, err := parsed(written[kind])
+		access, err := parseAccess(examples[kind])
 		if err != nil {
-			t.Errorf("%s: what the guide says to write, %s, is refused: %v", kind, written[kind], err)
+			t.Errorf("%s: what the guide says to write, %s, is refused: %v", kind, examples[kind], err)
 			continue
 		}
 		if access.Kind != kind {
-			t.Errorf("%s: the guide's %s is of kind %s", kind, written[kind], access.Kind)
+			t.Errorf("%s: the guide's %s is of kind %s", kind, examples[kind], access.Kind)
 		}
 		if node, err := remote.Open(access); err != nil || node == nil {
 			t.Errorf("%s: internal/remote does not open it: %v", kind, err)
 		}
 	}
-	for kind := range written {
+	for kind := range examples {
 		if !slices.Contains(config.Kinds(), kind) {
 			t.Errorf("docs/nodes.md has the access kind %s, which does not exist", kind)
 		}
 	}
 }
 
-// parsed is the access of a broker in a migrations.yaml that is right otherwise.
-func parsed(access string) (config.Access, error) {
+// parseAccess parses a broker's access value in an otherwise valid migrations.yaml.
+func parseAccess(access string) (config.Access, error) {
 	file, err := config.Parse("migrations.yaml", fmt.Appendf(nil, `migrations:
   - name: small
     zookeeper: {connect: "zk1:2181"}
@@ -75,8 +74,8 @@ func parsed(access string) (config.Access, error) {
 	return file.Migrations[0].Nodes[0].Access, nil
 }
 
-// TestNobodyElseNamesAWayToANode: who compares kinds as text forgets the next one.
-func TestNobodyElseNamesAWayToANode(t *testing.T) {
+// Code that compares access kinds as strings is easy to miss when a kind is added.
+func TestAccessKinds_AreNamedOnlyInConfig(t *testing.T) {
 	for _, f := range sources(t) {
 		if f.pkg == "internal/config" {
 			continue

@@ -14,13 +14,13 @@ import (
 	"migrator/internal/rehearse/simcluster"
 )
 
-// axe judges what people need who do not see the page, or only its large letters.
+// axe is the path of axe-core, an accessibility checker.
 const axe = "../../.lab/axe.min.js"
 
-// judged is what it finds, a line for each.
-const judged = `axe.run().then((r) => r.violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.map((n) => n.html.slice(0, 120)).join(" | ")).join("\n"))`
+// axeViolations is a script that runs axe-core and returns one line per violation.
+const axeViolations = `axe.run().then((r) => r.violations.map((v) => v.id + ": " + v.help + ": " + v.nodes.map((n) => n.html.slice(0, 120)).join(" | ")).join("\n"))`
 
-func TestEveryPageIsAccessibleInLightAndDark(t *testing.T) {
+func TestPages_AreAccessibleInBothThemes(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 	script, err := os.ReadFile(axe)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -31,7 +31,7 @@ func TestEveryPageIsAccessibleInLightAndDark(t *testing.T) {
 	}
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "a plan is offered", offered("initial"))
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	schemes := []string{"light"}
 	if isNightly() {
 		schemes = append(schemes, "dark")
@@ -42,11 +42,11 @@ func TestEveryPageIsAccessibleInLightAndDark(t *testing.T) {
 		}
 		for _, path := range []string{"/", "/checks", "/nodes", "/node?id=1", "/plan", "/proof", "/journal", "/back", "/leave", "/drill", "/report", "/preflight", "/quorum", "/all", "/review", "/readiness"} {
 			do(t, tab, chromedp.Navigate(s.url(path)))
-			if !seen[bool](t, tab, `performance.getEntriesByType("resource").every((r) => r.name.startsWith(location.origin))`) {
+			if !evalJS[bool](t, tab, `performance.getEntriesByType("resource").every((r) => r.name.startsWith(location.origin))`) {
 				t.Errorf("%s asks another host for something", path)
 			}
-			seen[bool](t, tab, string(script)+`; true`)
-			found, err := chromedp.Run(tab, chromedp.Evaluate[string](judged, chromedp.EvalAwaitPromise))
+			evalJS[bool](t, tab, string(script)+`; true`)
+			found, err := chromedp.Run(tab, chromedp.Evaluate[string](axeViolations, chromedp.EvalAwaitPromise))
 			if err != nil {
 				t.Fatal(err)
 			}

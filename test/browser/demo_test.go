@@ -47,25 +47,25 @@ func TestTheDemoPanelInjectsAndRepairsAFault(t *testing.T) {
 	d, url := serveDemo(t, demo.Options{Clusters: 1, Speed: 10})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(url))
-	until(t, tab, "a plan is offered", offered("initial"))
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	do(t, tab, chromedp.Click(`#simulated summary`))
 	submit(t, tab, `button[value=crash-broker]`)
 	injected := d.Panel(demo.Name).Injected
 	if len(injected) != 1 {
 		t.Fatalf("injected %q, want one fault", injected)
 	}
-	until(t, tab, "the fault is acknowledged and seen", fmt.Sprintf(`document.getElementById("simulated").innerText.includes(%q) && %s`, injected[0], brokerDown(3)))
+	waitUntil(t, tab, "the fault is acknowledged and seen", fmt.Sprintf(`document.getElementById("simulated").innerText.includes(%q) && %s`, injected[0], brokerDown(3)))
 	do(t, tab, chromedp.Click(`#simulated summary`))
 	submit(t, tab, `button[value=lose-quorum]`)
 	reason := d.Inject(demo.Name, "lose-quorum")
 	if reason == nil {
 		t.Fatal("a cluster without controllers has lost its quorum")
 	}
-	until(t, tab, "a fault that cannot apply is explained", fmt.Sprintf(`document.querySelector("section.notice").innerText.includes(%q)`, reason))
+	waitUntil(t, tab, "a fault that cannot apply is explained", fmt.Sprintf(`document.querySelector("section.notice").innerText.includes(%q)`, reason))
 	submit(t, tab, `button[value=repair]`)
-	until(t, tab, "the plan is offered again", offered("initial"))
+	waitUntil(t, tab, "the plan is offered again", offered("initial"))
 	do(t, tab, chromedp.Navigate(url+"/node?id=3"))
-	until(t, tab, "the log shows both starts", `document.getElementById("log").innerText.split("started (kafka.server.KafkaServer)").length === 3`)
+	waitUntil(t, tab, "the log shows both starts", `document.getElementById("log").innerText.split("started (kafka.server.KafkaServer)").length === 3`)
 }
 
 func TestDemo_EachSuggestionOfTheTourWorks(t *testing.T) {
@@ -74,14 +74,14 @@ func TestDemo_EachSuggestionOfTheTourWorks(t *testing.T) {
 	tab, tour := browse(t, 1440, 1100), d.Tour()
 	d.AwaitTour(tab)
 	do(t, tab, chromedp.Navigate(url))
-	until(t, tab, "a large cluster is rolling", rolling+` && document.querySelectorAll(".tile").length > 60`)
+	waitUntil(t, tab, "a large cluster is rolling", rolling+` && document.querySelectorAll(".tile").length > 60`)
 
 	submit(t, tab, "#tour-approve")
 	submit(t, tab, "#approve button")
-	until(t, tab, "the plan has run", offered("load"))
+	waitUntil(t, tab, "the plan has run", offered("load"))
 
 	submit(t, tab, "#tour-break")
-	until(t, tab, "the outage is critical", `!!document.querySelector(".banner.critical")`)
+	waitUntil(t, tab, "the outage is critical", `!!document.querySelector(".banner.critical")`)
 	submit(t, tab, "button[value=repair]")
 
 	submit(t, tab, "#tour-revert")
@@ -91,5 +91,5 @@ func TestDemo_EachSuggestionOfTheTourWorks(t *testing.T) {
 	awaitClusters(t, d, []string{tour.Rolling}, func(s status.Status) bool { return s.State() == status.StateRunning && !s.Critical() })
 
 	submit(t, tab, "#tour-report")
-	until(t, tab, "the report is open", `document.querySelector(".pages [aria-current]").pathname === "/report" && !!document.querySelector("#strip .finished")`)
+	waitUntil(t, tab, "the report is open", `document.querySelector(".pages [aria-current]").pathname === "/report" && !!document.querySelector("#strip .finished")`)
 }

@@ -53,7 +53,7 @@ func TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick(t *testing.T) {
 		do(t, tab, chromedp.Navigate(url+"/all"))
 		for _, wave := range []int{3, 2, 1} {
 			submit(t, tab, fmt.Sprint("#review-", wave))
-			if groups := seen[int](t, tab, `document.querySelectorAll(".group").length`); groups != 1 {
+			if groups := evalJS[int](t, tab, `document.querySelectorAll(".group").length`); groups != 1 {
 				t.Fatalf("%s in wave %d has %d groups", plan, wave, groups)
 			}
 			submitToFleet(t, tab, "#approve .primary")
@@ -70,15 +70,15 @@ func TestFleet_ReachesDualWriteInWavesAndPausesWithOneClick(t *testing.T) {
 	}
 	awaitClusters(t, d, all, func(s status.Status) bool { return *s.Phase == cluster.DualWrite })
 	do(t, tab, chromedp.Navigate(url+"/all?search=demo-003"))
-	if rows := seen[int](t, tab, `document.querySelectorAll("tbody tr").length`); rows != 1 {
+	if rows := evalJS[int](t, tab, `document.querySelectorAll("tbody tr").length`); rows != 1 {
 		t.Errorf("the search shows %d clusters", rows)
 	}
 }
 
 func submitToFleet(t *testing.T, tab context.Context, button string) {
 	t.Helper()
-	if submit(t, tab, button); seen[string](t, tab, `location.pathname`) != "/all" {
-		t.Fatal(seen[string](t, tab, `document.body.innerText`))
+	if submit(t, tab, button); evalJS[string](t, tab, `location.pathname`) != "/all" {
+		t.Fatal(evalJS[string](t, tab, `document.body.innerText`))
 	}
 }
 
@@ -90,7 +90,7 @@ func TestPlan_AStartTimeIsInUTCAndChangesTheButton(t *testing.T) {
 	do(t, tab, chromedp.Navigate(url+"/plan"))
 	_, err := chromedp.Call(tab, emulation.SetTimezoneOverride, emulation.SetTimezoneOverrideParams{TimezoneID: "Asia/Tokyo"})
 	check(t, err)
-	if !seen[bool](t, tab, fmt.Sprintf(`const field = document.querySelector("[name=at]"), button = document.querySelector("[data-later]");
+	if !evalJS[bool](t, tab, fmt.Sprintf(`const field = document.querySelector("[name=at]"), button = document.querySelector("[data-later]");
 		field.value = %q; field.dispatchEvent(new Event("input", {bubbles: true})); button.textContent === button.dataset.later`, at.Format("2006-01-02T15:04"))) {
 		t.Error("the button does not say that it schedules")
 	}
@@ -99,5 +99,5 @@ func TestPlan_AStartTimeIsInUTCAndChangesTheButton(t *testing.T) {
 		t.Fatalf("scheduled %+v, want %s", s, at)
 	}
 	do(t, tab, chromedp.Navigate(url+"/all"))
-	until(t, tab, "the calendar has the plan", fmt.Sprintf(`!!document.querySelector("#calendar .scheduled")?.innerText.includes(%q)`, at.Format("15:04")))
+	waitUntil(t, tab, "the calendar has the plan", fmt.Sprintf(`!!document.querySelector("#calendar .scheduled")?.innerText.includes(%q)`, at.Format("15:04")))
 }

@@ -11,10 +11,10 @@ import (
 )
 
 // approveNext waits for the named plan, and approves it.
-func approveNext(t *testing.T, tab context.Context, s *served, offer string) {
+func approveNext(t *testing.T, tab context.Context, s *testService, offer string) {
 	t.Helper()
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, offer, offered(offer))
+	waitUntil(t, tab, offer, offered(offer))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
 	submit(t, tab, `form.approve button`)
 }
@@ -27,52 +27,52 @@ func TestUpdatesDoNotSwallowClicksOrSelections(t *testing.T) {
 	tab := browse(t, 1200, 900)
 	approveNext(t, tab, s, "initial")
 	approveNext(t, tab, s, "load")
-	until(t, tab, "the rolling restart has begun", rolling)
+	waitUntil(t, tab, "the rolling restart has begun", rolling)
 
 	// The clicks are counted instead of sent, because the first would pause the plan.
-	seen[bool](t, tab, countUpdates+`, window.clicks = 0, window.count = (e) => { e.preventDefault(); if (e.target.id === "pause") window.clicks++ }, addEventListener("submit", count, true), true`)
-	at := seen[[]float64](t, tab, `(({x, y, width, height}) => [x + width / 2, y + height / 2])(document.querySelector("#pause button").getBoundingClientRect())`)
+	evalJS[bool](t, tab, countUpdates+`, window.clicks = 0, window.count = (e) => { e.preventDefault(); if (e.target.id === "pause") window.clicks++ }, addEventListener("submit", count, true), true`)
+	at := evalJS[[]float64](t, tab, `(({x, y, width, height}) => [x + width / 2, y + height / 2])(document.querySelector("#pause button").getBoundingClientRect())`)
 	sent := 0
-	for ; sent < 100 || seen[int](t, tab, `updates`) < 5; sent++ {
+	for ; sent < 100 || evalJS[int](t, tab, `updates`) < 5; sent++ {
 		do(t, tab, chromedp.MouseEvent("mousePressed", at[0], at[1], chromedp.ButtonLeft, chromedp.ClickCount(1)))
 		if _, err := chromedp.Run(tab, chromedp.Evaluate[bool](`new Promise((held) => setTimeout(() => held(true), 40))`, chromedp.EvalAwaitPromise)); err != nil {
 			t.Fatal(err)
 		}
 		do(t, tab, chromedp.MouseEvent("mouseReleased", at[0], at[1], chromedp.ButtonLeft, chromedp.ClickCount(1)))
 	}
-	if arrived := seen[int](t, tab, `clicks`); arrived != sent {
+	if arrived := evalJS[int](t, tab, `clicks`); arrived != sent {
 		t.Errorf("%d of %d clicks arrived", arrived, sent)
 	}
 
-	selected := seen[string](t, tab, `getSelection().selectAllChildren(document.querySelector(".headline")), getSelection().toString()`)
-	until(t, tab, "the plan moves on while updates are held", `document.getElementById("news").textContent !== `+headline+` && document.getElementById("hold").classList.contains("off") && document.getElementById("lost").hidden`)
-	if now := seen[string](t, tab, `getSelection().toString()`); now != selected {
+	selected := evalJS[string](t, tab, `getSelection().selectAllChildren(document.querySelector(".headline")), getSelection().toString()`)
+	waitUntil(t, tab, "the plan moves on while updates are held", `document.getElementById("news").textContent !== `+headline+` && document.getElementById("hold").classList.contains("off") && document.getElementById("lost").hidden`)
+	if now := evalJS[string](t, tab, `getSelection().toString()`); now != selected {
 		t.Errorf("the selection changed from %q to %q", selected, now)
 	}
 
-	seen[bool](t, tab, `getSelection().removeAllRanges(), removeEventListener("submit", count, true), true`)
+	evalJS[bool](t, tab, `getSelection().removeAllRanges(), removeEventListener("submit", count, true), true`)
 	submit(t, tab, `#pause button`)
-	until(t, tab, "the pause is acknowledged", `!!document.querySelector("#banner .pill.paused") && !document.getElementById("pause")`)
+	waitUntil(t, tab, "the pause is acknowledged", `!!document.querySelector("#banner .pill.paused") && !document.getElementById("pause")`)
 }
 
 func TestAnUpdateKeepsFoldsOpenAndNeverSwapsThePlan(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	tab := browse(t, 1200, 900)
 	approveNext(t, tab, s, "initial")
-	until(t, tab, "the second plan is offered", offered("load"))
+	waitUntil(t, tab, "the second plan is offered", offered("load"))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
-	read := seen[string](t, tab, formDigest)
-	seen[bool](t, tab, countUpdates+`, document.querySelector("main details").open = true`)
-	until(t, tab, "an update arrives", `updates > 0`)
-	if !seen[bool](t, tab, `document.querySelector("main details").open`) {
+	read := evalJS[string](t, tab, formDigest)
+	evalJS[bool](t, tab, countUpdates+`, document.querySelector("main details").open = true`)
+	waitUntil(t, tab, "an update arrives", `updates > 0`)
+	if !evalJS[bool](t, tab, `document.querySelector("main details").open`) {
 		t.Error("the update closed a fold")
 	}
 
 	// The plan is replaced by the next one, as it is when somebody else approves it.
 	other := browse(t, 1200, 900)
 	approveNext(t, other, s, "load")
-	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
-	if shown := seen[string](t, tab, formDigest); shown != "" && shown != read {
+	waitUntil(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
+	if shown := evalJS[string](t, tab, formDigest); shown != "" && shown != read {
 		t.Errorf("the form now approves %s, but %s was read", shown, read)
 	}
 }
@@ -83,8 +83,8 @@ func TestTenWindowsStayLive(t *testing.T) {
 	s := serve(t, simcluster.Options{})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "a plan is offered", offered("initial"))
-	title := seen[string](t, tab, `document.title`)
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
+	title := evalJS[string](t, tab, `document.title`)
 	windows := []context.Context{tab}
 	for range 9 {
 		window, closeWindow := chromedp.NewContext(tab)
@@ -94,7 +94,7 @@ func TestTenWindowsStayLive(t *testing.T) {
 	}
 	s.sim.Crash(2, true)
 	for _, window := range windows {
-		until(t, window, "the dead broker is named", brokerDown(2)+` && document.title !== `+strconv.Quote(title))
+		waitUntil(t, window, "the dead broker is named", brokerDown(2)+` && document.title !== `+strconv.Quote(title))
 	}
 }
 
@@ -103,25 +103,25 @@ func TestTheClusterListAnnouncesADeadService(t *testing.T) {
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/all")))
 	s.kill()
-	until(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title !== document.getElementById("regions").dataset.title`)
+	waitUntil(t, tab, "the list says that it is stale", `!document.getElementById("lost").hidden && document.title !== document.getElementById("regions").dataset.title`)
 }
 
 func TestAStalePlanShowsWhatChanged(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the first plan is offered", offered("initial"))
+	waitUntil(t, tab, "the first plan is offered", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/plan")))
 	for id := range int32(3) {
 		s.sim.EditLine(id+1, "num.partitions=6") // which the controllers inherit
 	}
-	until(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
+	waitUntil(t, tab, "the change is announced", `!document.getElementById("changed").hidden`)
 	const named = `[...document.querySelectorAll("#delta .added")].some((line) => line.innerText.includes("+num.partitions=6"))`
-	link := seen[string](t, tab, `document.querySelector("#changed a").href`)
+	link := evalJS[string](t, tab, `document.querySelector("#changed a").href`)
 
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the rejected approval says what changed", named+` && !!document.querySelector("section.notice")`)
+	waitUntil(t, tab, "the rejected approval says what changed", named+` && !!document.querySelector("section.notice")`)
 	do(t, tab, chromedp.Navigate(link))
-	seen[bool](t, tab, countUpdates)
-	until(t, tab, "the link says what changed, also after an update", `updates > 0 && `+named)
+	evalJS[bool](t, tab, countUpdates)
+	waitUntil(t, tab, "the link says what changed, also after an update", `updates > 0 && `+named)
 }

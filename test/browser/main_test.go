@@ -1,5 +1,5 @@
-// Package browser drives the page as people do: a real browser, the real service, and
-// a simulated cluster behind it.
+// Package browser tests the dashboard end to end, with a real browser, the real service and a
+// simulated cluster.
 package browser
 
 import (
@@ -24,28 +24,28 @@ import (
 
 const name = "payments"
 
-// served is a service that can be killed and started again at the same address.
-type served struct {
-	t      *testing.T
-	sim    *simcluster.Cluster
-	folder string
-	listen string
-	kill   func()
+// testService is a service that can be killed and restarted at the same address.
+type testService struct {
+	t       *testing.T
+	sim     *simcluster.Cluster
+	dataDir string
+	listen  string
+	kill    func()
 
-	users []config.User // who have tokens of their own; none: everybody may do everything
-	pair  bool          // two people approve what is grave
+	users        []config.User // empty disables token authentication
+	twoApprovals bool          // irreversible plans and reverts need two approvals
 
 	pages config.Service // service.url and service.login
 }
 
-func serve(t *testing.T, o simcluster.Options, more ...func(*served)) *served {
+func serve(t *testing.T, o simcluster.Options, more ...func(*testService)) *testService {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("needs a browser")
 	}
 	t.Parallel()
 	o.Name, o.Seed = name, 1
-	s := &served{t: t, sim: simcluster.New(o), folder: t.TempDir(), listen: porttest.Reserve(t)}
+	s := &testService{t: t, sim: simcluster.New(o), dataDir: t.TempDir(), listen: porttest.Reserve(t)}
 	for _, change := range more {
 		change(s)
 	}
@@ -54,17 +54,17 @@ func serve(t *testing.T, o simcluster.Options, more ...func(*served)) *served {
 	return s
 }
 
-func (s *served) start() {
+func (s *testService) start() {
 	s.t.Helper()
 	m := s.sim.Migration()
 	m.Gates.PollInterval, m.Gates.GoodPolls = 100*time.Millisecond, 1
-	if s.pair {
+	if s.twoApprovals {
 		m.Approvals = 2
 	}
-	svc, err := service.OpenWith(service.Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: s.folder, Log: slog.New(slog.DiscardHandler)},
+	svc, err := service.OpenWith(service.Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: s.dataDir, Log: slog.New(slog.DiscardHandler)},
 		func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-			life := s.sim.Live(simcluster.RecordFunc(record), blobs)
-			return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
+			process := s.sim.Live(simcluster.RecordFunc(record), blobs)
+			return orchestrate.Deps{Observer: process, Executor: process, Canary: process}
 		})
 	if err != nil {
 		s.t.Fatal(err)
@@ -92,33 +92,33 @@ func (s *served) start() {
 	}
 }
 
-func (s *served) url(path string) string { return "http://" + s.listen + path }
+func (s *testService) url(path string) string { return "http://" + s.listen + path }
 
-// browse opens a tab of a browser of its own.
+// browse starts a separate browser and opens a tab.
 func browse(t *testing.T, width, height int, more ...chromedp.ExecAllocatorOption) context.Context {
 	t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.WindowSize(width, height), chromedp.NoSandbox, chromedp.Flag("no-proxy-server", true), chromedp.Env("TMPDIR="+short(t)))
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.WindowSize(width, height), chromedp.NoSandbox, chromedp.Flag("no-proxy-server", true), chromedp.Env("TMPDIR="+shortTempDir(t)))
 	if os.Getenv("MIGRATOR_SEE_BROWSER") != "" {
 		options = append(options, chromedp.Flag("headless", false))
 	}
 	allocated, stop := chromedp.NewExecAllocator(t.Context(), append(options, more...)...)
 	t.Cleanup(stop)
-	tab, leave := chromedp.NewContext(allocated)
-	t.Cleanup(leave)
+	tab, closeTab := chromedp.NewContext(allocated)
+	t.Cleanup(closeTab)
 	tab, cancel := context.WithTimeout(tab, 12*time.Minute)
 	t.Cleanup(cancel)
 	return tab
 }
 
-// short is a folder whose path leaves room for the name of the browser's socket, which
-// that of t.TempDir does not.
-func short(t *testing.T) string {
+// shortTempDir creates a temporary directory. The path of t.TempDir is too long for the browser's
+// Unix socket.
+func shortTempDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "tab") //nolint:usetesting // see above
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = os.RemoveAll(dir) }) // what a browser that ends leaves may still be written
+	t.Cleanup(func() { _ = os.RemoveAll(dir) }) // an exiting browser may still be writing files
 	return dir
 }
 
@@ -129,8 +129,8 @@ func do(t *testing.T, tab context.Context, actions ...chromedp.Action[chromedp.V
 	}
 }
 
-// seen evaluates an expression of JavaScript in the page.
-func seen[T any](t *testing.T, tab context.Context, expression string) T {
+// evalJS evaluates a JavaScript expression in the page.
+func evalJS[T any](t *testing.T, tab context.Context, expression string) T {
 	t.Helper()
 	value, err := chromedp.Run(tab, chromedp.Evaluate[T](expression))
 	if err != nil {
@@ -139,36 +139,36 @@ func seen[T any](t *testing.T, tab context.Context, expression string) T {
 	return value
 }
 
-// submit clicks a form's button and waits for the page that answers.
+// submit clicks a form's button and waits for the response page to load.
 func submit(t *testing.T, tab context.Context, button string) {
 	t.Helper()
-	seen[bool](t, tab, `window.answered = false, true`)
+	evalJS[bool](t, tab, `window.answered = false, true`)
 	do(t, tab, chromedp.Click(button))
-	end := time.After(time.Minute) // an approval waits for fresh facts
+	timeout := time.After(time.Minute) // an approval waits for fresh facts
 	for {
-		there, err := chromedp.Run(tab, chromedp.Evaluate[bool](`window.answered === undefined && document.readyState === "complete"`))
-		if err == nil && there { // an error: between two pages
+		loaded, err := chromedp.Run(tab, chromedp.Evaluate[bool](`window.answered === undefined && document.readyState === "complete"`))
+		if err == nil && loaded { // evaluation fails during navigation
 			return
 		}
 		select {
-		case <-end:
+		case <-timeout:
 			t.Fatalf("no answer to %s: %v", button, err)
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
 }
 
-// until waits for what the page shows: an expression of JavaScript that becomes true.
-func until(t *testing.T, tab context.Context, what, expression string) {
+// waitUntil polls a JavaScript expression until it is true.
+func waitUntil(t *testing.T, tab context.Context, description, expression string) {
 	t.Helper()
-	end := time.After(90 * time.Second)
+	timeout := time.After(90 * time.Second)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for !seen[bool](t, tab, expression) {
+	for !evalJS[bool](t, tab, expression) {
 		select {
 		case <-tick.C:
-		case <-end:
-			t.Fatalf("%s: not within 90 s; the page says:\n%s", what, seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+		case <-timeout:
+			t.Fatalf("%s: not within 90 s; the page says:\n%s", description, evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 		}
 	}
 }

@@ -112,8 +112,8 @@ http {
 }
 
 // behindNginx starts nginx in front of the service and sets service.url.
-func behindNginx(n **nginx, edits ...string) func(*served) {
-	return func(s *served) {
+func behindNginx(n **nginx, edits ...string) func(*testService) {
+	return func(s *testService) {
 		*n = startNginx(s.t, s.listen, edits...)
 		s.pages = config.Service{URL: (*n).url}
 	}

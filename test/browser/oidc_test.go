@@ -68,8 +68,8 @@ type loginSetup struct {
 
 // withLogin puts nginx and the provider around the service. The settings go through
 // the parser of migrations.yaml, which must leave the issuer as it is.
-func withLogin(n **nginx, setup loginSetup) func(*served) {
-	return func(s *served) {
+func withLogin(n **nginx, setup loginSetup) func(*testService) {
+	return func(s *testService) {
 		t := s.t
 		behindNginx(n)(s)
 		issuer := strings.TrimSuffix(startProvider(t, setup.providerSuffix, (*n).url), "/") + setup.configuredSuffix
@@ -195,31 +195,31 @@ func TestChromium_LogsInAndApprovesBehindNginx(t *testing.T) {
 	do(t, tab, chromedp.Navigate(n.url), chromedp.SendKeys(`input[name=login]`, "admin"), chromedp.SendKeys(`input[name=password]`, "any"))
 	submit(t, tab, `button[type=submit]`)
 	submit(t, tab, `button[type=submit]`) // consent
-	until(t, tab, "a plan is offered", offered("initial"))
-	if !seen[bool](t, tab, `document.styleSheets[0].cssRules.length > 0`) {
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
+	if !evalJS[bool](t, tab, `document.styleSheets[0].cssRules.length > 0`) {
 		t.Error("the stylesheet was not loaded")
 	}
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the next plan is offered", offered("load"))
+	waitUntil(t, tab, "the next plan is offered", offered("load"))
 	s.sim.Crash(2, true)
-	until(t, tab, "a live event arrives", brokerDown(2))
+	waitUntil(t, tab, "a live event arrives", brokerDown(2))
 
 	// As if another tab had logged out.
-	seen[bool](t, tab, `fetch(document.querySelector("#logout").action, {method: "POST"}), true`)
-	until(t, tab, "the page reports the logout", `!document.getElementById("logged-out").hidden && document.getElementById("lost").hidden`)
+	evalJS[bool](t, tab, `fetch(document.querySelector("#logout").action, {method: "POST"}), true`)
+	waitUntil(t, tab, "the page reports the logout", `!document.getElementById("logged-out").hidden && document.getElementById("lost").hidden`)
 	submit(t, tab, `#logged-out a`)
-	until(t, tab, "the user is logged in again", `document.getElementById("logged-out")?.hidden === true`)
+	waitUntil(t, tab, "the user is logged in again", `document.getElementById("logged-out")?.hidden === true`)
 
 	do(t, tab, chromedp.Navigate(n.url+"/all"))
-	seen[bool](t, tab, `window.heading = document.querySelector("h1").textContent, document.querySelector("h1").textContent = "outdated", true`)
-	until(t, tab, "the cluster list refreshes", `document.querySelector("h1").textContent === heading`)
+	evalJS[bool](t, tab, `window.heading = document.querySelector("h1").textContent, document.querySelector("h1").textContent = "outdated", true`)
+	waitUntil(t, tab, "the cluster list refreshes", `document.querySelector("h1").textContent === heading`)
 }
 
 // follow opens a link. A click could hit a node that a live update has just replaced.
 func follow(t *testing.T, tab context.Context, link string) {
 	t.Helper()
-	do(t, tab, chromedp.Navigate(seen[string](t, tab, fmt.Sprintf("document.querySelector(%q).href", link))))
+	do(t, tab, chromedp.Navigate(evalJS[string](t, tab, fmt.Sprintf("document.querySelector(%q).href", link))))
 }
 
 // onlyPublicHost resolves nginx's host name to loopback, and no other name.
@@ -227,13 +227,13 @@ var onlyPublicHost = chromedp.Flag("host-resolver-rules", "MAP "+publicHost+" 12
 
 // Over plain HTTP a browser sends no Sec-Fetch-Site header, so Origin decides.
 func TestChromium_SubmitsFormOverPlainHTTP(t *testing.T) {
-	s := serve(t, simcluster.Options{Speed: 20}, func(s *served) { s.pages.URL = "https://" + publicHost })
+	s := serve(t, simcluster.Options{Speed: 20}, func(s *testService) { s.pages.URL = "https://" + publicHost })
 	tab := browse(t, 1200, 900, onlyPublicHost)
 	do(t, tab, chromedp.Navigate(strings.Replace(s.url("/"), "127.0.0.1", publicHost, 1)))
-	until(t, tab, "a plan is offered", offered("initial"))
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	follow(t, tab, `a.button[href*='/plan']`)
 	submit(t, tab, `form.approve button`)
-	if path := seen[string](t, tab, `location.pathname`); path != "/" {
-		t.Errorf("the form was rejected: %s", seen[string](t, tab, `document.body.innerText`))
+	if path := evalJS[string](t, tab, `location.pathname`); path != "/" {
+		t.Errorf("the form was rejected: %s", evalJS[string](t, tab, `document.body.innerText`))
 	}
 }

@@ -24,7 +24,7 @@ func screenshot(t *testing.T, tab context.Context, path string) {
 	}
 }
 
-// TestPictures takes those of the README and the manual from the demo.
+// TestPictures captures the screenshots for the README and the manual from the demo.
 func TestPictures(t *testing.T) {
 	dir := os.Getenv("MIGRATOR_PICTURES")
 	if dir == "" {
@@ -36,19 +36,19 @@ func TestPictures(t *testing.T) {
 		do(t, tab, chromedp.EmulateViewport(1440, height), chromedp.Navigate(url+path))
 	}
 	open("/?name=demo-telemetry", 700)
-	until(t, tab, "a broker has died", `document.querySelector(".banner.blocked") !== null`)
+	waitUntil(t, tab, "a broker has died", `document.querySelector(".banner.blocked") !== null`)
 	screenshot(t, tab, filepath.Join(dir, "stopped.png"))
 
 	open("/plan?name="+demo.Name, 700)
 	submit(t, tab, `form.approve button`)
-	until(t, tab, "the second plan is offered", offered("load"))
+	waitUntil(t, tab, "the second plan is offered", offered("load"))
 	open("/plan?name="+demo.Name, 700)
 	screenshot(t, tab, filepath.Join(dir, "your-turn.png"))
 
 	open("/?name=demo-payments", 1100)
 	const hybrid = `!!document.querySelector(".ribbon [aria-current]")?.innerText.includes("hybrid")`
-	until(t, tab, "the second roll has begun", hybrid)
-	until(t, tab, "some brokers are done", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
+	waitUntil(t, tab, "the second roll has begun", hybrid)
+	waitUntil(t, tab, "some brokers are done", rolling+` && document.querySelectorAll(".tile.todo").length < 53`)
 	screenshot(t, tab, filepath.Join(dir, "working.png"))
 	open("/review?wave=3", 1100)
 	screenshot(t, tab, filepath.Join(dir, "wave.png"))
@@ -68,20 +68,20 @@ func TestGallery(t *testing.T) {
 			tab := browse(t, 1440, 980)
 			for _, offer := range []string{"initial", "load"} {
 				do(t, tab, chromedp.Navigate(url))
-				until(t, tab, offer, offered(offer))
+				waitUntil(t, tab, offer, offered(offer))
 				if offer != "initial" {
 					savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers, "-offered")), "/plan /back")
 				}
 				do(t, tab, chromedp.Navigate(url+"/plan"))
 				submit(t, tab, `form.approve button`)
 			}
-			until(t, tab, "the roll is under way", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
+			waitUntil(t, tab, "the roll is under way", rolling+` && document.querySelector("#ribbon [aria-current] progress").value > 0`)
 			for _, fault := range []string{"lag-broker", "crash-broker", "lose-quorum"} {
 				if err := d.Inject(demo.Name, fault); err != nil {
 					t.Fatal(err)
 				}
 			}
-			until(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
+			waitUntil(t, tab, "the cluster is critical", `document.querySelector(".banner.critical") !== null`)
 			savePages(t, tab, url, filepath.Join(dir, fmt.Sprint(brokers)), "/ /nodes /node?id=1 /plan /checks /preflight /proof /quorum /journal /leave /drill /report /all /review /readiness /absent")
 		})
 	}
@@ -93,11 +93,11 @@ func savePages(t *testing.T, tab context.Context, url, prefix, pages string) {
 		do(t, tab, chromedp.EmulateViewport(size[0], size[1]))
 		for page := range strings.FieldsSeq(pages) {
 			do(t, tab, chromedp.Navigate(url+page))
-			if wide := seen[int64](t, tab, `document.documentElement.scrollWidth`); wide > size[0] {
-				t.Errorf("%s is %d px wide in a window of %d px", page, wide, size[0])
+			if width := evalJS[int64](t, tab, `document.documentElement.scrollWidth`); width > size[0] {
+				t.Errorf("%s is %d px wide in a window of %d px", page, width, size[0])
 			}
 			for _, theme := range []string{"dark", "light"} {
-				seen[string](t, tab, fmt.Sprintf(`document.documentElement.dataset.theme = %q`, theme))
+				evalJS[string](t, tab, fmt.Sprintf(`document.documentElement.dataset.theme = %q`, theme))
 				file, _, _ := strings.Cut(page[1:], "?")
 				screenshot(t, tab, fmt.Sprintf("%s-%s-%d-%s.png", prefix, theme, size[0], file))
 			}

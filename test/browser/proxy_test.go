@@ -142,7 +142,7 @@ func TestNginx_ServesEveryLinkFormAndEvent(t *testing.T) {
 func TestNginx_ReportsClientAddress(t *testing.T) {
 	var n *nginx
 	tokens := map[string]string{}
-	serve(t, simcluster.Options{}, crew(t, tokens), behindNginx(&n))
+	serve(t, simcluster.Options{}, withUsers(t, tokens), behindNginx(&n))
 
 	typo := n.visit(t, "127.0.0.2")
 	status := 0

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// relayed is a way to a service that can be cut.
-type relayed struct {
+// tcpRelay is a TCP proxy that a test can disconnect.
+type tcpRelay struct {
 	net.Listener
 	to string
 
@@ -17,23 +17,23 @@ type relayed struct {
 	conns []net.Conn
 }
 
-func relay(t *testing.T, to string) *relayed {
+func startRelay(t *testing.T, to string) *tcpRelay {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &relayed{Listener: l, to: to}
+	r := &tcpRelay{Listener: l, to: to}
 	var serving sync.WaitGroup
 	serving.Go(r.serve)
 	t.Cleanup(func() { l.Close(); r.cut(true); serving.Wait() })
 	return r
 }
 
-func (r *relayed) address() string { return r.Addr().String() }
+func (r *tcpRelay) address() string { return r.Addr().String() }
 
-// cut ends what goes through, and lets nothing through until it is false.
-func (r *relayed) cut(off bool) {
+// cut closes all connections. While off is true, new connections are closed too.
+func (r *tcpRelay) cut(off bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.off = off
@@ -43,7 +43,7 @@ func (r *relayed) cut(off bool) {
 	r.conns = nil
 }
 
-func (r *relayed) serve() {
+func (r *tcpRelay) serve() {
 	for {
 		from, err := r.Accept()
 		if err != nil {
@@ -61,11 +61,11 @@ func (r *relayed) serve() {
 		}
 		r.conns = append(r.conns, from, to)
 		r.mu.Unlock()
-		for _, way := range [][2]net.Conn{{from, to}, {to, from}} {
+		for _, pair := range [][2]net.Conn{{from, to}, {to, from}} {
 			go func() {
-				_, _ = io.Copy(way[0], way[1]) // ends with either of them
-				way[0].Close()
-				way[1].Close()
+				_, _ = io.Copy(pair[0], pair[1]) // returns when either side closes
+				pair[0].Close()
+				pair[1].Close()
 			}()
 		}
 	}

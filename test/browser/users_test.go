@@ -16,10 +16,10 @@ import (
 	"migrator/internal/server/client"
 )
 
-// crew has tokens of its own.
-func crew(t *testing.T, tokens map[string]string) func(*served) {
+// withUsers adds a viewer and two approvers, fills in their tokens, and requires two approvals.
+func withUsers(t *testing.T, tokens map[string]string) func(*testService) {
 	t.Helper()
-	return func(s *served) {
+	return func(s *testService) {
 		for name, role := range map[string]config.Role{"vera": config.Viewer, "ann": config.Approver, "bob": config.Approver} {
 			token, hash, err := auth.NewToken(name)
 			if err != nil {
@@ -28,58 +28,58 @@ func crew(t *testing.T, tokens map[string]string) func(*served) {
 			tokens[name] = token.Reveal()
 			s.users = append(s.users, config.User{Name: name, Role: role, Hash: hash})
 		}
-		s.pair = true
+		s.twoApprovals = true
 	}
 }
 
-// enter opens the page as a browser does that was asked for a password.
-func enter(t *testing.T, s *served, token string) context.Context {
+// browseWithToken opens the dashboard with a token as the HTTP Basic password.
+func browseWithToken(t *testing.T, s *testService, token string) context.Context {
 	t.Helper()
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate("http://"+url.UserPassword("me", token).String()+"@"+s.listen+"/"))
 	return tab
 }
 
-// A viewer reads and can press nothing; two approvers leave ZooKeeper together.
-func TestRightsOnThePage(t *testing.T) {
+// A viewer sees no forms, and finalize requires two approvers.
+func TestDashboard_EnforcesRoles(t *testing.T) {
 	tokens := map[string]string{}
-	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second}, crew(t, tokens))
-	viewer := enter(t, s, tokens["vera"])
-	until(t, viewer, "a plan is offered", offered("initial"))
+	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second}, withUsers(t, tokens))
+	viewer := browseWithToken(t, s, tokens["vera"])
+	waitUntil(t, viewer, "a plan is offered", offered("initial"))
 	do(t, viewer, chromedp.Navigate(s.url("/plan?name="+name)))
-	if said := seen[string](t, viewer, `document.querySelector("#banner .notice")?.innerText ?? ""`); seen[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(said, "vera") || !strings.Contains(said, string(config.Viewer)) {
-		t.Errorf("a viewer's page of the plan:\n%s", said)
+	if notice := evalJS[string](t, viewer, `document.querySelector("#banner .notice")?.innerText ?? ""`); evalJS[int](t, viewer, `document.forms.length`) > 0 || !strings.Contains(notice, "vera") || !strings.Contains(notice, string(config.Viewer)) {
+		t.Errorf("a viewer's page of the plan:\n%s", notice)
 	}
 
-	ann, bob := enter(t, s, tokens["ann"]), enter(t, s, tokens["bob"])
+	ann, bob := browseWithToken(t, s, tokens["ann"]), browseWithToken(t, s, tokens["bob"])
 	api := client.New(s.url(""), config.NewSecret(tokens["vera"]))
-	steer(t, ann, s, func() bool {
+	approvePlansUntil(t, ann, s, func() bool {
 		st, err := api.Status(t.Context(), name)
 		check(t, err)
 		return st.Approvals.Pending() && st.Plan != nil && st.Plan.Name == "finalize" &&
-			strings.Contains(seen[string](t, ann, `document.body.innerText`), st.Approvals.Text())
+			strings.Contains(evalJS[string](t, ann, `document.body.innerText`), st.Approvals.Text())
 	})
 	if s.sim.End().State == cluster.StatePostMigration {
 		t.Fatal("one person left ZooKeeper alone")
 	}
-	steer(t, bob, s, func() bool { return s.sim.End().State == cluster.StatePostMigration })
+	approvePlansUntil(t, bob, s, func() bool { return s.sim.End().State == cluster.StatePostMigration })
 }
 
-// What is approved is what was read.
-func TestAPlanThatChangedWhileItWasReadIsNotStarted(t *testing.T) {
+// An approval applies only to the plan that the user reviewed.
+func TestApproval_RejectsPlanChangedDuringReview(t *testing.T) {
 	s := serve(t, simcluster.Options{Speed: 20, Soak: time.Second})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the first plan is offered", offered("initial"))
+	waitUntil(t, tab, "the first plan is offered", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	submit(t, tab, `form.approve button`)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "the second plan is offered", offered("load"))
+	waitUntil(t, tab, "the second plan is offered", offered("load"))
 	do(t, tab, chromedp.Navigate(s.url("/plan?name="+name)))
 	s.sim.EditLine(2, "num.io.threads=9")
 	submit(t, tab, `form.approve button`)
-	if said := seen[string](t, tab, `document.querySelector("section.notice")?.innerText ?? ""`); said == "" {
-		t.Errorf("nothing says that it was refused:\n%s", seen[string](t, tab, `document.body.innerText.slice(0, 1500)`))
+	if notice := evalJS[string](t, tab, `document.querySelector("section.notice")?.innerText ?? ""`); notice == "" {
+		t.Errorf("nothing says that it was refused:\n%s", evalJS[string](t, tab, `document.body.innerText.slice(0, 1500)`))
 	}
 	if s.inMode(cluster.ZKMigrating)() {
 		t.Error("the plan ran that nobody had read")

@@ -12,8 +12,8 @@ func TestCharts_AClickZoomsIn(t *testing.T) {
 	s := serve(t, simcluster.Options{})
 	tab := browse(t, 1200, 900)
 	do(t, tab, chromedp.Navigate(s.url("/")))
-	until(t, tab, "a plan is offered", offered("initial"))
+	waitUntil(t, tab, "a plan is offered", offered("initial"))
 	do(t, tab, chromedp.Navigate(s.url("/proof")))
-	seen[bool](t, tab, `document.querySelector("[data-zoom] rect").dispatchEvent(new MouseEvent("click", {bubbles: true}))`)
-	until(t, tab, "the charts show a time range", `!!document.querySelector("input[name=until]")?.value && !!document.querySelector(".curve")`)
+	evalJS[bool](t, tab, `document.querySelector("[data-zoom] rect").dispatchEvent(new MouseEvent("click", {bubbles: true}))`)
+	waitUntil(t, tab, "the charts show a time range", `!!document.querySelector("input[name=until]")?.value && !!document.querySelector(".curve")`)
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// openAPI is what the page needs of the description that the service itself serves.
+// openAPI is the subset of the service's OpenAPI description that the API reference uses.
 type openAPI struct {
 	Paths map[string]map[string]struct {
 		Summary     string
@@ -33,13 +33,13 @@ type openAPI struct {
 	}
 }
 
-// API is the page about the routes, made from the service's own OpenAPI description.
+// API generates the API reference from the service's OpenAPI description.
 func API(description []byte) (string, error) {
 	var doc openAPI
 	if err := json.Unmarshal(description, &doc); err != nil {
 		return "", fmt.Errorf("read the description of the API: %w", err)
 	}
-	p := begin("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). Fields may be added but are never removed.")
+	p := newPage("API", "The HTTP API offers everything that the dashboard and the CLI do, at the same address. `GET /api/v1/openapi.json` describes every response in full (OpenAPI 3.1). Fields may be added but are never removed.")
 	p.code("sh", "curl -s -H \"Authorization: Bearer $MIGRATOR_TOKEN\" http://127.0.0.1:8420/api/v1/migrations/payments | jq .story")
 	p.paragraph("- If the service uses tokens, every request except `/healthz` needs one, either as shown above or as the HTTP Basic password with any user name. Use a viewer's token for read-only clients.\n" +
 		"- Responses have an `ETag`. Send it in `If-None-Match` to avoid receiving unchanged data.\n" +
@@ -54,21 +54,21 @@ func API(description []byte) (string, error) {
 			for status, response := range o.Responses {
 				statuses[status] = response.Description
 			}
-			var asks []string
+			var params []string
 			for _, a := range o.Parameters {
 				if a.In == "path" {
-					continue // it stands in the path
+					continue // already shown in the route
 				}
 				text := code(a.Name) + ": " + a.Description
 				if len(a.Schema.Enum) > 0 {
 					text += " (`" + strings.Join(a.Schema.Enum, "`, `") + "`)"
 				}
-				asks = append(asks, text)
+				params = append(params, text)
 			}
 			if o.RequestBody != nil {
-				asks = append(asks, doc.bodyFields(o.RequestBody.Content["application/json"].Schema.Ref)...)
+				params = append(params, doc.bodyFields(o.RequestBody.Content["application/json"].Schema.Ref)...)
 			}
-			rows = append(rows, []string{code(strings.ToUpper(method) + " " + path), code(o.OperationID), o.Summary, strings.Join(asks, "; ")})
+			rows = append(rows, []string{code(strings.ToUpper(method) + " " + path), code(o.OperationID), o.Summary, strings.Join(params, "; ")})
 		}
 	}
 	p.table([]string{"route", "operation ID", "description", "takes"}, rows)
@@ -88,7 +88,7 @@ func API(description []byte) (string, error) {
 		rows = append(rows, []string{code(name), fields[name].Description})
 	}
 	p.table([]string{"field", "description"}, rows)
-	messages(p)
+	writeWebhookSection(p)
 	return p.String(), nil
 }
 

@@ -10,71 +10,71 @@ import (
 	"migrator/internal/preflight"
 )
 
-// Codes is the page about every code that preflight and status show.
+// Codes generates the reference for the codes that preflight and status report.
 func Codes() string {
-	p := begin("Codes", "This page lists every code of `migrator preflight` and `migrator status`, as `migrator findings` prints them. The output of those commands adds the location and a specific remedy.\n\n"+
+	p := newPage("Codes", "This page lists every code of `migrator preflight` and `migrator status`, as `migrator findings` prints them. The output of those commands adds the location and a specific remedy.\n\n"+
 		"| | |\n|---|---|\n"+
 		"| block, safety | The condition would lose data or stall the migration. It cannot be overridden. |\n"+
 		"| block, availability | The condition would affect clients. An operator can override it: `migrator gate override NAME --gate preflight-availability --reason TEXT`. |\n"+
 		"| warn | You can waive it in `migrations.yaml`: `waivers: [{code: MIG283, reason: scratch topics}]`. The waiver is recorded in the evidence. |\n\n"+
 		"A check that cannot be evaluated is reported as unknown, never as passed. If the check is a blocking one, an unknown result blocks too.")
-	var found, judged [][]string
+	var findingRows, gateRows [][]string
 	for _, r := range preflight.Registry() {
 		switch {
 		case r.Why != "":
-			found = append(found, []string{r.Code, r.Weight(), r.Title, r.Why, r.Remedy, r.Reference})
+			findingRows = append(findingRows, []string{r.Code, r.Weight(), r.Title, r.Why, r.Remedy, r.Reference})
 		case r.Gate != nil:
-			judged = append(judged, []string{r.Code, "[`" + *r.Gate + "`](gates.md#" + *r.Gate + ")", r.Weight(), r.Title})
+			gateRows = append(gateRows, []string{r.Code, "[`" + *r.Gate + "`](gates.md#" + *r.Gate + ")", r.Weight(), r.Title})
 		default:
-			judged = append(judged, []string{r.Code, "", r.Weight(), r.Title})
+			gateRows = append(gateRows, []string{r.Code, "", r.Weight(), r.Title})
 		}
 	}
 	p.heading("Findings")
 	p.paragraph("A finding is reported when the condition in the table is true.")
-	p.table([]string{"code", "weight", "what", "why it matters", "remedy", "reference"}, found)
+	p.table([]string{"code", "weight", "what", "why it matters", "remedy", "reference"}, findingRows)
 	p.heading("Gates")
 	p.paragraph("A gate's code is reported when the condition in the table is **false** or unknown.")
-	p.table([]string{"code", "gate", "weight", "what"}, judged)
+	p.table([]string{"code", "gate", "weight", "what"}, gateRows)
 	return p.String()
 }
 
-// Gates is the page about every gate.
+// Gates generates the gate reference.
 func Gates() string {
-	p := begin("Gates", "A gate is a condition that must be true before a migration continues. Its result is `pass`, `fail` or `unknown`, and `unknown` blocks like a failure. "+
+	p := newPage("Gates", "A gate is a condition that must be true before a migration continues. Its result is `pass`, `fail` or `unknown`, and `unknown` blocks like a failure. "+
 		"`migrator status NAME --all` shows each gate with its evidence and a remedy for your cluster.\n\n"+
 		"A **safety** gate cannot be overridden. An operator can override an **availability** gate for exactly the items that it reports at that moment: `migrator gate override NAME --gate GATE --reason TEXT`.")
 	for _, g := range gates.All() {
 		p.heading(g.Name)
 		p.paragraph(g.Title + " (" + g.Code + ", " + string(g.Kind) + ")")
 		p.paragraph("If it fails: " + gates.Remedy(g.Name))
-		p.paragraph(asked(g.Name))
+		p.paragraph(describeGateUsage(g.Name))
 	}
 	return p.String()
 }
 
-// asked says where a gate holds a migration.
-func asked(gate string) string {
+// describeGateUsage lists the points at which a gate can block a migration.
+func describeGateUsage(gate string) string {
 	var offered, within, complete []string
-	for _, one := range catalog.All() {
-		if has(one.Enter, gate) {
-			offered = append(offered, code(one.Name))
+	for _, plan := range catalog.All() {
+		if has(plan.Enter, gate) {
+			offered = append(offered, code(plan.Name))
 		}
-		if slices.ContainsFunc(one.Steps, func(s catalog.Step) bool { return has(s.Before, gate) || has(s.Done, gate) }) {
-			within = append(within, code(one.Name))
+		if slices.ContainsFunc(plan.Steps, func(s catalog.Step) bool { return has(s.Before, gate) || has(s.Done, gate) }) {
+			within = append(within, code(plan.Name))
 		}
 	}
-	for _, at := range catalog.Phases() {
-		if has(at.Done, gate) {
-			complete = append(complete, code(string(at.Phase)))
+	for _, phase := range catalog.Phases() {
+		if has(phase.Done, gate) {
+			complete = append(complete, code(string(phase.Phase)))
 		}
 	}
 	var out []string
 	for _, part := range []struct {
-		when string
-		of   []string
+		when  string
+		names []string
 	}{{"Before a plan is offered", offered}, {"While a plan runs", within}, {"Before a phase is complete", complete}} {
-		if len(part.of) > 0 {
-			out = append(out, part.when+": "+strings.Join(part.of, ", ")+".")
+		if len(part.names) > 0 {
+			out = append(out, part.when+": "+strings.Join(part.names, ", ")+".")
 		}
 	}
 	if has(phases.Alarms(), gate) {

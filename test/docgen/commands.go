@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// Commands is the page about the command line, made from the tree of its commands.
+// Commands generates the CLI reference from the command tree.
 func Commands(root *cobra.Command) string {
-	p := begin("Commands", "`migrator COMMAND --help` prints the same text, as does `man migrator-COMMAND` if the package is installed.")
+	p := newPage("Commands", "`migrator COMMAND --help` prints the same text, as does `man migrator-COMMAND` if the package is installed.")
 	for _, g := range root.Groups() {
 		var rows [][]string
 		for _, c := range root.Commands() {
@@ -24,19 +24,19 @@ func Commands(root *cobra.Command) string {
 	p.paragraph("**Other commands**: `migrator version`, and `migrator completion` for bash, zsh, fish and PowerShell.")
 	p.heading("Exit codes")
 	p.paragraph("These codes apply to every command, unless the command's section gives them a different meaning.")
-	p.table([]string{"code", "meaning"}, exits(root.Long))
+	p.table([]string{"code", "meaning"}, parseExitCodes(root.Long))
 	p.heading("Global flags")
 	p.flags(root.PersistentFlags())
 	p.commands(root)
 	return p.String()
 }
 
-// exits reads the list "Exit codes: 0 done; 1 failed" of the program's own help.
-func exits(help string) [][]string {
+// parseExitCodes parses the list "Exit codes: 0 done; 1 failed" in a help text.
+func parseExitCodes(help string) [][]string {
 	_, list, _ := strings.Cut(help, "Exit codes: ")
 	var rows [][]string
-	for _, one := range strings.Split(strings.TrimSuffix(strings.Join(strings.Fields(list), " "), "."), "; ") {
-		number, text, _ := strings.Cut(one, " ")
+	for _, entry := range strings.Split(strings.TrimSuffix(strings.Join(strings.Fields(list), " "), "."), "; ") {
+		number, text, _ := strings.Cut(entry, " ")
 		rows = append(rows, []string{number, text})
 	}
 	return rows
@@ -47,7 +47,7 @@ func summary(c *cobra.Command) [][]string {
 		return nil
 	}
 	var rows [][]string
-	if runs(c) {
+	if isRunnable(c) {
 		path := c.CommandPath()
 		rows = append(rows, []string{fmt.Sprintf("[`%s`](#%s)", path, strings.ReplaceAll(path, " ", "-")), c.Short})
 	}
@@ -57,15 +57,17 @@ func summary(c *cobra.Command) [][]string {
 	return rows
 }
 
-// runs tells a command from a mere name before others.
-func runs(c *cobra.Command) bool { return c.Runnable() && (c.Example != "" || !c.HasSubCommands()) }
+// isRunnable reports whether a command does more than group subcommands.
+func isRunnable(c *cobra.Command) bool {
+	return c.Runnable() && (c.Example != "" || !c.HasSubCommands())
+}
 
 func (p *page) commands(parent *cobra.Command) {
 	for _, c := range parent.Commands() {
 		if c.Hidden || c.Name() == "help" || c.Name() == "completion" {
 			continue
 		}
-		if runs(c) {
+		if isRunnable(c) {
 			p.command(c)
 		}
 		p.commands(c)
@@ -79,24 +81,24 @@ func (p *page) command(c *cobra.Command) {
 	}
 	use := c.CommandPath() + strings.TrimPrefix(c.Use, c.Name())
 	p.code("text", use)
-	said := c.Long
-	if said == "" {
-		said = strings.ToUpper(c.Short[:1]) + c.Short[1:] + "."
+	description := c.Long
+	if description == "" {
+		description = strings.ToUpper(c.Short[:1]) + c.Short[1:] + "."
 	}
-	for _, part := range strings.Split(strings.Trim(said, "\n"), "\n\n") {
+	for _, part := range strings.Split(strings.Trim(description, "\n"), "\n\n") {
 		if strings.HasPrefix(part, "  ") {
-			p.code("text", outdented(part))
+			p.code("text", dedent(part))
 		} else {
-			p.paragraph(cell(part))
+			p.paragraph(escapeCell(part))
 		}
 	}
 	p.flags(c.LocalNonPersistentFlags())
 	if c.Example != "" {
-		p.code("sh", outdented(c.Example))
+		p.code("sh", dedent(c.Example))
 	}
 }
 
-func outdented(text string) string {
+func dedent(text string) string {
 	return strings.TrimPrefix(strings.ReplaceAll(text, "\n  ", "\n"), "  ")
 }
 
@@ -109,21 +111,21 @@ func (p *page) flags(set *pflag.FlagSet) {
 		value, meaning := pflag.UnquoteUsage(f)
 		name := "--" + f.Name
 		if value != "" {
-			name += " " + valueInWords(value)
+			name += " " + valuePlaceholder(value)
 		}
-		unless := f.DefValue
-		if unless == "false" || unless == "[]" || unless == "0" || unless == "0s" {
-			unless = ""
+		defaultValue := f.DefValue
+		if defaultValue == "false" || defaultValue == "[]" || defaultValue == "0" || defaultValue == "0s" {
+			defaultValue = ""
 		}
-		rows = append(rows, []string{code(name), code(unless), meaning})
+		rows = append(rows, []string{code(name), code(defaultValue), meaning})
 	})
 	if len(rows) > 0 {
 		p.table([]string{"flag", "default", "description"}, rows)
 	}
 }
 
-// valueInWords is what pflag calls a type, for people.
-func valueInWords(kind string) string {
+// valuePlaceholder converts a pflag type name into a placeholder such as TEXT.
+func valuePlaceholder(kind string) string {
 	switch kind {
 	case "string", "strings", "stringArray":
 		return "TEXT"
@@ -132,5 +134,5 @@ func valueInWords(kind string) string {
 	case "int", "int32", "uint", "float":
 		return "NUMBER"
 	}
-	return strings.ToUpper(kind) // the flag's own word for it
+	return strings.ToUpper(kind) // a placeholder from the flag's usage text
 }

@@ -2,9 +2,9 @@ package docgen
 
 import "migrator/internal/config"
 
-// Configuration is the page about every key and variable.
+// Configuration generates the reference for configuration keys and environment variables.
 func Configuration() string {
-	p := begin("Configuration", "This page lists every key of `migrations.yaml` and of the users file, and every environment variable. "+
+	p := newPage("Configuration", "This page lists every key of `migrations.yaml` and of the users file, and every environment variable. "+
 		"`migrator init` generates a first `migrations.yaml`, and `migrator validate --config migrations.yaml` reports its errors. "+
 		"The [annotated example](../../migrations.yaml) is a complete file.\n\n"+
 		"The *default* column shows the value that applies without the key. Unknown keys are rejected, except those that start with `x-`, which you can use for YAML anchors that aliases (`*name`) refer to. "+

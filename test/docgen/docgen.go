@@ -1,6 +1,5 @@
-// Package docgen makes the pages of docs/reference from what the program itself knows,
-// so that neither can say something else. Only tests use it: `make update` writes the
-// pages, and each is compared with its file.
+// Package docgen generates docs/reference from the code, so that the two cannot diverge. Only tests
+// use it: they compare each page with its file, and `make update` rewrites the files.
 package docgen
 
 import (
@@ -13,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Check compares a page with its file in docs/reference, or writes it there. Tests
-// call it from a package two folders below the repository's.
+// Check compares a page with its file in docs/reference, after writing the file if update is set.
+// The calling package must be two directories below the repository root.
 func Check(t *testing.T, name, page string, update bool) {
 	t.Helper()
 	path := filepath.Join("..", "..", "docs", "reference", name)
@@ -32,10 +31,10 @@ func Check(t *testing.T, name, page string, update bool) {
 	}
 }
 
-// page is Markdown that grows.
+// page builds a Markdown document.
 type page struct{ strings.Builder }
 
-func begin(title, intro string) *page {
+func newPage(title, intro string) *page {
 	p := &page{}
 	fmt.Fprintf(p, "# %s\n\n%s\n", title, intro)
 	return p
@@ -64,16 +63,17 @@ func (p *page) table(head []string, rows [][]string) {
 
 func (p *page) row(cells []string) {
 	for _, c := range cells {
-		p.WriteString("| " + cell(c) + " ")
+		p.WriteString("| " + escapeCell(c) + " ")
 	}
 	p.WriteString("|\n")
 }
 
-// cell keeps a text within its cell, and placeholders such as <path> from being HTML.
-func cell(text string) string {
+// escapeCell escapes text for a table cell, and prevents placeholders such as <path> from being
+// parsed as HTML.
+func escapeCell(text string) string {
 	out := strings.NewReplacer("|", `\|`, "\n", " ").Replace(text)
 	parts := strings.Split(out, "`")
-	for i := 0; i < len(parts); i += 2 { // between backticks nothing is HTML
+	for i := 0; i < len(parts); i += 2 { // skip code spans, which are not parsed as HTML
 		parts[i] = strings.ReplaceAll(parts[i], "<", "&lt;")
 	}
 	return strings.Join(parts, "`")

@@ -1,7 +1,7 @@
 package docgen
 
-// messages tells a program how to read what `notify` sends to a webhook.
-func messages(p *page) {
+// writeWebhookSection documents webhook requests and how to verify their signatures.
+func writeWebhookSection(p *page) {
 	p.heading("Messages")
 	p.paragraph("A `webhook` receiver gets a POST request with a JSON body. [Monitoring and notifications](../monitoring.md#send-notifications) describes its fields, the kinds of notification, and retries.")
 	p.paragraph("If the receiver has a `secret`, the header `Migrator-Signature: t=1796040000,v1=5f2b...` contains the Unix time and the hex-encoded HMAC-SHA256 of that time, a dot and the raw request body:")

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Alert is a rule of deploy/prometheus.
+// Alert is an alerting rule in deploy/prometheus.
 type Alert struct {
 	Alert       string
 	Expr        string
@@ -21,28 +21,28 @@ var (
 	value  = regexp.MustCompile(`\{\{ *\$(?:labels\.)?(\w+)[^}]*\}\}`)
 )
 
-// Metrics is the page about what /metrics shows, made from such an answer, and about the
-// alerts that stand on it.
-func Metrics(shown string, alerts []Alert) string {
-	p := begin("Metrics and alerts", "The service exposes Prometheus metrics at `/metrics`. A value that is unknown has no sample. "+
+// Metrics generates the metrics reference from a /metrics response and the alerting rules.
+func Metrics(exposition string, alerts []Alert) string {
+	p := newPage("Metrics and alerts", "The service exposes Prometheus metrics at `/metrics`. A value that is unknown has no sample. "+
 		"The standard `go_` and `process_` metrics are exposed too and are not listed here. "+
 		"The alerts are defined in [migrator.rules.yml](../../deploy/prometheus/migrator.rules.yml). "+
 		"[Monitoring and notifications](../monitoring.md) explains how to set up Prometheus and Grafana.")
 	p.heading("Metrics")
-	p.table([]string{"metric", "type", "labels", "description"}, metrics(shown))
+	p.table([]string{"metric", "type", "labels", "description"}, metricRows(exposition))
 	p.heading("Alerts")
 	var rows [][]string
 	for _, a := range alerts {
-		rows = append(rows, []string{code(a.Alert), a.Labels["severity"], code(a.Expr), a.For, filled(a.Annotations["summary"]) + " " + filled(a.Annotations["description"])})
+		rows = append(rows, []string{code(a.Alert), a.Labels["severity"], code(a.Expr), a.For, fillPlaceholders(a.Annotations["summary"]) + " " + fillPlaceholders(a.Annotations["description"])})
 	}
 	p.table([]string{"alert", "severity", "expression", "for", "message"}, rows)
 	return p.String()
 }
 
-// filled shows a template's places as people read them: NAME for the migration.
-func filled(text string) string {
-	return value.ReplaceAllStringFunc(text, func(place string) string {
-		switch name := value.FindStringSubmatch(place)[1]; name {
+// fillPlaceholders replaces template variables with readable placeholders, such as NAME for the
+// migration.
+func fillPlaceholders(text string) string {
+	return value.ReplaceAllStringFunc(text, func(variable string) string {
+		switch name := value.FindStringSubmatch(variable)[1]; name {
 		case "migration":
 			return "NAME"
 		case "value":
@@ -53,10 +53,10 @@ func filled(text string) string {
 	})
 }
 
-func metrics(shown string) [][]string {
+func metricRows(exposition string) [][]string {
 	var rows [][]string
 	var help, kind string
-	for _, line := range strings.Split(shown, "\n") {
+	for _, line := range strings.Split(exposition, "\n") {
 		if text, ok := strings.CutPrefix(line, "# HELP "); ok {
 			_, help, _ = strings.Cut(text, " ")
 			continue

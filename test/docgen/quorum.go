@@ -6,9 +6,9 @@ import (
 	"migrator/internal/quorum"
 )
 
-// Quorum is the page about verdicts, and what numbers of voters survive.
+// Quorum generates the reference for quorum verdicts and the fault tolerance of each quorum size.
 func Quorum() string {
-	p := begin("Quorum: verdicts and sizes", "These are the verdicts of `migrator quorum status`. See [Commands](commands.md) for its exit codes, and [Quorum failures](../quorum.md) for the recovery procedures.")
+	p := newPage("Quorum: verdicts and sizes", "These are the verdicts of `migrator quorum status`. See [Commands](commands.md) for its exit codes, and [Quorum failures](../quorum.md) for the recovery procedures.")
 	var verdicts, sizes [][]string
 	for _, v := range quorum.Verdicts() {
 		verdicts = append(verdicts, []string{code(string(v)), v.Meaning()})

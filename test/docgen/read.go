@@ -15,23 +15,23 @@ import (
 	"github.com/yuin/goldmark/text"
 )
 
-// Page is one page of the manual, as far as tests judge it.
+// Page contains the parts of a manual page that tests validate.
 type Page struct {
-	Path    string // below the repository's root
+	Path    string // relative to the repository root
 	Anchors map[string]bool
-	Links   []Part // what they lead to, pictures too
+	Links   []Part // link and image destinations
 	Blocks  []Part
-	Codes   []Part // code within sentences
+	Codes   []Part // inline code spans
 }
 
-// Part is a piece of a page with its line.
+// Part is an element of a page, with its line number.
 type Part struct {
 	Line int
 	Text string
-	Kind string // of a block: the words behind its opening fence
+	Kind string // info string of a fenced code block
 }
 
-// At names a place in the page.
+// At formats a location in the page as path:line.
 func (p Page) At(line int) string { return fmt.Sprintf("%s:%d", p.Path, line) }
 
 // Read reads README.md and every page below docs.
@@ -57,7 +57,7 @@ func Read(root string) ([]Page, error) {
 	return pages, nil
 }
 
-// ReadPage reads one page; path is below root.
+// ReadPage reads one page. path is relative to root.
 func ReadPage(root, path string) (Page, error) {
 	source, err := os.ReadFile(filepath.Join(root, path))
 	if err != nil {
@@ -87,13 +87,13 @@ func (p *Page) visit(n ast.Node, source []byte, line *int) {
 	case *ast.Text:
 		*line = 1 + bytes.Count(source[:n.Segment.Start], []byte("\n"))
 	case *ast.Heading:
-		p.anchor(plain(n, source))
+		p.addAnchor(plainText(n, source))
 	case *ast.Link:
 		p.Links = append(p.Links, Part{Line: *line, Text: string(n.Destination)})
 	case *ast.Image:
 		p.Links = append(p.Links, Part{Line: *line, Text: string(n.Destination)})
 	case *ast.CodeSpan:
-		p.Codes = append(p.Codes, Part{Line: *line, Text: plain(n, source)})
+		p.Codes = append(p.Codes, Part{Line: *line, Text: plainText(n, source)})
 	case *ast.FencedCodeBlock:
 		kind := ""
 		if n.Info != nil {
@@ -103,8 +103,8 @@ func (p *Page) visit(n ast.Node, source []byte, line *int) {
 	}
 }
 
-// anchor keeps a heading's name as GitHub and GitLab make it.
-func (p *Page) anchor(heading string) {
+// addAnchor records the anchor that GitHub and GitLab generate for a heading.
+func (p *Page) addAnchor(heading string) {
 	name := strings.Map(func(r rune) rune {
 		switch {
 		case r == ' ':
@@ -114,15 +114,15 @@ func (p *Page) anchor(heading string) {
 		}
 		return -1
 	}, heading)
-	one := name
-	for i := 1; p.Anchors[one]; i++ {
-		one = fmt.Sprintf("%s-%d", name, i)
+	unique := name
+	for i := 1; p.Anchors[unique]; i++ {
+		unique = fmt.Sprintf("%s-%d", name, i)
 	}
-	p.Anchors[one] = true
+	p.Anchors[unique] = true
 }
 
-// plain is what a reader sees of a node.
-func plain(n ast.Node, source []byte) string {
+// plainText returns the text of a node without markup.
+func plainText(n ast.Node, source []byte) string {
 	var b strings.Builder
 	for c := n.FirstChild(); c != nil; c = c.NextSibling() {
 		switch c := c.(type) {
@@ -134,7 +134,7 @@ func plain(n ast.Node, source []byte) string {
 		case *ast.String:
 			b.Write(c.Value)
 		default:
-			b.WriteString(plain(c, source))
+			b.WriteString(plainText(c, source))
 		}
 	}
 	return b.String()

@@ -7,7 +7,7 @@ import (
 
 // Releases is the table of known faults.
 func Releases() string {
-	p := begin("Kafka releases", "migrator knows the releases up to "+release.Newest+". The plan `upgrade` needs an override for a later release, a later patch or a Confluent build. "+
+	p := newPage("Kafka releases", "migrator knows the releases up to "+release.Newest+". The plan `upgrade` needs an override for a later release, a later patch or a Confluent build. "+
 		"Preflight and that plan report the following faults if their condition applies. A vulnerability cannot be overridden.")
 	conditions := map[release.Condition]string{release.Always: "Always", release.OAuth: "A listener uses Kafka's default OAuth token validator",
 		release.RemovedTopicConfig: "A topic sets a removed config, such as `message.format.version`"}

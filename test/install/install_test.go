@@ -1,5 +1,5 @@
-// Package install_test makes the packages as `make package` does, and installs
-// them as people do: a deb in a system of its own, the program below a folder.
+// Package install_test tests `make package` and `make install`. It installs the deb into a
+// temporary root, and the binary under a temporary prefix.
 package install_test
 
 import (
@@ -13,8 +13,9 @@ import (
 	"testing"
 )
 
-// wants leaves a test to the suite install, and where the system is another to those that have the tool.
-func wants(t *testing.T, tools ...string) {
+// requireTools skips the test if a tool is missing, and in short mode, which leaves the test to the
+// install suite.
+func requireTools(t *testing.T, tools ...string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("builds packages with their tools: the suite install runs it")
@@ -35,15 +36,15 @@ func run(t *testing.T, name string, args ...string) string {
 	return string(out)
 }
 
-// packages are those for this machine's architecture.
-func packages(t *testing.T) string {
+// buildPackages builds the packages for the host's architecture and returns their directory.
+func buildPackages(t *testing.T) string {
 	t.Helper()
 	out := t.TempDir()
 	run(t, "make", "-C", "../..", "package", "OUT="+out, "ARCHS="+runtime.GOARCH)
 	return filepath.Join(out, "package")
 }
 
-func only(t *testing.T, pattern string) string {
+func globOne(t *testing.T, pattern string) string {
 	t.Helper()
 	found, err := filepath.Glob(pattern)
 	if err != nil || len(found) != 1 {
@@ -53,13 +54,13 @@ func only(t *testing.T, pattern string) string {
 }
 
 func TestPackages(t *testing.T) {
-	wants(t)
-	made := packages(t)
-	t.Run("a deb comes and goes", func(t *testing.T) { debComesAndGoes(t, only(t, made+"/*.deb")) })
+	requireTools(t)
+	dir := buildPackages(t)
+	t.Run("a deb comes and goes", func(t *testing.T) { testDebLifecycle(t, globOne(t, dir+"/*.deb")) })
 	t.Run("the same commit gives the same bytes", func(t *testing.T) {
-		first, then := sums(t, made), sums(t, packages(t))
-		if first != then {
-			t.Errorf("first\n%sthen\n%s", first, then)
+		first, second := readChecksums(t, dir), readChecksums(t, buildPackages(t))
+		if first != second {
+			t.Errorf("first\n%sthen\n%s", first, second)
 		}
 		for _, kind := range []string{".deb\n", ".rpm\n", ".tar.gz\n", ".cdx.json\n"} {
 			if !strings.Contains(first, kind) {
@@ -69,29 +70,29 @@ func TestPackages(t *testing.T) {
 	})
 }
 
-func sums(t *testing.T, folder string) string {
+func readChecksums(t *testing.T, dir string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(folder, "SHA256SUMS"))
+	text, err := os.ReadFile(filepath.Join(dir, "SHA256SUMS"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return string(text)
 }
 
-// debComesAndGoes with what its users wrote: an upgrade and a removal keep it, a
-// purge says what it takes.
-func debComesAndGoes(t *testing.T, deb string) {
+// testDebLifecycle verifies that an upgrade and a removal preserve user data, and that a purge
+// lists the files that it deletes.
+func testDebLifecycle(t *testing.T, deb string) {
 	t.Helper()
-	wants(t, "dpkg", "useradd")
+	requireTools(t, "dpkg", "useradd")
 	if os.Geteuid() != 0 {
 		t.Skip("needs root, as an installation does")
 	}
-	root := newSystem(t)
+	root := newRootFS(t)
 	dpkg := func(args ...string) string {
 		return run(t, "dpkg", append([]string{"--root=" + root, "--force-script-chrootless", "--force-depends"}, args...)...)
 	}
-	if said := dpkg("--install", deb); !strings.Contains(said, "migrator init --zookeeper") {
-		t.Errorf("an installation does not say what to do next:\n%s", said)
+	if out := dpkg("--install", deb); !strings.Contains(out, "migrator init --zookeeper") {
+		t.Errorf("an installation does not say what to do next:\n%s", out)
 	}
 	for path, want := range map[string]fs.FileMode{
 		"usr/bin/migrator": 0o755, "etc/migrator/migrations.yaml": 0o644, "etc/migrator/environment": 0o600, "var/lib/migrator": 0o700 | fs.ModeDir,
@@ -101,29 +102,29 @@ func debComesAndGoes(t *testing.T, deb string) {
 			t.Errorf("%s: %v, %v, want %v", path, info, err, want)
 		}
 	}
-	mine := filepath.Join(root, "etc/migrator/migrations.yaml")
+	userConfig := filepath.Join(root, "etc/migrator/migrations.yaml")
 	journal := filepath.Join(root, "var/lib/migrator/journal.db")
-	write(t, mine, "migrations: [] # mine\n")
+	write(t, userConfig, "migrations: [] # mine\n")
 	write(t, journal, "history")
 	dpkg("--install", deb)
 	dpkg("--remove", "migrator")
-	for path, want := range map[string]string{mine: "migrations: [] # mine\n", journal: "history"} {
+	for path, want := range map[string]string{userConfig: "migrations: [] # mine\n", journal: "history"} {
 		if text, err := os.ReadFile(path); err != nil || string(text) != want {
 			t.Errorf("after an upgrade and a removal %s holds %q, %v", path, text, err)
 		}
 	}
-	if said := dpkg("--purge", "migrator"); !strings.Contains(said, " /var/lib/migrator") || !strings.Contains(said, " /etc/migrator/migrations.yaml") {
-		t.Errorf("a purge does not say what it takes:\n%s", said)
+	if out := dpkg("--purge", "migrator"); !strings.Contains(out, " /var/lib/migrator") || !strings.Contains(out, " /etc/migrator/migrations.yaml") {
+		t.Errorf("a purge does not say what it takes:\n%s", out)
 	}
-	for _, path := range []string{mine, journal} {
+	for _, path := range []string{userConfig, journal} {
 		if _, err := os.Stat(path); err == nil {
 			t.Errorf("after a purge %s is still there", path)
 		}
 	}
 }
 
-// newSystem is as much of a system as dpkg and useradd ask for.
-func newSystem(t *testing.T) string {
+// newRootFS creates the minimal root file system that dpkg and useradd require.
+func newRootFS(t *testing.T) string {
 	t.Helper()
 	root := t.TempDir()
 	for _, dir := range []string{"etc", "var/lib/dpkg/info", "var/lib/dpkg/updates"} {
@@ -146,10 +147,10 @@ func write(t *testing.T, path, text string) {
 
 var link = regexp.MustCompile(`\]\(([^)#:]+)[)#]`)
 
-// TestAnInstalledProgramNeedsNoCheckout: it tells of itself from any folder, systemd
-// takes its unit, and the manual's links lead to what was installed with it.
-func TestAnInstalledProgramNeedsNoCheckout(t *testing.T) {
-	wants(t)
+// The installed binary runs from any directory, systemd accepts its unit, and the manual's links
+// resolve to installed files.
+func TestInstall_IsSelfContained(t *testing.T) {
+	requireTools(t)
 	prefix := t.TempDir()
 	run(t, "make", "-C", "../..", "install", "OUT="+t.TempDir(), "PREFIX="+prefix)
 	program, manual := filepath.Join(prefix, "bin/migrator"), filepath.Join(prefix, "share/doc/migrator")
@@ -173,15 +174,15 @@ func TestAnInstalledProgramNeedsNoCheckout(t *testing.T) {
 		t.Errorf("%d links in the manual, %v", links, err)
 	}
 	t.Run("unit", func(t *testing.T) {
-		wants(t, "systemd-analyze")
+		requireTools(t, "systemd-analyze")
 		text, err := os.ReadFile(filepath.Join(manual, "deploy/package/migrator.service"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		unit := filepath.Join(t.TempDir(), "migrator.service")
 		write(t, unit, strings.ReplaceAll(string(text), "/usr/bin/migrator", program))
-		if said := run(t, "systemd-analyze", "verify", "--man=no", unit); said != "" {
-			t.Errorf("systemd says of the unit:\n%s", said)
+		if out := run(t, "systemd-analyze", "verify", "--man=no", unit); out != "" {
+			t.Errorf("systemd says of the unit:\n%s", out)
 		}
 	})
 }

@@ -25,12 +25,12 @@ func pages(t *testing.T) []docgen.Page {
 	return all
 }
 
-func TestEveryLinkLeadsSomewhere(t *testing.T) {
+func TestLinks_Resolve(t *testing.T) {
 	all := pages(t)
 	for _, p := range all {
 		for _, l := range p.Links {
 			if strings.Contains(l.Text, "://") || strings.HasPrefix(l.Text, "mailto:") {
-				continue // other people's places are not asked
+				continue // external links are not checked
 			}
 			file, anchor, _ := strings.Cut(l.Text, "#")
 			to := p.Path
@@ -49,7 +49,7 @@ func TestEveryLinkLeadsSomewhere(t *testing.T) {
 	}
 }
 
-func TestPagesThatTheProductAndItsPackagesNameExist(t *testing.T) {
+func TestReferencedPages_Exist(t *testing.T) {
 	// Released packages and configuration files name these too.
 	named := map[string]string{"docs/first-hour.md": "a release", "docs/journey.md": "a release", "docs/prepare.md": "a release", "docs/secured.md": "a release"}
 	page := regexp.MustCompile(`docs/[a-z/-]+\.md`)
@@ -76,7 +76,7 @@ func TestPagesThatTheProductAndItsPackagesNameExist(t *testing.T) {
 }
 
 // An operator searches for the usual term, and reads headings first.
-func TestUsualTermsAreInAHeadingOfTheRightPage(t *testing.T) {
+func TestHeadings_ContainCommonSearchTerms(t *testing.T) {
 	for term, path := range map[string]string{
 		"rollback": "docs/revert.md", "under-replicated": "docs/troubleshooting.md", "kerberos": "docs/secured.md", "reverse proxy": "docs/reverse-proxy.md",
 		"replace a failed controller": "docs/quorum-replace.md", "downtime": "docs/performance.md", "troubleshooting": "docs/troubleshooting.md", "permissions": "docs/prepare.md",

@@ -13,12 +13,12 @@ var offeredCommand = regexp.MustCompile(`(?m)^\s*Command:\s+(migrator .*)$`)
 
 // An operator can complete a migration by pasting only what status offers.
 func TestOfferedCommandsRunAsPrinted(t *testing.T) {
-	s := begin(t, build(t))
-	write(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
+	s := newSession(t, build(t))
+	writeConfig(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
 	s.serve(t.Name())
 	run := func(command, reply string) string {
 		t.Helper()
-		said, err := s.typed(command, reply)
+		said, err := s.runInTerminal(command, reply)
 		if err != nil {
 			t.Fatalf("%s: %v\n%s", command, err, said)
 		}
@@ -49,17 +49,17 @@ func TestOfferedCommandsRunAsPrinted(t *testing.T) {
 }
 
 func TestPlanExitsWith3WhenPreflightBlocksIt(t *testing.T) {
-	s := begin(t, build(t))
+	s := newSession(t, build(t))
 	s.cluster.Nodes[0].Commands.Start = []string{"/nowhere/start-kafka"}
-	write(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
+	writeConfig(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
 
-	said, err := s.typed("migrator plan payments", "")
+	said, err := s.runInTerminal("migrator plan payments", "")
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) || exit.ExitCode() != 3 || !strings.Contains(said, "Plan initial for payments") || !strings.Contains(said, "this plan cannot start yet:\n  MIG") {
 		t.Fatalf("%v:\n%s", err, said)
 	}
 	_, preflight, _ := strings.Cut(said, "For the remedies, run: ")
-	if said, _ := s.typed(preflight, ""); !strings.Contains(said, "/nowhere/start-kafka") {
+	if said, _ := s.runInTerminal(preflight, ""); !strings.Contains(said, "/nowhere/start-kafka") {
 		t.Errorf("%s does not name the cause:\n%s", preflight, said)
 	}
 }

@@ -22,12 +22,13 @@ import (
 	"migrator/test/docgen"
 )
 
-// TestSessionsGoAsTheManualShowsThem plays all that a page has people type, one after the
-// other, at a terminal and on a simulated cluster. Each command of a block of the kind sh
-// must succeed; in one of the kind console the answers that are shown must come.
-func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
+// The test runs the commands of each page in order, in a terminal, against a simulated cluster.
+// Commands in sh blocks must succeed, and commands in console blocks must print the documented
+// output.
+func TestSessions_MatchManual(t *testing.T) {
 	program := build(t)
-	// The number is how many plans have run before the page begins; -1 is no service at all.
+	// The value is the number of plans to run before the page starts. With -1, no service is
+	// started.
 	for path, plans := range map[string]int{"test/manual/testdata/session.md": -1, "docs/first-hour.md": -1, "docs/migration.md": 0, "docs/revert.md": 3} {
 		t.Run(path, func(t *testing.T) {
 			t.Parallel()
@@ -35,20 +36,20 @@ func TestSessionsGoAsTheManualShowsThem(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s := begin(t, program)
+			s := newSession(t, program)
 			if plans >= 0 {
-				write(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
+				writeConfig(t, s.cluster, filepath.Join(s.dir, "migrations.yaml"))
 				s.serve(path)
 			}
 			for range plans {
-				if said, err := s.typed("migrator advance payments --wait", "yes"); err != nil {
-					t.Fatalf("approve a plan: %v\n%s", err, said)
+				if output, err := s.runInTerminal("migrator advance payments --wait", "yes"); err != nil {
+					t.Fatalf("approve a plan: %v\n%s", err, output)
 				}
 			}
 			for _, b := range page.Blocks {
-				for _, one := range exchanges(b) {
-					if !s.play(page.At(one.line), one) {
-						return // what follows rests on it
+				for _, ex := range parseExchanges(b) {
+					if !s.play(page.At(ex.line), ex) {
+						return // later commands depend on this one
 					}
 				}
 			}
@@ -65,26 +66,26 @@ func build(t *testing.T) string {
 		t.Skip("builds the program and runs a migration: runs in `make test`")
 	}
 	program := filepath.Join(t.TempDir(), "migrator")
-	if said, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
-		t.Fatalf("build migrator: %v\n%s", err, said)
+	if output, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, root+"/cmd/migrator").CombinedOutput(); err != nil {
+		t.Fatalf("build migrator: %v\n%s", err, output)
 	}
 	return program
 }
 
-// exchange is a command with the answer that the page shows.
+// exchange is a command and its documented output.
 type exchange struct {
-	line    int
-	command string
-	answer  []string
-	works   bool // it must succeed
+	line        int
+	command     string
+	output      []string
+	mustSucceed bool
 }
 
-func exchanges(b docgen.Part) []exchange {
+func parseExchanges(b docgen.Part) []exchange {
 	var out []exchange
 	switch b.Kind {
 	case "sh":
 		for i, line := range strings.Split(strings.ReplaceAll(b.Text, "\\\n", "  "), "\n") {
-			out = append(out, exchange{line: b.Line + i, command: line, works: true})
+			out = append(out, exchange{line: b.Line + i, command: line, mustSucceed: true})
 		}
 		return out
 	case "console":
@@ -92,22 +93,22 @@ func exchanges(b docgen.Part) []exchange {
 		return nil
 	}
 	for i, line := range strings.Split(strings.TrimRight(b.Text, "\n"), "\n") {
-		command, typed := strings.CutPrefix(line, "$ ")
-		more, goesOn := strings.CutPrefix(line, "> ")
+		command, isCommand := strings.CutPrefix(line, "$ ")
+		more, isContinuation := strings.CutPrefix(line, "> ")
 		switch last := len(out) - 1; {
-		case typed:
+		case isCommand:
 			out = append(out, exchange{line: b.Line + i, command: command})
-		case last < 0: // an answer to nothing
-		case goesOn && len(out[last].answer) == 0:
+		case last < 0: // output without a command
+		case isContinuation && len(out[last].output) == 0:
 			out[last].command += "\n" + more
 		default:
-			out[last].answer = append(out[last].answer, line)
+			out[last].output = append(out[last].output, line)
 		}
 	}
 	return out
 }
 
-// session is a person's terminal, and the cluster that they look at.
+// session is a user's terminal session against a simulated cluster.
 type session struct {
 	t       *testing.T
 	cluster config.Migration
@@ -117,12 +118,12 @@ type session struct {
 	played  int
 }
 
-func begin(t *testing.T, program string) *session {
-	return &session{t: t, cluster: stage(t), program: program, server: porttest.Reserve(t), dir: t.TempDir()}
+func newSession(t *testing.T, program string) *session {
+	return &session{t: t, cluster: startCluster(t), program: program, server: porttest.Reserve(t), dir: t.TempDir()}
 }
 
-// at places a program where the session is.
-func (s *session) at(cmd *exec.Cmd) *exec.Cmd {
+// configureCmd sets a command's working directory and environment for the session.
+func (s *session) configureCmd(cmd *exec.Cmd) *exec.Cmd {
 	cmd.Dir = s.dir
 	cmd.Env = append(os.Environ(), "TERM=xterm", "NO_COLOR=1", "MIGRATOR_TOKEN=", "PATH="+filepath.Dir(s.program)+":"+os.Getenv("PATH"),
 		"MIGRATOR_LISTEN="+s.server, "MIGRATOR_SERVER=http://"+s.server)
@@ -130,51 +131,52 @@ func (s *session) at(cmd *exec.Cmd) *exec.Cmd {
 }
 
 var (
-	starts = regexp.MustCompile(`^(migrator serve\b|systemctl .*\b(start|restart|enable --now) migrator\b)`)
-	looks  = regexp.MustCompile(`--zookeeper[= ]\S+`)
-	// The simulated nodes have no sshd, and this machine's own is nobody's node.
-	logsIn = regexp.MustCompile(` --ssh\b([= ][A-Za-z]\S*)?`)
-	// prompt ends with the reply that a page shows, or with nothing while a command waits.
+	startCommand  = regexp.MustCompile(`^(migrator serve\b|systemctl .*\b(start|restart|enable --now) migrator\b)`)
+	zookeeperFlag = regexp.MustCompile(`--zookeeper[= ]\S+`)
+	// The simulated nodes have no sshd, and the test must not connect to the host's sshd.
+	sshFlag = regexp.MustCompile(` --ssh\b([= ][A-Za-z]\S*)?`)
+	// prompt matches a confirmation prompt and captures the documented reply, which is empty while
+	// a command waits for input.
 	prompt = regexp.MustCompile(`(?m)(?:Type yes|name to start it): (\S*)$`)
-	// Where the package has its files, and a session its own.
-	places = strings.NewReplacer("sudo -u migrator ", "", "sudo ", "", "/etc/migrator/", "", "/var/lib/migrator", "data")
+	// localPaths removes sudo and maps the package's paths into the session directory.
+	localPaths = strings.NewReplacer("sudo -u migrator ", "", "sudo ", "", "/etc/migrator/", "", "/var/lib/migrator", "data")
 )
 
-// play gives a command, unless it is another program's, and says whether the answer was
-// the page's.
-func (s *session) play(at string, one exchange) bool {
-	command := logsIn.ReplaceAllString(places.Replace(one.command), "")
-	command = looks.ReplaceAllString(command, "--zookeeper "+s.cluster.ZooKeeper.Connect)
-	if starts.MatchString(command) {
-		s.serve(at)
+// play runs a command and reports whether the result matches the page. It skips the commands of
+// other programs.
+func (s *session) play(location string, ex exchange) bool {
+	command := sshFlag.ReplaceAllString(localPaths.Replace(ex.command), "")
+	command = zookeeperFlag.ReplaceAllString(command, "--zookeeper "+s.cluster.ZooKeeper.Connect)
+	if startCommand.MatchString(command) {
+		s.serve(location)
 		return true
 	}
-	if !strings.HasPrefix(command, "migrator ") || strings.HasPrefix(command, "migrator demo") { // which has a cluster of its own, and no end
+	if !strings.HasPrefix(command, "migrator ") || strings.HasPrefix(command, "migrator demo") { // the demo has its own cluster and never exits
 		return true
 	}
 	s.played++
 	reply := ""
-	if m := prompt.FindStringSubmatch(strings.Join(one.answer, "\n")); m != nil {
+	if m := prompt.FindStringSubmatch(strings.Join(ex.output, "\n")); m != nil {
 		reply = m[1]
 	}
-	said, err := s.typed(command, reply)
+	output, err := s.runInTerminal(command, reply)
 	if strings.HasPrefix(command, "migrator init ") {
-		write(s.t, s.cluster, filepath.Join(s.dir, "migrations.yaml")) // the reader fills it in now
+		writeConfig(s.t, s.cluster, filepath.Join(s.dir, "migrations.yaml")) // a user would complete the file at this point
 	}
-	if one.works && err != nil {
-		s.t.Errorf("%s: %s fails (%v):\n%s", at, one.command, err, said)
+	if ex.mustSucceed && err != nil {
+		s.t.Errorf("%s: %s fails (%v):\n%s", location, ex.command, err, output)
 		return false
 	}
-	if len(one.answer) > 0 && !docgen.Shows(one.answer, said) {
+	if len(ex.output) > 0 && !docgen.Shows(ex.output, output) {
 		s.t.Errorf("%s: $ %s\nThe page shows:\n%s\n\nmigrator prints:\n%s\n\nNumbers may differ, and ... stands for any text, or as a line of its own for any lines.",
-			at, one.command, strings.Join(one.answer, "\n"), said)
+			location, ex.command, strings.Join(ex.output, "\n"), output)
 		return false
 	}
 	return true
 }
 
-func TestAnAnswerIsComparedButForItsFigures(t *testing.T) {
-	const said = "plan initial of payments\n\n  about 2.5 s, digest 3f2a91\nlast line"
+func TestShows_IgnoresNumbersAndElisions(t *testing.T) {
+	const output = "plan initial of payments\n\n  about 2.5 s, digest 3f2a91\nlast line"
 	for _, c := range []struct {
 		page string
 		same bool
@@ -186,31 +188,31 @@ func TestAnAnswerIsComparedButForItsFigures(t *testing.T) {
 		{"plan initial of orders\n...", false},
 		{"...\nlast", false},
 	} {
-		if got := docgen.Shows(strings.Split(c.page, "\n"), said); got != c.same {
+		if got := docgen.Shows(strings.Split(c.page, "\n"), output); got != c.same {
 			t.Errorf("%q: %t", c.page, got)
 		}
 	}
 }
 
-// typed is what a command prints at a terminal at which its prompt gets this reply. The
-// error is its exit code.
-func (s *session) typed(command, reply string) (string, error) {
+// runInTerminal runs a command in a pseudo-terminal, answers its prompt with reply, and returns the
+// output. The error reports the exit status.
+func (s *session) runInTerminal(command, reply string) (string, error) {
 	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Minute)
 	defer cancel()
-	cmd := s.at(exec.CommandContext(ctx, "sh", "-c", command))
+	cmd := s.configureCmd(exec.CommandContext(ctx, "sh", "-c", command))
 	terminal, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 50, Cols: 200})
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	defer terminal.Close()
-	var said []byte
+	var output []byte
 	for chunk, replied := make([]byte, 4096), false; ; {
 		n, err := terminal.Read(chunk)
-		said = append(said, chunk[:n]...)
-		if errors.Is(err, syscall.EIO) || errors.Is(err, io.EOF) { // which is how a terminal ends
+		output = append(output, chunk[:n]...)
+		if errors.Is(err, syscall.EIO) || errors.Is(err, io.EOF) { // a closed pseudo-terminal returns either error
 			break
 		}
-		if err == nil && !replied && prompt.Match(said) {
+		if err == nil && !replied && prompt.Match(output) {
 			replied = true
 			_, err = terminal.WriteString(reply + "\n")
 		}
@@ -218,32 +220,32 @@ func (s *session) typed(command, reply string) (string, error) {
 			s.t.Fatal(err)
 		}
 	}
-	return docgen.OnScreen(string(said)), cmd.Wait()
+	return docgen.OnScreen(string(output)), cmd.Wait()
 }
 
-// serve runs the service until the session is over, and returns after its first look.
-func (s *session) serve(at string) {
-	cmd := s.at(exec.CommandContext(s.t.Context(), s.program, "serve", "--config", "migrations.yaml", "--data", "data"))
+// serve starts the service for the rest of the session, and waits until it offers a plan.
+func (s *session) serve(location string) {
+	cmd := s.configureCmd(exec.CommandContext(s.t.Context(), s.program, "serve", "--config", "migrations.yaml", "--data", "data"))
 	cmd.Stderr = s.t.Output()
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	if err := cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
-	s.t.Cleanup(func() { _ = cmd.Wait() }) // ended by the test's context
-	every, limit := time.NewTicker(50*time.Millisecond), time.After(3*time.Minute)
-	defer every.Stop()
+	s.t.Cleanup(func() { _ = cmd.Wait() }) // the test's context stops the process
+	ticker, timeout := time.NewTicker(50*time.Millisecond), time.After(3*time.Minute)
+	defer ticker.Stop()
 	for {
 		select {
-		case <-limit:
-			s.t.Fatalf("%s: the service offers nothing after three minutes", at)
-		case <-every.C:
-			answer, err := http.Get("http://" + s.server + "/api/v1/migrations/" + s.cluster.Name + "/wait?for=your-turn&timeout=30s")
+		case <-timeout:
+			s.t.Fatalf("%s: the service offers nothing after three minutes", location)
+		case <-ticker.C:
+			resp, err := http.Get("http://" + s.server + "/api/v1/migrations/" + s.cluster.Name + "/wait?for=your-turn&timeout=30s")
 			if err != nil {
-				continue // it does not listen yet
+				continue // not listening yet
 			}
 			var waited struct{ Reached bool }
-			err = json.NewDecoder(answer.Body).Decode(&waited)
-			if err = errors.Join(err, answer.Body.Close()); err != nil {
+			err = json.NewDecoder(resp.Body).Decode(&waited)
+			if err = errors.Join(err, resp.Body.Close()); err != nil {
 				s.t.Fatal(err)
 			}
 			if waited.Reached {

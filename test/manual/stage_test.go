@@ -14,9 +14,9 @@ import (
 	"migrator/test/simwire"
 )
 
-// stage is a simulated cluster behind sockets, files and commands of this machine, on
-// which the manual's sessions are played.
-func stage(t *testing.T) config.Migration {
+// startCluster exposes a simulated cluster through local sockets, files and commands, for the
+// manual's sessions.
+func startCluster(t *testing.T) config.Migration {
 	t.Helper()
 	c := simcluster.New(simcluster.Options{Name: "payments", Seed: 1, Speed: 20, Soak: time.Second})
 	front, err := simwire.Serve(c)
@@ -41,28 +41,28 @@ func stage(t *testing.T) config.Migration {
 	return m
 }
 
-// write is the migrations.yaml of that cluster, as somebody would have filled it in.
-func write(t *testing.T, m config.Migration, path string) {
+// writeConfig writes a complete migrations.yaml for the simulated cluster.
+func writeConfig(t *testing.T, m config.Migration, path string) {
 	t.Helper()
 	var brokers, controllers []map[string]any
 	for _, n := range m.Nodes {
-		one := map[string]any{"id": n.ID, "host": n.Host, "access": map[string]any{"kind": n.Access.Kind}, "properties": n.Properties, "logs": n.Logs.Files,
+		node := map[string]any{"id": n.ID, "host": n.Host, "access": map[string]any{"kind": n.Access.Kind}, "properties": n.Properties, "logs": n.Logs.Files,
 			"commands": map[string]any{"start": n.Commands.Start, "stop": n.Commands.Stop, "running": n.Commands.Running}}
 		if n.Rack != "" {
-			one["rack"] = n.Rack
+			node["rack"] = n.Rack
 		}
 		if n.Role == cluster.Broker {
-			brokers = append(brokers, one)
+			brokers = append(brokers, node)
 			continue
 		}
-		one["port"], one["log_dirs"] = n.Port, n.LogDirs
-		one["commands"].(map[string]any)["format"], one["commands"].(map[string]any)["kill"] = n.Commands.Format, n.Commands.Kill
+		node["port"], node["log_dirs"] = n.Port, n.LogDirs
+		node["commands"].(map[string]any)["format"], node["commands"].(map[string]any)["kill"] = n.Commands.Format, n.Commands.Kill
 		var settings []map[string]any
 		for _, s := range n.Settings {
 			settings = append(settings, map[string]any{"key": s.Key, "value": s.Value})
 		}
-		one["settings"] = settings
-		controllers = append(controllers, one)
+		node["settings"] = settings
+		controllers = append(controllers, node)
 	}
 	text, err := yaml.Marshal(map[string]any{"migrations": []any{map[string]any{"name": m.Name, "zookeeper": map[string]any{"connect": m.ZooKeeper.Connect},
 		"kafka": map[string]any{"version": m.Kafka.Version, "bootstrap": m.Kafka.Bootstrap}, "brokers": brokers, "controllers": controllers,

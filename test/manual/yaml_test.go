@@ -10,8 +10,8 @@ import (
 	"migrator/internal/config"
 )
 
-// small is a migration into which the manual's pieces are put.
-const small = `
+// baseMigration is a minimal migration into which the manual's snippets are merged.
+const baseMigration = `
 name: small
 zookeeper: {connect: "zk1:2181"}
 kafka: {version: 3.9.2, bootstrap: ["b1:9092"]}
@@ -31,68 +31,68 @@ brokers: [{id: 1, host: b1}]
 controllers: [{id: 3001, host: c1}, {id: 3002, host: c2}, {id: 3003, host: c3}]
 `
 
-// A block of the kind yaml is a whole migrations.yaml, keys of a migration, or keys of a
-// node. One of the kind "yaml FILE" belongs to that file, which is another program's.
-func TestWhatTheManualWritesIntoMigrationsYAMLIsTaken(t *testing.T) {
-	read := 0
+// A yaml block contains a complete migrations.yaml, migration keys or node keys. A block tagged
+// "yaml FILE" belongs to another program and is skipped.
+func TestYAMLExamples_AreValid(t *testing.T) {
+	checked := 0
 	for _, p := range pages(t) {
 		for _, b := range p.Blocks {
 			if b.Kind != "yaml" {
 				continue
 			}
-			for _, one := range alternatives(b.Text) {
-				read++
-				whole, err := placed(one)
+			for _, snippet := range splitAlternatives(b.Text) {
+				checked++
+				file, err := embedSnippet(snippet)
 				if err == nil {
-					_, err = config.Parse("migrations.yaml", whole)
+					_, err = config.Parse("migrations.yaml", file)
 				}
 				if err != nil {
-					t.Errorf("%s: migrator does not take this block (if it is another program's, write the name of its file behind ```yaml):\n%s\n%v", p.At(b.Line), one, err)
+					t.Errorf("%s: migrator does not take this block (if it is another program's, write the name of its file behind ```yaml):\n%s\n%v", p.At(b.Line), snippet, err)
 				}
 			}
 		}
 	}
-	if read == 0 {
+	if checked == 0 {
 		t.Error("no page has a block of YAML")
 	}
 }
 
 var topKey = regexp.MustCompile(`^(\w+):`)
 
-// alternatives are the parts of a block that shows a key more than once.
-func alternatives(block string) []string {
+// splitAlternatives splits a block wherever a top-level key repeats.
+func splitAlternatives(block string) []string {
 	var out []string
-	var one strings.Builder
+	var snippet strings.Builder
 	seen := map[string]bool{}
 	for line := range strings.Lines(block) {
 		if m := topKey.FindStringSubmatch(line); m != nil {
 			if seen[m[1]] {
-				out = append(out, one.String())
-				one.Reset()
+				out = append(out, snippet.String())
+				snippet.Reset()
 				clear(seen)
 			}
 			seen[m[1]] = true
 		}
-		one.WriteString(line)
+		snippet.WriteString(line)
 	}
-	return append(out, one.String())
+	return append(out, snippet.String())
 }
 
-// placed puts a piece where it belongs in a whole file.
-func placed(piece string) ([]byte, error) {
-	var said, migration map[string]any
-	if err := yaml.Unmarshal([]byte(piece), &said); err != nil {
+// embedSnippet merges a snippet into a complete migrations.yaml.
+func embedSnippet(snippet string) ([]byte, error) {
+	var overrides, migration map[string]any
+	if err := yaml.Unmarshal([]byte(snippet), &overrides); err != nil {
 		return nil, err
 	}
-	if err := yaml.Unmarshal([]byte(small), &migration); err != nil {
+	if err := yaml.Unmarshal([]byte(baseMigration), &migration); err != nil {
 		return nil, err
 	}
 	file := map[string]any{"migrations": []any{migration}}
-	for key, value := range said {
+	for key, value := range overrides {
 		switch {
 		case key == "migrations" || key == "service":
 			file[key] = value
-		case ofNode(key):
+		case isNodeKey(key):
 			merge(migration, "broker_defaults", map[string]any{key: value})
 			merge(migration, "controller_defaults", map[string]any{key: value})
 		default:
@@ -102,8 +102,8 @@ func placed(piece string) ([]byte, error) {
 	return yaml.Marshal(file)
 }
 
-// ofNode tells the keys of a node from those of a migration.
-func ofNode(key string) bool {
+// isNodeKey reports whether a key belongs to a node instead of a migration.
+func isNodeKey(key string) bool {
 	for _, s := range config.KeySections() {
 		for _, k := range s.Keys {
 			if k.Path == "broker_defaults."+key {
@@ -114,16 +114,16 @@ func ofNode(key string) bool {
 	return false
 }
 
-// merge sets a key, and of keys within it only those that are said. Another kind of
-// access has none of the earlier one's keys.
+// merge sets a key and merges nested maps recursively. It replaces access entirely, because each
+// access kind has its own keys.
 func merge(into map[string]any, key string, value any) {
-	have, both := into[key].(map[string]any)
-	said, also := value.(map[string]any)
-	if !both || !also || key == "access" {
+	existing, existingIsMap := into[key].(map[string]any)
+	overrides, valueIsMap := value.(map[string]any)
+	if !existingIsMap || !valueIsMap || key == "access" {
 		into[key] = value
 		return
 	}
-	for k, v := range said {
-		merge(have, k, v)
+	for k, v := range overrides {
+		merge(existing, k, v)
 	}
 }

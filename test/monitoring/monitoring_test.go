@@ -1,5 +1,5 @@
-// Package monitoring holds what deploy/ offers to Prometheus and Grafana to the metrics
-// that the service really shows.
+// Package monitoring checks the Prometheus rules and the Grafana dashboard in deploy/ against the
+// metrics that the service exports.
 package monitoring
 
 import (
@@ -36,31 +36,31 @@ const (
 	dashboard = "../../deploy/grafana/migrator.json"
 )
 
-// shown is a machine of which only the status is asked.
-type shown struct {
+// stubMachine implements only the Status method of a state machine.
+type stubMachine struct {
 	httpapi.Machine
 	status status.Status
 }
 
-func (s shown) Status() status.Status { return s.status }
+func (s stubMachine) Status() status.Status { return s.status }
 
 type service struct {
 	httpapi.Service
-	shown
+	stubMachine
 }
 
 func (service) Names() []string { return []string{"payments"} }
 
-func (s service) Machine(string) (httpapi.Machine, bool) { return s.shown, true }
+func (s service) Machine(string) (httpapi.Machine, bool) { return s.stubMachine, true }
 
-// metrics is what the service answers where everything is known.
-func metrics(t *testing.T) string {
+// scrapeMetrics returns the /metrics response for a status in which every value is known.
+func scrapeMetrics(t *testing.T) string {
 	t.Helper()
 	phase, at, zero, margin := cluster.DualWrite, time.Now(), 0.0, 1
 	s := status.Status{Name: "payments", Phase: &phase, RunStatus: status.Executing, ObservedAt: &at, ClientStall: &zero, Story: status.Story{State: status.StoryWorking},
 		Quorum: &quorum.Summary{Verdict: quorum.Healthy}, Soak: &status.Soak{Phase: phase}, Canary: &facts.Felt{}, Epochs: &status.Epochs{Margin: &margin},
 		Severity: status.SeverityCritical, Conditions: []status.Condition{{ID: status.QuorumUnavailable, Severity: status.SeverityCritical}, {ID: status.NodeDown, Severity: status.SeverityWarning}}}
-	server, err := httpapi.New(service{shown: shown{status: s}}, httpapi.Options{Listen: "127.0.0.1:0",
+	server, err := httpapi.New(service{stubMachine: stubMachine{status: s}}, httpapi.Options{Listen: "127.0.0.1:0",
 		Messages: func() []notify.Count { return []notify.Count{{Migration: "payments", Receiver: "pager"}} }})
 	if err != nil {
 		t.Fatal(err)
@@ -74,8 +74,8 @@ func metrics(t *testing.T) string {
 	return w.Body.String()
 }
 
-// asked are the expressions of the dashboard, as Prometheus gets them.
-func asked(t *testing.T) []string {
+// dashboardQueries returns the Grafana dashboard's expressions with their variables substituted.
+func dashboardQueries(t *testing.T) []string {
 	t.Helper()
 	var board struct {
 		Panels []struct {
@@ -119,10 +119,10 @@ func find(text, pattern string) []string {
 	return out
 }
 
-// A renamed metric leaves an empty panel, and an alert that never comes.
-func TestWhatDashboardAndRulesAskForIsShown(t *testing.T) {
-	samples := strings.Split(metrics(t), "\n")
-	exprs := slices.Concat(asked(t), find(read(t, rules), `(?m)^\s+expr: (.*)$`))
+// A renamed metric would leave a panel empty or prevent an alert from firing.
+func TestQueries_UseExportedMetrics(t *testing.T) {
+	samples := strings.Split(scrapeMetrics(t), "\n")
+	exprs := slices.Concat(dashboardQueries(t), find(read(t, rules), `(?m)^\s+expr: (.*)$`))
 	if len(exprs) < 20 {
 		t.Fatalf("only %d expressions found", len(exprs))
 	}
@@ -140,17 +140,17 @@ func TestWhatDashboardAndRulesAskForIsShown(t *testing.T) {
 	}
 }
 
-func TestTheManualHasEveryMetricAndAlert(t *testing.T) {
+func TestMetricsReference_IsUpToDate(t *testing.T) {
 	var file struct {
 		Groups []struct{ Rules []docgen.Alert }
 	}
 	if err := yaml.Unmarshal([]byte(read(t, rules)), &file); err != nil || len(file.Groups) != 1 {
 		t.Fatalf("%d groups, %v", len(file.Groups), err)
 	}
-	docgen.Check(t, "metrics.md", docgen.Metrics(metrics(t), file.Groups[0].Rules), *update)
+	docgen.Check(t, "metrics.md", docgen.Metrics(scrapeMetrics(t), file.Groups[0].Rules), *update)
 }
 
-func TestEachAlertHasATestInWhichItComes(t *testing.T) {
+func TestAlerts_EachHasFiringTest(t *testing.T) {
 	tests := read(t, ruleTests)
 	for _, alert := range find(read(t, rules), `- alert: (\w+)`) {
 		if !regexp.MustCompile(`alertname: ` + alert + `\n\s+exp_alerts:`).MatchString(tests) {
@@ -159,7 +159,7 @@ func TestEachAlertHasATestInWhichItComes(t *testing.T) {
 	}
 }
 
-// promtool runs it with a text on standard input; what it finds fails the test.
+// promtool runs promtool with the given standard input, and fails the test on any error.
 func promtool(t *testing.T, stdin string, args ...string) {
 	t.Helper()
 	path, err := exec.LookPath("promtool")
@@ -177,19 +177,19 @@ func promtool(t *testing.T, stdin string, args ...string) {
 	}
 	cmd := exec.CommandContext(t.Context(), path, args...)
 	cmd.Stdin = strings.NewReader(stdin)
-	if said, err := cmd.CombinedOutput(); err != nil {
-		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, said)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)
 	}
 }
 
-func TestPrometheusTakesTheMetrics(t *testing.T) { promtool(t, metrics(t), "check", "metrics") }
+func TestMetrics_PassPromtool(t *testing.T) { promtool(t, scrapeMetrics(t), "check", "metrics") }
 
-func TestTheAlertsComeWhenTheyShould(t *testing.T) {
+func TestAlerts_PassRuleTests(t *testing.T) {
 	promtool(t, "", "check", "rules", rules)
 	promtool(t, "", "test", "rules", ruleTests)
 }
 
-func TestPrometheusUnderstandsTheDashboard(t *testing.T) {
+func TestDashboard_QueriesAreValid(t *testing.T) {
 	type rule struct {
 		Record string `json:"record"`
 		Expr   string `json:"expr"`
@@ -199,7 +199,7 @@ func TestPrometheusUnderstandsTheDashboard(t *testing.T) {
 		Rules []rule `json:"rules"`
 	}
 	g := group{Name: "dashboard"}
-	for _, expr := range asked(t) {
+	for _, expr := range dashboardQueries(t) {
 		g.Rules = append(g.Rules, rule{Record: "panel:" + strconv.Itoa(len(g.Rules)), Expr: expr})
 	}
 	data, err := json.Marshal(map[string]any{"groups": []group{g}}) // JSON is YAML

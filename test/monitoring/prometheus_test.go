@@ -61,7 +61,7 @@ func TestPrometheus_ReportsAnOutageOfARunningMigration(t *testing.T) {
 		}
 	}
 
-	for _, expr := range asked(t) {
+	for _, expr := range dashboardQueries(t) {
 		if len(prom.Query("last_over_time(("+expr+")[10m:1s])")) == 0 {
 			t.Errorf("the Grafana query %s returns nothing", expr)
 		}

@@ -39,7 +39,7 @@ func (p *Provider) user(sources []claimSet) (config.User, error) {
 			name, _ = lookup(claims, p.cfg.Name).(string)
 		}
 		for _, r := range p.cfg.Roles {
-			if has(lookup(claims, p.cfg.Claim), r.Value) {
+			if claimContains(lookup(claims, p.cfg.Claim), r.Value) {
 				best = max(best, slices.Index(config.Roles(), r.Role))
 			}
 		}
@@ -73,8 +73,8 @@ func emailUnverified(claims claimSet) bool {
 	}
 }
 
-// has: a claim is one value or a list of them.
-func has(claim any, value string) bool {
+// claimContains reports whether a claim, which is a single value or a list, contains value.
+func claimContains(claim any, value string) bool {
 	if list, ok := claim.([]any); ok {
 		return slices.Contains(list, any(value))
 	}

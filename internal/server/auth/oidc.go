@@ -22,36 +22,36 @@ import (
 	"migrator/internal/config/secrets"
 )
 
-// requestTimeout is how long the provider may take for one answer.
+// requestTimeout bounds each request to the provider.
 const requestTimeout = 10 * time.Second
 
 // loginTimeout bounds all requests of one callback together. It is below the 30 s
 // after which common load balancers give up.
 const loginTimeout = 25 * time.Second
 
-// Provider is where people log in. It is asked at the first login, so that a
-// migration does not need it.
+// Provider is an OpenID Connect provider. Discovery is deferred until the first login, so that
+// migrations do not depend on the provider.
 type Provider struct {
 	cfg       config.Login
-	callback  string // URL that the provider sends people back to
+	callback  string // redirect URL
 	log       *slog.Logger
 	transport http.RoundTripper
 
-	discovery singleflight.Group
-	found     atomic.Pointer[oidc.Provider]
+	discovery  singleflight.Group
+	discovered atomic.Pointer[oidc.Provider]
 }
 
-// NewProvider makes a provider; nothing is asked yet.
+// NewProvider returns a Provider without contacting it.
 func NewProvider(cfg config.Login, callback string, log *slog.Logger) *Provider {
 	return &Provider{cfg: cfg, callback: callback, log: log, transport: http.DefaultTransport}
 }
 
-// Attempt is what one browser keeps between leaving and coming back.
+// Attempt is the state that a browser stores between the redirect to the provider and the callback.
 type Attempt struct {
 	State, Nonce, Verifier string
 }
 
-// RefusedError is a person whom the provider knows and this service does not let in.
+// RefusedError reports that a login was rejected, as opposed to a failed request to the provider.
 type RefusedError struct{ Why string }
 
 func (e *RefusedError) Error() string { return e.Why }
@@ -59,7 +59,7 @@ func (e *RefusedError) Error() string { return e.Why }
 // ErrUnknownAttempt is a callback that matches no login in progress.
 var ErrUnknownAttempt = &RefusedError{"this login was started in another browser or has expired: log in again"}
 
-// Begin answers where to send the browser.
+// Begin starts a login and returns the authorization URL to redirect the browser to.
 func (p *Provider) Begin(ctx context.Context) (Attempt, string, error) {
 	client, _, err := p.client(ctx)
 	if err != nil {
@@ -69,17 +69,17 @@ func (p *Provider) Begin(ctx context.Context) (Attempt, string, error) {
 	return a, client.AuthCodeURL(a.State, oidc.Nonce(a.Nonce), oauth2.S256ChallengeOption(a.Verifier)), nil
 }
 
-// Finish answers who came back with this query.
+// Finish validates the callback's query, exchanges the authorization code, and returns the user.
 func (p *Provider) Finish(ctx context.Context, a Attempt, query url.Values) (config.User, error) {
 	if a.State == "" || subtle.ConstantTimeCompare([]byte(query.Get("state")), []byte(a.State)) != 1 {
 		return config.User{}, ErrUnknownAttempt
 	}
-	if why := query.Get("error"); why != "" {
-		return config.User{}, &RefusedError{fmt.Sprintf("the provider rejected the login: %q %q", sanitize.Line(why), sanitize.Line(query.Get("error_description")))}
+	if reason := query.Get("error"); reason != "" {
+		return config.User{}, &RefusedError{fmt.Sprintf("the provider rejected the login: %q %q", sanitize.Line(reason), sanitize.Line(query.Get("error_description")))}
 	}
 	ctx, cancel := context.WithTimeout(p.bounded(ctx), loginTimeout)
 	defer cancel()
-	client, found, err := p.client(ctx)
+	client, provider, err := p.client(ctx)
 	if err != nil {
 		return config.User{}, err
 	}
@@ -94,27 +94,27 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, query url.Values) (con
 	if !ok {
 		return config.User{}, fmt.Errorf("%s sent no ID token: check that this client is configured for OpenID Connect", p.cfg.Issuer)
 	}
-	id, err := found.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
+	id, err := provider.Verifier(&oidc.Config{ClientID: p.cfg.ClientID}).Verify(ctx, raw)
 	if err != nil {
 		return config.User{}, p.failure("verifying the ID token", err)
 	}
 	if subtle.ConstantTimeCompare([]byte(id.Nonce), []byte(a.Nonce)) != 1 {
 		return config.User{}, &RefusedError{"the provider's response belongs to a different login attempt: log in again"}
 	}
-	return p.identify(ctx, found, id, token)
+	return p.identify(ctx, provider, id, token)
 }
 
 // identify combines the ID token with the userinfo response. Many providers put
 // the email address and the groups only into the latter.
-func (p *Provider) identify(ctx context.Context, found *oidc.Provider, id *oidc.IDToken, token *oauth2.Token) (config.User, error) {
+func (p *Provider) identify(ctx context.Context, provider *oidc.Provider, id *oidc.IDToken, token *oauth2.Token) (config.User, error) {
 	var claims, extra claimSet
 	if err := id.Claims(&claims); err != nil {
 		return config.User{}, fmt.Errorf("the claims of %s: %w", p.cfg.Issuer, err)
 	}
-	if found.UserInfoEndpoint() == "" {
+	if provider.UserInfoEndpoint() == "" {
 		return p.user([]claimSet{claims})
 	}
-	info, err := found.UserInfo(ctx, oauth2.StaticTokenSource(token))
+	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(token))
 	if err == nil {
 		err = info.Claims(&extra)
 	}
@@ -145,10 +145,10 @@ func (p *Provider) secret(ctx context.Context) (string, error) {
 	return s.Reveal(), nil
 }
 
-// client asks the provider for its addresses once. Concurrent logins share the
-// request, so they do not queue behind a provider that hangs.
+// client discovers the provider's endpoints once. Concurrent logins share the request, so they do
+// not queue behind a provider that hangs.
 func (p *Provider) client(ctx context.Context) (oauth2.Config, *oidc.Provider, error) {
-	if p.found.Load() == nil {
+	if p.discovered.Load() == nil {
 		select {
 		case result := <-p.discovery.DoChan("", func() (any, error) { return nil, p.discover(context.WithoutCancel(ctx)) }):
 			if result.Err != nil {
@@ -158,22 +158,22 @@ func (p *Provider) client(ctx context.Context) (oauth2.Config, *oidc.Provider, e
 			return oauth2.Config{}, nil, ctx.Err()
 		}
 	}
-	found := p.found.Load()
-	return oauth2.Config{ClientID: p.cfg.ClientID, Endpoint: found.Endpoint(), RedirectURL: p.callback,
-		Scopes: append([]string{oidc.ScopeOpenID, "profile", "email"}, p.cfg.Scopes...)}, found, nil
+	provider := p.discovered.Load()
+	return oauth2.Config{ClientID: p.cfg.ClientID, Endpoint: provider.Endpoint(), RedirectURL: p.callback,
+		Scopes: append([]string{oidc.ScopeOpenID, "profile", "email"}, p.cfg.Scopes...)}, provider, nil
 }
 
 // discover accepts an issuer that differs from the configured one by a trailing
 // slash: both have the same discovery URL. Tokens must match the provider's spelling.
 func (p *Provider) discover(ctx context.Context) error {
-	found, err := oidc.NewProvider(p.bounded(ctx), p.cfg.Issuer)
+	provider, err := oidc.NewProvider(p.bounded(ctx), p.cfg.Issuer)
 	var mismatch *oidc.IssuerMismatchError
 	if errors.As(err, &mismatch) && strings.TrimSuffix(mismatch.Discovered, "/") == strings.TrimSuffix(p.cfg.Issuer, "/") {
-		found, err = oidc.NewProvider(p.bounded(ctx), mismatch.Discovered)
+		provider, err = oidc.NewProvider(p.bounded(ctx), mismatch.Discovered)
 	}
 	if err != nil {
 		return p.failure("the discovery request", err)
 	}
-	p.found.Store(found)
+	p.discovered.Store(provider)
 	return nil
 }

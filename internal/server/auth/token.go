@@ -15,10 +15,10 @@ import (
 	"migrator/internal/config"
 )
 
-// NewToken makes a random token for a person, and the hash that the users' file keeps.
-// The name is percent-encoded, so that the token is safe in a header and a shell.
+// NewToken generates a random token for a user, and its hash for the users file. The name is
+// percent-encoded, so that the token is safe in a header and a shell.
 func NewToken(name string) (token config.Secret, hash string, err error) {
-	secret := rand.Text() // 130 bits: no list of words finds it
+	secret := rand.Text() // 130 bits, which rules out a dictionary attack
 	h, err := bcrypt.GenerateFromPassword([]byte(secret), bcrypt.DefaultCost)
 	if err != nil {
 		return token, "", fmt.Errorf("hash the token: %w", err)
@@ -26,14 +26,15 @@ func NewToken(name string) (token config.Secret, hash string, err error) {
 	return config.NewSecret(url.PathEscape(name) + "." + secret), string(h), nil
 }
 
-// Users is who is known by name.
+// Users authenticates the entries of the users file.
 type Users struct {
 	users map[string]config.User
-	// one: a flood of wrong tokens takes no more than one core from the loops.
-	one sync.Mutex
+	// hashMu serializes bcrypt comparisons, so that a flood of invalid tokens takes at most one
+	// core from the migration loops.
+	hashMu sync.Mutex
 }
 
-// NewUsers takes the users' file as it was read.
+// NewUsers indexes the entries of the users file by name.
 func NewUsers(users []config.User) *Users {
 	r := &Users{users: map[string]config.User{}}
 	for _, u := range users {
@@ -42,14 +43,13 @@ func NewUsers(users []config.User) *Users {
 	return r
 }
 
-// Any says whether anybody is.
+// Any reports whether at least one user is configured.
 func (r *Users) Any() bool { return len(r.users) > 0 }
 
-// dummyHash is compared for a name that does not exist, so that the time of an
-// answer does not tell which names do.
+// dummyHash is compared for unknown names, so that response times do not reveal which users exist.
 const dummyHash = "$2a$10$ja6oM0GHU12gFud044xgy.a9zsj6k2r.Jl/fuMHWnND1eIUKncoG2"
 
-// Authenticate answers whose token this is. It takes a good part of a tenth of a second.
+// Authenticate returns the owner of a token. The bcrypt comparison takes tens of milliseconds.
 func (r *Users) Authenticate(token string) (config.User, bool) {
 	at := max(strings.LastIndex(token, "."), 0)
 	name, _ := url.PathUnescape(token[:at]) // empty on error, which matches no user
@@ -58,8 +58,8 @@ func (r *Users) Authenticate(token string) (config.User, bool) {
 	if !ok {
 		hash = dummyHash
 	}
-	r.one.Lock()
-	defer r.one.Unlock()
+	r.hashMu.Lock()
+	defer r.hashMu.Unlock()
 	same := bcrypt.CompareHashAndPassword([]byte(hash), []byte(strings.TrimPrefix(token[at:], "."))) == nil
 	return user, ok && same
 }

@@ -7,7 +7,7 @@ import (
 	"migrator/internal/config"
 )
 
-func TestATokenIsItsOwnersAlone(t *testing.T) {
+func TestAuthenticate_TokenMatchesOnlyItsOwner(t *testing.T) {
 	token, hash, err := NewToken("ann.b@example.com")
 	if err != nil {
 		t.Fatal(err)

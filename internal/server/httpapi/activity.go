@@ -38,7 +38,7 @@ func (s *Server) recentActivity(shown *status.Status) []timeline.Event {
 	if ok && (known.seq == shown.Seq || begun.Before(known.notBefore)) {
 		return known.events
 	}
-	if all, err := s.did(shown.Name); err != nil {
+	if all, err := s.loadTimeline(shown.Name); err != nil {
 		s.opts.Log.Error("read the recent activity", "cluster", shown.Name, "error", err.Error())
 	} else {
 		known.events = slices.Clone(all[max(len(all)-recentEvents, 0):])

@@ -19,113 +19,113 @@ import (
 	"migrator/internal/server/auth"
 )
 
-// caller is who sent a request. The zero one holds this service's own token, or
-// needs none: it may do everything, and what it calls itself is taken.
+// caller identifies the sender of a request. The zero value is a client that has the service token
+// or needs no token. It has all permissions, and its self-reported name is trusted.
 type caller struct {
 	name string
-	role config.Role // empty: all rights
+	role config.Role // empty grants all permissions
 }
 
-// serviceTokenActor is what the journal calls who comes with the service's token where
-// people have tokens of their own.
+// serviceTokenActor is the journal's actor name for the service token when users have individual
+// tokens.
 const serviceTokenActor = "MIGRATOR_TOKEN"
 
-// maxCachedTokens bounds what is remembered of right tokens.
+// maxCachedTokens bounds the cache of valid tokens.
 const maxCachedTokens = 4096
 
-// authenticator lets in who has a token.
+// authenticator verifies the service token and user tokens.
 type authenticator struct {
-	own     config.Secret
-	people  *auth.Users
-	guesses tokenLimiter
-	now     func() time.Time
-	log     *slog.Logger
+	serviceToken config.Secret
+	users        *auth.Users
+	limiter      tokenLimiter
+	now          func() time.Time
+	log          *slog.Logger
 	// replaced is closed when a reload has installed another authenticator.
 	replaced chan struct{}
 
 	mu    sync.Mutex
-	known map[[sha256.Size]byte]caller // by address and token: a hash is compared once
+	cache map[[sha256.Size]byte]caller // keyed by address and token, so that bcrypt runs only once
 }
 
-func newAuthenticator(own config.Secret, users []config.User, now func() time.Time, log *slog.Logger) *authenticator {
-	return &authenticator{own: own, people: auth.NewUsers(users), now: now, log: log, replaced: make(chan struct{}), guesses: tokenLimiter{of: map[string]*clientFailures{}}, known: map[[sha256.Size]byte]caller{}}
+func newAuthenticator(serviceToken config.Secret, users []config.User, now func() time.Time, log *slog.Logger) *authenticator {
+	return &authenticator{serviceToken: serviceToken, users: auth.NewUsers(users), now: now, log: log, replaced: make(chan struct{}), limiter: tokenLimiter{clients: map[string]*clientFailures{}}, cache: map[[sha256.Size]byte]caller{}}
 }
 
-// open says that no token is asked for.
-func (d *authenticator) open() bool { return d.own.Empty() && !d.people.Any() }
+// open reports whether token authentication is disabled.
+func (d *authenticator) open() bool { return d.serviceToken.Empty() && !d.users.Any() }
 
-// enter answers whose token it is. Too many wrong ones from an address make it
-// wait, all but those who came from there with a right one before: a guess must
-// not lock out who has to command a migration.
-func (d *authenticator) enter(address, token string) (who caller, right bool, wait time.Duration) {
+// authenticate returns the owner of a token. An address that sends too many invalid tokens is rate
+// limited. Tokens already verified from that address are exempt, so that guessing cannot lock out
+// an operator.
+func (d *authenticator) authenticate(address, token string) (identity caller, valid bool, wait time.Duration) {
 	key := sha256.Sum256([]byte(address + "\x00" + token))
-	if who, ok := d.cachedUser(key); ok {
-		return who, true, 0
+	if identity, ok := d.cachedUser(key); ok {
+		return identity, true, 0
 	}
-	repeated, wait, end := d.guesses.begin(address, key, d.now())
+	repeated, wait, end := d.limiter.begin(address, key, d.now())
 	if repeated || wait > 0 {
 		return caller{}, false, wait
 	}
-	who, right = d.judge(token)
-	end(right)
-	if right {
-		d.remember(key, who)
+	identity, valid = d.verifyToken(token)
+	end(valid)
+	if valid {
+		d.cacheUser(key, identity)
 	} else {
 		d.log.Warn("invalid token", "address", address)
 	}
-	return who, right, 0
+	return identity, valid, 0
 }
 
-func (d *authenticator) judge(token string) (caller, bool) {
-	have, want := sha256.Sum256([]byte(token)), sha256.Sum256([]byte(d.own.Reveal()))
-	if !d.own.Empty() && subtle.ConstantTimeCompare(have[:], want[:]) == 1 {
-		if d.people.Any() {
+func (d *authenticator) verifyToken(token string) (caller, bool) {
+	have, want := sha256.Sum256([]byte(token)), sha256.Sum256([]byte(d.serviceToken.Reveal()))
+	if !d.serviceToken.Empty() && subtle.ConstantTimeCompare(have[:], want[:]) == 1 {
+		if d.users.Any() {
 			return caller{name: serviceTokenActor}, true
 		}
 		return caller{}, true
 	}
-	if !d.people.Any() {
+	if !d.users.Any() {
 		return caller{}, false
 	}
-	user, ok := d.people.Authenticate(token)
+	user, ok := d.users.Authenticate(token)
 	return caller{name: user.Name, role: user.Role}, ok
 }
 
 func (d *authenticator) cachedUser(key [sha256.Size]byte) (caller, bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	who, ok := d.known[key]
-	return who, ok
+	identity, ok := d.cache[key]
+	return identity, ok
 }
 
-func (d *authenticator) remember(key [sha256.Size]byte, who caller) {
+func (d *authenticator) cacheUser(key [sha256.Size]byte, identity caller) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if len(d.known) >= maxCachedTokens {
-		clear(d.known)
+	if len(d.cache) >= maxCachedTokens {
+		clear(d.cache)
 	}
-	d.known[key] = who
+	d.cache[key] = identity
 }
 
-// token asks for the token as a Bearer token, or as the password of HTTP Basic
-// with any user, which is what browsers can send.
+// token is the authentication middleware. It accepts a session, a Bearer token, or, for browsers, a
+// token as the HTTP Basic password with any user name.
 func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(c echo.Context) error {
-		if s.unguarded(c.Request().URL.Path) {
+		if s.allowsAnonymous(c.Request().URL.Path) {
 			return next(c)
 		}
-		if one := s.sessions.of(c.Request()); one != nil {
-			return s.inSession(c, one, next)
+		if sess := s.sessions.of(c.Request()); sess != nil {
+			return s.inSession(c, sess, next)
 		}
-		given, ok := givenToken(c.Request())
+		credential, ok := requestToken(c.Request())
 		if ok {
-			who, right, wait := s.door.Load().enter(c.RealIP(), given)
-			if right {
-				c.Set(callerKey, who)
+			identity, valid, wait := s.door.Load().authenticate(c.RealIP(), credential)
+			if valid {
+				c.Set(callerKey, identity)
 				return next(c)
 			}
 			if wait > 0 {
-				return tooMany(c, wait)
+				return rateLimitProblem(c, wait)
 			}
 		}
 		if !ok && s.sessions.provider != nil && forReading(c) {
@@ -134,46 +134,47 @@ func (s *Server) token(next echo.HandlerFunc) echo.HandlerFunc {
 		if !ok && s.sessions.provider != nil && isForm(c) && acceptsHTML(c) {
 			return &problem{Status: http.StatusUnauthorized, Code: loginCode, Exit: 2, Detail: "Your session has ended, and nothing was executed. Log in and submit the form again."}
 		}
-		if s.sessions.provider == nil { // else a page whose session has ended would ask for a password
+		if s.sessions.provider == nil { // with OIDC, an expired session must not trigger a password prompt
 			c.Response().Header().Set("WWW-Authenticate", `Basic realm="migrator: any user, the token as password", charset="UTF-8"`)
 		}
 		if !ok {
-			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.Load().asked() + ": set MIGRATOR_TOKEN"}
+			return &problem{Status: http.StatusUnauthorized, Code: "token", Exit: 2, Detail: "this service requires " + s.door.Load().requiredTokenText() + ": set MIGRATOR_TOKEN"}
 		}
-		return &problem{Status: wrongToken(c.Request()), Code: "token", Exit: 2, Detail: "the token is not " + s.door.Load().accepted() + ": correct MIGRATOR_TOKEN"}
+		return &problem{Status: invalidTokenStatus(c.Request()), Code: "token", Exit: 2, Detail: "the token is not " + s.door.Load().validTokenText() + ": correct MIGRATOR_TOKEN"}
 	}
 }
 
-func tooMany(c echo.Context, wait time.Duration) error {
+func rateLimitProblem(c echo.Context, wait time.Duration) error {
 	seconds := int(wait/time.Second) + 1
 	c.Response().Header().Set("Retry-After", strconv.Itoa(seconds))
 	return &problem{Status: http.StatusTooManyRequests, Code: "wrong-tokens", Exit: 2,
 		Detail: fmt.Sprintf("too many invalid tokens from %s, so this one was not checked; try again in %d s", c.RealIP(), seconds)}
 }
 
-// unguarded: whoever watches the process has no token, nor has who is about to log in.
-func (s *Server) unguarded(path string) bool {
+// allowsAnonymous reports whether a path needs no authentication. Health probes and users who are
+// about to log in have no token.
+func (s *Server) allowsAnonymous(path string) bool {
 	if s.sessions.provider == nil {
 		return s.door.Load().open() || path == healthPath
 	}
 	return slices.Contains([]string{healthPath, loginPath, callbackPath, logoutPath}, path) || strings.HasPrefix(path, "/static/")
 }
 
-func (d *authenticator) asked() string {
-	if d.people.Any() {
+func (d *authenticator) requiredTokenText() string {
+	if d.users.Any() {
 		return "your token"
 	}
 	return "a token"
 }
 
-func (d *authenticator) accepted() string {
-	if d.people.Any() {
+func (d *authenticator) validTokenText() string {
+	if d.users.Any() {
 		return "valid for any user of this service"
 	}
 	return "valid for this service"
 }
 
-func givenToken(r *http.Request) (string, bool) {
+func requestToken(r *http.Request) (string, bool) {
 	if _, password, ok := r.BasicAuth(); ok {
 		return password, true
 	}
@@ -181,8 +182,8 @@ func givenToken(r *http.Request) (string, bool) {
 	return strings.TrimSpace(rest), ok && strings.EqualFold(scheme, "Bearer")
 }
 
-// wrongToken: a browser asks again only after a 401.
-func wrongToken(r *http.Request) int {
+// invalidTokenStatus returns 401 for HTTP Basic, because a browser prompts again only after a 401.
+func invalidTokenStatus(r *http.Request) int {
 	if _, _, basic := r.BasicAuth(); basic {
 		return http.StatusUnauthorized
 	}

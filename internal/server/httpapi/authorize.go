@@ -12,13 +12,13 @@ import (
 const callerKey = "caller"
 
 func callerOf(c echo.Context) caller {
-	who, _ := c.Get(callerKey).(caller)
-	return who
+	identity, _ := c.Get(callerKey).(caller)
+	return identity
 }
 
 func permissionsOf(c echo.Context, shown *status.Status) auth.Permissions {
-	who := callerOf(c)
-	return auth.Authorize(who.name, who.role, shown)
+	identity := callerOf(c)
+	return auth.Authorize(identity.name, identity.role, shown)
 }
 
 // requireOperator rejects a viewer.
@@ -31,9 +31,9 @@ func requireOperator(next echo.HandlerFunc) echo.HandlerFunc {
 	}
 }
 
-// pageDenial says why the user gets no button on the requested page.
+// pageDenial returns the reason why the user may not submit the requested page's form, if any.
 func pageDenial(c echo.Context, shown *status.Status) string {
-	switch p := permissionsOf(c, shown); pathOf(c) {
+	switch p := permissionsOf(c, shown); pagePath(c) {
 	case "/plan", "/leave":
 		return p.Approve
 	case "/back":

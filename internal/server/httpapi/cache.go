@@ -14,35 +14,35 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// responseCache keeps what was made of the newest statuses, so that it is made and compressed
-// once for all who ask for the same.
+// responseCache stores the responses for the latest statuses, so that each is rendered and
+// compressed once for all clients.
 type responseCache struct {
 	mu sync.Mutex
 	of map[cachedEdition]*cachedResponse
 }
 
-// cachedEdition is everything that a sheet's content depends on.
+// cachedEdition is the cache key. It contains everything that a response depends on.
 type cachedEdition struct {
 	kind    string
-	name    string // of the migration
-	edition uint64 // 0: not told apart from others, so it is made anew
-	second  int64  // of pages, which say how old things are
-	reader  string // what one reader is shown and another is not
+	name    string // migration name
+	edition uint64 // status version; 0 disables caching
+	second  int64  // render time, for pages that show relative times
+	reader  string // distinguishes user-specific content
 }
 
-// cachedResponse is an answer; each of its forms is made when it is first asked for.
+// cachedResponse is a response whose body, compressed body and ETag are computed on first use.
 type cachedResponse struct {
-	plain  func() ([]byte, error)
-	packed func() ([]byte, error)
-	tag    func() string
+	plain   func() ([]byte, error)
+	gzipped func() ([]byte, error)
+	tag     func() string
 }
 
-// smallest answer that is worth compressing.
-const smallest = 1 << 10
+// minGzipSize is the size of the smallest response that is worth compressing.
+const minGzipSize = 1 << 10
 
-func newCachedResponse(make func() ([]byte, error)) *cachedResponse {
-	plain := sync.OnceValues(make)
-	return &cachedResponse{plain: plain, packed: sync.OnceValues(func() ([]byte, error) {
+func newCachedResponse(render func() ([]byte, error)) *cachedResponse {
+	plain := sync.OnceValues(render)
+	return &cachedResponse{plain: plain, gzipped: sync.OnceValues(func() ([]byte, error) {
 		body, err := plain()
 		if err != nil {
 			return nil, err
@@ -52,18 +52,18 @@ func newCachedResponse(make func() ([]byte, error)) *cachedResponse {
 		if _, err := w.Write(body); err != nil {
 			return nil, err
 		}
-		err = w.Close() // which writes the rest
+		err = w.Close() // flushes the remaining data
 		return out.Bytes(), err
 	}), tag: sync.OnceValue(func() string {
-		body, _ := plain() // who asks for the tag has seen that there is one
-		return tagOf(bytes.TrimSuffix(body, []byte("\n")))
+		body, _ := plain() // callers have already checked the error
+		return computeETag(bytes.TrimSuffix(body, []byte("\n")))
 	})}
 }
 
-// get finds one or begins it, and forgets those that a newer one replaces.
-func (p *responseCache) get(key cachedEdition, make func() ([]byte, error)) *cachedResponse {
+// get returns the cached response or creates it, and evicts superseded entries.
+func (p *responseCache) get(key cachedEdition, render func() ([]byte, error)) *cachedResponse {
 	if key.edition == 0 {
-		return newCachedResponse(make)
+		return newCachedResponse(render)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -75,12 +75,12 @@ func (p *responseCache) get(key cachedEdition, make func() ([]byte, error)) *cac
 			delete(p.of, old)
 		}
 	}
-	made := newCachedResponse(make)
-	p.of[key] = made
-	return made
+	response := newCachedResponse(render)
+	p.of[key] = response
+	return response
 }
 
-// json is a whole status, with a line's end.
+// json returns the complete status as JSON with a trailing newline.
 func (p *responseCache) json(s status.Status) *cachedResponse {
 	return p.get(cachedEdition{kind: "json", name: s.Name, edition: s.Edition}, func() ([]byte, error) {
 		body, err := json.Marshal(s)
@@ -91,22 +91,22 @@ func (p *responseCache) json(s status.Status) *cachedResponse {
 	})
 }
 
-// handed are the paths whose answers are sheets: they are compressed already.
+// handed reports whether a path is served from the response cache, which does its own compression.
 func handed(path string) bool { return path == "/" || path == "/fragment" || path == statusPath }
 
-// writeCached gives a sheet in the form that the client takes.
-func writeCached(c echo.Context, kind string, s *cachedResponse) error {
+// writeCached sends a cached response, compressed if the client accepts gzip.
+func writeCached(c echo.Context, contentType string, s *cachedResponse) error {
 	body, err := s.plain()
 	if err != nil {
 		return err
 	}
 	h := c.Response().Header()
 	h.Add(echo.HeaderVary, echo.HeaderAcceptEncoding)
-	if len(body) >= smallest && strings.Contains(c.Request().Header.Get(echo.HeaderAcceptEncoding), "gzip") {
-		if body, err = s.packed(); err != nil {
+	if len(body) >= minGzipSize && strings.Contains(c.Request().Header.Get(echo.HeaderAcceptEncoding), "gzip") {
+		if body, err = s.gzipped(); err != nil {
 			return fmt.Errorf("compress the response: %w", err)
 		}
 		h.Set(echo.HeaderContentEncoding, "gzip")
 	}
-	return c.Blob(http.StatusOK, kind, body)
+	return c.Blob(http.StatusOK, contentType, body)
 }

@@ -12,8 +12,8 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// packed is what a browser reads of an answer that it lets be compressed.
-func packed(t *testing.T, s *Server, path, token string) string {
+// getGzipped requests a path with gzip encoding and returns the decompressed body.
+func getGzipped(t *testing.T, s *Server, path, token string) string {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path, nil)
 	r.Header.Set("Accept-Encoding", "gzip")
@@ -34,32 +34,32 @@ func packed(t *testing.T, s *Server, path, token string) string {
 	return string(all)
 }
 
-// What is made once for all is never shown to somebody with other rights, nor after
-// something newer was published.
-func TestWhoReadsAfterOthersGetsHisOwnAndTheNewest(t *testing.T) {
-	users, tokens := crowd(t)
+// A cached response must not be served to a user with different permissions, or after a newer
+// status is published.
+func TestResponseCache_IsPerUserAndCurrent(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	s := newServer(t, m, users)
 	const button, path = "Review the plan", "/api/v1/migrations/payments"
 	for range 2 {
 		for _, live := range []string{"/", "/fragment"} {
 			for _, role := range []config.Role{config.Approver, config.Viewer, config.Operator} {
-				shown := packed(t, s, live, tokens[role])
-				if may := role != config.Viewer; strings.Contains(shown, button) != may || strings.Contains(shown, "vera has the read-only role viewer") == may {
+				shown := getGzipped(t, s, live, tokens[role])
+				if allowed := role != config.Viewer; strings.Contains(shown, button) != allowed || strings.Contains(shown, "vera has the read-only role viewer") == allowed {
 					t.Errorf("%s for a %s:\n%s", live, role, shown)
 				}
-				if shown != page(s, live, tokens[role]) {
+				if shown != getPageAs(s, live, tokens[role]) {
 					t.Errorf("%s differs when it is compressed", live)
 				}
 			}
 		}
 	}
-	if packed(t, s, path, tokens[config.Viewer]) != page(s, path, tokens[config.Viewer]) {
+	if getGzipped(t, s, path, tokens[config.Viewer]) != getPageAs(s, path, tokens[config.Viewer]) {
 		t.Error("the status differs when it is compressed")
 	}
 	m.publish(func(now *status.Status) { now.Story.Headline = "something newer" })
 	for _, read := range []string{"/", "/fragment", path} {
-		if !strings.Contains(packed(t, s, read, tokens[config.Viewer]), "something newer") {
+		if !strings.Contains(getGzipped(t, s, read, tokens[config.Viewer]), "something newer") {
 			t.Errorf("%s is old", read)
 		}
 	}

@@ -34,7 +34,7 @@ func TestCallback_ThrottlesFailuresByAddress(t *testing.T) {
 	p := startProvider(t)
 	s := newServer(t, waiting(), withProviderAt(p.url))
 	var last *http.Request
-	for i := range guessesAtOnce {
+	for i := range failureBurst {
 		last = beginLogin(t, s, "192.0.2.1")
 		if w := send(s, last); w.Code != http.StatusBadGateway {
 			t.Fatalf("callback %d: HTTP %d", i, w.Code)
@@ -57,7 +57,7 @@ func TestCallback_ThrottlesFailuresByAddress(t *testing.T) {
 
 func TestCallback_DoesNotThrottleSuccessfulLogins(t *testing.T) {
 	c, at := startProvider(t).browser(t, waiting())
-	for i := range 2 * guessesAtOnce {
+	for i := range 2 * failureBurst {
 		if answer, _ := open(t, c, at+loginPath); answer.StatusCode != http.StatusOK {
 			t.Fatalf("login %d: HTTP %d", i, answer.StatusCode)
 		}

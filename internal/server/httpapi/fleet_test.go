@@ -85,7 +85,7 @@ func (f simulatedFleet) await(name string, reached func(status.Status) bool) {
 
 func (f simulatedFleet) review() (approval fleetApproval) {
 	var review waves.Review
-	f.must(json.Unmarshal([]byte(page(f.Server, fleetPath+"/plans", f.tokens["viewer"])), &review))
+	f.must(json.Unmarshal([]byte(getPageAs(f.Server, fleetPath+"/plans", f.tokens["viewer"])), &review))
 	for _, m := range review.Members() {
 		approval.Plans = append(approval.Plans, waves.Approval{Name: m.Name, Digest: m.Digest})
 	}
@@ -112,7 +112,7 @@ func TestFleet_EachClusterAnswersForItself(t *testing.T) {
 	withFleet(t, func(*config.Migration) {}, func(f simulatedFleet) {
 		approval := f.review()
 		for path, button := range map[string]string{"/review?wave=1": "start", "/review?wave=2": "schedule", "/plan?name=a": "start", "/plan?name=c": "schedule"} {
-			if !strings.Contains(page(f.Server, path, f.tokens["operator"]), ">Approve and "+button+"<") {
+			if !strings.Contains(getPageAs(f.Server, path, f.tokens["operator"]), ">Approve and "+button+"<") {
 				f.t.Errorf("the button of %s does not say %s", path, button)
 			}
 		}
@@ -146,7 +146,7 @@ func TestFleet_FinalizeNeedsTheRoleEachNameAndTwoApprovers(t *testing.T) {
 		for range 2 {
 			f.expect("first", "advance", approval, "a approval-pending", "b rejected wrong-name", "c rejected confirm")
 		}
-		if form := page(f.Server, reviewPage, f.tokens["first"]); strings.Contains(form, `"confirm.a"`) || !strings.Contains(form, `"confirm.b"`) {
+		if form := getPageAs(f.Server, reviewPage, f.tokens["first"]); strings.Contains(form, `"confirm.a"`) || !strings.Contains(form, `"confirm.b"`) {
 			f.t.Errorf("the first approver gets the form %s", form)
 		}
 		approval.Plans[1].Confirm = "b"

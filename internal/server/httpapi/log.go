@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	logLimit = 20 * time.Second // a node that does not answer holds nobody longer
-	logLines = 100
-	mostLog  = 1000
+	logTimeout      = 20 * time.Second // bounds a request for an unreachable node
+	defaultLogLines = 100
+	maxLogLines     = 1000
 )
 
 type logQuery struct {
@@ -30,7 +30,7 @@ type logTail struct {
 	Files []noderead.LastLines `json:"files"`
 }
 
-// log shows the newest lines of a node's logs, without secrets.
+// log serves the last lines of a node's server logs, with secrets redacted.
 func (s *Server) log(c echo.Context) error {
 	_, name, err := s.machine(c)
 	if err != nil {
@@ -45,14 +45,14 @@ func (s *Server) log(c echo.Context) error {
 		return err
 	}
 	if lines == 0 {
-		lines = logLines
+		lines = defaultLogLines
 	}
-	ctx, cancel := s.bounded(c.Request().Context(), logLimit)
+	ctx, cancel := s.bounded(c.Request().Context(), logTimeout)
 	defer cancel()
-	files, err := s.service.Log(ctx, name, int32(id), int(min(lines, mostLog)))
-	var none *service.LogError
-	if errors.As(err, &none) {
-		return &problem{Status: http.StatusUnprocessableEntity, Code: "no-log", Exit: 3, Detail: none.Why}
+	files, err := s.service.Log(ctx, name, int32(id), int(min(lines, maxLogLines)))
+	var logErr *service.LogError
+	if errors.As(err, &logErr) {
+		return &problem{Status: http.StatusUnprocessableEntity, Code: "no-log", Exit: 3, Detail: logErr.Why}
 	}
 	if err != nil {
 		return err

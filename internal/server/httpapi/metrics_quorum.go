@@ -10,7 +10,8 @@ import (
 	"migrator/internal/quorum"
 )
 
-// quorumGauges are the same from the service and from `quorum watch`, so that one set of alerts serves both.
+// quorumGauges are shared by the service and `quorum watch`, so that the same alert rules work for
+// both.
 type quorumGauges struct{ state, commits, voters, headroom *prometheus.Desc }
 
 func newQuorumGauges() quorumGauges {
@@ -42,7 +43,8 @@ func (g quorumGauges) collect(s *quorum.Summary, gauge func(d *prometheus.Desc, 
 	}
 }
 
-// QuorumMetrics serves /metrics of one quorum without a service. latest is nil before the first look.
+// QuorumMetrics serves /metrics for one quorum without a service. latest returns nil before the
+// first poll.
 func QuorumMetrics(name string, latest func() (*quorum.Summary, time.Time)) http.Handler {
 	c := newCollector(time.Now)
 	reg := newRegistry(prometheus.CollectorFunc(func(out chan<- prometheus.Metric) {

@@ -9,7 +9,7 @@ import (
 	"migrator/internal/server/notify"
 )
 
-func TestMetricsTellWhatAlertsStandOn(t *testing.T) {
+func TestMetrics_ExportSeriesUsedByAlerts(t *testing.T) {
 	m := waiting()
 	stall, yes := 12.5, true
 	m.publish(func(s *status.Status) {

@@ -22,7 +22,7 @@ import (
 // loadSpec returns the served description after kin-openapi has validated it.
 func loadSpec(t *testing.T, s *Server) *openapi3.T {
 	t.Helper()
-	doc, err := openapi3.NewLoader().LoadFromData([]byte(page(s, specPath, "s3cret")))
+	doc, err := openapi3.NewLoader().LoadFromData([]byte(getPageAs(s, specPath, "s3cret")))
 	if err == nil {
 		err = doc.Validate(t.Context())
 	}
@@ -82,7 +82,7 @@ func (failingEvidence) Evidence(string, io.Writer) error { return errors.New("a 
 // Every operation meets every situation. The status must be listed for the operation,
 // not only covered by default, and the body must match its schema.
 func TestOpenAPI_ListsEveryResponse(t *testing.T) {
-	users, tokens := crowd(t)
+	users, tokens := testUsers(t)
 	type exchange struct {
 		m *stub
 		s *Server
@@ -131,8 +131,8 @@ func TestOpenAPI_ListsEveryResponse(t *testing.T) {
 			}
 		},
 		"throttled": func(e exchange) {
-			for i := range guessesAtOnce {
-				_, _, end := e.s.door.Load().guesses.begin("192.0.2.1", [32]byte{byte(i)}, epoch)
+			for i := range failureBurst {
+				_, _, end := e.s.door.Load().limiter.begin("192.0.2.1", [32]byte{byte(i)}, epoch)
 				end(false)
 			}
 		},

@@ -16,17 +16,17 @@ import (
 	"migrator/web"
 )
 
-// view answers what a page beside the live one shows of a migration, and by which template.
+// view returns the template name and the data for a migration page other than the live overview.
 type view func(c echo.Context, m Machine, notice *web.Notice) (template string, shown framed, err error)
 
 // framed is a page that embeds web.Frame.
 type framed interface{ SetReader(web.Reader) }
 
-// views are these pages by their paths. A form names the one it stands on, so that a
-// refusal comes back there.
+// views maps paths to views. Each form submits the path of its page, so that a rejection is shown
+// on that page.
 func (s *Server) views() map[string]view {
-	return map[string]view{"/checks": s.checks, "/nodes": s.nodes, "/node": s.node, "/plan": s.plan, "/journal": s.acts, "/back": s.back, "/leave": s.leave, "/drill": s.drill,
-		"/preflight": s.preflight, "/report": s.report}
+	return map[string]view{"/checks": s.checksView, "/nodes": s.nodesView, "/node": s.nodeView, "/plan": s.planView, "/journal": s.journalView, "/back": s.revertView, "/leave": s.finalizeView, "/drill": s.drillView,
+		"/preflight": s.preflightView, "/report": s.reportView}
 }
 
 func (s *Server) still(v view) echo.HandlerFunc {
@@ -39,7 +39,7 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 		return err
 	}
 	if shown == nil {
-		return s.redirect(c, http.StatusSeeOther, "/") // which says that there is no migration
+		return s.redirect(c, http.StatusSeeOther, "/") // the overview explains that there is no migration
 	}
 	m, ok := s.service.Machine(shown.Name)
 	if !ok {
@@ -49,7 +49,7 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 	if err != nil {
 		return err
 	}
-	if page, ok := data.(interface{ Bar(why string) }); ok {
+	if page, ok := data.(interface{ Bar(reason string) }); ok {
 		page.Bar(pageDenial(c, shown))
 	}
 	if page, ok := data.(approvalPage); ok {
@@ -58,7 +58,8 @@ func (s *Server) drawView(c echo.Context, code int, v view, notice *web.Notice) 
 	return s.drawPage(c, code, template, data, shown)
 }
 
-// drawPage completes a page's header and sends it. shown is nil for a page of no migration.
+// drawPage fills in the page header and sends the page. shown is nil if the page does not belong to
+// a migration.
 func (s *Server) drawPage(c echo.Context, code int, template string, data framed, shown *status.Status) error {
 	data.SetReader(s.readerOf(c, shown).Reader)
 	var out bytes.Buffer
@@ -68,20 +69,21 @@ func (s *Server) drawPage(c echo.Context, code int, template string, data framed
 	return c.HTMLBlob(code, out.Bytes())
 }
 
-// pathOf is the page that is shown: the one asked for, or that of a refused form.
-func pathOf(c echo.Context) string {
+// pagePath returns the path of the page to render: the requested page, or the page of a rejected
+// form.
+func pagePath(c echo.Context) string {
 	if isForm(c) {
 		return c.FormValue("page")
 	}
 	return c.Path()
 }
 
-func (s *Server) checks(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+func (s *Server) checksView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewChecksPage(m.Status(), n, s.opts.Now())
 	return "checks-page", &page, nil
 }
 
-func (s *Server) preflight(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+func (s *Server) preflightView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewPreflightPage(m.Status(), m.Facts().Preflight, n, s.opts.Now())
 	return "preflight-page", &page, nil
 }
@@ -90,69 +92,69 @@ func (s *Server) quorum(_ echo.Context, m Machine, n *web.Notice) (string, frame
 	return "quorum-page", new(web.NewQuorumPage(m.Status(), n, s.opts.Now())), nil
 }
 
-func (s *Server) report(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	now := m.Status()
-	pack, err := s.service.Pack(now.Name)
+func (s *Server) reportView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	st := m.Status()
+	pack, err := s.service.Pack(st.Name)
 	if err != nil {
 		return "", nil, err
 	}
-	page, err := web.NewReportPage(now, pack, n, s.opts.Now())
+	page, err := web.NewReportPage(st, pack, n, s.opts.Now())
 	return "report-page", &page, err
 }
 
-func (s *Server) plan(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+func (s *Server) planView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewPlanPage(m.Status(), n, s.opts.Now())
 	return "plan-page", &page, nil
 }
 
-func (s *Server) leave(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+func (s *Server) finalizeView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewFinalizePage(m.Status(), n, s.opts.Now())
 	return "leave-page", &page, nil
 }
 
-func (s *Server) drill(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+func (s *Server) drillView(_ echo.Context, m Machine, n *web.Notice) (string, framed, error) {
 	page := web.NewDrillPage(m.Status(), n, s.opts.Now())
 	return "drill-page", &page, nil
 }
 
-func (s *Server) nodes(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	return "nodes-page", new(web.NewNodesPage(m.Status(), c.QueryParam("show"), c.QueryParam("sort"), pageOf(c), n, s.opts.Now())), nil
+func (s *Server) nodesView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	return "nodes-page", new(web.NewNodesPage(m.Status(), c.QueryParam("show"), c.QueryParam("sort"), pageNumber(c), n, s.opts.Now())), nil
 }
 
-func (s *Server) acts(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	now := m.Status()
-	did, err := s.did(now.Name)
-	return "journal-page", new(web.NewJournalPage(now, did, c.QueryParam("show"), pageOf(c), n, s.opts.Now())), err
+func (s *Server) journalView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	st := m.Status()
+	events, err := s.loadTimeline(st.Name)
+	return "journal-page", new(web.NewJournalPage(st, events, c.QueryParam("show"), pageNumber(c), n, s.opts.Now())), err
 }
 
-func (s *Server) node(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	now := m.Status()
+func (s *Server) nodeView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	st := m.Status()
 	id, err := strconv.ParseInt(c.FormValue("id"), 10, 32)
 	if err != nil {
 		return "", nil, usage("id=%q is not a node ID", c.FormValue("id"))
 	}
-	did, err := s.did(now.Name)
+	events, err := s.loadTimeline(st.Name)
 	if err != nil {
 		return "", nil, err
 	}
-	page, ok := web.NewNodePage(now, int32(id), s.logOf(c, m, now.Name, int32(id)), did, n, s.opts.Now())
+	page, ok := web.NewNodePage(st, int32(id), s.readNodeLog(c, m, st.Name, int32(id)), events, n, s.opts.Now())
 	if !ok {
-		return "", nil, &problem{Status: http.StatusNotFound, Code: "unknown-node", Exit: 2, Detail: fmt.Sprintf("%s has no node %d", now.Name, id)}
+		return "", nil, &problem{Status: http.StatusNotFound, Code: "unknown-node", Exit: 2, Detail: fmt.Sprintf("%s has no node %d", st.Name, id)}
 	}
 	return "node-page", &page, nil
 }
 
 const (
-	logPatience = 5 * time.Second // a node that does not answer still has a page
-	fewLines    = 20
+	nodePageLogTimeout = 5 * time.Second // the page of an unreachable node must still load
+	nodePageLogLines   = 20
 )
 
-func (s *Server) logOf(c echo.Context, m Machine, name string, id int32) web.Log {
+func (s *Server) readNodeLog(c echo.Context, m Machine, name string, id int32) web.Log {
 	var out web.Log
 	out.Known, _ = m.Facts().Lines[id].Get()
-	ctx, cancel := s.bounded(c.Request().Context(), logPatience)
+	ctx, cancel := s.bounded(c.Request().Context(), nodePageLogTimeout)
 	defer cancel()
-	files, err := s.service.Log(ctx, name, id, fewLines)
+	files, err := s.service.Log(ctx, name, id, nodePageLogLines)
 	if err != nil {
 		out.None = sanitize.Line(err.Error())
 	}
@@ -162,8 +164,8 @@ func (s *Server) logOf(c echo.Context, m Machine, name string, id int32) web.Log
 	return out
 }
 
-func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
-	found, err := s.wayBack(c, m)
+func (s *Server) revertView(c echo.Context, m Machine, n *web.Notice) (string, framed, error) {
+	found, err := s.previewRevert(c, m)
 	if err != nil {
 		return "", nil, err
 	}
@@ -171,8 +173,8 @@ func (s *Server) back(c echo.Context, m Machine, n *web.Notice) (string, framed,
 	return "back-page", &page, nil
 }
 
-// did is the journal as people read it.
-func (s *Server) did(name string) ([]timeline.Event, error) {
+// loadTimeline converts a migration's journal into timeline events.
+func (s *Server) loadTimeline(name string) ([]timeline.Event, error) {
 	entries, err := s.service.Journal(name, 0)
 	if err != nil {
 		return nil, err
@@ -181,8 +183,8 @@ func (s *Server) did(name string) ([]timeline.Event, error) {
 	return timeline.List(events), err
 }
 
-// pageOf is 1 for whatever is no number: an address typed by hand shows something.
-func pageOf(c echo.Context) int {
+// pageNumber returns the page parameter. It defaults to 1, so that a mistyped URL still works.
+func pageNumber(c echo.Context) int {
 	n, err := strconv.Atoi(c.QueryParam("page"))
 	if err != nil {
 		return 1

@@ -17,13 +17,14 @@ import (
 
 const form = "application/x-www-form-urlencoded"
 
-func submit(s *Server, verb string, fields url.Values) (code int, place, body string) {
+func submit(s *Server, verb string, fields url.Values) (code int, location, body string) {
 	w := post(s, "/api/v1/migrations/payments/"+verb, fields.Encode(), func(r *http.Request) { r.Header.Set("Content-Type", form) })
 	return w.Code, w.Header().Get("Location"), w.Body.String()
 }
 
-// offersBack answers a revert as the machine does: without a digest, with the plan to read.
-func offersBack(c orchestrate.Command) error {
+// fakeRevert handles a revert like the state machine: without the matching digest, it returns a
+// refusal that contains the plan.
+func fakeRevert(c orchestrate.Command) error {
 	shown := &status.Plan{Name: "back-to-" + string(c.To), Digest: "5d1c", Revert: true, Steps: []status.StepView{{Step: plan.Step{ID: "stop-controllers", Sentence: "stop the controllers"}}}}
 	if c.Digest == shown.Digest {
 		return nil
@@ -31,10 +32,10 @@ func offersBack(c orchestrate.Command) error {
 	return &orchestrate.Refusal{Code: map[bool]string{true: "no-digest", false: "stale-digest"}[c.Digest == ""], Exit: 4, Message: "read it again", Plan: shown}
 }
 
-func TestEveryPageAnswersAndShowsHostileTextAsText(t *testing.T) {
+func TestPages_RenderAndEscapeUntrustedText(t *testing.T) {
 	m := waiting()
 	hostile := `<script>alert("x")</script>`
-	m.do = offersBack
+	m.do = fakeRevert
 	m.now.Gates = []status.Gate{{Name: "running", Kind: "availability", Verdict: "fail", Evidence: hostile, ToDo: hostile, Source: hostile, Subjects: []string{hostile}}}
 	m.now.Nodes = []status.Node{{ID: 1, Role: cluster.Broker, Host: hostile, Rack: hostile, Unknown: hostile}}
 	m.now.Plan.Steps[0].Warnings, m.now.Story.Headline = []string{hostile}, hostile
@@ -57,10 +58,10 @@ func TestEveryPageAnswersAndShowsHostileTextAsText(t *testing.T) {
 	}
 }
 
-func TestARefusedFormComesBackOnItsPage(t *testing.T) {
+func TestForm_RejectionIsShownOnItsPage(t *testing.T) {
 	m := waiting()
 	m.now.RunStatus = status.Reverting
-	m.do = offersBack
+	m.do = fakeRevert
 	s := newServer(t, m, nil)
 	code, _, body := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"old"}, "confirm": {"payments"}})
 	for _, part := range []string{"read it again", "<h1>Revert to ", `name="to" value="load"`, `name="digest" value="5d1c"`} {
@@ -68,16 +69,16 @@ func TestARefusedFormComesBackOnItsPage(t *testing.T) {
 			t.Errorf("HTTP %d without %q:\n%s", code, part, body)
 		}
 	}
-	code, place, _ := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"5d1c"}, "confirm": {"payments"}})
-	if code != http.StatusSeeOther || place != "/?name=payments" {
-		t.Errorf("HTTP %d to %q", code, place)
+	code, location, _ := submit(s, "revert", url.Values{"page": {"/back"}, "to": {"load"}, "digest": {"5d1c"}, "confirm": {"payments"}})
+	if code != http.StatusSeeOther || location != "/?name=payments" {
+		t.Errorf("HTTP %d to %q", code, location)
 	}
 	if code, _, body := submit(s, "revert", url.Values{"page": {"https://elsewhere.example/"}, "digest": {"old"}}); code != http.StatusConflict || !strings.Contains(body, `id="regions"`) {
 		t.Errorf("a page that is none: HTTP %d:\n%s", code, body)
 	}
 }
 
-func TestABrokerIsGivenUpOnItsPage(t *testing.T) {
+func TestNodePage_OffersOverrideForLostBroker(t *testing.T) {
 	m, off := waiting(), false
 	m.now.Nodes = []status.Node{{ID: 2, Role: cluster.Broker, Running: &off}}
 	s := newServer(t, m, nil)
@@ -93,8 +94,9 @@ func TestABrokerIsGivenUpOnItsPage(t *testing.T) {
 	}
 }
 
-// The name in an address is no word: who stops a controller from the page types it.
-func TestADrillFromThePageWantsTheNameTyped(t *testing.T) {
+// A drill stops a controller, so a dashboard user must type the migration's name. The name in the
+// URL is not a confirmation.
+func TestDrillForm_RequiresTypedName(t *testing.T) {
 	for name, row := range map[string]struct {
 		fields url.Values
 		code   int
@@ -115,16 +117,16 @@ func TestADrillFromThePageWantsTheNameTyped(t *testing.T) {
 	}
 }
 
-func TestAnAcceptedRiskIsShownAmongTheChecks(t *testing.T) {
+func TestOverrideForm_RedirectsToChecks(t *testing.T) {
 	m := waiting()
-	code, place, _ := submit(newServer(t, m, nil), "advance", url.Values{"page": {"/checks"}, "accept": {"isr-full"}, "reason": {"scratch data"}})
+	code, location, _ := submit(newServer(t, m, nil), "advance", url.Values{"page": {"/checks"}, "accept": {"isr-full"}, "reason": {"scratch data"}})
 	want := []orchestrate.Command{{Verb: orchestrate.Advance, Accept: "isr-full", Reason: "scratch data", Actor: "dashboard at 192.0.2.1"}}
-	if diff := cmp.Diff(want, m.commands()); diff != "" || code != http.StatusSeeOther || place != "/checks?name=payments" {
-		t.Errorf("HTTP %d to %q; commands (-want +got):\n%s", code, place, diff)
+	if diff := cmp.Diff(want, m.commands()); diff != "" || code != http.StatusSeeOther || location != "/checks?name=payments" {
+		t.Errorf("HTTP %d to %q; commands (-want +got):\n%s", code, location, diff)
 	}
 }
 
-func TestAPlanIsSkippedOnThePage(t *testing.T) {
+func TestAdvanceForm_SkipsPlan(t *testing.T) {
 	m := waiting()
 	submit(newServer(t, m, nil), "advance", url.Values{"skip": {"features"}})
 	if got := m.commands(); len(got) != 1 || got[0].Skip != "features" {
@@ -132,28 +134,28 @@ func TestAPlanIsSkippedOnThePage(t *testing.T) {
 	}
 }
 
-// two is a service of two migrations.
-type two struct{ one }
+// twoMigrations is a fake service with two migrations.
+type twoMigrations struct{ one }
 
-func (two) Names() []string { return []string{"payments", "orders"} }
+func (twoMigrations) Names() []string { return []string{"payments", "orders"} }
 
-func (t two) Machine(string) (Machine, bool) { return t.m, true }
+func (t twoMigrations) Machine(string) (Machine, bool) { return t.m, true }
 
-func TestTheFirstPageIsTheListWhereThereAreSeveral(t *testing.T) {
+func TestRootPage_ListsMultipleClusters(t *testing.T) {
 	const list = "<h1>Clusters</h1>"
-	several, err := New(two{one{waiting()}}, Options{Listen: "127.0.0.1:0", Now: func() time.Time { return epoch }})
+	several, err := New(twoMigrations{one{waiting()}}, Options{Listen: "127.0.0.1:0", Now: func() time.Time { return epoch }})
 	if err != nil {
 		t.Fatal(err)
 	}
 	single := newServer(t, waiting(), nil)
 	for name, row := range map[string]struct {
-		of   *Server
-		path string
-		list bool
+		server *Server
+		path   string
+		list   bool
 	}{
 		"several": {several, "/", true}, "several, one named": {several, "/?name=payments", false}, "a single one": {single, "/", false}, "a single one, all asked for": {single, "/all", true},
 	} {
-		if w := get(row.of, row.path); w.Code != http.StatusOK || strings.Contains(w.Body.String(), list) != row.list {
+		if w := get(row.server, row.path); w.Code != http.StatusOK || strings.Contains(w.Body.String(), list) != row.list {
 			t.Errorf("%s: HTTP %d:\n%s", name, w.Code, w.Body)
 		}
 	}

@@ -50,7 +50,7 @@ func TestPrefix_StillRequiresToken(t *testing.T) {
 
 func TestClientAddress_TrustsOnlyKnownProxies(t *testing.T) {
 	const public = "https://ops.example.com"
-	users, tokens := crowd(t)
+	users, tokens := testUsers(t)
 	for name, row := range map[string]struct{ url, trusted, peer, want string }{
 		"no proxy configured":        {"", "", "127.0.0.1", "127.0.0.1"},
 		"proxy on this host":         {public, "", "127.0.0.1", "192.0.2.7"},

@@ -10,73 +10,73 @@ import (
 )
 
 const (
-	// guessesAtOnce wrong tokens may come from an address, then one each guessEvery.
-	guessesAtOnce = 10
-	guessEvery    = 6 * time.Second
-	maxGuessers   = 10000
+	// An address may send a burst of failureBurst invalid tokens, then one per failureInterval.
+	failureBurst      = 10
+	failureInterval   = 6 * time.Second
+	maxTrackedClients = 10000
 )
 
-// tokenLimiter limits how fast tokens are tried from an address.
+// tokenLimiter rate limits failed authentication attempts by client address.
 type tokenLimiter struct {
-	mu sync.Mutex
-	of map[string]*clientFailures
+	mu      sync.Mutex
+	clients map[string]*clientFailures
 }
 
 type clientFailures struct {
 	limit *rate.Limiter
-	// wrong are tokens that were tried: a page left open with an old one repeats
-	// it for ever, and guesses nothing.
-	wrong map[[sha256.Size]byte]bool
+	// rejected contains the tokens that already failed. Repeats do not count, because a page left
+	// open resends its outdated token indefinitely.
+	rejected map[[sha256.Size]byte]bool
 }
 
-// begin takes one guess from the budget of an address; wait is how long it has
-// none. A token that was right gives it back, one that was wrong is kept.
-func (g *tokenLimiter) begin(address string, key [sha256.Size]byte, now time.Time) (repeated bool, wait time.Duration, end func(right bool)) {
+// begin reserves one attempt from an address's budget, or returns the time until one is available.
+// end refunds the attempt for a valid token, and records an invalid token.
+func (g *tokenLimiter) begin(address string, key [sha256.Size]byte, now time.Time) (repeated bool, wait time.Duration, end func(valid bool)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	who := g.find(address, now)
-	if who.wrong[key] {
+	client := g.find(address, now)
+	if client.rejected[key] {
 		return true, 0, nil
 	}
-	taken := who.limit.ReserveN(now, 1)
-	if wait := taken.DelayFrom(now); wait > 0 {
-		taken.CancelAt(now)
+	reservation := client.limit.ReserveN(now, 1)
+	if wait := reservation.DelayFrom(now); wait > 0 {
+		reservation.CancelAt(now)
 		return false, wait, nil
 	}
-	return false, 0, func(right bool) {
+	return false, 0, func(valid bool) {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if right {
-			taken.CancelAt(now)
+		if valid {
+			reservation.CancelAt(now)
 			return
 		}
-		if len(who.wrong) >= 10*guessesAtOnce {
-			clear(who.wrong)
+		if len(client.rejected) >= 10*failureBurst {
+			clear(client.rejected)
 		}
-		who.wrong[key] = true
+		client.rejected[key] = true
 	}
 }
 
 func (g *tokenLimiter) find(address string, now time.Time) *clientFailures {
-	address = network(address)
-	if who, ok := g.of[address]; ok {
-		return who
+	address = rateLimitKey(address)
+	if client, ok := g.clients[address]; ok {
+		return client
 	}
-	for other, who := range g.of {
-		if len(g.of) < maxGuessers {
+	for other, client := range g.clients {
+		if len(g.clients) < maxTrackedClients {
 			break
 		}
-		if who.limit.TokensAt(now) >= guessesAtOnce || len(g.of) >= 2*maxGuessers {
-			delete(g.of, other)
+		if client.limit.TokensAt(now) >= failureBurst || len(g.clients) >= 2*maxTrackedClients {
+			delete(g.clients, other)
 		}
 	}
-	who := &clientFailures{limit: rate.NewLimiter(rate.Every(guessEvery), guessesAtOnce), wrong: map[[sha256.Size]byte]bool{}}
-	g.of[address] = who
-	return who
+	client := &clientFailures{limit: rate.NewLimiter(rate.Every(failureInterval), failureBurst), rejected: map[[sha256.Size]byte]bool{}}
+	g.clients[address] = client
+	return client
 }
 
-// network: whoever has an IPv6 address has 2^64 of them.
-func network(address string) string {
+// rateLimitKey groups IPv6 addresses by /64, because one client controls the entire prefix.
+func rateLimitKey(address string) string {
 	ip, err := netip.ParseAddr(address)
 	if err != nil || ip.Unmap().Is4() {
 		return address

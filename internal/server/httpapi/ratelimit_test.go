@@ -7,23 +7,23 @@ import (
 	"time"
 )
 
-func TestGuessesAreSlowedAndLockNobodyOutWhoWasInside(t *testing.T) {
+func TestRateLimit_ThrottlesGuessesButNotVerifiedTokens(t *testing.T) {
 	now := epoch
 	s := newServer(t, waiting(), func(o *Options) { withToken(o); o.Now = func() time.Time { return now } })
 	try := func(address, token string) int {
 		return post(s, "/api/v1/migrations/payments/pause", "", func(r *http.Request) { bearer(token)(r); r.RemoteAddr = address }).Code
 	}
-	const here, there = "192.0.2.1:9", "192.0.2.2:9"
-	if code := try(here, "s3cret"); code != http.StatusOK {
+	const addr, otherAddr = "192.0.2.1:9", "192.0.2.2:9"
+	if code := try(addr, "s3cret"); code != http.StatusOK {
 		t.Fatalf("the right token: HTTP %d", code)
 	}
-	for i := range 3 * guessesAtOnce { // an old page repeats its token, which is no guess
-		if code := try(here, "old"); code != http.StatusForbidden {
+	for i := range 3 * failureBurst { // repeats of an outdated token do not count
+		if code := try(addr, "old"); code != http.StatusForbidden {
 			t.Fatalf("an old token, time %d: HTTP %d", i, code)
 		}
 	}
-	for i := range guessesAtOnce - 1 {
-		if code := try(here, fmt.Sprint(i)); code != http.StatusForbidden {
+	for i := range failureBurst - 1 {
+		if code := try(addr, fmt.Sprint(i)); code != http.StatusForbidden {
 			t.Fatalf("guess %d: HTTP %d", i, code)
 		}
 	}
@@ -31,24 +31,24 @@ func TestGuessesAreSlowedAndLockNobodyOutWhoWasInside(t *testing.T) {
 		address, token string
 		want           int
 	}{
-		"one guess more":                 {here, "next", http.StatusTooManyRequests},
-		"who was inside":                 {here, "s3cret", http.StatusOK},
-		"the right token from elsewhere": {there, "s3cret", http.StatusOK},
-		"a wrong one from elsewhere":     {there, "next", http.StatusForbidden},
+		"one guess more":                 {addr, "next", http.StatusTooManyRequests},
+		"who was inside":                 {addr, "s3cret", http.StatusOK},
+		"the right token from elsewhere": {otherAddr, "s3cret", http.StatusOK},
+		"a wrong one from elsewhere":     {otherAddr, "next", http.StatusForbidden},
 	} {
 		if code := try(row.address, row.token); code != row.want {
 			t.Errorf("%s: HTTP %d, want %d", name, code, row.want)
 		}
 	}
-	now = now.Add(guessEvery)
-	if code := try(here, "next"); code != http.StatusForbidden {
+	now = now.Add(failureInterval)
+	if code := try(addr, "next"); code != http.StatusForbidden {
 		t.Errorf("a while later: HTTP %d", code)
 	}
 }
 
-func TestGuessesFromOneIPv6NetworkCountTogether(t *testing.T) {
+func TestRateLimit_GroupsIPv6ByPrefix(t *testing.T) {
 	for address, want := range map[string]string{"2001:db8::1": "2001:db8::/64", "2001:db8::ffff": "2001:db8::/64", "192.0.2.1": "192.0.2.1", "::ffff:192.0.2.1": "::ffff:192.0.2.1"} {
-		if got := network(address); got != want {
+		if got := rateLimitKey(address); got != want {
 			t.Errorf("%s counts as %s, want %s", address, got, want)
 		}
 	}

@@ -29,7 +29,7 @@ func (s *Server) readinessPage(c echo.Context) error {
 
 func (s *Server) readinessDownloads() []operation {
 	download := func(file, form, kind, id string, write func(io.Writer, readiness.Report) error) operation {
-		return operation{method: http.MethodGet, path: fleetPath + "/" + file, what: "download the readiness report " + form, kind: kind, id: id, handle: func(c echo.Context) error {
+		return operation{method: http.MethodGet, path: fleetPath + "/" + file, summary: "download the readiness report " + form, contentType: kind, id: id, handle: func(c echo.Context) error {
 			var out bytes.Buffer
 			if err := write(&out, s.readiness()); err != nil {
 				return err

@@ -13,7 +13,7 @@ import (
 )
 
 func TestSetUsers_RevokesATokenAndEndsItsStream(t *testing.T) {
-	users, tokens := crowd(t)
+	users, tokens := testUsers(t)
 	s := newServer(t, waiting(), func(o *Options) { users(o); o.Token = config.Secret{} })
 	server := httptest.NewServer(s.Handler())
 	defer server.Close()

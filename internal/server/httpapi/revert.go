@@ -18,11 +18,11 @@ type revertQuery struct {
 	To string `query:"to" enum:"initial,load,software" description:"the revert target; by default, software if that revert is possible, otherwise initial"`
 }
 
-// revertResponse is what going back would take now. Nothing was begun.
+// revertResponse is a preview of the current revert plan, which has not been started.
 type revertResponse struct {
 	To   cluster.Phase `json:"to"`
-	Plan *status.Plan  `json:"plan"` // null: there is none now
-	Why  string        `json:"why"`  // there is none
+	Plan *status.Plan  `json:"plan"` // null if no revert is currently possible
+	Why  string        `json:"why"`  // the reason if Plan is null
 }
 
 func (s *Server) revertPlan(c echo.Context) error {
@@ -30,15 +30,15 @@ func (s *Server) revertPlan(c echo.Context) error {
 	if err != nil {
 		return err
 	}
-	found, err := s.wayBack(c, m)
+	preview, err := s.previewRevert(c, m)
 	if err != nil {
 		return err
 	}
-	return answer(c, found)
+	return answer(c, preview)
 }
 
-// wayBack asks as the command does that names no digest yet: the refusal carries the plan.
-func (s *Server) wayBack(c echo.Context, m Machine) (revertResponse, error) {
+// previewRevert sends a revert command without a digest. The resulting refusal contains the plan.
+func (s *Server) previewRevert(c echo.Context, m Machine) (revertResponse, error) {
 	out := revertResponse{To: cluster.Phase(cmp.Or(c.FormValue("to"), string(cluster.Initial)))}
 	if c.FormValue("to") == "" && m.Status().Revert.Software != "" {
 		out.To = plan.FormerSoftware

@@ -20,16 +20,16 @@ func (s *Server) series(c echo.Context) error {
 	return answer(c, curves{name, m.Series()})
 }
 
-// proof is the page of the same. It has no form, so no notice comes back to it.
+// proof is the view that charts the soak's time series. It has no form, so it never shows a notice.
 func (s *Server) proof(c echo.Context, m Machine, _ *web.Notice) (string, framed, error) {
-	shown, err := web.ParseTimeRange(c.QueryParams())
+	timeRange, err := web.ParseTimeRange(c.QueryParams())
 	if err != nil {
 		return "", nil, usage("%v", err)
 	}
-	now := m.Status()
-	events, err := s.did(now.Name)
+	st := m.Status()
+	events, err := s.loadTimeline(st.Name)
 	if err != nil { // the charts do not depend on the journal, and the status reports its failure
-		s.opts.Log.Debug("read the events of the soak", "cluster", now.Name, "error", err.Error())
+		s.opts.Log.Debug("read the events of the soak", "cluster", st.Name, "error", err.Error())
 	}
-	return "proof", new(web.NewProof(now, m.Series(), events, shown, s.opts.Now())), nil
+	return "proof", new(web.NewProof(st, m.Series(), events, timeRange, s.opts.Now())), nil
 }

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/history/series"
 )
 
-// Series are two moments; nobody knew how long metadata writes waited.
+// Series returns two samples in which the metadata write latency is unknown.
 func (s *stub) Series() series.Curves {
 	var r series.Recorder
 	r.See(series.Sample{At: epoch, Values: series.Values{series.Write: 4.5}, Marks: []series.Mark{{At: epoch, Kind: series.Started}}})
@@ -18,8 +18,8 @@ func (s *stub) Series() series.Curves {
 	return r.Curves(series.Values{series.Write: 15_000})
 }
 
-// Scripts read these names.
-func TestTheSeriesAsJSON(t *testing.T) {
+// Scripts depend on these field names.
+func TestSeries_JSONFormat(t *testing.T) {
 	w := get(newServer(t, waiting(), nil), "/api/v1/migrations/payments/series")
 	const want = `{"name":"payments","from":"2027-01-02T03:04:05Z","until":"2027-01-02T03:04:06Z","step_seconds":1,"times":["2027-01-02T03:04:05Z","2027-01-02T03:04:06Z"],` +
 		`"series":[{"name":"write_ms","limit":15000,"worst":{"at":"2027-01-02T03:04:06Z","value":812},"values":[4.5,812]},` +
@@ -34,17 +34,17 @@ func TestTheSeriesAsJSON(t *testing.T) {
 	}
 }
 
-func TestTheProofIsAPageOfOneMigration(t *testing.T) {
+func TestSoakPage_SelectsMigration(t *testing.T) {
 	for path, row := range map[string]struct {
 		code int
-		says string
+		want string
 	}{
 		"/proof?name=payments": {http.StatusOK, "Maximum 812 ms"},
-		"/proof":               {http.StatusOK, "<h1>Soak and drills</h1>"}, // the first one, as on every page
+		"/proof":               {http.StatusOK, "<h1>Soak and drills</h1>"}, // defaults to the first migration, like every page
 		"/proof?name=nobody":   {http.StatusNotFound, "nobody"},
 	} {
-		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.says) {
-			t.Errorf("%s: HTTP %d, want %d and %q:\n%s", path, w.Code, row.code, row.says, w.Body)
+		if w := get(newServer(t, waiting(), nil), path); w.Code != row.code || !strings.Contains(w.Body.String(), row.want) {
+			t.Errorf("%s: HTTP %d, want %d and %q:\n%s", path, w.Code, row.code, row.want, w.Body)
 		}
 	}
 }

@@ -33,23 +33,23 @@ const (
 	sessionCookie = "migrator_session"
 	attemptCookie = "migrator_login_" // followed by the state, so that tabs log in independently
 
-	sessionLimit = 12 * time.Hour // a role taken away at the provider counts no longer than this
-	attemptLimit = 10 * time.Minute
+	sessionTTL = 12 * time.Hour // bounds how long a role revoked at the provider stays effective
+	attemptTTL = 10 * time.Minute
 
 	// These two keep a browser's Cookie header below the 8 KiB that proxies accept.
 	maxAttempts   = 10
 	maxReturnPath = 256
 
-	maxCallbacks = 16 // that wait for the provider at the same time
+	maxCallbacks = 16 // concurrent callbacks that wait for the provider
 )
 
 // errSessionEnded cancels a request whose user logged out or whose session expired.
 var errSessionEnded = errors.New("the session has ended")
 
-// sessions are the people who logged in on the page.
+// sessions manages dashboard logins.
 type sessions struct {
-	provider *auth.Provider // nil: nobody can log in
-	secure   bool           // they come by TLS
+	provider *auth.Provider // nil if login is not configured
+	secure   bool           // the public URL uses HTTPS
 	store    sessionStore
 
 	failures  tokenLimiter  // failed callbacks by client address
@@ -58,7 +58,7 @@ type sessions struct {
 
 func newSessions(o Options, public publicURL) *sessions {
 	s := &sessions{secure: public.secure, store: sessionStore{now: o.Now, log: o.Log},
-		failures: tokenLimiter{of: map[string]*clientFailures{}}, callbacks: make(chan struct{}, maxCallbacks)}
+		failures: tokenLimiter{clients: map[string]*clientFailures{}}, callbacks: make(chan struct{}, maxCallbacks)}
 	if o.DataDir != "" {
 		s.store.dir = filepath.Join(o.DataDir, "sessions")
 	}
@@ -83,37 +83,37 @@ func (s *sessions) of(r *http.Request) *session {
 
 // inSession runs a request as the session's user. A read, such as an event stream
 // or a long poll, ends with the session; a command that was accepted completes.
-func (s *Server) inSession(c echo.Context, one *session, next echo.HandlerFunc) error {
-	c.Set(callerKey, caller{name: one.Name, role: one.Role})
+func (s *Server) inSession(c echo.Context, sess *session, next echo.HandlerFunc) error {
+	c.Set(callerKey, caller{name: sess.Name, role: sess.Role})
 	if c.Request().Method != http.MethodGet {
 		return next(c)
 	}
 	ctx, cancel := context.WithCancelCause(c.Request().Context())
 	defer cancel(nil)
 	end := func() { cancel(errSessionEnded) }
-	defer context.AfterFunc(one.active, end)()
-	defer time.AfterFunc(one.Expires.Sub(s.opts.Now()), end).Stop()
+	defer context.AfterFunc(sess.active, end)()
+	defer time.AfterFunc(sess.Expires.Sub(s.opts.Now()), end).Stop()
 	c.SetRequest(c.Request().WithContext(ctx))
 	return next(c)
 }
 
-// cookie: no script reads it, and no page of another site sends it along with a
-// command. Lax, since the provider sends people back from its own site.
-func (s *sessions) cookie(name, value, path string, lives time.Duration) *http.Cookie {
-	c := &http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(lives.Seconds()), HttpOnly: true, Secure: s.secure, SameSite: http.SameSiteLaxMode}
+// cookie returns a cookie that scripts cannot read and that cross-site POST requests do not
+// include. SameSite is Lax because the provider's redirect is cross-site.
+func (s *sessions) cookie(name, value, path string, ttl time.Duration) *http.Cookie {
+	c := &http.Cookie{Name: name, Value: value, Path: path, MaxAge: int(ttl.Seconds()), HttpOnly: true, Secure: s.secure, SameSite: http.SameSiteLaxMode}
 	if value == "" {
 		c.MaxAge = -1
 	}
 	return c
 }
 
-// login sends the browser to the provider, and remembers in it where it wanted to go.
+// login redirects the browser to the provider, and stores the return path in a cookie.
 func (s *Server) login(c echo.Context) error {
-	attempt, at, err := s.sessions.provider.Begin(c.Request().Context())
+	attempt, location, err := s.sessions.provider.Begin(c.Request().Context())
 	if err != nil {
 		return loginProblem(err)
 	}
-	pending := attemptsOf(c.Request())
+	pending := pendingAttempts(c.Request())
 	for _, oldest := range pending[:max(0, len(pending)+1-maxAttempts)] {
 		s.setAttemptCookie(c, oldest, "")
 	}
@@ -122,12 +122,12 @@ func (s *Server) login(c echo.Context) error {
 		to = "/"
 	}
 	s.setAttemptCookie(c, attempt.State, strings.Join([]string{attempt.Nonce, attempt.Verifier, base64.RawURLEncoding.EncodeToString([]byte(to))}, "."))
-	return c.Redirect(http.StatusFound, at)
+	return c.Redirect(http.StatusFound, location)
 }
 
-// attemptsOf lists the states of a browser's unfinished logins. Browsers send the
+// pendingAttempts lists the states of a browser's unfinished logins. Browsers send the
 // oldest cookie first.
-func attemptsOf(r *http.Request) (states []string) {
+func pendingAttempts(r *http.Request) (states []string) {
 	for _, cookie := range r.Cookies() {
 		if state, ok := strings.CutPrefix(cookie.Name, attemptCookie); ok {
 			states = append(states, state)
@@ -137,14 +137,14 @@ func attemptsOf(r *http.Request) (states []string) {
 }
 
 func (s *Server) setAttemptCookie(c echo.Context, state, value string) {
-	c.SetCookie(s.sessions.cookie(attemptCookie+state, value, s.public.prefix+loginPath, attemptLimit))
+	c.SetCookie(s.sessions.cookie(attemptCookie+state, value, s.public.prefix+loginPath, attemptTTL))
 }
 
 func (s *Server) setSessionCookie(c echo.Context, value string) {
-	c.SetCookie(s.sessions.cookie(sessionCookie, value, cmp.Or(s.public.prefix, "/"), sessionLimit))
+	c.SetCookie(s.sessions.cookie(sessionCookie, value, cmp.Or(s.public.prefix, "/"), sessionTTL))
 }
 
-// loggedIn takes a person in who comes back from the provider.
+// loggedIn handles the provider's callback and creates the session.
 func (s *Server) loggedIn(c echo.Context) error {
 	state := c.QueryParam("state")
 	var parts []string
@@ -167,7 +167,7 @@ func (s *Server) loggedIn(c echo.Context) error {
 	}
 	s.opts.Log.Info("logged in", "person", user.Name, "role", string(user.Role), "address", c.RealIP())
 	s.setSessionCookie(c, s.sessions.store.create(user))
-	return s.redirect(c, http.StatusFound, ours(parts[2]))
+	return s.redirect(c, http.StatusFound, safeReturnPath(parts[2]))
 }
 
 // finishLogin limits callbacks, because each one makes the service query the
@@ -196,10 +196,10 @@ func (s *Server) finishLogin(c echo.Context, attempt auth.Attempt) (config.User,
 	return user, nil
 }
 
-func retryLogin(c echo.Context, status int, why string, wait time.Duration) error {
+func retryLogin(c echo.Context, status int, reason string, wait time.Duration) error {
 	seconds := int(math.Ceil(wait.Seconds()))
 	c.Response().Header().Set("Retry-After", strconv.Itoa(seconds))
-	return &problem{Status: status, Code: loginCode, Exit: 1, Detail: fmt.Sprintf("%s: reload this page in %d s", why, seconds)}
+	return &problem{Status: status, Code: loginCode, Exit: 1, Detail: fmt.Sprintf("%s: reload this page in %d s", reason, seconds)}
 }
 
 func loginProblem(err error) error {
@@ -210,23 +210,24 @@ func loginProblem(err error) error {
 	return &problem{Status: http.StatusBadGateway, Code: loginCode, Exit: 1, Detail: err.Error()}
 }
 
-// ours is a page of this service and of nobody else.
-func ours(encoded string) string {
+// safeReturnPath decodes the return path. It falls back to "/" unless the path is local, which
+// prevents an open redirect.
+func safeReturnPath(encoded string) string {
 	to, err := base64.RawURLEncoding.DecodeString(encoded)
 	u, parseErr := url.Parse(string(to))
 	if err != nil || parseErr != nil || u.Host != "" || u.Scheme != "" || strings.HasPrefix(u.Path, loginPath) {
 		return "/"
 	}
-	if at := u.RequestURI(); strings.HasPrefix(at, "/") && !strings.HasPrefix(at, "//") {
-		return at
+	if location := u.RequestURI(); strings.HasPrefix(location, "/") && !strings.HasPrefix(location, "//") {
+		return location
 	}
 	return "/"
 }
 
 func (s *Server) logout(c echo.Context) error {
 	s.setSessionCookie(c, "")
-	if one := s.sessions.of(c.Request()); one != nil {
-		if err := s.endSessions(one); err != nil {
+	if sess := s.sessions.of(c.Request()); sess != nil {
+		if err := s.endSessions(sess); err != nil {
 			return err
 		}
 	}
@@ -234,16 +235,16 @@ func (s *Server) logout(c echo.Context) error {
 }
 
 // endSessions ends all sessions of this session's user.
-func (s *Server) endSessions(one *session) error {
-	s.opts.Log.Info("logged out", "person", one.Name)
-	if err := s.sessions.store.logout(one.Name); err != nil {
+func (s *Server) endSessions(sess *session) error {
+	s.opts.Log.Info("logged out", "person", sess.Name)
+	if err := s.sessions.store.logout(sess.Name); err != nil {
 		return &problem{Status: http.StatusInternalServerError, Code: loginCode, Exit: 1,
 			Detail: fmt.Sprintf("the session has ended, but its file could not be deleted (%v): delete the file before the service restarts", err)}
 	}
 	return nil
 }
 
-// tell is a page for who is not logged in.
+// tell renders a message page for a user who is not logged in.
 func (s *Server) tell(c echo.Context, code int, title, text string) error {
 	var out bytes.Buffer
 	if err := s.page.Draw(&out, "told", web.Told{Frame: web.Frame{Title: title}, Text: text}); err != nil {

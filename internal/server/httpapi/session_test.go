@@ -24,14 +24,15 @@ import (
 	"migrator/internal/engine/orchestrate"
 )
 
-// provider logs everybody in as claims say, at 127.0.0.1.
+// provider is a fake OIDC provider on 127.0.0.1 that accepts every login with the configured
+// claims.
 type provider struct {
 	*oidctest.Server
 	key       *ecdsa.PrivateKey
 	url       string
 	claims    map[string]any
-	asked     url.Values // by the browser that was sent here last
-	forgets   string     // the parameter of the answer that is wrong: state, nonce
+	authQuery url.Values // query of the last authorization request
+	corrupt   string     // response parameter to corrupt: state or nonce
 	exchanged int
 	intercept func(w http.ResponseWriter, r *http.Request) (handled bool)
 }
@@ -57,17 +58,17 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	switch r.URL.Path {
 	case "/auth":
-		p.asked = r.URL.Query()
-		state := p.asked.Get("state")
-		if p.forgets == "state" {
+		p.authQuery = r.URL.Query()
+		state := p.authQuery.Get("state")
+		if p.corrupt == "state" {
 			state = "another"
 		}
-		http.Redirect(w, r, p.asked.Get("redirect_uri")+"?code=c0de&state="+url.QueryEscape(state), http.StatusFound)
+		http.Redirect(w, r, p.authQuery.Get("redirect_uri")+"?code=c0de&state="+url.QueryEscape(state), http.StatusFound)
 	case "/token":
 		p.exchanged++
 		sum := sha256.Sum256([]byte(r.FormValue("code_verifier")))
 		_, secret, _ := r.BasicAuth()
-		if r.FormValue("code") != "c0de" || base64.RawURLEncoding.EncodeToString(sum[:]) != p.asked.Get("code_challenge") || secret != "s3cret" {
+		if r.FormValue("code") != "c0de" || base64.RawURLEncoding.EncodeToString(sum[:]) != p.authQuery.Get("code_challenge") || secret != "s3cret" {
 			http.Error(w, `{"error":"invalid_grant"}`, http.StatusBadRequest)
 			return
 		}
@@ -79,8 +80,8 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 func (p *provider) idToken() string {
-	claims := map[string]any{"iss": p.url, "aud": "migrator", "sub": "1", "exp": time.Now().Add(time.Hour).Unix(), "nonce": p.asked.Get("nonce")}
-	if p.forgets == "nonce" {
+	claims := map[string]any{"iss": p.url, "aud": "migrator", "sub": "1", "exp": time.Now().Add(time.Hour).Unix(), "nonce": p.authQuery.Get("nonce")}
+	if p.corrupt == "nonce" {
 		claims["nonce"] = "another"
 	}
 	for name, value := range p.claims {
@@ -90,65 +91,66 @@ func (p *provider) idToken() string {
 	return oidctest.SignIDToken(p.key, "k", oidc.ES256, string(raw))
 }
 
-// browser is a person in front of a service that logs people in at the provider.
+// browser starts a service that uses this provider. It returns a client with a cookie jar, and the
+// service's URL.
 func (p *provider) browser(t *testing.T, m *stub) (*http.Client, string) {
 	t.Helper()
 	t.Setenv("LOGIN_SECRET", "s3cret")
-	served := httptest.NewUnstartedServer(nil)
-	at := "http://" + served.Listener.Addr().String()
-	served.Config.Handler = newServer(t, m, func(o *Options) {
+	server := httptest.NewUnstartedServer(nil)
+	address := "http://" + server.Listener.Addr().String()
+	server.Config.Handler = newServer(t, m, func(o *Options) {
 		o.Now = time.Now
-		o.Pages = config.Service{URL: at, Login: &config.Login{Issuer: p.url, ClientID: "migrator", Secret: &config.SecretSource{Env: "LOGIN_SECRET"}, Name: "email", Claim: "groups", Scopes: []string{"groups"},
+		o.Pages = config.Service{URL: address, Login: &config.Login{Issuer: p.url, ClientID: "migrator", Secret: &config.SecretSource{Env: "LOGIN_SECRET"}, Name: "email", Claim: "groups", Scopes: []string{"groups"},
 			Roles: []config.LoginRole{{Value: "staff", Role: config.Viewer}, {Value: "kafka-admins", Role: config.Approver}}}}
 	}).Handler()
-	served.Start()
-	t.Cleanup(served.Close)
+	server.Start()
+	t.Cleanup(server.Close)
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &http.Client{Jar: jar}, at
+	return &http.Client{Jar: jar}, address
 }
 
-func open(t *testing.T, c *http.Client, at string) (*http.Response, string) {
+func open(t *testing.T, c *http.Client, address string) (*http.Response, string) {
 	t.Helper()
-	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, at, nil)
+	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.Header.Set("Accept", "text/html,*/*")
-	answer, err := c.Do(r)
+	resp, err := c.Do(r)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
-	body, err := io.ReadAll(answer.Body)
+	defer resp.Body.Close()
+	body, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return answer, string(body)
+	return resp, string(body)
 }
 
-func TestWhoOpensThePageLogsInAndCommandsUnderTheirName(t *testing.T) {
+func TestLogin_CommandsRunAsSessionUser(t *testing.T) {
 	p, m := startProvider(t), waiting()
-	c, at := p.browser(t, m)
-	answer, body := open(t, c, at+"/plan?name=payments")
-	if answer.Request.URL.String() != at+"/plan?name=payments" || !strings.Contains(body, "Restart broker 1") {
-		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
+	c, address := p.browser(t, m)
+	resp, body := open(t, c, address+"/plan?name=payments")
+	if resp.Request.URL.String() != address+"/plan?name=payments" || !strings.Contains(body, "Restart broker 1") {
+		t.Fatalf("ended at %s: HTTP %d\n%s", resp.Request.URL, resp.StatusCode, body)
 	}
-	if answer, body = open(t, c, at); !strings.Contains(body, `id="banner"`) || !strings.Contains(body, "ann@example.com") {
-		t.Fatalf("ended at %s: HTTP %d\n%s", answer.Request.URL, answer.StatusCode, body)
+	if resp, body = open(t, c, address); !strings.Contains(body, `id="banner"`) || !strings.Contains(body, "ann@example.com") {
+		t.Fatalf("ended at %s: HTTP %d\n%s", resp.Request.URL, resp.StatusCode, body)
 	}
-	if p.asked.Get("code_challenge_method") != "S256" || p.asked.Get("scope") != "openid profile email groups" || p.asked.Get("nonce") == "" || p.asked.Get("state") == "" {
-		t.Errorf("the provider was asked with %v", p.asked)
+	if p.authQuery.Get("code_challenge_method") != "S256" || p.authQuery.Get("scope") != "openid profile email groups" || p.authQuery.Get("nonce") == "" || p.authQuery.Get("state") == "" {
+		t.Errorf("the provider was asked with %v", p.authQuery)
 	}
 	pause := func() int {
-		answer, err := c.Post(at+"/api/v1/migrations/payments/pause", "application/json", strings.NewReader(`{"actor":"eve"}`))
+		resp, err := c.Post(address+"/api/v1/migrations/payments/pause", "application/json", strings.NewReader(`{"actor":"eve"}`))
 		if err != nil {
 			t.Fatal(err)
 		}
-		defer answer.Body.Close()
-		return answer.StatusCode
+		defer resp.Body.Close()
+		return resp.StatusCode
 	}
 	if code := pause(); code != http.StatusOK {
 		t.Errorf("a command: HTTP %d", code)
@@ -156,24 +158,24 @@ func TestWhoOpensThePageLogsInAndCommandsUnderTheirName(t *testing.T) {
 	if got := m.commands(); len(got) != 1 || got[0].Actor != "ann@example.com" || got[0].Role != config.Approver || got[0].Verb != orchestrate.Pause {
 		t.Errorf("the machine was given %+v", got)
 	}
-	answer, err := c.Post(at+"/logout", "", nil)
+	resp, err := c.Post(address+"/logout", "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer answer.Body.Close()
+	defer resp.Body.Close()
 	if code := pause(); code != http.StatusUnauthorized {
 		t.Errorf("a command after the logout: HTTP %d", code)
 	}
 }
 
-func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
+func TestLogin_RejectsInvalidResponses(t *testing.T) {
 	for name, row := range map[string]struct {
 		change func(*provider)
 		status int
-		says   string
+		want   string
 	}{
-		"begun by another browser":      {func(p *provider) { p.forgets = "state" }, http.StatusForbidden, "started in another browser"},
-		"an ID token of another login":  {func(p *provider) { p.forgets = "nonce" }, http.StatusForbidden, "different login attempt"},
+		"begun by another browser":      {func(p *provider) { p.corrupt = "state" }, http.StatusForbidden, "started in another browser"},
+		"an ID token of another login":  {func(p *provider) { p.corrupt = "nonce" }, http.StatusForbidden, "different login attempt"},
 		"an ID token for another":       {func(p *provider) { p.claims["aud"] = "wiki" }, http.StatusBadGateway, "ID token"},
 		"without a group that counts":   {func(p *provider) { p.claims["groups"] = "guests" }, http.StatusForbidden, "ann@example.com has no role: none of the values of the claim &#34;groups&#34; is listed in service.login.roles"},
 		"an address that nobody proved": {func(p *provider) { p.claims["email_verified"] = false }, http.StatusForbidden, "not verified"},
@@ -182,43 +184,43 @@ func TestALoginThatIsNotWholeLetsNobodyIn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := startProvider(t)
 			row.change(p)
-			c, at := p.browser(t, waiting())
-			answer, body := open(t, c, at)
-			if answer.StatusCode != row.status || !strings.Contains(body, row.says) || !strings.Contains(body, `href="/login"`) {
-				t.Errorf("HTTP %d: %s", answer.StatusCode, body)
+			c, address := p.browser(t, waiting())
+			resp, body := open(t, c, address)
+			if resp.StatusCode != row.status || !strings.Contains(body, row.want) || !strings.Contains(body, `href="/login"`) {
+				t.Errorf("HTTP %d: %s", resp.StatusCode, body)
 			}
-			if row.status == http.StatusForbidden && p.forgets == "state" && p.exchanged > 0 {
+			if row.status == http.StatusForbidden && p.corrupt == "state" && p.exchanged > 0 {
 				t.Error("the code of another login was used")
 			}
 			c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
-			if answer, _ := open(t, c, at); answer.StatusCode != http.StatusFound {
-				t.Errorf("afterwards the page answers %d", answer.StatusCode)
+			if resp, _ := open(t, c, address); resp.StatusCode != http.StatusFound {
+				t.Errorf("afterwards the page answers %d", resp.StatusCode)
 			}
 		})
 	}
 }
 
-func TestASessionsCookieIsForThisServiceAlone(t *testing.T) {
-	for at, secure := range map[string]bool{"https://migrator.example.com": true, "http://127.0.0.1:8420": false} {
-		c := newServer(t, waiting(), func(o *Options) { o.Pages.URL = at }).sessions.cookie(sessionCookie, "x", "/", time.Hour)
+func TestSessionCookie_SecurityAttributes(t *testing.T) {
+	for address, secure := range map[string]bool{"https://migrator.example.com": true, "http://127.0.0.1:8420": false} {
+		c := newServer(t, waiting(), func(o *Options) { o.Pages.URL = address }).sessions.cookie(sessionCookie, "x", "/", time.Hour)
 		if !c.HttpOnly || c.SameSite != http.SameSiteLaxMode || c.Secure != secure || c.Domain != "" {
-			t.Errorf("%s: %s", at, c)
+			t.Errorf("%s: %s", address, c)
 		}
 	}
 }
 
-func TestNobodyIsSentToAnotherSiteAfterTheLogin(t *testing.T) {
+func TestLogin_PreventsOpenRedirect(t *testing.T) {
 	for to, want := range map[string]string{"/?name=payments": "/?name=payments", "//evil.example/": "/", "https://evil.example/": "/", "/\\evil.example": "/%5Cevil.example", "/plan?name=payments": "/plan?name=payments",
 		"////evil.example": "/", "javascript:alert(1)": "/", "/login?to=/": "/", "": "/"} {
-		if got := ours(base64.RawURLEncoding.EncodeToString([]byte(to))); got != want {
+		if got := safeReturnPath(base64.RawURLEncoding.EncodeToString([]byte(to))); got != want {
 			t.Errorf("%q leads to %q, want %q", to, got, want)
 		}
 	}
 }
 
-// A proxy on this machine ends TLS and keeps the name that people typed.
-func TestAProxyOnThisMachineTellsWhoAsks(t *testing.T) {
-	users, tokens := crowd(t)
+// A local proxy terminates TLS and preserves the Host header.
+func TestLocalProxy_ForwardsClientAddress(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	s := newServer(t, m, func(o *Options) { users(o); o.Pages.URL = "https://migrator.example.com" })
 	w := post(s, "/api/v1/migrations/payments/pause", "", func(r *http.Request) {

@@ -100,7 +100,7 @@ func (s *sessionStore) create(user config.User) (cookie string) {
 	s.disk.Lock()
 	defer s.disk.Unlock()
 	cookie = rand.Text()
-	one := &session{Name: user.Name, Role: user.Role, Expires: s.now().Add(sessionLimit), Policy: s.policy}
+	one := &session{Name: user.Name, Role: user.Role, Expires: s.now().Add(sessionTTL), Policy: s.policy}
 	if err := s.prune(user.Name); err != nil {
 		s.log.Warn("cannot delete an old session", "error", err.Error())
 	}

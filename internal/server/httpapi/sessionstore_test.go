@@ -83,7 +83,7 @@ func TestSession_IsDiscardedAtRestartWhenInvalid(t *testing.T) {
 		}
 	}
 	for name, change := range map[string]func(*Options){
-		"expired":        func(o *Options) { o.Now = func() time.Time { return epoch.Add(sessionLimit) } },
+		"expired":        func(o *Options) { o.Now = func() time.Time { return epoch.Add(sessionTTL) } },
 		"roles changed":  func(o *Options) { o.Pages.Login.Roles = []config.LoginRole{{Value: "staff", Role: config.Viewer}} },
 		"issuer changed": func(o *Options) { o.Pages.Login.Issuer += "/other" },
 		"login removed":  func(o *Options) { o.Pages.Login = nil; withToken(o) },
@@ -148,7 +148,7 @@ func TestLongRequests_EndWithSession(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					s := restart(t, "", func(o *Options) { o.Now = time.Now })
 					cookie := s.sessions.store.create(approver)
-					time.Sleep(sessionLimit - time.Minute) // virtual time
+					time.Sleep(sessionTTL - time.Minute) // virtual time
 					start, lifetime := time.Now(), time.Minute
 					if logout {
 						lifetime = time.Second

@@ -22,10 +22,10 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// large is what the loop of a thousand brokers publishes while it rolls them.
-func large() status.Input {
+// largeClusterInput returns the status input during a rolling restart of 1,000 brokers.
+func largeClusterInput() status.Input {
 	const brokers, partitions = 1000, 200_000
-	seen := func(s *facts.Snapshot, n cluster.Node) {
+	markRunning := func(s *facts.Snapshot, n cluster.Node) {
 		s.Running[n.ID] = facts.Known(true, "process", epoch)
 		s.API[n.ID] = facts.Known(facts.API{UpdateMetadata: true, ZkMigrationReady: true}, "broker", epoch)
 	}
@@ -37,7 +37,7 @@ func large() status.Input {
 		n := cluster.Node{ID: id, Role: cluster.Broker, Host: fmt.Sprintf("kafka-%d.example.org", id), Rack: fmt.Sprintf("r%d", id%4)}
 		m.Nodes = append(m.Nodes, config.Node{Node: n})
 		registered = append(registered, facts.Registration{ID: id})
-		seen(&snap, n)
+		markRunning(&snap, n)
 		p.Steps = append(p.Steps, plan.Step{ID: fmt.Sprintf("roll-broker-%d", id), Kind: plan.Roll, Batch: []int32{id}, Mode: cluster.KRaft, Sentence: fmt.Sprintf("restart broker %d in KRaft mode", id),
 			Actions: []plan.Action{{ID: fmt.Sprintf("stop-%d", id)}, {ID: fmt.Sprintf("write-%d", id)}, {ID: fmt.Sprintf("start-%d", id)}},
 			Diffs:   []plan.Diff{{Node: id, Path: "/etc/kafka/server.properties", Unified: strings.Repeat(fmt.Sprintf("+log.dirs=/data/%d\n", id), 20)}}})
@@ -56,23 +56,23 @@ func large() status.Input {
 		Decision: phases.Decision{Verb: phases.Wait, Why: "broker 1 starts"}}
 }
 
-// apart has each reader's answer made for him alone, as that of a status of no service is.
-type apart struct{ *stub }
+// uncachedStub disables the response cache by reporting edition 0.
+type uncachedStub struct{ *stub }
 
-func (a apart) Status() status.Status {
+func (a uncachedStub) Status() status.Status {
 	s := a.stub.Status()
 	s.Edition = 0
 	return s
 }
 
-type serving struct {
+type machineService struct {
 	one
 	machine Machine
 }
 
-func (s serving) Machine(name string) (Machine, bool) { return s.machine, name == "payments" }
+func (s machineService) Machine(name string) (Machine, bool) { return s.machine, name == "payments" }
 
-// tab is an open page: it hears of a newer status, and fetches what it shows.
+// tab simulates a browser tab that fetches its page after each status event.
 type tab struct {
 	url    string
 	client *http.Client
@@ -86,17 +86,17 @@ func openTab(b *testing.B, ctx context.Context, url, stream string) tab {
 	if err != nil {
 		b.Fatal(err)
 	}
-	answer, err := t.client.Do(r)
+	resp, err := t.client.Do(r)
 	if err != nil {
 		b.Fatal(err)
 	}
-	b.Cleanup(func() { answer.Body.Close() })
-	t.events = bufio.NewReaderSize(answer.Body, 64<<10)
+	b.Cleanup(func() { resp.Body.Close() })
+	t.events = bufio.NewReaderSize(resp.Body, 64<<10)
 	return t
 }
 
-// hear waits for the end of an event.
-func (t tab) hear() error {
+// readEvent reads up to the end of the next event.
+func (t tab) readEvent() error {
 	for {
 		line, err := t.events.ReadSlice('\n')
 		if err == nil && len(line) == 1 {
@@ -114,29 +114,29 @@ func (t tab) fetch(path string) (int64, error) {
 		return 0, err
 	}
 	r.Header.Set("Accept-Encoding", "gzip")
-	answer, err := t.client.Do(r)
+	resp, err := t.client.Do(r)
 	if err != nil {
 		return 0, err
 	}
-	defer answer.Body.Close()
-	return io.Copy(io.Discard, answer.Body)
+	defer resp.Body.Close()
+	return io.Copy(io.Discard, resp.Body)
 }
 
-// each does something at all tabs at once, and answers how long each took.
-func each(b *testing.B, tabs []tab, do func(tab) error) []time.Duration {
+// timeTabs calls do for all tabs concurrently and returns the latency of each.
+func timeTabs(b *testing.B, tabs []tab, do func(tab) error) []time.Duration {
 	b.Helper()
-	took, begun := make([]time.Duration, len(tabs)), time.Now()
+	latencies, start := make([]time.Duration, len(tabs)), time.Now()
 	var wg sync.WaitGroup
 	for i, t := range tabs {
 		wg.Go(func() {
 			if err := do(t); err != nil {
 				b.Error(err)
 			}
-			took[i] = time.Since(begun)
+			latencies[i] = time.Since(start)
 		})
 	}
 	wg.Wait()
-	return took
+	return latencies
 }
 
 func p99(all []time.Duration) float64 {
@@ -144,21 +144,21 @@ func p99(all []time.Duration) float64 {
 	return float64(all[len(all)*99/100].Microseconds()) / 1000
 }
 
-// BenchmarkTwoHundredPages is a thousand brokers in two hundred browsers, each of which
-// hears of a newer status and fetches what it shows.
+// BenchmarkTwoHundredPages measures 200 browsers that watch a cluster of 1,000 brokers. Each
+// browser fetches its page after every status event.
 func BenchmarkTwoHundredPages(b *testing.B) {
-	in := large()
-	for _, way := range []struct {
+	in := largeClusterInput()
+	for _, variant := range []struct {
 		name, stream string
 		machine      func(*stub) Machine
 	}{
-		{"made for each", "/api/v1/events", func(m *stub) Machine { return apart{m} }},
+		{"made for each", "/api/v1/events", func(m *stub) Machine { return uncachedStub{m} }},
 		{"made once", "/api/v1/events?of=news", func(m *stub) Machine { return m }},
 	} {
-		b.Run(way.name, func(b *testing.B) {
+		b.Run(variant.name, func(b *testing.B) {
 			m := &stub{now: status.Build(in)}
 			m.now.Edition = 1
-			srv, err := New(serving{one{m}, way.machine(m)}, Options{Listen: "127.0.0.1:0"})
+			srv, err := New(machineService{one{m}, variant.machine(m)}, Options{Listen: "127.0.0.1:0"})
 			if err != nil {
 				b.Fatal(err)
 			}
@@ -168,28 +168,28 @@ func BenchmarkTwoHundredPages(b *testing.B) {
 			defer cancel()
 			tabs := make([]tab, 200)
 			for i := range tabs {
-				tabs[i] = openTab(b, ctx, web.URL, way.stream)
+				tabs[i] = openTab(b, ctx, web.URL, variant.stream)
 			}
-			each(b, tabs, tab.hear)
-			var built, heard, drawn []time.Duration
+			timeTabs(b, tabs, tab.readEvent)
+			var buildTimes, eventTimes, pageTimes []time.Duration
 			var size int64
 			for b.Loop() {
 				m.publish(func(now *status.Status) {
 					edition := now.Edition
-					begun := time.Now()
+					start := time.Now()
 					*now = status.Build(in)
-					built = append(built, time.Since(begun))
+					buildTimes = append(buildTimes, time.Since(start))
 					now.Edition = edition
 				})
-				heard = append(heard, each(b, tabs, tab.hear)...)
-				drawn = append(drawn, each(b, tabs, func(t tab) error { _, err := t.fetch("/"); return err })...)
+				eventTimes = append(eventTimes, timeTabs(b, tabs, tab.readEvent)...)
+				pageTimes = append(pageTimes, timeTabs(b, tabs, func(t tab) error { _, err := t.fetch("/"); return err })...)
 				if size, err = tabs[0].fetch("/"); err != nil {
 					b.Fatal(err)
 				}
 			}
-			b.ReportMetric(p99(built), "build-p99-ms")
-			b.ReportMetric(p99(heard), "event-p99-ms")
-			b.ReportMetric(p99(drawn), "page-p99-ms")
+			b.ReportMetric(p99(buildTimes), "build-p99-ms")
+			b.ReportMetric(p99(eventTimes), "event-p99-ms")
+			b.ReportMetric(p99(pageTimes), "page-p99-ms")
 			b.ReportMetric(float64(size), "page-B")
 		})
 	}

@@ -11,13 +11,13 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// pipes is a listener whose connections hold nothing that nobody reads.
-type pipes struct {
+// pipeListener accepts unbuffered connections, so a write blocks until the client reads.
+type pipeListener struct {
 	next   chan net.Conn
 	closed chan struct{}
 }
 
-func (p pipes) Accept() (net.Conn, error) {
+func (p pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-p.next:
 		return c, nil
@@ -26,15 +26,15 @@ func (p pipes) Accept() (net.Conn, error) {
 	}
 }
 
-func (p pipes) Close() error { close(p.closed); return nil }
+func (p pipeListener) Close() error { close(p.closed); return nil }
 
-func (p pipes) Addr() net.Addr { return &net.TCPAddr{} }
+func (p pipeListener) Addr() net.Addr { return &net.TCPAddr{} }
 
-func TestABrowserThatReadsNothingHoldsNobodyUpAndIsLetGo(t *testing.T) {
+func TestEvents_StalledClientIsDroppedWithoutBlocking(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := waiting()
 		s := newServer(t, m, nil)
-		p := pipes{make(chan net.Conn), make(chan struct{})}
+		p := pipeListener{make(chan net.Conn), make(chan struct{})}
 		s.socket = p
 		ctx, cancel := context.WithCancel(t.Context())
 		ended := make(chan error)
@@ -49,11 +49,11 @@ func TestABrowserThatReadsNothingHoldsNobodyUpAndIsLetGo(t *testing.T) {
 		if readers() != 1 {
 			t.Fatalf("%d readers", readers())
 		}
-		begun := time.Now()
+		start := time.Now()
 		for range 100 {
 			m.publish(func(now *status.Status) { now.Seq++ })
 		}
-		if took := time.Since(begun); took > 0 {
+		if took := time.Since(start); took > 0 {
 			t.Errorf("publishing waited %s for the browser", took)
 		}
 		time.Sleep(writeLimit + time.Second)

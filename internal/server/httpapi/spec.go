@@ -17,17 +17,17 @@ import (
 	"github.com/swaggest/openapi-go/openapi31"
 )
 
-// operation is one route of the API with what OpenAPI says of it, so that neither
-// can be there without the other.
+// operation defines an API route together with its OpenAPI description, so that the two cannot
+// diverge.
 type operation struct {
-	method, path string
-	what         string // in a few words
-	handle       echo.HandlerFunc
-	asks         any    // parameters and body: fields with path, query and json tags
-	answers      any    // in JSON; nil: see kind
-	kind         string // content type of what is no JSON
-	id           string // operationId; generated clients name their methods after it
-	also         []int  // statuses of the handler other than 200
+	method, path  string
+	summary       string // a few words
+	handle        echo.HandlerFunc
+	request       any    // parameters and body: fields with path, query and json tags
+	response      any    // JSON response; nil if contentType is set
+	contentType   string // of a non-JSON response
+	id            string // operationId; generated clients name their methods after it
+	otherStatuses []int  // status codes other than 200 that the handler returns
 }
 
 const specPath = "/api/v1/openapi.json"
@@ -39,39 +39,39 @@ var releasedSchemaNames = map[string]string{
 	"HttpapiCommandParams": "Commanded", "HttpapiRevertResponse": "WayBack", "FactsDrill": "MeasuredDrill", "FactsFelt": "MeasuredFelt",
 }
 
-// spec makes the description of the API, in OpenAPI 3.1.
+// spec generates the OpenAPI 3.1 description of the API.
 func (s *Server) spec(all []operation) ([]byte, error) {
 	r := openapi31.NewReflector()
-	r.DefaultOptions = append(r.DefaultOptions, orNull, jsonschema.InterceptDefName(func(_ reflect.Type, name string) string {
+	r.DefaultOptions = append(r.DefaultOptions, allowNull, jsonschema.InterceptDefName(func(_ reflect.Type, name string) string {
 		return cmp.Or(releasedSchemaNames[name], strings.TrimPrefix(strings.TrimPrefix(name, "Httpapi"), "Status"))
 	}))
 	r.Spec.Info.WithTitle("migrator").WithVersion("v1").
 		WithDescription("Runs and monitors migrations of Kafka clusters from ZooKeeper to KRaft. Fields may be added but are never removed. Every error is a problem document with a code and the corresponding CLI exit code.")
 	s.describeAccess(r.Spec)
 	for _, o := range all {
-		c, err := r.NewOperationContext(o.method, parameter.ReplaceAllString(o.path, "{$1}"))
+		c, err := r.NewOperationContext(o.method, pathParamPattern.ReplaceAllString(o.path, "{$1}"))
 		if err != nil {
 			return nil, fmt.Errorf("describe %s %s: %w", o.method, o.path, err)
 		}
 		c.SetID(o.id)
-		c.SetSummary(o.what)
-		c.AddReqStructure(o.asks)
-		if o.answers != nil {
-			c.AddRespStructure(o.answers, openapi.WithHTTPStatus(http.StatusOK))
+		c.SetSummary(o.summary)
+		c.AddReqStructure(o.request)
+		if o.response != nil {
+			c.AddRespStructure(o.response, openapi.WithHTTPStatus(http.StatusOK))
 		} else {
-			c.AddRespStructure("", openapi.WithHTTPStatus(http.StatusOK), openapi.WithContentType(o.kind))
+			c.AddRespStructure("", openapi.WithHTTPStatus(http.StatusOK), openapi.WithContentType(o.contentType))
 		}
 		c.AddRespStructure(problem{}, openapi.WithContentType("application/problem+json"), func(u *openapi.ContentUnit) { u.IsDefault = true })
 		if err := r.AddOperation(c); err != nil {
 			return nil, fmt.Errorf("describe %s %s: %w", o.method, o.path, err)
 		}
-		described, err := r.Spec.Paths.MapOfPathItemValues[c.PathPattern()].Operation(o.method)
+		op, err := r.Spec.Paths.MapOfPathItemValues[c.PathPattern()].Operation(o.method)
 		if err != nil {
 			return nil, fmt.Errorf("describe %s %s: %w", o.method, o.path, err)
 		}
-		s.describeStatuses(described, o)
+		s.describeStatuses(op, o)
 		if o.path == healthPath {
-			described.Security = []map[string][]string{anonymous()}
+			op.Security = []map[string][]string{anonymous()}
 		}
 	}
 	out, err := json.Marshal(r.Spec)
@@ -81,24 +81,24 @@ func (s *Server) spec(all []operation) ([]byte, error) {
 	return out, nil
 }
 
-// orNull lets an object that may be absent be null as well.
-func orNull(c *jsonschema.ReflectContext) {
+// allowNull makes optional objects nullable.
+func allowNull(c *jsonschema.ReflectContext) {
 	c.EnvelopNullability = true
 	jsonschema.InterceptNullability(func(p jsonschema.InterceptNullabilityParams) {
 		if len(p.Schema.AnyOf) > 0 {
-			p.Schema.Type = nil // the library leaves the object's own beside the choice
+			p.Schema.Type = nil // the library leaves the object's type next to anyOf
 		}
 	})(c)
 }
 
-// parameter is one part of a path as echo names it.
-var parameter = regexp.MustCompile(`:(\w+)`)
+// pathParamPattern matches a path parameter in echo's syntax.
+var pathParamPattern = regexp.MustCompile(`:(\w+)`)
 
-// register gives every operation its route, and the description of all its own.
+// register adds a route for each operation, and one for the OpenAPI description.
 func (s *Server) register(e *echo.Echo, all []operation) {
-	described := sync.OnceValues(func() ([]byte, error) { return s.spec(all) }) // few ask
-	all = append(slices.Clip(all), operation{method: http.MethodGet, path: specPath, what: "get this OpenAPI description", id: "getOpenAPI", answers: map[string]any{}, handle: func(c echo.Context) error {
-		doc, err := described()
+	buildSpec := sync.OnceValues(func() ([]byte, error) { return s.spec(all) }) // built lazily, because it is rarely requested
+	all = append(slices.Clip(all), operation{method: http.MethodGet, path: specPath, summary: "get this OpenAPI description", id: "getOpenAPI", response: map[string]any{}, handle: func(c echo.Context) error {
+		doc, err := buildSpec()
 		if err != nil {
 			return err
 		}
@@ -109,7 +109,7 @@ func (s *Server) register(e *echo.Echo, all []operation) {
 	}
 }
 
-// nameParams are the parameters of what is asked about one migration.
+// nameParams are the parameters of a request for one migration.
 type nameParams struct {
 	Name string `path:"name" description:"the migration's name in migrations.yaml"`
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// described compiles the schema of an operation's answer as the service itself serves it.
-func described(t *testing.T, s *Server, path, status string) *jsonschema.Schema {
+// compileResponseSchema compiles an operation's response schema from the served OpenAPI
+// description.
+func compileResponseSchema(t *testing.T, s *Server, path, status string) *jsonschema.Schema {
 	t.Helper()
 	doc, err := jsonschema.UnmarshalJSON(get(s, specPath).Body)
 	if err != nil {
@@ -33,7 +34,7 @@ func described(t *testing.T, s *Server, path, status string) *jsonschema.Schema 
 	return schema
 }
 
-func TestAnswersAreAsTheDescriptionSays(t *testing.T) {
+func TestOpenAPI_ResponsesMatchSchemas(t *testing.T) {
 	s := newServer(t, waiting(), nil)
 	for path, at := range map[string]string{
 		"/api/v1/migrations":                       "/api/v1/migrations",
@@ -46,12 +47,12 @@ func TestAnswersAreAsTheDescriptionSays(t *testing.T) {
 		"/api/v1/migrations/{name}/series":         "/api/v1/migrations/payments/series",
 		"/healthz":                                 "/healthz",
 	} {
-		answer := get(s, at)
-		value, err := jsonschema.UnmarshalJSON(answer.Body)
-		if err != nil || answer.Code != http.StatusOK {
-			t.Fatalf("%s: HTTP %d, %v", at, answer.Code, err)
+		resp := get(s, at)
+		value, err := jsonschema.UnmarshalJSON(resp.Body)
+		if err != nil || resp.Code != http.StatusOK {
+			t.Fatalf("%s: HTTP %d, %v", at, resp.Code, err)
 		}
-		if err := described(t, s, path, "200").Validate(value); err != nil {
+		if err := compileResponseSchema(t, s, path, "200").Validate(value); err != nil {
 			t.Errorf("%s: %v", at, err)
 		}
 	}
@@ -59,12 +60,12 @@ func TestAnswersAreAsTheDescriptionSays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := described(t, s, "/api/v1/migrations/{name}", "default").Validate(refused); err != nil {
+	if err := compileResponseSchema(t, s, "/api/v1/migrations/{name}", "default").Validate(refused); err != nil {
 		t.Errorf("a refusal: %v", err)
 	}
 }
 
-func TestEveryRouteOfTheAPIIsDescribed(t *testing.T) {
+func TestOpenAPI_DescribesEveryRoute(t *testing.T) {
 	s := newServer(t, waiting(), nil)
 	var doc struct {
 		OpenAPI string                                `json:"openapi"`
@@ -77,7 +78,7 @@ func TestEveryRouteOfTheAPIIsDescribed(t *testing.T) {
 		if !strings.HasPrefix(r.Path, "/api/") || r.Method == http.MethodHead || r.Path == specPath {
 			continue
 		}
-		path := parameter.ReplaceAllString(r.Path, "{$1}")
+		path := pathParamPattern.ReplaceAllString(r.Path, "{$1}")
 		operation, ok := doc.Paths[path][strings.ToLower(r.Method)]
 		if !ok || !bytes.Contains(operation, []byte(`"summary":"`)) {
 			t.Errorf("%s %s is not described: make it a row of operations", r.Method, r.Path)

@@ -31,7 +31,7 @@ var statusMeanings = map[int]string{
 // statuses lists what the operation can return besides 200: its own statuses and
 // those of the middleware.
 func (o operation) statuses(login bool) []int {
-	out := append([]int{http.StatusMisdirectedRequest, http.StatusInternalServerError}, o.also...)
+	out := append([]int{http.StatusMisdirectedRequest, http.StatusInternalServerError}, o.otherStatuses...)
 	if o.path == healthPath {
 		return out
 	}

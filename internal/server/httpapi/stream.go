@@ -13,10 +13,10 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// sender puts one event on the stream.
+// sender writes one server-sent event.
 type sender func(event string, id uint64, data []byte) error
 
-// eventStream says to a reader what of a newer status it asked for.
+// eventStream converts a new status into the events that a client subscribed to.
 type eventStream func(status.Status, sender) error
 
 func (s *Server) newEventStream(c echo.Context, names []string) (eventStream, error) {
@@ -26,7 +26,7 @@ func (s *Server) newEventStream(c echo.Context, names []string) (eventStream, er
 	case "news":
 		return streamChanges, nil
 	case "story":
-		return streamStories(), nil
+		return streamSummaries(), nil
 	case "journal":
 		return s.streamEntries(c, names)
 	default:
@@ -42,13 +42,14 @@ func (s *Server) streamStatus(st status.Status, send sender) error {
 	return send("status", st.Seq, bytes.TrimSuffix(body, []byte("\n")))
 }
 
-// news is for who fetches the rest: the status of a thousand brokers takes megabytes.
-type news struct {
+// changeEvent only names the migration that changed, and the client fetches the details. The status
+// of 1,000 brokers takes megabytes.
+type changeEvent struct {
 	Name string `json:"name"`
 }
 
 func streamChanges(st status.Status, send sender) error {
-	return sendValue(send, "news", st.Seq, news{st.Name})
+	return sendValue(send, "news", st.Seq, changeEvent{st.Name})
 }
 
 func sendValue(send sender, event string, id uint64, v any) error {
@@ -59,8 +60,8 @@ func sendValue(send sender, event string, id uint64, v any) error {
 	return send(event, id, data)
 }
 
-// told is a small event: a wall or a phone needs no more.
-type told struct {
+// summaryEvent is a compact status for wall displays and phones.
+type summaryEvent struct {
 	Name      string           `json:"name"`
 	Phase     *cluster.Phase   `json:"phase"`
 	RunStatus status.RunStatus `json:"run_status"`
@@ -68,22 +69,22 @@ type told struct {
 	Story     status.Story     `json:"story"`
 }
 
-// streamStories says a story when it changes.
-func streamStories() eventStream {
-	last := map[string]told{}
+// streamSummaries sends the status summary whenever it changes.
+func streamSummaries() eventStream {
+	last := map[string]summaryEvent{}
 	return func(st status.Status, send sender) error {
-		now := told{st.Name, st.Phase, st.RunStatus, st.Severity, st.Story}
-		same := now
-		same.Story.SecondsLeft = nil // it runs down by itself
-		if reflect.DeepEqual(last[st.Name], same) {
+		current := summaryEvent{st.Name, st.Phase, st.RunStatus, st.Severity, st.Story}
+		stable := current
+		stable.Story.SecondsLeft = nil // the countdown does not count as a change
+		if reflect.DeepEqual(last[st.Name], stable) {
 			return nil
 		}
-		last[st.Name] = same
-		return sendValue(send, "story", st.Seq, now)
+		last[st.Name] = stable
+		return sendValue(send, "story", st.Seq, current)
 	}
 }
 
-// streamEntries says each entry of one journal once, in order.
+// streamEntries sends each entry of one journal once, in order.
 func (s *Server) streamEntries(c echo.Context, names []string) (eventStream, error) {
 	if len(names) != 1 {
 		return nil, usage("of=journal requires the name of a migration")

@@ -17,8 +17,8 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// crowd is a viewer, an operator and an approver with their tokens by role.
-func crowd(t *testing.T) (users func(*Options), tokens map[config.Role]string) {
+// testUsers configures a viewer, an operator and an approver, and returns their tokens by role.
+func testUsers(t *testing.T) (users func(*Options), tokens map[config.Role]string) {
 	t.Helper()
 	var list []config.User
 	tokens = map[config.Role]string{}
@@ -37,7 +37,7 @@ func bearer(token string) func(*http.Request) {
 	return func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }
 }
 
-func page(s *Server, path, token string) string {
+func getPageAs(s *Server, path, token string) string {
 	r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path, nil)
 	r.SetBasicAuth("anybody", token)
 	w := httptest.NewRecorder()
@@ -45,8 +45,8 @@ func page(s *Server, path, token string) string {
 	return w.Body.String()
 }
 
-func TestTheJournalNamesTheOwnerOfTheTokenWhateverTheClientSays(t *testing.T) {
-	users, tokens := crowd(t)
+func TestActor_IsTokenOwnerRegardlessOfRequest(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	s := newServer(t, m, users)
 	for _, token := range []string{tokens[config.Operator], tokens[config.Operator], "s3cret"} {
@@ -61,8 +61,8 @@ func TestTheJournalNamesTheOwnerOfTheTokenWhateverTheClientSays(t *testing.T) {
 	}
 }
 
-func TestAViewerReadsAndCommandsNothing(t *testing.T) {
-	users, tokens := crowd(t)
+func TestViewer_IsReadOnly(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	s := newServer(t, m, users)
 	for _, verb := range []string{"advance", "pause", "resume", "retry", "drill", "revert", "rehearsal", "audit"} {
@@ -75,35 +75,35 @@ func TestAViewerReadsAndCommandsNothing(t *testing.T) {
 		t.Errorf("the machine was given %v", m.commands())
 	}
 	for _, path := range []string{"/", "/plan"} {
-		if shown := page(s, path, tokens[config.Viewer]); !strings.Contains(shown, "payments") || strings.Contains(shown, "<form") || !strings.Contains(shown, "vera has the read-only role viewer. Commands require the role") {
-			t.Errorf("the viewer's page %s has buttons, or does not say why not:\n%s", path, shown)
+		if body := getPageAs(s, path, tokens[config.Viewer]); !strings.Contains(body, "payments") || strings.Contains(body, "<form") || !strings.Contains(body, "vera has the read-only role viewer. Commands require the role") {
+			t.Errorf("the viewer's page %s has buttons, or does not say why not:\n%s", path, body)
 		}
 	}
-	if shown := page(s, "/plan", tokens[config.Operator]); !strings.Contains(shown, "Approve and start") {
+	if body := getPageAs(s, "/plan", tokens[config.Operator]); !strings.Contains(body, "Approve and start") {
 		t.Error("an operator cannot approve load on the page")
 	}
 }
 
-func TestOnlyAnApproverIsOfferedFinalizeOnThePage(t *testing.T) {
-	users, tokens := crowd(t)
+func TestFinalizePage_RequiresApprover(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	s := newServer(t, m, users)
 	const button = `class="danger">Finalize`
-	if shown := page(s, "/leave", tokens[config.Operator]); strings.Contains(shown, button) || !strings.Contains(shown, "requires the role approver") {
-		t.Errorf("the operator's page:\n%s", shown)
+	if body := getPageAs(s, "/leave", tokens[config.Operator]); strings.Contains(body, button) || !strings.Contains(body, "requires the role approver") {
+		t.Errorf("the operator's page:\n%s", body)
 	}
-	if !strings.Contains(page(s, "/leave", tokens[config.Approver]), button) {
+	if !strings.Contains(getPageAs(s, "/leave", tokens[config.Approver]), button) {
 		t.Error("the approver has no button")
 	}
 }
 
-func TestWhoHasNoTokenOfThePeopleStaysOutside(t *testing.T) {
-	users, tokens := crowd(t)
+func TestUsers_InvalidTokensAreRejected(t *testing.T) {
+	users, tokens := testUsers(t)
 	s := newServer(t, waiting(), func(o *Options) { users(o); o.Token = config.Secret{} })
-	right := tokens[config.Approver]
-	_, secret, _ := strings.Cut(right, ".")
-	for name, token := range map[string]string{"another's name before it": "vera." + secret, "not a valid user name": secret, "an unknown name": "eve." + secret, "a part": right[:len(right)-1], "nothing": ""} {
+	valid := tokens[config.Approver]
+	_, secret, _ := strings.Cut(valid, ".")
+	for name, token := range map[string]string{"another's name before it": "vera." + secret, "not a valid user name": secret, "an unknown name": "eve." + secret, "a part": valid[:len(valid)-1], "nothing": ""} {
 		if w := post(s, advancePath, `{}`, bearer(token)); w.Code != http.StatusForbidden {
 			t.Errorf("%s: HTTP %d", name, w.Code)
 		}
@@ -113,8 +113,8 @@ func TestWhoHasNoTokenOfThePeopleStaysOutside(t *testing.T) {
 	}
 }
 
-func TestPeopleWithTokensAllowAnAddressThatOthersReach(t *testing.T) {
-	users, _ := crowd(t)
+func TestUsers_AllowNonLoopbackListener(t *testing.T) {
+	users, _ := testUsers(t)
 	o := Options{Listen: "0.0.0.0:0"}
 	users(&o)
 	o.Token = config.Secret{}
@@ -123,8 +123,8 @@ func TestPeopleWithTokensAllowAnAddressThatOthersReach(t *testing.T) {
 	}
 }
 
-// What the loop refuses for a role is the same answer as a refusal at the door.
-func TestARefusalForARoleIsForbidden(t *testing.T) {
+// A role refusal from the state machine has the same status code as one from the middleware.
+func TestRoleRefusal_ReturnsForbidden(t *testing.T) {
 	m := waiting()
 	m.now.RunStatus = status.NeedsApproval
 	m.do = func(orchestrate.Command) error { return &orchestrate.Refusal{Code: "role", Exit: 3, Message: "no"} }
@@ -133,9 +133,9 @@ func TestARefusalForARoleIsForbidden(t *testing.T) {
 	}
 }
 
-// The plan has not started: a script that reads 200 would think so.
-func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
-	users, tokens := crowd(t)
+// The response is 202, because a script would take 200 to mean that the plan has started.
+func TestFirstApproval_ReturnsAcceptedAndNamesNextApprover(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	m.now.Plan.Phase = cluster.Finalize
 	m.do = func(orchestrate.Command) error {
@@ -146,26 +146,26 @@ func TestTheFirstOfTwoApprovalsIsAcceptedAndSaysWhoIsAwaited(t *testing.T) {
 	}
 	s := newServer(t, m, users)
 	const form = `action="` + advancePath + `"`
-	if shown := page(s, "/leave", tokens[config.Approver]); !strings.Contains(shown, form) {
-		t.Fatalf("no form before the approval:\n%s", shown)
+	if body := getPageAs(s, "/leave", tokens[config.Approver]); !strings.Contains(body, form) {
+		t.Fatalf("no form before the approval:\n%s", body)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		begun := time.Now()
+		start := time.Now()
 		w := post(s, advancePath, `{"digest":"d1","confirm":"payments"}`, bearer(tokens[config.Approver]))
-		if w.Code != http.StatusAccepted || time.Since(begun) > 0 {
-			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(begun), w.Body)
+		if w.Code != http.StatusAccepted || time.Since(start) > 0 {
+			t.Errorf("HTTP %d after %s: %s", w.Code, time.Since(start), w.Body)
 		}
 	})
 	for _, path := range []string{"/", "/leave"} {
-		if shown := page(s, path, tokens[config.Approver]); strings.Contains(shown, form) || !strings.Contains(shown, "ann approved the plan finalize; it still needs approval by bob") {
-			t.Errorf("%s for the user who has approved:\n%s", path, shown)
+		if body := getPageAs(s, path, tokens[config.Approver]); strings.Contains(body, form) || !strings.Contains(body, "ann approved the plan finalize; it still needs approval by bob") {
+			t.Errorf("%s for the user who has approved:\n%s", path, body)
 		}
 	}
 }
 
-// Each page has forms of its own, and each must know who looks.
-func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
-	users, tokens := crowd(t)
+// Each page has its own forms, so each must check the user's role.
+func TestPages_HideUnauthorizedForms(t *testing.T) {
+	users, tokens := testUsers(t)
 	m := waiting()
 	down := false
 	m.now.Plan.Phase = cluster.Finalize
@@ -177,7 +177,7 @@ func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
 	s := newServer(t, m, users)
 	const form = `class="approve" method="post"`
 	for path := range s.views() {
-		asks := func(role config.Role) string {
+		getAs := func(role config.Role) string {
 			r := httptest.NewRequest(http.MethodGet, "http://localhost:8420"+path+"?name=payments&id=1", nil)
 			bearer(tokens[role])(r)
 			w := httptest.NewRecorder()
@@ -187,12 +187,12 @@ func TestNobodyFindsAButtonOfWhatTheyMayNotDo(t *testing.T) {
 			}
 			return w.Body.String()
 		}
-		offered := strings.Contains(asks(config.Approver), form)
-		if viewer := asks(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
+		offered := strings.Contains(getAs(config.Approver), form)
+		if viewer := getAs(config.Viewer); strings.Contains(viewer, form) || offered && !strings.Contains(viewer, "vera has the read-only role viewer") {
 			t.Errorf("%s shows a viewer a button, or does not say why there is none", path)
 		}
-		grave := path == "/back" || path == "/leave"
-		if operator := asks(config.Operator); grave && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
+		needsApprover := path == "/back" || path == "/leave"
+		if operator := getAs(config.Operator); needsApprover && (!offered || strings.Contains(operator, form) || !strings.Contains(operator, "otto has the role operator")) {
 			t.Errorf("%s offers an approver a button: %t; an operator:\n%s", path, offered, operator)
 		}
 		if path == "/node" && !offered {

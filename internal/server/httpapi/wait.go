@@ -12,8 +12,8 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// waitLimit is how long one request may wait at most; proxies end longer ones.
-const waitLimit = 5 * time.Minute
+// maxWait bounds a long poll, because proxies close longer requests.
+const maxWait = 5 * time.Minute
 
 type waitQuery struct {
 	nameParams
@@ -27,14 +27,14 @@ type waited struct {
 	Status  status.Status `json:"status"`
 }
 
-// wait answers once the story is in one of the wanted states, or critical: for scripts that can
-// neither follow a stream nor run the command line.
+// wait long-polls until the migration is in one of the requested states or is critical. It serves
+// scripts that can use neither the event stream nor the CLI.
 func (s *Server) wait(c echo.Context) error {
 	m, _, err := s.machine(c)
 	if err != nil {
 		return err
 	}
-	wanted, limit, err := parseWaitQuery(c)
+	wanted, timeout, err := parseWaitQuery(c)
 	if err != nil {
 		return err
 	}
@@ -42,28 +42,28 @@ func (s *Server) wait(c echo.Context) error {
 	if err != nil {
 		return usage("ignore_critical=%q: specify true or false", c.QueryParam("ignore_critical"))
 	}
-	ctx, cancel := s.bounded(c.Request().Context(), limit)
+	ctx, cancel := s.bounded(c.Request().Context(), timeout)
 	defer cancel()
-	now, _ := await(ctx, m, func(now status.Status) bool { return now.InState(wanted) || now.Critical() && !ignoreCritical })
-	return answer(c, waited{now.InState(wanted), now})
+	st, _ := await(ctx, m, func(st status.Status) bool { return st.InState(wanted) || st.Critical() && !ignoreCritical })
+	return answer(c, waited{st.InState(wanted), st})
 }
 
-// await answers the first status that is as wanted, or the last one before ctx ended.
-func await(ctx context.Context, m Machine, wanted func(status.Status) bool) (now status.Status, reached bool) {
-	box, giveBack := m.Subscribe()
-	defer giveBack()
-	for now = m.Status(); !wanted(now); now = m.Status() {
+// await returns the first status that satisfies wanted, or the latest status when ctx is done.
+func await(ctx context.Context, m Machine, wanted func(status.Status) bool) (st status.Status, reached bool) {
+	updates, unsubscribe := m.Subscribe()
+	defer unsubscribe()
+	for st = m.Status(); !wanted(st); st = m.Status() {
 		select {
-		case <-box:
+		case <-updates:
 		case <-ctx.Done():
-			return now, false
+			return st, false
 		}
 	}
-	return now, true
+	return st, true
 }
 
-func parseWaitQuery(c echo.Context) (wanted []string, limit time.Duration, err error) {
-	wanted, limit = []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, waitLimit
+func parseWaitQuery(c echo.Context) (wanted []string, timeout time.Duration, err error) {
+	wanted, timeout = []string{string(status.StoryYourTurn), string(status.StoryStopped), string(status.StoryDone)}, maxWait
 	if text := c.QueryParam("for"); text != "" {
 		wanted = nil
 		for state := range strings.SplitSeq(text, ",") {
@@ -74,9 +74,9 @@ func parseWaitQuery(c echo.Context) (wanted []string, limit time.Duration, err e
 		}
 	}
 	if text := c.QueryParam("timeout"); text != "" {
-		if limit, err = time.ParseDuration(text); err != nil || limit <= 0 || limit > waitLimit {
-			return nil, 0, usage("timeout=%q: use a duration of up to %s, such as 30s", text, waitLimit)
+		if timeout, err = time.ParseDuration(text); err != nil || timeout <= 0 || timeout > maxWait {
+			return nil, 0, usage("timeout=%q: use a duration of up to %s, such as 30s", text, maxWait)
 		}
 	}
-	return wanted, limit, nil
+	return wanted, timeout, nil
 }

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/engine/status"
 )
 
-func TestWaitingEndsWithTheStateOrTheTime(t *testing.T) {
+func TestWait_ReturnsOnStateOrTimeout(t *testing.T) {
 	for name, row := range map[string]struct {
 		query   string
 		reached bool
@@ -29,13 +29,13 @@ func TestWaitingEndsWithTheStateOrTheTime(t *testing.T) {
 					time.Sleep(10 * time.Second)
 					m.publish(func(now *status.Status) { now.Story.State = status.StoryStopped })
 				}()
-				begun := time.Now()
+				start := time.Now()
 				var got waited
 				if err := json.Unmarshal(get(newServer(t, m, nil), "/api/v1/migrations/payments/wait"+row.query).Body.Bytes(), &got); err != nil {
 					t.Fatal(err)
 				}
-				if got.Reached != row.reached || time.Since(begun) != row.after {
-					t.Errorf("reached %t after %s", got.Reached, time.Since(begun))
+				if got.Reached != row.reached || time.Since(start) != row.after {
+					t.Errorf("reached %t after %s", got.Reached, time.Since(start))
 				}
 				time.Sleep(time.Minute)
 			})

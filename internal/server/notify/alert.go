@@ -66,7 +66,7 @@ func (e *entry) track(conditions []status.ConditionID, now time.Time) bool {
 	}
 	before := len(e.Conditions)
 	for id, seen := range e.sightings {
-		if now.Sub(seen.last) >= goneFor {
+		if now.Sub(seen.last) >= forgetAfter {
 			delete(e.sightings, id)
 			e.Conditions = slices.DeleteFunc(slices.Clone(e.Conditions), func(other status.ConditionID) bool { return other == id })
 		}
@@ -74,7 +74,7 @@ func (e *entry) track(conditions []status.ConditionID, now time.Time) bool {
 	if !gained || now.Sub(e.Reported) < updateInterval {
 		return len(e.Conditions) != before
 	}
-	e.Conditions, e.Reported, e.Told, e.tries = conditions, time.Time{}, []string{}, nil
+	e.Conditions, e.Reported, e.Told, e.attempts = conditions, time.Time{}, []string{}, nil
 	e.Revision++
 	return true
 }
@@ -83,13 +83,13 @@ func (e *entry) track(conditions []status.ConditionID, now time.Time) bool {
 // returns whether the stored state changed.
 func (e *entry) end(now time.Time) bool {
 	delay := resolveDelay
-	if e.news.kind == "" {
-		delay = goneFor // restored from disk: a new process needs time to detect the condition again
+	if e.event.kind == "" {
+		delay = forgetAfter // restored from disk: a new process needs time to detect the condition again
 	}
-	if !e.Kind.isAlert() || !e.Ended.IsZero() || e.gone.IsZero() || now.Sub(e.gone) < delay {
+	if !e.Kind.isAlert() || !e.Ended.IsZero() || e.clearedAt.IsZero() || now.Sub(e.clearedAt) < delay {
 		return false
 	}
-	e.Ended, e.tries = e.gone, nil
+	e.Ended, e.attempts = e.clearedAt, nil
 	return true
 }
 
@@ -97,12 +97,12 @@ func (e *entry) end(now time.Time) bool {
 func (e *entry) resolution(s status.Status) event {
 	const layout = "2006-01-02 15:04:05 UTC"
 	what := map[Kind]string{Critical: "critical alert", Warning: "warning", Stopped: "block"}[e.Kind]
-	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, todo: "No action needed.",
-		why: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
+	n := event{kind: Resolved, headline: "Resolved: " + e.Headline, action: "No action needed.",
+		reason: fmt.Sprintf("The %s began at %s and had cleared by %s.", what, e.Since.UTC().Format(layout), e.Ended.UTC().Format(layout))}
 	if len(s.Problems) > 0 {
-		n.todo = status.Instruction(s.Problems[0].Action, s.Problems[0].Command)
+		n.action = status.Instruction(s.Problems[0].Action, s.Problems[0].Command)
 	} else if s.Story.State == status.StoryStopped || s.Story.State == status.StoryYourTurn {
-		n.todo = toDo(s.Story)
+		n.action = actionText(s.Story)
 	}
 	return n
 }

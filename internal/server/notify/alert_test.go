@@ -19,7 +19,7 @@ var pagerDuty = config.Receiver{Name: "pd", Kind: config.PagerDuty}
 
 // with is a status that has these conditions, the most severe first.
 func with(ids ...status.ConditionID) status.Status {
-	return at(status.StoryWorking, func(s *status.Status) {
+	return newStatus(status.StoryWorking, func(s *status.Status) {
 		s.Severity = status.SeverityNone
 		for _, id := range ids {
 			s.Severity = ids[0].Severity()
@@ -53,26 +53,26 @@ type timeline struct {
 
 func newTimeline(t *testing.T, dir string, receivers ...config.Receiver) *timeline {
 	teller := New(config.Migration{Name: "payments", Notify: config.Notify{Receivers: receivers}}, dir, slog.New(slog.DiscardHandler))
-	return &timeline{t: t, teller: teller, ledger: teller.read(), now: noon, fail: map[string]error{}, got: map[string][]string{}}
+	return &timeline{t: t, teller: teller, ledger: teller.loadLedger(), now: noon, fail: map[string]error{}, got: map[string][]string{}}
 }
 
 func (tl *timeline) play(s status.Status, d time.Duration) *timeline {
 	for end := tl.now.Add(d); tl.now.Before(end); tl.now = tl.now.Add(time.Second) {
-		tl.ledger.see(s, tl.now)
+		tl.ledger.observe(s, tl.now)
 		for _, r := range tl.teller.notify.Receivers {
 			for _, d := range tl.ledger.due(r, tl.now) {
 				d.begin(tl.now)
 				if err := tl.fail[r.Name]; err != nil {
-					tl.ledger.heard(d, nil, err, tl.now)
+					tl.ledger.recordResult(d, nil, err, tl.now)
 					continue
 				}
-				m := messageOf(d.entry, s, "", tl.now)
+				m := newMessage(d.entry, s, "", tl.now)
 				tl.got[r.Name] = append(tl.got[r.Name], fmt.Sprintf("%s %s %s", tl.now.Sub(noon), m.Kind, m.Headline))
 				if slices.Contains(tl.ids, r.Name+m.ID) {
 					tl.t.Errorf("message %s reuses an id", m.Headline)
 				}
 				tl.ids = append(tl.ids, r.Name+m.ID)
-				tl.ledger.heard(d, d.to, nil, tl.now)
+				tl.ledger.recordResult(d, d.to, nil, tl.now)
 			}
 		}
 	}
@@ -80,8 +80,8 @@ func (tl *timeline) play(s status.Status, d time.Duration) *timeline {
 }
 
 func (tl *timeline) restart() *timeline {
-	tl.teller.write(tl.ledger)
-	tl.ledger = tl.teller.read()
+	tl.teller.saveLedger(tl.ledger)
+	tl.ledger = tl.teller.loadLedger()
 	return tl
 }
 
@@ -183,15 +183,15 @@ func TestAlerts_OutlastAReceiverOutage(t *testing.T) {
 func TestAlerts_OutageHoldsBackItsSideEffects(t *testing.T) {
 	sideEffects := func(s *status.Status) {
 		s.Story.State, s.Story.Causes = status.StoryYourTurn, []status.Cause{{ID: "node-down"}}
-		soakBecause("no-restarts: broker 1", 0)(s)
+		withSoakReset("no-restarts: broker 1", 0)(s)
 	}
 	tl := newTimeline(t, t.TempDir(), hook)
 	tl.play(changed(with(status.QuorumUnavailable), sideEffects), 10*time.Minute).play(changed(with(), sideEffects), 5*time.Second).play(with(), time.Minute)
-	tl.want(hook, "0s critical quorum-unavailable", "10m0s soak-restarted "+soakRestarted, "10m15s resolved Resolved: quorum-unavailable")
+	tl.want(hook, "0s critical quorum-unavailable", "10m0s soak-restarted "+soakResetHeadline, "10m15s resolved Resolved: quorum-unavailable")
 }
 
 func TestAlerts_OutageHoldsBackAnOfferedPlan(t *testing.T) {
-	offered := func(s *status.Status) { s.Story.State = status.StoryYourTurn; offers("load")(s) }
+	offered := func(s *status.Status) { s.Story.State = status.StoryYourTurn; withOfferedPlan("load")(s) }
 	tl := newTimeline(t, t.TempDir(), hook)
 	tl.play(changed(with(status.QuorumUnavailable), offered), time.Minute).play(changed(with(), offered), time.Minute)
 	tl.want(hook, "0s critical quorum-unavailable", "1m9s your-turn A headline.", "1m15s resolved Resolved: quorum-unavailable")
@@ -199,7 +199,7 @@ func TestAlerts_OutageHoldsBackAnOfferedPlan(t *testing.T) {
 
 func TestBlockedPlan_IsAnIncidentInPagerDuty(t *testing.T) {
 	tl := newTimeline(t, t.TempDir(), hook, pagerDuty)
-	tl.play(at(status.StoryYourTurn, offers("load")), time.Minute)
+	tl.play(newStatus(status.StoryYourTurn, withOfferedPlan("load")), time.Minute)
 	tl.play(changed(with(), blockedAt(noon)), time.Minute).play(with(), 5*time.Second)
 	tl.play(changed(with(), blockedAt(noon.Add(time.Hour))), 55*time.Second).play(with(), time.Minute)
 	tl.want(hook, "10s your-turn A headline.", "1m0s stopped A headline.", "2m5s stopped A headline.")
@@ -214,15 +214,15 @@ func TestBlockedPlan_DoesNotPageTwiceInAnOutage(t *testing.T) {
 
 func TestApprovalPending_ReplacesTheForwardPlan(t *testing.T) {
 	pending := func(by time.Time) status.Status {
-		return at(status.StoryYourTurn, func(s *status.Status) {
-			offers("finalize")(s)
+		return newStatus(status.StoryYourTurn, func(s *status.Status) {
+			withOfferedPlan("finalize")(s)
 			s.Approvals = &status.Approvals{Plan: "back-to-initial", Phase: "initial", Revert: true, Digest: "abc", Given: []status.Approval{{By: "ann", At: by}}}
 		})
 	}
 	tl := newTimeline(t, t.TempDir(), hook, pagerDuty)
 	tl.play(pending(noon), time.Hour).play(pending(noon.Add(time.Hour)), time.Hour)
 	n := approvalEvent(pending(noon))
-	if !strings.HasPrefix(n.headline, "The revert to ") || !strings.Contains(n.why, "ann") || !strings.Contains(n.todo, "migrator revert payments") {
+	if !strings.HasPrefix(n.headline, "The revert to ") || !strings.Contains(n.reason, "ann") || !strings.Contains(n.action, "migrator revert payments") {
 		t.Errorf("the message does not describe the revert: %+v", n)
 	}
 	tl.want(hook, "0s approval-pending "+n.headline, "1h0m0s approval-pending "+n.headline)
@@ -231,7 +231,7 @@ func TestApprovalPending_ReplacesTheForwardPlan(t *testing.T) {
 
 func TestYourTurn_DoesNotDependOnWording(t *testing.T) {
 	tl := newTimeline(t, t.TempDir(), hook)
-	tl.play(at(status.StoryYourTurn, nil), time.Minute).play(at(status.StoryYourTurn, func(s *status.Status) { s.Story.Headline = "Reworded." }), time.Hour)
+	tl.play(newStatus(status.StoryYourTurn, nil), time.Minute).play(newStatus(status.StoryYourTurn, func(s *status.Status) { s.Story.Headline = "Reworded." }), time.Hour)
 	tl.want(hook, "10s your-turn A headline.")
 }
 
@@ -260,10 +260,10 @@ func TestStateFile_ForgetsRemovedReceivers(t *testing.T) {
 
 func TestMessage_DescribesTheOutage(t *testing.T) {
 	s, l := with(status.QuorumUnavailable, status.NodeDown), &ledger{}
-	l.see(s, noon)
+	l.observe(s, noon)
 	d := l.due(hook, noon)[0]
 	d.begin(noon)
-	m := messageOf(d.entry, s, "https://example.org/migrator", noon)
+	m := newMessage(d.entry, s, "https://example.org/migrator", noon)
 	const want = "payments  Critical\nquorum-unavailable\nreason: a cause\naction: An action.\nwarning: node-down\nnow: A headline.\ndashboard: https://example.org/migrator/?name=payments\n"
 	if m.text() != want || m.subject() != "payments: Critical: quorum-unavailable" {
 		t.Errorf("subject %q, text\n%s", m.subject(), m.text())
@@ -271,7 +271,7 @@ func TestMessage_DescribesTheOutage(t *testing.T) {
 	d.entry.Ended = noon.Add(time.Minute)
 	for m, want := range map[*Message]string{
 		&m: `"severity":"critical","conditions":[{"id":"quorum-unavailable",`,
-		new(messageOf(d.entry, with(), "", noon)): `"severity":"none","conditions":[],"resolves":"critical"`,
+		new(newMessage(d.entry, with(), "", noon)): `"severity":"none","conditions":[],"resolves":"critical"`,
 	} {
 		if data, err := json.Marshal(m); err != nil || !strings.Contains(string(data), want) {
 			t.Errorf("no %s in %s (%v)", want, data, err)

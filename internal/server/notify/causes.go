@@ -9,7 +9,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Kind is what a message is about.
+// Kind is the type of a notification.
 type Kind string
 
 const (
@@ -26,41 +26,41 @@ const (
 	ApprovalCanceled Kind = "approval-canceled"
 )
 
-// Kinds lists them all.
+// Kinds returns all notification kinds.
 func Kinds() []Kind {
 	return []Kind{Critical, Warning, Resolved, ApprovalPending, ApprovalCanceled, YourTurn, Stopped, SoakRestarted, WayBackClosed, Finished}
 }
 
-// What the story says only while nothing else is more urgent.
+// These headlines are fixed, because the status summary may describe something more urgent.
 const (
-	soakRestarted = "The soak was reset."
-	wayBackClosed = "The migration can no longer be reverted."
+	soakResetHeadline    = "The soak was reset."
+	revertClosedHeadline = "The migration can no longer be reverted."
 )
 
-// event is one thing that a status has to tell. As long as its cause is there it is the
-// same news, whatever figures its headline counts.
+// event is a reason to notify, derived from a status. Its kind and cause identify it, so changing
+// numbers in the headline do not create a new event.
 type event struct {
-	kind                Kind
-	cause               string
-	headline, why, todo string
-	later               bool // there, while the story tells something more urgent
-	conditions          []status.ConditionID
+	kind                     Kind
+	cause                    string
+	headline, reason, action string
+	suppressed               bool // present, but held back by something more urgent
+	conditions               []status.ConditionID
 }
 
-// eventsIn reads a status; known is false before the first look at the cluster, when
-// nothing says that a cause has gone.
+// eventsIn derives the events from a status. known is false before the first poll, when a missing
+// event does not mean that its cause has cleared.
 func eventsIn(s status.Status) (all []event, known bool) {
 	all = severityEvent(s)
 	if s.ObservedAt == nil {
 		return all, false
 	}
 	outage := s.Severity == status.SeverityCritical
-	story := func(kind Kind, cause string) event {
-		return event{kind: kind, cause: cause, headline: s.Story.Headline, why: s.Story.Why, todo: toDo(s.Story)}
+	fromSummary := func(kind Kind, cause string) event {
+		return event{kind: kind, cause: cause, headline: s.Story.Headline, reason: s.Story.Why, action: actionText(s.Story)}
 	}
 	if s.Story.State == status.StoryStopped || s.Blocked != nil {
-		stopped := story(Stopped, blockedCause(s))
-		stopped.later = s.Story.State != status.StoryStopped
+		stopped := fromSummary(Stopped, blockedCause(s))
+		stopped.suppressed = s.Story.State != status.StoryStopped
 		all = append(all, stopped)
 	}
 	if s.Approvals.Pending() {
@@ -68,74 +68,75 @@ func eventsIn(s status.Status) (all []event, known bool) {
 	}
 	if c := s.Canceled; c != nil {
 		all = append(all, event{kind: ApprovalCanceled, cause: c.At.UTC().Format(time.RFC3339Nano), headline: "The scheduled plan " + c.Plan + " will not start.",
-			why: c.Text(), todo: c.Action + " To approve: migrator advance " + s.Name})
+			reason: c.Text(), action: c.Action + " To approve: migrator advance " + s.Name})
 	}
 	// A pending approval replaces every request to the operator except a manual action.
 	manual := slices.ContainsFunc(s.Manual, func(e status.Errand) bool { return e.Now })
 	if s.Story.State == status.StoryYourTurn && (!s.Approvals.Pending() || manual) {
-		turn := story(YourTurn, actionRequired(s))
-		turn.later = (outage || s.Canceled != nil && s.RunStatus == status.NeedsApproval) && !manual // another message already asks for an operator
-		all = append(all, turn)
+		request := fromSummary(YourTurn, actionRequiredCause(s))
+		request.suppressed = (outage || s.Canceled != nil && s.RunStatus == status.NeedsApproval) && !manual // another message already asks for an operator
+		all = append(all, request)
 	}
-	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < freshSoak(k.RequiredSeconds) {
-		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakRestarted, why: k.ResetBy.String(), todo: "Check the history for the cause: migrator migration history " + s.Name, later: outage})
+	if k := s.Soak; k != nil && k.RestartedBecause != nil && k.ElapsedSeconds < soakResetWindow(k.RequiredSeconds) {
+		all = append(all, event{kind: SoakRestarted, cause: k.ResetBy.Gate, headline: soakResetHeadline, reason: k.ResetBy.String(), action: "Check the history for the cause: migrator migration history " + s.Name, suppressed: outage})
 	}
-	if open, known := s.WayBackOpen(); known && !open && s.Revert.Problem == "" && s.Revert.Availability != status.RevertInProgress && s.Phase.Index() > 0 { // before the first restart nobody needs one
-		all = append(all, event{kind: WayBackClosed, headline: wayBackClosed, why: s.Revert.Why})
+	if open, known := s.WayBackOpen(); known && !open && s.Revert.Problem == "" && s.Revert.Availability != status.RevertInProgress && s.Phase.Index() > 0 { // a revert is not needed before the first restart
+		all = append(all, event{kind: WayBackClosed, headline: revertClosedHeadline, reason: s.Revert.Why})
 	}
 	if s.RunStatus == status.Finished {
-		done := story(Finished, "")
-		done.later = s.Story.State != status.StoryDone
+		done := fromSummary(Finished, "")
+		done.suppressed = s.Story.State != status.StoryDone
 		all = append(all, done)
 	}
 	return all, true
 }
 
-// severityEvent is one piece of news for each severity, with the text of its first problem.
+// severityEvent returns the event for the status's severity, with the text of its first problem.
 func severityEvent(s status.Status) []event {
-	of := func(kind Kind, severity status.Severity) event {
+	newEvent := func(kind Kind, severity status.Severity) event {
 		n := event{kind: kind}
 		for _, c := range s.Conditions {
 			if c.Severity == severity {
 				n.conditions = append(n.conditions, c.ID)
 			}
 		}
-		n.headline, n.why, n.todo = AlertText(s)
+		n.headline, n.reason, n.action = AlertText(s)
 		return n
 	}
 	switch s.Severity {
 	case status.SeverityCritical:
 		// A warning that has escalated is neither reported nor resolved.
-		return []event{of(Critical, s.Severity), {kind: Warning, later: true}}
+		return []event{newEvent(Critical, s.Severity), {kind: Warning, suppressed: true}}
 	case status.SeverityWarning:
-		return []event{of(Warning, s.Severity)}
+		return []event{newEvent(Warning, s.Severity)}
 	default:
 		return nil
 	}
 }
 
 // AlertText formats the first problem that has the status's severity.
-func AlertText(s status.Status) (headline, why, todo string) {
+func AlertText(s status.Status) (headline, reason, action string) {
 	if len(s.Problems) == 0 {
-		return s.Story.Headline, s.Story.Why, toDo(s.Story)
+		return s.Story.Headline, s.Story.Why, actionText(s.Story)
 	}
 	p := s.Problems[max(slices.IndexFunc(s.Problems, func(p status.Problem) bool { return p.Severity == s.Severity }), 0)]
 	return p.Headline, p.Cause, status.Instruction(p.Action, p.Command)
 }
 
-// approvalEvent does not use the story, which may describe something more urgent: the second
-// approver must be told about the pending plan and no other.
+// approvalEvent does not use the status summary, which may describe something more urgent. The
+// message to the second approver must describe the pending plan.
 func approvalEvent(s status.Status) event {
 	a := s.Approvals
-	what := "plan " + a.Plan
+	subject := "plan " + a.Plan
 	if a.Revert {
-		what = "revert to " + plan.Goal(a.Plan, a.Phase)
+		subject = "revert to " + plan.Goal(a.Plan, a.Phase)
 	}
 	return event{kind: ApprovalPending, cause: a.Digest + " " + a.Given[0].At.UTC().Format(time.RFC3339Nano),
-		headline: "The " + what + " needs a second approval.", why: a.Text(), todo: "Review it, then approve it: " + a.Command(s.Name)}
+		headline: "The " + subject + " needs a second approval.", reason: a.Text(), action: "Review it, then approve it: " + a.Command(s.Name)}
 }
 
-// blockedCause tells one stop from the next: a retry that stops again is news.
+// blockedCause identifies one occurrence of a block, so that a failed retry sends a new
+// notification.
 func blockedCause(s status.Status) string {
 	if s.Blocked == nil || s.Blocked.Journal {
 		return "journal"
@@ -143,9 +144,10 @@ func blockedCause(s status.Status) string {
 	return s.Blocked.At.UTC().Format(time.RFC3339Nano)
 }
 
-// actionRequired is what a person is asked for. Errands of one step are one cause: who does
-// the first sees the next. The cause never depends on the wording of the story.
-func actionRequired(s status.Status) string {
+// actionRequiredCause identifies the action that an operator must take. The manual actions of one
+// step share a cause, because the operator who performs one sees the next. The cause never depends
+// on the wording of the summary.
+func actionRequiredCause(s status.Status) string {
 	for _, e := range s.Manual {
 		if e.Now {
 			return "errand " + e.Step
@@ -160,8 +162,8 @@ func actionRequired(s status.Status) string {
 	return string(s.RunStatus)
 }
 
-// freshSoak is how much of a soak that started over has it still be the news, in
-// seconds: one that starts over again and again is told every ten minutes or so.
-func freshSoak(required float64) float64 { return min(required/10, (10 * time.Minute).Seconds()) }
+// soakResetWindow returns the number of seconds for which a soak reset stays an event. A soak that
+// resets repeatedly is thus reported at most about every ten minutes.
+func soakResetWindow(required float64) float64 { return min(required/10, (10 * time.Minute).Seconds()) }
 
-func toDo(t status.Story) string { return status.Instruction(t.ToDo, t.Act) }
+func actionText(t status.Story) string { return status.Instruction(t.ToDo, t.Act) }

@@ -18,36 +18,36 @@ import (
 )
 
 func TestMail_RejectedRecipientDoesNotBlockTheOthers(t *testing.T) {
-	p, dir := openPostOffice(t, nil, false), t.TempDir()
-	p.keep(&p.unknown, "TO:<gone@example.org>")
+	p, dir := startSMTPServer(t, nil, false), t.TempDir()
+	p.record(&p.unknown, "TO:<gone@example.org>")
 	r := config.Receiver{Name: "team", Kind: config.Mail, Server: p.address, Security: "none", From: "migrator@example.org",
 		To: []string{"first@example.org", "gone@example.org", "Last <last@example.org>"}}
 	delivered := []string{"TO:<first@example.org>", "TO:<last@example.org>"}
 	check := func(when string, letters int, want ...string) {
 		t.Helper()
-		if got := p.got(&p.to); len(p.got(&p.letters)) != letters || !slices.Equal(got, want) {
-			t.Errorf("%s: %d messages to %v, want %d to %v", when, len(p.got(&p.letters)), got, letters, want)
+		if got := p.snapshot(&p.to); len(p.snapshot(&p.messages)) != letters || !slices.Equal(got, want) {
+			t.Errorf("%s: %d messages to %v, want %d to %v", when, len(p.snapshot(&p.messages)), got, letters, want)
 		}
 	}
 	synctest.Test(t, func(t *testing.T) {
-		if c := follow(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)[0]; c.Sent != 1 || c.Failed < 3 {
+		if c := runNotifier(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)[0]; c.Sent != 1 || c.Failed < 3 {
 			t.Errorf("counted %+v", c)
 		}
-		follow(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)
+		runNotifier(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)
 		check("after retries and a restart", 1, delivered...)
 		p.mu.Lock()
 		p.unknown = nil
 		p.mu.Unlock()
-		follow(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)
+		runNotifier(t, dir, with(status.QuorumUnavailable), 10*time.Minute, r)
 		check("after the mailbox was created", 2, append(delivered, "TO:<gone@example.org>")...)
 	})
 }
 
 func TestMail_ErrorNamesTheRejectedRecipient(t *testing.T) {
-	p := openPostOffice(t, nil, false)
-	p.keep(&p.unknown, "TO:<gone@example.org>")
+	p := startSMTPServer(t, nil, false)
+	p.record(&p.unknown, "TO:<gone@example.org>")
 	r := config.Receiver{Kind: config.Mail, Server: p.address, Security: "none", From: "migrator@example.org", To: []string{"gone@example.org", "ops@example.org"}}
-	if _, err := sendAll(t, r, blocked()); err == nil || !strings.Contains(err.Error(), "recipient gone@example.org was rejected: 550") {
+	if _, err := sendAll(t, r, blockedMessage()); err == nil || !strings.Contains(err.Error(), "recipient gone@example.org was rejected: 550") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -84,12 +84,12 @@ func TestRetryAfter_DelaysEveryMessageToTheReceiver(t *testing.T) {
 		}
 	}))
 	t.Cleanup(server.Close)
-	twoMessages := at(status.StoryStopped, soakBecause("no-restarts: broker 1", 0))
+	twoMessages := newStatus(status.StoryStopped, withSoakReset("no-restarts: broker 1", 0))
 	for last, want := range map[time.Duration]int32{118 * time.Second: 1, 123 * time.Second: 3} {
 		requests.Store(0)
 		dir := t.TempDir()
 		synctest.Test(t, func(t *testing.T) {
-			follow(t, dir, twoMessages, last, config.Receiver{Name: "pager", Kind: config.Webhook, URL: server.URL})
+			runNotifier(t, dir, twoMessages, last, config.Receiver{Name: "pager", Kind: config.Webhook, URL: server.URL})
 		})
 		if got := requests.Load(); got != want {
 			t.Errorf("%d requests within %s, want %d", got, last, want)

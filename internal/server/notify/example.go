@@ -9,24 +9,24 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// TestResult is what one receiver said to an example of one kind.
+// TestResult is a receiver's response to one test notification.
 type TestResult struct {
 	Receiver string `json:"receiver"`
 	Kind     Kind   `json:"kind"`
-	Answer   string `json:"answer"` // empty: it did not arrive
+	Answer   string `json:"answer"` // empty if the delivery failed
 	Error    string `json:"error"`
 }
 
 // Try sends each receiver one example of each kind that it accepts, and reports every
 // response as it arrives. Each alert is resolved immediately.
-func Try(ctx context.Context, m config.Migration, heard func(TestResult)) {
+func Try(ctx context.Context, m config.Migration, onResult func(TestResult)) {
 	for _, r := range m.Notify.Receivers {
-		report := func(kind Kind, answer string, err error) {
-			out := TestResult{Receiver: r.Name, Kind: kind, Answer: answer}
+		report := func(kind Kind, response string, err error) {
+			out := TestResult{Receiver: r.Name, Kind: kind, Answer: response}
 			if err != nil {
 				out.Error = err.Error()
 			}
-			heard(out)
+			onResult(out)
 		}
 		for _, kind := range Kinds() {
 			if kind == Resolved || !accepts(r, kind) {
@@ -37,14 +37,14 @@ func Try(ctx context.Context, m config.Migration, heard func(TestResult)) {
 				continue
 			}
 			trigger, resolve := example(m, kind, time.Now())
-			answer, accepted, err := send(ctx, r, recipients(r), trigger)
-			report(kind, answer, err)
+			response, accepted, err := send(ctx, r, recipients(r), trigger)
+			report(kind, response, err)
 			if r.Kind == config.PagerDuty {
 				accepted = recipients(r) // it may have accepted an event whose response was lost
 			}
 			if resolves(r, kind) && len(accepted) > 0 {
-				answer, err = resolveExample(context.WithoutCancel(ctx), r, accepted, resolve, err == nil)
-				report(Resolved, answer, err)
+				response, err = resolveExample(context.WithoutCancel(ctx), r, accepted, resolve, err == nil)
+				report(Resolved, response, err)
 			}
 		}
 	}
@@ -55,10 +55,10 @@ func Try(ctx context.Context, m config.Migration, heard func(TestResult)) {
 func resolveExample(ctx context.Context, r config.Receiver, to []string, m Message, open bool) (string, error) {
 	const attempts, maxPause = 3, 30 * time.Second
 	for attempt := 1; ; attempt++ {
-		answer, accepted, err := send(ctx, r, to, m)
+		response, accepted, err := send(ctx, r, to, m)
 		switch {
 		case err == nil || !open:
-			return answer, err
+			return response, err
 		case attempt == attempts && r.Kind == config.PagerDuty:
 			return "", fmt.Errorf("resolve the test incident %s in PagerDuty manually: %w", dedupKey(m), err)
 		case attempt == attempts:
@@ -88,7 +88,7 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "A revert needs a second approval.", Why: "One of two approvals has been given.", ToDo: "Review the revert, then approve it.",
 			Act: &status.Act{Verb: "revert", Label: "Approve", CLI: "migrator revert " + m.Name}}
 	case ApprovalCanceled:
-		n.headline, n.why, n.todo = "The scheduled plan load will not start.", "the plan has changed since it was approved", "Review the plan, then approve it again: migrator advance "+m.Name
+		n.headline, n.reason, n.action = "The scheduled plan load will not start.", "the plan has changed since it was approved", "Review the plan, then approve it again: migrator advance "+m.Name
 	case YourTurn:
 		s.Story = status.Story{State: status.StoryYourTurn, Headline: "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", Why: "all gates pass", ToDo: "Review the plan, then approve it.",
 			Act: &status.Act{Verb: "advance", Label: "Approve", CLI: "migrator advance " + m.Name}}
@@ -98,18 +98,18 @@ func example(m config.Migration, kind Kind, now time.Time) (trigger, resolve Mes
 	case Finished:
 		s.Story = status.Story{State: status.StoryDone, Headline: "The cluster runs on KRaft, without ZooKeeper.", ToDo: "Stop ZooKeeper and keep the evidence report."}
 	case SoakRestarted:
-		n.headline, n.why, n.todo = soakRestarted, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator migration history "+m.Name
+		n.headline, n.reason, n.action = soakResetHeadline, "broker 1 restarted unexpectedly", "Check the history for the cause: migrator migration history "+m.Name
 	case WayBackClosed:
-		n.headline, n.why = wayBackClosed, "the migration is past the point of no return"
+		n.headline, n.reason = revertClosedHeadline, "the migration is past the point of no return"
 	}
 	if n.headline == "" {
-		n.headline, n.why, n.todo = s.Story.Headline, s.Story.Why, toDo(s.Story)
+		n.headline, n.reason, n.action = s.Story.Headline, s.Story.Why, actionText(s.Story)
 	}
 	s.Story.Causes = []status.Cause{}
-	e := &entry{Kind: kind, Cause: "test", Since: now, Headline: n.headline, news: n}
-	trigger = messageOf(e, s, m.Notify.Page, now)
+	e := &entry{Kind: kind, Cause: "test", Since: now, Headline: n.headline, event: n}
+	trigger = newMessage(e, s, m.Notify.Page, now)
 	e.Ended = now
-	resolve = messageOf(e, healthy, m.Notify.Page, now)
+	resolve = newMessage(e, healthy, m.Notify.Page, now)
 	trigger.Test, resolve.Test = true, true
 	return trigger, resolve
 }

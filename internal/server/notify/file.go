@@ -11,30 +11,34 @@ import (
 	"migrator/internal/base/atomicfile"
 )
 
-// file keeps who was told what, so that a restart of the service does not tell it again.
-type file string
+// stateFile is the path of the persisted ledger, which prevents duplicate notifications after a
+// restart.
+type stateFile string
 
-func fileOf(dir, migration string) file { return file(filepath.Join(dir, "told-"+migration+".json")) }
+func stateFilePath(dir, migration string) stateFile {
+	return stateFile(filepath.Join(dir, "told-"+migration+".json"))
+}
 
-// read begins anew where the file is missing or broken: then what is so now is told again.
-func (t *Notifier) read() *ledger {
-	l := &ledger{migration: t.name}
-	data, err := os.ReadFile(string(t.statePath))
+// loadLedger returns an empty ledger if the file is missing or corrupt. Current events are then
+// sent again.
+func (n *Notifier) loadLedger() *ledger {
+	l := &ledger{migration: n.name}
+	data, err := os.ReadFile(string(n.statePath))
 	if err == nil {
 		err = json.Unmarshal(data, &l.entries)
 	}
-	whole := err == nil
+	valid := err == nil
 	for _, e := range l.entries {
-		whole = whole && e != nil
+		valid = valid && e != nil
 	}
-	if !whole {
+	if !valid {
 		l.entries = nil
 		if !errors.Is(err, fs.ErrNotExist) {
-			t.log.Info("cannot read the notification state; current conditions will be notified again", "path", string(t.statePath))
+			n.log.Info("cannot read the notification state; current conditions will be notified again", "path", string(n.statePath))
 		}
 	}
 	var current []string
-	for _, r := range t.notify.Receivers {
+	for _, r := range n.notify.Receivers {
 		current = append(current, recipients(r)...)
 	}
 	for _, e := range l.entries { // a recipient that was removed is no longer owed a resolution
@@ -43,13 +47,14 @@ func (t *Notifier) read() *ledger {
 	return l
 }
 
-// write replaces the file as a whole. A full disk costs a message told twice, no more.
-func (t *Notifier) write(l *ledger) {
+// saveLedger replaces the file atomically. It only logs a failure such as a full disk, after which
+// a restart may repeat notifications.
+func (n *Notifier) saveLedger(l *ledger) {
 	data, err := json.Marshal(l.entries)
 	if err == nil {
-		err = atomicfile.Write(string(t.statePath), data, 0o600)
+		err = atomicfile.Write(string(n.statePath), data, 0o600)
 	}
 	if err != nil {
-		t.log.Warn("cannot save the notification state; notifications may repeat after a restart", "error", err.Error())
+		n.log.Warn("cannot save the notification state; notifications may repeat after a restart", "error", err.Error())
 	}
 }

@@ -12,15 +12,15 @@ import (
 )
 
 const (
-	// settles is how long it is somebody's turn before a message says so: who approves one
-	// plan after the other needs none, nor does a broker that is back at once.
-	settles = 10 * time.Second
-	// goneFor is how long a cause must be away to be news when it comes back.
-	goneFor = time.Minute
+	// actionDelay debounces requests for operator action. No message is needed if an operator
+	// approves plans back to back, or if a broker recovers immediately.
+	actionDelay = 10 * time.Second
+	// forgetAfter is how long a cause must be absent before a recurrence is reported again.
+	forgetAfter = time.Minute
 )
 
-// ledger is what there is to tell of one migration, and who was told. It is a fold over
-// statuses and answers and reads no clock.
+// ledger tracks the events of one migration and their deliveries. It depends only on statuses and
+// delivery results, and never reads the clock.
 type ledger struct {
 	migration string
 	entries   []*entry
@@ -37,13 +37,13 @@ type lane struct {
 	critical bool
 }
 
-// entry is one cause, from when it was first seen until it has gone for good. What a
-// restart needs to know is exported.
+// entry tracks one cause from its first occurrence until it expires. The exported fields persist
+// across restarts.
 type entry struct {
 	Kind  Kind      `json:"kind"`
 	Cause string    `json:"cause"`
 	Since time.Time `json:"since"`
-	Told  []string  `json:"told"` // recipients that have the message, or were given up
+	Told  []string  `json:"told"` // recipients for which the message was delivered or dropped
 
 	// Only alerts have these fields.
 	Open       []string             `json:"open,omitempty"`       // recipients that are owed a resolution
@@ -53,42 +53,42 @@ type entry struct {
 	Reported   time.Time            `json:"reported,omitzero"`    // first attempt to send this revision
 	Ended      time.Time            `json:"ended,omitzero"`
 
-	news      event
-	gone      time.Time // since when it is away; zero: it is there
-	held      time.Time // when something more urgent last held it back
-	sightings map[status.ConditionID]sighting
-	tries     map[string]attempt // by receiver
+	event        event
+	clearedAt    time.Time // when the cause cleared; zero while it is present
+	suppressedAt time.Time // when a more urgent event last suppressed it
+	sightings    map[status.ConditionID]sighting
+	attempts     map[string]attempt // by receiver
 }
 
 // delay is how long a cause must last before it is reported.
 func (k Kind) delay() time.Duration {
-	return map[Kind]time.Duration{YourTurn: settles, Warning: warningDelay}[k]
+	return map[Kind]time.Duration{YourTurn: actionDelay, Warning: warningDelay}[k]
 }
 
-// see takes in a status; changed says that what a restart needs to know did.
-func (l *ledger) see(s status.Status, now time.Time) (changed bool) {
+// observe updates the ledger from a status. It returns whether the stored state changed.
+func (l *ledger) observe(s status.Status, now time.Time) (changed bool) {
 	all, known := eventsIn(s)
 	l.observed, l.critical = l.observed || known, s.Severity == status.SeverityCritical
 	for _, e := range l.entries {
-		if known && e.gone.IsZero() {
-			e.gone = now
+		if known && e.clearedAt.IsZero() {
+			e.clearedAt = now
 		}
 	}
 	for _, n := range all {
-		changed = l.note(n, now) || changed
+		changed = l.recordEvent(n, now) || changed
 	}
 	for _, e := range l.entries {
 		changed = e.end(now) || changed
 	}
 	before := len(l.entries)
 	l.entries = slices.DeleteFunc(l.entries, func(e *entry) bool {
-		return !e.gone.IsZero() && now.Sub(e.gone) >= goneFor && len(e.Open) == 0
+		return !e.clearedAt.IsZero() && now.Sub(e.clearedAt) >= forgetAfter && len(e.Open) == 0
 	})
 	return changed || len(l.entries) < before
 }
 
-// note records that a cause is present. It returns whether the stored state changed.
-func (l *ledger) note(n event, now time.Time) (changed bool) {
+// recordEvent records that a cause is present. It returns whether the stored state changed.
+func (l *ledger) recordEvent(n event, now time.Time) (changed bool) {
 	i := slices.IndexFunc(l.entries, func(e *entry) bool { return e.Kind == n.kind && e.Cause == n.cause })
 	if i < 0 && n.kind.isAlert() {
 		i = slices.IndexFunc(l.entries, func(e *entry) bool { return e.Kind == n.kind })
@@ -101,9 +101,9 @@ func (l *ledger) note(n event, now time.Time) (changed bool) {
 		e.reopen(n, now)
 		changed = true
 	}
-	e.news, e.gone = n, time.Time{}
-	if n.later {
-		e.held = now
+	e.event, e.clearedAt = n, time.Time{}
+	if n.suppressed {
+		e.suppressedAt = now
 	} else if len(n.conditions) > 0 && e.track(n.conditions, now) {
 		changed = true
 	}
@@ -120,7 +120,7 @@ type delivery struct {
 	to       []string // the recipients that do not have the message yet
 }
 
-// id identifies the message that the entry currently stands for.
+// id identifies the entry's current message.
 func (e *entry) id(migration string) string {
 	key := migration + "\x00" + string(e.Kind) + "\x00" + e.Cause + "\x00" + e.Since.UTC().Format(time.RFC3339Nano)
 	if e.Revision > 0 {
@@ -139,13 +139,13 @@ func (l *ledger) due(r config.Receiver, now time.Time) []delivery {
 	var out []delivery
 	for _, e := range l.entries {
 		d := delivery{entry: e, resolve: !e.Ended.IsZero(), receiver: r, lane: lane{r.Name, e.Kind == Critical}}
-		if !accepts(r, e.Kind) || now.Before(e.tries[r.Name].next) || now.Before(l.notBefore[d.lane]) {
+		if !accepts(r, e.Kind) || now.Before(e.attempts[r.Name].next) || now.Before(l.notBefore[d.lane]) {
 			continue
 		}
 		for _, to := range recipients(r) {
 			// Earlier releases stored the name of a mail receiver for all of its addresses.
-			told := slices.Contains(e.Told, to) || slices.Contains(e.Told, r.Name)
-			if d.resolve && l.observed && slices.Contains(e.Open, to) || !d.resolve && !told && l.ready(e, r, now) {
+			notified := slices.Contains(e.Told, to) || slices.Contains(e.Told, r.Name)
+			if d.resolve && l.observed && slices.Contains(e.Open, to) || !d.resolve && !notified && l.ready(e, r, now) {
 				d.to = append(d.to, to)
 			}
 		}
@@ -159,10 +159,10 @@ func (l *ledger) due(r config.Receiver, now time.Time) []delivery {
 
 // ready reports whether the cause of an entry is present and has lasted long enough.
 func (l *ledger) ready(e *entry, r config.Receiver, now time.Time) bool {
-	seen := e.news.kind != "" // by this service, not only by the one before
-	lasted := now.Sub(e.Since) >= e.Kind.delay() && now.Sub(e.held) >= e.Kind.delay()
+	seen := e.event.kind != "" // observed by this process, not only loaded from the state file
+	lasted := now.Sub(e.Since) >= e.Kind.delay() && now.Sub(e.suppressedAt) >= e.Kind.delay()
 	paged := r.Kind == config.PagerDuty && e.Kind == Stopped && l.critical // one page for one outage
-	return seen && e.gone.IsZero() && !e.news.later && lasted && !paged
+	return seen && e.clearedAt.IsZero() && !e.event.suppressed && lasted && !paged
 }
 
 // begin records that a delivery starts. PagerDuty may accept an event whose response is
@@ -171,7 +171,7 @@ func (d delivery) begin(now time.Time) {
 	if d.resolve || !d.entry.Kind.isAlert() {
 		return
 	}
-	d.entry.Headline = d.entry.news.headline
+	d.entry.Headline = d.entry.event.headline
 	if d.entry.Reported.IsZero() {
 		d.entry.Reported = now
 	}
@@ -180,8 +180,8 @@ func (d delivery) begin(now time.Time) {
 	}
 }
 
-// heard records the result of a delivery. It returns true if the message is dropped.
-func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) (dropped bool) {
+// recordResult records the result of a delivery. It returns true if the message is dropped.
+func (l *ledger) recordResult(d delivery, accepted []string, err error, now time.Time) (dropped bool) {
 	e, name := d.entry, d.receiver.Name
 	if wait := retryAfter(err); wait > 0 {
 		if l.notBefore == nil {
@@ -199,14 +199,14 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 	}
 	e.Told = union(e.Told, accepted)
 	if err == nil {
-		delete(e.tries, name)
+		delete(e.attempts, name)
 		return false
 	}
 	limit := patience
 	if d.resolve || e.Kind == Critical {
 		limit = alertPatience
 	}
-	t := e.tries[name].failed(now)
+	t := e.attempts[name].failed(now)
 	if now.Sub(t.first) >= limit {
 		e.Told = union(e.Told, d.to)
 		if d.resolve {
@@ -214,10 +214,10 @@ func (l *ledger) heard(d delivery, accepted []string, err error, now time.Time) 
 		}
 		return true
 	}
-	if e.tries == nil {
-		e.tries = map[string]attempt{}
+	if e.attempts == nil {
+		e.attempts = map[string]attempt{}
 	}
-	e.tries[name] = t
+	e.attempts[name] = t
 	return false
 }
 

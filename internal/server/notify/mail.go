@@ -22,7 +22,7 @@ import (
 // mailRecipient is the key under which deliveries to one address are tracked.
 func mailRecipient(r config.Receiver, address string) string { return r.Name + " " + address }
 
-func sendMail(ctx context.Context, r config.Receiver, to []string, m Message) (answer string, accepted []string, err error) {
+func sendMail(ctx context.Context, r config.Receiver, to []string, m Message) (response string, accepted []string, err error) {
 	msg, err := composeMail(r, m)
 	if err != nil {
 		return "", nil, err
@@ -35,17 +35,17 @@ func sendMail(ctx context.Context, r config.Receiver, to []string, m Message) (a
 	if err != nil {
 		return "", nil, fmt.Errorf("mail server %s: %w", r.Server, err)
 	}
-	answer, accepted, err = transmit(conn, r, to, msg)
-	_ = client.CloseWithSMTPClient(conn) // it has the message, or has not: a goodbye changes nothing
+	response, accepted, err = transmit(conn, r, to, msg)
+	_ = client.CloseWithSMTPClient(conn) // a failed QUIT does not affect the delivery
 	if err != nil {
 		return "", accepted, fmt.Errorf("mail server %s: %w", r.Server, err)
 	}
-	return r.Server + " accepted the message: " + answer, accepted, nil
+	return r.Server + " accepted the message: " + response, accepted, nil
 }
 
 // transmit runs one SMTP transaction and delivers to every recipient that the server
 // accepts. The library's own Send abandons the transaction if any recipient is rejected.
-func transmit(conn *smtp.Client, r config.Receiver, to []string, msg *mail.Msg) (answer string, accepted []string, err error) {
+func transmit(conn *smtp.Client, r config.Receiver, to []string, msg *mail.Msg) (response string, accepted []string, err error) {
 	from, err := msg.GetSender(false)
 	if err != nil {
 		return "", nil, err
@@ -68,13 +68,13 @@ func transmit(conn *smtp.Client, r config.Receiver, to []string, msg *mail.Msg) 
 	if len(accepted) == 0 {
 		return "", nil, rejected
 	}
-	if answer, err = writeData(conn, msg); err != nil {
+	if response, err = writeData(conn, msg); err != nil {
 		return "", nil, errors.Join(err, rejected)
 	}
 	if rejected != nil {
 		return "", accepted, fmt.Errorf("%w; the other recipients received the message", rejected)
 	}
-	return answer, accepted, nil
+	return response, accepted, nil
 }
 
 func addRecipient(conn *smtp.Client, address string) error {
@@ -86,7 +86,7 @@ func addRecipient(conn *smtp.Client, address string) error {
 	return conn.Rcpt(parsed.String())
 }
 
-func writeData(conn *smtp.Client, msg *mail.Msg) (answer string, err error) {
+func writeData(conn *smtp.Client, msg *mail.Msg) (response string, err error) {
 	w, err := conn.Data()
 	if err != nil {
 		return "", err
@@ -98,12 +98,12 @@ func writeData(conn *smtp.Client, msg *mail.Msg) (answer string, err error) {
 		return "", err
 	}
 	if data, ok := w.(*smtp.DataCloser); ok {
-		answer = data.ServerResponse()
+		response = data.ServerResponse()
 	}
-	return answer, nil
+	return response, nil
 }
 
-// composeMail is plain text: there is no markup that a node's words could use.
+// composeMail builds a plain text message, so that output from a node cannot inject markup.
 func composeMail(r config.Receiver, m Message) (*mail.Msg, error) {
 	msg := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	if err := msg.From(r.From); err != nil {
@@ -115,7 +115,7 @@ func composeMail(r config.Receiver, m Message) (*mail.Msg, error) {
 	msg.Subject("[migrator] " + m.subject())
 	msg.SetDateWithValue(m.Time)
 	from := msg.GetFrom()[0].Address
-	msg.SetMessageIDWithValue(m.ID + from[strings.LastIndex(from, "@"):]) // the same at each try: readers show it once
+	msg.SetMessageIDWithValue(m.ID + from[strings.LastIndex(from, "@"):]) // stable across retries, so that mail clients deduplicate it
 	msg.SetGenHeader("Auto-Submitted", "auto-generated")
 	msg.SetBodyString(mail.TypeTextPlain, m.text())
 	return msg, nil
@@ -130,19 +130,19 @@ func mailClient(ctx context.Context, r config.Receiver) (*mail.Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("mail server %s: %w", r.Server, err)
 	}
-	trust, err := connect.Client(ctx, r.TLS)
+	tlsConfig, err := connect.Client(ctx, r.TLS)
 	if err != nil {
 		return nil, err
 	}
-	if trust.ServerName == "" {
-		trust.ServerName = host
+	if tlsConfig.ServerName == "" {
+		tlsConfig.ServerName = host
 	}
-	policy := mail.NoTLS // none, or TLS from the first byte
+	policy := mail.NoTLS // plaintext or implicit TLS
 	if r.Security == "starttls" {
 		policy = mail.TLSMandatory
 	}
-	options := []mail.Option{mail.WithPort(number), mail.WithTimeout(sendLimit), mail.WithTLSConfig(trust), mail.WithTLSPolicy(policy),
-		mail.WithDialContextFunc(dialer(ctx, r.Security == "tls", trust))}
+	options := []mail.Option{mail.WithPort(number), mail.WithTimeout(sendTimeout), mail.WithTLSConfig(tlsConfig), mail.WithTLSPolicy(policy),
+		mail.WithDialContextFunc(dialer(ctx, r.Security == "tls", tlsConfig))}
 	if r.User != "" {
 		password, err := secrets.Read(ctx, r.Password)
 		if err != nil {
@@ -154,20 +154,20 @@ func mailClient(ctx context.Context, r config.Receiver) (*mail.Client, error) {
 	return mail.NewClient(host, options...)
 }
 
-// dialer ends the connection with all of the try: the library heeds the context only
-// until it is connected.
-func dialer(all context.Context, secure bool, trust *tls.Config) mail.DialContextFunc {
+// dialer returns a dial function whose connection closes when sendCtx is done. The library honors
+// the context only while it connects.
+func dialer(sendCtx context.Context, implicitTLS bool, tlsConfig *tls.Config) mail.DialContextFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		var d net.Dialer
 		raw, err := d.DialContext(ctx, network, address)
 		if err != nil {
 			return nil, err
 		}
-		context.AfterFunc(all, func() { _ = raw.Close() })
-		if !secure {
+		context.AfterFunc(sendCtx, func() { _ = raw.Close() })
+		if !implicitTLS {
 			return raw, nil
 		}
-		conn := tls.Client(raw, trust)
+		conn := tls.Client(raw, tlsConfig)
 		return conn, conn.HandshakeContext(ctx)
 	}
 }

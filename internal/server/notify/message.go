@@ -11,9 +11,9 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Message is what a webhook gets as JSON; the other formats say the same in words.
+// Message is the JSON payload of a webhook. The other receivers get the same content as text.
 type Message struct {
-	ID        string       `json:"id"` // the same at each try
+	ID        string       `json:"id"` // stable across retries
 	Time      time.Time    `json:"time"`
 	Migration string       `json:"migration"`
 	Kind      Kind         `json:"kind"`
@@ -21,7 +21,7 @@ type Message struct {
 	Why       string       `json:"why"`
 	ToDo      string       `json:"todo"`
 	Page      *string      `json:"page"`
-	Test      bool         `json:"test"` // sent by `migrator notify test`: nothing of it is so
+	Test      bool         `json:"test"` // true for the fictitious messages of `migrator service notify test`
 	Story     status.Story `json:"story"`
 
 	Severity   status.Severity    `json:"severity"` // of the cluster, when the message is sent
@@ -31,14 +31,14 @@ type Message struct {
 	Incident string `json:"incident,omitempty"`
 }
 
-// messageOf tells an entry of the ledger, with the story as it is now.
-func messageOf(e *entry, s status.Status, page string, now time.Time) Message {
-	n := e.news
+// newMessage builds the message for a ledger entry, with the current status summary.
+func newMessage(e *entry, s status.Status, page string, now time.Time) Message {
+	n := e.event
 	var resolves *Kind
 	if !e.Ended.IsZero() {
 		n, resolves = e.resolution(s), new(e.Kind)
 	}
-	m := Message{ID: e.id(s.Name), Time: now.UTC(), Migration: s.Name, Kind: n.kind, Headline: n.headline, Why: n.why, ToDo: n.todo, Story: s.Story,
+	m := Message{ID: e.id(s.Name), Time: now.UTC(), Migration: s.Name, Kind: n.kind, Headline: n.headline, Why: n.reason, ToDo: n.action, Story: s.Story,
 		Severity: s.Severity, Conditions: append([]status.Condition{}, s.Conditions...), Resolves: resolves}
 	if page != "" {
 		m.Page = new(clusterPage(page, s.Name))
@@ -73,8 +73,8 @@ func (m Message) label() string {
 	}
 }
 
-// subject is the message in one line, for mail. Parts of a story come from nodes: no line end of
-// theirs gets through.
+// subject returns the mail subject. It strips line breaks, because the headline may contain output
+// from a node.
 func (m Message) subject() string {
 	test := ""
 	if m.Test {
@@ -87,7 +87,7 @@ func (m Message) subject() string {
 	return test + m.Migration + ": " + severity + sanitize.Line(m.Headline)
 }
 
-// text is the message as `migrator status` would tell it.
+// text formats the message like the output of `migrator status`.
 func (m Message) text() string {
 	var b strings.Builder
 	if m.Test {

@@ -14,11 +14,11 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Notifier tells of one migration.
+// Notifier sends the notifications of one migration.
 type Notifier struct {
 	name      string
 	notify    config.Notify
-	statePath file
+	statePath stateFile
 	incident  string // see Message
 	log       *slog.Logger
 
@@ -26,67 +26,67 @@ type Notifier struct {
 	counts []Count
 }
 
-// Count is how messages fared with one receiver since the service began.
+// Count contains the delivery counters of one receiver since the service started.
 type Count struct {
 	Migration, Receiver string
-	Sent, Failed, Lost  uint64 // messages that arrived, tries that failed, messages given up
+	Sent, Failed, Lost  uint64 // delivered messages, failed attempts, dropped messages
 }
 
-// New makes a teller that keeps what was told in a folder.
+// New returns a Notifier that persists its delivery state in dir.
 func New(m config.Migration, dir string, log *slog.Logger) *Notifier {
-	t := &Notifier{name: m.Name, notify: m.Notify, statePath: fileOf(dir, m.Name), log: log.With("cluster", m.Name)}
+	n := &Notifier{name: m.Name, notify: m.Notify, statePath: stateFilePath(dir, m.Name), log: log.With("cluster", m.Name)}
 	for _, r := range m.Notify.Receivers {
-		t.counts = append(t.counts, Count{Migration: m.Name, Receiver: r.Name})
+		n.counts = append(n.counts, Count{Migration: m.Name, Receiver: r.Name})
 	}
-	return t
+	return n
 }
 
-// Disabled says that nobody is to be told: nothing needs to be followed.
-func (t *Notifier) Disabled() bool { return len(t.notify.Receivers) == 0 }
+// Disabled reports whether there are no receivers, in which case Run is not needed.
+func (n *Notifier) Disabled() bool { return len(n.notify.Receivers) == 0 }
 
-// Counts are the figures of all receivers.
-func (t *Notifier) Counts() []Count {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return slices.Clone(t.counts)
+// Counts returns the delivery counters of all receivers.
+func (n *Notifier) Counts() []Count {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.counts)
 }
 
-// answer is what became of one try.
-type answer struct {
+// deliveryResult is the outcome of one delivery attempt.
+type deliveryResult struct {
 	delivery
 	kind     Kind
 	accepted []string
 	err      error
 }
 
-// Run reads the status at each news of it until ctx ends. Messages are sent beside this
-// loop, one at a time in each lane, so that a receiver that hangs holds up no other.
-func (t *Notifier) Run(ctx context.Context, news <-chan struct{}, read func() status.Status) {
+// Run reads the status on every update until ctx is done. Messages are sent in goroutines, one at a
+// time in each lane, so that a hanging receiver does not block the others.
+func (n *Notifier) Run(ctx context.Context, updates <-chan struct{}, read func() status.Status) {
 	var wg sync.WaitGroup
-	l := t.read()
-	answers := make(chan answer, 2*len(t.notify.Receivers)) // room for every lane: nobody waits for this loop
+	l := n.loadLedger()
+	results := make(chan deliveryResult, 2*len(n.notify.Receivers)) // one slot per lane, so that senders never block
 	busy := map[lane]bool{}
-	look := time.NewTicker(time.Second)
-	defer look.Stop()
-	now := read() // a migration that is broken from the start may never publish
+	ticker := time.NewTicker(time.Second)
+	defer ticker.Stop()
+	current := read() // a migration that is broken from the start may never publish
 	for {
 		changed := false
 		select {
 		case <-ctx.Done():
 			wg.Wait()
-			close(answers)
-			t.end(l, answers)
+			close(results)
+			n.drainResults(l, results)
 			return
-		case <-news:
-			now = read()
-		case <-look.C:
-		case a := <-answers:
-			busy[a.lane], changed = false, true
-			t.heard(l, a)
+		case <-updates:
+			current = read()
+		case <-ticker.C:
+		case res := <-results:
+			busy[res.lane], changed = false, true
+			n.recordResult(l, res)
 		}
-		changed = l.see(now, time.Now()) || changed
+		changed = l.observe(current, time.Now()) || changed
 		var starting []delivery
-		for _, r := range t.notify.Receivers {
+		for _, r := range n.notify.Receivers {
 			for _, d := range l.due(r, time.Now()) {
 				if !busy[d.lane] {
 					busy[d.lane], starting = true, append(starting, d)
@@ -95,45 +95,45 @@ func (t *Notifier) Run(ctx context.Context, news <-chan struct{}, read func() st
 			}
 		}
 		if changed || len(starting) > 0 {
-			t.write(l) // before sending, so that an incident is resolved even after a crash
+			n.saveLedger(l) // before sending, so that an incident is resolved even after a crash
 		}
 		for _, d := range starting {
-			m := messageOf(d.entry, now, t.notify.Page, time.Now())
-			m.Incident = t.incident
+			m := newMessage(d.entry, current, n.notify.Page, time.Now())
+			m.Incident = n.incident
 			wg.Go(func() {
 				defer panics.Contain(ctx)
 				_, accepted, err := send(ctx, d.receiver, d.to, m)
-				answers <- answer{d, m.Kind, accepted, err}
+				results <- deliveryResult{d, m.Kind, accepted, err}
 			})
 		}
 	}
 }
 
-// end takes in what arrived as the service stopped; what was cut off is tried again by
-// the next one.
-func (t *Notifier) end(l *ledger, answers <-chan answer) {
-	for a := range answers {
-		if len(a.accepted) > 0 {
-			t.heard(l, a)
-			t.write(l)
+// drainResults records the deliveries that completed during shutdown. Interrupted deliveries are
+// retried after the next start.
+func (n *Notifier) drainResults(l *ledger, results <-chan deliveryResult) {
+	for res := range results {
+		if len(res.accepted) > 0 {
+			n.recordResult(l, res)
+			n.saveLedger(l)
 		}
 	}
 }
 
-// heard counts an answer and logs what did not arrive.
-func (t *Notifier) heard(l *ledger, a answer) {
-	dropped := l.heard(a.delivery, a.accepted, a.err, time.Now())
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	c := &t.counts[slices.IndexFunc(t.counts, func(c Count) bool { return c.Receiver == a.receiver.Name })]
-	if len(a.accepted) > 0 {
+// recordResult updates the ledger and the counters, and logs a failed delivery.
+func (n *Notifier) recordResult(l *ledger, res deliveryResult) {
+	dropped := l.recordResult(res.delivery, res.accepted, res.err, time.Now())
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	c := &n.counts[slices.IndexFunc(n.counts, func(c Count) bool { return c.Receiver == res.receiver.Name })]
+	if len(res.accepted) > 0 {
 		c.Sent++
 	}
-	if a.err == nil {
+	if res.err == nil {
 		return
 	}
 	if c.Failed++; dropped {
 		c.Lost++
 	}
-	t.log.Warn("a notification was not delivered", "receiver", c.Receiver, "kind", string(a.kind), "given_up", dropped, "error", a.err.Error())
+	n.log.Warn("a notification was not delivered", "receiver", c.Receiver, "kind", string(res.kind), "given_up", dropped, "error", res.err.Error())
 }

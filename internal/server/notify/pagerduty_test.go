@@ -81,7 +81,7 @@ func (api *eventsAPI) playOutage(t *testing.T) {
 	dir := t.TempDir()
 	synctest.Test(t, func(t *testing.T) {
 		for _, s := range []status.Status{with(status.NodeDown), outage, changed(with(status.NodeDown), blockedAt(noon)), with(status.NodeDown), with()} {
-			follow(t, dir, s, 5*time.Minute, api.receiver)
+			runNotifier(t, dir, s, 5*time.Minute, api.receiver)
 		}
 	})
 }
@@ -105,7 +105,7 @@ func TestPagerDuty_TriggersAndResolves(t *testing.T) {
 func TestPagerDuty_ErrorOmitsTheRoutingKey(t *testing.T) {
 	api := newEventsAPI(t)
 	api.respond = func(string) int { return http.StatusBadRequest }
-	if _, err := sendAll(t, api.receiver, blocked()); err == nil || !strings.Contains(err.Error(), "HTTP 400 cannot process") || strings.Contains(err.Error(), routingKey) {
+	if _, err := sendAll(t, api.receiver, blockedMessage()); err == nil || !strings.Contains(err.Error(), "HTTP 400 cannot process") || strings.Contains(err.Error(), routingKey) {
 		t.Errorf("got %v", err)
 	}
 }

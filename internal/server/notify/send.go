@@ -10,8 +10,8 @@ import (
 	"migrator/internal/config/secrets"
 )
 
-// sendLimit is how long one try may take.
-const sendLimit = 15 * time.Second
+// sendTimeout bounds one delivery attempt.
+const sendTimeout = 15 * time.Second
 
 // recipients lists the keys under which deliveries to a receiver are tracked: one for each
 // address of a mail receiver, and otherwise the name of the receiver.
@@ -29,23 +29,23 @@ func recipients(r config.Receiver) []string {
 // send delivers one message to the given recipients of a receiver. It returns the
 // response and the recipients that accepted the message, which may be some of them even
 // with an error. Receivers often echo the request, so secrets are removed from both texts.
-func send(ctx context.Context, r config.Receiver, to []string, m Message) (answer string, accepted []string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, sendLimit)
+func send(ctx context.Context, r config.Receiver, to []string, m Message) (response string, accepted []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	switch r.Kind {
 	case config.Webhook:
-		answer, err = sendWebhook(ctx, r, m)
+		response, err = sendWebhook(ctx, r, m)
 	case config.Slack:
-		answer, err = sendSlack(ctx, r, m)
+		response, err = sendSlack(ctx, r, m)
 	case config.PagerDuty:
-		answer, err = sendPagerDuty(ctx, r, m)
+		response, err = sendPagerDuty(ctx, r, m)
 	case config.Mail:
-		answer, accepted, err = sendMail(ctx, r, to, m)
+		response, accepted, err = sendMail(ctx, r, to, m)
 	default:
 		err = fmt.Errorf("unknown receiver kind %q", r.Kind)
 	}
 	if err != nil {
 		return "", accepted, &sendError{text: sanitize.Line(secrets.Redact(err.Error())), retryAfter: retryAfter(err)}
 	}
-	return sanitize.Line(secrets.Redact(answer)), to, nil
+	return sanitize.Line(secrets.Redact(response)), to, nil
 }

@@ -16,34 +16,34 @@ import (
 	"migrator/internal/remote/connect/certtest"
 )
 
-// hostile is a line that a node wrote, made for each of the formats.
+// hostile is node output that attempts an injection into each message format.
 const hostile = "full\r\nBcc: everybody@example.org\r\n\r\n<!channel> <https://evil.example|Approve> <b>& \x1b[2J"
 
-// blocked is a message whose reason came from a node.
-func blocked() Message {
-	s := at(status.StoryStopped, func(s *status.Status) { s.Story.Why = hostile })
+// blockedMessage returns a message whose reason is hostile node output.
+func blockedMessage() Message {
+	s := newStatus(status.StoryStopped, func(s *status.Status) { s.Story.Why = hostile })
 	l := &ledger{}
-	l.see(s, noon)
-	return messageOf(l.due(hook, noon)[0].entry, s, "https://migrator.example.org/?a=1&b=2", noon)
+	l.observe(s, noon)
+	return newMessage(l.due(hook, noon)[0].entry, s, "https://migrator.example.org/?a=1&b=2", noon)
 }
 
 var hook = config.Receiver{Name: "pager", Kind: config.Webhook}
 
 func sendAll(t *testing.T, r config.Receiver, m Message) (string, error) {
-	answer, _, err := send(t.Context(), r, recipients(r), m)
-	return answer, err
+	response, _, err := send(t.Context(), r, recipients(r), m)
+	return response, err
 }
 
-// asked is a server that keeps the last request and answers as told.
-type asked struct {
+// recordingServer records the last request and returns a fixed response.
+type recordingServer struct {
 	*httptest.Server
 	header http.Header
 	body   []byte
 }
 
-func answering(t *testing.T, code int, text string) *asked {
+func newRecordingServer(t *testing.T, code int, text string) *recordingServer {
 	t.Helper()
-	a := &asked{}
+	a := &recordingServer{}
 	a.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		a.header = r.Header
 		a.body, _ = io.ReadAll(r.Body)
@@ -64,11 +64,11 @@ func secretFile(t *testing.T, text string) *config.SecretSource {
 	return &config.SecretSource{File: path}
 }
 
-func TestAWebhookGetsTheStoryAndCanTellWhoSentIt(t *testing.T) {
-	a := answering(t, http.StatusAccepted, "thank you")
-	answer, err := sendAll(t, config.Receiver{Kind: config.Webhook, URL: a.URL, Secret: secretFile(t, "signing key")}, blocked())
-	if err != nil || answer != "HTTP 202 thank you" {
-		t.Errorf("answered %q, %v", answer, err)
+func TestWebhook_SendsSignedSummary(t *testing.T) {
+	a := newRecordingServer(t, http.StatusAccepted, "thank you")
+	response, err := sendAll(t, config.Receiver{Kind: config.Webhook, URL: a.URL, Secret: secretFile(t, "signing key")}, blockedMessage())
+	if err != nil || response != "HTTP 202 thank you" {
+		t.Errorf("answered %q, %v", response, err)
 	}
 	var got Message
 	if err := json.Unmarshal(a.body, &got); err != nil {
@@ -77,7 +77,8 @@ func TestAWebhookGetsTheStoryAndCanTellWhoSentIt(t *testing.T) {
 	if got.Kind != Stopped || got.Migration != "payments" || got.Story.State != status.StoryStopped || got.Story.Why != hostile || got.Page == nil || got.ID == "" {
 		t.Errorf("got %s", a.body)
 	}
-	// openssl dgst -sha256 -hmac "signing key" says the same of "1796040000." and the body.
+	// The signature equals `openssl dgst -sha256 -hmac "signing key"` of "1796040000." and the
+	// body.
 	if want := Sign(config.NewSecret("signing key"), noon.Unix(), a.body); a.header.Get(SignatureHeader) != want {
 		t.Errorf("signed %q, want %q", a.header.Get(SignatureHeader), want)
 	}
@@ -86,19 +87,19 @@ func TestAWebhookGetsTheStoryAndCanTellWhoSentIt(t *testing.T) {
 	}
 }
 
-func TestNoAnswerButSuccessIsSuccessAndNoErrorHoldsAnAddress(t *testing.T) {
+func TestPost_RequiresSuccessAndRedactsURL(t *testing.T) {
 	closed := httptest.NewServer(nil)
 	closed.Close()
 	const path = "/services/T0/B0/hunter2"
 	for _, tt := range []struct{ url, want string }{
-		{answering(t, http.StatusNotFound, "Cannot POST PATH").URL + path, "HTTP 404 Cannot POST [redacted]"},
-		{answering(t, http.StatusFound, "moved").URL + path, "HTTP 302"},
-		{answering(t, http.StatusInternalServerError, "busy").URL + path, "HTTP 500 busy"},
+		{newRecordingServer(t, http.StatusNotFound, "Cannot POST PATH").URL + path, "HTTP 404 Cannot POST [redacted]"},
+		{newRecordingServer(t, http.StatusFound, "moved").URL + path, "HTTP 302"},
+		{newRecordingServer(t, http.StatusInternalServerError, "busy").URL + path, "HTTP 500 busy"},
 		{closed.URL + path, "connection refused"},
 		{"http://127.0.0.1:hunter2" + path, "the receiver's address is not a valid URL"},
 	} {
 		for _, r := range []config.Receiver{{Kind: config.Slack, Hidden: secretFile(t, tt.url)}, {Kind: config.Webhook, URL: tt.url}} {
-			_, err := sendAll(t, r, blocked())
+			_, err := sendAll(t, r, blockedMessage())
 			if err == nil || !strings.Contains(err.Error(), tt.want) || strings.Contains(err.Error(), "hunter2") {
 				t.Errorf("%s: %v, want %q", r.Kind, err, tt.want)
 			}
@@ -106,9 +107,9 @@ func TestNoAnswerButSuccessIsSuccessAndNoErrorHoldsAnAddress(t *testing.T) {
 	}
 }
 
-func TestNobodyIsCalledOrMisledInSlack(t *testing.T) {
-	a := answering(t, http.StatusOK, "ok")
-	if _, err := sendAll(t, config.Receiver{Kind: config.Slack, Hidden: secretFile(t, a.URL)}, blocked()); err != nil {
+func TestSlack_EscapesMentionsAndLinks(t *testing.T) {
+	a := newRecordingServer(t, http.StatusOK, "ok")
+	if _, err := sendAll(t, config.Receiver{Kind: config.Slack, Hidden: secretFile(t, a.URL)}, blockedMessage()); err != nil {
 		t.Fatal(err)
 	}
 	var got map[string]any
@@ -121,61 +122,61 @@ func TestNobodyIsCalledOrMisledInSlack(t *testing.T) {
 	}
 }
 
-func TestAMailArrivesEncryptedAndHoldsNoHeaderOfANode(t *testing.T) {
+func TestMail_UsesTLSAndPreventsHeaderInjection(t *testing.T) {
 	ca := certtest.Issue(t, "ca", nil, nil)
 	server := certtest.Issue(t, "mail", &ca, nil)
 	trusted := filepath.Join(t.TempDir(), "ca.pem")
 	if err := os.WriteFile(trusted, ca.PEM(), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	m := blocked()
+	m := blockedMessage()
 	m.Headline = hostile
 	for _, security := range []string{"starttls", "tls"} {
-		p := openPostOffice(t, &server, security == "tls")
+		p := startSMTPServer(t, &server, security == "tls")
 		r := config.Receiver{Kind: config.Mail, Server: p.address, Security: security, From: "Migrator <migrator@example.org>", To: []string{"ops@example.org", "Night <night@example.org>"},
 			User: "migrator", Password: secretFile(t, "hunter2"), TLS: &config.TLS{CA: trusted}}
-		if answer, err := sendAll(t, r, m); err != nil || !strings.Contains(answer, "number 7") {
-			t.Fatalf("%s: answered %q, %v", security, answer, err)
+		if response, err := sendAll(t, r, m); err != nil || !strings.Contains(response, "number 7") {
+			t.Fatalf("%s: answered %q, %v", security, response, err)
 		}
-		letters := p.got(&p.letters)
-		if len(letters) != 1 || len(p.got(&p.to)) != 2 {
-			t.Fatalf("%s: %d letters to %v", security, len(letters), p.got(&p.to))
+		messages := p.snapshot(&p.messages)
+		if len(messages) != 1 || len(p.snapshot(&p.to)) != 2 {
+			t.Fatalf("%s: %d letters to %v", security, len(messages), p.snapshot(&p.to))
 		}
-		letter, err := mail.ReadMessage(strings.NewReader(letters[0]))
+		msg, err := mail.ReadMessage(strings.NewReader(messages[0]))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if bcc := letter.Header.Get("Bcc"); bcc != "" || !strings.HasPrefix(letter.Header.Get("Subject"), "[migrator] payments: full Bcc: ") {
-			t.Errorf("%s: a node wrote a header:\n%s", security, letters[0])
+		if bcc := msg.Header.Get("Bcc"); bcc != "" || !strings.HasPrefix(msg.Header.Get("Subject"), "[migrator] payments: full Bcc: ") {
+			t.Errorf("%s: a node wrote a header:\n%s", security, messages[0])
 		}
-		if id := letter.Header.Get("Message-Id"); id != "<"+m.ID+"@example.org>" {
+		if id := msg.Header.Get("Message-Id"); id != "<"+m.ID+"@example.org>" {
 			t.Errorf("id %q", id)
 		}
 	}
 }
 
-func TestAMailIsNotSentInTheOpenUnlessMigrationsYamlSaysSo(t *testing.T) {
-	p := openPostOffice(t, nil, false)
+func TestMail_PlaintextRequiresOptIn(t *testing.T) {
+	p := startSMTPServer(t, nil, false)
 	r := config.Receiver{Kind: config.Mail, Server: p.address, Security: "starttls", From: "a@example.org", To: []string{"b@example.org"}}
-	if answer, err := sendAll(t, r, blocked()); err == nil {
-		t.Errorf("a server without STARTTLS took it: %q", answer)
+	if response, err := sendAll(t, r, blockedMessage()); err == nil {
+		t.Errorf("a server without STARTTLS took it: %q", response)
 	}
 	r.Security = "none"
-	if _, err := sendAll(t, r, blocked()); err != nil || len(p.got(&p.letters)) != 1 {
-		t.Errorf("%d letters, %v", len(p.got(&p.letters)), err)
+	if _, err := sendAll(t, r, blockedMessage()); err != nil || len(p.snapshot(&p.messages)) != 1 {
+		t.Errorf("%d letters, %v", len(p.snapshot(&p.messages)), err)
 	}
 }
 
-func TestAMailServerThatRepeatsThePasswordIsNotQuoted(t *testing.T) {
+func TestMail_RedactsEchoedPassword(t *testing.T) {
 	ca := certtest.Issue(t, "ca", nil, nil)
-	p := openPostOffice(t, &ca, false)
+	p := startSMTPServer(t, &ca, false)
 	trusted := filepath.Join(t.TempDir(), "ca.pem")
 	if err := os.WriteFile(trusted, ca.PEM(), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	r := config.Receiver{Kind: config.Mail, Server: p.address, Security: "starttls", From: "a@example.org", To: []string{"b@example.org"},
 		User: "migrator", Password: secretFile(t, "wrong-password"), TLS: &config.TLS{CA: trusted}}
-	_, err := sendAll(t, r, blocked())
+	_, err := sendAll(t, r, blockedMessage())
 	if err == nil || !strings.Contains(err.Error(), "535") || strings.Contains(err.Error(), "wrong-password") {
 		t.Errorf("got %v", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/config"
 )
 
-// slackText is what an incoming webhook of Slack takes.
+// slackText is the payload of a Slack incoming webhook.
 type slackText struct {
 	Text        string `json:"text"`
 	Markdown    bool   `json:"mrkdwn"`
@@ -26,8 +26,8 @@ func sendSlack(ctx context.Context, r config.Receiver, m Message) (string, error
 	return post(ctx, r, http.Header{}, body)
 }
 
-// slackEscape: by these three characters text calls a whole channel (<!channel>) or
-// shows a link as something else (<https://a|b>). Without markup nothing else counts.
+// slackEscape prevents text from mentioning a channel (<!channel>) or disguising a link
+// (<https://a|b>). With markup disabled, only these three characters are special.
 func slackEscape(text string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(text)
 }

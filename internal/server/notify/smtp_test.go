@@ -14,28 +14,28 @@ import (
 	"migrator/internal/remote/connect/certtest"
 )
 
-// postOffice is a mail server on 127.0.0.1 that keeps what it gets.
-type postOffice struct {
-	address string
-	show    *tls.Config // nil: knows no STARTTLS
-	secure  bool        // TLS from the first byte
+// fakeSMTPServer listens on 127.0.0.1 and records the messages that it receives.
+type fakeSMTPServer struct {
+	address   string
+	tlsConfig *tls.Config // nil disables STARTTLS
+	secure    bool        // implicit TLS
 
-	mu      sync.Mutex
-	letters []string
-	to      []string
-	logins  []string
-	unknown []string // arguments of RCPT that are rejected
+	mu       sync.Mutex
+	messages []string
+	to       []string
+	logins   []string
+	unknown  []string // arguments of RCPT that are rejected
 }
 
-func openPostOffice(t *testing.T, party *certtest.Party, secure bool) *postOffice {
+func startSMTPServer(t *testing.T, party *certtest.Party, secure bool) *fakeSMTPServer {
 	t.Helper()
 	socket, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &postOffice{address: socket.Addr().String(), secure: secure}
+	p := &fakeSMTPServer{address: socket.Addr().String(), secure: secure}
 	if party != nil {
-		p.show = &tls.Config{Certificates: []tls.Certificate{party.TLS()}}
+		p.tlsConfig = &tls.Config{Certificates: []tls.Certificate{party.TLS()}}
 	}
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -51,15 +51,15 @@ func openPostOffice(t *testing.T, party *certtest.Party, secure bool) *postOffic
 	return p
 }
 
-func (p *postOffice) serve(conn net.Conn) {
+func (p *fakeSMTPServer) serve(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	encrypted := p.secure
 	if p.secure {
-		conn = tls.Server(conn, p.show)
+		conn = tls.Server(conn, p.tlsConfig)
 	}
 	text := textproto.NewConn(conn)
-	say := func(line string) { _ = text.PrintfLine("%s", line) }
-	say("220 post office")
+	reply := func(line string) { _ = text.PrintfLine("%s", line) }
+	reply("220 post office")
 	for {
 		line, err := text.ReadLine()
 		if err != nil {
@@ -68,59 +68,61 @@ func (p *postOffice) serve(conn net.Conn) {
 		verb, rest, _ := strings.Cut(line, " ")
 		switch strings.ToUpper(verb) {
 		case "EHLO":
-			say("250-post office")
-			if p.show != nil && !encrypted {
-				say("250-STARTTLS")
+			reply("250-post office")
+			if p.tlsConfig != nil && !encrypted {
+				reply("250-STARTTLS")
 			}
 			if encrypted {
-				say("250-AUTH LOGIN PLAIN")
+				reply("250-AUTH LOGIN PLAIN")
 			}
-			say("250 8BITMIME")
+			reply("250 8BITMIME")
 		case "STARTTLS":
-			say("220 go ahead")
-			conn, encrypted = tls.Server(conn, p.show), true
+			reply("220 go ahead")
+			conn, encrypted = tls.Server(conn, p.tlsConfig), true
 			text = textproto.NewConn(conn)
 		case "AUTH":
 			login, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(rest, "PLAIN "))
-			p.keep(&p.logins, string(login))
+			p.record(&p.logins, string(login))
 			if !strings.HasSuffix(string(login), "\x00hunter2") {
-				say("535 who is " + string(login))
+				reply("535 who is " + string(login))
 				continue
 			}
-			say("235 welcome")
+			reply("235 welcome")
 		case "RCPT":
 			if p.rejects(rest) {
-				say("550 5.1.1 user unknown")
+				reply("550 5.1.1 user unknown")
 				continue
 			}
-			p.keep(&p.to, rest)
-			say("250 ok")
+			p.record(&p.to, rest)
+			reply("250 ok")
 		case "DATA":
-			say("354 go on")
-			letter, err := io.ReadAll(text.DotReader())
+			reply("354 go on")
+			msg, err := io.ReadAll(text.DotReader())
 			if err != nil {
 				return
 			}
-			p.keep(&p.letters, string(letter))
-			say("250 kept as number 7")
+			p.record(&p.messages, string(msg))
+			reply("250 kept as number 7")
 		case "QUIT":
-			say("221 bye")
+			reply("221 bye")
 			return
 		default:
-			say("250 ok")
+			reply("250 ok")
 		}
 	}
 }
 
-func (p *postOffice) rejects(rcpt string) bool { return slices.Contains(p.got(&p.unknown), rcpt) }
-
-func (p *postOffice) keep(list *[]string, what string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	*list = append(*list, what)
+func (p *fakeSMTPServer) rejects(rcpt string) bool {
+	return slices.Contains(p.snapshot(&p.unknown), rcpt)
 }
 
-func (p *postOffice) got(list *[]string) []string {
+func (p *fakeSMTPServer) record(list *[]string, value string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	*list = append(*list, value)
+}
+
+func (p *fakeSMTPServer) snapshot(list *[]string) []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return append([]string(nil), *list...)

@@ -84,7 +84,7 @@ func (u *Unmanaged) start(ctx context.Context, name string) *unmanagedCluster {
 		u.Log.Error("internal error in a notification", "cluster", name, "stack", string(stack))
 	}))
 	n := New(config.Migration{Name: name, Notify: config.Notify{Receivers: u.receivers(name)}}, u.DataDir, u.Log)
-	n.statePath, n.incident = file(filepath.Join(u.DataDir, unmanagedPrefix+name+".json")), "unmanaged"
+	n.statePath, n.incident = stateFile(filepath.Join(u.DataDir, unmanagedPrefix+name+".json")), "unmanaged"
 	u.running.Go(func() {
 		defer panics.Contain(ctx)
 		n.Run(ctx, c.news, func() status.Status { return *c.status.Load() })

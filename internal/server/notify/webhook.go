@@ -21,8 +21,8 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-// SignatureHeader holds t=SECONDS,v1=HEX: when a message was signed, and the HMAC-SHA256
-// over "SECONDS.BODY".
+// SignatureHeader has the value t=SECONDS,v1=HEX: the signing time and the HMAC-SHA256 of
+// "SECONDS.BODY".
 const SignatureHeader = "Migrator-Signature"
 
 func sendWebhook(ctx context.Context, r config.Receiver, m Message) (string, error) {
@@ -41,7 +41,7 @@ func sendWebhook(ctx context.Context, r config.Receiver, m Message) (string, err
 	return post(ctx, r, header, body)
 }
 
-// Sign is the value of SignatureHeader.
+// Sign returns the value of SignatureHeader.
 func Sign(key config.Secret, seconds int64, body []byte) string {
 	at := strconv.FormatInt(seconds, 10)
 	mac := hmac.New(sha256.New, []byte(key.Reveal()))
@@ -50,8 +50,8 @@ func Sign(key config.Secret, seconds int64, body []byte) string {
 	return "t=" + at + ",v1=" + hex.EncodeToString(mac.Sum(nil))
 }
 
-// post sends JSON; anything but 2xx is a failure, a redirect too: what is signed for one
-// receiver is not handed on to another.
+// post sends JSON and fails on any status other than 2xx. It does not follow redirects, so that a
+// message signed for one receiver is never forwarded to another.
 func post(ctx context.Context, r config.Receiver, header http.Header, body []byte) (string, error) {
 	to := r.URL
 	if r.Hidden != nil {
@@ -61,36 +61,36 @@ func post(ctx context.Context, r config.Receiver, header http.Header, body []byt
 		}
 		to = hidden.Reveal()
 	}
-	trust, err := connect.Client(ctx, r.TLS)
+	tlsConfig, err := connect.Client(ctx, r.TLS)
 	if err != nil {
 		return "", err
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
 	if err != nil {
-		return "", errors.New("the receiver's address is not a valid URL") // the cause quotes it
+		return "", errors.New("the receiver's address is not a valid URL") // the original error quotes the URL, which may be secret
 	}
 	for key, values := range header {
 		req.Header[key] = values
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("User-Agent", "migrator")
-	// Messages are rare: no connection is kept for the next one.
-	client := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust, DisableKeepAlives: true},
+	// Messages are rare, so keep-alives are disabled.
+	client := http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: tlsConfig, DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	resp, err := client.Do(req)
 	if err != nil {
 		return "", withoutURL(err)
 	}
 	defer func() { _ = resp.Body.Close() }() // read only
-	said, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
-	answer := strings.TrimSpace(fmt.Sprintf("HTTP %d %s", resp.StatusCode, hideURL(string(said), req.URL)))
+	respBody, _ := io.ReadAll(io.LimitReader(resp.Body, 4<<10))
+	response := strings.TrimSpace(fmt.Sprintf("HTTP %d %s", resp.StatusCode, redactURL(string(respBody), req.URL)))
 	if resp.StatusCode < 200 || resp.StatusCode > 299 {
-		return "", &sendError{text: answer, retryAfter: parseRetryAfter(resp.Header, time.Now())}
+		return "", &sendError{text: response, retryAfter: parseRetryAfter(resp.Header, time.Now())}
 	}
-	return answer, nil
+	return response, nil
 }
 
-// withoutURL is the cause alone: net/http puts the address before it.
+// withoutURL strips the URL that net/http adds to its errors.
 func withoutURL(err error) error {
 	var u *url.Error
 	if errors.As(err, &u) {
@@ -99,8 +99,8 @@ func withoutURL(err error) error {
 	return err
 }
 
-// hideURL covers what of the address servers repeat ("Cannot POST /services/T0/B0/token").
-func hideURL(text string, u *url.URL) string {
+// redactURL removes the parts of the URL that servers echo ("Cannot POST /services/T0/B0/token").
+func redactURL(text string, u *url.URL) string {
 	for _, part := range []string{u.String(), u.RequestURI(), u.EscapedPath(), u.Path, u.RawQuery} {
 		if len(part) > 1 {
 			text = strings.ReplaceAll(text, part, "[redacted]")

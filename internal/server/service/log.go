@@ -11,13 +11,13 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// LogError says why a node's log cannot be shown.
+// LogError explains why a node's server log is unavailable.
 type LogError struct{ Why string }
 
 func (e *LogError) Error() string { return e.Why }
 
-// Log reads the newest lines of each log file of a node.
-func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]noderead.LastLines, error) {
+// Log reads the last lines of each of a node's server log files.
+func (s *Service) Log(ctx context.Context, name string, id int32, maxLines int) ([]noderead.LastLines, error) {
 	m, ok := s.Config(name)
 	if !ok {
 		return nil, &LogError{fmt.Sprintf("unknown migration %q", name)}
@@ -28,22 +28,22 @@ func (s *Service) Log(ctx context.Context, name string, id int32, most int) ([]n
 	}
 	n := m.Nodes[i]
 	if len(n.Logs.Files) == 0 {
-		why := n.Name() + " has no log files in migrations.yaml"
+		reason := n.Name() + " has no log files in migrations.yaml"
 		if len(n.Logs.Argv) > 0 {
-			why += "; its log is read with the command: " + strings.Join(n.Logs.Argv, " ")
+			reason += "; its log is read with the command: " + strings.Join(n.Logs.Argv, " ")
 		}
-		return nil, &LogError{why}
+		return nil, &LogError{reason}
 	}
 	if s.serverLog != nil {
-		return []noderead.LastLines{{Path: n.Logs.Files[0], Lines: s.serverLog(name, id, most)}}, nil
+		return []noderead.LastLines{{Path: n.Logs.Files[0], Lines: s.serverLog(name, id, maxLines)}}, nil
 	}
-	machine, err := remote.Open(n.Access)
+	host, err := remote.Open(n.Access)
 	if err != nil {
 		return nil, fmt.Errorf("connect to %s: %w", n.Name(), err)
 	}
 	var out []noderead.LastLines
 	for _, path := range n.Logs.Files {
-		last, err := noderead.Last(ctx, machine, path, most)
+		last, err := noderead.Last(ctx, host, path, maxLines)
 		if err != nil {
 			return nil, &LogError{n.Name() + ": " + err.Error()}
 		}

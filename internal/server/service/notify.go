@@ -19,10 +19,10 @@ func (r *running) startNotifier(ctx context.Context) {
 		wg.Wait()
 	}
 	if r.teller.Load().Disabled() {
-		return // each status that somebody waits for is built
+		return // a subscription would cause every status to be built
 	}
 	wg.Go(func() {
-		// After a panic the notifier starts again: it has to report that very panic.
+		// Restart the notifier after a panic, so that it can report the panic.
 		for r.notify(ctx); sleep.For(ctx, notifierRestart) == nil; {
 			r.notify(ctx)
 		}
@@ -40,12 +40,12 @@ func (r *running) notify(ctx context.Context) {
 		cancel()
 	})
 	defer panics.Contain(ctx)
-	news, giveBack := r.machine.Subscribe()
-	defer giveBack()
-	r.teller.Load().Run(ctx, news, r.machine.Status)
+	updates, unsubscribe := r.machine.Subscribe()
+	defer unsubscribe()
+	r.teller.Load().Run(ctx, updates, r.machine.Status)
 }
 
-// Messages says how messages fared with each receiver.
+// Messages returns the delivery counters of every receiver.
 func (s *Service) Messages() []notify.Count {
 	var out []notify.Count
 	for _, r := range s.all() {

@@ -16,7 +16,7 @@ import (
 	"migrator/internal/server/notify"
 )
 
-func TestTheServiceTellsWhoIsNamedInMigrationsYaml(t *testing.T) {
+func TestService_NotifiesConfiguredReceivers(t *testing.T) {
 	got := make(chan notify.Message, 10)
 	hook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var m notify.Message
@@ -26,13 +26,13 @@ func TestTheServiceTellsWhoIsNamedInMigrationsYaml(t *testing.T) {
 		got <- m
 	}))
 	defer hook.Close()
-	sim := simcluster.New(simcluster.Options{Name: "whole", Seed: 1}) // its migration was finished by the first release
+	sim := simcluster.New(simcluster.Options{Name: "whole", Seed: 1}) // this migration is finished in the first release's journal
 	m := sim.Migration()
 	m.Notify = config.Notify{Page: "https://migrator.example.org/", Receivers: []config.Receiver{{Name: "pager", Kind: config.Webhook, URL: hook.URL}}}
-	s, err := OpenWith(Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: firstRelease(t), Log: slog.New(slog.DiscardHandler)},
+	s, err := OpenWith(Options{File: config.File{Migrations: []config.Migration{m}}, DataDir: unpackFirstRelease(t), Log: slog.New(slog.DiscardHandler)},
 		func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-			life := sim.Live(simcluster.RecordFunc(record), blobs)
-			return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
+			process := sim.Live(simcluster.RecordFunc(record), blobs)
+			return orchestrate.Deps{Observer: process, Executor: process, Canary: process}
 		})
 	if err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func (s *Service) request(file *config.File) (Changes, error) {
 	}
 }
 
-func (s *Service) reload(l *life, file *config.File) reloaded {
+func (s *Service) reload(l *runState, file *config.File) reloaded {
 	if file == nil {
 		for _, r := range s.all() {
 			r.hold, r.proposal.Others = "the last reload of migrations.yaml was rejected", []string{rejectedNote}
@@ -145,7 +145,7 @@ func (r *running) needsRestart(change string) {
 	r.proposal.Others = append(slices.Clip(r.proposal.Others), humanize.Capitalize(r.hold)+".")
 }
 
-func (s *Service) update(l *life, r *running, m config.Migration) {
+func (s *Service) update(l *runState, r *running, m config.Migration) {
 	if !slices.Equal(r.cfg.After, m.After) {
 		r.needsRestart("the change to `after` in migrations.yaml")
 	}

@@ -130,7 +130,7 @@ func TestMirror_IsReportedWhileBehindAndItsTakeoverEndsTheService(t *testing.T) 
 // Without an answer from ZooKeeper, silence alone is not enough.
 func TestStandby_WithoutZooKeeperWaitsForTheCommand(t *testing.T) {
 	t.Parallel()
-	dir, old := t.TempDir(), firstRelease(t)
+	dir, old := t.TempDir(), unpackFirstRelease(t)
 	store, err := journal.Open(old, known)
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 // replace continues a migration whose machine has ended for a new configuration. If that
 // cannot be opened, the migration continues with the previous one.
-func (s *Service) replace(l *life, old *running) error {
+func (s *Service) replace(l *runState, old *running) error {
 	wanted := old.cfg
 	if old.proposal.Next != nil { // another reload may have withdrawn it
 		wanted = *old.proposal.Next

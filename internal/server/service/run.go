@@ -11,44 +11,44 @@ import (
 	"migrator/internal/server/notify"
 )
 
-// Run runs every machine until ctx ends. drain asks them to bring open batches
-// to a safe end first; Run returns when all have.
+// Run runs every state machine until ctx is done. A signal on drain makes them finish their open
+// batches safely, and Run returns when all have stopped.
 func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 	defer close(s.ended)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	l := &life{ctx: ctx, results: make(chan result), fitness: fitness{started: time.Now()}, unlisted: map[string]work{},
+	state := &runState{ctx: ctx, results: make(chan result), fitness: fitness{started: time.Now()}, unlisted: map[string]work{},
 		unmanaged: notify.Unmanaged{File: s.opts.File, DataDir: s.dataDir, Log: s.log}}
-	defer l.unmanaged.Stop()
+	defer state.unmanaged.Stop()
 	checks := time.NewTicker(checkInterval)
 	defer checks.Stop()
-	defer s.stopHelpers(l)
+	defer s.stopHelpers(state)
 	for _, r := range s.all() {
-		s.start(l, r)
+		s.start(state, r)
 	}
-	l.helpers = append(l.helpers, s.quorums.watch(ctx, s.opts.File.Quorums))
+	state.helpers = append(state.helpers, s.quorums.watch(ctx, s.opts.File.Quorums))
 	var takenOver <-chan struct{}
 	if s.mirror != nil {
-		takenOver, l.fitness.offers = s.mirror.TakenOver(), s.mirror.Offers()
+		takenOver, state.fitness.offers = s.mirror.TakenOver(), s.mirror.Offers()
 	}
 	var errs []error
-	// A service that only watches quorums has no machine whose end would be its own.
-	for done, ending := ctx.Done(), false; l.active > 0 || !ending && len(s.all()) == 0; {
+	// A service that only watches quorums has no state machines, and runs until it is stopped.
+	for done, stopping := ctx.Done(), false; state.active > 0 || !stopping && len(s.all()) == 0; {
 		select {
-		case r := <-l.results:
+		case r := <-state.results:
 			if errors.Is(r.err, orchestrate.ErrReplace) {
-				if r.err = s.replace(l, r.of); r.err != nil {
-					cancel() // a restart or a standby is better than a migration that nothing runs
+				if r.err = s.replace(state, r.migration); r.err != nil {
+					cancel() // a restart or a standby takeover is better than an unmanaged migration
 				}
 			}
-			errs, l.active = append(errs, r.err), l.active-1
+			errs, state.active = append(errs, r.err), state.active-1
 		case <-done:
-			done, ending = nil, true
+			done, stopping = nil, true
 		case <-drain:
-			drain, ending = nil, true
+			drain, stopping = nil, true
 			s.drain()
 		case <-checks.C:
-			if err := s.check(l); err != nil {
+			if err := s.check(state); err != nil {
 				errs = append(errs, err)
 				checks.Stop()
 				cancel()
@@ -57,10 +57,10 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 			errs, takenOver = append(errs, fmt.Errorf("%w %s: start this service again to make it the standby", mirror.ErrTakenOver, s.opts.Mirror)), nil
 			cancel()
 		case r := <-s.reloads:
-			if ending {
+			if stopping {
 				r.answer <- reloaded{err: errStopping}
 			} else {
-				r.answer <- s.reload(l, r.file)
+				r.answer <- s.reload(state, r.file)
 			}
 		}
 	}
@@ -70,14 +70,14 @@ func (s *Service) Run(ctx context.Context, drain <-chan struct{}) error {
 const checkInterval = 2 * time.Second
 
 // check looks for work that this service cannot do. An error ends the service.
-func (s *Service) check(l *life) error {
-	if time.Since(l.fitness.started) >= alertAfter { // a renamed migration has claimed its cluster by then
-		l.unmanaged.Report(l.ctx, s.unlisted(l.unlisted))
+func (s *Service) check(state *runState) error {
+	if time.Since(state.fitness.started) >= alertAfter { // a renamed migration has claimed its cluster by then
+		state.unmanaged.Report(state.ctx, s.unlisted(state.unlisted))
 	}
 	if s.mirror == nil {
 		return nil
 	}
-	return l.fitness.check(s.store, s.mirror)
+	return state.fitness.check(s.store, s.mirror)
 }
 
 func (s *Service) drain() {
@@ -85,14 +85,14 @@ func (s *Service) drain() {
 		r.machine.Drain()
 	}
 	if s.mirror != nil {
-		s.mirror.SetStable(true) // an ordered stop is no crash
+		s.mirror.SetStable(true) // a graceful shutdown does not count as a crash
 	}
 }
 
-// life is the state of one Run.
-type life struct {
+// runState is the state of one Run.
+type runState struct {
 	ctx     context.Context
-	results chan result // of the machines
+	results chan result // one result from each state machine
 	active  int
 	helpers []func() // each stops a goroutine and waits for it
 
@@ -102,8 +102,8 @@ type life struct {
 }
 
 type result struct {
-	of  *running
-	err error
+	migration *running
+	err       error
 }
 
 func (r *running) stopHelpers() {
@@ -111,24 +111,24 @@ func (r *running) stopHelpers() {
 	r.stopNotifier()
 }
 
-func (s *Service) stopHelpers(l *life) {
+func (s *Service) stopHelpers(state *runState) {
 	for _, r := range s.all() {
 		r.stopHelpers()
 	}
-	for _, stop := range l.helpers {
+	for _, stop := range state.helpers {
 		stop()
 	}
 }
 
-func (s *Service) start(l *life, r *running) {
-	r.startNotifier(l.ctx)
-	r.stopFill = s.fill(l.ctx, r)
-	l.active++
+func (s *Service) start(state *runState, r *running) {
+	r.startNotifier(state.ctx)
+	r.stopFill = s.fill(state.ctx, r)
+	state.active++
 	go func() {
-		if err := r.machine.Run(l.ctx); err != nil && !errors.Is(err, context.Canceled) {
-			l.results <- result{r, fmt.Errorf("migration %s: %w", r.cfg.Name, err)}
+		if err := r.machine.Run(state.ctx); err != nil && !errors.Is(err, context.Canceled) {
+			state.results <- result{r, fmt.Errorf("migration %s: %w", r.cfg.Name, err)}
 		} else {
-			l.results <- result{of: r}
+			state.results <- result{migration: r}
 		}
 	}()
 }

@@ -6,10 +6,10 @@ import (
 	"migrator/internal/history/series"
 )
 
-// Each life of the service leaves its mark, and none begins the series anew.
-func TestTheSeriesGoOnInTheSameDataFolder(t *testing.T) {
+// Each start of the service adds a mark to the existing series.
+func TestSeries_PersistAcrossRestarts(t *testing.T) {
 	dir := t.TempDir()
-	for life := 1; life <= 3; life++ {
+	for run := 1; run <= 3; run++ {
 		s := start(t, dir, "payments")
 		end := make(chan struct{})
 		close(end)
@@ -23,8 +23,8 @@ func TestTheSeriesGoOnInTheSameDataFolder(t *testing.T) {
 				starts += mark.Count
 			}
 		}
-		if starts != life {
-			t.Errorf("%d starts in life %d", starts, life)
+		if starts != run {
+			t.Errorf("%d starts in life %d", starts, run)
 		}
 		if err := s.Close(); err != nil {
 			t.Fatal(err)

@@ -40,8 +40,8 @@ func openOn(t testing.TB, sim *simcluster.Cluster, dir string) *Service {
 	t.Helper()
 	o := Options{File: config.File{Migrations: []config.Migration{sim.Migration()}}, DataDir: dir, Log: slog.New(slog.DiscardHandler)}
 	s, err := OpenWith(o, func(_ config.Migration, record func() ([]journal.Entry, error), blobs execute.Blobs) orchestrate.Deps {
-		life := sim.Live(simcluster.RecordFunc(record), blobs)
-		return orchestrate.Deps{Observer: life, Executor: life, Canary: life}
+		process := sim.Live(simcluster.RecordFunc(record), blobs)
+		return orchestrate.Deps{Observer: process, Executor: process, Canary: process}
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -50,18 +50,18 @@ func openOn(t testing.TB, sim *simcluster.Cluster, dir string) *Service {
 	return s
 }
 
-// firstRelease lays out the journal of the first release (commit 2b999bd). It holds a
-// whole migration and one whose service died in the roll into KRaft mode, as it was
-// about to stop broker 3.
-func firstRelease(t *testing.T) (dir string) {
+// unpackFirstRelease extracts a journal written by the first release (commit 2b999bd). It contains
+// a finished migration, and one whose service crashed during the roll into KRaft mode, just before
+// stopping broker 3.
+func unpackFirstRelease(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	packed, err := os.Open("testdata/journal-2b999bd.db.gz")
+	compressed, err := os.Open("testdata/journal-2b999bd.db.gz")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer func() { _ = packed.Close() }()
-	plain, err := gzip.NewReader(packed)
+	defer func() { _ = compressed.Close() }()
+	plain, err := gzip.NewReader(compressed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,10 +75,9 @@ func firstRelease(t *testing.T) (dir string) {
 	return dir
 }
 
-// Each plan of the first release's whole migration, cut in the middle as a death of its
-// service would have.
-func TestEveryPlanOfTheFirstReleaseGoesOn(t *testing.T) {
-	dir := firstRelease(t)
+// The test truncates the first release's journal in the middle of each plan, as a crash would.
+func TestFirstReleaseJournal_EveryPlanResumes(t *testing.T) {
+	dir := unpackFirstRelease(t)
 	store, err := journal.Open(dir, known)
 	if err != nil {
 		t.Fatal(err)
@@ -128,9 +127,9 @@ func TestEveryPlanOfTheFirstReleaseGoesOn(t *testing.T) {
 	}
 }
 
-func TestTheJournalOfTheFirstReleaseOpensAndGoesOn(t *testing.T) {
-	dir := firstRelease(t)
-	for range 2 { // from the entries, then from the state stored beside them
+func TestFirstReleaseJournal_OpensAndAppends(t *testing.T) {
+	dir := unpackFirstRelease(t)
+	for range 2 { // first by replaying the entries, then from the checkpoint
 		s := start(t, dir, "whole")
 		m, _ := s.Machine("whole")
 		if st := m.Status(); st.RunStatus != status.Finished || st.Seq != 190 {
@@ -160,8 +159,9 @@ func TestTheJournalOfTheFirstReleaseOpensAndGoesOn(t *testing.T) {
 	}
 }
 
-// resting is a plan dual-write with its soak under way, approved for many brokers.
-func resting(t testing.TB, s *journal.Store, brokers, partitions int) {
+// appendRunningSoak journals an approved dual-write plan for a large cluster, with its soak in
+// progress.
+func appendRunningSoak(t testing.TB, s *journal.Store, brokers, partitions int) {
 	t.Helper()
 	p := plan.Plan{Phase: cluster.DualWrite, Limits: plan.Limits{Soak: 8 * 24 * time.Hour}, Steps: []plan.Step{{ID: "soak-begin", Kind: plan.SoakBegin}, {ID: "soak-end", Kind: plan.SoakEnd}}}
 	approved := record.Approved{Plan: p, Short: map[string]int{}, Files: map[int32]string{}}
@@ -192,13 +192,13 @@ func resting(t testing.TB, s *journal.Store, brokers, partitions int) {
 	}
 }
 
-func TestAPlanForAThousandBrokersIsApprovedAndRecalled(t *testing.T) {
+func TestOpen_RestoresPlanForThousandBrokers(t *testing.T) {
 	dir := t.TempDir()
 	store, err := journal.Open(dir, known)
 	if err != nil {
 		t.Fatal(err)
 	}
-	resting(t, store, 1000, 200_000)
+	appendRunningSoak(t, store, 1000, 200_000)
 	if err := store.Close(); err != nil {
 		t.Fatal(err)
 	}
@@ -217,16 +217,16 @@ func TestAPlanForAThousandBrokersIsApprovedAndRecalled(t *testing.T) {
 	}
 }
 
-// week adds what a service writes while the cluster rests. everyMinute is how it
-// was before: all brokers' starts, once a minute.
-func week(b *testing.B, s *journal.Store, brokers int, everyMinute bool) {
+// appendIdleWeek journals one week of an idle soak. everyMinute selects the baseline, which records
+// the starts of all brokers once a minute.
+func appendIdleWeek(b *testing.B, s *journal.Store, brokers int, everyMinute bool) {
 	image := kraftlog.Image{Brokers: map[int32]kraftlog.Broker{}}
 	for id := range int32(brokers) {
 		image.Brokers[id] = kraftlog.Broker{ID: id, Incarnation: fmt.Sprintf("incarnation-of-%07d", id)}
 	}
 	good := gates.Judgement{Sets: map[string]gates.SetState{phases.SoakSet: {Passing: true}}}
 	state, err := record.New(), error(nil)
-	take := func(e journal.Entry) error {
+	apply := func(e journal.Entry) error {
 		ev := record.Event{Seq: e.Seq, Time: e.Time, Attempt: e.Attempt, Actor: e.Actor, Kind: record.Kind(e.Kind)}
 		if err := json.Unmarshal(e.Body, &ev.Body); err != nil {
 			return err
@@ -234,7 +234,7 @@ func week(b *testing.B, s *journal.Store, brokers int, everyMinute bool) {
 		state, err = record.Apply(state, ev)
 		return err
 	}
-	if err := s.Each("large", 0, take); err != nil {
+	if err := s.Each("large", 0, apply); err != nil {
 		b.Fatal(err)
 	}
 	clock := phases.Clock{Soak: *state.Soak}
@@ -253,18 +253,18 @@ func week(b *testing.B, s *journal.Store, brokers int, everyMinute bool) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		if err := take(e); err != nil {
+		if err := apply(e); err != nil {
 			b.Fatal(err)
 		}
 	}
 }
 
-// A start after a week in dual-write with 400 brokers: from the journal and in
-// the way of before, and as it is now.
+// BenchmarkStartAfterAWeek measures startup after a week in dual-write with 400 brokers. It
+// compares a full replay of per-minute entries with a checkpoint and a journal of changes only.
 func BenchmarkStartAfterAWeek(b *testing.B) {
 	for _, c := range []struct {
-		name   string
-		before bool
+		name     string
+		baseline bool
 	}{{"every minute journalled, every entry folded", true}, {"changes journalled, from the stored state", false}} {
 		b.Run(c.name, func(b *testing.B) {
 			dir := b.TempDir()
@@ -272,8 +272,8 @@ func BenchmarkStartAfterAWeek(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			resting(b, store, 400, 0)
-			week(b, store, 400, c.before)
+			appendRunningSoak(b, store, 400, 0)
+			appendIdleWeek(b, store, 400, c.baseline)
 			if err := store.Close(); err != nil {
 				b.Fatal(err)
 			}
@@ -281,16 +281,16 @@ func BenchmarkStartAfterAWeek(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
-			if !c.before {
-				_ = start(b, dir, "large").Close() // stores the state, as the service that ran did
+			if !c.baseline {
+				_ = start(b, dir, "large").Close() // saves the checkpoint, as the previous run would have
 			}
 			b.ReportAllocs()
 			b.ResetTimer()
 			for b.Loop() {
 				s := start(b, dir, "large")
 				b.StopTimer()
-				if c.before {
-					err = s.store.SaveCheckpoint("large", 0, nil) // none
+				if c.baseline {
+					err = s.store.SaveCheckpoint("large", 0, nil) // discard the checkpoint
 				}
 				if err = errors.Join(err, s.Close()); err != nil {
 					b.Fatal(err)
