@@ -11,21 +11,21 @@ import (
 )
 
 const (
-	holdStill   = "Do not restart a broker, and do not edit the voter list: that can delete every topic."
-	newMachines = " List new hosts under `controllers` in migrations.yaml in place of the lost ones, preferably with the same IDs."
+	noRestartWarning = "Do not restart a broker, and do not edit the voter list: that can delete every topic."
+	newHostsHint     = " List new hosts under `controllers` in migrations.yaml in place of the lost ones, preferably with the same IDs."
 )
 
 // adviser writes the advice for one cluster.
 type adviser struct {
 	Health
-	which   string
-	cluster config.Migration
+	clusterArg string
+	cluster    config.Migration
 }
 
-// ToDo is what the operator does next, in order. which is how commands name the cluster,
-// empty where only addresses are known; m has the nodes' commands, if any.
-func (h Health) ToDo(which string, m config.Migration) []string {
-	a := adviser{h, which, m}
+// ToDo returns the operator's next steps, in order. clusterArg identifies the cluster in suggested
+// commands, and is empty if only addresses are known. m provides the nodes' commands, if any.
+func (h Health) ToDo(clusterArg string, m config.Migration) []string {
+	a := adviser{h, clusterArg, m}
 	switch h.Verdict {
 	case Healthy:
 		if h.CanBeDynamic && len(h.Blockers) == 0 {
@@ -33,9 +33,9 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 		}
 		return []string{}
 	case Degraded:
-		return a.degraded()
+		return a.adviseDegraded()
 	case Wedged:
-		return a.wedged()
+		return a.adviseWedged()
 	case TwoLeaders:
 		return []string{"Do not change topics or configs now.", "If controllers came back after a recovery, " + a.command("rejoin") + " stops them and lists the changes that only they hold.",
 			"Otherwise check that all addresses belong to one cluster, and compare the metadata logs with `migrator quorum inspect`."}
@@ -44,27 +44,28 @@ func (h Health) ToDo(which string, m config.Migration) []string {
 			"To get the topics back, stop all controllers. Then run " + a.command("status") + " for the next step.",
 			"Only if the cluster was rebuilt on purpose: move that directory aside on the nodes that have the old one."}
 	case Unknown:
-		return slices.Concat(a.findings(h.voters(anyone)), []string{"Check the addresses and the credentials (--command-config, or `quorum` in migrations.yaml). Without a leader, controllers answer only principals in super.users.",
+		return slices.Concat(a.describeFindings(h.voters(matchAll)), []string{"Check the addresses and the credentials (--command-config, or `quorum` in migrations.yaml). Without a leader, controllers answer only principals in super.users.",
 			"Try again from a broker's host. With --controllers, add --brokers to check whether brokers still receive metadata. Do not start a recovery on this evidence alone."})
 	case Stopped:
-		return slices.Concat([]string{holdStill}, a.perController(h.voters(gone)),
-			a.plan("Only if they can never run again: "+a.command("recover", "--lost", strings.ReplaceAll(names(h.voters(gone)), " ", ""))+"."))
+		return slices.Concat([]string{noRestartWarning}, a.adviseControllers(h.voters(isGone)),
+			a.suggestPlan("Only if they can never run again: "+a.command("recover", "--lost", strings.ReplaceAll(joinNames(h.voters(isGone)), " ", ""))+"."))
 	}
-	return a.majorityGone()
+	return a.adviseMajorityGone()
 }
 
-func (a adviser) command(verb string, more ...string) string {
-	text := "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(a.which, "NAME")}, more...), " ") + "`"
-	if a.which == "" {
+func (a adviser) command(verb string, flags ...string) string {
+	text := "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(a.clusterArg, "NAME")}, flags...), " ") + "`"
+	if a.clusterArg == "" {
 		text += " (it needs a migrations.yaml: `migrator quorum --help` shows a short one)"
 	}
 	return text
 }
 
-// plan offers a command that changes nodes, unless that command would be refused.
-func (a adviser) plan(offer string) []string {
+// suggestPlan suggests a command that changes nodes. If the command would be refused, it lists the
+// blockers instead.
+func (a adviser) suggestPlan(suggestion string) []string {
 	if len(a.Blockers) > 0 {
-		// Those of controllers that do not follow have been named already.
+		// Skip blockers that were already reported for controllers that do not follow the leader.
 		todo := slices.DeleteFunc(slices.Clone(a.blockers), func(b Blocker) bool {
 			return slices.ContainsFunc(a.Controllers, func(c Controller) bool {
 				return (!c.Alive || a.Verdict == Wedged) && c.Assessment != nil && c.Assessment.Remedy != "" && c.ID == b.Node && c.Assessment.Problem == b.Problem
@@ -73,21 +74,21 @@ func (a adviser) plan(offer string) []string {
 		return append(BlockerTexts(todo), "No plan can be made until this is corrected. Then run "+a.command("status")+" again.")
 	}
 	if len(a.cluster.Nodes) > 0 && !a.cluster.QuorumOnly {
-		return []string{offer, "Stop `migrator serve` before you approve that plan, because both restart nodes. Start it again when the plan has finished and every controller follows the leader."}
+		return []string{suggestion, "Stop `migrator serve` before you approve that plan, because both restart nodes. Start it again when the plan has finished and every controller follows the leader."}
 	}
-	return []string{offer}
+	return []string{suggestion}
 }
 
-func (a adviser) degraded() []string {
-	missing, outside := a.voters(absent), a.outsiders()
-	todo := a.perController(missing)
-	if unexplained := a.voters(func(c Controller) bool { return !c.Alive && !gone(c) && !c.explained() }); len(unexplained) > 0 {
-		todo = append(todo, "No cause was found for "+called(unexplained)+". Read the server log, and check the network to the leader.")
+func (a adviser) adviseDegraded() []string {
+	missing, outside := a.voters(isAbsent), a.nonVoters()
+	todo := a.adviseControllers(missing)
+	if unexplained := a.voters(func(c Controller) bool { return !c.Alive && !isGone(c) && !c.hasKnownCause() }); len(unexplained) > 0 {
+		todo = append(todo, "No cause was found for "+formatControllers(unexplained)+". Read the server log, and check the network to the leader.")
 	}
 	if len(outside) > 0 {
-		todo = append(todo, "Do not start "+called(outside)+" yourself: an old metadata log and an old voter list can form a second quorum.")
-		if down := slices.DeleteFunc(slices.Clone(outside), func(c Controller) bool { return !c.uninspected() }); len(down) > 0 {
-			todo = append(todo, a.boot(down)...)
+		todo = append(todo, "Do not start "+formatControllers(outside)+" yourself: an old metadata log and an old voter list can form a second quorum.")
+		if down := slices.DeleteFunc(slices.Clone(outside), func(c Controller) bool { return !c.isUninspected() }); len(down) > 0 {
+			todo = append(todo, a.adviseBoot(down)...)
 		}
 	}
 	for _, c := range a.misadvertised() {
@@ -104,16 +105,16 @@ func (a adviser) degraded() []string {
 	}
 	switch {
 	case len(missing) == 1 && len(outside) == 0:
-		todo = append(todo, a.plan(a.replaceOne(missing[0]))...)
+		todo = append(todo, a.suggestPlan(a.adviseReplacement(missing[0]))...)
 	case len(missing) > 0 || len(outside) > 0 || a.Headroom == 0:
-		todo = append(todo, a.plan("To add controllers that are new, have lost their disks or cannot vote, run "+a.command("rejoin")+" once their hosts are up."+newMachines)...)
+		todo = append(todo, a.suggestPlan("To add controllers that are new, have lost their disks or cannot vote, run "+a.command("rejoin")+" once their hosts are up."+newHostsHint)...)
 	}
 	return todo
 }
 
-func (a adviser) replaceOne(c Controller) string {
+func (a adviser) adviseReplacement(c Controller) string {
 	when := "Only if controller " + c.Name() + " cannot be repaired, replace it: "
-	if c.unfit() && c.Assessment.NeedsRebuild() {
+	if c.isUnfit() && c.Assessment.NeedsRebuild() {
 		when = "Replace controller " + c.Name() + ": "
 	}
 	id := c.Name()
@@ -132,13 +133,13 @@ func (a adviser) leaderAddress() string {
 	return ""
 }
 
-func (a adviser) wedged() []string {
-	todo := slices.Concat([]string{"Never force this quorum: its majority is not lost. " + holdStill}, a.perController(a.voters(anyone)))
-	if len(a.voters(func(c Controller) bool { return !gone(c) && c.explained() })) > 0 {
+func (a adviser) adviseWedged() []string {
+	todo := slices.Concat([]string{"Never force this quorum: its majority is not lost. " + noRestartWarning}, a.adviseControllers(a.voters(matchAll)))
+	if len(a.voters(func(c Controller) bool { return !isGone(c) && c.hasKnownCause() })) > 0 {
 		return append(todo, "Then run "+a.command("status")+" again.")
 	}
 	todo = append(todo, "No cause was found on the running controllers. Read their server logs. Check the network, DNS and certificates between them, their disks, and whether a process is paused.")
-	if len(a.Blockers) == 0 && len(a.voters(func(c Controller) bool { return !gone(c) && (c.Assessment == nil || !c.Assessment.MayStart()) })) == 0 {
+	if len(a.Blockers) == 0 && len(a.voters(func(c Controller) bool { return !isGone(c) && (c.Assessment == nil || !c.Assessment.MayStart()) })) == 0 {
 		todo = append(todo, "If you find no cause, restart the running controllers one at a time, the leader last.")
 	} else {
 		todo = append(todo, "Stop a controller that was started on an empty disk. Restart a controller only after "+a.command("status")+" has inspected its host.")
@@ -146,28 +147,29 @@ func (a adviser) wedged() []string {
 	return append(todo, "With metadata.max.idle.interval.ms=0, an idle quorum looks like this too.")
 }
 
-func (a adviser) majorityGone() []string {
-	todo := []string{holdStill}
-	if unseen := a.voters(func(c Controller) bool { return gone(c) && c.uninspected() }); len(unseen) > 0 && a.Verdict != Lost {
-		todo = append(todo, "First try to bring back "+called(unseen)+": check power, network and disk space. With their original disks, the quorum resumes and nothing is lost.")
+func (a adviser) adviseMajorityGone() []string {
+	todo := []string{noRestartWarning}
+	if unchecked := a.voters(func(c Controller) bool { return isGone(c) && c.isUninspected() }); len(unchecked) > 0 && a.Verdict != Lost {
+		todo = append(todo, "First try to bring back "+formatControllers(unchecked)+": check power, network and disk space. With their original disks, the quorum resumes and nothing is lost.")
 	}
-	price := "It loses nothing: the survivors hold every committed metadata record."
+	impact := "It loses nothing: the survivors hold every committed metadata record."
 	if a.Recovery == MayLose {
-		price = "It may lose the latest metadata changes, if they reached no survivor and no broker."
+		impact = "It may lose the latest metadata changes, if they reached no survivor and no broker."
 	}
-	return slices.Concat(todo, a.perController(a.voters(gone)),
-		a.plan("If they are permanently lost, "+a.command("recover")+" shows a plan and changes nothing yet. "+price+newMachines))
+	return slices.Concat(todo, a.adviseControllers(a.voters(isGone)),
+		a.suggestPlan("If they are permanently lost, "+a.command("recover")+" shows a plan and changes nothing yet. "+impact+newHostsHint))
 }
 
-// perController says what is wrong with each controller. It is the only place that advises starting one.
-func (a adviser) perController(some []Controller) []string {
-	todo := a.findings(some)
-	var unseen []Controller
-	for _, c := range some {
+// adviseControllers describes the problem of each controller. It is the only place that advises
+// starting one.
+func (a adviser) adviseControllers(controllers []Controller) []string {
+	todo := a.describeFindings(controllers)
+	var unchecked []Controller
+	for _, c := range controllers {
 		switch {
-		case !gone(c):
-		case c.uninspected():
-			unseen = append(unseen, c)
+		case !isGone(c):
+		case c.isUninspected():
+			unchecked = append(unchecked, c)
 		case c.Assessment.MayStart() && c.Cause == nil && a.Verdict != Lost:
 			text := "Start controller " + c.Name()
 			if n, ok := a.cluster.Node(c.ID); ok && len(n.Commands.Start) > 0 {
@@ -176,27 +178,27 @@ func (a adviser) perController(some []Controller) []string {
 			todo = append(todo, text+": its metadata log and configuration were checked.")
 		}
 	}
-	if len(unseen) > 0 {
-		todo = append(todo, "The disk and configuration of "+called(unseen)+" could not be checked. Starting a controller is safe only with its original disk and voter list, and if no recovery has run since it stopped. "+
+	if len(unchecked) > 0 {
+		todo = append(todo, "The disk and configuration of "+formatControllers(unchecked)+" could not be checked. Starting a controller is safe only with its original disk and voter list, and if no recovery has run since it stopped. "+
 			a.command("status")+" checks this once it reaches the host.")
-		todo = append(todo, a.boot(unseen)...)
+		todo = append(todo, a.adviseBoot(unchecked)...)
 	}
 	return todo
 }
 
-// findings name what the assessment and the server log have found.
-func (a adviser) findings(some []Controller) []string {
+// describeFindings reports the findings from each controller's assessment and server log.
+func (a adviser) describeFindings(controllers []Controller) []string {
 	var todo []string
-	for _, c := range some {
+	for _, c := range controllers {
 		var text string
 		switch {
-		case c.unfit() && gone(c):
+		case c.isUnfit() && isGone(c):
 			text = fmt.Sprintf("Do not start controller %s: %s. %s", c.Name(), c.Assessment.Reason, c.Assessment.Remedy)
-		case c.unfit() && c.Assessment.NeedsRebuild() && a.Verdict == Wedged:
+		case c.isUnfit() && c.Assessment.NeedsRebuild() && a.Verdict == Wedged:
 			text = fmt.Sprintf("Stop controller %s: %s.", c.Name(), c.Assessment.Reason)
-		case c.unfit():
+		case c.isUnfit():
 			text = fmt.Sprintf("Do not restart controller %s as it is: %s. %s", c.Name(), c.Assessment.Reason, c.Assessment.Remedy)
-		case c.Cause != nil && gone(c):
+		case c.Cause != nil && isGone(c):
 			text = fmt.Sprintf("Controller %s exited because %s. %s", c.Name(), c.Cause.Summary, c.Cause.Remedy)
 			if c.Cause.Kind != "truncation" {
 				text += " Then start it again."
@@ -216,30 +218,31 @@ func (a adviser) findings(some []Controller) []string {
 	return todo
 }
 
-// boot says how to power on hosts without starting their controllers, once for hosts that are alike.
-func (a adviser) boot(some []Controller) []string {
+// adviseBoot explains how to power on hosts without starting their controllers. It groups hosts
+// that get the same advice.
+func (a adviser) adviseBoot(controllers []Controller) []string {
 	var texts []string
-	alike := map[string][]Controller{}
-	for _, c := range some {
+	byAdvice := map[string][]Controller{}
+	for _, c := range controllers {
 		n, _ := a.cluster.Node(c.ID)
 		text := BootAdvice(n)
-		if alike[text] = append(alike[text], c); len(alike[text]) == 1 {
+		if byAdvice[text] = append(byAdvice[text], c); len(byAdvice[text]) == 1 {
 			texts = append(texts, text)
 		}
 	}
 	for i, text := range texts {
-		texts[i] = "Powering on a host may start its controller. To prevent that for " + called(alike[text]) + ", " + text
+		texts[i] = "Powering on a host may start its controller. To prevent that for " + formatControllers(byAdvice[text]) + ", " + text
 	}
 	return texts
 }
 
-func (c Controller) uninspected() bool {
+func (c Controller) isUninspected() bool {
 	return c.Assessment == nil || c.Assessment.Problem == NotInspected
 }
-func (c Controller) unfit() bool     { return !c.uninspected() && !c.Assessment.MayStart() }
-func (c Controller) explained() bool { return c.unfit() || c.Cause != nil }
+func (c Controller) isUnfit() bool       { return !c.isUninspected() && !c.Assessment.MayStart() }
+func (c Controller) hasKnownCause() bool { return c.isUnfit() || c.Cause != nil }
 
-// State says what was found of a controller.
+// State describes the observed state of a controller.
 func (c Controller) State() string {
 	text := map[Reach]string{Silent: "no connection", Refused: "connection refused", Hung: "accepts connections but does not respond",
 		Denied: "rejected the DescribeQuorum request", Answers: "responds, is not the leader", Unasked: "not queried"}[c.Reach]

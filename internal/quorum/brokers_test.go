@@ -10,7 +10,7 @@ import (
 )
 
 func working() Observation {
-	return Observation{Moves: true, Controllers: []Controller{{ID: 1, Reach: Answers, Answer: leading(1, 50)}, {ID: 2, Reach: Answers}, {ID: 3, Reach: Answers}}}
+	return Observation{Moves: true, Controllers: []Controller{{ID: 1, Reach: Answers, Answer: leaderResponse(1, 50)}, {ID: 2, Reach: Answers}, {ID: 3, Reach: Answers}}}
 }
 
 func TestJudge_HealthyNeedsBrokersThatFollow(t *testing.T) {
@@ -30,7 +30,7 @@ func TestJudge_HealthyNeedsBrokersThatFollow(t *testing.T) {
 		"never registers":          {BrokerSample{Silent: []int32{7}}, time.Minute, "broker 7 is not fetching"},
 		"cannot send heartbeats":   {BrokerSample{Offline: []int32{7}}, 0, "broker 7 is running but fenced"},
 	} {
-		c.sample.Leader = leading(1, 50)
+		c.sample.Leader = leaderResponse(1, 50)
 		c.sample.Leader.Voters[0].LastFetch = now
 		c.sample.Leader.Observers = []facts.Replica{{ID: 7, LogEndOffset: 11, LastFetch: now.Add(-c.fetched)}}
 		o := working()

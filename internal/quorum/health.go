@@ -11,63 +11,65 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Reach is how far a question to a controller got.
+// Reach is the reachability of a controller.
 type Reach string
 
-// Reaches. Only the first two can be those of a node that is gone.
+// Reach values. Only Silent and Refused are consistent with a node that is down.
 const (
-	Silent  Reach = "silent"  // no connection: a dead machine, a cut network, or a process that has hung for long
-	Refused Reach = "refused" // the machine answers that nothing listens
-	Hung    Reach = "hung"    // a connection, and no answer in time
-	Denied  Reach = "denied"  // it answers, but not our question: TLS, login, rights, or it is a broker
+	Silent  Reach = "silent"  // no connection: a dead host, a network partition, or a long-hung process
+	Refused Reach = "refused" // the host refuses the connection
+	Hung    Reach = "hung"    // connected, but the request timed out
+	Denied  Reach = "denied"  // the request failed: TLS, authentication, authorization, or a broker's listener
 	Answers Reach = "answers"
 	Unasked Reach = "unasked" // its address is not known
 )
 
-// Gone says that nothing at all answers at the port.
+// Gone reports whether no connection to the port could be established.
 func (r Reach) Gone() bool { return r == Silent || r == Refused }
 
-// Disk is what was found on a controller's machine; empty where nobody could look.
+// Disk is the state found on a controller's host. It is empty if the host could not be inspected.
 type Disk string
 
-// Disks.
+// Disk values.
 const (
-	Runs   Disk = "runs"    // its process exists
-	HasLog Disk = "has-log" // no process, and its metadata log is there
+	Runs   Disk = "runs"    // the process is running
+	HasLog Disk = "has-log" // the process is stopped, and the metadata log is present
 	NoLog  Disk = "no-log"
 )
 
-// NoID is the id of a controller that is known by its address alone.
+// NoID is the ID of a controller that is known only by its address.
 const NoID = -1
 
-// Controller is one as it was found.
+// Controller is the observed state of one controller.
 type Controller struct {
 	ID      int32  `json:"id"`
 	Address string `json:"address"`
 	Rack    string `json:"rack,omitempty"`
-	// Voter is what is believed without a leader; a leader knows better.
+	// Voter is an assumption until a leader reports the actual voter set.
 	Voter bool   `json:"voter"`
-	Alive bool   `json:"alive"` // it counts towards the majority
+	Alive bool   `json:"alive"` // counts toward the majority
 	Reach Reach  `json:"reach"`
 	Disk  Disk   `json:"disk,omitempty"`
-	Lag   *int64 `json:"lag"` // records behind the leader
-	// Evidence is the error, or what its machine showed.
+	Lag   *int64 `json:"lag"` // metadata records behind the leader
+	// Evidence is the request error, or the finding from the controller's host.
 	Evidence string `json:"evidence,omitempty"`
 	// Assessment and Cause are set only for a controller that does not follow a leader, and only with a migrations.yaml.
 	Assessment *Assessment  `json:"assessment,omitempty"`
 	Cause      *facts.Cause `json:"cause,omitempty"`
-	// LogUnread says why its server log could not be read.
+	// LogUnread is the reason why the server log could not be read.
 	LogUnread string `json:"server_log_unread,omitempty"`
-	// Advertised is its address in the metadata log of a dynamic quorum. AddressProblem says why that is unusable.
+	// Advertised is the controller's address in the metadata log of a dynamic quorum.
+	// AddressProblem explains why that address is unusable.
 	Advertised     string `json:"advertised,omitempty"`
 	AddressProblem string `json:"address_problem,omitempty"`
 
 	Answer facts.Quorum `json:"-"`
-	// Former: only the cluster's memory names it, so nobody misses it unless it votes.
+	// Former marks a controller that was discovered from the cluster rather than configured. It is
+	// reported as missing only if it is a voter.
 	Former bool `json:"-"`
 }
 
-// Name is how a sentence calls it.
+// Name returns the controller's ID for messages, or its address if the ID is unknown.
 func (c Controller) Name() string {
 	if c.ID == NoID {
 		return c.Address
@@ -75,26 +77,29 @@ func (c Controller) Name() string {
 	return fmt.Sprint(c.ID)
 }
 
-// Observation is what was seen of a quorum over a few seconds.
+// Observation is the state of a quorum, sampled over a few seconds.
 type Observation struct {
 	Controllers []Controller
-	Moves       bool // a leader's high watermark grew
-	// Before is what that leader said when its high watermark was lower; zero where it was not kept.
+	Moves       bool // a leader's high watermark advanced
+	// Before is that leader's response from before its high watermark advanced. It is zero if none
+	// was recorded.
 	Before    facts.Quorum
-	Witnesses []int32 // brokers that applied new records meanwhile
-	Stalled   bool    // brokers answered, and none of them did
-	// Dropped is what shows on disk that the controllers which run have lost the cluster's history.
+	Witnesses []int32 // brokers that applied new metadata records during the observation
+	Stalled   bool    // brokers responded, but none applied new metadata records
+	// Dropped is the evidence that the running controllers have lost the cluster's metadata
+	// history.
 	Dropped string
 	// Blockers are findings on disk for which every plan is refused.
 	Blockers []Blocker
 	// Brokers are the running KRaft brokers; nil if they were not checked.
 	Brokers []Broker
-	Kind    string // static or dynamic; empty: not known
-	// CanBeDynamic: it is static, and the leader's software and metadata version allow the change.
+	Kind    string // static or dynamic; empty if unknown
+	// CanBeDynamic is set if the quorum is static and its Kafka version and metadata version allow
+	// conversion to a dynamic quorum.
 	CanBeDynamic bool
 }
 
-// Leaders are the answers of those who say that they lead, the latest epoch first.
+// Leaders returns the controllers that claim to be the leader, highest epoch first.
 func (o Observation) Leaders() []Controller {
 	var out []Controller
 	for _, c := range o.Controllers {
@@ -106,10 +111,10 @@ func (o Observation) Leaders() []Controller {
 	return out
 }
 
-// Verdict is a quorum's state in a word.
+// Verdict classifies the state of a quorum.
 type Verdict string
 
-// Verdicts.
+// Verdict values. See Meaning for their definitions.
 const (
 	Healthy    Verdict = "healthy"
 	Degraded   Verdict = "degraded"
@@ -123,12 +128,12 @@ const (
 	Unknown    Verdict = "unknown"
 )
 
-// Verdicts lists them all.
+// Verdicts returns all verdicts.
 func Verdicts() []Verdict {
 	return []Verdict{Healthy, Degraded, Wedged, TwoLeaders, HistoryCut, Stopped, Down, OutOfReach, Lost, Unknown}
 }
 
-// Meaning is what a verdict stands on.
+// Meaning describes the conditions that lead to the verdict.
 func (v Verdict) Meaning() string {
 	return map[Verdict]string{
 		Healthy:    "There is one leader, its high watermark advances, every controller votes and follows it, and the quorum can tolerate a failure. The running KRaft brokers that can be checked follow the leader, and the voters' addresses are usable.",
@@ -144,10 +149,10 @@ func (v Verdict) Meaning() string {
 	}[v]
 }
 
-// Commits says that the quorum does its work.
+// Commits reports whether the verdict indicates a working quorum.
 func (v Verdict) Commits() bool { return v == Healthy || v == Degraded }
 
-// Summary is the part of a Health that changes only when something happens.
+// Summary is the part of Health that is stable between polls unless the quorum's state changes.
 type Summary struct {
 	Verdict  Verdict `json:"verdict"`
 	Headline string  `json:"headline"`
@@ -156,17 +161,17 @@ type Summary struct {
 	Alive        int      `json:"alive"`
 	Needed       int      `json:"needed"`
 	Configured   int      `json:"configured"`
-	Headroom     int      `json:"headroom"`           // how many more may fail
-	Recovery     Outcome  `json:"recovery,omitempty"` // if those that are gone stay so
+	Headroom     int      `json:"headroom"`           // how many more voters can fail
+	Recovery     Outcome  `json:"recovery,omitempty"` // the outcome if the missing voters never return
 	Weak         []string `json:"weak"`
 }
 
-// Counts is alive, needed and configured in words.
+// Counts formats the voter counts and the headroom.
 func (s Summary) Counts() string {
 	return fmt.Sprintf("%d alive / %d needed / %d configured, headroom %d", s.Alive, s.Needed, s.Configured, s.Headroom)
 }
 
-// Leader is the controller that leads, by its own word.
+// Leader is the state that the active controller reports about itself.
 type Leader struct {
 	ID            int32 `json:"id"`
 	Epoch         int32 `json:"epoch"`
@@ -189,7 +194,8 @@ type Health struct {
 	blockers []Blocker
 }
 
-// Judge tells the cases apart. A majority counts as lost only where its logs were looked for and are gone.
+// Judge derives the quorum's health from an observation. A majority counts as lost only if its
+// hosts were inspected and their metadata logs are missing.
 func Judge(o Observation) Health {
 	h := Health{Kind: o.Kind, CanBeDynamic: o.CanBeDynamic, Controllers: slices.Clone(o.Controllers), Blockers: BlockerTexts(o.Blockers), blockers: o.Blockers, Brokers: o.Brokers, Witnesses: o.Witnesses}
 	for i, c := range h.Controllers {
@@ -197,40 +203,40 @@ func Judge(o Observation) Health {
 	}
 	leaders := o.Leaders()
 	if len(leaders) > 0 {
-		h.hear(leaders[0].Answer, o)
+		h.applyLeaderView(leaders[0].Answer, o)
 	}
 	h.Controllers = slices.DeleteFunc(h.Controllers, func(c Controller) bool {
 		rival := c.Answer.IsLeader && c.ID != h.Leader.ID
 		return c.Former && !c.Voter && !rival
 	})
-	h.Configured, h.Alive = len(h.voters(anyone)), len(h.voters(func(c Controller) bool { return c.Alive }))
+	h.Configured, h.Alive = len(h.voters(matchAll)), len(h.voters(func(c Controller) bool { return c.Alive }))
 	h.Needed = Majority(h.Configured)
 	h.Headroom, h.Weak = h.Alive-h.Needed, h.Layout().Weak()
 	switch {
 	case len(leaders) > 1:
-		h.Conclude(TwoLeaders, fmt.Sprintf("Controllers %s each claim to be the leader: two metadata histories are being written.", names(leaders)))
+		h.Conclude(TwoLeaders, fmt.Sprintf("Controllers %s each claim to be the leader: two metadata histories are being written.", joinNames(leaders)))
 	case o.Dropped != "":
 		h = h.Cut(o.Dropped)
 	case len(leaders) == 1 && o.Moves:
-		h.working()
+		h.classifyWorking()
 	case len(o.Witnesses) > 0:
 		h.Conclude(Unknown, fmt.Sprintf("No working leader is reachable from this host, but broker %d still receives new metadata, so the quorum is committing.", o.Witnesses[0]))
 	default:
-		h.standing(o.Stalled)
+		h.classifyStalled(o.Stalled)
 	}
 	return h
 }
 
-// Cut is the health of a quorum that has dropped its history, however well it works.
+// Cut returns h with the verdict HistoryCut, which applies even if the quorum otherwise works.
 func (h Health) Cut(evidence string) Health {
 	h.Conclude(HistoryCut, "The running controllers are missing committed metadata records, possibly every topic: "+evidence+".")
 	return h
 }
 
-// hear takes the voters from the leader.
-func (h *Health) hear(q facts.Quorum, o Observation) {
+// applyLeaderView updates the voters and their liveness from the leader's response.
+func (h *Health) applyLeaderView(q facts.Quorum, o Observation) {
 	h.Leader = &Leader{q.Leader, q.Epoch, q.HighWatermark, o.Moves}
-	if len(q.Voters) == 0 { // which no Kafka says, and which must not read as a quorum of none
+	if len(q.Voters) == 0 { // Kafka never reports this; do not treat it as an empty quorum
 		return
 	}
 	for i := range h.Controllers {
@@ -242,8 +248,9 @@ func (h *Health) hear(q facts.Quorum, o Observation) {
 			i, h.Controllers = len(h.Controllers), append(h.Controllers, Controller{ID: r.ID, Reach: Unasked})
 		}
 		c := &h.Controllers[i]
-		// One that we cannot ask counts while it fetches: the cut may be on our side.
-		fetched := slices.ContainsFunc(o.Before.Voters, func(was facts.Replica) bool { return was.ID == r.ID && r.LastFetch.After(was.LastFetch) })
+		// An unreachable voter counts as alive while it fetches from the leader, because the
+		// network problem may be local to this host.
+		fetched := slices.ContainsFunc(o.Before.Voters, func(previous facts.Replica) bool { return previous.ID == r.ID && r.LastFetch.After(previous.LastFetch) })
 		c.Voter, c.Alive = true, gates.HealthyVoter(facts.LeaderView{ID: q.Leader, Quorum: q}, r) && (c.Reach == Answers || fetched)
 		if r.LogEndOffset > 0 {
 			c.Lag = new(max(0, q.HighWatermark-r.LogEndOffset))
@@ -251,20 +258,20 @@ func (h *Health) hear(q facts.Quorum, o Observation) {
 	}
 }
 
-func (h *Health) working() {
+func (h *Health) classifyWorking() {
 	verdict, lead := Degraded, "The quorum works"
 	var detail []string
-	switch missing, outside, straying, misadvertised := h.voters(absent), h.outsiders(), Straying(h.Brokers), h.misadvertised(); {
+	switch missing, outside, straying, misadvertised := h.voters(isAbsent), h.nonVoters(), Straying(h.Brokers), h.misadvertised(); {
 	case len(straying) > 0:
 		lead = "The quorum commits, but " + describeBrokers(straying) + "."
 		detail = append(detail, "Partitions may have no leader.")
 		if len(missing) > 0 {
-			detail = append(detail, "It works without "+called(missing)+".")
+			detail = append(detail, "It works without "+formatControllers(missing)+".")
 		}
 	case len(missing) > 0:
-		lead += " without " + called(missing) + "."
+		lead += " without " + formatControllers(missing) + "."
 	case len(outside) > 0:
-		lead += ", but " + called(outside) + " cannot vote."
+		lead += ", but " + formatControllers(outside) + " cannot vote."
 	case len(misadvertised) > 0:
 		c := misadvertised[0]
 		lead += fmt.Sprintf(", but controller %s advertises %s, which %s.", c.Name(), c.Advertised, c.AddressProblem)
@@ -280,91 +287,92 @@ func (h *Health) working() {
 	h.Conclude(verdict, lead, detail...)
 }
 
-// standing judges a quorum that commits nothing.
-func (h *Health) standing(stalled bool) {
-	const cost = "Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
-	lost := h.voters(gone)
-	unproven := h.voters(func(c Controller) bool { return gone(c) && c.Disk != HasLog })
-	burnt := h.voters(func(c Controller) bool { return gone(c) && c.Disk == NoLog })
+// classifyStalled sets the verdict for a quorum that is not committing.
+func (h *Health) classifyStalled(brokersStalled bool) {
+	const impact = "Producers and consumers keep working with the current partition leaders, but leader elections and metadata changes have stopped."
+	lost := h.voters(isGone)
+	unproven := h.voters(func(c Controller) bool { return isGone(c) && c.Disk != HasLog })
+	withoutLog := h.voters(func(c Controller) bool { return isGone(c) && c.Disk == NoLog })
 	denied := h.voters(func(c Controller) bool { return c.Reach == Denied })
-	stops := func(some []Controller) bool { return Losing(len(some), h.Configured) != GoesOn }
+	losesMajority := func(controllers []Controller) bool { return Losing(len(controllers), h.Configured) != GoesOn }
 	switch {
-	case len(denied) > 0 && !stops(lost):
-		h.Conclude(Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", called(denied)))
-	case !stops(lost):
-		h.Conclude(Wedged, "A majority of the controllers is running, but no metadata is being committed.", cost)
-	case !stops(unproven):
-		h.Conclude(Stopped, "The quorum is stalled because controllers are not running.", "Enough metadata logs are intact: nothing is lost.", cost)
-	case stops(burnt):
-		h.Conclude(Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", called(burnt)), cost)
-	case !stalled && len(h.voters(func(c Controller) bool { return !gone(c) || c.Disk != "" })) == 0:
+	case len(denied) > 0 && !losesMajority(lost):
+		h.Conclude(Unknown, fmt.Sprintf("The state of the quorum is unknown: %s rejected the DescribeQuorum request.", formatControllers(denied)))
+	case !losesMajority(lost):
+		h.Conclude(Wedged, "A majority of the controllers is running, but no metadata is being committed.", impact)
+	case !losesMajority(unproven):
+		h.Conclude(Stopped, "The quorum is stalled because controllers are not running.", "Enough metadata logs are intact: nothing is lost.", impact)
+	case losesMajority(withoutLog):
+		h.Conclude(Lost, fmt.Sprintf("The majority is lost: no usable metadata log is left on %s.", formatControllers(withoutLog)), impact)
+	case !brokersStalled && len(h.voters(func(c Controller) bool { return !isGone(c) || c.Disk != "" })) == 0:
 		h.Conclude(Unknown, "No controller is reachable from this host.", "Either all are down, the addresses are wrong, or this host has a network problem.")
 	case slices.ContainsFunc(unproven, func(c Controller) bool { return c.Reach == Silent }):
-		h.Conclude(OutOfReach, fmt.Sprintf("A majority is unreachable: there is no response from %s.", called(lost)), "A failed host, a network partition and a hung process cannot be told apart from here.", cost)
+		h.Conclude(OutOfReach, fmt.Sprintf("A majority is unreachable: there is no response from %s.", formatControllers(lost)), "A failed host, a network partition and a hung process cannot be told apart from here.", impact)
 	default:
-		h.Conclude(Down, fmt.Sprintf("The majority is down: nothing listens on %s.", called(lost)), "Their metadata logs could not be verified.", cost)
+		h.Conclude(Down, fmt.Sprintf("The majority is down: nothing listens on %s.", formatControllers(lost)), "Their metadata logs could not be verified.", impact)
 	}
-	if stops(unproven) && h.Verdict != Unknown {
+	if losesMajority(unproven) && h.Verdict != Unknown {
 		h.Recovery = Losing(len(unproven), h.Configured)
 	}
 }
 
-func anyone(Controller) bool   { return true }
-func absent(c Controller) bool { return !c.Alive }
-func gone(c Controller) bool   { return c.Reach.Gone() && c.Disk != Runs }
+func matchAll(Controller) bool   { return true }
+func isAbsent(c Controller) bool { return !c.Alive }
+func isGone(c Controller) bool   { return c.Reach.Gone() && c.Disk != Runs }
 
-func (h Health) voters(so func(Controller) bool) []Controller {
-	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return !c.Voter || !so(c) })
+func (h Health) voters(match func(Controller) bool) []Controller {
+	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return !c.Voter || !match(c) })
 }
 
 func (h Health) misadvertised() []Controller {
 	return h.voters(func(c Controller) bool { return c.AddressProblem != "" })
 }
 
-// outsiders were named as controllers and are no voters. One without an id may be a voter under another name.
-func (h Health) outsiders() []Controller {
+// nonVoters returns the listed controllers that are not voters. It skips those without an ID, which
+// may be voters under another address.
+func (h Health) nonVoters() []Controller {
 	return slices.DeleteFunc(slices.Clone(h.Controllers), func(c Controller) bool { return c.ID == NoID || slices.Contains(h.VoterIDs(), c.ID) })
 }
 
-// IsAlive says that a controller counts towards the majority.
+// IsAlive reports whether a controller counts toward the majority.
 func (h Health) IsAlive(id int32) bool {
 	return slices.ContainsFunc(h.Controllers, func(c Controller) bool { return c.ID == id && c.Alive })
 }
 
-// VoterIDs are those of the voters.
+// VoterIDs returns the IDs of the voters.
 func (h Health) VoterIDs() []int32 {
 	var ids []int32
-	for _, c := range h.voters(anyone) {
+	for _, c := range h.voters(matchAll) {
 		ids = append(ids, c.ID)
 	}
 	return ids
 }
 
-// Layout is that of the voters.
+// Layout groups the voters by failure domain.
 func (h Health) Layout() Layout {
 	var nodes []cluster.Node
-	for _, c := range h.voters(anyone) {
+	for _, c := range h.voters(matchAll) {
 		nodes = append(nodes, cluster.Node{ID: c.ID, Role: cluster.Controller, Rack: c.Rack, Host: c.Address[:max(0, strings.LastIndex(c.Address, ":"))]})
 	}
 	return LayoutOf(nodes)
 }
 
-func names(some []Controller) string {
+func joinNames(controllers []Controller) string {
 	var out []string
-	for _, c := range some {
+	for _, c := range controllers {
 		out = append(out, c.Name())
 	}
 	return strings.Join(out, ", ")
 }
 
-func called(some []Controller) string {
-	if len(some) == 1 {
-		return "controller " + names(some)
+func formatControllers(controllers []Controller) string {
+	if len(controllers) == 1 {
+		return "controller " + joinNames(controllers)
 	}
-	return "controllers " + names(some)
+	return "controllers " + joinNames(controllers)
 }
 
-// Conclude sets the verdict and its sentences.
+// Conclude sets the verdict and the headline.
 func (s *Summary) Conclude(v Verdict, lead string, detail ...string) {
 	s.Verdict, s.Lead, s.Detail = v, lead, strings.Join(detail, " ")
 	s.Headline = strings.TrimSpace(s.Lead + " " + s.Detail)

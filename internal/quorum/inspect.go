@@ -9,24 +9,26 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// Folder is a node's metadata folder as it lies on disk.
+// Folder is the content of a node's metadata directory.
 type Folder struct {
 	Dir string
-	// Of meta.properties; empty where there is none.
+	// These IDs come from meta.properties, and are empty if that file is missing.
 	ClusterID, NodeID, DirectoryID string
-	// Heard is the leaderEpoch of quorum-state: what the node has heard of, not what it holds.
+	// Heard is the leaderEpoch in quorum-state: the latest epoch that the node has seen, which may
+	// be ahead of its log.
 	Heard int32
-	// Listed are the static voters that quorum-state was written under.
+	// Listed contains the static voters recorded in quorum-state.
 	Listed []int32
-	// Log is nil where there is none, or where Damage says why Kafka could not go on with it.
+	// Log is nil if the log is missing or Kafka could not load it. In the latter case, Damage gives
+	// the reason.
 	Log    *kraftlog.Stored
 	Damage string
 }
 
-// HasLog says that the folder holds at least one record.
+// HasLog reports whether the directory contains at least one metadata record.
 func (f Folder) HasLog() bool { return f.Log != nil && f.Log.End > 0 }
 
-// Position is that of its log, zero without one.
+// Position returns the end of the log, or the zero value if there is no log.
 func (f Folder) Position() kraftlog.Position {
 	if f.Log == nil {
 		return kraftlog.Position{}
@@ -34,7 +36,7 @@ func (f Folder) Position() kraftlog.Position {
 	return f.Log.Position
 }
 
-// Inspected is one folder beside the newest.
+// Inspected is the result of comparing one metadata directory with the newest.
 type Inspected struct {
 	Dir    string `json:"dir"`
 	NodeID string `json:"node_id"`
@@ -43,32 +45,33 @@ type Inspected struct {
 	Cut      *kraftlog.Cut     `json:"truncate_at"`
 	Voters   []int32           `json:"voters"` // null in a static quorum
 	Topics   *int              `json:"topics"`
-	Relation kraftlog.Relation `json:"relation"` // to the newest; empty where Problem says why not
+	Relation kraftlog.Relation `json:"relation"` // to the newest log; if empty, see Problem
 	Shared   int64             `json:"agrees_before_offset"`
 	Lacks    []string          `json:"lacks"`
 	Only     []string          `json:"only_here"`
 	Problem  string            `json:"problem,omitempty"`
 }
 
-// Inspect ranks folders by epoch and then offset, the newest first and wiped ones last, and compares each with that one.
-func Inspect(folders []Folder) ([]Inspected, error) {
-	folders = slices.SortedStableFunc(slices.Values(folders), func(a, b Folder) int { return b.Position().Compare(a.Position()) })
-	wiped, newest := Wiped(folders), 0
-	for i := range slices.Backward(folders) {
-		if _, is := wiped[i]; !is {
+// Inspect ranks directories by epoch and then offset, newest first and wiped ones last. It compares
+// each with the newest.
+func Inspect(dirs []Folder) ([]Inspected, error) {
+	dirs = slices.SortedStableFunc(slices.Values(dirs), func(a, b Folder) int { return b.Position().Compare(a.Position()) })
+	wiped, newest := Wiped(dirs), 0
+	for i := range slices.Backward(dirs) {
+		if _, isWiped := wiped[i]; !isWiped {
 			newest = i
 		}
 	}
 	var out, last []Inspected
-	for i, f := range folders {
-		for _, other := range folders[:i] {
+	for i, f := range dirs {
+		for _, other := range dirs[:i] {
 			if f.ClusterID != "" && other.ClusterID != "" && f.ClusterID != other.ClusterID {
 				return nil, fmt.Errorf("%s belongs to cluster %s, and %s to cluster %s: specify directories of one cluster", f.Dir, f.ClusterID, other.Dir, other.ClusterID)
 			}
 		}
-		in := inspected(f, folders[newest])
-		if kept, is := wiped[i]; is {
-			in.Relation, in.Shared, in.Problem = kraftlog.Forked, 0, "WIPED: empty controllers started a new metadata log, without the topics of "+folders[kept].Dir
+		in := compareWithNewest(f, dirs[newest])
+		if original, isWiped := wiped[i]; isWiped {
+			in.Relation, in.Shared, in.Problem = kraftlog.Forked, 0, "WIPED: empty controllers started a new metadata log, without the topics of "+dirs[original].Dir
 			last = append(last, in)
 		} else {
 			out = append(out, in)
@@ -77,7 +80,7 @@ func Inspect(folders []Folder) ([]Inspected, error) {
 	return append(out, last...), nil
 }
 
-func inspected(f, newest Folder) Inspected {
+func compareWithNewest(f, newest Folder) Inspected {
 	in := Inspected{Dir: f.Dir, NodeID: f.NodeID, Position: f.Position(), Heard: f.Heard}
 	if f.Log == nil || newest.Log == nil {
 		in.Problem = cmp.Or(f.Damage, "it contains no metadata log")

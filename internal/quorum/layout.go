@@ -1,5 +1,5 @@
-// Package quorum judges a controller quorum: what its layout survives, and what the
-// answers of its controllers mean. Pure.
+// Package quorum evaluates a controller quorum: the fault tolerance of its layout, and its health
+// based on the controllers' responses. It performs no I/O.
 package quorum
 
 import (
@@ -13,20 +13,20 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Majority is how many of n voters must hold a record for it to be committed.
+// Majority returns how many of n voters must replicate a record to commit it.
 func Majority(n int) int { return n/2 + 1 }
 
-// Outcome is what the loss of some voters for good does to a quorum.
+// Outcome is the effect of permanently losing some voters.
 type Outcome string
 
-// Outcomes.
+// Outcome values.
 const (
 	GoesOn   Outcome = "goes-on"
-	Lossless Outcome = "lossless" // it stops, and a survivor holds every committed record
-	MayLose  Outcome = "may-lose" // it stops, and the lost ones could commit alone
+	Lossless Outcome = "lossless" // the quorum stops, but a survivor has every committed record
+	MayLose  Outcome = "may-lose" // the quorum stops, and the lost voters could have committed alone
 )
 
-// Losing is the outcome of losing so many of n voters.
+// Losing returns the outcome of losing the given number of n voters.
 func Losing(lost, n int) Outcome {
 	switch {
 	case n-lost >= Majority(n):
@@ -37,7 +37,7 @@ func Losing(lost, n int) Outcome {
 	return MayLose
 }
 
-// Words say the outcome to a person.
+// Words describes the outcome for display.
 func (o Outcome) Words() string {
 	switch o {
 	case GoesOn:
@@ -48,19 +48,19 @@ func (o Outcome) Words() string {
 	return "the quorum stops, and a recovery may lose the latest metadata changes"
 }
 
-// Domain is what fails as one: a site, a rack or a host.
+// Domain is a failure domain: a site, a rack or a host.
 type Domain struct {
 	Name   string `json:"name"`
 	Voters int    `json:"voters"`
 }
 
-// Layout is the voters by domain.
+// Layout is the distribution of voters across failure domains.
 type Layout []Domain
 
-// MaxVoters bounds a layout that is typed.
+// MaxVoters limits the size of a user-supplied layout.
 const MaxVoters = 25
 
-// ParseLayout reads a=2,b=2,c=1 or 2-2-1.
+// ParseLayout parses a layout such as a=2,b=2,c=1 or 2-2-1.
 func ParseLayout(text string) (Layout, error) {
 	named := strings.Contains(text, "=")
 	var l Layout
@@ -87,7 +87,7 @@ func ParseLayout(text string) (Layout, error) {
 	return l, nil
 }
 
-// LayoutOf groups voters by rack; one without a rack stands with those of its host.
+// LayoutOf groups voters by rack, or by host if they have no rack.
 func LayoutOf(voters []cluster.Node) Layout {
 	counts := map[string]int{}
 	for _, n := range voters {
@@ -107,7 +107,7 @@ func LayoutOf(voters []cluster.Node) Layout {
 	return l
 }
 
-// Spread puts voters over so many domains as evenly as can be.
+// Spread distributes voters across domains as evenly as possible.
 func Spread(voters, domains int) Layout {
 	l := make(Layout, min(voters, domains))
 	for i := range voters {
@@ -117,7 +117,7 @@ func Spread(voters, domains int) Layout {
 	return l
 }
 
-// Voters counts them all.
+// Voters returns the total number of voters.
 func (l Layout) Voters() int {
 	n := 0
 	for _, d := range l {
@@ -126,7 +126,7 @@ func (l Layout) Voters() int {
 	return n
 }
 
-// String is the layout as 2-2-1.
+// String formats the layout, for example as 2-2-1.
 func (l Layout) String() string {
 	var parts []string
 	for _, d := range l {
@@ -135,41 +135,41 @@ func (l Layout) String() string {
 	return strings.Join(parts, "-")
 }
 
-// worst is the outcome of losing its largest domains.
-func (l Layout) worst(domains int) Outcome {
+// worstOutcome returns the outcome of losing the given number of domains, largest first.
+func (l Layout) worstOutcome(domains int) Outcome {
 	sorted := Layout(slices.SortedFunc(slices.Values(l), func(a, b Domain) int { return b.Voters - a.Voters }))
 	return Losing(sorted[:min(domains, len(l))].Voters(), l.Voters())
 }
 
-// Analysis is what a layout survives.
+// Analysis describes the fault tolerance of a layout.
 type Analysis struct {
 	Layout   Layout   `json:"layout"`
 	Voters   int      `json:"voters"`
 	Majority int      `json:"majority"`
-	MayFail  int      `json:"may_fail"` // and the quorum goes on
-	MayBurn  int      `json:"may_burn"` // and a recovery loses nothing
-	Losses   []Loss   `json:"losses"`   // of each domain, then of each pair
+	MayFail  int      `json:"may_fail"` // voters that can fail without stopping the quorum
+	MayBurn  int      `json:"may_burn"` // voters that can be destroyed without losing metadata
+	Losses   []Loss   `json:"losses"`   // each domain, then each pair of domains
 	Weak     []string `json:"weak"`
 	Advice   []Advice `json:"advice"`
 }
 
-// Loss is that of whole domains.
+// Loss is the outcome of losing entire domains.
 type Loss struct {
 	Domains []string `json:"domains"`
 	Outcome Outcome  `json:"outcome"`
 }
 
-// Advice is a layout that survives what the judged one does not.
+// Advice is an alternative layout that tolerates a failure that the analyzed layout does not.
 type Advice struct {
 	Layout string `json:"layout"`
 	Voters int    `json:"voters"`
 	Gains  string `json:"gains"`
 }
 
-// Analyze judges a layout of at least one voter.
+// Analyze evaluates a layout, which must have at least one voter.
 func Analyze(l Layout) Analysis {
 	n := l.Voters()
-	a := Analysis{Layout: l, Voters: n, Majority: Majority(n), MayFail: n - Majority(n), MayBurn: Majority(n) - 1, Weak: l.Weak(), Advice: l.advice()}
+	a := Analysis{Layout: l, Voters: n, Majority: Majority(n), MayFail: n - Majority(n), MayBurn: Majority(n) - 1, Weak: l.Weak(), Advice: l.suggestLayouts()}
 	var pairs []Loss
 	for i, d := range l {
 		a.Losses = append(a.Losses, Loss{[]string{d.Name}, Losing(d.Voters, n)})
@@ -183,7 +183,7 @@ func Analyze(l Layout) Analysis {
 	return a
 }
 
-// Weak names the layout's weak places.
+// Weak lists the layout's weaknesses.
 func (l Layout) Weak() []string {
 	n, weak := l.Voters(), []string{}
 	if n < 3 {
@@ -200,21 +200,22 @@ func (l Layout) Weak() []string {
 	return weak
 }
 
-// advice is the smallest layout for each thing that this one does not survive, the fewest voters first.
-func (l Layout) advice() []Advice {
+// suggestLayouts returns the smallest layout for each failure that this layout does not tolerate,
+// fewest voters first.
+func (l Layout) suggestLayouts() []Advice {
 	out := []Advice{}
 	for _, a := range []struct {
-		lacks  bool
-		layout Layout
-		gains  string
+		applies bool
+		layout  Layout
+		gains   string
 	}{
-		{l.worst(1) != GoesOn, Spread(3, 3), "stays available when any one of three sites is lost"},
-		{l.worst(1) == MayLose && len(l) < 3, Spread(4, 2), "needs only two sites; stops when one is lost, but a recovery loses nothing"},
-		{l.worst(2) == MayLose && len(l) >= 3, Spread(4, 4), "a recovery loses nothing when any two of four sites are lost, which no layout with three sites can guarantee"},
+		{l.worstOutcome(1) != GoesOn, Spread(3, 3), "stays available when any one of three sites is lost"},
+		{l.worstOutcome(1) == MayLose && len(l) < 3, Spread(4, 2), "needs only two sites; stops when one is lost, but a recovery loses nothing"},
+		{l.worstOutcome(2) == MayLose && len(l) >= 3, Spread(4, 4), "a recovery loses nothing when any two of four sites are lost, which no layout with three sites can guarantee"},
 		{Losing(2, l.Voters()) != GoesOn, Spread(5, 3), "stays available when any two controllers, or one of three sites, are lost"},
-		{l.worst(2) != GoesOn && len(l) >= 3, Spread(5, 5), "stays available when any two of five sites are lost"},
+		{l.worstOutcome(2) != GoesOn && len(l) >= 3, Spread(5, 5), "stays available when any two of five sites are lost"},
 	} {
-		if a.lacks {
+		if a.applies {
 			out = append(out, Advice{a.layout.String(), a.layout.Voters(), a.gains})
 		}
 	}

@@ -12,16 +12,16 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestOutcomesAgreeWithTryingEveryMajority(t *testing.T) {
+func TestLosing_MatchesBruteForce(t *testing.T) {
 	for n := 1; n <= 9; n++ {
 		for lost := range uint(1) << n {
 			want := Lossless
-			for some := range uint(1) << n {
+			for subset := range uint(1) << n {
 				switch {
-				case 2*bits.OnesCount(some) <= n:
-				case some&lost == 0:
+				case 2*bits.OnesCount(subset) <= n:
+				case subset&lost == 0:
 					want = GoesOn
-				case some&lost == some:
+				case subset&lost == subset:
 					want = MayLose
 				}
 			}
@@ -32,7 +32,7 @@ func TestOutcomesAgreeWithTryingEveryMajority(t *testing.T) {
 	}
 }
 
-func TestWeakPlacesAndAdvice(t *testing.T) {
+func TestAnalyze_WeaknessesAndAdvice(t *testing.T) {
 	for text, want := range map[string]struct{ weak, first string }{
 		"eu-west=2, eu-east=1": {"eu-west has 2 of 3 voters: if it is lost, the quorum stops, and a recovery may lose", "1-1-1"},
 		"2-2":                  {"b has 2 of 4 voters: if it is lost, the quorum stops, and a recovery loses nothing", "1-1-1"},
@@ -59,7 +59,7 @@ func TestWeakPlacesAndAdvice(t *testing.T) {
 	}
 }
 
-func leading(id int32, highWatermark int64) facts.Quorum {
+func leaderResponse(id int32, highWatermark int64) facts.Quorum {
 	q := facts.Quorum{IsLeader: true, HasLeader: true, Leader: id, Epoch: id, HighWatermark: highWatermark, HasHighWatermark: true}
 	for voter := range int32(3) {
 		q.Voters = append(q.Voters, facts.Replica{ID: voter + 1, LogEndOffset: highWatermark})
@@ -67,7 +67,7 @@ func leading(id int32, highWatermark int64) facts.Quorum {
 	return q
 }
 
-func TestTheCasesAreToldApart(t *testing.T) {
+func TestJudge_Verdicts(t *testing.T) {
 	for name, c := range map[string]struct {
 		seen     string // reach/disk of each voter
 		o        Observation
@@ -94,11 +94,11 @@ func TestTheCasesAreToldApart(t *testing.T) {
 	} {
 		for i, word := range strings.Fields(c.seen) {
 			reach, disk, _ := strings.Cut(word, "/")
-			one := Controller{ID: int32(i + 1), Voter: true, Reach: Reach(reach), Disk: Disk(disk)}
+			controller := Controller{ID: int32(i + 1), Voter: true, Reach: Reach(reach), Disk: Disk(disk)}
 			if reach == "leads" {
-				one.Reach, one.Answer = Answers, leading(one.ID, 50)
+				controller.Reach, controller.Answer = Answers, leaderResponse(controller.ID, 50)
 			}
-			c.o.Controllers = append(c.o.Controllers, one)
+			c.o.Controllers = append(c.o.Controllers, controller)
 		}
 		h := Judge(c.o)
 		if h.Verdict != c.want || h.Recovery != c.recovery {
@@ -110,7 +110,7 @@ func TestTheCasesAreToldApart(t *testing.T) {
 	}
 }
 
-func TestTheServiceCallsHealthyOnlyWhatMoves(t *testing.T) {
+func TestPulse_HealthyRequiresAdvancingHighWatermark(t *testing.T) {
 	controllers := []cluster.Node{{ID: 1}, {ID: 2}, {ID: 3}}
 	var p Pulse
 	for i, c := range []struct {
@@ -118,8 +118,8 @@ func TestTheServiceCallsHealthyOnlyWhatMoves(t *testing.T) {
 		want          Verdict
 	}{{50, Unknown}, {62, Healthy}, {62, Healthy}, {62, Wedged}, {63, Healthy}} {
 		at := time.Unix(int64(6*i), 0)
-		follows := facts.Known(facts.Quorum{}, "", at)
-		s := facts.Snapshot{Begun: at, Quorum: map[int32]facts.Fact[facts.Quorum]{1: facts.Known(leading(1, c.highWatermark), "", at), 2: follows, 3: follows}}
+		follower := facts.Known(facts.Quorum{}, "", at)
+		s := facts.Snapshot{Begun: at, Quorum: map[int32]facts.Fact[facts.Quorum]{1: facts.Known(leaderResponse(1, c.highWatermark), "", at), 2: follower, 3: follower}}
 		if p = p.See(s, controllers); p.Judge(s, controllers).Verdict != c.want {
 			t.Errorf("look %d: %+v, want %s", i, p.Judge(s, controllers), c.want)
 		}

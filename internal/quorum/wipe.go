@@ -1,25 +1,27 @@
 package quorum
 
-// Wiped finds the folders whose log has replaced the cluster's history: by the index of
-// each, that of a folder which still has the history. Such a log is never the newest, whatever its epoch.
-func Wiped(folders []Folder) map[int]int {
+// Wiped finds the directories whose log has replaced the cluster's metadata history. It maps the
+// index of each to the index of a directory that still has the original history. A wiped log never
+// counts as the newest, regardless of its epoch.
+func Wiped(dirs []Folder) map[int]int {
 	var logs []int
-	for i, f := range folders {
+	for i, f := range dirs {
 		if f.HasLog() {
 			logs = append(logs, i)
 		}
 	}
 	wiped := map[int]int{}
-	for _, anew := range logs {
-		for _, kept := range logs {
-			a, k := folders[anew], folders[kept]
-			if a.ClusterID != k.ClusterID || !a.Log.Replaces(k.Log) || a.Log.Overlaps(k.Log) {
+	for _, fresh := range logs {
+		for _, original := range logs {
+			freshDir, originalDir := dirs[fresh], dirs[original]
+			if freshDir.ClusterID != originalDir.ClusterID || !freshDir.Log.Replaces(originalDir.Log) || freshDir.Log.Overlaps(originalDir.Log) {
 				continue
 			}
-			// A survivor that has followed them may keep its first records: Kafka compares only epochs and offsets.
+			// A survivor that has followed the empty controllers may retain its first records,
+			// because Kafka compares only epochs and offsets.
 			for _, i := range logs {
-				if folders[i].Log.Overlaps(a.Log) {
-					wiped[i] = kept
+				if dirs[i].Log.Overlaps(freshDir.Log) {
+					wiped[i] = original
 				}
 			}
 		}

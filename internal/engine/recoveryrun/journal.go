@@ -20,62 +20,63 @@ import (
 	"migrator/internal/quorum/recovery"
 )
 
-// Kinds of entries.
+// Journal entry kinds.
 const (
-	approved   = "quorum-approved"
-	begun      = "quorum-step-begun"
-	ended      = "quorum-step-done"
-	failed     = "quorum-step-failed"
-	abandoned  = "quorum-abandoned"
-	overridden = "quorum-emergency-override"
+	entryApproved   = "quorum-approved"
+	entryStepBegun  = "quorum-step-begun"
+	entryStepDone   = "quorum-step-done"
+	entryStepFailed = "quorum-step-failed"
+	entryAbandoned  = "quorum-abandoned"
+	entryOverridden = "quorum-emergency-override"
 )
 
-// stream is the name of all entries in the store.
+// stream is the journal stream that contains all entries.
 const stream = "quorum"
 
-// stepEntry is the body of the entries about a step.
+// stepEntry is the body of an entry that refers to a step.
 type stepEntry struct {
-	Step   int    `json:"step"` // from 0
+	Step   int    `json:"step"` // zero-based
 	Detail string `json:"detail,omitempty"`
 }
 
-// Run is an approved plan, and how far it got.
+// Run is an approved plan and its progress.
 type Run struct {
 	Plan    recovery.Plan `json:"plan"`
 	By      string        `json:"by"`
 	At      time.Time     `json:"at"`
-	Details []string      `json:"done"` // one for each step that is done
+	Details []string      `json:"done"` // one per completed step
 	Failure string        `json:"failure,omitempty"`
 	GivenUp bool          `json:"given_up"`
-	// Emergency is set from the moment that the emergency override was given.
+	// Emergency is non-nil once the emergency override has been applied.
 	Emergency *Override `json:"emergency,omitempty"`
 }
 
-// Override records who gave the emergency override, and before which step (from 0).
+// Override records who applied the emergency override, and before which step (zero-based).
 type Override struct {
 	By   string    `json:"by"`
 	At   time.Time `json:"at"`
 	Step int       `json:"step"`
 }
 
-// Open says that steps are left to do.
+// Open reports whether the run has steps left and has not been abandoned.
 func (r *Run) Open() bool { return r != nil && !r.GivenUp && len(r.Details) < len(r.Plan.Steps) }
 
-// Journal holds the runs of one cluster. One process at a time has it open.
+// Journal stores the runs of one cluster. Only one process can have it open at a time.
 type Journal struct {
 	store *journal.Store
 	actor string
-	// Runs are all, the oldest first.
+	// Runs lists all runs, oldest first.
 	Runs []*Run
 }
 
-// Dir is a cluster's folder within a data folder.
+// Dir returns a cluster's directory within the data directory.
 func Dir(data, name string) string { return filepath.Join(data, "quorum", name) }
 
-// Open opens or makes the journal in dir; while another process has it, the error is journal.ErrLocked.
+// Open opens or creates the journal in dir. It returns journal.ErrLocked if another process has the
+// journal open.
 func Open(dir, actor string) (*Journal, error) {
 	store, err := journal.Open(dir, func(kind string) bool {
-		return slices.Contains([]string{approved, begun, ended, failed, abandoned, overridden}, kind)
+		return slices.Contains([]string{entryApproved, entryStepBegun, entryStepDone, entryStepFailed, entryAbandoned, entryOverridden}, kind)
 	})
 	if err != nil {
 		return nil, err
@@ -87,7 +88,7 @@ func Open(dir, actor string) (*Journal, error) {
 	return j, nil
 }
 
-// Peek is the last run in dir, if any. It makes nothing.
+// Peek returns the last run in dir, or nil. It does not create a journal.
 func Peek(dir string) (*Run, error) {
 	if _, err := os.Stat(filepath.Join(dir, "journal.db")); errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -99,10 +100,10 @@ func Peek(dir string) (*Run, error) {
 	return j.Last(), j.Close()
 }
 
-// Close lets others open it.
+// Close closes the journal and releases its lock.
 func (j *Journal) Close() error { return j.store.Close() }
 
-// Last is the newest run, or nil.
+// Last returns the newest run, or nil.
 func (j *Journal) Last() *Run {
 	if len(j.Runs) == 0 {
 		return nil
@@ -119,9 +120,9 @@ func (j *Journal) apply(e journal.Entry) error {
 	return nil
 }
 
-// runAfter returns the last run as the entry leaves it. It does not modify the journal.
+// runAfter returns the last run with the entry applied. It does not modify the journal.
 func (j *Journal) runAfter(e journal.Entry) (Run, error) {
-	if e.Kind == approved {
+	if e.Kind == entryApproved {
 		run := Run{By: e.Actor, At: e.Time}
 		err := e.Decode(&run.Plan)
 		if run.Plan.Emergency {
@@ -138,13 +139,13 @@ func (j *Journal) runAfter(e journal.Entry) (Run, error) {
 	}
 	run := *j.Last()
 	switch e.Kind {
-	case ended:
+	case entryStepDone:
 		run.Details, run.Failure = append(slices.Clip(run.Details), body.Detail), ""
-	case failed:
+	case entryStepFailed:
 		run.Failure = body.Detail
-	case abandoned:
+	case entryAbandoned:
 		run.GivenUp = true
-	case overridden:
+	case entryOverridden:
 		run.Emergency = &Override{By: e.Actor, At: e.Time, Step: body.Step}
 	}
 	return run, nil
@@ -152,7 +153,7 @@ func (j *Journal) runAfter(e journal.Entry) (Run, error) {
 
 // commit updates the last run in place, because callers keep the pointer from Last.
 func (j *Journal) commit(kind string, run Run) {
-	if kind == approved {
+	if kind == entryApproved {
 		if j.Last().Open() {
 			j.Last().GivenUp = true
 		}
@@ -161,7 +162,8 @@ func (j *Journal) commit(kind string, run Run) {
 	*j.Last() = run
 }
 
-// write stores an entry only if it applies: one that does not would fail every later Open.
+// write validates an entry before appending it, because an invalid entry would make every later
+// Open fail.
 func (j *Journal) write(kind string, body any) error {
 	var run Run
 	_, err := j.store.AppendIf(stream, kind, j.actor, 1, body, time.Now(), func(e journal.Entry) (err error) {
@@ -180,7 +182,7 @@ func (j *Journal) Abandon() error {
 	if !j.Last().Open() {
 		return nil
 	}
-	return j.write(abandoned, stepEntry{Step: len(j.Last().Details)})
+	return j.write(entryAbandoned, stepEntry{Step: len(j.Last().Details)})
 }
 
 // Override applies the emergency override to the rest of the open run.
@@ -188,55 +190,56 @@ func (j *Journal) Override() error {
 	if j.Last().Emergency != nil {
 		return nil
 	}
-	return j.write(overridden, stepEntry{Step: len(j.Last().Details)})
+	return j.write(entryOverridden, stepEntry{Step: len(j.Last().Details)})
 }
 
-// Approve begins a run, in place of an open one.
+// Approve starts a new run and abandons the open one, if any.
 func (j *Journal) Approve(p recovery.Plan) error {
 	for _, file := range p.Files {
 		if _, err := j.store.Blobs().Put(file); err != nil {
 			return err
 		}
 	}
-	// One entry closes the old run too: a crash between two would leave nothing to resume or abort.
-	return j.write(approved, p)
+	// The same entry closes the old run. A crash between two separate entries would leave nothing
+	// to resume or abort.
+	return j.write(entryApproved, p)
 }
 
-// Resume does the steps that are left of the last run, and tells of each. One that was begun
-// and not seen to end is done again.
-func (j *Journal) Resume(ctx context.Context, m config.Migration, tell func(line string)) error {
+// Resume executes the remaining steps of the last run and reports the progress of each. It repeats
+// a step that was started but has no recorded outcome.
+func (j *Journal) Resume(ctx context.Context, m config.Migration, report func(line string)) error {
 	run := j.Last()
-	below := func(text string) { tell(Indented(secrets.Redact(text))) }
-	hands := execute.Quorum{Cluster: m, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,
+	reportDetail := func(text string) { report(Indented(secrets.Redact(text))) }
+	executor := execute.Quorum{Cluster: m, Plan: run.Plan, Label: run.At.UTC().Format("20060102T150405Z"), Blob: j.store.Blobs().Get,
 		Emergency: run.Emergency != nil,
-		Waits:     func(why string) { below("waiting: " + why) }}
+		Waits:     func(why string) { reportDetail("waiting: " + why) }}
 	for run.Open() {
-		at := len(run.Details)
-		if err := j.write(begun, stepEntry{Step: at}); err != nil {
+		index := len(run.Details)
+		if err := j.write(entryStepBegun, stepEntry{Step: index}); err != nil {
 			return err
 		}
-		tell(run.Line(at))
-		hands.Index = at
-		detail, err := hands.Do(ctx, run.Plan.Steps[at])
+		report(run.Line(index))
+		executor.Index = index
+		detail, err := executor.Do(ctx, run.Plan.Steps[index])
 		if err != nil {
-			return errors.Join(fmt.Errorf("step %d: %w", at+1, err), j.write(failed, stepEntry{at, secrets.Redact(err.Error())}))
+			return errors.Join(fmt.Errorf("step %d: %w", index+1, err), j.write(entryStepFailed, stepEntry{index, secrets.Redact(err.Error())}))
 		}
-		if err := j.write(ended, stepEntry{at, secrets.Redact(detail)}); err != nil {
+		if err := j.write(entryStepDone, stepEntry{index, secrets.Redact(detail)}); err != nil {
 			return err
 		}
 		if detail != "" {
-			below(detail)
+			reportDetail(detail)
 		}
 	}
 	return nil
 }
 
-// Line names a step.
+// Line returns the progress line for a step.
 func (r *Run) Line(step int) string {
 	return fmt.Sprintf("[%d/%d] %s", step+1, len(r.Plan.Steps), r.Plan.Steps[step].Text)
 }
 
-// Indented is text to stand below a step.
+// Indented indents text for display below a step's progress line.
 func Indented(text string) string {
 	const indent = "        "
 	return indent + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n"+indent)

@@ -14,8 +14,8 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Each fixture is a recovery that failed in the second of its two steps. The first was
-// written when format 1 was introduced, the second by commit 6685811.
+// Each fixture is a recovery that failed in the second of its two steps. The fixtures are format 1
+// journals written by two different builds.
 func TestResume_ContinuesAJournalOfFormat1(t *testing.T) {
 	for _, fixture := range []string{"format1", "6685811"} {
 		t.Run(fixture, func(t *testing.T) { resumeFixture(t, "testdata/"+fixture) })
@@ -41,15 +41,15 @@ func resumeFixture(t *testing.T, fixture string) {
 	if _, err := Peek(dir); !errors.Is(err, journal.ErrLocked) {
 		t.Errorf("a second recovery gets in: %v", err)
 	}
-	var told []string
-	err = j.Resume(t.Context(), stopped(2), func(line string) { told = append(told, line) })
-	if err != nil || j.Last().Open() || !slices.Equal(told, []string{"[2/2] stop controller 2"}) {
-		t.Errorf("going on: %q, %v", told, err)
+	var lines []string
+	err = j.Resume(t.Context(), stoppedCluster(2), func(line string) { lines = append(lines, line) })
+	if err != nil || j.Last().Open() || !slices.Equal(lines, []string{"[2/2] stop controller 2"}) {
+		t.Errorf("going on: %q, %v", lines, err)
 	}
 }
 
-// stopped is a cluster with one controller, which does not run.
-func stopped(id int32) config.Migration {
+// stoppedCluster returns a cluster with a single stopped controller.
+func stoppedCluster(id int32) config.Migration {
 	return config.Migration{Gates: config.Gates{StepTimeout: time.Minute}, Nodes: []config.Node{
 		{Node: cluster.Node{ID: id, Host: "c"}, Access: config.Access{Kind: config.Local}, Commands: config.Commands{Running: []string{"false"}}}}}
 }

@@ -20,8 +20,8 @@ func TestWrite_RejectedEntryLeavesJournalUsable(t *testing.T) {
 	}
 	runs := len(j.Runs)
 	for kind, body := range map[string]any{
-		ended:    stepEntry{Step: 7},
-		approved: map[string]int{"no_such_field": 1},
+		entryStepDone: stepEntry{Step: 7},
+		entryApproved: map[string]int{"no_such_field": 1},
 	} {
 		if err := j.write(kind, body); !errors.Is(err, journal.ErrRejected) {
 			t.Errorf("write(%s) = %v, want ErrRejected", kind, err)

@@ -13,10 +13,11 @@ import (
 	"migrator/internal/remote"
 )
 
-// SeenFile holds the notes of `quorum watch`.
+// SeenFile returns the path of the state file of `quorum watch`.
 func SeenFile(dir string) string { return filepath.Join(dir, "seen.json") }
 
-// SaveSeen notes how far a quorum has committed, so that a later recovery can prove a loss.
+// SaveSeen persists the quorum's committed offset, so that a later recovery can prove that metadata
+// records were lost.
 func SaveSeen(ctx context.Context, dir string, seen recovery.Seen) error {
 	text, err := json.Marshal(seen)
 	if err == nil {
@@ -28,7 +29,7 @@ func SaveSeen(ctx context.Context, dir string, seen recovery.Seen) error {
 	return remote.NewLocal().Put(ctx, SeenFile(dir), text)
 }
 
-// LastSeen is what KeepSeen noted, or nil.
+// LastSeen returns the state that SaveSeen wrote, or nil if there is none.
 func LastSeen(dir string) (*recovery.Seen, error) {
 	file := SeenFile(dir)
 	text, err := os.ReadFile(file)

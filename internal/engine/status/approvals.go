@@ -11,34 +11,34 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Approvals are those of a plan that two people must approve.
+// Approvals is the approval state of a plan that two users must approve.
 type Approvals struct {
 	Plan    string        `json:"plan"`
 	Phase   cluster.Phase `json:"phase"`
 	Revert  bool          `json:"revert"`
-	To      cluster.Phase `json:"to,omitempty"` // of a revert, as `revert --to` takes it
+	To      cluster.Phase `json:"to,omitempty"` // revert target, as passed to `revert --to`
 	Digest  string        `json:"digest"`
 	Needed  int           `json:"needed"`
 	Given   []Approval    `json:"given"`
-	Awaited string        `json:"awaited"` // in words
+	Awaited string        `json:"awaited"` // describes who must still approve
 }
 
-// Approval is one person's.
+// Approval is one user's approval.
 type Approval struct {
 	By   string    `json:"by"`
 	From string    `json:"from"`
 	At   time.Time `json:"at"`
 }
 
-// By says whether this person has approved it.
+// By reports whether the named user has approved the plan.
 func (a *Approvals) By(name string) bool {
 	return a != nil && slices.ContainsFunc(a.Given, func(one Approval) bool { return strings.EqualFold(one.By, name) })
 }
 
-// Pending says that a plan has its first approval and waits for the second.
+// Pending reports whether the plan has its first approval and is waiting for the second.
 func (a *Approvals) Pending() bool { return a != nil && len(a.Given) > 0 }
 
-// Command shows the plan and prompts for its next approval.
+// Command returns the CLI command that shows the plan and prompts for its next approval.
 func (a *Approvals) Command(migration string) string {
 	if a.Revert {
 		return fmt.Sprintf("migrator revert %s --to %s", migration, a.To)
@@ -46,59 +46,61 @@ func (a *Approvals) Command(migration string) string {
 	return "migrator advance " + migration
 }
 
-// Half says that the plan with this digest has its first approval and waits.
+// Half reports whether the plan with this digest is waiting for its second approval.
 func (a *Approvals) Half(digest string) bool {
 	return a.Pending() && a.Digest == digest
 }
 
-// Text says who approved what and who is awaited.
+// Text describes who has approved the plan and who must still approve it.
 func (a *Approvals) Text() string {
-	what := "the plan " + a.Plan
+	subject := "the plan " + a.Plan
 	if a.Revert {
-		what = "the revert to " + plan.Goal(a.Plan, a.Phase)
+		subject = "the revert to " + plan.Goal(a.Plan, a.Phase)
 	}
 	if len(a.Given) == 0 {
-		return fmt.Sprintf("%s needs two approvals: %s", what, a.Awaited)
+		return fmt.Sprintf("%s needs two approvals: %s", subject, a.Awaited)
 	}
-	return fmt.Sprintf("%s approved %s; it still needs approval by %s", a.Given[0].By, what, a.Awaited)
+	return fmt.Sprintf("%s approved %s; it still needs approval by %s", a.Given[0].By, subject, a.Awaited)
 }
 
-// approvalsOf: a first approval stands first, else a plan without a way back as it is offered.
+// approvalsOf returns the approval state of the plan that has its first approval, or else of the
+// offered plan if it is irreversible. It returns nil if no plan needs two approvals.
 func approvalsOf(in Input) *Approvals {
-	// A pending revert still holds the migration after `approvals: 2` was removed from the file.
+	// A pending revert still blocks the migration after `approvals: 2` is removed from the file.
 	if in.Config.Approvals < 2 && !in.State.RevertPending() || in.State.Finished && !in.State.Onward {
 		return nil
 	}
 	if a := in.State.Agreed; a != nil {
 		out := &Approvals{Plan: a.Plan, Phase: a.Phase, Revert: a.Revert, Digest: a.Digest, Needed: 2,
-			Given: []Approval{{By: a.By, From: a.From, At: a.At}}, Awaited: awaited(in.Config.Approvers, a.By)}
+			Given: []Approval{{By: a.By, From: a.From, At: a.At}}, Awaited: describeAwaited(in.Config.Approvers, a.By)}
 		if a.Revert {
 			out.To = a.Target()
 		}
 		return out
 	}
 	if p := in.Decision.Offer; in.Decision.Verb == phases.Ask && p != nil && (Plan{Name: p.Called(), Phase: p.Phase}).Final() {
-		return &Approvals{Plan: p.Called(), Phase: p.Phase, Digest: p.Digest, Needed: 2, Given: []Approval{}, Awaited: awaited(in.Config.Approvers, "")}
+		return &Approvals{Plan: p.Called(), Phase: p.Phase, Digest: p.Digest, Needed: 2, Given: []Approval{}, Awaited: describeAwaited(in.Config.Approvers, "")}
 	}
 	return nil
 }
 
-// awaited names the approvers but one, as far as they are known.
-func awaited(approvers []string, but string) string {
-	names := slices.DeleteFunc(slices.Clone(approvers), func(n string) bool { return strings.EqualFold(n, but) })
+// describeAwaited names the approvers other than except. It returns a generic phrase if none is
+// known.
+func describeAwaited(approvers []string, except string) string {
+	names := slices.DeleteFunc(slices.Clone(approvers), func(n string) bool { return strings.EqualFold(n, except) })
 	switch {
-	case len(names) == 0 && but == "":
+	case len(names) == 0 && except == "":
 		return "two approvers"
 	case len(names) == 0:
-		return "an approver other than " + but
-	case but == "":
+		return "an approver other than " + except
+	case except == "":
 		return "two of " + strings.Join(names, ", ")
 	}
 	return strings.Join(names, " or ")
 }
 
-// describeApprovals puts into the story who is awaited. A pending approval leads the story:
-// the second approver must be told of that plan and of no other.
+// describeApprovals adds the awaited approvers to the summary. A pending approval takes the
+// headline, so that the second approver is directed to that plan and no other.
 func (s *Status) describeApprovals(in Input) {
 	a, t := s.Approvals, &s.Story
 	_, manual := errandNow(s.Manual)

@@ -12,7 +12,7 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// blockedStep prefers what is wrong now to what was recorded when the block began.
+// blockedStep prefers the current failure to the one recorded when the block began.
 func blockedStep(in *Input, found []Problem) []Problem {
 	b := in.State.Blocked
 	if b == nil || in.State.Finished {
@@ -25,7 +25,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	}); i >= 0 {
 		p = found[i]
 		if p.Explains, p.Severity, p.causeID = []ConditionID{p.ID}, SeverityNone, ""; b.TimedOut() {
-			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + long(in.StepTimeout)
+			p.Cause = strings.TrimSuffix(p.Cause, ".") + "; the step timed out after " + formatDuration(in.StepTimeout)
 			if !b.Automatic() {
 				p.Action += " Then run `" + retryAct(in).CLI + "`."
 			}
@@ -47,7 +47,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 		return []Problem{p}
 	}
 	if p.rank = secondary; b.TimedOut() {
-		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + long(in.StepTimeout)}.
+		p = Problem{ID: StepBlocked, Since: b.At, rank: secondary, Headline: "The step has timed out.", Cause: "it made no progress for " + formatDuration(in.StepTimeout)}.
 			running("When the problem above is fixed, run %s.", retryAct(in))
 		if b.Automatic() {
 			p.Action, p.Command = "Fix the problem above. The block then ends automatically.", nil
@@ -56,7 +56,7 @@ func blockedStep(in *Input, found []Problem) []Problem {
 	return []Problem{p}
 }
 
-// awaitsOnlyRetry says that the blocked step has reached its goal after all.
+// awaitsOnlyRetry reports whether the blocked step has since reached its goal.
 func awaitsOnlyRetry(in *Input) bool {
 	b := in.State.Blocked
 	return b != nil && b.Gate == "" && in.Judgement.Set(gates.StepKey(b.Step, "done")).Passing
@@ -85,11 +85,11 @@ func recordedBlock(in *Input) Problem {
 	}) {
 		p.Cause = humanize.Sentences(p.Cause, "migrator has since run the start command, as it does for every node that it has tried to stop.")
 		if silent := unreachable(in, in.Inventory.Nodes()); len(silent) > 0 {
-			p.Cause += " Now, " + within(describeNodes(in, silent).Headline)
+			p.Cause += " Now, " + uncapitalize(describeNodes(in, silent).Headline)
 		}
 	}
 	if step.Kind == plan.DrillStep && b.Step != "" && !b.TimedOut() {
-		p.Cause = "at " + clock(b.At) + ", " + p.Cause + currentLeader(in)
+		p.Cause = "at " + formatClock(b.At) + ", " + p.Cause + currentLeader(in)
 		return p.running("Run %s and follow its advice. When all controllers are healthy, run `migrator retry` to repeat the drill.", quorumAct(in))
 	}
 	if b.Step != "" && len(step.Batch) > 0 {
@@ -102,7 +102,7 @@ func recordedBlock(in *Input) Problem {
 	return p
 }
 
-// failedInBatch are the nodes whose actions went wrong, or else the whole batch.
+// failedInBatch returns the nodes whose actions failed, or else the entire batch.
 func failedInBatch(in *Input, step plan.Step) (ids []int32) {
 	for _, a := range step.Actions {
 		result := in.State.Run.Actions[a.ID]
@@ -116,8 +116,8 @@ func failedInBatch(in *Input, step plan.Step) (ids []int32) {
 	return ids
 }
 
-// independentOfBlock says that an outage is not merely the effect of the blocked step, so that
-// the block's advice would not end it.
+// independentOfBlock reports whether an outage has a cause other than the blocked step, so that
+// following the block's advice would not end it.
 func independentOfBlock(in *Input, p Problem) bool {
 	step, _ := in.State.OpenStep()
 	switch p.ID {

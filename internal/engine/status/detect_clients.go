@@ -52,7 +52,7 @@ func findPartitions(in *Input, affected func(*facts.Partition) bool) ([]subject,
 	return out, true
 }
 
-// expectedImpact tells whether a partition's state is one that an operator has agreed to.
+// expectedImpact returns a predicate for partition states that an operator has accepted.
 func expectedImpact(in *Input) func(*facts.Partition) bool {
 	agreed := map[string]bool{}
 	step, stepping := activeStep(in)
@@ -150,7 +150,7 @@ const awaitReplicas = "Look for replica fetcher, disk or network errors now: %s.
 func (p Problem) restoringWrites(in *Input) Problem {
 	if down := unreachable(in, in.Inventory.Brokers); len(down) > 0 {
 		nodes := describeNodes(in, down)
-		p.Cause += "; " + strings.TrimSuffix(within(nodes.Headline), ".")
+		p.Cause += "; " + strings.TrimSuffix(uncapitalize(nodes.Headline), ".")
 		p.Action, p.Command = nodes.Action+" Do not restart other brokers.", nodes.Command
 	} else if command, action := frozenISRRemedy(in); action != "" {
 		p.Cause += "; a Kafka bug keeps partition leaders from changing any ISR until a restart"
@@ -159,7 +159,7 @@ func (p Problem) restoringWrites(in *Input) Problem {
 		return p
 	} else if _, behind, _ := underReplicated(*in); len(behind) > 0 {
 		backlog, _ := describeCatchUp(*in)
-		p.Nodes, p.Cause = behind, p.Cause+"; "+within(nodesAre(in, behind))+" running but out of the ISR"+backlog
+		p.Nodes, p.Cause = behind, p.Cause+"; "+uncapitalize(nodesAre(in, behind))+" running but out of the ISR"+backlog
 		return p.running(awaitReplicas, logsAct(in, behind[0]))
 	}
 	return p
@@ -178,10 +178,10 @@ func findCanaryStall(in *Input) ([]subject, bool) {
 	return when(c.Stall > gates.WriteLimit(in.Config.Drill.MaxUnavailable))
 }
 
-// clientsWait is how long producers may wait before the banner says so.
+// clientsWait is how long producers may stall before the banner reports it.
 const clientsWait = 10 * time.Second
 
-// canaryWrites tells a problem that producers do not feel yet from one that they do.
+// canaryWrites describes whether a problem already affects producers.
 func canaryWrites(in *Input) string {
 	c, ok := in.Snapshot.CanaryStats.Get()
 	if !ok || !in.CanaryRunning || c.LastAck.IsZero() || c.Stall+in.Snapshot.Begun.Sub(in.Snapshot.CanaryStats.Begun()) >= clientsWait/2 {
@@ -198,7 +198,7 @@ func waitingProducers(in *Input) []subject {
 func describeCanaryStall(in *Input, _ []subject) Problem {
 	stats, _ := in.Snapshot.CanaryStats.Get()
 	return Problem{causeID: "clients", rank: urgent, Nodes: unreachable(in, in.Inventory.Brokers), Since: in.Snapshot.CanaryStats.Begun().Add(-stats.Stall),
-		Headline: "Producers have been unable to write for " + long(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged"}.
+		Headline: "Producers have been unable to write for " + formatDuration(stats.Stall) + ".", Cause: "the canary's produce requests are not acknowledged"}.
 		running("Check the ACLs of the topic "+in.Config.Canary.Topic+" and the brokers' server logs, beginning with %s.", logsAct(in, latestRestart(in))).restoringWrites(in).behindDualWrite(in)
 }
 
@@ -216,6 +216,6 @@ func latestRestart(in *Input) (id int32) {
 func findCanaryStartFailure(in *Input) ([]subject, bool) { return when(in.CanaryError != "") }
 
 func describeCanaryStartFailure(in *Input, _ []subject) Problem {
-	return Problem{Headline: "The canary cannot start.", Cause: clip(sanitize.Line(in.CanaryError)),
+	return Problem{Headline: "The canary cannot start.", Cause: truncateReason(sanitize.Line(in.CanaryError)),
 		Action: "Check that the brokers are reachable and that the topic " + in.Config.Canary.Topic + " is available."}
 }

@@ -35,7 +35,7 @@ func failingGates(in *Input, found []Problem) []Problem {
 	}
 	var out []Problem
 	for _, v := range in.Judgement.Verdicts {
-		starting := in.State.Finished && in.Now.Sub(v.Since) < patience // after the migration, operators restart nodes as they like
+		starting := in.State.Finished && in.Now.Sub(v.Since) < minSlowDuration // after the migration, operators restart nodes as they like
 		if v.Result != gates.Fail || !matters(*in, v) || later(in, v) || underWay(in, v) || starting || slices.Contains(in.lagging().Gates, v.Gate) {
 			continue
 		}
@@ -52,7 +52,7 @@ func failingGates(in *Input, found []Problem) []Problem {
 	return out
 }
 
-// underWay says that the open step makes this gate fail on purpose, and is on time.
+// underWay reports whether the open step is expected to fail this gate and is on time.
 func underWay(in *Input, v gates.Judged) bool {
 	if expectedWhileJoining(in, v) {
 		return true
@@ -72,12 +72,12 @@ func underWay(in *Input, v gates.Judged) bool {
 		seen, _ := in.Snapshot.OldClients.Get()
 		return len(seen.Clients)+len(seen.Blind) == 0
 	case plan.Roll:
-		_, _, slow := tooLong(*in, step)
+		_, _, slow := checkSlowStep(*in, step)
 		info, _ := gates.Describe(v.Gate)
 		return !slow && !(info.Permanent && v.Result == gates.Fail)
 	default: // the effects of an action take a while to show
 		acting := slices.ContainsFunc(in.State.Work(step), func(a plan.Action) bool { return !in.State.Run.Actions[a.ID].OK })
-		return acting || delayedBySync(in) || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= patience
+		return acting || delayedBySync(in) || step.Untimed() || in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.LastEffect)) <= minSlowDuration
 	}
 }
 
@@ -151,7 +151,7 @@ func (p Problem) aboutGate(in *Input, gate string) Problem {
 			return p.joining(in, "Run %s, which rewrites that file as version 0.", "add", v.Nodes[0])
 		}
 	case gate == gates.NoOldClients:
-		return p.aboutOldClients(in)
+		return p.withOldClients(in)
 	case gate == gates.FilesOurs || gate == gates.BatchFile:
 		return p.aboutEdits(in)
 	}
@@ -202,7 +202,7 @@ func loggedFaults(in *Input) (text string, id int32) {
 	leader, _ := in.leader.Get()
 	for _, n := range in.Inventory.Controllers {
 		if lines, _ := in.Snapshot.Lines[n.ID].Get(); lines.Faults > 1 && (text == "" || n.ID == leader.ID) {
-			text, id = fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, clip(lines.Fault)), n.ID
+			text, id = fmt.Sprintf("; %s has logged %d faults, most recently %q", n.Name(), lines.Faults, truncateReason(lines.Fault)), n.ID
 		}
 	}
 	return text, id
@@ -267,12 +267,12 @@ func unknownGate(in *Input, v gates.Verdict) Problem {
 func waitingFor(in Input) string {
 	for _, set := range in.Decision.Awaits {
 		if v, ok := in.Judgement.Holding(set); ok && v.Result == gates.Unknown {
-			return clip(v.Reason().String()) + ". It keeps polling, and reports a problem after " + long(unknownFor(v.Gate))
+			return truncateReason(v.Reason().String()) + ". It keeps polling, and reports a problem after " + formatDuration(unknownFor(v.Gate))
 		} else if ok {
-			return clip(v.Reason().Summary)
+			return truncateReason(v.Reason().Summary)
 		}
 	}
-	return clip(in.Decision.Why)
+	return truncateReason(in.Decision.Why)
 }
 
 // failingSince is when the first of these gates stopped passing; zero if none did.

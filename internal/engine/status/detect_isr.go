@@ -16,13 +16,13 @@ import (
 func laggingBrokers(in *Input, _ []Problem) []Problem {
 	p := in.lagging()
 	step, stepping := activeStep(in)
-	_, _, slow := tooLong(*in, step)
+	_, _, slow := checkSlowStep(*in, step)
 	if p.ID == "" || stepping && step.Kind == plan.Roll && !slow && !p.needsOperator && len(without(p.Nodes, step.Batch)) == 0 {
 		return nil
 	}
 	if stall := clientStallOf(*in); in.CanaryRunning && stall != nil && *stall >= clientsWait.Seconds()/2 && p.Transient {
 		p.Cause = humanize.Sentences(p.Cause, "The canary's writes have been waiting for "+Lasting(*stall)+".")
-		p.Action = "No action is needed yet, but keep watching and restart nothing. migrator says what to do if writes wait for " + long(clientsWait) + "."
+		p.Action = "No action is needed yet, but keep watching and restart nothing. migrator says what to do if writes wait for " + formatDuration(clientsWait) + "."
 	} else {
 		p.Cause = humanize.Sentences(p.Cause, canaryWrites(in))
 	}
@@ -37,7 +37,8 @@ func (in *Input) lagging() Problem {
 	return *in.lag
 }
 
-// describeLagging counts partitions and names brokers, if they hold a step or would hold the offered plan.
+// describeLagging counts partitions and names brokers, if they block a step or would block the
+// offered plan.
 func describeLagging(in Input) Problem {
 	held, waited := failingISRGates(in)
 	if len(held) == 0 && in.Decision.Verb != phases.Ask {
@@ -54,7 +55,7 @@ func describeLagging(in Input) Problem {
 		Cause: humanize.Count(short, "under-replicated partition", "under-replicated partitions"), Action: "No action is needed yet. Replicas catch up automatically, and migrator reports it if they take more than a minute."}
 	backlog, shrinking := describeCatchUp(in)
 	c.Cause += backlog
-	overdue := (waited > patience || slices.Contains(held, gates.ISRWhole)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
+	overdue := (waited > minSlowDuration || slices.Contains(held, gates.ISRWhole)) && !shrinking && !stillLoading(&in) && !delayedBySync(&in) || in.State.Blocked != nil && in.State.Blocked.TimedOut()
 	if len(held) == 0 {
 		c.Headline, c.causeID = outOfISR, ""
 	}
@@ -67,8 +68,8 @@ func describeLagging(in Input) Problem {
 	if overdue {
 		c = c.running("Look for replica fetcher, disk or network errors with %s.", logsAct(&in, behind[0]))
 		after := ""
-		if waited > patience {
-			after = " after " + long(waited)
+		if waited > minSlowDuration {
+			after = " after " + formatDuration(waited)
 		}
 		c.Headline = fmt.Sprintf("%s %s not rejoined the ISR%s.", humanize.Capitalize(names), humanize.Plural(len(behind), "has", "have"), after)
 	}
@@ -93,7 +94,7 @@ func describeLagging(in Input) Problem {
 		if !overdue {
 			c.Headline = outOfISR
 		}
-	case holdsRestart || len(down) > 0: // another cause holds the restart too, and its advice comes first
+	case holdsRestart || len(down) > 0: // another cause also blocks the restart, and its advice comes first
 	case overdue:
 		c.Action = restartFrozenLeader(frozen[0])
 	default:
@@ -113,7 +114,7 @@ func describeCatchUp(in Input) (text string, shrinking bool) {
 	case rate == nil:
 		return text, false
 	case *rate >= 1:
-		return text + " at " + humanize.Bytes(*rate) + "/s, about " + long(max(catchUpTime(in), time.Second)), true
+		return text + " at " + humanize.Bytes(*rate) + "/s, about " + formatDuration(max(catchUpTime(in), time.Second)), true
 	case *rate <= -1:
 		return text + ", growing by " + humanize.Bytes(-*rate) + "/s", false
 	}

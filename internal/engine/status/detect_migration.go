@@ -16,7 +16,7 @@ import (
 // divergedAfter is far beyond the lag of dual write, which is asynchronous.
 const divergedAfter = 20 * time.Second
 
-// dualWriting says whether ZooKeeper is meant to follow the metadata log now.
+// dualWriting reports whether ZooKeeper is currently expected to follow the metadata log.
 func dualWriting(in *Input) (writing, known bool) {
 	if in.State.Phase.Index() < cluster.Load.Index() || in.State.Phase == cluster.Finalize || !quorumRequired(in) {
 		return false, true
@@ -106,7 +106,7 @@ func findDivergence(in *Input) ([]subject, bool) {
 }
 
 func describeDivergence(in *Input, subjects []subject) Problem {
-	return Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{clip(subjects[0].name)}, len(subjects)),
+	return Problem{Headline: "ZooKeeper and the KRaft metadata log have diverged.", Cause: humanize.Sample([]string{truncateReason(subjects[0].name)}, len(subjects)),
 		Gates: []string{gates.Parity, gates.MetadataWrite}}.aboutDifferences(in)
 }
 
@@ -161,11 +161,11 @@ func describeSafetyAlarms(in *Input, subjects []subject) Problem {
 		lost := Problem{Headline: "Acknowledged records were lost.", Cause: fmt.Sprintf("the canary cannot read back %d of its records", c.Lost),
 			Action: "Do not approve another plan. Check the server logs for unclean leader elections and log truncation."}
 		if i := slices.IndexFunc(c.ProbeStates, func(p facts.ProbeState) bool { return p.Violation != "" }); i >= 0 && c.Lost == 0 {
-			lost.Headline, lost.Cause = "A guarantee of "+c.ProbeStates[i].Name+" was violated.", clip(c.ProbeStates[i].Violation)
+			lost.Headline, lost.Cause = "A guarantee of "+c.ProbeStates[i].Name+" was violated.", truncateReason(c.ProbeStates[i].Violation)
 		}
 		return lost
 	case impossibleState:
-		return Problem{Headline: "The cluster is in a state that migrator cannot handle.", Cause: clip(in.Located.Emergency),
+		return Problem{Headline: "The cluster is in a state that migrator cannot handle.", Cause: truncateReason(in.Located.Emergency),
 			Action: "Do not restart nodes. Check the named nodes, then run `migrator retry`."}
 	default:
 		v, _ := in.Judgement.Verdict(name)
@@ -182,31 +182,31 @@ func findSlowStep(in *Input) ([]subject, bool) {
 	if !stepping || manual || step.Kind == plan.SoakBegin || step.Kind == plan.SoakEnd {
 		return nil, true
 	}
-	_, _, slow := tooLong(*in, step)
+	_, _, slow := checkSlowStep(*in, step)
 	return when(slow)
 }
 
-// slowRestart includes a manual restart, which is shown but alerts nobody.
+// slowRestart includes a manual restart, which is shown but raises no alert.
 func slowRestart(in *Input) []subject {
 	step, stepping := activeStep(in)
-	_, _, slow := tooLong(*in, step)
+	_, _, slow := checkSlowStep(*in, step)
 	return clusterIf(stepping && slow && (step.Kind == plan.Roll || step.Kind == plan.FlagBack))
 }
 
 func describeSlowStep(in *Input, _ []subject) Problem {
 	step, _ := in.State.OpenStep()
-	spent, usual, _ := tooLong(*in, step)
-	p := Problem{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.", Cause: fmt.Sprintf("it has run for %s; %s was expected", long(spent), long(usual))}
+	spent, usual, _ := checkSlowStep(*in, step)
+	p := Problem{Nodes: step.Batch, Headline: "The step " + step.ID + " is taking longer than usual.", Cause: fmt.Sprintf("it has run for %s; %s was expected", formatDuration(spent), formatDuration(usual))}
 	if try, failed := phases.RepeatedRequest(in.State); failed {
-		p.Cause += ". migrator is repeating a request that has failed: " + clip(try.Detail)
+		p.Cause += ". migrator is repeating a request that has failed: " + truncateReason(try.Detail)
 	}
 	if len(slowRestart(in)) == 0 {
 		return p.running("Check what it waits for: %s.", gatesAct(in))
 	}
-	p.Headline = fmt.Sprintf("%s taking longer than usual to restart: %s instead of %s.", nodesAre(in, step.Batch), long(spent), long(usual))
+	p.Headline = fmt.Sprintf("%s taking longer than usual to restart: %s instead of %s.", nodesAre(in, step.Batch), formatDuration(spent), formatDuration(usual))
 	p.Cause = waitingFor(*in)
 	if ids := stillStopping(*in, step); len(ids) > 0 {
-		p.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(*in, ids)), humanize.Plural(len(ids), "has", "have"), long(spent))
+		p.Headline = fmt.Sprintf("%s %s not stopped after %s.", humanize.Capitalize(nodeList(*in, ids)), humanize.Plural(len(ids), "has", "have"), formatDuration(spent))
 		p.Nodes, p.Cause, p.Gates, p.rank = ids, "controlled shutdown has not finished", step.Done, urgent
 	}
 	return p.running("Check the server log: %s.", logsAct(in, p.Nodes[0]))

@@ -53,7 +53,7 @@ func activeStep(in *Input) (plan.Step, bool) {
 	return step, ok && in.State.Blocked == nil && !in.held
 }
 
-// drilling: a drill has one controller down on purpose, and starts it again itself.
+// drilling reports whether a drill has stopped one controller on purpose and will restart it.
 func drilling(in *Input) bool {
 	step, ok := activeStep(in)
 	if !ok || step.Kind != plan.DrillStep {
@@ -63,7 +63,7 @@ func drilling(in *Input) bool {
 	for _, a := range step.Actions { // a retry may have repeated it
 		begun = phases.Latest(begun, in.State.Run.Actions[a.ID].Begun)
 	}
-	return in.Now.Sub(begun) < 2*patience
+	return in.Now.Sub(begun) < 2*minSlowDuration
 }
 
 // findBrokerOutage does not wait for partition metadata: with most brokers frozen it is
@@ -92,7 +92,7 @@ func describeBrokerOutage(in *Input, _ []subject) Problem {
 	switch {
 	case len(exited(in, ids)) == 0 && canaryWrites(in) != "":
 		c.Headline, c.Cause = "migrator cannot reach "+nodeList(*in, ids)+".", humanize.Sentences(c.Cause, "The canary can write, so the fault is probably in migrator's own connection.")
-		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + within(c.Action)
+		c.Action = "First check migrator's own connection and login to the brokers. If they work, " + uncapitalize(c.Action)
 	case len(ids) == len(in.Inventory.Brokers):
 		c.Headline, c.Cause = "All brokers are unavailable.", humanize.Sentences(c.Cause, "Expect every client request to fail.")
 	}
@@ -133,7 +133,7 @@ func describeDownNodes(in *Input, subjects []subject) Problem {
 	return describeNodes(in, ids)
 }
 
-// describeNodes tells a process that has exited from one that does not respond.
+// describeNodes distinguishes a process that has exited from one that does not respond.
 func describeNodes(in *Input, ids []int32) Problem {
 	// The certain remedy comes first: a start, and then the repair of a node that failed to start.
 	first := exited(in, ids)
@@ -143,7 +143,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 	if others := without(ids, first); len(first) > 0 && len(others) > 0 {
 		p, rest := describeNodes(in, first), describeNodes(in, others)
 		p.Cause = fmt.Sprintf("%s: %s; %s: %s", nodeList(*in, first), p.Cause, nodeList(*in, others), rest.Cause)
-		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" After that, "+within(rest.Action)
+		p.Nodes, p.Headline, p.Action = ids, nodesAre(in, ids)+" unreachable.", p.Action+" After that, "+uncapitalize(rest.Action)
 		return p
 	}
 	names := nodeList(*in, ids)
@@ -155,7 +155,7 @@ func describeNodes(in *Input, ids []int32) Problem {
 			p.Cause = "neither Kafka nor the host responds: " + p.Cause
 			return p // its log cannot be read either
 		case running:
-			p.Cause = "the process is running but does not respond: " + clip(in.Snapshot.API[id].Cause())
+			p.Cause = "the process is running but does not respond: " + truncateReason(in.Snapshot.API[id].Cause())
 			return p.running("Check the network and the server log of "+names+": %s.", logsAct(in, id))
 		}
 	}
@@ -194,6 +194,6 @@ func anyController(in *Input, ids []int32) bool {
 
 func drillOnTime(in *Input) bool {
 	step, _ := activeStep(in)
-	_, _, slow := tooLong(*in, step)
+	_, _, slow := checkSlowStep(*in, step)
 	return drilling(in) && !slow
 }

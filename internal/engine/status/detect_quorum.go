@@ -39,8 +39,8 @@ func findQuorumOutage(in *Input) ([]subject, bool) {
 	return when(!q.Verdict.Commits() && !(q.Verdict == quorum.Wedged && q.Headroom >= 0 && idlesSilently(in)))
 }
 
-// idlesSilently: the leader is configured to write no no-op records, so its high
-// watermark stands still whenever the cluster is idle.
+// idlesSilently reports whether the leader has no-op records disabled, so that its high watermark
+// does not advance while the cluster is idle.
 func idlesSilently(in *Input) bool {
 	leader, ok := in.leader.Get()
 	file, read := in.Snapshot.Files[leader.ID].Get()
@@ -95,7 +95,7 @@ func describeQuorumOutage(in *Input, _ []subject) Problem {
 	case !slices.ContainsFunc(controllers, func(n cluster.Node) bool { return in.Snapshot.Quorum[n.ID].Known() }):
 		c.Headline = "No controller reports the state of the quorum."
 		c.Cause = fmt.Sprintf("%d of %d controllers respond, but their DescribeQuorum fails (%s). Assume that the quorum is down: %s",
-			up, len(controllers), clip(in.Snapshot.Quorum[controllers[0].ID].Cause()), withoutQuorum(in))
+			up, len(controllers), truncateReason(in.Snapshot.Quorum[controllers[0].ID].Cause()), withoutQuorum(in))
 	}
 	c.Cause = humanize.Sentences(c.Cause, canaryWrites(in))
 	return c

@@ -40,13 +40,13 @@ func describeInterruptedHandover(in *Input, _ []subject) Problem {
 	switch s := in.State; {
 	case failing(in, gates.StoresAgree): // nothing writes to ZooKeeper now, so waiting does not help
 		v, _ := in.Judgement.Verdict(gates.StoresAgree)
-		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+clip(v.Summary), v.Action
+		c.Cause, c.Action = "ZooKeeper is missing changes from the KRaft metadata log: "+truncateReason(v.Summary), v.Action
 	case s.Blocked != nil:
 		return c.running("Fix the cause of the block now: %s.", gatesAct(in))
 	case s.Run == nil || !s.Run.Plan.Revert:
 		return c.running("Run %s now.", revertAct(in))
 	case s.Paused && s.Section() == plan.NoSection:
-		return c.running("Run %s now.", paused(*in).Act)
+		return c.running("Run %s now.", describePaused(*in).Act)
 	default:
 		return c.running("Keep one service running until it has completed the step follow. %s shows what it is waiting for.", gatesAct(in))
 	}

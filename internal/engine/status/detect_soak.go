@@ -36,7 +36,7 @@ func describeStalledSoak(in *Input, _ []subject) Problem {
 		return describeSoakReset(in)
 	}
 	p := soakCause(in, in.Clock.PauseReason())
-	p.Headline, p.Since = "The soak clock has been paused since "+clock(in.Clock.Held)+".", in.Clock.Held
+	p.Headline, p.Since = "The soak clock has been paused since "+formatClock(in.Clock.Held)+".", in.Clock.Held
 	p.Action += " The clock resumes after its gates have passed in consecutive polls."
 	return p
 }
@@ -52,12 +52,12 @@ func recentSoakReset(in *Input, _ []Problem) []Problem {
 func describeSoakReset(in *Input) Problem {
 	reason := in.Clock.ResetReason()
 	if v, ok := in.Judgement.Holding(phases.SoakSet); ok && v.Result == gates.Fail {
-		reason = v.Reason() // what is wrong now matters more
+		reason = v.Reason() // the current failure takes priority
 	}
 	p := soakCause(in, reason)
-	p.ID, p.Headline = soakReset, "The soak was reset at "+clock(in.Clock.Begun)+"."
+	p.ID, p.Headline = soakReset, "The soak was reset at "+formatClock(in.Clock.Begun)+"."
 	if v, _ := in.Judgement.Verdict(gates.Parity); v.Result == gates.Fail {
-		p.Headline, p.Cause, p.Gates, p.Transient = "ZooKeeper and KRaft differ, so the soak was reset.", clip(v.Summary), []string{gates.Parity}, false
+		p.Headline, p.Cause, p.Gates, p.Transient = "ZooKeeper and KRaft differ, so the soak was reset.", truncateReason(v.Summary), []string{gates.Parity}, false
 		return p.aboutDifferences(in)
 	}
 	if in.Judgement.Set(phases.SoakSet).Passing {
@@ -73,16 +73,16 @@ func soakCause(in *Input, reason gates.Reason) Problem {
 	faults, faulty := loggedFaults(in)
 	switch v, judged := in.Judgement.Verdict(reason.Gate); {
 	case faults != "" && reason.Gate == gates.SameLeader:
-		return Problem{Cause: clip(reason.String()) + faults, Nodes: []int32{faulty}, Gates: []string{gates.SameLeader, gates.DualWrite, gates.HolderKRaft}}.
+		return Problem{Cause: truncateReason(reason.String()) + faults, Nodes: []int32{faulty}, Gates: []string{gates.SameLeader, gates.DualWrite, gates.HolderKRaft}}.
 			running(findFault, logsAct(in, faulty))
 	case !judged || v.Result == gates.Pass:
-		return Problem{Cause: "a fault that has since ended (" + clip(within(reason.String())) + ")" + faults, Transient: true,
+		return Problem{Cause: "a fault that has since ended (" + truncateReason(uncapitalize(reason.String())) + ")" + faults, Transient: true,
 			Action: "Nothing is urgent. Before you finalize, find the reason in the history and the server logs.", Command: act("journal", "History", "migrator migration history "+in.Name)}
 	case v.Result == gates.Unknown && !in.leader.Known():
 		return Problem{Cause: "no controller reports that it is the leader" + faults, Gates: []string{gates.QuorumFormed}}.running(followQuorumAdvice, quorumAct(in))
 	case v.Result == gates.Unknown:
 		p := unknownGate(in, v.Verdict)
-		p.Cause = clip(v.Reason().String())
+		p.Cause = truncateReason(v.Reason().String())
 		return p
 	default:
 		p := in.lagging()

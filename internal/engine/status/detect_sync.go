@@ -25,14 +25,14 @@ func longSync(in *Input, _ []Problem) []Problem {
 	p := Problem{ID: MetadataSync, causeID: string(MetadataSync), Transient: true, Nodes: []int32{s.Controller}, Since: s.Begun,
 		Gates:    []string{gates.SomeoneActs, gates.DualWrite, gates.MetadataWrite, gates.Parity},
 		Headline: fmt.Sprintf("Controller %d is syncing all metadata to ZooKeeper.", s.Controller),
-		Cause:    fmt.Sprintf("Kafka does this after the metadata migration and after each election. Progress: %s writes in %s", humanize.Thousands(s.Writes), long(spent)),
-		Action:   "Wait. Do not restart the controller, because its successor would start over. migrator alerts after " + long(s.Limits.Silence) + " without progress."}
-	estimate := fmt.Sprintf("; the estimate is up to %s writes in %s", humanize.Thousands(s.Cost.Writes()), long(s.Cost.Sync()))
+		Cause:    fmt.Sprintf("Kafka does this after the metadata migration and after each election. Progress: %s writes in %s", humanize.Thousands(s.Writes), formatDuration(spent)),
+		Action:   "Wait. Do not restart the controller, because its successor would start over. migrator alerts after " + formatDuration(s.Limits.Silence) + " without progress."}
+	estimate := fmt.Sprintf("; the estimate is up to %s writes in %s", humanize.Thousands(s.Cost.Writes()), formatDuration(s.Cost.Sync()))
 	if s.State == gates.Migrating {
 		p.ID, p.causeID = MetadataMigration, string(MetadataMigration)
 		p.Headline = fmt.Sprintf("Controller %d is migrating the metadata from ZooKeeper.", s.Controller)
-		p.Cause = fmt.Sprintf("it has written %s metadata records in %s", humanize.Thousands(s.Writes), long(spent))
-		estimate = "; the estimate is " + long(s.Cost.WithoutController()) + ", including the full sync that follows"
+		p.Cause = fmt.Sprintf("it has written %s metadata records in %s", humanize.Thousands(s.Writes), formatDuration(spent))
+		estimate = "; the estimate is " + formatDuration(s.Cost.WithoutController()) + ", including the full sync that follows"
 	}
 	if s.Cost != (zksync.Cost{}) { // otherwise, the size is unknown
 		p.Cause += estimate
@@ -47,7 +47,7 @@ func longSync(in *Input, _ []Problem) []Problem {
 // delayedBySync reports that whatever has waited for a long sync is not overdue yet.
 func delayedBySync(in *Input) bool {
 	s := in.Judgement.Sync
-	return s.State != gates.SyncStalled && !failing(in, gates.NoControllerFault) && in.Now.Sub(s.Noticed) < patience
+	return s.State != gates.SyncStalled && !failing(in, gates.NoControllerFault) && in.Now.Sub(s.Noticed) < minSlowDuration
 }
 
 // catchingUp describes a backlog that dual write is working off, as after a change of thousands of topics.
@@ -72,7 +72,7 @@ func (p Problem) behindDualWrite(in *Input) Problem {
 	} else if backlog, ok := catchingUp(in); ok {
 		p.Gates = slices.Concat(p.Gates, backlog.Gates)
 		p.Cause += "; " + backlog.Cause + ", and only then tells the ZooKeeper-mode brokers of new leaders"
-		p.Action = "Do not restart the controller. If writes do not resume when it has caught up: " + within(p.Action)
+		p.Action = "Do not restart the controller. If writes do not resume when it has caught up: " + uncapitalize(p.Action)
 	}
 	return p
 }

@@ -8,20 +8,20 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// eta adds up what is left of the running or offered plan; nil when any part
-// has no figure.
+// eta estimates the remaining time of the running or offered plan in seconds. It returns nil if any
+// remaining step has no estimate.
 func eta(in Input) *float64 {
-	var left []plan.Step
+	var remaining []plan.Step
 	switch {
 	case in.State.Run != nil:
-		left = undone(in.State)
+		remaining = undone(in.State)
 	case in.Offer != nil:
-		left = in.Offer.Steps
+		remaining = in.Offer.Steps
 	default:
 		return nil
 	}
-	total, pace := 0.0, paceOf(in.State)
-	for _, st := range left {
+	total, pace := 0.0, medianRestartSeconds(in.State)
+	for _, st := range remaining {
 		sec := st.Expected
 		if st.Kind == plan.Roll && pace != nil {
 			sec = pace
@@ -31,8 +31,8 @@ func eta(in Input) *float64 {
 			sec = &rest
 		}
 		if st.Kind == plan.SoakEnd && in.State.Run == nil && in.Offer != nil {
-			whole := in.Offer.Limits.Soak.Seconds()
-			sec = &whole
+			soak := in.Offer.Limits.Soak.Seconds()
+			sec = &soak
 		}
 		if st.Kind == plan.SoakBegin {
 			zero := 0.0
@@ -51,7 +51,8 @@ func eta(in Input) *float64 {
 	return &total
 }
 
-// expectedBatch is the number of steps that share the time of this one. A limit that has stopped growing replaces the forecast.
+// expectedBatch returns how many steps are expected to run concurrently, including this one. Once
+// the batch limit stops growing, it caps the forecast.
 func expectedBatch(run *record.Run, step plan.Step) int {
 	size := max(step.ExpectedBatch, 1)
 	switch {
@@ -64,7 +65,8 @@ func expectedBatch(run *record.Run, step plan.Step) int {
 	return size
 }
 
-// catchUpTime is how long the backlog takes at its present rate; 0 unless it is shrinking.
+// catchUpTime estimates the time to clear the replication backlog at the current rate. It returns 0
+// unless the backlog is shrinking.
 func catchUpTime(in Input) time.Duration {
 	c, _ := in.Snapshot.CatchUp.Get()
 	if c.BytesPerSecond == nil || *c.BytesPerSecond < 1 {
@@ -74,12 +76,13 @@ func catchUpTime(in Input) time.Duration {
 	return time.Duration(min(float64(c.BytesLeft) / *c.BytesPerSecond, overflow)) * time.Second
 }
 
-// minPaceSamples skips the first batch, which is a single node in a roll by racks.
+// minPaceSamples keeps the first batch, which is a single node in a rack-by-rack restart, from
+// determining the median.
 const minPaceSamples = 3
 
-// paceOf is the median time of the running plan's restarts so far, in seconds. It replaces
-// the plan's estimate, which comes from other plans or from a small cluster.
-func paceOf(s record.State) *float64 {
+// medianRestartSeconds returns the median duration of the running plan's restarts so far. It
+// replaces the plan's estimate, which comes from other plans or from a small cluster.
+func medianRestartSeconds(s record.State) *float64 {
 	if s.Run == nil {
 		return nil
 	}

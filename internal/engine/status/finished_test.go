@@ -11,10 +11,10 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Two of three controllers stayed off after their machines were rebooted, no
-// topic could be created, and the status said only that all was finished.
-func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
-	refused := func(id int32) func(*facts.Snapshot) {
+// A finished migration must not hide an outage. For example, no topic can be created if two of
+// three controllers stay down after a reboot.
+func TestBuild_ReportsProblemsAfterFinish(t *testing.T) {
+	stopNode := func(id int32) func(*facts.Snapshot) {
 		return func(s *facts.Snapshot) {
 			s.Running[id] = known(false)
 			s.Quorum[id] = facts.Unknown[facts.Quorum]("connection refused", "test", moment)
@@ -24,14 +24,14 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		change []func(*facts.Snapshot)
-		want   string // what the headline begins with
+		want   string // headline prefix
 		next   string
 	}{
 		{"nothing", nil, "The cluster runs on KRaft", "Stop ZooKeeper"},
-		{"one controller", []func(*facts.Snapshot){refused(3002)}, "Controller 3002 is down.", "migrator quorum status"},
-		{"the majority", []func(*facts.Snapshot){refused(3001), refused(3002)}, "The controller quorum has no majority", "migrator quorum status"},
-		{"the only broker", []func(*facts.Snapshot){refused(1)}, "All brokers are unavailable.", "on c: systemctl start kafka"},
-		{"a machine that is gone", []func(*facts.Snapshot){refused(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
+		{"one controller", []func(*facts.Snapshot){stopNode(3002)}, "Controller 3002 is down.", "migrator quorum status"},
+		{"the majority", []func(*facts.Snapshot){stopNode(3001), stopNode(3002)}, "The controller quorum has no majority", "migrator quorum status"},
+		{"the only broker", []func(*facts.Snapshot){stopNode(1)}, "All brokers are unavailable.", "on c: systemctl start kafka"},
+		{"a machine that is gone", []func(*facts.Snapshot){stopNode(1), func(s *facts.Snapshot) { s.Running[1] = facts.Unknown[bool]("no route", "test", moment) }}, "Broker 1 is unreachable.", "host and network"},
 		{"no leader", []func(*facts.Snapshot){func(s *facts.Snapshot) { s.Quorum[3003] = known(facts.Quorum{}) }}, "The controller quorum is not making progress", "migrator quorum status"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -52,7 +52,7 @@ func TestWhatIsWrongAfterTheEndComesFirst(t *testing.T) {
 				change(&in.Snapshot)
 			}
 			in.State.Phase = cluster.Finalize
-			for i := 0; i < 20 && tt.name == "no leader"; i++ { // an election may take some seconds
+			for i := 0; i < 20 && tt.name == "no leader"; i++ { // an election may take a few seconds
 				in.Snapshot.Begun = in.Snapshot.Begun.Add(time.Second)
 				in.Pulse = in.Pulse.See(in.Snapshot, in.Config.Inventory().Controllers)
 				in.Monitor = in.Monitor.Observe(in, gates.Memory{})

@@ -6,7 +6,7 @@ import (
 	"migrator/internal/base/humanize"
 )
 
-// Lasting is a time as people say it; the browser counts on in the same words.
+// Lasting formats a duration for display. The dashboard's timers use the same format.
 func Lasting(seconds float64) string {
 	return humanize.Age(time.Duration(seconds * float64(time.Second)))
 }

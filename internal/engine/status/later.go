@@ -9,7 +9,8 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// later: only a plan after the next one needs the gate, which fails until then as it must.
+// later reports whether only a plan after the next one requires the gate. Such a gate is expected
+// to fail until then.
 func later(in *Input, v gates.Judged) bool {
 	if in.State.Run != nil {
 		return false
@@ -20,36 +21,35 @@ func later(in *Input, v gates.Judged) bool {
 	})
 }
 
-// Ahead is a plan that is still to come, with the gates that it will ask for and that
-// nobody judges yet.
+// Ahead is an upcoming plan with those of its entry gates that are not evaluated yet.
 type Ahead struct {
 	Plan  string
 	Gates []gates.Info
 }
 
-// Ahead lists the plans behind the one that is offered or runs.
+// Ahead lists the plans that follow the offered or running one.
 func (s Status) Ahead() []Ahead {
 	var out []Ahead
-	told := map[string]bool{} // by the first plan that needs it
+	listed := map[string]bool{} // a gate is listed only under the first plan that needs it
 	for _, g := range s.Gates {
-		told[g.Name] = true
+		listed[g.Name] = true
 	}
-	at := -1
+	phaseIndex := -1
 	if s.Phase != nil {
-		at = s.Phase.Index()
+		phaseIndex = s.Phase.Index()
 	}
 	if s.Plan != nil && !s.Plan.Revert {
-		at = max(at, s.Plan.Phase.Index())
+		phaseIndex = max(phaseIndex, s.Plan.Phase.Index())
 	}
 	for _, p := range catalog.All() {
-		if !slices.Contains(s.Journey, Leg{p.Name, "ahead"}) && (p.OnDemand || p.Journey || p.To.Index() <= at) {
+		if !slices.Contains(s.Journey, Leg{p.Name, "ahead"}) && (p.OnDemand || p.Journey || p.To.Index() <= phaseIndex) {
 			continue
 		}
 		a := Ahead{Plan: p.Name}
 		for _, name := range p.Enter {
 			info, ok := gates.Describe(name)
-			if ok && !told[name] {
-				told[name] = true
+			if ok && !listed[name] {
+				listed[name] = true
 				a.Gates = append(a.Gates, info)
 			}
 		}

@@ -12,10 +12,9 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// With a preflight that blocks, nine gates about controllers that nobody had set up yet
-// stood among the causes.
-func TestWhatOnlyALaterPlanNeedsHoldsNothing(t *testing.T) {
-	in := three(cluster.Initial)
+// Gates for controllers that are not provisioned yet must not be listed as causes.
+func TestBuild_GateOfLaterPlanIsNotACause(t *testing.T) {
+	in := threeBrokerInput(cluster.Initial)
 	for gate, set := range map[string]string{gates.QuorumFormed: phases.EnterKey("load"), gates.NoOffline: phases.EnterKey("initial")} {
 		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: "x"}, Sets: []string{set}})
 	}
@@ -30,9 +29,9 @@ func TestWhatOnlyALaterPlanNeedsHoldsNothing(t *testing.T) {
 	}
 }
 
-func TestANodeNeedNotRunBeforeItIsSetUp(t *testing.T) {
+func TestBuild_UnprovisionedNodeIsIdle(t *testing.T) {
 	for phase, idle := range map[cluster.Phase]bool{cluster.Initial: true, cluster.DualWrite: false} {
-		in := three(phase)
+		in := threeBrokerInput(phase)
 		in.Snapshot.Running[3001] = known(false)
 		s := Build(in)
 		i := slices.IndexFunc(s.Nodes, func(n Node) bool { return n.ID == 3001 })
@@ -42,27 +41,26 @@ func TestANodeNeedNotRunBeforeItIsSetUp(t *testing.T) {
 	}
 }
 
-func TestWhatIsAheadIsToldOnceByTheFirstPlanThatNeedsIt(t *testing.T) {
+func TestAhead_ListsEachGateOnce(t *testing.T) {
 	load := cluster.Load
-	told := map[string]string{}
+	planByGate := map[string]string{}
 	for _, a := range (Status{Phase: &load, Gates: []Gate{{Name: gates.Parity}}}).Ahead() {
 		for _, g := range a.Gates {
-			if told[g.Name] != "" || g.Name == gates.Parity {
+			if planByGate[g.Name] != "" || g.Name == gates.Parity {
 				t.Errorf("%s of %s was told before", g.Name, a.Plan)
 			}
-			told[g.Name] = a.Plan
+			planByGate[g.Name] = a.Plan
 		}
 	}
-	if told[gates.SoakWhole] != "finalize" || told[gates.AllKRaft] != "dual-write" {
-		t.Errorf("%v", told)
+	if planByGate[gates.SoakWhole] != "finalize" || planByGate[gates.AllKRaft] != "dual-write" {
+		t.Errorf("%v", planByGate)
 	}
 }
 
-// For a second of each restart the page said that something was wrong: the node had not
-// registered yet.
-func TestARestartUnderWayIsNoCause(t *testing.T) {
-	in := three(cluster.Load)
-	runs(&in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+// A restarting node is briefly unregistered, which must not be reported as a problem.
+func TestStory_RestartInProgressIsNotACause(t *testing.T) {
+	in := threeBrokerInput(cluster.Load)
+	startRun(&in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 	in.Decision = phases.Decision{Verb: phases.Wait, Why: "restarted fail"}
 	in.Judgement.Verdicts = []gates.Judged{{Verdict: gates.Verdict{Gate: gates.Restarted, Result: gates.Fail}, Sets: []string{gates.StepKey("roll-2", "done")}}}
 	in.Now = in.State.Run.OpenedAt.Add(time.Second)
@@ -75,9 +73,10 @@ func TestARestartUnderWayIsNoCause(t *testing.T) {
 	}
 }
 
-// A broker died while no plan ran, and the page said that migrations.yaml lacked a node.
-func TestABrokerThatDiedAtRestIsTheNews(t *testing.T) {
-	in := three(cluster.Initial)
+// A broker that dies while no plan is running must be reported as down, not as a mismatch with
+// migrations.yaml.
+func TestStory_ReportsBrokerDownBetweenPlans(t *testing.T) {
+	in := threeBrokerInput(cluster.Initial)
 	in.Snapshot.Running[2] = known(false)
 	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Gate: gates.Inventory, What: "inventory: in migrations.yaml but not in /brokers/ids: 2", ToDo: "correct migrations.yaml"}}
 	const down = "Broker 2 is down."
@@ -90,9 +89,9 @@ func TestABrokerThatDiedAtRestIsTheNews(t *testing.T) {
 	}
 }
 
-// Ansible wrote over a file, and nobody could say what had stood there.
-func TestAFileThatSomebodyChangedCanBeHadAgain(t *testing.T) {
-	in := three(cluster.Load)
+// If a tool such as Ansible overwrites a properties file, the previous content must be available.
+func TestRestores_OffersOnlyOverwrittenFiles(t *testing.T) {
+	in := threeBrokerInput(cluster.Load)
 	in.State.Files = map[int32]string{1: "0ur5", 2: "c0ffee", 3: "abc"}
 	in.Snapshot.Files = map[int32]facts.Fact[facts.File]{1: known(facts.File{Exists: true, SHA256: "0ur5"}), 2: known(facts.File{Exists: true, SHA256: "7he1rs"})}
 	if !in.Restores("c0ffee") || in.Restores("0ur5") || in.Restores("abc") || in.Restores("") {
@@ -103,7 +102,7 @@ func TestAFileThatSomebodyChangedCanBeHadAgain(t *testing.T) {
 			t.Errorf("node %d: %q, want %q", n.ID, n.Restore, want)
 		}
 	}
-	runs(&in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+	startRun(&in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 	if in.Restores("c0ffee") {
 		t.Error("the file that the open step writes is no one else's")
 	}

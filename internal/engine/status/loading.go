@@ -7,8 +7,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// loadingLogs says how far the brokers that the open step has started are with their log
-// directories. It is empty if none is loading.
+// loadingLogs describes the log loading progress of the brokers that the open step has started. It
+// returns "" if none is loading.
 func loadingLogs(in *Input) string {
 	var sum facts.Loading
 	var ids []int32
@@ -33,4 +33,4 @@ func loadingLogs(in *Input) string {
 }
 
 // stillLoading reports that a restart takes long only because there is much to load.
-func stillLoading(in *Input) bool { return in.Now.Sub(in.LogsLoaded) < patience }
+func stillLoading(in *Input) bool { return in.Now.Sub(in.LogsLoaded) < minSlowDuration }

@@ -27,7 +27,7 @@ func absentBrokers(in *Input) (out []string) {
 			out = append(out, fmt.Sprintf("Broker %d is listed, but has not been added. %s", n.ID, Problem{}.joining(in, "Run %s.", "add", n.ID).Action))
 		case why == record.Removed:
 			out = append(out, fmt.Sprintf("Broker %d was removed: delete it from migrations.yaml, and reload the service. To use it again, %s", n.ID,
-				within(Problem{}.joining(in, "Run %s.", "add", n.ID).Action)))
+				uncapitalize(Problem{}.joining(in, "Run %s.", "add", n.ID).Action)))
 		}
 	}
 	return out
@@ -64,7 +64,7 @@ func expectedWhileJoining(in *Input, v gates.Judged) bool {
 		return true
 	case gates.BrokerGone, gates.NotInISR: // the session of a crashed broker takes a while to expire
 		running, known := in.Snapshot.Running[m.Node].Get()
-		return known && !running && in.Now.Sub(phases.Latest(v.Since, in.State.Run.Approved)) <= patience
+		return known && !running && in.Now.Sub(phases.Latest(v.Since, in.State.Run.Approved)) <= minSlowDuration
 	default:
 		return false
 	}
@@ -99,7 +99,7 @@ const checkVolumes = "Check that its volumes are mounted."
 func (p Problem) askingForReplacement(in *Input, id int32) Problem {
 	p.Cause = "it is down, and its meta.properties or its properties file is missing"
 	if in.reverts() { // the node commands are rejected
-		if p.Action = checkVolumes + " If a disk was replaced, " + within(joinManually(id)); gates.MayLead(in.Snapshot, id) {
+		if p.Action = checkVolumes + " If a disk was replaced, " + uncapitalize(joinManually(id)); gates.MayLead(in.Snapshot, id) {
 			p.Action = gates.EmptyLeaderAction
 		}
 		return p
@@ -136,7 +136,7 @@ func emptiedBroker(in *Input, found []Problem) []Problem {
 	return []Problem{p}
 }
 
-// Excluded says why nothing waits for a lost or absent broker.
+// Excluded explains why migrator does not wait for a lost or absent broker.
 func (n Node) Excluded() string {
 	return map[record.Absence]string{"": "accepted as lost", record.NotAdded: "not added yet", record.Removed: "removed"}[n.Absent]
 }

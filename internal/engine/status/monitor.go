@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// raiseAfter outlasts a controller election and a broker's fencing, which the cluster
-	// gets over by itself, and leaves Prometheus time to alert within a minute.
+	// raiseAfter exceeds a controller election and a broker's fencing, from which the cluster
+	// recovers automatically. It leaves Prometheus time to alert within a minute.
 	raiseAfter = 15 * time.Second
 	// noticeAfter outlasts one failed poll and a clean election.
 	noticeAfter = 4 * time.Second
@@ -32,7 +32,7 @@ type Monitor struct {
 	differences []string
 }
 
-// track is what one detector has found so far.
+// track is the accumulated state of one detector.
 type track struct {
 	since    map[subject]time.Time
 	known    bool // the facts of the last snapshot were known
@@ -136,9 +136,9 @@ func (t track) problem(in *Input, d detector) (Problem, bool) {
 
 func recovering(in *Input, d detector, was Problem) Problem {
 	p := Problem{ID: d.id, Severity: was.Severity, Nodes: was.Nodes, Since: was.Since, Recovering: true, rank: clearing,
-		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + long(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
+		Headline: "Recovering from " + d.title + ".", Cause: "the problem is gone, and counts as resolved if it stays away for " + formatDuration(clearAfter) + ". It was: “" + was.Headline + "”", Action: nothing}
 	if step, ok := activeStep(in); ok && len(was.Nodes) > 0 && (len(without(was.Nodes, step.Batch)) == 0 || drilling(in) && slices.Equal(was.Nodes, unreachable(in, in.Inventory.Controllers))) {
-		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + long(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + long(in.StepTimeout) + ", the step blocks and migrator alerts"
+		p.Cause = "migrator is restarting " + nodeList(*in, was.Nodes) + ", which should end the problem of the last " + formatDuration(in.Now.Sub(was.Since)) + ". If the restart fails or takes " + formatDuration(in.StepTimeout) + ", the step blocks and migrator alerts"
 	} else if run := in.State.Run; run != nil && run.Plan.Revert && d.id == SafetyAlarm && run.Approved.After(was.Since) {
 		p.Cause = "the revert has started, which should end the problem; it blocks if it cannot continue. The problem was: “" + was.Headline + "”"
 	}
@@ -172,18 +172,18 @@ func unconfirmed(in *Input, found []Problem) []Problem {
 		if subjects, _ := d.find(in); len(subjects) > 0 {
 			p := d.describe(in, subjects)
 			p.Since = since
-			return firstSigns(in, d.title, p, "another "+long(d.delay-in.Snapshot.Begun.Sub(since)))
+			return firstSigns(in, d.title, p, "another "+formatDuration(d.delay-in.Snapshot.Begun.Sub(since)))
 		}
 	}
 	if in.State.Finished && len(in.Snapshot.Quorum) > 0 && !in.leader.Known() { // no plan waits for the election
-		return firstSigns(in, quorumOutage, Problem{Headline: "No controller is active.", Gates: []string{gates.QuorumFormed}}, long(quorum.Patience+raiseAfter))
+		return firstSigns(in, quorumOutage, Problem{Headline: "No controller is active.", Gates: []string{gates.QuorumFormed}}, formatDuration(quorum.Patience+raiseAfter))
 	}
 	return nil
 }
 
 func firstSigns(in *Input, title string, p Problem, alertAfter string) []Problem {
 	return []Problem{{ID: notConfirmed, Transient: true, Since: p.Since, Nodes: p.Nodes, Gates: p.Gates, Headline: "There are first signs of " + title + ".",
-		Cause:  humanize.Sentences("it appears that "+within(p.Headline)+" A short election or a slow response looks the same.", canaryWrites(in)),
+		Cause:  humanize.Sentences("it appears that "+uncapitalize(p.Headline)+" A short election or a slow response looks the same.", canaryWrites(in)),
 		Action: "No action is needed yet, but keep watching and restart nothing. If it lasts " + alertAfter + ", migrator alerts and says what to do."}}
 }
 
@@ -197,7 +197,7 @@ func (m Monitor) Raised(id ConditionID) (p Problem, clearing time.Time, ok bool)
 	return Problem{}, time.Time{}, false
 }
 
-// Knows says that the last snapshot had the facts that decide a condition.
+// Knows reports whether the last snapshot had the facts needed to evaluate a condition.
 func (m Monitor) Knows(id ConditionID) bool {
 	for i, d := range detectors() {
 		if d.id == id && !m.track(i).known {

@@ -24,7 +24,7 @@ type observing struct {
 func (o *observing) over(d time.Duration, change func(in *Input, second int)) []ConditionID {
 	for range int(d.Seconds()) {
 		o.second++
-		in := three(cluster.DualWrite)
+		in := threeBrokerInput(cluster.DualWrite)
 		in.Now = moment.Add(time.Duration(o.second) * time.Second)
 		s, offset := &in.Snapshot, int64(100+o.second)
 		s.Begun, s.Holder, s.MinISR = in.Now, known(facts.Holder{}), known(map[string]int{"orders": 2})
@@ -62,7 +62,7 @@ func TestMonitor_Conditions(t *testing.T) {
 		"another topic is being created in each snapshot": {func(in *Input, second int) {
 			withPartition(in, facts.Partition{Topic: fmt.Sprint("new-", second), Replicas: []int32{1}})
 		}, nil},
-		"the plan announced it": {func(in *Input, second int) { offline(in, second); runs(in, rollOne, "roll") }, nil},
+		"the plan announced it": {func(in *Input, second int) { offline(in, second); startRun(in, rollOne, "roll") }, nil},
 		"it was offline before the plan": {func(in *Input, second int) {
 			offline(in, second)
 			in.State.Short = map[string]int{"orders-0": 0}
@@ -161,9 +161,9 @@ func TestMonitor_AStoppedCanaryResolvesNothing(t *testing.T) {
 
 // The block's advice may be to restart a controller, which would now finalize the migration.
 func TestProblems_ALaterAlarmOutranksABlock(t *testing.T) {
-	in := three(cluster.DualWrite)
+	in := threeBrokerInput(cluster.DualWrite)
 	in.State.Blocked = &record.BlockedState{Blocked: record.Blocked{Step: "drill", Headline: "The failover drill failed."}}
-	fails(&in, gates.FlagGuard, "the flag is missing")
+	failGate(&in, gates.FlagGuard, "the flag is missing")
 	in.Monitor = in.Monitor.Observe(in, gates.Memory{})
 	if s := Build(in); s.Story.Problem != SafetyAlarm || s.Story.Act != nil {
 		t.Errorf("%+v", s.Story)

@@ -9,12 +9,12 @@ import (
 )
 
 func TestAnOutageAfterFinalizeIsAsOldAsItsCause(t *testing.T) {
-	in := three(cluster.Finalize)
+	in := threeBrokerInput(cluster.Finalize)
 	in.State.Finished = true
 	in.Now = moment.Add(15 * time.Minute)
 	began := in.Now.Add(-11 * time.Second)
-	lags(&in, 3)
-	fails(&in, gates.ISRFull, "3 under-replicated partitions")
+	removeFromISR(&in, 3)
+	failGate(&in, gates.ISRFull, "3 under-replicated partitions")
 	in.Judgement.Verdicts[len(in.Judgement.Verdicts)-1].Since = began
 
 	if story := Build(in).Story; story.Since == nil || !story.Since.Equal(began) {

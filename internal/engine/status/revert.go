@@ -8,7 +8,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Availability says whether a revert can start now, and would succeed.
+// Availability indicates whether a revert can start now and would succeed.
 type Availability string
 
 const (
@@ -30,7 +30,7 @@ func (r Revert) Label() string {
 		RevertUnsafe: "Not safe", RevertUnknown: "Unknown", RevertUnavailable: "Not available"}[r.Availability]
 }
 
-// Discouraged says that an operator must read the note before approving a revert.
+// Discouraged reports whether an operator must read the note before approving a revert.
 func (r Revert) Discouraged() bool {
 	return r.Availability == RevertOnHold || r.Availability == RevertUnsafe
 }
@@ -39,7 +39,7 @@ func (in *Input) finalizeRuns() bool {
 	return in.State.Run != nil && in.State.Run.Plan.Called() == string(cluster.Finalize)
 }
 
-// judged combines the routes that exist with the problems that are in their way.
+// judged combines the available routes with the problems that block them.
 func (r Revert) judged(in *Input, problems []Problem) Revert {
 	// While finalize runs, an unknown route may be one that has just closed.
 	finalizing := in.State.Phase == cluster.Finalize || in.finalizeRuns()
@@ -82,7 +82,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		return r
 	}
 	if r.Possible && r.Safe != nil && !*r.Safe {
-		r.Availability, r.Note = RevertUnsafe, clip(r.Why)
+		r.Availability, r.Note = RevertUnsafe, truncateReason(r.Why)
 		return r
 	}
 	for _, p := range problems {
@@ -118,7 +118,7 @@ func (r Revert) withAvailability(in *Input, problems []Problem, finalizing bool)
 		if silent := unreachable(in, in.Inventory.Brokers); len(silent) > 0 {
 			r.Note = "nothing is finalized, but " + nodeList(*in, silent) + " must respond first"
 		} else if age := in.Snapshot.Begun.Sub(in.Snapshot.Holder.Begun()); in.Snapshot.Holder.Known() && age >= noticeAfter {
-			r.Note = "nothing is finalized, but migrator's last read of ZooKeeper is " + long(age) + " old, and it needs a new one"
+			r.Note = "nothing is finalized, but migrator's last read of ZooKeeper is " + formatDuration(age) + " old, and it needs a new one"
 		}
 	case r.Unknown || !in.Seen || in.State.Phase == "":
 		r.Availability, r.Note = RevertUnknown, "migrator cannot tell until all nodes can be read"

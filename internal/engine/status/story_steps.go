@@ -15,7 +15,7 @@ func restartDetail(in Input, step plan.Step) string {
 		return "controlled shutdown is in progress"
 	}
 	if left := in.Decision.WarmUp; left > 0 {
-		return "the batch is in the ISR, and warms up for another " + long(left) + " before it gets its leaders back"
+		return "the batch is in the ISR, and warms up for another " + formatDuration(left) + " before it gets its leaders back"
 	}
 	if text := loadingLogs(&in); text != "" {
 		return text
@@ -68,7 +68,7 @@ func afterRevert(in Input, out Story) Story {
 	if in.State.Phase == cluster.Initial {
 		to = "ZooKeeper"
 	}
-	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, clock(in.State.RevertedAt)), "the revert is complete"
+	out.Headline, out.Why = fmt.Sprintf("Reverted to %s at %s.", to, formatClock(in.State.RevertedAt)), "the revert is complete"
 	out.ToDo = "Review and approve the next plan only if you want to migrate again."
 	return out
 }

@@ -15,8 +15,9 @@ import (
 	"migrator/internal/phases/record"
 )
 
-// three is a cluster of three brokers and three controllers that rests in a phase.
-func three(at cluster.Phase) Input {
+// threeBrokerInput returns an idle cluster of three brokers and three controllers in the given
+// phase.
+func threeBrokerInput(at cluster.Phase) Input {
 	in := resting()
 	in.Config.Nodes, in.Config.Approve = nil, cluster.Phases()
 	in.Snapshot.API, in.Snapshot.Running = map[int32]facts.Fact[facts.API]{}, map[int32]facts.Fact[bool]{}
@@ -37,8 +38,8 @@ func three(at cluster.Phase) Input {
 	return in
 }
 
-// runs has the cluster in a plan of a roll over all brokers with one more step after it.
-func runs(in *Input, p plan.Plan, open string, done ...string) {
+// startRun makes p the running plan, with the given open and completed steps.
+func startRun(in *Input, p plan.Plan, open string, done ...string) {
 	in.State.Run = &record.Run{Plan: p, Approved: moment, Open: open, OpenedAt: moment.Add(55 * time.Second), Done: map[string]time.Time{}, OpenedAtOf: map[string]time.Time{}, Actions: map[string]record.ActionState{}}
 	for _, id := range done {
 		in.State.Run.Done[id] = moment
@@ -46,7 +47,7 @@ func runs(in *Input, p plan.Plan, open string, done ...string) {
 	in.Decision = phases.Decision{Verb: phases.Act}
 }
 
-func rollOf(p cluster.Phase, ids ...int32) plan.Plan {
+func rollPlan(p cluster.Phase, ids ...int32) plan.Plan {
 	out := plan.Plan{Phase: p, Limits: plan.Limits{Soak: 24 * time.Hour}}
 	for _, id := range ids {
 		out.Steps = append(out.Steps, plan.Step{ID: "roll-" + string(rune('0'+id%10)), Kind: plan.Roll, Batch: []int32{id}, Mode: cluster.KRaft, Expected: ptr(10.0)})
@@ -54,28 +55,29 @@ func rollOf(p cluster.Phase, ids ...int32) plan.Plan {
 	return out
 }
 
-// starting has controllers that were started some time ago, and reached nothing yet.
-func starting(ago time.Duration) func(*Input) {
+// withStartingControllers simulates controllers that were started the given time ago and have not
+// written /migration yet.
+func withStartingControllers(ago time.Duration) func(*Input) {
 	return func(in *Input) {
-		runs(in, plan.Plan{Phase: cluster.Initial, Steps: []plan.Step{{ID: "provision", Kind: plan.Provision, Expected: ptr(12.0)}}}, "provision")
+		startRun(in, plan.Plan{Phase: cluster.Initial, Steps: []plan.Step{{ID: "provision", Kind: plan.Provision, Expected: ptr(12.0)}}}, "provision")
 		in.State.Run.OpenedAt, in.State.Run.LastEffect = in.Now.Add(-ago-time.Hour), in.Now.Add(-ago)
 		in.Decision.Verb = phases.Wait
 		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gates.MigrationFresh, Result: gates.Fail, Evidence: "/migration is absent", Action: "Check their logs."}, Sets: []string{gates.StepKey("provision", "done")}})
 	}
 }
 
-func offers(in *Input, p plan.Plan) {
+func offerPlan(in *Input, p plan.Plan) {
 	in.Decision, in.Offer = phases.Decision{Verb: phases.Ask, Offer: &p}, &p
 }
 
-func fails(in *Input, gate, evidence string, hides ...string) {
+func failGate(in *Input, gate, evidence string, hides ...string) {
 	in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: gate, Result: gates.Fail, Evidence: evidence, Action: "Fix it."}, Sets: []string{phases.WatchSet}})
 	for _, other := range hides {
 		in.Judgement.Verdicts = append(in.Judgement.Verdicts, gates.Judged{Verdict: gates.Verdict{Gate: other, WaitsFor: gate}, Sets: []string{phases.WatchSet}})
 	}
 }
 
-func lags(in *Input, id int32) {
+func removeFromISR(in *Input, id int32) {
 	md, _ := in.Snapshot.Metadata.Get()
 	for i := range md.Partitions {
 		md.Partitions[i].ISR = nil
@@ -87,13 +89,13 @@ func lags(in *Input, id int32) {
 	}
 }
 
-// A tired person reads the first line once.
-func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
+// The headline must be understandable on the first reading.
+func TestStory_HeadlineAndReason(t *testing.T) {
 	soak := plan.Plan{Phase: cluster.DualWrite, Limits: plan.Limits{Soak: 24 * time.Hour}, Steps: []plan.Step{{ID: "drill-clean", Kind: plan.DrillStep}, {ID: "soak-end", Kind: plan.SoakEnd}}}
 	blocked := func(b record.Blocked) func(*Input) {
 		return func(in *Input) { in.State.Blocked = &record.BlockedState{Blocked: b, At: moment} }
 	}
-	back := func(open string) plan.Plan {
+	revertPlan := func(open string) plan.Plan {
 		return plan.Plan{Phase: cluster.Initial, Revert: true, Steps: []plan.Step{{ID: "drain", Kind: plan.Drain}, {ID: "stop-controllers", Kind: plan.StopControllers}, {ID: "follow", Kind: plan.Follow}}}
 	}
 	for _, tt := range []struct {
@@ -108,59 +110,59 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"after a restart of the service", cluster.Load, func(in *Input) { in.Seen = false }, StoryLooking, "migrator has just started and is checking the cluster.", ""},
 		{"preflight finds faults", cluster.Initial, func(in *Input) {
 			in.Snapshot.Preflight = known(facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202", Text: "/migration is left over"}, {Code: "MIG211"}, {Code: "MIG212"}}})
-			fails(in, gates.Preflight, "MIG202")
+			failGate(in, gates.Preflight, "MIG202")
 		}, StoryYourTurn, "Not ready to migrate: 3 blocking findings.", "/migration is left over"},
-		{"the first plan", cluster.Initial, func(in *Input) { offers(in, plan.Plan{Phase: cluster.Initial}) }, StoryYourTurn, "Ready to provision the KRaft controllers. No broker is restarted.", "all gates pass"},
-		{"the second plan", cluster.Initial, func(in *Input) { offers(in, rollOf(cluster.Load, 1, 2, 3)) }, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "all gates pass"},
+		{"the first plan", cluster.Initial, func(in *Input) { offerPlan(in, plan.Plan{Phase: cluster.Initial}) }, StoryYourTurn, "Ready to provision the KRaft controllers. No broker is restarted.", "all gates pass"},
+		{"the second plan", cluster.Initial, func(in *Input) { offerPlan(in, rollPlan(cluster.Load, 1, 2, 3)) }, StoryYourTurn, "Ready to migrate the metadata to KRaft: 3 broker restarts, about 30 s.", "all gates pass"},
 		{"a plan whose first restart would wait", cluster.Load, func(in *Input) {
-			offers(in, rollOf(cluster.Hybrid, 1, 2, 3))
-			lags(in, 3)
-			fails(in, gates.ISRFull, "short")
+			offerPlan(in, rollPlan(cluster.Hybrid, 1, 2, 3))
+			removeFromISR(in, 3)
+			failGate(in, gates.ISRFull, "short")
 		}, StoryYourTurn, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions"},
-		{"controllers that are being made have not written /migration yet", cluster.Initial, starting(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
-		{"controllers that never write it", cluster.Initial, starting(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaits},
-		{"a roll", cluster.Hybrid, func(in *Input) { runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
+		{"controllers that are being made have not written /migration yet", cluster.Initial, withStartingControllers(20 * time.Second), StoryWorking, "Provisioning the KRaft controllers.", ""},
+		{"controllers that never write it", cluster.Initial, withStartingControllers(2 * time.Minute), StoryWaiting, "The /migration znode is missing or not in its initial state.", "/migration is absent. " + planWaitsNote},
+		{"a roll", cluster.Hybrid, func(in *Input) { startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1") }, StoryWorking, "Restarting broker 2 (2 of 3).", ""},
 		{"a slow restart", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Run.OpenedAt = moment.Add(-10 * time.Second)
 		}, StoryWaiting, "Broker 2 is taking longer than usual to restart: 70 s instead of 10 s.", ""},
 		{"replicas catch up after a restart", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.Decision.Verb = phases.Wait
-			lags(in, 2)
-			fails(in, gates.ISRAsBefore, "short")
+			removeFromISR(in, 2)
+			failGate(in, gates.ISRAsBefore, "short")
 		}, StoryWorking, "Restarting broker 2 (2 of 3).", "replicas are rejoining the ISR (3 under-replicated partitions)"},
 		{"a large broker catches up", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.Decision.Verb = phases.Wait
-			lags(in, 2)
-			fails(in, gates.ISRAsBefore, "short")
+			removeFromISR(in, 2)
+			failGate(in, gates.ISRAsBefore, "short")
 			in.Snapshot.CatchUp = known(facts.CatchUp{Replicas: 3, BytesLeft: 12 << 30, BytesPerSecond: ptr(float64(40 << 20))})
 		}, StoryWorking, "Restarting broker 2 (2 of 3).", "replicas are rejoining the ISR (3 under-replicated partitions with 12 GiB to copy at 40 MiB/s, about 5 min)"},
 		{"another broker falls behind during a restart", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.Decision.Verb = phases.Wait
-			lags(in, 3)
-			fails(in, gates.ISRAsBefore, "short")
-		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions (this step does not restart broker 3). " + planWaits},
+			removeFromISR(in, 3)
+			failGate(in, gates.ISRAsBefore, "short")
+		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions (this step does not restart broker 3). " + planWaitsNote},
 		{"a broker does not stop", cluster.Hybrid, func(in *Input) {
-			p := rollOf(cluster.Hybrid, 2)
+			p := rollPlan(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "stop-2", Kind: plan.Stop, Node: ptr(int32(2))}}
-			runs(in, p, "roll-2")
+			startRun(in, p, "roll-2")
 			in.Decision.Verb, in.State.Run.OpenedAt = phases.Wait, in.Now.Add(-3*time.Minute)
 			in.State.Run.Actions["stop-2"] = record.ActionState{Running: true, Begun: in.State.Run.OpenedAt}
-			fails(in, gates.Restarted, "not registered")
-		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. migrator finishes the restart of broker 2 that it has begun. " + planWaits},
+			failGate(in, gates.Restarted, "not registered")
+		}, StoryWaiting, "Broker 2 has not stopped after 3 min.", "controlled shutdown has not finished. migrator finishes the restart of broker 2 that it has begun. " + planWaitsNote},
 		{"an accepted pause", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "roll-2", "roll-1")
 			in.State.Paused = true
 		}, StoryWorking, "Pausing after broker 2.", "Restarting broker 2 (2 of 3)."},
 		{"a plan is offered while a broker is out of the ISR", cluster.Initial, func(in *Input) {
-			offers(in, rollOf(cluster.Load, 1, 2, 3))
-			lags(in, 3)
+			offerPlan(in, rollPlan(cluster.Load, 1, 2, 3))
+			removeFromISR(in, 3)
 		}, StoryYourTurn, "Broker 3 is out of the ISR.", "3 under-replicated partitions"},
 		{"a finished revert", cluster.Initial, func(in *Input) {
-			offers(in, plan.Plan{Phase: cluster.Initial})
+			offerPlan(in, plan.Plan{Phase: cluster.Initial})
 			in.State.RevertedAt = moment
 		}, StoryYourTurn, "Reverted to ZooKeeper at 12:00 UTC.", "the revert is complete"},
 		{"a file was edited", cluster.Hybrid, func(in *Input) {
@@ -169,15 +171,15 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 			in.Snapshot.Files = map[int32]facts.Fact[facts.File]{2: known(facts.File{Exists: true, SHA256: "bb"})}
 		}, StoryStopped, "The properties file of broker 2 was modified outside migrator.", "the content differs from what migrator recorded, in b:/etc/server.properties"},
 		{"a drill has stopped its controller", cluster.DualWrite, func(in *Input) {
-			runs(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Done: []string{gates.QuorumFormed}, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
+			startRun(in, plan.Plan{Phase: cluster.DualWrite, Steps: []plan.Step{{ID: "drill", Kind: plan.DrillStep, Done: []string{gates.QuorumFormed}, Actions: []plan.Action{{ID: "drill", Kind: plan.RunDrill}}}}}, "drill")
 			in.Decision.Verb, in.State.Run.Actions["drill"] = phases.Wait, record.ActionState{Running: true, Begun: moment}
-			fails(in, gates.QuorumFormed, "2 of 3")
+			failGate(in, gates.QuorumFormed, "2 of 3")
 		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"another restart would stop writes", cluster.Hybrid, func(in *Input) {
-			runs(in, rollOf(cluster.Hybrid, 1, 2, 3), "", "roll-1")
-			lags(in, 3)
-			fails(in, gates.ISRWithout, "short")
-			fails(in, gates.ISRFull, "short")
+			startRun(in, rollPlan(cluster.Hybrid, 1, 2, 3), "", "roll-1")
+			removeFromISR(in, 3)
+			failGate(in, gates.ISRWithout, "short")
+			failGate(in, gates.ISRFull, "short")
 		}, StoryWaiting, "Waiting for broker 3 to rejoin the ISR.", "3 under-replicated partitions, so another restart now would stop writes"},
 		{"a silent node", cluster.Load, func(in *Input) {
 			in.Snapshot.API[2], in.Snapshot.Running[2] = facts.Unknown[facts.API]("connection refused", "test", moment), facts.Unknown[bool]("connection refused", "test", moment)
@@ -189,49 +191,49 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		}, StoryWaiting, "ZooKeeper is unreachable.", "0 of 3 ZooKeeper servers are serving requests"},
 		{"clients cannot write", cluster.Load, func(in *Input) {
 			in.Snapshot.CanaryStats = known(facts.Canary{Stall: 25 * time.Second, LastAck: moment})
-			offers(in, rollOf(cluster.Hybrid, 1))
+			offerPlan(in, rollPlan(cluster.Hybrid, 1))
 		}, StoryWaiting, "Producers have been unable to write for 25 s.", "the canary's produce requests are not acknowledged"},
 		{"a broker died", cluster.Hybrid, blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device", ToDo: "free the disk"}), StoryStopped, "Broker 2 exited after it was started.", "No space left on device"},
 		{"a block of an earlier release", cluster.Hybrid, blocked(record.Blocked{What: "files: changed", Gate: gates.FilesOurs}), StoryStopped, "A node's properties file was modified outside migrator.", "files: changed"},
 		{"work by hand", cluster.Load, func(in *Input) {
-			p := rollOf(cluster.Hybrid, 2)
+			p := rollPlan(cluster.Hybrid, 2)
 			p.Steps[0].Actions = []plan.Action{{ID: "start-2", Kind: plan.Start, Node: ptr(int32(2)), Manual: true}}
-			runs(in, p, "roll-2")
+			startRun(in, p, "roll-2")
 			in.State.Run.Actions["start-2"] = record.ActionState{Running: true, Begun: moment}
 			in.Snapshot.Running[2] = known(false)
 		}, StoryYourTurn, "Manual action: start broker 2 on b.", "this node is operated manually"},
-		{"a soak", cluster.DualWrite, func(in *Input) { runs(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 h of 24 h. All gates pass.", ""},
+		{"a soak", cluster.DualWrite, func(in *Input) { startRun(in, soak, "soak-end"); in.Clock.Elapsed = 4 * time.Hour }, StoryWorking, "Soak in progress: 4 h of 24 h. All gates pass.", ""},
 		{"a soak whose clock stands", cluster.DualWrite, func(in *Input) {
-			runs(in, soak, "soak-end")
+			startRun(in, soak, "soak-end")
 			in.Clock.PausedBecause, in.Clock.Held = "canary: stalled", moment
-			fails(in, gates.CanaryHealthy, "stalled")
+			failGate(in, gates.CanaryHealthy, "stalled")
 		}, StoryWaiting, "The soak clock has been paused since 12:00 UTC.", strings.TrimSuffix(faultOf(gates.CanaryHealthy), ".") + ": stalled"},
 		{"a soak that started over", cluster.DualWrite, func(in *Input) {
-			runs(in, soak, "soak-end")
+			startRun(in, soak, "soak-end")
 			in.Clock.RestartedBecause, in.Clock.Begun = "broker 1 restarted unexpectedly", moment
 		}, StoryWorking, "The soak was reset at 12:00 UTC.", "a fault that has since ended (broker 1 restarted unexpectedly)"},
-		{"a drill", cluster.DualWrite, func(in *Input) { runs(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
+		{"a drill", cluster.DualWrite, func(in *Input) { startRun(in, soak, "drill-clean") }, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"a drill whose controller is away", cluster.DualWrite, func(in *Input) {
-			runs(in, soak, "drill-clean")
+			startRun(in, soak, "drill-clean")
 			in.Snapshot.Running[3002] = known(false)
 		}, StoryWorking, "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"},
 		{"one that stays away for minutes", cluster.DualWrite, func(in *Input) {
-			runs(in, soak, "drill-clean")
+			startRun(in, soak, "drill-clean")
 			in.State.Run.OpenedAt = in.Now.Add(-3 * time.Minute)
 			in.Snapshot.Running[3002] = known(false)
 		}, StoryWaiting, "Controller 3002 is down.", "the process is not running"},
-		{"finalize on offer", cluster.DualWrite, func(in *Input) { offers(in, rollOf(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
-		{"finalizing", cluster.DualWrite, func(in *Input) { runs(in, rollOf(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Finalizing: restarting controller 2 of 3.", ""},
+		{"finalize on offer", cluster.DualWrite, func(in *Input) { offerPlan(in, rollPlan(cluster.Finalize, 3001, 3002, 3003)) }, StoryYourTurn, "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed"},
+		{"finalizing", cluster.DualWrite, func(in *Input) { startRun(in, rollPlan(cluster.Finalize, 3001, 3002, 3003), "roll-2", "roll-1") }, StoryWorking, "Finalizing: restarting controller 2 of 3.", ""},
 		{"a pause", cluster.Load, func(in *Input) { in.State.Paused, in.State.PausedAt, in.State.PausedBy = true, moment, "anna" }, StoryPaused, "Paused by anna since 12:00 UTC.", ""},
 		{"a pause half way", cluster.Hybrid, func(in *Input) { in.State.Paused, in.State.PausedAt = true, moment }, StoryPaused, "Paused in hybrid: the brokers run in two different modes.", "the cluster should not stay in this phase"},
-		{"going back", cluster.Load, func(in *Input) { runs(in, back(""), "drain") }, StoryWorking, "Reverting: waiting for ZooKeeper to catch up with the KRaft metadata log.", ""},
+		{"going back", cluster.Load, func(in *Input) { startRun(in, revertPlan(""), "drain") }, StoryWorking, "Reverting: waiting for ZooKeeper to catch up with the KRaft metadata log.", ""},
 		{"no controller", cluster.Load, func(in *Input) {
-			runs(in, back(""), "follow", "drain", "stop-controllers")
+			startRun(in, revertPlan(""), "follow", "drain", "stop-controllers")
 			in.State.Window = &record.Window{Begun: moment.Add(51 * time.Second)}
 			in.Snapshot.Quorum = nil
 		}, StoryWorking, "Reverting: no active controller for 9 s.", "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"},
 		{"going back, stopped", cluster.Load, func(in *Input) {
-			runs(in, back(""), "drain")
+			startRun(in, revertPlan(""), "drain")
 			blocked(record.Blocked{Headline: "Broker 2 exited after it was started.", Why: "No space left on device"})(in)
 		}, StoryStopped, "Reverting: broker 2 exited after it was started.", "No space left on device"},
 		{"a journal that cannot be written", cluster.Load, func(in *Input) { in.Broken = "disk full" }, StoryStopped, "migrator cannot write its journal and has stopped this migration.", "disk full"},
@@ -239,7 +241,7 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 		{"done, and a broker is down", cluster.Finalize, func(in *Input) { in.State.Finished = true; in.Snapshot.Running[1] = known(false) }, StoryYourTurn, "Broker 1 is down.", "the process is not running"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			in := three(tt.at)
+			in := threeBrokerInput(tt.at)
 			tt.change(&in)
 			got := Build(in).Story
 			if got.State != tt.state || got.Headline != tt.headline || got.Why != tt.why {
@@ -255,20 +257,20 @@ func TestTheFirstLineSaysWhatHappensAndWhatToDo(t *testing.T) {
 	}
 }
 
-func TestOneCauseIsToldOnce(t *testing.T) {
-	in := three(cluster.Load)
-	fails(&in, gates.NoControllerFault, "controller 3001 gives up at a setting", gates.CaughtUp, gates.Restarted, gates.QuorumFormed)
+func TestStory_ReportsRootCauseOnce(t *testing.T) {
+	in := threeBrokerInput(cluster.Load)
+	failGate(&in, gates.NoControllerFault, "controller 3001 gives up at a setting", gates.CaughtUp, gates.Restarted, gates.QuorumFormed)
 	got := Build(in).Story
 	if len(got.Causes) != 1 || got.More != 0 || len(got.Causes[0].Hides) != 3 || got.Headline != "The controllers are failing repeatedly." {
 		t.Errorf("%q and %d more: %+v", got.Headline, got.More, got.Causes)
 	}
 }
 
-// Who is paged must not be told that he let ten minutes pass in which another plan ran.
-func TestAPersonsTurnBeginsWhenThePlanCanStart(t *testing.T) {
-	in := three(cluster.Initial)
+// The waiting time shown to a paged operator must not include the time in which another plan ran.
+func TestStory_ApprovalWaitStartsWhenGatesPass(t *testing.T) {
+	in := threeBrokerInput(cluster.Initial)
 	in.State.PhaseAt = moment.Add(-time.Hour)
-	offers(&in, rollOf(cluster.Load, 1))
+	offerPlan(&in, rollPlan(cluster.Load, 1))
 	in.Judgement.Sets = map[string]gates.SetState{phases.EnterKey("load"): {Passing: true, Good: 3, Since: moment.Add(-time.Minute)}}
 	if got := Build(in).Story.Since; got == nil || !got.Equal(moment.Add(-time.Minute)) {
 		t.Errorf("since %v, want a minute before %v", got, moment)

@@ -13,33 +13,33 @@ import (
 
 const allPass = "all gates pass"
 
-// offered says what the plan that waits for a person would do.
-func offered(in Input, p plan.Plan, problems []Problem) Story {
+// describeOffer summarizes the plan that is waiting for approval.
+func describeOffer(in Input, p plan.Plan, problems []Problem) Story {
 	out := Story{State: StoryYourTurn, Why: allPass, ToDo: "Review the plan, then approve it.", Act: act("advance", "Approve", "migrator advance "+in.Name)}
 	if phases.StartsUnattended(in.Config, in.State, p) {
 		out.State, out.ToDo, out.Act = StoryWorking, nothing, nil
 	}
-	restarts, took := restartsOf(in, p), about(p)
+	restarts, estimate := formatRestartCount(in, p), estimateSuffix(p)
 	switch p.Called() {
 	case "initial":
 		out.Headline = "Ready to provision the KRaft controllers. No broker is restarted."
 	case "load":
-		out.Headline = fmt.Sprintf("Ready to migrate the metadata to KRaft: %s%s.", restarts, took)
+		out.Headline = fmt.Sprintf("Ready to migrate the metadata to KRaft: %s%s.", restarts, estimate)
 	case "hybrid":
-		out.Headline = fmt.Sprintf("Ready to move the brokers to KRaft mode: %s%s.", restarts, took)
+		out.Headline = fmt.Sprintf("Ready to move the brokers to KRaft mode: %s%s.", restarts, estimate)
 	case "dual-write":
-		out.Headline = fmt.Sprintf("Ready to start the dual-write soak (%s, with controller failover drills).", long(p.Limits.Soak))
+		out.Headline = fmt.Sprintf("Ready to start the dual-write soak (%s, with controller failover drills).", formatDuration(p.Limits.Soak))
 	case "finalize":
 		out.Headline, out.Why, out.ToDo = "Ready to finalize the migration. This cannot be reverted.", "the soak and the failover drills have passed", "Review the plan, then confirm it with the name of the migration."
 		out.Act = act("advance", "Finalize", "migrator advance "+in.Name+" --confirm "+in.Name)
 	default:
 		out.Headline = "Ready to run the plan " + p.Called() + "."
 	}
-	if row, _ := catalog.Named(p.Called()); row.Journey {
-		out = upgradeOffer(in, row, restarts+took, out)
+	if entry, _ := catalog.Named(p.Called()); entry.Journey {
+		out = describeUpgradeOffer(in, entry, restarts+estimate, out)
 	}
 	out = afterRevert(in, out)
-	// Kafka no longer needs a ZooKeeper that is down after finalize, so that is no reason to wait.
+	// After finalize, Kafka no longer needs ZooKeeper, so ZooKeeperDown is no reason to wait.
 	if len(problems) > 0 && !problems[0].Recovering && problems[0].ID != ZooKeeperDown && out.Act != nil {
 		first := problems[0]
 		if !in.State.RevertedAt.IsZero() {
@@ -54,7 +54,7 @@ func offered(in Input, p plan.Plan, problems []Problem) Story {
 	return out
 }
 
-func restartsOf(in Input, p plan.Plan) string {
+func formatRestartCount(in Input, p plan.Plan) string {
 	n, role := 0, ""
 	for _, st := range p.Steps {
 		if st.Kind == plan.Roll && len(st.Batch) > 0 {
@@ -76,8 +76,9 @@ func restartsOf(in Input, p plan.Plan) string {
 	}
 }
 
-// about is the time of a plan, where that is known.
-func about(p plan.Plan) string {
+// estimateSuffix formats the plan's expected duration for a headline. It returns "" if any step has
+// no estimate.
+func estimateSuffix(p plan.Plan) string {
 	total := 0.0
 	for _, st := range p.Steps {
 		if st.Expected == nil {
@@ -85,11 +86,11 @@ func about(p plan.Plan) string {
 		}
 		total += st.Share()
 	}
-	return ", about " + long(time.Duration(total)*time.Second)
+	return ", about " + formatDuration(time.Duration(total)*time.Second)
 }
 
-// long is a duration as people say it.
-func long(d time.Duration) string {
+// formatDuration rounds a duration to a single unit for display.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d >= 48*time.Hour && d%(24*time.Hour) == 0:
 		return fmt.Sprintf("%d days", d/(24*time.Hour))
@@ -102,21 +103,21 @@ func long(d time.Duration) string {
 	}
 }
 
-// working says what the open step does.
-func working(in Input, step plan.Step) Story {
+// describeStep summarizes the open step.
+func describeStep(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
 	pause := act("pause", "Pause", "migrator pause "+in.Name)
 	if w := windowOf(in); w != nil && w.Open {
-		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", long(in.Now.Sub(w.Begun))), "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"
+		out.Headline, out.Why = fmt.Sprintf("No active controller for %s.", formatDuration(in.Now.Sub(w.Begun))), "this is a planned handover of the controller role. Topic creation and leader elections resume when it ends, and migrator alerts if it takes too long"
 		return out
 	}
 	switch step.Kind {
 	case plan.Roll, plan.FlagBack:
-		out.Headline, out.Why, out.Act = restarting(in, step), restartDetail(in, step), pause
+		out.Headline, out.Why, out.Act = restartHeadline(in, step), restartDetail(in, step), pause
 	case plan.Check, plan.Watch, plan.Edit, plan.Raise, plan.Retire:
-		return upgradeProgress(in, step)
+		return describeUpgradeStep(in, step)
 	case plan.Membership:
-		out.Headline = changingMember(in)
+		out.Headline = membershipHeadline(in)
 	case plan.Provision:
 		out.Headline = "Provisioning the KRaft controllers."
 	case plan.Backup:
@@ -130,7 +131,7 @@ func working(in Input, step plan.Step) Story {
 		if in.Clock.PausedBecause == "" {
 			out.Headline += " All gates pass."
 		} else {
-			out.Why = "the last seconds do not count, because " + clip(within(in.Clock.PauseReason().String())) + ". A short gap is normal; migrator reports a problem after " + long(raiseAfter)
+			out.Why = "the last seconds do not count, because " + truncateReason(uncapitalize(in.Clock.PauseReason().String())) + ". A short gap is normal; migrator reports a problem after " + formatDuration(raiseAfter)
 		}
 	case plan.DrillStep:
 		out.Headline, out.Why = "Failover drill: migrator is stopping the active controller on purpose.", "it measures the failover, starts the controller again, and checks the quorum"
@@ -149,56 +150,56 @@ func working(in Input, step plan.Step) Story {
 	default:
 		out.Headline = "Setting up the canary and its topic."
 	}
-	if try, failed := phases.RepeatedRequest(in.State); failed {
-		out.Why = "migrator is repeating a request that has failed: " + clip(try.Detail)
+	if attempt, failed := phases.RepeatedRequest(in.State); failed {
+		out.Why = "migrator is repeating a request that has failed: " + truncateReason(attempt.Detail)
 	}
 	return out
 }
 
-func changingMember(in Input) string {
+func membershipHeadline(in Input) string {
 	formats := map[string]string{plan.NodeAdd: "Adding broker %d.", plan.NodeReplace: "Replacing broker %d.", plan.NodeRemove: "Removing broker %d."}
 	return fmt.Sprintf(formats[in.State.Run.Plan.Of], in.State.Member().Node)
 }
 
-func restarting(in Input, step plan.Step) string {
+func restartHeadline(in Input, step plan.Step) string {
 	if in.State.Member() != nil {
-		return changingMember(in)
+		return membershipHeadline(in)
 	}
-	done, of := 0, 0
+	done, total := 0, 0
 	for _, st := range in.State.Run.Plan.Steps {
 		if st.Kind == plan.Roll && st.Mode == step.Mode {
-			if of += len(st.Batch); !in.State.Run.Done[st.ID].IsZero() {
+			if total += len(st.Batch); !in.State.Run.Done[st.ID].IsZero() {
 				done += len(st.Batch)
 			}
 		}
 	}
-	at := fmt.Sprintf("%d of %d", min(done+1, of), of)
+	position := fmt.Sprintf("%d of %d", min(done+1, total), total)
 	if len(step.Batch) > 1 {
-		at = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), of)
+		position = fmt.Sprintf("%d to %d of %d", done+1, done+len(step.Batch), total)
 	}
 	if in.finalizeRuns() {
-		return "Finalizing: restarting controller " + at + "."
+		return "Finalizing: restarting controller " + position + "."
 	}
 	if version := step.Installs()[step.Batch[0]]; version != "" {
-		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodeList(in, step.Batch), version, at)
+		return fmt.Sprintf("Restarting %s with Kafka %s (%s).", nodeList(in, step.Batch), version, position)
 	}
-	return fmt.Sprintf("Restarting %s (%s).", nodeList(in, step.Batch), at)
+	return fmt.Sprintf("Restarting %s (%s).", nodeList(in, step.Batch), position)
 }
 
-// patience: figures of small clusters stand for the expected time at first, and a large
-// broker needs a minute.
-const patience = time.Minute
+// minSlowDuration is the minimum time before a step counts as slow. The initial estimates come from
+// small clusters, and a large broker needs a minute.
+const minSlowDuration = time.Minute
 
-// tooLong: twice the expected time is worth a word.
-func tooLong(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
+// checkSlowStep reports whether a step has taken more than twice its expected time.
+func checkSlowStep(in Input, step plan.Step) (spent, usual time.Duration, slow bool) {
 	if step.Expected == nil {
 		return 0, 0, false
 	}
 	spent, usual = in.Now.Sub(phases.Latest(in.State.Run.OpenedAt, in.State.Run.ResumedAt)), time.Duration(*step.Expected*float64(time.Second))
-	return spent, usual, usual > 0 && spent > max(2*usual, patience) && in.Decision.WarmUp == 0 && !stillLoading(&in) && !delayedBySync(&in)
+	return spent, usual, usual > 0 && spent > max(2*usual, minSlowDuration) && in.Decision.WarmUp == 0 && !stillLoading(&in) && !delayedBySync(&in)
 }
 
-// nodeList names up to three nodes, and counts more.
+// nodeList names up to three nodes, and returns only a count for more.
 func nodeList(in Input, ids []int32) string {
 	role := "node"
 	if n, ok := in.Config.Node(ids[0]); ok {

@@ -14,25 +14,26 @@ import (
 	"migrator/internal/revert"
 )
 
-// Leg is one plan of a journey.
+// Leg is one plan of an upgrade.
 type Leg struct {
 	Plan  string `json:"plan"`
 	State string `json:"state"` // done | skipped | here | ahead
 }
 
-// Goal is the word for the plan in "plan load" and "way back to load".
+// Goal returns the name used for the plan in phrases such as "plan load" and "revert to load".
 func (p Plan) Goal() string { return plan.Goal(p.Name, p.Phase) }
 
-// Final says that the plan cannot be taken back: its approval names the migration.
+// Final reports whether the plan is irreversible. Approving such a plan requires the name of the
+// migration.
 func (p Plan) Final() bool {
-	row, _ := catalog.Named(p.Goal())
-	return row.Confirm && !p.Revert
+	entry, _ := catalog.Named(p.Goal())
+	return entry.Confirm && !p.Revert
 }
 
-// Skippable names the optional plan whose turn it is; empty: none.
+// Skippable returns the name of the current plan if it is optional and can be skipped, or "".
 func (s Status) Skippable() string {
 	for _, leg := range s.Journey {
-		if row, _ := catalog.Named(leg.Plan); leg.State == "here" && row.Optional && (s.Plan == nil || !s.Plan.Running || s.Abandonable) {
+		if entry, _ := catalog.Named(leg.Plan); leg.State == "here" && entry.Optional && (s.Plan == nil || !s.Plan.Running || s.Abandonable) {
 			return leg.Plan
 		}
 	}
@@ -46,23 +47,23 @@ func upgradeOf(in Input) []Leg {
 	var out []Leg
 	next := "here"
 	for _, p := range catalog.All() {
-		runs := in.State.Run != nil && in.State.Run.Plan.Called() == p.Name
+		running := in.State.Run != nil && in.State.Run.Plan.Called() == p.Name
 		passed := !p.Journey && (p.To.Index() < in.State.Phase.Index() || in.State.Onward)
 		switch {
 		case p.OnDemand:
 		case in.State.Completed[p.Name].Skipped:
 			out = append(out, Leg{p.Name, "skipped"})
-		case !runs && (passed || in.State.Did(p.Name)):
+		case !running && (passed || in.State.Did(p.Name)):
 			out = append(out, Leg{p.Name, "done"})
-		case runs || !p.Journey || slices.Contains(in.Course.Journey, p.Name):
+		case running || !p.Journey || slices.Contains(in.Course.Journey, p.Name):
 			out, next = append(out, Leg{p.Name, next}), "ahead"
 		}
 	}
 	return out
 }
 
-// upgradeRevert is the way back where it is not that of the migration: before it and
-// after it only software goes back.
+// upgradeRevert adjusts the revert options for an upgrade. Before and after the migration, only the
+// Kafka version can be reverted.
 func upgradeRevert(in Input, r Revert) Revert {
 	if !in.Config.Journey() || !in.Seen || in.State.Phase == "" {
 		return r
@@ -72,7 +73,7 @@ func upgradeRevert(in Input, r Revert) Revert {
 		r.Software = in.Config.Before(catalog.Downgrade(in.State.Phase).Installs)
 	}
 	switch run := in.State.Run; {
-	case in.State.Member() != nil: // it belongs to the migration, although it has a name of its own
+	case in.State.Member() != nil: // a membership plan has its own name but is part of the migration
 		return r
 	case in.State.Onward && r.Software != "":
 		return Revert{Routes: []string{}, Safe: new(false), Why: "the upgrade can be reverted to Kafka " + r.Software + ", but the cluster stays on KRaft", Software: r.Software}
@@ -87,11 +88,11 @@ func upgradeRevert(in Input, r Revert) Revert {
 	}
 }
 
-// upgradeOffer says what such a plan would do, on top of what is said of any.
-func upgradeOffer(in Input, row catalog.Plan, cost string, out Story) Story {
-	switch row.Name {
+// describeUpgradeOffer adds the details of an upgrade plan to the generic offer summary.
+func describeUpgradeOffer(in Input, entry catalog.Plan, cost string, out Story) Story {
+	switch entry.Name {
 	case catalog.Software, catalog.Upgrade:
-		out.Headline = fmt.Sprintf("Ready to upgrade to Kafka %s: %s.", in.Config.Installs(row.Installs), cost)
+		out.Headline = fmt.Sprintf("Ready to upgrade to Kafka %s: %s.", in.Config.Installs(entry.Installs), cost)
 	case catalog.Protocol:
 		out.Headline, out.Why = "Ready to raise inter.broker.protocol.version: "+cost+".", "the previous Kafka version cannot run after this"
 	case catalog.MetadataVersion:
@@ -103,18 +104,18 @@ func upgradeOffer(in Input, row catalog.Plan, cost string, out Story) Story {
 	case catalog.Retire:
 		out.Headline, out.Why = "Ready to decommission ZooKeeper.", "the plan lists the changes that remain outside Kafka"
 	}
-	if row.Confirm {
+	if entry.Confirm {
 		out.ToDo = "Review the plan, then confirm it with the name of the migration."
-		out.Act = act("advance", catalog.Summary(row.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
+		out.Act = act("advance", catalog.Summary(entry.Name), "migrator advance "+in.Name+" --confirm "+in.Name)
 	}
-	if row.Optional {
-		out.Skip = act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+row.Name)
+	if entry.Optional {
+		out.Skip = act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+entry.Name)
 	}
 	return out
 }
 
-// upgradeProgress says what a step does that only a journey has.
-func upgradeProgress(in Input, step plan.Step) Story {
+// describeUpgradeStep summarizes a step that occurs only in upgrade plans.
+func describeUpgradeStep(in Input, step plan.Step) Story {
 	out := Story{State: StoryWorking, ToDo: nothing}
 	switch {
 	case step.AwaitsPerson():
@@ -136,8 +137,9 @@ func upgradeProgress(in Input, step plan.Step) Story {
 	return out
 }
 
-// aboutOldClients asks for the operator once a client or a silent log has been found.
-func (p Problem) aboutOldClients(in *Input) Problem {
+// withOldClients marks the problem as needing an operator if an incompatible client was found or a
+// request log cannot be watched.
+func (p Problem) withOldClients(in *Input) Problem {
 	switch seen, _ := in.Snapshot.OldClients.Get(); {
 	case len(seen.Clients) > 0:
 		p.Headline, p.needsOperator = humanize.Count(len(seen.Clients), "client uses", "clients use")+" requests that Kafka 4.x rejects.", true
@@ -147,28 +149,29 @@ func (p Problem) aboutOldClients(in *Input) Problem {
 	return p
 }
 
-// unplannable is a plan whose gates pass and that cannot be made.
-func unplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why == in.OfferFault }
+// isUnplannable reports whether the next plan cannot be built although its gates pass.
+func isUnplannable(in Input) bool { return in.OfferFault != "" && in.Decision.Why == in.OfferFault }
 
-// retired says that the journey has stopped ZooKeeper.
-func retired(in Input) bool {
+// isZooKeeperRetired reports whether the upgrade has decommissioned ZooKeeper.
+func isZooKeeperRetired(in Input) bool {
 	return in.State.Did(catalog.Retire) && !in.State.Completed[catalog.Retire].Skipped
 }
 
-// abandonable offers `migrator abandon` where a plan does not continue by itself.
+// abandonable reports whether to offer `migrator migration abandon`, which applies to a plan that
+// does not continue automatically.
 func abandonable(in Input) bool {
 	step, _ := in.State.OpenStep()
-	held := in.State.Blocked != nil || step.Kind == plan.Watch
-	return held && in.Broken == "" && phases.WhyNotAbandon(in.State, in.Snapshot) == ""
+	stalled := in.State.Blocked != nil || step.Kind == plan.Watch
+	return stalled && in.Broken == "" && phases.WhyNotAbandon(in.State, in.Snapshot) == ""
 }
 
-// abandonAct is the alternative to a retry.
+// abandonAct returns the skip or abandon action to offer as an alternative to a retry, or nil.
 func abandonAct(in Input) *Act {
 	if !abandonable(in) {
 		return nil
 	}
-	if row, _ := catalog.Named(in.State.Run.Plan.Called()); row.Optional && !in.State.Run.Plan.CleansUp() {
-		return act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+row.Name)
+	if entry, _ := catalog.Named(in.State.Run.Plan.Called()); entry.Optional && !in.State.Run.Plan.CleansUp() {
+		return act("skip", "Skip this plan", "migrator migration skip "+in.Name+" --plan "+entry.Name)
 	}
 	return act("abandon", "Abandon this plan", "migrator migration abandon "+in.Name)
 }

@@ -15,8 +15,8 @@ import (
 // ZooKeeperServer is a member of the ensemble.
 type ZooKeeperServer struct {
 	Address string `json:"address"`
-	Serving *bool  `json:"serving"` // null: it does not say
-	Mode    string `json:"mode"`    // such as leader or follower; empty if it does not say
+	Serving *bool  `json:"serving"` // null if not reported
+	Mode    string `json:"mode"`    // such as leader or follower; empty if not reported
 }
 
 func zooKeeperOf(in Input) []ZooKeeperServer {
@@ -35,8 +35,8 @@ func zooKeeperOf(in Input) []ZooKeeperServer {
 	return out
 }
 
-// stoppedEarly are the servers that are down after finalize and before the plan retire. An
-// ensemble that is down as a whole may have been stopped on purpose, but still gets no final backup.
+// stoppedEarly returns the servers that are down after finalize and before the retire plan. An
+// ensemble that is entirely down may have been stopped on purpose, but still gets no final backup.
 func stoppedEarly(in *Input) []string {
 	if run := in.State.Run; !in.State.Onward || in.State.Finished || in.State.Did(catalog.Retire) || run != nil && run.Plan.Called() == catalog.Retire {
 		return nil
@@ -84,7 +84,7 @@ func silentZooKeeper(in *Input) []subject {
 }
 
 func describeZooKeeperOutage(in *Input, _ []subject) Problem {
-	cause, action := "migrator's reads fail ("+clip(in.Snapshot.Holder.Cause())+")", "Check the ZooKeeper ensemble and migrator's connection to it, and restore whichever is down."
+	cause, action := "migrator's reads fail ("+truncateReason(in.Snapshot.Holder.Cause())+")", "Check the ZooKeeper ensemble and migrator's connection to it, and restore whichever is down."
 	if members, ok := in.Snapshot.Ensemble.Get(); ok && len(members) > 0 {
 		serving := slices.DeleteFunc(slices.Clone(members), func(m facts.ZKMember) bool { return m.Serving == nil || !*m.Serving })
 		if count := fmt.Sprintf("%d of %d ZooKeeper servers are serving requests", len(serving), len(members)); 2*len(serving) > len(members) {

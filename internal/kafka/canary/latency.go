@@ -12,7 +12,7 @@ import (
 const (
 	latencySamples = 5
 	// latencyMaxAge is longer than a pass over all partitions takes at rest.
-	latencyMaxAge = 2 * maxTurns * restInterval
+	latencyMaxAge = 2 * maxTurns * idleInterval
 )
 
 // latencies is a client hook that keeps the last produce round trips to each broker.

@@ -6,34 +6,35 @@ import (
 )
 
 const (
-	// restInterval is between two records of one topic at rest.
-	restInterval = time.Second
-	// maxTurns is the most intervals that a pass over all partitions takes.
+	// idleInterval is the time between two records of one topic while the canary is resting.
+	idleInterval = time.Second
+	// maxTurns is the maximum number of intervals for one pass over all partitions.
 	maxTurns = 100
-	// longestGap bounds the time between two metadata writes while none is answered.
-	longestGap = 8 * time.Second
+	// maxBackoff caps the backoff between metadata writes that get no response.
+	maxBackoff = 8 * time.Second
 )
 
-// pace is how often the canary writes. All brokers in ZooKeeper mode read anew
-// whatever a metadata write changes, so at rest there are few.
+// pace contains the intervals between the canary's record writes and between its metadata writes.
+// Every ZooKeeper-mode broker rereads the data that a metadata write changes, so a resting canary
+// makes few of them.
 type pace struct {
 	records, metadata time.Duration
 	resting           bool
 }
 
-// Pace slows the canary down. With the zero Pace, it writes as its options say.
+// Pace throttles the canary. The zero value uses the intervals from the canary's options.
 type Pace struct {
-	Resting  bool          // few records and probes
-	Metadata time.Duration // the shortest time between two metadata writes
+	Resting  bool          // send fewer records and probes
+	Metadata time.Duration // minimum time between two metadata writes
 }
 
-// SetPace takes effect at once.
+// SetPace changes the write rate with immediate effect.
 func (c *Canary) SetPace(want Pace) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := pace{records: c.opts.Interval, metadata: max(c.opts.MetadataInterval, want.Metadata), resting: want.Resting}
 	if p.resting && !c.opts.Steady {
-		p.records = max(p.records, restInterval)
+		p.records = max(p.records, idleInterval)
 	}
 	if p == c.pace {
 		return
@@ -44,12 +45,12 @@ func (c *Canary) SetPace(want Pace) {
 	c.paced = make(chan struct{})
 }
 
-// pause waits until the next write is due after one at last; false when ctx ended.
-// The time between them is asked anew when the pace changes, or other does.
-func (c *Canary) pause(ctx context.Context, last time.Time, other <-chan struct{}, every func(pace) time.Duration) bool {
+// pause waits until one interval has passed since last. It recomputes the interval when the pace
+// changes or wake is signaled. It returns false if ctx is done.
+func (c *Canary) pause(ctx context.Context, last time.Time, wake <-chan struct{}, intervalOf func(pace) time.Duration) bool {
 	for {
 		c.mu.Lock()
-		due, paced := last.Add(every(c.pace)), c.paced
+		due, paced := last.Add(intervalOf(c.pace)), c.paced
 		c.mu.Unlock()
 		timer := time.NewTimer(time.Until(due))
 		select {
@@ -59,26 +60,27 @@ func (c *Canary) pause(ctx context.Context, last time.Time, other <-chan struct{
 		case <-timer.C:
 			return true
 		case <-paced:
-		case <-other:
+		case <-wake:
 		}
 		timer.Stop()
 	}
 }
 
-// gap grows while writes go unanswered: a broker keeps each of them for a minute
-// and hands them to the next controller one after the other.
+// gap returns the interval with exponential backoff for unanswered writes. A broker queues each
+// write for a minute and forwards them to the next controller one at a time.
 func gap(interval time.Duration, unanswered int32) time.Duration {
-	for ; unanswered > 1 && 2*interval <= longestGap; unanswered-- {
+	for ; unanswered > 1 && 2*interval <= maxBackoff; unanswered-- {
 		interval *= 2
 	}
 	return interval
 }
 
-// afterFailure repeats a failed metadata write early, with a backoff. Otherwise, the stall would
-// seem to last until the next regular write, which is minutes later on a large cluster.
+// afterFailure shortens the interval so that a failed metadata write is retried early, with
+// backoff. Otherwise, the stall would seem to last until the next regular write, which is minutes
+// later on a large cluster.
 func afterFailure(interval time.Duration, failingSince, last time.Time) time.Duration {
 	if failingSince.IsZero() {
 		return interval
 	}
-	return min(interval, max(longestGap, last.Sub(failingSince)))
+	return min(interval, max(maxBackoff, last.Sub(failingSince)))
 }

@@ -1,12 +1,13 @@
 package cluster
 
-// Series4 is Kafka 4.1 and all that came after it: their requests do not tell them apart.
+// Series4 covers Kafka 4.1 and later, which cannot be distinguished by their API versions.
 const Series4 = "4.x"
 
-// Bridge is the last series with ZooKeeper, which every migration runs on.
+// Bridge is the last series that supports ZooKeeper. Every migration runs on it.
 const Bridge = "3.9"
 
-// Series is what the requests of a node tell of its version: 3.7 of 3.7.2, Series4 of 4.1.1.
+// Series returns the part of a version that a node's API versions reveal: 3.7 for 3.7.2, and
+// Series4 for 4.1.1.
 func Series(version string) string {
 	v, ok := ParseVersion(version)
 	switch {
@@ -19,8 +20,8 @@ func Series(version string) string {
 	}
 }
 
-// Features of a KRaft cluster that plans raise.
+// KRaft features whose levels plans raise.
 const (
 	MetadataVersion = "metadata.version"
-	KRaftVersion    = "kraft.version" // 1: the quorum is dynamic
+	KRaftVersion    = "kraft.version" // level 1 means a dynamic quorum
 )

@@ -2,7 +2,7 @@ package configdef
 
 import "testing"
 
-func TestWhatKafkaRefuses(t *testing.T) {
+func TestValidate_MatchesKafka(t *testing.T) {
 	for _, c := range []struct {
 		scope           Scope
 		key, value, why string

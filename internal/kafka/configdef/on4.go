@@ -9,13 +9,13 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Difference is what Kafka 4.x makes of a setting that 3.9 takes.
+// Difference describes how Kafka 4.x treats a config that 3.9 accepts.
 type Difference struct {
-	Refused bool   // a node does not start with it, or loses what it stands for
-	What    string // goes on from the setting's name, and holds no value
+	Refused bool   // a node fails to start with the config, or loses its effect
+	What    string // text that follows the config's name; never contains its value
 }
 
-// successors take the place of keys that 4.x no longer reads.
+// successors maps keys that 4.x no longer reads to their replacements.
 var successors = map[string]string{
 	"log.message.timestamp.difference.max.ms": "log.message.timestamp.before.max.ms and log.message.timestamp.after.max.ms",
 	"message.timestamp.difference.max.ms":     "message.timestamp.before.max.ms and message.timestamp.after.max.ms",
@@ -25,26 +25,27 @@ var successors = map[string]string{
 	"delegation.token.master.key":             "delegation.token.secret.key",
 }
 
-// JMXReporter is what 4.x wants to find in metric.reporters.
+// JMXReporter is the class that 4.x requires in metric.reporters to publish JMX metrics.
 const JMXReporter = "org.apache.kafka.common.metrics.JmxReporter"
 
-// Successor is what 4.x reads in place of a key; empty: nothing.
+// Successor returns the 4.x replacement for a key, or "" if there is none.
 func Successor(key string) string { return successors[key] }
 
-// On4 says how a 4.x version differs on a setting; ok is false where it reads it as 3.9 does.
+// On4 returns how a 4.x version treats a config differently from 3.9. ok is false if there is no
+// difference.
 func On4(version string, scope Scope, key, value string) (d Difference, ok bool) {
-	was, known := Find(scope, key)
-	is, kept := Find4(scope, key)
+	oldDef, known := Find(scope, key)
+	newDef, exists := Find4(scope, key)
 	switch {
 	case successors[key] != "":
 		return Difference{What: "is no longer used: set " + successors[key]}, true
 	case !known:
-		return Difference{}, false // a plug-in's
-	case !kept:
+		return Difference{}, false // a plugin's config
+	case !exists:
 		return Difference{What: "is no longer used"}, true
-	case was.Validate(value) == "" && is.Validate(value) != "":
-		return Difference{Refused: true, What: "is rejected: " + is.Validate(value)}, true
-	case scope == Broker && hasEmptyItem(version, is, key, value):
+	case oldDef.Validate(value) == "" && newDef.Validate(value) != "":
+		return Difference{Refused: true, What: "is rejected: " + newDef.Validate(value)}, true
+	case scope == Broker && hasEmptyItem(version, newDef, key, value):
 		return Difference{Refused: true, What: "is rejected: the list has an empty item, such as after a trailing comma"}, true
 	case key == "metric.reporters" && !strings.Contains(value, JMXReporter):
 		return Difference{What: "disables JMX metrics unless it includes " + JMXReporter}, true
@@ -53,10 +54,10 @@ func On4(version string, scope Scope, key, value string) (d Difference, ok bool)
 	}
 }
 
-// listsFrom42 were plain strings until Kafka 4.1.
+// listsFrom42 are the configs that are lists in Kafka 4.2 and plain strings up to 4.1.
 var listsFrom42 = []string{"log.dirs", "log.dir", "listeners", "advertised.listeners", "controller.listener.names", "early.start.listeners"}
 
-// hasEmptyItem finds what the list validation of Kafka 4.2 rejects.
+// hasEmptyItem reports whether a list has an empty item, which Kafka 4.2 and later reject.
 func hasEmptyItem(version string, s Setting, key, value string) bool {
 	v, _ := cluster.ParseVersion(version)
 	list := s.Type == "LIST" || slices.Contains(listsFrom42, key)
@@ -64,7 +65,7 @@ func hasEmptyItem(version string, s Setting, key, value string) bool {
 		slices.ContainsFunc(strings.Split(value, ","), func(item string) bool { return strings.TrimSpace(item) == "" })
 }
 
-// Changes4 lists what changes for every cluster, and the defaults that change. set counts
+// Changes4 lists the 4.x changes that affect every cluster, and the changed defaults. set counts
 // the brokers that set each config.
 func Changes4(set map[string]int, brokers int) []string {
 	out := []string{"Kafka 4.x requires Java 17, uses a Log4j 2 configuration file, and rejects the oldest request versions, which some recent clients still use"}
@@ -81,17 +82,18 @@ func Changes4(set map[string]int, brokers int) []string {
 	return out
 }
 
-// NewDefault is a broker's setting that has another value in 4.x where nobody sets it.
+// NewDefault is a broker config whose default changes in 4.x.
 type NewDefault struct{ Key, Was, Is string }
 
-// NewDefaults lists them by key, but for those of features that 3.9 had as previews.
+// NewDefaults returns the changed defaults, sorted by key. It omits features that were previews in
+// 3.9.
 func NewDefaults() []NewDefault {
 	var out []NewDefault
-	for name, was := range settings {
-		is, kept := settings4[name]
+	for name, oldDef := range settings {
+		newDef, exists := settings4[name]
 		preview := strings.HasPrefix(name.key, "group.share.") || strings.HasPrefix(name.key, "group.consumer.") || strings.HasPrefix(name.key, "group.coordinator.")
-		if name.scope == Broker && kept && !preview && is.Default != was.Default && is.Default != "" && was.Default != "" {
-			out = append(out, NewDefault{name.key, was.Default, is.Default})
+		if name.scope == Broker && exists && !preview && newDef.Default != oldDef.Default && newDef.Default != "" && oldDef.Default != "" {
+			out = append(out, NewDefault{name.key, oldDef.Default, newDef.Default})
 		}
 	}
 	slices.SortFunc(out, func(a, b NewDefault) int { return cmp.Compare(a.Key, b.Key) })

@@ -8,14 +8,15 @@ import (
 	"migrator/internal/base/shellquote"
 )
 
-// Default is how ZooKeeper spells the entity that speaks for all of its kind.
+// Default is the name of the default entity in ZooKeeper. Its configs apply to all entities of its
+// type.
 const Default = "<default>"
 
-// maxName is the longest name that Kafka gives a topic.
+// maxName is the maximum length of a Kafka topic name.
 const maxName = 249
 
-// Unreadable says why Kafka cannot read a stored value, "" when it can. Where a
-// number is read without its definition, a blank beside it is enough.
+// Unreadable returns the reason why Kafka cannot parse a stored value, or "". Surrounding
+// whitespace is an error, because Kafka sometimes parses a number without using its definition.
 func (s Setting) Unreadable(value string) string {
 	why := s.Validate(value)
 	if why == "" && s.Number() && strings.TrimSpace(value) != value {
@@ -24,8 +25,8 @@ func (s Setting) Unreadable(value string) string {
 	return why
 }
 
-// Mend is the command that mends a value: with the number that was meant, where
-// that is plain. kind is "topics" or "brokers".
+// Mend returns the command that fixes a value. The command sets the intended number if that is
+// unambiguous, and otherwise deletes the config. kind is "topics" or "brokers".
 func (s Setting) Mend(bootstrap, kind, name, value string) string {
 	command := Alter(bootstrap, kind, name)
 	if trimmed := strings.TrimSpace(value); s.Number() && s.Validate(trimmed) == "" {
@@ -34,11 +35,12 @@ func (s Setting) Mend(bootstrap, kind, name, value string) string {
 	return command + " --delete-config " + s.Key + " (or --add-config with the intended value)"
 }
 
-// Alter begins a command that changes settings of one entity, or of all by default.
+// Alter returns the start of a kafka-configs.sh command that alters one entity or the default
+// entity.
 func Alter(bootstrap, kind, name string) string {
-	which := "--entity-name " + shellquote.Word(sanitize.Truncate(name, maxName))
+	entityFlag := "--entity-name " + shellquote.Word(sanitize.Truncate(name, maxName))
 	if name == Default {
-		which = "--entity-default"
+		entityFlag = "--entity-default"
 	}
-	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --entity-type %s %s --alter", bootstrap, kind, which)
+	return fmt.Sprintf("kafka-configs.sh --bootstrap-server %s --entity-type %s %s --alter", bootstrap, kind, entityFlag)
 }

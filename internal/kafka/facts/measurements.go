@@ -5,16 +5,17 @@ import (
 	"time"
 )
 
-// Drill is one failover; milliseconds from just before the command, nil was not seen.
+// Drill is the result of one failover. Times are in milliseconds from just before the command, and
+// are nil if the event was not observed.
 type Drill struct {
 	Kind          string    `json:"kind"`
 	Node          int32     `json:"node"`
-	At            time.Time `json:"at,omitzero"` // when it was journalled
+	At            time.Time `json:"at,omitzero"` // when it was journaled
 	NewLeader     *int32    `json:"new_leader"`
 	LeaderMS      *int64    `json:"leader_ms"`
 	MetadataMS    *int64    `json:"metadata_write_ms"`
 	DualWriteMS   *int64    `json:"dual_write_ms"`
-	UnavailableMS *int64    `json:"unavailable_ms"` // the one that a limit judges
+	UnavailableMS *int64    `json:"unavailable_ms"` // the value that is checked against the limit
 	EpochBefore   *int32    `json:"epoch_before"`
 	EpochAfter    *int32    `json:"epoch_after"`
 	ZKEpochBefore *int      `json:"zk_epoch_before"`
@@ -24,7 +25,7 @@ type Drill struct {
 	Why           string    `json:"why"`
 }
 
-// Shown is the drill as people read it: what it is compared with has a kind of its own.
+// Shown returns the drill for display, with the kind "baseline" for a baseline drill.
 func (d Drill) Shown() Drill {
 	if d.Baseline {
 		d.Kind = "baseline"
@@ -32,13 +33,13 @@ func (d Drill) Shown() Drill {
 	return d
 }
 
-// Client is what our own client felt.
+// Client contains the canary's measurements.
 type Client struct {
 	Sent                 uint64        `json:"sent"`
 	Acked                uint64        `json:"acked"`               // by all in-sync replicas
-	Failed               uint64        `json:"failed"`              // may be in the log all the same
-	Lost                 uint64        `json:"lost"`                // acknowledged, and not there when it was read back
-	Unchecked            uint64        `json:"unchecked,omitempty"` // acknowledged, and no longer checked: their claims did not fit in memory
+	Failed               uint64        `json:"failed"`              // may still have been written
+	Lost                 uint64        `json:"lost"`                // acknowledged, but missing when read back
+	Unchecked            uint64        `json:"unchecked,omitempty"` // acknowledged, but not verified because of the memory limit
 	LongestStall         time.Duration `json:"longest_stall"`
 	LongestMetadataStall time.Duration `json:"longest_metadata_stall"`
 	Probes
@@ -52,7 +53,7 @@ type Probes struct {
 	Violations uint64 `json:"violations,omitempty"`
 }
 
-// Describe is "" if nothing was probed.
+// Describe formats the counts. It returns "" if no probe ran.
 func (p Probes) Describe() string {
 	if p == (Probes{}) {
 		return ""
@@ -60,27 +61,28 @@ func (p Probes) Describe() string {
 	return fmt.Sprintf("%d transactions, %d offset commits, %d violations", p.Transactions, p.OffsetCommits, p.Violations)
 }
 
-// And sums what two runs felt.
+// And combines the measurements of two runs.
 func (c Client) And(other Client) Client {
 	return Client{Sent: c.Sent + other.Sent, Acked: c.Acked + other.Acked, Failed: c.Failed + other.Failed, Lost: c.Lost + other.Lost, Unchecked: c.Unchecked + other.Unchecked,
 		Probes:       Probes{c.Transactions + other.Transactions, c.OffsetCommits + other.OffsetCommits, c.Violations + other.Violations},
 		LongestStall: max(c.LongestStall, other.LongestStall), LongestMetadataStall: max(c.LongestMetadataStall, other.LongestMetadataStall)}
 }
 
-// Most is the larger of each figure, where one may be the newer look at the same.
+// Most returns the maximum of each field. Use it to merge values that may be samples of the same
+// run.
 func (c Client) Most(other Client) Client {
 	return Client{Sent: max(c.Sent, other.Sent), Acked: max(c.Acked, other.Acked), Failed: max(c.Failed, other.Failed), Lost: max(c.Lost, other.Lost), Unchecked: max(c.Unchecked, other.Unchecked),
 		Probes:       Probes{max(c.Transactions, other.Transactions), max(c.OffsetCommits, other.OffsetCommits), max(c.Violations, other.Violations)},
 		LongestStall: max(c.LongestStall, other.LongestStall), LongestMetadataStall: max(c.LongestMetadataStall, other.LongestMetadataStall)}
 }
 
-// Wait is how long something was waited for, once that has ended.
+// Wait records the end time and duration of a completed wait.
 type Wait struct {
 	End  time.Time
 	Took time.Duration
 }
 
-// Felt is a Client as status and evidence show it.
+// Felt is the form of Client used in the status and the evidence report.
 type Felt struct {
 	Sent                   uint64  `json:"sent"`
 	Acked                  uint64  `json:"acked"`
@@ -91,14 +93,15 @@ type Felt struct {
 	Probes
 }
 
-// Shown is it for people.
+// Shown converts the measurements for display.
 func (c Client) Shown() Felt {
-	return Felt{Sent: c.Sent, Acked: c.Acked, Lost: c.Lost, Unchecked: c.Unchecked, LongestStallMS: ms(c.LongestStall), LongestMetadataStallMS: ms(c.LongestMetadataStall), Probes: c.Probes}
+	return Felt{Sent: c.Sent, Acked: c.Acked, Lost: c.Lost, Unchecked: c.Unchecked, LongestStallMS: toMillis(c.LongestStall), LongestMetadataStallMS: toMillis(c.LongestMetadataStall), Probes: c.Probes}
 }
 
-func ms(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
+func toMillis(d time.Duration) float64 { return float64(d.Microseconds()) / 1000 }
 
-// LongestWait compares the current wait with those that have ended since a time. Each counts in full.
+// LongestWait returns the longest of the current wait and the waits that ended after since. A wait
+// counts in full even if it began earlier.
 func LongestWait(ended []Wait, current time.Duration, since time.Time) time.Duration {
 	for _, w := range ended {
 		if w.End.After(since) {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Journals, scripts and evidence packs of earlier releases have these names.
-func TestFiguresKeepTheirNames(t *testing.T) {
+// Existing journals, scripts and evidence packs depend on these field names.
+func TestMeasurements_JSONNamesAreStable(t *testing.T) {
 	ms, id, epoch := int64(812), int32(3002), 7
 	for want, v := range map[string]any{
 		`{"kind":"clean","node":3001,"new_leader":3002,"leader_ms":812,"metadata_write_ms":812,"dual_write_ms":812,"unavailable_ms":812,"epoch_before":3002,"epoch_after":3002,"zk_epoch_before":7,"zk_epoch_after":7,"baseline":false,"passed":true,"why":""}`: Drill{Kind: "clean", Node: 3001, NewLeader: &id, LeaderMS: &ms, MetadataMS: &ms, DualWriteMS: &ms, UnavailableMS: &ms, EpochBefore: &id, EpochAfter: &id, ZKEpochBefore: &epoch, ZKEpochAfter: &epoch, Passed: true},

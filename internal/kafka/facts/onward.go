@@ -9,14 +9,14 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// LeaveZooKeeper is for a cluster whose migration is known to have ended. The znodes are
-// a stale copy then, and may be gone: what was read there is taken from brokers and the
-// metadata log.
+// LeaveZooKeeper replaces the facts read from ZooKeeper with facts from the brokers and the
+// metadata log. Call it only once the migration is known to have ended, when the znodes are stale
+// or deleted.
 func (s *Snapshot) LeaveZooKeeper() {
-	s.ClusterID = derived(s.Metadata, func(md Metadata) string { return md.ClusterID })
-	s.Dynamic = derived(s.Log, Log.dynamic)
-	s.Log = derived(s.Log, func(l Log) Log {
-		// Snapshots of 4.x leave the state out, and 3.9 reads that as NONE.
+	s.ClusterID = mapFact(s.Metadata, func(md Metadata) string { return md.ClusterID })
+	s.Dynamic = mapFact(s.Log, Log.dynamicConfigs)
+	s.Log = mapFact(s.Log, func(l Log) Log {
+		// Kafka 4.x omits the migration state from snapshots, and 3.9 reads that as NONE.
 		if !l.Image.HasState || l.Image.State == cluster.StateNone {
 			l.Image.State, l.Image.HasState = cluster.StatePostMigration, true
 		}
@@ -24,34 +24,34 @@ func (s *Snapshot) LeaveZooKeeper() {
 	})
 }
 
-// Ended says that the facts alone show the end of the migration: the metadata log says
-// so, or the controller that leads knows no ZooKeeper.
+// Ended reports whether the facts alone show that the migration has ended: the metadata log is in
+// the post-migration state, or the active controller runs Kafka 4, which has no ZooKeeper support.
 func (s *Snapshot) Ended() bool {
 	l, ok := s.Log.Get()
 	leader, _ := s.API[l.Leader].Get()
 	return ok && (l.Image.State == cluster.StatePostMigration || strings.HasPrefix(leader.Series, "4."))
 }
 
-// ZooKeeperOff says that none of the servers accepts a connection.
+// ZooKeeperOff reports whether no ZooKeeper server accepts connections.
 func ZooKeeperOff(members []ZKMember) bool {
 	return len(members) > 0 && !slices.ContainsFunc(members, func(m ZKMember) bool { return !m.Down })
 }
 
-// ZooKeeperEnded says that servers are down, and that none is left to serve.
+// ZooKeeperEnded reports whether at least one server is down and all are known not to be serving.
 func ZooKeeperEnded(members []ZKMember) bool {
 	return slices.ContainsFunc(members, func(m ZKMember) bool { return m.Down }) &&
 		!slices.ContainsFunc(members, func(m ZKMember) bool { return m.Serving == nil || *m.Serving })
 }
 
-func derived[A, B any](f Fact[A], of func(A) B) Fact[B] {
+func mapFact[A, B any](f Fact[A], convert func(A) B) Fact[B] {
 	if !f.known {
 		return Unknown[B](f.Cause(), f.source, f.begun)
 	}
-	return Known(of(f.value), f.source, f.begun)
+	return Known(convert(f.value), f.source, f.begun)
 }
 
-// dynamic are the brokers' dynamic settings in the form of Snapshot.Dynamic.
-func (l Log) dynamic() map[string]map[string]*string {
+// dynamicConfigs returns the dynamic broker configs in the format of Snapshot.Dynamic.
+func (l Log) dynamicConfigs() map[string]map[string]*string {
 	out := map[string]map[string]*string{}
 	put := func(entity string, settings map[string]string) {
 		out[entity] = map[string]*string{}

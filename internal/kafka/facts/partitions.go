@@ -7,13 +7,14 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// Rules says that the metadata log rules the topics: from the copy on.
+// Rules reports whether the metadata log is authoritative for topics, which it is once the metadata
+// has been migrated.
 func (l Log) Rules() bool {
 	return l.Image.HasState && (l.Image.State == cluster.StateMigration || l.Image.State == cluster.StatePostMigration)
 }
 
-// Partitions are those of the metadata log once it rules, else what brokers say:
-// after the copy their answers can show a full ISR that is not so.
+// Partitions returns the partitions from the metadata log if it is authoritative, and otherwise
+// from the brokers. After the metadata migration, brokers can incorrectly report a full ISR.
 func (s *Snapshot) Partitions() Fact[[]Partition] {
 	if s.partitions != nil {
 		return *s.partitions
@@ -27,13 +28,13 @@ func (s *Snapshot) Partitions() Fact[[]Partition] {
 	return Unknown[[]Partition](s.Metadata.Cause(), s.Metadata.Source(), s.Metadata.Begun())
 }
 
-// KeepPartitions works them out once, for all who look at this snapshot.
+// KeepPartitions caches the result of Partitions for all readers of this snapshot.
 func (s *Snapshot) KeepPartitions() {
 	f := s.Partitions()
 	s.partitions = &f
 }
 
-// partitions lists them by topic and number.
+// partitions returns all partitions, sorted by topic and number.
 func (l Log) partitions() []Partition {
 	total := 0
 	for _, topic := range l.Image.Topics {

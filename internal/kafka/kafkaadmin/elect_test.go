@@ -12,50 +12,50 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// A controller that moves more than 10,000 leaders for one request refuses all of
-// it: nothing was elected, no partition was named, and the step read as done.
-func TestAnElectionIsNeverRefusedUnseen(t *testing.T) {
-	const most = 10_000
-	for _, row := range []struct {
+// A controller rejects a request that moves more than 10,000 leaders, without any per-partition
+// error. Such a response must not count as success.
+func TestElectPreferred_SplitsRequestsAndReportsRejections(t *testing.T) {
+	const maxLeaders = 10_000
+	for _, tt := range []struct {
 		name       string
 		partitions int32
-		code       int16 // of every request
+		code       int16 // error code of every response
 		want       error
 	}{
 		{"more leaders than one request may move", 12_000, 0, nil},
 		{"a policy against it", 3, kerr.PolicyViolation.Code, kerr.PolicyViolation},
 		{"a controller that gave up", 3, kerr.UnknownServerError.Code, kerr.UnknownServerError},
 	} {
-		t.Run(row.name, func(t *testing.T) {
+		t.Run(tt.name, func(t *testing.T) {
 			c, err := kfake.NewCluster(kfake.NumBrokers(3))
 			if err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(c.Close)
-			if err := c.CreateTopic("orders", row.partitions, nil); err != nil {
+			if err := c.CreateTopic("orders", tt.partitions, nil); err != nil {
 				t.Fatal(err)
 			}
 			c.ControlKey(int16(kmsg.ElectLeaders), func(req kmsg.Request) (kmsg.Response, error, bool) {
 				c.KeepControl()
 				resp := req.ResponseKind().(*kmsg.ElectLeadersResponse)
-				if resp.ErrorCode = row.code; row.code != 0 {
+				if resp.ErrorCode = tt.code; tt.code != 0 {
 					return resp, nil, true
 				}
-				asked := req.(*kmsg.ElectLeadersRequest).Topics
+				requested := req.(*kmsg.ElectLeadersRequest).Topics
 				topic := kmsg.NewElectLeadersResponseTopic()
-				for _, p := range asked[0].Partitions {
-					one := kmsg.NewElectLeadersResponseTopicPartition()
-					one.Partition = p
-					topic.Topic, topic.Partitions = asked[0].Topic, append(topic.Partitions, one)
+				for _, p := range requested[0].Partitions {
+					result := kmsg.NewElectLeadersResponseTopicPartition()
+					result.Partition = p
+					topic.Topic, topic.Partitions = requested[0].Topic, append(topic.Partitions, result)
 				}
-				if resp.Topics = append(resp.Topics, topic); len(topic.Partitions) > most {
+				if resp.Topics = append(resp.Topics, topic); len(topic.Partitions) > maxLeaders {
 					resp.Topics, resp.ErrorCode = nil, kerr.PolicyViolation.Code
 				}
 				return resp, nil, true
 			})
 			e, err := ElectPreferred(t.Context(), Cluster{Bootstrap: c.ListenAddrs()}, nil)
-			if !errors.Is(err, row.want) || err == nil && e.Elected != int(row.partitions) {
-				t.Errorf("%d elected, %v; want %v", e.Elected, err, row.want)
+			if !errors.Is(err, tt.want) || err == nil && e.Elected != int(tt.partitions) {
+				t.Errorf("%d elected, %v; want %v", e.Elected, err, tt.want)
 			}
 		})
 	}

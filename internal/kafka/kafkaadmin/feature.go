@@ -15,8 +15,8 @@ import (
 	"migrator/internal/base/sanitize"
 )
 
-// RaiseFeature asks the cluster to raise a feature. The level that it has is no error,
-// and nothing is ever lowered.
+// RaiseFeature upgrades a feature to the given level. It succeeds if the feature is already at that
+// level, and never downgrades.
 func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level int16) error {
 	if err := updateFeatures(ctx, cluster, map[string]int16{feature: level}, false); err != nil {
 		return fmt.Errorf("raise %s to level %d: %w", feature, level, err)
@@ -24,7 +24,8 @@ func RaiseFeature(ctx context.Context, cluster Cluster, feature string, level in
 	return nil
 }
 
-// ValidateFeatures asks whether the cluster would raise all of these features. It changes nothing.
+// ValidateFeatures checks that the cluster would accept all of these upgrades, without applying
+// them.
 func ValidateFeatures(ctx context.Context, cluster Cluster, levels map[string]int16) error {
 	return updateFeatures(ctx, cluster, levels, true)
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// Cluster is where clients connect and how they get in.
+// Cluster contains the addresses and credentials for connecting to a cluster.
 type Cluster struct {
 	Bootstrap []string  // host:port
-	Login     []kgo.Opt // dialer and SASL user; nil = plaintext, nobody
+	Login     []kgo.Opt // dialer and SASL user; nil means unauthenticated plaintext
 }
 
-// ClientOptions are the options of every client that writes to the cluster.
-// clientOptions are shared by all clients. Metadata and retries are quick, so
-// that a measured stall is the cluster's and not this client's patience.
+// ClientOptions returns the options shared by all clients that write to the cluster. Metadata
+// refresh and retry intervals are short, so that a measured stall reflects the cluster and not the
+// client's backoff.
 func (c Cluster) ClientOptions() []kgo.Opt {
 	return append([]kgo.Opt{
 		kgo.SeedBrokers(c.Bootstrap...),

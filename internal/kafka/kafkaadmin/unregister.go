@@ -13,7 +13,7 @@ import (
 func UnregisterBroker(ctx context.Context, leader Cluster, id int32) error {
 	req := kmsg.NewPtrUnregisterBrokerRequest()
 	req.BrokerID = id
-	return atLeader(leader, func(b *kgo.Broker) error {
+	return sendToLeader(leader, func(b *kgo.Broker) error {
 		resp, err := req.RequestWith(ctx, b)
 		if err != nil {
 			return err

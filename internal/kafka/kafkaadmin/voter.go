@@ -13,15 +13,15 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// AddVoter makes an observer a voter of a dynamic quorum (KIP-853). The first address of
-// leader is the leader's controller listener. One that votes already is no error.
+// AddVoter promotes an observer to a voter of a dynamic quorum (KIP-853). The first address of
+// leader must be the leader's controller listener. Adding an existing voter is not an error.
 func AddVoter(ctx context.Context, leader Cluster, clusterID string, v kraftlog.Voter) error {
 	req := kmsg.NewPtrAddRaftVoterRequest()
 	req.ClusterID, req.VoterID, req.VoterDirectoryID, req.TimeoutMillis = &clusterID, v.ID, v.Directory, 10_000
 	for _, e := range v.Endpoints {
 		req.Listeners = append(req.Listeners, kmsg.AddRaftVoterRequestListener{Name: e.Name, Host: e.Host, Port: e.Port})
 	}
-	return atLeader(leader, func(b *kgo.Broker) error {
+	return sendToLeader(leader, func(b *kgo.Broker) error {
 		resp, err := req.RequestWith(ctx, b)
 		if err != nil {
 			return err
@@ -30,11 +30,11 @@ func AddVoter(ctx context.Context, leader Cluster, clusterID string, v kraftlog.
 	})
 }
 
-// RemoveVoter takes a voter out of a dynamic quorum. One that is out already is no error.
+// RemoveVoter removes a voter from a dynamic quorum. Removing an absent voter is not an error.
 func RemoveVoter(ctx context.Context, leader Cluster, clusterID string, v kraftlog.Voter) error {
 	req := kmsg.NewPtrRemoveRaftVoterRequest()
 	req.ClusterID, req.VoterID, req.VoterDirectoryID = &clusterID, v.ID, v.Directory
-	return atLeader(leader, func(b *kgo.Broker) error {
+	return sendToLeader(leader, func(b *kgo.Broker) error {
 		resp, err := req.RequestWith(ctx, b)
 		if err != nil {
 			return err
@@ -43,21 +43,21 @@ func RemoveVoter(ctx context.Context, leader Cluster, clusterID string, v kraftl
 	})
 }
 
-func atLeader(leader Cluster, ask func(*kgo.Broker) error) error {
+func sendToLeader(leader Cluster, send func(*kgo.Broker) error) error {
 	versions := kversion.Stable()
-	versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), 4) // 3.9 knows no later one
-	versions.SetMaxKeyVersion(kmsg.Metadata.Int16(), -1)   // a controller closes the connection on it
+	versions.SetMaxKeyVersion(kmsg.ApiVersions.Int16(), 4) // the highest version that 3.9 supports
+	versions.SetMaxKeyVersion(kmsg.Metadata.Int16(), -1)   // a controller closes the connection on a Metadata request
 	client, err := kgo.NewClient(append([]kgo.Opt{kgo.SeedBrokers(leader.Bootstrap...), kgo.MaxVersions(versions), kgo.ClientID("migrator")}, leader.Login...)...)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	return ask(client.SeedBrokers()[0])
+	return send(client.SeedBrokers()[0])
 }
 
-func voterErr(code int16, message *string, already *kerr.Error) error {
+func voterErr(code int16, message *string, ignored *kerr.Error) error {
 	switch {
-	case code == 0 || code == already.Code:
+	case code == 0 || code == ignored.Code:
 		return nil
 	case message != nil:
 		return errors.New(sanitize.Line(*message))

@@ -10,10 +10,10 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// Controller is one that is known by its address alone.
+// Controller is a client for a single controller, identified only by its address.
 type Controller struct{ node *node }
 
-// OpenController connects to nothing yet.
+// OpenController returns a client that connects on its first request.
 func OpenController(address string, opts ...Option) (*Controller, error) {
 	n, err := dial(address, newSettings(opts), true)
 	if err != nil {
@@ -22,13 +22,13 @@ func OpenController(address string, opts ...Option) (*Controller, error) {
 	return &Controller{n}, nil
 }
 
-// Close ends its connections.
+// Close closes the client's connections.
 func (c *Controller) Close() { c.node.close() }
 
-// API asks what it is.
+// API returns the node's supported APIs and features.
 func (c *Controller) API(ctx context.Context) (API, error) { return c.node.api(ctx) }
 
-// Quorum is as that of Controllers.
+// Quorum returns the controller's DescribeQuorum response.
 func (c *Controller) Quorum(ctx context.Context) (facts.Quorum, error) {
 	resp, err := ask[*kmsg.DescribeQuorumResponse](ctx, c.node, describeQuorum())
 	if err != nil {
@@ -37,8 +37,8 @@ func (c *Controller) Quorum(ctx context.Context) (facts.Quorum, error) {
 	return quorumOf(resp)
 }
 
-// Peers are the addresses of all controllers that ever registered (KIP-919), also of those
-// that are gone. Any controller tells them, with or without a leader.
+// Peers returns the addresses of all controllers that have ever registered (KIP-919), including
+// those that no longer exist. Any controller can respond, even without a leader.
 func (c *Controller) Peers(ctx context.Context) (map[int32]string, error) {
 	resp, err := c.describeCluster(ctx)
 	if err != nil {

@@ -12,92 +12,90 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// callLimit bounds a call whose context has no deadline.
-const callLimit = 10 * time.Second
+// callTimeout bounds a call, even if its context has no deadline.
+const callTimeout = 10 * time.Second
 
-// patience is the part of a call's time after which one more broker is asked
-// beside those that have not answered yet. An answer about many topics takes a
-// healthy broker seconds, so the first ones are asked on, and whoever answers
-// first is heard.
-const patience = 4
+// hedgeDivisor divides a call's timeout into the interval after which the request is also sent to
+// another broker. A healthy broker can take seconds to describe many topics, so earlier requests
+// stay in flight and the first response wins.
+const hedgeDivisor = 4
 
-// reply is what one broker said to a question that any broker can answer.
+// reply is one broker's response to a request that any broker can serve.
 type reply[T any] struct {
 	addr   string
 	answer T
 	err    error
 }
 
-// first gives the answer of the first broker that has one. Each is asked until
-// the call's time is over, however many there are: time shared among them would
-// be too short for every one of a large cluster. One that fails makes room for
-// the next at once.
-func first[T any](ctx context.Context, b *Brokers, question func(context.Context, *node) (T, error)) (T, error) {
+// first sends a hedged request and returns the first successful response. Every attempt may run
+// until the call's deadline, because splitting the time among the brokers of a large cluster would
+// leave too little for each. A failed attempt starts the next one immediately.
+func first[T any](ctx context.Context, b *Brokers, request func(context.Context, *node) (T, error)) (T, error) {
 	var zero T
-	ctx, cancel := context.WithTimeout(ctx, callLimit)
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	deadline, _ := ctx.Deadline()
-	another := time.NewTicker(max(time.Until(deadline)/patience, time.Millisecond))
-	defer another.Stop()
+	hedge := time.NewTicker(max(time.Until(deadline)/hedgeDivisor, time.Millisecond))
+	defer hedge.Stop()
 
-	left := b.candidates()
-	replies := make(chan reply[T], len(left)) // room for those that nobody hears any more
+	untried := b.candidates()
+	replies := make(chan reply[T], len(untried)) // buffered so that late replies do not block
 	var waiting []string
-	next := func() {
-		if len(left) == 0 {
+	tryNext := func() {
+		if len(untried) == 0 {
 			return
 		}
-		addr := left[0]
-		left, waiting = left[1:], append(waiting, addr)
-		// A question that is called off ends its connection, and with it what else
-		// is asked there; so the slower ones may answer unheard.
+		addr := untried[0]
+		untried, waiting = untried[1:], append(waiting, addr)
+		// Canceling a request closes its connection and fails other requests on it. Let slower
+		// attempts finish, and discard their responses.
 		ctx, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline)
 		go func() {
 			defer panics.Contain(ctx)
 			defer cancel()
-			answer, err := requestFrom(ctx, b, addr, question)
+			answer, err := requestFrom(ctx, b, addr, request)
 			replies <- reply[T]{addr, answer, err}
 		}()
 	}
-	next()
-	var problems []error
+	tryNext()
+	var errs []error
 	for len(waiting) > 0 {
 		select {
 		case r := <-replies:
 			if r.err == nil {
-				b.answered(r.addr)
+				b.markResponsive(r.addr)
 				return r.answer, nil
 			}
-			if ctx.Err() == nil { // else it is one of the silent ones
-				problems = append(problems, r.err)
+			if ctx.Err() == nil { // otherwise the broker counts as unresponsive
+				errs = append(errs, r.err)
 				waiting = slices.DeleteFunc(waiting, func(addr string) bool { return addr == r.addr })
-				next()
+				tryNext()
 			}
-		case <-another.C:
-			next()
+		case <-hedge.C:
+			tryNext()
 		case <-ctx.Done():
-			b.unanswered(waiting)
+			b.markUnresponsive(waiting)
 			for _, addr := range waiting {
-				problems = append(problems, fmt.Errorf("%s has not responded: %w", addr, ctx.Err()))
+				errs = append(errs, fmt.Errorf("%s has not responded: %w", addr, ctx.Err()))
 			}
-			return zero, errors.Join(problems...)
+			return zero, errors.Join(errs...)
 		}
 	}
-	return zero, errors.Join(problems...)
+	return zero, errors.Join(errs...)
 }
 
-func requestFrom[T any](ctx context.Context, b *Brokers, addr string, question func(context.Context, *node) (T, error)) (T, error) {
+func requestFrom[T any](ctx context.Context, b *Brokers, addr string, request func(context.Context, *node) (T, error)) (T, error) {
 	n, err := b.node(addr)
 	if err != nil {
 		var zero T
 		return zero, err
 	}
-	return question(ctx, n)
+	return request(ctx, n)
 }
 
-// candidates lists the addresses to try: the one that answered last, the seeds,
-// then the others that are known. Those that let a whole call pass come last, so
-// that many dead ones cannot keep the others from being asked for ever.
+// candidates lists the addresses to try: the last one that responded, the seeds, then all other
+// known addresses. Addresses that timed out come last, so that many dead brokers cannot permanently
+// starve the live ones.
 func (b *Brokers) candidates() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -114,19 +112,19 @@ func (b *Brokers) candidates() []string {
 		seen[addr] = true
 	}
 	if len(out) == 0 {
-		clear(b.silent) // all anew
+		clear(b.silent) // every address has timed out, so start over
 	}
 	return append(out, silent...)
 }
 
-func (b *Brokers) answered(addr string) {
+func (b *Brokers) markResponsive(addr string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.good = addr
 	delete(b.silent, addr)
 }
 
-func (b *Brokers) unanswered(addrs []string) {
+func (b *Brokers) markUnresponsive(addrs []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, addr := range addrs {
@@ -137,8 +135,9 @@ func (b *Brokers) unanswered(addrs []string) {
 // manyPartitions is the size from which a Metadata response takes a noticeable share of a broker's CPU.
 const manyPartitions = 10_000
 
-// spareController has another broker answer from now on. A ZooKeeper-mode controller already goes
-// through all partitions for each list of reassignments. addrs are those of md.Brokers.
+// spareController directs later requests to a broker other than the controller. A ZooKeeper-mode
+// controller already scans all partitions whenever it lists reassignments. addrs are the addresses
+// of md.Brokers.
 func (b *Brokers) spareController(md facts.Metadata, addrs []string) {
 	if len(md.Partitions) < manyPartitions {
 		return
@@ -150,6 +149,6 @@ func (b *Brokers) spareController(md facts.Metadata, addrs []string) {
 		}
 	}
 	if len(others) > 0 && !slices.Contains(others, md.From) {
-		b.answered(others[rand.IntN(len(others))]) // at random, because the first may be unreachable
+		b.markResponsive(others[rand.IntN(len(others))]) // at random, because the first may be unreachable
 	}
 }

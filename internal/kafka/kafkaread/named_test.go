@@ -7,9 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
-// Each answer lists every broker: ten of each of a thousand brokers were ten
-// million entries a round, while the cluster had only just got a controller back.
-func TestALargeClusterIsAskedLessOftenWhomItTakesForTheController(t *testing.T) {
+// Each response lists every broker. Ten requests to each of a thousand brokers would return ten
+// million entries per poll, just after the cluster has regained a controller.
+func TestNamed_SendsFewerRequestsOnLargeClusters(t *testing.T) {
 	for brokers, want := range map[int]int{1: 10, 3: 10, 40: 3} {
 		t.Run(fmt.Sprint(brokers), func(t *testing.T) {
 			c := fakeCluster(t, kfake.NumBrokers(brokers))

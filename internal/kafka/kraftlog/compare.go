@@ -8,26 +8,27 @@ import (
 	"migrator/internal/base/sanitize"
 )
 
-// Relation is how a log stands to another.
+// Relation describes how one metadata log relates to another.
 type Relation string
 
-// Relations.
+// Relations between two logs.
 const (
 	Equal  Relation = "equal"
-	Behind Relation = "behind" // the other holds all of it, and more
-	Forked Relation = "forked" // it holds records that the other does not
-	// Conflict is other bytes at the same offset in the same epoch: two leaders wrote them, or a disk lies.
+	Behind Relation = "behind" // the log is a proper prefix of the other
+	Forked Relation = "forked" // the log has records that the other lacks
+	// Conflict means different bytes at the same offset in the same epoch: either two leaders wrote
+	// them, or a disk is corrupt.
 	Conflict Relation = "conflict"
-	// Apart: the other has replaced by a snapshot the part where they could be compared.
+	// Apart means that a snapshot has replaced the range in which the logs could be compared.
 	Apart Relation = "apart"
 )
 
-// CompareLogs compares the log with another, and tells the offset before which they agree.
+// CompareLogs returns the log's relation to other, and the offset before which they agree.
 func (s *Stored) CompareLogs(other *Stored) (Relation, int64) {
-	if s.Replaces(other) || other.Replaces(s) { // their epochs have nothing to do with each other
+	if s.Replaces(other) || other.Replaces(s) { // their epochs are unrelated
 		return Forked, 0
 	}
-	if at, found := s.conflict(other); found {
+	if at, found := s.findConflict(other); found {
 		return Conflict, at
 	}
 	// One leader writes each epoch, so two logs agree up to where their last common epoch ends in either.
@@ -47,9 +48,10 @@ func (s *Stored) CompareLogs(other *Stored) (Relation, int64) {
 	return Forked, shared
 }
 
-// Contains says that the log goes through a position, as far as it keeps that part of its history.
+// Contains reports whether the log's history includes a position, as far as the retained part of
+// the log shows.
 func (s *Stored) Contains(p Position) bool {
-	if end, kept := s.epochEnds()[p.Epoch]; kept {
+	if end, retained := s.epochEnds()[p.Epoch]; retained {
 		return end >= p.End
 	}
 	return s.snapshotAt.End >= p.End && s.snapshotAt.Epoch > p.Epoch && (len(s.marks) == 0 || s.marks[0].End > p.End)
@@ -63,8 +65,9 @@ func (s *Stored) epochEnds() map[int32]int64 {
 	return ends
 }
 
-// conflict finds the first batch whose last record the other log has in another batch of the same epoch.
-func (s *Stored) conflict(other *Stored) (int64, bool) {
+// findConflict returns the last offset of the first batch for which the other log has a different
+// batch in the same epoch.
+func (s *Stored) findConflict(other *Stored) (int64, bool) {
 	for _, m := range s.marks {
 		i, exact := other.markAt(m.End)
 		if i < len(other.marks) && (exact || i > 0) && other.marks[i].Epoch == m.Epoch && other.marks[i] != m {
@@ -74,10 +77,11 @@ func (s *Stored) conflict(other *Stored) (int64, bool) {
 	return 0, false
 }
 
-// Replaces says that the log was begun from nothing when the other existed already, and has none
-// of its topics: the work of empty controllers that elected each other. A wrong clock alone does not say so.
+// Replaces reports whether the log started from empty after the other log was created, and has none
+// of its topics. This happens when empty controllers elect a leader among themselves. The topic
+// check prevents a false positive from clock skew alone.
 func (s *Stored) Replaces(other *Stored) bool {
-	if !s.fromStart || s.oldest <= other.oldest {
+	if !s.fromStart || s.oldestMillis <= other.oldestMillis {
 		return false
 	}
 	ours, errOurs := s.ImageWithoutACLs()
@@ -90,7 +94,7 @@ func (s *Stored) Replaces(other *Stored) bool {
 	return errOurs == nil && errTheirs == nil && len(theirs.Topics) > 0
 }
 
-// Overlaps says that both logs have one and the same batch.
+// Overlaps reports whether the logs have an identical batch.
 func (s *Stored) Overlaps(other *Stored) bool {
 	return slices.ContainsFunc(s.marks, func(m mark) bool {
 		i, exact := other.markAt(m.End)
@@ -102,9 +106,9 @@ func (s *Stored) markAt(end int64) (i int, exact bool) {
 	return slices.BinarySearchFunc(s.marks, end, func(m mark, end int64) int { return cmp.Compare(m.End, end) })
 }
 
-// Beyond names what was done in this log after it parted from the other, and is not so
-// there. Where a snapshot hides the parting, exact is false: then the list is every
-// difference, also what was done only in the other.
+// Beyond lists the changes that were made in this log after the logs diverged and that the other
+// log lacks. If a snapshot hides the divergence point, exact is false and the list contains every
+// difference, including changes made only in the other log.
 func (s *Stored) Beyond(other *Stored) (changes []string, exact bool, err error) {
 	relation, shared := s.CompareLogs(other)
 	if relation == Equal || relation == Behind {
@@ -115,26 +119,26 @@ func (s *Stored) Beyond(other *Stored) (changes []string, exact bool, err error)
 	if err := cmp.Or(errOurs, errTheirs); err != nil {
 		return nil, false, err
 	}
-	changes = differences(theirs, ours)
-	if relation == Forked && shared == other.End { // the other has done nothing of its own
+	changes = diffContent(theirs, ours)
+	if relation == Forked && shared == other.End { // the other log is a prefix of this one
 		return changes, true, nil
 	}
 	for _, log := range []*Stored{s, other} {
 		if relation != Forked || log.snapshotAt.End > shared {
 			continue
 		}
-		parted, err := log.contentBefore(shared)
-		done := differences(parted, ours)
-		return slices.DeleteFunc(changes, func(c string) bool { _, found := slices.BinarySearch(done, c); return !found }), true, err
+		atFork, err := log.contentBefore(shared)
+		sinceFork := diffContent(atFork, ours)
+		return slices.DeleteFunc(changes, func(c string) bool { _, found := slices.BinarySearch(sinceFork, c); return !found }), true, err
 	}
 	return changes, false, nil
 }
 
-// differences names, sorted, what somebody would have to do to one image to get the other.
-// Leaders and replicas in sync are left out: Kafka sets them by itself.
-func differences(before, after content) []string {
+// diffContent returns the sorted list of changes that turn before into after. It omits leaders and
+// ISRs, which Kafka manages automatically.
+func diffContent(before, after content) []string {
 	from, to := before.image, after.image
-	out := slices.Concat(topicDifferences(from, to), settingDifferences(from, to))
+	out := slices.Concat(diffTopics(from, to), diffConfigs(from, to))
 	out = appendACLDifferences(out, before.acls, after.acls)
 	for name, level := range to.Features {
 		if from.Features[name] != level {
@@ -153,45 +157,45 @@ func differences(before, after content) []string {
 	return out
 }
 
-func topicDifferences(from, to Image) []string {
+func diffTopics(from, to Image) []string {
 	var out []string
 	for name, topic := range to.Topics {
-		was := from.Topics[name]
-		if was.ID != topic.ID || len(was.Partitions) != len(topic.Partitions) {
+		previous := from.Topics[name]
+		if previous.ID != topic.ID || len(previous.Partitions) != len(topic.Partitions) {
 			out = append(out, fmt.Sprintf("topic %s (partitions: %d, replicas: %d)", name, len(topic.Partitions), len(topic.Partitions[0].Replicas)))
 			continue
 		}
 		for number, p := range topic.Partitions {
-			if !slices.Equal(was.Partitions[number].Replicas, p.Replicas) {
+			if !slices.Equal(previous.Partitions[number].Replicas, p.Replicas) {
 				out = append(out, fmt.Sprintf("partition %s-%d on brokers %v", name, number, p.Replicas))
 			}
 		}
 	}
 	for name := range from.Topics {
-		if _, stays := to.Topics[name]; !stays {
+		if _, exists := to.Topics[name]; !exists {
 			out = append(out, "topic "+name+" deleted")
 		}
 	}
 	return out
 }
 
-func settingDifferences(from, to Image) []string {
+func diffConfigs(from, to Image) []string {
 	var out []string
 	before, after := from.Settings(), to.Settings()
-	for of, settings := range after {
+	for entity, settings := range after {
 		for key, value := range settings {
-			if was, set := before[of][key]; !set || was != value {
-				out = append(out, fmt.Sprintf("%s %s: %s=%s", of.Kind, of.Name, key, Conceal(key, value)))
+			if previous, set := before[entity][key]; !set || previous != value {
+				out = append(out, fmt.Sprintf("%s %s: %s=%s", entity.Kind, entity.Name, key, Conceal(key, value)))
 			}
 		}
 	}
-	for of, settings := range before {
-		if _, stays := to.Topics[of.Name]; of.Kind == TopicConfig && !stays {
+	for entity, settings := range before {
+		if _, exists := to.Topics[entity.Name]; entity.Kind == TopicConfig && !exists {
 			continue
 		}
 		for key := range settings {
-			if _, set := after[of][key]; !set {
-				out = append(out, fmt.Sprintf("%s %s: %s removed", of.Kind, of.Name, key))
+			if _, set := after[entity][key]; !set {
+				out = append(out, fmt.Sprintf("%s %s: %s removed", entity.Kind, entity.Name, key))
 			}
 		}
 	}

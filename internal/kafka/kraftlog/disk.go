@@ -11,49 +11,51 @@ import (
 	"strings"
 )
 
-// Folder is the metadata log's own, within a node's log folder.
+// Folder is the name of the metadata log's directory within a node's log directory.
 const Folder = "__cluster_metadata-0"
 
-// Position is how far a log goes: the epoch of its last batch and the offset after it.
+// Position is the end of a log: the epoch of its last batch and the offset after that batch.
 type Position struct {
 	Epoch int32 `json:"epoch"`
 	End   int64 `json:"end_offset"`
 }
 
-// Compare orders logs as a vote does: a later epoch beats any length.
+// Compare orders positions as a Raft election does: by epoch, then by end offset.
 func (p Position) Compare(q Position) int {
 	return cmp.Or(cmp.Compare(p.Epoch, q.Epoch), cmp.Compare(p.End, q.End))
 }
 
 func (p Position) String() string { return fmt.Sprintf("epoch %d, end offset %d", p.Epoch, p.End) }
 
-// Cut is where Kafka truncates a segment as it starts.
+// Cut is the point at which Kafka truncates a segment on startup.
 type Cut struct {
 	File string `json:"file"`
 	At   int64  `json:"byte"`
 	Why  string `json:"why"`
 }
 
-// Stored is a metadata log on disk as Kafka would find it at its start. It is not for concurrent use.
+// Stored is an on-disk metadata log as Kafka would load it on startup. It is not safe for
+// concurrent use.
 type Stored struct {
 	Position
 	Cut     *Cut
 	Dropped []string // segments that Kafka would delete
-	// VoterSets are those of the newest snapshot and the log after it; none in a static quorum.
+	// VoterSets lists the voter sets in the newest snapshot and the log after it. It is empty for a
+	// static quorum.
 	VoterSets []VoterSet
 
-	snapshotAt Position
-	snapshot   []byte
-	tail       []byte // the batches after the snapshot
-	marks      []mark // of every batch, in order
-	oldest     int64  // millis of its first batch, or else of the snapshot
-	fromStart  bool   // it still has the batch at offset 0
+	snapshotAt   Position
+	snapshot     []byte
+	tail         []byte // the batches after the snapshot
+	marks        []mark // one per batch, in order
+	oldestMillis int64  // timestamp of the first batch, or else of the snapshot
+	fromStart    bool   // the log still has the batch at offset 0
 
 	snapshotRecords int64
-	replayed        *replayed
+	replayed        *replayResult
 }
 
-// mark stands for a batch when two logs are compared.
+// mark identifies a batch when two logs are compared.
 type mark struct {
 	Position
 	crc uint32
@@ -61,7 +63,8 @@ type mark struct {
 
 const (
 	chunkBytes = 8 << 20
-	// Kafka's batches end at 8 MiB. A length far above is damage, and no reason to hold a whole file.
+	// Kafka limits batches to 8 MiB. A much larger length indicates corruption and must not cause
+	// the entire file to be buffered.
 	maxBatchBytes = 64 << 20
 )
 
@@ -70,17 +73,17 @@ var (
 	snapshotPattern = regexp.MustCompile(`^(\d{20})-(\d{10})\.checkpoint$`)
 )
 
-// SegmentName is the file of the segment that begins at an offset.
+// SegmentName returns the file name of the segment with the given base offset.
 func SegmentName(base int64) string { return fmt.Sprintf("%020d.log", base) }
 
 func snapshotName(at Position) string { return fmt.Sprintf("%020d-%010d.checkpoint", at.End, at.Epoch) }
 
-// Segments picks the log's segments from the names in its folder, the oldest first.
+// Segments returns the segment files among names, oldest first.
 func Segments(names []string) []string {
 	return slices.DeleteFunc(slices.Sorted(slices.Values(names)), func(name string) bool { return !segmentPattern.MatchString(name) })
 }
 
-// NewestSnapshot is the position of the newest finished snapshot among these names.
+// NewestSnapshot returns the position of the newest complete snapshot among names.
 func NewestSnapshot(names []string) (at Position, found bool) {
 	for _, name := range names {
 		m := snapshotPattern.FindStringSubmatch(name)
@@ -96,9 +99,9 @@ func NewestSnapshot(names []string) (at Position, found bool) {
 	return at, found
 }
 
-// Scan does what Kafka does with a log's folder as it starts, without changing it: it checks
-// every batch, ends at the first bad one, and takes a snapshot that reaches further than the
-// log. A folder that Kafka could not go on with is an error.
+// Scan emulates Kafka's log recovery without modifying the directory. It validates every batch,
+// stops at the first invalid one, and prefers a snapshot that is ahead of the log. It returns an
+// error if Kafka could not use the directory.
 func (d Directory) Scan() (*Stored, error) {
 	s := &Stored{}
 	if at, found := NewestSnapshot(d.Names); found {
@@ -140,56 +143,57 @@ func (s *Stored) readSnapshot(at Position, d Directory) (err error) {
 		if last, err = s.readControls(batch); err != nil {
 			return err
 		}
-		b, s.oldest = rest, batch.millis
+		b, s.oldestMillis = rest, batch.millis
 		s.snapshotRecords += int64(batch.count)
 	}
 	if last != controlSnapshotFooter {
 		return errors.New("the snapshot has no footer")
 	}
 	for i := range s.VoterSets {
-		s.VoterSets[i].Offset = at.End - 1 // a snapshot counts its own records from 0
+		s.VoterSets[i].Offset = at.End - 1 // offsets within a snapshot start at 0
 	}
 	return nil
 }
 
 func (s *Stored) readSegment(name string, r *segmentReader) error {
-	base, _ := strconv.ParseInt(strings.TrimSuffix(name, ".log"), 10, 64) // digits, by segmentPattern
+	base, _ := strconv.ParseInt(strings.TrimSuffix(name, ".log"), 10, 64) // segmentPattern guarantees digits
 	if base != s.End && (base > s.snapshotAt.End || base < s.End) {
 		return fmt.Errorf("the log before it ends at offset %d, and no snapshot fills the gap", s.End)
 	}
 	s.End = base
-	var held []byte
+	var buffered []byte
 	at, more := int64(0), true
-	for more || len(held) > 0 {
-		batch, rest, err := nextBatch(held)
-		if errors.Is(err, errTorn) && more && len(held) < maxBatchBytes {
-			if r.buffer, more, err = r.appendChunk(append(r.buffer[:0], held...), name, at+int64(len(held))); err != nil {
+	for more || len(buffered) > 0 {
+		batch, rest, err := nextBatch(buffered)
+		if errors.Is(err, errTorn) && more && len(buffered) < maxBatchBytes {
+			if r.buffer, more, err = r.appendChunk(append(r.buffer[:0], buffered...), name, at+int64(len(buffered))); err != nil {
 				return err
 			}
-			held = r.buffer
+			buffered = r.buffer
 			continue
 		}
-		if err != nil && hasUnsupportedFormat(held) {
+		if err != nil && hasUnsupportedFormat(buffered) {
 			return fmt.Errorf("byte %d: %w", at, err)
 		}
 		if err != nil {
 			s.Cut = &Cut{File: name, At: at, Why: err.Error()}
 			return nil
 		}
-		raw := held[:len(held)-len(rest)]
+		raw := buffered[:len(buffered)-len(rest)]
 		if s.tail == nil && batch.base+int64(batch.count) > s.snapshotAt.End {
 			s.tail = reserve(r.unread)
 		}
 		r.unread -= int64(len(raw))
-		if err := s.take(batch, raw); err != nil {
+		if err := s.appendBatch(batch, raw); err != nil {
 			return fmt.Errorf("byte %d: %w", at, err)
 		}
-		at, held = at+int64(len(raw)), rest
+		at, buffered = at+int64(len(raw)), rest
 	}
 	return nil
 }
 
-// hasUnsupportedFormat: Kafka does not cut at a batch that claims a later format and has a right checksum.
+// hasUnsupportedFormat reports whether a batch has a newer magic value and a valid checksum. Kafka
+// does not truncate at such a batch.
 func hasUnsupportedFormat(b []byte) bool {
 	if len(b) < headerEnd || int8(b[16]) <= 2 {
 		return false
@@ -198,15 +202,17 @@ func hasUnsupportedFormat(b []byte) bool {
 	return err == nil
 }
 
-// take must copy the bytes that it keeps: the next read overwrites them.
-func (s *Stored) take(b batch, raw []byte) error {
-	// No checksum covers offset and epoch, and a wrong epoch would make this log the newest.
+// appendBatch validates a batch and adds it to the log. It must copy any bytes that it retains,
+// because the next read overwrites them.
+func (s *Stored) appendBatch(b batch, raw []byte) error {
+	// The checksum does not cover the offset and epoch, and a corrupt epoch could make this log
+	// appear to be the newest.
 	unannounced := len(s.marks) > 0 && b.epoch > s.Epoch && !b.control // a leader's first batch is a control batch
 	if b.base != s.End || b.epoch < s.Epoch || b.count < 1 || unannounced {
 		return fmt.Errorf("a batch of epoch %d at offset %d cannot follow %s", b.epoch, b.base, s.Position)
 	}
 	if len(s.marks) == 0 {
-		s.oldest, s.fromStart = b.millis, b.base == 0
+		s.oldestMillis, s.fromStart = b.millis, b.base == 0
 	}
 	s.Position = Position{b.epoch, b.base + int64(b.count)}
 	s.marks = append(s.marks, mark{s.Position, binary.BigEndian.Uint32(raw[crcStart-4:])})
@@ -218,7 +224,7 @@ func (s *Stored) take(b batch, raw []byte) error {
 	return err
 }
 
-// readControls notes the voters of a control batch, and tells the type of its last record.
+// readControls records the voter sets in a control batch and returns the type of its last record.
 func (s *Stored) readControls(b batch) (last int16, err error) {
 	if !b.control {
 		return 0, nil
@@ -243,7 +249,7 @@ func (s *Stored) readControls(b batch) (last int16, err error) {
 	return last, nil
 }
 
-// Voters are those in force at the log's end; none in a static quorum.
+// Voters returns the effective voters at the end of the log, or nil for a static quorum.
 func (s *Stored) Voters() []Voter {
 	if len(s.VoterSets) == 0 {
 		return nil
@@ -251,13 +257,14 @@ func (s *Stored) Voters() []Voter {
 	return s.VoterSets[len(s.VoterSets)-1].Voters
 }
 
-// File is one of a log's folder.
+// File is a file in the metadata log's directory.
 type File struct {
 	Name string
 	Data []byte
 }
 
-// Files are the fewest that hold the same history. Written in this order, each leaves a log that Kafka opens.
+// Files returns the minimal set of files that contains the same history. If they are written in
+// order, Kafka can open the log after each one.
 func (s *Stored) Files() []File {
 	var files []File
 	if s.snapshot != nil {

@@ -9,12 +9,12 @@ import (
 	"time"
 )
 
-type folder map[string][]byte
+type fakeDir map[string][]byte
 
-func (f folder) scan() (*Stored, error) { return f.scanSized(0) }
+func (f fakeDir) scan() (*Stored, error) { return f.scanSized(0) }
 
-// scanSized scans with the sizes of the files, multiplied by a factor.
-func (f folder) scanSized(factor float64) (*Stored, error) {
+// scanSized scans the directory with the reported file sizes multiplied by factor.
+func (f fakeDir) scanSized(factor float64) (*Stored, error) {
 	return Directory{
 		Names:    slices.Collect(maps.Keys(f)),
 		Size:     func(name string) int64 { return int64(float64(len(f[name])) * factor) },
@@ -22,7 +22,7 @@ func (f folder) scanSized(factor float64) (*Stored, error) {
 	}.Scan()
 }
 
-func (f folder) stored(t *testing.T) *Stored {
+func (f fakeDir) mustScan(t *testing.T) *Stored {
 	t.Helper()
 	s, err := f.scan()
 	if err != nil {
@@ -31,34 +31,34 @@ func (f folder) stored(t *testing.T) *Stored {
 	return s
 }
 
-func elected(base int64, epoch int32) []byte {
+func leaderChangeBatch(base int64, epoch int32) []byte {
 	return batchOf(base, epoch, rec{control: controlLeaderChange, value: []byte{0, 0}})
 }
 
-// firstThree are offsets 0 to 2, in epoch 1.
-func firstThree() []byte {
-	return slices.Concat(elected(0, 1), batchOf(1, 1, topic("a", 1), topic("b", 2)))
+// firstThreeRecords returns the batches for offsets 0 to 2 in epoch 1.
+func firstThreeRecords() []byte {
+	return slices.Concat(leaderChangeBatch(0, 1), batchOf(1, 1, topic("a", 1), topic("b", 2)))
 }
 
-func TestWhereALogEnds(t *testing.T) {
+func TestScan_FindsLogEnd(t *testing.T) {
 	first, snapshot := SegmentName(0), snapshotOf(topic("a", 1))
 	large := config(2, "a", "k", new(strings.Repeat("x", chunkBytes*2/3)))
 	for name, c := range map[string]struct {
-		files   folder
+		files   fakeDir
 		want    Position
 		dropped int
 		fault   string
 	}{
-		"empty":                   {files: folder{first: nil}},
-		"an empty last segment":   {files: folder{first: firstThree(), SegmentName(3): nil}, want: Position{1, 3}},
-		"zeros, then a segment":   {files: folder{first: append(firstThree(), make([]byte, 99)...), SegmentName(3): elected(3, 2)}, want: Position{1, 3}, dropped: 1},
-		"larger than one read":    {files: folder{first: slices.Concat(firstThree(), batchOf(3, 1, large), batchOf(4, 1, large))}, want: Position{1, 5}},
-		"a snapshot beyond it":    {files: folder{first: firstThree(), snapshotName(Position{2, 9}): snapshot}, want: Position{2, 9}, dropped: 1},
-		"its beginning deleted":   {files: folder{SegmentName(9): elected(9, 3), snapshotName(Position{2, 9}): snapshot}, want: Position{3, 10}},
-		"unfinished and deleted":  {files: folder{first: firstThree(), snapshotName(Position{2, 9}) + ".part": nil, SegmentName(7) + ".deleted": nil}, want: Position{1, 3}},
-		"a gap":                   {files: folder{SegmentName(9): elected(9, 3)}, fault: "gap"},
-		"an epoch out of nothing": {files: folder{first: append(firstThree(), batchOf(3, 77, topic("c", 3))...)}, fault: "cannot follow"},
-		"half a snapshot":         {files: folder{snapshotName(Position{2, 9}): snapshot[:80]}, fault: ".checkpoint"},
+		"empty":                   {files: fakeDir{first: nil}},
+		"an empty last segment":   {files: fakeDir{first: firstThreeRecords(), SegmentName(3): nil}, want: Position{1, 3}},
+		"zeros, then a segment":   {files: fakeDir{first: append(firstThreeRecords(), make([]byte, 99)...), SegmentName(3): leaderChangeBatch(3, 2)}, want: Position{1, 3}, dropped: 1},
+		"larger than one read":    {files: fakeDir{first: slices.Concat(firstThreeRecords(), batchOf(3, 1, large), batchOf(4, 1, large))}, want: Position{1, 5}},
+		"a snapshot beyond it":    {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}): snapshot}, want: Position{2, 9}, dropped: 1},
+		"its beginning deleted":   {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3), snapshotName(Position{2, 9}): snapshot}, want: Position{3, 10}},
+		"unfinished and deleted":  {files: fakeDir{first: firstThreeRecords(), snapshotName(Position{2, 9}) + ".part": nil, SegmentName(7) + ".deleted": nil}, want: Position{1, 3}},
+		"a gap":                   {files: fakeDir{SegmentName(9): leaderChangeBatch(9, 3)}, fault: "gap"},
+		"an epoch out of nothing": {files: fakeDir{first: append(firstThreeRecords(), batchOf(3, 77, topic("c", 3))...)}, fault: "cannot follow"},
+		"half a snapshot":         {files: fakeDir{snapshotName(Position{2, 9}): snapshot[:80]}, fault: ".checkpoint"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, err := c.files.scan()
@@ -68,26 +68,26 @@ func TestWhereALogEnds(t *testing.T) {
 				}
 				return
 			}
-			copied := folder{}
+			copied := fakeDir{}
 			for _, f := range s.Files() {
 				copied[f.Name] = f.Data
 			}
-			if s.Position != c.want || len(s.Dropped) != c.dropped || copied.stored(t).Position != c.want {
-				t.Errorf("%s, dropping %v, copied as %s; want %s", s.Position, s.Dropped, copied.stored(t).Position, c.want)
+			if s.Position != c.want || len(s.Dropped) != c.dropped || copied.mustScan(t).Position != c.want {
+				t.Errorf("%s, dropping %v, copied as %s; want %s", s.Position, s.Dropped, copied.mustScan(t).Position, c.want)
 			}
 		})
 	}
 }
 
-// The bytes are those that Kafka's own classes write.
-func TestTheSoleVotersBatchIsKafkas(t *testing.T) {
+// The expected bytes were produced by Kafka's own classes.
+func TestSoleVoterBatch_MatchesKafkaEncoding(t *testing.T) {
 	const want = "000000000000000d00000084000003ea02025062d80020000000010000018bcfe568000000018bcfe56800ffffffffffffffffffffffffffff000000021e00000008000000050a000000010000820100000208000000066e00000200000002457470d6bef44171a98da0940633dad1020b434f4e54524f4c4c45520a6c6f63616c686f7374232a000000000100000000"
 	directory, err := ParseDirectoryID("RXRw1r70QXGpjaCUBjPa0Q")
 	seed := Voter{2, directory, []Endpoint{{"CONTROLLER", "localhost", 9002}}}
 	if got := hex.EncodeToString(SoleVoterBatch(13, 1002, time.UnixMilli(1700000000000), []Voter{{ID: 1}, seed}, seed)); err != nil || got != want {
 		t.Errorf("%s, %v", got, err)
 	}
-	s := folder{SegmentName(0): SoleVoterBatch(0, 9, time.Time{}, []Voter{{ID: 1}, {ID: 3}, {ID: 4}, {ID: 5}, seed}, seed)}.stored(t)
+	s := fakeDir{SegmentName(0): SoleVoterBatch(0, 9, time.Time{}, []Voter{{ID: 1}, {ID: 3}, {ID: 4}, {ID: 5}, seed}, seed)}.mustScan(t)
 	var sizes []int
 	for _, set := range s.VoterSets {
 		sizes = append(sizes, len(set.Voters))
@@ -97,19 +97,19 @@ func TestTheSoleVotersBatchIsKafkas(t *testing.T) {
 	}
 }
 
-func TestWhatOnlyOneLogHolds(t *testing.T) {
+func TestStored_ComparesDivergedLogs(t *testing.T) {
 	log := func(more ...[]byte) *Stored {
-		return folder{SegmentName(0): append(firstThree(), slices.Concat(more...)...)}.stored(t)
+		return fakeDir{SegmentName(0): append(firstThreeRecords(), slices.Concat(more...)...)}.mustScan(t)
 	}
-	// The history that went on deleted b on purpose, and made one of the lost settings again.
-	history := log(elected(3, 5), batchOf(4, 5, removeTopic(2), config(2, "a", "again", new("1")), topic("new", 9)))
+	// The surviving history deleted b on purpose and reapplied one of the lost configs.
+	history := log(leaderChangeBatch(3, 5), batchOf(4, 5, removeTopic(2), config(2, "a", "again", new("1")), topic("new", 9)))
 	old := log(batchOf(3, 1, topic("lost\x1b[2J", 3), config(2, "a", "again", new("1")), config(4, "", "ssl.key.password", new("hunter2"))))
 	changes, exact, err := old.Beyond(history)
 	text := strings.Join(changes, "\n")
 	if err != nil || !exact || len(changes) != 2 || !strings.Contains(text, "topic lost") || !strings.Contains(text, "password="+Hidden) || strings.Contains(text, "\x1b") {
 		t.Errorf("%q, exact %v, %v", changes, exact, err)
 	}
-	trimmed := folder{snapshotName(Position{7, 90}): snapshotOf(topic("a", 1))}.stored(t)
+	trimmed := fakeDir{snapshotName(Position{7, 90}): snapshotOf(topic("a", 1))}.mustScan(t)
 	for want, pair := range map[Relation][2]*Stored{Forked: {old, history}, Behind: {log(), history}, Equal: {log(), log()}, Apart: {old, trimmed},
 		Conflict: {log(batchOf(3, 1, topic("x", 3))), log(batchOf(3, 1, topic("y", 3)))}} {
 		if got, at := pair[0].CompareLogs(pair[1]); got != want || want != Apart && at != 3 {
@@ -125,19 +125,19 @@ func TestWhatOnlyOneLogHolds(t *testing.T) {
 }
 
 func FuzzScan(f *testing.F) {
-	f.Add(append(firstThree(), SoleVoterBatch(3, 9, time.Time{}, nil, Voter{ID: 1})...), uint16(200))
+	f.Add(append(firstThreeRecords(), SoleVoterBatch(3, 9, time.Time{}, nil, Voter{ID: 1})...), uint16(200))
 	f.Fuzz(func(t *testing.T, segment []byte, cut uint16) {
-		whole, err := folder{SegmentName(0): segment}.scan()
+		full, err := fakeDir{SegmentName(0): segment}.scan()
 		if err != nil {
 			return
 		}
-		part := folder{SegmentName(0): segment[:min(int(cut), len(segment))]}.stored(t)
-		if relation, _ := part.CompareLogs(whole); relation != Equal && relation != Behind {
+		part := fakeDir{SegmentName(0): segment[:min(int(cut), len(segment))]}.mustScan(t)
+		if relation, _ := part.CompareLogs(full); relation != Equal && relation != Behind {
 			t.Errorf("a part of a log is %s", relation)
 		}
-		if last, ok := LastMark(segment); whole.Cut == nil && whole.End > 0 && (!ok || last.Position != whole.Position) {
-			t.Errorf("its last batch ends at %s, the log at %s", last.Position, whole.Position)
+		if last, ok := LastMark(segment); full.Cut == nil && full.End > 0 && (!ok || last.Position != full.Position) {
+			t.Errorf("its last batch ends at %s, the log at %s", last.Position, full.Position)
 		}
-		_, _, _ = whole.Beyond(part) // must not panic
+		_, _, _ = full.Beyond(part) // must not panic
 	})
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kbin"
 )
 
-func logWith(t *testing.T, records ...rec) (folder, *Stored) {
+func logWith(t *testing.T, records ...rec) (fakeDir, *Stored) {
 	t.Helper()
-	f := folder{SegmentName(0): slices.Concat(firstThree(), batchOf(3, 1, records...))}
-	return f, f.stored(t)
+	f := fakeDir{SegmentName(0): slices.Concat(firstThreeRecords(), batchOf(3, 1, records...))}
+	return f, f.mustScan(t)
 }
 
 func producerIDs(next int64) rec {
@@ -31,7 +31,7 @@ func TestRaiseEpochs_ChangesNothingButTheEpochs(t *testing.T) {
 		t.Fatal(err)
 	}
 	f[SegmentName(before.End)] = batches
-	table, err := f.stored(t).partitionTable()
+	table, err := f.mustScan(t).partitionTable()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,20 +7,20 @@ type content struct {
 	acls  aclSet
 }
 
-// replayed caches the content at the end of a log, or the reason why there is none.
-type replayed struct {
+// replayResult caches the content at the end of a log, or the replay error.
+type replayResult struct {
 	content
 	err error
 }
 
-// contentBefore replays the records before an offset. The whole log is replayed only once.
+// contentBefore replays the records before an offset. The result for the full log is cached.
 func (s *Stored) contentBefore(end int64) (content, error) {
 	if end != s.End {
 		return s.replay(end)
 	}
 	if s.replayed == nil {
 		c, err := s.replay(end)
-		s.replayed = &replayed{c, err}
+		s.replayed = &replayResult{c, err}
 	}
 	return s.replayed.content, s.replayed.err
 }
@@ -39,7 +39,7 @@ func (s *Stored) replay(end int64) (content, error) {
 }
 
 func (s *Stored) applyTo(fold *Fold, end int64) error {
-	if s.snapshotAt.End > 0 { // the one that format writes covers nothing
+	if s.snapshotAt.End > 0 { // the bootstrap snapshot from `kafka-storage format` covers no offsets
 		if err := fold.ApplySnapshot(s.snapshotAt.End, s.snapshotAt.Epoch, s.snapshot); err != nil {
 			return err
 		}
@@ -48,15 +48,15 @@ func (s *Stored) applyTo(fold *Fold, end int64) error {
 	return err
 }
 
-// ImageBefore is the complete image of the records before an offset.
+// ImageBefore returns the complete image of the records before an offset.
 func (s *Stored) ImageBefore(end int64) (Image, error) {
 	fold := NewFold()
 	err := s.applyTo(fold, end)
 	return fold.Image(), err
 }
 
-// ImageWithoutACLs is what the log says at its end. ACL records are validated but left out of
-// Carried, where their text would take far more memory than the log.
+// ImageWithoutACLs returns the image at the end of the log. ACL records are validated but omitted
+// from Carried, where their text would take far more memory than the log.
 func (s *Stored) ImageWithoutACLs() (Image, error) {
 	c, err := s.contentBefore(s.End)
 	return c.image, err

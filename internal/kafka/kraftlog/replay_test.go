@@ -43,7 +43,7 @@ func (c aclChurn) records(n int) []rec {
 	return out
 }
 
-// listACLChanges is the plain way to compare ACLs: by their text in two complete images.
+// listACLChanges is the reference implementation: it compares the ACL text of two complete images.
 func listACLChanges(from, to Image) []string {
 	var out []string
 	list := func(in, notIn Settings, suffix string) {
@@ -83,11 +83,11 @@ func TestStored_MatchesFoldOnRandomACLHistories(t *testing.T) {
 	for seed := range uint64(60) {
 		churn := aclChurn{rand.New(rand.NewPCG(seed, 0)), map[byte]bool{}}
 		early, late := churn.records(60), churn.records(20)
-		common := slices.Concat(elected(0, 1), batchOf(1, 1, early...), batchOf(61, 1, late...))
+		common := slices.Concat(leaderChangeBatch(0, 1), batchOf(1, 1, early...), batchOf(61, 1, late...))
 		own := aclChurn{churn.Rand, maps.Clone(churn.live)}.records(30)
 		aborted := aclChurn{churn.Rand, maps.Clone(churn.live)}.records(5)
 		forked := slices.Concat(common, batchOf(81, 1, own...))
-		newest := slices.Concat(common, elected(81, 2), batchOf(82, 2, slices.Concat([]rec{beginTransaction("t")}, aborted, []rec{empty(25)}, churn.records(30))...))
+		newest := slices.Concat(common, leaderChangeBatch(81, 2), batchOf(82, 2, slices.Concat([]rec{beginTransaction("t")}, aborted, []rec{empty(25)}, churn.records(30))...))
 
 		reference := func(segment []byte) Image {
 			f := NewFold()
@@ -96,8 +96,8 @@ func TestStored_MatchesFoldOnRandomACLHistories(t *testing.T) {
 			}
 			return f.Image()
 		}
-		stored := func(segment []byte) *Stored { return folder{SegmentName(0): segment}.stored(t) }
-		withSnapshot := folder{SegmentName(0): newest, snapshotName(Position{1, 61}): snapshotOf(early...)}.stored(t)
+		stored := func(segment []byte) *Stored { return fakeDir{SegmentName(0): segment}.mustScan(t) }
+		withSnapshot := fakeDir{SegmentName(0): newest, snapshotName(Position{1, 61}): snapshotOf(early...)}.mustScan(t)
 		for _, log := range []*Stored{stored(newest), withSnapshot} {
 			check := func(what string, want, got any, err error) {
 				t.Helper()
@@ -137,7 +137,7 @@ func TestStored_RejectsInvalidACLRecordsWithoutBuildingThem(t *testing.T) {
 		"offset 3: removal of an ACL that does not exist": {acl(1, 2, "orders", 3, "User:x"), removeACL(1), removeACL(1)},
 		"offset 1: AccessControlEntry is truncated":       {cut},
 	} {
-		log := folder{SegmentName(0): append(elected(0, 1), batchOf(1, 1, records...)...)}.stored(t)
+		log := fakeDir{SegmentName(0): append(leaderChangeBatch(0, 1), batchOf(1, 1, records...)...)}.mustScan(t)
 		for range 2 { // the second answer is cached
 			if _, err := log.ImageWithoutACLs(); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("error %v, want %q", err, want)
@@ -148,7 +148,7 @@ func TestStored_RejectsInvalidACLRecordsWithoutBuildingThem(t *testing.T) {
 
 // aclLog is the directory of a log whose record at offset n creates ACL n. Offset 0 and, if
 // it is positive, forkAt elect a leader; ACLs after forkAt have other names. All are multiples of aclBatch.
-func aclLog(snapshotAt, end, forkAt int) folder {
+func aclLog(snapshotAt, end, forkAt int) fakeDir {
 	snapshot := batchOf(0, 0, rec{control: controlSnapshotHeader, value: []byte{0, 0}})
 	var segment []byte
 	epoch := int32(1)
@@ -156,7 +156,7 @@ func aclLog(snapshotAt, end, forkAt int) folder {
 		first := base
 		if base == forkAt && base > 0 {
 			epoch, first = 2, base+1
-			segment = append(segment, elected(int64(base), epoch)...)
+			segment = append(segment, leaderChangeBatch(int64(base), epoch)...)
 		}
 		var records []rec
 		for n := first; n < base+aclBatch; n++ {
@@ -169,19 +169,19 @@ func aclLog(snapshotAt, end, forkAt int) folder {
 		}
 	}
 	snapshot = append(snapshot, batchOf(int64(snapshotAt+1), 0, rec{control: controlSnapshotFooter, value: []byte{0, 0}})...)
-	return folder{snapshotName(Position{1, int64(snapshotAt)}): snapshot, SegmentName(int64(snapshotAt)): segment}
+	return fakeDir{snapshotName(Position{1, int64(snapshotAt)}): snapshot, SegmentName(int64(snapshotAt)): segment}
 }
 
 const aclBatch = 500
 
 // threeCopies are the newest, a lagging and a forked log of about that many ACLs, each with another snapshot.
-func threeCopies(acls int) []folder {
+func threeCopies(acls int) []fakeDir {
 	part := acls / 60
-	return []folder{aclLog(52*part, 60*part, 59*part), aclLog(50*part, 58*part, 0), aclLog(51*part, 60*part, 0)}
+	return []fakeDir{aclLog(52*part, 60*part, 59*part), aclLog(50*part, 58*part, 0), aclLog(51*part, 60*part, 0)}
 }
 
 // compareCopies does the work of `quorum inspect`, and returns the number of differences.
-func compareCopies(tb testing.TB, copies []folder) (listed int) {
+func compareCopies(tb testing.TB, copies []fakeDir) (listed int) {
 	var newest *Stored
 	for _, files := range copies {
 		log, err := files.scanSized(1)

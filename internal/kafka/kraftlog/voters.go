@@ -12,23 +12,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// Voter is a member of a dynamic quorum (KIP-853). A node with another folder is another voter.
+// Voter is a member of a dynamic quorum (KIP-853). The same node with a different directory ID is a
+// different voter.
 type Voter struct {
 	ID        int32
 	Directory [16]byte
 	Endpoints []Endpoint
 }
 
-// DirectoryID is the voter's folder as meta.properties names it.
+// DirectoryID returns the voter's directory.id in the format of meta.properties.
 func (v Voter) DirectoryID() string { return uuidText(v.Directory) }
 
-// VoterSet is the voters from an offset on. It counts at once, committed or not.
+// VoterSet lists the voters as of an offset. It takes effect immediately, even before it is
+// committed.
 type VoterSet struct {
 	Offset int64
 	Voters []Voter
 }
 
-// ParseDirectoryID reads the directory.id of a meta.properties.
+// ParseDirectoryID parses the directory.id value of a meta.properties file.
 func ParseDirectoryID(text string) ([16]byte, error) {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || len(raw) != 16 {
@@ -67,22 +69,22 @@ func encodeVoters(voters []Voter) []byte {
 			b = kbin.AppendCompactString(kbin.AppendCompactString(b, e.Name), e.Host)
 			b = append(kbin.AppendUint16(b, e.Port), 0)
 		}
-		b = append(b, 0, 0, 0, 1, 0, 0) // kraft.version 0 to 1, and twice no tags
+		b = append(b, 0, 0, 0, 1, 0, 0) // kraft.version range 0 to 1, then two empty tag sections
 	}
 	return append(b, 0)
 }
 
-// SoleVoterBatch is the control batch at an offset that leaves seed as the only one of
-// voters. It drops them one record at a time: 3.9.0 refuses a larger step (KAFKA-17973).
+// SoleVoterBatch returns a control batch at offset that makes seed the only voter. It removes one
+// voter per record, because Kafka 3.9.0 rejects a larger change (KAFKA-17973).
 func SoleVoterBatch(offset int64, epoch int32, now time.Time, voters []Voter, seed Voter) []byte {
-	left := slices.Clone(voters)
-	if i := slices.IndexFunc(left, func(v Voter) bool { return v.ID == seed.ID }); i > 0 {
-		left[0], left[i] = left[i], left[0]
+	remaining := slices.Clone(voters)
+	if i := slices.IndexFunc(remaining, func(v Voter) bool { return v.ID == seed.ID }); i > 0 {
+		remaining[0], remaining[i] = remaining[i], remaining[0]
 	}
 	records := []entry{controlEntry(controlKRaftVersion, []byte{0, 0, 0, 1, 0})}
-	for n := len(left) - 1; n >= 1; n-- {
-		if n > 1 || left[0].ID != seed.ID || left[0].Directory != seed.Directory {
-			records = append(records, controlEntry(controlVoters, encodeVoters(left[:n])))
+	for n := len(remaining) - 1; n >= 1; n-- {
+		if n > 1 || remaining[0].ID != seed.ID || remaining[0].Directory != seed.Directory {
+			records = append(records, controlEntry(controlVoters, encodeVoters(remaining[:n])))
 		}
 	}
 	return controlBatch(offset, epoch, now, append(records, controlEntry(controlVoters, encodeVoters([]Voter{seed}))))
@@ -99,7 +101,7 @@ func controlBatch(offset int64, epoch int32, now time.Time, records []entry) []b
 func encodeBatch(offset int64, epoch int32, now time.Time, attributes int16, records []entry) []byte {
 	var body []byte
 	for i, e := range records {
-		r := kbin.AppendVarint([]byte{0, 0}, int32(i)) // no attributes, and the batch's own time
+		r := kbin.AppendVarint([]byte{0, 0}, int32(i)) // no attributes, zero timestamp delta
 		r = append(kbin.AppendVarintBytes(kbin.AppendVarintBytes(r, e.key), e.value), 0)
 		body = kbin.AppendVarintBytes(body, r)
 	}

@@ -22,11 +22,11 @@ func (r *Reader) checkAdvertised(ctx context.Context, o *quorum.Observation) {
 		return
 	}
 	defer client.Close()
-	limited, cancel := context.WithTimeout(ctx, askLimit)
+	limited, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	addresses, _ := client.VoterAddresses(limited) // a leader that has just gone shows in the next check
 	multiHost := r.isMultiHost()
-	each(o.Controllers, func(i int, c quorum.Controller) {
+	forEachParallel(o.Controllers, func(i int, c quorum.Controller) {
 		listeners := addresses[c.ID]
 		if len(listeners) == 0 {
 			return
@@ -39,8 +39,9 @@ func (r *Reader) checkAdvertised(ctx context.Context, o *quorum.Observation) {
 	})
 }
 
-// addressProblem says why brokers cannot use the address that a voter advertises. This host may
-// know the voter by another name than the cluster does, so a broker's host is asked first.
+// addressProblem explains why brokers cannot use the address that a voter advertises. This host may
+// know the voter by a different name than the cluster does, so the name is first resolved on a
+// broker's host.
 func addressProblem(c quorum.Controller, address string, multiHost bool, resolve func(host string) (ip string, asked bool), connects func() bool) string {
 	host, _, _ := net.SplitHostPort(address)
 	if problem := quorum.HostProblem(host, multiHost); problem != "" {
@@ -85,7 +86,7 @@ func (r *Reader) isMultiHost() bool {
 	return len(hosts) > 1
 }
 
-// resolveOnBroker looks up a name on the host of the first broker that can be asked, among the first three.
+// resolveOnBroker resolves a name on the first usable host among the first three brokers.
 func (r *Reader) resolveOnBroker(ctx context.Context, name string) (ip string, asked bool) {
 	brokers := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(n config.Node) bool { return n.Role != cluster.Broker || n.Contained() })
 	for _, n := range brokers[:min(3, len(brokers))] {
@@ -93,7 +94,7 @@ func (r *Reader) resolveOnBroker(ctx context.Context, name string) (ip string, a
 		if err != nil {
 			continue
 		}
-		limited, cancel := context.WithTimeout(ctx, 2*askLimit)
+		limited, cancel := context.WithTimeout(ctx, 2*requestTimeout)
 		res, err := host.Run(limited, []string{"getent", "hosts", "--", name})
 		cancel()
 		const notFound = 2

@@ -16,14 +16,14 @@ func (r *Reader) BootstrapLists(ctx context.Context) map[int32][]string {
 		return nil
 	}
 	defer brokers.Close()
-	ctx, cancel := context.WithTimeout(ctx, 2*askLimit)
+	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout)
 	defer cancel()
 	metadata, err := brokers.Metadata(ctx)
 	if err != nil {
 		return nil
 	}
 	found := make([][]string, len(metadata.Brokers))
-	each(metadata.Brokers, func(i int, b facts.MetadataBroker) {
+	forEachParallel(metadata.Brokers, func(i int, b facts.MetadataBroker) {
 		settings, _ := brokers.Settings(ctx, b.Host, b.Port, b.ID) // none after an error
 		found[i] = configgen.BootstrapAddresses(func(key string) (string, bool) {
 			for _, s := range settings {

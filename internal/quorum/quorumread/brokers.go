@@ -44,7 +44,7 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 		// After a recovery, a broker that is ahead has forked; the quorum was not wiped.
 		ahead = ahead && !recovery.IsRecoveredEpoch(s.Leader.Epoch)
 		// A deposed leader lags behind the brokers too, but it commits nothing.
-		if ahead && last.Applied[id] > s.Leader.HighWatermark && grew(last.Leader, s.Leader) {
+		if ahead && last.Applied[id] > s.Leader.HighWatermark && hasAdvanced(last.Leader, s.Leader) {
 			if ahead = false; r.clusterID(ctx, leader) == s.ClusterID {
 				o.Dropped = fmt.Sprintf("broker %d has applied the metadata log up to offset %d, which is beyond the leader's high watermark", id, s.Applied[id])
 				return true
@@ -55,9 +55,9 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 			o.Brokers = s.Brokers(o.Before.HighWatermark, first)
 			straying = quorum.Straying(o.Brokers)
 		}
-		// What the last check has waited for already is not waited for again.
+		// Do not wait again for the brokers that the last check already waited for.
 		settled := !ahead && (len(straying) == 0 || slices.Equal(straying, r.straying))
-		if last = s; settled || time.Since(begun) >= brokerTimeout || sleep.For(ctx, sampleEvery) != nil {
+		if last = s; settled || time.Since(begun) >= brokerTimeout || sleep.For(ctx, sampleInterval) != nil {
 			r.straying = straying
 			return true
 		}
@@ -65,7 +65,7 @@ func (r *Reader) checkBrokers(ctx context.Context, o *quorum.Observation, wipeOn
 }
 
 func (r *Reader) sampleBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader quorum.Controller, wipeOnly bool) (s quorum.BrokerSample, ok bool) {
-	limited, cancel := context.WithTimeout(ctx, askLimit)
+	limited, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	metadata, err := brokers.Unfenced(limited)
 	var answered []int32
@@ -75,7 +75,7 @@ func (r *Reader) sampleBrokers(ctx context.Context, brokers *kafkaread.Brokers, 
 		s.Silent = r.runningBrokers(ctx, answered)
 	}
 	now := quorum.Controller{ID: leader.ID, Address: leader.Address}
-	if r.ask(ctx, &now); !now.Answer.IsLeader {
+	if r.queryController(ctx, &now); !now.Answer.IsLeader {
 		return s, false
 	}
 	s.Leader = now.Answer
@@ -89,8 +89,8 @@ func (r *Reader) sampleBrokers(ctx context.Context, brokers *kafkaread.Brokers, 
 func askApplied(ctx context.Context, brokers *kafkaread.Brokers, some []facts.MetadataBroker) (applied map[int32]int64, answered []int32) {
 	applied = map[int32]int64{}
 	var mu sync.Mutex
-	each(some, func(_ int, b facts.MetadataBroker) {
-		limited, cancel := context.WithTimeout(ctx, askLimit)
+	forEachParallel(some, func(_ int, b facts.MetadataBroker) {
+		limited, cancel := context.WithTimeout(ctx, requestTimeout)
 		defer cancel()
 		api, err := brokers.API(limited, b.Host, b.Port)
 		if err != nil {
@@ -131,7 +131,7 @@ func offline(ctx context.Context, brokers *kafkaread.Brokers, unfenced []facts.M
 	if len(fenced) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*askLimit)
+	ctx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
 	metadata, _ := brokers.Metadata(ctx) // without it, no partition is known to be offline
 	found := map[int32]bool{}
@@ -145,12 +145,13 @@ func offline(ctx context.Context, brokers *kafkaread.Brokers, unfenced []facts.M
 	return slices.Collect(maps.Keys(found))
 }
 
-// runningBrokers tells a KRaft broker that is stuck from one that is stopped, among those that did not answer.
+// runningBrokers distinguishes stuck KRaft brokers from stopped ones, among those that did not
+// respond.
 func (r *Reader) runningBrokers(ctx context.Context, answered []int32) []int32 {
-	ctx, cancel := context.WithTimeout(ctx, 3*askLimit)
+	ctx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
 	var ids []int32
-	for _, m := range r.machines(ctx, func(n config.Node) bool {
+	for _, m := range r.readHosts(ctx, func(n config.Node) bool {
 		return n.Role == cluster.Broker && !slices.Contains(answered, n.ID) && time.Since(r.unreachable[n.ID]) > time.Minute
 	}) {
 		if m.Unread != "" { // a dead host would slow down every check
@@ -162,14 +163,14 @@ func (r *Reader) runningBrokers(ctx context.Context, answered []int32) []int32 {
 	return ids
 }
 
-// clusterID is empty if the controller does not tell it.
+// clusterID returns "" if the controller does not report a cluster ID.
 func (r *Reader) clusterID(ctx context.Context, c quorum.Controller) string {
 	client, err := connect.Controller(r.cluster.Quorum, c.Address)
 	if err != nil {
 		return ""
 	}
 	defer client.Close()
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	id, _ := client.ClusterID(ctx)
 	return id

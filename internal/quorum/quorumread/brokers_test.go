@@ -110,7 +110,7 @@ func TestReadiness_SeesAWipeFromARunningBroker(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r, err := ByAddress(config.Migration{Kafka: brokerThatApplies(t, c.applied)}, []string{soleLeader(t, c.clusterID, c.epoch)})
+			r, err := ByAddress(config.Migration{Kafka: startAdvancingBroker(t, c.applied)}, []string{soleLeader(t, c.clusterID, c.epoch)})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -21,20 +21,21 @@ import (
 	"migrator/internal/remote"
 )
 
-// Files of a metadata folder.
+// Files in a metadata directory.
 const (
 	Meta = "meta.properties"
-	// HeldMeta is Meta under another name, while the node shall not start.
+	// HeldMeta is the name that Meta is renamed to in order to prevent the node from starting.
 	HeldMeta = "meta.properties.migrator-held"
 	State    = "quorum-state" // within kraftlog.Folder
 )
 
-// Identity reads a folder's small files: whose it is, and the epoch that its node has heard of.
+// Identity reads meta.properties and quorum-state, which identify the node and the latest epoch
+// that it has seen. It does not read the log.
 func Identity(ctx context.Context, disk remote.Disk, dir string) (quorum.Folder, error) {
-	return identity(ctx, disk, dir, path.Join(dir, kraftlog.Folder))
+	return readIdentity(ctx, disk, dir, path.Join(dir, kraftlog.Folder))
 }
 
-func identity(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Folder, error) {
+func readIdentity(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Folder, error) {
 	f := quorum.Folder{Dir: dir}
 	text, err := disk.ReadFile(ctx, path.Join(dir, Meta))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -49,13 +50,13 @@ func identity(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fo
 	}
 	value := func(key string) string { return sanitize.Line(strings.Join(doc.List(key), ",")) }
 	f.ClusterID, f.NodeID, f.DirectoryID = value("cluster.id"), cmp.Or(value("node.id"), value("broker.id")), value("directory.id")
-	for range 3 { // a candidate replaces it at every election, also while it is read
+	for range 3 { // a candidate replaces the file at every election, possibly during the read
 		if text, err = disk.ReadFile(ctx, path.Join(log, State)); err == nil || errors.Is(err, fs.ErrNotExist) {
 			var state struct {
 				LeaderEpoch   int32
 				CurrentVoters []struct{ VoterID int32 }
 			}
-			_ = json.Unmarshal(text, &state) // a broken one tells nothing, and nothing is ranked by it
+			_ = json.Unmarshal(text, &state) // ignore a corrupt file: it is not used to rank logs
 			f.Heard = state.LeaderEpoch
 			for _, v := range state.CurrentVoters {
 				f.Listed = append(f.Listed, v.VoterID)
@@ -66,14 +67,14 @@ func identity(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fo
 	return f, err
 }
 
-// Folder reads a node's metadata folder with its whole log. A folder that is missing or
-// damaged is an answer; an error says that it could not be read.
+// Folder reads a node's metadata directory, including the entire log. A missing or damaged
+// directory is a valid result. An error means that the directory could not be read.
 func Folder(ctx context.Context, disk remote.Disk, dir string) (quorum.Folder, error) {
-	return folder(ctx, disk, dir, path.Join(dir, kraftlog.Folder))
+	return readDirectory(ctx, disk, dir, path.Join(dir, kraftlog.Folder))
 }
 
-func folder(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Folder, error) {
-	f, err := identity(ctx, disk, dir, log)
+func readDirectory(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Folder, error) {
+	f, err := readIdentity(ctx, disk, dir, log)
 	if err != nil {
 		return f, err
 	}
@@ -83,28 +84,28 @@ func folder(ctx context.Context, disk remote.Disk, dir, log string) (quorum.Fold
 	} else if err != nil {
 		return f, err
 	}
-	var unread error
+	var readErr error
 	f.Log, err = kraftlog.Directory{
 		Names: names,
 		Size: func(name string) int64 {
-			info, _ := disk.Stat(ctx, path.Join(log, name)) // the read reports what is wrong
+			info, _ := disk.Stat(ctx, path.Join(log, name)) // the subsequent read reports any error
 			return info.Size
 		},
 		ReadInto: func(name string, offset int64, b []byte) (n int, _ error) {
-			n, unread = disk.ReadInto(ctx, path.Join(log, name), offset, b)
-			return n, unread
+			n, readErr = disk.ReadInto(ctx, path.Join(log, name), offset, b)
+			return n, readErr
 		},
 	}.Scan()
-	if err != nil && unread == nil {
+	if err != nil && readErr == nil {
 		f.Damage = "its metadata log is damaged: " + sanitize.Cause(err.Error())
 	}
-	return f, unread
+	return f, readErr
 }
 
-// Local reads a folder of this machine: a node's, or the log's own under any name.
-// inUse says that a process holds Kafka's lock on it.
-func Local(ctx context.Context, said string) (f quorum.Folder, inUse bool, err error) {
-	dir, err := filepath.Abs(said)
+// Local reads a directory on this host: either a node's metadata directory, or the log's own
+// directory under any name. inUse reports whether a process holds Kafka's lock on it.
+func Local(ctx context.Context, inputPath string) (f quorum.Folder, inUse bool, err error) {
+	dir, err := filepath.Abs(inputPath)
 	if err != nil {
 		return f, false, err
 	}
@@ -116,15 +117,15 @@ func Local(ctx context.Context, said string) (f quorum.Folder, inUse bool, err e
 	if _, snapshot := kraftlog.NewestSnapshot(names); snapshot || len(kraftlog.Segments(names)) > 0 {
 		dir, log = filepath.Dir(dir), dir
 	} else if !slices.Contains(names, kraftlog.Folder) && !slices.Contains(names, Meta) {
-		return f, false, fmt.Errorf("%s contains no %s", said, kraftlog.Folder)
+		return f, false, fmt.Errorf("%s contains no %s", inputPath, kraftlog.Folder)
 	}
-	f, err = folder(ctx, disk, dir, log)
-	f.Dir = said
-	return f, locked(filepath.Join(dir, ".lock")), err
+	f, err = readDirectory(ctx, disk, dir, log)
+	f.Dir = inputPath
+	return f, isLocked(filepath.Join(dir, ".lock")), err
 }
 
-// locked asks for Java's lock, a POSIX record lock, without taking it.
-func locked(path string) bool {
+// isLocked tests Java's file lock, a POSIX record lock, without acquiring it.
+func isLocked(path string) bool {
 	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err != nil {
 		return false
@@ -134,5 +135,5 @@ func locked(path string) bool {
 	return syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock) == nil && lock.Type != syscall.F_UNLCK
 }
 
-// tipBytes hold the last batch of nearly every log.
-const tipBytes = 64 << 10
+// tailBytes is large enough to contain the last batch of nearly every log.
+const tailBytes = 64 << 10

@@ -25,7 +25,7 @@ import (
 	"migrator/internal/remote/connect"
 )
 
-// Forks are the brokers that hold metadata of a history that a recovery has dropped.
+// Forks lists the brokers that have metadata from a history that a recovery discarded.
 type Forks struct {
 	Found []recovery.Fork
 	// Unread are fenced brokers whose hosts could not be inspected.
@@ -47,7 +47,7 @@ func (r *Reader) Forks(ctx context.Context, h quorum.Health) (Forks, error) {
 	if time.Since(r.forkCheck.at) < time.Minute {
 		return r.forkCheck.forks, nil
 	}
-	machines := r.machines(ctx, func(n config.Node) bool { return n.Role == cluster.Broker || n.ID == h.Leader.ID })
+	machines := r.readHosts(ctx, func(n config.Node) bool { return n.Role == cluster.Broker || n.ID == h.Leader.ID })
 	forks, err := r.findForks(ctx, recovery.Survey{Machines: machines}, h.Leader.ID, false)
 	if err == nil {
 		r.forkCheck = forkCheck{time.Now(), forks}
@@ -86,7 +86,7 @@ func (r *Reader) findForks(ctx context.Context, s recovery.Survey, leaderID int3
 		return Forks{}, err
 	}
 	snapshots := make([]string, len(s.Machines))
-	each(s.Machines, func(i int, m recovery.Host) {
+	forEachParallel(s.Machines, func(i int, m recovery.Host) {
 		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" {
 			names, _ := disk.List(ctx, path.Join(m.Folder.Dir, kraftlog.Folder)) // the broker's metadata is compared as well
 			snapshots[i] = recovery.ForkedSnapshot(kraftlog.Snapshots(names), history)
@@ -104,7 +104,7 @@ func (r *Reader) findForks(ctx context.Context, s recovery.Survey, leaderID int3
 			}
 			continue
 		case m.Combined() && (!withReplicas || !m.Folder.HasLog()):
-			continue // a status judges it as a controller
+			continue // the status evaluates it as a controller
 		case m.Combined() && m.Running:
 			fork.Evidence = recovery.ForkedLog(m.Folder.Log, history)
 		case !m.Running:
@@ -143,11 +143,11 @@ func inspectStopped(ctx context.Context, brokers *kafkaread.Brokers, m recovery.
 	return err
 }
 
-// deviatingBrokers compares what each broker serves with the leader's log. Changes in
-// flight differ too, so a difference counts only if a second reading of both shows it
-// again, after the broker has applied everything that the first reading held.
+// deviatingBrokers compares the metadata that each broker serves with the leader's log. In-flight
+// changes also differ, so a difference counts only if it persists in a second read, after the
+// broker has applied everything in the first.
 func deviatingBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader recovery.Host, image kraftlog.Image) (map[int32]string, error) {
-	limited, cancel := context.WithTimeout(ctx, 3*askLimit)
+	limited, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
 	metadata, err := brokers.Metadata(limited)
 	if err != nil {
@@ -157,7 +157,7 @@ func deviatingBrokers(ctx context.Context, brokers *kafkaread.Brokers, leader re
 	if len(first) == 0 {
 		return nil, nil
 	}
-	if err := sleep.For(ctx, 2*sampleEvery); err != nil {
+	if err := sleep.For(ctx, 2*sampleInterval); err != nil {
 		return nil, err
 	}
 	disk, err := remote.OpenDisk(leader.Access)
@@ -185,8 +185,8 @@ func deviations(ctx context.Context, brokers *kafkaread.Brokers, all []facts.Met
 	out := map[int32][]string{}
 	var mu sync.Mutex
 	for some := range slices.Chunk(all, atOnce) {
-		each(some, func(_ int, b facts.MetadataBroker) {
-			ctx, cancel := context.WithTimeout(ctx, 3*askLimit)
+		forEachParallel(some, func(_ int, b facts.MetadataBroker) {
+			ctx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 			defer cancel()
 			if api, err := brokers.API(ctx, b.Host, b.Port); err != nil || !api.HasDescribeQuorum || api.Applied < applied {
 				return

@@ -1,5 +1,5 @@
-// Package quorumread looks at a controller quorum: it asks each controller directly, takes
-// brokers as witnesses, and reads metadata folders. It changes nothing.
+// Package quorumread observes a controller quorum. It queries each controller directly, checks
+// whether brokers receive metadata, and reads metadata directories. It is read-only.
 package quorumread
 
 import (
@@ -31,35 +31,36 @@ import (
 )
 
 const (
-	// askLimit is for each of a connection and the questions after it.
-	askLimit = 2 * time.Second
-	// sampleEvery lets an idle leader write a record and each voter fetch: both take half a second.
-	sampleEvery = 800 * time.Millisecond
-	// witnesses is how many brokers are asked for a verdict.
-	witnesses = 8
-	// sideBySide bounds how many nodes are read at once.
-	sideBySide = 32
-	// firstDynamicLevel is that of metadata.version 3.9-IV0.
+	// requestTimeout applies separately to a connection probe and to the requests to a node.
+	requestTimeout = 2 * time.Second
+	// sampleInterval allows an idle leader to write a record and each voter to fetch. Both happen
+	// every half second.
+	sampleInterval = 800 * time.Millisecond
+	// maxWitnesses is the maximum number of brokers queried for a verdict.
+	maxWitnesses = 8
+	// maxConcurrency limits how many nodes are read at once.
+	maxConcurrency = 32
+	// firstDynamicLevel is the feature level of metadata.version 3.9-IV0.
 	firstDynamicLevel = 21
 )
 
-// Reader looks at one quorum. It is not for concurrent use.
+// Reader observes one quorum. It is not safe for concurrent use.
 type Reader struct {
-	cluster config.Migration
-	known   []quorum.Controller
-	visit   visit
+	cluster   config.Migration
+	known     []quorum.Controller
+	hostCache hostCache
 
 	forkCheck forkCheck
 
-	straying    []quorum.Broker     // at the last check
-	unreachable map[int32]time.Time // when a broker's host last could not be asked
+	straying    []quorum.Broker     // brokers that did not follow the leader at the last check
+	unreachable map[int32]time.Time // when each broker's host was last unreachable
 }
 
 func newReader(m config.Migration) *Reader {
 	return &Reader{cluster: m, unreachable: map[int32]time.Time{}}
 }
 
-// New reads the quorum of a cluster of migrations.yaml.
+// New returns a Reader for a cluster defined in migrations.yaml.
 func New(m config.Migration) *Reader {
 	r := newReader(m)
 	for _, n := range m.Inventory().Controllers {
@@ -68,22 +69,23 @@ func New(m config.Migration) *Reader {
 	return r
 }
 
-// ByAddress reads the quorum of controllers given as host:port or id@host:port. m has no nodes, only logins and brokers.
+// ByAddress returns a Reader for controllers given as host:port or id@host:port. m has no nodes,
+// only credentials and broker addresses.
 func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 	r := newReader(m)
-	for _, said := range controllers {
-		c := quorum.Controller{ID: quorum.NoID, Address: strings.TrimSpace(said), Voter: true}
+	for _, spec := range controllers {
+		c := quorum.Controller{ID: quorum.NoID, Address: strings.TrimSpace(spec), Voter: true}
 		if id, address, has := strings.Cut(c.Address, "@"); has {
 			n, err := strconv.ParseUint(id, 10, 31)
 			if err != nil {
-				return nil, fmt.Errorf("%q: the part before @ must be a node ID, as in 1@c1:9093", said)
+				return nil, fmt.Errorf("%q: the part before @ must be a node ID, as in 1@c1:9093", spec)
 			}
 			c.ID, c.Address = int32(n), address
 		}
-		if _, address, has := strings.Cut(c.Address, "://"); has { // as in listeners
+		if _, address, has := strings.Cut(c.Address, "://"); has { // the format of the listeners config
 			c.Address = address
 		}
-		if c.Address == "" || r.at(c.Address) != nil { // named twice, it would count twice
+		if c.Address == "" || r.findByAddress(c.Address) != nil { // a duplicate would be counted twice
 			continue
 		}
 		if err := CheckAddress(c.Address); err != nil {
@@ -97,7 +99,7 @@ func ByAddress(m config.Migration, controllers []string) (*Reader, error) {
 	return r, nil
 }
 
-// CheckAddress refuses what is not host:port.
+// CheckAddress returns an error unless address has the form host:port.
 func CheckAddress(address string) error {
 	host, text, _ := net.SplitHostPort(address) // both are empty after an error
 	port, err := strconv.ParseUint(text, 10, 16)
@@ -107,29 +109,30 @@ func CheckAddress(address string) error {
 	return nil
 }
 
-func (r *Reader) at(address string) *quorum.Controller {
+func (r *Reader) findByAddress(address string) *quorum.Controller {
 	if i := slices.IndexFunc(r.known, func(c quorum.Controller) bool { return strings.EqualFold(c.Address, address) }); i >= 0 {
 		return &r.known[i]
 	}
 	return nil
 }
 
-// Observe asks until one leader's high watermark has grown, or patience is over.
-func (r *Reader) Observe(ctx context.Context, patience time.Duration) (quorum.Observation, error) {
+// Observe polls the controllers until a single leader's high watermark advances or the timeout
+// expires. It returns early if too many voters refuse connections.
+func (r *Reader) Observe(ctx context.Context, timeout time.Duration) (quorum.Observation, error) {
 	if len(r.cluster.Nodes) == 0 {
 		r.discover(ctx)
 	}
 	begun, last := time.Now(), r.sample(ctx)
 	var applied map[int32]int64
 	for round := 1; ; round++ {
-		if err := sleep.For(ctx, sampleEvery); err != nil {
+		if err := sleep.For(ctx, sampleInterval); err != nil {
 			return quorum.Observation{}, err
 		}
 		o := r.sample(ctx)
 		leaders := o.Leaders()
-		for _, was := range last.Leaders() {
-			if len(leaders) > 0 && grew(was.Answer, leaders[0].Answer) {
-				o.Moves, o.Before = true, was.Answer
+		for _, previous := range last.Leaders() {
+			if len(leaders) > 0 && hasAdvanced(previous.Answer, leaders[0].Answer) {
+				o.Moves, o.Before = true, previous.Answer
 			}
 		}
 		if o.Moves && len(leaders) == 1 {
@@ -137,24 +140,25 @@ func (r *Reader) Observe(ctx context.Context, patience time.Duration) (quorum.Ob
 			return o, nil
 		}
 		refusing := slices.DeleteFunc(slices.Clone(o.Controllers), func(c quorum.Controller) bool { return !c.Voter || c.Reach != quorum.Refused })
-		hopeless := len(leaders) == 0 && round > 2 && quorum.Losing(len(refusing), quorum.Judge(o).Configured) != quorum.GoesOn
-		// A leader that was just elected gets the second look that shows whether it commits.
+		majorityDown := len(leaders) == 0 && round > 2 && quorum.Losing(len(refusing), quorum.Judge(o).Configured) != quorum.GoesOn
+		// A newly elected leader needs a second sample to show whether it commits.
 		elected := len(leaders) > 0 && len(last.Leaders()) == 0
-		if hopeless || time.Since(begun) >= patience && !elected {
-			o.Witnesses, o.Stalled = r.witness(ctx, applied)
+		if majorityDown || time.Since(begun) >= timeout && !elected {
+			o.Witnesses, o.Stalled = r.findWitnesses(ctx, applied)
 			return o, ctx.Err()
 		}
 		if last = o; applied == nil {
-			applied = r.applied(ctx, witnesses)
+			applied = r.appliedOffsets(ctx, maxWitnesses)
 		}
 	}
 }
 
-func grew(before, now facts.Quorum) bool {
+func hasAdvanced(before, now facts.Quorum) bool {
 	return before.Leader == now.Leader && before.Epoch == now.Epoch && before.HasHighWatermark && now.HighWatermark > before.HighWatermark
 }
 
-// rememberVoters keeps who votes, for when no leader says it. Without every id the list stays as it was given.
+// rememberVoters caches the voter set for use when there is no leader. It does nothing if any
+// controller's ID is unknown.
 func (r *Reader) rememberVoters(voters []int32) {
 	if slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == quorum.NoID }) {
 		return
@@ -165,12 +169,12 @@ func (r *Reader) rememberVoters(voters []int32) {
 	}
 }
 
-// discover learns ids and further controllers from the first one that tells them.
+// discover learns IDs and additional controllers from the first controller that reports its peers.
 func (r *Reader) discover(ctx context.Context) {
 	found := make([]map[int32]string, len(r.known))
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	each(r.known, func(i int, c quorum.Controller) {
+	forEachParallel(r.known, func(i int, c quorum.Controller) {
 		if client, err := connect.Controller(r.cluster.Quorum, c.Address); err == nil {
 			defer client.Close()
 			if found[i], err = client.Peers(ctx); err == nil && len(found[i]) > 0 {
@@ -179,29 +183,29 @@ func (r *Reader) discover(ctx context.Context) {
 		}
 	})
 	peers := map[int32]string{}
-	for _, some := range found {
-		maps.Copy(peers, some)
+	for _, subset := range found {
+		maps.Copy(peers, subset)
 	}
 	for _, id := range slices.Sorted(maps.Keys(peers)) {
-		if c := r.at(peers[id]); c != nil && c.ID == quorum.NoID {
+		if c := r.findByAddress(peers[id]); c != nil && c.ID == quorum.NoID {
 			c.ID = id
 		}
 	}
-	// Fewer than three addresses are most likely some of the voters, not all.
-	some := len(r.known) < 3 && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == quorum.NoID })
+	// A list of fewer than three addresses is probably a subset of the voters.
+	subset := len(r.known) < 3 && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == quorum.NoID })
 	for _, id := range slices.Sorted(maps.Keys(peers)) {
 		err := CheckAddress(peers[id])
-		if err == nil && len(r.known) < quorum.MaxVoters && r.at(peers[id]) == nil && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == id }) {
-			r.known = append(r.known, quorum.Controller{ID: id, Address: peers[id], Voter: some, Former: true})
+		if err == nil && len(r.known) < quorum.MaxVoters && r.findByAddress(peers[id]) == nil && !slices.ContainsFunc(r.known, func(c quorum.Controller) bool { return c.ID == id }) {
+			r.known = append(r.known, quorum.Controller{ID: id, Address: peers[id], Voter: subset, Former: true})
 		}
 	}
 }
 
-// sample asks every controller once.
+// sample queries every controller once.
 func (r *Reader) sample(ctx context.Context) quorum.Observation {
 	o := quorum.Observation{Controllers: slices.Clone(r.known)}
 	apis := make([]kafkaread.API, len(r.known))
-	each(r.known, func(i int, _ quorum.Controller) { apis[i] = r.ask(ctx, &o.Controllers[i]) })
+	forEachParallel(r.known, func(i int, _ quorum.Controller) { apis[i] = r.queryController(ctx, &o.Controllers[i]) })
 	for i, api := range apis {
 		if level := api.Finalized[cluster.MetadataVersion]; o.Controllers[i].Reach == quorum.Answers && level > 0 && o.Kind != configgen.DynamicQuorum {
 			o.Kind, o.CanBeDynamic = configgen.StaticQuorum, api.Series() == cluster.Series4 && level >= firstDynamicLevel
@@ -213,9 +217,10 @@ func (r *Reader) sample(ctx context.Context) quorum.Observation {
 	return o
 }
 
-// Dial says whether anything at all answers at a port: Hung if so, since nothing more was asked.
+// Dial checks whether a port accepts connections. It returns Hung for an open port, because it
+// sends no request.
 func Dial(ctx context.Context, address string) (quorum.Reach, error) {
-	ctx, cancel := context.WithTimeout(ctx, askLimit)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	switch open, err := connect.Listens(ctx, address); {
 	case open:
@@ -226,20 +231,20 @@ func Dial(ctx context.Context, address string) (quorum.Reach, error) {
 	return quorum.Refused, nil
 }
 
-func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.API) {
-	limited, cancel := context.WithTimeout(ctx, askLimit)
+func (r *Reader) queryController(ctx context.Context, c *quorum.Controller) (api kafkaread.API) {
+	timeoutCtx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	client, err := connect.Controller(r.cluster.Quorum, c.Address)
 	if err == nil {
 		defer client.Close()
-		api, err = client.API(limited)
+		api, err = client.API(timeoutCtx)
 	}
-	if api.Broker { // which would pass the question on, and look like a second leader
+	if api.Broker { // a broker would forward the request and appear to be a second leader
 		err = errors.New("this is a broker's listener: specify the controller listener")
 	}
 	var answer facts.Quorum
 	if err == nil {
-		answer, err = client.Quorum(limited)
+		answer, err = client.Quorum(timeoutCtx)
 	}
 	if answer.IsLeader && c.ID != quorum.NoID && c.ID != answer.Leader {
 		err = fmt.Errorf("controller %d answers at this address", answer.Leader)
@@ -250,30 +255,31 @@ func (r *Reader) ask(ctx context.Context, c *quorum.Controller) (api kafkaread.A
 		}
 		return api
 	}
-	late := limited.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
-	var silence error
-	switch c.Reach, silence = Dial(ctx, c.Address); {
-	case silence != nil:
-		c.Evidence = sanitize.Line(silence.Error())
-	case c.Reach == quorum.Hung && !late:
+	timedOut := timeoutCtx.Err() != nil || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)
+	var dialErr error
+	switch c.Reach, dialErr = Dial(ctx, c.Address); {
+	case dialErr != nil:
+		c.Evidence = sanitize.Line(dialErr.Error())
+	case c.Reach == quorum.Hung && !timedOut:
 		c.Reach, c.Evidence = quorum.Denied, sanitize.Line(secrets.Redact(err.Error()))
 	}
 	return api
 }
 
-// witness names the brokers that applied metadata since an earlier look. stalled: some answered, and none did.
-func (r *Reader) witness(ctx context.Context, before map[int32]int64) (ids []int32, stalled bool) {
-	if before == nil { // silent ports used up the patience in one round
-		if before = r.applied(ctx, witnesses); len(before) > 0 {
-			_ = sleep.For(ctx, 2*sampleEvery) // Observe asks ctx itself
+// findWitnesses returns the brokers that have applied metadata since an earlier sample. stalled is
+// true if some brokers responded but none advanced.
+func (r *Reader) findWitnesses(ctx context.Context, before map[int32]int64) (ids []int32, stalled bool) {
+	if before == nil { // unresponsive ports used up the timeout in the first round
+		if before = r.appliedOffsets(ctx, maxWitnesses); len(before) > 0 {
+			_ = sleep.For(ctx, 2*sampleInterval) // Observe checks ctx
 		}
 	}
 	if len(before) == 0 {
 		return nil, false
 	}
-	for id, offset := range r.applied(ctx, witnesses) {
-		was, asked := before[id]
-		if stalled = stalled || asked; asked && offset > was {
+	for id, offset := range r.appliedOffsets(ctx, maxWitnesses) {
+		previous, sampled := before[id]
+		if stalled = stalled || sampled; sampled && offset > previous {
 			ids = append(ids, id)
 		}
 	}
@@ -281,46 +287,46 @@ func (r *Reader) witness(ctx context.Context, before map[int32]int64) (ids []int
 	return ids, stalled && len(ids) == 0
 }
 
-// applied asks at most so many KRaft brokers, from all over the cluster, how far
-// each has applied the log. One that does not answer is no witness either way.
-func (r *Reader) applied(ctx context.Context, most int) map[int32]int64 {
+// appliedOffsets returns the applied metadata offsets of up to limit KRaft brokers, sampled evenly
+// across the cluster. A broker that does not respond proves nothing and is omitted.
+func (r *Reader) appliedOffsets(ctx context.Context, limit int) map[int32]int64 {
 	out := map[int32]int64{}
 	brokers, err := connect.Brokers(r.cluster.Kafka)
 	if err != nil {
 		return out
 	}
 	defer brokers.Close()
-	limited, cancel := context.WithTimeout(ctx, 3*askLimit)
+	timeoutCtx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
-	metadata, err := brokers.Unfenced(limited)
+	metadata, err := brokers.Unfenced(timeoutCtx)
 	if err != nil {
 		return out
 	}
 	slices.SortFunc(metadata.Brokers, func(a, b facts.MetadataBroker) int { return cmp.Compare(a.ID, b.ID) })
-	var some []facts.MetadataBroker
-	for i := 0; i < len(metadata.Brokers); i += len(metadata.Brokers)/most + 1 {
-		some = append(some, metadata.Brokers[i])
+	var selected []facts.MetadataBroker
+	for i := 0; i < len(metadata.Brokers); i += len(metadata.Brokers)/limit + 1 {
+		selected = append(selected, metadata.Brokers[i])
 	}
-	out, _ = askApplied(ctx, brokers, some)
+	out, _ = askApplied(ctx, brokers, selected)
 	return out
 }
 
-// each does the same with all, side by side.
-func each[T any](all []T, do func(int, T)) {
+// forEachParallel calls do for all items concurrently and waits for the calls to finish.
+func forEachParallel[T any](items []T, do func(int, T)) {
 	var group errgroup.Group
-	group.SetLimit(sideBySide)
-	for i, one := range all {
+	group.SetLimit(maxConcurrency)
+	for i, item := range items {
 		group.Go(func() (err error) {
 			defer func() {
 				if value := recover(); value != nil {
 					err = fmt.Errorf("%v\n%s", value, debug.Stack())
 				}
 			}()
-			do(i, one)
+			do(i, item)
 			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
-		panic(err) // in the caller's goroutine, where the service contains it
+		panic(err) // panic in the caller's goroutine, where the service recovers
 	}
 }

@@ -13,8 +13,9 @@ import (
 	"migrator/internal/quorum"
 )
 
-// brokerThatApplies is a KRaft broker that has got so many records further at each question.
-func brokerThatApplies(t *testing.T, records int64) config.Kafka {
+// startAdvancingBroker starts a fake KRaft broker whose applied offset advances by records with
+// each ApiVersions request.
+func startAdvancingBroker(t *testing.T, records int64) config.Kafka {
 	c, err := kfake.NewCluster(kfake.NumBrokers(1))
 	if err != nil {
 		t.Fatal(err)
@@ -33,7 +34,7 @@ func brokerThatApplies(t *testing.T, records int64) config.Kafka {
 	return config.Kafka{Bootstrap: c.ListenAddrs()}
 }
 
-func TestBrokersAreHeardWhenTheFirstRoundUsesUpThePatience(t *testing.T) {
+func TestObserve_QueriesBrokersAfterFirstRoundTimesOut(t *testing.T) {
 	for name, records := range map[string]int64{"the quorum works out of reach": 1, "it stands still": 0} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -42,11 +43,11 @@ func TestBrokersAreHeardWhenTheFirstRoundUsesUpThePatience(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer hung.Close()
-			r, err := ByAddress(config.Migration{Kafka: brokerThatApplies(t, records)}, []string{hung.Addr().String()})
+			r, err := ByAddress(config.Migration{Kafka: startAdvancingBroker(t, records)}, []string{hung.Addr().String()})
 			if err != nil {
 				t.Fatal(err)
 			}
-			o, err := r.Observe(t.Context(), askLimit)
+			o, err := r.Observe(t.Context(), requestTimeout)
 			if err != nil || int64(len(o.Witnesses)) != records || o.Stalled != (records == 0) {
 				t.Errorf("witnesses %v, stalled %t, %v", o.Witnesses, o.Stalled, err)
 			}
@@ -55,7 +56,7 @@ func TestBrokersAreHeardWhenTheFirstRoundUsesUpThePatience(t *testing.T) {
 }
 
 func TestSample_RejectsABrokersListener(t *testing.T) {
-	r, err := ByAddress(config.Migration{}, brokerThatApplies(t, 0).Bootstrap)
+	r, err := ByAddress(config.Migration{}, startAdvancingBroker(t, 0).Bootstrap)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,9 +25,9 @@ type replica struct {
 	state      kraftlog.Partition // in the history that goes on
 }
 
-// ForkedReplicas lists the partitions of a stopped broker that hold records which their
-// current leader lacks. own is the broker's metadata log, or nil. Partitions that the
-// broker no longer replicates are left to Kafka, which renames them to -stray itself.
+// ForkedReplicas lists the partitions of a stopped broker that contain records that their current
+// leader lacks. own is the broker's metadata log, or nil. Partitions that the broker no longer
+// replicates are left to Kafka, which renames them to -stray.
 func ForkedReplicas(ctx context.Context, brokers *kafkaread.Brokers, disk remote.Disk, broker int32, dirs []string, own, history *kraftlog.Stored) ([]recovery.ForkedReplica, error) {
 	image, err := history.ImageWithoutACLs()
 	if err != nil {
@@ -41,12 +41,12 @@ func ForkedReplicas(ctx context.Context, brokers *kafkaread.Brokers, disk remote
 	if err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithTimeout(ctx, 3*askLimit)
+	limited, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
 	metadata, _ := brokers.Metadata(limited) // without it every comparison is pending
 	atFork := imageAtFork(own, history)
 	found, errs := make([]recovery.ForkedReplica, len(replicas)), make([]error, len(replicas))
-	each(replicas, func(i int, r replica) {
+	forEachParallel(replicas, func(i int, r replica) {
 		last, err := lastBatch(ctx, disk, r.dir)
 		if errs[i] = err; err != nil || last.End == 0 {
 			return
@@ -76,7 +76,7 @@ func compareReplica(ctx context.Context, brokers *kafkaread.Brokers, live []fact
 		out.Why, out.Pending = fmt.Sprintf("its leader, broker %d, is unreachable", r.state.Leader), true
 		return out
 	}
-	ctx, cancel := context.WithTimeout(ctx, 3*askLimit)
+	ctx, cancel := context.WithTimeout(ctx, 3*requestTimeout)
 	defer cancel()
 	switch epoch, end, err := brokers.EpochEnd(ctx, live[i].Host, live[i].Port, r.topic, r.number, last.Epoch); {
 	case err != nil:
@@ -139,7 +139,7 @@ func lastBatch(ctx context.Context, disk remote.Disk, dir string) (kraftlog.Posi
 		}
 		// Windows overlap by half, so that no batch of up to 4 MiB falls between two.
 		// More than one is needed only behind a large batch or preallocated zeros.
-		for end, window := info.Size, int64(tipBytes); end > 0; window = 8 << 20 {
+		for end, window := info.Size, int64(tailBytes); end > 0; window = 8 << 20 {
 			from := max(0, end-window)
 			data, err := disk.ReadAt(ctx, segment, from, end-from)
 			if at, found := kraftlog.LastBatch(data); err != nil || found {
@@ -148,7 +148,7 @@ func lastBatch(ctx context.Context, disk remote.Disk, dir string) (kraftlog.Posi
 			switch {
 			case from == 0:
 				end = 0
-			case window > tipBytes:
+			case window > tailBytes:
 				end -= window / 2
 			}
 		}

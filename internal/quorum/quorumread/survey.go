@@ -27,30 +27,33 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// reachLimit is how long a machine may take to answer at all.
-const reachLimit = 20 * time.Second
+// hostTimeout is how long a host may take to respond.
+const hostTimeout = 20 * time.Second
 
-// youngLog is how many records an idle quorum writes in a day. A wipe shows long before.
-const youngLog = 2 * 24 * 60 * 60
+// youngLogRecords is the number of metadata records that an idle quorum writes in a day. A wipe
+// becomes apparent much sooner.
+const youngLogRecords = 2 * 24 * 60 * 60
 
-// mayBeWiped: no leader has a long log, so a broker's is worth reading.
+// mayBeWiped reports whether there is no leader or the leader's log is short. In that case, a
+// broker's log is worth reading to detect a wipe.
 func mayBeWiped(o quorum.Observation) bool {
 	leaders := o.Leaders()
-	return len(leaders) == 0 || leaders[0].Answer.HighWatermark < youngLog
+	return len(leaders) == 0 || leaders[0].Answer.HighWatermark < youngLogRecords
 }
 
-// Health judges the quorum. Where migrations.yaml leads to the machines, it looks there too if
-// need be: only they tell a stopped node from a lost one, and a wiped quorum from a new one.
+// Health evaluates the quorum. If migrations.yaml provides access to the hosts, it inspects them
+// when needed: only the hosts can distinguish a stopped node from a lost one, and a wiped quorum
+// from a new one.
 func (r *Reader) Health(ctx context.Context) (quorum.Health, error) {
 	o, err := r.observeWithBrokers(ctx)
 	h := quorum.Judge(o)
 	if err != nil || len(r.cluster.Nodes) == 0 || h.Alive == h.Configured && !mayBeWiped(o) {
-		r.visit = visit{}
+		r.hostCache = hostCache{}
 		return h, cmp.Or(err, ctx.Err())
 	}
-	s := recovery.Survey{Observation: o, Machines: r.suspects(ctx, h, mayBeWiped(o))}
+	s := recovery.Survey{Observation: o, Machines: r.readSuspectHosts(ctx, h, mayBeWiped(o))}
 	if !h.Verdict.Commits() {
-		if err := r.askVoters(ctx, &s); err != nil {
+		if err := r.queryVoters(ctx, &s); err != nil {
 			return h, err
 		}
 	}
@@ -73,78 +76,80 @@ func (r *Reader) observeWithBrokers(ctx context.Context) (o quorum.Observation, 
 	return o, err
 }
 
-// Readiness is the part of Health that a probe needs: whether the quorum commits, and to the
-// cluster's own history. Brokers that do not follow are left out, because they wait for ready controllers.
-func (r *Reader) Readiness(ctx context.Context, patience time.Duration) (quorum.Health, error) {
-	o, err := r.Observe(ctx, patience)
+// Readiness is the subset of Health that a probe needs: whether the quorum commits, and whether it
+// has the cluster's original history. It ignores brokers that do not follow the leader, because
+// they wait for ready controllers.
+func (r *Reader) Readiness(ctx context.Context, timeout time.Duration) (quorum.Health, error) {
+	o, err := r.Observe(ctx, timeout)
 	h := quorum.Judge(o)
 	if err != nil || !h.Verdict.Commits() {
 		return h, err
 	}
-	limited, cancel := context.WithTimeout(ctx, max(patience, quorum.Patience)) // a dead host must not hold up the probe
+	timeoutCtx, cancel := context.WithTimeout(ctx, max(timeout, quorum.Patience)) // a dead host must not block the probe
 	defer cancel()
-	if r.checkBrokers(limited, &o, true); o.Dropped == "" && mayBeWiped(o) {
-		s := recovery.Survey{Observation: o, Machines: r.machines(limited, func(config.Node) bool { return true })}
-		readNewestBroker(limited, s)
+	if r.checkBrokers(timeoutCtx, &o, true); o.Dropped == "" && mayBeWiped(o) {
+		s := recovery.Survey{Observation: o, Machines: r.readHosts(timeoutCtx, func(config.Node) bool { return true })}
+		readNewestBroker(timeoutCtx, s)
 		o.Dropped = s.Dropped()
 	}
 	return quorum.Judge(o), ctx.Err()
 }
 
 // readCauses reads the server logs of the controllers that do not follow a leader.
-func readCauses(ctx context.Context, h quorum.Health, machines []recovery.Host) {
-	each(machines, func(i int, m recovery.Host) {
+func readCauses(ctx context.Context, h quorum.Health, hosts []recovery.Host) {
+	forEachParallel(hosts, func(i int, m recovery.Host) {
 		if m.Role != cluster.Controller || m.Unread != "" || h.Verdict.Commits() && h.IsAlive(m.ID) {
 			return
 		}
-		ctx, cancel := context.WithTimeout(ctx, reachLimit)
+		ctx, cancel := context.WithTimeout(ctx, hostTimeout)
 		defer cancel()
 		host, err := remote.OpenDisk(m.Access)
 		if err == nil {
-			machines[i].Cause, err = noderead.FindCause(ctx, host, m.Node, m.Running)
+			hosts[i].Cause, err = noderead.FindCause(ctx, host, m.Node, m.Running)
 		}
 		if err != nil {
-			machines[i].LogUnread = sanitize.Line(secrets.Redact(err.Error()))
+			hosts[i].LogUnread = sanitize.Line(secrets.Redact(err.Error()))
 		}
 	})
 }
 
-// suspects are the machines that explain a verdict. Logs are large, so while the controllers
-// answer as before they are read only once a minute.
-func (r *Reader) suspects(ctx context.Context, h quorum.Health, young bool) []recovery.Host {
-	answers := string(h.Verdict)
+// readSuspectHosts inspects the hosts that can explain a verdict. Logs are large, so the result is
+// cached for a minute while the controllers' responses are unchanged.
+func (r *Reader) readSuspectHosts(ctx context.Context, h quorum.Health, young bool) []recovery.Host {
+	key := string(h.Verdict)
 	for _, c := range h.Controllers {
-		answers += fmt.Sprint(c.Reach, c.Alive, c.Answer.IsLeader)
+		key += fmt.Sprint(c.Reach, c.Alive, c.Answer.IsLeader)
 	}
-	if answers == r.visit.answers && time.Since(r.visit.at) < time.Minute {
-		return r.visit.machines
+	if key == r.hostCache.key && time.Since(r.hostCache.at) < time.Minute {
+		return r.hostCache.hosts
 	}
-	machines := r.machines(ctx, func(n config.Node) bool {
+	hosts := r.readHosts(ctx, func(n config.Node) bool {
 		switch {
-		case n.Role == cluster.Broker: // its log shows whether those of the controllers are of an old history
+		case n.Role == cluster.Broker: // a broker's log reveals whether the controllers' logs are stale
 			return young || !h.Verdict.Commits()
 		case h.Verdict.Commits():
 			return !h.IsAlive(n.ID) || n.ID == h.Leader.ID
 		}
 		return true
 	})
-	readNewestBroker(ctx, recovery.Survey{Machines: machines})
-	readCauses(ctx, h, machines)
-	r.visit = visit{answers, time.Now(), machines}
-	return machines
+	readNewestBroker(ctx, recovery.Survey{Machines: hosts})
+	readCauses(ctx, h, hosts)
+	r.hostCache = hostCache{key, time.Now(), hosts}
+	return hosts
 }
 
-// visit is the last look at machines.
-type visit struct {
-	answers  string
-	at       time.Time
-	machines []recovery.Host
+// hostCache is the result of the last host inspection.
+type hostCache struct {
+	key   string
+	at    time.Time
+	hosts []recovery.Host
 }
 
-// askVoters asks the voters that the disks name, also where migrations.yaml has them no more, or elsewhere.
-func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey) (err error) {
-	voters, unknown := s.Voters()
-	if unknown != nil { // a plan says why
+// queryVoters queries the voters recorded on disk, including those that migrations.yaml omits or
+// lists at another address.
+func (r *Reader) queryVoters(ctx context.Context, s *recovery.Survey) (err error) {
+	voters, votersErr := s.Voters()
+	if votersErr != nil { // planning reports this error
 		return nil
 	}
 	for _, v := range voters {
@@ -164,31 +169,31 @@ func (r *Reader) askVoters(ctx context.Context, s *recovery.Survey) (err error) 
 	return nil
 }
 
-// Survey reads all that a plan needs.
+// Survey collects all inputs for a plan.
 func (r *Reader) Survey(ctx context.Context) (recovery.Survey, error) {
 	o, err := r.Observe(ctx, quorum.Patience)
 	if err != nil {
 		return recovery.Survey{}, err
 	}
-	s := recovery.Survey{Observation: o, Machines: r.machines(ctx, func(config.Node) bool { return true })}
+	s := recovery.Survey{Observation: o, Machines: r.readHosts(ctx, func(config.Node) bool { return true })}
 	if mayBeWiped(o) {
 		readNewestBroker(ctx, s)
 	}
 	recovery.ExcludeWiped(s.Machines)
 	s = s.WithoutUnreplayable()
 	if len(o.Leaders()) == 0 {
-		s.Floors = r.floors(ctx)
+		s.Floors = r.readFloors(ctx)
 	}
-	if err = r.askVoters(ctx, &s); err == nil {
+	if err = r.queryVoters(ctx, &s); err == nil {
 		err = r.surveyForks(ctx, &s)
 	}
 	return s, cmp.Or(err, ctx.Err())
 }
 
-func (r *Reader) machines(ctx context.Context, wanted func(config.Node) bool) []recovery.Host {
+func (r *Reader) readHosts(ctx context.Context, wanted func(config.Node) bool) []recovery.Host {
 	nodes := slices.DeleteFunc(slices.Clone(r.cluster.Nodes), func(n config.Node) bool { return !wanted(n) })
 	out := make([]recovery.Host, len(nodes))
-	each(nodes, func(i int, n config.Node) {
+	forEachParallel(nodes, func(i int, n config.Node) {
 		out[i].Node = n
 		if err := readHost(ctx, &out[i]); err != nil {
 			out[i].Unread = sanitize.Line(secrets.Redact(err.Error()))
@@ -202,11 +207,11 @@ func readHost(ctx context.Context, m *recovery.Host) error {
 	if err != nil {
 		return err
 	}
-	limited, cancel := context.WithTimeout(ctx, reachLimit)
+	timeoutCtx, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
-	res, err := disk.Run(limited, m.Commands.Running)
+	res, err := disk.Run(timeoutCtx, m.Commands.Running)
 	if failed, ok := errors.AsType[*remote.NotStartedError](err); ok && !failed.NoProgram() {
-		err = failed.Err // which command it was does not matter
+		err = failed.Err // omit the command, which is irrelevant here
 	}
 	if err != nil {
 		return fmt.Errorf("its host is unreachable: %w", err)
@@ -237,9 +242,9 @@ func readHost(ctx context.Context, m *recovery.Host) error {
 	return err
 }
 
-// readFreeSpace finds out where copies may go, and how full the disk is.
+// readFreeSpace determines where backups can be stored and how much disk space is free.
 func readFreeSpace(ctx context.Context, disk remote.Disk, m *recovery.Host) {
-	ctx, cancel := context.WithTimeout(ctx, reachLimit)
+	ctx, cancel := context.WithTimeout(ctx, hostTimeout)
 	defer cancel()
 	dir := path.Clean(m.Dirs[0])
 	res, err := disk.Run(ctx, []string{"test", "-w", path.Dir(dir), "-o", "-w", recovery.Beside(dir)})
@@ -254,20 +259,21 @@ func readFreeSpace(ctx context.Context, disk remote.Disk, m *recovery.Host) {
 	}
 }
 
-// readNewestBroker reads the end of every broker's log, and the whole of those that may beat the newest
-// sound one so far, or that may reveal a wipe. The longest is read in any case: it shows controllers
-// that were wiped, whose epochs mean nothing. Logs are read one at a time, and only a few are kept.
+// readNewestBroker reads the tail of every broker's metadata log. It reads a log in full if it may
+// be newer than the best replayable log so far, or may reveal a wipe. It always reads the longest
+// log, which exposes wiped controllers, whose epochs are meaningless. Logs are read one at a time,
+// and only a few stay in memory.
 func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	type candidate struct {
-		machine *recovery.Host
-		disk    remote.Disk
-		atMost  kraftlog.Position
-		last    kraftlog.Mark
+		host       *recovery.Host
+		disk       remote.Disk
+		upperBound kraftlog.Position
+		last       kraftlog.Mark
 	}
 	candidates := make([]candidate, len(s.Machines))
-	each(s.Machines, func(i int, m recovery.Host) {
+	forEachParallel(s.Machines, func(i int, m recovery.Host) {
 		if disk, err := remote.OpenDisk(m.Access); err == nil && m.Role == cluster.Broker && m.Unread == "" && !m.OnZooKeeper() {
-			last, ok := lastMark(ctx, disk, m.Folder.Dir)
+			last, ok := readLastMark(ctx, disk, m.Folder.Dir)
 			at := last.Position
 			if !ok {
 				at.Epoch = math.MaxInt32
@@ -276,40 +282,40 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 		}
 	})
 	read := func(c candidate) {
-		if f, err := Folder(ctx, c.disk, c.machine.Folder.Dir); err != nil {
-			c.machine.Unread = sanitize.Line(secrets.Redact(err.Error()))
+		if f, err := Folder(ctx, c.disk, c.host.Folder.Dir); err != nil {
+			c.host.Unread = sanitize.Line(secrets.Redact(err.Error()))
 		} else {
-			c.machine.Folder = f
+			c.host.Folder = f
 		}
 	}
-	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return c.machine == nil })
-	slices.SortStableFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.atMost.End, a.atMost.End) })
+	candidates = slices.DeleteFunc(candidates, func(c candidate) bool { return c.host == nil })
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return cmp.Compare(b.upperBound.End, a.upperBound.End) })
 	if len(candidates) > 0 {
 		read(candidates[0])
 		candidates = candidates[1:]
 	}
 	recovery.ExcludeWiped(s.Machines)
-	slices.SortStableFunc(candidates, func(a, b candidate) int { return b.atMost.Compare(a.atMost) })
-	anyLog := func(is func(*kraftlog.Stored) bool) bool {
-		return slices.ContainsFunc(s.Machines, func(m recovery.Host) bool { return m.Folder.Log != nil && is(m.Folder.Log) })
+	slices.SortStableFunc(candidates, func(a, b candidate) int { return b.upperBound.Compare(a.upperBound) })
+	anyLog := func(match func(*kraftlog.Stored) bool) bool {
+		return slices.ContainsFunc(s.Machines, func(m recovery.Host) bool { return m.Folder.Log != nil && match(m.Folder.Log) })
 	}
 	isWiped := func(m recovery.Host) bool { return m.Wiped != nil }
 	var kept *recovery.Host
 	for _, c := range candidates {
 		wipeKnown := slices.ContainsFunc(s.Machines, isWiped)
 		mayRevealWipe := !wipeKnown && anyLog((*kraftlog.Stored).IsFromStart) && !anyLog(func(log *kraftlog.Stored) bool { return log.Has(c.last) })
-		if best, _ := s.NewestReplayable(); c.atMost.Compare(best.Folder.Position()) <= 0 && !mayRevealWipe {
+		if best, _ := s.NewestReplayable(); c.upperBound.Compare(best.Folder.Position()) <= 0 && !mayRevealWipe {
 			continue
 		}
 		read(c)
 		recovery.ExcludeWiped(s.Machines)
 		if wipeKnown {
-			c.machine.Wiped = nil
+			c.host.Wiped = nil
 		}
 		// A thousand logs would not fit into memory.
-		drop := c.machine
-		if best, found := s.NewestReplayable(); found && best.ID == c.machine.ID {
-			drop, kept = kept, c.machine
+		drop := c.host
+		if best, found := s.NewestReplayable(); found && best.ID == c.host.ID {
+			drop, kept = kept, c.host
 		}
 		if drop != nil {
 			drop.Folder.Log = nil
@@ -317,10 +323,11 @@ func readNewestBroker(ctx context.Context, s recovery.Survey) {
 	}
 }
 
-// lastMark identifies the last batch of a log by the end of its last segment; ok is false where that does not tell.
-func lastMark(ctx context.Context, disk remote.Disk, dir string) (last kraftlog.Mark, ok bool) {
+// readLastMark identifies the last batch of a log from the tail of its last segment. ok is false if
+// the tail is inconclusive.
+func readLastMark(ctx context.Context, disk remote.Disk, dir string) (last kraftlog.Mark, ok bool) {
 	log := path.Join(dir, kraftlog.Folder)
-	names, _ := disk.List(ctx, log) // reading it all will say what is wrong
+	names, _ := disk.List(ctx, log) // the full read reports any error
 	segments := kraftlog.Segments(names)
 	if len(segments) == 0 {
 		return last, false
@@ -330,28 +337,29 @@ func lastMark(ctx context.Context, disk remote.Disk, dir string) (last kraftlog.
 	if err != nil {
 		return last, false
 	}
-	data, err := disk.ReadAt(ctx, segment, max(0, info.Size-tipBytes), tipBytes)
+	data, err := disk.ReadAt(ctx, segment, max(0, info.Size-tailBytes), tailBytes)
 	last, ok = kraftlog.LastMark(data)
 	snapshot, _ := kraftlog.NewestSnapshot(names)
 	return last, err == nil && ok && snapshot.Compare(last.Position) <= 0
 }
 
-// floors gathers what is known to be committed. They can only prove a loss, never that there is none.
-func (r *Reader) floors(ctx context.Context) []recovery.Floor {
+// readFloors collects lower bounds on the committed offset. They can prove a loss, but cannot rule
+// one out.
+func (r *Reader) readFloors(ctx context.Context) []recovery.Floor {
 	var floors []recovery.Floor
-	applied := r.applied(ctx, math.MaxInt)
+	applied := r.appliedOffsets(ctx, math.MaxInt)
 	for _, id := range slices.Sorted(maps.Keys(applied)) {
 		floors = append(floors, recovery.Floor{End: applied[id], Source: fmt.Sprintf("broker %d", id)})
 	}
 	if r.cluster.QuorumOnly {
 		return floors
 	}
-	zk, err := connect.Reader(r.cluster.ZooKeeper, reachLimit)
+	zk, err := connect.Reader(r.cluster.ZooKeeper, hostTimeout)
 	if err != nil {
 		return floors
 	}
 	defer zk.Close()
-	ctx, cancel := context.WithTimeout(ctx, 2*askLimit)
+	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout)
 	defer cancel()
 	if m, err := zk.Migration(ctx); err == nil && m.Present && m.Offset > 0 {
 		floors = append(floors, recovery.Floor{End: m.Offset + 1, Source: "/migration in ZooKeeper"})

@@ -11,11 +11,11 @@ import (
 	"migrator/internal/remote"
 )
 
-func TestWhoseLogIsTheNewest(t *testing.T) {
+func TestReadNewestBroker_FindsNewestLog(t *testing.T) {
 	old := kraftlogtest.Log{}.Elect(1).Topic("a").Topic("b")
 	empty := kraftlogtest.Log{Millis: 1000}.Elect(9)
 	for name, c := range map[string]struct {
-		logs []kraftlogtest.Log // of controller 0, and of brokers from 1 on
+		logs []kraftlogtest.Log // controller 0, then brokers 1 and up
 		file string
 		want int32
 	}{

@@ -62,11 +62,11 @@ func Abort(s Survey, w Options, failed Plan, done []string) (Plan, error) {
 	}
 	p.Price = []string{"Nothing is deleted. The quorum has no leader afterward, as before the recovery, and the stopped controllers stay stopped."}
 	p.Left = []string{"Plan again with " + w.command(VerbRecover) + "."}
-	p.seal()
+	p.computeDigest()
 	return p, nil
 }
 
-// commitEvidence describes what shows that the forced quorum has committed, or returns "".
+// commitEvidence returns evidence that the forced quorum has committed, or "".
 func commitEvidence(s Survey, failed Plan, seed Host, done int) string {
 	if !Abortable(failed, done) {
 		return "the journal shows that its high watermark advanced"
@@ -94,7 +94,7 @@ func HoldsCommitted(log *kraftlog.Stored, epoch int32, isSeed bool) bool {
 // watchBrokers lists the brokers to check again once the seed is stopped. The operator
 // must vouch for those that cannot be read, if the seed was ever the leader.
 func (p *Plan) watchBrokers(s Survey, seed Host) {
-	for _, m := range s.with(cluster.Broker) {
+	for _, m := range s.hostsWithRole(cluster.Broker) {
 		switch {
 		case m.Unread == "" && len(m.Dirs) > 0:
 			p.Places[m.ID] = Place{Bound: Bound(m.Node), Dirs: m.Dirs}

@@ -9,22 +9,22 @@ import (
 )
 
 func TestAbort_RefusesOnceCommitted(t *testing.T) {
-	elected := history().Elect(2_000_001)
+	elected := baseLog().Elect(2_000_001)
 	for name, c := range map[string]struct {
-		change func(*scene)
+		change func(*fixture)
 		past   int // steps done after the start of the seed
 		want   string
 	}{
-		"never elected":           {func(*scene) {}, 0, `"kind":"restore".*"kind":"restore-file".*"kind":"format"`},
-		"elected, and died":       {func(s *scene) { s.holds(1, elected) }, 0, `"kind":"restore"`},
-		"elected, broker unknown": {func(s *scene) { s.holds(1, elected); s.node(broker).Unread = "no route" }, 0, "99 was off during the recovery"},
-		"wrote metadata":          {func(s *scene) { s.holds(1, elected.Topic("new")) }, 0, "^refused.*has committed: controller 1"},
-		"a broker fetched":        {func(s *scene) { s.holds(broker, elected) }, 0, "^refused.*has committed: broker 99"},
-		"it is the leader":        {func(s *scene) { s.leads(2_000_001, 1) }, 0, "^refused.*is its leader"},
-		"the journal saw it":      {func(*scene) {}, 1, "^refused.*journal"},
-		"the seed is unreachable": {func(s *scene) { s.node(1).Unread = "no route" }, 0, "^refused.*unknown"},
+		"never elected":           {func(*fixture) {}, 0, `"kind":"restore".*"kind":"restore-file".*"kind":"format"`},
+		"elected, and died":       {func(s *fixture) { s.setLog(1, elected) }, 0, `"kind":"restore"`},
+		"elected, broker unknown": {func(s *fixture) { s.setLog(1, elected); s.node(broker).Unread = "no route" }, 0, "99 was off during the recovery"},
+		"wrote metadata":          {func(s *fixture) { s.setLog(1, elected.Topic("new")) }, 0, "^refused.*has committed: controller 1"},
+		"a broker fetched":        {func(s *fixture) { s.setLog(broker, elected) }, 0, "^refused.*has committed: broker 99"},
+		"it is the leader":        {func(s *fixture) { s.electLeader(2_000_001, 1) }, 0, "^refused.*is its leader"},
+		"the journal saw it":      {func(*fixture) {}, 1, "^refused.*journal"},
+		"the seed is unreachable": {func(s *fixture) { s.node(1).Unread = "no route" }, 0, "^refused.*unknown"},
 	} {
-		s := newScene(t, 3, 1, 0)
+		s := newFixture(t, 3, 1, 0)
 		failed, err := Recover(s.Survey, Options{})
 		if err != nil {
 			t.Fatal(err)

@@ -33,7 +33,7 @@ func (s Survey) Assess(id int32) quorum.Assessment {
 	return quorum.Assessment{}
 }
 
-// Blockers are the findings for which every plan is refused, each with its remedy.
+// Blockers returns the findings that prevent any plan, each with its remedy.
 func (s Survey) Blockers() []quorum.Blocker {
 	var out []quorum.Blocker
 	checkIdentity := s.identityCheck()
@@ -42,7 +42,7 @@ func (s Survey) Blockers() []quorum.Blocker {
 			out = append(out, blockerOf(m, a))
 		}
 	}
-	source, found := s.reference()
+	source, found := s.referenceHost()
 	if len(out) > 0 || !found {
 		return out
 	}
@@ -62,7 +62,7 @@ func (s Survey) Blockers() []quorum.Blocker {
 }
 
 func blockerOf(m Host, a quorum.Assessment) quorum.Blocker {
-	return quorum.Blocker{Text: describe(m, a), Problem: a.Problem, Node: m.ID}
+	return quorum.Blocker{Text: describeAssessment(m, a), Problem: a.Problem, Node: m.ID}
 }
 
 func (s Survey) guardBlockers() error {
@@ -72,11 +72,12 @@ func (s Survey) guardBlockers() error {
 	return nil
 }
 
-func describe(m Host, a quorum.Assessment) string {
+func describeAssessment(m Host, a quorum.Assessment) string {
 	return fmt.Sprintf("%s: %s. %s", m.Name(), a.Reason, a.Remedy)
 }
 
-// Assessed returns the observation with what the hosts showed about each controller that does not follow a leader.
+// Assessed returns the observation with host findings added for each controller that does not
+// follow a leader.
 func (s Survey) Assessed() quorum.Observation {
 	o := s.Observation
 	o.Controllers, o.Dropped, o.Blockers = slices.Clone(o.Controllers), cmp.Or(s.Dropped(), o.Dropped), s.Blockers()
@@ -93,10 +94,11 @@ func (s Survey) Assessed() quorum.Observation {
 		}
 		c.Evidence = a.Reason
 		switch {
-		case m.Running: // perhaps again and again, on a disk that is full or empty
+		case m.Running: // possibly in a crash loop on a full or empty disk
 			c.Disk = quorum.Runs
 		case m.Unread != "", !s.identityCheck()(m).MayStart():
-			// The right disk may only be unmounted, so its log is neither present nor lost.
+			// The correct disk may just be unmounted, so the log counts as neither present nor
+			// lost.
 		case s.checkLog(m).MayStart():
 			c.Disk = quorum.HasLog
 		default:
@@ -109,7 +111,7 @@ func (s Survey) Assessed() quorum.Observation {
 	return o
 }
 
-// leader is the host of the controller that leads in the latest epoch.
+// leader returns the host of the leader with the highest epoch.
 func (s Survey) leader() (m Host, found bool) {
 	leaders := s.Observation.Leaders()
 	if len(leaders) == 0 {
@@ -118,7 +120,7 @@ func (s Survey) leader() (m Host, found bool) {
 	return s.Machine(leaders[0].ID), true
 }
 
-// clusterID is the leader's, or else the one that most nodes have. It is empty after a tie.
+// clusterID returns the leader's cluster ID, or else the most common one. It returns "" on a tie.
 func (s Survey) clusterID() string {
 	if m, _ := s.leader(); m.Folder.ClusterID != "" {
 		return m.Folder.ClusterID
@@ -135,8 +137,9 @@ func (s Survey) clusterID() string {
 	return ids[0]
 }
 
-// reference is the node whose metadata log the others are compared with: the leader, or else the cluster's newest.
-func (s Survey) reference() (Host, bool) {
+// referenceHost returns the node whose metadata log the others are compared with: the leader, or
+// else the node with the cluster's newest log.
+func (s Survey) referenceHost() (Host, bool) {
 	if m, _ := s.leader(); m.Folder.HasLog() {
 		return m, true
 	}
@@ -146,12 +149,12 @@ func (s Survey) reference() (Host, bool) {
 
 func (s Survey) identityCheck() func(Host) quorum.Assessment {
 	const remedy = "Check that the right volume is mounted and that migrations.yaml names the right host and directory. If so, move that directory aside; do not edit its meta.properties."
-	ours := s.clusterID()
+	expected := s.clusterID()
 	return func(m Host) quorum.Assessment {
 		switch f := m.Folder; {
-		case f.ClusterID != "" && f.ClusterID != ours:
+		case f.ClusterID != "" && f.ClusterID != expected:
 			return quorum.Assessment{Problem: quorum.ForeignCluster, Remedy: remedy,
-				Reason: fmt.Sprintf("%s belongs to cluster %s, not to %s", f.Dir, f.ClusterID, cmp.Or(ours, "the cluster of the other nodes"))}
+				Reason: fmt.Sprintf("%s belongs to cluster %s, not to %s", f.Dir, f.ClusterID, cmp.Or(expected, "the cluster of the other nodes"))}
 		case f.NodeID != "" && f.NodeID != fmt.Sprint(m.ID):
 			return quorum.Assessment{Problem: quorum.WrongNodeID, Remedy: remedy, Reason: fmt.Sprintf("%s belongs to node %s", f.Dir, f.NodeID)}
 		}
@@ -168,7 +171,7 @@ func checkSpace(m Host) quorum.Assessment {
 }
 
 func (s Survey) checkLog(m Host) quorum.Assessment {
-	source, found := s.reference()
+	source, found := s.referenceHost()
 	leaders := s.Observation.Leaders()
 	switch {
 	case m.Folder.Damage != "":
@@ -183,7 +186,7 @@ func (s Survey) checkLog(m Host) quorum.Assessment {
 	return quorum.Assessment{}
 }
 
-// currentVoters are those that the quorum runs with, or last ran with. They are nil if unknown.
+// currentVoters returns the quorum's current or most recent voters, or nil if they are unknown.
 func (s Survey) currentVoters() []int32 {
 	if len(s.Observation.Leaders()) > 0 {
 		return quorum.Judge(s.Observation).VoterIDs()
@@ -191,7 +194,7 @@ func (s Survey) currentVoters() []int32 {
 	if voters, err := s.Voters(); err == nil {
 		return cluster.IDs(voters)
 	}
-	source, _ := s.reference()
+	source, _ := s.referenceHost()
 	return source.Folder.Listed
 }
 
@@ -221,7 +224,7 @@ func (s Survey) checkFiles(m Host) quorum.Assessment {
 
 // checkVoterList compares controller.quorum.voters with the voters of a static quorum.
 func (s Survey) checkVoterList(m Host) quorum.Assessment {
-	if source, found := s.reference(); m.File == nil || found && source.Folder.Log.Voters() != nil || s.Observation.Kind == configgen.DynamicQuorum {
+	if source, found := s.referenceHost(); m.File == nil || found && source.Folder.Log.Voters() != nil || s.Observation.Kind == configgen.DynamicQuorum {
 		return quorum.Assessment{}
 	}
 	listed, err := configgen.StaticVoters(m.File)

@@ -18,27 +18,29 @@ import (
 // controllerFaults break a stopped controller whose log is otherwise that of the cluster.
 var controllerFaults = []struct {
 	want  quorum.Problem
-	apply func(s *scene, id int32)
+	apply func(s *fixture, id int32)
 }{
-	{quorum.NotInspected, func(s *scene, id int32) { s.node(id).Folder, s.node(id).Unread = quorum.Folder{}, "no route" }},
-	{quorum.ForeignCluster, func(s *scene, id int32) { s.node(id).Folder.ClusterID = fmt.Sprint("theirs", id) }},
-	{quorum.WrongNodeID, func(s *scene, id int32) { s.node(id).Folder.NodeID = "77" }},
-	{quorum.WrongNodeID, func(s *scene, id int32) { s.edit(id, "node.id = ", "node.id = 7") }},
-	{quorum.EditedVoters, func(s *scene, id int32) { s.edit(id, "voters=1@", "voters=9@") }},
-	{quorum.NoConfig, func(s *scene, id int32) { s.node(id).File = nil }},
-	{quorum.NoMetaProperties, func(s *scene, id int32) { s.node(id).Folder.ClusterID = "" }},
-	{quorum.DiskFull, func(s *scene, id int32) { s.node(id).FreeKiB = new(int64(12)) }},
-	{quorum.NoMetadataLog, func(s *scene, id int32) { s.node(id).Folder = quorum.Folder{} }},
-	{quorum.DamagedLog, func(s *scene, id int32) { s.node(id).Folder.Log, s.node(id).Folder.Damage = nil, "its log is damaged" }},
-	{quorum.DamagedLog, func(s *scene, id int32) {
-		s.node(id).Folder.Log = history().Elect(recoveredEpoch).Unreplayable().Stored(s.t)
+	{quorum.NotInspected, func(s *fixture, id int32) { s.node(id).Folder, s.node(id).Unread = quorum.Folder{}, "no route" }},
+	{quorum.ForeignCluster, func(s *fixture, id int32) { s.node(id).Folder.ClusterID = fmt.Sprint("theirs", id) }},
+	{quorum.WrongNodeID, func(s *fixture, id int32) { s.node(id).Folder.NodeID = "77" }},
+	{quorum.WrongNodeID, func(s *fixture, id int32) { s.edit(id, "node.id = ", "node.id = 7") }},
+	{quorum.EditedVoters, func(s *fixture, id int32) { s.edit(id, "voters=1@", "voters=9@") }},
+	{quorum.NoConfig, func(s *fixture, id int32) { s.node(id).File = nil }},
+	{quorum.NoMetaProperties, func(s *fixture, id int32) { s.node(id).Folder.ClusterID = "" }},
+	{quorum.DiskFull, func(s *fixture, id int32) { s.node(id).FreeKiB = new(int64(12)) }},
+	{quorum.NoMetadataLog, func(s *fixture, id int32) { s.node(id).Folder = quorum.Folder{} }},
+	{quorum.DamagedLog, func(s *fixture, id int32) {
+		s.node(id).Folder.Log, s.node(id).Folder.Damage = nil, "its log is damaged"
 	}},
-	{quorum.StaleLog, func(s *scene, id int32) { s.node(id).Folder.Log = history().Stored(s.t) }},
+	{quorum.DamagedLog, func(s *fixture, id int32) {
+		s.node(id).Folder.Log = baseLog().Elect(recoveredEpoch).Unreplayable().Stored(s.t)
+	}},
+	{quorum.StaleLog, func(s *fixture, id int32) { s.node(id).Folder.Log = baseLog().Stored(s.t) }},
 }
 
 const recoveredEpoch = 2_000_001
 
-func (s *scene) edit(id int32, from, to string) {
+func (s *fixture) edit(id int32, from, to string) {
 	file, err := configgen.Parse(bytes.Replace(s.node(id).File.Bytes(), []byte(from), []byte(to), 1))
 	if err != nil {
 		s.t.Fatal(err)
@@ -47,20 +49,20 @@ func (s *scene) edit(id int32, from, to string) {
 }
 
 // stoppedScene is a static quorum that was once recovered, with all controllers intact and stopped.
-func stoppedScene(t *testing.T, voters int32) (s *scene, ids []int32) {
-	s = newScene(t, voters, voters, 0)
+func stoppedScene(t *testing.T, voters int32) (s *fixture, ids []int32) {
+	s = newFixture(t, voters, voters, 0)
 	for id := range voters {
 		ids = append(ids, id+1)
 	}
-	s.add(broker+1, s.node(broker).Role)
+	s.addNode(broker+1, s.node(broker).Role)
 	for _, m := range s.Machines {
-		s.holds(m.ID, history().Elect(recoveredEpoch))
+		s.setLog(m.ID, baseLog().Elect(recoveredEpoch))
 		s.node(m.ID).Folder.Listed = ids
 	}
 	return s, ids
 }
 
-func (s *scene) advice() string {
+func (s *fixture) advice() string {
 	return strings.Join(quorum.Judge(s.WithoutUnreplayable().Assessed()).ToDo("x", config.Migration{}), "\n")
 }
 
@@ -110,7 +112,7 @@ func TestStatus_NeverAdvisesWhatAPlanRefuses(t *testing.T) {
 		}
 		build, verbs := Recover, "recover"
 		if len(running) >= quorum.Majority(len(ids)) {
-			s.leads(recoveredEpoch, slices.Concat(running, stopped, faulty)...)
+			s.electLeader(recoveredEpoch, slices.Concat(running, stopped, faulty)...)
 			build, verbs = Return, "return|replace"
 		}
 		for _, id := range ids {
@@ -160,37 +162,37 @@ func TestStatus_NamesTheCauseInsteadOfTheNetwork(t *testing.T) {
 }
 
 func TestRecover_AvoidsALogThatCannotBeReplayed(t *testing.T) {
-	corrupt := history().Topic("a").Unreplayable().Topic("b")
+	corrupt := baseLog().Topic("a").Unreplayable().Topic("b")
 	for name, c := range map[string]struct {
-		change func(*scene)
+		change func(*fixture)
 		want   string
 	}{
-		"a broker has a sound log":    {func(s *scene) { s.holds(broker, history()) }, `UP TO 3 METADATA RECORDS ARE LOST.*"lose up to 3 metadata records.*give controller 1 the metadata log of broker 99`},
-		"no log is sound":             {func(*scene) {}, `CANNOT BE REPLAYED.*"force a metadata log that cannot be replayed"`},
-		"the broker's is the bad one": {func(s *scene) { s.holds(1, history()); s.holds(broker, corrupt) }, `controller 1 has the newest metadata log.*UP TO 3`},
-		"the sound log predates a recovery": {func(s *scene) {
-			s.holds(1, history().Elect(recoveredEpoch).Unreplayable())
-			s.holds(broker, history())
+		"a broker has a sound log":    {func(s *fixture) { s.setLog(broker, baseLog()) }, `UP TO 3 METADATA RECORDS ARE LOST.*"lose up to 3 metadata records.*give controller 1 the metadata log of broker 99`},
+		"no log is sound":             {func(*fixture) {}, `CANNOT BE REPLAYED.*"force a metadata log that cannot be replayed"`},
+		"the broker's is the bad one": {func(s *fixture) { s.setLog(1, baseLog()); s.setLog(broker, corrupt) }, `controller 1 has the newest metadata log.*UP TO 3`},
+		"the sound log predates a recovery": {func(s *fixture) {
+			s.setLog(1, baseLog().Elect(recoveredEpoch).Unreplayable())
+			s.setLog(broker, baseLog())
 		}, `"force a metadata log`},
-		"a newer version is not corrupt": {func(s *scene) { s.holds(1, history().NewerVersion()); s.holds(broker, history()) },
+		"a newer version is not corrupt": {func(s *fixture) { s.setLog(1, baseLog().NewerVersion()); s.setLog(broker, baseLog()) },
 			`controller 1 has the newest metadata log.*"sentences":\["2 is off and stays off","3 is off and stays off","lose an unknown number of metadata records from offset 3"\]`},
 	} {
-		s := newScene(t, 3, 1, 0)
-		s.holds(1, corrupt)
+		s := newFixture(t, 3, 1, 0)
+		s.setLog(1, corrupt)
 		c.change(s)
-		if told := s.told(Recover); !regexp.MustCompile(c.want).MatchString(told) {
+		if told := s.renderPlan(Recover); !regexp.MustCompile(c.want).MatchString(told) {
 			t.Errorf("%s: no %s in %.1800s", name, c.want, told)
 		}
 	}
 }
 
 func TestRecover_SaysHowToBootALostHost(t *testing.T) {
-	s := newScene(t, 3, 1, 0)
+	s := newFixture(t, 3, 1, 0)
 	m := s.node(2)
 	m.Unread, m.Access.Kind, m.Commands.Start = "no route", config.Local, []string{"systemctl", "start", "kafka"}
 	manager, _ := m.Manager()
 	m.Commands.Enable, m.Commands.Disable = manager.Enable(), manager.Disable() // as config.Parse does for a controller
-	if told := s.told(Recover); !regexp.MustCompile("systemd.mask=kafka.service.*`systemctl disable kafka`.*`systemctl enable kafka`").MatchString(told) {
+	if told := s.renderPlan(Recover); !regexp.MustCompile("systemd.mask=kafka.service.*`systemctl disable kafka`.*`systemctl enable kafka`").MatchString(told) {
 		t.Errorf("no boot advice in %s", told)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// Fork is a broker that holds metadata of a history that a recovery has dropped.
+// Fork is a broker that has metadata from a history that a recovery discarded.
 type Fork struct {
 	Node     int32  `json:"node"`
 	Running  bool   `json:"running"`
 	Evidence string `json:"evidence"`
-	// Changes are the topics and configs that only its metadata log holds.
+	// Changes are the topics and configs that exist only in the broker's metadata log.
 	Changes []string `json:"-"`
 	// Replicas are its forked partitions. They are inspected only on a stopped broker, for a plan.
 	Replicas []ForkedReplica `json:"-"`
@@ -26,7 +26,8 @@ type Fork struct {
 type ForkedReplica struct {
 	Dir string
 	Why string
-	// Keep says why it must stay in place; empty if it can be set aside.
+	// Keep is the reason why the replica must stay in place. It is empty if the replica can be
+	// moved aside.
 	Keep string
 	// Pending: its leader did not answer, so it may be compared in a moment.
 	Pending bool
@@ -43,8 +44,8 @@ func (r ForkedReplica) Text() string {
 	return fmt.Sprintf("%s is set aside: %s", sanitize.Line(r.Dir), r.Why)
 }
 
-// ForkedLog says why a broker's metadata log belongs to a dropped history, or nothing.
-// Within one history, a tail that was never committed is ordinary, and Kafka truncates it.
+// ForkedLog returns evidence that a broker's metadata log belongs to a discarded history, or "".
+// Within one history, an uncommitted tail is normal, and Kafka truncates it.
 func ForkedLog(own, history *kraftlog.Stored) string {
 	if !recoveredSince(own.Epoch, history.Epoch) {
 		return ""
@@ -58,8 +59,8 @@ func ForkedLog(own, history *kraftlog.Stored) string {
 	return ""
 }
 
-// ForkedSnapshot says why one of a broker's snapshots belongs to a dropped history, or
-// nothing. Kafka truncates the log of such a broker, but still loads the snapshot.
+// ForkedSnapshot returns evidence that one of a broker's snapshots belongs to a discarded history,
+// or "". Kafka truncates the log of such a broker, but still loads the snapshot.
 func ForkedSnapshot(snapshots []kraftlog.Position, history *kraftlog.Stored) string {
 	for _, at := range snapshots {
 		if at.End > 0 && recoveredSince(at.Epoch, history.Epoch) && !history.Contains(at) {
@@ -69,8 +70,9 @@ func ForkedSnapshot(snapshots []kraftlog.Position, history *kraftlog.Stored) str
 	return ""
 }
 
-// Deviations lists, sorted, what a broker serves and the metadata log does not hold.
-// Missing topics do not count: a broker also omits those that the login may not describe.
+// Deviations returns a sorted list of the metadata that a broker serves but the metadata log lacks.
+// Missing topics do not count, because a broker also omits those that the principal may not
+// describe.
 func Deviations(served facts.Metadata, image kraftlog.Image) []string {
 	var out []string
 	for _, p := range served.Partitions {
@@ -88,15 +90,15 @@ func Deviations(served facts.Metadata, image kraftlog.Image) []string {
 	return slices.Compact(out)
 }
 
-// EpochReused says that a replica's newest leader epoch may also have been handed out
-// after the recovery. Kafka then takes different records for the same ones. That is
-// possible only if the recovery did not raise the epochs. atFork is -1 if it is not known.
+// EpochReused reports whether a replica's newest leader epoch may have been assigned again after
+// the recovery. Kafka then treats different records as identical. That is possible only if the
+// recovery did not raise the epochs. atFork is -1 if unknown.
 func EpochReused(replica, atFork, current int32) bool {
 	return current < kraftlog.LeaderEpochMargin && replica > atFork
 }
 
-// raiseEpochs makes the Force step skip the leader epochs and producer IDs that the lost
-// voters may have handed out, and says what remains for brokers that are not in reach.
+// raiseEpochs makes the Force step skip the leader epochs and producer IDs that the lost voters may
+// have assigned, and lists the follow-up tasks for unreachable brokers.
 func (b *builder) raiseEpochs() {
 	if len(b.Losses) == 0 {
 		return
@@ -109,7 +111,7 @@ func (b *builder) raiseEpochs() {
 		b.RaiseEpochs = true
 		b.Price = append(b.Price, "Every leader epoch and the next producer ID are raised past those that the lost controllers may have handed out. Clients see this as one leader change for each partition.")
 	}
-	unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return m.Unread == "" }))
+	unread := idsOf(slices.DeleteFunc(b.survey.hostsWithRole(cluster.Broker), func(m Host) bool { return m.Unread == "" }))
 	who := "A broker from the lost site"
 	if len(unread) > 0 {
 		who += " (brokers " + humanize.Numbers(unread) + " were not read)"
@@ -123,7 +125,7 @@ func (b *builder) setForksAside(members []Host) {
 	for _, fork := range b.survey.Forks {
 		m := b.survey.Machine(fork.Node)
 		for _, member := range members {
-			b.place(member) // the step reads the log of whichever leads
+			b.recordPlace(member) // the step reads the log of whichever leads
 		}
 		held := Held{Node: m.ID, Note: fork.Evidence, Changes: slices.Clone(fork.Changes)}
 		for _, r := range fork.Replicas {
@@ -131,12 +133,12 @@ func (b *builder) setForksAside(members []Host) {
 		}
 		switch {
 		case m.Combined(): // its metadata log is set aside when it joins the quorum
-			b.add(SetForkAside, m, "set aside the forked partitions of "+m.Name())
+			b.addStep(SetForkAside, m, "set aside the forked partitions of "+m.Name())
 		case fork.Running:
-			b.add(RestartFork, m, "restart "+m.Name()+", and set aside its metadata log and its forked partitions")
+			b.addStep(RestartFork, m, "restart "+m.Name()+", and set aside its metadata log and its forked partitions")
 			b.Price = append(b.Price, fmt.Sprintf("Broker %d serves wrong metadata, so it is restarted without waiting for other replicas.", m.ID))
 		default:
-			b.add(SetForkAside, m, "set aside the metadata log and the forked partitions of "+m.Name())
+			b.addStep(SetForkAside, m, "set aside the metadata log and the forked partitions of "+m.Name())
 			b.Left = append(b.Left, "Start "+m.Name()+" after this plan has ended.")
 		}
 		b.Held = append(b.Held, held)

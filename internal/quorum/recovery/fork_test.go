@@ -16,9 +16,9 @@ func TestForkedLog_NeedsARecoveryBetweenTheLogs(t *testing.T) {
 		own, leader kraftlogtest.Log
 		forked      bool
 	}{
-		"dropped records":     {history().Topic("ghost"), history().Elect(2_000_000), true},
-		"only behind":         {history(), history().Topic("later").Elect(2_000_000), false},
-		"an uncommitted tail": {history().Topic("ghost"), history().Elect(2), false},
+		"dropped records":     {baseLog().Topic("ghost"), baseLog().Elect(2_000_000), true},
+		"only behind":         {baseLog(), baseLog().Topic("later").Elect(2_000_000), false},
+		"an uncommitted tail": {baseLog().Topic("ghost"), baseLog().Elect(2), false},
 	} {
 		if got := ForkedLog(tc.own.Stored(t), tc.leader.Stored(t)); (got != "") != tc.forked {
 			t.Errorf("%s: %q", name, got)
@@ -27,7 +27,7 @@ func TestForkedLog_NeedsARecoveryBetweenTheLogs(t *testing.T) {
 }
 
 func TestForkedSnapshot_FindsOneBeyondTheFork(t *testing.T) {
-	leader := history().Elect(2_000_000).Stored(t) // epoch 1 ends at offset 2
+	leader := baseLog().Elect(2_000_000).Stored(t) // epoch 1 ends at offset 2
 	for at, forked := range map[kraftlog.Position]bool{{}: false, {Epoch: 1, End: 2}: false, {Epoch: 1, End: 3}: true, {Epoch: 2, End: 9}: true, {Epoch: 2_000_000, End: 99}: false} {
 		if got := ForkedSnapshot([]kraftlog.Position{at}, leader); (got != "") != forked {
 			t.Errorf("%s: %q", at, got)
@@ -53,22 +53,22 @@ func TestEpochReused_OnlyWhereEpochsWereNotRaised(t *testing.T) {
 
 func TestRecover_RaisesEpochsOnlyIfRecordsMayBeLost(t *testing.T) {
 	raises := regexp.MustCompile(`must not start before.*"raise_epochs":true`)
-	if told := newScene(t, 3, 1, 0).told(Recover); !raises.MatchString(told) {
+	if told := newFixture(t, 3, 1, 0).renderPlan(Recover); !raises.MatchString(told) {
 		t.Errorf("one survivor of three: %s", told)
 	}
-	if told := newScene(t, 4, 2, 0).told(Recover); raises.MatchString(told) {
+	if told := newFixture(t, 4, 2, 0).renderPlan(Recover); raises.MatchString(told) {
 		t.Errorf("two survivors of four: %s", told)
 	}
 }
 
 func TestReturn_SetsForksAsideFirst(t *testing.T) {
 	for running, want := range map[bool]string{false: `"steps":\[{"kind":"set-fork-aside".*Start broker 99 after`, true: `"steps":\[{"kind":"restart-fork"`} {
-		s := newScene(t, 1, 1, 1)
-		s.holds(1, history().Elect(2_000_001))
-		s.leads(2_000_001, 1)
+		s := newFixture(t, 1, 1, 1)
+		s.setLog(1, baseLog().Elect(2_000_001))
+		s.electLeader(2_000_001, 1)
 		s.node(broker).Running = running
 		s.Forks = []Fork{{Node: broker, Running: running, Evidence: "forked", Replicas: []ForkedReplica{{Dir: "/data/orders-0", Why: "it differs"}}}}
-		if told := s.told(Return); !regexp.MustCompile(`orders-0 is set aside.*` + want).MatchString(told) {
+		if told := s.renderPlan(Return); !regexp.MustCompile(`orders-0 is set aside.*` + want).MatchString(told) {
 			t.Errorf("running %t: %s", running, told)
 		}
 	}

@@ -15,12 +15,12 @@ import (
 	"migrator/internal/quorum"
 )
 
-// joiningNodes are the controllers of migrations.yaml that do not vote and can be reached.
+// joiningNodes returns the reachable controllers in migrations.yaml that are not voters.
 func (b *builder) joiningNodes() []Host {
 	var out []Host
-	for _, m := range b.survey.with(cluster.Controller) {
+	for _, m := range b.survey.hostsWithRole(cluster.Controller) {
 		switch {
-		case b.votes(m.ID) || slices.Contains(b.wish.Lost, m.ID):
+		case b.isVoter(m.ID) || slices.Contains(b.opts.Lost, m.ID):
 		case m.Unread != "":
 			b.Left = append(b.Left, fmt.Sprintf("%s does not join: %s.", m.Name(), m.Unread))
 		case slices.Contains(b.Off, m.Address()):
@@ -33,20 +33,20 @@ func (b *builder) joiningNodes() []Host {
 }
 
 func (b *builder) backUp(m Host) {
-	b.add(Backup, m, fmt.Sprintf("back up the metadata directory of %s to %s", m.Name(), b.keep(m)))
+	b.addStep(Backup, m, fmt.Sprintf("back up the metadata directory of %s to %s", m.Name(), b.backupDir(m)))
 }
 
 func (b *builder) setAside(m Host) {
-	b.add(SetAside, m, fmt.Sprintf("prevent %s from starting, and move any metadata log that it has to %s", m.Name(), b.keep(m)))
+	b.addStep(SetAside, m, fmt.Sprintf("prevent %s from starting, and move any metadata log that it has to %s", m.Name(), b.backupDir(m)))
 }
 
-// grow lets joiners into a quorum whose members run and hold everything. relist: the
-// members of a static quorum need the new list.
-//
-// Empty nodes would elect each other, and the others would cut their logs to fit. So no joiner
-// can start before its turn, and no more than a bare majority runs until there is a leader: then
-// every vote is needed, and a member gives none to a shorter log.
-func (b *builder) grow(members, joiners []Host, relist bool, list []cluster.Node) {
+// growQuorum adds joiners to a quorum whose members are running and have the complete log. relist
+// indicates that the members of a static quorum need the new voter list.
+// Empty nodes could elect one of themselves, and the members would then truncate their logs to
+// match. To prevent this, no joiner can start before its turn, and at most a bare majority runs
+// until there is a leader. A candidate then needs every vote, and a member never votes for a
+// shorter log.
+func (b *builder) growQuorum(members, joiners []Host, relist bool, list []cluster.Node) {
 	for _, m := range joiners {
 		b.requireSpace(m)
 		b.setAside(m)
@@ -55,57 +55,58 @@ func (b *builder) grow(members, joiners []Host, relist bool, list []cluster.Node
 		}
 	}
 	for _, m := range joiners {
-		b.write(Configure, m, list, b.Dynamic, "update the properties file of "+m.Name())
+		b.addConfigStep(Configure, m, list, b.Dynamic, "update the properties file of "+m.Name())
 	}
 	if relist && !b.Dynamic {
-		b.relist(members, list)
+		b.restartWithVoterList(members, list)
 	}
 	members = slices.Clone(members)
 	for _, m := range joiners {
-		b.add(Format, m, "give "+m.Name()+" its meta.properties, so that it can start")
-		b.add(Start, m, "start "+m.Name())
+		b.addStep(Format, m, "give "+m.Name()+" its meta.properties, so that it can start")
+		b.addStep(Start, m, "start "+m.Name())
 		members = append(members, m)
 		if b.Dynamic || len(members) >= quorum.Majority(len(list)) {
-			b.await(members)
+			b.awaitCatchUp(members)
 		}
 		if b.Dynamic {
-			b.add(Add, m, "make "+m.Name()+" a voter")
+			b.addStep(Add, m, "make "+m.Name()+" a voter")
 		}
 	}
 	if relist || len(joiners) > 0 {
-		b.add(Verify, members[0], "check that the leader still has all metadata")
+		b.addStep(Verify, members[0], "check that the leader still has all metadata")
 	}
 }
 
-// relist restarts the members of a static quorum together: under two lists there could be two majorities.
-func (b *builder) relist(members []Host, list []cluster.Node) {
+// restartWithVoterList restarts all members of a static quorum together, because two different
+// voter lists could produce two majorities.
+func (b *builder) restartWithVoterList(members []Host, list []cluster.Node) {
 	b.Price = append(b.Price, fmt.Sprintf("A static quorum applies a new voter list only when its controllers restart (%s). There is no leader during that restart.", humanize.Numbers(idsOf(members))))
 	for _, m := range members {
-		b.add(Stop, m, "stop "+m.Name())
+		b.addStep(Stop, m, "stop "+m.Name())
 	}
 	for _, m := range members {
 		if b.Verb != VerbRecover {
 			b.backUp(m)
 		}
-		b.write(Configure, m, list, false, "update the properties file of "+m.Name())
+		b.addConfigStep(Configure, m, list, false, "update the properties file of "+m.Name())
 	}
 	for _, m := range members {
-		b.add(Start, m, "start "+m.Name())
+		b.addStep(Start, m, "start "+m.Name())
 	}
 	if len(members) >= quorum.Majority(len(list)) {
-		b.await(members)
+		b.awaitCatchUp(members)
 	}
 }
 
-// finish tells everybody of the quorum as it now is.
-func (b *builder) finish(members []Host, list []cluster.Node) {
-	dynamic := b.Dynamic || b.wish.Dynamic
+// propagateVoters updates the controllers and brokers with the final voter list.
+func (b *builder) propagateVoters(members []Host, list []cluster.Node) {
+	dynamic := b.Dynamic || b.opts.Dynamic
 	if dynamic {
 		b.fixAddresses(members, list)
 	}
 	for _, m := range members {
 		if dynamic {
-			b.write(Write, m, list, true, "update the properties file of "+m.Name()+", for its next start")
+			b.addConfigStep(Write, m, list, true, "update the properties file of "+m.Name()+", for its next start")
 		}
 		if m.Combined() && slices.ContainsFunc(b.Steps, func(s Step) bool { return s.Node == m.ID && (s.Kind == Stop || s.Kind == SetAside && m.Running) }) {
 			b.Price = append(b.Price, m.Name()+" is also a broker, so its partitions are not served while it is stopped. It cannot shut down cleanly without an active controller, so its `kill` command is used if one is configured.")
@@ -118,43 +119,45 @@ func (b *builder) finish(members []Host, list []cluster.Node) {
 	}
 }
 
-// updateBrokers restarts those that lack a controller: they would be cut off as soon as that one leads.
-// On a dynamic quorum they learn the voters from the log, so enough bootstrap addresses suffice.
+// updateBrokers restarts the brokers whose list omits a controller, because they would lose contact
+// with the quorum if it became the leader. In a dynamic quorum, brokers learn the voters from the
+// log and only need enough bootstrap addresses.
 func (b *builder) updateBrokers(members []Host, list []cluster.Node, dynamic bool) {
 	var running []Host
-	for _, m := range b.survey.with(cluster.Broker) {
+	for _, m := range b.survey.hostsWithRole(cluster.Broker) {
 		switch {
 		case m.Unread != "" || m.File == nil:
-			line, _ := configgen.WithVoters(nil, list, dynamic) // nothing in an empty file can be wrong
+			line, _ := configgen.WithVoters(nil, list, dynamic) // cannot fail on an empty file
 			b.Left = append(b.Left, fmt.Sprintf("%s was not read (%s). Run `migrator quorum rejoin` when it is reachable, or make sure that it runs with %s", m.Name(), cmp.Or(m.Unread, "it has no "+m.Properties), bytes.TrimSpace(line)))
-		case listener(m.File) == "": // in plain ZooKeeper mode
-		case !b.upgrades() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
+		case controllerListener(m.File) == "": // in plain ZooKeeper mode
+		case !b.convertsToDynamic() && !slices.ContainsFunc(list, func(n cluster.Node) bool { return !configgen.ListsVoters(m.File, n) }):
 		case !m.Running:
-			b.write(Write, m, list, dynamic, "update the properties file of "+m.Name()+", which is not running")
+			b.addConfigStep(Write, m, list, dynamic, "update the properties file of "+m.Name()+", which is not running")
 			b.Left = append(b.Left, m.Name()+" is not running. Start it afterward, or earlier if another broker's restart is waiting for it.")
 		case dynamic && b.findsLeader(m, members, len(list)):
-			b.write(Write, m, list, dynamic, "update the properties file of "+m.Name()+" for its next start (no restart)")
+			b.addConfigStep(Write, m, list, dynamic, "update the properties file of "+m.Name()+" for its next start (no restart)")
 		default:
 			running = append(running, m)
 		}
 	}
-	for _, m := range running { // last, since one may wait for a stopped broker, which needs its list first
-		b.write(Restart, m, list, dynamic, "restart "+m.Name()+" with the new voter list, once its partitions can spare it")
+	for _, m := range running { // restart last: a restart may wait for a stopped broker, which needs its new list first
+		b.addConfigStep(Restart, m, list, dynamic, "restart "+m.Name()+" with the new voter list, once its partitions can spare it")
 	}
 	if len(running) > 0 {
 		b.Price = append(b.Price, fmt.Sprintf("Finally, brokers restart one at a time (%d in all). Partitions with one replica, or with min.insync.replicas equal to the replication factor, are unavailable during the restart. Until it has restarted, a broker loses contact with the quorum if a new controller becomes the leader.", len(running)))
 	}
 }
 
-// checkOrphanedMetadata says what only the metadata log knows of the cluster.
+// checkOrphanedMetadata adds the warnings that depend on the metadata log: unlisted brokers, stale
+// controller registrations, and a migration in progress.
 func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 	image, err := b.log.ImageWithoutACLs()
 	if err != nil {
-		return // Found says so
+		return // already reported in Found
 	}
 	b.state, b.metadataLevel = image.State, image.Features[cluster.MetadataVersion]
 	for _, id := range slices.Sorted(maps.Keys(image.Brokers)) {
-		if !image.Brokers[id].Fenced && !b.votes(id) && !slices.Contains(idsOf(b.survey.Machines), id) {
+		if !image.Brokers[id].Fenced && !b.isVoter(id) && !slices.Contains(idsOf(b.survey.Machines), id) {
 			b.Left = append(b.Left, fmt.Sprintf("broker %d is not in migrations.yaml, so its metadata log is not read and its voter list is not updated. Add it to the file.", id))
 		}
 	}
@@ -168,7 +171,7 @@ func (b *builder) checkOrphanedMetadata(list []cluster.Node) {
 	}
 }
 
-// OnlyIn lists what a node's old log holds and the history that goes on lacks.
+// OnlyIn lists the changes in a node's old log that the surviving history lacks.
 func OnlyIn(node int32, old, history *kraftlog.Stored) Held {
 	changes, exact, err := old.Beyond(history)
 	held := Held{Node: node, Changes: changes}

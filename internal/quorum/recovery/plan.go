@@ -1,5 +1,6 @@
-// Package recovery plans how a quorum that lost its majority gets a leader again, and how
-// controllers join a quorum that works. It refuses whatever could lose a topic unsaid. Pure.
+// Package recovery plans the recovery of a quorum that has lost its majority, and the addition of
+// controllers to a working quorum. It refuses any plan that could silently lose a topic. It
+// performs no I/O.
 package recovery
 
 import (
@@ -14,48 +15,49 @@ import (
 	"migrator/internal/phases/planner"
 )
 
-// Kind is what a step does. Each may be done twice.
+// Kind is the type of a step. Every step is idempotent.
 type Kind string
 
 // Kinds of steps.
 const (
 	Stop      Kind = "stop"
-	Backup    Kind = "backup"    // copy the metadata folder
-	SetAside  Kind = "set-aside" // move the log away, and keep the node from starting until Format
-	Copy      Kind = "copy"      // give the node the log of Plan.Source
-	Format    Kind = "format"    // its folders get a meta.properties: it can start from now on
-	Force     Kind = "force"     // the node becomes the only voter, at Plan.Epoch
-	Configure Kind = "configure" // write the file of a stopped controller
-	Write     Kind = "write"     // write a file that counts from the node's next start
+	Backup    Kind = "backup"    // copy the metadata directory
+	SetAside  Kind = "set-aside" // move the log aside, and prevent the node from starting until Format
+	Copy      Kind = "copy"      // copy the log of Plan.Source to the node
+	Format    Kind = "format"    // write meta.properties, which allows the node to start
+	Force     Kind = "force"     // make the node the only voter, at Plan.Epoch
+	Configure Kind = "configure" // write the properties file of a stopped controller
+	Write     Kind = "write"     // write a properties file that takes effect at the next start
 	Start     Kind = "start"
-	Await     Kind = "await"  // until the quorum commits and Step.Voters have caught up
-	Add       Kind = "add"    // a voter, to a dynamic quorum
-	Remove    Kind = "remove" // a voter, from one
-	Verify    Kind = "verify" // the leader's log goes through Plan.Position
+	Await     Kind = "await"  // wait until the quorum commits and Step.Voters have caught up
+	Add       Kind = "add"    // add a voter to a dynamic quorum
+	Remove    Kind = "remove" // remove a voter from a dynamic quorum
+	Verify    Kind = "verify" // check that the leader's log contains Plan.Position
 	Upgrade   Kind = "upgrade"
-	Restart   Kind = "restart" // a broker, with a new file
+	Restart   Kind = "restart" // restart a broker with a new properties file
 
-	VerifyAddresses Kind = "verify-addresses" // the voter records have Step.Addresses
-	Freeze          Kind = "freeze"           // the hook
-	Thaw            Kind = "thaw"             // the hook
+	VerifyAddresses Kind = "verify-addresses" // check that the voter records have Step.Addresses
+	Freeze          Kind = "freeze"           // run the freeze hook
+	Thaw            Kind = "thaw"             // run the thaw hook
 	Restore         Kind = "restore"          // move the seed's log aside, and put Step.Backup in its place
-	RestoreFile     Kind = "restore-file"     // put a properties file back
-	SetForkAside    Kind = "set-fork-aside"   // what a stopped broker holds of a dropped history
-	RestartFork     Kind = "restart-fork"     // the same for a running broker, which is started again
+	RestoreFile     Kind = "restore-file"     // restore a properties file
+	SetForkAside    Kind = "set-fork-aside"   // move aside a stopped broker's data from a discarded history
+	RestartFork     Kind = "restart-fork"     // like SetForkAside, but for a running broker, which is restarted
 )
 
-// Step is one thing that is journalled.
+// Step is one journaled unit of work.
 type Step struct {
 	Kind Kind   `json:"kind"`
 	Node int32  `json:"node"`
 	Text string `json:"text"`
-	// Voters are the static list from this step on, or who is awaited.
+	// Voters is the static voter list as of this step, or the voters to wait for.
 	Voters []int32 `json:"voters,omitempty"`
-	// Before and After are hashes of the node's file; Before is empty where there is none.
+	// Before and After are hashes of the node's properties file. Before is empty if the file does
+	// not exist.
 	Before string `json:"before,omitempty"`
 	After  string `json:"after,omitempty"`
 	Diff   string `json:"diff,omitempty"` // redacted
-	// Directory is that of the voter to remove.
+	// Directory is the directory ID of the voter to remove.
 	Directory string `json:"directory,omitempty"`
 	// Addresses are the expected host:port of voters.
 	Addresses map[int32]string `json:"addresses,omitempty"`
@@ -63,26 +65,26 @@ type Step struct {
 	Backup string `json:"backup,omitempty"`
 }
 
-// Place is where a node is and keeps things, as the plan was approved.
+// Place records a node's address and directories at the time of approval.
 type Place struct {
-	// Bound is as func Bound made it.
+	// Bound is the fingerprint returned by the Bound function.
 	Bound string   `json:"bound"`
-	Dirs  []string `json:"dirs"` // the metadata log's first
-	Keep  string   `json:"keep"` // for backups and old logs
+	Dirs  []string `json:"dirs"` // metadata directory first
+	Keep  string   `json:"keep"` // directory for backups and old logs
 	// Host and Port are where other controllers reach a voter.
 	Host     string `json:"host,omitempty"`
 	Port     int    `json:"port,omitempty"`
 	Combined bool   `json:"combined,omitempty"`
 }
 
-// Held is what only a returning node holds.
+// Held lists the changes that exist only in a returning node's old log.
 type Held struct {
 	Node    int32    `json:"node"`
 	Note    string   `json:"note"`
 	Changes []string `json:"changes"`
 }
 
-// Plan is a recovery or a return.
+// Plan describes a recovery, a rejoin or a controller replacement.
 type Plan struct {
 	Verb      string   `json:"verb"` // recover, return or replace
 	Digest    string   `json:"digest"`
@@ -92,14 +94,14 @@ type Plan struct {
 	Found     []string `json:"found"`
 	Held      []Held   `json:"held"`
 	Price     []string `json:"price"`
-	// Sentences are what a person types.
+	// Sentences are the confirmations that the operator must type.
 	Sentences []string `json:"sentences"`
-	// Off are the addresses of lost nodes, at which nothing may answer.
+	// Off lists the addresses of lost nodes, which must not accept connections.
 	Off []string `json:"off"`
-	// Source has the history that goes on, which reaches Position.
+	// Source is the node with the surviving history, which extends to Position.
 	Source   int32             `json:"source"`
 	Position kraftlog.Position `json:"position"`
-	// Survivors are their logs as the choice was made.
+	// Survivors records the survivors' log positions when the source was chosen.
 	Survivors map[int32]kraftlog.Position `json:"survivors,omitempty"`
 	Epoch     int32                       `json:"epoch,omitempty"`
 	Places    map[int32]Place             `json:"places"`
@@ -108,26 +110,27 @@ type Plan struct {
 	Replaces []int32 `json:"replaces,omitempty"`
 	// Aborts is the digest of the recovery that this plan undoes.
 	Aborts string `json:"aborts,omitempty"`
-	// Emergency says that the plan was approved with the emergency override.
+	// Emergency is set if the plan was approved with the emergency override.
 	Emergency bool `json:"emergency,omitempty"`
-	// LastPlan tells hooks that no migration or upgrade is half done.
+	// LastPlan indicates to hooks that no migration or upgrade is in progress.
 	LastPlan bool `json:"last_plan,omitempty"`
-	// RaiseEpochs: Force also raises the partitions' leader epochs and the next producer ID.
+	// RaiseEpochs makes Force also raise the partitions' leader epochs and the next producer ID.
 	RaiseEpochs bool `json:"raise_epochs,omitempty"`
-	// Left is what the plan cannot do.
+	// Left lists the follow-up tasks that the plan cannot perform.
 	Left []string `json:"left"`
 
-	// Losses are not journaled, because earlier releases reject unknown fields. Each has a sentence, which is.
+	// Losses are not journaled, because earlier releases reject unknown fields. Each loss has an
+	// entry in Sentences, which is journaled.
 	Losses []Loss `json:"-"`
-	// Files are contents by hash. They may hold secrets.
+	// Files maps hashes to file contents, which may contain secrets.
 	Files map[string][]byte `json:"-"`
 
-	// From the metadata log, for WithPolicy.
+	// These fields are read from the metadata log and used by WithPolicy.
 	state         cluster.MigrationState
 	metadataLevel int16
 }
 
-// Title says what the plan does, in words that follow "plan to".
+// Title describes the plan in a phrase that follows "plan to".
 func (p *Plan) Title() string {
 	switch {
 	case p.Aborts != "":
@@ -138,7 +141,8 @@ func (p *Plan) Title() string {
 	return Command(p.Verb)
 }
 
-// Command is the command for a plan's verb. Journals and JSON keep the verb "return".
+// Command returns the subcommand for a plan's verb. Journals and JSON use the verb "return" for
+// rejoin.
 func Command(verb string) string {
 	if verb == VerbReturn {
 		return "rejoin"
@@ -146,42 +150,42 @@ func Command(verb string) string {
 	return verb
 }
 
-// Verbs of plans.
+// Plan verbs.
 const (
 	VerbRecover = "recover"
 	VerbReturn  = "return"
 	VerbReplace = "replace"
 )
 
-// seal makes the digest, over all but what is only told and may change from look to look.
-func (p *Plan) seal() {
-	promised := *p
-	promised.Found, promised.Held, promised.Left = nil, nil, nil
-	if p.Verb != VerbRecover { // a working quorum moves on
-		promised.Source, promised.Position = 0, kraftlog.Position{}
+// computeDigest sets the digest. It excludes informational fields that may change between polls.
+func (p *Plan) computeDigest() {
+	hashed := *p
+	hashed.Found, hashed.Held, hashed.Left = nil, nil, nil
+	if p.Verb != VerbRecover { // the log of a working quorum keeps advancing
+		hashed.Source, hashed.Position = 0, kraftlog.Position{}
 	}
-	text, _ := json.Marshal(promised) // plain values
+	text, _ := json.Marshal(hashed) // cannot fail for these types
 	p.Digest = planner.Hash(text)[:16]
 }
 
-// Bound stands for which machine, file and process a node is.
+// Bound returns a fingerprint of a node's host, container, address and properties file path.
 func Bound(n config.Node) string {
 	return planner.Hash(fmt.Appendf(nil, "%q %q %q %q", n.Machine(), n.Access.Container(), n.Address(), n.Properties))[:16]
 }
 
-// Options is what a person says beside migrations.yaml.
+// Options contains the planning inputs that do not come from migrations.yaml.
 type Options struct {
-	Lost    []int32 // gone for good, whatever their machines show
-	Dynamic bool    // a static quorum shall end as a dynamic one
+	Lost    []int32 // permanently lost controllers, regardless of the state of their hosts
+	Dynamic bool    // convert a static quorum to a dynamic one
 	// Node is the voter to replace, and With the ID of its replacement.
 	Node, With int32
-	// Which is how a suggested command names the cluster.
+	// Which identifies the cluster in suggested commands.
 	Which string
 	// Bootstrap has the controller addresses that running brokers were started with, where known.
 	Bootstrap map[int32][]string
 }
 
 // command formats a `migrator quorum` command for a message.
-func (w Options) command(verb string, flags ...string) string {
-	return "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(w.Which, "NAME")}, flags...), " ") + "`"
+func (o Options) command(verb string, flags ...string) string {
+	return "`" + strings.Join(append([]string{"migrator quorum", verb, cmp.Or(o.Which, "NAME")}, flags...), " ") + "`"
 }

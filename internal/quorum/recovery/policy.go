@@ -51,12 +51,12 @@ func WithPolicy(p Plan, m config.Migration, emergency bool) Plan {
 		p.Sentences = slices.DeleteFunc(slices.Clone(p.Sentences), func(s string) bool { return s == ServiceStopped })
 		p.Price = append(p.Price, EmergencyNote)
 	}
-	p.seal()
+	p.computeDigest()
 	return p
 }
 
-// Confirms reports whether typed text confirms a sentence. Earlier releases said "records"
-// for "metadata records", and scripts may still do so.
+// Confirms reports whether typed text confirms a sentence. It accepts "records" for "metadata
+// records", for compatibility with existing scripts.
 func Confirms(typed, sentence string) bool {
 	return typed == sentence || typed == strings.ReplaceAll(sentence, "metadata records", "records")
 }

@@ -15,19 +15,20 @@ import (
 	"migrator/internal/quorum"
 )
 
-// epochMargin keeps the recovered quorum ahead of lost nodes that come back: a candidate of
-// 3.9 that is cut off uses up an epoch every two seconds.
+// epochMargin keeps the recovered quorum ahead of lost nodes that return. An isolated Kafka 3.9
+// candidate increments its epoch every two seconds.
 const epochMargin = 1_000_000
 
-// recoveredSince says that a recovery lies between two epochs: no elections get that far.
+// recoveredSince reports whether a recovery occurred between two epochs. It assumes that elections
+// alone do not produce such a large gap.
 func recoveredSince(earlier, later int32) bool { return later-earlier >= epochMargin/2 }
 
 // IsRecoveredEpoch reports whether a leader epoch is the result of a recovery.
 func IsRecoveredEpoch(epoch int32) bool { return recoveredSince(0, epoch) }
 
-// Recover plans how a quorum without a majority gets a leader again: one node starts alone
-// with the newest log, and the others join it.
-func Recover(s Survey, w Options) (Plan, error) {
+// Recover plans the recovery of a quorum that has lost its majority. One node, the seed, starts
+// alone with the newest log, and the others join it.
+func Recover(s Survey, opts Options) (Plan, error) {
 	if err := s.guardHistory(); err != nil {
 		return Plan{}, err
 	}
@@ -46,15 +47,15 @@ func Recover(s Survey, w Options) (Plan, error) {
 		return Plan{}, Refuse("%v", err)
 	}
 	source, _ := s.Newest()
-	b := newBuilder(VerbRecover, s, w, source, voters)
+	b := newBuilder(VerbRecover, s, opts, source, voters)
 	seed, survivors := b.classifyNodes()
 	if b.err != nil {
-		return b.done()
+		return b.build()
 	}
 	if seed.Folder.Position() == b.Position {
 		source, b.Source = seed, seed.ID
 	}
-	b.model = seed
+	b.template = seed
 	b.describeSource(source)
 	if !s.Observation.Stalled {
 		b.Found = append(b.Found, "NO KRaft BROKER RESPONDED, so only your confirmation shows that the lost controllers are not running behind a network partition.")
@@ -66,15 +67,15 @@ func Recover(s Survey, w Options) (Plan, error) {
 	joiners = append(joiners, b.joiningNodes()...)
 	all := append([]Host{seed}, joiners...)
 	b.requireSpace(seed)
-	b.force(seed, source, all)
-	b.grow([]Host{seed}, joiners, len(joiners) > 0, b.list(all))
-	b.finish(all, b.list(all))
-	return b.done()
+	b.forceLeader(seed, source, all)
+	b.growQuorum([]Host{seed}, joiners, len(joiners) > 0, b.voterList(all))
+	b.propagateVoters(all, b.voterList(all))
+	return b.build()
 }
 
-func (s Survey) unread() string {
+func (s Survey) describeUnreadable() string {
 	var text strings.Builder
-	for _, m := range s.with(cluster.Controller) {
+	for _, m := range s.hostsWithRole(cluster.Controller) {
 		if why := cmp.Or(m.Unread, m.Folder.Damage); why != "" {
 			fmt.Fprintf(&text, "\n  %s: %s", m.Name(), why)
 		}
@@ -82,13 +83,13 @@ func (s Survey) unread() string {
 	return text.String()
 }
 
-// classifyNodes tells survivors from lost voters, and chooses who starts alone.
+// classifyNodes separates the survivors from the lost voters and chooses the seed.
 func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 	var rebuilt []Host
 	lost := map[int32]string{}
 	for _, v := range b.voters {
 		switch m := b.survey.Machine(v.ID); {
-		case slices.Contains(b.wish.Lost, v.ID):
+		case slices.Contains(b.opts.Lost, v.ID):
 			lost[v.ID] = "you listed it in --lost"
 		case m.Unread != "":
 			lost[v.ID] = m.Unread
@@ -108,19 +109,20 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 	}
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(m Host) bool { return m.File == nil })
 	if len(candidates) == 0 {
-		b.refuse("no controller is left to start. Brokers look for the quorum only at its old addresses. Set up one of %s again at its old address, with Kafka and its properties file, do not start it, and repeat this command%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.unread())
+		b.refuse("no controller is left to start. Brokers look for the quorum only at its old addresses. Set up one of %s again at its old address, with Kafka and its properties file, do not start it, and repeat this command%s", humanize.Numbers(cluster.IDs(b.voters)), b.survey.describeUnreadable())
 		return Host{}, nil
 	}
-	// Any of them can be given the newest log, but a running broker finds only one that its file names.
+	// Any candidate can receive the newest log, but a running broker can only find a controller
+	// listed in its properties file.
 	seed = slices.MaxFunc(candidates, func(x, y Host) int {
-		return cmp.Or(len(b.strangers(y))-len(b.strangers(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
+		return cmp.Or(len(b.brokersNotListing(y))-len(b.brokersNotListing(x)), x.Folder.Position().Compare(y.Folder.Position()), cmp.Compare(y.ID, x.ID))
 	})
-	if ids := b.strangers(seed); len(ids) > 0 {
+	if ids := b.brokersNotListing(seed); len(ids) > 0 {
 		b.Price = append(b.Price, fmt.Sprintf("The properties files of brokers %s do not list %s. Unless they reach it under another name, these brokers are fenced until they restart.", humanize.Numbers(ids), seed.Name()))
 	}
 	for _, v := range b.voters {
 		if why, gone := lost[v.ID]; gone && v.ID != seed.ID {
-			b.off(v, why)
+			b.requireShutdownConfirmation(v, why)
 			if m := b.survey.Machine(v.ID); m.Unread != "" {
 				b.Left = append(b.Left, fmt.Sprintf("Powering on the host of %s may start that controller. To boot it safely, %s", v.Name(), quorum.BootAdvice(m.Node)))
 			}
@@ -129,10 +131,11 @@ func (b *builder) classifyNodes() (seed Host, survivors []Host) {
 	return seed, survivors
 }
 
-// strangers are the brokers whose files name controllers, but not this voter.
-func (b *builder) strangers(to Host) []int32 {
-	voter := b.voters[slices.Index(cluster.IDs(b.voters), to.ID)]
-	return idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return listener(m.File) == "" || configgen.ListsVoters(m.File, voter) }))
+// brokersNotListing returns the brokers whose properties files list controllers, but not this
+// voter.
+func (b *builder) brokersNotListing(controller Host) []int32 {
+	voter := b.voters[slices.Index(cluster.IDs(b.voters), controller.ID)]
+	return idsOf(slices.DeleteFunc(b.survey.hostsWithRole(cluster.Broker), func(m Host) bool { return controllerListener(m.File) == "" || configgen.ListsVoters(m.File, voter) }))
 }
 
 func (b *builder) describeSource(source Host) {
@@ -154,7 +157,7 @@ func (b *builder) describeSource(source Host) {
 	b.Found = append(b.Found, fmt.Sprintf("%s has the newest metadata log: %s%s.", source.Name(), b.Position, Content(b.log)))
 }
 
-// Content counts what a log holds, for the end of a sentence.
+// Content formats the log's topic and config counts as a suffix for a sentence.
 func Content(log *kraftlog.Stored) string {
 	image, err := log.ImageWithoutACLs()
 	if err != nil {
@@ -164,11 +167,12 @@ func Content(log *kraftlog.Stored) string {
 	return fmt.Sprintf("; topics: %d, configs: %d", len(image.Topics), settings)
 }
 
-// assessLoss says what the newest log may lack of what was committed, and asks for a person's word if anything.
+// assessLoss reports which committed metadata records the newest log may lack. The operator must
+// confirm any possible loss.
 func (b *builder) assessLoss(dropsUnreplayable bool) {
 	floors, sets := append([]Floor{{}}, b.survey.Floors...), [][]int32{cluster.IDs(b.voters)}
 	for seen := b.survey.Seen; seen != nil; seen = seen.BeforeCut {
-		if seen.Epoch < b.Position.Epoch { // a later leader has taken it over
+		if seen.Epoch < b.Position.Epoch { // superseded by a later leader
 			continue
 		}
 		floors = append(floors, Floor{seen.HighWatermark, "`quorum watch`"})
@@ -177,7 +181,8 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 		}
 	}
 	floor := slices.MaxFunc(floors, func(x, y Floor) int { return cmp.Compare(x.End, y.End) })
-	// Until the last change of voters is known to be committed, the set before may have gone on without it.
+	// Unless the last voter change is known to be committed, the previous voter set may have
+	// continued without it.
 	if all := b.log.VoterSets; len(all) > 1 && all[len(all)-1].Offset >= floor.End {
 		var ids []int32
 		for _, v := range all[len(all)-2].Voters {
@@ -185,11 +190,11 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 		}
 		sets = append(sets, ids)
 	}
-	const halts = " A broker that has a longer metadata log halts. When it is started again, it renames the partitions of topics that no longer exist to -stray."
-	switch unread := idsOf(slices.DeleteFunc(b.survey.with(cluster.Broker), func(m Host) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
+	const haltWarning = " A broker that has a longer metadata log halts. When it is started again, it renames the partitions of topics that no longer exist to -stray."
+	switch unread := idsOf(slices.DeleteFunc(b.survey.hostsWithRole(cluster.Broker), func(m Host) bool { return m.Unread == "" && m.Folder.Damage == "" })); {
 	case floor.End > b.Position.End:
 		lost := floor.End - b.Position.End
-		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): %s saw them committed up to end offset %d. An idle quorum writes two empty records per second.%s", lost, floor.Source, floor.End, halts))
+		b.Price = append(b.Price, fmt.Sprintf("AT LEAST %d COMMITTED METADATA RECORDS WILL BE LOST (changes to topics, configs, ACLs or leaders): %s saw them committed up to end offset %d. An idle quorum writes two empty records per second.%s", lost, floor.Source, floor.End, haltWarning))
 		b.addLoss(Loss{LossCommitted, lost}, fmt.Sprintf("lose at least %d metadata records", lost))
 	case !slices.ContainsFunc(sets, b.couldCommitUnseen):
 		if !dropsUnreplayable {
@@ -202,14 +207,14 @@ func (b *builder) assessLoss(dropsUnreplayable bool) {
 		}
 		text += " However, the lost voters could commit without the survivors. Their last changes are lost unless they reached a log that was read."
 		if len(unread) > 0 {
-			text += fmt.Sprintf(" The metadata logs of brokers %s were NOT read.%s", humanize.Numbers(unread), halts)
+			text += fmt.Sprintf(" The metadata logs of brokers %s were NOT read.%s", humanize.Numbers(unread), haltWarning)
 		}
 		b.Price = append(b.Price, text)
 		b.addLoss(Loss{Kind: LossUnknown}, fmt.Sprintf("lose an unknown number of metadata records from offset %d", b.Position.End))
 	}
 }
 
-// couldCommitUnseen: the voters whose logs were not read to their end are a majority.
+// couldCommitUnseen reports whether the voters whose logs were not read completely form a majority.
 func (b *builder) couldCommitUnseen(voters []int32) bool {
 	unseen := slices.DeleteFunc(slices.Clone(voters), func(id int32) bool {
 		m := b.survey.Machine(id)
@@ -218,13 +223,13 @@ func (b *builder) couldCommitUnseen(voters []int32) bool {
 	return quorum.Losing(len(unseen), len(voters)) == quorum.MayLose
 }
 
-// force makes the seed lead alone.
-func (b *builder) force(seed, source Host, all []Host) {
+// forceLeader adds the steps that make the seed the only voter and the leader.
+func (b *builder) forceLeader(seed, source Host, all []Host) {
 	b.chooseEpoch()
-	b.place(source)
+	b.recordPlace(source)
 	b.Survivors = map[int32]kraftlog.Position{}
 	for _, m := range all {
-		b.add(Stop, m, "stop "+m.Name())
+		b.addStep(Stop, m, "stop "+m.Name())
 	}
 	for _, m := range all {
 		if m.Folder.HasLog() {
@@ -234,22 +239,23 @@ func (b *builder) force(seed, source Host, all []Host) {
 	}
 	if source.ID != seed.ID {
 		b.setAside(seed)
-		b.add(Copy, seed, fmt.Sprintf("give %s the metadata log of %s", seed.Name(), source.Name()))
+		b.addStep(Copy, seed, fmt.Sprintf("give %s the metadata log of %s", seed.Name(), source.Name()))
 	}
-	b.add(Format, seed, "make sure that "+seed.Name()+" has its meta.properties")
-	b.add(Force, seed, fmt.Sprintf("make %s the only voter, at epoch %d: irreversible once it commits", seed.Name(), b.Epoch))
-	list := b.list([]Host{seed})
-	if b.Dynamic { // where the file only says whom to ask
-		list = b.list(all)
+	b.addStep(Format, seed, "make sure that "+seed.Name()+" has its meta.properties")
+	b.addStep(Force, seed, fmt.Sprintf("make %s the only voter, at epoch %d: irreversible once it commits", seed.Name(), b.Epoch))
+	list := b.voterList([]Host{seed})
+	if b.Dynamic { // the file lists only bootstrap servers
+		list = b.voterList(all)
 	}
-	b.write(Configure, seed, list, b.Dynamic, "update the properties file of "+seed.Name())
-	b.add(Start, seed, "start "+seed.Name()+" alone")
-	b.await([]Host{seed})
-	b.add(Verify, seed, "check that the leader has the newest metadata log")
+	b.addConfigStep(Configure, seed, list, b.Dynamic, "update the properties file of "+seed.Name())
+	b.addStep(Start, seed, "start "+seed.Name()+" alone")
+	b.awaitCatchUp([]Host{seed})
+	b.addStep(Verify, seed, "check that the leader has the newest metadata log")
 	b.Price = append(b.Price, "Never start the lost controllers with their old metadata logs: they could form a second quorum. Use `migrator quorum rejoin` to bring them back.")
 }
 
-// chooseEpoch rounds up, so that the digest holds while survivors go on calling elections.
+// chooseEpoch picks the recovery epoch. It rounds up, so that the digest stays stable while the
+// survivors keep starting elections.
 func (b *builder) chooseEpoch() {
 	highest := b.Position.Epoch
 	for _, m := range b.survey.Machines {

@@ -22,7 +22,7 @@ func Replace(s Survey, w Options) (Plan, error) {
 	if err := checkReplaceable(s, w, health); err != nil {
 		return Plan{}, err
 	}
-	// What is on the disks of other failed controllers must not block this plan.
+	// The disk contents of other failed controllers must not block this plan.
 	s.Machines = slices.Clone(s.Machines)
 	for i, m := range s.Machines {
 		if m.Role == cluster.Controller && m.ID != w.With && !health.IsAlive(m.ID) {
@@ -51,32 +51,32 @@ func Replace(s Survey, w Options) (Plan, error) {
 		b.refuse("fewer than a majority of the voters follow the leader. Run %s", w.command("status"))
 	}
 	if b.err != nil {
-		return b.done()
+		return b.build()
 	}
-	b.model, b.Replaces = members[0], []int32{w.Node, w.With}
+	b.template, b.Replaces = members[0], []int32{w.Node, w.With}
 	joiner := s.Machine(w.With)
 	b.retire(b.voters[slices.Index(cluster.IDs(b.voters), w.Node)], joiner)
 	all := append(slices.Clone(members), joiner)
-	list := b.listWith(all, absent)
-	relist := b.differs(list)
+	list := b.voterListWith(all, absent)
+	relist := b.changesVoters(list)
 	if relist && !b.Dynamic && len(absent) > 0 {
 		b.refuse("a new ID or address changes the voter list, which all voters of a static quorum must take together, and %s is also down. Run %s to see whether it may be started. If it is permanently lost too, run %s",
 			absent[0].Name(), w.command("status"), w.command("rejoin", "--lost", fmt.Sprint(absent[0].ID)))
 	}
-	b.await(members)
+	b.awaitCatchUp(members)
 	for _, v := range b.log.Voters() {
 		if v.ID == w.Node {
 			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("remove the failed voter %d from the quorum", v.ID)})
 		}
 	}
-	b.grow(members, []Host{joiner}, relist, list)
-	b.finish(all, list)
-	return b.done()
+	b.growQuorum(members, []Host{joiner}, relist, list)
+	b.propagateVoters(all, list)
+	return b.build()
 }
 
 // checkReplaceable refuses a replacement that is the wrong action, and names the right one.
 func checkReplaceable(s Survey, w Options, health quorum.Health) error {
-	listed := func(id int32) bool { return slices.Contains(idsOf(s.with(cluster.Controller)), id) }
+	listed := func(id int32) bool { return slices.Contains(idsOf(s.hostsWithRole(cluster.Controller)), id) }
 	voters := health.VoterIDs()
 	switch {
 	case len(s.Observation.Leaders()) > 1:
@@ -106,7 +106,7 @@ func (b *builder) retire(old cluster.Node, joiner Host) {
 	address := configgen.HostPort(old)
 	switch {
 	case joiner.ID == old.ID && joiner.Intact(b.log):
-		b.Found = append(b.Found, fmt.Sprintf("%s still has its metadata log, so it may not need a replacement. Check %s first.", old.Name(), b.wish.command("status")))
+		b.Found = append(b.Found, fmt.Sprintf("%s still has its metadata log, so it may not need a replacement. Check %s first.", old.Name(), b.opts.command("status")))
 		b.Sentences = append(b.Sentences, fmt.Sprintf("set aside the metadata log of %d", old.ID))
 	case strings.EqualFold(address, joiner.Address()):
 		b.Found = append(b.Found, fmt.Sprintf("%s has failed: %s.", old.Name(), joiner.Unfit()))

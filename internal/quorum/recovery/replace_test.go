@@ -12,31 +12,31 @@ import (
 )
 
 // degraded is a working quorum whose last voters have lost their disks. The last one is to be replaced.
-func degraded(t *testing.T, voters, alive int32, dynamic bool) *scene {
-	s := newScene(t, voters, alive, 1)
+func degraded(t *testing.T, voters, alive int32, dynamic bool) *fixture {
+	s := newFixture(t, voters, alive, 1)
 	var ids []int32
 	for id := range voters {
 		ids = append(ids, id+1)
 	}
 	for _, id := range ids[:alive] {
 		if dynamic {
-			s.holds(id, history().Voters(ids...))
+			s.setLog(id, baseLog().Voters(ids...))
 		}
 	}
-	s.leads(1, ids...)
-	s.wish = Options{Node: voters, With: voters, Which: "payments", Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
+	s.electLeader(1, ids...)
+	s.opts = Options{Node: voters, With: voters, Which: "payments", Bootstrap: map[int32][]string{broker: configgen.BootstrapAddresses(s.node(broker).File.Value)}}
 	return s
 }
 
 // withNewID removes the failed voter from migrations.yaml, and replaces it by the next ID.
-func (s *scene) withNewID() {
-	s.wish.With++
-	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == s.wish.Node })
+func (s *fixture) withNewID() {
+	s.opts.With++
+	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == s.opts.Node })
 }
 
-func (s *scene) expect(name string, build func(Survey, Options) (Plan, error), want, unwanted string) {
+func (s *fixture) expect(name string, build func(Survey, Options) (Plan, error), want, unwanted string) {
 	s.t.Helper()
-	told := s.told(build)
+	told := s.renderPlan(build)
 	if !regexp.MustCompile(want).MatchString(told) || unwanted != "" && regexp.MustCompile(unwanted).MatchString(told) {
 		s.t.Errorf("%s: want %s and no %s in %s", name, want, unwanted, told)
 	}
@@ -46,31 +46,31 @@ func TestReplace(t *testing.T) {
 	const restarts = `"kind":"(stop|restart)"`
 	for name, c := range map[string]struct {
 		dynamic        bool
-		change         func(*scene)
+		change         func(*fixture)
 		want, unwanted string
 	}{
-		"static, same ID":     {false, func(*scene) {}, "start controller 3", restarts + "|controller 4|advertised|leaves controller"},
-		"static, new address": {false, func(s *scene) { s.node(3).Host = "new" }, `3 is off and stays off.*"off":\["c3:9093"\].*3@new:9093.*restart broker 99`, "leaves controller"},
-		"static, new ID":      {false, (*scene).withNewID, "leaves controller 3 registered.*1@c1:9093,2@c2:9093,4@c4:9093.*restart broker 99", ""},
-		"dynamic, same ID":    {true, func(*scene) {}, "remove the failed voter 3.*advertised.listeners=CONTROLLER://c3:9093.*make controller 3 a voter", restarts},
-		"dynamic, new ID":     {true, (*scene).withNewID, "make controller 4 a voter.*broker 99 for its next start", restarts},
-		"dynamic, broker started before an earlier replacement": {true, func(s *scene) {
+		"static, same ID":     {false, func(*fixture) {}, "start controller 3", restarts + "|controller 4|advertised|leaves controller"},
+		"static, new address": {false, func(s *fixture) { s.node(3).Host = "new" }, `3 is off and stays off.*"off":\["c3:9093"\].*3@new:9093.*restart broker 99`, "leaves controller"},
+		"static, new ID":      {false, (*fixture).withNewID, "leaves controller 3 registered.*1@c1:9093,2@c2:9093,4@c4:9093.*restart broker 99", ""},
+		"dynamic, same ID":    {true, func(*fixture) {}, "remove the failed voter 3.*advertised.listeners=CONTROLLER://c3:9093.*make controller 3 a voter", restarts},
+		"dynamic, new ID":     {true, (*fixture).withNewID, "make controller 4 a voter.*broker 99 for its next start", restarts},
+		"dynamic, broker started before an earlier replacement": {true, func(s *fixture) {
 			s.withNewID()
-			s.wish.Bootstrap[broker] = []string{"c1:9093", "gone:9093", "c3:9093"}
+			s.opts.Bootstrap[broker] = []string{"c1:9093", "gone:9093", "c3:9093"}
 		}, "restart broker 99", ""},
-		"dynamic, broker's list unknown": {true, func(s *scene) { s.withNewID(); s.wish.Bootstrap = nil }, "restart broker 99", ""},
-		"log still there":                {false, func(s *scene) { s.holds(3, history()) }, `"set aside the metadata log of 3"`, ""},
+		"dynamic, broker's list unknown": {true, func(s *fixture) { s.withNewID(); s.opts.Bootstrap = nil }, "restart broker 99", ""},
+		"log still there":                {false, func(s *fixture) { s.setLog(3, baseLog()) }, `"set aside the metadata log of 3"`, ""},
 
-		"healthy":          {false, func(s *scene) { s.wish.Node, s.wish.With = 2, 2 }, "^refused.*is healthy.*quorum status payments", ""},
-		"no majority":      {false, func(s *scene) { s.Observation.Moves = false }, "^refused.*quorum recover payments", ""},
-		"not a voter":      {false, func(s *scene) { s.wish.Node, s.wish.With = 4, 4 }, "^refused.*quorum rejoin payments", ""},
-		"a broker":         {false, func(s *scene) { s.wish.Node = broker }, "^refused.*The voters are", ""},
-		"new ID is taken":  {false, func(s *scene) { s.wish.With = 1 }, "^refused.*already a voter", ""},
-		"new ID unlisted":  {false, func(s *scene) { s.wish.With = 7 }, "^refused.*no controller 7", ""},
-		"old ID listed":    {false, func(s *scene) { s.wish.With = 4 }, "^refused.*Remove its entry", ""},
-		"host unreachable": {false, func(s *scene) { s.node(3).Unread = "no route" }, "^refused.*no route", ""},
-		"disk is full":     {false, func(s *scene) { s.node(3).FreeKiB = new(int64(12)) }, "^refused.*controller 3: its disk is full", ""},
-		"old host answers": {false, func(s *scene) {
+		"healthy":          {false, func(s *fixture) { s.opts.Node, s.opts.With = 2, 2 }, "^refused.*is healthy.*quorum status payments", ""},
+		"no majority":      {false, func(s *fixture) { s.Observation.Moves = false }, "^refused.*quorum recover payments", ""},
+		"not a voter":      {false, func(s *fixture) { s.opts.Node, s.opts.With = 4, 4 }, "^refused.*quorum rejoin payments", ""},
+		"a broker":         {false, func(s *fixture) { s.opts.Node = broker }, "^refused.*The voters are", ""},
+		"new ID is taken":  {false, func(s *fixture) { s.opts.With = 1 }, "^refused.*already a voter", ""},
+		"new ID unlisted":  {false, func(s *fixture) { s.opts.With = 7 }, "^refused.*no controller 7", ""},
+		"old ID listed":    {false, func(s *fixture) { s.opts.With = 4 }, "^refused.*Remove its entry", ""},
+		"host unreachable": {false, func(s *fixture) { s.node(3).Unread = "no route" }, "^refused.*no route", ""},
+		"disk is full":     {false, func(s *fixture) { s.node(3).FreeKiB = new(int64(12)) }, "^refused.*controller 3: its disk is full", ""},
+		"old host answers": {false, func(s *fixture) {
 			s.withNewID()
 			s.Observation.Controllers[2].Address, s.Observation.Controllers[2].Reach = "c3:9093", quorum.Hung
 		}, "^refused.*still accepts connections", ""},
@@ -103,7 +103,7 @@ func TestReturn_RestartsNoBrokerOnDynamicQuorum(t *testing.T) {
 
 func TestReturn_AssessesAStoppedVoter(t *testing.T) {
 	s := degraded(t, 3, 2, true)
-	s.holds(3, history().Voters(1, 2, 3))
+	s.setLog(3, baseLog().Voters(1, 2, 3))
 	s.expect("intact", Return, "controller 3 is a voter and has its metadata log", "Do not start")
 	s.node(3).FreeKiB = new(int64(12))
 	s.expect("full disk", Return, "Do not start controller 3: its disk is full", "")
@@ -112,10 +112,10 @@ func TestReturn_AssessesAStoppedVoter(t *testing.T) {
 func TestReturnDynamic_AdvertisesBeforeUpgrade(t *testing.T) {
 	s := degraded(t, 3, 3, false)
 	s.Machines = slices.DeleteFunc(s.Machines, func(m Host) bool { return m.ID == 4 })
-	s.wish.Dynamic, s.Observation.CanBeDynamic = true, true
+	s.opts.Dynamic, s.Observation.CanBeDynamic = true, true
 	s.node(3).File, _ = configgen.Parse(append(s.node(3).File.Bytes(), "process.roles=broker,controller\r\n"...))
 	s.node(3).Beside = true
-	p, err := Return(s.Survey, s.wish)
+	p, err := Return(s.Survey, s.opts)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +130,7 @@ func TestReturnDynamic_AdvertisesBeforeUpgrade(t *testing.T) {
 	// The service must recognize the final file.
 	last := p.Steps[len(p.Steps)-2]
 	var controllers []cluster.Node
-	for _, m := range s.with(cluster.Controller) {
+	for _, m := range s.hostsWithRole(cluster.Controller) {
 		controllers = append(controllers, m.Node.Node)
 	}
 	if !configgen.IsRelisted(s.node(3).File.Bytes(), p.Files[last.After], controllers[2], controllers, true) || configgen.Advertised(p.Files[last.After]) != "c3:9093" {

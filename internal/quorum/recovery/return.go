@@ -11,10 +11,10 @@ import (
 	"migrator/internal/quorum"
 )
 
-// Return plans how a quorum that works comes to have the controllers of migrations.yaml:
-// those that were lost, got a new disk or are new join it, and dead ones that the file no
-// longer has leave. A plan without steps says that nothing can be done.
-func Return(s Survey, w Options) (Plan, error) {
+// Return plans the reconciliation of a working quorum with the controllers in migrations.yaml.
+// Controllers that were lost, have a new disk or are new join the quorum. Dead voters that the file
+// no longer lists are removed. A plan without steps means that nothing can be done.
+func Return(s Survey, opts Options) (Plan, error) {
 	if err := s.guardHistory(); err != nil {
 		return Plan{}, err
 	}
@@ -24,25 +24,26 @@ func Return(s Survey, w Options) (Plan, error) {
 		return Plan{}, Refuse("controllers can join only a working quorum, and this one is %s: run `migrator quorum status` for the next step", health.Verdict)
 	}
 	for _, other := range leaders[1:] {
-		// Only a recovery leaves a rival outside the voters and that far behind.
+		// Only a recovery leaves a second leader that is not a voter and is this many epochs
+		// behind.
 		if slices.Contains(health.VoterIDs(), other.ID) || !recoveredSince(other.Answer.Epoch, health.Leader.Epoch) {
 			return Plan{}, Refuse("controllers %d and %d both claim to be the leader, and it is unclear which history is valid: compare them with `migrator quorum inspect`, stop the side that was lost, and repeat this command", health.Leader.ID, other.ID)
 		}
 	}
-	b, err := newLiveBuilder(VerbReturn, s, w, health)
+	b, err := newLiveBuilder(VerbReturn, s, opts, health)
 	if err != nil {
 		return Plan{}, err
 	}
 	members, joiners, absent := b.classifyControllers(health)
 	if b.err != nil {
-		return b.done()
+		return b.build()
 	}
-	b.model = members[0]
+	b.template = members[0]
 	joiners = append(joiners, b.joiningNodes()...)
 	all := slices.Concat(members, joiners)
-	list := b.listWith(all, absent)
-	relist := b.differs(list)
-	if len(absent) > 0 && (relist && !b.Dynamic || b.upgrades()) {
+	list := b.voterListWith(all, absent)
+	relist := b.changesVoters(list)
+	if len(absent) > 0 && (relist && !b.Dynamic || b.convertsToDynamic()) {
 		b.refuse("all voters of a static quorum must take the change together, and %s does not follow: run `migrator quorum status` to see why, or pass --lost %d", absent[0].Name(), absent[0].ID)
 	}
 	b.setForksAside(members)
@@ -51,13 +52,13 @@ func Return(s Survey, w Options) (Plan, error) {
 			b.Steps = append(b.Steps, Step{Kind: Remove, Node: v.ID, Directory: v.DirectoryID(), Text: fmt.Sprintf("remove the failed voter %d from the quorum", v.ID)})
 		}
 	}
-	b.grow(members, joiners, relist, list)
-	b.finish(all, list)
-	return b.done()
+	b.growQuorum(members, joiners, relist, list)
+	b.propagateVoters(all, list)
+	return b.build()
 }
 
 // newLiveBuilder starts a plan for a working quorum, from the log of its leader.
-func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*builder, error) {
+func newLiveBuilder(verb string, s Survey, opts Options, health quorum.Health) (*builder, error) {
 	if err := s.guardBlockers(); err != nil {
 		return nil, err
 	}
@@ -69,7 +70,7 @@ func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*bu
 	if err != nil {
 		return nil, Refuse("%v", err)
 	}
-	b := newBuilder(verb, s, w, leader, voters)
+	b := newBuilder(verb, s, opts, leader, voters)
 	if listed := cluster.IDs(voters); !sameIDs(listed, health.VoterIDs()) {
 		b.refuse("%s runs with the voters %s, but its files list %s: restore the list that it runs with, and repeat this command", leader.Name(), humanize.Numbers(health.VoterIDs()), humanize.Numbers(listed))
 	}
@@ -78,12 +79,13 @@ func newLiveBuilder(verb string, s Survey, w Options, health quorum.Health) (*bu
 	return b, nil
 }
 
-// classifyControllers sorts the voters: those that follow, those that must join anew, and those that stay as they are.
+// classifyControllers splits the voters into members that follow the leader, joiners that must
+// rejoin, and absent voters that are left unchanged.
 func (b *builder) classifyControllers(health quorum.Health) (members, joiners []Host, absent []cluster.Node) {
 	for _, v := range b.voters {
 		m := b.survey.Machine(v.ID)
 		alive := health.IsAlive(v.ID)
-		switch lost := slices.Contains(b.wish.Lost, v.ID); {
+		switch lost := slices.Contains(b.opts.Lost, v.ID); {
 		case alive && lost:
 			b.refuseAs(VoterHealthy, "%s is not lost: it follows the leader", v.Name())
 		case alive && (m.Unread != "" || m.File == nil):
@@ -91,15 +93,15 @@ func (b *builder) classifyControllers(health quorum.Health) (members, joiners []
 		case alive:
 			members = append(members, m)
 		case lost:
-			b.off(v, "you listed it in --lost")
+			b.requireShutdownConfirmation(v, "you listed it in --lost")
 		case !slices.Contains(idsOf(b.survey.Machines), v.ID):
-			b.off(v, m.Unread)
+			b.requireShutdownConfirmation(v, m.Unread)
 		case m.Unread != "":
 			absent, b.Left = append(absent, v), append(b.Left, fmt.Sprintf("%s is unreachable (%s) and stays a voter. If it is permanently lost, add --lost %d.", v.Name(), m.Unread, v.ID))
 		case m.Intact(b.log):
 			text := v.Name() + " is a voter and has its metadata log. Run `migrator quorum status` to see whether it may be started."
 			if a := b.survey.Assess(v.ID); !a.MayStart() {
-				text = "Do not start " + describe(m, a)
+				text = "Do not start " + describeAssessment(m, a)
 			}
 			absent, b.Left = append(absent, v), append(b.Left, text)
 		default:

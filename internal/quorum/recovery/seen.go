@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// Seen is what `quorum watch` last knew of a quorum that worked.
+// Seen is the last state of a working quorum that `quorum watch` recorded.
 type Seen struct {
 	Epoch         int32     `json:"epoch"`
 	HighWatermark int64     `json:"high_watermark"`
 	Voters        []int32   `json:"voters"`
 	At            time.Time `json:"at"`
-	// Addresses of its controllers tell two clusters of one name apart.
+	// Addresses lists the controllers, to distinguish two clusters with the same name.
 	Addresses []string `json:"addresses,omitempty"`
-	// BeforeCut is the last look at a history that the quorum has dropped since.
+	// BeforeCut is the last observation of a history that the quorum has since lost.
 	BeforeCut *Seen `json:"before_cut,omitempty"`
 }
 
-// After is a look together with what must be kept of an earlier one, if there was any.
-// A wiped quorum soon passes its old high watermark again, so a cut stays until a recovery.
+// After returns s with any evidence of lost history carried over from earlier, which may be nil. A
+// wiped quorum soon passes its old high watermark, so BeforeCut is retained until a recovery.
 func (s Seen) After(earlier *Seen) Seen {
 	switch {
 	case earlier == nil || recoveredSince(earlier.Epoch, s.Epoch):

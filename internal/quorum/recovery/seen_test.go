@@ -2,10 +2,10 @@ package recovery
 
 import "testing"
 
-func TestACutIsRememberedUntilARecovery(t *testing.T) {
+func TestSeen_RetainsHistoryCutUntilRecovery(t *testing.T) {
 	var last *Seen
-	for _, look := range []struct {
-		what       string
+	for _, poll := range []struct {
+		name       string
 		epoch      int32
 		end, cutAt int64
 	}{
@@ -18,13 +18,13 @@ func TestACutIsRememberedUntilARecovery(t *testing.T) {
 		{"a recovery with a loss that a person took", 4_000_001, 125, 0},
 		{"the lost site leads, with a longer log", 5, 900, 125},
 	} {
-		last = new(Seen{Epoch: look.epoch, HighWatermark: look.end, Addresses: []string{"c1:9093"}}.After(last))
+		last = new(Seen{Epoch: poll.epoch, HighWatermark: poll.end, Addresses: []string{"c1:9093"}}.After(last))
 		var cutAt int64
 		if last.BeforeCut != nil {
 			cutAt = last.BeforeCut.HighWatermark
 		}
-		if cutAt != look.cutAt {
-			t.Errorf("%s: a cut at %d is known, want %d", look.what, cutAt, look.cutAt)
+		if cutAt != poll.cutAt {
+			t.Errorf("%s: a cut at %d is known, want %d", poll.name, cutAt, poll.cutAt)
 		}
 	}
 	if other := (Seen{Addresses: []string{"staging:9093"}}).After(last); other.BeforeCut != nil {

@@ -18,40 +18,44 @@ import (
 	"migrator/internal/quorum"
 )
 
-// Host is a node as it was found.
+// Host is the state of a node as read from its host.
 type Host struct {
 	config.Node
-	// Unread says why the machine, or some of it, could not be looked at.
+	// Unread is the reason why the host could not be fully inspected.
 	Unread  string
 	Running bool
-	File    *configgen.Document // nil: there is none
-	// Folder is the one for the metadata log. Of a broker the log is read only if it is the newest or the longest.
+	File    *configgen.Document // nil if the properties file does not exist
+	// Folder is the metadata directory. A broker's log is loaded only if it is the newest or the
+	// longest.
 	Folder quorum.Folder
-	// Wiped is the log that Folder had, if it has replaced the cluster's history; Folder.Damage then says so.
+	// Wiped is the log removed from Folder because it replaced the cluster's history. Folder.Damage
+	// then gives the reason.
 	Wiped *kraftlog.Stored
-	// Unreplayable is the log that Folder had, if a controller would crash on it; Folder.Damage then says why.
+	// Unreplayable is the log removed from Folder because a controller would crash on it.
+	// Folder.Damage then gives the reason.
 	Unreplayable *kraftlog.Stored
-	// Cause is what the server log of a controller says about its failure, if it was read.
+	// Cause is the failure reason from the controller's server log, if that log was read.
 	Cause *facts.Cause
-	// LogUnread says why its server log could not be read.
+	// LogUnread is the reason why the server log could not be read.
 	LogUnread string
-	Dirs      []string // all that need a meta.properties
-	// Beside: a folder may be made next to Folder.
+	Dirs      []string // all directories that need a meta.properties
+	// Beside is set if a backup directory can be created next to Folder.
 	Beside  bool
 	FreeKiB *int64
 }
 
-// Combined says that a controller is a broker too.
+// Combined reports whether a controller is also a broker.
 func (m Host) Combined() bool {
 	return m.Role == cluster.Controller && m.File != nil && slices.Contains(m.File.List("process.roles"), "broker")
 }
 
-// OnZooKeeper says that a broker follows no controller. Any metadata log of it is left from a migration that went back.
+// OnZooKeeper reports whether a broker is in plain ZooKeeper mode. Any metadata log that it has is
+// left over from a reverted migration.
 func (m Host) OnZooKeeper() bool {
-	return m.File != nil && listener(m.File) == "" && len(m.File.List("zookeeper.connect")) > 0
+	return m.File != nil && controllerListener(m.File) == "" && len(m.File.List("zookeeper.connect")) > 0
 }
 
-// Folders are those of a node with this file as its machine names them, the metadata log's first.
+// Folders returns a node's log directories as paths on its host, metadata directory first.
 func Folders(n config.Node, file *configgen.Document) ([]string, error) {
 	if file == nil {
 		return n.LogDirs, nil
@@ -75,7 +79,7 @@ type Floor struct {
 	Source string
 }
 
-// Survey is all that a plan is made from.
+// Survey contains the cluster state from which a plan is built.
 type Survey struct {
 	Observation quorum.Observation
 	Machines    []Host
@@ -84,7 +88,7 @@ type Survey struct {
 	Forks       []Fork
 }
 
-// Machine finds a node; one that migrations.yaml does not have is unread.
+// Machine returns the host of a node. Unread is set if the node is not in migrations.yaml.
 func (s Survey) Machine(id int32) Host {
 	for _, m := range s.Machines {
 		if m.ID == id {
@@ -94,13 +98,14 @@ func (s Survey) Machine(id int32) Host {
 	return Host{Node: config.Node{Node: cluster.Node{ID: id, Role: cluster.Controller}}, Unread: "it is not in migrations.yaml"}
 }
 
-func (s Survey) with(role cluster.Role) []Host {
+func (s Survey) hostsWithRole(role cluster.Role) []Host {
 	return slices.DeleteFunc(slices.Clone(s.Machines), func(m Host) bool { return m.Role != role })
 }
 
-// Newest is the node whose log goes furthest, by epoch and then offset; of equals, a controller.
+// Newest returns the node with the most recent log, by epoch and then offset. A controller wins a
+// tie.
 func (s Survey) Newest() (newest Host, found bool) {
-	for _, m := range append(s.with(cluster.Controller), s.with(cluster.Broker)...) {
+	for _, m := range append(s.hostsWithRole(cluster.Controller), s.hostsWithRole(cluster.Broker)...) {
 		if m.Folder.HasLog() && m.Folder.Position().Compare(newest.Folder.Position()) > 0 {
 			newest, found = m, true
 		}
@@ -108,14 +113,15 @@ func (s Survey) Newest() (newest Host, found bool) {
 	return newest, found
 }
 
-// Voters are those that the newest log names or, in a static quorum, the file of the newest controller.
+// Voters returns the voters in the newest log. For a static quorum, it reads them from the
+// properties file of the controller with the newest log.
 func (s Survey) Voters() ([]cluster.Node, error) {
 	m, found := s.Newest()
 	if !found {
-		return nil, errors.New("no metadata log was found on any node: check access and paths in migrations.yaml" + s.unread())
+		return nil, errors.New("no metadata log was found on any node: check access and paths in migrations.yaml" + s.describeUnreadable())
 	}
-	// A broker's list may still have controllers that are long gone.
-	if c, found := (Survey{Machines: s.with(cluster.Controller)}).Newest(); found && m.Folder.Log.Voters() == nil {
+	// A broker's list may still contain controllers that were removed long ago.
+	if c, found := (Survey{Machines: s.hostsWithRole(cluster.Controller)}).Newest(); found && m.Folder.Log.Voters() == nil {
 		m = c
 	}
 	return m.voters()
@@ -126,7 +132,7 @@ func (m Host) voters() ([]cluster.Node, error) {
 	for _, v := range m.Folder.Log.Voters() {
 		n := cluster.Node{ID: v.ID, Role: cluster.Controller}
 		for i, e := range v.Endpoints {
-			if i == 0 || e.Name == listener(m.File) {
+			if i == 0 || e.Name == controllerListener(m.File) {
 				n.Host, n.Port = sanitize.Line(e.Host), int(e.Port)
 			}
 		}
@@ -137,8 +143,8 @@ func (m Host) voters() ([]cluster.Node, error) {
 		if nodes, err = configgen.StaticVoters(m.File); err != nil {
 			return nil, fmt.Errorf("%s of %s: %w", m.Properties, m.Name(), err)
 		}
-		if ran := m.Folder.Listed; len(ran) > 0 && !sameIDs(ran, cluster.IDs(nodes)) {
-			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can delete every topic: restore the previous list", m.Name(), humanize.Numbers(ran), m.Properties)
+		if lastVoters := m.Folder.Listed; len(lastVoters) > 0 && !sameIDs(lastVoters, cluster.IDs(nodes)) {
+			return nil, fmt.Errorf("%s last ran with the voters %s, but controller.quorum.voters in %s has been edited since. Starting it with that list can delete every topic: restore the previous list", m.Name(), humanize.Numbers(lastVoters), m.Properties)
 		}
 	}
 	if len(nodes) == 0 {
@@ -151,23 +157,24 @@ func sameIDs(a, b []int32) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
-// listener is the name of the one over which controllers reach each other.
-func listener(file *configgen.Document) string {
+// controllerListener returns the name of the listener that controllers use to reach each other.
+func controllerListener(file *configgen.Document) string {
 	if file == nil {
 		return ""
 	}
 	return strings.ToUpper(cmp.Or(file.List("controller.listener.names")...))
 }
 
-// Intact says that a controller still has the folder with which it voted in a log.
-// One from before a recovery does not count: started, it would bring back an old history.
-func (m Host) Intact(in *kraftlog.Stored) bool {
-	return m.Folder.HasLog() && !recoveredSince(m.Folder.Log.Epoch, in.Epoch) && !slices.ContainsFunc(in.Voters(), func(v kraftlog.Voter) bool {
+// Intact reports whether a controller still has the metadata directory with which it voted in the
+// given history. A directory from before a recovery does not count, because starting it would
+// restore a stale history.
+func (m Host) Intact(history *kraftlog.Stored) bool {
+	return m.Folder.HasLog() && !recoveredSince(m.Folder.Log.Epoch, history.Epoch) && !slices.ContainsFunc(history.Voters(), func(v kraftlog.Voter) bool {
 		return v.ID == m.ID && v.DirectoryID() != m.Folder.DirectoryID
 	})
 }
 
-// Unfit says why a controller that was read is not Intact.
+// Unfit returns the reason why an inspected controller is not Intact.
 func (m Host) Unfit() string {
 	if m.Folder.HasLog() {
 		return "the metadata log in " + m.Folder.Dir + " is not the one that it last voted with"
@@ -175,8 +182,8 @@ func (m Host) Unfit() string {
 	return cmp.Or(m.Folder.Damage, "there is no metadata log in "+m.Folder.Dir)
 }
 
-// sign is what shows that a controller is not off; empty where nothing does.
-func (s Survey) sign(id int32) string {
+// runningEvidence returns evidence that a controller is running, or "" if there is none.
+func (s Survey) runningEvidence(id int32) string {
 	for _, c := range s.Observation.Controllers {
 		if c.ID == id && !c.Reach.Gone() {
 			return "its port " + c.Address + " answers"

@@ -9,21 +9,23 @@ import (
 	"migrator/internal/quorum"
 )
 
-// ExcludeWiped makes a log that empty controllers began count as none, so that no plan goes on with it.
-func ExcludeWiped(machines []Host) {
-	var folders []quorum.Folder
-	for _, m := range machines {
-		m.Folder.Log = cmp.Or(m.Folder.Log, m.Wiped) // it gives away those that have followed it
-		folders = append(folders, m.Folder)
+// ExcludeWiped marks logs that were started by empty controllers as missing, so that no plan uses
+// them as its source.
+func ExcludeWiped(hosts []Host) {
+	var dirs []quorum.Folder
+	for _, m := range hosts {
+		m.Folder.Log = cmp.Or(m.Folder.Log, m.Wiped) // a known wiped log identifies the nodes that replicated it
+		dirs = append(dirs, m.Folder)
 	}
-	for i, kept := range quorum.Wiped(folders) {
-		m := &machines[i]
-		m.Wiped, m.Folder.Log = folders[i].Log, nil
-		m.Folder.Damage = "its metadata log was started again from empty, without the topics that " + machines[kept].Name() + " has"
+	for i, original := range quorum.Wiped(dirs) {
+		m := &hosts[i]
+		m.Wiped, m.Folder.Log = dirs[i].Log, nil
+		m.Folder.Damage = "its metadata log was started again from empty, without the topics that " + hosts[original].Name() + " has"
 	}
 }
 
-// Dropped is what shows that the controllers which run have lost the cluster's history; empty where nothing does.
+// Dropped returns evidence that the running controllers have lost the cluster's metadata history,
+// or "" if there is none.
 func (s Survey) Dropped() string {
 	_, evidence := s.findDropped()
 	return evidence
@@ -31,11 +33,11 @@ func (s Survey) Dropped() string {
 
 func (s Survey) findDropped() (code RefusalCode, evidence string) {
 	leaders := s.Observation.Leaders()
-	for _, m := range s.with(cluster.Controller) {
+	for _, m := range s.hostsWithRole(cluster.Controller) {
 		switch {
 		case m.Wiped != nil && (len(leaders) == 0 && m.Running || len(leaders) > 0 && leaders[0].ID == m.ID):
 			return QuorumWiped, m.Name() + " runs, and " + m.Folder.Damage
-		case len(leaders) > 0 && recoveredSince(leaders[0].Answer.Epoch, m.Folder.Position().Epoch): // the leader came back from the dead
+		case len(leaders) > 0 && recoveredSince(leaders[0].Answer.Epoch, m.Folder.Position().Epoch): // the leader predates a recovery
 			return StaleLeader, fmt.Sprintf("%s has the metadata log of a later recovery (%s) than the leader", m.Name(), m.Folder.Position())
 		}
 	}
@@ -49,7 +51,7 @@ func (s Survey) guardHistory() error {
 	return nil
 }
 
-// assessWipe asks for a person's word before what was done since a wipe is dropped.
+// assessWipe requires the operator to confirm that the changes made since a wipe are discarded.
 func (b *builder) assessWipe() {
 	var longest Host
 	for _, m := range b.survey.Machines {

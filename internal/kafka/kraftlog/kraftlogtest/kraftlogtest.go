@@ -18,39 +18,40 @@ import (
 	"migrator/internal/kafka/kraftlog"
 )
 
-// Log is one segment from offset 0. Its methods leave it as it is, so that histories can part.
+// Log is a single segment that starts at offset 0. Its methods return modified copies, so that
+// tests can build diverging histories.
 type Log struct {
 	Bytes  []byte
-	Millis int64 // the time of the batches that are added
+	Millis int64 // timestamp for appended batches
 	kraftlog.Position
 }
 
-// Elect begins an epoch.
+// Elect appends a leader change that starts an epoch.
 func (l Log) Elect(epoch int32) Log {
 	l.Epoch = epoch
-	return l.with([]byte{0, 0, 0, 2}, []byte{0, 0})
+	return l.appendRecord([]byte{0, 0, 0, 2}, []byte{0, 0})
 }
 
-// Topic adds one without partitions.
+// Topic appends a topic without partitions.
 func (l Log) Topic(name string) Log {
 	id := sha256.Sum256([]byte(name))
-	return l.with(nil, slices.Concat(kbin.AppendCompactString([]byte{1, 2, 0}, name), id[:16], []byte{0}))
+	return l.appendRecord(nil, slices.Concat(kbin.AppendCompactString([]byte{1, 2, 0}, name), id[:16], []byte{0}))
 }
 
-// Voters adds a set of a dynamic quorum: voter 1 listens at c1:9093.
+// Voters appends the voter set of a dynamic quorum. Voter N listens on cN:9093.
 func (l Log) Voters(ids ...int32) Log {
 	b := kbin.AppendCompactArrayLen([]byte{0, 0}, len(ids))
 	for _, id := range ids {
 		b = kbin.AppendCompactString(append(kbin.AppendUuid(kbin.AppendInt32(b, id), Voter(id).Directory), 2), "CONTROLLER")
 		b = append(kbin.AppendUint16(kbin.AppendCompactString(b, fmt.Sprint("c", id)), 9093), 0, 0, 0, 0, 1, 0, 0)
 	}
-	return l.with([]byte{0, 0, 0, 6}, append(b, 0))
+	return l.appendRecord([]byte{0, 0, 0, 6}, append(b, 0))
 }
 
-// Voter has the directory that Voters gives it.
+// Voter returns a voter with the directory ID that Voters assigns to it.
 func Voter(id int32) kraftlog.Voter { return kraftlog.Voter{ID: id, Directory: [16]byte{1, byte(id)}} }
 
-func (l Log) with(controlKey, value []byte) Log {
+func (l Log) appendRecord(controlKey, value []byte) Log {
 	record := kbin.AppendVarintBytes(nil, append(kbin.AppendVarintBytes(kbin.AppendVarintBytes([]byte{0, 0, 0}, controlKey), value), 0))
 	batch := kmsg.RecordBatch{FirstOffset: l.End, Length: int32(49 + len(record)), PartitionLeaderEpoch: l.Epoch, Magic: 2, MaxTimestamp: l.Millis, NumRecords: 1, Records: record}
 	if controlKey != nil {
@@ -62,7 +63,7 @@ func (l Log) with(controlKey, value []byte) Log {
 	return l
 }
 
-// Stored reads it as from a disk.
+// Stored scans the log as if it were on disk.
 func (l Log) Stored(t testing.TB) *kraftlog.Stored {
 	t.Helper()
 	s, err := kraftlog.Directory{
@@ -76,13 +77,13 @@ func (l Log) Stored(t testing.TB) *kraftlog.Stored {
 	return s
 }
 
-// Write makes dir the metadata folder of a node that has heard of an epoch.
-func (l Log) Write(t testing.TB, dir string, id, heard int32) {
+// Write creates the metadata directory of node id in dir, with stateEpoch in its quorum-state file.
+func (l Log) Write(t testing.TB, dir string, id, stateEpoch int32) {
 	t.Helper()
 	log := filepath.Join(dir, kraftlog.Folder)
 	err := errors.Join(os.MkdirAll(log, 0o700),
 		os.WriteFile(filepath.Join(log, kraftlog.SegmentName(0)), l.Bytes, 0o600),
-		os.WriteFile(filepath.Join(log, "quorum-state"), fmt.Appendf(nil, `{"leaderEpoch":%d}`, heard), 0o600),
+		os.WriteFile(filepath.Join(log, "quorum-state"), fmt.Appendf(nil, `{"leaderEpoch":%d}`, stateEpoch), 0o600),
 		os.WriteFile(filepath.Join(dir, "meta.properties"), fmt.Appendf(nil, "version=1\ncluster.id=ours\nnode.id=%d\ndirectory.id=%s\n", id, Voter(id).DirectoryID()), 0o600))
 	if err != nil {
 		t.Fatal(err)
