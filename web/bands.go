@@ -16,9 +16,9 @@ func bands(events []timeline.Event, a axis) []Band {
 	moves := slices.DeleteFunc(slices.Clone(events), func(e timeline.Event) bool { return e.Phase == "" })
 	var out []Band
 	for i, e := range moves {
-		from, until := a.at(e.At), 1.0
+		from, until := a.position(e.At), 1.0
 		if i+1 < len(moves) {
-			until = a.at(moves[i+1].At)
+			until = a.position(moves[i+1].At)
 		}
 		if until > from {
 			out = append(out, Band{X: percent(from), Width: percent(until - from), Label: string(e.Phase), Shaded: len(out)%2 == 1})

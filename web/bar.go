@@ -1,7 +1,7 @@
 package web
 
-// Bar takes away the buttons that a person has no right to, all of them or only
-// the one that approves the offered plan, and says why.
+// Bar removes the buttons that the user is not permitted to use. Each argument is a reason to
+// display: all removes every button, and approval removes only the approval buttons.
 func (v *View) Bar(all, approval string) {
 	if v.M == nil || all == "" && approval == "" {
 		return

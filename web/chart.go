@@ -11,41 +11,42 @@ import (
 )
 
 const (
-	chartWidth  = 1000.0 // of the curve's own units: the browser stretches them
-	chartHeight = 100.0  // in pixels, so that text beside it fits
-	lineHeight  = 12.0   // of that text
+	chartWidth  = 1000.0 // in SVG units, which the browser scales
+	chartHeight = 100.0  // in pixels, so that the labels line up
+	lineHeight  = 12.0   // of a label
 	tableRows   = 24
-	// covers is how long a point holds where no other follows; beyond it nobody looked.
-	covers = time.Minute
+	// maxSampleGap is how long a sample stays valid if no other follows. After that, the chart
+	// shows a gap.
+	maxSampleGap = time.Minute
 )
 
-// Chart is one curve with what is written around it.
+// Chart is one time series with its labels.
 type Chart struct {
 	ID, Title, Note, Empty string
-	Sign, Summary          string // whether it is well, at one look
-	Curve                  string // path data
+	Sign, Summary          string // the status icon and a one-line result
+	Curve                  string // SVG path data
 	Grid                   []Level
 	Limit                  *Level
 	From, Middle, Until    string
 	Rows                   []Row
 }
 
-// Level is a horizontal line with its text. Y counts from the top of the curve.
+// Level is a labeled horizontal line. Y is measured from the top of the chart.
 type Level struct {
 	Y, Text string
 	y       float64
 }
 
-func level(y float64, text string) Level { return Level{number(y), text, y} }
+func newLevel(y float64, text string) Level { return Level{formatDecimal(y), text, y} }
 
-// Row is the worst of a span of time, for those who read a table.
+// Row is the worst value in a time interval, for the table view of a chart.
 type Row struct {
 	From, Worst string
 	X, Width    string // of the area that shows it on hover
 	Zoom        string
 }
 
-// axis places moments.
+// axis maps times to horizontal positions.
 type axis struct {
 	from time.Time
 	span time.Duration
@@ -59,20 +60,20 @@ func newAxis(c series.Curves) axis {
 	return axis{from: *c.From, span: max(c.Until.Sub(*c.From), time.Second)}
 }
 
-// at is a moment as a part of the whole.
-func (a axis) at(t time.Time) float64 {
+// position returns t as a fraction of the axis, from 0 to 1.
+func (a axis) position(t time.Time) float64 {
 	return min(max(float64(t.Sub(a.from))/float64(a.span), 0), 1)
 }
 
-func (a axis) label(part float64) string {
-	t := a.from.Add(time.Duration(part * float64(a.span))).UTC()
+func (a axis) label(fraction float64) string {
+	t := a.from.Add(time.Duration(fraction * float64(a.span))).UTC()
 	if a.span > 24*time.Hour {
 		return t.Format("Jan 2 15:04")
 	}
 	return t.Format("15:04:05")
 }
 
-func (t subject) chart(c series.Curves, a axis) Chart {
+func (t chartSpec) chart(c series.Curves, a axis) Chart {
 	s := c.Of(t.name)
 	out := Chart{ID: string(t.name), Title: t.title, Note: t.note, Empty: t.empty}
 	if s.Worst == nil {
@@ -84,10 +85,10 @@ func (t subject) chart(c series.Curves, a axis) Chart {
 	if s.Limit != nil {
 		top = max(top, *s.Limit)
 	}
-	y := scale(top)
-	out.Curve, out.Grid = curve(c, s, a, y), t.grid(top, y)
+	y := logScale(top)
+	out.Curve, out.Grid = stepPath(c, s, a, y), t.grid(top, y)
 	if s.Limit != nil {
-		limit := level(y(*s.Limit), "limit "+t.say(*s.Limit))
+		limit := newLevel(y(*s.Limit), "limit "+t.format(*s.Limit))
 		out.Limit = &limit
 		out.Grid = slices.DeleteFunc(out.Grid, func(l Level) bool { return math.Abs(l.y-limit.y) < lineHeight })
 	}
@@ -96,8 +97,8 @@ func (t subject) chart(c series.Curves, a axis) Chart {
 	return out
 }
 
-func (t subject) summary(s series.Series) (sign, text string) {
-	when := moment(s.Worst.At)
+func (t chartSpec) summary(s series.Series) (sign, text string) {
+	when := formatTimestamp(s.Worst.At)
 	switch {
 	case t.name == series.SoakStopped && s.Worst.Value > 0:
 		return "!", "First paused at " + when + "."
@@ -106,87 +107,87 @@ func (t subject) summary(s series.Series) (sign, text string) {
 	case s.Worst.Value == 0:
 		return "✓", "None in this time range."
 	case s.Limit == nil:
-		return "", fmt.Sprintf("Maximum %s, at %s.", t.say(s.Worst.Value), when)
+		return "", fmt.Sprintf("Maximum %s, at %s.", t.format(s.Worst.Value), when)
 	case s.Worst.Value > *s.Limit:
-		return "✗", fmt.Sprintf("Exceeded the limit of %s: %s, at %s.", t.say(*s.Limit), t.say(s.Worst.Value), when)
+		return "✗", fmt.Sprintf("Exceeded the limit of %s: %s, at %s.", t.format(*s.Limit), t.format(s.Worst.Value), when)
 	default:
-		return "✓", fmt.Sprintf("Maximum %s, at %s. The limit is %s.", t.say(s.Worst.Value), when, t.say(*s.Limit))
+		return "✓", fmt.Sprintf("Maximum %s, at %s. The limit is %s.", t.format(s.Worst.Value), when, t.format(*s.Limit))
 	}
 }
 
-// scale counts in powers of ten, so that a quiet day and a failover can be read from
-// one curve. Zero is the bottom.
-func scale(top float64) func(float64) float64 {
-	whole := math.Log1p(max(top, 1) * 1.3)
-	return func(v float64) float64 { return chartHeight * (1 - math.Log1p(v)/whole) }
+// logScale returns a logarithmic scale, so that one chart can show both normal values and a
+// failover. Zero is at the bottom.
+func logScale(top float64) func(float64) float64 {
+	logMax := math.Log1p(max(top, 1) * 1.3)
+	return func(v float64) float64 { return chartHeight * (1 - math.Log1p(v)/logMax) }
 }
 
-func (t subject) grid(top float64, y func(float64) float64) []Level {
+func (t chartSpec) grid(top float64, y func(float64) float64) []Level {
 	if t.name == series.SoakStopped {
-		return []Level{level(y(1), t.brief(1)), level(y(0), t.brief(0))}
+		return []Level{newLevel(y(1), t.formatShort(1)), newLevel(y(0), t.formatShort(0))}
 	}
 	out := []Level{}
 	for v := 1.0; v <= max(top, 1)*1.3; v *= 10 {
-		if chartHeight-y(v) > lineHeight { // else its text would stand on the bottom
-			out = append(out, level(y(v), t.brief(v)))
+		if chartHeight-y(v) > lineHeight { // otherwise, the label would overlap the bottom edge
+			out = append(out, newLevel(y(v), t.formatShort(v)))
 		}
 	}
 	return out
 }
 
-// curve holds each value until the next one; where nobody looked there is no line.
-func curve(c series.Curves, s series.Series, a axis, y func(float64) float64) string {
+// stepPath returns the SVG path of a step chart, with gaps where there are no samples.
+func stepPath(c series.Curves, s series.Series, a axis, y func(float64) float64) string {
 	var d strings.Builder
-	hold := max(covers, time.Duration(2*c.StepSeconds*float64(time.Second)))
-	drawn := false // the line ends where this point begins
+	maxGap := max(maxSampleGap, time.Duration(2*c.StepSeconds*float64(time.Second)))
+	connected := false // the previous segment ends at this sample
 	for i, v := range s.Values {
 		if v == nil {
-			drawn = false
+			connected = false
 			continue
 		}
 		begin, end := c.Times[i], *c.Until
 		if i+1 < len(c.Times) {
 			end = c.Times[i+1]
 		}
-		goesOn := end.Sub(begin) <= hold
-		if !goesOn {
-			end = begin.Add(hold)
+		contiguous := end.Sub(begin) <= maxGap
+		if !contiguous {
+			end = begin.Add(maxGap)
 		}
-		move := "M" + number(chartWidth*a.at(begin)) + " "
-		if drawn {
+		move := "M" + formatDecimal(chartWidth*a.position(begin)) + " "
+		if connected {
 			move = "V"
 		}
-		d.WriteString(move + number(y(*v)) + "H" + number(chartWidth*a.at(end)))
-		drawn = goesOn
+		d.WriteString(move + formatDecimal(y(*v)) + "H" + formatDecimal(chartWidth*a.position(end)))
+		connected = contiguous
 	}
 	return d.String()
 }
 
-// table thins the points out by the same rule as the recorder: the worst stays.
-func (t subject) table(c series.Curves, s series.Series, a axis) []Row {
+// table downsamples the series as the recorder does, by keeping the worst value in each interval.
+func (t chartSpec) table(c series.Curves, s series.Series, a axis) []Row {
 	var out []Row
-	each := (len(s.Values) + tableRows - 1) / tableRows
-	for from := 0; from < len(s.Values); from += each {
+	perRow := (len(s.Values) + tableRows - 1) / tableRows
+	for from := 0; from < len(s.Values); from += perRow {
 		worst := -1.0
-		for _, v := range s.Values[from:min(from+each, len(s.Values))] {
+		for _, v := range s.Values[from:min(from+perRow, len(s.Values))] {
 			if v != nil {
 				worst = max(worst, *v)
 			}
 		}
-		left, right := a.at(c.Times[from]), 1.0
-		if next := from + each; next < len(c.Times) {
-			right = a.at(c.Times[next])
+		left, right := a.position(c.Times[from]), 1.0
+		if next := from + perRow; next < len(c.Times) {
+			right = a.position(c.Times[next])
 		}
-		row := Row{moment(c.Times[from]), "unknown", percent(left), percent(right - left), a.zoom((left + right) / 2)}
+		row := Row{formatTimestamp(c.Times[from]), "unknown", percent(left), percent(right - left), a.zoom((left + right) / 2)}
 		if worst >= 0 {
-			row.Worst = t.say(worst)
+			row.Worst = t.format(worst)
 		}
 		out = append(out, row)
 	}
 	return out
 }
 
-// number has one decimal where it needs one.
-func number(v float64) string { return fmt.Sprint(math.Round(v*10) / 10) }
+// formatDecimal formats v with at most one decimal place.
+func formatDecimal(v float64) string { return fmt.Sprint(math.Round(v*10) / 10) }
 
-func percent(part float64) string { return number(100*part) + "%" }
+func percent(fraction float64) string { return formatDecimal(100*fraction) + "%" }

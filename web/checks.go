@@ -9,44 +9,45 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// ChecksPage shows the gates by what they mean for the next step.
+// ChecksPage groups the gates by their effect on the next step.
 type ChecksPage struct {
 	Still
 	Holds    []Hold
-	Others   []Gate // not passing, and no cause names them
-	Accepted []Gate // a person took the risk
+	Others   []Gate // not passing, and not attributed to a problem
+	Accepted []Gate // overridden by an operator
 	Passing  []Gate
 	Ahead    []Ahead
 }
 
-// Hold is one cause with the gates that tell of it.
+// Hold is a problem and the gates that report it.
 type Hold struct {
 	status.Problem
 	Checks []Gate
 	Nodes  []NodeLink
-	Hidden []string // what cannot be told for this reason
+	Hidden []string // titles of the gates that the problem prevents from being evaluated
 }
 
-// Ahead is what a later plan will ask for.
+// Ahead lists the gates that a later plan requires.
 type Ahead struct {
 	Work  string
 	Needs []string
 }
 
-// NewChecksPage sorts the gates: what holds it now, what passes, what is needed later.
+// NewChecksPage groups the gates into those that block now, those that pass, and those that are
+// required later.
 func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
-	out := ChecksPage{Still: still(s, "/checks", notice, now)}
-	told := map[string]bool{}
+	out := ChecksPage{Still: newSubpage(s, "/checks", notice, now)}
+	listed := map[string]bool{}
 	for _, c := range s.Problems {
 		h := Hold{Problem: c, Nodes: nodeLinks(s, c.Nodes)}
 		for _, g := range s.Gates {
-			if g.Verdict != "pass" && !told[g.Name] && slices.Contains(c.Gates, g.Name) {
-				told[g.Name] = true
+			if g.Verdict != "pass" && !listed[g.Name] && slices.Contains(c.Gates, g.Name) {
+				listed[g.Name] = true
 				h.Checks = append(h.Checks, gate(g, s.Name, now))
 			}
 		}
 		for _, name := range c.Hides {
-			told[name] = true
+			listed[name] = true
 			if info, ok := gates.Describe(name); ok {
 				h.Hidden = append(h.Hidden, info.Title)
 			}
@@ -56,14 +57,14 @@ func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
 	var later []string
 	for _, g := range s.Gates {
 		switch row := gate(g, s.Name, now); {
-		case g.Accepted: // it passes, on a person's word
+		case g.Accepted: // passes because an operator overrode it
 			out.Accepted = append(out.Accepted, row)
 		case g.Verdict == "pass":
 			out.Passing = append(out.Passing, row)
 		case g.Later:
 			info, _ := gates.Describe(g.Name)
 			later = append(later, info.Title)
-		case !told[g.Name]:
+		case !listed[g.Name]:
 			out.Others = append(out.Others, row)
 		}
 	}
@@ -80,7 +81,7 @@ func NewChecksPage(s status.Status, notice *Notice, now time.Time) ChecksPage {
 	return out
 }
 
-// title is what is true of the gate as it stands; while it is unknown, what should be.
+// title returns the fault of a failing gate, or else the gate's passing condition.
 func title(g status.Gate) string {
 	info, ok := gates.Describe(g.Name)
 	switch {

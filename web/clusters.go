@@ -15,19 +15,19 @@ import (
 	"migrator/internal/quorum"
 )
 
-// ClusterListPage is every migration of the service in a line each.
+// ClusterListPage lists all migrations of the service, one per row.
 type ClusterListPage struct {
 	Frame
 	Filters             []StateFilter
 	Filter              ClusterFilter
-	Waves               []WaveCard  // those with a cluster that the filter shows
+	Waves               []WaveCard  // only waves with a cluster that matches the filter
 	Urgent              []Cluster   // critical, in any wave
 	Calendar            []waves.Day // nil if there are no windows and nothing is scheduled
 	Pausable, Resumable int
 	Empty               string
-	Barred              string // why the user cannot give commands
+	Barred              string // why the user cannot run commands
 	KRaft               []KRaftCluster
-	KRaftFirst          bool // one of them has an outage
+	KRaftFirst          bool // a KRaft cluster has an outage
 }
 
 // ClusterFilter limits the list, but never what its buttons apply to.
@@ -57,13 +57,13 @@ type StateFilter struct {
 	State string
 }
 
-// Cluster is one of them.
+// Cluster is a row of the cluster list.
 type Cluster struct {
 	Name, State, Word, Story string
 	Phase, BrokersUp, Kafka  string
-	Starts                   string // when a held plan starts
+	Starts                   string // when a deferred plan starts
 	Ribbon                   []Stop
-	Lasts                    *Age // since the story is so
+	Lasts                    *Age // time in the current state
 	Stale, Warning, Pausing  bool
 }
 
@@ -82,7 +82,7 @@ func NewClusterListPage(all []status.Status, filter ClusterFilter, now time.Time
 		}
 	}
 	if len(list) < 2 {
-		out.Urgent = nil // they lead the list already
+		out.Urgent = nil // they are already at the top of the list
 	}
 	if slices.ContainsFunc(all, func(s status.Status) bool { return s.Windows != nil || s.Hold != nil && s.Hold.Until != nil }) {
 		out.Calendar = waves.Calendar(all, now)
@@ -98,14 +98,14 @@ func (p *ClusterListPage) addStates(all []status.Status, now time.Time) (rows []
 	}
 	p.Filters = []StateFilter{{link("in all", "", len(all)), "all"}}
 	waiting, urgency := 0, status.Labels()
-	for rank, word := range urgency {
-		state := status.WaitName(word)
-		found := slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool { return stateWord(s) != word })
+	for rank, label := range urgency {
+		state := status.WaitName(label)
+		found := slices.DeleteFunc(slices.Clone(all), func(s status.Status) bool { return stateWord(s) != label })
 		if len(found) == 0 {
 			continue
 		}
-		title := strings.ToLower(word)
-		if word == status.StateNeedsApproval && len(found) > 1 {
+		title := strings.ToLower(label)
+		if label == status.StateNeedsApproval && len(found) > 1 {
 			title = "need approval"
 		}
 		p.Filters = append(p.Filters, StateFilter{link(title, state, len(found)), state})
@@ -113,7 +113,7 @@ func (p *ClusterListPage) addStates(all []status.Status, now time.Time) (rows []
 			waiting, p.Tone = waiting+len(found), cmp.Or(p.Tone, state)
 		}
 		for _, s := range found {
-			if word == status.LabelCritical {
+			if label == status.LabelCritical {
 				p.Urgent = append(p.Urgent, clusterRow(s, now))
 			}
 			if cmp.Or(p.Filter.State, state) == state && waves.Matches(s, p.Filter.Search) {

@@ -16,7 +16,7 @@ type ComparePage struct {
 
 // NewComparePage does not update itself, because each update would read both in full.
 func NewComparePage(s status.Status, audit gates.Audit, notice *Notice, now time.Time) ComparePage {
-	out := ComparePage{still(s, "/compare", notice, now), audit}
+	out := ComparePage{newSubpage(s, "/compare", notice, now), audit}
 	out.Title, out.Again = s.Name+": Compare", ""
 	return out
 }

@@ -9,24 +9,24 @@ import (
 	"migrator/internal/phases/catalog"
 )
 
-// ConfirmPage asks for a word that weighs more than a click: to leave ZooKeeper, or to
-// stop a controller on purpose. What soak and drills have shown stands above the field.
+// ConfirmPage requires a typed confirmation to finalize the migration or to stop a controller in a
+// drill. It shows the soak and drill results above the input field.
 type ConfirmPage struct {
 	Still
 	Soak       string
 	Drills     []Drill
 	Verdict    string    // of the drills
-	Plan       *PlanView // leave: the plan to approve; nil: it is not offered now
+	Plan       *PlanView // finalize page: the plan to approve; nil if none is waiting for approval
 	Ready      bool
-	FirstOfTwo bool   // this approval starts nothing
-	Work       string // leave: the title of a journey's plan that is asked for in its place
-	Now        string // leave: what is so now, in a line
+	FirstOfTwo bool   // the plan also needs a second approval
+	Work       string // finalize page: the title of an upgrade plan that is confirmed instead
+	Now        string // finalize page: a one-line status
 	Commands   Commands
 }
 
-// NewFinalizePage is the last question of a migration.
+// NewFinalizePage builds the confirmation page for finalizing a migration.
 func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage {
-	out := proven(s, "/leave", notice, now)
+	out := newConfirmPage(s, "/leave", notice, now)
 	out.Title = s.Name + ": " + catalog.Title(string(cluster.Finalize))
 	out.Ready = out.Commands.Ask
 	switch {
@@ -48,15 +48,15 @@ func NewFinalizePage(s status.Status, notice *Notice, now time.Time) ConfirmPage
 	return out
 }
 
-// NewDrillPage asks before a controller is stopped on purpose.
+// NewDrillPage builds the confirmation page for a drill, which stops a controller.
 func NewDrillPage(s status.Status, notice *Notice, now time.Time) ConfirmPage {
-	out := proven(s, "/drill", notice, now)
+	out := newConfirmPage(s, "/drill", notice, now)
 	out.Title, out.Ready = s.Name+": Drill", out.Commands.CanDrill
 	return out
 }
 
-func proven(s status.Status, path string, notice *Notice, now time.Time) ConfirmPage {
-	out := ConfirmPage{Still: still(s, path, notice, now), Soak: soak(s.Soak), Commands: commands(s)}
+func newConfirmPage(s status.Status, path string, notice *Notice, now time.Time) ConfirmPage {
+	out := ConfirmPage{Still: newSubpage(s, path, notice, now), Soak: soak(s.Soak), Commands: commands(s)}
 	if s.Drill == nil {
 		return out
 	}

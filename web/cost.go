@@ -11,21 +11,21 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// Cost is what a plan takes from those who use the cluster.
+// Cost is a plan's impact on the cluster's clients.
 type Cost struct {
-	Line    string   // restarts and time
-	Offline []string // partitions that nobody can use for a while
-	Gap     bool     // for some seconds no controller acts
+	Line    string   // the number of restarts and the duration
+	Offline []string // partitions that are temporarily unavailable
+	Gap     bool     // there is no active controller for several seconds
 }
 
-func cost(p status.Plan, nodes []status.Node) Cost {
+func planCost(p status.Plan, nodes []status.Node) Cost {
 	out := Cost{}
-	starts, seconds, open := map[string]int{}, 0.0, false
+	starts, seconds, openEnded := map[string]int{}, 0.0, false
 	for _, st := range p.Steps {
 		for _, id := range st.Batch {
 			switch {
-			case !does(st.Step, id, plan.Start):
-			case does(st.Step, id, plan.Stop):
+			case !hasAction(st.Step, id, plan.Start):
+			case hasAction(st.Step, id, plan.Stop):
 				starts[string(roleOf(nodes, id))+" restart"]++
 			default:
 				starts[string(roleOf(nodes, id))+" start"]++
@@ -34,7 +34,7 @@ func cost(p status.Plan, nodes []status.Node) Cost {
 		if st.Expected != nil {
 			seconds += st.Share()
 		} else {
-			open = true
+			openEnded = true
 		}
 		for _, partition := range st.Impact {
 			if !slices.Contains(out.Offline, partition) {
@@ -44,8 +44,8 @@ func cost(p status.Plan, nodes []status.Node) Cost {
 		out.Gap = out.Gap || st.Kind == plan.Follow
 	}
 	var parts []string
-	for _, what := range slices.Sorted(maps.Keys(starts)) {
-		parts = append(parts, counted(starts[what], what))
+	for _, noun := range slices.Sorted(maps.Keys(starts)) {
+		parts = append(parts, counted(starts[noun], noun))
 	}
 	if len(parts) == 0 {
 		parts = []string{"No restart"}
@@ -54,13 +54,13 @@ func cost(p status.Plan, nodes []status.Node) Cost {
 		parts = append(parts, "about "+status.Lasting(seconds))
 	}
 	out.Line = strings.Join(parts, ", ")
-	if open {
+	if openEnded {
 		out.Line += ", plus waiting"
 	}
 	return out
 }
 
-func does(st plan.Step, id int32, kind plan.ActionKind) bool {
+func hasAction(st plan.Step, id int32, kind plan.ActionKind) bool {
 	return slices.ContainsFunc(st.Actions, func(a plan.Action) bool { return a.Kind == kind && a.Node != nil && *a.Node == id })
 }
 
@@ -72,6 +72,6 @@ func roleOf(nodes []status.Node, id int32) cluster.Role {
 	return nodes[i].Role
 }
 
-func counted(n int, what string) string {
-	return humanize.Thousands(n) + " " + humanize.Plural(n, what, what+"s")
+func counted(n int, noun string) string {
+	return humanize.Thousands(n) + " " + humanize.Plural(n, noun, noun+"s")
 }

@@ -7,67 +7,67 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// Failover sets the drills beside the failover of ZooKeeper's own controller.
+// Failover compares the drills with a controller failover in ZooKeeper mode.
 type Failover struct {
 	Verdict string
 	Bars    []Bar
-	Limit   string // empty: there is none
-	LimitAt string // its place along the bars
+	Limit   string // empty if there is no limit
+	LimitAt string // the position of the limit on the bars
 	Compare string
 }
 
 // Bar is one failover.
 type Bar struct{ What, Width, Took, Verdict, When, Why string }
 
-func failover(d *status.Drill, limit *float64) Failover {
+func newFailover(d *status.Drill, limit *float64) Failover {
 	if d == nil {
 		return Failover{}
 	}
 	out := Failover{Verdict: d.Verdict}
 	longest := 1.0
 	if limit != nil {
-		longest = *limit * 1.05 // so that its line can be seen
+		longest = *limit * 1.05 // keeps the limit line visible
 	}
 	for _, run := range d.Runs {
-		longest = max(longest, took(run))
+		longest = max(longest, unavailableMillis(run))
 	}
 	if limit != nil {
 		out.Limit, out.LimitAt = formatMillis(*limit), percent(*limit/longest)
 	}
-	var before, since float64
-	ended := true
+	var baseline, slowest float64
+	allCompleted := true
 	for _, run := range d.Runs {
-		out.Bars = append(out.Bars, bar(run, longest))
+		out.Bars = append(out.Bars, newBar(run, longest))
 		if run.Baseline {
-			before = max(before, took(run))
+			baseline = max(baseline, unavailableMillis(run))
 			continue
 		}
-		since, ended = max(since, took(run)), ended && run.UnavailableMS != nil
+		slowest, allCompleted = max(slowest, unavailableMillis(run)), allCompleted && run.UnavailableMS != nil
 	}
-	if before > 0 && since > 0 && ended {
-		out.Compare = fmt.Sprintf("Metadata writes were unavailable for at most %s. Before the migration, a ZooKeeper-mode failover took %s.", formatMillis(since), formatMillis(before))
+	if baseline > 0 && slowest > 0 && allCompleted {
+		out.Compare = fmt.Sprintf("Metadata writes were unavailable for at most %s. Before the migration, a ZooKeeper-mode failover took %s.", formatMillis(slowest), formatMillis(baseline))
 	}
 	return out
 }
 
-// took is zero where the end was not seen.
-func took(d facts.Drill) float64 {
+// unavailableMillis returns the duration of a drill's outage, or zero if its end was not observed.
+func unavailableMillis(d facts.Drill) float64 {
 	if d.UnavailableMS == nil {
 		return 0
 	}
 	return float64(*d.UnavailableMS)
 }
 
-func bar(d facts.Drill, longest float64) Bar {
-	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(took(d) / longest), Took: "did not complete", Verdict: drill(d).Verdict, Why: d.Why}
+func newBar(d facts.Drill, longest float64) Bar {
+	out := Bar{What: d.Kind + " drill of controller " + fmt.Sprint(d.Node), Width: percent(unavailableMillis(d) / longest), Took: "did not complete", Verdict: drill(d).Verdict, Why: d.Why}
 	if d.Baseline {
 		out.What, out.Verdict = fmt.Sprintf("ZooKeeper-mode failover from broker %d", d.Node), "baseline"
 	}
 	if d.UnavailableMS != nil {
-		out.Took = formatMillis(took(d))
+		out.Took = formatMillis(unavailableMillis(d))
 	}
 	if !d.At.IsZero() {
-		out.When = moment(d.At)
+		out.When = formatTimestamp(d.At)
 	}
 	return out
 }

@@ -7,11 +7,11 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// Frame is what every page shows around its own part. Pages embed it.
+// Frame is the layout data that all pages share. Pages embed it.
 type Frame struct {
 	Stylesheet string // in addition to the dashboard's own
 	Title      string
-	Name       string // of the migration; empty: the page is of none
+	Name       string // of the migration; empty if the page does not belong to one
 	Pages      []PageLink
 	About      string // the cluster's version and size
 	Notice     *Notice
@@ -23,8 +23,8 @@ type Frame struct {
 	Word  string // the displayed state
 	News  string // the headline
 
-	Again          string // the page's own address; empty: it is not updated
-	Fragment       string // a cheaper address for updates, if there is one
+	Again          string // the URL for refreshing the page; empty disables refreshing
+	Fragment       string // an optional URL that is cheaper to refresh
 	RefreshSeconds int
 	Digest         string     // of the plan that the page asks to approve
 	Delta          *PlanDelta // from the plan that was reviewed before
@@ -72,15 +72,15 @@ func (f Frame) Icon() string {
 	}
 }
 
-// PageLink leads to another page of the same migration.
+// PageLink links to another page of the same migration.
 type PageLink struct {
 	Title, URL string
 	Here       bool
 }
 
-// pages are those of a migration, in the order of their links. A new one is a row,
-// a template of its own and a route in httpapi.
-var pages = []pageRow{
+// pages lists a migration's pages in navigation order. A new page needs an entry here, a template,
+// and a route in httpapi.
+var pages = []pageSpec{
 	{"/", "Overview", 1},
 	{"/nodes", "Nodes", 2},
 	{"/plan", "Plan", 3},
@@ -93,12 +93,12 @@ var pages = []pageRow{
 	{"/report", "Report", 15},
 }
 
-type pageRow struct {
+type pageSpec struct {
 	path, title    string
 	refreshSeconds int // longer for pages that read the journal or build a plan
 }
 
-// NewFrame is the frame of one page of a migration.
+// NewFrame builds the frame for one page of a migration.
 func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	query := "?name=" + url.QueryEscape(s.Name)
 	f := Frame{Title: s.Name, Name: s.Name, Notice: notice, About: counted(countBrokers(s), "broker"), Again: path + query, RefreshSeconds: 3, LocalTime: path == "/journal",
@@ -121,11 +121,11 @@ func NewFrame(s status.Status, path string, notice *Notice) Frame {
 	return f
 }
 
-// Problem is the page of an answer that is no success.
+// Problem is an error page.
 type Problem struct {
 	Frame
 	Text string
 }
 
-// Draw renders a whole page by the name of its template.
+// Draw renders a complete page with the named template.
 func (p *Page) Draw(out *bytes.Buffer, template string, v any) error { return p.draw(out, template, v) }

@@ -10,7 +10,7 @@ import (
 	"migrator/internal/history/timeline"
 )
 
-// JournalPage is what was done, newest first.
+// JournalPage shows the migration's history, newest first.
 type JournalPage struct {
 	Still
 	Filters []Filter
@@ -18,42 +18,42 @@ type JournalPage struct {
 	Turn    Turn
 }
 
-// Day has its acts below it.
+// Day groups the events of one day.
 type Day struct {
 	Title string
 	Lines []Line
 }
 
-// Line is one act.
+// Line is one event in the history.
 type Line struct {
 	timeline.Event
 	Time, Icon, Word string
-	Raw              string // where its entries are, as JSON
+	Raw              string // the URL of its journal entries as JSON
 }
 
-// NewJournalPage shows the acts that pass a filter: "", "people" or "trouble".
-func NewJournalPage(s status.Status, did []timeline.Event, show string, page int, notice *Notice, now time.Time) JournalPage {
-	out := JournalPage{Still: still(s, "/journal", notice, now)}
-	address := func(show string, page int) string { return addressOf("/journal", s.Name, show, page) }
-	out.Again = address(show, page)
+// NewJournalPage shows the events that match a filter: "", "people" or "trouble".
+func NewJournalPage(s status.Status, events []timeline.Event, show string, page int, notice *Notice, now time.Time) JournalPage {
+	out := JournalPage{Still: newSubpage(s, "/journal", notice, now)}
+	pageURL := func(show string, page int) string { return listURL("/journal", s.Name, show, page) }
+	out.Again = pageURL(show, page)
 	var rows []timeline.Event
 	for _, f := range []struct {
 		key, title string
-		of         func(timeline.Event) bool
+		matches    func(timeline.Event) bool
 	}{
 		{"", "all", func(timeline.Event) bool { return true }},
 		{"people", "by operators", func(a timeline.Event) bool { return a.Who != "" }},
 		{"trouble", "trouble", func(a timeline.Event) bool { return a.End == timeline.Failed || a.Incident }},
 	} {
-		found := slices.DeleteFunc(slices.Clone(did), func(a timeline.Event) bool { return !f.of(a) })
-		out.Filters = append(out.Filters, Filter{f.title, address(f.key, 1), len(found), f.key == show})
+		found := slices.DeleteFunc(slices.Clone(events), func(a timeline.Event) bool { return !f.matches(a) })
+		out.Filters = append(out.Filters, Filter{f.title, pageURL(f.key, 1), len(found), f.key == show})
 		if f.key == show {
 			rows = found
 		}
 	}
 	slices.Reverse(rows)
-	out.Turn = turn(len(rows), page, func(page int) string { return address(show, page) })
-	for _, a := range cut(rows, out.Turn) {
+	out.Turn = paginate(len(rows), page, func(page int) string { return pageURL(show, page) })
+	for _, a := range rowsOnPage(rows, out.Turn) {
 		day := a.At.UTC().Format("Monday, 2 January 2006")
 		if len(out.Days) == 0 || out.Days[len(out.Days)-1].Title != day {
 			out.Days = append(out.Days, Day{Title: day})

@@ -14,8 +14,8 @@ func TestKRaftCluster_PageAndList(t *testing.T) {
 	list := NewClusterListPage(nil, ClusterFilter{}, now)
 	list.AddKRaftClusters([]quorum.Report{report}, now)
 	for page, parts := range map[string][]string{
-		drawn(t, "kraft-cluster-page", NewKRaftClusterPage(report, now)): {"banner critical", `class="value">1 of 3<`, "<h2>Action</h2>", "<ol><li>An action.", "1 of 2 running brokers follow the leader"},
-		drawn(t, "all-page", list):                                       {"<title>Critical", `id="kraft"`, "KRaft clusters", "/quorum?name=payments"},
+		renderPage(t, "kraft-cluster-page", NewKRaftClusterPage(report, now)): {"banner critical", `class="value">1 of 3<`, "<h2>Action</h2>", "<ol><li>An action.", "1 of 2 running brokers follow the leader"},
+		renderPage(t, "all-page", list):                                       {"<title>Critical", `id="kraft"`, "KRaft clusters", "/quorum?name=payments"},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(page, part) {

@@ -28,9 +28,9 @@ func metrics(s status.Status, c series.Curves) []Metric {
 		floor         float64 // the lowest top of the sparkline, so that noise looks flat
 	}{
 		{series.Write, "Longest produce wait (canary)", "Not measured", formatMillis, 500},
-		{series.OutOfSync, "Under-replicated partitions", "Unknown", plain, 1},
-		{series.Offline, "Offline partitions", "Unknown", plain, 1},
-		{series.Behind, "Dual-write lag", "Not measured", countOf("record", "records"), 20},
+		{series.OutOfSync, "Under-replicated partitions", "Unknown", formatInteger, 1},
+		{series.Offline, "Offline partitions", "Unknown", formatInteger, 1},
+		{series.Behind, "Dual-write lag", "Not measured", countFormatter("record", "records"), 20},
 	} {
 		card := Metric{Title: m.title, Value: m.absent, Tone: "running", Path: sparkline(c.Recent, m.name, m.floor)}
 		value, known := c.Latest[m.name]

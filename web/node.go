@@ -14,46 +14,46 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// NodePage is one node: how it runs, what the plan changes, what became of it.
+// NodePage shows a node's state, its planned changes and its history.
 type NodePage struct {
 	Still
 	Node     Node
 	Latency  string            // of the canary; empty if unknown
-	Steps    []status.StepView // of the plan that touch it, with its diffs alone
+	Steps    []status.StepView // the steps that affect the node, with only its diffs
 	Acts     []Line            // newest first
-	Noticed  []string          // lines of its log that say something of a migration
+	Noticed  []string          // server log lines that relate to the migration
 	Log      []LogFile
-	NoLog    string // why its newest lines cannot be shown
+	NoLog    string // why the server log cannot be shown
 	Commands []Command
-	Lose     string // how a person gives it up; empty: it lives, or is given up
+	Lose     string // the accept value that declares the broker lost; empty unless it is down and not yet declared lost
 }
 
-// LogFile is the end of one log.
+// LogFile is the tail of one server log.
 type LogFile struct {
 	Path  string
 	Lines []string
 }
 
-// Log is what a node's logs say.
+// Log contains excerpts from a node's server logs.
 type Log struct {
 	Known facts.Lines
 	Files []LogFile
 	None  string // why there are no files
 }
 
-// Command is one to copy.
+// Command is a command line for the user to copy.
 type Command struct{ Title, Line string }
 
-// maxNodeEvents of a node are shown; the journal has the rest.
+// maxNodeEvents limits the events on a node's page. The history page shows the rest.
 const maxNodeEvents = 12
 
-// NewNodePage is false where the migration has no such node.
-func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notice *Notice, now time.Time) (NodePage, bool) {
+// NewNodePage builds a node's page. It returns false if the migration has no such node.
+func NewNodePage(s status.Status, id int32, log Log, events []timeline.Event, notice *Notice, now time.Time) (NodePage, bool) {
 	i := slices.IndexFunc(s.Nodes, func(n status.Node) bool { return n.ID == id })
 	if i < 0 {
 		return NodePage{}, false
 	}
-	out := NodePage{Still: still(s, "/nodes", notice, now), Node: node(s, s.Nodes[i], now), Noticed: noticed(log.Known), Log: log.Files, NoLog: log.None}
+	out := NodePage{Still: newSubpage(s, "/nodes", notice, now), Node: node(s, s.Nodes[i], now), Noticed: notableLines(log.Known), Log: log.Files, NoLog: log.None}
 	if ms := s.Nodes[i].CanaryLatencyMS; ms > 0 {
 		out.Latency = fmt.Sprintf("%.1f ms", ms)
 	}
@@ -73,7 +73,7 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 			out.Commands = append(out.Commands, commandsFor(id, st.Step)...)
 		}
 	}
-	for _, a := range slices.Backward(did) {
+	for _, a := range slices.Backward(events) {
 		if slices.Contains(a.Nodes, id) && len(out.Acts) < maxNodeEvents {
 			out.Acts = append(out.Acts, line(s.Name, a))
 		}
@@ -81,7 +81,7 @@ func NewNodePage(s status.Status, id int32, log Log, did []timeline.Event, notic
 	return out, true
 }
 
-// commandsFor are those by which the plan stops and starts the node.
+// commandsFor returns the commands that a step uses to stop and start the node.
 func commandsFor(id int32, st plan.Step) []Command {
 	var out []Command
 	for _, a := range st.Actions {
@@ -92,8 +92,9 @@ func commandsFor(id int32, st plan.Step) []Command {
 	return out
 }
 
-// noticed has the worst last, where the eye rests.
-func noticed(l facts.Lines) []string {
+// notableLines returns the relevant log lines. The most severe come last, where they are easiest to
+// spot.
+func notableLines(l facts.Lines) []string {
 	out := slices.Clone(l.Notes)
 	if l.Fault != "" {
 		out = append(out, l.Fault)

@@ -21,38 +21,37 @@ type NodesPage struct {
 	Turn    Turn
 }
 
-// Filter is one way to see fewer rows.
+// Filter is a link to a filtered view of a list.
 type Filter struct {
 	Title, URL string
 	Count      int
 	Here       bool
 }
 
-// Turn leads to the rows before and after those shown.
+// Turn is the pagination state of a list.
 type Turn struct {
 	From, To, Of   int
-	Earlier, Later string // addresses; empty: there are none
+	Earlier, Later string // URLs of the previous and next pages; empty if there is none
 }
 
-// rowsPerPage of a list.
 const rowsPerPage = 100
 
-// turn cuts a page out of so many rows, beginning at 1.
-func turn(rows, page int, address func(page int) string) Turn {
+// paginate returns the pagination state for a page. Pages and rows are numbered from 1.
+func paginate(rows, page int, pageURL func(page int) string) Turn {
 	last := max((rows+rowsPerPage-1)/rowsPerPage, 1)
 	page = min(max(page, 1), last)
 	t := Turn{From: min((page-1)*rowsPerPage+1, rows), To: min(page*rowsPerPage, rows), Of: rows}
 	if page > 1 {
-		t.Earlier = address(page - 1)
+		t.Earlier = pageURL(page - 1)
 	}
 	if page < last {
-		t.Later = address(page + 1)
+		t.Later = pageURL(page + 1)
 	}
 	return t
 }
 
-// addressOf a page of a list, with its filter.
-func addressOf(path, name, show string, page int) string {
+// listURL returns the URL of one page of a filtered list.
+func listURL(path, name, show string, page int) string {
 	q := url.Values{"name": {name}}
 	if show != "" {
 		q.Set("show", show)
@@ -63,24 +62,24 @@ func addressOf(path, name, show string, page int) string {
 	return path + "?" + q.Encode()
 }
 
-func cut[T any](rows []T, t Turn) []T { return rows[max(t.From-1, 0):t.To] }
+func rowsOnPage[T any](rows []T, t Turn) []T { return rows[max(t.From-1, 0):t.To] }
 
-// NewNodesPage shows the nodes that pass a filter: a key of nodeFilters.
+// NewNodesPage shows the nodes that match the filter show, which is a key from nodeFilters.
 func NewNodesPage(s status.Status, show, sortBy string, page int, notice *Notice, now time.Time) NodesPage {
-	out := NodesPage{Still: still(s, "/nodes", notice, now), Kafka: kafkaVersion(s)}
+	out := NodesPage{Still: newSubpage(s, "/nodes", notice, now), Kafka: kafkaVersion(s)}
 	sorted := func(show, sortBy string, page int) string {
 		if sortBy == "" {
-			return addressOf("/nodes", s.Name, show, page)
+			return listURL("/nodes", s.Name, show, page)
 		}
-		return addressOf("/nodes", s.Name, show, page) + "&sort=" + url.QueryEscape(sortBy)
+		return listURL("/nodes", s.Name, show, page) + "&sort=" + url.QueryEscape(sortBy)
 	}
-	address := func(show string, page int) string { return sorted(show, sortBy, page) }
-	out.Again = address(show, page)
+	pageURL := func(show string, page int) string { return sorted(show, sortBy, page) }
+	out.Again = pageURL(show, page)
 	var rows []Node
 	for _, f := range nodeFilters(s) {
-		found := slices.DeleteFunc(slices.Clone(s.Nodes), func(n status.Node) bool { return !f.of(n) })
-		if here := f.key == show; here || len(found) > 0 {
-			out.Filters = append(out.Filters, Filter{f.title, address(f.key, 1), len(found), here})
+		found := slices.DeleteFunc(slices.Clone(s.Nodes), func(n status.Node) bool { return !f.matches(n) })
+		if selected := f.key == show; selected || len(found) > 0 {
+			out.Filters = append(out.Filters, Filter{f.title, pageURL(f.key, 1), len(found), selected})
 		}
 		if f.key != show {
 			continue
@@ -95,26 +94,26 @@ func NewNodesPage(s status.Status, show, sortBy string, page int, notice *Notice
 			slices.SortStableFunc(rows, c.compare)
 		}
 	}
-	out.Turn = turn(len(rows), page, func(page int) string { return address(show, page) })
-	out.Nodes = cut(rows, out.Turn)
+	out.Turn = paginate(len(rows), page, func(page int) string { return pageURL(show, page) })
+	out.Nodes = rowsOnPage(rows, out.Turn)
 	return out
 }
 
 type nodeFilter struct {
 	key, title string
-	of         func(status.Node) bool
+	matches    func(status.Node) bool
 }
 
 func nodeFilters(s status.Status) []nodeFilter {
-	in := func(state string) func(status.Node) bool {
+	inState := func(state string) func(status.Node) bool {
 		return func(n status.Node) bool { return tile(s, n).State == state }
 	}
 	out := []nodeFilter{
 		{"", "all", func(status.Node) bool { return true }},
-		{"down", "down", in("dead")},
-		{"silent", "unreachable", in("unknown")},
+		{"down", "down", inState("dead")},
+		{"silent", "unreachable", inState("unknown")},
 		{"behind", "out of the ISR", func(n status.Node) bool { return n.ISRFull != nil && !*n.ISRFull }},
-		{"todo", "pending", in("todo")},
+		{"todo", "pending", inState("todo")},
 	}
 	racks := map[string]bool{}
 	for _, n := range s.Nodes {

@@ -17,7 +17,7 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-func drawn(t *testing.T, template string, v any) string {
+func renderPage(t *testing.T, template string, v any) string {
 	t.Helper()
 	page, err := New()
 	if err != nil {
@@ -30,8 +30,9 @@ func drawn(t *testing.T, template string, v any) string {
 	return out.String()
 }
 
-// held is asking with one risk that a person can take, and one broker that is behind.
-func held() status.Status {
+// waitingStatus returns a status with a gate that an operator can override and a broker that is out
+// of the ISR.
+func waitingStatus() status.Status {
 	s := asking()
 	s.RunStatus, s.Plan = status.Waiting, nil
 	s.Gates[1].Later = true
@@ -41,8 +42,8 @@ func held() status.Status {
 	return s
 }
 
-// wayBack is a plan as the service answers it.
-func wayBackPlan() *status.Plan {
+// revertPlan returns a revert plan as the service reports it.
+func revertPlan() *status.Plan {
 	one := int32(1)
 	return &status.Plan{Name: "back-to-initial", Phase: cluster.Initial, Digest: "5d1c", Revert: true, Approval: true, Steps: []status.StepView{
 		{State: "planned", Step: plan.Step{ID: "follow", Kind: plan.Follow, Sentence: "wait until every broker follows", Undo: "none"}},
@@ -50,14 +51,14 @@ func wayBackPlan() *status.Plan {
 			Actions: []plan.Action{{ID: "stop-1", Kind: plan.Stop, Node: &one, Argv: []string{"systemctl", "stop", "kafka"}}, {ID: "start-1", Kind: plan.Start, Node: &one, Argv: []string{"systemctl", "start", "kafka"}}}, Warnings: []string{"Lost with it: <a line>."}}}}}
 }
 
-func did() []timeline.Event {
+func sampleEvents() []timeline.Event {
 	return []timeline.Event{
 		{At: now.Add(-25 * time.Hour), Seq: 3, Who: "anna", Text: `approved "Copy" (digest 44d40b06)`},
 		{At: now.Add(-time.Minute), Seq: 5, Text: "restart broker 1", Detail: "stopped in 2.1 s, started in 4.8 s, settled after 1.2 s", End: timeline.Done, Nodes: []int32{1}},
 		{At: now.Add(-time.Second), Seq: 9, Text: "restart broker 2", End: timeline.Failed, Why: "No space left on <device>", Nodes: []int32{2}}}
 }
 
-func found() facts.Preflight {
+func samplePreflight() facts.Preflight {
 	return facts.Preflight{Blocks: []facts.Blocking{{Code: "MIG202"}, {Code: "MIG230"}}, Warnings: 1, Found: []facts.Finding{
 		{Code: "MIG202", Severity: "block", Title: "/migration is left over.", Why: "The copy would not begin.", Blocks: true, Safety: true, More: 7, Places: []facts.Place{
 			{Where: "/migration", Seen: "offset <4711>", Fix: "delete it"}, {Where: "/controller", Seen: "epoch 3", Fix: "delete it"}, {Seen: "unknown: /x is not readable", Fix: "let us read it"}}},
@@ -66,8 +67,8 @@ func found() facts.Preflight {
 		{Code: "MIG230", Severity: "block", Title: "A topic has one replica.", Blocks: true, Places: []facts.Place{{Where: "scratch-0", Seen: "1 replica", Fix: "add one"}}}}}
 }
 
-// A tab in the background tells by its title alone.
-func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
+// A background tab shows only its title, so the title counts the clusters that need an operator.
+func TestClusterList_SortsByUrgency(t *testing.T) {
 	in := func(name string, state status.StoryState) status.Status {
 		return status.Status{Name: name, Story: status.Story{State: state, Headline: "told"}, ObservedAt: &now}
 	}
@@ -84,9 +85,10 @@ func TestAllClustersBeginWithThoseThatNeedAPerson(t *testing.T) {
 	}
 }
 
-// What blocks comes first whatever its code, and nothing is said of a survey that is none.
-func TestPreflightShowsFirstWhatBlocks(t *testing.T) {
-	page := drawn(t, "preflight-page", NewPreflightPage(held(), facts.Known(found(), "survey", now), nil, now))
+// Blocking findings come first regardless of their codes. Without a survey, the page shows no
+// result.
+func TestPreflightPage_ListsBlockingFindingsFirst(t *testing.T) {
+	page := renderPage(t, "preflight-page", NewPreflightPage(waitingStatus(), facts.Known(samplePreflight(), "survey", now), nil, now))
 	at := -1
 	for _, code := range []string{"MIG202", "MIG230", "MIG210", "MIG211"} {
 		next := strings.Index(page, `id="`+code)
@@ -101,42 +103,42 @@ func TestPreflightShowsFirstWhatBlocks(t *testing.T) {
 		">MIG202<":                              facts.Known(facts.Preflight{RuledOut: []string{"MIG202"}}, "survey", now),
 		"No finding blocks":                     facts.Known(facts.Preflight{}, "survey", now),
 	} {
-		if page := drawn(t, "preflight-page", NewPreflightPage(held(), seen, nil, now)); !strings.Contains(page, want) {
+		if page := renderPage(t, "preflight-page", NewPreflightPage(waitingStatus(), seen, nil, now)); !strings.Contains(page, want) {
 			t.Errorf("no %q in\n%s", want, page)
 		}
 	}
 }
 
-// pagesOf draws every page beside the live one.
-func pagesOf(t *testing.T) map[string]string {
-	finalize, wait := asking(), held()
-	copying := rolling()
-	copying.RunStatus, copying.Plan.Running = status.NeedsApproval, false
-	node, ok := NewNodePage(copying, 3001, Log{Known: facts.Lines{Notes: []string{"became active"}, Fatal: []string{"FATAL No space left on <device>"}}, Files: []LogFile{{"/var/log/kafka/server.log", []string{"INFO <started>"}}}}, did(), nil, now)
+// renderAllPages renders the pages other than the overview.
+func renderAllPages(t *testing.T) map[string]string {
+	finalize, wait := asking(), waitingStatus()
+	migrating := rolling()
+	migrating.RunStatus, migrating.Plan.Running = status.NeedsApproval, false
+	node, ok := NewNodePage(migrating, 3001, Log{Known: facts.Lines{Notes: []string{"became active"}, Fatal: []string{"FATAL No space left on <device>"}}, Files: []LogFile{{"/var/log/kafka/server.log", []string{"INFO <started>"}}}}, sampleEvents(), nil, now)
 	if !ok {
 		t.Fatal("no page of node 3001")
 	}
 	return map[string]string{
-		"checks":        drawn(t, "checks-page", NewChecksPage(wait, nil, now)),
-		"nodes":         drawn(t, "nodes-page", NewNodesPage(wait, "", "", 1, nil, now)),
-		"node":          drawn(t, "node-page", node),
-		"plan":          drawn(t, "plan-page", NewPlanPage(copying, nil, now)),
-		"plan-none":     drawn(t, "plan-page", NewPlanPage(wait, nil, now)),
-		"journal":       drawn(t, "journal-page", NewJournalPage(wait, did(), "", 1, nil, now)),
-		"back":          drawn(t, "back-page", NewRevertPage(wait, cluster.Initial, wayBackPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
-		"back-none":     drawn(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
-		"leave":         drawn(t, "leave-page", NewFinalizePage(finalize, nil, now)),
-		"leave-not-yet": drawn(t, "leave-page", NewFinalizePage(wait, nil, now)),
-		"preflight":     drawn(t, "preflight-page", NewPreflightPage(wait, facts.Known(found(), "survey", now.Add(-time.Minute)), nil, now)),
-		"all":           drawn(t, "all-page", NewClusterListPage([]status.Status{wait, copying, stuck(), finalize}, ClusterFilter{}, now)),
-		"report":        drawn(t, "report-page", reportPage(t, copying)),
-		"quorum":        drawn(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
-		"drill":         drawn(t, "drill-page", NewDrillPage(wait, nil, now)),
+		"checks":        renderPage(t, "checks-page", NewChecksPage(wait, nil, now)),
+		"nodes":         renderPage(t, "nodes-page", NewNodesPage(wait, "", "", 1, nil, now)),
+		"node":          renderPage(t, "node-page", node),
+		"plan":          renderPage(t, "plan-page", NewPlanPage(migrating, nil, now)),
+		"plan-none":     renderPage(t, "plan-page", NewPlanPage(wait, nil, now)),
+		"journal":       renderPage(t, "journal-page", NewJournalPage(wait, sampleEvents(), "", 1, nil, now)),
+		"back":          renderPage(t, "back-page", NewRevertPage(wait, cluster.Initial, revertPlan(), "", Refused("stale-digest", "the plan is <another> now"), now)),
+		"back-none":     renderPage(t, "back-page", NewRevertPage(wait, cluster.Load, nil, "the point of no return and cannot be reverted", nil, now)),
+		"leave":         renderPage(t, "leave-page", NewFinalizePage(finalize, nil, now)),
+		"leave-not-yet": renderPage(t, "leave-page", NewFinalizePage(wait, nil, now)),
+		"preflight":     renderPage(t, "preflight-page", NewPreflightPage(wait, facts.Known(samplePreflight(), "survey", now.Add(-time.Minute)), nil, now)),
+		"all":           renderPage(t, "all-page", NewClusterListPage([]status.Status{wait, migrating, stuck(), finalize}, ClusterFilter{}, now)),
+		"report":        renderPage(t, "report-page", reportPage(t, migrating)),
+		"quorum":        renderPage(t, "quorum-page", NewQuorumPage(stuck(), nil, now)),
+		"drill":         renderPage(t, "drill-page", NewDrillPage(wait, nil, now)),
 	}
 }
 
-func TestEveryPageIsTheGoldenOneAndFitsThePolicy(t *testing.T) {
-	for name, got := range pagesOf(t) {
+func TestPages_MatchGoldenFilesAndCSP(t *testing.T) {
+	for name, got := range renderAllPages(t) {
 		t.Run(name, func(t *testing.T) {
 			golden := filepath.Join("testdata", "page-"+name+".html")
 			if *update {
@@ -151,28 +153,28 @@ func TestEveryPageIsTheGoldenOneAndFitsThePolicy(t *testing.T) {
 			if diff := cmp.Diff(string(want), got); diff != "" {
 				t.Errorf("page (-want +got); read it, then run with -update:\n%s", diff)
 			}
-			for _, outside := range []string{"http://", "https://", "style=", "onclick", "<script>"} {
-				if strings.Contains(got, outside) {
-					t.Errorf("the page has %q, which its policy forbids", outside)
+			for _, forbidden := range []string{"http://", "https://", "style=", "onclick", "<script>"} {
+				if strings.Contains(got, forbidden) {
+					t.Errorf("the page has %q, which its policy forbids", forbidden)
 				}
 			}
 		})
 	}
 }
 
-// Who gives a word has read what it is for: fields stand below it, and say what they want.
-func TestAWordIsAskedForBelowItsPrice(t *testing.T) {
-	all := pagesOf(t)
-	for name, row := range map[string]struct{ price, field string }{
+// The confirmation fields follow the impact, so that users read it before they confirm.
+func TestPages_ShowImpactAboveConfirmation(t *testing.T) {
+	all := renderAllPages(t)
+	for name, row := range map[string]struct{ impact, field string }{
 		"plan":   {"No restart, about 10 s", `name="digest" value="9c1b"`},
 		"leave":  {"812 ms", `name="confirm"`},
 		"back":   {"1 broker restart, about 2 min", `name="confirm"`},
 		"drill":  {"812 ms", `name="confirm"`},
 		"checks": {"<strong>scratch-0</strong>", `name="reason"`},
 	} {
-		price, field := strings.Index(all[name], row.price), strings.Index(all[name], row.field)
-		if price < 0 || field < price {
-			t.Errorf("%s: %q at %d, %q at %d", name, row.price, price, row.field, field)
+		impact, field := strings.Index(all[name], row.impact), strings.Index(all[name], row.field)
+		if impact < 0 || field < impact {
+			t.Errorf("%s: %q at %d, %q at %d", name, row.impact, impact, row.field, field)
 		}
 	}
 	if strings.Contains(all["leave-not-yet"], "<form") || strings.Contains(all["back-none"], "<form") {
@@ -180,10 +182,10 @@ func TestAWordIsAskedForBelowItsPrice(t *testing.T) {
 	}
 }
 
-func TestUnknownLooksUnlikeFailedWithoutColour(t *testing.T) {
-	s := held()
+func TestChecksPage_DistinguishesVerdictsWithoutColor(t *testing.T) {
+	s := waitingStatus()
 	s.Gates[1].Later = false
-	page := drawn(t, "checks-page", NewChecksPage(s, nil, now))
+	page := renderPage(t, "checks-page", NewChecksPage(s, nil, now))
 	for _, mark := range []string{"<strong>✗ fail</strong>", "<strong>? unknown</strong>", "<strong>✓ pass</strong>"} {
 		if !strings.Contains(page, mark) {
 			t.Errorf("no %q", mark)
@@ -191,9 +193,9 @@ func TestUnknownLooksUnlikeFailedWithoutColour(t *testing.T) {
 	}
 }
 
-// 250 nodes are three pages, and a filter begins at its first.
-func TestLongListsComeInPages(t *testing.T) {
-	s := held()
+// 250 nodes fill three pages. A filtered list is paginated from its own first row.
+func TestNodesPage_Paginates(t *testing.T) {
+	s := waitingStatus()
 	s.Nodes = nil
 	for id := range int32(250) {
 		s.Nodes = append(s.Nodes, status.Node{ID: id, Role: cluster.Broker, Rack: string(rune('a' + id%2)), Running: ptr(id != 7)})
@@ -223,8 +225,8 @@ func TestLongListsComeInPages(t *testing.T) {
 	}
 }
 
-// Controllers that nobody has set up yet were drawn as dead.
-func TestANodeThatNeedNotRunIsNoDeadOne(t *testing.T) {
+// A controller that has not been provisioned yet must not be shown as down.
+func TestTile_IdleNodeIsNotDown(t *testing.T) {
 	off := status.Node{ID: 3001, Role: cluster.Controller, Running: ptr(false), Idle: true}
 	if got := tile(status.Status{}, off); got.State != "todo" {
 		t.Errorf("%+v", got)

@@ -7,10 +7,10 @@ import (
 	"migrator/internal/phases/catalog"
 )
 
-// PlanPage is the plan that is offered or runs, with its approval at the top.
+// PlanPage shows the pending or running plan, with the approval form at the top.
 type PlanPage struct {
 	Still
-	Plan                *PlanView // nil: there is none
+	Plan                *PlanView // nil if there is no plan
 	Commands            Commands
 	Passing, Asked      int
 	Alarming            bool // the status must be read before an approval
@@ -18,7 +18,7 @@ type PlanPage struct {
 	PlanWord, PlanState string // the state, even while the severity is critical
 }
 
-// PlanView is a plan in words.
+// PlanView is a plan formatted for display.
 type PlanView struct {
 	status.Plan
 	Heading  string
@@ -28,9 +28,9 @@ type PlanView struct {
 	Rows     []StepRow
 }
 
-// NewPlanPage shows the present plan.
+// NewPlanPage shows the current plan.
 func NewPlanPage(s status.Status, notice *Notice, now time.Time) PlanPage {
-	out := PlanPage{Still: still(s, "/plan", notice, now), Plan: planView(s.Plan, s.Nodes), Commands: commands(s), FirstApproval: firstApproval(s, false)}
+	out := PlanPage{Still: newSubpage(s, "/plan", notice, now), Plan: planView(s.Plan, s.Nodes), Commands: commands(s), FirstApproval: firstApproval(s, false)}
 	out.PlanWord, out.PlanState = s.State(), status.WaitName(s.State())
 	out.Passing, out.Asked = countGates(s)
 	out.Alarming = out.Stale || len(s.Problems) > 0
@@ -51,7 +51,7 @@ func planView(p *status.Plan, nodes []status.Node) *PlanView {
 	if p == nil {
 		return nil
 	}
-	out := &PlanView{Plan: *p, Heading: "Plan " + catalog.Title(p.Name), Cost: cost(*p, nodes), Changes: changes(*p, nodes), Rows: stepRows(*p, nodes)}
+	out := &PlanView{Plan: *p, Heading: "Plan " + catalog.Title(p.Name), Cost: planCost(*p, nodes), Changes: changes(*p, nodes), Rows: stepRows(*p, nodes)}
 	if summary := catalog.Summary(p.Name); summary != "" {
 		out.Heading += ": " + summary
 	}

@@ -10,41 +10,41 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// PreflightPage is what the newest survey found that would make the migration stall,
-// fail or lose data.
+// PreflightPage shows the problems from the latest survey that would make the migration stall, fail
+// or lose data.
 type PreflightPage struct {
 	Still
 	Command  string
 	Now      string
-	Looked   string // when the survey began; empty: there is none to show
+	Looked   string // when the survey started; empty if there is no result
 	Groups   []Findings
 	Blocked  bool
 	RuledOut []findings.Row
 }
 
-// Findings weigh the same.
+// Findings is a group of findings with the same severity.
 type Findings struct {
 	Title, Kind string
 	List        []Finding
 }
 
-// Finding is one of them with its remedies, each named once.
+// Finding is a finding with its distinct remedies.
 type Finding struct {
 	facts.Finding
-	Word     string // what a person has to do about it
+	Word     string // the status label, such as blocks or waived
 	Remedies []Remedy
-	Accepted bool // a person took the risk
+	Accepted bool // overridden by an operator
 }
 
-// Remedy is what to do at some places.
+// Remedy is a fix and the places that it applies to.
 type Remedy struct {
 	Places []facts.Place
 	Do     string
 }
 
-// NewPreflightPage shows the last finished survey; it begins none.
+// NewPreflightPage shows the last completed survey. It does not start a new one.
 func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice *Notice, now time.Time) PreflightPage {
-	out := PreflightPage{Still: still(s, "/preflight", notice, now), Command: s.PreflightCommand()}
+	out := PreflightPage{Still: newSubpage(s, "/preflight", notice, now), Command: s.PreflightCommand()}
 	out.Title = s.Name + ": Preflight"
 	p, ok := seen.Get()
 	switch {
@@ -61,16 +61,16 @@ func NewPreflightPage(s status.Status, seen facts.Fact[facts.Preflight], notice 
 	}
 	begun := seen.Begun()
 	out.Looked = ago(&begun, now)
-	out.Groups = weighed(s, p.Found)
+	out.Groups = groupBySeverity(s, p.Found)
 	out.RuledOut = slices.DeleteFunc(findings.All(), func(r findings.Row) bool { return !slices.Contains(p.RuledOut, r.Code) })
 	return out
 }
 
-// weighed puts first what keeps the migration from beginning.
-func weighed(s status.Status, found []facts.Finding) []Findings {
+// groupBySeverity groups the findings, with the blocking ones first.
+func groupBySeverity(s status.Status, found []facts.Finding) []Findings {
 	groups := []Findings{{Title: "Blocking", Kind: "block"}, {Title: "Warnings", Kind: "warn"}, {Title: "Information", Kind: "info"}}
 	for _, f := range found {
-		row, group := Finding{Finding: f, Remedies: remedies(f.Places), Accepted: accepted(s, f.Code)}, 2
+		row, group := Finding{Finding: f, Remedies: groupByRemedy(f.Places), Accepted: isOverridden(s, f.Code)}, 2
 		switch {
 		case f.Unknown:
 			row.Word = "? unknown"
@@ -91,7 +91,7 @@ func weighed(s status.Status, found []facts.Finding) []Findings {
 	return slices.DeleteFunc(groups, func(g Findings) bool { return len(g.List) == 0 })
 }
 
-func remedies(places []facts.Place) []Remedy {
+func groupByRemedy(places []facts.Place) []Remedy {
 	var out []Remedy
 	for _, p := range places {
 		i := slices.IndexFunc(out, func(r Remedy) bool { return r.Do == p.Fix })
@@ -103,8 +103,8 @@ func remedies(places []facts.Place) []Remedy {
 	return out
 }
 
-// accepted: the gate of findings about availability is accepted by their codes.
-func accepted(s status.Status, code string) bool {
+// isOverridden reports whether an override of the preflight availability gate includes the code.
+func isOverridden(s status.Status, code string) bool {
 	return slices.ContainsFunc(s.Gates, func(g status.Gate) bool {
 		return g.Name == gates.PreflightUse && g.Accepted && slices.Contains(g.Subjects, code)
 	})

@@ -11,7 +11,7 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Proof is the page that shows how a migration went over time.
+// Proof is the Soak page, which charts a migration's metrics over time.
 type Proof struct {
 	Still
 	Range      TimeRange
@@ -23,27 +23,27 @@ type Proof struct {
 	SoakLine   string
 	Soak       *status.Soak
 	Failover   Failover
-	Parity     *Gate // as judged now; nil: it is not
-	Over       bool  // one of the stores is no longer used
+	Parity     *Gate // the current result; nil if the gate is not being evaluated
+	Over       bool  // the migration has finished, so there is nothing to compare
 	CanCompare bool
-	Trend      Chart // of its differences
+	Trend      Chart // metadata differences over time
 }
 
-// MarkRow is one mark, as sign and in words.
+// MarkRow is an event marker on the charts, with its symbol and description.
 type MarkRow struct{ Sign, Kind, X, When, What string }
 
-// NewProof puts a status and its series into words and curves.
+// NewProof builds the Soak page from a status and its time series.
 func NewProof(s status.Status, c series.Curves, events []timeline.Event, shown TimeRange, now time.Time) Proof {
-	p := Proof{Still: still(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, CanCompare: canCompare(s), Over: s.RunStatus == status.Finished}
+	p := Proof{Still: newSubpage(s, "/proof", nil, now), SoakLine: soak(s.Soak), Soak: s.Soak, CanCompare: canCompare(s), Over: s.RunStatus == status.Finished}
 	c = shown.apply(c, now)
 	a := newAxis(c)
 	a.page, p.Range, p.Ranges = p.Again, shown, rangeFilters(p.Again, shown, events)
 	p.Again += shown.query()
 	p.Bands, p.Clock = bands(events, a), clockEvents(s.Name, events)
-	for _, m := range series.Joined(c.Marks, a.span/marksAcross) {
+	for _, m := range series.Joined(c.Marks, a.span/maxMarksAcross) {
 		p.Marks = append(p.Marks, markRow(m, a))
 	}
-	for _, t := range subjects() {
+	for _, t := range chartSpecs() {
 		if shown != (TimeRange{}) {
 			t.empty = "Not measured in this time range."
 		}
@@ -55,15 +55,15 @@ func NewProof(s status.Status, c series.Curves, events []timeline.Event, shown T
 		row := gate(s.Gates[i], s.Name, now)
 		p.Parity = &row
 	}
-	p.Failover = failover(s.Drill, c.Of(series.MetadataWrite).Limit)
+	p.Failover = newFailover(s.Drill, c.Of(series.MetadataWrite).Limit)
 	return p
 }
 
-// marksAcross is how many signs of a kind fit beside each other on a phone.
-const marksAcross = 30
+// maxMarksAcross is how many markers of one kind fit side by side on a phone.
+const maxMarksAcross = 30
 
 func markRow(m series.Mark, a axis) MarkRow {
-	row := MarkRow{Kind: string(m.Kind), X: percent(a.at(m.At)), When: moment(m.At)}
+	row := MarkRow{Kind: string(m.Kind), X: percent(a.position(m.At)), When: formatTimestamp(m.At)}
 	one, many := "", ""
 	switch m.Kind {
 	case series.Restart:
@@ -83,4 +83,4 @@ func markRow(m series.Mark, a axis) MarkRow {
 	return row
 }
 
-func moment(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") }
+func formatTimestamp(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") }

@@ -19,9 +19,9 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// soaked is an hour in dual-write: a failover after half of it, a service that
-// was away for ten minutes, and one moment above the limit.
-func soaked() series.Curves {
+// soakCurves returns one hour in dual-write, with a failover at minute 30, one sample above the
+// limit, and ten minutes of service downtime.
+func soakCurves() series.Curves {
 	var r series.Recorder
 	begin := now.Add(-time.Hour)
 	for m := range 60 {
@@ -40,7 +40,7 @@ func soaked() series.Curves {
 	return r.Curves(series.Values{series.Write: 15_000, series.MetadataWrite: 15_000, series.Behind: 1000})
 }
 
-func provenStatus() status.Status {
+func statusWithDrills() status.Status {
 	s := asking()
 	s.Drill.Runs = append([]facts.Drill{{Kind: "clean", Node: 2, At: now.Add(-2 * time.Hour), Baseline: true, UnavailableMS: ptr(int64(6200))}}, s.Drill.Runs...)
 	s.Drill.Verdict = "fail"
@@ -48,20 +48,20 @@ func provenStatus() status.Status {
 	return s
 }
 
-// Who reads that it took a second at most must not be told so of one that never ended.
-func TestFailoversAreComparedOnceAllHaveEnded(t *testing.T) {
-	s := provenStatus()
-	if c := NewProof(s, soaked(), nil, TimeRange{}, now).Failover.Compare; c != "" {
+// The page must not state a maximum outage if a drill never completed.
+func TestFailover_ComparesOnlyIfAllDrillsCompleted(t *testing.T) {
+	s := statusWithDrills()
+	if c := NewProof(s, soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != "" {
 		t.Errorf("with a drill that was not seen to end: %q", c)
 	}
 	s.Drill.Runs = s.Drill.Runs[:2]
 	const want = "Metadata writes were unavailable for at most 812 ms. Before the migration, a ZooKeeper-mode failover took 6.2 s."
-	if c := NewProof(s, soaked(), nil, TimeRange{}, now).Failover.Compare; c != want {
+	if c := NewProof(s, soakCurves(), nil, TimeRange{}, now).Failover.Compare; c != want {
 		t.Errorf("%q, want %q", c, want)
 	}
 }
 
-func drawProof(t *testing.T, s status.Status, c series.Curves) string {
+func renderSoakPage(t *testing.T, s status.Status, c series.Curves) string {
 	t.Helper()
 	page, err := New()
 	if err != nil {
@@ -74,11 +74,11 @@ func drawProof(t *testing.T, s status.Status, c series.Curves) string {
 	return out.String()
 }
 
-func TestTheProofIsTheGoldenOne(t *testing.T) {
+func TestProof_MatchesGoldenFiles(t *testing.T) {
 	var none series.Recorder
 	for name, got := range map[string]string{
-		"proof":       drawProof(t, provenStatus(), soaked()),
-		"proof-empty": drawProof(t, status.Status{Name: "payments"}, none.Curves(nil)),
+		"proof":       renderSoakPage(t, statusWithDrills(), soakCurves()),
+		"proof-empty": renderSoakPage(t, status.Status{Name: "payments"}, none.Curves(nil)),
 	} {
 		golden := filepath.Join("testdata", name+".html")
 		if *update {
@@ -96,31 +96,31 @@ func TestTheProofIsTheGoldenOne(t *testing.T) {
 	}
 }
 
-func TestACurveEndsWhereNobodyLooked(t *testing.T) {
-	c := soaked()
-	d := NewProof(provenStatus(), c, nil, TimeRange{}, now).Charts[0].Curve
+func TestChart_ShowsGapForMissingSamples(t *testing.T) {
+	c := soakCurves()
+	d := NewProof(statusWithDrills(), c, nil, TimeRange{}, now).Charts[0].Curve
 	if n := strings.Count(d, "M"); n != 2 {
 		t.Errorf("%d lines for an hour with one gap: %s", n, d)
 	}
-	// The point of minute 40 holds for a while, and the next line begins at minute 50.
-	if a := newAxis(c); !strings.Contains(d, "M"+number(1000*a.at(now.Add(-10*time.Minute)))+" ") {
+	// The sample at minute 40 stays valid briefly, and the next segment starts at minute 50.
+	if a := newAxis(c); !strings.Contains(d, "M"+formatDecimal(1000*a.position(now.Add(-10*time.Minute)))+" ") {
 		t.Errorf("no line begins when the service was back: %s", d)
 	}
 }
 
-// The service's Content-Security-Policy lets a browser take neither.
-func TestTheProofNeedsNoInlineStyleAndNoScript(t *testing.T) {
-	page := drawProof(t, provenStatus(), soaked())
+// The service's Content-Security-Policy forbids both.
+func TestProof_HasNoInlineStyleOrScript(t *testing.T) {
+	page := renderSoakPage(t, statusWithDrills(), soakCurves())
 	if found := regexp.MustCompile(`style=|<style|<script>| on[a-z]+=`).FindString(page); found != "" {
 		t.Errorf("the page has %q", found)
 	}
 }
 
-func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
-	p := NewProof(provenStatus(), soaked(), nil, TimeRange{}, now)
+func TestChart_SummaryComparesWithLimit(t *testing.T) {
+	p := NewProof(statusWithDrills(), soakCurves(), nil, TimeRange{}, now)
 	for i, want := range []string{
 		"✗ Exceeded the limit of 15 s: 16.5 s, at 2027-01-02 02:34:05.",
-		" ", // its metadata writes were never seen
+		" ", // there are no samples of metadata writes
 		"✓ Maximum 2 records, at 2027-01-02 02:04:05. The limit is 1000 records.",
 		"✓ None in this time range.",
 		"! First paused at 2027-01-02 02:34:05.",
@@ -131,18 +131,18 @@ func TestASummarySaysWhetherTheLimitHeld(t *testing.T) {
 	}
 }
 
-// There is nothing left to compare with, and an audit would fail.
-func TestAfterTheEndNobodyIsSentToCompare(t *testing.T) {
+// After the migration, there is nothing to compare, so the command would fail.
+func TestProof_OmitsCompareWhenFinished(t *testing.T) {
 	s := status.Status{Name: "payments", RunStatus: status.Finished}
-	if page := drawProof(t, s, soaked()); strings.Contains(page, "migrator migration compare") || !strings.Contains(page, "runs without ZooKeeper") {
+	if page := renderSoakPage(t, s, soakCurves()); strings.Contains(page, "migrator migration compare") || !strings.Contains(page, "runs without ZooKeeper") {
 		t.Error(page)
 	}
 }
 
-func TestProofShowsPhasesAndWhatStoppedTheClock(t *testing.T) {
-	c := soaked()
+func TestProof_ShowsPhasesAndSoakClockEvents(t *testing.T) {
+	c := soakCurves()
 	half := c.From.Add(c.Until.Sub(*c.From) / 2)
-	p := NewProof(provenStatus(), c, []timeline.Event{
+	p := NewProof(statusWithDrills(), c, []timeline.Event{
 		{At: c.From.Add(-2 * time.Hour), Phase: cluster.Load},
 		{At: c.From.Add(-time.Hour), Phase: cluster.Hybrid},
 		{At: half, Phase: cluster.DualWrite},
@@ -160,7 +160,7 @@ func TestProofShowsPhasesAndWhatStoppedTheClock(t *testing.T) {
 
 func TestProof_RecommendsCompareOnlyDuringDualWrite(t *testing.T) {
 	for phase, want := range map[cluster.Phase]bool{cluster.Initial: false, cluster.Load: false, cluster.Hybrid: true} {
-		if page := drawProof(t, status.Status{Name: "payments", Phase: &phase}, soaked()); strings.Contains(page, "migrator migration compare") != want {
+		if page := renderSoakPage(t, status.Status{Name: "payments", Phase: &phase}, soakCurves()); strings.Contains(page, "migrator migration compare") != want {
 			t.Errorf("in %s, want %t", phase, want)
 		}
 	}

@@ -24,7 +24,7 @@ const maxObservers = 20
 
 // NewQuorumPage lists the voters, and the brokers that fetch the metadata log.
 func NewQuorumPage(s status.Status, notice *Notice, now time.Time) QuorumPage {
-	out := QuorumPage{Still: still(s, "/quorum", notice, now), Command: "migrator quorum status " + s.Name}
+	out := QuorumPage{Still: newSubpage(s, "/quorum", notice, now), Command: "migrator quorum status " + s.Name}
 	if s.Quorum != nil {
 		out.Quorum = verdict(*s.Quorum)
 	}

@@ -18,7 +18,7 @@ type ReportPage struct {
 // NewReportPage renders a pack.
 func NewReportPage(s status.Status, p evidence.Pack, notice *Notice, now time.Time) (ReportPage, error) {
 	html, err := report.Fragment(p)
-	page := ReportPage{still(s, "/report", notice, now), html}
+	page := ReportPage{newSubpage(s, "/report", notice, now), html}
 	page.Stylesheet = ReportStylesheet
 	return page, err
 }

@@ -16,8 +16,9 @@ import (
 
 func minute(n int) time.Time { return now.Add(time.Duration(n-60) * time.Minute) }
 
-// restarted is a broker's step: stopped, started once in vain, started again.
-func restarted(id int32, at int, failed bool) evidence.Step {
+// restartStep returns a step that restarts a broker. If failed is set, the first start attempt
+// fails.
+func restartStep(id int32, at int, failed bool) evidence.Step {
 	try := func(ok bool, after time.Duration) evidence.Try {
 		return evidence.Try{Intent: minute(at), Outcome: ptr(minute(at).Add(after)), OK: ptr(ok)}
 	}
@@ -29,7 +30,7 @@ func restarted(id int32, at int, failed bool) evidence.Step {
 		{ID: "stop", Kind: plan.Stop, Node: &id, Tries: []evidence.Try{try(true, time.Second)}}, {ID: "start", Kind: plan.Start, Node: &id, Tries: start}}}
 }
 
-func proved() evidence.Pack {
+func sampleEvidence() evidence.Pack {
 	first := int32(3001)
 	return evidence.Pack{Name: "payments", KafkaVersion: "3.9.2", ClusterID: "A43R", Started: ptr(minute(0)), ToolVersion: "1.0", Generated: now, Brokers: []int32{1, 2},
 		Plans: []evidence.Plan{
@@ -37,7 +38,7 @@ func proved() evidence.Pack {
 			{Name: "back-to-initial", Revert: true, ApprovedBy: "ben <b>", ApprovedAt: minute(30), Confirmed: "payments"}},
 		Steps: []evidence.Step{
 			{ID: "provision", Kind: plan.Provision, Sentence: "start the controllers", Opened: minute(1), Done: ptr(minute(2)), Actions: []evidence.Action{{Kind: plan.Start, Node: &first, Tries: []evidence.Try{{Intent: minute(1), Outcome: ptr(minute(2)), OK: ptr(true)}}}}},
-			restarted(1, 3, false), restarted(2, 5, true), restarted(1, 31, false),
+			restartStep(1, 3, false), restartStep(2, 5, true), restartStep(1, 31, false),
 			{ID: "canary", Kind: plan.CanaryRemove, Sentence: "delete the topic", Opened: minute(40), Actions: []evidence.Action{{Tries: []evidence.Try{{Records: &record.Records{Acked: 90, ReadBack: 89, Lost: 1}}}}}}},
 		Windows:  []evidence.Window{{Begun: minute(32), Seconds: ptr(9.0)}},
 		Drill:    evidence.Drill{Runs: []facts.Drill{{Kind: "clean", Node: 3001, Passed: true, UnavailableMS: ptr(int64(812))}}},
@@ -48,7 +49,7 @@ func proved() evidence.Pack {
 }
 
 func reportPage(t *testing.T, s status.Status) ReportPage {
-	page, err := NewReportPage(s, proved(), nil, now)
+	page, err := NewReportPage(s, sampleEvidence(), nil, now)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +57,7 @@ func reportPage(t *testing.T, s status.Status) ReportPage {
 }
 
 func TestReportPage_IsTheDocumentOfTheEvidence(t *testing.T) {
-	file, err := report.Render(proved())
+	file, err := report.Render(sampleEvidence())
 	if page := reportPage(t, asking()); err != nil || page.Report == "" || !strings.Contains(string(file), string(page.Report)) {
 		t.Errorf("the file does not contain the page (%v)", err)
 	}

@@ -9,35 +9,35 @@ import (
 	"migrator/internal/phases/plan"
 )
 
-// RevertPage is the way back with its price, from the plan that would run.
+// RevertPage shows the revert plan and its impact.
 type RevertPage struct {
 	Still
 	To            cluster.Phase
-	Where         string // in words
+	Where         string // the display name of the target
 	Others        []Filter
-	Plan          *PlanView // nil: there is no way back now
-	Why           string    // there is none
-	Later         bool      // there may be one in a moment
-	Note          string    // on how safe it is
+	Plan          *PlanView // nil if no revert is possible now
+	Why           string    // why no revert is possible
+	Later         bool      // a revert may become possible soon
+	Note          string    // how safe the revert is
 	Revert        status.Revert
 	Command       string
 	FirstApproval string
 }
 
-// NewRevertPage shows the way to load, to initial, or to the former software.
+// NewRevertPage shows a revert to load, to initial, or to the previous Kafka version.
 func NewRevertPage(s status.Status, to cluster.Phase, p *status.Plan, why string, notice *Notice, now time.Time) RevertPage {
-	out := RevertPage{Still: still(s, "/back", notice, now), Revert: s.Revert, To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
+	out := RevertPage{Still: newSubpage(s, "/back", notice, now), Revert: s.Revert, To: to, Plan: planView(p, s.Nodes), Why: why, Later: s.Revert.Possible || s.Revert.Unknown, Note: s.Revert.Why}
 	out.Again += "&to=" + url.QueryEscape(string(to))
 	for _, goal := range []struct {
 		to    cluster.Phase
-		where string
+		label string
 	}{{cluster.Initial, "ZooKeeper mode"}, {cluster.Load, "migration mode, with the KRaft controllers"}} {
 		if goal.to == to {
-			out.Where = goal.where
+			out.Where = goal.label
 		}
-		if s.Phase != nil && s.Phase.Index() >= cluster.Hybrid.Index() { // before that there is one way alone
+		if s.Phase != nil && s.Phase.Index() >= cluster.Hybrid.Index() { // earlier phases have only one target
 			q := url.Values{"name": {s.Name}, "to": {string(goal.to)}}
-			out.Others = append(out.Others, Filter{Title: goal.where, URL: "/back?" + q.Encode(), Here: goal.to == to})
+			out.Others = append(out.Others, Filter{Title: goal.label, URL: "/back?" + q.Encode(), Here: goal.to == to})
 		}
 	}
 	if to == plan.FormerSoftware {

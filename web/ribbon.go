@@ -8,30 +8,30 @@ import (
 	"migrator/internal/phases/catalog"
 )
 
-// ribbon names the work from the first plan to the last, and where it stands.
+// ribbon returns the progress indicator, which lists every plan in order with its state.
 func ribbon(s status.Status) []Stop {
 	if len(s.Journey) > 0 {
-		return legs(s)
+		return upgradeRibbon(s)
 	}
-	at := -1
+	current := -1
 	switch {
 	case s.Plan != nil && s.Plan.Suspends != "":
-		at = s.Plan.Suspends.Index()
+		current = s.Plan.Suspends.Index()
 	case s.Plan != nil && !s.Plan.Revert:
-		at = s.Plan.Phase.Index()
+		current = s.Plan.Phase.Index()
 	case s.Phase != nil:
-		at = s.Phase.Index()
+		current = s.Phase.Index()
 		if s.PhaseComplete {
-			at++
+			current++
 		}
 	}
 	var out []Stop
 	for i, p := range cluster.Phases() {
 		mark := "ahead"
 		switch {
-		case i < at || s.RunStatus == status.Finished:
+		case i < current || s.RunStatus == status.Finished:
 			mark = "done"
-		case i == at:
+		case i == current:
 			mark = "here"
 		}
 		out = append(out, newStop(s, string(p), mark))
@@ -39,8 +39,8 @@ func ribbon(s status.Status) []Stop {
 	return out
 }
 
-// legs is the ribbon of a migration with upgrades.
-func legs(s status.Status) []Stop {
+// upgradeRibbon returns the progress indicator for a migration that includes Kafka upgrades.
+func upgradeRibbon(s status.Status) []Stop {
 	var out []Stop
 	for _, leg := range s.Journey {
 		out = append(out, newStop(s, leg.Plan, leg.State))
@@ -59,7 +59,7 @@ func newStop(s status.Status, name, mark string) Stop {
 	case mark != "here":
 	case s.Story.Back:
 		stop.Detail = "reverting"
-	case s.Plan != nil && s.Plan.Suspends != "": // the progress is that of the plan for one broker
+	case s.Plan != nil && s.Plan.Suspends != "": // the progress belongs to the single-broker plan
 		stop.Detail = "after " + s.Plan.Name
 	case p != nil && p.Of > 0:
 		stop.Percent, stop.Detail = 100*p.Done/p.Of, fmt.Sprintf("%d / %d", p.Done, p.Of)

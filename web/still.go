@@ -9,16 +9,16 @@ import (
 // Still is a page other than the overview. A strip at its top has the migration's status.
 type Still struct {
 	Frame
-	AsOf     string // when its figures were seen
+	AsOf     string // when the data was polled
 	Stale    bool
 	Problems []status.Problem
-	Barred   string // why the one who looks can do nothing here; empty: who may
+	Barred   string // why the user cannot submit forms; empty if permitted
 }
 
-// Bar takes the forms away from who has no right to them, and says why.
+// Bar hides the forms from a user who is not permitted to submit them, and shows the reason.
 func (s *Still) Bar(why string) { s.Barred = why }
 
-func still(s status.Status, path string, notice *Notice, now time.Time) Still {
+func newSubpage(s status.Status, path string, notice *Notice, now time.Time) Still {
 	out := Still{Frame: NewFrame(s, path, notice), AsOf: "not polled yet", Stale: stale(s, now), Problems: s.Problems}
 	if s.ObservedAt != nil {
 		out.AsOf = "as of " + s.ObservedAt.UTC().Format("15:04:05")
@@ -26,7 +26,7 @@ func still(s status.Status, path string, notice *Notice, now time.Time) Still {
 	return out
 }
 
-// Refused says of a form what came of it, first in words for somebody who is tired.
+// Refused returns the notice for a failed form submission, with a plain summary before the details.
 func Refused(code, why string) *Notice {
 	title := "The request was rejected. Nothing was changed."
 	switch code {
@@ -42,7 +42,7 @@ func Refused(code, why string) *Notice {
 	return &Notice{Title: title, Text: why, Code: code}
 }
 
-// stale: what is shown was seen too long ago to act on it.
+// stale reports whether the status is too old to act on.
 func stale(s status.Status, now time.Time) bool {
 	return s.ObservedAt == nil || now.Sub(*s.ObservedAt) > staleAfter
 }

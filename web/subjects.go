@@ -8,30 +8,31 @@ import (
 	"migrator/internal/history/series"
 )
 
-// subject is what a chart is about, in words.
-type subject struct {
-	name  series.Name
-	title string
-	note  string // what the figure means to a person
-	empty string // why there is none
-	say   func(float64) string
-	brief func(float64) string // beside the curve
+// chartSpec defines the texts and value formats of a chart.
+type chartSpec struct {
+	name        series.Name
+	title       string
+	note        string // explains the metric to an operator
+	empty       string // shown if there is no data
+	format      func(float64) string
+	formatShort func(float64) string // for axis labels
 }
 
-// subjects of the page Proof, in its order; the last one is shown with parity.
-func subjects() []subject {
-	const client = "Not measured yet. The canary starts with the first plan, unless it is disabled."
-	return []subject{
-		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", client, formatMillis, formatMillis},
-		{series.MetadataWrite, "Longest metadata write stall", "Creating or changing a topic would have taken this long. The canary writes once per second, so one second is normal.", client, formatMillis, formatMillis},
-		{series.Behind, "Dual-write lag", "Metadata records that have not reached ZooKeeper yet and that a revert would lose.", "Dual write is not active. It runs from the metadata migration until finalization.", countOf("record", "records"), plain},
-		{series.OutOfSync, "Under-replicated partitions", "Partitions with a replica outside the ISR. This is normal during a broker restart.", "The partitions have not been polled yet.", countOf("partition", "partitions"), plain},
+// chartSpecs returns the charts of the Soak page in order. The last one is shown with the parity
+// gate.
+func chartSpecs() []chartSpec {
+	const noCanary = "Not measured yet. The canary starts with the first plan, unless it is disabled."
+	return []chartSpec{
+		{series.Write, "Longest produce stall", "The delay that a producer with acks=all would have seen.", noCanary, formatMillis, formatMillis},
+		{series.MetadataWrite, "Longest metadata write stall", "Creating or changing a topic would have taken this long. The canary writes once per second, so one second is normal.", noCanary, formatMillis, formatMillis},
+		{series.Behind, "Dual-write lag", "Metadata records that have not reached ZooKeeper yet and that a revert would lose.", "Dual write is not active. It runs from the metadata migration until finalization.", countFormatter("record", "records"), formatInteger},
+		{series.OutOfSync, "Under-replicated partitions", "Partitions with a replica outside the ISR. This is normal during a broker restart.", "The partitions have not been polled yet.", countFormatter("partition", "partitions"), formatInteger},
 		{series.SoakStopped, "Soak clock", "The clock runs only while all soak gates pass.", "No soak has started yet.", soakClockLabel, soakClockLabel},
-		{series.Differences, "Differences over time", "Differences between ZooKeeper and the KRaft metadata log.", "No comparison has run yet.", countOf("difference", "differences"), plain},
+		{series.Differences, "Differences over time", "Differences between ZooKeeper and the KRaft metadata log.", "No comparison has run yet.", countFormatter("difference", "differences"), formatInteger},
 	}
 }
 
-// formatMillis says milliseconds as people do.
+// formatMillis formats milliseconds in a readable unit.
 func formatMillis(v float64) string {
 	switch {
 	case v < 1000:
@@ -43,9 +44,9 @@ func formatMillis(v float64) string {
 	}
 }
 
-func plain(v float64) string { return humanize.Thousands(int(math.Round(v))) }
+func formatInteger(v float64) string { return humanize.Thousands(int(math.Round(v))) }
 
-func countOf(one, many string) func(float64) string {
+func countFormatter(one, many string) func(float64) string {
 	return func(v float64) string {
 		if v == 1 {
 			return "1 " + one

@@ -8,14 +8,14 @@ import (
 	"migrator/internal/engine/status"
 )
 
-// NodeLink leads to the page of a node.
+// NodeLink links to a node's page.
 type NodeLink struct {
 	ID        int32
 	Name, URL string
 }
 
-// maxSuspects are named; the list of nodes has the rest.
-const maxSuspects = 3
+// maxNodeLinks limits the nodes that a problem links to. The node list shows the rest.
+const maxNodeLinks = 3
 
 // remedyLink is the dashboard's counterpart of the command that a problem offers, if it has one.
 func remedyLink(s status.Status, p status.Problem) *NodeLink {
@@ -39,7 +39,7 @@ func remedyLink(s status.Status, p status.Problem) *NodeLink {
 func nodeLinks(s status.Status, ids []int32) []NodeLink {
 	var out []NodeLink
 	for _, n := range s.Nodes {
-		if slices.Contains(ids, n.ID) && len(out) < maxSuspects {
+		if slices.Contains(ids, n.ID) && len(out) < maxNodeLinks {
 			out = append(out, NodeLink{n.ID, fmt.Sprintf("%s %d", n.Role, n.ID), nodeURL(s.Name, n.ID)})
 		}
 	}

@@ -1,6 +1,6 @@
 package web
 
-// Told is a page for who is not logged in: the template told.
+// Told is a message page for a user who is not logged in. It uses the "told" template.
 type Told struct {
 	Frame
 	Text string

@@ -33,12 +33,12 @@ func Observed(m config.Migration, s status.Status, snap facts.Snapshot) Report {
 			overridden = g.Subjects
 		}
 		if !g.Later && !g.Pending && !replaced(g.Name) && !slices.Contains(survey.Says, g.Name) {
-			doc.put(observedGate(g))
+			doc.addFinding(observedGate(g))
 		}
 	}
 	for _, f := range surveyFindings(survey) {
 		f.Blocks = f.Blocks && !slices.Contains(overridden, f.Code)
-		doc.put(f)
+		doc.addFinding(f)
 	}
 	doc.Problems = slices.DeleteFunc(slices.Clone(s.Problems), func(p status.Problem) bool {
 		return p.Recovering || p.Transient || slices.ContainsFunc(p.Gates, replaced)
@@ -66,7 +66,7 @@ func SeenByService(s status.Status, snap facts.Snapshot) dryrun.Seen {
 
 func observedGate(g status.Gate) Finding {
 	info, _ := gates.Describe(g.Name)
-	f := safety(info.Code, info.Title)
+	f := newSafetyFinding(info.Code, info.Title)
 	f.Gate, f.Kind, f.Source = &info.Name, kindOf(info.Kind), g.Source
 	f.Verdict, f.Evidence, f.ToDo, f.Blocks = g.Verdict, g.Evidence, g.ToDo, g.Verdict != "pass"
 	return f
@@ -76,9 +76,9 @@ func surveyFindings(survey facts.Preflight) []Finding {
 	var out []Finding
 	for _, row := range findings.All() {
 		if i := slices.IndexFunc(survey.Found, func(f facts.Finding) bool { return f.Code == row.Code }); i >= 0 {
-			out = append(out, judgedRow(restoreFinding(row, survey.Found[i])))
+			out = append(out, fromFinding(restoreFinding(row, survey.Found[i])))
 		} else if slices.Contains(survey.RuledOut, row.Code) {
-			out = append(out, judgedRow(findings.Finding{Row: row, Verdict: findings.Clear}))
+			out = append(out, fromFinding(findings.Finding{Row: row, Verdict: findings.Clear}))
 		}
 	}
 	return out

@@ -8,19 +8,19 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// Registered is a line of the registry of codes: a gate or a finding.
+// Registered is an entry in the registry of codes. It describes a gate or a finding.
 type Registered struct {
 	Code      string  `json:"code"`
-	Gate      *string `json:"gate"` // null: no gate
+	Gate      *string `json:"gate"` // nil if the code is not a gate
 	Severity  string  `json:"severity"`
 	Kind      *string `json:"kind"`
-	Title     string  `json:"title"` // of a gate: true when it passes; of a finding: true when it is there
+	Title     string  `json:"title"` // the passing condition of a gate, or the problem that a finding reports
 	Why       string  `json:"why"`
 	Reference string  `json:"reference"`
-	Remedy    string  `json:"remedy"` // in general
+	Remedy    string  `json:"remedy"` // general advice, not specific to a cluster
 }
 
-// Weight is the severity, and of what blocks its kind.
+// Weight returns the severity, followed by the kind if the code blocks.
 func (r Registered) Weight() string {
 	if r.Kind == nil {
 		return r.Severity
@@ -28,7 +28,7 @@ func (r Registered) Weight() string {
 	return r.Severity + ", " + *r.Kind
 }
 
-// Registry is every code that preflight can show, in order.
+// Registry returns every code that preflight can report, sorted by code.
 func Registry() []Registered {
 	block := string(findings.Block)
 	out := []Registered{

@@ -2,7 +2,7 @@ package preflight
 
 import "testing"
 
-func TestEveryCodeSaysWhatToDo(t *testing.T) {
+func TestRegistry_EveryCodeHasARemedy(t *testing.T) {
 	for _, r := range Registry() {
 		if r.Remedy == "" {
 			t.Errorf("%s does not: %s", r.Code, r.Title)

@@ -15,24 +15,24 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// Codes of findings that no gate makes.
+// Codes of the checks that this package evaluates itself.
 const (
-	codePhase = "MIG001" // where the cluster is
-	codePlan  = "MIG002" // whether a plan can be made
+	codePhase = "MIG001" // whether the phase can be determined
+	codePlan  = "MIG002" // whether the next plan can be built
 )
 
-// Titles of these two.
+// Titles of codePhase and codePlan.
 const (
 	titlePhase = "The migration phase cannot be determined."
 	titlePlan  = "The next plan cannot be built."
 )
 
-// Finding is a gate's verdict or a judged row of the registry of findings.
+// Finding is the result of a gate or of a check in the findings registry.
 type Finding struct {
 	Code      string  `json:"code"`
-	Gate      *string `json:"gate"` // null: no gate
+	Gate      *string `json:"gate"` // nil if the finding is not a gate
 	Severity  string  `json:"severity"`
-	Kind      *string `json:"kind"` // safety or availability, of what blocks
+	Kind      *string `json:"kind"` // safety or availability; set only for blocking checks
 	Title     string  `json:"title"`
 	Verdict   string  `json:"verdict"` // pass, fail, unknown or skipped
 	Evidence  string  `json:"evidence"`
@@ -48,22 +48,22 @@ type Finding struct {
 
 	root bool // see findings.Row
 
-	machines []int32 // on which all rests that a gate does not know
+	uninspectedNodes []int32 // set if the gate is unknown only because data from these nodes' hosts is missing
 }
 
-// Item is one place where a finding was seen.
+// Item is one occurrence of a finding.
 type Item struct {
 	Where string `json:"where"`
 	Seen  string `json:"seen"`
 	Fix   string `json:"fix"`
 }
 
-// Report is one preflight.
+// Report is the result of one preflight run.
 type Report struct {
 	Name      string           `json:"name"`
 	ClusterID *string          `json:"cluster_id"`
 	Phase     *cluster.Phase   `json:"phase"`
-	Plan      cluster.Phase    `json:"plan"` // whose gates were judged
+	Plan      cluster.Phase    `json:"plan"` // the plan whose gates were evaluated
 	Passed    bool             `json:"passed"`
 	Findings  []Finding        `json:"findings"`
 	Problems  []status.Problem `json:"problems,omitempty"` // outages, as the status reports them
@@ -71,10 +71,10 @@ type Report struct {
 	Remaining planner.Route `json:"-"`
 }
 
-// Of is what the gates say of a cluster, and where it is.
+// Of builds a report from a cluster's phase and gate results.
 func Of(s dryrun.Seen, m config.Migration) Report {
 	doc := Report{Name: m.Name, Plan: s.Offered, Passed: true, Problems: status.Outages(m, s.Located.Phase, s.Snapshot)}
-	doc.put(whereabouts(s))
+	doc.addFinding(checkPhase(s))
 	if s.ClusterID != "" {
 		doc.ClusterID = &s.ClusterID
 	}
@@ -82,44 +82,44 @@ func Of(s dryrun.Seen, m config.Migration) Report {
 		doc.Phase = &s.Located.Phase
 	}
 	for _, v := range s.Judgement.Verdicts {
-		doc.put(judgedGate(v))
+		doc.addFinding(fromGate(v))
 	}
 	for _, v := range s.Holding {
 		if !slices.ContainsFunc(s.Judgement.Verdicts, func(shown gates.Judged) bool { return shown.Gate == v.Gate }) {
-			doc.put(judgedGate(v))
+			doc.addFinding(fromGate(v))
 		}
 	}
 	if s.Located.OK {
-		doc.put(plannable(s, m))
+		doc.addFinding(checkPlan(s, m))
 	}
 	return doc
 }
 
-func judgedGate(v gates.Judged) Finding {
+func fromGate(v gates.Judged) Finding {
 	info, _ := gates.Describe(v.Gate)
-	f := safety(info.Code, info.Title)
+	f := newSafetyFinding(info.Code, info.Title)
 	f.Gate, f.Kind, f.Source = &info.Name, kindOf(v.Kind), v.Source
 	f.Verdict, f.Evidence, f.ToDo, f.Blocks = v.Result.String(), v.Evidence, v.ToDo, v.Result != gates.Pass
-	f.machines = v.Machines
+	f.uninspectedNodes = v.Machines
 	return f
 }
 
-func (d *Report) put(f Finding) {
+func (d *Report) addFinding(f Finding) {
 	d.Findings = append(d.Findings, f)
 	d.Passed = d.Passed && !f.Blocks
 }
 
-// Add puts the registry's findings in. One that is there takes the place of
-// the gate that watches the same fault: one cause, one code.
+// Add merges findings into the report. A detected finding replaces the gate that checks for the
+// same problem, so that each cause is reported under one code.
 func (d *Report) Add(list []findings.Finding) {
-	said := findings.Summary(list).Says
+	coveredGates := findings.Summary(list).Says
 	noPlan := slices.ContainsFunc(list, func(f findings.Finding) bool { return f.Plan && f.Verdict == findings.Found })
 	d.Findings = slices.DeleteFunc(d.Findings, func(f Finding) bool {
-		same := f.Gate != nil && slices.Contains(said, *f.Gate) || noPlan && f.Code == codePlan
+		same := f.Gate != nil && slices.Contains(coveredGates, *f.Gate) || noPlan && f.Code == codePlan
 		return same && f.Verdict != "pass"
 	})
 	for _, f := range list {
-		d.put(judgedRow(f))
+		d.addFinding(fromFinding(f))
 	}
 	root := findings.RootCause(list)
 	for i, f := range d.Findings {
@@ -129,25 +129,25 @@ func (d *Report) Add(list []findings.Finding) {
 	}
 }
 
-// restOn leaves out gates that know nothing of machines out of reach alone, which
-// have a finding.
-func (d *Report) restOn(outOfReach []int32) {
+// skipUnreachable skips the gates that are unknown only because hosts are unreachable. A separate
+// finding reports those hosts.
+func (d *Report) skipUnreachable(unreachable []int32) {
 	for n, f := range d.Findings {
-		if len(f.machines) > 0 && !slices.ContainsFunc(f.machines, func(id int32) bool { return !slices.Contains(outOfReach, id) }) {
+		if len(f.uninspectedNodes) > 0 && !slices.ContainsFunc(f.uninspectedNodes, func(id int32) bool { return !slices.Contains(unreachable, id) }) {
 			d.Findings[n].ToDo, d.Findings[n].Blocks = "", false
-			d.Findings[n].hideBehind(findings.Unreached)
+			d.Findings[n].markSkipped(findings.Unreached)
 		}
 	}
 }
 
-// hideBehind: another Finding keeps this one from being judged.
-func (f *Finding) hideBehind(code string) {
+// markSkipped records that the finding with the given code prevents this check.
+func (f *Finding) markSkipped(code string) {
 	f.Verdict, f.Evidence, f.Behind = "skipped", "not checked: see "+code, code
 }
 
-// judgedRow is a judged row as preflight shows it. Titles of rows are true when
-// the finding is there, those of gates when it is not.
-func judgedRow(f findings.Finding) Finding {
+// fromFinding converts a registry finding into a report entry. Its title states the problem,
+// whereas a gate's title states the passing condition.
+func fromFinding(f findings.Finding) Finding {
 	out := Finding{Code: f.Code, Severity: string(f.Severity), Kind: kindOf(f.Kind), Title: f.Title, Why: f.Why, Reference: f.Reference, Items: []Item{}, Blocks: f.Blocks(), root: f.Root}
 	switch f.Verdict {
 	case findings.Clear:
@@ -155,7 +155,7 @@ func judgedRow(f findings.Finding) Finding {
 	case findings.Skipped:
 		out.Verdict, out.Evidence = "skipped", "does not apply in this phase"
 		if f.Behind != "" {
-			out.hideBehind(f.Behind)
+			out.markSkipped(f.Behind)
 		}
 	case findings.Found:
 		out.Verdict, out.Evidence = "fail", fmt.Sprintf("%s: %s", f.Items[0].Where, f.Items[0].Seen)
@@ -190,13 +190,13 @@ func kindOf(k gates.Kind) *string {
 	return &text
 }
 
-// safety is a finding that no row of the registry describes and that passed.
-func safety(code, title string) Finding {
+// newSafetyFinding returns a passing safety check that has no entry in the findings registry.
+func newSafetyFinding(code, title string) Finding {
 	return Finding{Code: code, Severity: string(findings.Block), Kind: kindOf(gates.Safety), Title: title, Verdict: "pass", Items: []Item{}}
 }
 
-func whereabouts(s dryrun.Seen) Finding {
-	f := safety(codePhase, titlePhase)
+func checkPhase(s dryrun.Seen) Finding {
+	f := newSafetyFinding(codePhase, titlePhase)
 	f.Evidence, f.Source = s.Located.Why, "all brokers"
 	switch {
 	case s.Located.Emergency != "":
@@ -212,8 +212,8 @@ func whereabouts(s dryrun.Seen) Finding {
 	return f
 }
 
-func plannable(s dryrun.Seen, m config.Migration) Finding {
-	f := safety(codePlan, titlePlan)
+func checkPlan(s dryrun.Seen, m config.Migration) Finding {
+	f := newSafetyFinding(codePlan, titlePlan)
 	f.Source = "every node's properties file"
 	built, err := s.Build(m)
 	if err != nil {
@@ -225,10 +225,10 @@ func plannable(s dryrun.Seen, m config.Migration) Finding {
 	return f
 }
 
-// IsWaived says whether a person has accepted the warning.
+// IsWaived reports whether an operator has waived the warning.
 func (f Finding) IsWaived() bool { return f.Waived != nil && f.Severity == string(findings.Warn) }
 
-// Found says that the problem is there, as opposed to one that cannot be ruled out.
+// Found reports whether the problem was detected, as opposed to not ruled out.
 func (f Finding) Found() bool { return f.Verdict == "fail" || f.Verdict == "unknown" && f.root }
 
 // Headline states the result. Title alone can mislead: a gate's title is true when it

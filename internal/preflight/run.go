@@ -13,8 +13,8 @@ import (
 	"migrator/internal/preflight/survey"
 )
 
-// Run looks at a whole cluster once. progress is told how many znodes were read of how
-// many seen.
+// Run polls a cluster once and runs all checks. It calls progress with the number of znodes read
+// and the number discovered so far.
 func Run(ctx context.Context, m config.Migration, log *slog.Logger, progress func(done, seen int)) (Report, error) {
 	s, err := dryrun.Look(ctx, m, "", nil, log)
 	if err != nil {
@@ -33,18 +33,18 @@ func Check(ctx context.Context, s dryrun.Seen, m config.Migration, progress func
 		return Report{}, err
 	}
 	report.Add(findings.Judge(read, report.Phase))
-	report.restOn(read.OutOfReach())
+	report.skipUnreachable(read.OutOfReach())
 	return report, nil
 }
 
-// Findings are those of a cluster before its migration, but for what is clear.
+// Findings evaluates a cluster in the initial phase. It omits clear and skipped findings.
 func Findings(ctx context.Context, m config.Migration, snap facts.Snapshot) ([]findings.Finding, error) {
 	read, err := survey.Read(ctx, m, snap, nil)
 	if err != nil {
 		return nil, fmt.Errorf("preflight: %w", err)
 	}
 	var out []findings.Finding
-	for _, f := range judge(read) {
+	for _, f := range evaluateInitial(read) {
 		if f.Verdict != findings.Clear && f.Verdict != findings.Skipped {
 			out = append(out, f)
 		}
@@ -52,19 +52,19 @@ func Findings(ctx context.Context, m config.Migration, snap facts.Snapshot) ([]f
 	return out, nil
 }
 
-// Watch surveys a cluster again and again, and remembers what machines said.
-type Watch struct{ memory survey.Cache }
+// Watch surveys a cluster repeatedly and caches the results of host inspections.
+type Watch struct{ cache survey.Cache }
 
-// Look is what the gates need of the findings before the migration.
+// Look surveys a cluster in the initial phase and summarizes the findings for the gates.
 func (w *Watch) Look(ctx context.Context, m config.Migration, snap facts.Snapshot) (facts.Preflight, error) {
-	list, err := w.memory.Read(ctx, m, snap, judge)
+	list, err := w.cache.Read(ctx, m, snap, evaluateInitial)
 	if err != nil {
 		return facts.Preflight{}, err
 	}
 	return findings.Summary(list), nil
 }
 
-func judge(s findings.Survey) []findings.Finding {
-	before := cluster.Initial
-	return findings.Judge(s, &before)
+func evaluateInitial(s findings.Survey) []findings.Finding {
+	phase := cluster.Initial
+	return findings.Judge(s, &phase)
 }

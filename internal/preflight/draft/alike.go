@@ -7,57 +7,58 @@ import (
 	"strings"
 )
 
-// own is what one node says under a key.
-type own struct {
+// nodeValue is one node's value for a key.
+type nodeValue struct {
 	id    int32
 	host  string
 	words []string
 }
 
-// maxIDPositions is in how many places of a text a node's id or host is looked for.
+// maxIDPositions limits how many occurrences of a node's ID or host are considered in a value.
 const maxIDPositions = 6
 
-// template is the text that most nodes have once {id} and {host} are filled in; the
-// one with fewest of them, so that what is the same for all stays as it is.
-func template(of []own) []string {
-	best, most := of[0].words, 0
-	for _, o := range of[:min(len(of), 3)] {
-		for _, t := range variants(o) {
-			fits := 0
-			for _, other := range of {
-				if join(fill(t, other.id, other.host)) == join(other.words) {
-					fits++
+// inferTemplate returns the template that matches the most nodes after {id} and {host} are
+// expanded. It prefers fewer placeholders, so a value that all nodes share stays literal.
+func inferTemplate(values []nodeValue) []string {
+	best, most := values[0].words, 0
+	for _, o := range values[:min(len(values), 3)] {
+		for _, t := range candidateTemplates(o) {
+			matches := 0
+			for _, other := range values {
+				if joinWords(expandTemplate(t, other.id, other.host)) == joinWords(other.words) {
+					matches++
 				}
 			}
-			if fits > most {
-				best, most = t, fits
+			if matches > most {
+				best, most = t, matches
 			}
 		}
 	}
 	return best
 }
 
-const between = "\x00" // stands in no argument and no path
+const wordSeparator = "\x00" // cannot occur in an argument or a path
 
-func join(words []string) string { return strings.Join(words, between) }
+func joinWords(words []string) string { return strings.Join(words, wordSeparator) }
 
-// fill puts a node's own into a text.
-func fill(words []string, id int32, host string) []string {
-	text := strings.NewReplacer("{id}", strconv.Itoa(int(id)), "{host}", host).Replace(join(words))
+// expandTemplate replaces {id} and {host} with a node's values.
+func expandTemplate(words []string, id int32, host string) []string {
+	text := strings.NewReplacer("{id}", strconv.Itoa(int(id)), "{host}", host).Replace(joinWords(words))
 	if len(words) == 0 {
 		return nil
 	}
-	return strings.Split(text, between)
+	return strings.Split(text, wordSeparator)
 }
 
-// idPosition is where a node's id or host stands in a text.
+// idPosition is an occurrence of a node's ID or host in a string.
 type idPosition struct {
 	from, to int
 	name     string
 }
 
-// idPositions finds an id only as a whole number, and a host where the id is not a part of it.
-func idPositions(o own, text string) []idPosition {
+// idPositions finds the node's ID and host in text. The ID does not match inside a longer number,
+// and the host matches only if it does not contain the ID.
+func idPositions(o nodeValue, text string) []idPosition {
 	id := strconv.Itoa(int(o.id))
 	digit := func(i int) bool { return i >= 0 && i < len(text) && text[i] >= '0' && text[i] <= '9' }
 	var out []idPosition
@@ -75,30 +76,30 @@ func idPositions(o own, text string) []idPosition {
 	return out
 }
 
-// variants replaces the node's id and host in every choice of the places where they
-// stand, the smallest first.
-func variants(o own) [][]string {
+// candidateTemplates returns a template for each subset of the occurrences of the node's ID and
+// host, with the fewest placeholders first.
+func candidateTemplates(o nodeValue) [][]string {
 	if len(o.words) == 0 {
 		return [][]string{nil}
 	}
-	text := join(o.words)
+	text := joinWords(o.words)
 	found := idPositions(o, text)
-	choices := make([]uint, 1<<len(found))
-	for i := range choices {
-		choices[i] = uint(i)
+	masks := make([]uint, 1<<len(found))
+	for i := range masks {
+		masks[i] = uint(i)
 	}
-	slices.SortStableFunc(choices, func(a, b uint) int { return bits.OnesCount(a) - bits.OnesCount(b) })
+	slices.SortStableFunc(masks, func(a, b uint) int { return bits.OnesCount(a) - bits.OnesCount(b) })
 	var out [][]string
-	for _, choice := range choices {
+	for _, mask := range masks {
 		var b strings.Builder
 		at := 0
 		for i, p := range found {
-			if choice>>i&1 == 1 {
+			if mask>>i&1 == 1 {
 				b.WriteString(text[at:p.from] + p.name)
 				at = p.to
 			}
 		}
-		out = append(out, strings.Split(b.String()+text[at:], between))
+		out = append(out, strings.Split(b.String()+text[at:], wordSeparator))
 	}
 	return out
 }

@@ -8,28 +8,28 @@ import (
 	"migrator/internal/base/shellquote"
 )
 
-// contained is a controller in a container of its own, whose folders are mounted like
-// a broker's.
-func (n Node) contained(many bool) Node {
+// asControllerContainer derives a controller that runs in its own container, with the same mount
+// layout as the broker.
+func (n Node) asControllerContainer(colocated bool) Node {
 	if !strings.Contains(n.Container.Name, "{id}") {
 		n.Container.Name = controllerUnit(n.Container.Name, false)
-		if many {
+		if colocated {
 			n.Container.Name += "-{id}"
 		}
 	}
-	theirs := n.Container.Properties
-	n.Properties = path.Join(path.Dir(n.Properties), fileName(path.Base(n.Properties)))
-	n.Container.Properties = path.Join(path.Dir(theirs), fileName(path.Base(theirs)))
+	brokerFile := n.Container.Properties
+	n.Properties = path.Join(path.Dir(n.Properties), controllerFileName(path.Base(n.Properties)))
+	n.Container.Properties = path.Join(path.Dir(brokerFile), controllerFileName(path.Base(brokerFile)))
 	n.Container.Runs = slices.Clone(n.Container.Runs)
 	for i, word := range n.Container.Runs {
-		n.Container.Runs[i] = strings.ReplaceAll(word, theirs, n.Container.Properties)
+		n.Container.Runs[i] = strings.ReplaceAll(word, brokerFile, n.Container.Properties)
 	}
 	n.LogDirs, n.Container.LogDirs = n.LogDirs[:min(1, len(n.LogDirs))], n.Container.LogDirs[:min(1, len(n.Container.LogDirs))]
 	return n
 }
 
-// create is what a person types to make the container of one controller.
-func (n Node) create(id int32, host string) string {
+// createCommand returns the shell command that creates a controller's container.
+func (n Node) createCommand(id int32, host string) string {
 	c := n.Container
 	argv := slices.Concat([]string{c.Program, "create", "--name", c.Name}, c.Options)
 	if len(c.Runs) > 0 {
@@ -39,22 +39,22 @@ func (n Node) create(id int32, host string) string {
 	if len(c.Runs) > 1 {
 		argv = append(argv, c.Runs[1:]...)
 	}
-	text := shellquote.Join(fill(argv, id, host))
-	if folders := c.ownFolders(); len(folders) > 0 {
-		text = shellquote.Join(fill(append([]string{"mkdir", "-p"}, folders...), id, host)) + " && " + text
+	text := shellquote.Join(expandTemplate(argv, id, host))
+	if dirs := c.writableHostDirs(); len(dirs) > 0 {
+		text = shellquote.Join(expandTemplate(append([]string{"mkdir", "-p"}, dirs...), id, host)) + " && " + text
 	}
 	return text
 }
 
-// ownFolders are those of the machine that each container has for itself.
-func (c Container) ownFolders() []string {
+// writableHostDirs returns the host directories of the writable bind mounts.
+func (c Container) writableHostDirs() []string {
 	var out []string
 	for i, option := range c.Options {
 		if i == 0 || c.Options[i-1] != "-v" || strings.HasSuffix(option, ":ro") {
 			continue
 		}
-		if folder, _, _ := strings.Cut(option, ":"); path.IsAbs(folder) {
-			out = append(out, folder)
+		if dir, _, _ := strings.Cut(option, ":"); path.IsAbs(dir) {
+			out = append(out, dir)
 		}
 	}
 	return out

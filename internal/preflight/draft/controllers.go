@@ -10,7 +10,7 @@ import (
 	"migrator/internal/config"
 )
 
-var controllerKeys = []asked{
+var controllerKeys = []keySpec{
 	{"access", "how migrator accesses the controllers' hosts", config.Local},
 	{"properties", "the properties file that migrator creates for each controller", "/etc/kafka/controller-{id}.properties"},
 	{"user", "", ""},
@@ -18,23 +18,24 @@ var controllerKeys = []asked{
 	{"log_dirs", "an empty directory for the metadata log", `["/var/lib/kafka/metadata-{id}"]`},
 }
 
-var controllerCommands = []asked{
-	{commands + "format", "", ""},
-	{commands + "start", "same format as for brokers", `[systemctl, start, "kafka-controller@{id}"]`},
-	{commands + "stop", "same format as for brokers", `[systemctl, stop, "kafka-controller@{id}"]`},
-	{commands + "running", "same format as for brokers", `[systemctl, is-active, --quiet, "kafka-controller@{id}"]`},
-	{commands + "kill", "used only by the crash drill", `[systemctl, kill, --signal=KILL, "kafka-controller@{id}"]`},
+var controllerCommands = []keySpec{
+	{commandPrefix + "format", "", ""},
+	{commandPrefix + "start", "same format as for brokers", `[systemctl, start, "kafka-controller@{id}"]`},
+	{commandPrefix + "stop", "same format as for brokers", `[systemctl, stop, "kafka-controller@{id}"]`},
+	{commandPrefix + "running", "same format as for brokers", `[systemctl, is-active, --quiet, "kafka-controller@{id}"]`},
+	{commandPrefix + "kill", "used only by the crash drill", `[systemctl, kill, --signal=KILL, "kafka-controller@{id}"]`},
 }
 
-// placement is where a controller may stand.
+// placement is a proposed host and port for a controller.
 type placement struct {
 	host string
 	port int
 	why  string
 }
 
-// placements are three or five: the machines of ZooKeeper, whose work a quorum takes
-// over; or the only machine that there is; or nobody knows.
+// placements proposes three or five controllers. It prefers the ZooKeeper hosts, because the quorum
+// replaces ZooKeeper, and then the host of a single-host cluster. Otherwise, it leaves the hosts
+// empty.
 func (c Cluster) placements() []placement {
 	_, port := FreeListener(c)
 	var servers, hosts []string
@@ -53,8 +54,8 @@ func (c Cluster) placements() []placement {
 	case len(servers) >= 3:
 		for _, s := range servers[:3+2*min(1, len(servers)/5)] {
 			why := "a ZooKeeper host, which is a common choice"
-			if unseen := c.Places[s].Why; unseen != "" {
-				why = "a ZooKeeper host, which is a common choice, but it could not be inspected: " + sanitize.Line(unseen)
+			if cause := c.Places[s].Why; cause != "" {
+				why = "a ZooKeeper host, which is a common choice, but it could not be inspected: " + sanitize.Line(cause)
 			}
 			out = append(out, placement{s, port, why})
 		}
@@ -70,63 +71,65 @@ func (c Cluster) placements() []placement {
 	return out
 }
 
-// together says that several controllers share a machine, and need names of their own.
-func together(seats []placement) bool { return seats[0].host != "" && seats[0].host == seats[1].host }
-
-// standing is a unit that starts a controller on every machine where one is to
-// stand; ok is false where one of them lacks it.
-func (c Cluster) standing(seats []placement) (u Unit, ok bool) {
-	for i, s := range seats {
-		there := c.Places[s.host].Unit
-		if there.Name == "" || i > 0 && there.Name != u.Name || len(propertiesIn.FindString(there.Text)) == 0 {
-			return Unit{}, false
-		}
-		u = there
-	}
-	return u, !together(seats)
+// shareHost reports whether the controllers run on one host and therefore need distinct names.
+func shareHost(proposed []placement) bool {
+	return proposed[0].host != "" && proposed[0].host == proposed[1].host
 }
 
-// propertiesIn is a file that a unit starts a node with.
-var propertiesIn = regexp.MustCompile(`(?m)^ExecStart=.*?[ "'](/[^ "'\n]+\.properties)`)
-
-// logsIn is the folder that a unit has a node write its logs to.
-var logsIn = regexp.MustCompile(`(?:\bLOG_DIR=|-Dkafka\.logs\.dir=)(/[^ "'\n]+)`)
-
-const byExample = Check + " derived from the brokers' value"
-
-// controllerLike is a controller laid out as the brokers are.
-func (c Cluster) controllerLike(seats []placement) (n Node, unit Unit) {
-	n = typical(c.Brokers)
-	n.LogDirs = slices.Clone(n.LogDirs)
-	many, logs := together(seats), dirOf(n.Logs)
-	if n.Container.Name != "" {
-		return n.contained(many), Unit{}
+// existingUnit returns the controller unit that is already installed on every proposed host. ok is
+// false if a host lacks it or if the controllers share a host.
+func (c Cluster) existingUnit(proposed []placement) (u Unit, ok bool) {
+	for i, s := range proposed {
+		installed := c.Places[s.host].Unit
+		if installed.Name == "" || i > 0 && installed.Name != u.Name || len(unitPropertiesPattern.FindString(installed.Text)) == 0 {
+			return Unit{}, false
+		}
+		u = installed
 	}
-	n.Properties = besideFile(n.Properties, many)
+	return u, !shareHost(proposed)
+}
+
+// unitPropertiesPattern captures the properties file in a unit's ExecStart.
+var unitPropertiesPattern = regexp.MustCompile(`(?m)^ExecStart=.*?[ "'](/[^ "'\n]+\.properties)`)
+
+// unitLogDirPattern captures the server log directory that a unit sets.
+var unitLogDirPattern = regexp.MustCompile(`(?:\bLOG_DIR=|-Dkafka\.logs\.dir=)(/[^ "'\n]+)`)
+
+const derivedNote = Check + " derived from the brokers' value"
+
+// deriveController derives a controller's layout from the brokers' layout.
+func (c Cluster) deriveController(proposed []placement) (n Node, unit Unit) {
+	n = typicalNode(c.Brokers)
+	n.LogDirs = slices.Clone(n.LogDirs)
+	colocated, logs := shareHost(proposed), dirOf(n.Logs)
+	if n.Container.Name != "" {
+		return n.asControllerContainer(colocated), Unit{}
+	}
+	n.Properties = controllerFilePath(n.Properties, colocated)
 	n.Typed = n.Properties
 	for i, d := range n.LogDirs {
-		n.LogDirs[i] = besideFolder(d, "-metadata", many)
+		n.LogDirs[i] = controllerDir(d, "-metadata", colocated)
 	}
 	n.LogDirs = n.LogDirs[:min(1, len(n.LogDirs))]
 	if logs != "" {
-		logs = besideFolder(logs, "/controller", many)
+		logs = controllerDir(logs, "/controller", colocated)
 	}
 	if n.Unit.Name != "" {
-		n.Unit.Name = controllerUnit(n.Unit.Name, many)
+		n.Unit.Name = controllerUnit(n.Unit.Name, colocated)
 	}
-	if u, ok := c.standing(seats); ok {
+	if u, ok := c.existingUnit(proposed); ok {
 		unit, n.Unit.Name = u, u.Name
-		n.Properties = propertiesIn.FindStringSubmatch(u.Text)[1]
-		if m := logsIn.FindStringSubmatch(u.Text); m != nil && logs != "" {
+		n.Properties = unitPropertiesPattern.FindStringSubmatch(u.Text)[1]
+		if m := unitLogDirPattern.FindStringSubmatch(u.Text); m != nil && logs != "" {
 			logs = m[1]
 		}
 	}
 	if logs != "" {
 		n.Logs = []string{path.Join(logs, "server.log"), path.Join(logs, "controller.log")}
 	}
-	n.Variables = ownVariables(n.Variables, logs)
-	if own := c.controllerLink(seats); own != "" {
-		n.Storage, n.Starter = own+"/bin/kafka-storage.sh", strings.Replace(n.Starter, n.Link+"/", own+"/", 1)
+	n.Variables = controllerVariables(n.Variables, logs)
+	if link := c.controllerLink(proposed); link != "" {
+		n.Storage, n.Starter = link+"/bin/kafka-storage.sh", strings.Replace(n.Starter, n.Link+"/", link+"/", 1)
 		if strings.HasSuffix(n.Starter, "-start") { // Confluent's scripts have no suffix
 			n.Storage = strings.TrimSuffix(n.Storage, ".sh")
 		}
@@ -134,10 +137,11 @@ func (c Cluster) controllerLike(seats []placement) (n Node, unit Unit) {
 	return n, unit
 }
 
-// ownVariables leave out what opens a port, which a broker on the machine has.
-func ownVariables(of []string, logs string) []string {
+// controllerVariables adapts a broker's environment for a controller. It drops the variables that
+// open a port, because a broker on the same host already uses that port.
+func controllerVariables(env []string, logs string) []string {
 	var out []string
-	for _, v := range of {
+	for _, v := range env {
 		switch name, _, _ := strings.Cut(v, "="); {
 		case name == "LOG_DIR" && logs != "":
 			out = append(out, "LOG_DIR="+logs)
@@ -148,58 +152,58 @@ func ownVariables(of []string, logs string) []string {
 	return out
 }
 
-// besideFile is server.properties made controller.properties. A folder that each
-// broker has for itself is not there for a controller.
-func besideFile(file string, many bool) string {
+// controllerFilePath derives a path such as controller.properties from server.properties. It avoids
+// per-broker directories, which do not exist for a controller.
+func controllerFilePath(file string, colocated bool) string {
 	if file == "" {
 		return ""
 	}
-	name := fileName(path.Base(file))
-	dir, ofEach := strings.CutSuffix(beforeID(path.Dir(file)), "/")
-	if (many || ofEach) && !strings.Contains(name, "{id}") {
+	name := controllerFileName(path.Base(file))
+	dir, perNode := strings.CutSuffix(sharedDirPrefix(path.Dir(file)), "/")
+	if (colocated || perNode) && !strings.Contains(name, "{id}") {
 		name = strings.TrimSuffix(name, path.Ext(name)) + "-{id}" + path.Ext(name)
 	}
 	return path.Join("/", dir, name)
 }
 
-// fileName is a controller's, after a broker's.
-func fileName(name string) string {
+// controllerFileName derives a controller's file name from a broker's.
+func controllerFileName(name string) string {
 	if name = asController(name); strings.Contains(name, "controller") {
 		return name
 	}
 	return "controller-" + name
 }
 
-// beforeID is a folder as far as all nodes share it; with a slash behind where that
-// is not all of it.
-func beforeID(dir string) string {
-	before, _, ofEach := strings.Cut(dir, "{id}")
-	if !ofEach {
+// sharedDirPrefix returns the leading part of dir that all nodes share. The result ends with a
+// slash if dir contains {id}.
+func sharedDirPrefix(dir string) string {
+	before, _, perNode := strings.Cut(dir, "{id}")
+	if !perNode {
 		return dir
 	}
 	return before[:strings.LastIndexByte(before, '/')+1]
 }
 
-// besideFolder is a folder that no broker has. One above it that each broker has for
-// itself, such as a disk, is not there for a controller.
-func besideFolder(dir, name string, many bool) string {
+// controllerDir derives a directory that no broker uses. It avoids per-broker parent directories,
+// such as disk mounts, which do not exist for a controller.
+func controllerDir(dir, name string, colocated bool) string {
 	parent, last := path.Split(dir)
 	switch {
 	case strings.Contains(parent, "{id}"):
-		above := beforeID(path.Clean(parent))
+		above := sharedDirPrefix(path.Clean(parent))
 		if above == "/" {
 			above = "/var/lib/kafka"
 		}
 		return path.Join(above, strings.Trim(name, "/-")+"-{id}")
 	case strings.Contains(last, "{id}"):
 		return path.Join(parent, asController(last))
-	case many:
+	case colocated:
 		return dir + name + "-{id}"
 	}
 	return dir + name
 }
 
-// asController puts the role into a name.
+// asController replaces "server" and "broker" in a name with "controller".
 func asController(name string) string {
 	for _, role := range []string{"server", "broker"} {
 		name = strings.Replace(name, role, "controller", 1)
@@ -207,52 +211,53 @@ func asController(name string) string {
 	return name
 }
 
-// controllerUnit is the broker's template with another id, else a unit of its own.
-func controllerUnit(unit string, many bool) string {
+// controllerUnit derives a controller's unit name from a broker's. It is a template instance if the
+// brokers use one instance per ID or if the controllers share a host.
+func controllerUnit(unit string, colocated bool) string {
 	name, instance, isTemplate := strings.Cut(unit, "@")
 	switch {
 	case isTemplate && instance == "{id}":
 		return name + "-controller@{id}"
-	case many:
+	case colocated:
 		return name + "-controller@{id}"
 	}
 	return name + "-controller"
 }
 
-// controllerEntries are what controller_defaults can say already, and the metadata
-// log's folder as the controller itself calls it.
-func (c Cluster) controllerEntries(seats []placement) (out []entry, folder string) {
-	if typical(c.Brokers).Properties == "" {
+// controllerEntries returns the entries of controller_defaults that can be derived from the
+// brokers, and the metadata log directory as the controller sees it.
+func (c Cluster) controllerEntries(proposed []placement) (out []entry, dir string) {
+	if typicalNode(c.Brokers).Properties == "" {
 		return nil, ""
 	}
-	n, standing := c.controllerLike(seats)
-	note := byExample
-	if standing.Name != "" {
-		note = "the unit " + standing.Name + " that exists on the controllers' hosts"
+	n, existing := c.deriveController(proposed)
+	note := derivedNote
+	if existing.Name != "" {
+		note = "the unit " + existing.Name + " that exists on the controllers' hosts"
 	}
 	out = n.entries()
 	for i, e := range out {
 		switch {
 		case e.key == "access":
 			out[i].note = "same as for the brokers"
-		case e.key == "properties", e.key == "logs", e.key == commands+"start":
+		case e.key == "properties", e.key == "logs", e.key == commandPrefix+"start":
 			out[i].note = note
 		default:
 			out[i].note = ""
 		}
 	}
 	out = slices.DeleteFunc(out, func(e entry) bool {
-		return e.key == "log_dirs" || e.key == "access" && !c.reached() && !together(seats)
+		return e.key == "log_dirs" || e.key == "access" && !c.hasRemoteAccess() && !shareHost(proposed)
 	})
 	if len(n.LogDirs) > 0 {
-		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: byExample + ": an empty directory"})
+		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: derivedNote + ": an empty directory"})
 	}
-	return append(out, n.format()...), n.folder()
+	return append(out, n.formatEntry()...), n.metadataDir()
 }
 
-// format is the tool that the brokers' software brings. That of a container runs in
-// one that has its folders.
-func (n Node) format() []entry {
+// formatEntry returns the format command, which uses the storage tool of the brokers' installation.
+// For a container, the tool runs in a temporary container with the same volumes.
+func (n Node) formatEntry() []entry {
 	argv := slices.Concat([]string{n.Storage}, formatArguments, []string{"{properties}"})
 	if inside := n.Container; inside.Name != "" {
 		argv = slices.Concat([]string{inside.Program, "run", "--rm", "--network=none", "--volumes-from", inside.Name, inside.Image, inside.Storage}, formatArguments, []string{inside.Properties})
@@ -260,16 +265,16 @@ func (n Node) format() []entry {
 	if n.Storage == "" && n.Container.Storage == "" {
 		return nil
 	}
-	return []entry{{key: commands + "format", words: argv, list: true, note: "from the brokers' Kafka installation"}}
+	return []entry{{key: commandPrefix + "format", words: argv, list: true, note: "from the brokers' Kafka installation"}}
 }
 
-// longCommand is how much is shown of one that a person copies, in bytes.
-const longCommand = 8 << 10
+// maxCommandBytes limits the length of a command that is printed for the user to copy.
+const maxCommandBytes = 8 << 10
 
 var formatArguments = []string{"format", "--cluster-id={cluster_id}", "--release-version={metadata_version}", "--config"}
 
-// folder is the metadata log's, as the node itself calls it.
-func (n Node) folder() string {
+// metadataDir returns the metadata log directory as the node's process sees it.
+func (n Node) metadataDir() string {
 	dirs := n.LogDirs
 	if n.Container.Name != "" {
 		dirs = n.Container.LogDirs
@@ -280,26 +285,26 @@ func (n Node) folder() string {
 	return dirs[0]
 }
 
-func controllerDefaults(line func(string, ...any), c Cluster, seats []placement) {
-	found, folder := c.controllerEntries(seats)
-	if !slices.ContainsFunc(found, func(e entry) bool { return e.key == commands+"format" }) {
-		found = append(found, entry{key: commands + "format", words: slices.Concat([]string{"kafka-storage.sh"}, formatArguments, []string{"{properties}"}), list: true})
+func controllerDefaults(line func(string, ...any), c Cluster, proposed []placement) {
+	found, dir := c.controllerEntries(proposed)
+	if !slices.ContainsFunc(found, func(e entry) bool { return e.key == commandPrefix+"format" }) {
+		found = append(found, entry{key: commandPrefix + "format", words: slices.Concat([]string{"kafka-storage.sh"}, formatArguments, []string{"{properties}"}), list: true})
 	}
 	line("    controller_defaults:")
-	write(line, "      ", controllerKeys, found)
+	writeKeys(line, "      ", controllerKeys, found)
 	line("      settings:                  # additional properties for the controllers")
 	line("        - key: log.dirs")
-	if folder == "" {
+	if dir == "" {
 		line("          value: %s the same directory; such as \"/var/lib/kafka/metadata-{id}\"", Mark)
 	} else {
-		line("          value: %s", word(folder))
+		line("          value: %s", yamlScalar(dir))
 	}
-	write(line, "      ", controllerCommands, found)
+	writeKeys(line, "      ", controllerCommands, found)
 }
 
-// controllers proposes ids that are far from every broker's: both kinds share one
-// space of ids.
-func controllers(line func(string, ...any), c Cluster, seats []placement) {
+// controllers writes the list of controllers. It proposes IDs above all broker IDs, because brokers
+// and controllers share one ID space.
+func controllers(line func(string, ...any), c Cluster, proposed []placement) {
 	base := int32(3000)
 	for _, b := range c.Brokers {
 		for base <= b.ID && base < 1<<30 {
@@ -307,11 +312,11 @@ func controllers(line func(string, ...any), c Cluster, seats []placement) {
 		}
 	}
 	line("    controllers:                 # three or five, in different racks if possible")
-	like, _ := c.controllerLike(seats)
-	for i, s := range seats {
-		if like.Container.Name != "" {
+	controller, _ := c.deriveController(proposed)
+	for i, s := range proposed {
+		if controller.Container.Name != "" {
 			line("      # %s create its container first, like a broker's:", Check)
-			line("      #   %s", sanitize.Truncate(like.create(base+int32(i)+1, s.host), longCommand))
+			line("      #   %s", sanitize.Truncate(controller.createCommand(base+int32(i)+1, s.host), maxCommandBytes))
 		}
 		line("      - id: %d", base+int32(i)+1)
 		if s.host == "" {

@@ -16,9 +16,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the expected files of testdata")
 
-// TestDraftsOfRecordedClusters: testdata has what init saw of real clusters, with the
-// texts of their units apart, and what it makes of them.
-func TestDraftsOfRecordedClusters(t *testing.T) {
+// Each archive in testdata contains a real cluster as init observed it, its unit files, and the
+// expected output.
+func TestYAML_MatchesGoldenFiles(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txtar")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no recorded cluster: %v", err)
@@ -29,55 +29,56 @@ func TestDraftsOfRecordedClusters(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			given := map[string]string{}
+			contents := map[string]string{}
 			for _, f := range archive.Files {
-				given[f.Name] = string(f.Data)
+				contents[f.Name] = string(f.Data)
 			}
-			c := recorded(t, given)
+			c := loadCluster(t, contents)
 			text := YAML(c)
-			made := map[string]string{"migrations.yaml": text}
+			generated := map[string]string{"migrations.yaml": text}
 			if name, unit, ok := ControllerUnit(c); ok {
-				made[name] = unit
+				generated[name] = unit
 			}
 			if _, err := config.Parse(file, []byte(filled(text))); err != nil {
 				t.Errorf("it does not validate: %v", err)
 			}
 			if *update {
-				rewrite(t, file, archive, made)
+				updateArchive(t, file, archive, generated)
 				return
 			}
-			for name := range given {
+			for name := range contents {
 				if _, input := strings.CutPrefix(name, "seen/"); input {
-					delete(given, name)
+					delete(contents, name)
 				}
 			}
-			if diff := cmp.Diff(given, made); diff != "" {
+			if diff := cmp.Diff(contents, generated); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// recorded gives nodes and places the texts of their units, which stand in files.
-func recorded(t *testing.T, given map[string]string) Cluster {
+// loadCluster decodes a recorded cluster and attaches the unit texts, which are separate files in
+// the archive.
+func loadCluster(t *testing.T, contents map[string]string) Cluster {
 	t.Helper()
 	var c Cluster
-	if err := json.Unmarshal([]byte(given["seen/cluster.json"]), &c); err != nil {
+	if err := json.Unmarshal([]byte(contents["seen/cluster.json"]), &c); err != nil {
 		t.Fatal(err)
 	}
 	for i, b := range c.Brokers {
 		if b.Node != nil && b.Node.Unit.Name != "" {
-			c.Brokers[i].Node.Unit.Text = given["seen/broker.service"]
+			c.Brokers[i].Node.Unit.Text = contents["seen/broker.service"]
 		}
 	}
 	for host, p := range c.Places {
-		p.Unit.Text = given["seen/controller.service"]
+		p.Unit.Text = contents["seen/controller.service"]
 		c.Places[host] = p
 	}
 	return c
 }
 
-func rewrite(t *testing.T, file string, archive *txtar.Archive, made map[string]string) {
+func updateArchive(t *testing.T, file string, archive *txtar.Archive, generated map[string]string) {
 	t.Helper()
 	var kept []txtar.File
 	for _, f := range archive.Files {
@@ -85,8 +86,8 @@ func rewrite(t *testing.T, file string, archive *txtar.Archive, made map[string]
 			kept = append(kept, f)
 		}
 	}
-	kept = append(kept, txtar.File{Name: "migrations.yaml", Data: []byte(made["migrations.yaml"])})
-	for name, text := range made {
+	kept = append(kept, txtar.File{Name: "migrations.yaml", Data: []byte(generated["migrations.yaml"])})
+	for name, text := range generated {
 		if name != "migrations.yaml" {
 			kept = append(kept, txtar.File{Name: name, Data: []byte(text)})
 		}

@@ -8,25 +8,25 @@ import (
 	"migrator/internal/base/sanitize"
 )
 
-// asked is a key that a node must have. What nobody found a person fills in.
-type asked struct {
-	key  string
-	what string // what is to be written there
-	such string // an example, as YAML
+// keySpec describes a node key. If a required value was not discovered, the user fills it in.
+type keySpec struct {
+	key         string
+	description string // empty for an optional key
+	example     string // as YAML
 }
 
-// write puts the keys into a section, in their order, each with what was found.
-func write(line func(string, ...any), indent string, keys []asked, found []entry) {
+// writeKeys writes the keys in order, each with its discovered value or a placeholder.
+func writeKeys(line func(string, ...any), indent string, keys []keySpec, found []entry) {
 	inCommands := false
 	for _, k := range keys {
 		i := slices.IndexFunc(found, func(e entry) bool { return e.key == k.key })
-		if i < 0 && k.what == "" {
+		if i < 0 && k.description == "" {
 			continue
 		}
-		name, command := strings.CutPrefix(k.key, commands)
-		at := indent
+		name, command := strings.CutPrefix(k.key, commandPrefix)
+		prefix := indent
 		if command {
-			at += "  "
+			prefix += "  "
 			if !inCommands {
 				line("%scommands:                  # argument lists; they do not run in a shell", indent)
 			}
@@ -34,25 +34,25 @@ func write(line func(string, ...any), indent string, keys []asked, found []entry
 		}
 		switch {
 		case i >= 0:
-			line("%s%s: %s%s", at, name, found[i].yaml(), found[i].comment())
+			line("%s%s: %s%s", prefix, name, found[i].yaml(), found[i].comment())
 		case k.key == "access":
-			line("%saccess:", at)
-			line("%s  kind: %s %s; such as %s", at, Mark, k.what, k.such)
+			line("%saccess:", prefix)
+			line("%s  kind: %s %s; such as %s", prefix, Mark, k.description, k.example)
 		default:
-			line("%s%s: %s %s; such as %s", at, name, Mark, k.what, k.such)
+			line("%s%s: %s %s; such as %s", prefix, name, Mark, k.description, k.example)
 		}
 	}
 }
 
-// yaml is the value in one line.
+// yaml formats the value as one line of YAML.
 func (e entry) yaml() string {
 	switch {
 	case e.flow:
 		return e.words[0]
 	case e.list:
-		return flow(e.words)
+		return yamlList(e.words)
 	}
-	return word(e.words[0])
+	return yamlScalar(e.words[0])
 }
 
 func (e entry) comment() string {
@@ -62,22 +62,22 @@ func (e entry) comment() string {
 	return "  # " + sanitize.Line(e.note)
 }
 
-// plain is text that YAML takes for nothing else.
-var plain = regexp.MustCompile(`^(--?)?[A-Za-z/][A-Za-z0-9_./=@-]*$`)
+// plainScalarPattern matches strings that need no quotes in YAML, except for yamlKeywords.
+var plainScalarPattern = regexp.MustCompile(`^(--?)?[A-Za-z/][A-Za-z0-9_./=@-]*$`)
 
-var otherThanText = []string{"true", "false", "yes", "no", "on", "off", "null", "none", "y", "n"}
+var yamlKeywords = []string{"true", "false", "yes", "no", "on", "off", "null", "none", "y", "n"}
 
-func word(text string) string {
-	if plain.MatchString(text) && len(text) < 500 && !slices.Contains(otherThanText, strings.ToLower(text)) {
+func yamlScalar(text string) string {
+	if plainScalarPattern.MatchString(text) && len(text) < 500 && !slices.Contains(yamlKeywords, strings.ToLower(text)) {
 		return text
 	}
 	return quote(text)
 }
 
-func flow(words []string) string {
+func yamlList(words []string) string {
 	out := make([]string, 0, len(words))
 	for _, w := range words {
-		out = append(out, word(w))
+		out = append(out, yamlScalar(w))
 	}
 	return "[" + strings.Join(out, ", ") + "]"
 }

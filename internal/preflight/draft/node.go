@@ -8,48 +8,49 @@ import (
 	"migrator/internal/config"
 )
 
-// Node is a running broker as its machine shows it. Folders and files have the
-// names that the machine gives them, also where a container has others.
+// Node describes a running broker as observed on its host. Paths are host paths, even if the broker
+// runs in a container.
 type Node struct {
 	Access     config.Access
-	Sudo       bool   // whoever asks there is not root, and sudo lets him be
-	User       string // as whom it runs
+	Sudo       bool   // the login user is not root but can use sudo
+	User       string // the user that the process runs as
 	Properties string // the file that it was started with
-	Typed      string // the same as its command line has it; empty where that means several brokers
+	Typed      string // that file as written on the command line; empty if it matches several brokers
 	Logs       []string
 	LogDirs    []string
-	Version    string // by the name of its jar
-	// Link is the symlink through which it reaches its installation, LinkTarget; empty if there is none.
+	Version    string // from the name of its JAR
+	// Link is the symlink to the broker's installation, and LinkTarget is its target. Both are
+	// empty if there is no symlink.
 	Link, LinkTarget string
-	Storage          string   // the tool that formats folders
+	Storage          string   // the tool that formats log directories
 	Starter          string   // Kafka's own start script
-	Variables        []string // NAME=VALUE, with which that script starts the same again
+	Variables        []string // NAME=VALUE pairs that the script needs to reproduce the process
 	Unit             Unit
 	Container        Container
 }
 
-// Unit is one of systemd; the zero one is none.
+// Unit is a systemd unit. The zero value means no unit.
 type Unit struct {
 	Name string // without .service
 	Text string // as systemctl cat shows it
 }
 
-// Container is one of docker or podman; the zero one is none.
+// Container is a Docker or Podman container. The zero value means no container.
 type Container struct {
 	Program    string
 	Name       string
 	Image      string
-	Properties string // as it is called inside
+	Properties string // the path inside the container
 	LogDirs    []string
 	Storage    string
-	Options    []string // of create, for another one like it
+	Options    []string // the options that create an equivalent container
 	Runs       []string
 }
 
-// Place is a machine that a controller may stand on.
+// Place is a candidate host for a controller.
 type Place struct {
-	Unit Unit   // one that starts a controller there already
-	Why  string // nobody could look
+	Unit Unit   // an existing controller unit on the host
+	Why  string // why the host could not be inspected
 }
 
 // entry is one key of a node in migrations.yaml.
@@ -57,11 +58,11 @@ type entry struct {
 	key   string
 	words []string
 	list  bool
-	flow  bool   // the only word is YAML already
-	note  string // where it was seen, or why it is a guess
+	flow  bool   // words[0] is already formatted as YAML
+	note  string // the source of the value, or why it is a guess
 }
 
-const commands = "commands."
+const commandPrefix = "commands."
 
 func (n Node) entries() []entry {
 	out := []entry{{key: "access", words: []string{accessText(n.Access)}, flow: true, note: "the access that init used"}}
@@ -71,15 +72,16 @@ func (n Node) entries() []entry {
 	if n.User != "" && n.User != "root" && n.Unit.Name == "" && n.Container.Name == "" {
 		out = append(out, entry{key: "user", words: []string{n.User}, note: "the user of the running broker"})
 	}
-	out = append(out, n.logs()...)
+	out = append(out, n.logEntries()...)
 	if n.Container.Name != "" {
 		out = append(out, entry{key: "log_dirs", words: n.LogDirs, list: true, note: "the host paths of the container's log.dirs"})
 	}
-	return append(out, n.commands()...)
+	return append(out, n.commandEntries()...)
 }
 
-// logs are files, else what the manager keeps of the process's output.
-func (n Node) logs() []entry {
+// logEntries returns the log files, or else a command that follows the process's output through its
+// service manager.
+func (n Node) logEntries() []entry {
 	e := entry{key: "logs", list: true}
 	switch {
 	case len(n.Logs) > 0:
@@ -94,28 +96,28 @@ func (n Node) logs() []entry {
 	return []entry{e}
 }
 
-// commands go through what started the process.
-func (n Node) commands() []entry {
+// commandEntries returns commands that use the service manager that started the process.
+func (n Node) commandEntries() []entry {
 	argv := func(key, note string, words ...string) entry {
-		return entry{key: commands + key, words: words, list: true, note: note}
+		return entry{key: commandPrefix + key, words: words, list: true, note: note}
 	}
 	become := []string{}
 	if n.Sudo {
 		become = []string{"sudo", "-n"}
 	}
-	through := func(program string, words ...string) []string { return slices.Concat(become, []string{program}, words) }
+	withSudo := func(program string, words ...string) []string { return slices.Concat(become, []string{program}, words) }
 	switch {
 	case n.Unit.Name != "":
 		unit := n.Unit.Name
 		return []entry{
-			argv("start", "the unit of the running broker", through("systemctl", "start", unit)...),
-			argv("stop", "", through("systemctl", "stop", unit)...),
+			argv("start", "the unit of the running broker", withSudo("systemctl", "start", unit)...),
+			argv("stop", "", withSudo("systemctl", "stop", unit)...),
 			argv("running", "", "systemctl", "is-active", "--quiet", unit),
-			argv("kill", "", through("systemctl", "kill", "--signal=KILL", unit)...),
+			argv("kill", "", withSudo("systemctl", "kill", "--signal=KILL", unit)...),
 		}
 	case n.Container.Name != "":
 		program, name := n.Container.Program, n.Container.Name
-		// The engine's own failure exits 1 too, which would mean "stopped".
+		// A failure of the container engine also exits with code 1, which would mean "stopped".
 		const isUp = `up=$(` + `"$1" ps -q --filter "name=^$0$") || exit 9; test -n "$up"`
 		return []entry{
 			argv("start", "the container of the running broker", program, "start", name),
@@ -124,22 +126,22 @@ func (n Node) commands() []entry {
 			argv("kill", "", program, "kill", name),
 		}
 	case n.Typed != "":
-		return n.processCommands(argv, through)
+		return n.processCommands(argv, withSudo)
 	}
 	return nil
 }
 
-// processCommands are for a process that nothing manages. The brackets keep the
-// pattern from finding the command that looks for it.
-func (n Node) processCommands(argv func(key, note string, words ...string) entry, through func(string, ...string) []string) []entry {
-	its := "[.]Kafka {properties}"
+// processCommands returns the commands for a process without a service manager. The brackets
+// prevent the pattern from matching the command line that contains it.
+func (n Node) processCommands(argv func(key, note string, words ...string) entry, withSudo func(string, ...string) []string) []entry {
+	pattern := "[.]Kafka {properties}"
 	if n.Typed != n.Properties {
-		its = "[.]Kafka (" + n.Typed + "|{properties})" // as it runs now, and after a start
+		pattern = "[.]Kafka (" + n.Typed + "|{properties})" // the command line before and after a restart
 	}
 	out := []entry{
-		argv("stop", "no service manager was found, so this signals the process directly", through("pkill", "-TERM", "-f", its)...),
-		argv("running", "", "pgrep", "-f", its),
-		argv("kill", "", through("pkill", "-KILL", "-f", its)...),
+		argv("stop", "no service manager was found, so this signals the process directly", withSudo("pkill", "-TERM", "-f", pattern)...),
+		argv("running", "", "pgrep", "-f", pattern),
+		argv("kill", "", withSudo("pkill", "-KILL", "-f", pattern)...),
 	}
 	if n.Starter == "" {
 		return out
@@ -151,10 +153,10 @@ func (n Node) processCommands(argv func(key, note string, words ...string) entry
 	if n.User != "" && n.User != "root" {
 		start = slices.Concat([]string{"runuser", "-u", n.User, "--"}, start)
 	}
-	return append([]entry{argv("start", Check+" no service manager was found, so this uses Kafka's script with the observed variables", through(start[0], start[1:]...)...)}, out...)
+	return append([]entry{argv("start", Check+" no service manager was found, so this uses Kafka's script with the observed variables", withSudo(start[0], start[1:]...)...)}, out...)
 }
 
-// Check begins the note of what was guessed.
+// Check prefixes the note on a guessed value.
 const Check = "CHECK:"
 
 func accessText(a config.Access) string {
@@ -162,15 +164,15 @@ func accessText(a config.Access) string {
 	if a.Kind == config.OverSSH {
 		p = p.text("user", a.SSH.User).text("key_file", a.SSH.KeyFile)
 		if len(a.SSH.Become) > 0 {
-			p = append(p, "become: "+flow(a.SSH.Become))
+			p = append(p, "become: "+yamlList(a.SSH.Become))
 		}
 	}
 	return p.String()
 }
 
-// typical is what the nodes have in common, with {id} and {host} where they differ
-// by these. What only some have, their own entries say.
-func typical(list []Broker) Node {
+// typicalNode returns the values that the brokers have in common, with {id} and {host}
+// placeholders. Brokers that deviate get overrides in their own entries.
+func typicalNode(list []Broker) Node {
 	var found []Broker
 	for _, b := range list {
 		if b.Node != nil {
@@ -180,18 +182,18 @@ func typical(list []Broker) Node {
 	if len(found) == 0 {
 		return Node{}
 	}
-	common := func(of func(Node) []string) []string {
-		said := make([]own, 0, len(found))
+	common := func(field func(Node) []string) []string {
+		values := make([]nodeValue, 0, len(found))
 		for _, b := range found {
-			said = append(said, own{b.ID, b.Host, of(*b.Node)})
+			values = append(values, nodeValue{b.ID, b.Host, field(*b.Node)})
 		}
-		return template(said)
+		return inferTemplate(values)
 	}
-	one := func(of func(Node) string) string {
-		words := common(func(n Node) []string { return []string{of(n)} })
+	one := func(field func(Node) string) string {
+		words := common(func(n Node) []string { return []string{field(n)} })
 		return words[0]
 	}
-	out := *found[0].Node // access and programs: a difference is an entry of the node
+	out := *found[0].Node // supplies access and programs; differences become overrides
 	out.Properties = one(func(n Node) string { return n.Properties })
 	out.Typed = one(func(n Node) string { return n.Typed })
 	out.Logs = common(func(n Node) []string { return n.Logs })
@@ -210,8 +212,8 @@ func typical(list []Broker) Node {
 	return out
 }
 
-// versions are those that the brokers run, the oldest first.
-func versions(list []Broker) []string {
+// brokerVersions returns the distinct Kafka versions of the brokers, oldest first.
+func brokerVersions(list []Broker) []string {
 	var out []string
 	for _, b := range list {
 		if b.Node != nil && b.Node.Version != "" {

@@ -14,10 +14,10 @@ import (
 
 // upgradable is the brokers' installation, if all of them run one older version through a symlink.
 func (c Cluster) upgradable() (Node, bool) {
-	n := typical(c.Brokers)
+	n := typicalNode(c.Brokers)
 	v, ok := cluster.ParseVersion(n.Version)
 	linked := !slices.ContainsFunc(c.Brokers, func(b Broker) bool { return b.Node != nil && b.Node.Link == "" })
-	return n, ok && v.Upgradable() && !v.AtLeast(3, 9) && linked && len(versions(c.Brokers)) == 1
+	return n, ok && v.Upgradable() && !v.AtLeast(3, 9) && linked && len(brokerVersions(c.Brokers)) == 1
 }
 
 // controllerLink is the controllers' own symlink. On a ZooKeeper host, the brokers' path
@@ -27,16 +27,16 @@ func (c Cluster) controllerLink(seats []placement) string {
 	if !ok {
 		return ""
 	}
-	if u, stands := c.standing(seats); stands {
+	if u, stands := c.existingUnit(seats); stands {
 		if m := installationIn.FindStringSubmatch(u.Text); m != nil {
 			return m[1]
 		}
 	}
 	dir := path.Dir(n.Link)
 	if strings.Contains(dir, "{id}") {
-		dir = beforeID(dir)
+		dir = sharedDirPrefix(dir)
 	}
-	if together(seats) {
+	if shareHost(seats) {
 		return path.Join(dir, "kafka-controller-{id}")
 	}
 	return path.Join(dir, "kafka-controller")
@@ -86,9 +86,9 @@ func (c Cluster) controllerSoftware(line func(string, ...any), seats []placement
 func (n Node) software(line func(string, ...any), link, previous string) {
 	ln := func(dir string) string {
 		if n.Sudo {
-			return flow([]string{"sudo", "-n", "ln", "-sfn", dir, link})
+			return yamlList([]string{"sudo", "-n", "ln", "-sfn", dir, link})
 		}
-		return flow([]string{"ln", "-sfn", dir, link})
+		return yamlList([]string{"ln", "-sfn", dir, link})
 	}
 	line("      software:")
 	for _, t := range n.targets() {

@@ -8,22 +8,22 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// BoundTo is the name that a controller will listen on and nowhere else, by
-// migrations.yaml or by the file that it has. Empty where no name decides: it
-// listens on all addresses, or on one that is written as such.
+// BoundTo returns the hostname that a controller's listener binds to, according to migrations.yaml
+// or its properties file. It is empty if the listener binds to all addresses or to a literal IP
+// address.
 func BoundTo(s Survey, n config.Node) string {
-	if n.Role != cluster.Controller || n.Composed() { // its host cannot tell what the name is in a container
+	if n.Role != cluster.Controller || n.Composed() { // the name can resolve differently inside the container
 		return ""
 	}
-	text, said := setting(n, "listeners")
-	if _, doc, _ := readable(s.Snapshot.Files[n.ID], n.Role); !said && doc != nil {
-		if now, _ := doc.Value("listeners"); configgen.KeepsListeners(now, s.Migration.Quorum.Listener.Name, n.Port) {
-			text = now
+	text, isSet := setting(n, "listeners")
+	if _, doc, _ := readable(s.Snapshot.Files[n.ID], n.Role); !isSet && doc != nil {
+		if current, _ := doc.Value("listeners"); configgen.KeepsListeners(current, s.Migration.Quorum.Listener.Name, n.Port) {
+			text = current
 		}
 	}
 	for _, e := range listenersOf(text) {
-		written := strings.Trim(e.host, "0123456789.") == "" || strings.Contains(e.host, ":")
-		if !written && !configgen.Loopback(e.host) && !strings.Contains(e.host, "${") {
+		literalIP := strings.Trim(e.host, "0123456789.") == "" || strings.Contains(e.host, ":")
+		if !literalIP && !configgen.Loopback(e.host) && !strings.Contains(e.host, "${") {
 			return e.host
 		}
 	}
@@ -33,8 +33,9 @@ func BoundTo(s Survey, n config.Node) string {
 var boundToLoopback = row{Row{Code: "MIG347", Severity: Warn, Start: true, Title: "A controller would listen only on a loopback address.",
 	Why: "The other controllers cannot reach it, so the quorum does not form.", Reference: "Kafka 3.9 documentation, listeners"}, checkBoundToLoopback}
 
-// checkBoundToLoopback: Debian and Ubuntu write 127.0.1.1 and the machine's own name
-// into /etc/hosts. Others resolve that name rightly, and reach nobody.
+// checkBoundToLoopback detects hostnames that resolve to loopback on their own host. Debian and
+// Ubuntu map the hostname to 127.0.1.1 in /etc/hosts. Other nodes resolve the real address and
+// cannot connect.
 func checkBoundToLoopback(l *look) {
 	if l.oneMachine() {
 		return

@@ -12,62 +12,62 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Command is one of a node's commands, by its key in migrations.yaml.
+// Command is one of a node's commands, with its key in migrations.yaml.
 type Command struct {
 	Key  string
 	Argv []string
 }
 
-// processCommands are those under the key `commands`.
+// processCommands returns the commands under the `commands` key.
 func processCommands(c config.Commands) []Command {
 	return []Command{{"format", c.Format}, {"start", c.Start}, {"stop", c.Stop}, {"running", c.Running}, {"kill", c.Kill}, {"enable", c.Enable}, {"disable", c.Disable}}
 }
 
-// CommandsOf are the commands that migrations.yaml gives a node.
+// CommandsOf returns the commands that migrations.yaml configures for a node.
 func CommandsOf(n config.Node) []Command {
 	all := processCommands(n.Commands)
 	for _, s := range n.Software {
 		all = append(all, Command{"install of software " + s.Version, s.Install}, Command{"back of software " + s.Version, s.Back})
 	}
 	if s, _ := n.SoftwareOf(cluster.Bridge); len(s.Install) > 0 {
-		all = all[1:] // the program that formats may come with it
+		all = all[1:] // skip format, whose program may be installed with that version
 	}
 	return slices.DeleteFunc(all, func(c Command) bool { return len(c.Argv) == 0 })
 }
 
-// Obstacle is what keeps a program from being run.
+// Obstacle is the reason why a command cannot run.
 type Obstacle string
 
-// Obstacles.
+// Reasons why a command cannot run.
 const (
 	Absent    Obstacle = "absent"
 	Denied    Obstacle = "denied"
-	Forbidden Obstacle = "forbidden" // by sudo
-	Nameless  Obstacle = "nameless"  // what the command names is not there
-	Reserved  Obstacle = "reserved"  // systemd takes it from root alone
-	Doubtful  Obstacle = "doubtful"  // systemd may take it, if a rule of polkit for this unit says so
+	Forbidden Obstacle = "forbidden" // sudo does not allow it
+	Nameless  Obstacle = "nameless"  // its unit, service or container does not exist
+	Reserved  Obstacle = "reserved"  // systemd accepts it only from root
+	Doubtful  Obstacle = "doubtful"  // systemd accepts it only if a polkit rule for the unit allows it
 )
 
-// Unusable is a program of a command that whoever runs the command cannot run, or,
-// in words, what the command names and nobody knows there.
+// Unusable describes a command that cannot run. Program is the program that the user cannot
+// execute, or a description of the missing unit, service or container.
 type Unusable struct {
 	Key, Program string
 	Why          Obstacle
 }
 
-// unworkable is the finding of a unit that is not there, which then starts at no boot either.
-const unworkable = "MIG387"
+// codeUnusableCommand also covers a missing unit, so the checks for start at boot defer to it.
+const codeUnusableCommand = "MIG387"
 
-var commandsThatFail = row{Row{Code: unworkable, Severity: Block, Kind: gates.Availability, Title: "A command in migrations.yaml cannot run on its node.",
+var commandsThatFail = row{Row{Code: codeUnusableCommand, Severity: Block, Kind: gates.Availability, Title: "A command in migrations.yaml cannot run on its node.",
 	Why: "The start command first runs after the node has been stopped, so the node would stay down.", Reference: "migrations.yaml, commands"}, checkCommandsThatFail}
 
-// commandFault is one cause, which often is that of many nodes.
+// commandFault is a cause and its remedy. Nodes with the same fault are reported together.
 type commandFault struct{ seen, fix string }
 
 func checkCommandsThatFail(l *look) {
 	nodes := map[commandFault][]config.Node{}
 	units := map[commandFault][]string{}
-	untried := map[string][]config.Node{}
+	unchecked := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		if l.unreachable(n) {
 			continue
@@ -75,12 +75,12 @@ func checkCommandsThatFail(l *look) {
 		programs := l.s.Machines[n.ID].Unusable
 		unusable, known := programs.Get()
 		if !known && !programs.Begun().IsZero() {
-			untried[programs.Cause()] = append(untried[programs.Cause()], n)
+			unchecked[programs.Cause()] = append(unchecked[programs.Cause()], n)
 		}
 		keys := map[Unusable][]string{}
 		for _, u := range unusable {
 			if u.Why == Doubtful {
-				continue // another finding's
+				continue // checkUnverifiedPermissions reports it
 			}
 			key := u.Key
 			if slices.ContainsFunc(processCommands(n.Commands), func(c Command) bool { return c.Key == key }) {
@@ -89,14 +89,14 @@ func checkCommandsThatFail(l *look) {
 			u.Key = ""
 			keys[u] = append(keys[u], key)
 		}
-		for u, of := range keys {
-			f := u.fault(strings.Join(of, ", "))
+		for u, commandKeys := range keys {
+			f := u.fault(strings.Join(commandKeys, ", "))
 			nodes[f] = append(nodes[f], n)
 		}
-		if f, unit := l.nothingToStart(n); unit != "" {
+		if f, unit := l.missingStartTarget(n); unit != "" {
 			nodes[f], units[f] = append(nodes[f], n), append(units[f], unit)
 		}
-		if f := l.startedWithAnother(n); f.seen != "" {
+		if f := l.propertiesMismatch(n); f.seen != "" {
 			nodes[f] = append(nodes[f], n)
 		}
 	}
@@ -108,7 +108,7 @@ func checkCommandsThatFail(l *look) {
 		}
 		l.about(nodes[f]...).found(nodeNames(nodes[f]), seen, f.fix)
 	}
-	l.unsureOnNodes("the programs", untried, "Allow migrator to run sh on the node, which it uses to find them.")
+	l.unsureOnNodes("the programs", unchecked, "Allow migrator to run sh on the node, which it uses to find them.")
 }
 
 func (u Unusable) fault(keys string) commandFault {
@@ -118,20 +118,20 @@ func (u Unusable) fault(keys string) commandFault {
 	case Forbidden:
 		return commandFault{fmt.Sprintf("%s: sudo requires a password for this command (%s)", keys, u.Program), "Allow exactly this command in sudoers, with NOPASSWD."}
 	case Reserved:
-		return commandFault{fmt.Sprintf("%s: systemd accepts this command only from root, and migrator is not root on that host", keys), throughSudo}
+		return commandFault{fmt.Sprintf("%s: systemd accepts this command only from root, and migrator is not root on that host", keys), sudoRemedy}
 	case Nameless:
 		return commandFault{fmt.Sprintf("%s: %s does not exist", keys, u.Program), "Correct the name in migrations.yaml. To list the existing names, run systemctl list-units --all '*kafka*', docker ps --all, or docker compose config --services."}
 	}
 	return commandFault{fmt.Sprintf("%s: the program %s was not found", keys, u.Program), "Specify the program's absolute path, as shown by `command -v` on the node, or install it there."}
 }
 
-const throughSudo = "Add become: [sudo, -n] to `access`, or put sudo, -n before systemctl in these commands (`running` does not need it). Allow the commands in sudoers with NOPASSWD."
+const sudoRemedy = "Add become: [sudo, -n] to `access`, or put sudo, -n before systemctl in these commands (`running` does not need it). Allow the commands in sudoers with NOPASSWD."
 
 var unverifiedPermissions = row{Row{Code: "MIG369", Severity: Warn, Title: "systemd may not allow migrator to start or stop a node.",
 	Why: "The command would fail in the middle of a step, possibly while the node is down.", Reference: "systemctl(1); polkit(8)"}, checkUnverifiedPermissions}
 
-// checkUnverifiedPermissions: only root may ask polkit about a single unit, so that a rule for
-// it is seen by nobody else.
+// checkUnverifiedPermissions only warns, because a per-unit polkit rule may allow the command and
+// only root can query such rules.
 func checkUnverifiedPermissions(l *look) {
 	var nodes []config.Node
 	for _, n := range l.s.Migration.Nodes {
@@ -141,12 +141,12 @@ func checkUnverifiedPermissions(l *look) {
 		}
 	}
 	if len(nodes) > 0 {
-		l.about(nodes...).found(nodeNames(nodes), "migrator is not root on that host, and polkit does not allow its user to manage all units", throughSudo+" If a polkit rule allows these units, waive this finding.")
+		l.about(nodes...).found(nodeNames(nodes), "migrator is not root on that host, and polkit does not allow its user to manage all units", sudoRemedy+" If a polkit rule allows these units, waive this finding.")
 	}
 }
 
-// startedBy is the manager that a node's commands go through, and that is asked for it.
-func startedBy(n config.Node) (config.Manager, bool) {
+// startManager returns the service manager that a node's commands use, if the survey can query it.
+func startManager(n config.Node) (config.Manager, bool) {
 	m, ok := n.Manager()
 	if !ok && n.Role == cluster.Broker {
 		m, ok = ManagerOf(n)
@@ -154,10 +154,10 @@ func startedBy(n config.Node) (config.Manager, bool) {
 	return m, ok && !n.Access.IsManual()
 }
 
-// nothingToStart names the unit or container that a command needs and that is not
-// there. A controller's container may be made by its first start.
-func (l *look) nothingToStart(n config.Node) (f commandFault, unit string) {
-	m, ok := startedBy(n)
+// missingStartTarget returns the node's unit or container if it is missing or masked. A
+// controller's container may be created by its first start.
+func (l *look) missingStartTarget(n config.Node) (f commandFault, unit string) {
+	m, ok := startManager(n)
 	if !ok {
 		return commandFault{}, ""
 	}
@@ -177,10 +177,10 @@ func (l *look) nothingToStart(n config.Node) (f commandFault, unit string) {
 	return commandFault{}, ""
 }
 
-// startedWithAnother: what is written into a file that the unit does not read has no
-// effect, and a controller without its own dies at once.
-func (l *look) startedWithAnother(n config.Node) commandFault {
-	m, ok := startedBy(n)
+// propertiesMismatch detects a unit that starts Kafka with a different properties file. Edits would
+// have no effect, and a controller without its file exits immediately.
+func (l *look) propertiesMismatch(n config.Node) commandFault {
+	m, ok := startManager(n)
 	seen, _ := l.s.Machines[n.ID].Managed.Get()
 	if !ok || seen.Unit == nil || seen.Unit.Reads == "" || seen.Unit.Reads == n.Properties {
 		return commandFault{}
@@ -192,28 +192,28 @@ func (l *look) startedWithAnother(n config.Node) commandFault {
 var wrongRunningCommand = row{Row{Code: "MIG388", Severity: Block, Kind: gates.Availability, Start: true, Title: "The `running` command does not report the node's state correctly.",
 	Why: "A running node would count as stopped, or a stopped node as running, and the rolling restart would stall.", Reference: "migrations.yaml, commands.running"}, checkWrongRunningCommand}
 
-// checkWrongRunningCommand compares the command with what is known without it: a broker
-// that answered surely runs, and a controller without its file does not.
+// checkWrongRunningCommand compares the command's result with independent evidence. A broker that
+// responds is running, and a controller without a properties file is not.
 func checkWrongRunningCommand(l *look) {
 	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
-		said, asked := l.s.Snapshot.Running[n.ID]
-		if !asked || n.Access.IsManual() || l.unreachable(n) {
+		result, polled := l.s.Snapshot.Running[n.ID]
+		if !polled || n.Access.IsManual() || l.unreachable(n) {
 			continue
 		}
-		if seen := l.runningErrs(n, said); seen != "" {
+		if seen := l.runningCommandFault(n, result); seen != "" {
 			nodes[seen] = append(nodes[seen], n)
 		}
 	}
 	l.foundOnNodes(nodes, "Run the command on the node as the user in `access`. It must exit with code 0 while this node's process exists, and with a code from 1 to 4 otherwise.")
 }
 
-func (l *look) runningErrs(n config.Node, said facts.Fact[bool]) string {
+func (l *look) runningCommandFault(n config.Node, result facts.Fact[bool]) string {
 	serves := n.Role == cluster.Broker && (l.s.LogDirs[n.ID].Known() || l.s.Effective[n.ID].Known())
-	running, known := said.Get()
+	running, known := result.Get()
 	switch {
 	case !known && (serves || n.Role == cluster.Controller && l.s.Machines[n.ID].Way.Known()):
-		return "commands.running gives no result: " + said.Cause()
+		return "commands.running gives no result: " + result.Cause()
 	case known && !running && serves:
 		return "the node responds to requests, but commands.running reports that it is stopped"
 	case running && n.Role == cluster.Controller:

@@ -7,12 +7,12 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestACommandThatCannotWorkIsFoundBeforeItIsNeeded(t *testing.T) {
+func TestCommands_ReportsUnusableCommands(t *testing.T) {
 	programs := healthy()
 	for id := int32(1); id <= 3; id++ {
 		programs.Machines[id] = Machine{Unusable: known([]Unusable{{"start", "kafka-ctl", Absent}, {"stop", "kafka-ctl", Absent}})}
 	}
-	one := func(why Obstacle) Survey {
+	withObstacle := func(why Obstacle) Survey {
 		return machine(2, Machine{Unusable: known([]Unusable{{"start", "/opt/start", why}})})
 	}
 	state := func(load string) Survey {
@@ -27,15 +27,15 @@ func TestACommandThatCannotWorkIsFoundBeforeItIsNeeded(t *testing.T) {
 	mistyped := machine(2, Machine{Unusable: known([]Unusable{{"running", "unit kafk", Nameless}})})
 	newUnits := run(run(healthy(), 3001, "systemctl start kafka-controller", unit(func(u *Unit) { u.Load = "not-found" })),
 		3002, "systemctl start kafka-controller", unit(func(u *Unit) { u.Load = "not-found" }))
-	unseen := machine(1, Machine{Way: known(true), Unusable: facts.Unknown[[]Unusable]("no sh", "programs", time.Unix(1, 0))})
+	unchecked := machine(1, Machine{Way: known(true), Unusable: facts.Unknown[[]Unusable]("no sh", "programs", time.Unix(1, 0))})
 	judgeAll(t, []seen{
-		{"programs that nobody could look for", unseen, "MIG387", Unknown, "broker 1: no sh"},
+		{"programs that nobody could look for", unchecked, "MIG387", Unknown, "broker 1: no sh"},
 		{"one program that three nodes lack", programs, "MIG387", Found, "{Where:broker 1, broker 2, broker 3 Seen:commands.start, commands.stop: the program kafka-ctl"},
-		{"a program without the right to run it", one(Denied), "MIG387", Found, "has no permission to run it"},
-		{"a program that sudo refuses", one(Forbidden), "MIG387", Found, "NOPASSWD"},
-		{"units that root alone may start", one(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
-		{"a rule that nobody can see", one(Doubtful), "MIG387", Clear, ""},
-		{"a rule that nobody can see, and that is said", one(Doubtful), "MIG369", Found, "broker 2"},
+		{"a program without the right to run it", withObstacle(Denied), "MIG387", Found, "has no permission to run it"},
+		{"a program that sudo refuses", withObstacle(Forbidden), "MIG387", Found, "NOPASSWD"},
+		{"units that root alone may start", withObstacle(Reserved), "MIG387", Found, "systemd accepts this command only from root"},
+		{"a rule that nobody can see", withObstacle(Doubtful), "MIG387", Clear, ""},
+		{"a rule that nobody can see, and that is said", withObstacle(Doubtful), "MIG369", Found, "broker 2"},
 		{"units that are not there", state("not-found"), "MIG387", Found, "{Where:broker 1, broker 2 Seen:the systemd unit does not exist: kafka@1, kafka@2"},
 		{"a controller's unit that nobody has written", newUnits, "MIG387", Found, "{Where:controller 3001, controller 3002 Seen:the systemd unit does not exist: kafka-controller Fix:Create a controller unit based on"},
 		{"a slip of the pen in one command", mistyped, "MIG387", Found, "commands.running: unit kafk"},
@@ -47,8 +47,8 @@ func TestACommandThatCannotWorkIsFoundBeforeItIsNeeded(t *testing.T) {
 	})
 }
 
-func TestARunningCommandMustSeeABrokerThatServes(t *testing.T) {
-	says := func(f facts.Fact[bool], serves bool) Survey {
+func TestRunningCommand_MustMatchNodeState(t *testing.T) {
+	withResult := func(f facts.Fact[bool], serves bool) Survey {
 		s := healthy()
 		s.Snapshot.Running = map[int32]facts.Fact[bool]{1: f, 2: f}
 		if serves {
@@ -68,9 +68,9 @@ func TestARunningCommandMustSeeABrokerThatServes(t *testing.T) {
 		{"a controller that runs", controller(known(true), true), "MIG388", Clear, ""},
 		{"a controller that is not there yet", controller(known(false), false), "MIG388", Clear, ""},
 		{"nobody may ask for a controller", controller(refused, false), "MIG388", Found, "a password is required"},
-		{"it says no", says(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:the node responds to requests"},
-		{"it fails", says(facts.Unknown[bool]("exited 127", "running", time.Unix(1, 0)), true), "MIG388", Found, "exited 127"},
-		{"it says yes", says(known(true), true), "MIG388", Clear, ""},
-		{"the broker is down indeed", says(known(false), false), "MIG388", Clear, ""},
+		{"it says no", withResult(known(false), true), "MIG388", Found, "{Where:broker 1, broker 2 Seen:the node responds to requests"},
+		{"it fails", withResult(facts.Unknown[bool]("exited 127", "running", time.Unix(1, 0)), true), "MIG388", Found, "exited 127"},
+		{"it says yes", withResult(known(true), true), "MIG388", Clear, ""},
+		{"the broker is down indeed", withResult(known(false), false), "MIG388", Clear, ""},
 	})
 }

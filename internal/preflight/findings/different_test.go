@@ -11,8 +11,8 @@ import (
 	"migrator/internal/kafka/configdef"
 )
 
-// another is a value that somebody may have set in place of Kafka's default.
-func another(s configdef.Setting) string {
+// nonDefaultValue returns a plausible value other than Kafka's default.
+func nonDefaultValue(s configdef.Setting) string {
 	switch {
 	case s.Type == "BOOLEAN":
 		return fmt.Sprint(s.Default != "true")
@@ -28,36 +28,36 @@ func another(s configdef.Setting) string {
 	return "com.acme.Other"
 }
 
-// TestEveryDifferenceIsSaidTwiceInTheSameWords walks the table: preflight says a
-// row before the migration, the plan of the restart with which it begins again.
-func TestEveryDifferenceIsSaidTwiceInTheSameWords(t *testing.T) {
+// Each difference is reported twice in the same wording: by preflight, and by the plan whose
+// restart causes it.
+func TestDifferences_MatchPlanNotes(t *testing.T) {
 	for _, row := range configgen.Differences() {
 		for _, key := range row.Keys {
 			setting, known := configdef.Find(configdef.Broker, key)
 			if !known || row.Source == "" || strings.HasSuffix(row.Do, ".") {
 				t.Errorf("%s: known to Kafka %t, source %q, remedy %q", key, known, row.Source, row.Do)
 			}
-			value := another(setting)
+			value := nonDefaultValue(setting)
 			s, file := withZnodes(nil), key+"="+value+"\n"
 			if row.Dynamic {
 				s, file = withZnodes(map[string]*string{"/config/brokers/1": settings(`"` + key + `":"` + value + `"`)}), ""
 			}
 			s = withFile(s, 1, file)
-			var said []string
+			var reported []string
 			for _, code := range []string{"MIG349", "MIG411", "MIG412"} {
 				for _, i := range judged(t, s, code).Items {
-					said = append(said, i.Seen+". "+strings.TrimSuffix(i.Fix, "."))
+					reported = append(reported, i.Seen+". "+strings.TrimSuffix(i.Fix, "."))
 				}
 			}
-			if notes := notesOf(t, s, row.Mode, file, key, value); len(said) != 1 || !slices.Contains(notes, said[0]) {
-				t.Errorf("%s=%s: preflight says %q, the plan's file %q", key, value, said, notes)
+			if notes := renderNotes(t, s, row.Mode, file, key, value); len(reported) != 1 || !slices.Contains(notes, reported[0]) {
+				t.Errorf("%s=%s: preflight says %q, the plan's file %q", key, value, reported, notes)
 			}
 		}
 	}
 }
 
-// notesOf renders broker 1's file for a mode.
-func notesOf(t *testing.T, s Survey, mode cluster.Mode, file, key, value string) []string {
+// renderNotes renders broker 1's properties file for a mode and returns the notes.
+func renderNotes(t *testing.T, s Survey, mode cluster.Mode, file, key, value string) []string {
 	t.Helper()
 	known := configgen.Settings{KafkaVersion: "3.9.2", MetadataVersion: "3.9", ZooKeeperConnect: s.Migration.ZooKeeper.Connect,
 		Quorum: configgen.Quorum{Mode: "static", ListenerName: "CONTROLLER", ListenerProtocol: "PLAINTEXT", Voters: s.Migration.Inventory().Controllers}}
@@ -71,7 +71,7 @@ func notesOf(t *testing.T, s Survey, mode cluster.Mode, file, key, value string)
 	return out.Notes
 }
 
-func TestWhatCountsOtherwiseAfterARestart(t *testing.T) {
+func TestDifferences_ReportsConfigsThatChangeOnRestart(t *testing.T) {
 	dynamic := func(key, value, file string) Survey {
 		return withFile(withZnodes(map[string]*string{"/config/brokers/1": settings(`"` + key + `":"` + value + `"`)}), 1, file)
 	}

@@ -8,18 +8,18 @@ import (
 	"migrator/internal/config"
 )
 
-// twoTries is how long a broker may try to reach a controller whose address is gone,
-// by default twice socket.connection.setup.timeout.ms and a fifth.
-const twoTries = 25 * time.Second
+// maxReconnectTime is how long a broker may try to connect to a controller whose address has
+// disappeared: two attempts of the default socket.connection.setup.timeout.ms, plus 20%.
+const maxReconnectTime = 25 * time.Second
 
 var vanishingControllers = row{Row{Code: "MIG389", Severity: Warn, Title: "The crash drill may exceed its time limit.",
 	Why: "Brokers wait for a killed controller whose IP address has disappeared, so the drill fails and the soak cannot complete.", Reference: "Kafka 3.9 documentation, socket.connection.setup.timeout.ms"}, checkVanishingControllers}
 
-// checkVanishingControllers: a killed container takes its address along. Nobody refuses
-// the brokers' connections then, and each try ends by its time alone.
+// checkVanishingControllers detects controllers whose IP address disappears when their container is
+// killed. The brokers' connection attempts then time out instead of being refused.
 func checkVanishingControllers(l *look) {
 	d := l.s.Migration.Drill
-	if !slices.Contains(d.Kinds, "crash") || d.MaxUnavailable >= twoTries {
+	if !slices.Contains(d.Kinds, "crash") || d.MaxUnavailable >= maxReconnectTime {
 		return
 	}
 	var nodes []config.Node

@@ -11,8 +11,9 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// dynamicSettings are those of all brokers, as configgen.InForce wants them.
-func (l *look) dynamicSettings() map[string]map[string]*string {
+// dynamicConfigs returns the dynamic configs of all brokers as input for
+// configgen.EffectiveDynamic.
+func (l *look) dynamicConfigs() map[string]map[string]*string {
 	all := map[string]map[string]*string{}
 	for _, e := range l.entities("brokers") {
 		all[e.name] = map[string]*string{}
@@ -27,15 +28,15 @@ var dynamicOverrides = row{Row{Code: "MIG235", Severity: Info, Copy: true, Title
 	Why:       "The properties file does not show the effective configs, and a KRaft broker starts with the file alone.",
 	Reference: "KIP-226"}, checkDynamicOverrides}
 
-// checkDynamicOverrides are settings of brokers that win over their files.
+// checkDynamicOverrides reports dynamic configs that override a broker's properties file.
 func checkDynamicOverrides(l *look) {
-	all := l.dynamicSettings()
+	all := l.dynamicConfigs()
 	for _, f := range l.brokerFiles() {
-		said := l.differences(f, all)
+		diffs := l.differences(f, all)
 		for _, d := range configgen.Differing(f.doc, configgen.EffectiveDynamic(f.node.ID, all)) {
-			more := slices.ContainsFunc(said, func(s configgen.Different) bool { return s.Dynamic && s.Key == d.Key })
-			if more || strings.Contains(d.Value, "${") {
-				continue // MIG411 and MIG412 say more of it, MIG239 speaks of placeholders
+			reportedElsewhere := slices.ContainsFunc(diffs, func(s configgen.Different) bool { return s.Dynamic && s.Key == d.Key })
+			if reportedElsewhere || strings.Contains(d.Value, "${") {
+				continue // MIG411 and MIG412 report differences, and MIG239 reports placeholders
 			}
 			l.found(f.at(d.Key), fmt.Sprintf("the effective value is %s=%s, from %s", d.Key, sanitize.Line(d.Value), d.From),
 				"No action is needed. The broker's KRaft properties file gets the effective value, and the plan shows the change.")
@@ -47,10 +48,10 @@ var dynamicSecrets = row{Row{Code: "MIG236", Severity: Warn, Copy: true, Title: 
 	Why:       "A KRaft broker starts with the values from its file and then applies the dynamic values as a change. If Kafka rejects that change, for example for a certificate with a different name, the broker discards all dynamic configs, and migrator stops it.",
 	Reference: "KAFKA-17431, KAFKA-18403"}, checkDynamicSecrets}
 
-// checkDynamicSecrets are not written into the file. One that is known to be there
-// already changes nothing.
+// checkDynamicSecrets reports dynamic listener secrets, which migrator does not write to the
+// properties file. It skips a secret if the file is known to have the same value.
 func checkDynamicSecrets(l *look) {
-	all, stored := l.dynamicSettings(), map[string]map[string]string{}
+	all, stored := l.dynamicConfigs(), map[string]map[string]string{}
 	for _, e := range l.entities("brokers") {
 		stored[e.path] = e.values
 	}
@@ -68,29 +69,30 @@ var dynamicObstacles = row{Row{Code: "MIG240", Severity: Block, Kind: gates.Safe
 	Why:       "It exits at startup, opens a listener without its keystore or credentials, or discards all dynamic configs, including retention.",
 	Reference: "KAFKA-17431, Kafka 3.9 DynamicBrokerConfig"}, checkDynamicObstacles}
 
-// checkDynamicObstacles stop brokers that start by what migrator can write.
+// checkDynamicObstacles reports dynamic configs that prevent a broker from starting with the file
+// that migrator can generate.
 func checkDynamicObstacles(l *look) {
-	all, listener := l.dynamicSettings(), l.s.Migration.Quorum.Listener
+	all, listener := l.dynamicConfigs(), l.s.Migration.Quorum.Listener
 	q := configgen.Quorum{ListenerName: listener.Name, ListenerProtocol: listener.Protocol}
 	for _, f := range l.brokerFiles() {
 		for _, o := range configgen.Obstacles(l.withSettings(f), configgen.EffectiveDynamic(f.node.ID, all), q) {
 			fix := o.Fix + "."
 			if o.Delete {
-				fix = o.Fix + ": " + l.alter("brokers", fmt.Sprint(f.node.ID)) + " --delete-config " + o.Key
+				fix = o.Fix + ": " + l.alterCommand("brokers", fmt.Sprint(f.node.ID)) + " --delete-config " + o.Key
 			}
 			l.found(f.at(o.Key), o.Key+" "+o.Why, fix)
 		}
 	}
 }
 
-// withSettings is a broker's file with what migrations.yaml adds to it.
+// withSettings returns a broker's properties plus its settings from migrations.yaml.
 func (l *look) withSettings(f propertiesFile) *configgen.Document {
 	doc, err := configgen.Parse(f.file.Content)
 	if err != nil {
 		return f.doc
 	}
 	for _, s := range f.node.SettingsIn(cluster.KRaft) {
-		// A secret that is read later is there as well.
+		// A secret that cannot be resolved yet still counts as set.
 		if value, err := s.Text(); err != nil {
 			_ = doc.Append(s.Key, "later")
 		} else {

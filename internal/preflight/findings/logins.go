@@ -7,9 +7,9 @@ import (
 	"migrator/internal/config"
 )
 
-// login is the name by which brokers know a controller that logs in to them.
+// login returns the principal that a controller has when it authenticates to the brokers.
 func (s *superUsers) login(caller config.Node, listener string) (principal string, ok bool) {
-	user, why := s.loginOf(caller, listener)
+	user, why := s.saslUser(caller, listener)
 	if why != "" {
 		s.l.concerns(caller)
 		return s.unsure(fmt.Sprintf("the principal that %s uses to connect to the brokers: %s", caller.Name(), why))
@@ -17,23 +17,23 @@ func (s *superUsers) login(caller config.Node, listener string) (principal strin
 	return "User:" + user, true
 }
 
-// loginOf is the name by which brokers know a node that logs in on their listener,
-// or why it cannot be told.
-func (s *superUsers) loginOf(n config.Node, listener string) (user, why string) {
+// saslUser returns the user name that a node authenticates as on a broker listener, or the reason
+// why it cannot be determined.
+func (s *superUsers) saslUser(n config.Node, listener string) (user, why string) {
 	if class, _ := s.f.on(n, listener, "principal.builder.class"); class != "" && !strings.HasPrefix(class, "org.apache.kafka.") {
 		return "", "principal.builder.class is " + class
 	}
-	mechanism, said := s.f.value(n, "sasl.mechanism.inter.broker.protocol")
-	if !said {
+	mechanism, isSet := s.f.value(n, "sasl.mechanism.inter.broker.protocol")
+	if !isSet {
 		mechanism = "GSSAPI"
 	}
-	jaas, said := s.f.on(n, listener, strings.ToLower(mechanism)+".sasl.jaas.config")
+	jaas, isSet := s.f.on(n, listener, strings.ToLower(mechanism)+".sasl.jaas.config")
 	login := JAASLogin{Principal: jaasValue(jaas, "principal"), User: jaasValue(jaas, "username")}
-	if !said {
-		login, said = s.l.jaasLogin(n, serverSections(listener)...)
+	if !isSet {
+		login, isSet = s.l.jaasLogin(n, serverSections(listener)...)
 	}
 	switch {
-	case !said || strings.Contains(jaas, "${"):
+	case !isSet || strings.Contains(jaas, "${"):
 		return "", "its credentials are not in its properties file"
 	case mechanism == "PLAIN" || strings.HasPrefix(mechanism, "SCRAM-"):
 		user = login.User
@@ -51,10 +51,10 @@ func (s *superUsers) loginOf(n config.Node, listener string) (user, why string) 
 	return user, ""
 }
 
-// sharesOAuthClient says that a controller gets its tokens with the credentials of a broker,
+// sharesOAuthClient reports whether a controller gets its tokens with the credentials of a broker,
 // whose requests the other brokers already accept.
 func (s *superUsers) sharesOAuthClient(controller config.Node, broker propertiesFile, listener string) bool {
 	const key = "oauthbearer.sasl.jaas.config"
-	own, said := s.f.on(controller, listener, key)
-	return said && broker.value("sasl.mechanism.inter.broker.protocol") == config.OAuthBearer && own == strings.TrimSpace(broker.onListener(listener, key))
+	jaas, isSet := s.f.on(controller, listener, key)
+	return isSet && broker.value("sasl.mechanism.inter.broker.protocol") == config.OAuthBearer && jaas == strings.TrimSpace(broker.onListener(listener, key))
 }

@@ -2,26 +2,26 @@ package findings
 
 import "testing"
 
-func TestControllersLogInToBrokersAsSuperUsers(t *testing.T) {
+func TestSuperUsers_ChecksControllerSASLPrincipal(t *testing.T) {
 	const login = "listener.name.sasl_plaintext.plain.sasl.jaas.config"
-	as := func(user string) string {
+	jaasFor := func(user string) string {
 		return `org.apache.kafka.common.security.plain.PlainLoginModule required username="` + user + `" password="hunter2";`
 	}
 	brokers := func(extra string) Survey {
 		s := withZnodes(nil)
 		for id := int32(1); id <= 3; id++ {
 			s = withFile(s, id, acl+"listeners=SASL_PLAINTEXT://:9092\nsecurity.inter.broker.protocol=SASL_PLAINTEXT\nsasl.mechanism.inter.broker.protocol=PLAIN\n"+
-				"super.users=User:kafka;User:ANONYMOUS\n"+login+"="+as("kafka")+"\n"+extra)
+				"super.users=User:kafka;User:ANONYMOUS\n"+login+"="+jaasFor("kafka")+"\n"+extra)
 		}
 		return s
 	}
 	const kerberos = "sasl.mechanism.inter.broker.protocol=GSSAPI\nlistener.name.sasl_plaintext.gssapi.sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required principal=\"kraft@LAB\";\n"
 	rule := rulesOf("User:kraft", "ClusterAction")
-	allowed := controllerSetting(brokers(""), login, as("kraft"))
+	allowed := controllerSetting(brokers(""), login, jaasFor("kraft"))
 	allowed.Tree = withZnodes(map[string]*string{"/kafka-acl/Cluster/kafka-cluster": &rule}).Tree
 	judgeAll(t, []seen{
 		{"as the brokers do", brokers(""), "MIG325", Clear, ""},
-		{"as somebody else", controllerSetting(brokers(""), login, as("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
+		{"as somebody else", controllerSetting(brokers(""), login, jaasFor("kraft")), "MIG325", Found, "controller 3001 authenticates to the brokers as User:kraft"},
 		{"who may by an ACL", allowed, "MIG325", Clear, ""},
 		{"by Kerberos", brokers(kerberos), "MIG325", Found, "as User:kraft"},
 		{"by names that rules make", brokers(kerberos + "sasl.kerberos.principal.to.local.rules=RULE:[2:$1]\n"), "MIG386", Unknown, "the principal that controller 3001 uses to connect to the brokers"},

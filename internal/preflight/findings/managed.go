@@ -8,44 +8,44 @@ import (
 	"migrator/internal/config"
 )
 
-// Managed is what the service manager of a machine says of a node: one of both.
+// Managed is a node's state as its service manager reports it. Only one field is set.
 type Managed struct {
 	Unit      *Unit
 	Container *Container
 }
 
-// Unit is what systemd says of a unit, in its own words.
+// Unit contains the properties of a unit as systemd reports them.
 type Unit struct {
 	Load     string   // loaded, masked, not-found
-	File     string   // enabled, disabled, static; empty where there is no file
-	WantedBy []string // units that start it with themselves
-	User     string   // empty: root
+	File     string   // enabled, disabled, static; empty if there is no unit file
+	WantedBy []string // units that want or require this unit
+	User     string   // empty means root
 	Group    string
 	Restart  string
 	KillMode string
-	// Clean and Final are exit codes that count as success, and after which systemd
-	// never starts the unit again.
+	// Clean lists the exit codes that count as success (SuccessExitStatus). Final lists those that
+	// prevent a restart (RestartPreventExitStatus).
 	Clean, Final []string
-	Stops        []string // what ExecStop runs, each on one line
-	Reads        string   // the properties file that ExecStart names; empty where none is seen
+	Stops        []string // the ExecStop commands, one line each
+	Reads        string   // the properties file in ExecStart; empty if none is found
 }
 
-// Container is what docker or podman says of a container.
+// Container contains the properties of a container as Docker or Podman reports them.
 type Container struct {
-	User    string // empty: the image's own, mostly root
-	Restart string // no, always, unless-stopped, on-failure; empty is no
+	User    string // empty means the image's default, usually root
+	Restart string // no, always, unless-stopped, on-failure; empty means no
 	Running bool
-	// OwnAddress: others call it by an address that is there only while it runs, not by a
-	// port of the machine.
+	// OwnAddress is true if peers connect to the container's own IP address instead of a host port.
+	// That address exists only while the container runs.
 	OwnAddress bool
 	Mounts     []Mount
 }
 
-// Mount is a folder of the machine and its name in a container.
+// Mount maps a host directory to its path in a container.
 type Mount struct{ Outside, Inside string }
 
-// ManagerOf is what starts and stops a node, by its start command, else by its
-// stop command. Of a node that a person drives nobody can ask.
+// ManagerOf infers a node's service manager from its start command, or else from its stop command.
+// It returns false for a manual node, whose manager cannot be queried.
 func ManagerOf(n config.Node) (config.Manager, bool) {
 	if n.Access.IsManual() {
 		return config.Manager{}, false
@@ -61,15 +61,15 @@ func ManagerOf(n config.Node) (config.Manager, bool) {
 	return n.Manager()
 }
 
-// typed is a command for the node's manager as a person types it.
-func typed(m config.Manager, arguments ...string) string {
+// formatManagerCommand formats a service manager command for an operator to run.
+func formatManagerCommand(m config.Manager, arguments ...string) string {
 	return strings.Join(m.Command(arguments...), " ")
 }
 
-// eachManaged goes over the nodes whose manager is known and answered. With how,
-// those that did not answer are noted: often one cause for all.
-func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.Node, config.Manager, Managed)) {
-	unseen := map[string][]config.Node{}
+// eachManaged calls check for each node whose service manager is known and responded. If remedy is
+// set, it reports the managers that did not respond, grouped by cause.
+func (l *look) eachManaged(nodes []config.Node, remedy string, check func(config.Node, config.Manager, Managed)) {
+	unchecked := map[string][]config.Node{}
 	for _, n := range nodes {
 		m, ok := ManagerOf(n)
 		if !ok {
@@ -77,16 +77,16 @@ func (l *look) eachManaged(nodes []config.Node, how string, judge func(config.No
 		}
 		f := l.s.Machines[n.ID].Managed
 		if managed, ok := f.Get(); ok {
-			judge(n, m, managed)
-		} else if how != "" && !l.unreachable(n) {
-			unseen[f.Cause()] = append(unseen[f.Cause()], n)
+			check(n, m, managed)
+		} else if remedy != "" && !l.unreachable(n) {
+			unchecked[f.Cause()] = append(unchecked[f.Cause()], n)
 		}
 	}
-	l.unsureOnNodes("the service manager", unseen, how)
+	l.unsureOnNodes("the service manager", unchecked, remedy)
 }
 
-// wanted says whether something that starts with the machine may start the unit.
-func (u Unit) wanted() bool {
+// isWantedAtBoot reports whether another unit may start this unit at boot.
+func (u Unit) isWantedAtBoot() bool {
 	return len(u.WantedBy) > 0 && !strings.HasSuffix(u.File, "-runtime") && u.File != "transient"
 }
 

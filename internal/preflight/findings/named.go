@@ -8,40 +8,40 @@ import (
 	"migrator/internal/config"
 )
 
-// Kind of what a command names.
+// Kind is the type of a command's target.
 type Kind string
 
-// Kinds.
+// Kinds of command targets.
 const (
-	UnitKind      Kind = "unit"      // of systemd
-	ServiceKind   Kind = "service"   // of init scripts, which may be units too
-	ContainerKind Kind = "container" // of docker or podman
-	ComposeKind   Kind = "compose"   // a service of a compose file
+	UnitKind      Kind = "unit"      // a systemd unit
+	ServiceKind   Kind = "service"   // an init script service, which may also be a unit
+	ContainerKind Kind = "container" // a Docker or Podman container
+	ComposeKind   Kind = "compose"   // a service in a Compose file
 )
 
-// Named is what a command starts, stops or asks for by its name.
+// Named is the target that a command starts, stops or queries by name.
 type Named struct {
 	Key     string
 	Kind    Kind
-	Program []string // what leads to it, such as [docker, compose, -f, FILE]
+	Program []string // the command prefix, such as [docker, compose, -f, FILE]
 	Name    string
 }
 
-// NamedIn reads it off a command; ok is false where the command names nothing that its
-// machine could be asked for, as scripts of one's own do.
+// NamedIn extracts a command's target. ok is false if the command, such as a custom script, has no
+// target that can be verified on the host.
 func NamedIn(c Command) (n Named, ok bool) {
 	for i, a := range c.Argv {
 		rest := c.Argv[i+1:]
 		switch {
 		case config.ManagerKind(a) == "systemd":
-			return after(c.Key, UnitKind, c.Argv[:i+1], rest, unitVerbs)
+			return parseTarget(c.Key, UnitKind, c.Argv[:i+1], rest, unitVerbs)
 		case config.ManagerKind(a) == "docker":
 			if at := slices.Index(rest, "compose"); at >= 0 {
-				return after(c.Key, ComposeKind, c.Argv[:i+2+at], rest[at+1:], containerVerbs)
+				return parseTarget(c.Key, ComposeKind, c.Argv[:i+2+at], rest[at+1:], containerVerbs)
 			}
-			return after(c.Key, ContainerKind, c.Argv[:i+1], rest, containerVerbs)
+			return parseTarget(c.Key, ContainerKind, c.Argv[:i+1], rest, containerVerbs)
 		case path.Base(a) == "docker-compose":
-			return after(c.Key, ComposeKind, c.Argv[:i+1], rest, containerVerbs)
+			return parseTarget(c.Key, ComposeKind, c.Argv[:i+1], rest, containerVerbs)
 		case slices.Contains([]string{"service", "rc-service"}, path.Base(a)) && len(rest) == 2 && !strings.HasPrefix(rest[0], "-"):
 			return Named{Key: c.Key, Kind: ServiceKind, Name: rest[0]}, true
 		}
@@ -54,9 +54,9 @@ var (
 	containerVerbs = []string{"start", "stop", "restart", "kill", "update", "top"}
 )
 
-// after is the one name behind a verb. Options before it belong to the program; one
-// that stands between them may have a value of its own, so the last word counts.
-func after(key string, kind Kind, program, rest, verbs []string) (Named, bool) {
+// parseTarget extracts the name that follows a verb. Options before the verb belong to the program.
+// Options after it may take values, so the name is the last argument.
+func parseTarget(key string, kind Kind, program, rest, verbs []string) (Named, bool) {
 	verb := slices.IndexFunc(rest, func(a string) bool { return slices.Contains(verbs, a) })
 	if verb < 0 || verb == len(rest)-1 {
 		return Named{}, false
@@ -68,15 +68,16 @@ func after(key string, kind Kind, program, rest, verbs []string) (Named, bool) {
 	return Named{Key: key, Kind: kind, Program: slices.Concat(program, rest[:verb]), Name: name}, true
 }
 
-// NamesBeside are those of a node's commands that its manager is not asked for anyway:
-// a slip of the pen in running or stop shows only when the node is down.
+// NamesBeside returns the targets of a node's commands, except the one that the service manager
+// query already covers. Otherwise, a typo in `running` or `stop` would show only when the node is
+// down.
 func NamesBeside(n config.Node) []Named {
-	m, managed := startedBy(n)
+	m, managed := startManager(n)
 	var out []Named
 	for _, c := range CommandsOf(n) {
 		named, ok := NamedIn(c)
-		asked := managed && strings.TrimSuffix(named.Name, ".service") == strings.TrimSuffix(m.Unit, ".service") && (named.Kind == UnitKind || named.Kind == ContainerKind)
-		if ok && !asked {
+		covered := managed && strings.TrimSuffix(named.Name, ".service") == strings.TrimSuffix(m.Unit, ".service") && (named.Kind == UnitKind || named.Kind == ContainerKind)
+		if ok && !covered {
 			out = append(out, named)
 		}
 	}

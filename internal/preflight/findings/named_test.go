@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestWhatACommandNames(t *testing.T) {
+func TestNamedIn_ExtractsTarget(t *testing.T) {
 	for argv, want := range map[string]string{
 		"systemctl start kafka":                            "unit kafka by systemctl",
 		"sudo -n systemctl kill -s KILL kafka@1":           "unit kafka@1 by sudo -n systemctl",

@@ -31,7 +31,7 @@ func TestFinding_HasMoreNodesThanItsTextCanName(t *testing.T) {
 		s.Machines[id] = Machine{Unusable: known([]Unusable{{"start", "kafka-ctl", Absent}})}
 		want = append(want, id)
 	}
-	if got := judged(t, s, unworkable).Nodes; !slices.Equal(got, want) {
+	if got := judged(t, s, codeUnusableCommand).Nodes; !slices.Equal(got, want) {
 		t.Errorf("nodes = %v, want %v", got, want)
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 func TestOlderReleases_WhatKafka39DropsIsTranslatedOrBlocks(t *testing.T) {
 	from := func(version, lines string, overrides ...facts.Setting) Survey {
-		return travelling(config.Documented, func(s *Survey) {
+		return upgradeSurvey(config.Documented, func(s *Survey) {
 			s.Migration.Kafka.Version, s.Releases[1] = version, known(version[:3])
 			*s = runsWith(withFile(*s, 1, lines), 1, overrides...)
 		})

@@ -12,8 +12,8 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-// outside is the name on the machine of a folder that a broker's file names: with
-// log_dirs in migrations.yaml the one at the same place in its list.
+// outside returns the host path of a log directory in a broker's properties file. If
+// migrations.yaml sets log_dirs, that is the entry at the same index.
 func (f propertiesFile) outside(dir string) string {
 	inside, err := configgen.LogDirs(f.file.Content)
 	if i := slices.Index(inside, dir); err == nil && i >= 0 && i < len(f.node.LogDirs) && f.node.Role == cluster.Broker {
@@ -22,24 +22,24 @@ func (f propertiesFile) outside(dir string) string {
 	return dir
 }
 
-// otherFolders: log_dirs that do not stand for those of the file, one for one. A
-// metadata.log.dir, the last of them, may be left out.
+// otherFolders reports log_dirs that do not map one to one to the directories in the properties
+// file. A trailing metadata.log.dir may be omitted.
 func (l *look) otherFolders() {
 	for _, f := range l.brokerFiles() {
 		inside, err := configgen.LogDirs(f.file.Content)
-		least := len(inside)
-		if dir := f.value("metadata.log.dir"); dir != "" && least > 1 && inside[least-1] == dir {
-			least--
+		minDirs := len(inside)
+		if dir := f.value("metadata.log.dir"); dir != "" && minDirs > 1 && inside[minDirs-1] == dir {
+			minDirs--
 		}
-		if n := len(f.node.LogDirs); err == nil && n > 0 && (n < least || n > len(inside)) {
+		if n := len(f.node.LogDirs); err == nil && n > 0 && (n < minDirs || n > len(inside)) {
 			l.found(f.at("log.dirs"), fmt.Sprintf("%d directories, but log_dirs in migrations.yaml has %d", len(inside), n),
 				"Set log_dirs to the host paths of "+strings.Join(inside, ", ")+", in this order.")
 		}
 	}
 }
 
-// mounted is what to write for a broker whose container has its folders under
-// other names; "" where that is not so.
+// mounted returns the log_dirs line for a broker whose log directories have different paths on the
+// host and in its container. Otherwise, it returns "".
 func (l *look) mounted(n config.Node) string {
 	m, _ := l.s.Machines[n.ID].Managed.Get()
 	_, doc, _ := readable(l.s.Snapshot.Files[n.ID], n.Role)
@@ -58,7 +58,7 @@ func (l *look) mounted(n config.Node) string {
 	return "log_dirs: [" + strings.Join(out, ", ") + "]"
 }
 
-// outside follows the deepest mount that a folder lies in.
+// outside maps a container directory to its host path through the deepest mount that contains it.
 func (c Container) outside(dir string) string {
 	var best Mount
 	for _, m := range c.Mounts {

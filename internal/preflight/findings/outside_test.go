@@ -6,8 +6,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// A container's log.dirs is /d1/a, and the machine has it as /srv/kafka-1/a.
-func TestFoldersWithOtherNamesOutsideTheContainer(t *testing.T) {
+// The container's log directory /d1/a is /srv/kafka-1/a on the host.
+func TestLogDirs_MapsContainerPathsToHost(t *testing.T) {
 	with := func(exists bool, mounts []Mount, logDirs ...string) Survey {
 		s := run(healthy(), 1, "docker start kafka-1", Managed{Container: &Container{Restart: "always", Mounts: mounts}})
 		s.Migration.Nodes[0].LogDirs = logDirs
@@ -34,7 +34,7 @@ func TestFoldersWithOtherNamesOutsideTheContainer(t *testing.T) {
 	})
 }
 
-func TestAContainerThatIsKilledAfterTenSeconds(t *testing.T) {
+func TestStopTimeout_ReportsDockerDefault(t *testing.T) {
 	s := run(healthy(), 1, "docker start kafka-1", Managed{Container: &Container{}})
 	m, ten := s.Machines[1], int64(10_000)
 	m.StopLimit = known(&ten)

@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// run gives a node of a healthy cluster its manager, and what that says of it.
+// run sets a node's start and stop commands and the state that its service manager reports.
 func run(s Survey, id int32, start string, seen Managed) Survey {
 	for i, n := range s.Migration.Nodes {
 		if n.ID == id {
@@ -22,7 +22,7 @@ func run(s Survey, id int32, start string, seen Managed) Survey {
 	return s
 }
 
-// running is a unit as an administrator has it, with one thing changed.
+// unit returns a typical enabled unit, modified by change.
 func unit(change func(*Unit)) Managed {
 	u := Unit{Load: "loaded", File: "enabled", WantedBy: []string{"multi-user.target"}, User: "kafka", Restart: "on-failure"}
 	if change != nil {
@@ -31,7 +31,7 @@ func unit(change func(*Unit)) Managed {
 	return Managed{Unit: &u}
 }
 
-func TestWhoStaysOffAfterAReboot(t *testing.T) {
+func TestBoot_ReportsNodesThatAreNotEnabled(t *testing.T) {
 	file := func(state string, wanted ...string) Managed {
 		return unit(func(u *Unit) { u.File, u.WantedBy = state, wanted })
 	}
@@ -44,12 +44,12 @@ func TestWhoStaysOffAfterAReboot(t *testing.T) {
 		s.Snapshot.Running = map[int32]facts.Fact[bool]{3001: known(true)}
 		return s
 	}
-	own := broker(file("disabled"))
-	own.Migration.Nodes[0].Commands.Enable = []string{"true"}
+	customEnable := broker(file("disabled"))
+	customEnable.Migration.Nodes[0].Commands.Enable = []string{"true"}
 	masked := unit(func(u *Unit) { u.Load, u.File = "masked", "masked" })
 	absent := unit(func(u *Unit) { u.Load, u.File, u.WantedBy = "not-found", "", nil })
-	silent := broker(unit(nil))
-	silent.Machines[1] = Machine{Managed: facts.Unknown[Managed]("System has not been booted with systemd", "systemctl", time.Unix(1, 0))}
+	noSystemd := broker(unit(nil))
+	noSystemd.Machines[1] = Machine{Managed: facts.Unknown[Managed]("System has not been booted with systemd", "systemctl", time.Unix(1, 0))}
 	judgeAll(t, []seen{
 		{"enabled", broker(unit(nil)), "MIG391", Clear, ""},
 		{"never enabled", broker(file("disabled")), "MIG391", Found, "On its host: sudo -n systemctl enable kafka"},
@@ -62,11 +62,11 @@ func TestWhoStaysOffAfterAReboot(t *testing.T) {
 		{"a container without a policy", container(""), "MIG391", Found, "docker update --restart=unless-stopped kafka-1"},
 		{"a container that stays off", container("no"), "MIG391", Found, "no restart policy"},
 		{"a container that comes back", container("unless-stopped"), "MIG391", Clear, ""},
-		{"systemd does not answer", silent, "MIG391", Unknown, "broker 1: System has not been booted"},
+		{"systemd does not answer", noSystemd, "MIG391", Unknown, "broker 1: System has not been booted"},
 		{"a manager that is not known", healthy(), "MIG391", Clear, ""},
 
 		{"a controller that migrator will enable", controller(file("disabled")), "MIG392", Clear, ""},
-		{"something else starts it", own, "MIG391", Clear, ""},
+		{"something else starts it", customEnable, "MIG391", Clear, ""},
 		{"a controller that an earlier release provisioned", runs(controller(file("disabled"))), "MIG392", Found, "On its host: systemctl enable kafka-controller"},
 		{"a controller's container", runs(run(healthy(), 3001, "docker start c1", Managed{Container: &Container{}})), "MIG392", Found, "docker update --restart=unless-stopped c1"},
 		{"one that migrator has enabled", runs(controller(unit(nil))), "MIG392", Clear, ""},

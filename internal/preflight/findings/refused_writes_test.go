@@ -7,7 +7,7 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestAWayBackThatZooKeeperWouldRefuseBlocks(t *testing.T) {
+func TestRevertWrites_BlockIfZooKeeperDeniesThem(t *testing.T) {
 	with := func(f facts.Fact[[]string]) Survey {
 		s := healthy()
 		s.Tree = known(NewTree([]Znode{{Path: "/cluster/id", Readable: true}}))

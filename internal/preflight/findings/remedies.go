@@ -6,36 +6,36 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Remedy is what to do about a finding in general. Preflight says it of each place, with
-// its names and paths.
+// Remedy returns the general remedy for a finding. Preflight prints a specific one, with names and
+// paths, for each occurrence.
 func Remedy(code string) string { return remedies()[code] }
 
-// shell deletes the znode that is named behind it.
-const shell = "zookeeper-shell.sh CONNECT delete "
+// deleteZnodeCommand deletes the znode whose path is appended to it.
+const deleteZnodeCommand = "zookeeper-shell.sh CONNECT delete "
 
-// inShell is a sentence with commands for ZooKeeper's shell, in order.
+// inShell formats an instruction to run the commands in zookeeper-shell.sh, in order.
 func inShell(commands ...string) string {
 	return "In zookeeper-shell.sh, run `" + strings.Join(commands, "`, then `") + "`."
 }
 
 func remedies() map[string]string {
 	const (
-		repairTopic = "Do not restart a broker yet. If the brokers still serve the topic, write the znode that preflight prints, and delete /controller. Otherwise, rebuild the znode from the partition directories, or delete the topic."
-		setAgain    = "Set the values again under the intended name with kafka-configs.sh, and remove the misnamed znode."
-		editZnode   = " Keep all other keys, and create the change notification that preflight prints."
-		readNothing = "No action is needed for the migration."
-		spread      = "Spread the controllers so that no host and no rack has a majority of them."
-		stopAlone   = "Set commands.stop in migrations.yaml to a command that stops only this node, preferably [systemctl, stop, UNIT] for a unit without ExecStop."
-		seeForYou   = "Make sure that migrator can reach the node, or check manually and waive this finding."
+		repairTopic      = "Do not restart a broker yet. If the brokers still serve the topic, write the znode that preflight prints, and delete /controller. Otherwise, rebuild the znode from the partition directories, or delete the topic."
+		setAgain         = "Set the values again under the intended name with kafka-configs.sh, and remove the misnamed znode."
+		editZnode        = " Keep all other keys, and create the change notification that preflight prints."
+		noAction         = "No action is needed for the migration."
+		spread           = "Spread the controllers so that no host and no rack has a majority of them."
+		stopOnlyThisNode = "Set commands.stop in migrations.yaml to a command that stops only this node, preferably [systemctl, stop, UNIT] for a unit without ExecStop."
+		checkManually    = "Make sure that migrator can reach the node, or check manually and waive this finding."
 	)
 	return map[string]string{
 		"MIG200": "Give migrator read access to the znodes. With zookeeper.set.acl, it needs the brokers' ZooKeeper credentials.",
-		"MIG201": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + shell + "/migration",
-		"MIG202": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + shell + "/migration",
+		"MIG201": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",
+		"MIG202": "Make sure that no controller from an earlier attempt is running, then delete the znode: " + deleteZnodeCommand + "/migration",
 		"MIG203": "Correct zookeeper.connect in migrations.yaml. It must match the brokers' value, including the chroot.",
 		"MIG204": "Correct kafka.bootstrap or zookeeper.connect in migrations.yaml. zookeeper.connect must match the brokers' value, including the chroot.",
 		"MIG205": "Check controller.log on every broker. One broker must be the controller before the migration starts.",
-		"MIG206": "Make sure that no controller from the earlier migration is running, then let a broker become the controller: " + shell + "/controller",
+		"MIG206": "Make sure that no controller from the earlier migration is running, then let a broker become the controller: " + deleteZnodeCommand + "/controller",
 		"MIG207": "Do not restart a broker yet. Write the last controller epoch from controller.log, or a higher number, into the znode. Then delete /controller, and find out what changed the znode.",
 		"MIG208": "Write the block that preflight prints, which is above every ID in use. Do not restore the znode from a backup, because a producer ID must never be assigned twice.",
 		"MIG209": "If the znode cannot be parsed, do not restart a broker before you have written the content that preflight prints. After the migration, finalize any features that you still need with kafka-features.sh.",
@@ -48,13 +48,13 @@ func remedies() map[string]string {
 		"MIG216": "Bring back the broker that holds the last in-sync replica. migrator never triggers an unclean leader election; that is your decision.",
 		"MIG217": "Find out why the replica is not catching up (for example, a full disk or a slow network), and wait until the ISR is complete.",
 		"MIG218": "If the topic is not needed, create /admin/delete_topics/TOPIC in zookeeper-shell.sh. Do not use kafka-topics.sh --delete, which reads the name as a pattern and can delete other topics." + spaceInTopic,
-		"MIG219": readNothing,
+		"MIG219": noAction,
 		"MIG221": "Start the broker. If it is permanently gone, move its partitions away with kafka-reassign-partitions.sh. Do not delete the topics first, because a deletion waits for every replica.",
 		"MIG222": "The migration can start. For shorter restarts, wait for the reassignment to finish, and pause Cruise Control and similar tools during the rolling restarts.",
-		"MIG223": "Check whether the partitions are being moved (kafka-reassign-partitions.sh --list). If not, delete the znode: " + shell + "/admin/reassign_partitions",
+		"MIG223": "Check whether the partitions are being moved (kafka-reassign-partitions.sh --list). If not, delete the znode: " + deleteZnodeCommand + "/admin/reassign_partitions",
 		"MIG224": "Give the controller a few minutes. If the znode remains, delete it and run kafka-leader-election.sh --election-type preferred.",
 		"MIG225": "Start every broker that has replicas of the topic, and wait until the topic is deleted. If a broker is permanently gone, follow the steps that preflight prints.",
-		"MIG226": "Delete the marker: " + shell + "/admin/delete_topics/TOPIC",
+		"MIG226": "Delete the marker: " + deleteZnodeCommand + "/admin/delete_topics/TOPIC",
 		"MIG227": "Unless the throttle is intended, delete leader.replication.throttled.rate and follower.replication.throttled.rate from the brokers with kafka-configs.sh.",
 		"MIG228": "Unless it is intended, remove the topic config with kafka-configs.sh --delete-config.",
 		"MIG229": "Unless it is intended, remove the dynamic config with kafka-configs.sh --delete-config.",
@@ -69,7 +69,7 @@ func remedies() map[string]string {
 		"MIG240": "Add the config to the broker's properties file, or delete it with kafka-configs.sh. Preflight shows which applies to each config.",
 		"MIG241": restoreConfigs,
 		"MIG242": noRestartYet + "Edit the znode so that every value is a string." + editZnode,
-		"MIG243": readNothing,
+		"MIG243": noAction,
 		"MIG244": "Set a valid value with the commands that preflight prints. Remove the key only if the default is safe.",
 		"MIG245": shortenMigration,
 		"MIG246": prepareForSlowStops,
@@ -189,14 +189,14 @@ func remedies() map[string]string {
 		"MIG391": "Enable it at boot: systemctl enable UNIT, or docker update --restart unless-stopped CONTAINER.",
 		"MIG392": "Enable it at boot: systemctl enable UNIT, or docker update --restart unless-stopped CONTAINER.",
 		"MIG393": "Make sure that the controllers start at boot.",
-		"MIG394": stopAlone,
-		"MIG395": stopAlone,
-		"MIG396": stopAlone,
+		"MIG394": stopOnlyThisNode,
+		"MIG395": stopOnlyThisNode,
+		"MIG396": stopOnlyThisNode,
 		"MIG397": "Give the user read access: chgrp the file to one of the user's groups, run chmod g+r, and allow the user to traverse the parent directories.",
 		"MIG398": "Create the directory with that user as its owner: install -d -o USER DIRECTORY",
-		"MIG399": seeForYou,
+		"MIG399": checkManually,
 		"MIG401": "From this node, check DNS resolution, routing and firewalls, and check the address that the target listens on.",
-		"MIG402": seeForYou,
+		"MIG402": checkManually,
 		"MIG403": "Identify the client (monitoring, rebalancing, scripts), because it gets no current data after the migration. Then waive this finding.",
 		"MIG404": "Check whether the tool is still in use, and what it will use after the migration.",
 		"MIG405": "Upgrade the servers one at a time, or accept that Kafka does not test this combination of versions.",

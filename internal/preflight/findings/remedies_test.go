@@ -6,8 +6,8 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-// `migrator findings CODE` has to answer for each.
-func TestEveryFindingHasARemedyAndEveryRemedyAFinding(t *testing.T) {
+// `migrator findings CODE` must print a remedy for every code.
+func TestRemedies_MatchFindingsOneToOne(t *testing.T) {
 	left := remedies()
 	for _, r := range All() {
 		if left[r.Code] == "" {
@@ -30,15 +30,15 @@ func TestRemedies_PrintTheZnodeToWrite(t *testing.T) {
 	served := func(number int32, id string, replicas ...int32) facts.Partition {
 		return facts.Partition{Topic: "orders", TopicID: id, Partition: number, HasLeader: true, Leader: 2, LeaderEpoch: 4, Replicas: replicas, ISR: replicas}
 	}
-	cut := map[string]*string{orders: is("{")}
+	truncated := map[string]*string{orders: is("{")}
 	const noAssignment = "no valid assignment"
 	judgeAll(t, []seen{
-		{"a served topic", serving(cut, served(1, ordersID, 2, 1), served(0, ordersID, 1, 2)), "MIG211", Found,
+		{"a served topic", serving(truncated, served(1, ordersID, 2, 1), served(0, ordersID, 1, 2)), "MIG211", Found,
 			"`set " + orders + ` {"version":3,"topic_id":"` + ordersID + `","partitions":{"0":[1,2],"1":[2,1]}}`},
-		{"before topic IDs", serving(cut, served(0, facts.NoTopicID, 1, 2)), "MIG211", Found, `{"version":1,"partitions":{"0":[1,2]}}`},
-		{"no broker knows the topic", serving(cut), "MIG211", Found, noAssignment},
-		{"the brokers lack a partition", serving(cut, served(1, ordersID, 1, 2)), "MIG211", Found, noAssignment},
-		{"the brokers have a replica twice", serving(cut, served(0, ordersID, 1, 1)), "MIG211", Found, noAssignment},
+		{"before topic IDs", serving(truncated, served(0, facts.NoTopicID, 1, 2)), "MIG211", Found, `{"version":1,"partitions":{"0":[1,2]}}`},
+		{"no broker knows the topic", serving(truncated), "MIG211", Found, noAssignment},
+		{"the brokers lack a partition", serving(truncated, served(1, ordersID, 1, 2)), "MIG211", Found, noAssignment},
+		{"the brokers have a replica twice", serving(truncated, served(0, ordersID, 1, 1)), "MIG211", Found, noAssignment},
 		{"a deleted state", serving(map[string]*string{state: is("absent")}, served(0, ordersID, 2, 1)), "MIG215", Found, "`create " + state + "`, then `set " + state},
 		{"a cut state", serving(map[string]*string{state: is("{")}, served(0, ordersID, 2, 1)), "MIG215", Found, `"leader":2,"leader_epoch":5,"isr":[2,1]}`},
 		{"a deleted epoch", withZnodes(map[string]*string{"/controller_epoch": is("absent")}), "MIG207", Found, "`create /controller_epoch EPOCH`"},

@@ -15,9 +15,9 @@ var killCommands = map[string]bool{"kill": true, "pkill": true, "killall": true}
 var stopBypassesManager = row{Row{Code: "MIG390", Severity: Block, Kind: gates.Availability, Title: "The service manager restarts a node that migrator stops.",
 	Why: "The node comes back with its old properties file in the middle of its step, and the rolling restart stalls.", Reference: "systemd.service(5), Restart=; docker run, restart policies"}, checkStopBypassesManager}
 
-// checkStopBypassesManager: whoever ends a process behind its manager's back gets a new
-// one, with the file that was to be replaced meanwhile. A script that is not known
-// to end processes may well ask the manager.
+// checkStopBypassesManager detects stop commands that kill the process directly. The service
+// manager then restarts it with the old properties file. Unrecognized scripts pass, because they
+// may call the manager.
 func checkStopBypassesManager(l *look) {
 	l.eachManaged(l.s.Migration.Nodes, "", func(n config.Node, m config.Manager, seen Managed) {
 		sweep := l.s.Machines[n.ID].Sweep

@@ -8,14 +8,14 @@ import (
 	"migrator/internal/config"
 )
 
-func TestAStopBehindTheManagersBack(t *testing.T) {
+func TestStopCommand_BypassesServiceManager(t *testing.T) {
 	with := func(start, stop string, seen Managed) Survey {
 		s := run(healthy(), 1, start, seen)
 		s.Migration.Nodes[0].Commands.Stop = strings.Fields(stop)
 		return s
 	}
 	const script = "/opt/kafka/bin/kafka-server-stop.sh"
-	sweeps := func(s Survey) Survey {
+	withStopScript := func(s Survey) Survey {
 		m := s.Machines[1]
 		m.Sweep = &Sweep{Script: script}
 		s.Machines[1] = m
@@ -24,9 +24,9 @@ func TestAStopBehindTheManagersBack(t *testing.T) {
 	container := func(policy string) Managed { return Managed{Container: &Container{Restart: policy}} }
 	never := unit(func(u *Unit) { u.Restart = "no" })
 	judgeAll(t, []seen{
-		{"a unit that starts again", sweeps(with("systemctl start kafka", script, unit(nil))), "MIG390", Found, "kafka has Restart=on-failure"},
-		{"what to write", sweeps(with("sudo -n systemctl start kafka", script, unit(nil))), "MIG390", Found, "stop: [sudo, -n, systemctl, stop, kafka]"},
-		{"one that does not", sweeps(with("systemctl start kafka", script, never)), "MIG390", Clear, ""},
+		{"a unit that starts again", withStopScript(with("systemctl start kafka", script, unit(nil))), "MIG390", Found, "kafka has Restart=on-failure"},
+		{"what to write", withStopScript(with("sudo -n systemctl start kafka", script, unit(nil))), "MIG390", Found, "stop: [sudo, -n, systemctl, stop, kafka]"},
+		{"one that does not", withStopScript(with("systemctl start kafka", script, never)), "MIG390", Clear, ""},
 		{"a script that may ask the manager", with("systemctl start kafka", "/usr/local/bin/stop-kafka", unit(nil)), "MIG390", Clear, ""},
 		{"by its manager", with("systemctl start kafka", "sudo -n systemctl stop kafka", unit(nil)), "MIG390", Clear, ""},
 		{"a container", with("docker start k1", "docker exec k1 kill 1", container("always")), "MIG390", Found, "restart policy always"},
@@ -35,9 +35,9 @@ func TestAStopBehindTheManagersBack(t *testing.T) {
 	})
 }
 
-func TestAControllerThatTakesItsAddressAlong(t *testing.T) {
-	with := func(own bool, limit time.Duration, kinds ...string) Survey {
-		s := run(healthy(), 3001, "docker start c1", Managed{Container: &Container{Restart: "always", OwnAddress: own}})
+func TestCrashDrill_WarnsIfControllerAddressDisappears(t *testing.T) {
+	with := func(ownAddress bool, limit time.Duration, kinds ...string) Survey {
+		s := run(healthy(), 3001, "docker start c1", Managed{Container: &Container{Restart: "always", OwnAddress: ownAddress}})
 		s.Migration.Drill.Kinds, s.Migration.Drill.MaxUnavailable = kinds, limit
 		return s
 	}

@@ -11,10 +11,10 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Use is what a node's service user does with a path.
+// Use is a type of access that a node's service user needs to a path.
 type Use string
 
-// Uses.
+// Types of access.
 const (
 	Enter Use = "enter"
 	Read  Use = "read"
@@ -28,15 +28,15 @@ type Usage struct {
 	For  string
 }
 
-// Tried is a usage that was tried as that user. Denied is where it failed; empty:
-// it did not.
+// Tried is the result of testing a Usage as the service user. Denied is the path at which access
+// failed, or empty on success.
 type Tried struct {
 	Usage
 	Denied string
 }
 
-// Usages are those of a node: the folder of its properties file, the files that its
-// settings name, and its log folders. Files that are not there are others' to say.
+// Usages returns the paths that a node needs: the directory of its properties file, the files that
+// its configs refer to, and its log directories. Other checks report missing files.
 func Usages(s Survey, n config.Node) []Usage {
 	out := []Usage{{Enter, path.Dir(n.Properties), "properties"}}
 	add := func(key, value string) {
@@ -69,9 +69,9 @@ func Usages(s Survey, n config.Node) []Usage {
 var deniedReads = row{Row{Code: "MIG397", Severity: Block, Kind: gates.Availability, Title: "A node's service user cannot read a file that the node needs.",
 	Why: "The node exits at its next start (AccessDeniedException), and its service manager restarts it in a loop.", Reference: "systemd.exec(5), User="}, checkDeniedReads}
 
-// checkDeniedReads: a JVM that cannot read its file dies at each start, over and over.
+// checkDeniedReads reports unreadable files, which put the node into a crash loop.
 func checkDeniedReads(l *look) {
-	l.denied(func(u Use) bool { return u != Write }, func(user string, t Tried) string {
+	l.reportDenied(func(u Use) bool { return u != Write }, func(user string, t Tried) string {
 		if t.Use == Enter {
 			return "Let " + user + " traverse the directory: run chmod o+x " + t.Path + ", or assign the directory to one of that user's groups."
 		}
@@ -83,18 +83,18 @@ var deniedWrites = row{Row{Code: "MIG398", Severity: Warn, Title: "A node's serv
 	Why: "Unless that user owns the directory, the node exits at its next start (AccessDeniedException).", Reference: "systemd.exec(5), User="}, checkDeniedWrites}
 
 func checkDeniedWrites(l *look) {
-	l.denied(func(u Use) bool { return u == Write }, func(user string, t Tried) string {
+	l.reportDenied(func(u Use) bool { return u == Write }, func(user string, t Tried) string {
 		return fmt.Sprintf("Create the directory with that user as its owner: install -d -o %s %s", user, t.Path)
 	})
 }
 
-func (l *look) denied(which func(Use) bool, fix func(user string, t Tried) string) {
+func (l *look) reportDenied(include func(Use) bool, fix func(user string, t Tried) string) {
 	for _, n := range l.s.Migration.Nodes {
 		m := l.s.Machines[n.ID]
 		user, _ := m.RunsAs()
 		tried, _ := m.Tried.Get()
 		for _, t := range tried {
-			if t.Denied != "" && which(t.Use) {
+			if t.Denied != "" && include(t.Use) {
 				l.about(n).found(n.Name()+" "+t.Path, fmt.Sprintf("its user %s has no permission to %s %s (%s)", user, t.Use, t.Denied, t.For), fix(user, t))
 			}
 		}
@@ -102,28 +102,29 @@ func (l *look) denied(which func(Use) bool, fix func(user string, t Tried) strin
 }
 
 var untriedUses = row{Row{Code: "MIG399", Severity: Warn, Title: "The file permissions of a node's service user could not be tested.",
-	Why: "A missing permission would show only when the node fails to start.", Reference: "systemd.exec(5), User="}, checkUntriedUses}
+	Why: "A missing permission would show only when the node fails to start.", Reference: "systemd.exec(5), User="}, checkUntestedPermissions}
 
-// checkUntriedUses is a warning of its own: a node that lacks a tool is not kept from
-// migrating. Root may do everything, and of other managers nobody knows the user.
-func checkUntriedUses(l *look) {
-	unseen := map[string][]config.Node{}
+// checkUntestedPermissions is a separate warning, so that a missing tool on a node does not block
+// the migration. It skips root, which has all permissions, and managers other than systemd, whose
+// user is unknown.
+func checkUntestedPermissions(l *look) {
+	unchecked := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		m := l.s.Machines[n.ID]
 		if _, ok := m.RunsAs(); ok && !m.Tried.Known() {
-			unseen[m.Tried.Cause()] = append(unseen[m.Tried.Cause()], n)
+			unchecked[m.Tried.Cause()] = append(unchecked[m.Tried.Cause()], n)
 		}
 	}
-	l.unsureOnNodes("the service user", unseen,
+	l.unsureOnNodes("the service user", unchecked,
 		"Allow migrator to run commands as that user (become: [sudo, -n] in `access`, and runuser, setpriv, su or sudo on the node). Alternatively, check manually that the user can read the node's keystores and write to its log directories.")
 }
 
-func (u Unit) asRoot() bool { return u.User == "" || u.User == "root" || u.User == "0" }
+func (u Unit) runsAsRoot() bool { return u.User == "" || u.User == "root" || u.User == "0" }
 
-// RunsAs is the user to try as; ok is false for root and where nobody knows.
+// RunsAs returns the node's service user. ok is false if the user is root or unknown.
 func (m Machine) RunsAs() (user string, ok bool) {
 	managed, _ := m.Managed.Get()
-	if managed.Unit == nil || managed.Unit.asRoot() || managed.Unit.Load != "loaded" {
+	if managed.Unit == nil || managed.Unit.runsAsRoot() || managed.Unit.Load != "loaded" {
 		return "", false
 	}
 	return managed.Unit.User, true

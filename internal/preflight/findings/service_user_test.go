@@ -8,7 +8,7 @@ import (
 	"migrator/internal/kafka/facts"
 )
 
-func TestWhatAServiceUserLacks(t *testing.T) {
+func TestServiceUser_ReportsMissingPermissions(t *testing.T) {
 	with := func(m Managed, tried facts.Fact[[]Tried]) Survey {
 		s := run(healthy(), 3001, "systemctl start kafka-controller", m)
 		seen := s.Machines[3001]
@@ -16,19 +16,19 @@ func TestWhatAServiceUserLacks(t *testing.T) {
 		s.Machines[3001] = seen
 		return s
 	}
-	one := func(use Use, path, denied string) Survey {
+	withAccess := func(use Use, path, denied string) Survey {
 		return with(unit(nil), known([]Tried{{Usage: Usage{use, path, "ssl.keystore.location"}, Denied: denied}}))
 	}
-	silent := facts.Unknown[[]Tried]("cannot run commands as kafka: sudo (not there)", "x", time.Unix(1, 0))
+	untested := facts.Unknown[[]Tried]("cannot run commands as kafka: sudo (not there)", "x", time.Unix(1, 0))
 	root := unit(func(u *Unit) { u.User = "" })
 	judgeAll(t, []seen{
-		{"a key store of root's", one(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka has no permission to read /etc/k.jks (ssl.keystore.location)"},
-		{"a folder of root's", one(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
-		{"all may be read", one(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
-		{"a log folder in one of root's", one(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
-		{"which does not block", one(Write, "/var/lib/meta", "/var/lib"), "MIG397", Clear, ""},
-		{"nothing to try with", with(unit(nil), silent), "MIG399", Unknown, "sudo (not there)"},
-		{"which does not block either", with(unit(nil), silent), "MIG397", Clear, ""},
+		{"a key store of root's", withAccess(Read, "/etc/k.jks", "/etc/k.jks"), "MIG397", Found, "its user kafka has no permission to read /etc/k.jks (ssl.keystore.location)"},
+		{"a folder of root's", withAccess(Enter, "/etc/kafka", "/etc/kafka"), "MIG397", Found, "chmod o+x /etc/kafka"},
+		{"all may be read", withAccess(Read, "/etc/k.jks", ""), "MIG397", Clear, ""},
+		{"a log folder in one of root's", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG398", Found, "install -d -o kafka /var/lib/meta"},
+		{"which does not block", withAccess(Write, "/var/lib/meta", "/var/lib"), "MIG397", Clear, ""},
+		{"nothing to try with", with(unit(nil), untested), "MIG399", Unknown, "sudo (not there)"},
+		{"which does not block either", with(unit(nil), untested), "MIG397", Clear, ""},
 		{"root may do all", with(root, facts.Fact[[]Tried]{}), "MIG399", Clear, ""},
 		{"a user that is not known", healthy(), "MIG399", Clear, ""},
 	})

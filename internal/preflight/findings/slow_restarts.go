@@ -24,7 +24,7 @@ const (
 func checkSlowTopicConfigs(l *look) {
 	for _, t := range l.entities("topics") {
 		slow := func(key, effect string) {
-			l.found(t.path, fmt.Sprintf("%s=%d %s", key, numberOrZero(t.values[key]), effect), "Unless it is intended, remove it: "+l.alter("topics", t.name)+" --delete-config "+key)
+			l.found(t.path, fmt.Sprintf("%s=%d %s", key, numberOrZero(t.values[key]), effect), "Unless it is intended, remove it: "+l.alterCommand("topics", t.name)+" --delete-config "+key)
 		}
 		if n := numberOrZero(t.values["flush.messages"]); n > 0 && n <= fewRecords {
 			slow("flush.messages", "forces an fsync after nearly every batch")
@@ -48,7 +48,7 @@ var loweredBrokerConfigs = row{Row{Code: "MIG229", Severity: Warn, Copy: true, T
 	Reference: "KIP-226"}, checkLoweredBrokerConfigs}
 
 func checkLoweredBrokerConfigs(l *look) {
-	all := l.dynamicSettings()
+	all := l.dynamicConfigs()
 	for _, f := range l.brokerFiles() {
 		for _, d := range configgen.EffectiveDynamic(f.node.ID, all) {
 			if d.Key != "num.replica.fetchers" && d.Key != "num.recovery.threads.per.data.dir" {
@@ -56,7 +56,7 @@ func checkLoweredBrokerConfigs(l *look) {
 			}
 			if dynamic, static := numberOrZero(d.Value), numberOrZero(f.value(d.Key)); dynamic > 0 && dynamic < static {
 				l.found(f.at(d.Key), fmt.Sprintf("%s is %d in the file, but %d in %s", d.Key, static, dynamic, d.From),
-					"Unless it is intended, remove it: "+l.alter("brokers", strings.TrimPrefix(d.From, "/config/brokers/"))+" --delete-config "+d.Key)
+					"Unless it is intended, remove it: "+l.alterCommand("brokers", strings.TrimPrefix(d.From, "/config/brokers/"))+" --delete-config "+d.Key)
 			}
 		}
 	}

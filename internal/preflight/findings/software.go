@@ -17,16 +17,16 @@ import (
 	"migrator/internal/phases/upgrade"
 )
 
-// raisesProtocol says that a plan gives every broker the protocol version of 3.9 before
-// the migration.
+// raisesProtocol reports whether a plan raises every broker's protocol version to 3.9 before the
+// migration.
 func (l *look) raisesProtocol() bool {
 	row, _ := catalog.Named(catalog.Protocol)
 	return upgrade.Cluster{Migration: l.s.Migration, Snapshot: l.s.Snapshot}.Needs(row) == upgrade.Due
 }
 
-// assignsTopicIDs says that the brokers' protocol version predates reliable topic IDs, and
-// that the plan protocol raises it. The controller then assigns them, and each broker writes
-// them to disk. Kafka 2.8 has IDs, but leaves new partitions without partition.metadata.
+// assignsTopicIDs reports whether the protocol plan raises a protocol version that predates
+// reliable topic IDs. The controller then assigns the IDs, and each broker writes them to disk.
+// Kafka 2.8 has IDs, but leaves new partitions without partition.metadata.
 func (l *look) assignsTopicIDs() bool {
 	return l.raisesProtocol() && slices.ContainsFunc(l.brokerFiles(), func(f propertiesFile) bool {
 		v, ok := cluster.ParseVersion(cmp.Or(configgen.Pinned(f.file.Content), l.s.Migration.Kafka.Version))
@@ -34,7 +34,7 @@ func (l *look) assignsTopicIDs() bool {
 	})
 }
 
-// foundOnNodes notes each thing that was seen once, with the names of its nodes.
+// foundOnNodes reports each observation once, with the names of the affected nodes.
 func (l *look) foundOnNodes(nodes map[string][]config.Node, fix string) {
 	for _, seen := range sortedKeys(nodes) {
 		l.about(nodes[seen]...).found(nodeNames(nodes[seen]), seen, fix)
@@ -48,12 +48,13 @@ func (l *look) unsureOnNodes(what string, nodes map[string][]config.Node, fix st
 	}
 }
 
-// eachSoftware notes what see says of the versions that nodes get, each cause once.
-func (l *look) eachSoftware(fix string, see func(config.Node, config.Software, facts.Fact[facts.Present]) string) {
+// eachSoftware calls check for each Kafka version that a node installs, and reports each distinct
+// problem once.
+func (l *look) eachSoftware(fix string, check func(config.Node, config.Software, facts.Fact[facts.Present]) string) {
 	nodes := map[string][]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		for i, f := range l.s.Machines[n.ID].Software {
-			if seen := see(n, n.Software[i], f); seen != "" && len(n.Software[i].Install) > 0 {
+			if seen := check(n, n.Software[i], f); seen != "" && len(n.Software[i].Install) > 0 {
 				nodes[seen] = append(nodes[seen], n)
 			}
 		}
@@ -74,9 +75,9 @@ func checkMissingSoftware(l *look) {
 }
 
 var unprovenSoftware = row{Row{Code: "MIG442", Severity: Warn, Title: "migrator cannot verify that a Kafka version from `software` is available.",
-	Why: "A missing version would show only after the node has been stopped.", Reference: "migrations.yaml, software"}, checkUnprovenSoftware}
+	Why: "A missing version would show only after the node has been stopped.", Reference: "migrations.yaml, software"}, checkUnverifiedSoftware}
 
-func checkUnprovenSoftware(l *look) {
+func checkUnverifiedSoftware(l *look) {
 	l.eachSoftware(Remedy("MIG442"), func(_ config.Node, s config.Software, f facts.Fact[facts.Present]) string {
 		if p, ok := f.Get(); ok && !p.Asked {
 			return "the install command of Kafka " + s.Version + " does not show which files it needs"
@@ -92,23 +93,23 @@ func checkSharedSoftware(l *look) {
 	first := map[string]config.Node{}
 	for _, n := range l.s.Migration.Nodes {
 		for _, s := range n.Software {
-			same := fmt.Sprintf("%s %q %q", n.Host, n.Access.Argv, s.Install)
-			if other, ok := first[same]; ok && len(s.Install) > 0 {
+			key := fmt.Sprintf("%s %q %q", n.Host, n.Access.Argv, s.Install)
+			if other, ok := first[key]; ok && len(s.Install) > 0 {
 				l.found(other.Name()+", "+n.Name(), "the same install command on "+n.Host, Remedy("MIG443"))
 				break
 			}
-			first[same] = n
+			first[key] = n
 		}
 	}
 }
 
-// eachSetting goes through the brokers' files, their dynamic settings and those of
-// topics, and notes what see says, each cause once.
-func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, value string) string) {
+// eachConfig calls check for each static broker config, dynamic broker config and topic config. It
+// reports a problem that several properties files share only once.
+func (l *look) eachConfig(fix string, check func(scope configdef.Scope, key, value string) string) {
 	nodes := map[string][]config.Node{}
 	for _, f := range l.brokerFiles() {
 		for _, key := range f.doc.Keys() {
-			if seen := see(configdef.Broker, key, f.value(key)); seen != "" {
+			if seen := check(configdef.Broker, key, f.value(key)); seen != "" {
 				nodes[seen] = append(nodes[seen], f.node)
 			}
 		}
@@ -117,7 +118,7 @@ func (l *look) eachSetting(fix string, see func(scope configdef.Scope, key, valu
 	for _, scope := range []configdef.Scope{configdef.Broker, configdef.Topic} {
 		for _, e := range l.entities(string(scope) + "s") {
 			for _, key := range sortedKeys(e.values) {
-				if seen := see(scope, key, e.values[key]); seen != "" {
+				if seen := check(scope, key, e.values[key]); seen != "" {
 					l.found(e.path, seen, fix)
 				}
 			}
@@ -132,7 +133,7 @@ func checkOldFormats(l *look) {
 	if !l.s.Migration.Journey() {
 		return
 	}
-	l.eachSetting(Remedy("MIG444"), func(_ configdef.Scope, key, value string) string {
+	l.eachConfig(Remedy("MIG444"), func(_ configdef.Scope, key, value string) string {
 		switch {
 		case strings.TrimPrefix(key, "log.") != "message.format.version":
 			return ""
@@ -151,10 +152,10 @@ func checkDifferentOn4(l *look) {
 	if l.s.Migration.Installs(cluster.Series4) == "" {
 		return
 	}
-	takenOut := []string{protocolVersion, "control.plane.listener.name", "broker.id.generation.enable", "reserved.broker.max.id"} // by the migration
-	l.eachSetting(Remedy("MIG445"), func(scope configdef.Scope, key, value string) string {
+	removed := []string{protocolVersion, "control.plane.listener.name", "broker.id.generation.enable", "reserved.broker.max.id"} // by the migration
+	l.eachConfig(Remedy("MIG445"), func(scope configdef.Scope, key, value string) string {
 		d, ok := configdef.On4(l.s.Migration.Installs(cluster.Series4), scope, key, value)
-		if !ok || slices.Contains(takenOut, key) || strings.HasPrefix(key, "zookeeper.") || strings.HasSuffix(key, "message.format.version") {
+		if !ok || slices.Contains(removed, key) || strings.HasPrefix(key, "zookeeper.") || strings.HasSuffix(key, "message.format.version") {
 			return ""
 		}
 		return key + " " + d.What
@@ -190,14 +191,15 @@ func checkDataInSoftware(l *look) {
 	}
 	for _, n := range l.s.Migration.Nodes {
 		for _, p := range slices.Concat(paths[n.ID], n.LogDirs) {
-			if slices.ContainsFunc(n.Software, func(s config.Software) bool { return relinks(s.Install, p) }) {
+			if slices.ContainsFunc(n.Software, func(s config.Software) bool { return replacesParentLink(s.Install, p) }) {
 				l.found(n.Name(), p, Remedy("MIG447"))
 			}
 		}
 	}
 }
 
-// relinks says that a command is ln, and that its link is on the way to a path.
-func relinks(argv []string, to string) bool {
-	return slices.ContainsFunc(argv, func(a string) bool { return path.Base(a) == "ln" }) && strings.HasPrefix(to, path.Clean(argv[len(argv)-1])+"/")
+// replacesParentLink reports whether argv is an ln command whose link is a parent directory of
+// file.
+func replacesParentLink(argv []string, file string) bool {
+	return slices.ContainsFunc(argv, func(a string) bool { return path.Base(a) == "ln" }) && strings.HasPrefix(file, path.Clean(argv[len(argv)-1])+"/")
 }

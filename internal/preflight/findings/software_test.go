@@ -9,8 +9,9 @@ import (
 	"migrator/internal/kafka/release"
 )
 
-// travelling is a healthy cluster of Kafka 3.6.2, with two folders a broker, on its way to 4.1.1.
-func travelling(route string, change func(*Survey)) Survey {
+// upgradeSurvey returns a healthy Kafka 3.6.2 cluster that will be upgraded to 4.1.1. Each broker
+// has two log directories.
+func upgradeSurvey(route string, change func(*Survey)) Survey {
 	s := withZnodes(map[string]*string{"/config/topics/orders": settings(`"segment.bytes":"10000","message.format.version":"0.10.2"`)})
 	s.Migration.Kafka.Version, s.Migration.Route = "3.6.2", route
 	for i, n := range s.Migration.Nodes {
@@ -27,9 +28,9 @@ func travelling(route string, change func(*Survey)) Survey {
 	return s
 }
 
-func TestFindingsOfAJourney(t *testing.T) {
-	with := func(change func(*Survey)) Survey { return travelling(config.Documented, change) }
-	told := func(f facts.Fact[facts.Present]) Survey {
+func TestFindings_OfKafkaUpgrade(t *testing.T) {
+	with := func(change func(*Survey)) Survey { return upgradeSurvey(config.Documented, change) }
+	withPresence := func(f facts.Fact[facts.Present]) Survey {
 		return with(func(s *Survey) {
 			s.Machines[2] = Machine{Software: []facts.Fact[facts.Present]{known(facts.Present{Asked: true}), f}}
 		})
@@ -41,11 +42,11 @@ func TestFindingsOfAJourney(t *testing.T) {
 	judgeAll(t, []seen{
 		{"an old release is upgraded", with(nil), "MIG276", Clear, ""},
 		{"two folders after the protocol is raised", with(nil), "MIG273", Clear, ""},
-		{"two folders by express", travelling(config.Express, nil), "MIG273", Found, "route: documented"},
+		{"two folders by express", upgradeSurvey(config.Express, nil), "MIG273", Found, "route: documented"},
 		{"upgraded by hand, at an unwritten protocol", with(func(s *Survey) { s.Releases = map[int32]facts.Fact[string]{1: known("3.9")} }), "MIG275", Found, "its properties file does not set one"},
-		{"not there", told(known(facts.Present{Asked: true, Missing: "exits 1"})), "MIG441", Found, "broker 2 Seen:Kafka 4.1.1"},
-		{"no answer", told(facts.Fact[facts.Present]{}), "MIG441", Unknown, "4.1.1"},
-		{"nothing to ask", told(known(facts.Present{})), "MIG442", Found, "present:"},
+		{"not there", withPresence(known(facts.Present{Asked: true, Missing: "exits 1"})), "MIG441", Found, "broker 2 Seen:Kafka 4.1.1"},
+		{"no answer", withPresence(facts.Fact[facts.Present]{}), "MIG441", Unknown, "4.1.1"},
+		{"nothing to ask", withPresence(known(facts.Present{})), "MIG442", Found, "present:"},
 		{"a machine each", with(nil), "MIG443", Clear, ""},
 		{"one link for two", with(func(s *Survey) { s.Migration.Nodes[3].Host = "b1" }), "MIG443", Found, "broker 1, controller 3001"},
 		{"a topic's format", with(nil), "MIG444", Found, "/config/topics/orders Seen:message.format.version=0.10.2 is an old format"},
@@ -61,7 +62,7 @@ func TestFindingsOfAJourney(t *testing.T) {
 
 func TestFindings_OfReleasesAndStartChecks(t *testing.T) {
 	target := func(version, file string) Survey {
-		return travelling(config.Documented, func(s *Survey) {
+		return upgradeSurvey(config.Documented, func(s *Survey) {
 			for i := range s.Migration.Nodes {
 				s.Migration.Nodes[i].Software[1].Version = version
 			}
@@ -69,7 +70,7 @@ func TestFindings_OfReleasesAndStartChecks(t *testing.T) {
 		})
 	}
 	started := func(from string, f facts.Fact[facts.StartCheck]) Survey {
-		return travelling(config.Documented, func(s *Survey) {
+		return upgradeSurvey(config.Documented, func(s *Survey) {
 			s.Migration.Kafka.Version, s.Starts = from, map[int32]map[string]facts.Fact[facts.StartCheck]{2: {"4.1.1": f}}
 		})
 	}

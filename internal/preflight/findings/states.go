@@ -13,8 +13,8 @@ var missingStates = row{Row{Code: "MIG215", Severity: Block, Kind: gates.Safety,
 	Why:       "Kafka then treats every replica as in sync at epoch 0, so a stale replica can become the leader and records are silently lost.",
 	Reference: "Kafka 3.9 ZkTopicMigrationClient"}, checkMissingStates}
 
-// checkMissingStates: where a state is missing Kafka makes one up, with every
-// replica in sync and epoch 0.
+// checkMissingStates reports missing or invalid partition states. Kafka replaces a missing state
+// with one that has every replica in sync at epoch 0.
 func checkMissingStates(l *look) {
 	const unserved = "No broker serves the partition. If no replica has a directory for it, delete its state znode if there is one. Then restart the broker that holds /controller; its successor creates the state. " +
 		"If a replica has a directory, get expert help before any restart. Do not restore the state from a backup, because an old ISR can make a stale replica the leader."
@@ -25,7 +25,7 @@ func checkMissingStates(l *look) {
 			if fault == "" {
 				continue
 			}
-			if served, ok := l.served(t.name, p.number); ok {
+			if served, ok := l.servedPartition(t.name, p.number); ok {
 				l.found(t.path, fmt.Sprintf("partition %d: %s", p.number, fault), l.stateRemedy(t, served))
 			} else {
 				byFault[fault] = append(byFault[fault], p)
@@ -44,8 +44,8 @@ func stateFault(p partition) string {
 	return p.fault
 }
 
-// served is a partition as the brokers report it, if it has a leader.
-func (l *look) served(topic string, number int32) (facts.Partition, bool) {
+// servedPartition returns a partition as the brokers report it, if it has a leader.
+func (l *look) servedPartition(topic string, number int32) (facts.Partition, bool) {
 	md, _ := l.s.Snapshot.Metadata.Get()
 	i := slices.IndexFunc(md.Partitions, func(p facts.Partition) bool { return p.Partition == number && p.Topic == topic && p.HasLeader })
 	if i < 0 {

@@ -11,27 +11,26 @@ import (
 	"migrator/internal/phases/gates"
 )
 
-// Sweep is a stop that looks for Kafka's processes by their name, as Kafka's own
-// kafka-server-stop.sh does: it ends every one on the machine, unless it is given a
-// role or an id (KIP-979, 3.7).
+// Sweep is a stop command that finds Kafka processes by name, as kafka-server-stop.sh does. It
+// stops all of them on the host unless it is given a role or an ID (KIP-979, Kafka 3.7).
 type Sweep struct {
 	Script string
-	Role   string // --process-role: those whose file has this process.roles
-	ID     string // --node-id: the one whose file has this node.id
-	InUnit bool   // a unit's ExecStop, after which systemd ends the unit's own process
+	Role   string // --process-role, matched against process.roles in the properties file
+	ID     string // --node-id, matched against node.id in the properties file
+	InUnit bool   // it runs as ExecStop, after which systemd stops the unit's own process
 }
 
-func (s Sweep) ends(n config.Node) bool {
+func (s Sweep) stopsNode(n config.Node) bool {
 	return s.ID == "" && (s.Role == "" || s.Role == string(n.Role))
 }
 
-// Neighbors are the other nodes on a node's machine. Containers that a wrapper
-// leads to see their own processes alone.
+// Neighbors returns the other nodes on a node's host. A container that is accessed through a
+// wrapper counts as a separate host, because it sees only its own processes.
 func Neighbors(m config.Migration, n config.Node) []config.Node {
-	return slices.DeleteFunc(slices.Clone(m.Nodes), func(o config.Node) bool { return o.ID == n.ID || machineOf(o) != machineOf(n) })
+	return slices.DeleteFunc(slices.Clone(m.Nodes), func(o config.Node) bool { return o.ID == n.ID || hostKey(o) != hostKey(n) })
 }
 
-func machineOf(n config.Node) string {
+func hostKey(n config.Node) string {
 	if n.Access.IsLocal() {
 		return "this host"
 	}
@@ -44,15 +43,16 @@ func machineOf(n config.Node) string {
 var stopKillsNeighbors = row{Row{Code: "MIG394", Severity: Block, Kind: gates.Availability, Title: "Stopping one node also stops other nodes on its host, and they stay down.",
 	Why: "The rolling restart stalls until an operator starts them, and the quorum can lose its majority.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopKillsNeighbors}
 
-func checkStopKillsNeighbors(l *look) { l.swept(false) }
+func checkStopKillsNeighbors(l *look) { l.reportStoppedNeighbors(false) }
 
 var stopRestartsNeighbors = row{Row{Code: "MIG395", Severity: Warn, Title: "Stopping one node also restarts other nodes on its host.",
 	Why: "More nodes are down at once than the plan states, and controllers fail over unexpectedly.", Reference: "KIP-979; systemd.service(5), Restart="}, checkStopRestartsNeighbors}
 
-func checkStopRestartsNeighbors(l *look) { l.swept(true) }
+func checkStopRestartsNeighbors(l *look) { l.reportStoppedNeighbors(true) }
 
-// swept are nodes whose stop ends others that come back by themselves, or do not.
-func (l *look) swept(comesBack bool) {
+// reportStoppedNeighbors reports nodes whose stop command also stops other nodes. wantRestart
+// selects the neighbors that restart automatically or those that stay down.
+func (l *look) reportStoppedNeighbors(wantRestart bool) {
 	for _, n := range l.s.Migration.Nodes {
 		sweep := l.s.Machines[n.ID].Sweep
 		if sweep == nil {
@@ -60,26 +60,28 @@ func (l *look) swept(comesBack bool) {
 		}
 		var others []string
 		for _, o := range Neighbors(l.s.Migration, n) {
-			back, why := l.comesBack(o)
-			if back == comesBack && sweep.ends(o) && l.mayEnd(n, o) {
+			restarts, why := l.restartsAutomatically(o)
+			if restarts == wantRestart && sweep.stopsNode(o) && l.canSignal(n, o) {
 				others = append(others, o.Name()+" ("+why+")")
 			}
 		}
 		if len(others) > 0 {
-			l.about(append(Neighbors(l.s.Migration, n), n)...).found(n.Name(), fmt.Sprintf("its stop command runs %s, which also stops %s", sweep.Script, strings.Join(others, ", ")), ownStop(n, *sweep, l.s.Machines[n.ID]))
+			l.about(append(Neighbors(l.s.Migration, n), n)...).found(n.Name(), fmt.Sprintf("its stop command runs %s, which also stops %s", sweep.Script, strings.Join(others, ", ")), stopRemedy(n, *sweep, l.s.Machines[n.ID]))
 		}
 	}
 }
 
-// mayEnd: ExecStop runs as the unit's user, who ends nobody else's processes.
-func (l *look) mayEnd(n, other config.Node) bool {
+// canSignal reports whether n's stop command can signal the other node. ExecStop runs as the unit's
+// user, and only root can signal the processes of other users.
+func (l *look) canSignal(n, other config.Node) bool {
 	a, _ := l.s.Machines[n.ID].Managed.Get()
 	b, _ := l.s.Machines[other.ID].Managed.Get()
 	return a.Unit == nil || b.Unit == nil || slices.Contains([]string{"", "root", "0", b.Unit.User}, a.Unit.User)
 }
 
-// comesBack says what follows when somebody ends a node behind its manager's back.
-func (l *look) comesBack(n config.Node) (back bool, why string) {
+// restartsAutomatically reports whether the service manager restarts a node whose process is
+// terminated directly, and why.
+func (l *look) restartsAutomatically(n config.Node) (restarts bool, why string) {
 	seen, _ := l.s.Machines[n.ID].Managed.Get()
 	switch {
 	case seen.Unit != nil && seen.Unit.restartsAfterTerm():
@@ -92,8 +94,8 @@ func (l *look) comesBack(n config.Node) (back bool, why string) {
 	return false, "nothing is known to restart it"
 }
 
-// restartsAfterTerm: a JVM that SIGTERM ends exits with 143, which is a failure to
-// systemd unless the unit says otherwise (systemd.service(5), Restart=).
+// restartsAfterTerm reports whether systemd restarts the unit after SIGTERM. The JVM exits with
+// code 143, which systemd treats as a failure by default (systemd.service(5), Restart=).
 func (u Unit) restartsAfterTerm() bool {
 	const code = "143"
 	if slices.Contains(u.Final, code) {
@@ -103,8 +105,8 @@ func (u Unit) restartsAfterTerm() bool {
 	return u.Restart == "always" || u.Restart == "on-failure" && !clean || u.Restart == "on-success" && clean
 }
 
-// ownStop is how a node's stop comes to end that node alone.
-func ownStop(n config.Node, s Sweep, seen Machine) string {
+// stopRemedy explains how to make a stop command affect only its own node.
+func stopRemedy(n config.Node, s Sweep, seen Machine) string {
 	m, ok := ManagerOf(n)
 	managed, _ := seen.Managed.Get()
 	if !s.InUnit || !ok || managed.Unit == nil {
@@ -122,26 +124,26 @@ func ownStop(n config.Node, s Sweep, seen Machine) string {
 		become = strings.Join(m.Program[:i], " ") + " "
 	}
 	return fmt.Sprintf("Remove ExecStop from the unit, so that systemd stops only the unit's own process. On its host: printf '%s' | %sinstall -D -m 644 /dev/stdin /etc/systemd/system/%s.d/own-stop.conf && %s",
-		lines, become, unit, typed(m, "daemon-reload"))
+		lines, become, unit, formatManagerCommand(m, "daemon-reload"))
 }
 
 var stopMissesNode = row{Row{Code: "MIG396", Severity: Block, Kind: gates.Availability, Start: true, Title: "A stop command does not find a ZooKeeper-mode broker.",
 	Why: "The broker keeps running, and the first rolling restart stalls.", Reference: "KIP-979, kafka-server-stop.sh of 3.7 and newer"}, checkStopMissesNode}
 
-// checkStopMissesNode: the script finds no broker in ZooKeeper mode by a role or an id.
-// In a unit that does no harm, since systemd ends what is left.
+// checkStopMissesNode detects a stop script that filters by role or ID and therefore misses a
+// ZooKeeper-mode broker. This is harmless in a unit, because systemd stops the remaining processes.
 func checkStopMissesNode(l *look) {
 	for _, f := range l.brokerFiles() {
 		sweep := l.s.Machines[f.node.ID].Sweep
 		if sweep == nil || sweep.InUnit {
 			continue
 		}
-		key, given := "process.roles", sweep.Role
+		key, filter := "process.roles", sweep.Role
 		if sweep.ID != "" {
-			key, given = "node.id", sweep.ID
+			key, filter = "node.id", sweep.ID
 		}
-		if given != "" && f.value(key) != given && f.node.Role == cluster.Broker {
-			l.about(f.node).found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, given),
+		if filter != "" && f.value(key) != filter && f.node.Role == cluster.Broker {
+			l.about(f.node).found(f.node.Name(), fmt.Sprintf("%s looks for %s=%s in the properties files of running nodes, but this broker's file does not have it", sweep.Script, key, filter),
 				"Set commands.stop in migrations.yaml to a command that stops this node in every mode, preferably [systemctl, stop, UNIT] for a unit without ExecStop.")
 		}
 	}

@@ -36,7 +36,7 @@ func checkTopicsWithoutID(l *look) {
 			l.found(t.path, "no topic_id, and the brokers use different IDs: "+some(all.InUse()),
 				"Do not restart the controller. Find the replicas whose partition.metadata differs from that of the in-sync replicas, and reassign the partitions away from them. Then run preflight again.")
 		case !t.hasID && assigned:
-		case t.id == "" && !l.sawAllFolders():
+		case t.id == "" && !l.inspectedAllLogDirs():
 			l.found(t.path, "no topic_id, and not every replica could be inspected",
 				first+"Check that no replica of the topic has a partition.metadata file. Only then restart the broker that is the controller; its successor assigns an ID.")
 		case t.id == "":
@@ -59,7 +59,7 @@ func orNone(id string) string {
 	return id
 }
 
-func (l *look) sawAllFolders() bool {
+func (l *look) inspectedAllLogDirs() bool {
 	probe := look{s: l.s}
 	probe.eachBrokerFolder(true, func(config.Node, string, Folder) {})
 	return len(probe.gaps) == 0 && probe.cause == ""
@@ -73,7 +73,7 @@ type replicaDir struct {
 	partition
 }
 
-// replicaDirs looks a directory's name up among the topics.
+// replicaDirs returns a function that resolves a directory name to its topic and partition.
 func (l *look) replicaDirs() func(broker int32, name string) replicaDir {
 	byName := map[string]topic{}
 	for _, t := range l.topics() {
@@ -91,7 +91,8 @@ func (l *look) replicaDirs() func(broker int32, name string) replicaDir {
 	}
 }
 
-// topicIDs are the IDs of each topic in its znode, in the brokers' metadata and on its replicas' disks.
+// topicIDs returns the IDs of each topic in its znode, in the brokers' metadata and on its
+// replicas' disks.
 func (l *look) topicIDs() map[string]facts.TopicIDs {
 	md, _ := l.s.Snapshot.Metadata.Get()
 	out, served, lookup := map[string]facts.TopicIDs{}, md.TopicIDs(), l.replicaDirs()
@@ -113,16 +114,17 @@ func (l *look) topicIDs() map[string]facts.TopicIDs {
 var partitionsWithoutID = row{Row{Code: "MIG358", Severity: Block, Kind: gates.Safety, Title: "A partition directory has no topic ID, or the wrong one.",
 	Why: "The broker fails to start in KRaft mode, or it exits when it receives metadata for the partition.", Reference: "KAFKA-16814"}, checkPartitionsWithoutID}
 
-// checkPartitionsWithoutID: in KRaft mode a partition is known by its topic's id.
+// checkPartitionsWithoutID checks partition.metadata, because KRaft mode identifies a partition by
+// its topic ID.
 func checkPartitionsWithoutID(l *look) {
 	quiet := look{s: l.s} // other findings report what cannot be read in ZooKeeper
 	ids, lookup, assigned := quiet.topicIDs(), quiet.replicaDirs(), l.assignsTopicIDs()
-	sound, read := l.soundLeaders(lookup), len(quiet.gaps) == 0 && quiet.cause == ""
+	leaderOK, znodesRead := l.leadersWithCorrectID(lookup), len(quiet.gaps) == 0 && quiet.cause == ""
 	l.eachBrokerFolder(false, func(n config.Node, dir string, f Folder) {
 		report := func(name, seen string, hasFile bool) {
 			replica, fix := lookup(n.ID, name), "Keep the directory, because the partition's assignment is unknown. Fix the findings about ZooKeeper, and run preflight again."
-			if read && replica.topic.fault == "" {
-				fix = partitionIDRemedy(replica, sound[name], hasFile)
+			if znodesRead && replica.topic.fault == "" {
+				fix = partitionIDRemedy(replica, leaderOK[name], hasFile)
 			}
 			l.about(n).found(n.Name()+" "+dir+"/"+name, seen, fix)
 		}
@@ -146,8 +148,8 @@ func checkPartitionsWithoutID(l *look) {
 	})
 }
 
-// soundLeaders are the partitions whose leader has the znode's ID on its disk.
-func (l *look) soundLeaders(lookup func(int32, string) replicaDir) map[string]bool {
+// leadersWithCorrectID returns the partitions whose leader has the znode's topic ID on disk.
+func (l *look) leadersWithCorrectID(lookup func(int32, string) replicaDir) map[string]bool {
 	out := map[string]bool{}
 	l.eachBrokerFolder(false, func(n config.Node, _ string, f Folder) {
 		for name, id := range f.TopicIDs {
@@ -160,13 +162,13 @@ func (l *look) soundLeaders(lookup func(int32, string) replicaDir) map[string]bo
 }
 
 // partitionIDRemedy never advises removing what may be the only copy of a partition.
-func partitionIDRemedy(dir replicaDir, leaderIsSound, hasFile bool) string {
+func partitionIDRemedy(dir replicaDir, leaderHasCorrectID, hasFile bool) string {
 	switch {
 	case !dir.assigned:
 		return "The partition is not assigned to this broker. Stop the broker, move the directory out of the log directory, and start it."
 	case !hasFile:
 		return "Keep the directory. Restart the broker, which then writes the file."
-	case leaderIsSound:
+	case leaderHasCorrectID:
 		return "The leader has the correct ID. Stop this broker, move the directory out of the log directory, and start the broker, which replicates the partition again. Wait for a full ISR before the next broker."
 	default:
 		return "Keep the directory, because it may have the only copy of the data. On one broker at a time, stop it, delete only partition.metadata in this directory, and start it. The broker then writes the ID from ZooKeeper. " +

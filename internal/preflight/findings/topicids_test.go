@@ -36,7 +36,7 @@ func TestTopicIDs_EachStateHasItsRemedy(t *testing.T) {
 		return withTopicIDs(withZnodes(nil), stored, served, onDisk...)
 	}
 	old := func(onDisk ...string) Survey {
-		return withTopicIDs(travelling(config.Documented, func(s *Survey) { s.Migration.Kafka.Version = "2.8.2" }), "", "", onDisk...)
+		return withTopicIDs(upgradeSurvey(config.Documented, func(s *Survey) { s.Migration.Kafka.Version = "2.8.2" }), "", "", onDisk...)
 	}
 	beside := func(s Survey, znodes map[string]*string) Survey {
 		znodes[orders] = is(`{"version":2,"partitions":{"0":[1,2,3],"1":[2,3,1]}}`)

@@ -14,8 +14,9 @@ var unreadableValues = row{Row{Code: "MIG244", Severity: Block, Kind: gates.Safe
 	Why:       "Each controller that becomes active resigns with NumberFormatException, so the cluster has no stable controller.",
 	Reference: "Kafka 3.9 QuorumController, ConfigDef"}, checkUnreadableValues}
 
-// checkUnreadableValues: brokers in ZooKeeper mode keep a value that Kafka cannot read
-// and go on with the one before. The next controller reads it anew, and gives up.
+// checkUnreadableValues reports dynamic configs that Kafka cannot parse. ZooKeeper-mode brokers
+// store such a value but keep using the previous one. The next controller parses it again and
+// resigns.
 func checkUnreadableValues(l *look) {
 	for _, kind := range []string{"topics", "brokers"} {
 		scope := map[string]configdef.Scope{"topics": configdef.Topic, "brokers": configdef.Broker}[kind]
@@ -43,8 +44,9 @@ func (l *look) valueRemedy(e entity, s configdef.Setting, value string) string {
 	return noRestartYet + e.editRemedy("Write the intended value of "+s.Key+" into the znode. Remove the key only if the default is safe.")
 }
 
-// alter begins a command that changes settings of one entity, or of all by default.
-func (l *look) alter(kind, name string) string {
+// alterCommand returns the start of a command that changes the configs of one entity or the
+// defaults for all.
+func (l *look) alterCommand(kind, name string) string {
 	return configdef.Alter(l.bootstrap(), kind, name)
 }
 

@@ -13,11 +13,11 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// tryUses is run as a node's service user with pairs of use and path. It says a line
-// for each: ok, or where the user is stopped; and a last one, which tells its answers
-// from what a tool says that changes nobody's user. A file that is not there is
-// nobody's fault here, if the user may look.
-const tryUses = `while [ $# -gt 1 ]; do
+// checkAccessScript runs as a node's service user and takes pairs of access type and path. For each
+// pair, it prints "ok" or the path at which access is denied. A final "end" distinguishes its
+// output from that of a tool that failed to switch users. A missing file passes if the user can
+// traverse its nearest existing parent.
+const checkAccessScript = `while [ $# -gt 1 ]; do
   use=$1 p=$2; shift 2
   case $use in
   enter|read) t=-r; [ "$use" = read ] || t=-x
@@ -30,47 +30,47 @@ const tryUses = `while [ $# -gt 1 ]; do
 done
 echo end`
 
-// tryAs tries what a service user must be able to do, as that user: rights come from
-// groups, lists and mounts, and only trying tells them all.
+// tryAs tests file access as the service user. Permissions depend on groups, ACLs and mounts, so
+// only a test as that user is reliable.
 func (l looker) tryAs(ctx context.Context, user string, uses []findings.Usage) ([]findings.Tried, error) {
-	script := []string{"sh", "-c", tryUses, "sh"}
+	script := []string{"sh", "-c", checkAccessScript, "sh"}
 	for _, u := range uses {
 		script = append(script, string(u.Use), u.Path)
 	}
-	me, _, err := l.output(ctx, []string{"id", "-un"}, 0)
+	currentUser, _, err := l.output(ctx, []string{"id", "-un"}, 0)
 	if err != nil {
 		return nil, err
 	}
 	var failed []string
-	for _, way := range noderead.SwitchUserCommands(user, strings.TrimSpace(me)) {
-		r, err := l.machine.Run(ctx, slices.Concat(way, script))
-		var absent *remote.NotStartedError
-		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
+	for _, prefix := range noderead.SwitchUserCommands(user, strings.TrimSpace(currentUser)) {
+		r, err := l.machine.Run(ctx, slices.Concat(prefix, script))
+		var notStarted *remote.NotStartedError
+		if err != nil && !(errors.As(err, &notStarted) && notStarted.NoProgram()) {
 			return nil, err
 		}
-		if tried, ok := triedOf(r.Output(), uses); err == nil && ok {
+		if tried, ok := parseAccessResults(r.Output(), uses); err == nil && ok {
 			return tried, nil
 		}
 		why := "not installed"
 		if err == nil && r.Exit != 127 {
 			why = fmt.Sprintf("exit %d: %s", r.Exit, strings.TrimSpace(r.Stderr))
 		}
-		failed = append(failed, slices.Concat(way, script)[0]+" ("+why+")")
+		failed = append(failed, slices.Concat(prefix, script)[0]+" ("+why+")")
 	}
 	return nil, fmt.Errorf("cannot run commands as %s: %s", user, strings.Join(failed, ", "))
 }
 
-// triedOf reads one line for each use, and the last.
-func triedOf(text string, uses []findings.Usage) ([]findings.Tried, bool) {
+// parseAccessResults parses one line for each usage, followed by the end marker.
+func parseAccessResults(text string, uses []findings.Usage) ([]findings.Tried, bool) {
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 	if len(lines) != len(uses)+1 || lines[len(uses)] != "end" {
 		return nil, false
 	}
 	var out []findings.Tried
 	for i, u := range uses {
-		denied, no := strings.CutPrefix(lines[i], "no /")
+		denied, isDenied := strings.CutPrefix(lines[i], "no /")
 		switch {
-		case no:
+		case isDenied:
 			out = append(out, findings.Tried{Usage: u, Denied: sanitize.Line("/" + denied)})
 		case lines[i] == "ok":
 			out = append(out, findings.Tried{Usage: u})

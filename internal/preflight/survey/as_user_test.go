@@ -11,15 +11,15 @@ import (
 	"migrator/internal/remote"
 )
 
-// The first plan of everybody whose Kafka has a user of its own ended in
-// AccessDeniedException, over and over.
-func TestWhatAServiceUserMayDo(t *testing.T) {
-	dir, err := os.MkdirTemp("/tmp", "service-user-") // t.TempDir lies in folders that are closed to others
+// If Kafka runs as a dedicated user, a missing permission causes a crash loop with
+// AccessDeniedException during the first plan.
+func TestTryAs_ReportsDeniedPaths(t *testing.T) {
+	dir, err := os.MkdirTemp("/tmp", "service-user-") // other users cannot traverse the parents of t.TempDir
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	make := func(name string, mode os.FileMode) string {
+	create := func(name string, mode os.FileMode) string {
 		at := filepath.Join(dir, name)
 		if strings.HasSuffix(name, ".jks") {
 			err = os.WriteFile(at, nil, mode)
@@ -37,13 +37,13 @@ func TestWhatAServiceUserMayDo(t *testing.T) {
 	if err := os.Chmod(dir, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	open, closed := make("open", 0o777), make("closed", 0o700)
+	open, closed := create("open", 0o777), create("closed", 0o700)
 	uses := []struct {
 		findings.Usage
-		denied string // to somebody else
+		denied string // for a user other than the owner
 	}{
 		{findings.Usage{Use: findings.Enter, Path: open}, ""}, {findings.Usage{Use: findings.Enter, Path: closed}, closed},
-		{findings.Usage{Use: findings.Read, Path: make("open.jks", 0o644)}, ""}, {findings.Usage{Use: findings.Read, Path: make("closed.jks", 0o600)}, filepath.Join(dir, "closed.jks")},
+		{findings.Usage{Use: findings.Read, Path: create("open.jks", 0o644)}, ""}, {findings.Usage{Use: findings.Read, Path: create("closed.jks", 0o600)}, filepath.Join(dir, "closed.jks")},
 		{findings.Usage{Use: findings.Read, Path: closed + "/sub/x.jks"}, closed}, {findings.Usage{Use: findings.Read, Path: open + "/absent.jks"}, ""},
 		{findings.Usage{Use: findings.Write, Path: open + "/a/b"}, ""}, {findings.Usage{Use: findings.Write, Path: dir + "/it's new"}, dir},
 		{findings.Usage{Use: findings.Write, Path: closed + "/data"}, closed},
@@ -52,16 +52,16 @@ func TestWhatAServiceUserMayDo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var asked []findings.Usage
+	var usages []findings.Usage
 	for _, u := range uses {
-		asked = append(asked, u.Usage)
+		usages = append(usages, u.Usage)
 	}
 	for _, name := range []string{me.Username, "nobody"} {
 		if name == "nobody" && me.Uid != "0" {
 			t.Log("not root: what another user may do is not tried")
 			continue
 		}
-		got, err := looker{machine: remote.NewLocal()}.tryAs(t.Context(), name, asked)
+		got, err := looker{machine: remote.NewLocal()}.tryAs(t.Context(), name, usages)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,19 +75,19 @@ func TestWhatAServiceUserMayDo(t *testing.T) {
 			}
 		}
 	}
-	if _, err := (looker{machine: remote.NewLocal()}).tryAs(t.Context(), "no-such-user", asked); err == nil {
+	if _, err := (looker{machine: remote.NewLocal()}).tryAs(t.Context(), "no-such-user", usages); err == nil {
 		t.Error("a user that is not there was tried")
 	}
 }
 
-func TestOnlyWholeAnswersOfAServiceUserCount(t *testing.T) {
+func TestParseAccessResults_RejectsIncompleteOutput(t *testing.T) {
 	uses := []findings.Usage{{Use: findings.Read, Path: "/a"}, {Use: findings.Write, Path: "/b"}}
-	for _, odd := range []string{"", "ok\nok\n", "ok\nend\n", "ok\nno \nend\n", "ok\nmaybe\nend\n", "Welcome\nok\nok\nend\n"} {
-		if _, ok := triedOf(odd, uses); ok {
-			t.Errorf("%q is an answer", odd)
+	for _, malformed := range []string{"", "ok\nok\n", "ok\nend\n", "ok\nno \nend\n", "ok\nmaybe\nend\n", "Welcome\nok\nok\nend\n"} {
+		if _, ok := parseAccessResults(malformed, uses); ok {
+			t.Errorf("%q is an answer", malformed)
 		}
 	}
-	if got, ok := triedOf("ok\nno /\nend\n", uses); !ok || got[1].Denied != "/" || got[0].Denied != "" {
+	if got, ok := parseAccessResults("ok\nno /\nend\n", uses); !ok || got[1].Denied != "/" || got[0].Denied != "" {
 		t.Errorf("%v, %v", got, ok)
 	}
 }

@@ -15,38 +15,39 @@ import (
 )
 
 const (
-	// atWork is how long whoever mends what was found sees it in the next survey.
-	atWork = time.Hour
-	// Later machines are asked this often: a migration may wait for months, and each
-	// question leaves lines in the logs of sshd and sudo.
-	pauseFound = 10 * time.Minute
-	pauseClear = time.Hour
+	// repairWindow is how long a host with new findings is inspected in every survey, so that an
+	// operator sees the effect of a fix immediately.
+	repairWindow = time.Hour
+	// After that, hosts are inspected at these intervals. A migration may wait for months, and each
+	// inspection adds lines to the logs of sshd and sudo.
+	intervalWithFindings = 10 * time.Minute
+	intervalWhenClear    = time.Hour
 )
 
-// Cache keeps what machines said, for whoever surveys a cluster again and again.
+// Cache stores the results of host inspections across repeated surveys.
 type Cache struct {
 	delivered sync.Map // when the delivery of a node and file last passed its check
 	// entrypoints has a triedEntrypoint for each node that has had trials.
 	entrypoints sync.Map
 	mu          sync.Mutex
 	nodes       map[int32]*cacheEntry
-	said        readBefore
+	validations validationCache
 	starts      checkedStarts
 }
 
 type cacheEntry struct {
-	seen   findings.Machine
-	stores map[string]facts.Fact[*x509.CertPool] // by storeOf
-	on     string                                // what the questions were made from
-	at     time.Time                             // of the look
-	found  string                                // codes that named the node then
-	since  time.Time                             // when on or found last changed
-	old    bool                                  // nothing was asked in this survey
+	seen        findings.Machine
+	stores      map[string]facts.Fact[*x509.CertPool] // keyed by storeOf
+	fingerprint string                                // the inputs of the inspection; see asks
+	inspectedAt time.Time                             // when the host was inspected
+	codes       string                                // the node's finding codes at that time
+	changedAt   time.Time                             // when fingerprint or codes last changed
+	reused      bool                                  // the current survey used the cached result
 }
 
-// Read surveys a cluster and answers what judge finds. A machine is asked when that is
-// due, and at once where an old look would be the ground of something new.
-func (k *Cache) Read(ctx context.Context, m config.Migration, snap facts.Snapshot, judge func(findings.Survey) []findings.Finding) ([]findings.Finding, error) {
+// Read surveys a cluster and returns the findings from evaluate. It inspects a host when its cache
+// entry expires, and immediately if a change in its findings is based on cached data.
+func (k *Cache) Read(ctx context.Context, m config.Migration, snap facts.Snapshot, evaluate func(findings.Survey) []findings.Finding) ([]findings.Finding, error) {
 	s, seen, err := around(ctx, m, snap, nil)
 	if err != nil {
 		return nil, err
@@ -58,41 +59,41 @@ func (k *Cache) Read(ctx context.Context, m config.Migration, snap facts.Snapsho
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if list = judge(s); !k.doubts(m, list) {
+		if list = evaluate(s); !k.invalidateChanged(m, list) {
 			break
 		}
 	}
 	return list, nil
 }
 
-// load is what a machine said, where that still holds.
-func (k *Cache) load(n config.Node, on string, now time.Time) (findings.Machine, bool) {
+// load returns a node's cached inspection if it is still valid.
+func (k *Cache) load(n config.Node, fingerprint string, now time.Time) (findings.Machine, bool) {
 	if k == nil {
 		return findings.Machine{}, false
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	last := k.nodes[n.ID]
-	if last == nil || last.on != on || now.Sub(last.at) >= last.pause(now) {
+	if last == nil || last.fingerprint != fingerprint || now.Sub(last.inspectedAt) >= last.ttl(now) {
 		return findings.Machine{}, false
 	}
-	last.old = true
+	last.reused = true
 	return last.seen, true
 }
 
-// pause grows with the time in which nothing changed.
-func (r *cacheEntry) pause(now time.Time) time.Duration {
-	quiet := now.Sub(r.since)
+// ttl returns the entry's lifetime, which grows with the time since the last change.
+func (r *cacheEntry) ttl(now time.Time) time.Duration {
+	unchanged := now.Sub(r.changedAt)
 	switch {
-	case r.found == "":
-		return min(quiet/2, pauseClear)
-	case quiet < atWork:
+	case r.codes == "":
+		return min(unchanged/2, intervalWhenClear)
+	case unchanged < repairWindow:
 		return 0
 	}
-	return pauseFound
+	return intervalWithFindings
 }
 
-func (k *Cache) keep(n config.Node, on string, seen findings.Machine, now time.Time) {
+func (k *Cache) keep(n config.Node, fingerprint string, seen findings.Machine, now time.Time) {
 	if k == nil {
 		return
 	}
@@ -101,23 +102,24 @@ func (k *Cache) keep(n config.Node, on string, seen findings.Machine, now time.T
 	if k.nodes == nil {
 		k.nodes = map[int32]*cacheEntry{}
 	}
-	next := cacheEntry{seen: seen, stores: map[string]facts.Fact[*x509.CertPool]{}, on: on, at: now, since: now}
-	if last := k.nodes[n.ID]; last != nil && last.on == on && !last.at.IsZero() {
-		next.found, next.since = last.found, last.since
+	next := cacheEntry{seen: seen, stores: map[string]facts.Fact[*x509.CertPool]{}, fingerprint: fingerprint, inspectedAt: now, changedAt: now}
+	if last := k.nodes[n.ID]; last != nil && last.fingerprint == fingerprint && !last.inspectedAt.IsZero() {
+		next.codes, next.changedAt = last.codes, last.changedAt
 	}
 	k.nodes[n.ID] = &next
 }
 
-// store recalls a trust store of a node that was not asked, else reads and keeps it.
+// store returns a node's cached truststore if this survey did not inspect the node. Otherwise, it
+// reads and caches the truststore.
 func (k *Cache) store(id int32, name string, read func() facts.Fact[*x509.CertPool]) facts.Fact[*x509.CertPool] {
 	if k == nil {
 		return read()
 	}
 	k.mu.Lock()
 	last := k.nodes[id]
-	store, there := last.stores[name]
+	store, cached := last.stores[name]
 	k.mu.Unlock()
-	if there && last.old && store.Known() {
+	if cached && last.reused && store.Known() {
 		return store
 	}
 	store = read()
@@ -127,29 +129,30 @@ func (k *Cache) store(id int32, name string, read func() facts.Fact[*x509.CertPo
 	return store
 }
 
-// doubts notes what was found on each node. It says whether something rests on an
-// old look that was not found then; those machines are asked next.
-func (k *Cache) doubts(m config.Migration, list []findings.Finding) (any bool) {
+// invalidateChanged records each node's finding codes. It expires the entries whose codes changed
+// based on cached data, and reports whether there were any.
+func (k *Cache) invalidateChanged(m config.Migration, list []findings.Finding) (invalidated bool) {
 	codes := codesByNode(list)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	for _, n := range m.Nodes {
 		last, found := k.nodes[n.ID], strings.Join(codes[n.ID], " ")
-		if last == nil || last.found == found {
+		if last == nil || last.codes == found {
 			continue
 		}
-		last.found, last.since = found, last.at
-		if last.old {
-			last.at, any = time.Time{}, true // keep begins anew
+		last.codes, last.changedAt = found, last.inspectedAt
+		if last.reused {
+			last.inspectedAt, invalidated = time.Time{}, true // the next call of keep resets the entry
 		}
 	}
 	for _, last := range k.nodes {
-		last.old = false
+		last.reused = false
 	}
-	return any
+	return invalidated
 }
 
-// codesByNode are the findings that name a node, found or not to be ruled out.
+// codesByNode returns, for each node, the codes of the findings that were detected or cannot be
+// ruled out.
 func codesByNode(list []findings.Finding) map[int32][]string {
 	out := map[int32][]string{}
 	for _, f := range list {
@@ -160,8 +163,8 @@ func codesByNode(list []findings.Finding) map[int32][]string {
 	return out
 }
 
-// asks is what the questions to a machine are made from: where that is the same,
-// the answers are likely to be.
+// asks returns a fingerprint of the inputs of a host inspection. While it is unchanged, the results
+// are unlikely to change.
 func asks(s findings.Survey, n config.Node, needed []findings.Connection) string {
 	file, _ := s.Snapshot.Files[n.ID].Get()
 	var registered facts.Registration

@@ -15,7 +15,7 @@ import (
 	"migrator/internal/remote"
 )
 
-func TestProgramsAreLookedForAndNotRun(t *testing.T) {
+func TestCommands_ChecksProgramsWithoutRunningThem(t *testing.T) {
 	dir := t.TempDir()
 	ran := filepath.Join(dir, "ran")
 	for name, mode := range map[string]os.FileMode{"it's fine": 0o700, "plain": 0o600, "sudo": 0o700} {
@@ -32,7 +32,7 @@ func TestProgramsAreLookedForAndNotRun(t *testing.T) {
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {
 		t.Errorf("%v (-want +got):\n%s", err, diff)
 	}
-	// A script called sudo is not told to run what follows.
+	// A script named sudo must not receive the command, because it might run it.
 	l.machine = remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil)
 	l.node.Commands = config.Commands{Stop: []string{"sudo", "-n", "stop"}}
 	if got, err := l.commands(t.Context()); err != nil || len(got) != 0 {
@@ -43,8 +43,8 @@ func TestProgramsAreLookedForAndNotRun(t *testing.T) {
 	}
 }
 
-// sudo says of a command whether it is there, and of most whether it is allowed.
-func TestSudoIsAskedAndRunsNothing(t *testing.T) {
+// sudo -l reports whether a command exists and, in most cases, whether it is allowed.
+func TestCommands_QueriesSudoPermissions(t *testing.T) {
 	dir := t.TempDir()
 	const sudo = `#!/bin/sh
 case "$*" in
@@ -68,8 +68,8 @@ esac
 	}
 }
 
-// A unit's name was mistyped in running alone: the broker counted as stopped.
-func TestWhatCommandsNameIsLookedFor(t *testing.T) {
+// A mistyped unit name in `running` would make a running broker count as stopped.
+func TestCommands_ReportsMissingTargets(t *testing.T) {
 	dir := t.TempDir()
 	for name, script := range map[string]string{
 		"systemctl": `case "$*" in "show -p LoadState -- kafka") echo LoadState=loaded ;; show*) echo LoadState=not-found ;; *) touch "$0.ran" ;; esac`,
@@ -95,8 +95,8 @@ func TestWhatCommandsNameIsLookedFor(t *testing.T) {
 	}
 }
 
-// A login without sudo may ask systemd everything, and have it do nothing.
-func TestWhatSystemdTakesFromWhom(t *testing.T) {
+// A user without sudo can query systemd but may be unable to start or stop units.
+func TestCommands_ChecksSystemdPermissions(t *testing.T) {
 	for name, tt := range map[string]struct {
 		id, pkcheck string
 		want        findings.Obstacle
@@ -137,7 +137,7 @@ func TestWhatSystemdTakesFromWhom(t *testing.T) {
 	}
 }
 
-func TestAWrappersOwnWordsAreNoMissingPrograms(t *testing.T) {
+func TestCommands_AcceptsWrapperBuiltins(t *testing.T) {
 	wrapper := []string{"sh", "-c", `case $1 in node-up) exit 0 ;; node-down) exit 1 ;; *) exec "$@" ;; esac`, "wrapper"}
 	for running, missing := range map[string]int{"node-up": 1, "node-down": 1, "node-mistyped": 3, "true": 2} {
 		l := looker{machine: remote.NewWrapper(wrapper, nil), node: config.Node{Commands: config.Commands{

@@ -12,9 +12,9 @@ import (
 	"migrator/internal/remote"
 )
 
-// What the machine sees of a process in a container are paths that it does not have.
-func TestKafkaReadsFilesInItsContainer(t *testing.T) {
-	s, java := kafkas(t, map[int32]string{2: "log.retention.ms=0\n"})
+// The paths on the command line of a containerized process do not exist on the host.
+func TestValidation_RunsInsideContainer(t *testing.T) {
+	s, java := newValidationSurvey(t, map[int32]string{2: "log.retention.ms=0\n"})
 	docker := filepath.Join(t.TempDir(), "docker")
 	script := "#!/bin/sh\n[ \"$1 $2 $3\" = 'exec -i kafka-2' ] || exit 125\nshift 3\necho \"$*\" >> \"$0.calls\"\n" +
 		"case $3 in */comm*) printf 'pid 9\\njava\\nOther\\npid 1\\n" + java + "\\n-cp\\n/opt/kafka/libs/*\\nkafka.Kafka\\n/etc/x\\nend\\n'; exit ;; esac\nexec \"$@\"\n"
@@ -35,10 +35,10 @@ func TestKafkaReadsFilesInItsContainer(t *testing.T) {
 	seen.Contained = facts.Known(p, "test", time.Unix(1, 0))
 	s.Machines = map[int32]findings.Machine{2: seen}
 	readings(t.Context(), &s, nil, time.Unix(1000, 0))
-	if got := told(s); got != "2 : log.retention.ms must be unlimited (-1) or, greater than or equal to 1" {
+	if got := summarizeValidations(s); got != "2 : log.retention.ms must be unlimited (-1) or, greater than or equal to 1" {
 		t.Errorf("%q", got)
 	}
-	if noted(t, docker+".calls") == "" {
+	if readIfExists(t, docker+".calls") == "" {
 		t.Error("nothing ran in the container")
 	}
 	seen.Managed = facts.Known(findings.Managed{Container: &findings.Container{}}, "test", time.Unix(1, 0))

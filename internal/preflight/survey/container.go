@@ -13,7 +13,7 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// containerFormat brings what is needed and no environment, which may hold secrets.
+// containerFormat selects the required fields. It omits the environment, which may contain secrets.
 const containerFormat = `{"User":{{json .Config.User}},"StopTimeout":{{json .Config.StopTimeout}},"Restart":{{json .HostConfig.RestartPolicy.Name}},` +
 	`"Network":{{json .HostConfig.NetworkMode}},"Ports":{{json .HostConfig.PortBindings}},"Running":{{json .State.Running}},"Mounts":{{json .Mounts}}}`
 
@@ -26,37 +26,38 @@ const dockerStopTimeout = 10_000
 
 const maxMounts = 100
 
-func containerOf(text string) (managed, error) {
-	var said struct {
+func parseContainer(text string) (managed, error) {
+	var info struct {
 		User, Restart, Network string
 		Ports                  map[string]json.RawMessage
 		StopTimeout            *int64
 		Running                *bool
 		Mounts                 []struct{ Source, Destination string }
 	}
-	if err := json.Unmarshal([]byte(text), &said); err != nil {
+	if err := json.Unmarshal([]byte(text), &info); err != nil {
 		return managed{}, fmt.Errorf("cannot parse the output of inspect: %w", err)
 	}
-	if said.Running == nil {
+	if info.Running == nil {
 		return managed{}, errors.New("inspect does not report whether the container is running")
 	}
-	c := findings.Container{User: sanitize.Line(said.User), Restart: sanitize.Line(said.Restart), Running: *said.Running,
-		OwnAddress: said.Network != "host" && said.Network != "none" && len(said.Ports) == 0}
-	for _, m := range said.Mounts[:min(len(said.Mounts), maxMounts)] {
+	c := findings.Container{User: sanitize.Line(info.User), Restart: sanitize.Line(info.Restart), Running: *info.Running,
+		OwnAddress: info.Network != "host" && info.Network != "none" && len(info.Ports) == 0}
+	for _, m := range info.Mounts[:min(len(info.Mounts), maxMounts)] {
 		if path.IsAbs(m.Source) && path.IsAbs(m.Destination) {
 			c.Mounts = append(c.Mounts, findings.Mount{Outside: path.Clean(m.Source), Inside: path.Clean(m.Destination)})
 		}
 	}
 	limit := int64(dockerStopTimeout)
-	out := managed{Managed: findings.Managed{Container: &c}, stopLimit: &limit}
-	if said.StopTimeout != nil {
-		out.stopLimit = patience(*said.StopTimeout)
+	out := managed{Managed: findings.Managed{Container: &c}, stopTimeout: &limit}
+	if info.StopTimeout != nil {
+		out.stopTimeout = timeoutMillis(*info.StopTimeout)
 	}
 	return out, nil
 }
 
-// patience is seconds as milliseconds; -1 waits for ever.
-func patience(seconds int64) *int64 {
+// timeoutMillis converts seconds to milliseconds. It returns nil for a negative value, which means
+// no timeout.
+func timeoutMillis(seconds int64) *int64 {
 	if seconds < 0 {
 		return nil
 	}
@@ -64,9 +65,9 @@ func patience(seconds int64) *int64 {
 	return &ms
 }
 
-// givenTime is how long a command such as docker stop -t 300 NAME waits; ok is
-// false where it does not say.
-func givenTime(argv []string) (ms *int64, ok bool) {
+// parseTimeoutFlag returns the timeout of a command such as docker stop -t 300 NAME. ok is false if
+// the command does not specify one.
+func parseTimeoutFlag(argv []string) (ms *int64, ok bool) {
 	for i, a := range argv {
 		option, value, joined := strings.Cut(a, "=")
 		if !slices.Contains([]string{"-t", "--time", "--timeout"}, option) {
@@ -78,7 +79,7 @@ func givenTime(argv []string) (ms *int64, ok bool) {
 			value = argv[i+1]
 		}
 		if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
-			return patience(seconds), true
+			return timeoutMillis(seconds), true
 		}
 	}
 	return nil, false

@@ -32,11 +32,11 @@ func deliveries(ctx context.Context, s *findings.Survey, memory *Cache, now time
 			continue // other findings say why
 		}
 		if coming == nil {
-			coming = memory.said.coming(s.Migration, s.Snapshot)
+			coming = memory.validations.plannedFiles(s.Migration, s.Snapshot)
 		}
 		files := presentAndFuture(file, coming[n.ID])
 		key := fmt.Sprint(n.ID, file.SHA256, n.Deliver)
-		if passed, ok := memory.delivered.Load(key); ok && now.Sub(passed.(time.Time)) < pauseClear {
+		if passed, ok := memory.delivered.Load(key); ok && now.Sub(passed.(time.Time)) < intervalWhenClear {
 			continue
 		}
 		wg.Go(func() {

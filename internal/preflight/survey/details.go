@@ -12,30 +12,30 @@ import (
 	"migrator/internal/preflight/draft"
 )
 
-// lookBeside prints the names of a broker's jars, which of Kafka's scripts are there,
-// and the log files that the process has open. Nothing of it is run.
-const lookBeside = `for f in "$1"/kafka_2.*.jar "$1"/kafka-server-common-*.jar; do [ -e "$f" ] && echo "jar ${f##*/}"; done
+// inspectInstallationScript lists a broker's JARs, Kafka's scripts, and the log files that the
+// process has open. It runs none of them.
+const inspectInstallationScript = `for f in "$1"/kafka_2.*.jar "$1"/kafka-server-common-*.jar; do [ -e "$f" ] && echo "jar ${f##*/}"; done
 for f in "$2/bin/kafka-storage.sh" "$2/bin/kafka-storage" "$(command -v kafka-storage.sh)" "$(command -v kafka-storage)"; do [ -x "$f" ] && echo "storage $f" && break; done
 for f in "$2/bin/kafka-server-start.sh" "$2/bin/kafka-server-start"; do [ -x "$f" ] && echo "starter $f" && break; done
 [ -L "$2" ] && echo "link $(readlink -f "$2")"
 ls -l "/proc/$3/fd" | sed -n 's/.* -> \(\/.*\.log\)$/log \1/p' | sort -u
 echo end`
 
-// detail fills in what a broker's machine says of it beside its own file.
-func (l looker) detail(ctx context.Context, k *jvm) {
-	libs := libsOf(k.argv)
+// inspectBroker fills in the details of a broker that are not in its properties file.
+func (l looker) inspectBroker(ctx context.Context, k *jvm) {
+	libs := findLibDir(k.argv)
 	home := path.Dir(libs)
 	if confluent, ok := strings.CutSuffix(libs, "/share/java/kafka"); ok {
 		home = confluent
 	}
-	text, _, err := l.output(ctx, []string{"sh", "-c", lookBeside + " 2>/dev/null", "sh", k.root() + libs, home, k.pid}, 0)
+	text, _, err := l.output(ctx, []string{"sh", "-c", inspectInstallationScript + " 2>/dev/null", "sh", k.root() + libs, home, k.pid}, 0)
 	if err != nil {
 		text = ""
 	}
 	var open []string
 	for line := range strings.Lines(text) {
-		what, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-		switch what {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		switch key {
 		case "jar":
 			if m := jarVersion.FindStringSubmatch(value); m != nil {
 				k.node.Version = m[1]
@@ -53,21 +53,21 @@ func (l looker) detail(ctx context.Context, k *jvm) {
 		}
 	}
 	k.node.User = k.user
-	k.node.Variables = l.variables(ctx, k)
+	k.node.Variables = l.readVariables(ctx, k)
 	k.node.Logs = l.logFiles(ctx, k, open)
-	if program, id := containerIn(k.groups); id != "" {
-		l.container(ctx, k, program, id, home)
-	} else if unit := unitIn(k.groups); unit != "" {
-		k.node.Unit = l.unit(ctx, unit)
+	if program, id := containerFromCgroups(k.cgroups); id != "" {
+		l.describeContainer(ctx, k, program, id, home)
+	} else if unit := unitFromCgroups(k.cgroups); unit != "" {
+		k.node.Unit = l.readUnit(ctx, unit)
 	}
 }
 
-// passedOn are the variables that Kafka's start script reads.
-var passedOn = []string{"KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_LOG4J_OPTS", "KAFKA_OPTS", "JAVA_HOME", "JMX_PORT"}
+// startScriptVariables are the variables that Kafka's start script reads.
+var startScriptVariables = []string{"KAFKA_HEAP_OPTS", "KAFKA_JVM_PERFORMANCE_OPTS", "KAFKA_LOG4J_OPTS", "KAFKA_OPTS", "JAVA_HOME", "JMX_PORT"}
 
-// variables are those that the process was started with, but for one that seems to
-// hold a secret.
-func (l looker) variables(ctx context.Context, k *jvm) []string {
+// readVariables returns the start script variables of the process, except those that appear to
+// contain a secret.
+func (l looker) readVariables(ctx context.Context, k *jvm) []string {
 	var out []string
 	if dir := optionOf(k.argv, "-Dkafka.logs.dir="); path.IsAbs(dir) {
 		out = append(out, "LOG_DIR="+dir)
@@ -80,7 +80,7 @@ func (l looker) variables(ctx context.Context, k *jvm) []string {
 		name, value, _ := strings.Cut(entry, "=")
 		// The script exports its own logging configuration, and that of another version differs.
 		scriptDefault := name == "KAFKA_LOG4J_OPTS" && strings.Contains(value, "bin/../")
-		if slices.Contains(passedOn, name) && !scriptDefault && value != "" && configgen.RedactText(entry) == entry && !configgen.LooksSecret(value) {
+		if slices.Contains(startScriptVariables, name) && !scriptDefault && value != "" && configgen.RedactText(entry) == entry && !configgen.LooksSecret(value) {
 			out = append(out, entry)
 		}
 	}
@@ -89,8 +89,8 @@ func (l looker) variables(ctx context.Context, k *jvm) []string {
 
 var jarVersion = regexp.MustCompile(`^kafka(?:_2\.\d+|-server-common)-(\d[A-Za-z0-9.-]*?)(?:-test|-sources|-javadoc|-test-sources)?\.jar$`)
 
-// libsOf is the folder of Kafka's jars.
-func libsOf(argv []string) string {
+// findLibDir returns the directory of Kafka's JARs.
+func findLibDir(argv []string) string {
 	classPath := commandLine(argv).ClassPath
 	entries := strings.Split(classPath, ":")
 	for _, e := range entries {
@@ -111,8 +111,8 @@ func libsOf(argv []string) string {
 	return ""
 }
 
-// logFiles are those that tell of starts and of the controller's work: by the names
-// that Kafka gives them, else whatever logs the process has open.
+// logFiles returns the server logs that record startup and controller activity. It prefers Kafka's
+// default file names and falls back to the logs that the process has open.
 func (l looker) logFiles(ctx context.Context, k *jvm, open []string) []string {
 	var out []string
 	if dir := optionOf(k.argv, "-Dkafka.logs.dir="); dir != "" {
@@ -131,15 +131,15 @@ func (l looker) logFiles(ctx context.Context, k *jvm, open []string) []string {
 	}
 	for _, file := range open {
 		inData := slices.ContainsFunc(k.node.LogDirs, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
-		if !inData && !otherLogs.MatchString(path.Base(file)) && len(out) < 3 {
+		if !inData && !irrelevantLogPattern.MatchString(path.Base(file)) && len(out) < 3 {
 			out = append(out, file)
 		}
 	}
 	return out
 }
 
-// otherLogs are those in which no start and no migration shows.
-var otherLogs = regexp.MustCompile(`(?i)gc|request|authorizer|cleaner|state-change|connect|audit|jmx`)
+// irrelevantLogPattern matches logs that record neither startup nor migration events.
+var irrelevantLogPattern = regexp.MustCompile(`(?i)gc|request|authorizer|cleaner|state-change|connect|audit|jmx`)
 
 func optionOf(argv []string, option string) string {
 	for _, a := range slices.Backward(argv) {
@@ -150,19 +150,19 @@ func optionOf(argv []string, option string) string {
 	return ""
 }
 
-// unit is that of the process, if it is about Kafka: a broker that somebody started
-// by hand or by cron is in another service's group.
-func (l looker) unit(ctx context.Context, name string) draft.Unit {
-	text, whole, err := l.output(ctx, []string{"systemctl", "cat", "--", name}, 0)
-	if err != nil || !whole || !strings.Contains(strings.ToLower(text), "kafka") {
+// readUnit returns a unit only if it mentions Kafka. A broker that was started manually or by cron
+// is in the cgroup of an unrelated service.
+func (l looker) readUnit(ctx context.Context, name string) draft.Unit {
+	text, complete, err := l.output(ctx, []string{"systemctl", "cat", "--", name}, 0)
+	if err != nil || !complete || !strings.Contains(strings.ToLower(text), "kafka") {
 		return draft.Unit{}
 	}
 	return draft.Unit{Name: strings.TrimSuffix(name, ".service"), Text: text}
 }
 
-// contained is what the engine says of a container, and no variable of it: those may
-// hold secrets.
-type contained struct {
+// containerInfo is the output of docker inspect or podman inspect. It omits the environment, which
+// may contain secrets.
+type containerInfo struct {
 	Name, Image, Network, Restart, User, Path string
 	Args                                      []string
 	Mounts                                    []mount
@@ -173,25 +173,25 @@ type mount struct {
 	RW                              bool
 }
 
-const containedFormat = `{"Name":{{json .Name}},"Image":{{json .Config.Image}},"User":{{json .Config.User}},"Network":{{json .HostConfig.NetworkMode}},` +
+const containerInfoFormat = `{"Name":{{json .Name}},"Image":{{json .Config.Image}},"User":{{json .Config.User}},"Network":{{json .HostConfig.NetworkMode}},` +
 	`"Restart":{{json .HostConfig.RestartPolicy.Name}},"Path":{{json .Path}},"Args":{{json .Args}},"Mounts":{{json .Mounts}}}`
 
-// container asks the engine for the name of a process's container, and what its
-// folders are called on the machine.
-func (l looker) container(ctx context.Context, k *jvm, program, id, home string) {
-	text, _, err := l.output(ctx, []string{program, "inspect", "--type", "container", "--format", containedFormat, "--", id}, 0)
-	var said contained
-	if err != nil || json.Unmarshal([]byte(text), &said) != nil {
+// describeContainer queries the container engine for a process's container and translates the
+// node's paths to host paths.
+func (l looker) describeContainer(ctx context.Context, k *jvm, program, id, home string) {
+	text, _, err := l.output(ctx, []string{program, "inspect", "--type", "container", "--format", containerInfoFormat, "--", id}, 0)
+	var info containerInfo
+	if err != nil || json.Unmarshal([]byte(text), &info) != nil {
 		return
 	}
-	k.node.Container = draft.Container{Program: program, Name: strings.TrimPrefix(said.Name, "/"), Image: said.Image,
+	k.node.Container = draft.Container{Program: program, Name: strings.TrimPrefix(info.Name, "/"), Image: info.Image,
 		Properties: k.node.Properties, LogDirs: k.node.LogDirs, Storage: path.Join(home, "bin", "kafka-storage.sh"),
-		Options: said.options(k.node.Variables), Runs: append([]string{said.Path}, said.Args...)}
-	k.node.Properties = said.outside(k.node.Properties)
+		Options: info.createOptions(k.node.Variables), Runs: append([]string{info.Path}, info.Args...)}
+	k.node.Properties = info.hostPath(k.node.Properties)
 	for _, files := range []*[]string{&k.node.Logs, &k.node.LogDirs} {
 		var out []string
 		for _, f := range *files {
-			if o := said.outside(f); o != "" {
+			if o := info.hostPath(f); o != "" {
 				out = append(out, o)
 			}
 		}
@@ -200,8 +200,8 @@ func (l looker) container(ctx context.Context, k *jvm, program, id, home string)
 	k.node.Storage, k.node.Starter = "", ""
 }
 
-// outside is what the machine calls a file of the container; empty where it is in no mount.
-func (c contained) outside(file string) string {
+// hostPath returns the host path of a file in the container, or "" if the file is not in a mount.
+func (c containerInfo) hostPath(file string) string {
 	best, out := "", ""
 	for _, m := range c.Mounts {
 		rest, in := strings.CutPrefix(file, strings.TrimSuffix(m.Destination, "/")+"/")
@@ -212,15 +212,15 @@ func (c contained) outside(file string) string {
 	return out
 }
 
-// options make another container like this one.
-func (c contained) options(variables []string) []string {
+// createOptions returns the options that create an equivalent container.
+func (c containerInfo) createOptions(variables []string) []string {
 	out := []string{"--network", c.Network}
 	for _, o := range [][2]string{{"--restart", c.Restart}, {"--user", c.User}} {
 		if o[1] != "" && o[1] != "no" {
 			out = append(out, o[0], o[1])
 		}
 	}
-	mounts := slices.Clone(c.Mounts) // the engine keeps no order
+	mounts := slices.Clone(c.Mounts) // the engine returns them in arbitrary order
 	slices.SortFunc(mounts, func(a, b mount) int { return strings.Compare(a.Destination, b.Destination) })
 	for _, m := range mounts {
 		source, mode := m.Source, ""

@@ -34,7 +34,7 @@ func (t triedEntrypoint) validFor() time.Duration {
 	case !known:
 		return reuseFaulty
 	case len(faults) > 0:
-		return pauseFound
+		return intervalWithFindings
 	}
 	return reuseTrial
 }
@@ -56,7 +56,7 @@ func entrypoints(ctx context.Context, s *findings.Survey, memory *Cache, now tim
 	}
 	s.Entrypoints, s.StorageLosses = map[int32]facts.Fact[[]string]{}, map[int32]facts.Fact[[]string]{}
 	e := &entrypointSurvey{s: s, memory: memory, now: now,
-		coming: sync.OnceValue(func() map[int32][]planner.FutureFile { return memory.said.coming(s.Migration, s.Snapshot) })}
+		coming: sync.OnceValue(func() map[int32][]planner.FutureFile { return memory.validations.plannedFiles(s.Migration, s.Snapshot) })}
 	for _, set := range s.Sets {
 		e.statefulSet(ctx, set)
 	}

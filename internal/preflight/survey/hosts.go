@@ -19,35 +19,35 @@ import (
 	"migrator/internal/remote/sshlink"
 )
 
-// InspectTimeout is how long looking at all machines may take.
+// InspectTimeout limits the total time for inspecting all hosts.
 const InspectTimeout = 3 * time.Minute
 
-// visit is what was found on one machine.
-type visit struct {
+// hostResult is the result of inspecting one host.
+type hostResult struct {
 	found []jvm
 	place draft.Place
 	err   error
 }
 
-// InspectHosts looks for the cluster's brokers on this machine and, where login is not nil,
-// by ssh on theirs; there also for units of controllers where ZooKeeper runs. It
-// changes nothing anywhere. A login that leads to no broker is an error.
+// InspectHosts finds the cluster's broker processes on the local host. If login is not nil, it also
+// inspects the broker hosts over SSH and searches the ZooKeeper hosts for controller units. It
+// changes nothing. It returns an error if login is set and no broker is found.
 func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) error {
-	here := visitTo(ctx, config.Access{Kind: config.Local}, nil)
+	local := inspectHost(ctx, config.Access{Kind: config.Local}, nil)
 	for i := range c.Brokers {
 		c.Brokers[i].Unseen = "it is not running on this host"
-		if here.err != nil {
-			c.Brokers[i].Unseen = "on this host: " + here.err.Error()
+		if local.err != nil {
+			c.Brokers[i].Unseen = "on this host: " + local.err.Error()
 		}
 	}
-	meet(c, here, "")
+	matchBrokers(c, local, "")
 	if login == nil {
 		return nil
 	}
-	visits := visitAll(ctx, *c, *login)
+	results := inspectRemoteHosts(ctx, *c, *login)
 	c.Places = map[string]draft.Place{}
-	for host, v := range visits {
-		meet(c, v, host)
+	for host, v := range results {
+		matchBrokers(c, v, host)
 		if v.err != nil {
 			v.place.Why = strings.ReplaceAll(v.err.Error(), "@"+host, "@HOST")
 		}
@@ -58,14 +58,14 @@ func InspectHosts(ctx context.Context, c *draft.Cluster, login *config.SSH) erro
 	if slices.ContainsFunc(c.Brokers, func(b draft.Broker) bool { return b.Node != nil }) {
 		return nil
 	}
-	if strange := strangers(visits); len(strange) > 0 {
+	if unknown := hostsWithUnknownKeys(results); len(unknown) > 0 {
 		return fmt.Errorf("the SSH host keys of %s are unknown, so no command was sent and no file was written. Fetch the keys, compare each with the output of ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub on the host's console, and run init again: ssh-keyscan %s >> ~/.ssh/known_hosts",
-			strings.Join(strange, ", "), strings.Join(strange, " "))
+			strings.Join(unknown, ", "), strings.Join(unknown, " "))
 	}
 	return fmt.Errorf("no file was written, because no broker could be inspected over SSH:\n%sCorrect --ssh and --key, or omit them and complete the file manually", Unseen(*c))
 }
 
-// Unseen says of which brokers nobody saw the process, a line for each cause.
+// Unseen lists the brokers whose process could not be inspected, with one line for each cause.
 func Unseen(c draft.Cluster) string {
 	causes := map[string][]string{}
 	for _, b := range c.Brokers {
@@ -80,11 +80,11 @@ func Unseen(c draft.Cluster) string {
 	return out.String()
 }
 
-// strangers are hosts whose key is known to nobody here; one that has another key than
-// it should is none.
-func strangers(visits map[string]visit) []string {
+// hostsWithUnknownKeys returns the hosts that have no known SSH host key. It excludes hosts whose
+// key does not match the known one.
+func hostsWithUnknownKeys(results map[string]hostResult) []string {
 	var out []string
-	for host, v := range visits {
+	for host, v := range results {
 		var key *sshlink.HostKeyError
 		if errors.As(v.err, &key) && len(key.Known) == 0 {
 			out = append(out, host)
@@ -94,28 +94,28 @@ func strangers(visits map[string]visit) []string {
 	return out
 }
 
-func visitAll(ctx context.Context, c draft.Cluster, login config.SSH) map[string]visit {
-	visits := map[string]visit{}
-	turns := make(chan struct{}, machinesAtOnce)
+func inspectRemoteHosts(ctx context.Context, c draft.Cluster, login config.SSH) map[string]hostResult {
+	results := map[string]hostResult{}
+	sem := make(chan struct{}, machinesAtOnce)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
-	for _, host := range hosts(c) {
+	for _, host := range clusterHosts(c) {
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			inTurn(turns, func() {
-				v := visitTo(ctx, config.Access{Kind: config.OverSSH, Host: host, SSH: login}, c.Servers)
+			inTurn(sem, func() {
+				v := inspectHost(ctx, config.Access{Kind: config.OverSSH, Host: host, SSH: login}, c.Servers)
 				mu.Lock()
 				defer mu.Unlock()
-				visits[host] = v
+				results[host] = v
 			})
 		})
 	}
 	wg.Wait()
-	return visits
+	return results
 }
 
-// hosts are the machines of the brokers and of ZooKeeper.
-func hosts(c draft.Cluster) []string {
+// clusterHosts returns the hosts of the brokers and the ZooKeeper servers.
+func clusterHosts(c draft.Cluster) []string {
 	out := slices.Clone(c.Servers)
 	for _, b := range c.Brokers {
 		out = append(out, b.Host)
@@ -124,13 +124,13 @@ func hosts(c draft.Cluster) []string {
 	return slices.DeleteFunc(slices.Compact(out), func(h string) bool { return !config.ValidHost(h) })
 }
 
-// meet gives each broker the process that is its own. Two clusters on one machine may
-// both have a broker 1.
-func meet(c *draft.Cluster, v visit, host string) {
+// matchBrokers assigns the discovered processes to brokers. It also compares the cluster ID,
+// because two clusters on one host may use the same broker ID.
+func matchBrokers(c *draft.Cluster, v hostResult, host string) {
 	for i, b := range c.Brokers {
-		at := slices.IndexFunc(v.found, func(k jvm) bool { return k.id == b.ID && k.cluster == c.ID })
+		at := slices.IndexFunc(v.found, func(k jvm) bool { return k.id == b.ID && k.clusterID == c.ID })
 		if at < 0 {
-			at = slices.IndexFunc(v.found, func(k jvm) bool { return k.id == b.ID && k.cluster == "" })
+			at = slices.IndexFunc(v.found, func(k jvm) bool { return k.id == b.ID && k.clusterID == "" })
 		}
 		switch {
 		case at >= 0 && (host == "" || b.Host == host):
@@ -138,7 +138,7 @@ func meet(c *draft.Cluster, v visit, host string) {
 			c.Brokers[i].Node = &n
 		case host == "" || b.Host != host || b.Node != nil:
 		case v.err != nil:
-			// One cause for many hosts is told once.
+			// Mask the hostname so that identical errors are reported once.
 			c.Brokers[i].Unseen = strings.ReplaceAll(v.err.Error(), "@"+host, "@HOST")
 		default:
 			c.Brokers[i].Unseen = "no broker with this ID is running on that host"
@@ -146,58 +146,58 @@ func meet(c *draft.Cluster, v visit, host string) {
 	}
 }
 
-// visitTo looks around on one machine.
-func visitTo(ctx context.Context, access config.Access, servers []string) visit {
+// inspectHost finds the brokers and any controller unit on one host.
+func inspectHost(ctx context.Context, access config.Access, servers []string) hostResult {
 	ctx, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
-	access, sudo, err := asRoot(ctx, access)
+	access, sudo, err := detectSudo(ctx, access)
 	if err != nil {
-		return visit{err: err}
+		return hostResult{err: err}
 	}
-	machine, err := remote.Open(access)
+	conn, err := remote.Open(access)
 	if err != nil {
-		return visit{err: err}
+		return hostResult{err: err}
 	}
-	l := looker{machine: machine}
-	found, err := brokersOn(ctx, l)
+	l := looker{machine: conn}
+	found, err := findBrokers(ctx, l)
 	for i := range found {
 		found[i].node.Access, found[i].node.Sudo = access, sudo
-		l.detail(ctx, &found[i])
+		l.inspectBroker(ctx, &found[i])
 	}
-	typed := map[string]int{}
+	pathCounts := map[string]int{}
 	for _, k := range found {
-		typed[k.node.Typed]++
+		pathCounts[k.node.Typed]++
 	}
 	for i, k := range found {
-		if typed[k.node.Typed] > 1 && !path.IsAbs(k.node.Typed) {
-			found[i].node.Typed = "" // a signal to one would end the other
+		if pathCounts[k.node.Typed] > 1 && !path.IsAbs(k.node.Typed) {
+			found[i].node.Typed = "" // a signal for one broker would also stop the other
 		}
 	}
-	v := visit{found: found, err: err}
+	v := hostResult{found: found, err: err}
 	if slices.Contains(servers, access.Host) {
-		v.place.Unit = l.controllerUnit(ctx)
+		v.place.Unit = l.findControllerUnit(ctx)
 	}
 	return v
 }
 
-// asRoot finds out whether whoever asks is root or may be, which files and units of
-// others need. Over ssh everything then goes through sudo, as migrations.yaml says.
-func asRoot(ctx context.Context, access config.Access) (config.Access, bool, error) {
-	machine, err := remote.Open(access)
+// detectSudo checks whether the login user is root or can use sudo, which the files and units of
+// other users require. Over SSH, it adds sudo to the access method, so that every command uses it.
+func detectSudo(ctx context.Context, access config.Access) (config.Access, bool, error) {
+	conn, err := remote.Open(access)
 	if err != nil {
 		return access, false, err
 	}
-	l := looker{machine: machine}
+	l := looker{machine: conn}
 	id, _, err := l.output(ctx, []string{"id", "-u"}, 0)
-	var absent *remote.NotStartedError
-	if errors.As(err, &absent) {
-		err = absent.Err
+	var notStarted *remote.NotStartedError
+	if errors.As(err, &notStarted) {
+		err = notStarted.Err
 	}
 	if err != nil || strings.TrimSpace(id) == "0" {
 		return access, false, err
 	}
-	if r, err := machine.Run(ctx, []string{"sudo", "-n", "true"}); err != nil || r.Exit != 0 {
-		return access, false, nil // what it sees without may be enough
+	if r, err := conn.Run(ctx, []string{"sudo", "-n", "true"}); err != nil || r.Exit != 0 {
+		return access, false, nil // unprivileged access may be enough
 	}
 	if !access.IsLocal() {
 		access.SSH.Become = []string{"sudo", "-n"}
@@ -206,8 +206,8 @@ func asRoot(ctx context.Context, access config.Access) (config.Access, bool, err
 	return access, true, nil
 }
 
-// controllerUnit is a unit that is made for a controller and does not run yet.
-func (l looker) controllerUnit(ctx context.Context) draft.Unit {
+// findControllerUnit returns an installed unit that is intended for a controller.
+func (l looker) findControllerUnit(ctx context.Context) draft.Unit {
 	text, _, err := l.output(ctx, []string{"systemctl", "list-unit-files", "--no-legend", "--no-pager", "--type=service", "*kafka*", "*kraft*", "*controller*"}, 1)
 	if err != nil {
 		return draft.Unit{}
@@ -217,7 +217,7 @@ func (l looker) controllerUnit(ctx context.Context) draft.Unit {
 		if name == "" || strings.Contains(name, "@") {
 			continue
 		}
-		if u := l.unit(ctx, name); strings.Contains(strings.ToLower(name), "controller") || strings.Contains(u.Text, "controller.properties") {
+		if u := l.readUnit(ctx, name); strings.Contains(strings.ToLower(name), "controller") || strings.Contains(u.Text, "controller.properties") {
 			return u
 		}
 	}

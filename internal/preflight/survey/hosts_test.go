@@ -15,8 +15,9 @@ import (
 	"migrator/internal/remote/sshtest"
 )
 
-// brokerRuns starts what looks like a broker, with its file and its log folder.
-func brokerRuns(t *testing.T, id, cluster, more string) (file, data string) {
+// startFakeBroker starts a process that resembles a broker, with a properties file and a log
+// directory.
+func startFakeBroker(t *testing.T, id, cluster, more string) (file, data string) {
 	t.Helper()
 	dir := t.TempDir()
 	file, data = filepath.Join(dir, "server.properties"), filepath.Join(dir, "data")
@@ -35,11 +36,11 @@ func brokerRuns(t *testing.T, id, cluster, more string) (file, data string) {
 	return file, data
 }
 
-// Two clusters of one machine both had a broker 7, one by an id that Kafka gave.
-func TestABrokerIsKnownByItsFolder(t *testing.T) {
-	brokerRuns(t, "broker.id=7", "another", "")
-	file, data := brokerRuns(t, "broker.id=-1", "ours", "")
-	brokerRuns(t, "node.id=7", "ours", "process.roles=broker")
+// Two clusters on one host both have a broker 7. Kafka generated one of the two IDs.
+func TestInspectHosts_IdentifiesBrokerByMetaProperties(t *testing.T) {
+	startFakeBroker(t, "broker.id=7", "another", "")
+	file, data := startFakeBroker(t, "broker.id=-1", "ours", "")
+	startFakeBroker(t, "node.id=7", "ours", "process.roles=broker")
 	c := draft.Cluster{ID: "ours", Brokers: []draft.Broker{{ID: 7, Host: "b7"}, {ID: 8, Host: "b8"}}}
 	if err := InspectHosts(t.Context(), &c, nil); err != nil {
 		t.Fatal(err)
@@ -48,15 +49,15 @@ func TestABrokerIsKnownByItsFolder(t *testing.T) {
 	if n == nil || n.Properties != file || !slices.Equal(n.LogDirs, []string{data}) || n.User == "" || !n.Access.IsLocal() {
 		t.Errorf("broker 7 is %+v, want the one with %s", n, file)
 	}
-	// Why depends on what else runs here: another Kafka may hide its file.
+	// The cause varies, because another Kafka process on the test host may have an unreadable file.
 	if c.Brokers[1].Node != nil || !strings.HasPrefix(Unseen(c), "broker 8 could not be inspected: ") {
 		t.Errorf("broker 8 is %+v: %s", c.Brokers[1].Node, Unseen(c))
 	}
 }
 
-// A login without sudo was told that no broker runs there.
-func TestABrokerWhoseFileIsHiddenIsSaidToRun(t *testing.T) {
-	file, _ := brokerRuns(t, "broker.id=7", "ours", "")
+// A user without sudo must get a permission error, not a report that no broker is running.
+func TestInspectHosts_ReportsUnreadableProperties(t *testing.T) {
+	file, _ := startFakeBroker(t, "broker.id=7", "ours", "")
 	if err := os.Remove(file); err != nil {
 		t.Fatal(err)
 	}
@@ -69,12 +70,12 @@ func TestABrokerWhoseFileIsHiddenIsSaidToRun(t *testing.T) {
 	}
 }
 
-// The brokers of machines within this one were said to hide their files, which were
-// looked for at the same paths here.
-func TestWhatRunsInAMachineWithinIsNotOnThisOne(t *testing.T) {
+// The processes of a nested system, such as LXC, are visible on the host, but their paths are not
+// valid there.
+func TestParseJVMs_SkipsNestedSystems(t *testing.T) {
 	const container = "0::/system.slice/docker-a6c72727297dfb4ffe30eacf06eef69e0eee2b11b47a4f56afca2c5897a35670.scope"
 	var got []string
-	for _, k := range javasOf("space pid:[1]\n" +
+	for _, k := range parseJVMs("space pid:[1]\n" +
 		"pid 10\nspace pid:[1]\ngroup 0::/system.slice/kafka.service\n" +
 		"pid 11\nspace pid:[2]\ngroup 0::/lxc.payload.b1/system.slice/kafka.service\n" +
 		"pid 12\nspace pid:[3]\ngroup " + container + "\n" +
@@ -86,16 +87,17 @@ func TestWhatRunsInAMachineWithinIsNotOnThisOne(t *testing.T) {
 	}
 }
 
-// A folder that cannot be read may be any cluster's, so one that says its name counts first.
-func TestABrokerIsTakenByItsClusterFirst(t *testing.T) {
+// A process with an unreadable log directory may belong to any cluster, so a matching cluster ID
+// takes precedence.
+func TestMatchBrokers_PrefersMatchingClusterID(t *testing.T) {
 	c := draft.Cluster{ID: "ours", Brokers: []draft.Broker{{ID: 7}}}
-	meet(&c, visit{found: []jvm{{id: 7, node: draft.Node{Properties: "/another"}}, {id: 7, cluster: "ours", node: draft.Node{Properties: "/ours"}}}}, "")
+	matchBrokers(&c, hostResult{found: []jvm{{id: 7, node: draft.Node{Properties: "/another"}}, {id: 7, clusterID: "ours", node: draft.Node{Properties: "/ours"}}}}, "")
 	if n := c.Brokers[0].Node; n == nil || n.Properties != "/ours" {
 		t.Errorf("broker 7 is %+v", n)
 	}
 }
 
-func TestWhoseProcessItIs(t *testing.T) {
+func TestCgroups_IdentifyUnitOrContainer(t *testing.T) {
 	const id = "a6c72727297dfb4ffe30eacf06eef69e0eee2b11b47a4f56afca2c5897a35670"
 	type owner struct{ Unit, Program, Container string }
 	for name, tt := range map[string]struct {
@@ -111,15 +113,15 @@ func TestWhoseProcessItIs(t *testing.T) {
 		"a person's session":               {[]string{"0::/user.slice/user-0.slice/session-3.scope"}, owner{}},
 		"a person's own manager":           {[]string{"0::/user.slice/user-1000.slice/user@1000.service/app.slice/kafka.service"}, owner{}},
 	} {
-		program, container := containerIn(tt.groups)
-		if diff := cmp.Diff(tt.want, owner{unitIn(tt.groups), program, container}); diff != "" {
+		program, container := containerFromCgroups(tt.groups)
+		if diff := cmp.Diff(tt.want, owner{unitFromCgroups(tt.groups), program, container}); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
 }
 
-// kafka-quorum.service was there, and init proposed another unit beside it.
-func TestAControllersUnitIsKnownByWhatItStarts(t *testing.T) {
+// init must reuse a unit such as kafka-quorum.service instead of proposing a second one.
+func TestFindControllerUnit_MatchesPropertiesFile(t *testing.T) {
 	dir := t.TempDir()
 	const systemctl = `#!/bin/sh
 case "$*" in
@@ -133,18 +135,18 @@ esac
 		t.Fatal(err)
 	}
 	l := looker{machine: remote.NewWrapper([]string{"env", "PATH=" + dir + ":/usr/bin:/bin"}, nil)}
-	if u := l.controllerUnit(t.Context()); u.Name != "kafka-quorum" {
+	if u := l.findControllerUnit(t.Context()); u.Name != "kafka-quorum" {
 		t.Errorf("the unit is %q", u.Name)
 	}
 }
 
-func TestWhereTheSoftwareIs(t *testing.T) {
+func TestFindLibDir_UsesClassPath(t *testing.T) {
 	for classPath, want := range map[string]string{
 		"/opt/kafka/bin/../libs/a.jar:/opt/kafka/bin/../libs/kafka_2.13-3.9.2.jar": "/opt/kafka/libs",
 		"/opt/kafka/libs/*": "/opt/kafka/libs",
 		"/opt/x.jar":        "",
 	} {
-		if got := libsOf([]string{"java", "-cp", classPath, "kafka.Kafka", "x"}); got != want {
+		if got := findLibDir([]string{"java", "-cp", classPath, "kafka.Kafka", "x"}); got != want {
 			t.Errorf("%s: %q, want %q", classPath, got, want)
 		}
 	}

@@ -16,14 +16,16 @@ import (
 	"migrator/internal/remote/noderead"
 )
 
-// readLimit bounds one reading: a JVM starts within seconds, on a busy host in some more.
-const readLimit = 90 * time.Second
+// validationTimeout limits one validation. A JVM starts within seconds, but takes longer on a busy
+// host.
+const validationTimeout = 90 * time.Second
 
-// readFile has the Kafka of the process $1 read a properties file, without a trace of
-// the broker's own options: no agent, no port for JMX, no log. Its input is the java, the
-// class path and the archive of classes, a line each, then the file. Where memory is short the kernel is to end
-// this JVM and not the broker. cat makes a pipe that belongs to the user who opens it.
-const readFile = `{
+// validateScript validates a properties file with the Kafka installation of process $1. It uses
+// none of the broker's JVM options, so it loads no agent, opens no JMX port and writes no log. Its
+// input is one line each for the java binary, the class path and the class data archive, followed
+// by the file. oom_score_adj makes the OOM killer choose this JVM before the broker. cat creates a
+// pipe that is owned by the user who opens it.
+const validateScript = `{
   IFS= read -r java; IFS= read -r classpath; IFS= read -r archive
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS CLASSPATH
   echo 1000 >/proc/self/oom_score_adj
@@ -37,50 +39,50 @@ echo reads
 cat | "$@" 2>&1
 echo "exit $?"`
 
-// kafka is a running broker's or controller's software, which can read files.
-type kafka struct {
+// validator validates properties files with the Kafka installation of a running node.
+type validator struct {
 	looker
-	inside  []string // before each command, where it runs in a container of the machine
-	process findings.Process
-	lent    bool // to a node on another machine, which may have classes and names of hosts that this one lacks
+	execPrefix []string // the command prefix, if the node runs in a container
+	process    findings.Process
+	borrowed   bool // used for a node on another host, which may have classes and hostnames that this one lacks
 }
 
-// reads says why Kafka refuses a file; empty: it takes it. Where Kafka gives no
-// answer that is an error, and no fault of the file.
-func (k kafka) reads(ctx context.Context, file []byte) (refusal string, err error) {
-	ctx, cancel := context.WithTimeout(ctx, readLimit)
+// validate returns the reason why Kafka rejects a file, or "" if Kafka accepts it. An error means
+// that the validation gave no result, not that the file is invalid.
+func (k validator) validate(ctx context.Context, file []byte) (rejection string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, validationTimeout)
 	defer cancel()
 	head := []string{k.process.Java, k.process.ClassPath, k.process.Archive}
 	if strings.Contains(strings.Join(head, ""), "\n") {
 		return "", errors.New("its class path contains a line break")
 	}
-	ways, err := noderead.AsProcessUser(ctx, k.machine, k.inside, k.process.PID)
+	prefixes, err := noderead.AsProcessUser(ctx, k.machine, k.execPrefix, k.process.PID)
 	if err != nil {
 		return "", err
 	}
 	input := slices.Concat([]byte(strings.Join(head, "\n")+"\n"), file)
-	for _, way := range ways {
-		text, err := remote.Feed(ctx, k.machine, slices.Concat(k.inside, way, []string{"sh", "-c", readFile, "sh", k.process.PID}), input)
-		var absent *remote.NotStartedError
-		if err != nil && !(errors.As(err, &absent) && absent.NoProgram()) {
+	for _, prefix := range prefixes {
+		text, err := remote.Feed(ctx, k.machine, slices.Concat(k.execPrefix, prefix, []string{"sh", "-c", validateScript, "sh", k.process.PID}), input)
+		var notStarted *remote.NotStartedError
+		if err != nil && !(errors.As(err, &notStarted) && notStarted.NoProgram()) {
 			return "", err
 		}
-		if _, answer, began := strings.Cut("\n"+text, "\nreads\n"); began {
-			if refusal, err = answerOf(answer); k.lent && (strings.Contains(refusal, "could not be found") || strings.Contains(refusal, "invalid addresses")) {
-				return "", errors.New(refusal)
+		if _, output, began := strings.Cut("\n"+text, "\nreads\n"); began {
+			if rejection, err = parseValidation(output); k.borrowed && (strings.Contains(rejection, "could not be found") || strings.Contains(rejection, "invalid addresses")) {
+				return "", errors.New(rejection)
 			}
-			return refusal, err
+			return rejection, err
 		}
 	}
 	return "", errors.New("cannot run commands as the user of its process with runuser, su or sudo")
 }
 
-// refusals are the exceptions with which Kafka turns a file down.
-var refusals = []string{"ConfigException", "InvalidConfigurationException", "IllegalArgumentException", "NumberFormatException"}
+// rejectionExceptions are the exceptions that Kafka throws for an invalid file.
+var rejectionExceptions = []string{"ConfigException", "InvalidConfigurationException", "IllegalArgumentException", "NumberFormatException"}
 
-// answerOf tells a refusal from all else that may go wrong. The exit code does not:
-// the tool also fails at folders that are not formatted yet.
-func answerOf(text string) (refusal string, err error) {
+// parseValidation distinguishes a rejected file from other failures. The exit code is not enough,
+// because the tool also fails for unformatted log directories.
+func parseValidation(text string) (rejection string, err error) {
 	_, thrown, failed := strings.Cut("\n"+text, "\nException in thread \"main\" ")
 	if !failed {
 		for _, clean := range []string{"Found log director", "Found problem", "No directories specified"} {
@@ -93,10 +95,10 @@ func answerOf(text string) (refusal string, err error) {
 		}
 		return "", fmt.Errorf("kafka-storage.sh printed %q", sanitize.Line(configgen.RedactText(strings.TrimSpace(text))))
 	}
-	sentence, trace, _ := strings.Cut(thrown, "\n\tat ")
-	class, message, _ := strings.Cut(sentence, ": ")
-	if !slices.Contains(refusals, strings.TrimPrefix(path.Ext(class), ".")) || !strings.Contains(trace, "KafkaConfig.<init>") {
-		return "", fmt.Errorf("kafka-storage.sh failed: %q", sanitize.Line(configgen.RedactText(sentence)))
+	exception, trace, _ := strings.Cut(thrown, "\n\tat ")
+	class, message, _ := strings.Cut(exception, ": ")
+	if !slices.Contains(rejectionExceptions, strings.TrimPrefix(path.Ext(class), ".")) || !strings.Contains(trace, "KafkaConfig.<init>") {
+		return "", fmt.Errorf("kafka-storage.sh failed: %q", sanitize.Line(configgen.RedactText(exception)))
 	}
 	return sanitize.Line(configgen.RedactText(strings.TrimPrefix(message, "requirement failed: "))), nil
 }

@@ -13,10 +13,9 @@ import (
 	"migrator/internal/preflight/draft"
 )
 
-// listJava prints each Java process with its user, its folder and its control groups,
-// without starting a program for any other process. A space is what Linux calls a
-// namespace of processes; the first is that of the machine.
-const listJava = `echo "space $(readlink /proc/$$/ns/pid)"
+// listJVMsScript prints the user, working directory and cgroups of each Java process. It does not
+// fork for other processes. A "space" line is a PID namespace, and the first one is the host's.
+const listJVMsScript = `echo "space $(readlink /proc/$$/ns/pid)"
 for p in /proc/[0-9]*; do
   read -r name 2>/dev/null <"$p/comm" && [ "$name" = java ] || continue
   echo "pid ${p#/proc/}"
@@ -29,60 +28,60 @@ done 2>/dev/null; echo end`
 // jvm is a running broker in ZooKeeper mode.
 type jvm struct {
 	pid, user, cwd string
-	space          string // empty where it cannot be read
-	groups         []string
+	namespace      string // the PID namespace; empty if it cannot be read
+	cgroups        []string
 	argv           []string
 	node           draft.Node
 	id             int32
-	cluster        string // by its log folder; empty where that cannot be read
+	clusterID      string // from meta.properties; empty if it cannot be read
 }
 
-// brokersOn finds the brokers that run on a machine. An error beside them says why there
-// may be more.
-func brokersOn(ctx context.Context, l looker) ([]jvm, error) {
-	text, _, err := l.output(ctx, []string{"sh", "-c", listJava}, 0)
+// findBrokers returns the brokers that run on a host. If it also returns an error, the list may be
+// incomplete.
+func findBrokers(ctx context.Context, l looker) ([]jvm, error) {
+	text, _, err := l.output(ctx, []string{"sh", "-c", listJVMsScript}, 0)
 	if err != nil {
 		return nil, err
 	}
 	var out []jvm
-	var hidden error
-	for _, k := range javasOf(text) {
+	var readErr error
+	for _, k := range parseJVMs(text) {
 		cmdline, err := l.machine.ReadFile(ctx, "/proc/"+k.pid+"/cmdline")
 		if err != nil {
-			continue // it ended meanwhile, or is not ours to see
+			continue // the process has exited, or access is denied
 		}
 		k.argv = strings.Split(strings.TrimRight(string(cmdline), "\x00"), "\x00")
 		if !startsKafka(k.argv) {
 			continue
 		}
-		switch ours, err := l.identify(ctx, &k); {
+		switch isBroker, err := l.identifyBroker(ctx, &k); {
 		case err != nil:
-			hidden = fmt.Errorf("a Kafka process of user %s is running, but its properties file cannot be read: %w. Connect as that user, or as a user with passwordless sudo", k.user, err)
-		case ours:
+			readErr = fmt.Errorf("a Kafka process of user %s is running, but its properties file cannot be read: %w. Connect as that user, or as a user with passwordless sudo", k.user, err)
+		case isBroker:
 			out = append(out, k)
 		}
 	}
-	return out, hidden
+	return out, readErr
 }
 
-// javasOf reads what listJava says. A machine within this one, such as one of LXC, shows
-// its processes here too. It is reached as a machine of its own, and its paths are not
-// this one's; a container's are found through its engine.
-func javasOf(text string) []jvm {
+// parseJVMs parses the output of listJVMsScript. It skips the processes of a nested system, such as
+// LXC, which has its own paths and is accessed as a separate host. It keeps the processes of
+// containers, whose paths are resolved through the container engine.
+func parseJVMs(text string) []jvm {
 	blocks := strings.Split("\n"+text, "\npid ")
-	here := javaOf(blocks[0]).space
+	hostNamespace := parseJVM(blocks[0]).namespace
 	var out []jvm
 	for _, block := range blocks[1:] {
-		k := javaOf(block)
-		if _, id := containerIn(k.groups); id != "" || k.space == "" || k.space == here {
+		k := parseJVM(block)
+		if _, id := containerFromCgroups(k.cgroups); id != "" || k.namespace == "" || k.namespace == hostNamespace {
 			out = append(out, k)
 		}
 	}
 	return out
 }
 
-// javaOf reads what listJava says of one process.
-func javaOf(block string) jvm {
+// parseJVM parses the output of listJVMsScript for one process.
+func parseJVM(block string) jvm {
 	lines := strings.Split(block, "\n")
 	k := jvm{pid: lines[0]}
 	if _, err := strconv.Atoi(k.pid); err != nil {
@@ -92,21 +91,21 @@ func javaOf(block string) jvm {
 		key, value, _ := strings.Cut(line, " ")
 		switch key {
 		case "space":
-			k.space = value
+			k.namespace = value
 		case "user":
 			k.user = value
 		case "cwd":
 			k.cwd = value
 		case "group":
-			k.groups = append(k.groups, value)
+			k.cgroups = append(k.cgroups, value)
 		}
 	}
 	return k
 }
 
-// identify reads the process's file: whether it is a broker in ZooKeeper mode, and which. A container's is reached
-// through the process's own root.
-func (l looker) identify(ctx context.Context, k *jvm) (ours bool, err error) {
+// identifyBroker reads a process's properties file to determine whether it is a ZooKeeper-mode
+// broker, and its ID. A file in a container is read through /proc/PID/root.
+func (l looker) identifyBroker(ctx context.Context, k *jvm) (isBroker bool, err error) {
 	k.node.Typed = propertiesOf(k.argv)
 	if k.node.Typed == "" {
 		return false, nil
@@ -136,17 +135,17 @@ func (l looker) identify(ctx context.Context, k *jvm) (ours bool, err error) {
 		}
 	}
 	k.id = -1
-	said, _ := doc.Value("broker.id")
-	if id, err := strconv.ParseInt(strings.TrimSpace(said), 10, 32); err == nil {
+	rawID, _ := doc.Value("broker.id")
+	if id, err := strconv.ParseInt(strings.TrimSpace(rawID), 10, 32); err == nil {
 		k.id = int32(id)
 	}
-	l.stamped(ctx, k)
+	l.readBrokerIdentity(ctx, k)
 	return k.id >= 0, nil
 }
 
-// stamped takes what the log folder says, where it may be read: an id that Kafka gave
-// stands nowhere else.
-func (l looker) stamped(ctx context.Context, k *jvm) {
+// readBrokerIdentity reads the cluster ID and broker ID from meta.properties, if it is readable. A
+// generated broker ID is not in the properties file.
+func (l looker) readBrokerIdentity(ctx context.Context, k *jvm) {
 	if len(k.node.LogDirs) == 0 {
 		return
 	}
@@ -158,22 +157,22 @@ func (l looker) stamped(ctx context.Context, k *jvm) {
 	if err != nil {
 		return
 	}
-	k.cluster, _ = doc.Value("cluster.id")
-	said, _ := doc.Value("broker.id")
-	if id, err := strconv.ParseInt(said, 10, 32); err == nil {
+	k.clusterID, _ = doc.Value("cluster.id")
+	rawID, _ := doc.Value("broker.id")
+	if id, err := strconv.ParseInt(rawID, 10, 32); err == nil {
 		k.id = int32(id)
 	}
 }
 
-// root is where the process's files are, when it is in a container.
+// root returns the host path of the process's root directory if it runs in a container.
 func (k jvm) root() string {
-	if _, id := containerIn(k.groups); id != "" {
+	if _, id := containerFromCgroups(k.cgroups); id != "" {
 		return "/proc/" + k.pid + "/root"
 	}
 	return ""
 }
 
-// propertiesOf is the first argument behind Kafka's class.
+// propertiesOf returns the properties file, which is the first argument after Kafka's main class.
 func propertiesOf(argv []string) string {
 	at := slices.IndexFunc(argv, func(a string) bool {
 		return strings.HasSuffix(a, "Kafka") && strings.Contains(a, ".") && !strings.HasPrefix(a, "-")
@@ -184,24 +183,24 @@ func propertiesOf(argv []string) string {
 	return argv[at+1]
 }
 
-var containerGroup = regexp.MustCompile(`(docker|libpod)[-/]([0-9a-f]{64})`)
+var containerCgroupPattern = regexp.MustCompile(`(docker|libpod)[-/]([0-9a-f]{64})`)
 
-// containerIn is the engine's program and the id of the container whose process it is.
-// A whole machine may be one too: there a unit stands below it.
-func containerIn(groups []string) (program, id string) {
-	if unitIn(groups) != "" {
+// containerFromCgroups returns the container engine and container ID of a process. A container in
+// which the process runs as a systemd unit counts as a host.
+func containerFromCgroups(groups []string) (program, id string) {
+	if unitFromCgroups(groups) != "" {
 		return "", ""
 	}
 	for _, g := range groups {
-		if m := containerGroup.FindStringSubmatch(g); m != nil {
+		if m := containerCgroupPattern.FindStringSubmatch(g); m != nil {
 			return map[string]string{"docker": "docker", "libpod": "podman"}[m[1]], m[2]
 		}
 	}
 	return "", ""
 }
 
-// unitIn is the unit of the machine's own systemd whose process it is.
-func unitIn(groups []string) string {
+// unitFromCgroups returns the systemd system unit of a process. It ignores user units.
+func unitFromCgroups(groups []string) string {
 	for _, g := range groups {
 		parts := strings.Split(g, "/")
 		last := parts[len(parts)-1]

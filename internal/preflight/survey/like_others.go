@@ -9,16 +9,16 @@ import (
 	"migrator/internal/kafka/cluster"
 )
 
-var endpoint = regexp.MustCompile(`://([A-Za-z0-9.-]*):([1-9]\d{0,4})\b`)
+var endpointPattern = regexp.MustCompile(`://([A-Za-z0-9.-]*):([1-9]\d{0,4})\b`)
 
-// comparableFile is a file without what tells a node from the others and decides
-// nothing for Kafka: names of hosts, numbers of ports, paths, the id. One reading then
-// speaks for all nodes with the same. What Kafka compares stays: whether two ports are
-// the same, how many folders there are, whether a host is 0.0.0.0 or none.
-func comparableFile(n config.Node, file []byte) string {
+// normalizeProperties masks the node-specific values that do not affect Kafka's validation:
+// hostnames, port numbers, paths and the ID. One validation then covers all equivalent files. It
+// preserves whether two ports are equal, the number of directories, and whether a host is 0.0.0.0
+// or empty.
+func normalizeProperties(n config.Node, file []byte) string {
 	ports := map[string]int{}
-	text := endpoint.ReplaceAllStringFunc(string(file), func(at string) string {
-		m := endpoint.FindStringSubmatch(at)
+	text := endpointPattern.ReplaceAllStringFunc(string(file), func(match string) string {
+		m := endpointPattern.FindStringSubmatch(match)
 		host, port := m[1], m[2]
 		if host != "" && host != "0.0.0.0" {
 			host = "host"
@@ -28,8 +28,8 @@ func comparableFile(n config.Node, file []byte) string {
 		}
 		return fmt.Sprintf("://%s:port%d", host, ports[port])
 	})
-	// A broker's id has an upper limit, which only a few reach (reserved.broker.max.id).
-	plainID := n.Role == cluster.Controller || n.ID <= 1000 && !strings.Contains(text, "reserved.broker.max.id")
+	// Keep a broker ID that may exceed reserved.broker.max.id.
+	maskID := n.Role == cluster.Controller || n.ID <= 1000 && !strings.Contains(text, "reserved.broker.max.id")
 	var out strings.Builder
 	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "=")
@@ -39,7 +39,7 @@ func comparableFile(n config.Node, file []byte) string {
 			value = "text"
 		case key == "log.dir", key == "log.dirs", key == "metadata.log.dir":
 			value = fmt.Sprint(strings.Count(value, ","), " more folders")
-		case (key == "broker.id" || key == "node.id") && value == fmt.Sprint(n.ID) && plainID:
+		case (key == "broker.id" || key == "node.id") && value == fmt.Sprint(n.ID) && maskID:
 			value = "its id"
 		}
 		out.WriteString(key + "=" + value + "\n")

@@ -15,7 +15,7 @@ import (
 	"migrator/internal/remote"
 )
 
-// brokerUnit is what systemd 252 answers about a broker's unit.
+// brokerUnit is the output of systemctl show for a broker's unit on systemd 252.
 const brokerUnit = `Restart=on-failure
 TimeoutStopUSec=1min 30s
 SuccessExitStatus=143
@@ -31,8 +31,8 @@ LoadState=loaded
 UnitFileState=enabled
 `
 
-func TestWhatSystemdSaysOfAUnit(t *testing.T) {
-	got, err := unitOf(brokerUnit)
+func TestParseUnit_ReadsSystemctlShow(t *testing.T) {
+	got, err := parseUnit(brokerUnit)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,25 +41,25 @@ func TestWhatSystemdSaysOfAUnit(t *testing.T) {
 	if diff := cmp.Diff(want, *got.Unit); diff != "" {
 		t.Error(diff)
 	}
-	if got.heapBytes == nil || *got.heapBytes != 400<<20 || got.stopLimit == nil || *got.stopLimit != 90000 {
-		t.Errorf("heap %v, stop limit %v", got.heapBytes, got.stopLimit)
+	if got.heapBytes == nil || *got.heapBytes != 400<<20 || got.stopTimeout == nil || *got.stopTimeout != 90000 {
+		t.Errorf("heap %v, stop limit %v", got.heapBytes, got.stopTimeout)
 	}
 	if strings.Contains(fmt.Sprintf("%+v", got), "hunter2") {
 		t.Error("the unit's environment was kept")
 	}
-	for _, odd := range []string{"", "UnitFileState=enabled\n", "LoadState=loaded\nTimeoutStopUSec=soon\n", "<html>"} {
-		if _, err := unitOf(odd); err == nil {
-			t.Errorf("%q is an answer", odd)
+	for _, malformed := range []string{"", "UnitFileState=enabled\n", "LoadState=loaded\nTimeoutStopUSec=soon\n", "<html>"} {
+		if _, err := parseUnit(malformed); err == nil {
+			t.Errorf("%q is an answer", malformed)
 		}
 	}
 }
 
-func TestStopLimitsOfSystemd(t *testing.T) {
+func TestParseStopTimeout_ReadsSystemdTimeSpans(t *testing.T) {
 	for text, want := range map[string]string{
 		"1min 30s": "90000", "5min": "300000", "infinity": "none", "1h 1min 1s 500ms": "3661500", "2d 1h": "176400000", "never": "unknown", "": "unknown",
 	} {
 		got := "unknown"
-		if ms, ok := stopLimit(text); ok && ms == nil {
+		if ms, ok := parseStopTimeout(text); ok && ms == nil {
 			got = "none"
 		} else if ok {
 			got = fmt.Sprint(*ms)
@@ -70,8 +70,8 @@ func TestStopLimitsOfSystemd(t *testing.T) {
 	}
 }
 
-func TestWhatDockerSaysOfAContainer(t *testing.T) {
-	got, err := containerOf(`{"User":"1000:1000","StopTimeout":null,"Restart":"no","Network":"hosts","Ports":{},"Running":false,"Mounts":[{"Type":"bind","Source":"/srv/kafka-1/data","Destination":"/srv/data","Mode":"","RW":true,"Propagation":"rprivate"},{"Type":"tmpfs","Source":"","Destination":"/run"}]}` + "\n")
+func TestParseContainer_ReadsDockerInspect(t *testing.T) {
+	got, err := parseContainer(`{"User":"1000:1000","StopTimeout":null,"Restart":"no","Network":"hosts","Ports":{},"Running":false,"Mounts":[{"Type":"bind","Source":"/srv/kafka-1/data","Destination":"/srv/data","Mode":"","RW":true,"Propagation":"rprivate"},{"Type":"tmpfs","Source":"","Destination":"/run"}]}` + "\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,26 +79,26 @@ func TestWhatDockerSaysOfAContainer(t *testing.T) {
 	if diff := cmp.Diff(want, *got.Container); diff != "" {
 		t.Error(diff)
 	}
-	if got.stopLimit == nil || *got.stopLimit != 10_000 {
-		t.Errorf("stop limit %v, want docker's ten seconds", got.stopLimit)
+	if got.stopTimeout == nil || *got.stopTimeout != 10_000 {
+		t.Errorf("stop limit %v, want docker's ten seconds", got.stopTimeout)
 	}
-	if long, err := containerOf(`{"StopTimeout":300,"Running":true}`); err != nil || *long.stopLimit != 300_000 {
-		t.Errorf("stop limit %v, %v", long.stopLimit, err)
+	if long, err := parseContainer(`{"StopTimeout":300,"Running":true}`); err != nil || *long.stopTimeout != 300_000 {
+		t.Errorf("stop limit %v, %v", long.stopTimeout, err)
 	}
-	for _, of := range []string{`"Network":"host"`, `"Network":"default","Ports":{"9093/tcp":[{"HostIp":"","HostPort":"9093"}]}`} {
-		if c, err := containerOf(`{"Running":true,` + of + `}`); err != nil || c.Container.OwnAddress {
-			t.Errorf("%s: an address of its own, %v", of, err)
+	for _, fields := range []string{`"Network":"host"`, `"Network":"default","Ports":{"9093/tcp":[{"HostIp":"","HostPort":"9093"}]}`} {
+		if c, err := parseContainer(`{"Running":true,` + fields + `}`); err != nil || c.Container.OwnAddress {
+			t.Errorf("%s: an address of its own, %v", fields, err)
 		}
 	}
-	for _, odd := range []string{"", "{}", `{"Running":"yes"}`, "Error: No such object: kafka-1"} {
-		if _, err := containerOf(odd); err == nil {
-			t.Errorf("%q is an answer", odd)
+	for _, malformed := range []string{"", "{}", `{"Running":"yes"}`, "Error: No such object: kafka-1"} {
+		if _, err := parseContainer(malformed); err == nil {
+			t.Errorf("%q is an answer", malformed)
 		}
 	}
 }
 
-// asked is a node whose manager is a script that notes what it was asked.
-func asked(t *testing.T, program, answer, start, stop string) (n config.Node, calls string) {
+// nodeWithFakeManager returns a node whose service manager is a script that records its calls.
+func nodeWithFakeManager(t *testing.T, program, answer, start, stop string) (n config.Node, calls string) {
 	t.Helper()
 	dir := t.TempDir()
 	calls = filepath.Join(dir, "calls")
@@ -116,7 +116,7 @@ func asked(t *testing.T, program, answer, start, stop string) (n config.Node, ca
 	return n, calls
 }
 
-func TestOneQuestionToTheManagerAnswersAll(t *testing.T) {
+func TestManager_GetsStopTimeoutWithOneQuery(t *testing.T) {
 	const container = `{"StopTimeout":null,"Running":true}`
 	for _, c := range []struct{ name, program, answer, start, stop, limit string }{
 		{"a unit", "systemctl", brokerUnit, "systemctl start kafka", "systemctl stop kafka", "90000"},
@@ -128,7 +128,7 @@ func TestOneQuestionToTheManagerAnswersAll(t *testing.T) {
 		{"a container that is waited for", "docker", container, "docker start k", "docker stop -t=-1 k", "none"},
 		{"a script", "systemctl", brokerUnit, "/opt/start-kafka", "/opt/stop-kafka", "unknown"},
 	} {
-		n, calls := asked(t, c.program, c.answer, c.start, c.stop)
+		n, calls := nodeWithFakeManager(t, c.program, c.answer, c.start, c.stop)
 		l := looker{machine: remote.NewLocal(), node: n}
 		var out findings.Machine
 		manages(n, fact(t.Context(), "the manager", l.manager), &out)
@@ -148,8 +148,8 @@ func TestOneQuestionToTheManagerAnswersAll(t *testing.T) {
 	}
 }
 
-// A person is told what to type, also where sudo allows only to start and stop.
-func TestWhoStaysOffAfterAReboot(t *testing.T) {
+// The remedy must be reported even if sudo allows only start and stop.
+func TestStaysOff_ReportsDisabledUnit(t *testing.T) {
 	disabled := strings.NewReplacer("=enabled", "=disabled", "WantedBy=multi-user.target", "WantedBy=").Replace(brokerUnit)
 	for _, c := range []struct{ name, answer, want string }{
 		{"enabled", brokerUnit, ""},
@@ -157,9 +157,9 @@ func TestWhoStaysOffAfterAReboot(t *testing.T) {
 		{"no answer", "", "unknown"},
 	} {
 		for _, start := range []string{"systemctl start kafka", "sudo systemctl start kafka"} {
-			n, _ := asked(t, "systemctl", c.answer, start, "systemctl stop kafka")
+			n, _ := nodeWithFakeManager(t, "systemctl", c.answer, start, "systemctl stop kafka")
 			if n.Commands.Start[0] == "sudo" {
-				n.Commands.Start[0] = filepath.Join(t.TempDir(), "sudo") // which fails
+				n.Commands.Start[0] = filepath.Join(t.TempDir(), "sudo") // does not exist, so the command fails
 			}
 			got, known := StaysOff(t.Context(), []config.Node{n})[n.ID]
 			if !known {

@@ -69,7 +69,7 @@ func brokerIn(ctx context.Context, p config.Pod) (podBroker, error) {
 	if runs, err := pod.Kube().Runs(ctx); err != nil || !runs {
 		return podBroker{}, errors.Join(err, fmt.Errorf("%s/%s: the container is not running", p.Name, p.Container))
 	}
-	found, err := brokersOn(ctx, looker{machine: pod})
+	found, err := findBrokers(ctx, looker{machine: pod})
 	if len(found) == 0 {
 		return podBroker{}, errors.Join(err, fmt.Errorf("%s/%s: no broker in ZooKeeper mode is running", p.Name, p.Container))
 	}
@@ -96,8 +96,8 @@ func (n Namespace) complete(ctx context.Context) (Namespace, error) {
 		return n, fmt.Errorf("every pod of %s must be running: %w", n.set.Name, err)
 	}
 	pod := remote.NewPod(first.access, nil)
-	n.brokers[0].groups = nil // the paths are those inside the container
-	looker{machine: pod}.detail(ctx, &n.brokers[0].jvm)
+	n.brokers[0].cgroups = nil // the paths are those inside the container
+	looker{machine: pod}.inspectBroker(ctx, &n.brokers[0].jvm)
 	file, err := pod.ReadFile(ctx, first.access.Properties)
 	if err != nil {
 		return n, err
@@ -120,7 +120,7 @@ func (n Namespace) Describe(ctx context.Context, c *draft.Cluster, ownLogin bool
 	pods := &draft.Pods{Access: first.access, Names: map[int32]string{}, Storage: first.node.Storage}
 	n.describeLogin(c, pods, ownLogin)
 	for i, b := range c.Brokers {
-		at := slices.IndexFunc(n.brokers, func(p podBroker) bool { return p.id == b.ID && (p.cluster == "" || p.cluster == c.ID) })
+		at := slices.IndexFunc(n.brokers, func(p podBroker) bool { return p.id == b.ID && (p.clusterID == "" || p.clusterID == c.ID) })
 		if at < 0 {
 			return fmt.Errorf("broker %d is registered in ZooKeeper, but it is not a pod of %s: write migrations.yaml manually", b.ID, n.set.Name)
 		}

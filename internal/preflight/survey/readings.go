@@ -20,23 +20,23 @@ import (
 	"migrator/internal/remote"
 )
 
-// maxConcurrentReaders are hosts. On each one file is read at a time: a reading takes a
-// processor for a second or two.
-const maxConcurrentReaders = 16
+// maxConcurrentValidations limits how many hosts validate at once. Each host validates one file at
+// a time, because a validation uses a CPU for one or two seconds.
+const maxConcurrentValidations = 16
 
-// readings has Kafka itself read the nodes' files and those that the migration is
-// going to write, before anything is stopped for them.
-func readings(ctx context.Context, s *findings.Survey, memory *Cache, now time.Time) {
-	if memory == nil {
-		memory = new(Cache)
+// readings uses Kafka to validate the nodes' current and planned properties files before any node
+// is stopped.
+func readings(ctx context.Context, s *findings.Survey, cache *Cache, now time.Time) {
+	if cache == nil {
+		cache = new(Cache)
 	}
-	said := &memory.said
-	coming := said.coming(s.Migration, s.Snapshot)
+	validations := &cache.validations
+	planned := validations.plannedFiles(s.Migration, s.Snapshot)
 	s.Readings = map[int32][]findings.Reading{}
 	byHost := map[string][]config.Node{}
-	readers := readersOf(*s)
+	validators := selectValidators(*s)
 	for _, n := range s.Migration.Nodes {
-		if k, ok := readers[n.ID]; ok {
+		if k, ok := validators[n.ID]; ok {
 			host := k.node.Host
 			if k.node.Access.IsLocal() {
 				host = "this machine"
@@ -44,28 +44,28 @@ func readings(ctx context.Context, s *findings.Survey, memory *Cache, now time.T
 			byHost[host] = append(byHost[host], n)
 		}
 	}
-	turns := make(chan struct{}, maxConcurrentReaders)
+	sem := make(chan struct{}, maxConcurrentValidations)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, nodes := range byHost {
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			inTurn(turns, func() {
+			inTurn(sem, func() {
 				for _, n := range nodes {
 					file, _ := s.Snapshot.Files[n.ID].Get()
-					if readers[n.ID].lent {
-						file = facts.File{} // the plan completes it: before that it may be a part
+					if validators[n.ID].borrowed {
+						file = facts.File{} // the file may be partial until the plan completes it
 					}
-					files := coming[n.ID]
-					if reader, _ := s.Snapshot.API[readers[n.ID].node.ID].Get(); s.Migration.Journey() && reader.Series != cluster.Bridge {
-						files = nil // they are for 3.9: an older Kafka refuses some that are right
-						if v, ok := cluster.ParseVersion(reader.Series); ok && !v.AtLeast(2, 8) {
+					files := planned[n.ID]
+					if api, _ := s.Snapshot.API[validators[n.ID].node.ID].Get(); s.Migration.Journey() && api.Series != cluster.Bridge {
+						files = nil // they target 3.9, and an older Kafka rejects some valid ones
+						if v, ok := cluster.ParseVersion(api.Series); ok && !v.AtLeast(2, 8) {
 							continue // it has no storage tool; the start check validates the file with 3.9
 						}
 					}
-					read := readNode(file, files, func(file []byte) facts.Fact[string] { return said.ask(ctx, readers[n.ID], n, file, now) })
+					results := validateNode(file, files, func(file []byte) facts.Fact[string] { return validations.validate(ctx, validators[n.ID], n, file, now) })
 					mu.Lock()
-					s.Readings[n.ID] = read
+					s.Readings[n.ID] = results
 					mu.Unlock()
 				}
 			})
@@ -74,26 +74,26 @@ func readings(ctx context.Context, s *findings.Survey, memory *Cache, now time.T
 	wg.Wait()
 }
 
-// readersOf are the Kafkas that read each node's files: the node's own, or a
-// broker's where it does not run yet, as controllers before the migration.
-func readersOf(s findings.Survey) map[int32]kafka {
-	out := map[int32]kafka{}
-	var brokers []kafka
+// selectValidators chooses a Kafka installation for each node. A running node uses its own. A
+// controller that is not running yet borrows a broker's.
+func selectValidators(s findings.Survey) map[int32]validator {
+	out := map[int32]validator{}
+	var brokers []validator
 	for _, n := range s.Migration.Nodes {
 		seen := s.Machines[n.ID]
 		p, ok := seen.Process.Get()
-		inside, contained := insideOf(n, seen)
-		if contained {
-			p, ok = seen.Contained.Get() // the machine sees the same process with paths that it does not have
+		inside, inContainer := insideOf(n, seen)
+		if inContainer {
+			p, ok = seen.Contained.Get() // the process's paths are valid only inside the container
 		}
 		if !ok || p.ClassPath == "" {
 			continue
 		}
-		machine, err := remote.Open(n.Access)
+		conn, err := remote.Open(n.Access)
 		if err != nil {
 			continue
 		}
-		out[n.ID] = kafka{looker: looker{machine: machine, node: n}, inside: inside, process: p}
+		out[n.ID] = validator{looker: looker{machine: conn, node: n}, execPrefix: inside, process: p}
 		if n.Role == cluster.Broker {
 			brokers = append(brokers, out[n.ID])
 		}
@@ -102,7 +102,7 @@ func readersOf(s findings.Survey) map[int32]kafka {
 	for _, n := range s.Migration.Nodes {
 		if _, runs := out[n.ID]; !runs && n.Role == cluster.Controller && len(brokers) > 0 {
 			k := brokers[next%len(brokers)]
-			k.lent = true
+			k.borrowed = true
 			out[n.ID] = k
 			next++
 		}
@@ -110,31 +110,31 @@ func readersOf(s findings.Survey) map[int32]kafka {
 	return out
 }
 
-// readNode asks as little as tells all. The file of a broker in ZooKeeper mode is read
-// with the lines that migration mode adds, and by itself only to see whose fault a
-// refusal is. Only the first one is told: later files have the same lines.
-func readNode(now facts.File, files []planner.FutureFile, ask func([]byte) facts.Fact[string]) []findings.Reading {
-	if now.Exists && (now.Mode != cluster.ZK || len(files) == 0) {
-		files = slices.Insert(slices.Clone(files), 0, planner.FutureFile{File: now.Content})
+// validateNode validates a node's files with as few runs as possible. For a ZooKeeper-mode broker,
+// it validates the migration-mode file, and the current file only to attribute a rejection. It
+// stops at the first rejection, because later files contain the same lines.
+func validateNode(current facts.File, files []planner.FutureFile, validate func([]byte) facts.Fact[string]) []findings.Reading {
+	if current.Exists && (current.Mode != cluster.ZK || len(files) == 0) {
+		files = slices.Insert(slices.Clone(files), 0, planner.FutureFile{File: current.Content})
 	}
 	var out []findings.Reading
 	for _, f := range files {
-		r := findings.Reading{Mode: f.Mode, Refusal: ask(f.File)}
-		if refused(r) && f.Mode == cluster.ZKMigrating {
-			if own := (findings.Reading{Refusal: ask(now.Content)}); refused(own) {
-				r = own
+		r := findings.Reading{Mode: f.Mode, Refusal: validate(f.File)}
+		if isRejected(r) && f.Mode == cluster.ZKMigrating {
+			if original := (findings.Reading{Refusal: validate(current.Content)}); isRejected(original) {
+				r = original
 			}
 		}
 		out = append(out, r)
-		if refused(r) || !r.Refusal.Known() {
+		if isRejected(r) || !r.Refusal.Known() {
 			break
 		}
 	}
 	return out
 }
 
-// jars name the software, wherever it lies.
-func (k kafka) jars() string {
+// jarNames identifies the Kafka installation regardless of its directory.
+func (k validator) jarNames() string {
 	jars := strings.Split(k.process.ClassPath, ":")
 	for i, jar := range jars {
 		jars[i] = path.Base(jar)
@@ -142,69 +142,70 @@ func (k kafka) jars() string {
 	return strings.Join(jars, ":")
 }
 
-func refused(r findings.Reading) bool {
+func isRejected(r findings.Reading) bool {
 	why, _ := r.Refusal.Get()
 	return why != ""
 }
 
-// readBefore is what Kafka said of files, by software and content: neither changes
+// validationCache caches validation results by Kafka installation and file content. Neither changes
 // while a migration waits.
-type readBefore struct {
+type validationCache struct {
 	mu       sync.Mutex
-	files    map[[sha256.Size]byte]*reading
+	files    map[[sha256.Size]byte]*validationEntry
 	rendered planner.Memo
 }
 
-// reading is one file's. Its lock is held while Kafka reads: others wait for the answer.
-type reading struct {
-	mu      sync.Mutex
-	refusal facts.Fact[string]
-	at      time.Time
+// validationEntry is the result for one file. Its lock is held during validation, so concurrent
+// callers wait for the result.
+type validationEntry struct {
+	mu        sync.Mutex
+	rejection facts.Fact[string]
+	at        time.Time
 }
 
-const maxReadings = 10_000
+const maxCachedValidations = 10_000
 
-func (b *readBefore) coming(m config.Migration, snap facts.Snapshot) map[int32][]planner.FutureFile {
+func (b *validationCache) plannedFiles(m config.Migration, snap facts.Snapshot) map[int32][]planner.FutureFile {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return planner.FutureFiles(m, snap, &b.rendered)
 }
 
-func (b *readBefore) of(key string) *reading {
+func (b *validationCache) entry(key string) *validationEntry {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	sum := sha256.Sum256([]byte(key))
 	r := b.files[sum]
 	if r == nil {
-		if b.files == nil || len(b.files) >= maxReadings {
-			b.files = map[[sha256.Size]byte]*reading{}
+		if b.files == nil || len(b.files) >= maxCachedValidations {
+			b.files = map[[sha256.Size]byte]*validationEntry{}
 		}
-		r = new(reading)
+		r = new(validationEntry)
 		b.files[sum] = r
 	}
 	return r
 }
 
-// ask recalls what Kafka said of a node's file, or one like it, or has it read. Where
-// there was no answer the next try waits an hour.
-func (b *readBefore) ask(ctx context.Context, k kafka, n config.Node, file []byte, now time.Time) facts.Fact[string] {
+// validate returns the cached result for an equivalent file, or validates the file. If the
+// validation gives no result, it is retried after an hour.
+func (b *validationCache) validate(ctx context.Context, k validator, n config.Node, file []byte, now time.Time) facts.Fact[string] {
 	text, ok := configgen.Covered(file)
 	if !ok {
 		return facts.Unknown[string]("it has placeholders in configs other than secrets", n.Name(), now)
 	}
-	r := b.of(k.jars() + "\n" + comparableFile(n, text))
+	r := b.entry(k.jarNames() + "\n" + normalizeProperties(n, text))
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.refusal.Known() || !r.at.IsZero() && now.Sub(r.at) < pauseClear {
-		return r.refusal
+	if r.rejection.Known() || !r.at.IsZero() && now.Sub(r.at) < intervalWhenClear {
+		return r.rejection
 	}
-	refusal, err := k.reads(ctx, text)
+	rejection, err := k.validate(ctx, text)
 	if ctx.Err() != nil {
-		return facts.Unknown[string](ctx.Err().Error(), n.Name(), now) // and is asked again
+		return facts.Unknown[string](ctx.Err().Error(), n.Name(), now) // not cached, so the next survey retries
 	}
-	r.refusal, r.at = facts.Known(refusal, n.Name(), now), now
+	r.rejection, r.at = facts.Known(rejection, n.Name(), now), now
 	if err != nil {
-		r.refusal = facts.Unknown[string](sanitize.Cause(err.Error()), n.Name(), now)
+		r.rejection = facts.Unknown[string](sanitize.Cause(err.Error()), n.Name(), now)
 	}
-	return r.refusal
+	return r.rejection
 }

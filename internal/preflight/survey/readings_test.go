@@ -14,8 +14,8 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// fakeJava notes each file that it is given, and answers as Kafka 3.9.2 did to a
-// file with the same fault (testdata).
+// fakeJava records each input file and replays the output of Kafka 3.9.2 for the same error from
+// testdata.
 const fakeJava = `#!/bin/sh
 file=$(cat)
 echo "$*" >> "$0.arguments"
@@ -30,16 +30,16 @@ cat "TESTDATA/$answer.txt"
 exit 1
 `
 
-// kafkas is a cluster whose brokers run on this machine with that java, and whose
-// controllers do not run yet.
-func kafkas(t *testing.T, more map[int32]string) (s findings.Survey, java string) {
+// newValidationSurvey returns a cluster whose brokers run locally with fakeJava and whose
+// controllers are not running yet.
+func newValidationSurvey(t *testing.T, more map[int32]string) (s findings.Survey, java string) {
 	t.Helper()
-	here, err := filepath.Abs("testdata")
+	testdata, err := filepath.Abs("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
 	java = filepath.Join(t.TempDir(), "java")
-	if err := os.WriteFile(java, []byte(strings.ReplaceAll(fakeJava, "TESTDATA", here)), 0o700); err != nil {
+	if err := os.WriteFile(java, []byte(strings.ReplaceAll(fakeJava, "TESTDATA", testdata)), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	now := time.Unix(1, 0)
@@ -61,7 +61,7 @@ func kafkas(t *testing.T, more map[int32]string) (s findings.Survey, java string
 	return s, java
 }
 
-func noted(t *testing.T, file string) string {
+func readIfExists(t *testing.T, file string) string {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	if err != nil && !os.IsNotExist(err) {
@@ -70,30 +70,30 @@ func noted(t *testing.T, file string) string {
 	return string(text)
 }
 
-// told is each node's readings in a few words.
-func told(s findings.Survey) string {
+// summarizeValidations returns one line for each rejected or unvalidated file.
+func summarizeValidations(s findings.Survey) string {
 	var out []string
 	for _, n := range s.Migration.Nodes {
 		for _, r := range s.Readings[n.ID] {
-			refusal, known := r.Refusal.Get()
+			rejection, known := r.Refusal.Get()
 			if !known {
-				refusal = "? " + r.Refusal.Cause()
+				rejection = "? " + r.Refusal.Cause()
 			}
-			if refusal != "" {
-				out = append(out, fmt.Sprintf("%d %s: %s", n.ID, r.Mode, refusal))
+			if rejection != "" {
+				out = append(out, fmt.Sprintf("%d %s: %s", n.ID, r.Mode, rejection))
 			}
 		}
 	}
 	return strings.Join(out, "\n")
 }
 
-func TestKafkaReadsEachKindOfFileOnce(t *testing.T) {
-	s, java := kafkas(t, nil)
-	var memory Cache
+func TestValidation_RunsOncePerEquivalentFile(t *testing.T) {
+	s, java := newValidationSurvey(t, nil)
+	var cache Cache
 	now := time.Unix(1000, 0)
-	for range 2 { // the second time nothing is asked
-		readings(t.Context(), &s, &memory, now)
-		if got := told(s); got != "" {
+	for range 2 { // the second run uses the cache
+		readings(t.Context(), &s, &cache, now)
+		if got := summarizeValidations(s); got != "" {
 			t.Errorf("sound files: %s", got)
 		}
 		for _, n := range s.Migration.Nodes {
@@ -102,16 +102,16 @@ func TestKafkaReadsEachKindOfFileOnce(t *testing.T) {
 			}
 		}
 	}
-	files := noted(t, java+".files")
+	files := readIfExists(t, java+".files")
 	if n := strings.Count(files, "--\n"); n != 4 {
 		t.Errorf("%d readings, want one for brokers and controllers in each mode:\n%s", n, files)
 	}
-	if strings.Contains(files+noted(t, java+".arguments"), "hunter2") {
+	if strings.Contains(files+readIfExists(t, java+".arguments"), "hunter2") {
 		t.Error("a password was given to the tool")
 	}
 }
 
-func TestWhatKafkaRefuses(t *testing.T) {
+func TestValidation_ChecksCurrentFiles(t *testing.T) {
 	const rule = "log.retention.ms must be unlimited (-1) or, greater than or equal to 1"
 	for name, c := range map[string]struct {
 		more map[int32]string
@@ -122,21 +122,21 @@ func TestWhatKafkaRefuses(t *testing.T) {
 		"what stands elsewhere":     {map[int32]string{1: "log.retention.ms=${env:KEEP}\n"}, "1 zk-migrating: ? it has placeholders in configs other than secrets"},
 		"a password from elsewhere": {map[int32]string{1: "ssl.keystore.password=${vault:a:b}\nconfig.providers=vault\n"}, ""},
 	} {
-		s, _ := kafkas(t, c.more)
+		s, _ := newValidationSurvey(t, c.more)
 		readings(t.Context(), &s, nil, time.Unix(1000, 0))
-		if got := told(s); got != c.want {
+		if got := summarizeValidations(s); got != c.want {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }
 
-// A setting of migrations.yaml is in no file yet.
-func TestWhatKafkaRefusesOfAFileToCome(t *testing.T) {
-	s, _ := kafkas(t, nil)
+// A setting from migrations.yaml appears only in the planned files.
+func TestValidation_ChecksPlannedFiles(t *testing.T) {
+	s, _ := newValidationSurvey(t, nil)
 	s.Migration.Nodes[1].Settings = []config.Setting{{Key: "log.retention.ms", Value: "0"}}
 	s.Migration.Nodes[4].Settings = append(s.Migration.Nodes[4].Settings, config.Setting{Key: "principal.builder.class", Value: "com.acme.Builder"})
 	readings(t.Context(), &s, nil, time.Unix(1000, 0))
-	got := told(s)
+	got := summarizeValidations(s)
 	if !strings.HasPrefix(got, "2 zk-migrating: log.retention.ms must") {
 		t.Errorf("broker 2: %q", got)
 	}
@@ -145,36 +145,36 @@ func TestWhatKafkaRefusesOfAFileToCome(t *testing.T) {
 	}
 }
 
-func TestWhereNoKafkaAnswersNothingIsRefused(t *testing.T) {
-	s, java := kafkas(t, nil)
-	var memory Cache
+func TestValidation_ToolFailureIsUnknown(t *testing.T) {
+	s, java := newValidationSurvey(t, nil)
+	var cache Cache
 	now := time.Unix(1000, 0)
 	if err := os.WriteFile(java, []byte("#!/bin/sh\necho x >> \"$0.files\"\necho 'Error: Could not find or load main class kafka.tools.StorageTool'\nexit 1\n"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
-		readings(t.Context(), &s, &memory, now)
+		readings(t.Context(), &s, &cache, now)
 	}
-	if got := told(s); strings.Count(got, "? kafka-storage.sh printed") != 6 {
+	if got := summarizeValidations(s); strings.Count(got, "? kafka-storage.sh printed") != 6 {
 		t.Errorf("%s", got)
 	}
-	if n := strings.Count(noted(t, java+".files"), "x"); n != 2 {
+	if n := strings.Count(readIfExists(t, java+".files"), "x"); n != 2 {
 		t.Errorf("asked %d times, want once for brokers and once for controllers", n)
 	}
-	readings(t.Context(), &s, &memory, now.Add(pauseClear))
-	if n := strings.Count(noted(t, java+".files"), "x"); n != 4 {
+	readings(t.Context(), &s, &cache, now.Add(intervalWhenClear))
+	if n := strings.Count(readIfExists(t, java+".files"), "x"); n != 4 {
 		t.Errorf("asked %d times after an hour, want 4", n)
 	}
 	for id := range s.Machines {
 		s.Machines[id] = findings.Machine{}
 	}
-	readings(t.Context(), &s, &memory, now)
+	readings(t.Context(), &s, &cache, now)
 	if len(s.Readings) != 0 {
 		t.Errorf("%d nodes were read without a process", len(s.Readings))
 	}
 }
 
-func TestOnlyARefusalIsOne(t *testing.T) {
+func TestParseValidation_SeparatesRejectionsFromFailures(t *testing.T) {
 	const trace = "\n\tat kafka.server.KafkaConfig.<init>(KafkaConfig.scala:182)\nexit 1\n"
 	for text, want := range map[string]string{
 		"Found log directory:\n  /data\n\nexit 0\n": "",
@@ -187,7 +187,7 @@ func TestOnlyARefusalIsOne(t *testing.T) {
 		"Exception in thread \"main\" org.apache.kafka.common.config.ConfigException: Invalid value a\nb for configuration c: d" + trace: "Invalid value a b for configuration c: d",
 		"Exception in thread \"main\" java.lang.IllegalArgumentException: requirement failed: password=hunter2" + trace:                  "password=[redacted]",
 	} {
-		got, err := answerOf(text)
+		got, err := parseValidation(text)
 		if err != nil {
 			got = "? " + err.Error()
 		}

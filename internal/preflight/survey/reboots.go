@@ -11,19 +11,19 @@ import (
 	"migrator/internal/remote"
 )
 
-// StaysOff asks what manages each of the nodes whether it comes back when its
-// machine reboots, in one command each. The text says what to type there, and is
-// empty where all is well; a node whose manager did not answer is left out.
+// StaysOff checks whether each node starts at boot, with one service manager query per node. The
+// result has a message with a remedy for a node that does not, and "" for the others. It omits
+// nodes whose manager did not respond.
 func StaysOff(ctx context.Context, nodes []config.Node) map[int32]string {
 	out := map[int32]string{}
-	turns := make(chan struct{}, machinesAtOnce)
+	sem := make(chan struct{}, machinesAtOnce)
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	for _, n := range nodes {
 		wg.Go(func() {
 			defer panics.Contain(ctx)
-			inTurn(turns, func() {
-				if text, known := staysOff(ctx, n); known {
+			inTurn(sem, func() {
+				if text, known := checkStartsAtBoot(ctx, n); known {
 					mu.Lock()
 					defer mu.Unlock()
 					out[n.ID] = text
@@ -35,15 +35,15 @@ func StaysOff(ctx context.Context, nodes []config.Node) map[int32]string {
 	return out
 }
 
-func staysOff(ctx context.Context, n config.Node) (text string, known bool) {
+func checkStartsAtBoot(ctx context.Context, n config.Node) (text string, known bool) {
 	if _, ok := findings.ManagerOf(n); !ok {
-		return "", true // nobody can be asked
+		return "", true // there is no service manager to query
 	}
-	machine, err := remote.Open(n.Access)
+	conn, err := remote.Open(n.Access)
 	if err != nil {
 		return "", false
 	}
-	seen, ok := fact(ctx, "the service manager of "+n.Name(), looker{machine: machine, node: n}.manager).Get()
+	seen, ok := fact(ctx, "the service manager of "+n.Name(), looker{machine: conn, node: n}.manager).Get()
 	if !ok {
 		return "", false
 	}

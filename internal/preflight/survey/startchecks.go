@@ -47,7 +47,7 @@ func startChecks(ctx context.Context, s *findings.Survey, memory *Cache, now tim
 	}
 	files := map[string]map[int32][]byte{}
 	for _, series := range []string{cluster.Bridge, cluster.Series4} {
-		files[series] = memory.said.filesFor(s.Migration, s.Snapshot, series)
+		files[series] = memory.validations.filesFor(s.Migration, s.Snapshot, series)
 	}
 	byHost := map[string][]config.Node{}
 	for _, n := range s.Migration.Nodes {
@@ -111,7 +111,7 @@ func (c *checkedStarts) check(ctx context.Context, r startcheck.Request, pid str
 	return c.results[key].result
 }
 
-func (b *readBefore) filesFor(m config.Migration, snap facts.Snapshot, series string) map[int32][]byte {
+func (b *validationCache) filesFor(m config.Migration, snap facts.Snapshot, series string) map[int32][]byte {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return planner.FilesFor(m, snap, series, &b.rendered)

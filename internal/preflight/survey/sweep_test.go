@@ -11,18 +11,18 @@ import (
 	"migrator/internal/remote"
 )
 
-// Lines that pick the processes in scripts of Kafka 3.9, of Kafka before 3.7, and of
-// somebody who knows which node is meant.
+// These scripts select processes like Kafka 3.9, like Kafka before 3.7, and like custom scripts
+// that target a single node.
 const (
-	sweepsByRole = "#!/bin/bash\nROLE=$(echo \"$@\" | grep -o -- '--process-role=[^ ]*')\nPIDS=$(ps ax | grep ' kafka\\.Kafka ' | grep java | grep -v grep | awk '{print $1}'| xargs)\nkill -s TERM $PIDS\n"
-	sweepsAll    = "#!/bin/sh\nps ax | grep -i 'kafka\\.Kafka' | grep java | grep -v grep | awk '{print $1}' | xargs kill\n"
-	picksOne     = "#!/bin/sh\n# not ps ax | grep kafka.Kafka, which ends all\nkill $(ps ax | grep 'kafka\\.Kafka' | grep \"$1\" | awk '{print $1}')\n"
-	picksAFile   = "#!/bin/sh\npkill -f 'kafka\\.Kafka /etc/kafka/one.properties'\n"
+	stopByRoleScript     = "#!/bin/bash\nROLE=$(echo \"$@\" | grep -o -- '--process-role=[^ ]*')\nPIDS=$(ps ax | grep ' kafka\\.Kafka ' | grep java | grep -v grep | awk '{print $1}'| xargs)\nkill -s TERM $PIDS\n"
+	stopAllScript        = "#!/bin/sh\nps ax | grep -i 'kafka\\.Kafka' | grep java | grep -v grep | awk '{print $1}' | xargs kill\n"
+	stopByArgumentScript = "#!/bin/sh\n# not ps ax | grep kafka.Kafka, which ends all\nkill $(ps ax | grep 'kafka\\.Kafka' | grep \"$1\" | awk '{print $1}')\n"
+	stopByFileScript     = "#!/bin/sh\npkill -f 'kafka\\.Kafka /etc/kafka/one.properties'\n"
 )
 
-func TestWhatAStopReallyRuns(t *testing.T) {
+func TestStopCommand_DetectsKillByName(t *testing.T) {
 	dir := t.TempDir()
-	for name, text := range map[string]string{"kafka-server-stop.sh": sweepsByRole, "stop-old": sweepsAll, "stop-one": picksOne, "stop-file": picksAFile,
+	for name, text := range map[string]string{"kafka-server-stop.sh": stopByRoleScript, "stop-old": stopAllScript, "stop-one": stopByArgumentScript, "stop-file": stopByFileScript,
 		"wrapped": "#!/bin/sh\nexec " + dir + "/kafka-server-stop.sh \"$@\"\n", "loop": "#!/bin/sh\n" + dir + "/loop kafka-server-stop\n", "binary": "\x7fELF ps kafka.Kafka kill\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
 			t.Fatal(err)
@@ -50,18 +50,18 @@ func TestWhatAStopReallyRuns(t *testing.T) {
 	} {
 		stop := strings.ReplaceAll(command, "D/", dir+"/")
 		l := looker{machine: remote.NewLocal(), node: config.Node{Commands: config.Commands{Stop: strings.Fields(stop)}}}
-		if got := ended(l.sweep(t.Context(), findings.Managed{})); got != want {
+		if got := describeStopScope(l.sweep(t.Context(), findings.Managed{})); got != want {
 			t.Errorf("the stop command %q ends %s, want %s", command, got, want)
 		}
 		l.node.Commands = config.Commands{Start: []string{"systemctl", "start", "kafka"}, Stop: []string{"systemctl", "stop", "kafka"}}
 		found := l.sweep(t.Context(), findings.Managed{Unit: &findings.Unit{Stops: []string{"/bin/true", stop}}})
-		if got := ended(found); got != want || found != nil && !found.InUnit {
+		if got := describeStopScope(found); got != want || found != nil && !found.InUnit {
 			t.Errorf("ExecStop=%s ends %s, want %s", command, got, want)
 		}
 	}
 }
 
-func ended(s *findings.Sweep) string {
+func describeStopScope(s *findings.Sweep) string {
 	switch {
 	case s == nil:
 		return "none"

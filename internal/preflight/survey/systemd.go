@@ -11,8 +11,8 @@ import (
 	"migrator/internal/preflight/findings"
 )
 
-// unitProperties are asked for in one command. What is empty is answered as empty,
-// but for ExecStart and ExecStop, which then have no line.
+// unitProperties are queried with one command. systemctl prints empty properties too, except for
+// ExecStart and ExecStop.
 var unitProperties = []string{"LoadState", "UnitFileState", "WantedBy", "RequiredBy", "User", "Group", "Environment",
 	"Restart", "SuccessExitStatus", "RestartPreventExitStatus", "TimeoutStopUSec", "KillMode", "ExecStart", "ExecStop"}
 
@@ -24,37 +24,37 @@ func showUnit(unit string) []string {
 	return append(out, "--", unit)
 }
 
-// unitOf reads the lines of systemctl show. Environment may hold secrets: only the
-// heap and the JAAS file are taken from it.
-func unitOf(text string) (managed, error) {
+// parseUnit parses the output of systemctl show. Environment may contain secrets, so only the heap
+// size and the JAAS file are extracted from it.
+func parseUnit(text string) (managed, error) {
 	var out managed
 	var u findings.Unit
-	limited := false
+	hasTimeout := false
 	for line := range strings.Lines(text) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-		word := sanitize.Line(value)
+		sanitized := sanitize.Line(value)
 		switch key {
 		case "LoadState":
-			u.Load = word
+			u.Load = sanitized
 		case "UnitFileState":
-			u.File = word
+			u.File = sanitized
 		case "WantedBy", "RequiredBy":
-			u.WantedBy = append(u.WantedBy, strings.Fields(word)...)
+			u.WantedBy = append(u.WantedBy, strings.Fields(sanitized)...)
 		case "User":
-			u.User = word
+			u.User = sanitized
 		case "Group":
-			u.Group = word
+			u.Group = sanitized
 		case "Restart":
-			u.Restart = word
+			u.Restart = sanitized
 		case "KillMode":
-			u.KillMode = word
+			u.KillMode = sanitized
 		case "SuccessExitStatus":
-			u.Clean = strings.Fields(word)
+			u.Clean = strings.Fields(sanitized)
 		case "RestartPreventExitStatus":
-			u.Final = strings.Fields(word)
+			u.Final = strings.Fields(sanitized)
 		case "ExecStart":
 			if argv := execArgv.FindStringSubmatch(value); argv != nil {
-				u.Reads = sanitize.Line(fileIn(argv[1]))
+				u.Reads = sanitize.Line(findPropertiesArg(argv[1]))
 			}
 		case "ExecStop":
 			if argv := execArgv.FindStringSubmatch(value); argv != nil && len(u.Stops) < maxStopCommands {
@@ -66,18 +66,19 @@ func unitOf(text string) (managed, error) {
 				out.heapBytes = &bytes
 			}
 		case "TimeoutStopUSec":
-			out.stopLimit, limited = stopLimit(value)
+			out.stopTimeout, hasTimeout = parseStopTimeout(value)
 		}
 	}
-	if u.Load == "" || !limited {
+	if u.Load == "" || !hasTimeout {
 		return managed{}, errors.New("systemctl show answers without LoadState or TimeoutStopUSec")
 	}
 	out.Unit = &u
 	return out, nil
 }
 
-// fileIn is the one properties file that a command names, log4j's apart.
-func fileIn(command string) string {
+// findPropertiesArg returns the properties file in a command if there is exactly one. It ignores
+// log4j files.
+func findPropertiesArg(command string) string {
 	var found []string
 	for _, word := range strings.Fields(command) {
 		if strings.HasPrefix(word, "/") && strings.HasSuffix(word, ".properties") && !strings.Contains(word, "log4j") {
@@ -90,18 +91,19 @@ func fileIn(command string) string {
 	return found[0]
 }
 
-// maxStopCommands is how many lines of ExecStop are looked at.
+// maxStopCommands limits how many ExecStop lines are inspected.
 const maxStopCommands = 10
 
 // execArgv finds the command in { path=/a ; argv[]=/a -b ; ignore_errors=no ; ... }.
 var execArgv = regexp.MustCompile(`argv\[\]=(.+?) ; ignore_errors=`)
 
-// stopLimit reads 1min 30s as milliseconds; infinity is no limit.
-func stopLimit(value string) (ms *int64, ok bool) {
+// parseStopTimeout converts a value such as "1min 30s" to milliseconds. It returns nil for
+// "infinity".
+func parseStopTimeout(value string) (ms *int64, ok bool) {
 	if value == "infinity" {
 		return nil, true
 	}
-	d, err := span(value)
+	d, err := parseTimeSpan(value)
 	if err != nil || value == "" {
 		return nil, false
 	}
@@ -109,8 +111,8 @@ func stopLimit(value string) (ms *int64, ok bool) {
 	return &n, true
 }
 
-// span reads systemd's way to write a time.
-func span(text string) (time.Duration, error) {
+// parseTimeSpan parses a systemd time span.
+func parseTimeSpan(text string) (time.Duration, error) {
 	text = strings.NewReplacer("min", "m", " ", "").Replace(text)
 	var total time.Duration
 	if days, rest, ok := strings.Cut(text, "d"); ok {
